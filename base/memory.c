@@ -13,10 +13,12 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 #define BLOCK_BYTES ((size_t)64 << 10)
 #define MACHINE_SHARE 4 /* of the machine's memory, or of the budget: a quarter */
+#define HUGE_BYTES_MIN ((size_t)4 << 20) /* holds an aligned huge page wherever it lies */
 #define SIZE_LIMIT (SIZE_MAX / 4)
 
 struct memory_account {
@@ -165,6 +167,17 @@ memory_swap_account(struct memory_account *account)
 
 /* ---- pieces ---- */
 
+/* The range is widened to whole pages: advice for a part of a mapping would split it, and
+ * realloc() could no longer move it without copying. */
+void
+memory_prefer_huge_pages(void *memory, size_t size)
+{
+    if (size >= HUGE_BYTES_MIN) {
+        size_t before = (uintptr_t)memory % (size_t)sysconf(_SC_PAGESIZE);
+        (void)madvise((uint8_t *)memory - before, before + size, MADV_HUGEPAGE);
+    }
+}
+
 static struct piece *
 piece_of(void *memory)
 {
@@ -186,6 +199,7 @@ allocate(size_t size, bool anyway, bool zero)
         return NULL;
     }
     *piece = (struct piece){current, whole};
+    memory_prefer_huge_pages(piece, whole);
     return piece + 1;
 }
 
@@ -210,6 +224,7 @@ resize(void *memory, size_t size, bool anyway)
         return NULL;
     }
     moved->size = whole;
+    memory_prefer_huge_pages(moved, whole);
     return moved + 1;
 }
 

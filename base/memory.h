@@ -52,6 +52,10 @@ void memory_free(void *piece);
 void *memory_alloc_anyway(size_t size);
 void *memory_resize_anyway(void *piece, size_t size);
 
+/* Asks the kernel to back a large range with huge pages, which spares most page faults and
+ * misses of the TLB. It is only a hint. Large pieces of this module get it by themselves. */
+void memory_prefer_huge_pages(void *memory, size_t size);
+
 /* Would that much be given now? False counts as a refusal. To be asked before code that cannot
  * be refused takes a large piece. */
 MUST_CHECK bool memory_has_room(size_t size);

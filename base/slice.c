@@ -82,19 +82,10 @@ buf_try_reserve(struct buf *buf, size_t extra)
     return reserve(buf, extra, false);
 }
 
-uint8_t *
-buf_reserve(struct buf *buf, size_t extra)
+void
+buf__grow(struct buf *buf, size_t extra)
 {
     ASSERT(reserve(buf, extra, true));
-    return buf->data + buf->size;
-}
-
-uint8_t *
-buf_extend(struct buf *buf, size_t size)
-{
-    uint8_t *at = buf_reserve(buf, size);
-    buf->size += size;
-    return at;
 }
 
 void

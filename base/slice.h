@@ -73,12 +73,26 @@ buf_clear(struct buf *buf)
 }
 /* An empty buf with more memory than that gives it back. */
 void buf_trim(struct buf *buf, size_t capacity_max);
+void buf__grow(struct buf *buf, size_t extra); /* the slow path of buf_reserve() */
 /* Makes room for `extra` more bytes and returns where they go; size does not change. */
-uint8_t *buf_reserve(struct buf *buf, size_t extra);
+static inline uint8_t *
+buf_reserve(struct buf *buf, size_t extra)
+{
+    if (UNLIKELY(buf->capacity - buf->size < extra || buf->data == NULL)) {
+        buf__grow(buf, extra);
+    }
+    return buf->data + buf->size;
+}
 /* The same for what users size, without the promise: false when there is no memory for it. */
 bool buf_try_reserve(struct buf *buf, size_t extra);
 /* Appends `size` bytes of whatever content and returns the first. */
-uint8_t *buf_extend(struct buf *buf, size_t size);
+static inline uint8_t *
+buf_extend(struct buf *buf, size_t size)
+{
+    uint8_t *at = buf_reserve(buf, size);
+    buf->size += size;
+    return at;
+}
 void buf_append(struct buf *buf, const void *data, size_t size);
 void buf_append_text(struct buf *buf, const char *text); /* without its final zero */
 void buf_printf(struct buf *buf, const char *format, ...) PRINTF_LIKE(2, 3);

@@ -145,22 +145,20 @@ find_groups(struct aggregate_node *agg, const struct batch **in_out, const struc
     uint16_t rows[BATCH_ROWS_MAX], off[BATCH_ROWS_MAX];
     uint64_t hashes[BATCH_ROWS_MAX];
     if (keys_count == 0) {
-        memset(agg->batch_groups, 0, sizeof(agg->batch_groups));
+        memset(agg->batch_groups, 0, in->row_count * sizeof(agg->batch_groups[0]));
         return STATUS_OK;
     }
-    vector__hash_all(keys, keys_count, in->row_count, hashes);
-    for (unsigned i = 0; i < in->row_count; i++) {
-        bool added = false;
-        uint32_t group;
-        if (agg->is_full) {
-            group = row_set__find(&agg->groups, &agg->hash, keys, keys_count, i, hashes[i]);
-        } else {
-            TRY(row_set__find_or_add(&agg->groups, &agg->hash, keys, keys_count, i, hashes[i],
-                                     &group, &added));
-        }
-        if (added) {
+    struct hashed_keys hashed = hashed_keys__make(keys, keys_count, in->row_count, hashes);
+    if (!agg->is_full) {
+        TRY(row_hash__find_or_add(&agg->hash, &agg->groups, &hashed, agg->batch_groups, NULL));
+        while (agg->state_count < agg->groups.count) {
             TRY(add_group(agg));
         }
+        return STATUS_OK;
+    }
+    row_hash__find(&agg->hash, &agg->groups, &hashed, agg->batch_groups);
+    for (unsigned i = 0; i < in->row_count; i++) {
+        uint32_t group = agg->batch_groups[i];
         if (group == ROW_NONE) {
             off[off_count++] = (uint16_t)i;
             continue;
@@ -248,23 +246,23 @@ feed(struct aggregate_node *agg, unsigned no, const struct batch *in, struct are
     const struct plan_aggregate *one = &agg->node.plan->aggregate.aggregates[no];
     struct execution *ex = agg->node.ex;
     uint16_t rows[BATCH_ROWS_MAX];
-    uint32_t groups[BATCH_ROWS_MAX];
+    uint32_t left[BATCH_ROWS_MAX], *groups = agg->batch_groups;
     unsigned count = in->row_count;
-    for (unsigned i = 0; i < count; i++) {
-        rows[i] = (uint16_t)i;
-    }
     if (one->filter != NULL) {
         TRY(px__select(ex, one->filter, in, arena, rows, &count));
+        for (unsigned i = 0; i < count; i++) {
+            left[i] = groups[rows[i]];
+        }
+        groups = left;
     }
     if (count == 0) {
         return STATUS_OK;
     }
     struct vector *args = arena_array(arena, struct vector, MAX(one->arg_count, 1U));
     for (unsigned a = 0; a < one->arg_count; a++) {
-        TRY(px__eval_rows(ex, one->args[a], in, rows, count, arena, &args[a]));
-    }
-    for (unsigned i = 0; i < count; i++) {
-        groups[i] = agg->batch_groups[rows[i]];
+        TRY(one->filter == NULL
+                ? px__eval(ex, one->args[a], in, arena, &args[a])
+                : px__eval_rows(ex, one->args[a], in, rows, count, arena, &args[a]));
     }
     return agg->kept[no].plan != NULL
                ? kept_args__add(&agg->kept[no], groups, args, count, arena)

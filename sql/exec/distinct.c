@@ -86,28 +86,23 @@ select_new(struct distinct_node *distinct, const struct batch *in, uint16_t *row
 {
     uint64_t hashes[BATCH_ROWS_MAX];
     uint16_t off[BATCH_ROWS_MAX];
-    unsigned count = 0, off_count = 0, columns = in->column_count;
-    vector__hash_all(in->columns, columns, in->row_count, hashes);
+    uint32_t numbers[BATCH_ROWS_MAX], known = distinct->rows.count;
+    struct hashed_keys keys =
+        hashed_keys__make(in->columns, in->column_count, in->row_count, hashes);
+    *count_out = 0;
+    if (!distinct->is_full) {
+        TRY(row_hash__find_or_add(&distinct->hash, &distinct->rows, &keys, numbers, rows));
+        *count_out = distinct->rows.count - known;
+        distinct->is_full = spill__is_due(distinct->node.ex, distinct->rows.accounted);
+        return STATUS_OK;
+    }
+    unsigned off_count = 0;
+    row_hash__find(&distinct->hash, &distinct->rows, &keys, numbers);
     for (unsigned i = 0; i < in->row_count; i++) {
-        bool added;
-        uint32_t number;
-        if (distinct->is_full) {
-            number = row_set__find(&distinct->rows, &distinct->hash, in->columns, columns, i,
-                                   hashes[i]);
-            if (number == ROW_NONE) {
-                off[off_count++] = (uint16_t)i;
-            }
-            continue;
-        }
-        TRY(row_set__find_or_add(&distinct->rows, &distinct->hash, in->columns, columns, i,
-                                 hashes[i], &number, &added));
-        if (added) {
-            rows[count++] = (uint16_t)i;
+        if (numbers[i] == ROW_NONE) {
+            off[off_count++] = (uint16_t)i;
         }
     }
-    *count_out = count;
-    distinct->is_full =
-        distinct->is_full || spill__is_due(distinct->node.ex, distinct->rows.accounted);
     return off_count == 0
                ? STATUS_OK
                : row_split__add(&distinct->split, 0, in->columns, hashes, off, off_count);

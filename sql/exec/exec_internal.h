@@ -12,6 +12,7 @@
 #include "base/memory.h"
 #include "base/thread.h"
 #include "base/wait.h"
+#include "base/word_sort.h"
 #include "sql/exec/exec.h"
 #include "sql/func/value_text.h"
 #include "sql/plan/plan_internal.h"
@@ -140,6 +141,8 @@ struct vector vector__borrow(const struct type *type, struct value *value);
 void batch__gather(struct batch *out, const struct batch *in, const uint16_t *rows,
                    unsigned count, const uint16_t *slots, unsigned slot_count,
                    struct arena *arena);
+/* Copies the bytes that rows from `first` on borrow into `arena`; gives their number. */
+size_t batch__own_bytes(struct batch *batch, unsigned first, struct arena *arena);
 /* Integers of any width as int8. */
 void vector__widen(struct vector *vector, unsigned count, struct arena *arena);
 void vector__hash_all(const struct vector *vectors, unsigned column_count, unsigned row_count,
@@ -253,7 +256,7 @@ bool rows__equal(const struct rows *rows, uint32_t number, unsigned first_column
 int rows__compare_columns(const struct rows_column *x, uint32_t a, const struct rows_column *y,
                           uint32_t b);
 
-/* From hash to row numbers. */
+/* ---- row_hash.c: from the hash of a key to the kept rows that have the key ---- */
 struct row_hash {
     uint32_t *heads, *next;
     uint64_t *hashes;
@@ -263,38 +266,38 @@ void row_hash__reset(struct row_hash *hash);
 void row_hash__deinit(struct row_hash *hash);
 /* The row number is the count so far. false: no memory. */
 MUST_CHECK bool row_hash__add(struct row_hash *hash, uint64_t value);
-static inline uint32_t
-row_hash__first(const struct row_hash *hash, uint64_t value)
-{
-    return hash->head_count == 0 ? ROW_NONE : hash->heads[value & (hash->head_count - 1)];
-}
-/* Finds the row or adds it; *added_out tells. */
-MUST_CHECK enum status row_set__find_or_add(struct rows *rows, struct row_hash *hash,
-                                            const struct vector *vectors, unsigned column_count,
-                                            unsigned row, uint64_t value, uint32_t *number_out,
-                                            bool *added_out);
-/* ROW_NONE: it is not there. */
-uint32_t row_set__find(const struct rows *rows, const struct row_hash *hash,
-                       const struct vector *vectors, unsigned column_count, unsigned row,
-                       uint64_t value);
+/* The keys of a batch, with their hashes by vector__hash_all(). NULL equals NULL. */
+struct hashed_keys {
+    const struct vector *columns;
+    unsigned column_count, row_count;
+    const uint64_t *hashes;
+    unsigned first_column; /* where the kept rows have their key */
+};
+/* For each key the newest row that has it, or ROW_NONE. */
+void row_hash__find(const struct row_hash *hash, const struct rows *rows,
+                    const struct hashed_keys *keys, uint32_t *numbers_out);
+/* The next older row that has key `key_no` as row `number` does, or ROW_NONE. */
+uint32_t row_hash__find_next(const struct row_hash *hash, const struct rows *rows,
+                             const struct hashed_keys *keys, unsigned key_no, uint32_t number);
+/* For rows that consist of their key: as row_hash__find(), but a key that is missing becomes the
+ * next row. `added_out` (may be NULL) lists these keys; rows->count tells how many they are. */
+MUST_CHECK enum status row_hash__find_or_add(struct row_hash *hash, struct rows *rows,
+                                             const struct hashed_keys *keys,
+                                             uint32_t *numbers_out, uint16_t *added_out);
+/* Computes `hashes`, which has room for `row_count`. */
+struct hashed_keys hashed_keys__make(const struct vector *columns, unsigned column_count,
+                                     unsigned row_count, uint64_t *hashes);
 
 /* ---- row_order.c: kept rows in the order of some of their columns ---- */
 struct row_order_key {
     unsigned column; /* of the rows */
     bool descending, nulls_first;
 };
-struct row_order_item {
-    uint64_t word; /* of the first key; row_order.c */
-    uint32_t row;
-    bool exact; /* equal words are equal first keys */
-};
 struct row_order {
     struct rows *rows;
     unsigned key_count;
     const struct row_order_key *keys;
-    struct row_order_item *items; /* by place in the order */
-    uint32_t comparisons;
-    bool cancelled; /* while sorting: the order does not matter any more */
+    struct sort_item *items; /* by place in the order */
 };
 /* Holds until the rows change; rows that are equal stay as they came. 53200, 57014. */
 MUST_CHECK enum status row_order__sort(struct row_order *order);
@@ -304,8 +307,8 @@ uint32_t row_order__row(const struct row_order *order, uint32_t place);
 int row_order__compare_key(const struct row_order_key *key, const struct rows *x, uint32_t a,
                            const struct rows *y, uint32_t b);
 /* Rows that are in order already; `items` has room for them. */
-void row_order__note(struct row_order *order, struct row_order_item *items);
-/* Places of two orders by the same keys. */
+void row_order__note(struct row_order *order, struct sort_item *items);
+/* Places of two orders by the same keys, both made by row_order__note(). */
 int row_order__compare_places(const struct row_order *x, uint32_t x_place,
                               const struct row_order *y, uint32_t y_place);
 /* Columns of the rows at places first .. first + count. */

@@ -29,8 +29,7 @@ struct hash_join_node {
     bool has_left;       /* input.left is in hand */
     struct batch *pairs; /* left's columns, then right's; what is given out, but for tests */
     unsigned left_row;
-    uint32_t chain; /* where the search for left_row goes on */
-    bool row_begun;
+    uint32_t partners[BATCH_ROWS_MAX]; /* by left row: the right row of its next pair */
     bool left_matched[BATCH_ROWS_MAX];
     uint16_t pair_left[BATCH_ROWS_MAX];
     uint32_t pair_right[BATCH_ROWS_MAX];
@@ -159,52 +158,55 @@ build(struct hash_join_node *join, bool *split_out)
     return join_input__begin_round(&join->input, full);
 }
 
-static bool
-key_is_null(const struct hash_join_node *join, unsigned row)
+static struct hashed_keys
+left_keys(const struct hash_join_node *join)
 {
-    for (unsigned i = 0; i < join->node.plan->join.key_count; i++) {
-        if (vector_is_null(&join->input.left.keys[i], row)) {
-            return true;
+    const struct join_batch *left = &join->input.left;
+    return (struct hashed_keys){.columns = left->keys,
+                                .column_count = join->node.plan->join.key_count,
+                                .row_count = left->row_count,
+                                .hashes = left->hashes,
+                                .first_column = join->kept_count};
+}
+
+/* The first partner of each left row. A key with a NULL has none. */
+static void
+find_partners(struct hash_join_node *join)
+{
+    struct hashed_keys keys = left_keys(join);
+    row_hash__find(&join->hash, &join->rows, &keys, join->partners);
+    for (unsigned c = 0; c < keys.column_count; c++) {
+        for (unsigned i = 0; keys.columns[c].nulls != NULL && i < keys.row_count; i++) {
+            if (vector_is_null(&keys.columns[c], i)) {
+                join->partners[i] = ROW_NONE;
+            }
         }
     }
-    return false;
 }
 
 /* Pairs with equal keys, as many as fit into a batch. A test needs one good pair for a row. */
 static unsigned
 collect_pairs(struct hash_join_node *join)
 {
-    const struct plan_node *plan = join->node.plan;
-    unsigned key_count = plan->join.key_count, count = 0;
-    bool first_only = is_test(join) && plan->join.on == NULL;
-    while (join->left_row < join->input.left.row_count) {
-        unsigned row = join->left_row;
-        uint64_t hash = join->input.left.hashes[row];
-        if (!join->row_begun) {
-            join->row_begun = true;
-            join->chain =
-                key_is_null(join, row) ? ROW_NONE : row_hash__first(&join->hash, hash);
-        } else if (is_test(join) && join->left_matched[row]) {
-            join->chain = ROW_NONE;
+    struct hashed_keys keys = left_keys(join);
+    bool tests = is_test(join), first_only = tests && join->node.plan->join.on == NULL;
+    unsigned count = 0, row = join->left_row;
+    while (row < keys.row_count) {
+        uint32_t partner = join->partners[row];
+        if (partner == ROW_NONE || (tests && join->left_matched[row])) {
+            row++;
+            continue;
         }
-        for (; join->chain != ROW_NONE; join->chain = join->hash.next[join->chain]) {
-            if (join->hash.hashes[join->chain] != hash ||
-                !rows__equal(&join->rows, join->chain, join->kept_count, join->input.left.keys,
-                             key_count, row)) {
-                continue;
-            }
-            if (count == BATCH_ROWS_MAX) {
-                return count;
-            }
-            join->pair_left[count] = (uint16_t)row;
-            join->pair_right[count++] = join->chain;
-            if (first_only) {
-                break;
-            }
+        if (count == BATCH_ROWS_MAX) {
+            break;
         }
-        join->left_row++;
-        join->row_begun = false;
+        join->pair_left[count] = (uint16_t)row;
+        join->pair_right[count++] = partner;
+        join->partners[row] =
+            first_only ? ROW_NONE
+                       : row_hash__find_next(&join->hash, &join->rows, &keys, row, partner);
     }
+    join->left_row = row;
     return count;
 }
 
@@ -303,7 +305,7 @@ static void
 begin_left(struct hash_join_node *join)
 {
     join->left_row = 0;
-    join->row_begun = false;
+    find_partners(join);
     join_input__load_matches(&join->input, join->left_matched);
 }
 

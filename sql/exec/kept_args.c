@@ -75,13 +75,9 @@ kept_args__add(struct kept_args *kept, const uint32_t *groups, const struct vect
         return row_sorter__add(&kept->sorter, columns, count);
     }
     uint64_t *hashes = arena_alloc(arena, count * sizeof(*hashes));
-    vector__hash_all(columns, column_count, count, hashes);
-    for (unsigned i = 0; i < count; i++) {
-        uint32_t number;
-        bool added;
-        TRY(row_set__find_or_add(&kept->sorter.rows, &kept->hash, columns, column_count, i,
-                                 hashes[i], &number, &added));
-    }
+    uint32_t numbers[BATCH_ROWS_MAX];
+    struct hashed_keys keys = hashed_keys__make(columns, column_count, count, hashes);
+    TRY(row_hash__find_or_add(&kept->hash, &kept->sorter.rows, &keys, numbers, NULL));
     if (spill__is_due(kept->sorter.ex, kept->sorter.rows.accounted)) {
         TRY(row_sorter__spill(&kept->sorter));
         row_hash__reset(&kept->hash);

@@ -71,17 +71,11 @@ leave_new(struct recursive_node *recursive, struct batch **batch)
     uint64_t hashes[BATCH_ROWS_MAX];
     uint16_t rows[BATCH_ROWS_MAX];
     struct batch *in = *batch;
-    unsigned count = 0;
-    vector__hash_all(in->columns, in->column_count, in->row_count, hashes);
-    for (unsigned i = 0; i < in->row_count; i++) {
-        uint32_t number;
-        bool added;
-        TRY(row_set__find_or_add(&recursive->seen, &recursive->hash, in->columns,
-                                 in->column_count, i, hashes[i], &number, &added));
-        if (added) {
-            rows[count++] = (uint16_t)i;
-        }
-    }
+    uint32_t numbers[BATCH_ROWS_MAX], known = recursive->seen.count;
+    struct hashed_keys keys =
+        hashed_keys__make(in->columns, in->column_count, in->row_count, hashes);
+    TRY(row_hash__find_or_add(&recursive->hash, &recursive->seen, &keys, numbers, rows));
+    unsigned count = recursive->seen.count - known;
     struct node *node = &recursive->node;
     scratch__reset(&node->scratch);
     batch__gather(&node->out, in, rows, count, NULL, 0, &node->scratch.arena);

@@ -10,7 +10,7 @@
 struct merge_input {
     struct run_reader reader;
     struct row_order order; /* of the block in hand */
-    struct row_order_item items[BATCH_ROWS_MAX];
+    struct sort_item items[BATCH_ROWS_MAX];
     uint32_t at;
     unsigned no;
 };
@@ -29,7 +29,7 @@ struct row_merge {
     /* DISTINCT: the row given last, as a block of one */
     struct rows last;
     struct row_order last_order;
-    struct row_order_item last_item;
+    struct sort_item last_item;
 };
 
 void

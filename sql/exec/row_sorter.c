@@ -103,7 +103,7 @@ row_sorter__add(struct row_sorter *sorter, const struct vector *columns, unsigne
         sorter->rows.count >= sorter->bound * 2 + 4 * (uint64_t)BATCH_ROWS_MAX) {
         TRY(cut_to_bound(sorter));
     }
-    size_t order_bytes = sorter->rows.count * sizeof(struct row_order_item);
+    size_t order_bytes = sorter->rows.count * sizeof(struct sort_item);
     return spill__is_due(sorter->ex, sorter->rows.accounted + order_bytes)
                ? row_sorter__spill(sorter)
                : STATUS_OK;

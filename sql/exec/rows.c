@@ -1,5 +1,5 @@
-/* rows.c: rows kept in memory, by column, and a hash over them. The query's memory is counted
- * here (53200 beyond it).
+/* rows.c: rows kept in memory, by column. The query's memory is counted here
+ * (53200 beyond it).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/exec_internal.h"
 
@@ -400,98 +400,4 @@ rows__compare_columns(const struct rows_column *x, uint32_t a, const struct rows
     vector_get(&x_stored, a, &x_value);
     vector_get(&y_stored, b, &y_value);
     return value_compare(x->type, &x_value, &y_value);
-}
-
-/* ---- hash ---- */
-
-void
-row_hash__reset(struct row_hash *hash)
-{
-    hash->count = 0;
-    if (hash->capacity > BATCH_ROWS_MAX) { /* as rows__reset(): it would count as memory used */
-        row_hash__deinit(hash);
-    } else if (hash->head_count > 0) {
-        memset(hash->heads, 0xff, sizeof(*hash->heads) * hash->head_count);
-    }
-}
-
-void
-row_hash__deinit(struct row_hash *hash)
-{
-    memory_free(hash->heads);
-    memory_free(hash->next);
-    memory_free(hash->hashes);
-    *hash = (struct row_hash){0};
-}
-
-static void
-link_row(struct row_hash *hash, uint32_t number)
-{
-    uint32_t *head = &hash->heads[hash->hashes[number] & (hash->head_count - 1)];
-    hash->next[number] = *head;
-    *head = number;
-}
-
-static bool
-grow_hash(struct row_hash *hash)
-{
-    uint32_t capacity = MAX(hash->capacity * 2, ROWS_CAPACITY_MIN);
-    uint32_t head_count = capacity * 2; /* a power of two */
-    uint32_t *next = memory_resize(hash->next, sizeof(*next) * capacity);
-    hash->next = next != NULL ? next : hash->next;
-    uint64_t *hashes = memory_resize(hash->hashes, sizeof(*hashes) * capacity);
-    hash->hashes = hashes != NULL ? hashes : hash->hashes;
-    uint32_t *heads = memory_resize(hash->heads, sizeof(*heads) * head_count);
-    hash->heads = heads != NULL ? heads : hash->heads;
-    if (next == NULL || hashes == NULL || heads == NULL) {
-        return false;
-    }
-    hash->capacity = capacity;
-    hash->head_count = head_count;
-    memset(hash->heads, 0xff, sizeof(*hash->heads) * hash->head_count);
-    for (uint32_t i = 0; i < hash->count; i++) {
-        link_row(hash, i);
-    }
-    return true;
-}
-
-bool
-row_hash__add(struct row_hash *hash, uint64_t value)
-{
-    if (hash->count == hash->capacity && !grow_hash(hash)) {
-        return false;
-    }
-    hash->hashes[hash->count] = value;
-    link_row(hash, hash->count++);
-    return true;
-}
-
-uint32_t
-row_set__find(const struct rows *rows, const struct row_hash *hash,
-              const struct vector *vectors, unsigned column_count, unsigned row, uint64_t value)
-{
-    uint32_t number = row_hash__first(hash, value);
-    while (number != ROW_NONE && (hash->hashes[number] != value ||
-                                  !rows__equal(rows, number, 0, vectors, column_count, row))) {
-        number = hash->next[number];
-    }
-    return number;
-}
-
-enum status
-row_set__find_or_add(struct rows *rows, struct row_hash *hash, const struct vector *vectors,
-                     unsigned column_count, unsigned row, uint64_t value, uint32_t *number_out,
-                     bool *added_out)
-{
-    *number_out = row_set__find(rows, hash, vectors, column_count, row, value);
-    *added_out = *number_out == ROW_NONE;
-    if (*added_out) {
-        *number_out = rows->count;
-        rows->hash = hash;
-        TRY(rows__append_row(rows, vectors, row));
-        if (!row_hash__add(hash, value)) {
-            return sql_out_of_memory(rows->ex->cx);
-        }
-    }
-    return STATUS_OK;
 }

@@ -4,14 +4,12 @@
 #include "sql/exec/scan.h"
 #include "sql/catalog/temporary.h"
 
-#define TUPLE_HEADER_BYTES 4U
-#define PAGE_ROWS_MAX 512U
+#define COPIED_BYTES_MAX ((size_t)64 << 10) /* of a batch that is made of several pages */
 
 void
 decoder__init(struct decoder *decoder, const struct plan_node *plan, struct arena *arena)
 {
     const struct table_def *table = plan->scan.table;
-    decoder->fixed_only = true;
     decoder->source = table->id;
     decoder->row_slot = decoder->tuple_slot = -1;
     for (unsigned i = 0; i < plan->column_count; i++) {
@@ -20,7 +18,6 @@ decoder__init(struct decoder *decoder, const struct plan_node *plan, struct aren
             decoder->row_slot = (int)i;
         } else if (column_no == COLUMN_NO_TUPLE) {
             decoder->tuple_slot = (int)i;
-            decoder->fixed_only = false;
         } else {
             decoder->count = MAX(decoder->count, column_no + 1);
         }
@@ -40,20 +37,7 @@ decoder__init(struct decoder *decoder, const struct plan_node *plan, struct aren
         step->slot = (int)i;
         step->late = plan->scan.columns[i].late;
         ASSERT(step->size == 0 ? size == sizeof(struct slice) : size == step->size);
-        decoder->fixed_only = decoder->fixed_only && step->size != 0;
     }
-}
-
-static inline uint64_t
-next_varint(const uint8_t **at)
-{
-    const uint8_t *next = *at;
-    uint64_t value = *next & 0x7fU;
-    for (unsigned shift = 7; (*next++ & 0x80U) != 0; shift += 7) {
-        value |= (uint64_t)(*next & 0x7fU) << shift;
-    }
-    *at = next;
-    return value;
 }
 
 static inline void
@@ -109,7 +93,7 @@ decode_columns(struct decoder *decoder, struct slice tuple, unsigned row, unsign
             continue;
         }
         const uint8_t *start = next;
-        uint64_t head = next_varint(&next);
+        uint64_t head = tuple_next_varint(&next);
         size_t size = (size_t)(head >> 1);
         if (UNLIKELY((head & 1) != 0)) {
             size = (size_t)(head >> 3);
@@ -150,7 +134,9 @@ unsigned
 decoder__add(struct decoder *decoder, const struct row_view *views, unsigned count,
              unsigned first, unsigned capacity, struct vector *columns, struct arena *arena)
 {
-    for (unsigned i = 0; i < count; i++) {
+    bool done = count > 1 &&
+                decoder__add_by_column(decoder, views, count, first, capacity, columns, arena);
+    for (unsigned i = 0; !done && i < count; i++) {
         decode_columns(decoder, views[i].tuple, first + i, capacity, columns, arena);
         if (UNLIKELY(decoder->cell_bytes > LONG_BYTES_MAX)) {
             count = i + 1;
@@ -258,19 +244,19 @@ open_copy(struct seq_scan_node *scan)
     return STATUS_OK;
 }
 
-/* One page borrows its bytes; columns of fixed size are copied, so that several pages make one
- * batch. */
+/* The rows of the last page borrow their bytes from it; those of the pages before are copied.
+ * Whole tuples and long values are not: a page with such ends the batch. */
 static enum status
 seq_scan_fill(struct seq_scan_node *scan)
 {
     struct node *node = &scan->node;
     struct arena *arena = &node->scratch.arena;
     struct batch *out = &node->out;
-    unsigned capacity = scan->decoder.fixed_only ? BATCH_ROWS_MAX : PAGE_ROWS_MAX;
-    unsigned target = scan->decoder.fixed_only ? scan->target : 1;
+    const unsigned capacity = scan->target == 1 ? PAGE_ROWS_MAX : BATCH_ROWS_MAX;
+    size_t copied_bytes = 0;
     out->row_count = 0;
     decoder__begin(&scan->decoder, node->plan, capacity, out->columns, arena);
-    while (out->row_count < target && out->row_count + PAGE_ROWS_MAX <= capacity) {
+    for (;;) {
         if (scan->next_view == scan->view_count) {
             scan->next_view = 0;
             TRY(table_scan_next(scan->scan, scan->views, PAGE_ROWS_MAX, &scan->view_count,
@@ -283,13 +269,19 @@ seq_scan_fill(struct seq_scan_node *scan)
             }
             continue;
         }
-        unsigned count = decoder__add(&scan->decoder, scan->views + scan->next_view,
-                                      scan->view_count - scan->next_view, out->row_count,
-                                      capacity, out->columns, arena);
+        unsigned first = out->row_count,
+                 count = MIN(scan->view_count - scan->next_view, capacity - first);
+        count = decoder__add(&scan->decoder, scan->views + scan->next_view, count, first,
+                             capacity, out->columns, arena);
         scan->next_view += count;
         out->row_count += count;
+        if (out->row_count >= scan->target || scan->decoder.cell_count > 0 ||
+            copied_bytes >= COPIED_BYTES_MAX) {
+            break;
+        }
+        copied_bytes += batch__own_bytes(out, first, arena);
     }
-    if (node->bound == ROWS_UNBOUNDED) {
+    if (node->bound == ROWS_UNBOUNDED && scan->decoder.tuple_slot < 0) {
         scan->target = MIN(scan->target * 8, (unsigned)BATCH_ROWS_MAX);
     }
     return STATUS_OK;

@@ -5,6 +5,8 @@
 
 #include "sql/exec/exec_internal.h"
 
+#define PAGE_ROWS_MAX 512U /* that a scan takes from a page at a time */
+
 struct decode_step {
     int slot;      /* -1: stepped over */
     unsigned size; /* 0: varying */
@@ -23,7 +25,6 @@ struct decoder {
     struct decode_step *steps;
     int row_slot, tuple_slot; /* -1: not wanted */
     struct object_id source;  /* whose rows they are: the table's, or a session's copy of it */
-    bool fixed_only;          /* nothing is borrowed from the page */
     /* of the batch in hand; in its arena */
     struct long_cell *cells;
     unsigned cell_count, cell_capacity;
@@ -44,6 +45,11 @@ MUST_CHECK enum status scan__filter_batch(struct node *node, bool *any_out);
  * reads for all rows, the others for rows that it leaves. */
 MUST_CHECK enum status decoder__filter(struct decoder *decoder, struct node *node,
                                        bool *any_out);
+/* scan_columns.c: the columns of decoder__add(), one at a time for all rows. False, with nothing
+ * done: the rows are not alike enough for that. */
+bool decoder__add_by_column(const struct decoder *decoder, const struct row_view *views,
+                            unsigned count, unsigned first, unsigned capacity,
+                            struct vector *columns, struct arena *arena);
 /* long_cells.c */
 void decoder__note_long(struct decoder *decoder, const struct long_cell *cell,
                         struct arena *arena);

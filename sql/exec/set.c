@@ -98,22 +98,18 @@ make_room_for_counts(struct set_node *set)
     return STATUS_OK;
 }
 
-/* ROW_NONE: it is not there, and not to be added. */
+/* ROW_NONE: the row is not there, and is not to be added. */
 static enum status
-find_row(struct set_node *set, const struct batch *in, unsigned row, uint64_t hash,
-         unsigned side, uint32_t *number_out)
+find_rows(struct set_node *set, const struct hashed_keys *keys, unsigned side,
+          uint32_t *numbers_out)
 {
-    bool added;
     if (side == 1 || set->is_full) {
-        *number_out =
-            row_set__find(&set->rows, &set->hash, in->columns, in->column_count, row, hash);
+        row_hash__find(&set->hash, &set->rows, keys, numbers_out);
         return STATUS_OK;
     }
-    TRY(row_set__find_or_add(&set->rows, &set->hash, in->columns, in->column_count, row, hash,
-                             number_out, &added));
-    if (added) {
-        set->counts[*number_out] = (struct side_counts){0};
-    }
+    uint32_t known = set->rows.count;
+    TRY(row_hash__find_or_add(&set->hash, &set->rows, keys, numbers_out, NULL));
+    memset(set->counts + known, 0, (set->rows.count - known) * sizeof(*set->counts));
     return STATUS_OK;
 }
 
@@ -125,12 +121,13 @@ count_rows(struct set_node *set, const struct batch *in, unsigned side)
     unsigned off_count = 0;
     TRY(txn_check(set->node.ex->cx->txn, set->node.ex->cx->diag));
     TRY(make_room_for_counts(set));
-    vector__hash_all(in->columns, in->column_count, in->row_count, hashes);
+    uint32_t numbers[BATCH_ROWS_MAX];
+    struct hashed_keys keys =
+        hashed_keys__make(in->columns, in->column_count, in->row_count, hashes);
+    TRY(find_rows(set, &keys, side, numbers));
     for (unsigned i = 0; i < in->row_count; i++) {
-        uint32_t number;
-        TRY(find_row(set, in, i, hashes[i], side, &number));
-        if (number != ROW_NONE) {
-            set->counts[number].of[side]++;
+        if (numbers[i] != ROW_NONE) {
+            set->counts[numbers[i]].of[side]++;
         } else if (set->is_full) { /* else the left side does not have it at all */
             off[off_count++] = (uint16_t)i;
         }

@@ -212,17 +212,12 @@ keep_column(struct execution *ex, const struct px *px, struct subplan_state *sta
         if (type == TYPE_INT8) {
             vector__widen(&column, batch->row_count, &state->root->scratch.arena);
         }
-        vector__hash_all(&column, 1, batch->row_count, hashes);
         for (unsigned i = 0; i < batch->row_count; i++) {
-            uint32_t number;
-            bool added;
-            if (vector_is_null(&column, i)) {
-                state->has_null = true;
-                continue;
-            }
-            TRY(row_set__find_or_add(&state->rows, &state->hash, &column, 1, i, hashes[i],
-                                     &number, &added));
+            state->has_null |= vector_is_null(&column, i);
         }
+        uint32_t numbers[BATCH_ROWS_MAX];
+        struct hashed_keys keys = hashed_keys__make(&column, 1, batch->row_count, hashes);
+        TRY(row_hash__find_or_add(&state->hash, &state->rows, &keys, numbers, NULL));
     }
     state->ran = true;
     return STATUS_OK;
@@ -241,13 +236,14 @@ eval_in_hashed(struct execution *ex, const struct px *px, struct subplan_state *
     if (type_is_integer(left.type)) {
         vector__widen(&left, in->row_count, arena);
     }
-    vector__hash_all(&left, 1, in->row_count, hashes);
+    uint32_t numbers[BATCH_ROWS_MAX];
+    struct hashed_keys keys = hashed_keys__make(&left, 1, in->row_count, hashes);
+    row_hash__find(&state->hash, &state->rows, &keys, numbers);
     vector_init(out, TYPE_BOOL, in->row_count, arena);
     for (unsigned i = 0; i < in->row_count; i++) {
         struct value value = {.b = px->negated};
         bool is_null = vector_is_null(&left, i);
-        if (!is_null &&
-            row_set__find(&state->rows, &state->hash, &left, 1, i, hashes[i]) != ROW_NONE) {
+        if (!is_null && numbers[i] != ROW_NONE) {
             value.b = !px->negated;
         } else {
             value.is_null = state->has_null || (is_null && state->has_rows);

@@ -196,6 +196,35 @@ batch__gather(struct batch *out, const struct batch *in, const uint16_t *rows, u
     }
 }
 
+static size_t
+own_bytes(struct slice *values, unsigned count, struct arena *arena)
+{
+    size_t total = 0;
+    for (unsigned i = 0; i < count; i++) {
+        total += values[i].size & ~SLICE_LATE;
+    }
+    uint8_t *to = arena_alloc(arena, total);
+    for (unsigned i = 0; i < count; i++) {
+        size_t size = values[i].size & ~SLICE_LATE;
+        values[i].data = size == 0 ? to : memcpy(to, values[i].data, size);
+        to += size;
+    }
+    return total;
+}
+
+size_t
+batch__own_bytes(struct batch *batch, unsigned first, struct arena *arena)
+{
+    size_t total = 0;
+    for (unsigned c = 0; c < batch->column_count; c++) {
+        if (batch->columns[c].type->physical == PHYSICAL_BYTES) {
+            total += own_bytes((struct slice *)batch->columns[c].data + first,
+                               batch->row_count - first, arena);
+        }
+    }
+    return total;
+}
+
 void
 vector__widen(struct vector *vector, unsigned count, struct arena *arena)
 {
@@ -213,8 +242,9 @@ vector__widen(struct vector *vector, unsigned count, struct arena *arena)
 
 #define NULL_HASH UINT64_C(0x9e3779b97f4a7c15)
 
-static uint64_t
-hash_at(const struct vector *vector, unsigned row, unsigned size, bool generic)
+/* A word that equal values share; it is mixed afterwards. */
+static inline uint64_t
+word_at(const struct vector *vector, unsigned row, unsigned size, bool generic)
 {
     if (vector_is_null(vector, row)) {
         return NULL_HASH;
@@ -226,13 +256,13 @@ hash_at(const struct vector *vector, unsigned row, unsigned size, bool generic)
     }
     switch (size) {
     case 1:
-        return hash_word(VECTOR_AT(vector, uint8_t, row));
+        return VECTOR_AT(vector, uint8_t, row);
     case 2:
-        return hash_word(VECTOR_AT(vector, uint16_t, row));
+        return VECTOR_AT(vector, uint16_t, row);
     case 4:
-        return hash_word(VECTOR_AT(vector, uint32_t, row));
+        return VECTOR_AT(vector, uint32_t, row);
     case 8:
-        return hash_word(VECTOR_AT(vector, uint64_t, row));
+        return VECTOR_AT(vector, uint64_t, row);
     default:
         return hash64(VECTOR_AT(vector, struct slice, row), 0);
     }
@@ -247,9 +277,10 @@ vector__hash_all(const struct vector *vectors, unsigned column_count, unsigned r
         unsigned size = size_of(vectors[c].type);
         bool generic =
             !type_compares_bytes(vectors[c].type) || vectors[c].type->physical == PHYSICAL_WIDE;
+        const struct vector vector =
+            vectors[c]; /* a copy, which the stores below cannot change */
         for (unsigned i = 0; i < row_count; i++) {
-            uint64_t hash = hash_at(&vectors[c], i, size, generic);
-            hashes_out[i] = hash_word(hashes_out[i] * 31 + hash);
+            hashes_out[i] = hash_word(hashes_out[i] + word_at(&vector, i, size, generic));
         }
     }
 }

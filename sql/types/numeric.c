@@ -223,6 +223,40 @@ numeric_hash_bytes(struct slice bytes)
     return hash64(slice_make(bytes.data + 3, bytes.size - 3), bytes.data[0]);
 }
 
+/* Seven bits of weight, 54 bits of the first four digits, and a last bit that says whether
+ * anything was left out. Infinity and NaN lie above all of these. */
+static uint64_t
+abbreviated_magnitude(struct slice bytes)
+{
+    const uint64_t beyond = UINT64_C(1) << 62;
+    int weight = (int16_t)get_u16(bytes.data + 3), count = get_u16(bytes.data + 5);
+    if (bytes.data[0] >= NUMERIC_NAN) {
+        return beyond + (bytes.data[0] == NUMERIC_NAN ? 4 : 2);
+    }
+    if (count == 0) {
+        return 0;
+    }
+    if (weight < -63 || weight > 63) {
+        return weight < 0 ? 1 : beyond + 1;
+    }
+    uint64_t digits = 0;
+    for (int i = 0; i < 4; i++) {
+        digits = digits * NUMERIC_BASE +
+                 (i < count ? get_u16(bytes.data + HEADER_BYTES + 2 * i) : 0U);
+    }
+    return (uint64_t)(weight + 64) << 55 | digits << 1 | (count > 4);
+}
+
+bool
+numeric_abbreviate(struct slice bytes, uint64_t *word_out)
+{
+    ASSERT(bytes.size >= HEADER_BYTES);
+    uint64_t zero = UINT64_C(1) << 63, magnitude = abbreviated_magnitude(bytes);
+    bool negative = bytes.data[0] == NUMERIC_MINUS || bytes.data[0] == NUMERIC_MINUS_INFINITY;
+    *word_out = negative ? zero - magnitude : zero + magnitude;
+    return magnitude % 2 == 0;
+}
+
 /* ---- addition ---- */
 
 /* The digit of weight `weight`, 0 outside. */

@@ -64,6 +64,7 @@ double numeric_to_double(const struct numeric *n);
 int numeric_compare(const struct numeric *a, const struct numeric *b);
 int numeric_compare_bytes(struct slice a, struct slice b); /* stored forms, no copy */
 uint64_t numeric_hash_bytes(struct slice bytes);
+bool numeric_abbreviate(struct slice bytes, uint64_t *word_out); /* see struct type_ops */
 
 void numeric_add(const struct numeric *a, const struct numeric *b, struct arena *arena,
                  struct numeric *out);

@@ -104,6 +104,9 @@ struct type_ops {
     /* ORDER_OWN only: below, equal to or above 0; equal values have equal hashes. */
     int (*compare)(const struct type *type, const struct value *a, const struct value *b);
     uint64_t (*hash)(const struct type *type, const struct value *value);
+    /* ORDER_OWN only, may be NULL: a word to sort by. A lower word means a lower value. True:
+     * all values with this word are equal. */
+    bool (*abbreviate)(const struct value *value, uint64_t *word_out);
     /* Type modifiers, as in numeric(10,2). NULL: the type takes none.
      * read_typmod: what stands in the parentheses. apply_typmod: see value_apply_typmod().
      * format: the type's name with them. */

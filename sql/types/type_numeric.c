@@ -143,6 +143,12 @@ hash(const struct type *type, const struct value *value)
     return numeric_hash_bytes(value->bytes);
 }
 
+static bool
+abbreviate(const struct value *value, uint64_t *word_out)
+{
+    return numeric_abbreviate(value->bytes, word_out);
+}
+
 static enum status
 read_typmod(const int32_t *modifiers, unsigned count, int32_t *typmod_out, struct diag *diag)
 {
@@ -194,6 +200,7 @@ const struct type_ops type_numeric_ops = {.read = numeric_read,
                                           .send = numeric_send,
                                           .compare = compare,
                                           .hash = hash,
+                                          .abbreviate = abbreviate,
                                           .read_typmod = read_typmod,
                                           .apply_typmod = apply_typmod,
                                           .format = format};

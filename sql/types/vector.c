@@ -30,12 +30,6 @@ vector_set_constant(struct vector *vector, const struct type *type, const struct
     vector_set(vector, 0, value);
 }
 
-bool
-vector_is_null(const struct vector *vector, unsigned row)
-{
-    return vector->nulls != NULL && vector->nulls[vector->is_constant ? 0 : row];
-}
-
 void
 vector_get(const struct vector *vector, unsigned row, struct value *value_out)
 {

@@ -28,7 +28,11 @@ void vector_init(struct vector *vector, const struct type *type, unsigned count,
 bool *vector_nulls(struct vector *vector, unsigned count, struct arena *arena);
 void vector_set_constant(struct vector *vector, const struct type *type,
                          const struct value *value, struct arena *arena);
-bool vector_is_null(const struct vector *vector, unsigned row);
+static inline bool
+vector_is_null(const struct vector *vector, unsigned row)
+{
+    return vector->nulls != NULL && vector->nulls[vector->is_constant ? 0 : row];
+}
 void vector_get(const struct vector *vector, unsigned row, struct value *value_out);
 void vector_set(struct vector *vector, unsigned row, const struct value *value);
 /* Keeps the rows listed, in place. */

@@ -7,16 +7,13 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/word_sort.h"
 #include "storage/btree/btree_page.h"
-
-struct key_item {
-    uint64_t window; /* eight bytes of the key, once the list is sorted by them */
-    size_t at;       /* in key_list.bytes */
-};
 
 struct key_list {
     struct buf bytes; /* of each entry: row u64, size of the key and has_null u32, the key */
-    struct key_item *items;
+    struct sort_item *items; /* the payload is the entry's place in `bytes` */
+    size_t common_size;      /* of the beginning that all keys share */
     size_t count, capacity, longest_key;
     bool unordered; /* some entry came behind a greater one */
 };

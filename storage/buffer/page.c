@@ -307,6 +307,13 @@ pin_slowly(struct pages *pages, uint64_t key, unsigned flags, struct page **page
     }
 }
 
+const uint8_t *
+page_address_hint(struct pages *pages, struct space_id space, struct page_no no)
+{
+    const struct page *page = pool_peek(&pages->pool, pool_key(space.v, no.v));
+    return page == NULL ? NULL : page->data;
+}
+
 static void
 count_hit(struct pool *pool)
 {

@@ -2,6 +2,7 @@
 #include "storage/buffer/pool.h"
 #include "base/errors.h"
 #include "base/hash.h"
+#include "base/memory.h"
 #include "base/thread.h"
 
 #include <stdlib.h>
@@ -33,6 +34,7 @@ allocate(struct pool *pool, uint32_t frame_count, uint32_t bucket_count)
         return false;
     }
     pool->memory = memory;
+    memory_prefer_huge_pages(memory, pool->memory_bytes);
     pool->buckets = calloc(bucket_count, sizeof(*pool->buckets));
     pool->frames = aligned_alloc(64, (size_t)frame_count * sizeof(struct page));
     pool->free_list = calloc(frame_count, sizeof(*pool->free_list));
@@ -144,18 +146,25 @@ pool_unpin(struct page *page)
 }
 
 struct page *
-pool_find(struct pool *pool, uint64_t key)
+pool_peek(struct pool *pool, uint64_t key)
 {
     uint32_t at =
         atomic_load_explicit(&pool->buckets[bucket_of(pool, key)], memory_order_acquire);
     for (uint32_t steps = 0; at != 0 && steps < CHAIN_STEPS_MAX; steps++) {
         struct page *page = &pool->frames[at - 1];
         if (atomic_load_explicit(&page->key, memory_order_relaxed) == key) {
-            return pool_try_pin(page, key) ? page : NULL;
+            return page;
         }
         at = atomic_load_explicit(&page->next, memory_order_acquire);
     }
     return NULL;
+}
+
+struct page *
+pool_find(struct pool *pool, uint64_t key)
+{
+    struct page *page = pool_peek(pool, key);
+    return page != NULL && pool_try_pin(page, key) ? page : NULL;
 }
 
 static struct page *
@@ -433,9 +442,9 @@ pool_take(struct pool *pool, bool scan, uint32_t steps, struct page **dirty_out,
           unsigned dirty_max, unsigned *dirty_count_out)
 {
     *dirty_count_out = 0;
-    struct page *page = scan ? take_from_ring(pool) : NULL;
-    if (page == NULL) {
-        page = take_free(pool);
+    struct page *page = take_free(pool);
+    if (page == NULL && scan) {
+        page = take_from_ring(pool);
     }
     if (page == NULL) {
         page = sweep(pool, steps, dirty_out, dirty_max, dirty_count_out);

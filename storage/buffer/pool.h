@@ -88,6 +88,8 @@ MUST_CHECK enum status pool_init(struct pool *pool, struct pages *pages, uint32_
                                  uint32_t page_size, struct diag *diag);
 void pool_deinit(struct pool *pool);
 
+/* The frame that held `key` a moment ago, or NULL. It is not pinned. */
+struct page *pool_peek(struct pool *pool, uint64_t key);
 /* Pins the frame of `key` if it is here, without a lock; may miss one that just came. */
 struct page *pool_find(struct pool *pool, uint64_t key);
 /* The same under the chain's lock: exact. */

@@ -1,5 +1,6 @@
 /* heap_page.c: see heap_page.h. SPDX-License-Identifier: Apache-2.0 */
 #include "storage/heap/heap_page.h"
+#include "storage/heap/table.h"
 #include <assert.h>
 
 /* Page header behind the pages' own (docs/format/heap.md). */
@@ -10,6 +11,7 @@ enum {
     AT_FREE_LINES = 40,
 };
 #define LINE_BYTES 4
+#define CACHE_LINE_BYTES 64
 
 /* Version header. */
 enum {
@@ -83,6 +85,54 @@ heap_page_read(const uint8_t *page, uint32_t page_size, unsigned line,
         .tuple = slice_make(at + VERSION_HEADER_BYTES, size - VERSION_HEADER_BYTES),
     };
     return true;
+}
+
+unsigned
+heap_page_rows_max(uint32_t page_size)
+{
+    return (page_size - HEAP_LINES_AT) / VERSION_HEADER_BYTES;
+}
+
+static bool
+same_writers(const uint8_t *a, const uint8_t *b)
+{
+    return memcmp(a + V_XMIN, b + V_XMIN, V_ROW - V_XMIN) == 0 &&
+           memcmp(a + V_CMIN, b + V_CMIN, V_PREV_PAGE - V_CMIN) == 0 &&
+           a[V_FLAGS] == b[V_FLAGS];
+}
+
+/* Rows of a table are much alike, so the next page has its versions near the same offsets. */
+unsigned
+heap_page_collect(const uint8_t *page, uint32_t page_size, struct version_test test,
+                  const uint8_t *next, struct row_view *rows_out)
+{
+    unsigned line_count = heap_page_line_count(page), count = 0;
+    const uint8_t *tested = NULL;
+    bool passes = false;
+    next = next != NULL ? next : page;
+    for (unsigned line = 0; line < line_count; line++) {
+        uint32_t offset = get_u16(line_at(page, line)), size = get_u16(line_at(page, line) + 2);
+        if (offset == 0) {
+            continue;
+        }
+        ASSERT(offset + size <= page_size && size >= VERSION_HEADER_BYTES);
+        __builtin_prefetch(line_at(next, line));
+        __builtin_prefetch(next + offset);
+        __builtin_prefetch(next + offset + CACHE_LINE_BYTES);
+        const uint8_t *at = page + offset;
+        if (tested == NULL || !same_writers(tested, at)) {
+            struct version version;
+            passes = heap_page_read(page, page_size, line, &version) &&
+                     test.passes(test.arg, &version);
+            tested = at;
+        }
+        if (passes) {
+            rows_out[count++] = (struct row_view){
+                .row = {get_u64(at + V_ROW)},
+                .tuple = slice_make(at + VERSION_HEADER_BYTES, size - VERSION_HEADER_BYTES)};
+        }
+    }
+    return count;
 }
 
 static size_t

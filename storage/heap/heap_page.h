@@ -51,6 +51,18 @@ unsigned heap_page_line_count(const uint8_t *page);
 /* False: no such line, or a free one. The tuple is borrowed from the page. */
 bool heap_page_read(const uint8_t *page, uint32_t page_size, unsigned line,
                     struct version *version_out);
+/* A question about a version that depends on xmin, xmax, cmin, cmax and flags only. */
+struct version_test {
+    bool (*passes)(void *arg, const struct version *version);
+    void *arg;
+};
+/* The rows of all versions that pass, in the order of their lines; gives their number, at most
+ * heap_page_rows_max(). Neighbours that one statement wrote are tested once. `next` (may be
+ * NULL) is the page that the caller reads next; it is prefetched meanwhile. */
+struct row_view;
+unsigned heap_page_collect(const uint8_t *page, uint32_t page_size, struct version_test test,
+                           const uint8_t *next, struct row_view *rows_out);
+unsigned heap_page_rows_max(uint32_t page_size);
 /* Bytes a new tuple may have without compaction, and with it. */
 size_t heap_page_room(const uint8_t *page, uint32_t page_size);
 size_t heap_page_room_compacted(const uint8_t *page, uint32_t page_size);

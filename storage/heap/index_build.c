@@ -20,9 +20,9 @@ struct building {
     struct btree tree;
     struct key_sorter keys;
     struct buf key;        /* of the row at hand */
-    struct version *later; /* rows of the page in hand that have values elsewhere */
-    unsigned later_count;
-    uint64_t merged; /* entries that went from the sorter to the tree */
+    struct row_view *rows; /* of the page in hand */
+    bool misses_rows;      /* that the builder's snapshot sees */
+    uint64_t merged;       /* entries that went from the sorter to the tree */
 };
 
 /* Is somebody still waiting for the index? */
@@ -41,14 +41,13 @@ check_wanted(const struct index_build *build, struct diag *diag)
 }
 
 static enum status
-add_row(struct building *in, const struct version *version, struct slice tuple,
-        struct diag *diag)
+add_key(struct building *in, struct row_id row, struct slice tuple, struct diag *diag)
 {
     enum key_form form;
     TRY(key_from_tuple(&in->key, in->build->index->index_def, in->build->heap->definition,
                        tuple, &form, diag));
     if (form != KEY_ABSENT) {
-        struct btree_entry entry = {.key = buf_slice(&in->key), .row = version->row};
+        struct btree_entry entry = {.key = buf_slice(&in->key), .row = row};
         key_sorter_add(&in->keys, entry, form == KEY_HAS_NULL);
     }
     return STATUS_OK;
@@ -149,65 +148,48 @@ belongs(const struct index_build *build, const struct version *version)
                : version_live(store, version, build->own, build->own_arg);
 }
 
-/* Long values may not be read under the page's latch, and expressions take long. The tuples
- * stay where they are while the page is pinned. */
-static void
-add_later(struct building *in, const struct version *version)
+/* Under REPEATABLE READ the snapshot may show versions that others have superseded. The index
+ * would not have their keys, and this transaction would look for them in vain. */
+static bool
+admit(void *arg, const struct version *version)
 {
-    if (in->later == NULL) {
-        size_t lines_max = in->build->heap->page_size / VERSION_HEADER_BYTES;
-        in->later = malloc(lines_max * sizeof(in->later[0]));
-        ASSERT(in->later != NULL);
+    struct building *in = arg;
+    if (belongs(in->build, version)) {
+        return true;
     }
-    in->later[in->later_count++] = *version;
+    in->misses_rows |= in->build->txn != NULL && version_visible(in->build->txn, version);
+    return false;
 }
 
 static enum status
-add_those_left(struct building *in, struct diag *diag)
+add_row(struct building *in, struct row_view view, struct diag *diag)
 {
-    enum status status = STATUS_OK;
-    for (unsigned i = 0; i < in->later_count && status == STATUS_OK; i++) {
-        struct key_source source = {0};
-        struct slice tuple = in->later[i].tuple;
-        status = key_source_plain(&source, in->build->heap, in->build->index->index_def, &tuple,
-                                  diag);
-        if (status == STATUS_OK) {
-            status = add_row(in, &in->later[i], tuple, diag);
-        }
-        key_source_deinit(&source);
+    if (tuple_is_plain(view.tuple)) {
+        return add_key(in, view.row, view.tuple, diag);
     }
-    in->later_count = 0;
+    struct key_source source = {0};
+    enum status status = key_source_plain(&source, in->build->heap, in->build->index->index_def,
+                                          &view.tuple, diag);
+    if (status == STATUS_OK) {
+        status = add_key(in, view.row, view.tuple, diag);
+    }
+    key_source_deinit(&source);
     return status;
 }
 
-/* Under REPEATABLE READ the snapshot may show versions that others have superseded. The index
- * would not have their keys, and this transaction would look for them in vain. */
 static enum status
 add_page(struct building *in, struct page *page, struct diag *diag)
 {
-    const struct index_build *build = in->build;
-    const uint8_t *data = page_data(page);
-    struct version version;
-    bool misses = false, is_computed = build->index->index_def->program.size > 0;
-    enum status status = STATUS_OK;
-    page_latch_shared(page);
-    for (unsigned line = 0; status == STATUS_OK && line < heap_page_line_count(data); line++) {
-        if (!heap_page_read(data, build->heap->page_size, line, &version)) {
-            continue;
-        }
-        if (belongs(build, &version) && (is_computed || !tuple_is_plain(version.tuple))) {
-            add_later(in, &version);
-        } else if (belongs(build, &version)) {
-            status = add_row(in, &version, version.tuple, diag);
-        } else {
-            misses |= build->txn != NULL && version_visible(build->txn, &version);
-        }
+    unsigned count =
+        heap_collect(in->build->heap, page, (struct version_test){admit, in}, in->rows);
+    if (in->misses_rows) {
+        return diag_fail(diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
+                         "could not serialize access due to concurrent update");
     }
-    page_unlatch(page);
-    TRY(status);
-    return misses ? diag_fail(diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
-                              "could not serialize access due to concurrent update")
-                  : add_those_left(in, diag);
+    for (unsigned i = 0; i < count; i++) {
+        TRY(add_row(in, in->rows[i], diag));
+    }
+    return STATUS_OK;
 }
 
 static enum status
@@ -252,6 +234,8 @@ index_build_run(const struct index_build *build, struct diag *diag)
 {
     struct store *store = build->heap->store;
     struct building in = {.build = build, .tree = btree_of(store, build->index)};
+    in.rows = malloc(heap_page_rows_max(build->heap->page_size) * sizeof(in.rows[0]));
+    ASSERT(in.rows != NULL);
     key_sorter_init(&in.keys, &store->temp_files,
                     store->sort_bytes == 0 ? SORT_BYTES_MAX : store->sort_bytes);
     enum status status = scan_table(&in, diag);
@@ -260,6 +244,6 @@ index_build_run(const struct index_build *build, struct diag *diag)
     }
     key_sorter_deinit(&in.keys);
     buf_deinit(&in.key);
-    free(in.later);
+    free(in.rows);
     return status;
 }

@@ -84,6 +84,12 @@ MUST_CHECK enum status walk_newest(struct walk *walk, bool *there_out, struct di
 MUST_CHECK enum status walk_visible(struct walk *walk, const struct txn *txn, bool *there_out,
                                     struct diag *diag);
 
+/* ---- table_read.c ---- */
+/* heap_page_collect() of a pinned page, under its latch, for a reader that goes through the
+ * pages in order. The tuples are lent while the page is pinned. */
+unsigned heap_collect(const struct heap *heap, struct page *page, struct version_test test,
+                      struct row_view *rows_out);
+
 /* ---- version.c: who sees what ---- */
 bool version_undone(struct store *store, const struct version *version);
 bool version_visible(const struct txn *txn, const struct version *version);

@@ -3,9 +3,12 @@
  * pinned page. Exactly one version of a row is visible to a snapshot, so no row comes twice.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/wait.h"
 #include "storage/heap/long_value.h"
 #include "storage/heap/scan_value.h"
 #include <stdlib.h>
+
+#define PAGE_STEPS 1000 /* what reading a page is to waiter_work() */
 
 struct table_scan {
     struct txn *txn;
@@ -18,12 +21,6 @@ struct table_scan {
     unsigned found_count, found_next;
     struct row_view found[]; /* of that page */
 };
-
-static unsigned
-rows_per_page_max(uint32_t page_size)
-{
-    return (page_size - HEAP_LINES_AT) / VERSION_HEADER_BYTES;
-}
 
 static enum status
 no_table(struct diag *diag, struct object_id table)
@@ -42,7 +39,7 @@ table_scan_open(struct txn *txn, struct object_id table, struct table_scan **sca
         return no_table(diag, table);
     }
     struct store *store = txn_store(txn);
-    size_t rows = rows_per_page_max(pages_page_size(store->pages));
+    size_t rows = heap_page_rows_max(pages_page_size(store->pages));
     struct table_scan *scan = malloc(sizeof(*scan) + rows * sizeof(scan->found[0]));
     ASSERT(scan != NULL);
     *scan = (struct table_scan){.txn = txn, .generation = view->table};
@@ -56,22 +53,22 @@ table_scan_open(struct txn *txn, struct object_id table, struct table_scan **sca
     return STATUS_OK;
 }
 
-static void
-find_visible(struct table_scan *scan)
+unsigned
+heap_collect(const struct heap *heap, struct page *page, struct version_test test,
+             struct row_view *rows_out)
 {
-    const uint8_t *data = page_data(scan->page);
-    struct version version;
-    scan->found_count = scan->found_next = 0;
-    page_latch_shared(scan->page);
-    unsigned line_count = heap_page_line_count(data);
-    for (unsigned line = 0; line < line_count; line++) {
-        if (heap_page_read(data, scan->heap.page_size, line, &version) &&
-            version_visible(scan->txn, &version)) {
-            scan->found[scan->found_count++] =
-                (struct row_view){.row = version.row, .tuple = version.tuple};
-        }
-    }
-    page_unlatch(scan->page);
+    struct page_no next_no = {page_number(page).v + 1};
+    const uint8_t *next = page_address_hint(heap->pages, heap->space, next_no);
+    page_latch_shared(page);
+    unsigned count = heap_page_collect(page_data(page), heap->page_size, test, next, rows_out);
+    page_unlatch(page);
+    return count;
+}
+
+static bool
+is_visible(void *txn, const struct version *version)
+{
+    return version_visible(txn, version);
 }
 
 static enum status
@@ -85,7 +82,9 @@ next_page(struct table_scan *scan, struct diag *diag)
     }
     struct page_no no = {scan->next_page++};
     TRY(page_pin(scan->heap.pages, scan->heap.space, no, scan->pin_flags, &scan->page, diag));
-    find_visible(scan);
+    struct version_test visible = {is_visible, scan->txn};
+    scan->found_count = heap_collect(&scan->heap, scan->page, visible, scan->found);
+    scan->found_next = 0;
     return STATUS_OK;
 }
 
@@ -99,6 +98,10 @@ table_scan_next(struct table_scan *scan, struct row_view *rows, unsigned capacit
             return STATUS_OK;
         }
         TRY(next_page(scan, diag));
+        /* A large table may have any number of pages without a visible row. */
+        if (scan->found_count == 0 && scan->pin_flags == PIN_SCAN && waiter_work(PAGE_STEPS)) {
+            return waiter_report_work(diag);
+        }
     }
     unsigned count = MIN(capacity, scan->found_count - scan->found_next);
     memcpy(rows, scan->found + scan->found_next, count * sizeof(rows[0]));

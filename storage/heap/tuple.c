@@ -2,8 +2,6 @@
 #include "storage/heap/tuple.h"
 #include "base/errors.h"
 
-#define TUPLE_HEADER_BYTES 4 /* version, flags, column count */
-
 unsigned
 column_kind_size(enum column_kind kind)
 {
@@ -106,19 +104,6 @@ tuple_column_count(struct slice tuple)
     return get_u16(tuple.data + 2);
 }
 
-/* The fast form for tuples that were checked: sizes below 64 take one byte. */
-static uint64_t
-next_varint(const uint8_t **at)
-{
-    const uint8_t *next = *at;
-    uint64_t value = *next & 0x7fU;
-    for (unsigned shift = 7; (*next++ & 0x80U) != 0; shift += 7) {
-        value |= (uint64_t)(*next & 0x7fU) << shift;
-    }
-    *at = next;
-    return value;
-}
-
 void
 tuple_decode(struct slice tuple, const enum column_kind *kinds, unsigned count,
              struct column_value *values_out)
@@ -137,7 +122,7 @@ tuple_decode(struct slice tuple, const enum column_kind *kinds, unsigned count,
         }
         uint64_t size = column_kind_size(kinds[i]);
         if (size == 0) {
-            size = next_varint(&next);
+            size = tuple_next_varint(&next);
             if (UNLIKELY((size & 1) != 0)) {
                 values_out[i].form = (enum column_form)(size >> 1 & 3);
                 size >>= 2;

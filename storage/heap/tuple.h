@@ -19,6 +19,7 @@
 #define TUPLE_VERSION_PLAIN 1 /* of a tuple whose values all lie in it as they are */
 /* In the flags: the lowest TUPLE_VERSION that reads the row, less 1. */
 #define TUPLE_MIN_READER_SHIFT 4
+#define TUPLE_HEADER_BYTES 4U /* version, flags, column count */
 #define TUPLE_COLUMNS_MAX 1600
 
 /* How a column lies in a tuple and how it compares in an index. Numbers are stored. */
@@ -94,6 +95,18 @@ static inline bool
 tuple_is_plain(struct slice tuple)
 {
     return tuple.data[0] == TUPLE_VERSION_PLAIN;
+}
+/* Reads the V of a varying column in a tuple that was checked, and steps over it. */
+static inline uint64_t
+tuple_next_varint(const uint8_t **at)
+{
+    const uint8_t *next = *at;
+    uint64_t value = *next & 0x7fU;
+    for (unsigned shift = 7; (*next++ & 0x80U) != 0; shift += 7) {
+        value |= (uint64_t)(*next & 0x7fU) << shift;
+    }
+    *at = next;
+    return value;
 }
 /* What a varying column takes in a tuple. */
 size_t tuple_column_bytes(const struct column_value *value);

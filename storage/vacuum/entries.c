@@ -87,7 +87,7 @@ collect_entry(struct vacuum *vacuum, unsigned index, const struct dead *dead, st
         struct btree_entry entry = {.key = question.key, .row = question.row};
         key_list_add(&vacuum->entries[index], entry, false);
         vacuum->entry_count++;
-        vacuum->entry_bytes += entry.key.size + sizeof(struct key_item) * 2;
+        vacuum->entry_bytes += entry.key.size + sizeof(struct sort_item) * 2;
     }
     return status;
 }

@@ -4,8 +4,8 @@
 # of each, and the geometric mean of the ratios. Status 1 if an answer differs.
 # Run as root. SPDX-License-Identifier: Apache-2.0
 set -uo pipefail
-source "$(dirname "$0")/../compat/both.sh"
-OURS=${OURS:-15965} THEIRS=${THEIRS:-15995} parcels=600000 runs=3
+source "$(dirname "$0")/questions.sh"
+parcels=600000 runs=3
 while [ $# -gt 0 ]; do
     case $1 in
     --parcels) parcels=$2; shift 2 ;;
@@ -52,40 +52,4 @@ ANALYZE;
 SQL
 }
 
-# ask PORT QUERY: the answer to $WORK/PORT; to standard output the ms of processor time that it took the server, the
-# second time in its session. Time on the clock says little on a machine that others use: a query that ends within
-# one slice does not queue, a longer one does, again and again.
-ask() {
-    local server="pg_backend_pid()"
-    [ "$1" != "$OURS" ] || server=$(cat "$WORK"/cluster/n1/run/rustydb.pid)
-    psql -X -q -A -t -p "$1" >"$WORK/$1" 2>&1 <<SQL
-SET statement_timeout = '60s';
-SET work_mem = '64MB';
-SELECT $server AS server \gset
-\setenv SERVER :server
-$2 \g /dev/null
-\! cat /proc/\$SERVER/task/*/schedstat >"$WORK/before"
-$2;
-\! cat /proc/\$SERVER/task/*/schedstat >"$WORK/after"
-SQL
-    awk 'FNR == NR { ns -= $1; next } { ns += $1 } END { printf "%.2f\n", ns / 1e6 }' "$WORK/before" "$WORK/after"
-}
-
-start_both -c max_parallel_workers_per_gather=0 -c jit=off -c work_mem=64MB
-fill "$OURS" && fill "$THEIRS" || exit 2
-number=0 differ=0
-while IFS= read -r -d ';' query; do
-    ours=99999999 theirs=99999999
-    for ((i = 0; i < runs; i++)); do # in turn: what else the machine does hits both
-        ours=$(printf '%s\n' "$ours" "$(ask "$OURS" "$query")" | sort -g | sed '/^$/d' | head -n 1)
-        theirs=$(printf '%s\n' "$theirs" "$(ask "$THEIRS" "$query")" | sort -g | sed '/^$/d' | head -n 1)
-    done
-    number=$((number + 1)) same=""
-    ! grep -q ERROR "$WORK/$THEIRS" && [ -s "$WORK/$THEIRS" ] || { cat "$WORK/$THEIRS"; echo "question $number asks for nothing" >&2; exit 2; }
-    cmp -s "$WORK/$OURS" "$WORK/$THEIRS" || { same=" DIFFERS" differ=$((differ + 1)); diff "$WORK/$OURS" "$WORK/$THEIRS" | head -n 6 >&2; }
-    awk -v n="$number" -v o="$ours" -v t="$theirs" -v q="$(sed -n 's/^-- //p' <<<"$query" | tail -n 1)" -v s="$same" \
-        'BEGIN { printf "%2d %9.1f ms %9.1f ms %6.2f  %s%s\n", n, o, t, t / o, q, s }' | tee -a "$WORK/table"
-done < <(sed '1,/^$/d' "$ROOT/tests/bench/analytic.sql")
-mean=$(awk '{ sum += log($6); if (NR == 1 || $6 < least) least = $6 } END { printf "%.2f, least %.2f", exp(sum / NR), least }' "$WORK/table")
-echo "$number questions, $differ differ; PostgreSQL's time / ours: $mean"
-[ "$differ" = 0 ]
+compare_questions "$ROOT/tests/bench/analytic.sql" "$runs"

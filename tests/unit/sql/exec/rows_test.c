@@ -102,8 +102,8 @@ rows_append__many_batches__rows_come_back(void **state)
     }
 }
 
-/* Goal: a set holds each row once, NULLs being equal.
- * Method: every row is offered twice; the numbers told must agree. */
+/* Goal: a set holds each row once, NULLs being equal, also where different rows have one hash.
+ * Method: every row is offered twice, with seven hashes for all; the numbers must agree. */
 static void
 row_set__rows_offered_twice__held_once(void **state)
 {
@@ -111,21 +111,22 @@ row_set__rows_offered_twice__held_once(void **state)
     for (unsigned pass = 0; pass < 2; pass++) {
         struct vector vectors[2];
         uint64_t hashes[BATCH_ROWS_MAX];
+        uint32_t numbers[BATCH_ROWS_MAX], found[BATCH_ROWS_MAX];
         make_vectors(f, 1, BATCH_ROWS_MAX, vectors);
-        vector__hash_all(vectors, 2, BATCH_ROWS_MAX, hashes);
+        struct hashed_keys keys = hashed_keys__make(vectors, 2, BATCH_ROWS_MAX, hashes);
         for (unsigned i = 0; i < BATCH_ROWS_MAX; i++) {
-            uint32_t number;
-            bool added;
-            assert_int_equal(row_set__find_or_add(&f->rows, &f->hash, vectors, 2, i, hashes[i],
-                                                  &number, &added),
-                             STATUS_OK);
-            assert_int_equal(added, pass == 0 && number == f->rows.count - 1);
-            assert_int_equal(row_set__find(&f->rows, &f->hash, vectors, 2, i, hashes[i]),
-                             number);
+            hashes[i] %= 7;
         }
+        assert_int_equal(row_hash__find_or_add(&f->hash, &f->rows, &keys, numbers, NULL),
+                         STATUS_OK);
+        row_hash__find(&f->hash, &f->rows, &keys, found);
+        for (unsigned i = 0; i < BATCH_ROWS_MAX; i++) {
+            assert_int_equal(found[i], numbers[i]);
+            assert_true(rows__equal(&f->rows, found[i], 0, vectors, 2, i));
+        }
+        /* rows 35, 70, ... are (NULL, NULL): one of them is held */
+        assert_int_equal(f->rows.count, BATCH_ROWS_MAX - BATCH_ROWS_MAX / 35 + 1);
     }
-    /* rows 35, 70, ... are (NULL, NULL): one of them is held */
-    assert_int_equal(f->rows.count, BATCH_ROWS_MAX - BATCH_ROWS_MAX / 35 + 1);
 }
 
 /* Goal: the query's memory is bounded, and given back.

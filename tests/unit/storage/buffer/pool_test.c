@@ -4,6 +4,7 @@
 #include "base/codec.h"
 #include "base/env.h"
 #include "base/wait.h"
+#include "storage/buffer/pages_internal.h"
 #include "storage/page/spaces.h"
 #include "tests/lib/sim_vfs.h"
 
@@ -192,6 +193,25 @@ pool__large_scan__keeps_hot_pages(void **state)
         }
         assert_int_equal(reads(f) == before, cases[i].keeps);
     }
+}
+
+/* A scan keeps its pages where frames are free, though they are more than its ring holds.
+ * Method: pages_make_room() frees frames, more than a ring of one frame has. */
+static void
+pool__scan_with_free_frames__reads_once(void **state)
+{
+    struct pool_fixture *f = *state;
+    append_many(f, 10 * POOL_PAGES);
+    f->pages->pool.ring_size = 1;
+    assert_int_equal(pages_make_room(f->pages, NULL), STATUS_OK);
+    uint64_t before = 0;
+    for (unsigned pass = 0; pass < 2; pass++) {
+        before = reads(f);
+        for (uint32_t no = 0; no < 4; no++) {
+            page_unpin(pin(f, no, PIN_SCAN));
+        }
+    }
+    assert_int_equal(reads(f), before);
 }
 
 /* A page that is not there is refused without damage.
@@ -473,6 +493,7 @@ main(void)
         WITH_FIXTURE(pool__pin_in_gate__answers_again_instead_of_reading),
         WITH_FIXTURE(pool__every_frame_pinned__refuses_with_53200),
         WITH_FIXTURE(pool__large_scan__keeps_hot_pages),
+        WITH_FIXTURE(pool__scan_with_free_frames__reads_once),
         WITH_FIXTURE(pool__no_such_page__is_not_damage),
         WITH_FIXTURE(pool__page_counts_of_many_spaces__stay_apart),
         WITH_FIXTURE(pool__larger_than_memory__is_refused),

@@ -1,0 +1,213 @@
+/* row_hash.c: a chained hash table over kept rows.
+ *
+ * A batch is looked up in passes: the heads of all chains, then the first row of each chain with
+ * the same hash, then the keys column by column. No load of a pass waits for another one, so the
+ * cache misses of a large table overlap.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/exec/exec_internal.h"
+
+#define CAPACITY_MIN 16U
+
+void
+row_hash__reset(struct row_hash *hash)
+{
+    hash->count = 0;
+    if (hash->capacity > BATCH_ROWS_MAX) { /* as rows__reset(): it would count as memory used */
+        row_hash__deinit(hash);
+    } else if (hash->head_count > 0) {
+        memset(hash->heads, 0xff, sizeof(*hash->heads) * hash->head_count);
+    }
+}
+
+void
+row_hash__deinit(struct row_hash *hash)
+{
+    memory_free(hash->heads);
+    memory_free(hash->next);
+    memory_free(hash->hashes);
+    *hash = (struct row_hash){0};
+}
+
+static void
+link_row(struct row_hash *hash, uint32_t number)
+{
+    uint32_t *head = &hash->heads[hash->hashes[number] & (hash->head_count - 1)];
+    hash->next[number] = *head;
+    *head = number;
+}
+
+static bool
+grow_hash(struct row_hash *hash)
+{
+    uint32_t capacity = MAX(hash->capacity * 2, CAPACITY_MIN);
+    uint32_t head_count = capacity * 2; /* a power of two */
+    uint32_t *next = memory_resize(hash->next, sizeof(*next) * capacity);
+    hash->next = next != NULL ? next : hash->next;
+    uint64_t *hashes = memory_resize(hash->hashes, sizeof(*hashes) * capacity);
+    hash->hashes = hashes != NULL ? hashes : hash->hashes;
+    uint32_t *heads = memory_resize(hash->heads, sizeof(*heads) * head_count);
+    hash->heads = heads != NULL ? heads : hash->heads;
+    if (next == NULL || hashes == NULL || heads == NULL) {
+        return false;
+    }
+    hash->capacity = capacity;
+    hash->head_count = head_count;
+    memset(hash->heads, 0xff, sizeof(*hash->heads) * hash->head_count);
+    for (uint32_t i = 0; i < hash->count; i++) {
+        link_row(hash, i);
+    }
+    return true;
+}
+
+bool
+row_hash__add(struct row_hash *hash, uint64_t value)
+{
+    if (hash->count == hash->capacity && !grow_hash(hash)) {
+        return false;
+    }
+    hash->hashes[hash->count] = value;
+    link_row(hash, hash->count++);
+    return true;
+}
+
+/* ---- finding ---- */
+
+struct hashed_keys
+hashed_keys__make(const struct vector *columns, unsigned column_count, unsigned row_count,
+                  uint64_t *hashes)
+{
+    vector__hash_all(columns, column_count, row_count, hashes);
+    return (struct hashed_keys){.columns = columns,
+                                .column_count = column_count,
+                                .row_count = row_count,
+                                .hashes = hashes};
+}
+
+static uint32_t
+head_of(const struct row_hash *hash, uint64_t value)
+{
+    return hash->head_count == 0 ? ROW_NONE : hash->heads[value & (hash->head_count - 1)];
+}
+
+/* The first row with that hash, from row `number` on along its chain. */
+static uint32_t
+skip_to_hash(const struct row_hash *hash, uint32_t number, uint64_t value)
+{
+    while (number != ROW_NONE && hash->hashes[number] != value) {
+        number = hash->next[number];
+    }
+    return number;
+}
+
+/* The first row with that key, in the same way. */
+static uint32_t
+skip_to_key(const struct row_hash *hash, const struct rows *rows,
+            const struct hashed_keys *keys, unsigned key_no, uint32_t number)
+{
+    for (;; number = hash->next[number]) {
+        number = skip_to_hash(hash, number, keys->hashes[key_no]);
+        if (number == ROW_NONE || rows__equal(rows, number, keys->first_column, keys->columns,
+                                              keys->column_count, key_no)) {
+            return number;
+        }
+    }
+}
+
+static inline bool
+all_bytes_equal(const uint8_t *kept, const uint32_t *numbers, const uint8_t *keys,
+                unsigned count, size_t size)
+{
+    bool equal = true;
+    for (unsigned i = 0; i < count; i++) {
+        equal &= numbers[i] == ROW_NONE ||
+                 memcmp(kept + numbers[i] * size, keys + i * size, size) == 0;
+    }
+    return equal;
+}
+
+/* Do all rows that were found by their hash agree with their keys in this column? */
+static bool
+column_agrees(const struct rows *rows, const struct hashed_keys *keys, unsigned column_no,
+              const uint32_t *numbers)
+{
+    const struct rows_column *kept = &rows->columns[keys->first_column + column_no];
+    const struct vector *key = &keys->columns[column_no];
+    bool is_plain = kept->nulls == NULL && key->nulls == NULL && !key->is_constant &&
+                    type_compares_bytes(kept->type);
+    if (is_plain && kept->size == 4) {
+        return all_bytes_equal(kept->data, numbers, key->data, keys->row_count, 4);
+    }
+    if (is_plain && kept->size == 8) {
+        return all_bytes_equal(kept->data, numbers, key->data, keys->row_count, 8);
+    }
+    for (unsigned i = 0; kept->is_bytes && i < keys->row_count; i++) {
+        if (numbers[i] != ROW_NONE) {
+            __builtin_prefetch(
+                ((const struct slice *)(const void *)kept->data)[numbers[i]].data);
+        }
+    }
+    for (unsigned i = 0; i < keys->row_count; i++) {
+        if (numbers[i] != ROW_NONE &&
+            !rows__equal(rows, numbers[i], keys->first_column + column_no, key, 1, i)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+void
+row_hash__find(const struct row_hash *hash, const struct rows *rows,
+               const struct hashed_keys *keys, uint32_t *numbers_out)
+{
+    unsigned count = keys->row_count;
+    for (unsigned i = 0; i < count; i++) {
+        numbers_out[i] = head_of(hash, keys->hashes[i]);
+    }
+    for (unsigned i = 0; hash->count > BATCH_ROWS_MAX && i < count; i++) {
+        uint32_t number = numbers_out[i] == ROW_NONE ? 0 : numbers_out[i];
+        __builtin_prefetch(&hash->hashes[number]);
+        __builtin_prefetch(&hash->next[number]);
+    }
+    for (unsigned i = 0; i < count; i++) {
+        numbers_out[i] = skip_to_hash(hash, numbers_out[i], keys->hashes[i]);
+    }
+    bool agree = true;
+    for (unsigned c = 0; agree && c < keys->column_count; c++) {
+        agree = column_agrees(rows, keys, c, numbers_out);
+    }
+    for (unsigned i = 0; !agree && i < count; i++) { /* different keys with one hash */
+        numbers_out[i] = skip_to_key(hash, rows, keys, i, numbers_out[i]);
+    }
+}
+
+uint32_t
+row_hash__find_next(const struct row_hash *hash, const struct rows *rows,
+                    const struct hashed_keys *keys, unsigned key_no, uint32_t number)
+{
+    return skip_to_key(hash, rows, keys, key_no, hash->next[number]);
+}
+
+enum status
+row_hash__find_or_add(struct row_hash *hash, struct rows *rows, const struct hashed_keys *keys,
+                      uint32_t *numbers_out, uint16_t *added_out)
+{
+    rows->hash = hash;
+    row_hash__find(hash, rows, keys, numbers_out);
+    for (unsigned i = 0; i < keys->row_count; i++) {
+        if (numbers_out[i] == ROW_NONE) { /* an earlier key of the batch may have added it */
+            numbers_out[i] = skip_to_key(hash, rows, keys, i, head_of(hash, keys->hashes[i]));
+        }
+        if (numbers_out[i] != ROW_NONE) {
+            continue;
+        }
+        numbers_out[i] = rows->count;
+        TRY(rows__append_row(rows, keys->columns, i));
+        if (!row_hash__add(hash, keys->hashes[i])) {
+            return sql_out_of_memory(rows->ex->cx);
+        }
+        if (added_out != NULL) {
+            *added_out++ = (uint16_t)i;
+        }
+    }
+    return STATUS_OK;
+}
