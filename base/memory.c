@@ -13,6 +13,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
@@ -247,6 +248,22 @@ memory_alloc_anyway(size_t size)
 }
 
 void *
+memory_zalloc_anyway(size_t size)
+{
+    void *memory = allocate(size, true, true);
+    ASSERT(memory != NULL);
+    return memory;
+}
+
+char *
+memory_strdup_anyway(const char *text)
+{
+    return text == NULL
+               ? NULL
+               : memcpy(memory_zalloc_anyway(strlen(text) + 1), text, strlen(text) + 1);
+}
+
+void *
 memory_resize(void *piece, size_t size)
 {
     return resize(piece, size, false);
@@ -274,14 +291,21 @@ memory_free(void *memory)
 }
 
 bool
+memory_claim_more(struct memory_claim *claim, size_t size)
+{
+    struct memory_account *account = claim->size == 0 ? current : claim->account;
+    if (size > SIZE_LIMIT || !take(account, size, false)) {
+        return false;
+    }
+    *claim = (struct memory_claim){account, claim->size + size};
+    return true;
+}
+
+bool
 memory_claim(size_t size, struct memory_claim *claim_out)
 {
     *claim_out = (struct memory_claim){0};
-    if (size > SIZE_LIMIT || !take(current, size, false)) {
-        return false;
-    }
-    *claim_out = (struct memory_claim){current, size};
-    return true;
+    return memory_claim_more(claim_out, size);
 }
 
 bool

@@ -51,6 +51,8 @@ void memory_free(void *piece);
 /* The same for those that cannot be refused. NULL only when the machine has none. */
 void *memory_alloc_anyway(size_t size);
 void *memory_resize_anyway(void *piece, size_t size);
+void *memory_zalloc_anyway(size_t size);      /* never NULL */
+char *memory_strdup_anyway(const char *text); /* NULL only for NULL */
 
 /* Asks the kernel to back a large range with huge pages, which spares most page faults and
  * misses of the TLB. It is only a hint. Large pieces of this module get it by themselves. */
@@ -60,12 +62,14 @@ void memory_prefer_huge_pages(void *memory, size_t size);
  * be refused takes a large piece. */
 MUST_CHECK bool memory_has_room(size_t size);
 
-/* What a library is going to take by malloc() during a call. False: refused. */
+/* What is taken by malloc() on a client's behalf, as by a library during a call. False: refused. */
 struct memory_claim {
     struct memory_account *account;
     size_t size;
 };
 MUST_CHECK bool memory_claim(size_t size, struct memory_claim *claim_out);
+/* Adds to a claim, which may be empty; what is refused is not added. */
+MUST_CHECK bool memory_claim_more(struct memory_claim *claim, size_t size);
 void memory_unclaim(struct memory_claim *claim);
 
 /* 53200 with the state of the current account's budget, if the account was refused something

@@ -364,7 +364,7 @@ client_submitting(void *arg)
     }
     char gtid[GTID_TEXT_MAX];
     sql_gtid(client->session, gtid);
-    wire_parameter(&client->out, "rustydb.gtid", gtid);
+    relay_tell_gtid(client, gtid);
     if (lane_hold(client->driver)) {
         send_out(client);
         lane_lend(client->driver);

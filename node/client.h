@@ -109,11 +109,11 @@ struct client {
     struct arena message_arena; /* what one message needs while it is read */
     uint32_t pid, secret;
     char user[64], database[64];
-    bool is_active;              /* counted by hold.h: in a transaction or a statement */
-    bool is_relayed;             /* the other end is a replica's router */
-    bool gtid_told;              /* to it, of the block that is open */
-    bool keeps_told;             /* to it: sql_session_keeps() */
-    _Atomic(uint64_t) router_id; /* whose; any thread reads it */
+    bool is_active;                /* counted by hold.h: in a transaction or a statement */
+    bool is_relayed;               /* the other end is a replica's router */
+    char gtid_told[GTID_TEXT_MAX]; /* to it, last; "": none */
+    bool keeps_told;               /* to it: sql_session_keeps() */
+    _Atomic(uint64_t) router_id;   /* whose; any thread reads it */
     struct relay *relay; /* to the primary, when this node is a replica; NULL: none yet */
 
     /* guarded by mu */

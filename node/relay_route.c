@@ -6,6 +6,7 @@
  * READ ONLY block begun here everything stays here.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/memory.h"
 #include "node/node_internal.h"
 #include "node/relay_internal.h"
 
@@ -31,7 +32,7 @@ relay__drop_statement(struct relay *relay, struct relay_statement *statement)
 {
     names_remove(&relay->statements, &statement->named);
     buf_deinit(&statement->message);
-    free(statement);
+    memory_free(statement);
 }
 
 static struct relay_statement *
@@ -45,8 +46,7 @@ note_statement(struct client *client, struct slice whole, const char *name, cons
     if (statement != NULL) {
         relay__drop_statement(relay, statement);
     }
-    statement = calloc(1, sizeof(*statement) + strlen(name) + 1);
-    ASSERT(statement != NULL);
+    statement = memory_zalloc_anyway(sizeof(*statement) + strlen(name) + 1);
     memcpy(statement->name, name, strlen(name) + 1);
     buf_append(&statement->message, whole.data, whole.size);
     statement->text = (const char *)statement->message.data + (text - (const char *)whole.data);
@@ -632,10 +632,17 @@ relay_tell_position(struct client *client)
         client->keeps_told = keeps;
         wire_parameter(&client->out, "rustydb.keeps", keeps ? "on" : "off");
     }
-    if (sql_txn_status(client->session) != SQL_TXN_BLOCK) {
-        client->gtid_told = false;
-    } else if (!client->gtid_told && sql_block_gtid(client->session, gtid)) {
-        client->gtid_told = true;
-        wire_parameter(&client->out, "rustydb.gtid", gtid);
+    /* One unit may end a block and begin the next, as COMMIT AND CHAIN does. */
+    const char *open = sql_block_gtid(client->session, gtid) ? gtid : "";
+    if (sql_txn_status(client->session) == SQL_TXN_BLOCK &&
+        strcmp(open, client->gtid_told) != 0) {
+        relay_tell_gtid(client, open);
     }
+}
+
+void
+relay_tell_gtid(struct client *client, const char *gtid)
+{
+    snprintf(client->gtid_told, sizeof(client->gtid_told), "%s", gtid);
+    wire_parameter(&client->out, "rustydb.gtid", gtid);
 }

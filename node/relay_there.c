@@ -461,12 +461,15 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
                     (attempt->goes_on || attempt->block != SQL_TXN_IDLE ||
                      !unit_only_reads(client, attempt->unit));
     relay_hang_up(relay);
-    if (!attempt->pushed) {
+    bool one_commit = relay__has_one_commit(attempt->unit, attempt->block, said);
+    if (!attempt->pushed &&
+        (one_commit ||
+         !attempt->committed)) { /* the client must see which part was committed */
         client->out.size = attempt->out_size;
     }
     enum txn_outcome outcome = OUTCOME_UNKNOWN;
     if (in_doubt && !cancelled && !attempt->pushed && !attempt->goes_on && !attempt->is_part &&
-        relay__has_one_commit(attempt->unit, attempt->block, said)) {
+        one_commit) {
         outcome = relay__outcome(relay, attempt->block);
         in_doubt = outcome != OUTCOME_ABORTED;
     }

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # commit_in_flight_test.sh: a COMMIT through a replica is on its way when the primary is killed. The client
 # hears what became of it, and not that nobody knows: 40001 where it was not taken, and COMMIT where
-# there was nothing to commit. Nothing of the former is there.
+# there was nothing to commit. Nothing of the former is there. In round 2 the blocks were begun by the end of
+# others, whose outcome is not theirs.
 source "$(dirname "$0")/lib.sh"
 up 3
-must "$P" "CREATE TABLE t (n int)"
+must "$P" "CREATE TABLE t (n int); CREATE TABLE earlier (n int)"
 for round in 1 2; do
     wait_for 60 all_healthy
     primary=$(primary_name)
@@ -12,8 +13,12 @@ for round in 1 2; do
     open_session 1 "$replica"
     open_session 2 "$replica"
     expect 1 "BEGIN" BEGIN
-    expect 1 "INSERT INTO t VALUES ($round)" "INSERT 0 1"
     expect 2 "BEGIN" BEGIN
+    if [ $round = 2 ]; then
+        expect 1 "INSERT INTO earlier VALUES (1); COMMIT AND CHAIN" "INSERT 0 1; COMMIT"
+        expect 2 "INSERT INTO earlier VALUES (2); ROLLBACK AND CHAIN" "INSERT 0 1; ROLLBACK"
+    fi
+    expect 1 "INSERT INTO t VALUES ($round)" "INSERT 0 1"
     expect 2 "SELECT count(*) FROM t" "count; 0"
     kill -STOP "$(node_pid "$primary")"
     send 1 COMMIT
