@@ -4,6 +4,7 @@
 #include "base/errors.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #define PATH_MAX_BYTES 4096
 
@@ -170,4 +171,35 @@ vfs_write_file(struct vfs *vfs, const char *dir, const char *name, const void *d
     TRY(status);
     TRY(vfs_rename(vfs, temporary, path, diag));
     return vfs_sync_dir(vfs, dir, diag);
+}
+
+static enum status
+copy_content(struct vfs_file *from, struct vfs_file *to, struct diag *diag)
+{
+    uint8_t block[64 << 10];
+    uint64_t size = 0;
+    TRY(vfs_size(from, &size, diag));
+    TRY(vfs_truncate(to, 0, diag));
+    TRY(vfs_truncate(to, size, diag));
+    for (uint64_t offset = 0; offset < size; offset += sizeof(block)) {
+        size_t some = (size_t)MIN(size - offset, sizeof(block));
+        TRY(vfs_read(from, offset, block, some, diag));
+        bool is_zeros = block[0] == 0 && memcmp(block, block + 1, some - 1) == 0;
+        TRY(is_zeros ? STATUS_OK : vfs_write(to, offset, block, some, diag));
+    }
+    return vfs_sync(to, diag);
+}
+
+enum status
+vfs_copy(struct vfs *vfs, const char *from, const char *to, struct diag *diag)
+{
+    struct vfs_file *source = NULL, *copy = NULL;
+    TRY(vfs_open(vfs, from, VFS_READ, &source, diag));
+    enum status status = vfs_open(vfs, to, VFS_WRITE | VFS_CREATE, &copy, diag);
+    if (status == STATUS_OK) {
+        status = copy_content(source, copy, diag);
+    }
+    vfs_close(copy);
+    vfs_close(source);
+    return status;
 }

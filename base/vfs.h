@@ -101,8 +101,12 @@ MUST_CHECK enum status vfs_make_dir(struct vfs *vfs, const char *path,
                                     struct diag *diag); /* fine if it is there */
 MUST_CHECK enum status vfs_list(struct vfs *vfs, const char *path, vfs_name_fn each, void *arg,
                                 struct diag *diag);
+/* STATUS_UNSUPPORTED, without a message: the two names lie in different file systems. */
 MUST_CHECK enum status vfs_rename(struct vfs *vfs, const char *from, const char *to,
                                   struct diag *diag);
+/* Makes `to` a synced copy of `from`, with holes for runs of zeros. Its name is not synced. */
+MUST_CHECK enum status vfs_copy(struct vfs *vfs, const char *from, const char *to,
+                                struct diag *diag);
 MUST_CHECK enum status vfs_remove(struct vfs *vfs, const char *path, struct diag *diag);
 MUST_CHECK enum status vfs_sync_dir(struct vfs *vfs, const char *path, struct diag *diag);
 /* Writes a whole small file durably and atomically: temporary name, sync, rename, sync_dir. */

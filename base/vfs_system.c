@@ -236,8 +236,11 @@ static enum status
 system_rename(struct vfs *vfs, const char *from, const char *to, struct diag *diag)
 {
     UNUSED(vfs);
-    return rename(from, to) == 0 ? STATUS_OK
-                                 : diag_errno(diag, errno, "rename \"%s\" to \"%s\"", from, to);
+    if (rename(from, to) == 0) {
+        return STATUS_OK;
+    }
+    return errno == EXDEV ? STATUS_UNSUPPORTED
+                          : diag_errno(diag, errno, "rename \"%s\" to \"%s\"", from, to);
 }
 
 static enum status

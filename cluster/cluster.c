@@ -115,6 +115,24 @@ know_members(struct cluster *cluster, const struct cluster_options *options, str
     return status == STATUS_NOT_FOUND ? STATUS_OK : status;
 }
 
+/* A vote vouches for a log, and so does a term that a sole founder has begun. Another term may have
+ * come from a leader whose first entries were not written yet. */
+static enum status
+check_log_is_new(struct cluster *cluster, struct diag *diag)
+{
+    struct hard_state state = {0};
+    enum status status = hard_state_read(cluster->env->vfs, cluster->raft_dir, &state, diag);
+    if (status != STATUS_OK) {
+        return status == STATUS_NOT_FOUND ? STATUS_OK : status;
+    }
+    bool has_taken_part = state.vote != 0 || (state.term > 1 && cluster->founders.count == 1);
+    return !has_taken_part
+               ? STATUS_OK
+               : diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
+                           "the log is empty, but this member has taken part in term %" PRIu64,
+                           state.term);
+}
+
 static enum status
 open_log(struct cluster *cluster, const struct cluster_options *options, struct diag *diag)
 {
@@ -133,9 +151,10 @@ open_log(struct cluster *cluster, const struct cluster_options *options, struct 
     TRY(vfs_make_dir(cluster->env->vfs, dir, diag));
     TRY(vfs_sync_dir(cluster->env->vfs, cluster->options.data_dir, diag));
     TRY(wal_open(&wal_options, &cluster->wal, diag));
-    if (wal_last_index(cluster->wal) == 0 && options->applied_index == 0 &&
-        cluster->membership.index == 1) {
-        TRY(cluster__complete_founding(cluster, diag));
+    if (wal_last_index(cluster->wal) == 0 && options->applied_index == 0) {
+        TRY(check_log_is_new(cluster, diag));
+        TRY(cluster->membership.index == 1 ? cluster__complete_founding(cluster, diag)
+                                           : STATUS_OK);
     }
     return check_position(cluster, diag);
 }

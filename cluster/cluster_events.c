@@ -184,7 +184,7 @@ cluster__damaged(void *arg)
     }
     reads_fail(&cluster->reads, STATUS_NOT_LEADER);
     show(cluster);
-    cluster__end_transfer(cluster, STATUS_IO, "this node is damaged");
+    cluster__end_transfer(cluster, STATUS_IO, "this node cannot go on; its log says why");
 }
 
 /* ---- from other members ---- */

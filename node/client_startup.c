@@ -181,8 +181,14 @@ check_admission(struct client *client, const struct startup *startup, struct dia
                          "the database system is shutting down");
     }
     if (!sql_engine_ready(node->engine) || !node_has_caught_up(node)) {
-        return diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
-                         "the database system is starting up");
+        UNUSED(diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
+                         "the database system is starting up"));
+        diag_detail(diag, "%s",
+                    cluster_leader_id(node->cluster) != 0
+                        ? "This node is catching up with the log."
+                        : "There is no primary. An election needs a majority of the voters, "
+                          "each with the data directory that it had.");
+        return STATUS_AGAIN;
     }
     return take_place(client, startup)
                ? STATUS_OK

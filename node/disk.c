@@ -5,16 +5,34 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/node_internal.h"
 
+#include <limits.h>
+#include <stdio.h>
+
 #define RESERVE_SEGMENTS 4U
 #define NEAR_FACTOR 16U /* within so many reserves it is looked at more often */
 #define LOOK_NS ((int64_t)1000 * 1000 * 1000)
 #define LOOK_NEAR_NS (LOOK_NS / 20)
 
+/* The log and the pages may each have a volume of their own. */
+static uint64_t
+least_free_bytes(const struct node *node)
+{
+    static const char *const folders[] = {"", "/wal", "/pages"};
+    uint64_t least = UINT64_MAX;
+    for (size_t i = 0; i < ARRAY_SIZE(folders); i++) {
+        char path[PATH_MAX];
+        snprintf(path, sizeof(path), "%s%s", node->settings.paths_data_dir, folders[i]);
+        uint64_t bytes = vfs_free_bytes(node->env.vfs, path);
+        least = MIN(least, bytes);
+    }
+    return least;
+}
+
 int64_t
 disk_look(struct node *node)
 {
     uint64_t reserve = RESERVE_SEGMENTS * ((uint64_t)node->settings.wal_max_segment_mb << 20);
-    uint64_t left = vfs_free_bytes(node->env.vfs, node->settings.paths_data_dir);
+    uint64_t left = least_free_bytes(node);
     /* It ends a little later than it begins, so that it does not flutter. */
     uint64_t enough = node->disk_is_low ? reserve + reserve / 4 : reserve;
     bool low = left < enough;

@@ -68,6 +68,20 @@ struct sweep {
     struct diag *diag;
 };
 
+/* To a folder that is a volume of its own the file is copied. The original goes last, so that a crash
+ * leaves it to be copied again. */
+static enum status
+move_file(const struct sweep *sweep, const char *from, const char *to)
+{
+    enum status status = vfs_rename(sweep->vfs, from, to, sweep->diag);
+    if (status != STATUS_UNSUPPORTED) {
+        return status;
+    }
+    TRY(vfs_copy(sweep->vfs, from, to, sweep->diag));
+    TRY(vfs_sync_dir(sweep->vfs, sweep->to, sweep->diag));
+    return vfs_remove(sweep->vfs, from, sweep->diag);
+}
+
 static void
 sweep_file(void *arg, const char *name)
 {
@@ -82,7 +96,7 @@ sweep_file(void *arg, const char *name)
         return;
     }
     snprintf(to, sizeof(to), "%s/%s", sweep->to, name);
-    sweep->status = vfs_rename(sweep->vfs, from, to, sweep->diag);
+    sweep->status = move_file(sweep, from, to);
 }
 
 /* Of all files of one folder; both folders' names are durable afterwards. They are before, too:

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# full_primary_test.sh: the disk of the primary fills up (a small tmpfs: as root or with sudo) while the others
-# have room: it hands over, growth goes on there, and it comes back when it has room again.
+# full_primary_test.sh: the volume of the primary's log fills up (a small tmpfs: as root or with sudo) while the others
+# have room: it hands over, growth goes on there, and it comes back when it has room again. A checkpoint
+# of another member can be moved onto that volume.
 source "$(dirname "$0")/lib.sh"
-small=$DIR/n1
+small=$DIR/n1/data/wal
 mkdir -p "$small"
 as_root=()
 [ "$(id -u)" = 0 ] || as_root=(sudo)
@@ -18,8 +19,21 @@ must "$P" "CREATE TABLE t (a text)"
 left_mb=$(df --output=avail -m "$small" | tail -n 1)
 head -c "$((left_mb - 4))M" /dev/zero >"$small/filler"
 wait_for 30 a_primary_that_is_not n1
-grep -q 'hands over.*its disk is nearly full' "$small/logs/rustydb.log" || fail "n1 does not say why"
+grep -q 'hands over.*its disk is nearly full' "$DIR/n1/logs/rustydb.log" || fail "n1 does not say why"
 must "$(port_of n2)" "INSERT INTO t SELECT repeat('x', 1000) FROM generate_series(1, 2000)"
 rm "$small/filler"
 wait_for 30 all_healthy
+expect_one_hash
+
+for name in n2 n3; do restart_with $name wal "keep_mb = 64" "max_segment_mb = 8"; done
+cluster local stop n1 --dir "$DIR" >/dev/null || fail "local stop"
+rm -rf "${small:?}"/* "$DIR/n1/data/pages" "$DIR/n1/data/raft"
+log_has_begun_anew() {
+    sql "$(port_of n2)" "TRUNCATE t; INSERT INTO t SELECT repeat('x', 1000) FROM generate_series(1, 20000)"
+    ! ls "$DIR"/n[23]/data/wal/0000000000000001.seg
+}
+wait_for 120 log_has_begun_anew
+up_again
+wait_for 60 all_healthy
+grep -q 'took the place of what this data directory had' "$DIR/n1/logs/rustydb.log" || fail "n1 came back without a checkpoint"
 expect_one_hash

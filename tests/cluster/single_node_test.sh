@@ -142,3 +142,9 @@ refused "a listener beyond loopback" "loopback"
 printf '[server]\nlisten_port = 99999\n' >"$WORK/other/conf/rustydb.toml"
 refused "a port too large" "listen_port"
 [ "$(must "$P" 'SELECT count(*) FROM kept')" = 4002 ] || fail "rows of kept"
+
+# ---- term and vote vouch for a log: without it the node is not a new one ----
+kill_node n1
+rm -r "$home/data/wal" "$home/data/pages" "$home/data/raft/log"
+timeout 20 "$server" --home "$home" >"$WORK/empty.log" 2>&1
+grep -q 'the log is empty, but this member has taken part' "$WORK/empty.log" || fail "an empty log: $(cat "$WORK/empty.log")"
