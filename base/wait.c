@@ -7,6 +7,7 @@
 #include <string.h>
 
 static _Thread_local struct waiter *current;
+static _Thread_local struct bounded_work *bounded; /* then `current` is NULL */
 
 void
 waiter_init(struct waiter *waiter)
@@ -164,19 +165,31 @@ waiter_set_current(struct waiter *waiter)
     current = waiter;
 }
 
-struct waiter *
-waiter_swap_current(struct waiter *waiter)
+void
+bounded_work_begin(struct bounded_work *work, uint64_t steps_max)
 {
-    struct waiter *before = current;
-    current = waiter;
-    return before;
+    ASSERT(bounded == NULL);
+    *work = (struct bounded_work){.steps_max = steps_max, .waiter = current};
+    current = NULL;
+    bounded = work;
+}
+
+bool
+bounded_work_end(struct bounded_work *work)
+{
+    bounded = NULL;
+    current = work->waiter;
+    if (current != NULL) {
+        current->steps += work->steps; /* no check here: the caller may hold a latch */
+    }
+    return work->steps <= work->steps_max;
 }
 
 bool
 waiter_work(uint64_t steps)
 {
     if (current == NULL) {
-        return false;
+        return bounded != NULL && (bounded->steps += steps) > bounded->steps_max;
     }
     current->steps += steps;
     if (LIKELY(current->steps < WAITER_STEPS_UNCHECKED)) {
@@ -189,6 +202,10 @@ waiter_work(uint64_t steps)
 enum status
 waiter_report_work(struct diag *diag)
 {
+    if (UNLIKELY(bounded != NULL && bounded->steps > bounded->steps_max)) {
+        return diag_fail(diag, STATUS_LIMIT, SQLSTATE_PROGRAM_LIMIT_EXCEEDED,
+                         "a computation takes too many steps");
+    }
     if (LIKELY(current == NULL || !waiter_cancelled(current))) {
         return STATUS_OK;
     }

@@ -63,8 +63,16 @@ void waiter_reset_cancel(struct waiter *waiter);
 bool waiter_cancelled(const struct waiter *waiter);
 /* From here on this thread runs statements of the waiter's session; NULL: of none. */
 void waiter_set_current(struct waiter *waiter);
-/* The same; gives the one before. Between two such calls nothing ends a computation early. */
-struct waiter *waiter_swap_current(struct waiter *waiter);
+/* A computation whose outcome must not depend on time or on a cancel, such as the key of an index.
+ * Between these two calls waiter_work() is true only after `steps_max` steps, and
+ * waiter_report_work() is 54000 then. At the end the steps count for the statement; false: they were
+ * too many. */
+struct bounded_work {
+    uint64_t steps, steps_max;
+    struct waiter *waiter; /* that was current */
+};
+void bounded_work_begin(struct bounded_work *work, uint64_t steps_max);
+MUST_CHECK bool bounded_work_end(struct bounded_work *work);
 /* Is there a hook to run before this thread waits for the disk? */
 bool waiter_cares_about_io(void);
 /* Runs it. STATUS_LIMIT, 53200: it says that this thread must not wait. */
@@ -76,6 +84,12 @@ MUST_CHECK enum status waiter_before_io(struct diag *diag);
 bool waiter_work(uint64_t steps);
 /* STATUS_CANCELLED if the statement that this thread runs is to end. */
 MUST_CHECK enum status waiter_report_work(struct diag *diag);
+/* Both in one, for a computation that can fail. */
+static inline MUST_CHECK enum status
+waiter_progress(uint64_t steps, struct diag *diag)
+{
+    return waiter_work(steps) ? waiter_report_work(diag) : STATUS_OK;
+}
 /* STATUS_CANCELLED as the client hears it: 57014, 57P01 or 53200. */
 enum status waiter_report_cancel(const struct waiter *waiter, struct diag *diag);
 /* Between two batches of work, nothing held: lets the hook breathe; true: cancelled. */

@@ -131,6 +131,17 @@ txn_outcome(void *host_arg, struct waiter *waiter, struct gtid gtid,
     return STATUS_OK;
 }
 
+static enum status
+confirm_term(void *host_arg, struct waiter *waiter, uint64_t term, struct diag *diag)
+{
+    struct node *node = host_arg;
+    TRY(node_read_barrier(node, waiter, diag));
+    return node_is_primary(node) && store_writer_term(node->store) == term
+               ? STATUS_OK
+               : diag_fail(diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
+                           "this node is not the primary any more");
+}
+
 static const char *
 server_version(void *host_arg)
 {
@@ -143,6 +154,7 @@ node_host_init(struct node *node)
 {
     node->host = (struct sql_host){.propose_commit = propose_commit,
                                    .reads_at_once = node_reads_at_once,
+                                   .confirm_term = confirm_term,
                                    .is_primary = is_primary,
                                    .views = node_views,
                                    .checkpoint = checkpoint,

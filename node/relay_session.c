@@ -9,6 +9,7 @@
  * earlier one about the same thing, and one that only undoes (RESET, DEALLOCATE) is kept until
  * the session there knows: there are as many as there are names.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/memory.h"
 #include "node/node_internal.h"
 #include "node/relay_internal.h"
 
@@ -30,8 +31,7 @@ static struct relay_note *
 note_new(const struct sql_part *part, bool there)
 {
     size_t size = sizeof(struct relay_note) + part->text.size + 1 + part->name.size;
-    struct relay_note *note = calloc(1, size);
-    ASSERT(note != NULL);
+    struct relay_note *note = memory_zalloc_anyway(size);
     *note = (struct relay_note){.own = part->own,
                                 .undoes = part->undoes,
                                 .ran_there = there,
@@ -50,7 +50,7 @@ static void
 note_delete(struct relay_note *note)
 {
     list_remove(&note->link);
-    free(note);
+    memory_free(note);
 }
 
 static void

@@ -231,6 +231,7 @@ vacuum_run(void *arg)
     struct node *node = arg;
     struct upkeep *upkeep = &node->upkeep;
     for (bool stop = false; !stop;) {
+        store_free_dropped(node->store);
         vacuum_where_due(node, &upkeep->vacuum_waiter);
         mutex_lock(&upkeep->mu);
         if (!upkeep->stopping) {

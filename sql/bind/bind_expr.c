@@ -253,6 +253,21 @@ bind_row_equality(struct binder *b, struct scope *scope, const struct ast_expr *
     return STATUS_OK;
 }
 
+/* BETWEEN, CASE and the order of rows repeat an operand; nested, they would multiply it. */
+static enum status
+begin_copies(struct binder *b, unsigned times, int position, unsigned *before_out)
+{
+    *before_out = b->copies;
+    b->copies = MIN(MAX(b->copies, 1U) * MAX(times, 1U), BIND_COPIES_MAX + 1U);
+    if (b->copies > BIND_COPIES_MAX && *before_out > 1) {
+        return bind__fail_at(
+            b, position,
+            diag_fail(b->cx->diag, STATUS_LIMIT, SQLSTATE_STATEMENT_TOO_COMPLEX,
+                      "BETWEEN, CASE and row comparisons are nested too deeply"));
+    }
+    return STATUS_OK;
+}
+
 /* (a, b) <= (c, d) is CASE WHEN a = c THEN b <= d ELSE a < c END: the first columns that differ
  * decide, or one that is NULL, and those behind them are not computed. */
 static enum status
@@ -261,7 +276,10 @@ bind_row_order(struct binder *b, struct scope *scope, const struct ast_expr *ast
 {
     struct row_pair rows;
     const char strictly[2] = {ast->op.name[0], '\0'};
+    unsigned copies;
+    TRY(begin_copies(b, 2, ast->position, &copies));
     TRY(bind_row_pair(b, scope, ast->args.items[0], ast->args.items[1], ast->position, &rows));
+    b->copies = copies;
     unsigned last = rows.count - 1;
     TRY(bind__operator(b, NULL, ast->op.name, rows.left[last], rows.right[last], ast->position,
                        expr_out));
@@ -461,21 +479,6 @@ bind_distinct(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     }
     if (ast->kind == AST_NOT_DISTINCT_FROM) {
         *expr_out = new_logic(b, EXPR_NOT, *expr_out, NULL);
-    }
-    return STATUS_OK;
-}
-
-/* BETWEEN and CASE repeat an operand; inside each other they would repeat without end. */
-static enum status
-begin_copies(struct binder *b, unsigned times, int position, unsigned *before_out)
-{
-    *before_out = b->copies;
-    b->copies = MIN(MAX(b->copies, 1U) * MAX(times, 1U), BIND_COPIES_MAX + 1U);
-    if (b->copies > BIND_COPIES_MAX && *before_out > 1) {
-        return bind__fail_at(b, position,
-                             diag_fail(b->cx->diag, STATUS_LIMIT,
-                                       SQLSTATE_STATEMENT_TOO_COMPLEX,
-                                       "BETWEEN and CASE are nested too deeply"));
     }
     return STATUS_OK;
 }

@@ -380,6 +380,10 @@ join_using(struct binder *b, const struct ast_from *ast, const struct ast_name_l
     for (unsigned i = 0; i < columns->count; i++) {
         const char *name = columns->items[i].name;
         const struct visible_column *from_left, *from_right;
+        if (is_merged(&(struct ast_name_list){.count = i, .items = columns->items}, name)) {
+            return diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_COLUMN,
+                             "column name \"%s\" appears more than once in USING clause", name);
+        }
         TRY(find_using_column(b, left->names, name, "left", &from_left));
         TRY(find_using_column(b, right->names, name, "right", &from_right));
         TRY(add_using_condition(b, from_left->expr, from_right->expr, &out->item->on));

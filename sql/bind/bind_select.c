@@ -1,8 +1,6 @@
 /* bind_select.c: SELECT, VALUES and set operations. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 
-#define TARGETS_MAX 1664u /* as PostgreSQL's MaxTupleAttributeNumber */
-
 struct query *
 bind__new_query(struct binder *b, enum query_kind kind)
 {

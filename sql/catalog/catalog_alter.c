@@ -142,6 +142,8 @@ catalog_drop_column(struct sql_context *cx, const struct table_def *table,
                     unsigned attribute_no)
 {
     static const struct new_column none = {0};
+    TRY(references_check_others(cx, table->id.v, attribute_no,
+                                table->columns[attribute_no - 1].name));
     TRY(catalog_set_default(cx, table, attribute_no, &none));
     TRY(catalog__drop_owned_sequences(cx, table->id, attribute_no));
     struct comment_place place = {table->id.v, COMMENT_ON_RELATION, attribute_no};
@@ -172,7 +174,7 @@ catalog_set_type(struct sql_context *cx, const struct table_def *table, unsigned
     unsigned no = attribute_no - 1;
     struct new_type new_type = {type, typmod};
     enum column_kind kind = type->column_kind;
-    TRY(catalog__hold_type(cx, type));
+    TRY(references_check_others(cx, table->id.v, attribute_no, table->columns[no].name));
     if (table->storage.kinds[no] != kind) {
         struct table_definition *definition = arena_new(cx->arena, struct table_definition);
         *definition = table->storage;

@@ -71,7 +71,6 @@ catalog__add_attribute_row(struct sql_context *cx, uint32_t relation, unsigned n
                            const struct new_column *column)
 {
     struct catalog_row row;
-    TRY(catalog__hold_type(cx, column->type));
     catalog__row_init(cx->catalog->catalogs, &row, PG_ATTRIBUTE_OID);
     struct value *v = row.values;
     v[ATTRIBUTE_RELID] = value_oid(relation);
@@ -178,6 +177,7 @@ catalog__edit_row(struct sql_context *cx, uint32_t index_id, const struct value 
                          "cache lookup failed for relation %u", keys[0].u32);
     }
     edit(values, arg);
+    TRY(references_hold(cx, table_id, values, scan.values));
     return catalog__update(cx, table_id, row, values);
 }
 
@@ -642,6 +642,7 @@ catalog__drop_owned_sequences(struct sql_context *cx, struct object_id table,
 enum status
 catalog_drop_relation(struct sql_context *cx, const struct table_def *table)
 {
+    TRY(references_check_others(cx, table->id.v, 0, table->name));
     if (table->kind == RELATION_SEQUENCE) {
         TRY(drop_sequence(cx, table->id));
         return catalog__finish_change(cx);

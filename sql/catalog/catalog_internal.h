@@ -6,6 +6,7 @@
 #include "base/errors.h"
 #include "base/lock.h"
 #include "sql/catalog/catalog_change.h"
+#include "sql/catalog/references.h"
 #include "sql/catalog/temporary.h"
 #include "sql/host.h"
 
@@ -73,6 +74,7 @@ enum { /* of rustydb_type */
        USER_TYPE_NOT_NULL,
        USER_TYPE_DEFAULT
 };
+enum { ENUM_OID, ENUM_TYPE, ENUM_ORDER, ENUM_LABEL };
 enum { ATTRDEF_OID, ATTRDEF_RELID, ATTRDEF_NUM, ATTRDEF_TEXT };
 enum {
     CONSTRAINT_OID,
@@ -206,10 +208,11 @@ struct catalogs {
     catalog_key_fn show_key;
     catalog_view_fn show_view;
     _Atomic(uint64_t) next_version;
-    struct mutex mu; /* rank LEAF; below it: current, types */
+    struct mutex mu; /* rank LEAF; below it: all that follows */
     struct catalog *current;
     struct known_type *types; /* catalog_type.c */
     struct arena type_arena;
+    struct list referring; /* struct temporary of sessions; references.c */
 };
 
 /* catalog_touch() after a change of this session's: while it has changed temporary objects
@@ -223,6 +226,10 @@ const struct table_def *catalog__builtin_by_name(const struct catalogs *catalogs
 /* A system relation of PostgreSQL 15 that does not exist here. */
 bool catalog__is_not_built(const char *name);
 const struct table_def *catalog__builtin_by_id(const struct catalogs *catalogs, uint32_t id);
+
+/* A type that a definition names; 42704 if it is not there. */
+MUST_CHECK enum status catalog__named_type(struct sql_context *cx, uint32_t oid,
+                                           const struct type **type_out);
 
 /* ---- dependencies (catalog_depend.c) ---- */
 /* An object needs a relation, or a column of it. */
@@ -405,9 +412,6 @@ MUST_CHECK enum status catalog__load_view(struct sql_context *cx, struct cached_
 MUST_CHECK enum status catalog__drop_view(struct sql_context *cx, struct object_id view);
 
 /* What a column's row says of its type. */
-/* Keeps the type of a new column from being dropped until the transaction ends; 42704 when it
- * has been dropped meanwhile. Built-in types need nothing. */
-MUST_CHECK enum status catalog__hold_type(struct sql_context *cx, const struct type *type);
 void catalog__fill_type(struct value *values, const struct type *type, int32_t typmod);
 /* Those of one column; 0: of the whole table. */
 MUST_CHECK enum status catalog__drop_owned_sequences(struct sql_context *cx,

@@ -69,7 +69,7 @@ load_columns(struct sql_context *cx, struct cached_table *table)
     for (unsigned i = 0; status == STATUS_OK && i < def->column_count; i++) {
         const struct type *type = def->columns[i].type; /* of a dropped column */
         if (type == NULL) {
-            status = catalog_type_by_oid(cx, type_oids[i], &type);
+            status = catalog__named_type(cx, type_oids[i], &type);
         }
         def->columns[i].type = type;
         def->storage.kinds[i] = type == NULL ? COLUMN_BYTES : type->column_kind;
@@ -184,7 +184,7 @@ load_computed(struct sql_context *cx, struct index_def *index)
     for (unsigned i = 0; status == STATUS_OK && i < index->storage.column_count; i++) {
         struct index_column *column = &index->storage.columns[i];
         if (column->column_no == COLUMN_COMPUTED) {
-            status = catalog_type_by_oid(cx, types[i], &index->computed[i]);
+            status = catalog__named_type(cx, types[i], &index->computed[i]);
             column->kind =
                 index->computed[i] == NULL ? COLUMN_BYTES : index->computed[i]->column_kind;
         }

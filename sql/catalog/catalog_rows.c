@@ -237,6 +237,7 @@ catalog__insert(struct sql_context *cx, uint32_t table_id, const struct value *v
 {
     const struct table_def *table = builtin_table(cx, table_id);
     struct object_id place = table->id;
+    TRY(references_hold(cx, table_id, values, NULL));
     if (is_temporary_row(table, values)) {
         const struct temporary_copy *copy = NULL;
         TRY(temporary__make(cx, table, &copy));

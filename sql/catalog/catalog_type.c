@@ -17,8 +17,6 @@ struct known_type {
     _Atomic(const struct enum_labels *) labels;
 };
 
-enum { ENUM_OID, ENUM_TYPE, ENUM_ORDER, ENUM_LABEL };
-
 #define ORDER_SCALE 4294967296.0 /* a sort order is a short binary fraction: exact */
 #define LABEL_SIZE_MAX 63U
 
@@ -213,8 +211,7 @@ load_type(struct sql_context *cx, uint32_t index, const struct value *keys, unsi
     }
     if (base != 0) {
         TRY(thread_check_stack(cx->diag)); /* a domain may be made of a domain */
-        TRY(catalog_type_by_oid(cx, base, &row.base));
-        ASSERT(row.base != NULL); /* it stays while the domain does */
+        TRY(catalog__named_type(cx, base, &row.base));
     } else {
         TRY(load_labels(cx, row.oid, &row.labels));
     }
@@ -236,6 +233,15 @@ catalog_type_by_oid(struct sql_context *cx, uint32_t oid, const struct type **ty
         *type_out = *type_out == NULL ? NULL : (*type_out)->array_type;
     }
     return STATUS_OK;
+}
+
+enum status
+catalog__named_type(struct sql_context *cx, uint32_t oid, const struct type **type_out)
+{
+    TRY(catalog_type_by_oid(cx, oid, type_out));
+    return *type_out != NULL ? STATUS_OK
+                             : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
+                                         "type with OID %u does not exist", oid);
 }
 
 enum status
@@ -421,44 +427,11 @@ catalog_rename_enum_label(struct sql_context *cx, const struct type *type, unsig
     return catalog__finish_change(cx);
 }
 
-/* Is the type there in what is committed now? Its lock is held: nobody is about to drop it. */
-static enum status
-check_not_dropped(struct sql_context *cx, const struct type *type)
-{
-    struct txn_options options = {.isolation = ISOLATION_READ_COMMITTED,
-                                  .read_only = true,
-                                  .waiter = txn_waiter(cx->txn)};
-    struct sql_context now = *cx;
-    const struct type *found = NULL;
-    TRY(txn_begin(cx->store, &options, &now.txn, cx->diag));
-    txn_take_snapshot(now.txn);
-    enum status status = catalog_type_by_oid(&now, type->oid, &found);
-    txn_end_read_only(now.txn);
-    TRY(status);
-    return found != NULL ? STATUS_OK
-                         : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
-                                     "type \"%s\" does not exist", type->sql_name);
-}
-
-enum status
-catalog__hold_type(struct sql_context *cx, const struct type *type)
-{
-    const struct type *of = type_named(type);
-    struct object_id id = {of->oid};
-    if (of->oid < CATALOG_OBJECT_ID_END ||
-        table_lock_held(cx->txn, id, TABLE_LOCK_ACCESS_EXCLUSIVE)) {
-        return STATUS_OK; /* built in, or made by this transaction */
-    }
-    TRY(table_lock(cx->txn, id, TABLE_LOCK_ACCESS_SHARE, LOCK_WAIT, cx->diag));
-    return store_catalog_csn(cx->store) <= txn_snapshot_csn(cx->txn).v
-               ? STATUS_OK
-               : check_not_dropped(cx, of);
-}
-
 enum status
 catalog_drop_type(struct sql_context *cx, const struct type *type)
 {
     struct value key = value_oid(type->oid);
+    TRY(references_check_others(cx, type->oid, 0, type->name));
     TRY(catalog__delete_where(cx, TYPE_OID_INDEX, &key, 1));
     TRY(catalog__delete_where(cx, ENUM_TYPE_INDEX, &key, 1));
     TRY(catalog__drop_domain_constraints(cx, type->oid));

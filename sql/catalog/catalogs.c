@@ -6,6 +6,7 @@
  * mutex: reading may wait for a page.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/hash.h"
+#include "base/memory.h"
 #include "sql/catalog/catalog_internal.h"
 #include "sql/catalog/search_path.h"
 
@@ -22,6 +23,7 @@ catalogs_open(const struct sql_host *host, void *host_arg, struct catalogs **cat
     }
     arena_init(&catalogs->arena);
     arena_init(&catalogs->type_arena);
+    list_init(&catalogs->referring);
     mutex_init(&catalogs->mu, LOCK_RANK_LEAF);
     atomic_init(&catalogs->next_version, 1);
     catalog__build_builtins(catalogs, host, host_arg);
@@ -81,8 +83,7 @@ catalogs_close(struct catalogs *catalogs)
 static struct catalog *
 catalog_new(struct catalogs *catalogs)
 {
-    struct catalog *catalog = calloc(1, sizeof(*catalog));
-    ASSERT(catalog != NULL);
+    struct catalog *catalog = memory_zalloc_anyway(sizeof(*catalog));
     catalog->catalogs = catalogs;
     atomic_init(&catalog->reference_count, 1);
     catalog->version = atomic_fetch_add(&catalogs->next_version, 1);
@@ -151,7 +152,7 @@ catalog_unref(struct catalog *catalog)
         struct catalog *previous = catalog->previous;
         catalog_unref(catalog->shared);
         mutex_deinit(&catalog->mu);
-        free(catalog);
+        memory_free(catalog);
         catalog = previous;
     }
 }

@@ -7,6 +7,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#define LOOKUP_STEPS 256 /* of waiter_work(): a path may name millions of schemas */
+
 #define STORED_TEXTS_PATH "public" /* of sql_context_of_stored_text() */
 
 static const char *
@@ -43,6 +45,7 @@ search_path_next(struct sql_context *cx, struct search_path_walk *walk)
             snprintf(walk->name, sizeof(walk->name), "%s", cx->user);
         }
         TRY(catalog_schema_id(cx, walk->name, &walk->schema));
+        TRY(waiter_progress(LOOKUP_STEPS, cx->diag));
     }
     return STATUS_OK;
 }

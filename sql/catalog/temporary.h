@@ -10,6 +10,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/list.h"
 #include "sql/catalog/catalog.h"
 
 #include <stdatomic.h>
@@ -31,6 +32,10 @@ struct temporary {
     unsigned copy_count;
     struct temporary_copy copies[TEMPORARY_COPIES_MAX];
     struct buf objects; /* struct object_id: what storage may have of it */
+    /* references.c; the last two are guarded by catalogs->mu */
+    bool may_refer; /* to permanent objects of users */
+    struct buf references;
+    struct list link;
 };
 
 /* The number of pg_temp in this session; there need not be anything in it. */

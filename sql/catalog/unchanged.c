@@ -75,8 +75,29 @@ stands(const struct table_def *seen, const struct table_def *now, bool own_chang
     return true;
 }
 
+/* The same of the domains of a table's columns, which are read as tables of one column. */
 static enum status
-compare_with(struct sql_context *now_cx, const struct table_def *table, bool own_changes)
+domains_stand(struct sql_context *cx, struct sql_context *now_cx, const struct table_def *table,
+              bool *stand_io)
+{
+    for (unsigned i = 0; *stand_io && i < table->column_count; i++) {
+        for (const struct type *type = type_named(table->columns[i].type);
+             *stand_io && type->base != NULL; type = type_named(type->base)) {
+            const struct table_def *seen, *now;
+            if (table_lock_held(cx->txn, (struct object_id){type->oid}, TABLE_LOCK_EXCLUSIVE)) {
+                continue; /* this transaction has changed it, and nobody else since */
+            }
+            TRY(catalog_domain(cx, type, &seen));
+            TRY(catalog_domain(now_cx, type, &now));
+            *stand_io = stands(seen, now, false);
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
+compare_with(struct sql_context *cx, struct sql_context *now_cx, const struct table_def *table,
+             bool own_changes)
 {
     const struct table_def *now = NULL;
     enum status status = catalog_table_by_id(now_cx, table->id, &now);
@@ -86,7 +107,10 @@ compare_with(struct sql_context *now_cx, const struct table_def *table, bool own
                            : diag_fail(now_cx->diag, status, SQLSTATE_UNDEFINED_TABLE,
                                        "relation \"%s\" does not exist", table->name);
     }
-    if (status == STATUS_OK && !stands(table, now, own_changes)) {
+    TRY(status);
+    bool all_stand = stands(table, now, own_changes);
+    TRY(domains_stand(cx, now_cx, now, &all_stand));
+    if (!all_stand) {
         status = diag_fail(now_cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
                            "could not serialize access due to a concurrent change of the "
                            "definition of \"%s\"",
@@ -108,7 +132,7 @@ catalog_check_unchanged(struct sql_context *cx, const struct table_def *table)
     TRY(txn_begin(cx->store, &options, &now.txn, cx->diag));
     txn_take_snapshot(now.txn); /* the table is locked: what changed it is visible by now */
     now.catalog = catalogs_private(cx->catalog->catalogs, NULL);
-    enum status status = compare_with(&now, table, cx->catalog->previous != NULL);
+    enum status status = compare_with(cx, &now, table, cx->catalog->previous != NULL);
     catalog_unref(now.catalog);
     txn_end_read_only(now.txn);
     return status;

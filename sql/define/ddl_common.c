@@ -49,6 +49,17 @@ ddl__schema(struct sql_session *session, const struct ast_relation *relation,
     return STATUS_OK;
 }
 
+enum status
+ddl__lock_object(struct sql_session *session, uint32_t object, enum table_lock_mode mode)
+{
+    struct sql_context *cx = &session->cx;
+    TRY(table_lock(cx->txn, (struct object_id){object}, mode, LOCK_WAIT, cx->diag));
+    TRY(session__refresh_latest(session, cx->diag));
+    return session->repeatable_read && mode >= TABLE_LOCK_EXCLUSIVE
+               ? references_check_seen(cx, (struct object_id){object})
+               : STATUS_OK;
+}
+
 /* Locks and looks again: the definition may have changed while we waited. */
 enum status
 ddl__lock(struct sql_session *session, struct object_id table, enum table_lock_mode mode)
@@ -60,7 +71,7 @@ ddl__lock(struct sql_session *session, struct object_id table, enum table_lock_m
         TRY(catalog_table_by_id(cx, table, &seen));
         TRY(catalog_check_unchanged(cx, seen));
     }
-    return session__refresh_latest(session, cx->diag);
+    return ddl__lock_object(session, table.v, mode);
 }
 
 enum status
@@ -315,6 +326,12 @@ ddl__own_sequence(struct sql_session *session, const struct ast_create_sequence 
     struct sql_context *cx = &session->cx;
     const struct table_def *table;
     TRY(catalog_get_table(cx, statement->owned_by_schema, statement->owned_by_table, &table));
+    const struct table_def *owned;
+    TRY(catalog_table_by_id(cx, sequence, &owned));
+    if (owned->schema != table->schema) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+                         "sequence must be in same schema as table it is linked to");
+    }
     for (unsigned i = 0; i < table->column_count; i++) {
         if (!table->columns[i].dropped &&
             strcmp(table->columns[i].name, statement->owned_by_column) == 0) {

@@ -90,7 +90,10 @@ ddl__set_not_null(struct sql_session *session, struct object_id table_id, unsign
     if (table->columns[column_no].not_null) {
         return STATUS_OK;
     }
-    TRY(check_no_nulls(cx, table, column_no));
+    txn_look_at_newest(cx->txn); /* under REPEATABLE READ, too, all rows must comply */
+    enum status status = check_no_nulls(cx, table, column_no);
+    txn_look_again(cx->txn);
+    TRY(status);
     return catalog_set_not_null(cx, table_id, column_no + 1, true);
 }
 
@@ -125,8 +128,8 @@ check_rows(struct sql_session *session, const struct table_def *table, const cha
     buf_append_text(&text, " WHERE (");
     enum status status = stored_show(&stored, table, condition, false, &text);
     buf_append_text(&text, ") IS FALSE LIMIT 1");
-    struct nested_statement statement = {.text =
-                                             arena_strndup(cx->arena, text.data, text.size)};
+    struct nested_statement statement = {.text = arena_strndup(cx->arena, text.data, text.size),
+                                         .newest = true};
     buf_deinit(&text);
     uint64_t count = 0;
     TRY(status);

@@ -40,6 +40,7 @@ statement__create_enum(struct sql_session *session, struct run *run, struct sql_
     TRY(ddl__schema(session, &statement->name, &schema));
     TRY(ddl__check_free_type(cx, schema, statement->name.name));
     for (unsigned i = 0; i < statement->labels.count; i++) {
+        TRY(waiter_progress(i, cx->diag));
         for (unsigned k = 0; k < i; k++) {
             if (strcmp(statement->labels.items[i].name, statement->labels.items[k].name) == 0) {
                 return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNIQUE_VIOLATION,
@@ -91,6 +92,7 @@ statement__alter_enum(struct sql_session *session, struct run *run, struct sql_s
     const struct ast_alter_enum *statement = &run->compiled->ast->alter_enum;
     struct sql_context *cx = &session->cx;
     const struct type *type = NULL;
+    TRY(ddl__lock_type(session, &statement->name, TABLE_LOCK_EXCLUSIVE, &type));
     TRY(find_enum(cx, &statement->name, &type));
     const struct enum_labels *labels = type_labels(type);
     if (find_label(labels, statement->label) < labels->count) {
@@ -119,22 +121,19 @@ statement__alter_enum(struct sql_session *session, struct run *run, struct sql_s
     return catalog_add_enum_label(cx, type, place, statement->label);
 }
 
-/* Waits for tables that are being made of the type, and looks again. */
-static enum status
-lock_type(struct sql_session *session, const struct ast_relation *name,
-          const struct type **type_io)
+enum status
+ddl__lock_type(struct sql_session *session, const struct ast_relation *name,
+               enum table_lock_mode mode, const struct type **type_out)
 {
-    struct sql_context *cx = &session->cx;
-    TRY(table_lock(cx->txn, (struct object_id){(*type_io)->oid}, TABLE_LOCK_ACCESS_EXCLUSIVE,
-                   LOCK_WAIT, cx->diag));
-    TRY(session__refresh_latest(session, cx->diag));
-    if (session->repeatable_read &&
-        txn_snapshot_csn(cx->txn).v < store_catalog_csn(cx->store)) {
-        return diag_fail(
-            cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
-            "could not serialize access due to a concurrent change of definitions");
+    for (const struct type *locked = NULL;;
+         locked = *type_out) { /* the name may be another type's by then */
+        TRY(catalog_find_type(&session->cx, name->schema, name->name, type_out));
+        if (*type_out == NULL || *type_out == locked ||
+            (*type_out)->oid < CATALOG_OBJECT_ID_END) {
+            return STATUS_OK;
+        }
+        TRY(ddl__lock_object(session, (*type_out)->oid, mode));
     }
-    return catalog_find_type(cx, name->schema, name->name, type_io);
 }
 
 enum status
@@ -143,7 +142,7 @@ ddl__drop_type(struct sql_session *session, const struct ast_drop *statement,
 {
     struct sql_context *cx = &session->cx;
     const struct type *type = NULL;
-    TRY(catalog_find_type(cx, name->schema, name->name, &type));
+    TRY(ddl__lock_type(session, name, TABLE_LOCK_ACCESS_EXCLUSIVE, &type));
     *found_out = type != NULL;
     if (type == NULL) {
         return STATUS_OK;
@@ -156,11 +155,6 @@ ddl__drop_type(struct sql_session *session, const struct ast_drop *statement,
     if (type->base == NULL && strcmp(statement->other->tag, "DROP DOMAIN") == 0) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "\"%s\" is not a domain", type->name);
-    }
-    TRY(lock_type(session, name, &type));
-    *found_out = type != NULL;
-    if (type == NULL) {
-        return STATUS_OK;
     }
     struct dependents dependents = {.session = session, .cascade = statement->cascade};
     TRY(dependents__add_type(&dependents, type));

@@ -25,12 +25,13 @@ dependents__name(struct sql_context *cx, const struct table_def *table)
 static void
 push(struct dependents *d, const struct dependent *dependent)
 {
-    struct dependent *grown = arena_array(d->session->cx.arena, struct dependent, d->count + 1);
-    if (d->count > 0) {
-        memcpy(grown, d->items, d->count * sizeof(*grown));
+    if (d->count == d->capacity) {
+        d->capacity = MAX(2 * d->capacity, 8U);
+        struct dependent *grown =
+            arena_array(d->session->cx.arena, struct dependent, d->capacity);
+        d->items = d->count == 0 ? grown : memcpy(grown, d->items, d->count * sizeof(*grown));
     }
-    grown[d->count++] = *dependent;
-    d->items = grown;
+    d->items[d->count++] = *dependent;
 }
 
 static void
@@ -148,15 +149,21 @@ walk_views(struct dependents *d, struct object_id relation, unsigned attribute_n
 {
     struct sql_context *cx = &d->session->cx;
     struct buf views = BUF_EMPTY;
+    TRY(thread_check_stack(cx->diag));
     enum status status = catalog_view_users(cx, relation, attribute_no, &views);
     for (size_t i = views.size / sizeof(struct object_id); status == STATUS_OK && i > 0; i--) {
         struct object_id id;
-        const struct table_def *view;
+        const struct table_def *view = NULL;
         memcpy(&id, views.data + (i - 1) * sizeof(id), sizeof(id));
         if (is_known(d, id)) {
             continue;
         }
-        status = catalog_table_by_id(cx, id, &view);
+        if (d->cascade) { /* no view may be made over it from now on */
+            status = ddl__lock(d->session, id, TABLE_LOCK_ACCESS_EXCLUSIVE);
+        }
+        if (status == STATUS_OK) {
+            status = catalog_table_by_id(cx, id, &view);
+        }
         if (status == STATUS_OK) {
             const char *text = with_kind(cx, view);
             status = walk_views(d, id, 0, text);
@@ -364,20 +371,51 @@ add_users_of_type(void *arg, struct sql_context *cx, const struct table_def *tab
     return STATUS_OK;
 }
 
+/* A type that goes, too, and what depends on it in turn. */
+static enum status
+add_going_type(struct dependents *d, const struct type *type, const char *needs)
+{
+    struct sql_context *cx = &d->session->cx;
+    for (unsigned i = 0; i < d->count; i++) {
+        if (d->items[i].type == type->oid) {
+            return STATUS_OK;
+        }
+    }
+    TRY(thread_check_stack(cx->diag));
+    TRY(ddl__lock_object(d->session, type->oid, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    push(d, &(struct dependent){
+                .text = dependents__type_name(cx, type), .needs = needs, .type = type->oid});
+    return dependents__add_type(d, type);
+}
+
 static enum status
 add_domain_of_type(void *arg, const struct type *type, uint32_t schema)
 {
     const struct type_mentions *names = arg;
     UNUSED(schema);
-    if (type->base == NULL || type_named(type->base) != names->type) {
-        return STATUS_OK;
-    }
-    struct dependent one = {.text = dependents__type_name(&names->d->session->cx, type),
-                            .needs = names->needs,
-                            .domain = type->oid};
-    TRY(thread_check_stack(names->d->session->cx.diag));
-    push(names->d, &one);
-    return dependents__add_type(names->d, type);
+    return type->base == NULL || type_named(type->base) != names->type
+               ? STATUS_OK
+               : add_going_type(names->d, type, names->needs);
+}
+
+struct schema_types {
+    struct dependents *d;
+    uint32_t schema;
+    const char *needs;
+};
+
+static enum status
+add_type_of_schema(void *arg, const struct type *type, uint32_t schema)
+{
+    const struct schema_types *of = arg;
+    return schema == of->schema ? add_going_type(of->d, type, of->needs) : STATUS_OK;
+}
+
+enum status
+dependents__add_types_of(struct dependents *d, uint32_t schema, const char *needs)
+{
+    return catalog_each_type(&d->session->cx, add_type_of_schema,
+                             &(struct schema_types){d, schema, needs});
 }
 
 enum status
@@ -483,11 +521,6 @@ drop(const struct dependents *d, const struct dependent *one)
 {
     struct sql_context *cx = &d->session->cx;
     const struct table_def *table;
-    if (one->domain != 0) {
-        const struct type *type;
-        TRY(catalog_type_by_oid(cx, one->domain, &type));
-        return type != NULL ? catalog_drop_type(cx, type) : STATUS_OK;
-    }
     TRY(ddl__lock(d->session, one->table, TABLE_LOCK_ACCESS_EXCLUSIVE));
     TRY(catalog_table_by_id(cx, one->table, &table));
     if (one->column != NULL) {
@@ -515,6 +548,23 @@ drop(const struct dependents *d, const struct dependent *one)
     return STATUS_OK; /* another one was faster */
 }
 
+/* Definitions cannot be read without their types, nor a domain without its base: so all types are
+ * looked up first, and go last. */
+static enum status
+drop_all(const struct dependents *d)
+{
+    struct sql_context *cx = &d->session->cx;
+    const struct type **types = arena_array(cx->arena, const struct type *, d->count);
+    for (unsigned i = 0; i < d->count; i++) {
+        TRY(d->items[i].type != 0 ? catalog_type_by_oid(cx, d->items[i].type, &types[i])
+                                  : drop(d, &d->items[i]));
+    }
+    for (unsigned i = 0; i < d->count; i++) {
+        TRY(types[i] == NULL ? STATUS_OK : catalog_drop_type(cx, types[i]));
+    }
+    return STATUS_OK;
+}
+
 enum status
 dependents__release(struct dependents *d, const char *what, struct sql_sink *sink)
 {
@@ -525,8 +575,5 @@ dependents__release(struct dependents *d, const char *what, struct sql_sink *sin
         return refuse(d, what);
     }
     tell(d, sink);
-    for (unsigned i = 0; i < d->count; i++) {
-        TRY(drop(d, &d->items[i]));
-    }
-    return STATUS_OK;
+    return drop_all(d);
 }

@@ -18,7 +18,7 @@ struct dependent {
     const char *constraint;
     bool is_relation;       /* `table` itself */
     const char *column;     /* a column; else NULL */
-    uint32_t domain;        /* else 0 */
+    uint32_t type;          /* else 0 */
     struct object_id index; /* else 0 */
 };
 
@@ -27,7 +27,7 @@ struct dependents {
     bool cascade;
     unsigned going_count; /* relations that are dropped: what is theirs goes with them */
     struct object_id *going;
-    unsigned count;
+    unsigned count, capacity;
     struct dependent *items;
 };
 
@@ -52,6 +52,9 @@ const char *dependents__type_name(struct sql_context *cx, const struct type *typ
 /* A relation of a schema that is dropped; it is in `going`. */
 MUST_CHECK enum status dependents__add_member(struct dependents *d,
                                               const struct table_def *table);
+/* The types of a schema that is dropped; `needs`: "schema s". */
+MUST_CHECK enum status dependents__add_types_of(struct dependents *d, uint32_t schema,
+                                                const char *needs);
 /* `what` is dropped: "table p"; NULL: several things. */
 MUST_CHECK enum status dependents__release(struct dependents *d, const char *what,
                                            struct sql_sink *sink);

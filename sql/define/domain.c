@@ -53,8 +53,8 @@ check_column(const struct domain_use *use, const struct table_def *table, unsign
     struct sql_context *cx = &use->session->cx;
     struct buf text = BUF_EMPTY;
     enum status status = write_query(cx, table, no, use->condition, &text);
-    struct nested_statement statement = {.text =
-                                             arena_strndup(cx->arena, text.data, text.size)};
+    struct nested_statement statement = {.text = arena_strndup(cx->arena, text.data, text.size),
+                                         .newest = true};
     buf_deinit(&text);
     uint64_t count = 0;
     TRY(status);
@@ -100,6 +100,7 @@ check_table(void *arg, struct sql_context *cx, const struct table_def *table)
 static enum status
 check_rows(struct sql_session *session, const struct table_def *domain, const char *condition)
 {
+    TRY(references_check_others(&session->cx, domain->id.v, 0, domain->name));
     struct domain_use use = {session, domain->id.v, condition};
     return catalog_each_table(&session->cx, check_table, &use);
 }
@@ -219,6 +220,7 @@ statement__alter_domain(struct sql_session *session, struct run *run, struct sql
     struct sql_context *cx = &session->cx;
     const struct type *type;
     const struct table_def *domain;
+    TRY(ddl__lock_type(session, &statement->name, TABLE_LOCK_EXCLUSIVE, &type));
     TRY(ddl__find_type(cx, &statement->name, &type));
     if (type->base == NULL) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,

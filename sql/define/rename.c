@@ -99,7 +99,7 @@ rename_schema(struct sql_context *cx, const struct ast_rename *ast)
 {
     uint32_t id = 0, other = 0;
     TRY(catalog_schema_id(cx, ast->name, &id));
-    if (id == 0) {
+    if (id == 0 || schema_is_temporary(id)) {
         return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_SCHEMA_NAME,
                          "schema \"%s\" does not exist", ast->name);
     }

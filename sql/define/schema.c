@@ -71,6 +71,7 @@ drop_members(struct sql_session *session, uint32_t schema, const char *what, boo
     }
     buf_deinit(&members.ids);
     TRY(status);
+    TRY(dependents__add_types_of(&dependents, schema, what));
     for (unsigned i = 0; i < dependents.going_count; i++) {
         const struct table_def *table;
         TRY(ddl__lock(session, dependents.going[i], TABLE_LOCK_ACCESS_EXCLUSIVE));
@@ -81,6 +82,20 @@ drop_members(struct sql_session *session, uint32_t schema, const char *what, boo
     return dependents__release(&dependents, what, sink);
 }
 
+/* Waits for what is being made in it, and looks again. pg_temp is no schema that could be dropped. */
+static enum status
+lock_schema(struct sql_session *session, const char *name, uint32_t *id_out)
+{
+    for (uint32_t locked = 0;; locked = *id_out) {
+        TRY(catalog_schema_id(&session->cx, name, id_out));
+        *id_out = schema_is_temporary(*id_out) ? 0 : *id_out;
+        if (*id_out < CATALOG_OBJECT_ID_END || *id_out == locked) {
+            return STATUS_OK;
+        }
+        TRY(ddl__lock_object(session, *id_out, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    }
+}
+
 enum status
 ddl__drop_schemas(struct sql_session *session, const struct ast_drop *statement,
                   struct sql_sink *sink)
@@ -89,7 +104,7 @@ ddl__drop_schemas(struct sql_session *session, const struct ast_drop *statement,
     for (unsigned i = 0; i < statement->names.count; i++) {
         const char *name = statement->names.items[i].name;
         uint32_t id = 0;
-        TRY(catalog_schema_id(cx, name, &id));
+        TRY(lock_schema(session, name, &id));
         if (id == 0 && statement->if_exists) {
             session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
                             "schema \"%s\" does not exist, skipping", name);

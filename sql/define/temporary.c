@@ -82,15 +82,22 @@ act_all(struct sql_session *session)
 enum status
 temporary__before_commit(struct sql_session *session, struct diag *diag)
 {
-    if (session->on_commit.size == 0 || !txn_has_writes(session->txn)) {
+    if ((session->on_commit.size == 0 && !session->temporary.may_refer) ||
+        !txn_has_writes(session->txn)) {
         return STATUS_OK;
     }
     struct diag *before = session->cx.diag;
     session->cx.diag = diag;
+    struct arena *arena = session->cx.arena; /* of a portal that is closed by now */
+    session->cx.arena = &session->txn_arena;
     session__keep_catalogs(session); /* what is dropped is read while others go */
     enum status status = act_all(session);
+    if (status == STATUS_OK) {
+        status = references_publish(&session->cx);
+    }
     session__drop_catalogs(session);
     session->cx.diag = before;
+    session->cx.arena = arena;
     return status;
 }
 

@@ -329,6 +329,8 @@ take_batch(struct aggregate_node *agg, const struct batch *in)
         memcpy(of_set, keys, group_count * sizeof(*keys));
         reduce_to_set(plan, s, of_set, arena);
         TRY(take_rows(agg, in, of_set));
+        TRY(txn_check(agg->node.ex->cx->txn,
+                      agg->node.ex->cx->diag)); /* a CUBE has thousands */
     }
     return plan->aggregate.set_count > 0 ? STATUS_OK : take_rows(agg, in, keys);
 }

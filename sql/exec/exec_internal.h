@@ -197,15 +197,6 @@ MUST_CHECK enum status with__finish_changes(struct execution *ex);
 void with__forget(struct with_state *state); /* rows of an older run */
 void with__close(struct with_state *state);
 
-/* A small piece that cannot be refused, as zeros; memory_free() takes it. */
-static inline void *
-exec__zalloc(size_t size)
-{
-    void *piece = memory_alloc_anyway(size);
-    ASSERT(piece != NULL);
-    return memset(piece, 0, size);
-}
-
 /* ---- rows.c: rows kept in memory, by column ---- */
 struct row_hash;
 struct rows_column {

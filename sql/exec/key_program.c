@@ -10,10 +10,12 @@
 
 #define MACHINES_KEPT 16
 #define KEPT_BYTES_MAX ((size_t)256 << 10) /* of what functions keep */
-/* Memory of one run, and more for each byte of the row. No cancel ends a run, so this
- * bounds its time, too; and it is the same on every node, which time would not be. */
+/* Memory and steps of one run, and more of both for each byte of the row. No cancel ends a run, and a
+ * limit of time would not be the same on every node. */
 #define WORK_BYTES_MAX ((uint64_t)8 << 20)
 #define WORK_BYTES_A_BYTE 8U
+#define WORK_STEPS_MAX ((uint64_t)10 * 1000 * 1000)
+#define WORK_STEPS_A_BYTE 32U
 
 struct machine {
     struct sql_context cx;
@@ -145,17 +147,18 @@ program_open(struct slice bytes, struct key_program **program_out, struct diag *
     return STATUS_OK;
 }
 
-static void
+/* Gives the number of their bytes. */
+static size_t
 load_columns(const struct key_program_parts *parts, const struct column_value *values,
              struct machine *machine)
 {
     struct arena *arena = &machine->scratch.arena;
-    machine->cx.memory_limit_bytes = WORK_BYTES_MAX;
+    size_t bytes = 0;
     for (unsigned i = 0; i < parts->read_count; i++) {
         struct value value = {.is_null = values[i].is_null};
         if (!value.is_null) {
             value_from_column(parts->read_types[i], &values[i], &value);
-            machine->cx.memory_limit_bytes += WORK_BYTES_A_BYTE * values[i].bytes.size;
+            bytes += values[i].bytes.size;
         }
         vector_init(&machine->columns[i], parts->read_types[i], 1, arena);
         if (value.is_null) {
@@ -163,6 +166,7 @@ load_columns(const struct key_program_parts *parts, const struct column_value *v
         }
         vector_set(&machine->columns[i], 0, &value);
     }
+    return bytes;
 }
 
 static enum status
@@ -204,7 +208,7 @@ too_much_work(struct diag *diag)
 {
     diag_clear(diag);
     (void)diag_fail(diag, STATUS_LIMIT, SQLSTATE_PROGRAM_LIMIT_EXCEEDED,
-                    "an index expression needs too much memory for this row");
+                    "an index expression needs too much memory or time for this row");
     diag_hint(diag, "Texts on the way to the key may be a few times as large as the row.");
     return STATUS_LIMIT;
 }
@@ -215,19 +219,22 @@ program_run(struct key_program *program, const struct column_value *values, stru
             struct column_value *keys, bool *holds_out, struct diag *diag)
 {
     *holds_out = false;
-    struct waiter *waiter = waiter_swap_current(NULL);
     struct machine *machine = take_machine(program);
     scratch__reset(&machine->scratch);
     machine->cx.diag = diag;
     machine->cx.arena = &machine->scratch.arena;
     buf_clear(out);
-    load_columns(&program->parts, values, machine);
+    size_t bytes = load_columns(&program->parts, values, machine);
+    struct bounded_work work;
+    machine->cx.memory_limit_bytes = WORK_BYTES_MAX + WORK_BYTES_A_BYTE * bytes;
+    bounded_work_begin(&work, WORK_STEPS_MAX + WORK_STEPS_A_BYTE * bytes);
     enum status status = compute(&program->parts, machine, out, keys, holds_out);
-    if (status == STATUS_LIMIT && strcmp(diag->sqlstate, SQLSTATE_OUT_OF_MEMORY) == 0) {
-        status = too_much_work(diag);
+    if (!bounded_work_end(&work) ||
+        (status == STATUS_LIMIT && strcmp(diag->sqlstate, SQLSTATE_OUT_OF_MEMORY) == 0)) {
+        machine_delete(machine); /* its functions may have kept half a result */
+        return too_much_work(diag);
     }
     give_machine(program, machine);
-    waiter_swap_current(waiter);
     return status;
 }
 

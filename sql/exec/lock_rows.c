@@ -1,5 +1,5 @@
-/* lock_rows.c: SELECT .. FOR UPDATE and its kin: rows are locked as they are given out, no more
- * of them than LIMIT asks for.
+/* lock_rows.c: SELECT .. FOR UPDATE and its kin: rows are locked and given out one at a time, so
+ * that neither a LIMIT nor a cursor locks rows which nobody has fetched.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/exec_internal.h"
 
@@ -7,13 +7,15 @@ struct lock_rows_node {
     struct node node;
     struct buf newest;
     uint64_t given;
-    const struct batch **newer; /* by row of the batch; NULL: as it was */
+    struct batch *in; /* NULL: ask for the next */
+    unsigned next_row;
 };
 
 static void
 lock_rows_restart(struct node *node)
 {
     ((struct lock_rows_node *)node)->given = 0;
+    ((struct lock_rows_node *)node)->in = NULL;
     exec__restart(node->left);
 }
 
@@ -69,65 +71,41 @@ lock_range(struct lock_rows_node *lock, const struct row_slots *slots, const str
     return STATUS_OK;
 }
 
+/* *keep: the node's batch is that row now, in its newest version. */
 static enum status
 lock_row(struct lock_rows_node *lock, const struct batch *in, unsigned row, bool *keep)
 {
-    const struct plan_node *plan = lock->node.plan;
-    const struct batch *now = in;
-    unsigned now_row = row;
-    *keep = true;
-    for (unsigned i = 0; *keep && i < plan->lock.range_count; i++) {
-        TRY(lock_range(lock, &plan->lock.ranges[i], &now, &now_row, keep));
-    }
-    lock->newer[row] = now == in ? NULL : now;
-    return STATUS_OK;
-}
-
-static void
-give_locked(struct lock_rows_node *lock, const struct batch *in, const uint16_t *rows,
-            unsigned count)
-{
     struct node *node = &lock->node;
-    struct arena *arena = &node->scratch.arena;
-    batch__gather(&node->out, in, rows, count, NULL, 0, arena);
-    for (unsigned i = 0; i < count; i++) {
-        const struct batch *newer = lock->newer[rows[i]];
-        for (unsigned c = 0; newer != NULL && c < in->column_count; c++) {
-            struct value value;
-            vector_get(&newer->columns[c], 0, &value);
-            vector__set_any(&node->out.columns[c], i, &value, count, arena);
-        }
+    scratch__reset(&node->scratch);
+    *keep = true;
+    for (unsigned i = 0; *keep && i < node->plan->lock.range_count; i++) {
+        TRY(lock_range(lock, &node->plan->lock.ranges[i], &in, &row, keep));
     }
+    if (*keep) {
+        batch__gather(&node->out, in, &(uint16_t){(uint16_t)row}, 1, NULL, 0,
+                      &node->scratch.arena);
+    }
+    return STATUS_OK;
 }
 
 static enum status
 lock_rows_next(struct node *node, struct batch **batch_out)
 {
     struct lock_rows_node *lock = (struct lock_rows_node *)node;
-    unsigned count = 0;
-    while (count == 0 && lock->given < node->bound) {
-        struct batch *in;
-        TRY(exec__next(node->left, &in));
-        if (in == NULL) {
-            return STATUS_OK;
-        }
-        TRY(txn_check(node->ex->cx->txn, node->ex->cx->diag));
-        scratch__reset(&node->scratch);
-        uint16_t rows[BATCH_ROWS_MAX];
-        lock->newer = arena_alloc(&node->scratch.arena, in->row_count * sizeof(*lock->newer));
-        for (unsigned row = 0; row < in->row_count && lock->given < node->bound; row++) {
-            bool keep;
-            TRY(lock_row(lock, in, row, &keep));
-            if (keep) {
-                rows[count++] = (uint16_t)row;
-                lock->given++;
+    bool keep = false;
+    while (!keep && lock->given < node->bound) {
+        if (lock->in == NULL || lock->next_row == lock->in->row_count) {
+            lock->next_row = 0;
+            TRY(exec__next(node->left, &lock->in));
+            if (lock->in == NULL) {
+                return STATUS_OK;
             }
+            TRY(txn_check(node->ex->cx->txn, node->ex->cx->diag));
         }
-        if (count > 0) {
-            give_locked(lock, in, rows, count);
-            *batch_out = &node->out;
-        }
+        TRY(lock_row(lock, lock->in, lock->next_row++, &keep));
     }
+    lock->given += keep;
+    *batch_out = keep ? &node->out : NULL;
     return STATUS_OK;
 }
 

@@ -106,11 +106,11 @@ enum status
 row_merge__new(struct row_sorter *sorter, const struct row_run *runs, unsigned run_count,
                struct row_merge **merge_out)
 {
-    struct row_merge *merge = *merge_out = exec__zalloc(sizeof(*merge));
+    struct row_merge *merge = *merge_out = memory_zalloc_anyway(sizeof(*merge));
     ASSERT(merge != NULL);
     merge->sorter = sorter;
-    merge->inputs = exec__zalloc(run_count * sizeof(*merge->inputs));
-    merge->heap = exec__zalloc(run_count * sizeof(struct merge_input *));
+    merge->inputs = memory_zalloc_anyway(run_count * sizeof(*merge->inputs));
+    merge->heap = memory_zalloc_anyway(run_count * sizeof(struct merge_input *));
     ASSERT(merge->inputs != NULL && merge->heap != NULL);
     merge->input_count = run_count;
     for (unsigned i = 0; i < run_count; i++) {

@@ -52,7 +52,7 @@ begin(struct row_split *split)
 {
     struct temp_file *file;
     TRY(spill__open_file(split->ex, &file));
-    split->filling = exec__zalloc(SPLIT_WAYS * sizeof(*split->filling));
+    split->filling = memory_zalloc_anyway(SPLIT_WAYS * sizeof(*split->filling));
     ASSERT(split->filling != NULL);
     for (unsigned i = 0; i < SPLIT_WAYS; i++) {
         for (unsigned side = 0; side < 2; side++) {

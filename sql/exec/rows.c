@@ -33,7 +33,8 @@ void
 rows__init_own(struct rows *rows, struct execution *ex, const struct type *const *types,
                unsigned column_count)
 {
-    struct rows_column *columns = exec__zalloc(MAX(column_count, 1U) * sizeof(*columns));
+    struct rows_column *columns =
+        memory_zalloc_anyway(MAX(column_count, 1U) * sizeof(*columns));
     ASSERT(columns != NULL);
     init(rows, ex, types, column_count, columns);
 }
@@ -41,7 +42,8 @@ rows__init_own(struct rows *rows, struct execution *ex, const struct type *const
 void
 rows__init_view(struct rows *rows, const struct rows *like)
 {
-    struct rows_column *columns = exec__zalloc(MAX(like->column_count, 1U) * sizeof(*columns));
+    struct rows_column *columns =
+        memory_zalloc_anyway(MAX(like->column_count, 1U) * sizeof(*columns));
     ASSERT(columns != NULL);
     *rows =
         (struct rows){.ex = like->ex, .column_count = like->column_count, .columns = columns};

@@ -253,8 +253,12 @@ DEFINE_ROWS(interval_divide, 2)
 }
 DEFINE_ROWS(justify_hours, 1)
 {
-    UNUSED(call);
+    int32_t days;
     out->interval = v[0].interval;
+    if (__builtin_add_overflow(out->interval.days, out->interval.microseconds / DAY_US,
+                               &days)) {
+        return interval_overflow(call);
+    }
     interval_justify_hours(&out->interval);
     return STATUS_OK;
 }

@@ -70,7 +70,7 @@ is_named(const struct array *names, struct slice name)
 {
     struct array at = *names;
     struct value value;
-    while (array_next(&at, &value)) {
+    while (array_next(&at, &value) && !waiter_work(1)) {
         if (!value.is_null && slice_equal(value.bytes, name)) {
             return true;
         }

@@ -290,7 +290,7 @@ exists_of(const struct value *v, bool all)
     struct array names = array_open(TYPE_TEXT_ARRAY, v[1].bytes);
     struct value name;
     bool answer = all;
-    while (answer == all && array_next(&names, &name)) {
+    while (answer == all && array_next(&names, &name) && !waiter_work(v[0].bytes.size / 8)) {
         answer = name.is_null ? answer : exists(&document, name.bytes);
     }
     return answer;

@@ -18,7 +18,8 @@ append_date(struct func_call *call, const struct type *type, const struct value 
     struct text_style style = {.zone = func__zone(call), .differs = true};
     size_t begin = out->size;
     value_to_styled_text(type, value, &style, out);
-    if (out->size > begin + 10 && out->data[begin] != 'i' && out->data[begin] != '-') {
+    if (type->physical == PHYSICAL_I64 && /* not a date, which has no time */
+        out->data[begin] != 'i' && out->data[begin] != '-') {
         uint8_t *space = memchr(out->data + begin, ' ', out->size - begin);
         *space = 'T';
         if (type == TYPE_TIMESTAMPTZ) { /* +02 becomes +02:00 */

@@ -129,6 +129,11 @@ unify(const struct candidate *candidate, const struct type *const *args, unsigne
             out->any = element;
         }
     }
+    for (unsigned a = 0; out->any == NULL && a < arg_count; a++) {
+        if (declared(candidate, a) == TYPE_ANYENUM) {
+            return false; /* no argument says which enum */
+        }
+    }
     return compatible_count == 0 ||
            type_common(compatible, compatible_count, "", &out->compatible, NULL) == STATUS_OK;
 }

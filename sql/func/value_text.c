@@ -1,6 +1,7 @@
 /* value_text.c: see value_text.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/value_text.h"
 #include "base/errors.h"
+#include "base/wait.h"
 #include "sql/func/func.h"
 #include "sql/func/func_catalog.h"
 #include "sql/func/proc_name.h"
@@ -72,9 +73,9 @@ show_element(void *arg, const struct type *type, const struct value *value, stru
     return value_show(arg, type, value, out);
 }
 
-enum status
-value_show(struct sql_context *cx, const struct type *type, const struct value *value,
-           struct buf *out)
+static enum status
+show_by_type(struct sql_context *cx, const struct type *type, const struct value *value,
+             struct buf *out)
 {
     if (type_is_array(type) && type_is_named(type->element_type)) {
         return array_show_with(type, value->bytes, show_element, cx, out);
@@ -87,6 +88,15 @@ value_show(struct sql_context *cx, const struct type *type, const struct value *
         return STATUS_OK;
     }
     return show_name(cx, type->ops->names, value->u32, out);
+}
+
+/* The text of an array, a row or a document ends early when the statement is to end. */
+enum status
+value_show(struct sql_context *cx, const struct type *type, const struct value *value,
+           struct buf *out)
+{
+    TRY(show_by_type(cx, type, value, out));
+    return cx == NULL ? STATUS_OK : waiter_report_work(cx->diag);
 }
 
 static bool

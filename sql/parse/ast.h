@@ -10,6 +10,8 @@
 #include "base/status.h"
 #include <stdint.h>
 
+#define TARGETS_MAX 1664u /* as PostgreSQL's MaxTupleAttributeNumber */
+
 struct ast_expr;
 struct ast_select;
 struct ast_statement;

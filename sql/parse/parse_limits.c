@@ -18,6 +18,7 @@
 
 #define SELECT_WEIGHT 8
 #define UNION_WEIGHT 2
+#define RESCANNED_BYTES_MAX ((size_t)4 << 20)
 
 enum byte_class {
     BYTE_OTHER,
@@ -46,7 +47,8 @@ struct limits_scan {
     const uint8_t *at, *end;
     struct diag *diag;
     unsigned level_no, depth;
-    bool after_dot; /* a word here is a name, or "1." stood before an operator */
+    size_t rescanned_bytes; /* see skip_block_comment() */
+    bool after_dot;         /* a word here is a name, or "1." stood before an operator */
     struct level levels[PARSE_DEPTH_MAX + 2];
 };
 
@@ -337,7 +339,9 @@ skip_line_comment(struct limits_scan *scan)
     }
 }
 
-static void
+/* At the start of each comment, also of a nested one, the grammar's lexer reads on through all
+ * operator characters and then goes back. A long run of such starts would take quadratic time. */
+static enum status
 skip_block_comment(struct limits_scan *scan)
 {
     unsigned open_count = 0;
@@ -345,16 +349,24 @@ skip_block_comment(struct limits_scan *scan)
         if (scan->at[0] == '/' && scan->at[1] == '*') {
             open_count++;
             scan->at += 2;
+            for (const uint8_t *at = scan->at; at < scan->end && classify(*at) == BYTE_OPERATOR;
+                 at++) {
+                scan->rescanned_bytes++;
+            }
+            if (scan->rescanned_bytes > RESCANNED_BYTES_MAX) {
+                return too_deep(scan);
+            }
         } else if (scan->at[0] == '*' && scan->at[1] == '/') {
             scan->at += 2;
             if (--open_count == 0) {
-                return;
+                return STATUS_OK;
             }
         } else {
             scan->at++;
         }
     }
     scan->at = scan->end;
+    return STATUS_OK;
 }
 
 static bool
@@ -374,8 +386,7 @@ read_operator(struct limits_scan *scan)
         return STATUS_OK;
     }
     if (starts_with(scan, '/', '*')) {
-        skip_block_comment(scan);
-        return STATUS_OK;
+        return skip_block_comment(scan);
     }
     scan->after_dot = false;
     bool is_long = false; /* a run counts once and each + or - in it, which may stand alone */
@@ -531,6 +542,7 @@ parse_limits_check(struct slice text, size_t *token_count_out, struct diag *diag
     scan.at = text.data;
     scan.end = text.data + text.size;
     scan.diag = diag;
+    scan.rescanned_bytes = 0;
     end_statement(&scan);
     size_t token_count = 0;
     while (scan.at < scan.end) {

@@ -52,6 +52,15 @@ out_of_memory(struct diag *diag, const struct arena *arena)
 }
 
 enum status
+parse__check_key_count(const struct reader *reader, size_t count)
+{
+    return count <= TARGETS_MAX
+               ? STATUS_OK
+               : diag_fail(reader->diag, STATUS_LIMIT, SQLSTATE_TOO_MANY_COLUMNS,
+                           "target lists can have at most %u entries", TARGETS_MAX);
+}
+
+enum status
 parse__check(const struct reader *reader)
 {
     TRY(thread_check_stack(reader->diag));

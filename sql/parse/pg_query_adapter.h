@@ -28,6 +28,9 @@ struct reader {
 /* Where the reader goes one level down: 54001 without stack, 53200 when the tree has grown
  * beyond its arena's budget. */
 MUST_CHECK enum status parse__check(const struct reader *reader);
+/* 54011 for more keys or windows than a select list may have entries. Later steps compare each one
+ * with all others. */
+MUST_CHECK enum status parse__check_key_count(const struct reader *reader, size_t count);
 /* ---- own_forms.c ---- */
 /* A text that the grammar has refused: is it a statement that only RustyDB has? */
 bool parse__own_form(const char *text, struct arena *arena, struct ast_statement *statement);

@@ -85,6 +85,7 @@ enum status
 parse__sort(struct reader *reader, size_t count, PgQuery__Node **nodes,
             struct ast_sort_list *list_out)
 {
+    TRY(parse__check_key_count(reader, count));
     list_out->count = (unsigned)count;
     list_out->items = arena_array(reader->arena, struct ast_sort, count);
     for (size_t i = 0; i < count; i++) {
@@ -466,7 +467,13 @@ read_field(struct reader *reader, const PgQuery__Node *step, struct ast_expr **e
 enum status
 parse__parts(struct reader *reader, size_t count, PgQuery__Node **steps, struct ast_expr **expr)
 {
-    for (size_t i = 0; i < count;) {
+    const unsigned depth_max = 16; /* the grammar has them in a list, but here each one nests */
+    for (size_t i = 0, depth = 1; i < count; depth++) {
+        if (depth > depth_max) {
+            return diag_fail(reader->diag, STATUS_LIMIT, SQLSTATE_STATEMENT_TOO_COMPLEX,
+                             "more than %u fields and subscripts follow one another",
+                             depth_max);
+        }
         size_t end = i;
         while (end < count && steps[end]->node_case == PG_QUERY__NODE__NODE_A_INDICES) {
             end++;
@@ -501,6 +508,10 @@ static enum status
 read_list_expr(struct reader *reader, enum ast_expr_kind kind, int location, size_t count,
                PgQuery__Node **nodes, struct ast_expr **expr_out)
 {
+    if (kind == AST_ROW && count > TARGETS_MAX) {
+        return diag_fail(reader->diag, STATUS_LIMIT, SQLSTATE_TOO_MANY_COLUMNS,
+                         "ROW expressions can have at most %u entries", TARGETS_MAX);
+    }
     *expr_out = new_expr(reader, kind, location);
     return parse__exprs(reader, count, nodes, &(*expr_out)->args);
 }

@@ -284,6 +284,7 @@ read_select_core(struct reader *reader, const PgQuery__SelectStmt *node,
     TRY(read_targets(reader, node->n_target_list, node->target_list, &select->targets));
     TRY(read_from_list(reader, node->n_from_clause, node->from_clause, &select->from));
     TRY(parse__expr(reader, node->where_clause, &select->where));
+    TRY(parse__check_key_count(reader, MAX(node->n_group_clause, node->n_window_clause)));
     TRY(parse__exprs(reader, node->n_group_clause, node->group_clause, &select->group_by));
     TRY(parse__expr(reader, node->having_clause, &select->having));
     select->window_count = (unsigned)node->n_window_clause;

@@ -51,6 +51,7 @@ parse__window(struct reader *reader, const PgQuery__WindowDef *node,
         .base = parse__text(reader, node->refname),
         .position = parse__position(reader, node->location),
     };
+    TRY(parse__check_key_count(reader, node->n_partition_clause));
     TRY(parse__exprs(reader, node->n_partition_clause, node->partition_clause, &partition));
     window_out->partition_by = partition.items;
     window_out->partition_count = partition.count;

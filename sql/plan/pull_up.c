@@ -12,10 +12,6 @@
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
-/* Expressions are repeated where a column is read twice. Beyond this many nodes more, a
- * sub-query stays what it is. */
-#define NODES_ADDED_MAX 2000
-
 /* How one sub-query is moved. */
 struct move {
     struct arena *arena;
@@ -57,22 +53,12 @@ struct size {
 };
 
 static void
-count_node(void *arg, struct expr *expr, unsigned depth)
-{
-    UNUSED(expr);
-    UNUSED(depth);
-    ++*(unsigned *)arg;
-}
-
-static void
 count_use(void *arg, struct expr *expr, unsigned depth)
 {
     struct size *size = arg;
     if (expr->kind == EXPR_COLUMN && expr->column.level == depth &&
         expr->column.range_no == size->range_no && size->nodes <= NODES_ADDED_MAX) {
-        unsigned nodes = 0;
-        expr_walk(size->inner->targets[expr->column.column_no].expr, 0, count_node, &nodes);
-        size->nodes += nodes - 1;
+        size->nodes += expr__node_count(size->inner->targets[expr->column.column_no].expr) - 1;
     }
 }
 

@@ -64,6 +64,7 @@ is_grouped_by(const struct query *query, unsigned target_no)
 
 struct question {
     const struct query *into;
+    unsigned nodes_added;
     bool refused;
 };
 
@@ -72,13 +73,14 @@ ask(void *arg, struct expr *expr, unsigned depth)
 {
     struct question *question = arg;
     const struct query *into = question->into;
-    if (depth > 0 || expr_has_query(expr)) {
+    if (question->refused || depth > 0 || expr_has_query(expr)) {
         question->refused = true;
     } else if (expr->kind == EXPR_COLUMN && expr->column.level == 0 &&
                into->set_operation == SET_NONE) {
         unsigned target_no = target_of_column(into, expr->column.column_no);
         bool has_groups = into->has_aggregates || into->group_count > 0;
-        question->refused = question->refused ||
+        question->nodes_added += expr__node_count(into->targets[target_no].expr) - 1;
+        question->refused = question->nodes_added > NODES_ADDED_MAX ||
                             (has_groups && !is_grouped_by(into, target_no)) ||
                             expr__has_query_inside(into->targets[target_no].expr) ||
                             expr__has_set_call(into->targets[target_no].expr);

@@ -100,6 +100,22 @@ place_with(struct query *query)
     }
 }
 
+static void
+count_node(void *arg, struct expr *expr, unsigned depth)
+{
+    UNUSED(expr);
+    UNUSED(depth);
+    ++*(unsigned *)arg;
+}
+
+unsigned
+expr__node_count(const struct expr *expr)
+{
+    unsigned count = 0;
+    expr_walk(expr, 0, count_node, &count);
+    return count;
+}
+
 static struct expr *
 replace_nothing(void *arg, const struct expr *expr, unsigned depth)
 {

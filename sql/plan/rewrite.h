@@ -54,6 +54,10 @@ const struct query *query__push_down(struct arena *arena, const struct query *qu
 const struct query *query__drop_targets(struct arena *arena, const struct query *query,
                                         const bool *wanted);
 
+/* An expression that takes the place of a column which is named twice doubles at each level of
+ * sub-queries. So a rewrite is left out if it would make more nodes than this. */
+#define NODES_ADDED_MAX 2000
+unsigned expr__node_count(const struct expr *expr);
 struct expr *expr__duplicate(struct arena *arena, const struct expr *expr);
 struct expr *expr__both(struct arena *arena, struct expr *a, struct expr *b); /* a AND b */
 /* Is a row of FROM that passes WHERE a row of the result, and the other way round? */

@@ -7,6 +7,7 @@
  * A call inside another call's arguments comes first, in an operator of its own. Calls in what
  * is grouped by are made below the groups.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/parse/ast.h"
 #include "sql/plan/planner.h"
 
 #define ROWS_OF_CALL 1000.0
@@ -77,7 +78,8 @@ static void
 note_call(void *arg, struct expr *expr, unsigned depth)
 {
     struct set_parts *parts = arg;
-    if (expr->kind != EXPR_SET_CALL || depth != 0 || is_placed(parts->layout, expr)) {
+    if (expr->kind != EXPR_SET_CALL || depth != 0 || parts->count > TARGETS_MAX ||
+        is_placed(parts->layout, expr)) {
         return;
     }
     for (unsigned i = 0; i < expr->arg_count; i++) {
@@ -160,6 +162,11 @@ plan__set_calls(struct planner *pl, bool of_groups, struct rel *rel)
         }
         if (parts.count == 0) {
             break;
+        }
+        if (parts.count > TARGETS_MAX) {
+            return diag_fail(pl->cx->diag, STATUS_LIMIT, SQLSTATE_TOO_MANY_COLUMNS,
+                             "a query can call at most %u set-returning functions",
+                             TARGETS_MAX);
         }
         ASSERT(rel->layout.count == rel->node->column_count);
         TRY(add_calls(pl, &parts, rel));

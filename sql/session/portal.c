@@ -1,6 +1,7 @@
 /* portal.c: bound statements of the extended protocol. A portal lives until it is closed,
  * replaced, or its transaction ends.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/memory.h"
 #include "sql/cursor/cursor.h"
 #include "sql/session/session_internal.h"
 
@@ -31,8 +32,8 @@ portal__close(struct sql_session *session, struct portal *portal)
         return;
     }
     arena_deinit(&portal->arena);
-    free((char *)(uintptr_t)portal->named.name);
-    free(portal);
+    memory_free((char *)(uintptr_t)portal->named.name);
+    memory_free(portal);
 }
 
 static bool
@@ -99,8 +100,8 @@ portal__free_spare(struct sql_session *session)
     struct portal *portal = session->spare_portal;
     if (portal != NULL) {
         arena_deinit(&portal->arena);
-        free((char *)(uintptr_t)portal->named.name);
-        free(portal);
+        memory_free((char *)(uintptr_t)portal->named.name);
+        memory_free(portal);
         session->spare_portal = NULL;
     }
 }
@@ -112,10 +113,8 @@ portal__new(struct sql_session *session, const char *name)
     if (portal != NULL && name[0] == 0) {
         session->spare_portal = NULL;
     } else {
-        portal = calloc(1, sizeof(*portal));
-        ASSERT(portal != NULL);
-        portal->named.name = strdup(name);
-        ASSERT(portal->named.name != NULL);
+        portal = memory_zalloc_anyway(sizeof(*portal));
+        portal->named.name = memory_strdup_anyway(name);
         arena_init(&portal->arena);
     }
     portal->savepoint = session->savepoints == NULL ? 0 : session->savepoints->number;

@@ -4,6 +4,7 @@
  * simple queries like BEGIN profit alike. A plan is made anew when catalog_version() has moved
  * on; one that still runs keeps its unit (a reference).
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/memory.h"
 #include "sql/session/session_internal.h"
 
 #include <stdlib.h>
@@ -443,8 +444,8 @@ prepared__remove_name(struct sql_session *session, struct named_prepared *named)
     names_remove(&session->names, &named->named);
     session->named_bytes -= named->bytes;
     prepared__unref(named->prepared);
-    free((char *)(uintptr_t)named->named.name);
-    free(named);
+    memory_free((char *)(uintptr_t)named->named.name);
+    memory_free(named);
 }
 
 void
@@ -490,10 +491,8 @@ prepared__add_name(struct sql_session *session, const char *name, struct sql_pre
         prepared__unref(prepared);
         return status;
     }
-    struct named_prepared *named = calloc(1, sizeof(*named));
-    ASSERT(named != NULL);
-    named->named.name = strdup(name);
-    ASSERT(named->named.name != NULL);
+    struct named_prepared *named = memory_zalloc_anyway(sizeof(*named));
+    named->named.name = memory_strdup_anyway(name);
     named->prepared = prepared;
     named->bytes = bytes;
     names_add(&session->names, &named->named);

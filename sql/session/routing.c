@@ -77,7 +77,8 @@ sql_text_only_reads(struct sql_session *session, const char *text)
     bool reads = !sql_prepared_needs_primary(prepared);
     for (unsigned i = 0; i < prepared->count; i++) {
         const struct ast_statement *ast = prepared->statements[i].ast;
-        reads = reads && run__reads_for_client(ast) && ast->kind != AST_EXECUTE;
+        reads = reads && run__reads_for_client(ast) && ast->kind != AST_EXECUTE &&
+                ast->kind != AST_EXPLAIN;
     }
     prepared__unref(prepared);
     return reads;

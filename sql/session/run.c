@@ -26,6 +26,7 @@ run__init(struct run *run, struct sql_session *session, struct sql_prepared *pre
     run->batch = NULL;
     run->first_row = 0;
     run->started = run->finished = run->sent_columns = run->looks_at_keys = false;
+    run->is_inner = false;
     run->row_count = 0;
     run->copy_in = NULL;
 }
@@ -409,7 +410,7 @@ bool
 run__reads_for_client(const struct ast_statement *ast)
 {
     return ast->kind == AST_SELECT || ast->kind == AST_EXECUTE || ast->kind == AST_DECLARE ||
-           (ast->kind == AST_COPY && !ast->copy.from);
+           ast->kind == AST_EXPLAIN || (ast->kind == AST_COPY && !ast->copy.from);
 }
 
 /* A strong read asks the voters whether this node still leads before it takes its snapshot. A
@@ -425,6 +426,40 @@ must_ask(struct sql_session *session, const struct ast_statement *ast)
            !(session->repeatable_read && session->snapshot_taken) &&
            !(session->txn != NULL && txn_has_redo(session->txn)) &&
            !options->host->reads_at_once(options->host_arg);
+}
+
+/* A write has read, too. If it changes nothing ("UPDATE 0") or fails on what it found (23505), no
+ * commit will show that this node was the primary: then the voters are asked afterwards. The same goes
+ * for a read by a REPEATABLE READ snapshot that was taken without asking. Gives the statement's
+ * status. */
+static enum status
+confirm_snapshot(struct sql_session *session, const struct ast_statement *ast,
+                 enum status status, struct diag *diag)
+{
+    const struct sql_options *options = &session->engine->options;
+    const unsigned writing = STATEMENT_PRIMARY | STATEMENT_SNAPSHOT;
+    if (session->txn == NULL || !session->snapshot_unconfirmed ||
+        options->host->confirm_term == NULL) {
+        return status;
+    }
+    bool tells_of_data = status == STATUS_OK
+                             ? !txn_has_redo(session->txn)
+                             : status == STATUS_INVALID || status == STATUS_CONFLICT ||
+                                   status == STATUS_NOT_FOUND;
+    bool reads =
+        run__reads_for_client(ast) || (statement_kind(ast->kind)->flags & writing) == writing;
+    if (!tells_of_data || !reads || !sql_reads_strong(session)) {
+        return status;
+    }
+    struct diag refusal;
+    diag_clear(&refusal);
+    if (options->host->confirm_term(options->host_arg, session->waiter, session->snapshot_term,
+                                    &refusal) != STATUS_OK) {
+        *diag = refusal;
+        return refusal.status;
+    }
+    session->snapshot_unconfirmed = false;
+    return status;
 }
 
 void
@@ -487,9 +522,8 @@ report_slow(struct sql_session *session, const char *text, int64_t begin_ns,
 }
 
 static enum status
-start(struct sql_session *session, struct run *run, struct sql_result *result)
+start(struct sql_session *session, const struct ast_statement *ast, struct sql_result *result)
 {
-    const struct ast_statement *ast = run->compiled->ast;
     if (session->block != BLOCK_NONE) { /* else the transaction begins now, too */
         session->cx.statement_start_us =
             clock_wall_us(session->engine->options.env->clock) - EPOCH_2000_US;
@@ -510,13 +544,20 @@ start(struct sql_session *session, struct run *run, struct sql_result *result)
     return STATUS_OK;
 }
 
+enum status
+run__start_fetch(struct sql_session *session, struct sql_result *result)
+{
+    static const struct ast_statement fetch = {.kind = AST_FETCH};
+    return start(session, &fetch, result);
+}
+
 static void
 step(struct sql_session *session, struct run *run, uint64_t row_limit, struct sql_sink *sink,
      struct sql_result *result)
 {
     const struct ast_statement *ast = run->compiled->ast;
     const bool is_vacuum = ast->kind == AST_VACUUM;
-    enum status status = run->started ? STATUS_OK : start(session, run, result);
+    enum status status = run->started ? STATUS_OK : start(session, ast, result);
     refresh_context(session, run, result);
     if (status == STATUS_OK) {
         if (ast->kind == AST_TRANSACTION) {
@@ -536,6 +577,7 @@ step(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
                 status = STATUS_INVALID;
             }
         }
+        status = is_vacuum ? status : confirm_snapshot(session, ast, status, &result->diag);
     }
     if (status != STATUS_OK) {
         ASSERT(result->diag.status != STATUS_OK);
@@ -548,7 +590,9 @@ step(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
         copy__close_in(run->copy_in);
         run->copy_in = NULL;
         run->finished = true;
-        session__fail(session);
+        if (!run->is_inner) { /* that closes portals, also the one that it lies in */
+            session__fail(session);
+        }
     }
 }
 

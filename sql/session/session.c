@@ -6,6 +6,7 @@
 #include "sql/func/func_catalog.h"
 #include "sql/func/func_session.h"
 #include "sql/session/session_internal.h"
+#include "sql/types/zone.h"
 
 #include <stdlib.h>
 
@@ -89,7 +90,7 @@ sql_session_open(struct sql_engine *engine, const struct sql_session_options *op
         .user = session->user,
         .max_connections = engine->options.max_connections,
         .port = options->server.port,
-        .zones = engine->zones,
+        .zones = zones_open_own(engine->zones),
     };
     settings_init(&session->settings, &facts);
     fill_context(session);
@@ -125,8 +126,10 @@ sql_session_close(struct sql_session *session)
     names_deinit(&session->names);
     names_deinit(&session->portals);
     catalog_unref(session->cx.catalog);
+    references_withdraw(session->engine->catalogs, &session->temporary);
     temporary_close(&session->temporary, session->cx.store);
     buf_deinit(&session->on_commit);
+    zones_close(session->settings.facts.zones);
     settings_deinit(&session->settings);
     arena_deinit(&session->statement);
     arena_deinit(&session->txn_arena);

@@ -16,6 +16,7 @@
 #include "base/names.h"
 #include "sql/bind/bind.h"
 #include "sql/catalog/catalog_change.h"
+#include "sql/catalog/references.h"
 #include "sql/catalog/temporary.h"
 #include "sql/exec/exec.h"
 #include "sql/exec/key_events.h"
@@ -106,6 +107,7 @@ struct run {
     struct batch *batch; /* not sent whole yet: from first_row on */
     unsigned first_row;
     bool started, finished, sent_columns;
+    bool is_inner;      /* of EXECUTE, whose own run fails the transaction */
     bool looks_at_keys; /* its rows are changed, and foreign keys are being looked at */
     uint64_t row_count;
     struct copy_in *copy_in;
@@ -201,7 +203,9 @@ struct sql_session {
     enum block block;
     bool snapshot_taken, repeatable_read;
     bool in_pipeline; /* an Execute has run in the implicit transaction, and no Sync came */
-    enum read_gate read_gate; /* until the statement that asked has run */
+    bool snapshot_unconfirmed; /* it was taken without asking the voters, */
+    uint64_t snapshot_term;    /* while this term admitted writers; 0: none did */
+    enum read_gate read_gate;  /* until the statement that asked has run */
     struct arena txn_arena;
     struct savepoint *savepoints;     /* innermost first */
     uint64_t catalog_seen;            /* catalog CSN when the catalog was chosen */
@@ -341,6 +345,8 @@ void run__step(struct sql_session *session, struct run *run, uint64_t row_limit,
 void run__init(struct run *run, struct sql_session *session, struct sql_prepared *prepared,
                struct compiled *compiled, struct arena *arena);
 void run__close(struct run *run);
+/* What a FETCH does before it runs, for a cursor that the protocol's Execute reads. */
+MUST_CHECK enum status run__start_fetch(struct sql_session *session, struct sql_result *result);
 void run__stop(struct run *run); /* it gives no more rows */
 /* Binds, plans and begins a query, with the session's snapshot. */
 MUST_CHECK enum status run__open(struct sql_session *session, struct run *run,
@@ -409,6 +415,14 @@ MUST_CHECK enum status ddl__find_table(struct sql_session *session,
                                        const struct table_def **table_out);
 MUST_CHECK enum status ddl__lock(struct sql_session *session, struct object_id table,
                                  enum table_lock_mode mode);
+/* The same for any object, by its id. Afterwards the snapshot shows all that depends on it; 40001
+ * under REPEATABLE READ if it does not. */
+MUST_CHECK enum status ddl__lock_object(struct sql_session *session, uint32_t object,
+                                        enum table_lock_mode mode);
+/* Finds a type, locks it, and looks again; *type_out NULL: there is none. */
+MUST_CHECK enum status ddl__lock_type(struct sql_session *session,
+                                      const struct ast_relation *name,
+                                      enum table_lock_mode mode, const struct type **type_out);
 /* 55006: an open cursor reads the table, or keys of its rows are still to be looked at. */
 MUST_CHECK enum status ddl__check_idle(struct sql_session *session,
                                        const struct table_def *table, const char *verb);

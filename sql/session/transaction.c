@@ -185,6 +185,8 @@ session__snapshot(struct sql_session *session, struct diag *diag)
             return STATUS_OK;
         }
     }
+    session->snapshot_unconfirmed = session->read_gate != READ_GATE_OPEN;
+    session->snapshot_term = store_writer_term(session->cx.store);
     unsigned attempts_left = SNAPSHOT_ATTEMPTS; /* the visible CSN follows at once */
     do {
         txn_take_snapshot(session->txn);

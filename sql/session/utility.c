@@ -263,6 +263,10 @@ statement__execute(struct sql_session *session, struct run *run, struct sql_sink
         return STATUS_OK;
     }
     struct compiled *compiled = &prepared->statements[0];
+    if (!statement__is_query(compiled->ast)) { /* only the protocol's Parse can have named it */
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "EXECUTE of a statement that PREPARE does not take is not supported");
+    }
     unsigned count = compiled->params.count;
     if (execute->args.count != count) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
@@ -280,6 +284,7 @@ statement__execute(struct sql_session *session, struct run *run, struct sql_sink
     }
     struct run inner;
     run__init(&inner, session, prepared, compiled, cx->arena);
+    inner.is_inner = true;
     inner.cx.params = values;
     inner.cx.param_types = types;
     inner.cx.param_count = count;

@@ -1,6 +1,7 @@
 /* settings.c: see settings.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/settings/settings.h"
 #include "base/errors.h"
+#include "base/memory.h"
 #include "sql/settings/settings_number.h"
 #include "sql/types/zone.h"
 
@@ -9,7 +10,8 @@
 #include <strings.h>
 
 #define NS_PER_MS INT64_C(1000000)
-#define CUSTOM_MAX 1000u /* custom settings of a session */
+#define CUSTOM_MAX 1000u    /* custom settings of a session */
+#define UNDO_COUNT_FREE 64u /* changes of a transaction that need no room in the budget */
 #define NO_SLOT SIZE_MAX
 
 /* A custom setting takes any text. PostgreSQL, too, does not list it in pg_settings. */
@@ -44,8 +46,8 @@ add_slot(struct settings *settings)
 {
     if (settings->slot_count == settings->slot_capacity) {
         settings->slot_capacity = settings->slot_capacity + settings->slot_capacity / 2 + 8;
-        settings->slots =
-            realloc(settings->slots, settings->slot_capacity * sizeof(*settings->slots));
+        settings->slots = memory_resize_anyway(settings->slots, settings->slot_capacity *
+                                                                    sizeof(*settings->slots));
         ASSERT(settings->slots != NULL);
     }
     struct setting_slot *slot = &settings->slots[settings->slot_count++];
@@ -71,8 +73,7 @@ take_slot(struct settings *settings, const char *name, size_t *slot_out, struct 
                          "a session cannot have more than %u custom parameters", CUSTOM_MAX);
     }
     *slot_out = settings->slot_count;
-    add_slot(settings)->name = strdup(name);
-    ASSERT(settings->slots[*slot_out].name != NULL);
+    add_slot(settings)->name = memory_strdup_anyway(name);
     return STATUS_OK;
 }
 
@@ -197,7 +198,7 @@ replace_value(struct settings *settings, size_t slot, char *value)
                        slot == SETTING_DATESTYLE || slot == SETTING_INTERVALSTYLE ||
                        slot == SETTING_BYTEA_OUTPUT;
     settings->meaning_changes += has_meaning;
-    free(settings->slots[slot].value);
+    memory_free(settings->slots[slot].value);
     settings->slots[slot].value = value;
 }
 
@@ -223,8 +224,7 @@ settings_init(struct settings *settings, const struct settings_facts *facts)
     show_fact(settings->port, facts->port, setting_table[SETTING_PORT].value);
     settings->style.zones = facts->zones;
     settings->slot_capacity = SETTING_COUNT;
-    settings->slots = calloc(SETTING_COUNT, sizeof(*settings->slots));
-    ASSERT(settings->slots != NULL);
+    settings->slots = memory_zalloc_anyway(SETTING_COUNT * sizeof(*settings->slots));
     settings->slot_count = SETTING_COUNT;
     note_change(settings);
 }
@@ -233,15 +233,15 @@ void
 settings_deinit(struct settings *settings)
 {
     for (size_t i = 0; i < settings->slot_count; i++) {
-        free(settings->slots[i].name);
-        free(settings->slots[i].value);
-        free(settings->slots[i].startup);
+        memory_free(settings->slots[i].name);
+        memory_free(settings->slots[i].value);
+        memory_free(settings->slots[i].startup);
     }
-    free(settings->slots);
+    memory_free(settings->slots);
     for (size_t i = 0; i < settings->undo_count; i++) {
-        free(settings->undo[i].value);
+        memory_free(settings->undo[i].value);
     }
-    free(settings->undo);
+    memory_free(settings->undo);
 }
 
 const char *
@@ -258,25 +258,19 @@ settings_name(const struct settings *settings, const char *name)
     return slot == NO_SLOT ? NULL : name_of(settings, slot);
 }
 
-static char *
-copy_of(const char *text)
-{
-    char *copy = text == NULL ? NULL : strdup(text);
-    ASSERT(text == NULL || copy != NULL);
-    return copy;
-}
-
 static void
 push_undo(struct settings *settings, size_t slot, bool is_local)
 {
     if (settings->undo_count == settings->undo_capacity) {
         settings->undo_capacity = settings->undo_capacity * 2 + 8;
-        settings->undo =
-            realloc(settings->undo, settings->undo_capacity * sizeof(*settings->undo));
+        settings->undo = memory_resize_anyway(settings->undo, settings->undo_capacity *
+                                                                  sizeof(*settings->undo));
         ASSERT(settings->undo != NULL);
     }
-    settings->undo[settings->undo_count++] = (struct setting_undo){
-        .slot = slot, .is_local = is_local, .value = copy_of(settings->slots[slot].value)};
+    settings->undo[settings->undo_count++] =
+        (struct setting_undo){.slot = slot,
+                              .is_local = is_local,
+                              .value = memory_strdup_anyway(settings->slots[slot].value)};
 }
 
 /* A setting that keeps its value: taken when it asks for what is there already. */
@@ -313,12 +307,19 @@ settings_set(struct settings *settings, const char *name, const char *value, boo
     if (value != NULL && slot < SETTING_COUNT) {
         TRY(setting_check((enum setting_id)slot, &settings->style, &value, normal, diag));
     }
+    if (in_transaction && settings->undo_count >= UNDO_COUNT_FREE &&
+        !memory_has_room(MEMORY_TINY_BYTES)) {
+        return memory_report(diag);
+    }
+    if (value != NULL && !memory_has_room(strlen(value))) {
+        return memory_report(diag);
+    }
     if (in_transaction) {
         push_undo(settings, slot, is_local);
     } else if (is_local) {
         return STATUS_OK; /* the transaction of this statement ends with it */
     }
-    replace_value(settings, slot, copy_of(value));
+    replace_value(settings, slot, memory_strdup_anyway(value));
     note_change(settings);
     *reported_out = setting->report ? setting->name : NULL;
     return STATUS_OK;
@@ -331,7 +332,7 @@ settings_set_startup(struct settings *settings, const char *name, const char *va
     const char *reported;
     TRY(settings_set(settings, name, value, false, false, &reported, diag));
     struct setting_slot *slot = &settings->slots[find_slot(settings, name)];
-    free(slot->startup);
+    memory_free(slot->startup);
     slot->startup = slot->value;
     slot->value = NULL;
     note_change(settings);
@@ -390,7 +391,7 @@ settings_commit(struct settings *settings)
         }
     }
     for (size_t i = 0; i < settings->undo_count; i++) {
-        free(settings->undo[i].value);
+        memory_free(settings->undo[i].value);
     }
     settings->undo_count = 0;
     if (changed) {

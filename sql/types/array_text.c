@@ -45,7 +45,7 @@ append_element(struct slice element, struct buf *out)
         return;
     }
     buf_append(out, "\"", 1);
-    for (size_t i = 0; i < element.size; i++) {
+    for (size_t i = 0; i < element.size && !waiter_work(1); i++) {
         if (element.data[i] == '"' || element.data[i] == '\\') {
             buf_append(out, "\\", 1);
         }
@@ -62,7 +62,7 @@ append_bounds(const struct array_shape *shape, struct buf *out)
         plain &= shape->lower[i] == 1;
     }
     for (unsigned i = 0; !plain && i < shape->dimensions; i++) {
-        buf_printf(out, "[%d:%d]", shape->lower[i], shape->lower[i] + shape->sizes[i] - 1);
+        buf_printf(out, "[%d:%d]", shape->lower[i], shape->lower[i] + (shape->sizes[i] - 1));
     }
     buf_append_text(out, plain ? "" : "=");
 }
@@ -104,7 +104,9 @@ array_show_with(const struct type *type, struct slice bytes, array_element_show 
     struct buf element = BUF_EMPTY;
     struct value value;
     enum status status = STATUS_OK;
-    for (uint32_t i = 0; status == STATUS_OK && array_next(&array, &value); i++) {
+    for (uint32_t i = 0;
+         status == STATUS_OK && !waiter_work(1 + element.size) && array_next(&array, &value);
+         i++) {
         buf_append_text(out, i > 0 ? "," : "");
         repeat('{', levels_at(&array.shape, i), out);
         if (value.is_null) {

@@ -204,6 +204,7 @@ read_number(const uint8_t **at, const uint8_t *end, struct number *out)
         out->too_large |= __builtin_mul_overflow(out->whole, 10, &out->whole) ||
                           __builtin_add_overflow(out->whole, *p - '0', &out->whole);
     }
+    out->whole = out->too_large ? INT64_MAX : out->whole;
     bool any = p > begin;
     if (p < end && *p == '.') {
         double unit = 1, value = 0;

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/hash.h"
 #include "base/memory.h"
+#include "base/wait.h"
 #include "sql/types/json.h"
 #include "sql/types/numeric.h"
 
@@ -187,7 +188,9 @@ append_items(const struct json *container, int indent, struct buf *out)
     struct slice key;
     struct json value;
     buf_append(out, is_object ? "{" : "[", 1);
-    while (json_next(&items, NULL, &key, &value)) {
+    for (size_t before = out->size;
+         !waiter_work(out->size - before) && json_next(&items, NULL, &key, &value);) {
+        before = out->size;
         buf_append_text(out, !any ? "" : pretty ? "," : ", ");
         any = true;
         if (pretty) {

@@ -13,6 +13,9 @@
 
 #include <strings.h>
 
+/* A chain of operators is read by a loop, but it makes a tree that is as deep as it is long. */
+#define OPERATORS_MAX 2500U
+
 enum token {
     TOKEN_END,
     TOKEN_SIGN,   /* text: "==", "(" .. */
@@ -30,6 +33,7 @@ struct parser {
     struct slice text;            /* of the token, escapes replaced */
     const uint8_t *begin;         /* of the token */
     unsigned filters, subscripts; /* that the place is inside of */
+    unsigned operators;           /* so far */
 };
 
 typedef enum status (*parse_fn)(struct parser *p, struct path_item **out);
@@ -573,6 +577,10 @@ parse_chain(struct parser *p, const struct sign *signs, size_t count, parse_fn o
 {
     TRY(operand(p, out));
     for (const struct sign *sign; (sign = find_sign(p, signs, count)) != NULL;) {
+        if (++p->operators > OPERATORS_MAX) {
+            return diag_fail(p->diag, STATUS_LIMIT, SQLSTATE_STATEMENT_TOO_COMPLEX,
+                             "a jsonpath may have at most %u operators", OPERATORS_MAX);
+        }
         struct path_item *both = new_item(p, sign->kind);
         both->left = *out;
         *out = both;

@@ -1,6 +1,7 @@
 /* type_record.c: rows as values; see record.h. SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/hash.h"
+#include "base/wait.h"
 #include "sql/types/record.h"
 #include "sql/types/type_internal.h"
 
@@ -78,7 +79,7 @@ append_field(struct slice text, struct buf *out)
         return;
     }
     buf_u8(out, '"');
-    for (size_t i = 0; i < text.size; i++) {
+    for (size_t i = 0; i < text.size && !waiter_work(1); i++) {
         if (text.data[i] == '"' || text.data[i] == '\\') {
             buf_u8(out, text.data[i]);
         }
@@ -95,7 +96,8 @@ record_show_with(struct slice bytes, record_field_show show, void *arg, struct b
     struct buf text = BUF_EMPTY;
     enum status status = STATUS_OK;
     buf_u8(out, '(');
-    for (bool first = true; status == STATUS_OK && record_next(&record, &field);
+    for (bool first = true;
+         status == STATUS_OK && !waiter_work(text.size) && record_next(&record, &field);
          first = false) {
         buf_append_text(out, first ? "" : ",");
         if (!field.value.is_null) {

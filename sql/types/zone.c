@@ -17,7 +17,8 @@
 struct zones {
     struct vfs *vfs;
     const char *directory;
-    struct mutex mu; /* rank LEAF; below it: the rest */
+    struct zones *shared; /* has the zones of files; NULL: these have them */
+    struct mutex mu;      /* rank LEAF; below it: the rest */
     struct arena arena;
     struct zone *first;
     unsigned count;
@@ -246,32 +247,38 @@ load_file(const struct zones *zones, const char *name, struct arena *arena, stru
     return status;
 }
 
-/* By a file of the tz data, else by the name itself; the zone lies in the arena. */
+/* Fills a zone that lies in the arena of `zones`. */
+typedef enum status (*load_fn)(struct zones *zones, const char *name, struct zone *zone,
+                               struct diag *diag);
+
 static enum status
-load(const struct zones *zones, const char *name, struct arena *arena, struct zone **zone_out,
-     struct diag *diag)
+load_by_file(struct zones *zones, const char *name, struct zone *zone, struct diag *diag)
 {
     char found[ZONE_NAME_MAX] = "";
-    struct zone *zone = arena_new(arena, struct zone);
-    *zone_out = zone;
-    enum status status =
-        find_path(zones, name, found) ? load_file(zones, found, arena, zone) : STATUS_NOT_FOUND;
+    enum status status = find_path(zones, name, found)
+                             ? load_file(zones, found, &zones->arena, zone)
+                             : STATUS_NOT_FOUND;
     if (status == STATUS_INVALID) {
         diag_fail(diag, status, SQLSTATE_INVALID_PARAMETER_VALUE,
                   "time zone \"%s\" appears to use leap seconds", name);
         diag_detail(diag, "PostgreSQL does not support leap seconds.");
         return status;
     }
-    if (status != STATUS_OK) {
-        snprintf(found, sizeof(found), "%s", name);
-        for (char *at = found; *at != 0; at++) {
-            *at = *at >= 'a' && *at <= 'z' ? (char)(*at - 32) : *at;
-        }
-        zone->has_rule = zone__read_rule(found, arena, &zone->rule);
-        status = zone->has_rule ? STATUS_OK : STATUS_NOT_FOUND;
+    zone->name = arena_strdup(&zones->arena, found);
+    return status == STATUS_OK ? status : STATUS_NOT_FOUND;
+}
+
+static enum status
+load_by_rule(struct zones *zones, const char *name, struct zone *zone, struct diag *diag)
+{
+    UNUSED(diag);
+    char *upper = arena_strdup(&zones->arena, name);
+    for (char *at = upper; *at != 0; at++) {
+        *at = *at >= 'a' && *at <= 'z' ? (char)(*at - 32) : *at;
     }
-    zone->name = arena_strdup(arena, found);
-    return status;
+    zone->name = upper;
+    zone->has_rule = zone__read_rule(upper, &zones->arena, &zone->rule);
+    return zone->has_rule ? STATUS_OK : STATUS_NOT_FOUND;
 }
 
 static struct zone *
@@ -282,6 +289,33 @@ find_loaded(const struct zones *zones, const char *name)
         zone = zone->next;
     }
     return zone;
+}
+
+static enum status
+find_or_load(struct zones *zones, const char *name, load_fn load, const struct zone **zone_out,
+             struct diag *diag)
+{
+    mutex_lock(&zones->mu);
+    struct zone *zone = find_loaded(zones, name);
+    enum status status = STATUS_OK;
+    if (zone == NULL && zones->count == ZONES_MAX) {
+        status = diag_fail(diag, STATUS_LIMIT, SQLSTATE_PROGRAM_LIMIT_EXCEEDED,
+                           "too many time zones are in use");
+    } else if (zone == NULL) {
+        struct arena_mark mark = arena_mark(&zones->arena);
+        zone = arena_new(&zones->arena, struct zone);
+        status = load(zones, name, zone, diag);
+        if (status != STATUS_OK) {
+            arena_rewind(&zones->arena, mark);
+        } else {
+            zone->next = zones->first;
+            zones->first = zone;
+            zones->count++;
+        }
+    }
+    mutex_unlock(&zones->mu);
+    *zone_out = status == STATUS_OK ? zone : NULL;
+    return status;
 }
 
 enum status
@@ -296,25 +330,15 @@ zones_find(struct zones *zones, const char *name, const struct zone **zone_out,
         return STATUS_NOT_FOUND;
     }
     mutex_lock(&zones->mu);
-    struct zone *zone = find_loaded(zones, name);
-    enum status status = STATUS_OK;
-    if (zone == NULL && zones->count == ZONES_MAX) {
-        status = diag_fail(diag, STATUS_LIMIT, SQLSTATE_PROGRAM_LIMIT_EXCEEDED,
-                           "too many time zones are in use");
-    } else if (zone == NULL) {
-        struct arena_mark mark = arena_mark(&zones->arena);
-        status = load(zones, name, &zones->arena, &zone, diag);
-        if (status != STATUS_OK) {
-            arena_rewind(&zones->arena, mark);
-        } else {
-            zone->next = zones->first;
-            zones->first = zone;
-            zones->count++;
-        }
-    }
+    *zone_out = find_loaded(zones, name);
     mutex_unlock(&zones->mu);
-    *zone_out = status == STATUS_OK ? zone : NULL;
-    return status;
+    if (*zone_out != NULL) {
+        return STATUS_OK;
+    }
+    enum status status = find_or_load(zones->shared != NULL ? zones->shared : zones, name,
+                                      load_by_file, zone_out, diag);
+    return status == STATUS_NOT_FOUND ? find_or_load(zones, name, load_by_rule, zone_out, diag)
+                                      : status;
 }
 
 struct zones *
@@ -326,6 +350,14 @@ zones_open(struct vfs *vfs, const char *directory)
     zones->directory = directory;
     mutex_init(&zones->mu, LOCK_RANK_LEAF);
     arena_init(&zones->arena);
+    return zones;
+}
+
+struct zones *
+zones_open_own(struct zones *shared)
+{
+    struct zones *zones = zones_open(shared->vfs, shared->directory);
+    zones->shared = shared;
     return zones;
 }
 

@@ -188,6 +188,7 @@ add_page(struct building *in, struct page *page, struct diag *diag)
     }
     for (unsigned i = 0; i < count; i++) {
         TRY(add_row(in, in->rows[i], diag));
+        TRY(waiter_progress(1, diag)); /* an expression may have taken long */
     }
     return STATUS_OK;
 }

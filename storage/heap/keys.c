@@ -279,7 +279,7 @@ make_key(struct unique_check *check, struct scratch *scratch, enum key_form *for
                                 form_out, diag);
         check->key = buf_slice(&scratch->buf);
     }
-    return status;
+    return status == STATUS_OK ? waiter_progress(1, diag) : status;
 }
 
 enum status

@@ -187,13 +187,19 @@ collect_keys(struct entries *entries, const struct generation *index)
 {
     const struct new_rows *rows = entries->rows;
     struct buf key = BUF_EMPTY;
+    enum status status = STATUS_OK;
     key_list_clear(&entries->keys);
     for (unsigned i = 0; i < rows->count; i++) {
-        enum key_form form;
+        enum key_form form = KEY_ABSENT;
         struct diag ignored;
         diag_clear(&ignored);
-        enum status status = key_from_tuple(&key, index->index_def, rows->heap->definition,
-                                            rows->tuples[i], &form, &ignored);
+        if (status ==
+            STATUS_OK) { /* an expression may take long: none is computed after a failure */
+            status = waiter_work(1)
+                         ? STATUS_CANCELLED
+                         : key_from_tuple(&key, index->index_def, rows->heap->definition,
+                                          rows->tuples[i], &form, &ignored);
+        }
         if (status != STATUS_OK || key.size > btree_key_max(rows->heap->page_size)) {
             put_off(entries, i); /* key_insert() says what is wrong with it */
             continue;

@@ -489,6 +489,15 @@ unknown_object(struct object_id id, struct diag *diag)
                      "storage object %" PRIu32 " does not exist", id.v);
 }
 
+/* No generation can go before its transaction has ended, so it counts as the client's memory until then. A
+ * table's definition is most of its size. `txn` NULL: apply. */
+static enum status
+claim_generation(struct txn *txn, struct diag *diag)
+{
+    size_t size = sizeof(struct generation) + sizeof(struct table_definition);
+    return txn == NULL || memory_claim_more(&txn->made, size) ? STATUS_OK : memory_report(diag);
+}
+
 static enum status
 create(struct store *store, struct txn *txn, struct xid xid, struct generation *g,
        struct body *body, struct diag *diag)
@@ -499,6 +508,9 @@ create(struct store *store, struct txn *txn, struct xid xid, struct generation *
         (g->index_def->index.v != g->id.v || g->index_def->table.v != g->table.v)) {
         status = diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
                            "definition of index %" PRIu32 " names another object", g->id.v);
+    }
+    if (status == STATUS_OK) {
+        status = claim_generation(txn, diag);
     }
     if (status != STATUS_OK) {
         free((void *)g->definition.data);
@@ -577,6 +589,7 @@ objects_replace_table(struct store *store, struct txn *txn, struct xid xid,
                       struct object_id table, struct diag *diag)
 {
     ASSERT(gate_held(store->pages));
+    TRY(claim_generation(txn, diag));
     enum view_mode mode = txn == NULL ? VIEW_APPLY : VIEW_WRITE;
     mutex_lock(&store->objects.mu);
     struct object *object = object_find(store, table);
@@ -795,6 +808,17 @@ objects_collect(struct store *store)
     changed(store);
     mutex_unlock(&store->objects.mu);
     gate_leave(store->pages);
+}
+
+void
+store_free_dropped(struct store *store)
+{
+    mutex_lock(&store->objects.mu);
+    bool any = store->objects.garbage_count > 0;
+    mutex_unlock(&store->objects.mu);
+    if (any) {
+        objects_collect(store);
+    }
 }
 
 /* ---- checkpoint ---- */

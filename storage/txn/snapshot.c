@@ -46,12 +46,18 @@ txn_snapshot(const struct txn *txn)
     return txn->snapshot;
 }
 
+struct snapshot
+txn_newest_snapshot(const struct txn *txn)
+{
+    return (struct snapshot){{atomic_load(&txn->store->visible_csn)}, txn->command + 1};
+}
+
 void
 txn_look_through(struct txn *txn, struct snapshot snapshot)
 {
     ASSERT(txn->own_csn == 0);
     ASSERT(MAX(snapshot.csn.v, 1) >= atomic_load(&txn->announced));
-    ASSERT(snapshot.command <= txn->command);
+    ASSERT(snapshot.command <= txn->command + 1);
     txn->snapshot = snapshot;
 }
 

@@ -20,6 +20,8 @@ struct snapshot {
 };
 
 struct snapshot txn_snapshot(const struct txn *txn);
+/* Sees all that is committed by now, and all that the transaction did, in this command, too. */
+struct snapshot txn_newest_snapshot(const struct txn *txn);
 /* `snapshot` was taken by this transaction, and is kept since: txn_keep_from(). */
 void txn_look_through(struct txn *txn, struct snapshot snapshot);
 /* The oldest CSN that the transaction may look through again; 0: none. Vacuum leaves alone what

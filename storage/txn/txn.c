@@ -106,6 +106,7 @@ recycle(struct txn *txn)
     redo_reset(txn);
     txn->delta_count = 0;
     ASSERT(txn->ddl.count == 0);
+    memory_unclaim(&txn->made);
     txn->part_count = 0;
     atomic_store_explicit(&txn->announced, 0, memory_order_release);
     atomic_store(&txn->term, 0);

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/memory.h"
 #include "storage/store_internal.h"
 #include "storage/txn/locks.h"
 #include "storage/txn/snapshot.h"
@@ -90,6 +91,7 @@ struct txn {
     struct waiter *waiter; /* written under txns.mu; NULL: SUBMITTED, or not in use */
     int64_t lock_timeout_ns;
     struct snapshot snapshot; /* what it looks through now */
+    struct memory_claim made; /* for the generations that it made */
     uint64_t own_csn;         /* while it looks at the newest (snapshot.h); else 0 */
     uint64_t keep_from;       /* oldest CSN that it will look through again; 0: none */
     uint32_t command;         /* the newest: what it writes carries it */

@@ -9,7 +9,7 @@ import time
 
 from protocol_client import CANCEL, Client
 
-WAIT_S = 0.3  # the statement is in the middle of its work then
+WAITS_S = (0.3, 0.1, 0.03)  # before the cancel; the next one if the statement has ended by then
 # PostgreSQL's grammar cannot be interrupted: a text of 200,000 items is deaf for seconds. These are few
 # enough to be parsed by then, and keep the comparison busy.
 ITEMS = ", ".join(str(-number) for number in range(1, 10000))
@@ -26,6 +26,13 @@ STATEMENTS = {
     "regexp": "SELECT regexp_replace(repeat('ab', 20000000), '(a|b)', 'xyz', 'g')",
     "replace": "SELECT length(replace(repeat('ab', 50000000), 'b', 'xyz'))",
     "numeric": "SELECT length((7::numeric ^ 100000)::text)",
+    "text of a row": "SELECT length((%s'\"'%s)::text)" % ("ROW(" * 40, ")" * 40),
+    "text of an array": "SELECT length(array_fill(1e131000, ARRAY[100000])::text)",
+    "text of jsonb": "SELECT length(('[' || repeat('1e131000,', 100000) || '1]')::jsonb::text)",
+    "jsonb less names": "SELECT jsonb_agg(g::text) - array_agg('x' || g) FROM generate_series(1, 100000) g",
+    "jsonb has names": "SELECT jsonb_agg(g::text) ?| array_agg('x' || g) FROM generate_series(1, 100000) g",
+    "index expression": "CREATE TABLE slow (a text); CREATE INDEX ON slow ((a LIKE '%' || repeat('a_', 500) || 'b'));"
+                        "INSERT INTO slow SELECT repeat('a', 3000) FROM generate_series(1, 100000)",
     "string_agg": "SELECT length(string_agg(g::text, ',')) FROM generate_series(1, 50000000) g",
     "recursion": "WITH RECURSIVE r AS (SELECT 1 n UNION ALL SELECT n + 1 FROM r) SELECT count(*) FROM r",
     "COPY out": "COPY (SELECT g, md5(g::text) FROM generate_series(1, 50000000) g) TO STDOUT",
@@ -36,7 +43,7 @@ STATEMENTS = {
     "CREATE INDEX": "CREATE INDEX ON big (md5(b), b)",
     "ALTER": "ALTER TABLE big ALTER COLUMN a TYPE text",
     "row lock": "UPDATE held SET a = 2",
-    "table lock": "BEGIN; LOCK TABLE held",
+    "table lock": "LOCK TABLE held",
     "sleep": "SELECT pg_sleep(20)",
 }
 
@@ -47,11 +54,11 @@ def cancel(port, client):
         other.recv(1)
 
 
-def measure(port, text):
+def measure(port, text, wait_s):
     """The client reads all the time; the clock runs from the cancel to ReadyForQuery."""
     client, said, end = Client(port), [], []
     client.socket.settimeout(60)
-    client.query("SET rustydb.statement_memory = '4GB'")
+    client.query("SET rustydb.statement_memory = '4GB'; BEGIN")
 
     def run():
         client.send("Q", text.encode() + b"\0")
@@ -63,7 +70,7 @@ def measure(port, text):
 
     runner = threading.Thread(target=run)
     runner.start()
-    time.sleep(WAIT_S)
+    time.sleep(wait_s)
     begin = time.monotonic()
     if not end:
         cancel(port, client)
@@ -79,7 +86,11 @@ def main():
     holder.query("UPDATE held SET a = 1")
     for name, text in STATEMENTS.items():
         if word in name:
-            print("%6d ms %s %s" % (*measure(port, text), name), flush=True)
+            for wait_s in WAITS_S:
+                ms, how = measure(port, text, wait_s)
+                if how != "ended":
+                    break
+            print("%6d ms %s %s" % (ms, how, name), flush=True)
 
 
 main()

@@ -129,7 +129,7 @@ equal "a query within its memory" 100000 "$(must "$P" "SET rustydb.statement_mem
 
 # No cancel ends what an index computes; so that it stays short, its memory has a bound.
 must "$P" "CREATE TABLE computed (a text, n int); CREATE INDEX ON computed (md5(repeat(a, n)))"
-ends "$P" "statement_timeout = '10s'" 54000 "an index expression needs too much memory for this row" \
+ends "$P" "statement_timeout = '10s'" 54000 "an index expression needs too much memory or time for this row" \
     "INSERT INTO computed VALUES ('abcdefgh', 60000000)"
 must "$P" "INSERT INTO computed VALUES (repeat('long text ', 300000), 1)"
 

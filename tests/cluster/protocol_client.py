@@ -349,5 +349,27 @@ def settings(standby):
     print(client.query("SHOW application_name"), "/", client.query("SHOW transaction_isolation"))
 
 
+def named_portals(port):
+    """Statements in a named portal that end that portal, name themselves, or are held cursors."""
+    client = Client(port)
+
+    def execute(portal):
+        client.send("E", portal + bytes(5))
+        client.send("S")
+        print(client.until_ready())
+
+    def run(name, text):
+        client.send("P", name + b"\0" + text + bytes(3))
+        client.send("B", b"named\0" + name + bytes(7))
+        execute(b"named")
+
+    client.query("CREATE TEMP TABLE brief (a int) ON COMMIT DELETE ROWS; PREPARE fails AS SELECT 1 / count(*) FROM brief")
+    run(b"", b"ALTER TABLE brief ADD UNIQUE (a)")
+    run(b"", b"EXECUTE fails")
+    run(b"itself", b"EXECUTE itself")
+    client.query("DECLARE held CURSOR WITH HOLD FOR SELECT 'brief'::regclass")
+    execute(b"held")
+
+
 if __name__ == "__main__":
     globals()[sys.argv[1]](*[int(argument) for argument in sys.argv[2:]])

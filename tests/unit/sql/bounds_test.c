@@ -67,6 +67,84 @@ drop_type__uncommitted_table_has_it__waits(void **state)
     expect(&f->a, "DROP TABLE moods; DROP TYPE mood", "DROP TABLE\nDROP TYPE\n");
 }
 
+/* Texts that once ended a node, or took time or memory without a bound. A text is `head`, `open` so many
+ * times, `middle`, `close` as often, and `tail`. */
+static const struct grown_text {
+    const char *head, *open, *middle, *close, *tail;
+    unsigned times;
+    const char *sqlstate;
+} grown_texts[] = {
+    {"SELECT (t)", ".a", "", "", " FROM t", 20000, "54001"},
+    {"SELECT '1", "+1", "", "", "'::jsonpath", 300000, "54001"},
+    {"SELECT 1 ", "/*", "", "*/", "", 100000, "54001"},
+    {"SELECT ", "((", "true", ", 1) < (a = 1, 2))", " FROM t", 40, "54001"},
+    {"SELECT (a", ", a", ") < (a", ", a", ") FROM t", 5000, "54011"},
+    {"SELECT array_agg(a ORDER BY a", ", a", "", "", ") FROM t", 5000, "54011"},
+    {"SELECT * FROM t JOIN t u USING (a", ", a", "", "", ")", 20, "42701"},
+    {"SELECT * FROM ", "(SELECT DISTINCT a + a AS a FROM ", "t", ") s", " WHERE a = 1", 40,
+     NULL},
+    {"CREATE INDEX ON t ((j @? '", "$[*]?(exists(", "$.x", "))", "'))", 12, "54000"},
+    {"SELECT enum_range('1')", "", "", "", "", 0, "42883"},
+    {"SELECT to_jsonb('294276-12-31'::date)", "", "", "", "", 0, NULL},
+};
+
+static void
+statement__grown_text__costs_only_itself(void **state)
+{
+    struct fixture *f = *state;
+    expect_state(&f->a, "CREATE TABLE t AS SELECT 0 AS a, '[1,2,3,4,5,6,7,8,9]'::jsonb AS j",
+                 NULL);
+    for (size_t i = 0; i < ARRAY_SIZE(grown_texts); i++) {
+        const struct grown_text *one = &grown_texts[i];
+        const char *parts[] = {one->head, one->open, one->middle, one->close, one->tail};
+        struct buf text = BUF_EMPTY;
+        for (size_t p = 0; p < ARRAY_SIZE(parts); p++) {
+            for (unsigned n = p % 2 == 1 ? one->times : 1; n > 0; n--) {
+                buf_append_text(&text, parts[p]);
+            }
+        }
+        buf_u8(&text, 0);
+        expect_state(&f->a, (const char *)text.data, one->sqlstate);
+        buf_deinit(&text);
+    }
+}
+
+/* What a transaction piles up counts for the node's budget. */
+static void
+transaction__repeats_a_statement__is_refused_at_last(void **state)
+{
+    struct fixture *f = *state;
+    static struct memory_budget budget; /* the session keeps memory that counts for it */
+    static const char *const texts[] = {
+        "SELECT set_config('a.b', repeat('x', 9000), true) = ''", "TRUNCATE t"};
+    expect_state(&f->a, "CREATE TABLE t (a int)", NULL);
+    memory_budget_init(&budget, (size_t)8 << 20);
+    for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
+        struct memory_account *account = memory_account_open(&budget);
+        bool refused = false;
+        expect_state(&f->a, "BEGIN", NULL);
+        UNUSED(memory_swap_account(account));
+        for (unsigned n = 0; n < 2000 && !refused; n++) {
+            refused = strstr(lab_run(&f->a, texts[i]), "ERROR 53200") != NULL;
+        }
+        UNUSED(memory_swap_account(NULL));
+        memory_account_close(account);
+        assert_true(refused);
+        expect_state(&f->a, "ROLLBACK", NULL);
+    }
+}
+
+static void
+time_zones__one_session_makes_up_many__others_have_theirs(void **state)
+{
+    struct fixture *f = *state;
+    expect_state(&f->a,
+                 "SELECT count(now() AT TIME ZONE ('<A' || g || '>1')) FROM "
+                 "generate_series(1000, 6000) g",
+                 "54000");
+    expect_state(&f->b, "SET TimeZone = 'ABC3'", NULL);
+}
+
 #define CASE(test) cmocka_unit_test_setup_teardown(test, fixture_open, fixture_close)
 
 int
@@ -76,6 +154,9 @@ main(void)
         CASE(array_of_query__more_than_statement_memory__is_refused),
         cmocka_unit_test(value_make_room__beyond_one_gigabyte__is_refused),
         CASE(copy__line_without_end__is_refused),
+        CASE(statement__grown_text__costs_only_itself),
+        CASE(transaction__repeats_a_statement__is_refused_at_last),
+        CASE(time_zones__one_session_makes_up_many__others_have_theirs),
         CASE(drop_type__uncommitted_table_has_it__waits),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -43,3 +43,14 @@ expect_all(struct lab_session *session, const struct sql_case *cases, size_t cou
         expect(session, cases[i].text, cases[i].answer);
     }
 }
+
+void
+expect_state(struct lab_session *session, const char *text, const char *sqlstate)
+{
+    const char *answer = lab_run(session, text), *error = strstr(answer, "ERROR ");
+    if (sqlstate == NULL ? error != NULL
+                         : error == NULL || strncmp(error + 6, sqlstate, 5) != 0) {
+        fail_msg("%.300s: expected %s, got %.300s", text,
+                 sqlstate == NULL ? "no error" : sqlstate, answer);
+    }
+}

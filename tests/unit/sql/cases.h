@@ -18,5 +18,7 @@ struct fixture {
 int fixture_open(void **state);
 int fixture_close(void **state);
 void expect(struct lab_session *session, const char *text, const char *answer);
+/* The text fails with that SQLSTATE; NULL: it does not fail. */
+void expect_state(struct lab_session *session, const char *text, const char *sqlstate);
 void expect_all(struct lab_session *session, const struct sql_case *cases, size_t count);
 #define EXPECT_ALL(session, cases) expect_all((session), (cases), ARRAY_SIZE(cases))

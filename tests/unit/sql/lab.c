@@ -155,6 +155,16 @@ reads_at_once(void *arg)
     return false;
 }
 
+static enum status
+confirm_term(void *arg, struct waiter *waiter, uint64_t term, struct diag *diag)
+{
+    UNUSED(waiter);
+    UNUSED(term);
+    return ((struct lab *)arg)->reads_refused
+               ? diag_fail(diag, STATUS_NOT_LEADER, "40001", "deposed")
+               : STATUS_OK;
+}
+
 /* True: the same call again. */
 static bool
 admitted(struct lab_session *session, const struct sql_result *result)
@@ -304,6 +314,7 @@ lab_open(struct lab *lab)
                                                 .key_programs = &sql_key_programs};
     lab->host = (struct sql_host){.propose_commit = propose_commit,
                                   .reads_at_once = reads_at_once,
+                                  .confirm_term = confirm_term,
                                   .is_primary = is_primary,
                                   .views = views,
                                   .checkpoint = checkpoint,

@@ -311,6 +311,23 @@ read__strong__asks_first(void **state)
     expect(&f->a, "SELECT n FROM t", "[n]\n2\nSELECT 1\n");
 }
 
+/* Goal: a former primary does not answer a write by its old rows where no commit would stop it. */
+static void
+write__changes_nothing_on_a_former_primary__is_refused(void **state)
+{
+    struct fixture *f = *state;
+    static const char *const texts[] = {
+        "UPDATE t SET n = 2 WHERE n = 7", "DELETE FROM t WHERE n = 7",
+        "INSERT INTO t VALUES (1, 1)",    "INSERT INTO t VALUES (1, 1) ON CONFLICT DO NOTHING",
+        "DROP TABLE IF EXISTS newer",     "EXPLAIN ANALYZE SELECT * FROM t"};
+    expect_state(&f->a, TABLE "; INSERT INTO t VALUES (1, 1)", NULL);
+    f->lab.reads_refused = true;
+    for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
+        expect_state(&f->a, texts[i], "40001");
+    }
+    expect_state(&f->a, "UPDATE t SET n = 2", NULL); /* its commit tells; nobody is asked */
+}
+
 /* Goal: statements of one text are in a transaction block as far as they ask, as in PostgreSQL.
  */
 static void
@@ -348,6 +365,7 @@ main(void)
         CASE(commit__not_waited_for__is_in_doubt),
         CASE(commit__refused__is_40001),
         CASE(read__strong__asks_first),
+        CASE(write__changes_nothing_on_a_former_primary__is_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

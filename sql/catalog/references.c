@@ -1,0 +1,272 @@
+/* references.c: see references.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/references.h"
+#include "sql/catalog/catalog_internal.h"
+#include "storage/txn/snapshot.h"
+
+struct object_kind {
+    const char *name, *sqlstate;
+    uint32_t index; /* finds the object's own row by its id */
+};
+static const struct object_kind schema_kind = {"schema", SQLSTATE_INVALID_SCHEMA_NAME,
+                                               NAMESPACE_OID_INDEX};
+static const struct object_kind type_kind = {"type", SQLSTATE_UNDEFINED_OBJECT, TYPE_OID_INDEX};
+static const struct object_kind relation_kind = {"relation", SQLSTATE_UNDEFINED_TABLE,
+                                                 CLASS_OID_INDEX};
+
+/* The columns of catalog tables that name an object which another transaction may drop. */
+static const struct reference_column {
+    uint32_t table;
+    unsigned no;
+    const struct object_kind *kind;
+} columns[] = {
+    {PG_ATTRIBUTE_OID, ATTRIBUTE_TYPE, &type_kind},
+    {PG_CLASS_OID, CLASS_NAMESPACE, &schema_kind},
+    {PG_CONSTRAINT_OID, CONSTRAINT_DOMAIN, &type_kind},
+    {PG_CONSTRAINT_OID, CONSTRAINT_REFERENCED, &relation_kind},
+    {PG_DEPEND_OID, DEPEND_REF_OBJECT, &relation_kind},
+    {PG_ENUM_OID, ENUM_TYPE, &type_kind},
+    {PG_INDEX_OID, INDEX_TABLE, &relation_kind},
+    {RUSTYDB_TYPE_OID, USER_TYPE_BASE, &type_kind},
+    {RUSTYDB_TYPE_OID, USER_TYPE_NAMESPACE, &schema_kind},
+};
+
+struct reference {
+    uint32_t object; /* 0: none, or one that no other session can drop */
+    uint32_t attribute_no;
+};
+
+/* An array type has no row and no lock of its own: its element type stands for it. */
+static struct reference
+reference_of(struct sql_context *cx, const struct reference_column *column,
+             const struct value *values)
+{
+    struct reference reference = {.object = values[column->no].u32};
+    if (reference.object < CATALOG_OBJECT_ID_END ||
+        object_is_temporary((struct object_id){reference.object})) {
+        return (struct reference){0};
+    }
+    const struct type *type = column->kind == &type_kind
+                                  ? catalog_known_type(cx->catalog->catalogs, reference.object)
+                                  : NULL;
+    if (type != NULL) {
+        reference.object = type_named(type)->oid;
+    }
+    if (column->table == PG_DEPEND_OID) {
+        reference.attribute_no = (uint32_t)values[DEPEND_REF_SUB].i32;
+    }
+    return reference;
+}
+
+/* ---- holding ---- */
+
+/* The id of an object as `snapshot` sees it, or by ATTRIBUTE_INDEX the type of a column; 0: it is
+ * not there. */
+static enum status
+read_oid(struct sql_context *cx, struct snapshot snapshot, uint32_t index, struct reference key,
+         uint32_t *oid_out)
+{
+    struct snapshot own = txn_snapshot(cx->txn);
+    const struct value keys[] = {value_oid(key.object), value_i16((int)key.attribute_no)};
+    bool of_column = index == ATTRIBUTE_INDEX, found = false;
+    struct catalog_scan scan;
+    txn_look_through(cx->txn, snapshot);
+    enum status status = catalog__scan(cx, index, keys, of_column ? 2 : 1, &scan);
+    if (status == STATUS_OK) {
+        status = catalog__scan_next(cx, &scan, &found);
+        catalog__scan_close(&scan);
+    }
+    txn_look_through(cx->txn, own);
+    *oid_out = found ? scan.values[of_column ? ATTRIBUTE_TYPE : 0].u32 : 0;
+    return status;
+}
+
+static enum status
+report_concurrent_change(struct sql_context *cx)
+{
+    return diag_fail(cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
+                     "could not serialize access due to a concurrent change of definitions");
+}
+
+static enum status
+hold(struct sql_context *cx, const struct object_kind *kind, struct reference reference)
+{
+    TRY(table_lock(cx->txn, (struct object_id){reference.object}, TABLE_LOCK_ACCESS_SHARE,
+                   LOCK_WAIT, cx->diag));
+    struct snapshot newest = txn_newest_snapshot(cx->txn);
+    uint32_t now, seen;
+    TRY(read_oid(cx, newest, kind->index, reference, &now));
+    if (now == 0) {
+        return diag_fail(cx->diag, STATUS_NOT_FOUND, kind->sqlstate,
+                         "%s %u was concurrently dropped", kind->name, reference.object);
+    }
+    if (reference.attribute_no == 0) {
+        return STATUS_OK;
+    }
+    TRY(read_oid(cx, newest, ATTRIBUTE_INDEX, reference, &now));
+    TRY(read_oid(cx, (struct snapshot){txn_snapshot_csn(cx->txn), newest.command},
+                 ATTRIBUTE_INDEX, reference, &seen));
+    return now == seen ? STATUS_OK : report_concurrent_change(cx);
+}
+
+enum status
+references_hold(struct sql_context *cx, uint32_t table, const struct value *values,
+                const struct value *before)
+{
+    for (const struct reference_column *column = columns;
+         column < columns + ARRAY_SIZE(columns); column++) {
+        if (column->table != table ||
+            (before != NULL && before[column->no].u32 == values[column->no].u32)) {
+            continue;
+        }
+        struct reference reference = reference_of(cx, column, values);
+        if (reference.object == 0) {
+            continue;
+        }
+        TRY(hold(cx, column->kind, reference));
+        if (temporary_used(cx)) {
+            cx->temporary->may_refer = true;
+        }
+    }
+    return STATUS_OK;
+}
+
+/* ---- all references ---- */
+
+/* Appends a struct reference for each one that the session's temporary objects make (`object` 0), or
+ * the id of each row that names `object`. */
+static enum status
+collect(struct sql_context *cx, uint32_t object, struct buf *out)
+{
+    enum status status = STATUS_OK;
+    for (size_t i = 0; status == STATUS_OK && i < ARRAY_SIZE(columns); i++) {
+        struct catalog_scan scan;
+        bool found;
+        TRY(catalog__scan_all(cx, columns[i].table, &scan));
+        scan.in_copy = object == 0;
+        while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+            struct reference reference = reference_of(cx, &columns[i], scan.values);
+            if (reference.object != 0 && object == 0) {
+                buf_append(out, &reference, sizeof(reference));
+            } else if (reference.object != 0 && reference.object == object) {
+                buf_u64(out, scan.row.v);
+            }
+        }
+        catalog__scan_close(&scan);
+    }
+    return status;
+}
+
+/* A sum over the rows that name the object, whatever their order. */
+static enum status
+digest_users(struct sql_context *cx, struct snapshot snapshot, uint32_t object,
+             uint64_t *digest_out)
+{
+    struct snapshot own = txn_snapshot(cx->txn);
+    struct buf rows = BUF_EMPTY;
+    txn_look_through(cx->txn, snapshot);
+    enum status status = collect(cx, object, &rows);
+    txn_look_through(cx->txn, own);
+    *digest_out = rows.size;
+    for (size_t at = 0; at < rows.size; at += sizeof(uint64_t)) {
+        *digest_out += hash_word(get_u64(rows.data + at));
+    }
+    buf_deinit(&rows);
+    return status;
+}
+
+enum status
+references_check_seen(struct sql_context *cx, struct object_id object)
+{
+    struct snapshot newest = txn_newest_snapshot(cx->txn),
+                    own = {txn_snapshot_csn(cx->txn), newest.command};
+    uint64_t seen, now;
+    if (store_catalog_csn(cx->store) <= own.csn.v || object_is_temporary(object)) {
+        return STATUS_OK;
+    }
+    TRY(digest_users(cx, own, object.v, &seen));
+    TRY(digest_users(cx, newest, object.v, &now));
+    return seen == now ? STATUS_OK : report_concurrent_change(cx);
+}
+
+/* ---- temporary objects ---- */
+
+/* Takes `references`. A session is in the list while it has some. */
+static void
+replace_published(struct catalogs *catalogs, struct temporary *temporary, struct buf references)
+{
+    mutex_lock(&catalogs->mu);
+    struct buf before = temporary->references;
+    if (before.size > 0) {
+        list_remove(&temporary->link);
+    }
+    temporary->references = references;
+    if (references.size > 0) {
+        list_init(&temporary->link);
+        list_push_back(&catalogs->referring, &temporary->link);
+    }
+    mutex_unlock(&catalogs->mu);
+    buf_deinit(&before);
+    temporary->may_refer = references.size > 0;
+}
+
+enum status
+references_publish(struct sql_context *cx)
+{
+    if (!cx->temporary->may_refer || cx->catalog == NULL || !catalog_is_private(cx->catalog)) {
+        return STATUS_OK; /* the latter: this transaction has changed no definition */
+    }
+    struct buf references = BUF_EMPTY;
+    txn_next_command(cx->txn);
+    enum status status = collect(cx, 0, &references);
+    if (status != STATUS_OK) {
+        buf_deinit(&references);
+        return status;
+    }
+    replace_published(cx->catalog->catalogs, cx->temporary, references);
+    return STATUS_OK;
+}
+
+void
+references_withdraw(struct catalogs *catalogs, struct temporary *temporary)
+{
+    replace_published(catalogs, temporary, BUF_EMPTY);
+}
+
+static bool
+refers_to(const struct temporary *temporary, uint32_t object, unsigned attribute_no)
+{
+    const struct reference *all =
+        (const struct reference *)(const void *)temporary->references.data;
+    for (size_t i = 0; i < temporary->references.size / sizeof(*all); i++) {
+        if (all[i].object == object &&
+            (attribute_no == 0 || all[i].attribute_no == attribute_no)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+enum status
+references_check_others(struct sql_context *cx, uint32_t object, unsigned attribute_no,
+                        const char *name)
+{
+    struct catalogs *catalogs = cx->catalog->catalogs;
+    bool needed = false;
+    mutex_lock(&catalogs->mu);
+    LIST_EACH(it, &catalogs->referring)
+    {
+        const struct temporary *temporary = LIST_ITEM(it, struct temporary, link);
+        needed = needed ||
+                 (temporary != cx->temporary && refers_to(temporary, object, attribute_no));
+    }
+    mutex_unlock(&catalogs->mu);
+    if (!needed) {
+        return STATUS_OK;
+    }
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
+              "cannot drop or change \"%s\" because a temporary object of another session "
+              "depends on it",
+              name);
+    diag_hint(cx->diag, "Drop the temporary object in its session, or end that session.");
+    return STATUS_INVALID;
+}
