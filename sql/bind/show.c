@@ -477,6 +477,8 @@ new_line(struct shower *s, const char *word)
 {
     if (s->form == EXPR_TEXT_STORED) {
         buf_append_text(s->out, " ");
+    } else if (s->form == EXPR_TEXT_LINE) {
+        buf_append_text(s->out, strcmp(word, "CASE") == 0 ? "" : " ");
     } else {
         while (s->out->size > 0 && s->out->data[s->out->size - 1] == ' ') {
             s->out->size--;

@@ -15,6 +15,7 @@
 enum expr_text {
     EXPR_TEXT_PLAIN,  /* pg_get_expr(e, t): each operator in parentheses */
     EXPR_TEXT_PRETTY, /* pg_get_expr(e, t, true): only the parentheses that are needed */
+    EXPR_TEXT_LINE,   /* as PLAIN, in one line: for EXPLAIN */
     EXPR_TEXT_STORED, /* as PLAIN, with numbers for columns ($2), relations and users' types;
                        * '0000000001000000'::"$"."16412" is a label of an enum */
 };

@@ -155,10 +155,14 @@ enum status
 exec__next_measured(struct node *node, struct batch **batch_out)
 {
     struct plan_counts *counts = &node->ex->counts[node->plan->no];
+    struct page_counts before = pages_counts_of_thread();
     int64_t begin_ns = clock_monotonic_ns(node->ex->clock);
     enum status status = node->ops->next(node, batch_out);
     int64_t taken_ns = clock_monotonic_ns(node->ex->clock) - begin_ns;
     counts->total_ns += taken_ns;
+    struct page_counts after = pages_counts_of_thread();
+    counts->pages.hits += after.hits - before.hits;
+    counts->pages.reads += after.reads - before.reads;
     if (!node->has_begun) {
         node->has_begun = true;
         counts->loops++;

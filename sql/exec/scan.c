@@ -182,6 +182,9 @@ scan__filter_batch(struct node *node, bool *any_out)
 enum status
 decoder__filter(struct decoder *decoder, struct node *node, bool *any_out)
 {
+    if (UNLIKELY(node->ex->counts != NULL)) {
+        node->ex->counts[node->plan->no].rows_read += node->out.row_count;
+    }
     return LIKELY(decoder->cell_count == 0) ? scan__filter_batch(node, any_out)
                                             : decoder__filter_long(decoder, node, any_out);
 }

@@ -507,7 +507,7 @@ plan__scan_table(struct planner *pl, unsigned range_no, const struct conjunct *c
                                                                             : PLAN_SEQ_SCAN);
     node->scan.table = range->table;
     node->scan.cursor = cursor;
-    node->scan.alias = range->alias;
+    node->range = range;
     node->scan.index = path.index;
     *rel_out = (struct rel){
         .mask = UINT64_C(1) << range_no,
@@ -654,6 +654,7 @@ values_leaf(struct planner *pl, unsigned range_no, struct rel *rel)
     static const struct layout none = {0};
     const struct range *range = &pl->query->ranges[range_no];
     struct plan_node *node = rel->node = plan__node(pl, PLAN_VALUES_SCAN);
+    node->range = range;
     node->values.row_count = range->row_count;
     node->values.rows = arena_array(pl->cx->arena, struct px **, MAX(range->row_count, 1U));
     for (unsigned r = 0; r < range->row_count; r++) {

@@ -1,200 +1,231 @@
-/* explain.c: a plan as PostgreSQL's EXPLAIN shows it. SPDX-License-Identifier: Apache-2.0 */
-#include "sql/plan/plan_internal.h"
+/* explain.c: the tree that EXPLAIN shows: each operator with its WITH queries, inputs and
+ * sub-queries.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/plan/explain_internal.h"
 
-static const char *
-join_name(const struct plan_node *node)
+static const struct explain_group plans_group = {.name = "Plans", .is_list = true};
+
+/* What stands below one operator. The list is opened by its first member. */
+struct children {
+    struct explainer *e;
+    bool is_open;
+    bool wants_init; /* sub-queries that run once come before the inputs, the others after */
+};
+
+struct child_plan {
+    const struct plan_node *top;
+    const char *relationship; /* NULL: the root */
+    const char *name;         /* "SubPlan 1"; NULL: an input */
+    bool is_hashed;           /* a "Hash" stands above it */
+};
+
+static void write_plan(struct explainer *e, const struct child_plan *plan);
+
+static void
+add_child(struct children *children, const struct child_plan *plan)
 {
-    bool hash = node->kind == PLAN_HASH_JOIN;
-    switch (node->join.kind) {
-    case JOIN_LEFT:
-        return hash ? "Hash Left Join" : "Nested Loop Left Join";
-    case JOIN_FULL:
-        return hash ? "Hash Full Join" : "Nested Loop Full Join";
-    case JOIN_SEMI:
-        return "Hash Semi Join";
-    case JOIN_ANTI:
-        return "Hash Anti Join";
-    default:
-        return hash ? "Hash Join" : "Nested Loop";
+    if (!children->is_open) {
+        children->is_open = true;
+        explain_open(children->e->out, &plans_group);
+    }
+    write_plan(children->e, plan);
+}
+
+static void
+name_params(struct explainer *e, const struct param_set *sets, unsigned count,
+            struct explain_row row)
+{
+    row.qualified = true;
+    for (unsigned i = 0; i < count; i++) {
+        e->params[sets[i].param_no] = explain__scalar(e, sets[i].px, &row);
     }
 }
 
 static void
-name_of_node(const struct plan_node *node, struct buf *out)
+add_subplans(struct children *children, const struct px *px, const struct explain_row *row)
 {
-    static const char *const names[] = {
-        [PLAN_RESULT] = "Result",
-        [PLAN_SEQ_SCAN] = "Seq Scan",
-        [PLAN_INDEX_SCAN] = "Index Scan",
-        [PLAN_CURSOR_ROW] = "Tid Scan",
-        [PLAN_VIEW_SCAN] = "View Scan",
-        [PLAN_FUNCTION_SCAN] = "Function Scan",
-        [PLAN_VALUES_SCAN] = "Values Scan",
-        [PLAN_WITH_SCAN] = "CTE Scan",
-        [PLAN_FILTER] = "Filter",
-        [PLAN_PROJECT] = "Projection",
-        [PLAN_PROJECT_SET] = "ProjectSet",
-        [PLAN_WINDOW] = "WindowAgg",
-        [PLAN_RECURSIVE] = "Recursive Union",
-        [PLAN_WORKING_SCAN] = "WorkTable Scan",
-        [PLAN_SORT] = "Sort",
-        [PLAN_LIMIT] = "Limit",
-        [PLAN_DISTINCT] = "Unique (hashed)",
-        [PLAN_LOCK_ROWS] = "LockRows",
-        [PLAN_INSERT] = "Insert",
-        [PLAN_UPDATE] = "Update",
-        [PLAN_DELETE] = "Delete",
-    };
-    switch (node->kind) {
-    case PLAN_NEST_LOOP:
-    case PLAN_HASH_JOIN:
-        buf_append_text(out, join_name(node));
+    struct explainer *e = children->e;
+    if (px == NULL || !explain__proceed(e, 0)) {
         return;
-    case PLAN_AGGREGATE:
-        buf_append_text(out, node->aggregate.set_count > 0     ? "MixedAggregate"
-                             : node->aggregate.group_count > 0 ? "HashAggregate"
-                                                               : "Aggregate");
+    }
+    for (unsigned i = 0; i < px->arg_count; i++) {
+        add_subplans(children, px->args[i], row);
+    }
+    const struct subplan *subplan = px->subplan;
+    bool is_init = subplan != NULL && subplan->is_constant && px->kind != EXPR_IN_SUBQUERY;
+    if (subplan == NULL || is_init != children->wants_init || e->subplan_shown[subplan->no]) {
         return;
-    case PLAN_SET_OPERATION:
-        buf_append_text(out, node->set.operation == SET_UNION_ALL   ? "Append"
-                             : node->set.operation == SET_INTERSECT ? "HashSetOp Intersect"
-                             : node->set.operation == SET_INTERSECT_ALL
-                                 ? "HashSetOp Intersect All"
-                             : node->set.operation == SET_EXCEPT ? "HashSetOp Except"
-                                                                 : "HashSetOp Except All");
-        return;
-    default:
-        buf_append_text(out, names[node->kind]);
+    }
+    struct child_plan plan = {.top = subplan->root,
+                              .relationship = is_init ? "InitPlan" : "SubPlan"};
+    plan.name = is_init ? arena_printf(e->cx->arena, "InitPlan %u (returns $%u)",
+                                       subplan->no + 1, subplan->no)
+                        : arena_printf(e->cx->arena, "SubPlan %u", subplan->no + 1);
+    e->subplan_shown[subplan->no] = true;
+    name_params(e, subplan->sets, subplan->set_count, *row);
+    add_child(children, &plan);
+}
+
+static void
+add_subplans_of_list(struct children *children, struct px *const *list, unsigned count,
+                     const struct explain_row *row)
+{
+    for (unsigned i = 0; i < count; i++) {
+        add_subplans(children, list[i], row);
     }
 }
 
 static void
-subject_of_node(const struct plan_node *node, struct buf *out)
+add_subplans_of_node(struct children *children, const struct plan_node *node)
 {
+    struct explain_row row = {.left = node->left, .right = node->right};
     switch (node->kind) {
     case PLAN_INDEX_SCAN:
-    case PLAN_CURSOR_ROW:
-        buf_printf(out, "%s using %s", node->scan.bounds->backward ? " Backward" : "",
-                   node->scan.index->name);
-        /* fall through */
-    case PLAN_SEQ_SCAN:
-    case PLAN_VIEW_SCAN:
-        buf_printf(out, " on %s", node->scan.table->name);
-        if (node->scan.alias != NULL && strcmp(node->scan.alias, node->scan.table->name) != 0) {
-            buf_printf(out, " %s", node->scan.alias);
+        add_subplans_of_list(children, node->scan.bounds->equal, node->scan.bounds->equal_count,
+                             &row);
+        add_subplans(children, node->scan.bounds->low, &row);
+        add_subplans(children, node->scan.bounds->high, &row);
+        add_subplans(children, node->scan.bounds->any, &row);
+        break;
+    case PLAN_PROJECT:
+        add_subplans_of_list(children, node->project.targets, node->column_count, &row);
+        break;
+    case PLAN_NEST_LOOP:
+    case PLAN_HASH_JOIN:
+        add_subplans(children, node->join.on, &row);
+        add_subplans_of_list(children, node->join.left_keys, node->join.key_count, &row);
+        add_subplans_of_list(children, node->join.right_keys, node->join.key_count,
+                             &(struct explain_row){.left = node->right});
+        break;
+    case PLAN_AGGREGATE:
+        add_subplans_of_list(children, node->aggregate.groups, node->aggregate.group_count,
+                             &row);
+        for (unsigned i = 0; i < node->aggregate.aggregate_count; i++) {
+            const struct plan_aggregate *call = &node->aggregate.aggregates[i];
+            add_subplans_of_list(children, call->args, call->arg_count, &row);
+            add_subplans(children, call->filter, &row);
         }
-        return;
-    case PLAN_FUNCTION_SCAN:
-        buf_printf(out, " on %s", node->sets.alias != NULL ? node->sets.alias : "function");
-        return;
-    case PLAN_WITH_SCAN:
-        buf_printf(out, " on %s", node->with.query->name);
-        if (strcmp(node->with.alias, node->with.query->name) != 0) {
-            buf_printf(out, " %s", node->with.alias);
-        }
-        return;
+        break;
+    case PLAN_WINDOW:
+        add_subplans_of_list(children, node->window->values, node->window->value_count, &row);
+        break;
+    case PLAN_LIMIT:
+        add_subplans(children, node->limit.limit, &row);
+        add_subplans(children, node->limit.offset, &row);
+        break;
     case PLAN_INSERT:
     case PLAN_UPDATE:
     case PLAN_DELETE:
-        buf_printf(out, " on %s", node->modify.table->name);
-        return;
+        add_subplans_of_list(children, node->modify.values, node->modify.value_count, &row);
+        row.table = node->kind == PLAN_INSERT ? node->modify.table : NULL;
+        add_subplans_of_list(children, node->modify.returning, node->column_count, &row);
+        break;
     default:
-        return;
+        break;
     }
+    add_subplans(children, explain__filter(node), &(struct explain_row){.left = node});
 }
 
-/* Bytes of a row, as a guess: 32 for what varies. */
-static unsigned
-width_of(const struct plan_node *node)
-{
-    unsigned width = 0;
-    for (unsigned i = 0; i < node->column_count; i++) {
-        const struct type *info = node->types[i];
-        width += info == NULL || info->physical == PHYSICAL_BYTES
-                     ? 32
-                     : physical_size(info->physical);
-    }
-    return width;
-}
-
-static void explain_node(const struct plan *plan, const struct plan_node *top, unsigned indent,
-                         const struct explain_options *options, struct buf *out);
-
-/* WITH queries of the query that ends in `owner`. */
+/* WITH queries of the query that ends in `owner`, the older ones first. */
 static void
-explain_with(const struct plan *plan, const struct plan_with *with,
-             const struct plan_node *owner, unsigned indent,
-             const struct explain_options *options, struct buf *out)
+add_with(struct children *children, const struct plan_with *with, const struct plan_node *owner)
 {
-    if (with == NULL) {
+    if (with == NULL || !explain__proceed(children->e, 0)) {
         return;
     }
-    explain_with(plan, with->next, owner, indent, options, out); /* the older ones first */
+    add_with(children, with->next, owner);
     if (with->owner == owner) {
-        buf_printf(out, "%*sCTE %s\n", (int)indent, "", with->name);
-        explain_node(plan, with->root, indent + 2, options, out);
+        const char *name = arena_printf(children->e->cx->arena, "CTE %s", with->name);
+        add_child(children, &(struct child_plan){
+                                .top = with->root, .relationship = "InitPlan", .name = name});
     }
 }
 
-/* Averages of one loop, as PostgreSQL shows them. */
 static void
-explain_run(const struct plan_node *node, const struct explain_options *options,
-            struct buf *out)
+add_children(struct children *children, const struct plan_node *top)
 {
-    if (options->counts == NULL) {
-        return;
+    const struct plan_node *node = explain__shown_node(top);
+    bool is_append = node->kind == PLAN_SET_OPERATION && node->set.operation == SET_UNION_ALL;
+    children->wants_init = true;
+    for (const struct plan_node *at = top; at != node->left; at = at->left) {
+        add_with(children, children->e->plan->with, at);
+        add_subplans_of_node(children, at);
     }
-    const struct plan_counts *counts = &options->counts[node->no];
-    if (counts->loops == 0) {
-        buf_append_text(out, " (never executed)");
-        return;
-    }
-    double loops = (double)counts->loops;
-    buf_append_text(out, " (actual ");
-    if (options->timing) {
-        buf_printf(out, "time=%.3f..%.3f ", (double)counts->start_ns / 1e6 / loops,
-                   (double)counts->total_ns / 1e6 / loops);
-    }
-    buf_printf(out, "rows=%.0f loops=%.0f)", (double)counts->rows / loops, loops);
-}
-
-static void
-explain_node(const struct plan *plan, const struct plan_node *top, unsigned indent,
-             const struct explain_options *options, struct buf *out)
-{
-    const struct plan_node *node = top;
-    while (node->kind == PLAN_PROJECT || node->kind == PLAN_FILTER) {
-        node = node->left; /* PostgreSQL shows these as part of the operator below */
-    }
-    if (indent > 0) {
-        buf_printf(out, "%*s->  ", (int)indent, "");
-        indent += 4;
-    }
-    name_of_node(node, out);
-    subject_of_node(node, out);
-    if (options->costs) {
-        buf_printf(out, "  (cost=0.00..%.2f rows=%.0f width=%u)", node->cost, node->rows,
-                   width_of(node));
-    }
-    explain_run(top, options, out); /* rows after the filter that is shown as part of it */
-    buf_append_text(out, "\n");
-    indent += 2;
-    for (const struct plan_node *at = top; at != node; at = at->left) {
-        explain_with(plan, plan->with, at, indent, options, out);
-    }
-    explain_with(plan, plan->with, node, indent, options, out);
     if (node->left != NULL) {
-        explain_node(plan, node->left, indent, options, out);
+        add_child(children,
+                  &(struct child_plan){.top = node->left,
+                                       .relationship = is_append ? "Member" : "Outer"});
     }
     if (node->right != NULL) {
-        explain_node(plan, node->right, indent, options, out);
+        add_child(children, &(struct child_plan){.top = node->right,
+                                                 .relationship = is_append ? "Member" : "Inner",
+                                                 .is_hashed = node->kind == PLAN_HASH_JOIN});
+    }
+    children->wants_init = false;
+    for (const struct plan_node *at = top; at != node->left; at = at->left) {
+        add_subplans_of_node(children, at);
     }
 }
 
-void
-plan_explain(const struct plan *plan, const struct explain_options *options, struct buf *out)
+/* The columns of an operator may show parameters that loops far below it set. */
+static void
+name_loop_params(struct explainer *e, const struct plan_node *node)
 {
-    explain_node(plan, plan->root, 0, options, out);
+    if (node == NULL || !explain__proceed(e, 0)) {
+        return;
+    }
+    name_loop_params(e, node->left);
+    if (node->kind == PLAN_NEST_LOOP) {
+        name_params(e, node->join.sets, node->join.set_count,
+                    (struct explain_row){.left = node->left});
+    }
+    name_loop_params(e, node->right);
+}
+
+static void
+write_plan(struct explainer *e, const struct child_plan *plan)
+{
+    const struct explain_group group = {.name = "Plan", .is_item = plan->relationship != NULL};
+    struct children children = {.e = e};
+    unsigned indent = e->out->indent;
+    if (!explain__proceed(e, 0)) {
+        return;
+    }
+    if (plan->relationship == NULL || plan->name != NULL) {
+        name_loop_params(e, plan->top);
+    }
+    explain_open(e->out, &group);
+    if (plan->is_hashed) {
+        explain__hash_head(e, plan->top);
+        explain__outputs(e, plan->top);
+        add_child(&children, &(struct child_plan){.top = plan->top, .relationship = "Outer"});
+    } else {
+        explain__head(e, plan->top, plan->relationship, plan->name);
+        explain__outputs(e, plan->top);
+        explain__details(e, plan->top);
+        add_children(&children, plan->top);
+    }
+    if (children.is_open) {
+        explain_close(e->out, &plans_group);
+    }
+    explain_close(e->out, &group);
+    e->out->indent = indent;
+}
+
+enum status
+plan_explain(struct sql_context *cx, const struct plan *plan,
+             const struct explain_options *options, struct explain_output *out)
+{
+    struct explainer e = {
+        .cx = cx,
+        .plan = plan,
+        .options = options,
+        .out = out,
+        .params = arena_array(cx->arena, const char *, plan->param_count + 1),
+        .subplan_shown = arena_array(cx->arena, bool, plan->subplan_count + 1),
+    };
+    write_plan(&e, &(struct child_plan){.top = plan->root});
+    return e.status;
 }
 
 bool

@@ -187,6 +187,7 @@ plan__modify(struct planner *pl, struct plan_node **node_out)
                                             : query->kind == QUERY_UPDATE ? PLAN_UPDATE
                                                                           : PLAN_DELETE);
     node->modify.table = query->table;
+    node->range = &query->ranges[0];
     *node_out = node;
     plan__lock_table(pl, query->table->id, TABLE_LOCK_ROW_EXCLUSIVE);
     TRY(plan_checks(pl, node));

@@ -81,6 +81,7 @@ plan__note_ranges(struct planner *pl)
                          : locked ? TABLE_LOCK_ROW_SHARE
                                   : TABLE_LOCK_ACCESS_SHARE);
     }
+    pl->plan->range_count += query->range_count;
     query_walk(query, 0, visit_used, pl);
     return STATUS_OK;
 }

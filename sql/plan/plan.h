@@ -9,6 +9,8 @@
 #pragma once
 
 #include "sql/bind/tree.h"
+#include "sql/plan/explain_output.h"
+#include "storage/page/pages.h"
 
 struct plan; /* nodes: plan_internal.h, shared by sql/plan and sql/exec */
 
@@ -22,12 +24,15 @@ bool plan_locks(const struct plan *plan, struct object_id table);
 struct plan_counts {
     uint64_t loops, rows;       /* times started; rows given out in all of them */
     int64_t start_ns, total_ns; /* until the first batch; in all. With what is below it */
+    uint64_t rows_read;         /* by a scan of a table, before its filter */
+    struct page_counts pages;   /* with what is below it */
 };
 struct explain_options {
-    bool costs, timing;
+    bool costs, timing, verbose, buffers;
     const struct plan_counts *counts; /* by operator, of a run; NULL: it was not run */
 };
 unsigned plan_node_count(const struct plan *plan);
-/* EXPLAIN's text, one line an operator. */
-void plan_explain(const struct plan *plan, const struct explain_options *options,
-                  struct buf *out);
+/* Writes the tree of operators into EXPLAIN's document. */
+MUST_CHECK enum status plan_explain(struct sql_context *cx, const struct plan *plan,
+                                    const struct explain_options *options,
+                                    struct explain_output *out);

@@ -109,7 +109,7 @@ enum plan_kind {
     PLAN_RECURSIVE,    /* left once, then right as long as it gives rows */
     PLAN_WORKING_SCAN, /* what the last round of a RECURSIVE gave */
     PLAN_LOCK_ROWS,
-    PLAN_INSERT,
+    PLAN_INSERT, /* this and all that follow change rows */
     PLAN_UPDATE,
     PLAN_DELETE,
 };
@@ -221,6 +221,7 @@ struct plan_node {
     enum plan_kind kind;
     unsigned no; /* in the plan, from 0 */
     double rows, cost;
+    const struct range *range; /* that it reads or changes, for EXPLAIN; NULL: none */
     unsigned column_count;
     const struct type **types;
     struct plan_node *left, *right; /* outer and inner; the only input is `left` */
@@ -228,7 +229,6 @@ struct plan_node {
     union {
         struct { /* scans */
             const struct table_def *table;
-            const char *alias;
             const char *cursor; /* CURSOR_ROW */
             const struct index_def *index;
             struct index_bounds *bounds;
@@ -239,7 +239,6 @@ struct plan_node {
             unsigned call_count;
             struct plan_set_call *calls;
             bool with_ordinality; /* and the number of the row */
-            const char *alias;
         } sets;
         struct {
             unsigned row_count;
@@ -247,7 +246,6 @@ struct plan_node {
         } values;
         struct {
             const struct plan_with *query;
-            const char *alias;
         } with;
         struct {
             struct px **targets; /* column_count */
@@ -292,7 +290,6 @@ struct plan_node {
         } recursive;
         struct {
             unsigned work_no;
-            const char *alias;
         } working;
         struct {
             enum set_operation operation;
@@ -319,6 +316,12 @@ struct plan_node {
     };
 };
 
+static inline bool
+plan_node_changes(const struct plan_node *node)
+{
+    return node->kind >= PLAN_INSERT;
+}
+
 struct plan_lock {
     struct object_id table;
     enum table_lock_mode mode;
@@ -341,6 +344,7 @@ struct plan {
     struct plan_with *with; /* the newest first */
     unsigned inlined_count; /* WITH queries that were planned where they are named */
     unsigned tested_count;  /* sub-queries that were planned as a join, too */
+    unsigned range_count;   /* of all its queries */
     unsigned lock_count;
     struct plan_lock *locks;
     bool changes; /* INSERT, UPDATE, DELETE */

@@ -182,7 +182,7 @@ plan__function_scan(struct planner *pl, const struct range *range, struct plan_n
     static const struct layout none = {0};
     struct plan_node *node = *node_out = plan__node(pl, PLAN_FUNCTION_SCAN);
     node->rows = 1;
-    node->sets.alias = range->alias;
+    node->range = range;
     node->sets.with_ordinality = range->with_ordinality;
     node->sets.call_count = range->call_count;
     node->sets.calls = arena_array(pl->cx->arena, struct plan_set_call, range->call_count);

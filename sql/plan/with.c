@@ -103,6 +103,7 @@ static struct plan_node *
 scan_of(struct planner *pl, enum plan_kind kind, const struct range *range)
 {
     struct plan_node *node = plan__node(pl, kind);
+    node->range = range;
     plan__set_types(pl, node, range->column_count);
     for (unsigned i = 0; i < range->column_count; i++) {
         node->types[i] = range->columns[i].type;
@@ -119,7 +120,6 @@ plan__working(struct planner *pl, const struct range *range, struct plan_node **
     }
     struct plan_node *node = *node_out = scan_of(pl, PLAN_WORKING_SCAN, range);
     node->working.work_no = at->round_of - 1;
-    node->working.alias = range->alias;
     node->rows = node->cost = 100;
 }
 
@@ -147,7 +147,6 @@ plan__with(struct planner *pl, const struct range *range, struct plan_node **nod
     read_from_further(pl, &planned->outer, distance);
     struct plan_node *node = *node_out = scan_of(pl, PLAN_WITH_SCAN, range);
     node->with.query = planned->plan;
-    node->with.alias = range->alias;
     node->rows = planned->plan->root->rows;
     node->cost = node->rows;
     return STATUS_OK;

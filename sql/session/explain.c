@@ -1,23 +1,25 @@
 /* explain.c: EXPLAIN: options, and the plan's lines as rows.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/foreign_key/foreign_key.h"
 #include "sql/session/session_internal.h"
 #include "sql/settings/options.h"
 
 #include <strings.h>
 
 static enum status
-read_format(struct sql_context *cx, const struct ast_option *option)
+read_format(struct sql_context *cx, const struct ast_option *option,
+            enum explain_format *format_out)
 {
-    static const char *const others[] = {"xml", "json", "yaml"};
+    static const char *const names[] = {[EXPLAIN_TEXT] = "text",
+                                        [EXPLAIN_JSON] = "json",
+                                        [EXPLAIN_YAML] = "yaml",
+                                        [EXPLAIN_XML] = "xml"};
     const char *value = option->value == NULL ? "" : option->value;
-    for (unsigned i = 0; i < ARRAY_SIZE(others); i++) {
-        if (strcasecmp(value, others[i]) == 0) {
-            return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                             "EXPLAIN format \"%s\" is not supported", others[i]);
+    for (unsigned i = 0; i < ARRAY_SIZE(names); i++) {
+        if (strcmp(value, names[i]) == 0) {
+            *format_out = (enum explain_format)i;
+            return STATUS_OK;
         }
-    }
-    if (strcasecmp(value, "text") == 0) {
-        return STATUS_OK;
     }
     diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
               "unrecognized value for EXPLAIN option \"format\": \"%s\"", value);
@@ -25,15 +27,29 @@ read_format(struct sql_context *cx, const struct ast_option *option)
     return STATUS_INVALID;
 }
 
+const struct type *
+explain__result_type(const struct ast_explain *explain)
+{
+    const struct type *type = TYPE_TEXT;
+    for (unsigned i = 0; i < explain->options.count; i++) {
+        const struct ast_option *option = &explain->options.items[i];
+        if (strcmp(option->name, "format") == 0 && option->value != NULL) {
+            type = strcmp(option->value, "json") == 0 ? TYPE_JSON : TYPE_TEXT;
+        }
+    }
+    return type;
+}
+
 struct options {
     struct explain_options shown;
     bool analyze, summary;
+    enum explain_format format;
 };
 
 static enum status
 read_options(struct sql_context *cx, const struct ast_option_list *list, struct options *out)
 {
-    static const char *const refused[] = {"verbose", "buffers", "wal", "settings"};
+    static const char *const refused[] = {"wal", "settings"};
     const struct ast_option *timing = NULL, *summary = NULL;
     *out = (struct options){.shown.costs = true};
     for (unsigned i = 0; i < list->count; i++) {
@@ -43,7 +59,11 @@ read_options(struct sql_context *cx, const struct ast_option_list *list, struct 
             is_refused = is_refused || strcmp(option->name, refused[k]) == 0;
         }
         if (strcmp(option->name, "format") == 0) {
-            TRY(read_format(cx, option));
+            TRY(read_format(cx, option, &out->format));
+        } else if (strcmp(option->name, "verbose") == 0) {
+            TRY(option_bool(cx, option, &out->shown.verbose));
+        } else if (strcmp(option->name, "buffers") == 0) {
+            TRY(option_bool(cx, option, &out->shown.buffers));
         } else if (strcmp(option->name, "costs") == 0) {
             TRY(option_bool(cx, option, &out->shown.costs));
         } else if (strcmp(option->name, "analyze") == 0) {
@@ -65,65 +85,85 @@ read_options(struct sql_context *cx, const struct ast_option_list *list, struct 
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
                          "EXPLAIN option TIMING requires ANALYZE");
     }
-    if (summary != NULL && out->summary && !out->analyze) {
-        return option_unsupported(cx, summary, "EXPLAIN");
-    }
     out->shown.timing = timing != NULL ? out->shown.timing : out->analyze;
     out->summary = summary != NULL ? out->summary : out->analyze;
     return STATUS_OK;
 }
 
-/* Runs the plan to its end; the rows go nowhere. Opening it locks the tables: what changed
- * while it waited is planned anew. */
+/* Runs the plan to its end, with all its effects; the rows go nowhere. */
 static enum status
-run_measured(struct sql_session *session, struct run *run, struct clock *clock,
-             struct plan_counts **counts_out)
+run_measured(struct sql_session *session, struct run *run, struct sql_result *result,
+             const struct plan_counts **counts_out)
 {
-    struct sql_context *cx = &session->cx;
-    struct execution *execution = NULL;
-    for (unsigned attempt = 0;; attempt++) {
-        const struct plan_unit *unit = run->compiled->unit;
-        if (unit->query->kind != QUERY_SELECT && unit->query->kind != QUERY_VALUES) {
-            return diag_fail(
-                cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                "EXPLAIN ANALYZE of a statement that changes rows is not supported");
-        }
-        *counts_out =
-            arena_array(cx->arena, struct plan_counts, MAX(plan_node_count(unit->plan), 1U));
-        TRY(execution_open(cx, unit->plan, &execution));
-        if (attempt == RESTARTS_MAX || !session__definitions_moved(session)) {
-            break;
-        }
-        execution_close(execution);
-        TRY(session__snapshot(session, cx->diag));
-        TRY(prepared__compile(session, run->prepared, run->compiled, cx->diag));
-    }
+    struct arena *arena = session->cx.arena;
     struct batch *batch;
-    enum status status;
-    execution_measure(execution, clock, *counts_out);
+    TRY(run__open(session, run, result));
+    struct plan_counts *counts =
+        arena_array(arena, struct plan_counts, plan_node_count(run->unit->plan));
+    *counts_out = counts;
+    execution_measure(run->execution, session->engine->options.env->clock, counts);
     do {
-        status = execution_next(execution, &batch);
-    } while (status == STATUS_OK && batch != NULL);
-    execution_close(execution);
+        TRY(execution_next(run->execution, &batch));
+    } while (batch != NULL);
+    run__stop(run);
+    enum status status = foreign_keys__check(session, &result->diag);
+    session->cx.arena = arena;
     return status;
 }
 
-/* `text` ends with a zero and is taken apart. */
+/* The text format has a row for each line; the others are one value. */
 static enum status
-send_lines(struct sql_context *cx, struct sql_sink *sink, char *text)
+send_document(struct sql_context *cx, const struct sql_column *column,
+              const struct explain_output *out, struct sql_sink *sink)
 {
-    struct text_rows rows;
-    static const char *const names[] = {"QUERY PLAN"};
-    text_rows__init(&rows, sink, cx, names, 1);
-    while (text != NULL && *text != 0) {
-        char *end = strchr(text, '\n');
-        if (end != NULL) {
-            *end = 0;
-        }
-        const char *value = text;
-        TRY(text_rows__send(&rows, &value));
-        text = end == NULL ? NULL : end + 1;
+    struct slice rest = buf_slice(&out->text);
+    struct vector vector;
+    struct batch batch = {.row_count = 1, .column_count = 1, .columns = &vector};
+    vector_init(&vector, column->type, 1, cx->arena);
+    sink->columns(sink, column, 1);
+    while (rest.size > 0) {
+        const uint8_t *end =
+            out->format == EXPLAIN_TEXT ? memchr(rest.data, '\n', rest.size) : NULL;
+        size_t size = end == NULL ? rest.size : (size_t)(end - rest.data);
+        vector_set(&vector, 0, &(struct value){.bytes = slice_make(rest.data, size)});
+        TRY(run__sink_status(cx, sink->rows(sink, &batch, cx->diag)));
+        size += end != NULL;
+        rest = slice_make(rest.data + size, rest.size - size);
     }
+    return STATUS_OK;
+}
+
+static enum status
+write_document(struct sql_session *session, struct run *run, struct options *options,
+               struct sql_result *result, struct explain_output *out)
+{
+    struct sql_context *cx = &session->cx;
+    struct clock *clock = session->engine->options.env->clock;
+    if (run->compiled == NULL || statement__query(run->compiled->ast) == NULL) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "EXPLAIN of this statement is not supported");
+    }
+    int64_t begin_ns = clock_monotonic_ns(clock);
+    TRY(prepared__compile(session, run->prepared, run->compiled, cx->diag));
+    int64_t planned_ns = clock_monotonic_ns(clock);
+    if (options->analyze) {
+        TRY(run_measured(session, run, result, &options->shown.counts));
+    }
+    int64_t end_ns = clock_monotonic_ns(clock);
+    explain_begin(out);
+    TRY(plan_explain(cx, run->compiled->unit->plan, &options->shown, out));
+    if (options->summary) {
+        explain_duration(out, "Planning Time", (double)(planned_ns - begin_ns));
+    }
+    if (options->analyze) {
+        static const struct explain_group triggers = {.name = "Triggers", .is_list = true};
+        explain_open(out, &triggers);
+        explain_close(out, &triggers);
+    }
+    if (options->summary && options->analyze) {
+        explain_duration(out, "Execution Time", (double)(end_ns - planned_ns));
+    }
+    explain_end(out);
     return STATUS_OK;
 }
 
@@ -131,32 +171,25 @@ enum status
 statement__explain(struct sql_session *session, struct run *run, struct sql_sink *sink,
                    struct sql_result *result)
 {
-    UNUSED(result);
+    const struct ast_explain *ast = &run->compiled->ast->explain;
     struct sql_context *cx = &session->cx;
-    struct clock *clock = session->engine->options.env->clock;
+    bool is_execute = ast->statement->kind == AST_EXECUTE;
     struct options options;
-    struct plan_counts *counts = NULL;
-    TRY(read_options(cx, &run->compiled->ast->explain.options, &options));
-    if (statement__query(run->compiled->ast) == NULL) {
-        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "EXPLAIN of this statement is not supported");
+    struct run named;
+    TRY(read_options(cx, &ast->options, &options));
+    if (is_execute) {
+        TRY(prepared__compile(session, run->prepared, run->compiled, cx->diag));
+        TRY(utility__init_execute(session, &ast->statement->execute, &named));
     }
-    int64_t begin_ns = clock_monotonic_ns(clock);
-    TRY(prepared__compile(session, run->prepared, run->compiled, cx->diag));
-    int64_t planned_ns = clock_monotonic_ns(clock);
-    if (options.analyze) {
-        TRY(run_measured(session, run, clock, &counts));
-        options.shown.counts = counts;
+    struct explain_output out = {.format = options.format};
+    enum status status =
+        write_document(session, is_execute ? &named : run, &options, result, &out);
+    if (is_execute) {
+        run__close(&named);
     }
-    struct buf text = BUF_EMPTY;
-    plan_explain(run->compiled->unit->plan, &options.shown, &text);
-    if (options.summary) {
-        buf_printf(&text, "Planning Time: %.3f ms\nExecution Time: %.3f ms\n",
-                   (double)(planned_ns - begin_ns) / 1e6,
-                   (double)(clock_monotonic_ns(clock) - planned_ns) / 1e6);
+    if (status == STATUS_OK) {
+        status = send_document(cx, run->compiled->columns, &out, sink);
     }
-    buf_u8(&text, 0);
-    char *lines = arena_strndup(cx->arena, text.data, text.size);
-    buf_deinit(&text);
-    return send_lines(cx, sink, lines);
+    buf_deinit(&out.text);
+    return status;
 }

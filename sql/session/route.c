@@ -101,7 +101,8 @@ select_needs(const struct ast_select *select)
                  expr_needs(select->offset) || list_needs(&select->group_by) ||
                  select_needs(select->left) || select_needs(select->right);
     for (unsigned i = 0; !needs && i < select->with.count; i++) {
-        needs = select_needs(select->with.items[i].query);
+        needs = select->with.items[i].statement != NULL ||
+                select_needs(select->with.items[i].query);
     }
     for (unsigned i = 0; !needs && i < select->row_count; i++) {
         needs = list_needs(&select->rows[i]);

@@ -388,6 +388,11 @@ MUST_CHECK enum status run__plan_query(struct sql_session *session,
 /* Runs a statement that is no query and no transaction statement. */
 void utility__run(struct sql_session *session, struct run *run, struct sql_sink *sink,
                   struct sql_result *result);
+/* A run of the statement that EXECUTE names, with its arguments; `compiled` is NULL if that statement is empty. The caller closes the run. */
+MUST_CHECK enum status utility__init_execute(struct sql_session *session,
+                                             const struct ast_execute *execute,
+                                             struct run *run_out);
+const struct type *explain__result_type(const struct ast_explain *explain);
 /* Columns of SHOW, EXPLAIN and EXECUTE. */
 MUST_CHECK enum status utility__describe(struct sql_session *session,
                                          struct sql_prepared *prepared,

@@ -1,5 +1,6 @@
 /* utility.c: statements that are neither queries nor transaction control.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/thread.h"
 #include "sql/session/session_internal.h"
 #include "sql/settings/options.h"
 
@@ -247,10 +248,9 @@ statement__prepare(struct sql_session *session, struct run *run, struct sql_sink
 }
 
 enum status
-statement__execute(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                   struct sql_result *result)
+utility__init_execute(struct sql_session *session, const struct ast_execute *execute,
+                      struct run *run_out)
 {
-    const struct ast_execute *execute = &run->compiled->ast->execute;
     struct sql_context *cx = &session->cx;
     struct named_prepared *named = prepared__find(session, execute->name);
     if (named == NULL) {
@@ -260,6 +260,7 @@ statement__execute(struct sql_session *session, struct run *run, struct sql_sink
     }
     struct sql_prepared *prepared = named->prepared;
     if (prepared->count == 0) {
+        run__init(run_out, session, prepared, NULL, cx->arena);
         return STATUS_OK;
     }
     struct compiled *compiled = &prepared->statements[0];
@@ -282,13 +283,23 @@ statement__execute(struct sql_session *session, struct run *run, struct sql_sink
         TRY(bind_scalar(cx, execute->args.items[i], types[i], -1, &expr));
         TRY(expr_evaluate(cx, expr, &values[i]));
     }
+    run__init(run_out, session, prepared, compiled, cx->arena);
+    run_out->cx.params = values;
+    run_out->cx.param_types = types;
+    run_out->cx.param_count = count;
+    return STATUS_OK;
+}
+
+enum status
+statement__execute(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                   struct sql_result *result)
+{
     struct run inner;
-    run__init(&inner, session, prepared, compiled, cx->arena);
-    inner.is_inner = true;
-    inner.cx.params = values;
-    inner.cx.param_types = types;
-    inner.cx.param_count = count;
-    run__step(session, &inner, 0, sink, result);
+    TRY(utility__init_execute(session, &run->compiled->ast->execute, &inner));
+    if (inner.compiled != NULL) {
+        inner.is_inner = true;
+        run__step(session, &inner, 0, sink, result);
+    }
     run__close(&inner);
     return result->state == SQL_FAILED ? result->diag.status : STATUS_OK;
 }
@@ -478,6 +489,7 @@ utility__describe(struct sql_session *session, struct sql_prepared *prepared,
     static const char *const all[] = {"name", "setting", "description"};
     const char *name = NULL;
     const char *const *names = &name;
+    const struct type *type = TYPE_TEXT;
     unsigned count = 0;
     if (ast->kind == AST_SHOW && strcmp(ast->show.name, "all") == 0) {
         names = all;
@@ -487,6 +499,7 @@ utility__describe(struct sql_session *session, struct sql_prepared *prepared,
         count = name == NULL ? 0 : 1;
     } else if (ast->kind == AST_EXPLAIN) {
         name = "QUERY PLAN";
+        type = explain__result_type(&ast->explain);
         count = 1;
     } else if (ast->kind == AST_EXECUTE) {
         struct named_prepared *named = prepared__find(session, ast->execute.name);
@@ -505,7 +518,7 @@ utility__describe(struct sql_session *session, struct sql_prepared *prepared,
     }
     struct sql_column *columns = arena_array(arena, struct sql_column, count);
     for (unsigned i = 0; i < count; i++) {
-        columns[i] = (struct sql_column){.name = names[i], .type = TYPE_TEXT, .typmod = -1};
+        columns[i] = (struct sql_column){.name = names[i], .type = type, .typmod = -1};
     }
     compiled->columns = columns;
     compiled->column_count = count;

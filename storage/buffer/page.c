@@ -191,6 +191,13 @@ pages_make_room(struct pages *pages, struct diag *diag)
 }
 
 /* ---- pins ---- */
+static _Thread_local struct page_counts thread_counts;
+
+struct page_counts
+pages_counts_of_thread(void)
+{
+    return thread_counts;
+}
 
 /* Which file and what it belongs to: for who has to look at the disk. */
 static void
@@ -224,6 +231,7 @@ load_page(struct pages *pages, struct page *page, uint64_t key, struct diag *dia
     }
     enum status status = slots_read(&pages->slots, ref.slot, page->data, &met);
     atomic_fetch_add(&pages->read_count, 1);
+    thread_counts.reads++;
     if (status == STATUS_OK) {
         status = page_verify(page->data, pages->page_size, identity, ref.sum, &met);
     }
@@ -317,6 +325,7 @@ page_address_hint(struct pages *pages, struct space_id space, struct page_no no)
 static void
 count_hit(struct pool *pool)
 {
+    thread_counts.hits++;
     atomic_fetch_add_explicit(&pool->counters[thread_number() % POOL_COUNTERS].hits, 1,
                               memory_order_relaxed);
 }

@@ -135,6 +135,12 @@ struct pages_stats {
 };
 void pages_stats(struct pages *pages, struct pages_stats *stats_out);
 
+/* Pages that the calling thread has found in the pool and read from disk since it began. */
+struct page_counts {
+    uint64_t hits, reads;
+};
+struct page_counts pages_counts_of_thread(void);
+
 /* Much was written since the newest root: where it lies is only in memory, and what it replaces
  * takes room on disk until the next one. */
 bool pages_want_checkpoint(struct pages *pages);

@@ -59,8 +59,8 @@ prepare__executed__runs_with_its_values(void **state)
         {"DEALLOCATE ALL", "DEALLOCATE ALL\n"},
         {"DECLARE c CURSOR WITH HOLD FOR SELECT 1 FROM pg_class TABLESAMPLE SYSTEM (5)",
          "ERROR 0A000: TABLESAMPLE is not supported\n"}, /* of a query that is refused */
-        {"EXPLAIN (VERBOSE) SELECT 1", "ERROR 0A000: EXPLAIN option \"verbose\" is not "
-                                       "supported\n"},
+        {"EXPLAIN (WAL) SELECT 1", "ERROR 0A000: EXPLAIN option \"wal\" is not "
+                                   "supported\n"},
         {"DISCARD ALL", "DISCARD ALL\n"},
     };
     struct fixture *f = *state;
@@ -321,7 +321,7 @@ prepare__parameters_of_no_type__refused_by_parse(void **state)
          NULL},
         {"EXPLAIN (COSTS off) SELECT $1", 0, NULL, "[QUERY PLAN]\nResult\nEXPLAIN\n"},
         {"EXPLAIN (COSTS off) SELECT 1 WHERE 1::oid = $1", 0, NULL,
-         "[QUERY PLAN]\nResult\nEXPLAIN\n"},
+         "[QUERY PLAN]\nResult\n  One-Time Filter: ('1'::oid = $1)\nEXPLAIN\n"},
     };
     struct fixture *f = *state;
     struct sql_session *s = f->a.session;

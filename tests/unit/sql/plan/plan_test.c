@@ -42,7 +42,7 @@ teardown(void **state)
     return 0;
 }
 
-/* The plan's lines without costs and indentation, joined by "; ". */
+/* The plan's operators and WITH queries, joined by "; ": without costs, details, sub-queries of expressions, and the "Hash" of a join. */
 static char *
 shape(struct lab_session *client, const char *text)
 {
@@ -51,16 +51,23 @@ shape(struct lab_session *client, const char *text)
     size_t size = 0;
     snprintf(question, sizeof(question), "explain %s", text);
     const char *plan = lab_run(client, question);
+    size_t subplan_indent = SIZE_MAX;
     while (*plan != 0) {
+        size_t indent = strspn(plan, " ");
         plan += strspn(plan, " ->");
         size_t line = strcspn(plan, "\n");
-        size_t name = line;
         const char *cost = strstr(plan, "  (cost");
-        if (cost != NULL && cost < plan + line) {
-            name = (size_t)(cost - plan);
+        size_t name = cost != NULL && cost < plan + line ? (size_t)(cost - plan) : line;
+        if (indent <= subplan_indent) {
+            bool is_subplan =
+                strncmp(plan, "SubPlan", 7) == 0 || strncmp(plan, "InitPlan", 8) == 0;
+            subplan_indent = is_subplan ? indent : SIZE_MAX;
         }
-        size += (size_t)snprintf(out + size, sizeof(out) - size, "%s%.*s", size > 0 ? "; " : "",
-                                 (int)name, plan);
+        if (subplan_indent == SIZE_MAX && memchr(plan, ':', line) == NULL &&
+            strncmp(plan, "Hash  (", 7) != 0) {
+            size += (size_t)snprintf(out + size, sizeof(out) - size, "%s%.*s",
+                                     size > 0 ? "; " : "", (int)name, plan);
+        }
         plan += line + (plan[line] == '\n');
     }
     out[size] = 0;
@@ -109,13 +116,13 @@ static const struct {
     {"select * from t where id = 3 and exists (select 1 from u where u.t_id = t.id)",
      "Index Scan using t_pkey on t"},
     {"select * from t where exists (select 1 from u where u.t_id = t.id) limit 5",
-     "Limit; Nested Loop; Unique (hashed); Seq Scan on u; Index Scan using t_pkey on t"},
+     "Limit; Nested Loop; HashAggregate; Seq Scan on u; Index Scan using t_pkey on t"},
     /* a test takes its place among the joins, or its rows come first */
     {"select * from t x join t y on x.h = y.h where exists (select 1 from u where u.note = "
      "x.name)",
      "Hash Join; Seq Scan on t y; Hash Semi Join; Seq Scan on t x; Seq Scan on u"},
     {"select * from t where id in (select id from u where t_id = 5)",
-     "Nested Loop; Unique (hashed); Index Scan using u_t on u; Index Scan using t_pkey on t"},
+     "Nested Loop; HashAggregate; Index Scan using u_t on u; Index Scan using t_pkey on t"},
     {"delete from t where exists (select 1 from u where u.t_id = t.id)",
      "Delete on t; Hash Semi Join; Seq Scan on t; Seq Scan on u"},
     /* sub-queries are part of the query, conditions get into the others */
@@ -143,7 +150,7 @@ static const struct {
      "Nested Loop Left Join; Index Scan using t_pkey on t x; Index Scan using t_pkey on t y"},
     {"select max(id) from t where h = 3", "Aggregate; Seq Scan on t"},
     {"select g, count(*) from t group by g", "HashAggregate; Seq Scan on t"},
-    {"select 1 union select 2", "Unique (hashed); Append; Result; Result"},
+    {"select 1 union select 2", "HashAggregate; Append; Result; Result"},
     {"update t set g = 1 where id = 4", "Update on t; Index Scan using t_pkey on t"},
     {"delete from t where id = 4", "Delete on t; Index Scan using t_pkey on t"},
     {"insert into t values (1, 1)", "Insert on t; Result"},

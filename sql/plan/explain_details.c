@@ -1,0 +1,241 @@
+/* explain_details.c: the lines below an operator: its columns, keys, conditions and pages.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/catalog_change.h"
+#include "sql/plan/explain_internal.h"
+
+struct text_list {
+    unsigned count, capacity;
+    const char **items;
+};
+
+static void
+add_text(struct explainer *e, struct text_list *list, const char *text)
+{
+    if (list->count == list->capacity) {
+        list->capacity = 2 * list->capacity + 4;
+        const char **grown = arena_array(e->cx->arena, const char *, list->capacity);
+        if (list->count > 0) {
+            memcpy(grown, list->items, list->count * sizeof(*grown));
+        }
+        list->items = grown;
+    }
+    list->items[list->count++] = text;
+}
+
+static void
+add_comparison(struct explainer *e, struct text_list *list, const char *left, const char *sign,
+               const char *right)
+{
+    add_text(e, list, arena_printf(e->cx->arena, "(%s %s %s)", left, sign, right));
+}
+
+/* Adds the parts of an AND, except for those in `shown`. */
+static void
+add_conditions(struct explainer *e, struct text_list *list, const struct px *px,
+               const struct explain_row *row, const struct text_list *shown)
+{
+    if (px == NULL || !explain__proceed(e, 0)) {
+        return;
+    }
+    if (px->kind == EXPR_AND) {
+        for (unsigned i = 0; i < px->arg_count; i++) {
+            add_conditions(e, list, px->args[i], row, shown);
+        }
+        return;
+    }
+    const char *text = explain__scalar(e, px, row);
+    for (unsigned i = 0; i < shown->count; i++) {
+        if (strcmp(shown->items[i], text) == 0) {
+            return;
+        }
+    }
+    add_text(e, list, text);
+}
+
+static void
+write_conditions(struct explainer *e, const char *name, const struct text_list *list)
+{
+    if (list->count > 0) {
+        const char *text = explain__join(e, list->items, list->count, " AND ");
+        explain_text(e->out, name,
+                     list->count == 1 ? text : arena_printf(e->cx->arena, "(%s)", text));
+    }
+}
+
+static const char *
+index_key(struct explainer *e, const struct plan_node *node, unsigned no)
+{
+    uint16_t column_no = node->scan.index->storage.columns[no].column_no;
+    if (column_no != COLUMN_COMPUTED) {
+        return explain__column(e, explain__alias(node),
+                               node->scan.table->columns[column_no].name, e->options->verbose);
+    }
+    struct buf text = BUF_EMPTY;
+    if (e->status == STATUS_OK) {
+        e->status =
+            catalog_index_column(e->cx, node->scan.table, node->scan.index, no, false, &text);
+    }
+    const char *key = text.size == 0 ? "" : arena_strndup(e->cx->arena, text.data, text.size);
+    buf_deinit(&text);
+    return key;
+}
+
+static void
+write_index_bounds(struct explainer *e, const struct plan_node *node, struct text_list *list)
+{
+    static const struct explain_row none = {0};
+    const struct index_bounds *bounds = node->scan.bounds;
+    if (bounds->any != NULL) {
+        add_text(e, list,
+                 explain__scalar(e, bounds->any,
+                                 &(struct explain_row){.rest = index_key(e, node, 0)}));
+    }
+    for (unsigned i = bounds->any != NULL; i < bounds->equal_count; i++) {
+        add_comparison(e, list, index_key(e, node, i), "=",
+                       explain__scalar(e, bounds->equal[i], &none));
+    }
+    if (bounds->low != NULL) {
+        add_comparison(e, list, index_key(e, node, bounds->equal_count),
+                       bounds->low_inclusive ? ">=" : ">",
+                       explain__scalar(e, bounds->low, &none));
+    }
+    if (bounds->high != NULL) {
+        add_comparison(e, list, index_key(e, node, bounds->equal_count),
+                       bounds->high_inclusive ? "<=" : "<",
+                       explain__scalar(e, bounds->high, &none));
+    }
+    write_conditions(e, "Index Cond", list);
+}
+
+static void
+write_join(struct explainer *e, const struct plan_node *node)
+{
+    struct explain_row both = {.left = node->left, .right = node->right, .qualified = true};
+    struct explain_row right = {.left = node->right, .qualified = true};
+    struct text_list keys = {0}, others = {0};
+    for (unsigned i = 0; i < node->join.key_count; i++) {
+        add_comparison(e, &keys, explain__scalar(e, node->join.left_keys[i], &both), "=",
+                       explain__scalar(e, node->join.right_keys[i], &right));
+    }
+    add_conditions(e, &others, node->join.on, &both, &keys);
+    write_conditions(e, "Hash Cond", &keys);
+    write_conditions(e, "Join Filter", &others);
+}
+
+static void
+write_keys(struct explainer *e, const struct plan_node *node, bool qualified)
+{
+    struct explain_row row = {.left = node->left, .qualified = qualified};
+    struct text_list keys = {0};
+    for (unsigned i = 0; node->kind == PLAN_SORT && i < node->sort.key_count; i++) {
+        const struct plan_sort_key *key = &node->sort.keys[i];
+        add_text(e, &keys,
+                 explain__order(e, explain__scalar(e, key->px, &row), key->descending,
+                                key->nulls_first));
+    }
+    for (unsigned i = 0; node->kind == PLAN_AGGREGATE && i < node->aggregate.group_count; i++) {
+        add_text(e, &keys, explain__output(e, node, i, qualified));
+    }
+    if (node->kind == PLAN_DISTINCT) {
+        bool by_all = node->distinct.key_count == 0;
+        for (unsigned i = 0; i < (by_all ? node->column_count : node->distinct.key_count);
+             i++) {
+            add_text(e, &keys,
+                     explain__output(e, node, by_all ? i : node->distinct.keys[i], qualified));
+        }
+    }
+    explain_list(e->out, node->kind == PLAN_SORT ? "Sort Key" : "Group Key", keys.items,
+                 keys.count);
+}
+
+static void
+write_conflict(struct explainer *e, const struct plan_node *node)
+{
+    const struct plan_conflict *conflict = node->modify.conflict;
+    const struct table_def *table = node->modify.table;
+    struct text_list names = {0};
+    for (unsigned i = 0; i < table->index_count; i++) {
+        for (unsigned k = 0; k < conflict->arbiter_count; k++) {
+            if (conflict->arbiters[k].v == table->indexes[i].id.v) {
+                add_text(e, &names, table->indexes[i].name);
+            }
+        }
+    }
+    explain_text(e->out, "Conflict Resolution", conflict->updates ? "UPDATE" : "NOTHING");
+    explain_list(e->out, "Conflict Arbiter Indexes", names.items, names.count);
+}
+
+static void
+write_removed(struct explainer *e, const struct plan_node *top)
+{
+    const struct plan_counts *scan = &e->options->counts[explain__shown_node(top)->no];
+    uint64_t removed = scan->rows_read - e->options->counts[top->no].rows;
+    if (removed > 0 || e->out->format != EXPLAIN_TEXT) {
+        explain_number(e->out, "Rows Removed by Filter",
+                       (double)removed / (double)MAX(scan->loops, 1U), 0);
+    }
+}
+
+static void
+write_buffers(struct explainer *e, const struct page_counts *pages)
+{
+    struct arena *arena = e->cx->arena;
+    if (e->out->format != EXPLAIN_TEXT) {
+        explain_number(e->out, "Shared Hit Blocks", (double)pages->hits, 0);
+        explain_number(e->out, "Shared Read Blocks", (double)pages->reads, 0);
+    } else if (pages->hits + pages->reads > 0) {
+        const char *hits = pages->hits == 0 ? ""
+                                            : arena_printf(arena, " hit=%llu",
+                                                           (unsigned long long)pages->hits);
+        const char *reads = pages->reads == 0 ? ""
+                                              : arena_printf(arena, " read=%llu",
+                                                             (unsigned long long)pages->reads);
+        explain_text(e->out, "Buffers", arena_printf(arena, "shared%s%s", hits, reads));
+    }
+}
+
+/* Changes and row locks use their filter only for newer versions of a row. */
+const struct px *
+explain__filter(const struct plan_node *node)
+{
+    return plan_node_changes(node) || node->kind == PLAN_LOCK_ROWS ? NULL : node->filter;
+}
+
+void
+explain__outputs(struct explainer *e, const struct plan_node *top)
+{
+    struct text_list columns = {0};
+    for (unsigned i = 0; e->options->verbose && i < top->column_count; i++) {
+        add_text(e, &columns, explain__output(e, top, i, e->plan->range_count > 1));
+    }
+    explain_list(e->out, "Output", columns.items, columns.count);
+}
+
+void
+explain__details(struct explainer *e, const struct plan_node *top)
+{
+    const struct plan_node *node = explain__shown_node(top);
+    const struct plan_counts *counts = e->options->counts;
+    bool qualified = e->options->verbose || (node->range == NULL && e->plan->range_count > 1);
+    struct text_list bounds = {0}, filters = {0};
+    if (node->kind == PLAN_INDEX_SCAN) {
+        write_index_bounds(e, node, &bounds);
+    } else if (node->kind == PLAN_NEST_LOOP || node->kind == PLAN_HASH_JOIN) {
+        write_join(e, node);
+    } else if (node->kind == PLAN_INSERT && node->modify.conflict != NULL) {
+        write_conflict(e, node);
+    } else {
+        write_keys(e, node, qualified);
+    }
+    for (const struct plan_node *at = top; at != node->left; at = at->left) {
+        add_conditions(e, &filters, explain__filter(at),
+                       &(struct explain_row){.left = at, .qualified = qualified}, &bounds);
+    }
+    write_conditions(e, node->kind == PLAN_RESULT ? "One-Time Filter" : "Filter", &filters);
+    if (counts != NULL && filters.count > 0 && counts[node->no].rows_read > 0) {
+        write_removed(e, top);
+    }
+    if (counts != NULL && e->options->buffers) {
+        write_buffers(e, &counts[top->no].pages);
+    }
+}
