@@ -18,6 +18,9 @@ void query_walk(const struct query *query, unsigned depth, expr_visit_fn visit, 
 void window_walk(const struct window *window, unsigned depth, expr_visit_fn visit, void *arg);
 
 bool expr_has_query(const struct expr *expr); /* itself: EXISTS (..), IN (SELECT ..) .. */
+/* Is a volatile function called anywhere inside? */
+bool expr__is_volatile(const struct expr *expr);
+bool query__is_volatile(const struct query *query);
 
 /* What stands in the copy for `expr` and all below it; NULL: a copy of it. */
 typedef struct expr *(*expr_replace_fn)(void *arg, const struct expr *expr, unsigned depth);

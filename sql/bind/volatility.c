@@ -77,3 +77,29 @@ expr_is_immutable(const struct expr *expr)
     expr_walk(expr, 0, visit, &is_immutable);
     return is_immutable;
 }
+
+static void
+visit_volatile(void *arg, struct expr *expr, unsigned depth)
+{
+    bool *found = arg;
+    UNUSED(depth);
+    if (expr->kind == EXPR_FUNC && expr->op.func->volatility == VOLATILITY_VOLATILE) {
+        *found = true;
+    }
+}
+
+bool
+expr__is_volatile(const struct expr *expr)
+{
+    bool found = false;
+    expr_walk(expr, 0, visit_volatile, &found);
+    return found;
+}
+
+bool
+query__is_volatile(const struct query *query)
+{
+    bool found = false;
+    query_walk(query, 0, visit_volatile, &found);
+    return found;
+}

@@ -40,6 +40,7 @@ struct column_def {
     char identity;           /* 'a' GENERATED ALWAYS AS IDENTITY, 'd' BY DEFAULT; 0: none */
     const char *default_sql; /* as sql/bind/stored.h keeps expressions; NULL: none */
     const struct column_stats *stats; /* NULL: ANALYZE has not looked at it */
+    struct slice missing; /* its stored bytes in rows that are older than it; data NULL: NULL */
 };
 
 enum constraint_kind { /* pg_constraint.contype */

@@ -1,37 +1,50 @@
 /* catalog_alter.c: what ALTER changes in the catalog: names, types, columns that go.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/catalog_internal.h"
+#include "sql/types/array.h"
 
-/* ---- names ---- */
-struct renaming {
+/* ---- single fields ---- */
+struct field_edit {
     unsigned column_no; /* of the catalog table */
-    const char *name;
+    struct value value;
 };
 
 static void
-edit_name(struct value *values, const void *arg)
+edit_field(struct value *values, const void *arg)
 {
-    const struct renaming *renaming = arg;
-    values[renaming->column_no] = value_text(renaming->name);
+    const struct field_edit *edit = arg;
+    values[edit->column_no] = edit->value;
+}
+
+enum status
+catalog__set_field(struct sql_context *cx, uint32_t index_id, const struct value *keys,
+                   unsigned key_count, unsigned column_no, struct value value)
+{
+    struct field_edit edit = {column_no, value};
+    TRY(catalog__edit_row(cx, index_id, keys, key_count, edit_field, &edit));
+    return catalog__finish_change(cx);
+}
+
+static enum status
+set_attribute(struct sql_context *cx, struct object_id table, unsigned attribute_no,
+              unsigned column_no, struct value value)
+{
+    struct value keys[] = {value_oid(table.v), value_i16((int)attribute_no)};
+    return catalog__set_field(cx, ATTRIBUTE_INDEX, keys, 2, column_no, value);
 }
 
 enum status
 catalog_rename_relation(struct sql_context *cx, struct object_id id, const char *name)
 {
     struct value key = value_oid(id.v);
-    struct renaming renaming = {CLASS_NAME, name};
-    TRY(catalog__edit_row(cx, CLASS_OID_INDEX, &key, 1, edit_name, &renaming));
-    return catalog__finish_change(cx);
+    return catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, CLASS_NAME, value_text(name));
 }
 
 enum status
 catalog_rename_column(struct sql_context *cx, struct object_id table, unsigned attribute_no,
                       const char *name)
 {
-    struct value keys[] = {value_oid(table.v), value_i16((int)attribute_no)};
-    struct renaming renaming = {ATTRIBUTE_NAME, name};
-    TRY(catalog__edit_row(cx, ATTRIBUTE_INDEX, keys, 2, edit_name, &renaming));
-    return catalog__finish_change(cx);
+    return set_attribute(cx, table, attribute_no, ATTRIBUTE_NAME, value_text(name));
 }
 
 enum status
@@ -39,24 +52,71 @@ catalog_rename_constraint(struct sql_context *cx, struct object_id table, const 
                           const char *name)
 {
     struct value keys[] = {value_oid(table.v), value_oid(0), value_text(old_name)};
-    struct renaming renaming = {CONSTRAINT_NAME, name};
-    TRY(catalog__edit_row(cx, CONSTRAINT_TABLE_INDEX, keys, 3, edit_name, &renaming));
-    return catalog__finish_change(cx);
-}
-
-static void
-edit_identity(struct value *values, const void *arg)
-{
-    values[ATTRIBUTE_IDENTITY] = value_char(*(const char *)arg);
+    return catalog__set_field(cx, CONSTRAINT_TABLE_INDEX, keys, 3, CONSTRAINT_NAME,
+                              value_text(name));
 }
 
 enum status
 catalog_set_identity(struct sql_context *cx, struct object_id table, unsigned attribute_no,
                      char identity)
 {
-    struct value keys[] = {value_oid(table.v), value_i16((int)attribute_no)};
-    TRY(catalog__edit_row(cx, ATTRIBUTE_INDEX, keys, 2, edit_identity, &identity));
-    return catalog__finish_change(cx);
+    return set_attribute(cx, table, attribute_no, ATTRIBUTE_IDENTITY, value_char(identity));
+}
+
+enum status
+catalog_set_statistics_target(struct sql_context *cx, struct object_id table,
+                              unsigned attribute_no, int32_t target)
+{
+    return set_attribute(cx, table, attribute_no, ATTRIBUTE_STATISTICS, value_i32(target));
+}
+
+enum status
+catalog_set_storage(struct sql_context *cx, struct object_id table, unsigned attribute_no,
+                    char storage)
+{
+    return set_attribute(cx, table, attribute_no, ATTRIBUTE_STORAGE, value_char(storage));
+}
+
+enum status
+catalog_set_timing(struct sql_context *cx, const struct constraint_def *constraint)
+{
+    struct value key = value_oid(constraint->id.v);
+    TRY(catalog__set_field(cx, CONSTRAINT_ID_INDEX, &key, 1, CONSTRAINT_DEFERRABLE,
+                           value_bool(constraint->deferrable)));
+    return catalog__set_field(cx, CONSTRAINT_ID_INDEX, &key, 1, CONSTRAINT_DEFERRED,
+                              value_bool(constraint->deferred));
+}
+
+/* ---- options ---- */
+enum status
+catalog_options(struct sql_context *cx, struct object_id relation, char ***options_out,
+                unsigned *count_out)
+{
+    struct value key = value_oid(relation.v), option;
+    struct catalog_scan scan;
+    bool found = false;
+    *options_out = NULL;
+    *count_out = 0;
+    TRY(catalog__scan(cx, CLASS_OID_INDEX, &key, 1, &scan));
+    enum status status = catalog__scan_next(cx, &scan, &found);
+    if (status == STATUS_OK && found && !scan.values[CLASS_OPTIONS].is_null) {
+        struct array array = array_open(TYPE_TEXT_ARRAY, scan.values[CLASS_OPTIONS].bytes);
+        *options_out = arena_array(cx->arena, char *, array.count + 1);
+        while (array_next(&array, &option)) {
+            (*options_out)[(*count_out)++] =
+                arena_strndup(cx->arena, option.bytes.data, option.bytes.size);
+        }
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
+enum status
+catalog_set_options(struct sql_context *cx, struct object_id relation, const char *options)
+{
+    struct value key = value_oid(relation.v);
+    return catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, CLASS_OPTIONS,
+                              value_array(cx->arena, TYPE_TEXT_ARRAY, options));
 }
 
 /* ---- SET SCHEMA ---- */
@@ -109,9 +169,8 @@ enum status
 catalog_rename_schema(struct sql_context *cx, uint32_t schema, const char *name)
 {
     struct value key = value_oid(schema);
-    struct renaming renaming = {NAMESPACE_NAME, name};
-    TRY(catalog__edit_row(cx, NAMESPACE_OID_INDEX, &key, 1, edit_name, &renaming));
-    return catalog__finish_change(cx);
+    return catalog__set_field(cx, NAMESPACE_OID_INDEX, &key, 1, NAMESPACE_NAME,
+                              value_text(name));
 }
 
 enum status
@@ -130,7 +189,7 @@ edit_dropped(struct value *values, const void *arg)
 {
     values[ATTRIBUTE_NAME] = value_text(arg);
     values[ATTRIBUTE_TYPE] = value_oid(0);
-    values[3] = value_i32(0); /* attstattarget */
+    values[ATTRIBUTE_STATISTICS] = value_i32(0);
     values[ATTRIBUTE_NOT_NULL] = values[ATTRIBUTE_HAS_DEFAULT] = value_bool(false);
     values[ATTRIBUTE_IDENTITY] = value_char(0);
     values[ATTRIBUTE_GENERATED] = value_char(0);
@@ -145,6 +204,7 @@ catalog_drop_column(struct sql_context *cx, const struct table_def *table,
     TRY(references_check_others(cx, table->id.v, attribute_no,
                                 table->columns[attribute_no - 1].name));
     TRY(catalog_set_default(cx, table, attribute_no, &none));
+    TRY(catalog_drop_missing(cx, table->id, attribute_no));
     TRY(catalog__drop_owned_sequences(cx, table->id, attribute_no));
     struct comment_place place = {table->id.v, COMMENT_ON_RELATION, attribute_no};
     TRY(catalog_set_comment(cx, &place, NULL));

@@ -62,7 +62,7 @@ catalog__fill_type(struct value *values, const struct type *type, int32_t typmod
     values[ATTRIBUTE_TYPMOD] = value_i32(typmod);
     values[9] = value_bool(type->length > 0 && type->length <= 8);
     values[10] = value_char(type->align);
-    values[11] = value_char(type->storage);
+    values[ATTRIBUTE_STORAGE] = value_char(type->storage);
     values[21] = value_oid(type_collation(type));
 }
 
@@ -76,7 +76,8 @@ catalog__add_attribute_row(struct sql_context *cx, uint32_t relation, unsigned n
     v[ATTRIBUTE_RELID] = value_oid(relation);
     v[ATTRIBUTE_NAME] = value_text(column->name);
     catalog__fill_type(v, column->type, column->typmod);
-    v[3] = value_i32(-1);
+    v[ATTRIBUTE_STATISTICS] = value_i32(-1);
+    catalog__write_missing(cx->arena, column->missing, v);
     v[ATTRIBUTE_NUM] = value_i16((int)no);
     v[7] = value_i32(-1);
     v[ATTRIBUTE_NOT_NULL] = value_bool(column->not_null);
@@ -194,6 +195,7 @@ catalog_add_column(struct sql_context *cx, const struct table_def *table,
     struct table_definition *definition = arena_new(cx->arena, struct table_definition);
     *definition = table->storage;
     definition->kinds[definition->column_count++] = column->type->column_kind;
+    catalog__encode_missing(cx->arena, table, table->column_count, column->missing, definition);
     TRY(table_alter(cx->txn, table->id, definition, cx->diag));
     unsigned no = table->column_count + 1;
     struct value key = value_oid(table->id.v);
@@ -387,6 +389,16 @@ add_constraint_row(struct sql_context *cx, const struct table_def *table, const 
     return catalog__insert(cx, PG_CONSTRAINT_OID, row.values);
 }
 
+enum status
+catalog_add_key(struct sql_context *cx, const struct table_def *table,
+                const struct index_def *index, const char *name, enum constraint_kind kind)
+{
+    struct value key = value_oid(index->id.v);
+    TRY(add_constraint_row(cx, table, name, kind, &index->storage));
+    return catalog__set_field(cx, INDEX_ID_INDEX, &key, 1, INDEX_PRIMARY,
+                              value_bool(kind == CONSTRAINT_PRIMARY));
+}
+
 static void
 edit_has_index(struct value *values, const void *arg)
 {
@@ -421,7 +433,7 @@ describe_duplicate(struct sql_context *cx, const struct table_def *table,
     if (table_fetch(cx->txn, table->id, row, &tuple, &found, &ignored) == STATUS_OK && found) {
         unsigned count = table->storage.column_count;
         struct column_value *columns = arena_array(cx->arena, struct column_value, count);
-        tuple_decode(buf_slice(&tuple), table->storage.kinds, count, columns);
+        table_decode_row(&table->storage, buf_slice(&tuple), count, columns);
         cx->catalog->catalogs->show_key(cx, table, index, columns, &text);
         diag_detail(cx->diag, "%.*s is duplicated.", (int)text.size, (const char *)text.data);
     }
@@ -647,6 +659,8 @@ catalog_drop_relation(struct sql_context *cx, const struct table_def *table)
         TRY(drop_sequence(cx, table->id));
         return catalog__finish_change(cx);
     }
+    struct value key = value_oid(table->id.v);
+    TRY(drop_defaults(cx, &key, 1));
     if (table->kind == RELATION_VIEW) {
         TRY(catalog__drop_view(cx, table->id));
         return catalog__finish_change(cx);
@@ -657,8 +671,6 @@ catalog_drop_relation(struct sql_context *cx, const struct table_def *table)
         TRY(delete_index_rows(cx, table->indexes[i].id.v));
     }
     TRY(catalog__drop_constraints(cx, table->id));
-    struct value key = value_oid(table->id.v);
-    TRY(drop_defaults(cx, &key, 1));
     TRY(catalog__drop_owned_sequences(cx, table->id, 0));
     TRY(catalog__delete_relation_rows(cx, table->id.v));
     return catalog__finish_change(cx);

@@ -125,6 +125,7 @@ struct new_column {
     const char *default_sql;
     const struct object_id *default_needs; /* relations that the default names: they stay */
     unsigned default_need_count;
+    struct slice missing; /* catalog_add_column(): as in struct column_def */
 };
 
 MUST_CHECK enum status catalog_add_schema(struct sql_context *cx, const char *name);
@@ -174,6 +175,26 @@ MUST_CHECK enum status catalog_drop_column(struct sql_context *cx,
 MUST_CHECK enum status catalog_set_type(struct sql_context *cx, const struct table_def *table,
                                         unsigned attribute_no, const struct type *type,
                                         int32_t typmod);
+/* No row lacks the column any more. */
+MUST_CHECK enum status catalog_drop_missing(struct sql_context *cx, struct object_id table,
+                                            unsigned attribute_no);
+/* pg_class.reloptions of any relation: read as "name=value" in cx->arena, written as "{name=value,..}" or NULL. */
+MUST_CHECK enum status catalog_options(struct sql_context *cx, struct object_id relation,
+                                       char ***options_out, unsigned *count_out);
+MUST_CHECK enum status catalog_set_options(struct sql_context *cx, struct object_id relation,
+                                           const char *options);
+MUST_CHECK enum status catalog_set_statistics_target(struct sql_context *cx,
+                                                     struct object_id table,
+                                                     unsigned attribute_no, int32_t target);
+MUST_CHECK enum status catalog_set_storage(struct sql_context *cx, struct object_id table,
+                                           unsigned attribute_no, char storage);
+/* Writes `deferrable` and `deferred` of the constraint. */
+MUST_CHECK enum status catalog_set_timing(struct sql_context *cx,
+                                          const struct constraint_def *constraint);
+/* The index becomes that of a new PRIMARY KEY or UNIQUE constraint. */
+MUST_CHECK enum status catalog_add_key(struct sql_context *cx, const struct table_def *table,
+                                       const struct index_def *index, const char *name,
+                                       enum constraint_kind kind);
 /* The new name is free. */
 MUST_CHECK enum status catalog_rename_relation(struct sql_context *cx, struct object_id id,
                                                const char *name);

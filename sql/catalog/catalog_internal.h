@@ -55,14 +55,18 @@ enum {
     ATTRIBUTE_RELID,
     ATTRIBUTE_NAME,
     ATTRIBUTE_TYPE,
+    ATTRIBUTE_STATISTICS,
     ATTRIBUTE_LENGTH = 4,
     ATTRIBUTE_NUM = 5,
     ATTRIBUTE_TYPMOD = 8,
+    ATTRIBUTE_STORAGE = 11,
     ATTRIBUTE_NOT_NULL = 13,
     ATTRIBUTE_HAS_DEFAULT = 14,
+    ATTRIBUTE_HAS_MISSING = 15,
     ATTRIBUTE_IDENTITY = 16,
     ATTRIBUTE_GENERATED = 17,
-    ATTRIBUTE_DROPPED = 18
+    ATTRIBUTE_DROPPED = 18,
+    ATTRIBUTE_MISSING = 25
 };
 enum { /* of rustydb_type */
        USER_TYPE_OID,
@@ -360,6 +364,10 @@ typedef void (*catalog_edit_fn)(struct value *values, const void *arg);
 MUST_CHECK enum status catalog__edit_row(struct sql_context *cx, uint32_t index_id,
                                          const struct value *keys, unsigned key_count,
                                          catalog_edit_fn edit, const void *arg);
+/* The same for one column of the row, and finishes the change. */
+MUST_CHECK enum status catalog__set_field(struct sql_context *cx, uint32_t index_id,
+                                          const struct value *keys, unsigned key_count,
+                                          unsigned column_no, struct value value);
 /* Later commands of the transaction see the change, and definitions are read anew. */
 MUST_CHECK enum status catalog__finish_change(struct sql_context *cx);
 
@@ -397,6 +405,14 @@ MUST_CHECK enum status catalog__relation_id(struct sql_context *cx, uint32_t sch
                                             struct object_id *id_out);
 MUST_CHECK enum status catalog__part_id(struct sql_context *cx, struct object_id relation,
                                         struct object_id *id_out);
+
+/* ---- added_column.c: values of columns in rows that are older than they are ---- */
+/* `values`: a row of pg_attribute. */
+void catalog__write_missing(struct arena *arena, struct slice missing, struct value *values);
+struct slice catalog__read_missing(struct arena *arena, const struct value *values);
+/* Makes definition->missing of the table's columns. Column `no` (from 0) has `missing` instead; it may be a new one, or none of the definition's. */
+void catalog__encode_missing(struct arena *arena, const struct table_def *table, unsigned no,
+                             struct slice missing, struct table_definition *definition);
 
 /* ---- statistics.c ---- */
 MUST_CHECK enum status catalog__load_statistics(struct sql_context *cx,

@@ -60,6 +60,7 @@ load_columns(struct sql_context *cx, struct cached_table *table)
         column->identity = (char)scan.values[ATTRIBUTE_IDENTITY].b;
         column->generated = scan.values[ATTRIBUTE_GENERATED].b != 0;
         column->dropped = scan.values[ATTRIBUTE_DROPPED].b != 0;
+        column->missing = catalog__read_missing(&table->arena, scan.values);
         if (column->dropped) {
             column->type = type_of_length(scan.values[ATTRIBUTE_LENGTH].i16);
         }
@@ -73,6 +74,10 @@ load_columns(struct sql_context *cx, struct cached_table *table)
         }
         def->columns[i].type = type;
         def->storage.kinds[i] = type == NULL ? COLUMN_BYTES : type->column_kind;
+    }
+    if (status == STATUS_OK) {
+        catalog__encode_missing(&table->arena, def, def->column_count, (struct slice){0},
+                                &def->storage);
     }
     return status;
 }
@@ -269,7 +274,7 @@ load_rest(struct sql_context *cx, struct cached_table *table, struct cached_tabl
     } else if (table->def.column_count > 0) {
         status = load_columns(cx, table);
     }
-    if (status == STATUS_OK && table->def.kind == RELATION_TABLE) {
+    if (status == STATUS_OK && table->def.kind != RELATION_SEQUENCE) {
         status = load_defaults(cx, table);
     }
     if (status == STATUS_OK && table->def.kind == RELATION_TABLE) {

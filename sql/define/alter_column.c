@@ -257,6 +257,12 @@ rewrite_table(struct type_change *change)
     }
     enum status status = rewrite_begin(cx, table, &rewrite);
     if (status == STATUS_OK) {
+        status = catalog_drop_missing(cx, id, change->no + 1);
+    }
+    if (status == STATUS_OK) {
+        status = catalog_table_by_id(cx, id, &table);
+    }
+    if (status == STATUS_OK) {
         status = catalog_set_type(cx, table, change->no + 1, column->type, column->typmod);
     }
     if (status == STATUS_OK) {
@@ -436,6 +442,13 @@ ddl__alter_type(struct sql_session *session, struct object_id table_id,
         const struct table_def *table;
         TRY(catalog_table_by_id(cx, table_id, &table));
         TRY(catalog_set_default(cx, table, change.no + 1, &change.new_default));
+    }
+    if (change.column.identity != 0) { /* its sequence gets the range of the new type */
+        const struct ast_create_sequence options = {.has_type = true,
+                                                    .type = command->column.type};
+        const struct table_def *sequence;
+        TRY(ddl__identity_sequence(cx, table_id, change.no, &sequence));
+        TRY(ddl__change_sequence(session, &options, sequence));
     }
     TRY(restore_indexes(&change, sink));
     return restore_constraints(&change, sink);

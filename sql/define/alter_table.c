@@ -6,11 +6,15 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind.h"
 #include "sql/bind/stored.h"
+#include "sql/bind/tree_walk.h"
+#include "sql/define/relation_kinds.h"
 #include "sql/exec/rewrite.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/session_internal.h"
 
 #define BOOTSTRAP_ROLE 10U
+/* Defaults of added columns are kept in the table's definition up to this size, all together. */
+#define MISSING_BYTES_MAX 2000U
 
 /* ---- ADD COLUMN, ADD CONSTRAINT ---- */
 /* The new column's value in the rows that are there: its default, evaluated for each. */
@@ -38,9 +42,40 @@ fill_column(struct sql_session *session, struct rewrite *rewrite, struct object_
     return rewrite_rows(rewrite, table, values);
 }
 
+/* A short default that is the same for all rows is computed once, into column->missing, and no row is touched. *rewrites_out: each row has to be written with its value. */
+static enum status
+compute_missing(struct sql_context *cx, const struct table_def *table,
+                struct new_column *column, bool *rewrites_out)
+{
+    const struct column_def def = {.name = column->name,
+                                   .type = column->type,
+                                   .typmod = column->typmod,
+                                   .default_sql = column->default_sql};
+    struct expr *expr;
+    struct value value;
+    struct column_value stored;
+    uint8_t scratch[16];
+    TRY(stored_bind_default(cx, &def, &expr));
+    *rewrites_out = expr__is_volatile(expr);
+    if (*rewrites_out) {
+        return STATUS_OK;
+    }
+    TRY(expr_evaluate(cx, expr, &value));
+    if (value.is_null) {
+        return STATUS_OK;
+    }
+    value_to_column(column->type, &value, scratch, &stored);
+    *rewrites_out = table->storage.missing.size + stored.bytes.size > MISSING_BYTES_MAX;
+    if (!*rewrites_out) {
+        column->missing =
+            stored.bytes.size == 0 ? slice_from_text("") : arena_copy(cx->arena, stored.bytes);
+    }
+    return STATUS_OK;
+}
+
 static enum status
 add_new_column(struct sql_session *session, const struct table_def *table,
-               const struct new_column *column, const struct ast_expr *generated,
+               struct new_column *column, const struct ast_expr *generated,
                struct object_id sequence)
 {
     struct sql_context *cx = &session->cx;
@@ -51,6 +86,9 @@ add_new_column(struct sql_session *session, const struct table_def *table,
                      column->identity != 0 || generated != NULL;
     if (is_filled) {
         TRY(ddl__has_rows(cx, table_id, &is_filled));
+    }
+    if (is_filled && column->identity == 0 && generated == NULL) {
+        TRY(compute_missing(cx, table, column, &is_filled));
     }
     enum status status = is_filled ? rewrite_begin(cx, table, &rewrite) : STATUS_OK;
     if (status == STATUS_OK) {
@@ -90,6 +128,9 @@ add_filled_column(struct sql_session *session, const struct table_def *table,
     column.not_null = false;
     TRY(catalog_table_by_id(&session->cx, table_id, &table));
     TRY(add_new_column(session, table, &column, ast->generated, sequence));
+    if (not_null && column.missing.data != NULL) {
+        return catalog_set_not_null(&session->cx, table_id, column_no + 1, true);
+    }
     return not_null ? ddl__set_not_null(session, table_id, column_no) : STATUS_OK;
 }
 
@@ -148,7 +189,9 @@ alter_add_constraint(struct sql_session *session, struct object_id table_id,
         }
     }
     enum status status = ddl__add_constraint(session, table_id, constraint, sink);
-    cx->diag->position = 0;
+    if (constraint->using_index == NULL) {
+        cx->diag->position = 0;
+    }
     return status;
 }
 
@@ -274,13 +317,9 @@ drop_not_null(struct sql_session *session, struct object_id table_id,
 /* ---- OWNER TO ---- */
 /* Of any relation. All belong to the role that the cluster began with: a dump may say so. */
 static enum status
-alter_owner(struct sql_session *session, const struct ast_alter_table *statement)
+alter_owner(struct sql_context *cx, const char *name)
 {
-    struct sql_context *cx = &session->cx;
-    const struct table_def *table;
-    const char *name = statement->commands[0].name;
     uint32_t role = 0;
-    TRY(catalog_get_table(cx, statement->table.schema, statement->table.name, &table));
     if (name == NULL) {
         return STATUS_OK; /* CURRENT_USER */
     }
@@ -309,22 +348,39 @@ enum pass {
 
 static const struct {
     enum pass pass;
-    enum status (*run)(struct sql_session *session, struct object_id table,
-                       const struct ast_alter_command *command, struct sql_sink *sink);
+    alter_command_fn *run; /* NULL: see run_command() */
+    const char *kinds;     /* of the relations that take it: enum relation_kind */
+    const char *action;
 } commands[] = {
-    [AST_ALTER_ADD_CONSTRAINT] = {PASS_CONSTRAINT, alter_add_constraint},
-    [AST_ALTER_ADD_COLUMN] = {PASS_ADD_COLUMN, add_column},
-    [AST_ALTER_DROP_CONSTRAINT] = {PASS_DROP, ddl__drop_constraint},
-    [AST_ALTER_VALIDATE] = {PASS_CONSTRAINT, ddl__validate_constraint},
-    [AST_ALTER_COLUMN_DEFAULT] = {PASS_COLUMN, alter_default},
-    [AST_ALTER_SET_NOT_NULL] = {PASS_COLUMN, set_not_null},
-    [AST_ALTER_DROP_NOT_NULL] = {PASS_DROP, drop_not_null},
-    [AST_ALTER_DROP_EXPRESSION] = {PASS_DROP, drop_expression},
-    [AST_ALTER_ADD_IDENTITY] = {PASS_COLUMN, ddl__add_identity},
-    [AST_ALTER_SET_IDENTITY] = {PASS_COLUMN, ddl__set_identity},
-    [AST_ALTER_DROP_IDENTITY] = {PASS_DROP, ddl__drop_identity},
-    [AST_ALTER_DROP_COLUMN] = {PASS_DROP, ddl__drop_column},
-    [AST_ALTER_COLUMN_TYPE] = {PASS_TYPE, ddl__alter_type},
+    [AST_ALTER_ADD_CONSTRAINT] = {PASS_CONSTRAINT, alter_add_constraint, "r", "ADD CONSTRAINT"},
+    [AST_ALTER_ADD_COLUMN] = {PASS_ADD_COLUMN, add_column, "r", "ADD COLUMN"},
+    [AST_ALTER_DROP_CONSTRAINT] = {PASS_DROP, ddl__drop_constraint, "r", "DROP CONSTRAINT"},
+    [AST_ALTER_VALIDATE] = {PASS_CONSTRAINT, ddl__validate_constraint, "r",
+                            "VALIDATE CONSTRAINT"},
+    [AST_ALTER_CONSTRAINT] = {PASS_CONSTRAINT, ddl__alter_constraint, "r", "ALTER CONSTRAINT"},
+    [AST_ALTER_COLUMN_DEFAULT] = {PASS_COLUMN, alter_default, "rv",
+                                  "ALTER COLUMN ... SET DEFAULT"},
+    [AST_ALTER_SET_NOT_NULL] = {PASS_COLUMN, set_not_null, "r",
+                                "ALTER COLUMN ... SET NOT NULL"},
+    [AST_ALTER_DROP_NOT_NULL] = {PASS_DROP, drop_not_null, "r",
+                                 "ALTER COLUMN ... DROP NOT NULL"},
+    [AST_ALTER_DROP_EXPRESSION] = {PASS_DROP, drop_expression, "r",
+                                   "ALTER COLUMN ... DROP EXPRESSION"},
+    [AST_ALTER_ADD_IDENTITY] = {PASS_COLUMN, ddl__add_identity, "r",
+                                "ALTER COLUMN ... ADD IDENTITY"},
+    [AST_ALTER_SET_IDENTITY] = {PASS_COLUMN, ddl__set_identity, "r", "ALTER COLUMN ... SET"},
+    [AST_ALTER_DROP_IDENTITY] = {PASS_DROP, ddl__drop_identity, "r",
+                                 "ALTER COLUMN ... DROP IDENTITY"},
+    [AST_ALTER_DROP_COLUMN] = {PASS_DROP, ddl__drop_column, "r", "DROP COLUMN"},
+    [AST_ALTER_COLUMN_TYPE] = {PASS_TYPE, ddl__alter_type, "r",
+                               "ALTER COLUMN ... SET DATA TYPE"},
+    [AST_ALTER_STATISTICS] = {PASS_COLUMN, ddl__set_statistics, "rm",
+                              "ALTER COLUMN ... SET STATISTICS"},
+    [AST_ALTER_STORAGE] = {PASS_COLUMN, ddl__set_storage, "rm", "ALTER COLUMN ... SET STORAGE"},
+    [AST_ALTER_SET_OPTIONS] = {PASS_COLUMN, NULL, "rmvi", "SET"},
+    [AST_ALTER_RESET_OPTIONS] = {PASS_COLUMN, NULL, "rmvi", "RESET"},
+    [AST_ALTER_TABLESPACE] = {PASS_COLUMN, NULL, "rmi", "SET TABLESPACE"},
+    [AST_ALTER_OWNER] = {PASS_COLUMN, NULL, "rmviS", "OWNER TO"},
 };
 
 /* A default goes before the column's type changes, and comes after it. */
@@ -336,39 +392,88 @@ pass_of(const struct ast_alter_command *command)
                : commands[command->kind].pass;
 }
 
+struct altered_relation {
+    struct object_id id;
+    enum relation_kind kind;
+    const struct table_def *table; /* itself, or the table of an index; NULL: there is none */
+};
+
+/* Finds the relation, and checks that it takes all commands. */
+static enum status
+find_altered(struct sql_context *cx, const struct ast_alter_table *statement,
+             struct altered_relation *out)
+{
+    const char *name = statement->table.name;
+    const struct index_def *index;
+    TRY(ddl__find_relation(cx, &statement->table, &out->table, &index));
+    if (out->table == NULL) {
+        return statement->if_exists
+                   ? STATUS_OK
+                   : catalog_get_table(cx, statement->table.schema, name, &out->table);
+    }
+    out->id = index != NULL ? index->id : out->table->id;
+    out->kind = index != NULL ? RELATION_INDEX : out->table->kind;
+    if (out->id.v < CATALOG_OBJECT_ID_END) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
+                         "permission denied: \"%s\" is a system catalog", name);
+    }
+    if (statement->object != AST_OBJECT_TABLE) {
+        TRY(relation_check_kind(cx, name, out->kind, statement->object));
+    }
+    for (unsigned i = 0; i < statement->command_count; i++) {
+        enum ast_alter_kind kind = statement->commands[i].kind;
+        if (strchr(commands[kind].kinds, (int)out->kind) == NULL) {
+            diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                      "ALTER action %s cannot be performed on relation \"%s\"",
+                      commands[kind].action, name);
+            return relation_refuse_kind(cx, out->kind);
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
+run_command(struct sql_session *session, const struct altered_relation *relation,
+            const struct ast_alter_command *command, struct sql_sink *sink)
+{
+    switch (command->kind) {
+    case AST_ALTER_SET_OPTIONS:
+    case AST_ALTER_RESET_OPTIONS:
+        return ddl__alter_options(&session->cx, relation->id, relation->kind, command);
+    case AST_ALTER_TABLESPACE:
+        return ddl__check_tablespace(&session->cx, command->name);
+    case AST_ALTER_OWNER:
+        return alter_owner(&session->cx, command->name);
+    default:
+        return commands[command->kind].run(session, relation->id, command, sink);
+    }
+}
+
 enum status
 statement__alter_table(struct sql_session *session, struct run *run, struct sql_sink *sink,
                        struct sql_result *result)
 {
     UNUSED(result);
     const struct ast_alter_table *statement = &run->compiled->ast->alter_table;
-    struct sql_context *cx = &session->cx;
-    const struct table_def *table;
-    if (statement->if_exists) {
-        TRY(catalog_find_table(cx, statement->table.schema, statement->table.name, &table));
-        if (table == NULL) {
-            session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
-                            "relation \"%s\" does not exist, skipping", statement->table.name);
-            return STATUS_OK;
-        }
+    struct altered_relation relation;
+    struct object_id locked = {0};
+    TRY(find_altered(&session->cx, statement, &relation));
+    /* After a wait for the lock, the name may be that of another relation. */
+    while (relation.table != NULL && relation.table->id.v != locked.v) {
+        locked = relation.table->id;
+        TRY(ddl__lock(session, locked, TABLE_LOCK_ACCESS_EXCLUSIVE));
+        TRY(find_altered(&session->cx, statement, &relation));
     }
-    if (statement->command_count == 1 && statement->commands[0].kind == AST_ALTER_OWNER) {
-        return alter_owner(session, statement);
+    if (relation.table == NULL) {
+        session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                        "relation \"%s\" does not exist, skipping", statement->table.name);
+        return STATUS_OK;
     }
-    TRY(ddl__find_table(session, &statement->table, "ALTER TABLE", &table));
-    TRY(ddl__lock(session, table->id, TABLE_LOCK_ACCESS_EXCLUSIVE));
-    TRY(ddl__find_table(session, &statement->table, "ALTER TABLE", &table));
-    TRY(ddl__check_idle(session, table, "ALTER TABLE"));
-    struct object_id id = table->id;
+    TRY(ddl__check_idle(session, relation.table, "ALTER TABLE"));
     for (unsigned pass = 0; pass < PASS_COUNT; pass++) {
         for (unsigned i = 0; i < statement->command_count; i++) {
-            const struct ast_alter_command *command = &statement->commands[i];
-            if (commands[command->kind].run == NULL) {
-                return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                                 "OWNER TO beside other changes is not supported");
-            }
-            if (pass_of(command) == pass) {
-                TRY(commands[command->kind].run(session, id, command, sink));
+            if (pass_of(&statement->commands[i]) == pass) {
+                TRY(run_command(session, &relation, &statement->commands[i], sink));
             }
         }
     }

@@ -1,26 +1,6 @@
 /* comment.c: COMMENT ON. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/define/relation_kinds.h"
 #include "sql/session/session_internal.h"
-
-/* A relation of the kind that the statement names, or one of its columns or constraints. */
-static enum status
-check_kind(struct sql_context *cx, const struct ast_comment *ast, const struct table_def *table)
-{
-    static const struct {
-        enum ast_object_kind object;
-        enum relation_kind kind;
-        const char *what;
-    } kinds[] = {{AST_OBJECT_TABLE, RELATION_TABLE, "a table"},
-                 {AST_OBJECT_SEQUENCE, RELATION_SEQUENCE, "a sequence"},
-                 {AST_OBJECT_VIEW, RELATION_VIEW, "a view"}};
-    for (unsigned i = 0; i < ARRAY_SIZE(kinds); i++) {
-        if (ast->kind == AST_COMMENT_RELATION && kinds[i].object == ast->object &&
-            kinds[i].kind != table->kind) {
-            return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
-                             "\"%s\" is not %s", table->name, kinds[i].what);
-        }
-    }
-    return STATUS_OK;
-}
 
 static enum status
 find_constraint(struct sql_context *cx, const struct ast_comment *ast,
@@ -50,11 +30,9 @@ find_in_relation(struct sql_session *session, const struct ast_comment *ast,
         return STATUS_OK;
     }
     TRY(catalog_get_table(cx, ast->relation.schema, ast->relation.name, &table));
-    if (ast->kind == AST_COMMENT_RELATION && ast->object == AST_OBJECT_INDEX) {
-        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
-                         "\"%s\" is not an index", table->name);
+    if (ast->kind == AST_COMMENT_RELATION) {
+        TRY(relation_check_kind(cx, table->name, table->kind, ast->object));
     }
-    TRY(check_kind(cx, ast, table));
     TRY(ddl__lock(session, table->id, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE));
     TRY(catalog_table_by_id(cx, table->id, &table));
     if (ast->kind == AST_COMMENT_CONSTRAINT) {

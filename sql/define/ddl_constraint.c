@@ -23,8 +23,8 @@ check_no_nulls(struct sql_context *cx, const struct table_def *table, unsigned c
     do {
         status = table_scan_next(scan, rows, ARRAY_SIZE(rows), &count, cx->diag);
         for (unsigned i = 0; status == STATUS_OK && i < count; i++) {
-            tuple_decode(rows[i].tuple, table->storage.kinds, column_no + 1, values);
-            if (values[column_no].is_null || values[column_no].bytes.data == NULL) {
+            table_decode_row(&table->storage, rows[i].tuple, column_no + 1, values);
+            if (values[column_no].is_null) {
                 status = diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_NOT_NULL_VIOLATION,
                                    "column \"%s\" of relation \"%s\" contains null values",
                                    table->columns[column_no].name, table->name);
@@ -53,20 +53,29 @@ ddl__column_no(const struct table_def *table, const char *name)
 }
 
 static enum status
+find_key_column(struct sql_context *cx, const struct table_def *table, const char *name,
+                int position, unsigned *no_out)
+{
+    *no_out = ddl__column_no(table, name);
+    if (*no_out < table->column_count) {
+        return STATUS_OK;
+    }
+    diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_COLUMN,
+              "column \"%s\" named in key does not exist", name);
+    diag_position(cx->diag, position);
+    return STATUS_NOT_FOUND;
+}
+
+static enum status
 constraint_columns(struct sql_context *cx, const struct table_def *table,
                    const struct ast_constraint *constraint, struct new_index *index)
 {
     const char *what = constraint->kind == AST_CONSTRAINT_PRIMARY ? "primary key" : "unique";
-    TRY(ddl__check_key_size(cx, constraint->columns.count));
+    TRY(ddl__check_key_size(cx, constraint->columns.count + constraint->include.count));
     for (unsigned i = 0; i < constraint->columns.count; i++) {
         const char *name = constraint->columns.items[i].name;
-        unsigned no = ddl__column_no(table, name);
-        if (no == table->column_count) {
-            diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_COLUMN,
-                      "column \"%s\" named in key does not exist", name);
-            diag_position(cx->diag, constraint->position);
-            return STATUS_NOT_FOUND;
-        }
+        unsigned no;
+        TRY(find_key_column(cx, table, name, constraint->position, &no));
         for (unsigned k = 0; k < i; k++) {
             if (index->columns[k].column_no == no) {
                 diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_COLUMN,
@@ -77,6 +86,12 @@ constraint_columns(struct sql_context *cx, const struct table_def *table,
         }
         index->columns[index->column_count++] =
             (struct index_column){.column_no = (uint16_t)no};
+    }
+    for (unsigned i = 0; i < constraint->include.count; i++) {
+        unsigned no;
+        TRY(find_key_column(cx, table, constraint->include.items[i].name, constraint->position,
+                            &no));
+        index->includes[index->include_count++] = (uint16_t)no;
     }
     return STATUS_OK;
 }
@@ -205,6 +220,89 @@ add_check(struct sql_session *session, struct object_id table_id,
 }
 
 /* ---- PRIMARY KEY, UNIQUE ---- */
+/* Why the index cannot be that of a constraint; NULL: it can. */
+static const char *
+index_fault(struct arena *arena, const struct index_def *index)
+{
+    if (!index->storage.unique) {
+        return arena_printf(arena, "\"%s\" is not a unique index", index->name);
+    }
+    if (index->expressions != NULL) {
+        return arena_printf(arena, "index \"%s\" contains expressions", index->name);
+    }
+    if (index->condition != NULL) {
+        return arena_printf(arena, "\"%s\" is a partial index", index->name);
+    }
+    for (unsigned i = 0; i < index->storage.column_count; i++) {
+        const struct index_column *column = &index->storage.columns[i];
+        if (column->descending || column->nulls_first ||
+            (index->pattern_columns >> i & 1U) != 0) {
+            return arena_printf(
+                arena, "index \"%s\" column number %u does not have default sorting behavior",
+                index->name, i + 1);
+        }
+    }
+    return NULL;
+}
+
+static enum status
+find_key_index(struct sql_context *cx, const struct table_def *table, const char *name,
+               const struct index_def **index_out)
+{
+    const struct table_def *owner;
+    TRY(catalog_find_index(cx, table->schema_name, name, &owner, index_out));
+    if (*index_out == NULL) {
+        return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                         "index \"%s\" does not exist", name);
+    }
+    if ((*index_out)->constraint != CONSTRAINT_NONE) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+                         "index \"%s\" is already associated with a constraint", name);
+    }
+    if (owner->id.v != table->id.v) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+                         "index \"%s\" does not belong to table \"%s\"", name, table->name);
+    }
+    const char *fault = index_fault(cx->arena, *index_out);
+    if (fault == NULL) {
+        return STATUS_OK;
+    }
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE, "%s", fault);
+    diag_detail(cx->diag,
+                "Cannot create a primary key or unique constraint using such an index.");
+    return STATUS_INVALID;
+}
+
+/* USING INDEX: the index takes the name of the constraint. */
+static enum status
+add_key_of_index(struct sql_session *session, const struct table_def *table,
+                 const struct ast_constraint *constraint, struct sql_sink *sink)
+{
+    struct sql_context *cx = &session->cx;
+    bool primary = constraint->kind == AST_CONSTRAINT_PRIMARY, taken;
+    const struct index_def *index;
+    enum status status = find_key_index(cx, table, constraint->using_index, &index);
+    if (status != STATUS_OK) {
+        diag_position(cx->diag, constraint->position);
+        return status;
+    }
+    const char *name = constraint->name != NULL ? constraint->name : index->name;
+    TRY(ddl__check_constraint_name(cx, table, name));
+    if (strcmp(name, index->name) != 0) {
+        session__notice(
+            session, sink, "NOTICE", SQLSTATE_SUCCESS,
+            "ALTER TABLE / ADD CONSTRAINT USING INDEX will rename index \"%s\" to \"%s\"",
+            index->name, name);
+        TRY(ddl__check_free_name(session, table->schema, name, false, sink, &taken));
+        TRY(catalog_rename_relation(cx, index->id, name));
+    }
+    for (unsigned i = 0; primary && i < index->storage.column_count; i++) {
+        TRY(ddl__set_not_null(session, table->id, index->storage.columns[i].column_no));
+    }
+    return catalog_add_key(cx, table, index, name,
+                           primary ? CONSTRAINT_PRIMARY : CONSTRAINT_UNIQUE);
+}
+
 static enum status
 add_key(struct sql_session *session, struct object_id table_id,
         const struct ast_constraint *constraint, struct sql_sink *sink)
@@ -216,16 +314,15 @@ add_key(struct sql_session *session, struct object_id table_id,
     const char *options;
     TRY(storage_options(cx, &constraint->options, true, &options));
     TRY(ddl__check_tablespace(cx, constraint->tablespace));
-    if (constraint->using_index != NULL) {
-        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "ADD CONSTRAINT USING INDEX is not supported");
-    }
     for (unsigned i = 0; primary && i < table->index_count; i++) {
         if (table->indexes[i].constraint == CONSTRAINT_PRIMARY) {
             return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,
                              "multiple primary keys for table \"%s\" are not allowed",
                              table->name);
         }
+    }
+    if (constraint->using_index != NULL) {
+        return add_key_of_index(session, table, constraint, sink);
     }
     struct new_index index = {
         .options = options,
@@ -237,10 +334,15 @@ add_key(struct sql_session *session, struct object_id table_id,
     if (index.name == NULL && primary) {
         TRY(ddl__make_name(session, table->schema, table->name, NULL, "pkey", &index.name));
     } else if (index.name == NULL) {
-        TRY(ddl__make_name(
-            session, table->schema, table->name,
-            ddl__column_names(cx->arena, table, index.columns, index.column_count), "key",
-            &index.name));
+        struct index_column named[INDEX_COLUMNS_MAX];
+        memcpy(named, index.columns, sizeof(named));
+        for (unsigned i = 0; i < index.include_count; i++) {
+            named[index.column_count + i].column_no = index.includes[i];
+        }
+        TRY(ddl__make_name(session, table->schema, table->name,
+                           ddl__column_names(cx->arena, table, named,
+                                             index.column_count + index.include_count),
+                           "key", &index.name));
     }
     bool taken = false;
     TRY(ddl__check_free_name(session, table->schema, index.name, false, sink, &taken));
@@ -353,4 +455,29 @@ ddl__validate_constraint(struct sql_session *session, struct object_id table_id,
             ? ddl__check_references(session, constraint)
             : check_rows(session, table, constraint->condition, constraint->name));
     return catalog_set_validated(cx, constraint);
+}
+
+enum status
+ddl__alter_constraint(struct sql_session *session, struct object_id relation,
+                      const struct ast_alter_command *command, struct sql_sink *sink)
+{
+    UNUSED(sink);
+    struct sql_context *cx = &session->cx;
+    const struct table_def *table;
+    const struct constraint_def *constraint;
+    const struct index_def *key;
+    TRY(catalog_table_by_id(cx, relation, &table));
+    find_constraint(table, command->name, &constraint, &key);
+    if (constraint == NULL && key == NULL) {
+        return no_constraint(cx, table, command->name);
+    }
+    if (constraint == NULL || constraint->kind != CONSTRAINT_FOREIGN) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                         "constraint \"%s\" of relation \"%s\" is not a foreign key constraint",
+                         command->name, table->name);
+    }
+    struct constraint_def changed = *constraint;
+    changed.deferrable = command->constraint.deferrable;
+    changed.deferred = command->constraint.deferred;
+    return catalog_set_timing(cx, &changed);
 }

@@ -1,17 +1,16 @@
 /* ddl_drop.c: DROP TABLE, SEQUENCE, INDEX; DROP .. IF EXISTS of kinds that are not built.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/dependents.h"
+#include "sql/define/relation_kinds.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/session_internal.h"
-
-static const char *const object_names[] = {"table", "index", "sequence", "view"};
 
 /* "table "t" does not exist", or a notice with IF EXISTS. */
 static enum status
 report_missing(struct sql_session *session, const struct ast_drop *statement,
                const struct ast_relation *relation, struct sql_sink *sink)
 {
-    const char *what = object_names[statement->object];
+    const char *what = relation_words_of_object(statement->object)->name;
     uint32_t schema = SCHEMA_PUBLIC; /* any but none */
     if (relation->schema != NULL) {
         TRY(catalog_schema_id(&session->cx, relation->schema, &schema));
@@ -41,17 +40,13 @@ report_missing(struct sql_session *session, const struct ast_drop *statement,
 
 static enum status
 wrong_kind(struct sql_session *session, const char *name, enum ast_object_kind wanted,
-           const char *drop)
+           enum relation_kind kind)
 {
-    static const char *const articles[] = {"a table", "an index", "a sequence", "a view"};
-    diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE, "\"%s\" is not %s",
-              name, articles[wanted]);
-    diag_hint(session->cx.diag, "Use DROP %s to remove %s.", drop,
-              strcmp(drop, "TABLE") == 0      ? "a table"
-              : strcmp(drop, "INDEX") == 0    ? "an index"
-              : strcmp(drop, "SEQUENCE") == 0 ? "a sequence"
-                                              : "a view");
-    return STATUS_INVALID;
+    const struct relation_words *words = relation_words_of(kind);
+    enum status status = relation_check_kind(&session->cx, name, kind, wanted);
+    diag_hint(session->cx.diag, "Use DROP %s to remove %s.", words->keyword,
+              words->with_article);
+    return status;
 }
 
 static enum status
@@ -67,8 +62,7 @@ drop_index(struct sql_session *session, const struct ast_drop *statement,
         if (table == NULL) {
             return report_missing(session, statement, relation, sink);
         }
-        return wrong_kind(session, relation->name, AST_OBJECT_INDEX,
-                          table->kind == RELATION_SEQUENCE ? "SEQUENCE" : "TABLE");
+        return wrong_kind(session, relation->name, AST_OBJECT_INDEX, table->kind);
     }
     TRY(ddl__lock(session, table->id, TABLE_LOCK_ACCESS_EXCLUSIVE));
     TRY(catalog_find_index(cx, relation->schema, relation->name, &table, &index));
@@ -114,7 +108,8 @@ release(struct sql_session *session, const struct ast_drop *statement,
     TRY(dependents__add_views(&dependents, relations, count));
     const char *what = count != 1
                            ? NULL
-                           : arena_printf(cx->arena, "%s %s", object_names[statement->object],
+                           : arena_printf(cx->arena, "%s %s",
+                                          relation_words_of_object(statement->object)->name,
                                           dependents__name(cx, relations[0]));
     return dependents__release(&dependents, what, sink);
 }
@@ -133,17 +128,12 @@ find_relation(struct sql_session *session, const struct ast_drop *statement,
     if (table == NULL) {
         const struct index_def *index;
         TRY(catalog_find_index(cx, relation->schema, relation->name, &table, &index));
-        return index != NULL ? wrong_kind(session, relation->name, statement->object, "INDEX")
-                             : report_missing(session, statement, relation, sink);
+        return index != NULL
+                   ? wrong_kind(session, relation->name, statement->object, RELATION_INDEX)
+                   : report_missing(session, statement, relation, sink);
     }
-    enum relation_kind wanted = statement->object == AST_OBJECT_TABLE      ? RELATION_TABLE
-                                : statement->object == AST_OBJECT_SEQUENCE ? RELATION_SEQUENCE
-                                                                           : RELATION_VIEW;
-    if (table->kind != wanted) {
-        return wrong_kind(session, relation->name, statement->object,
-                          table->kind == RELATION_TABLE      ? "TABLE"
-                          : table->kind == RELATION_SEQUENCE ? "SEQUENCE"
-                                                             : "VIEW");
+    if (table->kind != relation_words_of_object(statement->object)->kind) {
+        return wrong_kind(session, relation->name, statement->object, table->kind);
     }
     if (table->id.v < CATALOG_OBJECT_ID_END) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,

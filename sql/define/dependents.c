@@ -1,6 +1,7 @@
 /* dependents.c: see dependents.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/dependents.h"
 #include "base/thread.h"
+#include "sql/define/relation_kinds.h"
 
 #include <limits.h>
 
@@ -121,10 +122,7 @@ add_reference(struct dependents *d, const struct constraint_def *key, const char
 static const char *
 with_kind(struct sql_context *cx, const struct table_def *table)
 {
-    return arena_printf(cx->arena, "%s %s",
-                        table->kind == RELATION_VIEW       ? "view"
-                        : table->kind == RELATION_SEQUENCE ? "sequence"
-                                                           : "table",
+    return arena_printf(cx->arena, "%s %s", relation_words_of(table->kind)->name,
                         dependents__name(cx, table));
 }
 

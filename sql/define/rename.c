@@ -1,11 +1,11 @@
 /* rename.c: ALTER .. RENAME. Nothing else changes: definitions know numbers, not names.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/define/relation_kinds.h"
 #include "sql/session/session_internal.h"
 
-/* A relation of any kind; *table_out NULL: there is none. */
-static enum status
-find_relation(struct sql_context *cx, const struct ast_relation *name,
-              const struct table_def **table_out, const struct index_def **index_out)
+enum status
+ddl__find_relation(struct sql_context *cx, const struct ast_relation *name,
+                   const struct table_def **table_out, const struct index_def **index_out)
 {
     *index_out = NULL;
     TRY(catalog_find_table(cx, name->schema, name->name, table_out));
@@ -22,11 +22,11 @@ check_kind(struct sql_context *cx, const struct ast_rename *ast, const struct ta
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
                          "permission denied: \"%s\" is a system catalog", ast->relation.name);
     }
-    bool is_sequence = index == NULL && table->kind == RELATION_SEQUENCE;
-    return ast->object != AST_OBJECT_SEQUENCE || is_sequence /* ALTER INDEX takes any, too */
+    bool takes_any = ast->object == AST_OBJECT_TABLE || ast->object == AST_OBJECT_INDEX;
+    return takes_any
                ? STATUS_OK
-               : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
-                           "\"%s\" is not a sequence", ast->relation.name);
+               : relation_check_kind(cx, ast->relation.name,
+                                     index != NULL ? RELATION_INDEX : table->kind, ast->object);
 }
 
 static enum status
@@ -36,7 +36,7 @@ rename_relation(struct sql_session *session, const struct ast_rename *ast)
     const struct table_def *table;
     const struct index_def *index;
     bool taken = false;
-    TRY(find_relation(cx, &ast->relation, &table, &index));
+    TRY(ddl__find_relation(cx, &ast->relation, &table, &index));
     if (table == NULL) { /* dropped while this statement waited for its lock */
         return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_TABLE,
                          "relation \"%s\" does not exist", ast->relation.name);
@@ -127,7 +127,7 @@ statement__rename(struct sql_session *session, struct run *run, struct sql_sink 
     if (ast->kind == AST_RENAME_SCHEMA) {
         return rename_schema(cx, ast);
     }
-    TRY(find_relation(cx, &ast->relation, &table, &index));
+    TRY(ddl__find_relation(cx, &ast->relation, &table, &index));
     if (table == NULL && ast->if_exists) {
         session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
                         "relation \"%s\" does not exist, skipping", ast->relation.name);
@@ -140,7 +140,7 @@ statement__rename(struct sql_session *session, struct run *run, struct sql_sink 
     if (ast->kind == AST_RENAME_RELATION) {
         return rename_relation(session, ast);
     }
-    TRY(find_relation(cx, &ast->relation, &table, &index));
+    TRY(ddl__find_relation(cx, &ast->relation, &table, &index));
     bool is_view = ast->kind == AST_RENAME_COLUMN && table != NULL && index == NULL &&
                    table->view_query != NULL;
     if (!is_view) {

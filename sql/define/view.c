@@ -5,36 +5,6 @@
 #include "sql/session/session_internal.h"
 #include "sql/settings/options.h"
 
-static enum status
-view_options(struct sql_context *cx, const struct ast_option_list *options,
-             const char **text_out)
-{
-    struct buf text = BUF_EMPTY;
-    enum status status = STATUS_OK;
-    *text_out = NULL;
-    for (unsigned i = 0; i < options->count && status == STATUS_OK; i++) {
-        const struct ast_option *option = &options->items[i];
-        bool is_barrier = strcmp(option->name, "security_barrier") == 0;
-        bool value = false;
-        if (strcmp(option->name, "check_option") == 0) {
-            status = diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                               "WITH CHECK OPTION is not supported");
-        } else if (!is_barrier && strcmp(option->name, "security_invoker") != 0) {
-            status = diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
-                               "unrecognized parameter \"%s\"", option->name);
-        } else {
-            status = option_bool(cx, option, &value);
-        }
-        buf_printf(&text, "%s%s=%s", i == 0 ? "{" : ",", option->name,
-                   option->value == NULL ? "true" : option->value);
-    }
-    if (options->count > 0) {
-        *text_out = arena_printf(cx->arena, "%.*s}", (int)text.size, (const char *)text.data);
-    }
-    buf_deinit(&text);
-    return status;
-}
-
 /* ---- columns ---- */
 static enum status
 name_columns(struct sql_context *cx, const struct ast_create_view *ast,

@@ -12,10 +12,9 @@ take_key(const struct table_def *table, const uint16_t *columns, unsigned count,
     for (unsigned i = 0; i < count; i++) {
         needed = MAX(needed, (unsigned)columns[i]);
     }
-    tuple_decode(tuple, table->storage.kinds, needed, all);
+    table_decode_row(&table->storage, tuple, needed, all);
     for (unsigned i = 0; i < count; i++) {
         key[i] = all[columns[i] - 1];
-        key[i].is_null |= key[i].bytes.data == NULL;
         nulls += key[i].is_null;
     }
     return nulls;

@@ -15,13 +15,13 @@ row__newer(struct sql_context *cx, const struct batch *in, unsigned row,
     struct column_value *values =
         arena_array(arena, struct column_value, MAX(table->column_count, 1U));
     struct slice copy = arena_copy(arena, newest); /* the caller's buffer is used again */
-    tuple_decode(copy, table->storage.kinds, table->column_count, values);
+    table_decode_row(&table->storage, copy, table->column_count, values);
     for (unsigned i = 0; i < slots->column_count; i++) {
         unsigned column_no = slots->columns[i].column_no;
         const struct type *type = table->columns[column_no].type;
         struct value value = {.is_null = true};
         TRY(stored_value_load(cx, table->id, &values[column_no], arena));
-        if (!values[column_no].is_null && values[column_no].bytes.data != NULL) {
+        if (!values[column_no].is_null) {
             value_from_column(type, &values[column_no], &value);
         }
         vector_set_constant(&out->columns[slots->columns[i].slot], type, &value, arena);

@@ -6,6 +6,21 @@
 
 #define COPIED_BYTES_MAX ((size_t)64 << 10) /* of a batch that is made of several pages */
 
+static struct value *
+missing_values(const struct table_def *table, unsigned count, struct arena *arena)
+{
+    struct value *values = arena_array(arena, struct value, MAX(count, 1U));
+    for (unsigned i = 0; i < count; i++) {
+        const struct column_def *column = &table->columns[i];
+        values[i].is_null = column->missing.data == NULL;
+        if (!values[i].is_null) {
+            value_from_column(column->type, &(struct column_value){.bytes = column->missing},
+                              &values[i]);
+        }
+    }
+    return values;
+}
+
 void
 decoder__init(struct decoder *decoder, const struct plan_node *plan, struct arena *arena)
 {
@@ -22,6 +37,7 @@ decoder__init(struct decoder *decoder, const struct plan_node *plan, struct aren
             decoder->count = MAX(decoder->count, column_no + 1);
         }
     }
+    decoder->missing = missing_values(table, decoder->count, arena);
     decoder->steps = arena_array(arena, struct decode_step, MAX(decoder->count, 1U));
     for (unsigned c = 0; c < decoder->count; c++) {
         decoder->steps[c].slot = -1;
@@ -62,12 +78,6 @@ put_fixed(void *data, unsigned row, unsigned size, const uint8_t *bytes)
     }
 }
 
-static void
-put_null(struct vector *column, unsigned row, unsigned capacity, struct arena *arena)
-{
-    vector__set_any(column, row, &(struct value){.is_null = true}, capacity, arena);
-}
-
 /* Walks the tuple once (storage/heap/tuple.h has its layout); storage checked it. */
 static void
 decode_columns(struct decoder *decoder, struct slice tuple, unsigned row, unsigned capacity,
@@ -81,7 +91,9 @@ decode_columns(struct decoder *decoder, struct slice tuple, unsigned row, unsign
         struct vector *column = step->slot < 0 ? NULL : &columns[step->slot];
         if (UNLIKELY(c >= stored || ((unsigned)bitmap[c / 8] >> (c % 8) & 1U) != 0)) {
             if (column != NULL) {
-                put_null(column, row, capacity, arena);
+                static const struct value null = {.is_null = true};
+                vector__set_any(column, row, c >= stored ? &decoder->missing[c] : &null,
+                                capacity, arena);
             }
             continue;
         }

@@ -23,6 +23,7 @@ struct long_cell {
 struct decoder {
     unsigned count; /* leading columns that are looked at */
     struct decode_step *steps;
+    struct value *missing;    /* by column: its value in rows that are older than it */
     int row_slot, tuple_slot; /* -1: not wanted */
     struct object_id source;  /* whose rows they are: the table's, or a session's copy of it */
     /* of the batch in hand; in its arena */

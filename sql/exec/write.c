@@ -70,10 +70,9 @@ void
 row_writer__load(struct row_writer *writer, struct slice tuple)
 {
     const struct table_def *table = writer->table;
-    tuple_decode(tuple, table->storage.kinds, table->column_count, writer->values);
-    unsigned stored = tuple_column_count(tuple);
+    table_decode_row(&table->storage, tuple, table->column_count, writer->values);
     for (unsigned i = 0; i < table->column_count; i++) {
-        if (i >= stored || table->columns[i].dropped) { /* a dropped column's room comes back */
+        if (table->columns[i].dropped) { /* a dropped column's room comes back */
             writer->values[i] = (struct column_value){.is_null = true};
         }
     }

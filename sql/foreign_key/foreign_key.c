@@ -158,13 +158,13 @@ key_of_row(struct looker *l, struct key_values *values, unsigned *nulls_out)
     struct column_value *columns =
         arena_array(&l->arena, struct column_value, table->column_count);
     *nulls_out = 0;
-    tuple_decode(buf_slice(&l->row), table->storage.kinds, table->column_count, columns);
+    table_decode_row(&table->storage, buf_slice(&l->row), table->column_count, columns);
     values->count = key->column_count;
     for (unsigned i = 0; i < key->column_count; i++) {
         unsigned no = key->columns[i] - 1U;
         values->types[i] = table->columns[no].type;
         values->values[i] = (struct value){.is_null = true};
-        if (columns[no].is_null || columns[no].bytes.data == NULL) {
+        if (columns[no].is_null) {
             (*nulls_out)++;
         } else {
             TRY(stored_value_load(&l->session->cx, table->id, &columns[no], &l->arena));

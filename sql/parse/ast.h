@@ -375,7 +375,8 @@ struct ast_constraint {
     enum ast_constraint_kind kind;
     const char *name;             /* NULL: not given */
     struct ast_name_list columns; /* empty with `using_index`; CHECK: the column that has it */
-    const char *using_index;      /* ADD CONSTRAINT .. USING INDEX i; else NULL */
+    struct ast_name_list include;
+    const char *using_index; /* ADD CONSTRAINT .. USING INDEX i; else NULL */
     struct ast_option_list options;
     const char *tablespace;
     struct ast_expr *check;
@@ -512,19 +513,29 @@ enum ast_alter_kind {
     AST_ALTER_DROP_IDENTITY,
     AST_ALTER_COLUMN_TYPE, /* `column` holds the type, `expr` what USING says */
     AST_ALTER_OWNER,       /* `name`: the role; NULL: the user's own */
+    AST_ALTER_SET_OPTIONS,
+    AST_ALTER_RESET_OPTIONS,
+    AST_ALTER_STATISTICS, /* `number` */
+    AST_ALTER_STORAGE,    /* `word` */
+    AST_ALTER_CONSTRAINT, /* `constraint` says whether it is deferrable and deferred */
+    AST_ALTER_TABLESPACE, /* `name` */
 };
 struct ast_alter_command {
     enum ast_alter_kind kind;
-    const char *name;                 /* of the column or constraint */
-    bool if_not_exists;               /* ADD COLUMN IF NOT EXISTS, DROP .. IF EXISTS */
-    bool cascade;                     /* DROP */
-    struct ast_expr *expr;            /* DEFAULT, USING */
+    const char *name;      /* of the column or constraint */
+    bool if_not_exists;    /* ADD COLUMN IF NOT EXISTS, DROP .. IF EXISTS */
+    bool cascade;          /* DROP */
+    struct ast_expr *expr; /* DEFAULT, USING */
+    struct ast_option_list options;
+    int32_t number;
+    const char *word;
     struct ast_constraint constraint; /* ADD_CONSTRAINT */
     struct ast_column_def column;     /* ADD_COLUMN, COLUMN_TYPE */
     unsigned constraint_count;        /* ADD_COLUMN: the column's own constraints */
     struct ast_constraint *constraints;
 };
 struct ast_alter_table {
+    enum ast_object_kind object; /* TABLE: a relation of any kind */
     struct ast_relation table;
     bool if_exists;
     unsigned command_count;

@@ -5,8 +5,13 @@ static const char *
 alter_name(PgQuery__AlterTableType type)
 {
     switch (type) {
-    case PG_QUERY__ALTER_TABLE_TYPE__AT_SetTableSpace:
-        return "ALTER TABLE .. SET TABLESPACE";
+    case PG_QUERY__ALTER_TABLE_TYPE__AT_SetLogged:
+    case PG_QUERY__ALTER_TABLE_TYPE__AT_SetUnLogged:
+        return "ALTER TABLE .. SET LOGGED or UNLOGGED";
+    case PG_QUERY__ALTER_TABLE_TYPE__AT_ClusterOn:
+        return "ALTER TABLE .. CLUSTER ON";
+    case PG_QUERY__ALTER_TABLE_TYPE__AT_ReplicaIdentity:
+        return "ALTER TABLE .. REPLICA IDENTITY";
     case PG_QUERY__ALTER_TABLE_TYPE__AT_AttachPartition:
         return "ALTER TABLE .. ATTACH PARTITION";
     case PG_QUERY__ALTER_TABLE_TYPE__AT_DetachPartition:
@@ -76,8 +81,8 @@ read_set_identity(struct reader *reader, const PgQuery__List *node,
 }
 
 static enum status
-read_alter_command(struct reader *reader, const PgQuery__AlterTableCmd *node,
-                   const char *table_name, struct ast_alter_command *command)
+read_alter_kind(struct reader *reader, const PgQuery__AlterTableCmd *node,
+                struct ast_alter_command *command)
 {
     static const struct {
         PgQuery__AlterTableType type;
@@ -97,6 +102,12 @@ read_alter_command(struct reader *reader, const PgQuery__AlterTableCmd *node,
         {PG_QUERY__ALTER_TABLE_TYPE__AT_DropColumn, AST_ALTER_DROP_COLUMN},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_AlterColumnType, AST_ALTER_COLUMN_TYPE},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_ChangeOwner, AST_ALTER_OWNER},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_SetRelOptions, AST_ALTER_SET_OPTIONS},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_ResetRelOptions, AST_ALTER_RESET_OPTIONS},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_SetStatistics, AST_ALTER_STATISTICS},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_SetStorage, AST_ALTER_STORAGE},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_AlterConstraint, AST_ALTER_CONSTRAINT},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_SetTableSpace, AST_ALTER_TABLESPACE},
     };
     size_t i = 0;
     while (i < ARRAY_SIZE(kinds) && kinds[i].type != node->subtype) {
@@ -106,6 +117,14 @@ read_alter_command(struct reader *reader, const PgQuery__AlterTableCmd *node,
         return parse__unsupported(reader, alter_name(node->subtype), -1);
     }
     command->kind = kinds[i].kind;
+    return STATUS_OK;
+}
+
+static enum status
+read_alter_command(struct reader *reader, const PgQuery__AlterTableCmd *node,
+                   const char *table_name, struct ast_alter_command *command)
+{
+    TRY(read_alter_kind(reader, node, command));
     command->name = parse__text(reader, node->name);
     command->if_not_exists = node->missing_ok;
     command->cascade = node->behavior == PG_QUERY__DROP_BEHAVIOR__DROP_CASCADE;
@@ -122,6 +141,23 @@ read_alter_command(struct reader *reader, const PgQuery__AlterTableCmd *node,
         return read_set_identity(reader, node->def->list, &command->column);
     case AST_ALTER_COLUMN_DEFAULT:
         return parse__expr(reader, node->def, &command->expr);
+    case AST_ALTER_SET_OPTIONS:
+    case AST_ALTER_RESET_OPTIONS:
+        return parse__options(reader, node->def->list->n_items, node->def->list->items,
+                              &command->options);
+    case AST_ALTER_STATISTICS:
+        command->number = node->def->integer->ival;
+        return command->name != NULL
+                   ? STATUS_OK
+                   : parse__unsupported(reader, "SET STATISTICS of a column by its number", -1);
+    case AST_ALTER_STORAGE:
+        command->word = parse__string(reader, node->def);
+        return STATUS_OK;
+    case AST_ALTER_CONSTRAINT:
+        command->name = parse__text(reader, node->def->constraint->conname);
+        command->constraint.deferrable = node->def->constraint->deferrable;
+        command->constraint.deferred = node->def->constraint->initdeferred;
+        return STATUS_OK;
     case AST_ALTER_OWNER:
         command->name = parse__text(reader, node->newowner->rolename);
         return STATUS_OK;
@@ -216,14 +252,13 @@ parse__alter_table(struct reader *reader, const PgQuery__AlterTableStmt *node,
 {
     struct ast_alter_table *alter = &statement->alter_table;
     const struct altered_kind *kind = find_altered_kind(node->objtype);
-    bool is_owner = node->n_cmds == 1 && node->cmds[0]->alter_table_cmd->subtype ==
-                                             PG_QUERY__ALTER_TABLE_TYPE__AT_ChangeOwner;
-    if (kind == NULL || (kind->object != AST_OBJECT_TABLE && !is_owner)) {
+    if (kind == NULL) {
         return parse__unsupported(reader, "ALTER of this kind of object",
                                   node->relation->location);
     }
     statement->tag = kind->tag;
     TRY(parse__relation(reader, node->relation, &alter->table));
+    alter->object = kind->object;
     alter->if_exists = node->missing_ok;
     alter->command_count = (unsigned)node->n_cmds;
     alter->commands = arena_array(reader->arena, struct ast_alter_command, node->n_cmds);

@@ -23,14 +23,12 @@ read_key(struct reader *reader, const PgQuery__Constraint *node,
     if (node->deferrable || node->initdeferred) {
         return parse__unsupported(reader, "a DEFERRABLE constraint", node->location);
     }
-    if (node->n_including > 0) {
-        return parse__unsupported(reader, "INCLUDE in a constraint", node->location);
-    }
     if (node->nulls_not_distinct) {
         return parse__unsupported(reader, "NULLS NOT DISTINCT", node->location);
     }
     constraint->kind = is_primary ? AST_CONSTRAINT_PRIMARY : AST_CONSTRAINT_UNIQUE;
     constraint->columns = parse__names(reader, node->n_keys, node->keys);
+    constraint->include = parse__names(reader, node->n_including, node->including);
     constraint->using_index = parse__text(reader, node->indexname);
     constraint->tablespace = parse__text(reader, node->indexspace);
     return parse__options(reader, node->n_options, node->options, &constraint->options);

@@ -123,8 +123,7 @@ uint64_t expr__outer_mask(const struct expr *expr); /* ranges of the query aroun
 uint64_t query__mask(const struct query *query);    /* ranges of the query around it */
 bool expr__has_query_inside(const struct expr *expr);
 bool expr__has_set_call(const struct expr *expr);
-bool expr__is_volatile(const struct expr *expr);
-bool query__is_volatile(const struct query *query);
+
 void conjuncts__add(struct planner *pl, struct conjuncts *list, const struct expr *expr);
 /* `inside`: as of a conjunct. */
 void conjuncts__add_inside(struct planner *pl, struct conjuncts *list, const struct expr *expr,

@@ -66,32 +66,6 @@ expr__has_set_call(const struct expr *expr)
     return found;
 }
 
-static void
-visit_volatile(void *arg, struct expr *expr, unsigned depth)
-{
-    bool *found = arg;
-    UNUSED(depth);
-    if (expr->kind == EXPR_FUNC && expr->op.func->volatility == VOLATILITY_VOLATILE) {
-        *found = true;
-    }
-}
-
-bool
-expr__is_volatile(const struct expr *expr)
-{
-    bool found = false;
-    expr_walk(expr, 0, visit_volatile, &found);
-    return found;
-}
-
-bool
-query__is_volatile(const struct query *query)
-{
-    bool found = false;
-    query_walk(query, 0, visit_volatile, &found);
-    return found;
-}
-
 /* Is it "column = value", with the "=" and the column of `first`? */
 static bool
 names_value_of(const struct expr *first, const struct expr *expr)

@@ -418,6 +418,11 @@ MUST_CHECK enum status ddl__schema(struct sql_session *session,
 MUST_CHECK enum status ddl__find_table(struct sql_session *session,
                                        const struct ast_relation *relation, const char *verb,
                                        const struct table_def **table_out);
+/* A relation of any kind; of an index also its table. *table_out NULL: there is none. */
+MUST_CHECK enum status ddl__find_relation(struct sql_context *cx,
+                                          const struct ast_relation *name,
+                                          const struct table_def **table_out,
+                                          const struct index_def **index_out);
 MUST_CHECK enum status ddl__lock(struct sql_session *session, struct object_id table,
                                  enum table_lock_mode mode);
 /* The same for any object, by its id. Afterwards the snapshot shows all that depends on it; 40001
@@ -534,6 +539,14 @@ MUST_CHECK enum status ddl__set_identity(struct sql_session *session, struct obj
 MUST_CHECK enum status ddl__drop_identity(struct sql_session *session, struct object_id table,
                                           const struct ast_alter_command *command,
                                           struct sql_sink *sink);
+/* A command of ALTER TABLE, run on a relation that is locked. */
+typedef enum status alter_command_fn(struct sql_session *session, struct object_id relation,
+                                     const struct ast_alter_command *command,
+                                     struct sql_sink *sink);
+alter_command_fn ddl__alter_constraint, ddl__set_statistics, ddl__set_storage;
+MUST_CHECK enum status ddl__alter_options(struct sql_context *cx, struct object_id relation,
+                                          enum relation_kind kind,
+                                          const struct ast_alter_command *command);
 /* Options of ALTER SEQUENCE. */
 MUST_CHECK enum status ddl__change_sequence(struct sql_session *session,
                                             const struct ast_create_sequence *ast,

@@ -39,7 +39,7 @@ static void
 add_value(struct sample *sample, struct column_sample *column,
           const struct column_value *stored)
 {
-    if (stored->is_null || stored->bytes.data == NULL) {
+    if (stored->is_null) {
         column->null_count++;
         return;
     }
@@ -63,7 +63,7 @@ static void
 add_row(struct sample *sample, const struct table_def *table, struct slice tuple,
         struct column_value *values)
 {
-    tuple_decode(tuple, table->storage.kinds, table->column_count, values);
+    table_decode_row(&table->storage, tuple, table->column_count, values);
     for (unsigned i = 0; i < table->column_count; i++) {
         if (sample->columns[i].items != NULL) {
             add_value(sample, &sample->columns[i], &values[i]);

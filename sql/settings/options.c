@@ -145,21 +145,63 @@ check_option(struct sql_context *cx, const struct ast_option *option, bool is_in
     return refuse_parameter(cx, option, is_index);
 }
 
+/* Appends option `no` to "{a=1,b=2}". Its name and value have been checked. */
+static enum status
+keep_option(struct sql_context *cx, const struct ast_option_list *options, unsigned no,
+            const char **text)
+{
+    const struct ast_option *option = &options->items[no];
+    for (unsigned i = 0; i < no; i++) {
+        if (strcmp(options->items[i].name, option->name) == 0) {
+            return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                             "parameter \"%s\" specified more than once", option->name);
+        }
+    }
+    const char *before =
+        *text == NULL ? "{" : arena_printf(cx->arena, "%.*s,", (int)strlen(*text) - 1, *text);
+    *text = arena_printf(cx->arena, "%s%s=%s}", before, option->name,
+                         option->value == NULL ? "true" : option->value);
+    return STATUS_OK;
+}
+
 enum status
 storage_options(struct sql_context *cx, const struct ast_option_list *options, bool is_index,
                 const char **text_out)
 {
-    const char *text = NULL;
+    *text_out = NULL;
     for (unsigned i = 0; i < options->count; i++) {
-        const struct ast_option *option = &options->items[i];
         bool is_kept = true;
-        TRY(check_option(cx, option, is_index, &is_kept));
+        TRY(check_option(cx, &options->items[i], is_index, &is_kept));
         if (is_kept) {
-            text = arena_printf(cx->arena, "%s%s%s=%s", text == NULL ? "{" : text,
-                                text == NULL ? "" : ",", option->name,
-                                option->value == NULL ? "true" : option->value);
+            TRY(keep_option(cx, options, i, text_out));
         }
     }
-    *text_out = text == NULL ? NULL : arena_printf(cx->arena, "%s}", text);
+    return STATUS_OK;
+}
+
+static enum status
+check_view_option(struct sql_context *cx, const struct ast_option *option)
+{
+    const char *text = option->value == NULL ? "true" : option->value;
+    if (strcmp(option->name, "security_barrier") == 0 ||
+        strcmp(option->name, "security_invoker") == 0) {
+        return check_parameter(
+            cx, &(struct parameter){.name = option->name, .type = PARAMETER_BOOL}, text);
+    }
+    if (strcmp(option->name, "check_option") != 0) {
+        return refuse_parameter(cx, option, true);
+    }
+    return option_unsupported(cx, option, "view");
+}
+
+enum status
+view_options(struct sql_context *cx, const struct ast_option_list *options,
+             const char **text_out)
+{
+    *text_out = NULL;
+    for (unsigned i = 0; i < options->count; i++) {
+        TRY(check_view_option(cx, &options->items[i]));
+        TRY(keep_option(cx, options, i, text_out));
+    }
     return STATUS_OK;
 }

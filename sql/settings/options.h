@@ -24,3 +24,7 @@ MUST_CHECK enum status option_unsupported(struct sql_context *cx,
 MUST_CHECK enum status storage_options(struct sql_context *cx,
                                        const struct ast_option_list *options, bool is_index,
                                        const char **text_out);
+/* The same of a view. */
+MUST_CHECK enum status view_options(struct sql_context *cx,
+                                    const struct ast_option_list *options,
+                                    const char **text_out);

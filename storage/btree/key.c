@@ -284,10 +284,7 @@ key_from_tuple(struct buf *out, const struct index_definition *definition,
     struct buf bytes = BUF_EMPTY;
     unsigned count = key_columns_needed(definition), next = 0;
     ASSERT(count <= table->column_count);
-    tuple_decode(tuple, table->kinds, count, values);
-    for (unsigned i = 0; i < count; i++) {
-        values[i].is_null = values[i].is_null || values[i].bytes.data == NULL;
-    }
+    table_decode_row(table, tuple, count, values);
     buf_clear(out);
     *form_out = KEY_ABSENT;
     bool holds = false;

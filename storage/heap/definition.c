@@ -4,6 +4,7 @@
 #include "storage/heap/table.h"
 
 #define DEFINITION_VERSION 1
+#define TABLE_VERSION_MISSING 2  /* has values for rows that lack a column */
 #define INDEX_VERSION_COMPUTED 2 /* has a program */
 
 enum { INDEX_UNIQUE = 1 };
@@ -27,13 +28,41 @@ kind_known(unsigned kind)
 }
 
 void
+table_missing_values(const struct table_definition *definition, unsigned count,
+                     struct column_value *values_out)
+{
+    unsigned known = 0;
+    if (definition->missing.size > 0) {
+        known = MIN(count, tuple_column_count(definition->missing));
+        tuple_decode(definition->missing, definition->kinds, known, values_out);
+    }
+    for (unsigned i = known; i < count; i++) {
+        values_out[i] = (struct column_value){.is_null = true};
+    }
+}
+
+void
+table_decode_row(const struct table_definition *definition, struct slice tuple, unsigned count,
+                 struct column_value *values_out)
+{
+    unsigned stored = tuple_column_count(tuple);
+    if (UNLIKELY(stored < count)) {
+        table_missing_values(definition, count, values_out);
+    }
+    tuple_decode(tuple, definition->kinds, MIN(stored, count), values_out);
+}
+
+void
 table_definition_encode(struct buf *out, const struct table_definition *definition)
 {
     ASSERT(definition->column_count <= TUPLE_COLUMNS_MAX);
-    buf_u8(out, DEFINITION_VERSION);
+    buf_u8(out, definition->missing.size > 0 ? TABLE_VERSION_MISSING : DEFINITION_VERSION);
     buf_u16(out, (uint16_t)definition->column_count);
     for (unsigned i = 0; i < definition->column_count; i++) {
         buf_u8(out, (uint8_t)definition->kinds[i]);
+    }
+    if (definition->missing.size > 0) {
+        buf_bytes(out, definition->missing);
     }
 }
 
@@ -44,13 +73,18 @@ table_definition_decode(struct slice bytes, struct table_definition *definition_
     memset(definition_out, 0, sizeof(*definition_out));
     struct reader reader = reader_make(bytes);
     unsigned version = read_u8(&reader);
-    TRY(check_version("table", version, DEFINITION_VERSION, diag));
+    TRY(check_version("table", version, TABLE_VERSION_MISSING, diag));
     unsigned count = read_u16(&reader);
-    bool good = version == DEFINITION_VERSION && count <= TUPLE_COLUMNS_MAX;
+    bool good = version >= DEFINITION_VERSION && count <= TUPLE_COLUMNS_MAX;
     for (unsigned i = 0; good && i < count; i++) {
         unsigned kind = read_u8(&reader);
         good = kind_known(kind);
         definition_out->kinds[i] = (enum column_kind)kind;
+    }
+    if (good && version == TABLE_VERSION_MISSING) {
+        struct slice missing = definition_out->missing = read_bytes(&reader);
+        good = missing.size > 0 && tuple_is_plain(missing) &&
+               tuple_check(missing, definition_out->kinds, count, NULL) == STATUS_OK;
     }
     definition_out->column_count = good ? count : 0;
     if (!good || !reader_done(&reader)) {

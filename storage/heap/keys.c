@@ -26,9 +26,11 @@ scratch_deinit(struct scratch *scratch)
 /* No column's key is longer than twice its bytes and a few more. What is computed may be longer
  * than its row: its key must lie where it can grow, which a scratch's own space cannot. */
 size_t
-key_bound(const struct index_definition *definition, struct slice tuple)
+key_bound(const struct heap *heap, const struct index_definition *definition,
+          struct slice tuple)
 {
-    size_t bound = definition->column_count * (2 * tuple.size + 16);
+    size_t bound =
+        definition->column_count * (2 * (tuple.size + heap->definition->missing.size) + 16);
     return definition->program.size == 0 ? bound : MAX(bound, SCRATCH_BYTES + 1);
 }
 
@@ -41,18 +43,16 @@ keys_equal(const struct heap *heap, const struct index_definition *definition, s
     struct column_value a_values[TUPLE_COLUMNS_MAX], b_values[TUPLE_COLUMNS_MAX];
     unsigned count = key_columns_needed(definition);
     ASSERT(count <= heap->definition->column_count);
-    tuple_decode(a, heap->definition->kinds, count, a_values);
-    tuple_decode(b, heap->definition->kinds, count, b_values);
+    table_decode_row(heap->definition, a, count, a_values);
+    table_decode_row(heap->definition, b, count, b_values);
     for (unsigned i = 0; i < index_source_count(definition); i++) {
         uint16_t no = index_source(definition, i);
         if (no == COLUMN_COMPUTED) {
             continue; /* of columns that are compared, too */
         }
         const struct column_value *x = &a_values[no], *y = &b_values[no];
-        bool x_null = x->is_null || x->bytes.data == NULL;
-        bool y_null = y->is_null || y->bytes.data == NULL;
-        if (x_null != y_null ||
-            (!x_null && (x->form != y->form || !slice_equal(x->bytes, y->bytes)))) {
+        if (x->is_null != y->is_null ||
+            (!x->is_null && (x->form != y->form || !slice_equal(x->bytes, y->bytes)))) {
             return false;
         }
     }
@@ -97,7 +97,7 @@ has_key(struct unique_check *check, struct slice tuple, bool *known_out)
     if (!*known_out) {
         return false;
     }
-    scratch_init(&scratch, key_bound(check->definition, tuple));
+    scratch_init(&scratch, key_bound(heap, check->definition, tuple));
     enum key_form form =
         key_of_version(&scratch.buf, check->definition, heap->definition, tuple);
     bool equal = form != KEY_ABSENT && slice_equal(buf_slice(&scratch.buf), check->key);
@@ -273,7 +273,7 @@ make_key(struct unique_check *check, struct scratch *scratch, enum key_form *for
     struct slice tuple = check->writer->tuple;
     enum status status =
         key_source_plain(&check->source, heap, check->definition, &tuple, diag);
-    scratch_init(scratch, status == STATUS_OK ? key_bound(check->definition, tuple) : 0);
+    scratch_init(scratch, status == STATUS_OK ? key_bound(heap, check->definition, tuple) : 0);
     if (status == STATUS_OK) {
         status = key_from_tuple(&scratch->buf, check->definition, heap->definition, tuple,
                                 form_out, diag);

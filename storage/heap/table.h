@@ -19,7 +19,15 @@
 struct table_definition {
     unsigned column_count; /* kinds of the columns, as many as the table ever had */
     enum column_kind kinds[TUPLE_COLUMNS_MAX];
+    /* A plain tuple: what a column is in rows that were written before it was added. Empty: NULL. Borrowed from the bytes that were decoded. */
+    struct slice missing;
 };
+/* The first `count` columns of a row; those that it does not hold come from `missing`. */
+void table_decode_row(const struct table_definition *definition, struct slice tuple,
+                      unsigned count, struct column_value *values_out);
+/* The first `count` columns of `missing`. */
+void table_missing_values(const struct table_definition *definition, unsigned count,
+                          struct column_value *values_out);
 
 #define INDEX_COLUMNS_MAX 32
 #define INDEX_READS_MAX 32

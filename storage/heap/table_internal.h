@@ -126,7 +126,8 @@ struct scratch {
 };
 void scratch_init(struct scratch *scratch, size_t bound);
 void scratch_deinit(struct scratch *scratch);
-size_t key_bound(const struct index_definition *definition, struct slice tuple);
+size_t key_bound(const struct heap *heap, const struct index_definition *definition,
+                 struct slice tuple);
 
 /* Do both tuples have the same key in the index? */
 bool keys_equal(const struct heap *heap, const struct index_definition *definition,

@@ -85,7 +85,7 @@ void tuple_encode(struct buf *out, const enum column_kind *kinds,
 void tuple_encode_whole(struct buf *out, const enum column_kind *kinds,
                         const struct column_value *values, unsigned count);
 /* Reads the first `count` columns of a tuple that passed tuple_check(); those beyond the stored
- * ones come as `missing` (is_null false, bytes.data NULL): the caller puts the default there.
+ * ones come as `missing` (is_null false, bytes.data NULL): see table_decode_row().
  */
 void tuple_decode(struct slice tuple, const enum column_kind *kinds, unsigned count,
                   struct column_value *values_out);

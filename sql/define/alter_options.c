@@ -1,0 +1,97 @@
+/* alter_options.c: ALTER .. SET (..), RESET (..), SET STATISTICS and SET STORAGE.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/session_internal.h"
+#include "sql/settings/options.h"
+
+#include <strings.h>
+
+#define STATISTICS_TARGET_MAX 10000
+
+static bool
+has_option(const struct ast_option_list *list, const char *name)
+{
+    for (unsigned i = 0; i < list->count; i++) {
+        if (strcmp(list->items[i].name, name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The options that the command does not name stay; those that it sets come behind them. */
+enum status
+ddl__alter_options(struct sql_context *cx, struct object_id relation, enum relation_kind kind,
+                   const struct ast_alter_command *command)
+{
+    const struct ast_option_list *named = &command->options;
+    char **old;
+    unsigned old_count;
+    const char *text;
+    TRY(catalog_options(cx, relation, &old, &old_count));
+    struct ast_option_list all = {
+        .items = arena_array(cx->arena, struct ast_option, old_count + named->count)};
+    for (unsigned i = 0; i < old_count; i++) {
+        const char *name = strsep(&old[i], "=");
+        if (!has_option(named, name)) {
+            all.items[all.count++] = (struct ast_option){.name = name, .value = old[i]};
+        }
+    }
+    for (unsigned i = 0; i < named->count; i++) {
+        if (command->kind == AST_ALTER_SET_OPTIONS) {
+            all.items[all.count++] = named->items[i];
+        } else if (named->items[i].value != NULL) {
+            return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+                             "RESET must not include values for parameters");
+        }
+    }
+    TRY(kind == RELATION_VIEW ? view_options(cx, &all, &text)
+                              : storage_options(cx, &all, kind == RELATION_INDEX, &text));
+    return catalog_set_options(cx, relation, text);
+}
+
+enum status
+ddl__set_statistics(struct sql_session *session, struct object_id relation,
+                    const struct ast_alter_command *command, struct sql_sink *sink)
+{
+    const struct table_def *table;
+    unsigned no;
+    if (command->number < -1) {
+        return diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                         "statistics target %d is too low", command->number);
+    }
+    if (command->number > STATISTICS_TARGET_MAX) {
+        session__notice(session, sink, "WARNING", SQLSTATE_INVALID_PARAMETER_VALUE,
+                        "lowering statistics target to %d", STATISTICS_TARGET_MAX);
+    }
+    TRY(ddl__find_column(session, relation, command->name, &table, &no));
+    return catalog_set_statistics_target(&session->cx, relation, no + 1,
+                                         MIN(command->number, STATISTICS_TARGET_MAX));
+}
+
+enum status
+ddl__set_storage(struct sql_session *session, struct object_id relation,
+                 const struct ast_alter_command *command, struct sql_sink *sink)
+{
+    UNUSED(sink);
+    static const struct {
+        const char *name;
+        char code;
+    } modes[] = {{"plain", 'p'}, {"external", 'e'}, {"extended", 'x'}, {"main", 'm'}};
+    struct sql_context *cx = &session->cx;
+    const struct table_def *table;
+    unsigned no, i = 0;
+    while (i < ARRAY_SIZE(modes) && strcasecmp(modes[i].name, command->word) != 0) {
+        i++;
+    }
+    if (i == ARRAY_SIZE(modes)) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                         "invalid storage type \"%s\"", command->word);
+    }
+    TRY(ddl__find_column(session, relation, command->name, &table, &no));
+    const struct type *type = table->columns[no].type;
+    if (modes[i].code != 'p' && type->storage == 'p') {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "column data type %s can only have storage PLAIN", type->sql_name);
+    }
+    return catalog_set_storage(cx, relation, no + 1, modes[i].code);
+}

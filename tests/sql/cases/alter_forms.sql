@@ -1,0 +1,35 @@
+-- ALTER of options, of constraints, and of relations that are no tables.
+CREATE TABLE t (id int, up int, s text, g smallint GENERATED ALWAYS AS IDENTITY) WITH (fillfactor = 50);
+CREATE UNIQUE INDEX t_id ON t (id);
+CREATE UNIQUE INDEX t_down ON t (s DESC);
+CREATE VIEW v AS SELECT id FROM t;
+ALTER TABLE t SET (autovacuum_enabled = false, fillfactor = 70), OWNER TO postgres, SET TABLESPACE pg_default;
+ALTER TABLE t RESET (autovacuum_enabled);
+ALTER TABLE t RESET (fillfactor = 1);
+ALTER TABLE t SET (fillfactor = 20, fillfactor = 30);
+ALTER INDEX t_down SET (fillfactor = 60);
+ALTER VIEW v SET (security_barrier);
+ALTER VIEW t SET (security_barrier);
+ALTER TABLE v ADD x int;
+ALTER TABLE t_id DROP COLUMN id;
+SELECT relname, reloptions FROM pg_class WHERE relname IN ('t', 'v', 't_down') ORDER BY 1;
+ALTER INDEX t_down RESET (fillfactor);
+ALTER TABLE t ALTER s SET STATISTICS 20000, ALTER s SET STORAGE external;
+ALTER TABLE t ALTER s SET STATISTICS -2;
+ALTER TABLE t ALTER id SET STORAGE main;
+ALTER TABLE t ADD UNIQUE USING INDEX t_down;
+ALTER TABLE t ADD UNIQUE USING INDEX absent;
+ALTER TABLE t ADD CONSTRAINT t_key PRIMARY KEY USING INDEX t_id;
+ALTER TABLE t ADD UNIQUE USING INDEX t_key;
+ALTER TABLE t ADD UNIQUE (up) INCLUDE (s), ADD CONSTRAINT up FOREIGN KEY (up) REFERENCES t;
+SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE conrelid = 't'::regclass ORDER BY 1;
+ALTER TABLE t ALTER CONSTRAINT up DEFERRABLE INITIALLY DEFERRED;
+ALTER TABLE t ALTER CONSTRAINT t_key DEFERRABLE;
+BEGIN;
+INSERT INTO t VALUES (1, 2);
+INSERT INTO t VALUES (2, 1);
+COMMIT;
+ALTER TABLE t ALTER g TYPE bigint;
+SELECT seqmax FROM pg_sequence WHERE seqrelid = 't_g_seq'::regclass;
+\d+ t
+DROP TABLE t CASCADE;
