@@ -14,6 +14,9 @@ close_params(struct binder *b)
     }
     for (struct param_use *use = b->open_params; use != NULL; use = use->next) {
         const struct type *type = b->params->types[use->expr->param_no - 1];
+        if (use->may_be_text && (type == TYPE_INVALID || type == TYPE_UNKNOWN)) {
+            type = b->params->types[use->expr->param_no - 1] = TYPE_TEXT;
+        }
         if (use->expr->type == TYPE_UNKNOWN && type != TYPE_INVALID) {
             use->expr->type = type; /* another use of it told */
         }

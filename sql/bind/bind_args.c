@@ -31,144 +31,139 @@ default_of(struct binder *b, const char *text, int position)
     return expr;
 }
 
-/* Puts each argument of the call in its parameter's place. */
 static enum status
-place_args(struct binder *b, const struct ast_expr *ast,
-           const struct func_parameters *parameters, struct ast_expr **places)
+check_names(struct binder *b, const struct ast_expr_list *args, bool *named_out)
 {
-    bool named = false;
-    for (unsigned i = 0; i < ast->args.count; i++) {
-        struct ast_expr *arg = ast->args.items[i];
-        unsigned no = i;
-        if (named && arg->kind != AST_NAMED) {
+    *named_out = false;
+    for (unsigned i = 0; i < args->count; i++) {
+        const struct ast_expr *arg = args->items[i];
+        if (*named_out && arg->kind != AST_NAMED) {
             return fail(b, arg->position, "positional argument cannot follow named argument");
         }
-        named = arg->kind == AST_NAMED;
-        if (named) {
-            no = parameters == NULL ? 0 : find_parameter(parameters, arg->text);
-            if (parameters == NULL || parameters->items[no].name == NULL) {
-                return bind__fail_at(
-                    b, ast->position,
-                    diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_FUNCTION,
-                              "function %s with such argument names does not exist",
-                              ast->op.name));
-            }
-            if (places[no] != NULL) {
+        *named_out = arg->kind == AST_NAMED;
+        for (unsigned k = 0; *named_out && k < MIN(i, FUNC_ARGS_MAX); k++) {
+            if (args->items[k]->kind == AST_NAMED &&
+                strcmp(args->items[k]->text, arg->text) == 0) {
                 return fail(b, arg->position,
                             arena_printf(b->arena, "argument name \"%s\" used more than once",
                                          arg->text));
             }
-            arg = arg->args.items[0];
         }
-        places[no] = arg;
     }
     return STATUS_OK;
 }
 
+/* Puts each argument in its parameter's place. False: the arguments do not fit. Last parameters without a value are left out, for a shorter function of the same name. */
+static bool
+place_args(struct binder *b, const struct ast_expr *ast,
+           const struct func_parameters *parameters, struct ast_expr_list *out)
+{
+    *out = (struct ast_expr_list){
+        .items = arena_array(b->arena, struct ast_expr *, FUNC_ARGS_DECLARED_MAX)};
+    for (unsigned i = 0; i < ast->args.count; i++) {
+        struct ast_expr *arg = ast->args.items[i];
+        unsigned no = arg->kind == AST_NAMED ? find_parameter(parameters, arg->text) : i;
+        if (parameters->items[no].name == NULL || out->items[no] != NULL) {
+            return false;
+        }
+        out->items[no] = arg->kind == AST_NAMED ? arg->args.items[0] : arg;
+    }
+    for (unsigned i = 0; parameters->items[i].name != NULL; i++) {
+        const char *text = parameters->items[i].default_text;
+        if (out->items[i] == NULL && text != NULL) {
+            out->items[i] = default_of(b, text, ast->position);
+        }
+        if (out->items[i] != NULL && out->count++ != i) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static enum status
+no_such_function(struct binder *b, struct scope *scope, const struct ast_expr *ast)
+{
+    const char *list = "";
+    for (unsigned i = 0; i < MIN(ast->args.count, FUNC_ARGS_MAX); i++) {
+        const struct ast_expr *arg = ast->args.items[i];
+        bool named = arg->kind == AST_NAMED;
+        struct expr *expr;
+        TRY(bind__expr(b, scope, named ? arg->args.items[0] : arg, &expr));
+        list = arena_printf(b->arena, "%s%s%s%s%s", list, i > 0 ? ", " : "",
+                            named ? arg->text : "", named ? " => " : "",
+                            bind__type_text(b, expr->type));
+    }
+    diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_FUNCTION,
+              "function %s(%s) does not exist", ast->op.name, list);
+    diag_hint(b->cx->diag, FUNC_MISSING_HINT);
+    return bind__fail_at(b, ast->position, STATUS_INVALID);
+}
+
 enum status
-bind__order_args(struct binder *b, const struct ast_expr *ast, const struct ast_expr **out)
+bind__order_args(struct binder *b, struct scope *scope, const struct ast_expr *ast,
+                 const struct ast_expr **out)
 {
     const struct func_parameters *parameters = func_parameters(ast->op.name);
-    unsigned count = 0, given = ast->args.count;
-    bool named = given > 0 && ast->args.items[given - 1]->kind == AST_NAMED;
+    struct ast_expr_list placed;
+    bool named;
     *out = ast;
-    while (parameters != NULL && parameters->items[count].name != NULL) {
-        count++;
-    }
-    if (!named && (parameters == NULL || given >= count)) {
-        return STATUS_OK;
-    }
-    struct ast_expr **places = arena_array(b->arena, struct ast_expr *, MAX(count, given) + 1);
-    TRY(place_args(b, ast, parameters, places));
-    for (unsigned i = 0; i < count; i++) {
-        const char *text = parameters->items[i].default_text;
-        if (places[i] == NULL && text == NULL) {
-            return STATUS_OK; /* there is no such function: its caller says so */
-        }
-        places[i] = places[i] != NULL ? places[i] : default_of(b, text, ast->position);
+    TRY(check_names(b, &ast->args, &named));
+    if (parameters == NULL || !place_args(b, ast, parameters, &placed)) {
+        return named ? no_such_function(b, scope, ast) : STATUS_OK;
     }
     struct ast_expr *whole = arena_new(b->arena, struct ast_expr);
     *whole = *ast;
-    whole->args = (struct ast_expr_list){count, places};
+    whole->args = placed;
     *out = whole;
     return STATUS_OK;
 }
 
 /* ---- f(a, VARIADIC array) ---- */
 
-/* An element of a constant array: its text, cast to its type. */
-static struct ast_expr *
-element_of(struct binder *b, const struct type *type, const struct value *value, int position)
+static const struct func *
+find_variadic(const char *name, unsigned arg_count)
 {
-    struct ast_expr *text = arena_new(b->arena, struct ast_expr);
-    struct ast_expr *cast = arena_new(b->arena, struct ast_expr);
-    struct buf shown = BUF_EMPTY;
-    text->kind = value->is_null ? AST_NULL : AST_STRING;
-    text->position = cast->position = position;
-    if (!value->is_null) {
-        value_to_text(type, value, &shown);
-        text->text = arena_strndup(b->arena, shown.data, shown.size);
-        buf_deinit(&shown);
+    unsigned count;
+    const struct func *funcs = func_table(&count);
+    for (unsigned i = 0; i < count; i++) {
+        if (funcs[i].variadic && funcs[i].oid != 0 && funcs[i].arg_count == arg_count &&
+            strcmp(funcs[i].name, name) == 0) {
+            return &funcs[i];
+        }
     }
-    cast->kind = AST_CAST;
-    cast->type.name = type->name;
-    cast->args.count = 1;
-    cast->args.items = arena_array(b->arena, struct ast_expr *, 1);
-    cast->args.items[0] = text;
-    return cast;
-}
-
-/* The elements of the last argument; NULL items: they are not known yet. */
-static enum status
-list_elements(struct binder *b, struct scope *scope, struct ast_expr *last,
-              struct ast_expr_list *out)
-{
-    struct expr *array = NULL;
-    *out = (struct ast_expr_list){0};
-    TRY(bind__expr(b, scope, last, &array));
-    if (array->type->category != 'A') {
-        return bind__fail_at(b, last->position,
-                             diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
-                                       "VARIADIC argument must be an array"));
-    }
-    if (last->kind == AST_ARRAY) {
-        *out = last->args;
-        return STATUS_OK;
-    }
-    if (array->kind != EXPR_CONST || array->constant.is_null) {
-        return STATUS_OK;
-    }
-    struct array elements = array_open(array->type, array->constant.bytes);
-    struct value value;
-    out->items = arena_array(b->arena, struct ast_expr *, elements.count + 1);
-    while (array_next(&elements, &value)) {
-        out->items[out->count++] = element_of(b, elements.element, &value, last->position);
-    }
-    return STATUS_OK;
+    return NULL;
 }
 
 enum status
-bind__spread_array(struct binder *b, struct scope *scope, const struct ast_expr *ast,
-                   const struct ast_expr **out)
+bind__variadic_call(struct binder *b, const struct ast_expr *ast, struct expr **args,
+                    struct expr **expr_out)
 {
-    struct ast_expr_list elements;
-    unsigned before = ast->args.count - 1;
-    TRY(list_elements(b, scope, ast->args.items[before], &elements));
-    if (elements.items == NULL) {
-        return bind__fail_at(b, ast->position,
-                             diag_fail(b->cx->diag, STATUS_UNSUPPORTED,
-                                       SQLSTATE_FEATURE_NOT_SUPPORTED,
-                                       "VARIADIC with an array that is not constant is not "
-                                       "supported"));
+    unsigned count = ast->args.count;
+    const struct func *func = find_variadic(ast->op.name, count);
+    struct expr *all[FUNC_ARGS_DECLARED_MAX + 1] = {
+        bind__new(b, EXPR_CONST, TYPE_OID, ast->position)};
+    *expr_out = NULL;
+    if (func == NULL) {
+        return STATUS_OK;
     }
-    struct ast_expr *spread = arena_new(b->arena, struct ast_expr);
-    *spread = *ast;
-    spread->op.variadic = false;
-    spread->args.count = before + elements.count;
-    spread->args.items = arena_array(b->arena, struct ast_expr *, spread->args.count + 1);
-    for (unsigned i = 0; i < spread->args.count; i++) {
-        spread->args.items[i] = i < before ? ast->args.items[i] : elements.items[i - before];
+    all[0]->constant.u32 = func->oid;
+    for (unsigned i = 0; i < count; i++) {
+        const struct type *type = func->args[i];
+        if (i + 1 == count) {
+            type = type == TYPE_ANY ? type_without_domain(args[i]->type) : type->array_type;
+        }
+        TRY(bind__try_coerce(b, args[i], type, -1, CAST_IMPLICIT, &all[i + 1]));
+        if (all[i + 1] == NULL) {
+            return STATUS_OK;
+        }
     }
-    *out = spread;
+    if (all[count]->type->category != 'A') {
+        return bind__fail_at(b, all[count]->position,
+                             diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
+                                       "VARIADIC argument must be an array"));
+    }
+    *expr_out = bind__syntax_call(
+        b, func->volatility == VOLATILITY_IMMUTABLE ? "variadic_call" : "variadic_call_stable",
+        func->result, count + 1, all);
     return STATUS_OK;
 }

@@ -29,22 +29,13 @@ collect(struct binder *b, const struct type *domain, struct domain_check *out)
     return STATUS_OK;
 }
 
-static int32_t
-typmod_of(const struct type *domain)
-{
-    while (domain->base->base != NULL) {
-        domain = domain->base;
-    }
-    return domain->base_typmod;
-}
-
 enum status
 bind__to_domain(struct binder *b, struct expr *expr, const struct type *type,
                 enum cast_context context, struct expr **expr_out)
 {
     const struct type *domain = type_named(type);
-    TRY(bind__try_coerce(b, expr, type_without_domain(type), typmod_of(domain), context,
-                         expr_out));
+    TRY(bind__try_coerce(b, expr, type_without_domain(type), type_base_typmod(domain, -1),
+                         context, expr_out));
     if (*expr_out == NULL) {
         return STATUS_OK;
     }
@@ -59,6 +50,84 @@ bind__to_domain(struct binder *b, struct expr *expr, const struct type *type,
     return STATUS_OK;
 }
 
+/* Checks all domains of a value that was only read as its type. */
+static enum status
+check_value(struct binder *b, struct expr **expr_io)
+{
+    const struct type *type = (*expr_io)->type, *plain = type_without_domain(type);
+    TRY(thread_check_stack(b->cx->diag));
+    if (arena_is_spent(b->arena)) {
+        return sql_out_of_memory(b->cx);
+    }
+    if (plain == type) {
+        return bind__check_fields(b, expr_io);
+    }
+    *expr_io =
+        bind__convert(b, *expr_io, plain, -1, (struct cast){.method = CAST_RELABEL}, false);
+    TRY(check_value(b, expr_io));
+    return bind__to_domain(b, *expr_io, type, CAST_ASSIGNMENT, expr_io);
+}
+
+static struct expr *
+is_null(struct binder *b, struct expr *value)
+{
+    struct expr *test = bind__new(b, EXPR_IS_NULL, TYPE_BOOL, 0);
+    test->arg_count = 1;
+    test->args = arena_new(b->arena, struct expr *);
+    test->args[0] = value;
+    return test;
+}
+
+/* CASE WHEN row IS NULL THEN true WHEN (row).a::domain IS NULL THEN true ELSE true END. The condition always holds; it is the cast inside that fails. */
+static enum status
+field_condition(struct binder *b, const struct type *type, unsigned no,
+                struct expr **condition_out)
+{
+    struct expr *row = bind__new(b, EXPR_COLUMN, type, 0), *yes = bind__bool(b, true);
+    struct expr *field = type_is_composite(type) ? bind__composite_field(b, row, no) : row;
+    TRY(check_value(b, &field));
+    struct expr *args[] = {is_null(b, row), yes, is_null(b, field), yes, yes};
+    struct expr *condition = *condition_out = bind__new(b, EXPR_CASE, TYPE_BOOL, 0);
+    condition->arg_count = ARRAY_SIZE(args);
+    condition->args = memcpy(arena_alloc(b->arena, sizeof(args)), args, sizeof(args));
+    return STATUS_OK;
+}
+
+enum status
+bind__check_fields(struct binder *b, struct expr **expr_io)
+{
+    static const struct constraint_def nameless = {.name = ""};
+    struct expr *expr = *expr_io;
+    const struct type *type = type_named(expr->type);
+    bool of_arrays = type != expr->type && type->base != NULL &&
+                     type_is_array(type); /* its elements are checked like one field */
+    unsigned count = of_arrays ? 1 : type->field_count;
+    if (!(of_arrays || type->has_domain_field) ||
+        (expr->kind == EXPR_CONST && expr->constant.is_null)) {
+        return STATUS_OK;
+    }
+    struct table_def *row = arena_new(b->arena, struct table_def);
+    row->column_count = 1;
+    row->columns = arena_new(b->arena, struct column_def);
+    row->columns[0] = (struct column_def){.name = "value", .type = type, .typmod = -1};
+    struct domain_check *check = arena_new(b->arena, struct domain_check);
+    *check = (struct domain_check){
+        .domain = type, .row = row, .checks = arena_array(b->arena, struct row_check, count)};
+    for (unsigned i = 0; i < count; i++) {
+        if (of_arrays || type_contains_domain(type->fields[i].type)) {
+            struct row_check *one = &check->checks[check->check_count++];
+            one->constraint = &nameless;
+            TRY(field_condition(b, type, i, &one->condition));
+        }
+    }
+    if (expr->kind != EXPR_SET_CALL) {
+        *expr_io =
+            bind__convert(b, expr, expr->type, -1, (struct cast){.method = CAST_DOMAIN}, false);
+    }
+    (*expr_io)->op.domain = check;
+    return STATUS_OK;
+}
+
 enum status
 stored_bind_domains(struct sql_context *cx, const struct table_def *table, const bool *given,
                     struct row_check *checks, unsigned *count_io)
@@ -66,15 +135,13 @@ stored_bind_domains(struct sql_context *cx, const struct table_def *table, const
     struct binder b = {.cx = cx, .arena = cx->arena, .no_positions = true};
     for (unsigned i = 0; i < table->column_count; i++) {
         const struct column_def *column = &table->columns[i];
-        if (!given[i] || column->dropped || type_without_domain(column->type) == column->type) {
+        if (!given[i] || column->dropped || !type_contains_domain(column->type)) {
             continue;
         }
-        struct expr *value = bind__new(&b, EXPR_COLUMN, type_without_domain(column->type), 0);
+        struct expr *value = bind__new(&b, EXPR_COLUMN, column->type, 0);
         value->column.column_no = i;
-        struct row_check *check = &checks[*count_io];
-        *check = (struct row_check){.column_no = i};
-        TRY(bind__to_domain(&b, value, column->type, CAST_ASSIGNMENT, &check->condition));
-        *count_io += check->condition->op.cast.method == CAST_DOMAIN;
+        TRY(check_value(&b, &value));
+        checks[(*count_io)++] = (struct row_check){.column_no = i, .condition = value};
     }
     return STATUS_OK;
 }

@@ -84,6 +84,7 @@ bind_param(struct binder *b, const struct ast_expr *ast, struct expr **expr_out)
     *expr_out = expr;
     if (type_without_domain(type) != type) { /* its text was read as the base type's */
         expr->type = type_without_domain(type);
+        TRY(bind__check_fields(b, &expr));
         return bind__to_domain(b, expr, type, CAST_EXPLICIT, expr_out);
     }
     if (expr->type == TYPE_UNKNOWN) {
@@ -91,7 +92,7 @@ bind_param(struct binder *b, const struct ast_expr *ast, struct expr **expr_out)
         *use = (struct param_use){.expr = expr, .next = b->open_params};
         b->open_params = use;
     }
-    return STATUS_OK;
+    return bind__check_fields(b, expr_out);
 }
 
 static enum status
@@ -386,21 +387,6 @@ bind_logic(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     return STATUS_OK;
 }
 
-/* Of a row all fields are asked: one that is partly NULL neither IS NULL nor IS NOT NULL. */
-static enum status
-bind_null_row(struct binder *b, enum expr_kind kind, const struct expr *row, int position,
-              struct expr **expr_out)
-{
-    if (row->kind != EXPR_FUNC || row->arg_count < 2) {
-        return unsupported(b, "IS NULL of such a row is", position);
-    }
-    *expr_out = new_logic(b, kind, row->args[1], NULL);
-    for (unsigned i = 2; i < row->arg_count; i++) {
-        *expr_out = new_logic(b, EXPR_AND, *expr_out, new_logic(b, kind, row->args[i], NULL));
-    }
-    return STATUS_OK;
-}
-
 static enum status
 bind_null_test(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                struct expr **expr_out)
@@ -408,8 +394,10 @@ bind_null_test(struct binder *b, struct scope *scope, const struct ast_expr *ast
     enum expr_kind kind = ast->kind == AST_IS_NULL ? EXPR_IS_NULL : EXPR_IS_NOT_NULL;
     struct expr *arg = NULL;
     TRY(bind__expr(b, scope, ast->args.items[0], &arg));
-    if (arg->type == TYPE_RECORD) {
-        return bind_null_row(b, kind, arg, ast->position, expr_out);
+    if (type_is_row(arg->type)) {
+        struct expr *args[] = {arg, bind__bool(b, kind == EXPR_IS_NULL)};
+        *expr_out = bind__syntax_call(b, "record_null_test", TYPE_BOOL, 2, args);
+        return STATUS_OK;
     }
     if (arg->kind == EXPR_CONST) { /* a parameter stays open: another use may give its type */
         TRY(bind__resolve_unknown(b, &arg));
@@ -762,7 +750,8 @@ bind_elements(struct binder *b, struct scope *scope, const struct ast_expr *ast,
         const struct ast_expr *item = ast->args.items[i];
         TRY(item->kind == AST_ARRAY ? bind__array(b, scope, item, element, &expr->args[i])
                                     : bind__expr(b, scope, item, &expr->args[i]));
-        *nested_out |= item->kind == AST_ARRAY || type_is_array(expr->args[i]->type);
+        *nested_out |=
+            item->kind == AST_ARRAY || type_named(expr->args[i]->type) != expr->args[i]->type;
     }
     return STATUS_OK;
 }

@@ -140,6 +140,10 @@ bind__table(struct binder *b, const struct ast_relation *relation,
         }
         return bind__fail_at(b, relation->position, status);
     }
+    if ((*table_out)->kind == RELATION_COMPOSITE) {
+        return bind__fail_at(b, relation->position,
+                             relation_refuse_composite(*table_out, b->cx->diag));
+    }
     if ((*table_out)->kind == RELATION_INDEX) {
         status = diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                            "cannot open relation \"%s\"", relation->name);

@@ -74,8 +74,16 @@ static enum status
 try_cast_call(struct binder *b, const struct ast_expr *ast, struct expr *arg,
               struct expr **expr_out)
 {
-    const struct type *info = type_by_name(ast->op.name);
-    if (info == NULL || strcmp(info->name, ast->op.name) != 0) {
+    const struct type *info = NULL;
+    for (unsigned i = 0; i < arg->type->field_count; i++) { /* name(row) is (row).name */
+        if (strcmp(arg->type->fields[i].name, ast->op.name) == 0) {
+            *expr_out = bind__composite_field(b, arg, i);
+            return STATUS_OK;
+        }
+    }
+    TRY(catalog_find_type(b->cx, NULL, ast->op.name, &info));
+    if (info == NULL || type_is_row(info) || type_is_row(arg->type) ||
+        strcmp(info->name, ast->op.name) != 0) {
         return STATUS_OK;
     }
     return bind__try_coerce(b, arg, info, -1, CAST_EXPLICIT, expr_out);
@@ -171,11 +179,11 @@ enum status
 bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                struct expr **expr_out)
 {
-    TRY(check_schema(b, ast));
-    TRY(bind__order_args(b, ast, &ast));
-    if (ast->op.variadic) {
-        TRY(bind__spread_array(b, scope, ast, &ast));
+    if (b->no_positions && ast->op.schema != NULL && strcmp(ast->op.schema, "$") == 0) {
+        return bind__stored_row(b, scope, ast, expr_out);
     }
+    TRY(check_schema(b, ast));
+    TRY(bind__order_args(b, scope, ast, &ast));
     if (ast->op.over != NULL) {
         return bind__window_call(b, scope, ast, expr_out);
     }
@@ -186,7 +194,12 @@ bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast
     TRY(bind__args(b, scope, ast, args));
     struct func_match match;
     struct expr *cast = NULL;
-    TRY(bind__resolve_call(b, ast, args, ast->args.count, &match, &cast));
+    if (ast->op.variadic) {
+        TRY(bind__variadic_call(b, ast, args, &cast));
+    }
+    if (cast == NULL) {
+        TRY(bind__resolve_call(b, ast, args, ast->args.count, &match, &cast));
+    }
     if (cast != NULL) {
         TRY(refuse_aggregate_syntax(b, ast));
         *expr_out = cast;
@@ -194,10 +207,12 @@ bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast
     }
     TRY(refuse_aggregate_syntax(b, ast));
     if (match.kind == FUNC_KIND_SET) {
-        return bind__set_call(b, scope, ast, &match, args, expr_out);
+        TRY(bind__set_call(b, scope, ast, &match, args, expr_out));
+    } else {
+        *expr_out = new_call(b, ast, &match, args);
     }
-    *expr_out = new_call(b, ast, &match, args);
-    return STATUS_OK;
+    bool reads_fields = strstr(ast->op.name, "_populate_record") != NULL;
+    return reads_fields ? bind__check_fields(b, expr_out) : STATUS_OK;
 }
 
 /* ---- CURRENT_TIMESTAMP and its like ---- */

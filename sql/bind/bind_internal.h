@@ -60,7 +60,7 @@ struct visible_table {
     const char *alias;
     const char *schema; /* of a table without an alias; else NULL */
     unsigned column_count;
-    struct visible_column *columns;
+    const struct visible_column *columns;
 };
 
 /* What FROM makes visible. `columns` is what an unqualified name and `*` see: a column merged
@@ -111,6 +111,7 @@ struct scope {
 struct param_use { /* a $n whose type was not known when it was met */
     struct expr *expr;
     struct param_use *next;
+    bool may_be_text; /* if nothing else gives it a type */
 };
 
 struct bound_table {
@@ -149,6 +150,10 @@ struct expr *bind__new(struct binder *b, enum expr_kind kind, const struct type 
 int bind__leftmost(int position, unsigned count, struct expr *const *args);
 struct expr *bind__null(struct binder *b, const struct type *type);
 struct expr *bind__bool(struct binder *b, bool value);
+struct expr *bind__int(struct binder *b, unsigned value);
+/* A call of func_behind_syntax(name). The list of arguments, one at least, is copied. */
+struct expr *bind__syntax_call(struct binder *b, const char *name, const struct type *result,
+                               unsigned count, struct expr *const *args);
 /* To `type`, if `context` allows; NULL in *expr_out when there is no such conversion. */
 MUST_CHECK enum status bind__try_coerce(struct binder *b, struct expr *expr,
                                         const struct type *type, int32_t typmod,
@@ -183,6 +188,8 @@ struct expr *bind__convert(struct binder *b, struct expr *arg, const struct type
 MUST_CHECK enum status bind__to_domain(struct binder *b, struct expr *expr,
                                        const struct type *type, enum cast_context context,
                                        struct expr **expr_out);
+/* A composite value, or an array of them, came from outside: adds the checks of the domains among its fields. Other values stay as they are. */
+MUST_CHECK enum status bind__check_fields(struct binder *b, struct expr **expr_io);
 /* Types of users in stored texts, and their values: EXPR_TEXT_STORED (show.h). */
 bool bind__is_stored_type(const struct binder *b, const struct ast_type_name *name);
 MUST_CHECK enum status bind__stored_value(struct binder *b, const struct ast_expr *ast,
@@ -196,6 +203,7 @@ MUST_CHECK enum status bind__star(struct binder *b, struct scope *scope,
                                   const struct ast_expr *ast,
                                   const struct visible_column **columns_out,
                                   unsigned *count_out, unsigned *level_out);
+const struct query *bind__query_at(const struct scope *scope, unsigned level);
 /* With levels of level-0 columns raised. */
 struct expr *bind__copy(struct binder *b, const struct expr *expr, unsigned level);
 const struct visible_column *bind__find_visible(const struct name_space *names,
@@ -232,12 +240,12 @@ MUST_CHECK enum status bind__resolve_call(struct binder *b, const struct ast_exp
 MUST_CHECK enum status bind__args(struct binder *b, struct scope *scope,
                                   const struct ast_expr *ast, struct expr **args);
 /* bind_args.c: the call with its arguments in order, and those that were left out. */
-MUST_CHECK enum status bind__order_args(struct binder *b, const struct ast_expr *ast,
+MUST_CHECK enum status bind__order_args(struct binder *b, struct scope *scope,
+                                        const struct ast_expr *ast,
                                         const struct ast_expr **out);
-/* The call with the elements of its last argument, an array, as arguments. */
-MUST_CHECK enum status bind__spread_array(struct binder *b, struct scope *scope,
-                                          const struct ast_expr *ast,
-                                          const struct ast_expr **out);
+/* f(a, VARIADIC array). *expr_out NULL: no variadic function fits, so it is a plain call. */
+MUST_CHECK enum status bind__variadic_call(struct binder *b, const struct ast_expr *ast,
+                                           struct expr **args, struct expr **expr_out);
 /* bind_aggregate.c: `ast` calls by a name that aggregates have. */
 MUST_CHECK enum status bind__aggregate(struct binder *b, struct scope *scope,
                                        const struct ast_expr *ast, struct expr **expr_out);
@@ -276,6 +284,21 @@ MUST_CHECK enum status bind__refuse_set_calls(struct binder *b, const struct sco
 /* ---- bind_part.c: a[1] ---- */
 MUST_CHECK enum status bind__part(struct binder *b, struct scope *scope,
                                   const struct ast_expr *ast, struct expr **expr_out);
+/* The part of `whole` that the subscripts of `ast` name; with a `value`, `whole` with that part replaced. */
+MUST_CHECK enum status bind__subscripts(struct binder *b, struct scope *scope,
+                                        const struct ast_expr *ast, struct expr *whole,
+                                        struct expr *value, struct expr **expr_out);
+MUST_CHECK enum status bind__check_subscripts(struct binder *b, const struct type *type,
+                                              const struct ast_expr *ast);
+
+/* ---- bind_place.c: parts of columns as targets ---- */
+
+/* INSERT INTO t (a[1], c.f): lets the query insert into a table with a column for each part. */
+MUST_CHECK enum status bind__split_insert(struct binder *b, const struct ast_insert *ast,
+                                          struct query *insert);
+/* When the source is bound: puts the parts together to columns of the real table. */
+MUST_CHECK enum status bind__join_insert(struct binder *b, struct scope *scope,
+                                         const struct ast_insert *ast);
 /* SET a[1] = ..: what the column becomes; `whole` is what it is. */
 MUST_CHECK enum status bind__set_part(struct binder *b, struct scope *scope,
                                       const struct ast_target *ast,
@@ -287,6 +310,16 @@ MUST_CHECK enum status bind__set_part(struct binder *b, struct scope *scope,
 MUST_CHECK enum status bind__make_row(struct binder *b, bool or_null, const char *const *names,
                                       unsigned count, struct expr **fields, int position,
                                       struct expr **expr_out);
+/* Field `no`, from 0, of a composite value. */
+struct expr *bind__composite_field(struct binder *b, struct expr *row, unsigned no);
+/* As bind__try_coerce(), of ROW(..) or a whole row to a composite type. */
+MUST_CHECK enum status bind__row_to_composite(struct binder *b, const struct expr *row,
+                                              const struct type *type,
+                                              enum cast_context context,
+                                              struct expr **expr_out);
+/* A row as show_row.c writes it into a stored text. */
+MUST_CHECK enum status bind__stored_row(struct binder *b, struct scope *scope,
+                                        const struct ast_expr *ast, struct expr **expr_out);
 /* (row).name */
 MUST_CHECK enum status bind__field(struct binder *b, struct scope *scope,
                                    const struct ast_expr *ast, struct expr **expr_out);

@@ -91,7 +91,8 @@ list_insert_columns(struct binder *b, const struct ast_insert *ast, struct query
         unsigned column_no;
         TRY(find_changed_column(b, table, name->name, name->position, &column_no));
         for (unsigned j = 0; j < i; j++) {
-            if (query->insert_columns[j] == column_no) {
+            if (query->insert_columns[j] == column_no &&
+                (name->place == NULL || ast->columns.items[j].place == NULL)) {
                 return bind__fail_at(
                     b, name->position,
                     diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_COLUMN,
@@ -329,6 +330,7 @@ bind__insert(struct binder *b, struct scope *parent, const struct ast_insert *as
     TRY(bind__push_with(b, &scope, &ast->with));
     TRY(open_changed_table(b, query, &ast->table));
     TRY(list_insert_columns(b, ast, query));
+    TRY(bind__split_insert(b, ast, query));
     if (ast->source == NULL) {
         query->insert_column_count = 0;
     } else if (is_plain_values(ast->source)) {
@@ -337,6 +339,7 @@ bind__insert(struct binder *b, struct scope *parent, const struct ast_insert *as
         TRY(bind_insert_select(b, &scope, ast, query));
     }
     TRY(check_identity(b, ast, query));
+    TRY(bind__join_insert(b, &scope, ast));
     TRY(bind_other_defaults(b, query));
     TRY(stored_bind_checks(b->cx, query->table, &query->checks, &query->check_count));
     const struct name_space *names = bind__range_names(

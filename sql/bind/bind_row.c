@@ -2,18 +2,16 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/types/array.h"
+#include <stdlib.h>
 
 /* A call of row_make() or row_of_join(): the names of the fields, then the fields. */
 enum status
 bind__make_row(struct binder *b, bool or_null, const char *const *names, unsigned count,
                struct expr **fields, int position, struct expr **expr_out)
 {
-    const struct type *types[2] = {TYPE_TEXT_ARRAY, TYPE_TEXT};
-    struct func_match match = {0};
-    TRY(func_resolve(or_null ? "row_of_join" : "row_make", types, 2, &match, b->cx->diag));
     struct expr *expr = bind__new(b, EXPR_FUNC, TYPE_RECORD, position);
     struct array_builder builder;
-    expr->op.func = match.func;
+    expr->op.func = func_behind_syntax(or_null ? "row_of_join" : "row_make");
     expr->arg_count = count + 1;
     expr->args = arena_array(b->arena, struct expr *, expr->arg_count);
     expr->args[0] = bind__new(b, EXPR_CONST, TYPE_TEXT_ARRAY, 0);
@@ -47,6 +45,19 @@ add_field(struct binder *b, struct fields *fields, struct expr *expr)
     fields->items[fields->count++] = expr;
 }
 
+/* A cast of the row may still give the parameter a type. */
+static void
+note_field_param(struct binder *b, const struct expr *param)
+{
+    struct param_use *use = param->type == TYPE_UNKNOWN ? b->open_params : NULL;
+    while (use != NULL && use->expr != param) {
+        use = use->next;
+    }
+    if (use != NULL) {
+        use->may_be_text = true;
+    }
+}
+
 enum status
 bind__row(struct binder *b, struct scope *scope, const struct ast_expr *ast,
           struct expr **expr_out)
@@ -55,9 +66,16 @@ bind__row(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     for (unsigned i = 0; i < ast->args.count; i++) {
         const struct ast_expr *item = ast->args.items[i];
         struct expr *expr = NULL;
+        if (item->kind == AST_FIELD && item->op.star) {
+            struct row_fields inner;
+            TRY(bind__fields(b, scope, item, &inner));
+            for (unsigned c = 0; c < inner.count; c++) {
+                add_field(b, &fields, inner.exprs[c]);
+            }
+            continue;
+        }
         if (item->kind != AST_COLUMN || !item->column.star) {
             TRY(bind__expr(b, scope, item, &expr));
-            TRY(bind__resolve_unknown(b, &expr));
             add_field(b, &fields, expr);
             continue;
         }
@@ -72,7 +90,62 @@ bind__row(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     for (unsigned i = 0; i < fields.count; i++) {
         names[i] = arena_printf(b->arena, "f%u", i + 1);
     }
-    return bind__make_row(b, false, names, fields.count, fields.items, ast->position, expr_out);
+    TRY(bind__make_row(b, false, names, fields.count, fields.items, ast->position, expr_out));
+    (*expr_out)->op.untyped = fields.items;
+    for (unsigned i = 0; i < fields.count; i++) {
+        if (fields.items[i]->kind == EXPR_PARAM) {
+            note_field_param(b, fields.items[i]);
+        } else {
+            TRY(bind__resolve_unknown(b, &(*expr_out)->args[i + 1]));
+        }
+    }
+    return STATUS_OK;
+}
+
+/* The fields have the types that `type` declares. */
+static enum status
+make_composite(struct binder *b, const struct type *type, bool or_null, struct expr **fields,
+               int position, struct expr **expr_out)
+{
+    const char **names = arena_array(b->arena, const char *, type->field_count + 1);
+    for (unsigned i = 0; i < type->field_count; i++) {
+        names[i] = type->fields[i].name;
+    }
+    TRY(bind__make_row(b, or_null, names, type->field_count, fields, position, expr_out));
+    (*expr_out)->type = type;
+    return STATUS_OK;
+}
+
+enum status
+bind__row_to_composite(struct binder *b, const struct expr *row, const struct type *type,
+                       enum cast_context context, struct expr **expr_out)
+{
+    unsigned count = row->arg_count - 1;
+    int position = row->position;
+    struct expr *const *given = row->op.untyped != NULL ? row->op.untyped : row->args + 1;
+    struct expr **fields = arena_array(b->arena, struct expr *, count + 1);
+    const char *fault = count < type->field_count   ? "Input has too few columns."
+                        : count > type->field_count ? "Input has too many columns."
+                                                    : NULL;
+    TRY(thread_check_stack(b->cx->diag));
+    for (unsigned i = 0; fault == NULL && i < count; i++) {
+        const struct type_field *field = &type->fields[i];
+        TRY(bind__try_coerce(b, given[i], field->type, field->typmod, context, &fields[i]));
+        if (fields[i] == NULL) {
+            position = given[i]->position;
+            fault = arena_printf(b->arena, "Cannot cast type %s to %s in column %u.",
+                                 bind__type_text(b, given[i]->type),
+                                 bind__type_text(b, field->type), i + 1);
+        }
+    }
+    if (fault == NULL) {
+        return make_composite(b, type, expr_calls(row, "row_of_join"), fields, position,
+                              expr_out);
+    }
+    diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_CANNOT_COERCE,
+              "cannot cast type record to %s", bind__type_text(b, type));
+    diag_detail(b->cx->diag, "%s", fault);
+    return bind__fail_at(b, context == CAST_EXPLICIT ? 0 : position, STATUS_INVALID);
 }
 
 /* Is the range on the side of an outer join that may have no row? */
@@ -87,170 +160,101 @@ may_lack(const struct from_item *item, unsigned range_no, bool lacks)
                               lacks || item->join == JOIN_LEFT || item->join == JOIN_FULL);
 }
 
+/* The row of `table`, which is visible `level` queries further out. */
+static enum status
+row_of_table(struct binder *b, const struct scope *scope, const struct visible_table *table,
+             unsigned level, int position, struct expr **expr_out)
+{
+    const struct query *query = bind__query_at(scope, level);
+    unsigned count = table->column_count;
+    const struct expr *first = count > 0 ? table->columns[0].expr : NULL;
+    const struct range *range = NULL;
+    const struct type *type = NULL;
+    bool lacks = false;
+    if (query != NULL && first != NULL && first->kind == EXPR_COLUMN) {
+        range = &query->ranges[first->column.range_no];
+        range = range->alias != NULL && strcmp(range->alias, table->alias) == 0
+                    ? range
+                    : NULL; /* else a join */
+        for (unsigned i = 0; i < query->from_count; i++) {
+            lacks |= may_lack(query->from[i], first->column.range_no, false);
+        }
+    }
+    if (range != NULL && range->table != NULL && relation_has_row_type(range->table->id)) {
+        TRY(catalog_type_by_oid(b->cx, range->table->id.v, &type));
+    } else if (range != NULL && range->call_count == 1 &&
+               type_oid(range->call_rows[0]) != TYPE_RECORD->oid) {
+        type = range->call_rows[0];
+    }
+    const char **names = arena_array(b->arena, const char *, count + 1);
+    struct expr **fields = arena_array(b->arena, struct expr *, count + 1);
+    bool is_typed = type != NULL && type->field_count == count;
+    for (unsigned i = 0; i < count; i++) {
+        names[i] = table->columns[i].name;
+        fields[i] = bind__copy(b, table->columns[i].expr, level);
+        is_typed = is_typed && fields[i]->type == type->fields[i].type;
+    }
+    TRY(is_typed ? make_composite(b, type, lacks, fields, position, expr_out)
+                 : bind__make_row(b, lacks, names, count, fields, position, expr_out));
+    (*expr_out)->op.is_whole_row = range != NULL;
+    return STATUS_OK;
+}
+
 enum status
 bind__whole_row(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                 struct expr **expr_out)
 {
     const struct visible_column *columns;
-    unsigned count, level;
+    unsigned count, level, name_count = ast->column.name_count;
     TRY(bind__star(b, scope, ast, &columns, &count, &level));
-    const struct scope *at = scope;
-    for (unsigned i = 0; i < level; i++) {
-        at = at->parent;
-    }
-    const struct expr *first = count > 0 ? columns[0].expr : NULL;
-    bool lacks = false;
-    if (at->query != NULL && first != NULL && first->kind == EXPR_COLUMN) {
-        for (unsigned i = 0; i < at->query->from_count; i++) {
-            lacks |= may_lack(at->query->from[i], first->column.range_no, false);
-        }
-    }
-    const char **names = arena_array(b->arena, const char *, count + 1);
-    struct expr **fields = arena_array(b->arena, struct expr *, count + 1);
-    for (unsigned i = 0; i < count; i++) {
-        names[i] = columns[i].name;
-        fields[i] = bind__copy(b, columns[i].expr, level);
-    }
-    return bind__make_row(b, lacks, names, count, fields, ast->position, expr_out);
+    const struct visible_table table = {
+        .alias = name_count > 0 ? ast->column.names[name_count - 1] : "",
+        .column_count = count,
+        .columns = columns};
+    return row_of_table(b, scope, &table, level, ast->position, expr_out);
 }
 
-/* ---- fields of a row ---- */
-
-static bool
-makes_row(const struct expr *expr)
-{
-    return expr->kind == EXPR_FUNC && expr->type == TYPE_RECORD && expr->arg_count > 0 &&
-           expr->args[0]->kind == EXPR_CONST && expr->args[0]->type == TYPE_TEXT_ARRAY;
-}
-
-static const struct expr *
-target_of(const struct query *query, unsigned column_no)
-{
-    while (query->set_operation != SET_NONE) {
-        query = query->left;
-    }
-    for (unsigned i = 0; i < query->target_count; i++) {
-        if (!query->targets[i].junk && column_no-- == 0) {
-            return query->targets[i].expr;
-        }
-    }
-    return NULL;
-}
-
-/* The call that made the row which `expr` is: a column may bring it out of a sub-query. NULL:
- * it is not known which fields there are. */
-static const struct expr *
-maker_of(const struct scope *scope, const struct expr *expr)
-{
-    const struct query *query = scope != NULL ? scope->query : NULL;
-    for (unsigned i = 0; expr->kind == EXPR_COLUMN && i < expr->column.level; i++) {
-        scope = scope->parent;
-        query = scope->query;
-    }
-    while (expr != NULL && expr->kind == EXPR_COLUMN) {
-        const struct range *range = &query->ranges[expr->column.range_no];
-        query = range->kind == RANGE_SUBQUERY ? range->subquery
-                : range->kind == RANGE_WITH   ? range->with->query
-                                              : NULL;
-        expr = query == NULL ? NULL : target_of(query, expr->column.column_no);
-        if (expr != NULL && expr->kind == EXPR_COLUMN && expr->column.level > 0) {
-            return NULL;
-        }
-    }
-    return expr != NULL && makes_row(expr) ? expr : NULL;
-}
-
+/* Fields that were added since the text was written are NULL, and dropped ones are left out. */
 static enum status
-bind_fields_of(struct binder *b, struct scope *scope, const struct ast_expr *ast,
-               struct expr **row_out, const struct expr **maker_out)
+restore_composite(struct binder *b, const struct type *type, bool or_null,
+                  const struct row_fields *given, struct expr **expr_out)
 {
-    TRY(bind__expr(b, scope, ast->args.items[0], row_out));
-    *maker_out = maker_of(scope, *row_out);
-    if (*maker_out != NULL) {
-        return STATUS_OK;
+    struct expr **fields = arena_array(b->arena, struct expr *, type->field_count + 1);
+    for (unsigned i = 0, at = 0; i < type->field_count; i++) {
+        const struct type_field *field = &type->fields[i];
+        while (at < given->count &&
+               strtoul(given->names[at], NULL, 10) != field->attribute_no) {
+            at++;
+        }
+        TRY(bind__coerce(b, at < given->count ? given->exprs[at] : bind__null(b, field->type),
+                         field->type, field->typmod, CAST_ASSIGNMENT, 0, &fields[i]));
     }
-    const char *name = ast->op.star ? "*" : ast->op.name;
-    enum status status;
-    if ((*row_out)->type == TYPE_RECORD) {
-        status = diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_COLUMN,
-                           "could not identify column \"%s\" in record data type", name);
-    } else {
-        status = diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
-                           "column notation .%s applied to type %s, which is not a composite "
-                           "type",
-                           name, bind__type_text(b, (*row_out)->type));
-    }
-    return bind__fail_at(b, ast->position, status);
-}
-
-/* Field `no` of a row. Where the row is made at once, nobody needs it. */
-static enum status
-field_of(struct binder *b, struct expr *row, const struct expr *maker, unsigned no,
-         struct expr **expr_out)
-{
-    if (row == maker) {
-        *expr_out = row->args[no + 1];
-        return STATUS_OK;
-    }
-    const struct type *const types[] = {TYPE_RECORD, TYPE_INT4};
-    struct func_match match = {0};
-    TRY(func_resolve("record_field", types, 2, &match, b->cx->diag));
-    struct expr *field = bind__new(b, EXPR_FUNC, maker->args[no + 1]->type, row->position);
-    field->typmod = maker->args[no + 1]->typmod;
-    field->op.func = match.func;
-    field->arg_count = 2;
-    field->args = arena_array(b->arena, struct expr *, 2);
-    field->args[0] = row;
-    field->args[1] = bind__new(b, EXPR_CONST, TYPE_INT4, 0);
-    field->args[1]->constant.i32 = (int32_t)no;
-    *expr_out = field;
-    return STATUS_OK;
+    return make_composite(b, type, or_null, fields, 0, expr_out);
 }
 
 enum status
-bind__fields(struct binder *b, struct scope *scope, const struct ast_expr *ast,
-             struct row_fields *fields_out)
+bind__stored_row(struct binder *b, struct scope *scope, const struct ast_expr *ast,
+                 struct expr **expr_out)
 {
-    struct expr *row;
-    const struct expr *maker;
-    TRY(bind_fields_of(b, scope, ast, &row, &maker));
-    struct array names = array_open(TYPE_TEXT_ARRAY, maker->args[0]->constant.bytes);
-    struct value name;
-    *fields_out = (struct row_fields){
-        .count = maker->arg_count - 1,
-        .names = arena_array(b->arena, const char *, maker->arg_count),
-        .exprs = arena_array(b->arena, struct expr *, maker->arg_count),
-    };
-    for (unsigned i = 0; i < fields_out->count && array_next(&names, &name); i++) {
-        fields_out->names[i] =
-            arena_printf(b->arena, "%.*s", (int)name.bytes.size, (const char *)name.bytes.data);
-        TRY(field_of(b, row, maker, i, &fields_out->exprs[i]));
+    struct expr *first;
+    TRY(bind__expr(b, scope, ast->args.items[0], &first));
+    if (first->kind == EXPR_COLUMN) {
+        unsigned level = first->column.level;
+        return row_of_table(
+            b, scope,
+            bind__range_names(b, bind__query_at(scope, level), first->column.range_no, NULL)
+                ->tables,
+            level, 0, expr_out);
     }
-    return STATUS_OK;
-}
-
-enum status
-bind__field(struct binder *b, struct scope *scope, const struct ast_expr *ast,
-            struct expr **expr_out)
-{
-    struct expr *row;
-    const struct expr *maker;
-    TRY(bind_fields_of(b, scope, ast, &row, &maker));
-    if (ast->op.star) {
-        return bind__fail_at(b, ast->position,
-                             diag_fail(b->cx->diag, STATUS_INVALID,
-                                       SQLSTATE_FEATURE_NOT_SUPPORTED,
-                                       "row expansion via \"*\" is not supported here"));
+    struct row_fields given = {ast->args.count - 1,
+                               arena_array(b->arena, const char *, ast->args.count),
+                               arena_array(b->arena, struct expr *, ast->args.count)};
+    for (unsigned i = 0; i < given.count; i++) {
+        given.names[i] = ast->args.items[i + 1]->text;
+        TRY(bind__expr(b, scope, ast->args.items[i + 1]->args.items[0], &given.exprs[i]));
     }
-    struct array names = array_open(TYPE_TEXT_ARRAY, maker->args[0]->constant.bytes);
-    struct value name;
-    for (unsigned i = 0; array_next(&names, &name); i++) {
-        if (slice_equal(name.bytes, slice_from_text(ast->op.name))) {
-            return field_of(b, row, maker, i, expr_out);
-        }
-    }
-    return bind__fail_at(b, ast->position,
-                         diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_COLUMN,
-                                   "could not identify column \"%s\" in record data type",
-                                   ast->op.name));
+    bool or_null = strcmp(ast->op.name, "row_of_join") == 0;
+    return type_is_composite(first->type)
+               ? restore_composite(b, first->type, or_null, &given, expr_out)
+               : bind__make_row(b, or_null, given.names, given.count, given.exprs, 0, expr_out);
 }

@@ -240,8 +240,8 @@ bind_tableoid(struct binder *b, const struct query *query, const struct visible_
                                    "supported"));
 }
 
-static const struct query *
-query_at(const struct scope *scope, unsigned level)
+const struct query *
+bind__query_at(const struct scope *scope, unsigned level)
 {
     for (; level > 0; level--) {
         scope = scope->parent;
@@ -270,7 +270,7 @@ qualified_column(struct binder *b, struct scope *scope, const struct ast_expr *a
         }
     }
     if (found == NULL && strcmp(name, "tableoid") == 0) {
-        const struct query *query = query_at(scope, level);
+        const struct query *query = bind__query_at(scope, level);
         return bind_tableoid(b, query, table, level, ast->position, expr_out);
     }
     if (found == NULL) {
@@ -295,7 +295,8 @@ column_of_function(const struct scope *scope, const char *name, unsigned *level_
         }
         const struct expr *expr = table->column_count == 1 ? table->columns[0].expr : NULL;
         bool is_function = expr != NULL && expr->kind == EXPR_COLUMN && at->query != NULL &&
-                           at->query->ranges[expr->column.range_no].kind == RANGE_FUNCTION;
+                           at->query->ranges[expr->column.range_no].kind == RANGE_FUNCTION &&
+                           at->query->ranges[expr->column.range_no].call_rows[0] == NULL;
         return is_function ? &table->columns[0] : NULL;
     }
     return NULL;

@@ -4,6 +4,7 @@
  *   ROWS FROM (f(x), g(y))          their rows side by side, as many as the longer one has
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include <stdlib.h>
 
 /* ---- calls ---- */
 
@@ -111,20 +112,30 @@ check_top_level(struct binder *b, const struct expr *call)
                                    "set-returning functions must appear at top level of FROM"));
 }
 
+struct from_calls {
+    unsigned count;
+    struct ast_expr **items;
+    struct ast_field_list *definitions;
+};
+
 /* unnest(a, b) stands for unnest(a), unnest(b). */
-static struct ast_expr_list
-split_unnest(struct binder *b, const struct ast_expr_list *calls)
+static struct from_calls
+split_unnest(struct binder *b, const struct ast_from *ast)
 {
-    struct ast_expr_list all = {0};
+    const struct ast_expr_list *calls = &ast->function.calls;
+    struct from_calls all = {0};
     unsigned count = 0;
     for (unsigned i = 0; i < calls->count; i++) {
         count += MAX(calls->items[i]->args.count, 1U);
     }
     all.items = arena_array(b->arena, struct ast_expr *, count);
+    all.definitions = arena_array(b->arena, struct ast_field_list, count);
     for (unsigned i = 0; i < calls->count; i++) {
         struct ast_expr *call = calls->items[i];
-        bool is_split = call->kind == AST_FUNC && call->args.count > 1 &&
-                        call->op.schema == NULL && strcmp(call->op.name, "unnest") == 0;
+        all.definitions[all.count] = ast->function.definitions[i];
+        bool is_split = ast->function.definitions[i].count == 0 && call->kind == AST_FUNC &&
+                        call->args.count > 1 && call->op.schema == NULL &&
+                        strcmp(call->op.name, "unnest") == 0;
         for (unsigned a = 0; is_split && a < call->args.count; a++) {
             struct ast_expr *one = arena_new(b->arena, struct ast_expr);
             *one = *call;
@@ -153,20 +164,135 @@ add_columns(struct binder *b, struct range *range, const struct expr *call, cons
     }
 }
 
+/* The composite type that a column definition list describes. It lives in the statement. */
 static enum status
-bind_calls(struct binder *b, struct scope *scope, const struct ast_expr_list *calls,
+define_row(struct binder *b, const struct ast_field_list *list, const struct type **type_out)
+{
+    if (list->count > TUPLE_COLUMNS_MAX) {
+        return diag_fail(b->cx->diag, STATUS_LIMIT, SQLSTATE_TOO_MANY_COLUMNS,
+                         "column definition lists can have at most %d entries",
+                         TUPLE_COLUMNS_MAX);
+    }
+    struct type_field *fields = arena_array(b->arena, struct type_field, list->count);
+    for (unsigned i = 0; i < list->count; i++) {
+        fields[i].name = list->items[i].name;
+        fields[i].attribute_no = (uint16_t)(i + 1);
+        TRY(bind__type_name(b, &list->items[i].type, &fields[i].type, &fields[i].typmod));
+        if (fields[i].type->column_kind == 0) {
+            return diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,
+                             "column \"%s\" has pseudo-type %s", fields[i].name,
+                             fields[i].type->sql_name);
+        }
+        for (unsigned k = 0; k < i; k++) {
+            if (strcmp(fields[k].name, fields[i].name) == 0) {
+                return diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_COLUMN,
+                                 "column name \"%s\" specified more than once", fields[i].name);
+            }
+        }
+    }
+    const struct type_description of = {.oid = TYPE_RECORD->oid,
+                                        .name = TYPE_RECORD->name,
+                                        .sql_name = TYPE_RECORD->sql_name,
+                                        .field_count = list->count,
+                                        .fields = fields};
+    struct type *types = arena_array(b->arena, struct type, 2);
+    type_make_composite(&of, &types[0], &types[1]);
+    *type_out = types;
+    return STATUS_OK;
+}
+
+/* The type without the fields that it got after a view was made. */
+static const struct type *
+first_fields(struct binder *b, const struct type *type, unsigned count)
+{
+    if (count >= type->field_count) {
+        return type;
+    }
+    struct type *shorter = arena_new(b->arena, struct type);
+    *shorter = *type;
+    shorter->field_count = count;
+    return shorter;
+}
+
+/* json_to_record() and json_populate_record(NULL::record, ..) make the row that they are asked for. */
+static bool
+adapts_result(const struct expr *call)
+{
+    if (call->kind != EXPR_SET_CALL && (call->kind != EXPR_FUNC || call->op.func->oid == 0)) {
+        return false;
+    }
+    const struct func *func =
+        call->kind == EXPR_FUNC ? call->op.func : &call->op.set_func->func;
+    return func->result == TYPE_RECORD ||
+           (call->args[0]->kind == EXPR_CONST && call->args[0]->constant.is_null);
+}
+
+/* *row_out: the type whose fields are the columns of the call; NULL if it gives no rows as values. */
+static enum status
+find_row(struct binder *b, const struct ast_field_list *list, struct expr **call_io,
+         const struct type **row_out)
+{
+    struct expr *call = *call_io;
+    bool has_columns = call->kind == EXPR_SET_CALL && call->op.set_func->column_count > 1;
+    bool needs_list = call->type == TYPE_RECORD && !has_columns;
+    *row_out = type_is_composite(call->type) ? call->type : NULL;
+    if (*row_out != NULL && list->count > 0 &&
+        b->stored_query) { /* pin_fields() of show_row.c */
+        *row_out =
+            first_fields(b, call->type, (unsigned)strtoul(list->items[0].name, NULL, 10));
+        return STATUS_OK;
+    }
+    if (needs_list != (list->count > 0)) {
+        return bind__fail_at(
+            b, needs_list ? call->position : list->items[0].position,
+            diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+                      "a column definition list is %s",
+                      needs_list    ? "required for functions returning \"record\""
+                      : has_columns ? "redundant for a function with OUT parameters"
+                      : *row_out != NULL
+                          ? "redundant for a function returning a named composite type"
+                          : "only allowed for functions returning \"record\""));
+    }
+    if (!needs_list) {
+        return STATUS_OK;
+    }
+    TRY(define_row(b, list, row_out));
+    call->type = adapts_result(call) ? *row_out : call->type;
+    return bind__check_fields(b, call_io);
+}
+
+static enum status
+bind_calls(struct binder *b, struct scope *scope, const struct from_calls *calls,
            struct range *range)
 {
+    size_t capacity = 1; /* WITH ORDINALITY */
     range->call_count = calls->count;
     range->calls = arena_array(b->arena, struct expr *, calls->count);
-    range->columns = arena_array(b->arena, struct range_column,
-                                 (size_t)calls->count * SET_FUNC_COLUMNS_MAX + 1);
+    range->call_rows = arena_array(b->arena, const struct type *, calls->count);
     for (unsigned i = 0; i < calls->count; i++) {
         TRY(bind__expr(b, scope, calls->items[i], &range->calls[i]));
         TRY(bind__resolve_unknown(b, &range->calls[i]));
         TRY(check_top_level(b, range->calls[i]));
-        add_columns(b, range, range->calls[i],
-                    calls->count == 1 ? range->alias : bind__column_name(calls->items[i]));
+        TRY(find_row(b, &calls->definitions[i], &range->calls[i], &range->call_rows[i]));
+        capacity += range->call_rows[i] != NULL ? range->call_rows[i]->field_count
+                                                : SET_FUNC_COLUMNS_MAX;
+    }
+    if (capacity > SET_FUNC_COLUMNS_MAX * TUPLE_COLUMNS_MAX) {
+        return diag_fail(b->cx->diag, STATUS_LIMIT, SQLSTATE_TOO_MANY_COLUMNS,
+                         "functions in FROM return too many columns");
+    }
+    range->columns = arena_array(b->arena, struct range_column, capacity);
+    for (unsigned i = 0; i < calls->count; i++) {
+        const struct type *row = range->call_rows[i];
+        for (unsigned k = 0; row != NULL && k < row->field_count; k++) {
+            const struct type_field *field = &row->fields[k];
+            range->columns[range->column_count++] =
+                (struct range_column){field->name, field->type, field->typmod};
+        }
+        if (row == NULL) {
+            add_columns(b, range, range->calls[i],
+                        calls->count == 1 ? range->alias : bind__column_name(calls->items[i]));
+        }
     }
     return STATUS_OK;
 }
@@ -175,7 +301,7 @@ enum status
 bind__from_function(struct binder *b, struct scope *scope, const struct ast_from *ast,
                     unsigned *range_no_out)
 {
-    struct ast_expr_list calls = split_unnest(b, &ast->function.calls);
+    struct from_calls calls = split_unnest(b, ast);
     struct range range = {
         .kind = RANGE_FUNCTION,
         .lateral = true,

@@ -68,6 +68,26 @@ bind__bool(struct binder *b, bool value)
     return expr;
 }
 
+struct expr *
+bind__int(struct binder *b, unsigned value)
+{
+    struct expr *expr = bind__new(b, EXPR_CONST, TYPE_INT4, 0);
+    expr->constant.u32 = value;
+    return expr;
+}
+
+struct expr *
+bind__syntax_call(struct binder *b, const char *name, const struct type *result, unsigned count,
+                  struct expr *const *args)
+{
+    struct expr *expr = bind__new(b, EXPR_FUNC, result, args[0]->position);
+    expr->op.func = func_behind_syntax(name);
+    expr->arg_count = count;
+    expr->args = arena_array(b->arena, struct expr *, count);
+    memcpy(expr->args, args, count * sizeof(*args));
+    return expr;
+}
+
 /* ---- conversions ---- */
 
 struct expr *
@@ -153,10 +173,15 @@ bind__try_coerce(struct binder *b, struct expr *expr, const struct type *type, i
         return bind__to_domain(b, expr, type, context, expr_out);
     }
     if (expr->type == TYPE_UNKNOWN && expr->kind == EXPR_CONST) {
-        return literal_to(b, expr, type, typmod, is_explicit, expr_out);
+        TRY(literal_to(b, expr, type, typmod, is_explicit, expr_out));
+        return bind__check_fields(b, expr_out);
+    }
+    if (type_is_composite(type) && expr->type == TYPE_RECORD && expr_makes_row(expr)) {
+        return bind__row_to_composite(b, expr, type, context, expr_out);
     }
     if (expr->type == TYPE_UNKNOWN && expr->kind == EXPR_PARAM) {
         TRY(param_to(b, expr, type));
+        TRY(bind__check_fields(b, &expr));
     }
     if (expr->type == type) {
         return apply_typmod(b, expr, typmod, is_explicit, expr_out);
@@ -166,20 +191,23 @@ bind__try_coerce(struct binder *b, struct expr *expr, const struct type *type, i
         return STATUS_OK;
     }
     *expr_out = bind__convert(b, expr, type, typmod, cast, is_explicit);
-    return STATUS_OK;
+    return cast.method == CAST_TEXT ? bind__check_fields(b, expr_out) : STATUS_OK;
 }
 
 enum status
 bind__coerce(struct binder *b, struct expr *expr, const struct type *type, int32_t typmod,
              enum cast_context context, int position, struct expr **expr_out)
 {
-    TRY(bind__try_coerce(b, expr, type, typmod, context, expr_out));
-    if (*expr_out != NULL) {
-        return STATUS_OK;
+    enum status status = bind__try_coerce(b, expr, type, typmod, context, expr_out);
+    if (status != STATUS_OK && strcmp(b->cx->diag->sqlstate, SQLSTATE_CANNOT_COERCE) == 0) {
+        return bind__fail_at(b, position, status); /* a field of a row */
     }
-    enum status status = diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_CANNOT_COERCE,
-                                   "cannot cast type %s to %s", bind__type_text(b, expr->type),
-                                   bind__type_text(b, type));
+    if (status != STATUS_OK || *expr_out != NULL) {
+        return status;
+    }
+    status = diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_CANNOT_COERCE,
+                       "cannot cast type %s to %s", bind__type_text(b, expr->type),
+                       bind__type_text(b, type));
     return bind__fail_at(b, position, status);
 }
 

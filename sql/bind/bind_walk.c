@@ -12,6 +12,19 @@ bind__visible_count(const struct query *query)
     return count;
 }
 
+bool
+expr_calls(const struct expr *expr, const char *name)
+{
+    return expr->kind == EXPR_FUNC && expr->op.func->oid == 0 &&
+           strcmp(expr->op.func->name, name) == 0;
+}
+
+bool
+expr_makes_row(const struct expr *expr)
+{
+    return expr_calls(expr, "row_make") || expr_calls(expr, "row_of_join");
+}
+
 struct expr *
 set_call_column(struct arena *arena, const struct expr *call, unsigned no)
 {

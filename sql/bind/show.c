@@ -41,15 +41,21 @@ is_by_number(const struct shower *s, const struct type *type)
     return s->form == EXPR_TEXT_STORED && type->oid >= CATALOG_OBJECT_ID_END;
 }
 
+enum status
+show__type(struct shower *s, const struct type *type, int32_t typmod)
+{
+    if (is_by_number(s, type)) {
+        buf_printf(s->out, STORED_TYPE_FORMAT, type->oid);
+        return STATUS_OK;
+    }
+    return type_show(s->cx, type, typmod, s->out);
+}
+
 static enum status
 append_type(struct shower *s, const struct type *type, int32_t typmod)
 {
     buf_append_text(s->out, "::");
-    if (is_by_number(s, type)) {
-        buf_printf(s->out, "\"$\".\"%u\"", type->oid);
-        return STATUS_OK;
-    }
-    return type_show(s->cx, type, typmod, s->out);
+    return show__type(s, type, typmod);
 }
 
 static enum status
@@ -297,7 +303,8 @@ show_sql_form(struct shower *s, const struct expr *expr)
 static enum status
 show_subscript(struct shower *s, const struct expr *expr, bool is_slice)
 {
-    bool is_column = expr->args[0]->kind == EXPR_COLUMN;
+    bool is_column =
+        expr->args[0]->kind == EXPR_COLUMN || expr_calls(expr->args[0], "record_field");
     buf_append_text(s->out, is_column ? "" : "(");
     TRY(show__expr(s, expr->args[0], true));
     buf_append_text(s->out, is_column ? "" : ")");
@@ -333,6 +340,18 @@ show_set_call(struct shower *s, const struct expr *expr)
 }
 
 static enum status
+show_variadic(struct shower *s, const struct expr *expr)
+{
+    unsigned last = expr->arg_count - 1;
+    buf_printf(s->out, "%s(", func_by_oid(expr->args[0]->constant.u32)->name);
+    TRY(show__list(s, expr->args + 1, last - 1));
+    buf_append_text(s->out, last > 1 ? ", VARIADIC " : "VARIADIC ");
+    TRY(show__expr(s, expr->args[last], true));
+    buf_append_text(s->out, ")");
+    return STATUS_OK;
+}
+
+static enum status
 show_call(struct shower *s, const struct expr *expr)
 {
     const char *sign = sign_of(expr);
@@ -341,6 +360,22 @@ show_call(struct shower *s, const struct expr *expr)
     }
     if (sign != NULL) {
         return show_operator(s, expr, sign);
+    }
+    if (expr_makes_row(expr)) {
+        return show__row(s, expr);
+    }
+    if (expr_calls(expr, "record_field")) {
+        return show__field(s, expr);
+    }
+    if (expr_calls(expr, "record_null_test")) {
+        const struct expr test = {.kind = expr->args[1]->constant.b ? EXPR_IS_NULL
+                                                                    : EXPR_IS_NOT_NULL,
+                                  .arg_count = 1,
+                                  .args = expr->args};
+        return show__expr(s, &test, true);
+    }
+    if (expr_calls(expr, "variadic_call") || expr_calls(expr, "variadic_call_stable")) {
+        return show_variadic(s, expr);
     }
     bool is_slice = strcmp(expr->op.func->name, "array_slice") == 0;
     if (is_slice || strcmp(expr->op.func->name, "array_subscript") == 0) {
@@ -357,6 +392,10 @@ static enum status
 show_cast(struct shower *s, const struct expr *expr, bool implicit_too)
 {
     const struct expr *arg = expr->args[0];
+    bool checks_fields = expr->op.cast.method == CAST_DOMAIN && arg->type == expr->type;
+    if (checks_fields || (expr->type == TYPE_RECORD && !expr->op.cast_explicit)) {
+        return show__expr(s, arg, implicit_too);
+    }
     if (!expr->op.cast_explicit && !implicit_too) {
         return show_inside(s, arg, false, expr);
     }

@@ -45,3 +45,11 @@ MUST_CHECK enum status show__named_window(struct shower *s, const struct window 
 MUST_CHECK enum status show__subquery(struct shower *s, const struct query *query);
 /* A column of a range of s->frames. */
 MUST_CHECK enum status show__range_column(struct shower *s, const struct expr *expr);
+
+MUST_CHECK enum status show__type(struct shower *s, const struct type *type, int32_t typmod);
+/* show_row.c */
+MUST_CHECK enum status show__row(struct shower *s, const struct expr *row);
+MUST_CHECK enum status show__field(struct shower *s, const struct expr *field);
+/* Functions in FROM, with their alias. *has_columns_out: the names of the columns are written, too. */
+MUST_CHECK enum status show__functions(struct shower *s, const struct range *range,
+                                       const char *alias, bool *has_columns_out);

@@ -233,12 +233,15 @@ show_range(struct shower *s, unsigned range_no)
         buf_append_text(s->out, ")");
         break;
     }
-    case RANGE_FUNCTION:
-        buf_append_text(s->out, range->call_count > 1 ? "ROWS FROM(" : "");
-        TRY(show__list(s, range->calls, range->call_count));
-        buf_append_text(s->out, range->call_count > 1 ? ")" : "");
-        buf_append_text(s->out, range->with_ordinality ? " WITH ORDINALITY" : "");
-        break;
+    case RANGE_FUNCTION: {
+        bool has_columns;
+        TRY(show__functions(s, range, s->form == EXPR_TEXT_STORED ? range->alias : name,
+                            &has_columns));
+        if (!has_columns) {
+            show_column_names(s, range);
+        }
+        return STATUS_OK;
+    }
     default:
         s->shown = false;
         return STATUS_OK;
@@ -321,6 +324,11 @@ show_targets(struct shower *s, const struct query *query, const struct place *pl
         const char *own = name_by_itself(s, target->expr);
         own = own != NULL ? own : place->names_matter ? "" : "?column?";
         TRY(show__expr(s, target->expr, true));
+        if (s->form != EXPR_TEXT_STORED && expr_makes_row(target->expr) &&
+            target->expr->op.is_whole_row) {
+            buf_append_text(s->out, "::"); /* a bare t.* would be expanded */
+            TRY(show__type(s, target->expr->type, -1));
+        }
         if (strcmp(name, own) != 0) {
             buf_append_text(s->out, " AS ");
             catalog_quote_identifier(name, s->out);

@@ -65,12 +65,14 @@ struct expr {
             const struct aggregate *aggregate;
             struct cast cast;
             bool cast_explicit;
-            const struct domain_check *domain; /* of CAST_DOMAIN */
+            const struct domain_check *domain; /* of CAST_DOMAIN; of a SET_CALL or NULL */
             bool distinct;                     /* aggregate: count(DISTINCT x) */
             bool negated;
-            bool sql_syntax;   /* FUNC: was written EXTRACT(a FROM b) or the like */
-            bool has_operand;  /* CASE x WHEN: each condition is x = args[1] */
-            const char *words; /* FUNC, CAST: CURRENT_DATE and its like; else NULL */
+            bool sql_syntax;       /* FUNC: was written EXTRACT(a FROM b) or the like */
+            struct expr **untyped; /* FUNC: the fields of ROW(..) before literals became text */
+            bool is_whole_row;     /* FUNC: a row of all columns of one range, t.* */
+            bool has_operand;      /* CASE x WHEN: each condition is x = args[1] */
+            const char *words;     /* FUNC, CAST: CURRENT_DATE and its like; else NULL */
             const struct type
                 *list_type;      /* IN_LIST: of the list before it was converted for `func` */
             struct expr *filter; /* aggregate: FILTER (WHERE ..); NULL: none */
@@ -173,8 +175,9 @@ struct range {
      * gives NULL. A SET_CALL gives many rows, any other expression gives one. */
     unsigned call_count;
     struct expr **calls;
-    bool with_ordinality; /* the last column counts the rows */
-    struct expr ***rows;  /* VALUES: row_count rows of column_count */
+    const struct type **call_rows; /* of each call: its fields are the columns; or NULL */
+    bool with_ordinality;          /* the last column counts the rows */
+    struct expr ***rows;           /* VALUES: row_count rows of column_count */
     unsigned row_count;
 };
 
@@ -332,6 +335,10 @@ struct query {
     const char *effect; /* of a SELECT that is not: "nextval()", "SELECT FOR UPDATE" */
 };
 
+/* Is it a call of that function behind syntax (func_behind_syntax())? */
+bool expr_calls(const struct expr *expr, const char *name);
+/* ROW(..) or a whole row: args[0] holds the names of the fields, and the fields follow. */
+bool expr_makes_row(const struct expr *expr);
 /* A SET_CALL of its own for column `no` of the rows that `call` gives. */
 struct expr *set_call_column(struct arena *arena, const struct expr *call, unsigned no);
 /* Do they mean the same, for one row? Sub-queries only if they are one and the same. */

@@ -17,7 +17,7 @@ static bool
 text_is_fixed(const struct type *type, bool is_read)
 {
     if (type->ops->names != NAMES_NONE || type->labels != NULL || type->element_type != NULL ||
-        type->category == 'P') {
+        type->category == 'P' || type_is_composite(type)) {
         return false;
     }
     if (is_read) {

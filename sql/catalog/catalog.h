@@ -12,6 +12,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/errors.h"
 #include "sql/context.h"
 
 enum relation_kind { /* pg_class.relkind */
@@ -21,6 +22,8 @@ enum relation_kind { /* pg_class.relkind */
                      RELATION_VIEW =
                          'v', /* those of users have a query; of built-in ones and the host's a
                                              function makes the rows */
+                     RELATION_COMPOSITE =
+                         'c',               /* CREATE TYPE .. AS (..): columns, but no rows */
                      RELATION_DOMAIN = 'd', /* none of pg_class: catalog_domain() */
 };
 
@@ -150,6 +153,33 @@ MUST_CHECK enum status catalog_find_table(struct sql_context *cx, const char *sc
                                           const char *name, const struct table_def **table_out);
 MUST_CHECK enum status catalog_table_by_id(struct sql_context *cx, struct object_id id,
                                            const struct table_def **table_out);
+/* The row type of a relation has the relation's id as its oid; its array type has this bit, too. Catalogs and temporary relations have no row type. See ADR 0035. */
+#define ROW_ARRAY_OID_BIT 0x40000000U
+static inline bool
+relation_has_row_type(struct object_id id)
+{
+    return id.v >= CATALOG_OBJECT_ID_END && id.v < ROW_ARRAY_OID_BIT;
+}
+static inline bool
+type_is_of_relation(const struct type *type)
+{
+    return type_is_composite(type) && type->base == NULL;
+}
+/* NULL: the relation has none. */
+const struct type *catalog_row_type(struct sql_context *cx, const struct table_def *table);
+/* 42809 where rows are wanted of a composite type. */
+static inline enum status
+relation_refuse_composite(const struct table_def *table, struct diag *diag)
+{
+    return table->kind != RELATION_COMPOSITE
+               ? STATUS_OK
+               : diag_fail(diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                           "\"%s\" is a composite type", table->name);
+}
+/* How stored texts name a type of a user, and a field of it. What depends on a type is found by these texts. */
+#define STORED_TYPE_FORMAT "\"$\".\"%u\""
+#define STORED_FIELD_FORMAT STORED_TYPE_FORMAT ").\"$%u\""
+
 /* Types, built-in ones and those of users. NULL: there is none. */
 MUST_CHECK enum status catalog_type_by_oid(struct sql_context *cx, uint32_t oid,
                                            const struct type **type_out);

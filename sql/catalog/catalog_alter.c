@@ -187,7 +187,9 @@ catalog_drop_schema(struct sql_context *cx, uint32_t schema)
 static void
 edit_dropped(struct value *values, const void *arg)
 {
-    values[ATTRIBUTE_NAME] = value_text(arg);
+    const struct value *left = arg;
+    values[ATTRIBUTE_NAME] = left[0];
+    values[ATTRIBUTE_LENGTH] = left[1];
     values[ATTRIBUTE_TYPE] = value_oid(0);
     values[ATTRIBUTE_STATISTICS] = value_i32(0);
     values[ATTRIBUTE_NOT_NULL] = values[ATTRIBUTE_HAS_DEFAULT] = value_bool(false);
@@ -211,7 +213,10 @@ catalog_drop_column(struct sql_context *cx, const struct table_def *table,
     struct value keys[] = {value_oid(table->id.v), value_i16((int)attribute_no)};
     TRY(catalog__delete_where(cx, STATISTIC_INDEX, keys, 2));
     const char *name = arena_printf(cx->arena, "........pg.dropped.%u........", attribute_no);
-    TRY(catalog__edit_row(cx, ATTRIBUTE_INDEX, keys, 2, edit_dropped, name));
+    int size = (int)column_kind_size(
+        table->storage.kinds[attribute_no - 1]); /* not typlen: an enum takes 8 */
+    const struct value left[] = {value_text(name), value_i16(size == 0 ? -1 : size)};
+    TRY(catalog__edit_row(cx, ATTRIBUTE_INDEX, keys, 2, edit_dropped, left));
     return catalog__finish_change(cx);
 }
 
@@ -235,7 +240,8 @@ catalog_set_type(struct sql_context *cx, const struct table_def *table, unsigned
     struct new_type new_type = {type, typmod};
     enum column_kind kind = type->column_kind;
     TRY(references_check_others(cx, table->id.v, attribute_no, table->columns[no].name));
-    if (table->storage.kinds[no] != kind) {
+    TRY(catalog__hold_column_type(cx, table->id.v, type));
+    if (table->storage.kinds[no] != kind && table->kind != RELATION_COMPOSITE) {
         struct table_definition *definition = arena_new(cx->arena, struct table_definition);
         *definition = table->storage;
         definition->kinds[no] = kind;

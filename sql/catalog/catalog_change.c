@@ -38,6 +38,9 @@ catalog__add_class_row(struct sql_context *cx, const struct class_row *c)
     v[CLASS_OID] = value_oid(c->id);
     v[CLASS_NAME] = value_text(c->name);
     v[CLASS_NAMESPACE] = value_oid(c->schema);
+    if (catalog__has_row_type(c->id, c->kind)) {
+        v[CLASS_TYPE] = value_oid(c->id);
+    }
     v[5] = value_oid(OWNER_OID);
     v[6] = value_oid(c->kind == RELATION_TABLE ? 2u : c->kind == RELATION_INDEX ? 403u : 0u);
     v[7] = value_oid(c->kind == RELATION_VIEW ? 0 : c->id);
@@ -71,6 +74,7 @@ catalog__add_attribute_row(struct sql_context *cx, uint32_t relation, unsigned n
                            const struct new_column *column)
 {
     struct catalog_row row;
+    TRY(catalog__hold_column_type(cx, relation, column->type));
     catalog__row_init(cx->catalog->catalogs, &row, PG_ATTRIBUTE_OID);
     struct value *v = row.values;
     v[ATTRIBUTE_RELID] = value_oid(relation);
@@ -196,7 +200,9 @@ catalog_add_column(struct sql_context *cx, const struct table_def *table,
     *definition = table->storage;
     definition->kinds[definition->column_count++] = column->type->column_kind;
     catalog__encode_missing(cx->arena, table, table->column_count, column->missing, definition);
-    TRY(table_alter(cx->txn, table->id, definition, cx->diag));
+    if (table->kind != RELATION_COMPOSITE) {
+        TRY(table_alter(cx->txn, table->id, definition, cx->diag));
+    }
     unsigned no = table->column_count + 1;
     struct value key = value_oid(table->id.v);
     TRY(catalog__edit_row(cx, CLASS_OID_INDEX, &key, 1, edit_natts, &no));
@@ -471,6 +477,7 @@ check_index_types(struct sql_context *cx, const struct table_def *table,
 {
     for (unsigned i = 0; i < index->column_count; i++) {
         const struct type *type = new_key_type(table, index, &index->columns[i], i);
+        TRY(catalog__check_key_type(cx, type));
         if (operator_class(type) == 0) {
             (void)diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
                             "data type %s has no default operator class for access method "
@@ -664,6 +671,9 @@ catalog_drop_relation(struct sql_context *cx, const struct table_def *table)
     if (table->kind == RELATION_VIEW) {
         TRY(catalog__drop_view(cx, table->id));
         return catalog__finish_change(cx);
+    }
+    if (table->kind == RELATION_COMPOSITE) {
+        return catalog_drop_type(cx, catalog_row_type(cx, table));
     }
     ASSERT(table->kind == RELATION_TABLE);
     TRY(object_drop(cx->txn, table->id, cx->diag)); /* takes its indexes along */

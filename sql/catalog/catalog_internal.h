@@ -40,6 +40,7 @@ enum {
     CLASS_OID,
     CLASS_NAME,
     CLASS_NAMESPACE,
+    CLASS_TYPE,
     CLASS_PAGES = 9,
     CLASS_TUPLES = 10,
     CLASS_HAS_INDEX = 13,
@@ -214,7 +215,7 @@ struct catalogs {
     _Atomic(uint64_t) next_version;
     struct mutex mu; /* rank LEAF; below it: all that follows */
     struct catalog *current;
-    struct known_type *types; /* catalog_type.c */
+    struct known_type *types[CATALOG_BUCKETS]; /* known_types.c; by oid */
     struct arena type_arena;
     struct list referring; /* struct temporary of sessions; references.c */
 };
@@ -463,3 +464,26 @@ MUST_CHECK enum status catalog__load_by_name(struct sql_context *cx, uint32_t sc
 MUST_CHECK enum status catalog__load_by_id(struct sql_context *cx, uint32_t id,
                                            struct cached_table **out);
 void catalog__cached_free(struct cached_table *table);
+
+/* ---- objects of types (known_types.c, catalog_row_type.c) ---- */
+
+/* The engine's object for a type. Of the names in `of` only `name` is read. `labels`: of an enum, else NULL. */
+const struct type *catalog__know_type(struct catalogs *catalogs,
+                                      const struct type_description *of,
+                                      const struct enum_labels *labels);
+/* An object in `arena`, to be listed and not compared. */
+const struct type *catalog__passing_type(struct arena *arena,
+                                         const struct type_description *of);
+bool catalog__has_row_type(uint32_t id, enum relation_kind kind);
+MUST_CHECK enum status catalog__row_type_by_oid(struct sql_context *cx, uint32_t oid,
+                                                const struct type **type_out);
+/* For pg_type: passing objects without fields. */
+MUST_CHECK enum status catalog__each_row_type(
+    struct sql_context *cx,
+    enum status (*visit)(void *arg, const struct type *type, uint32_t schema), void *arg);
+/* Locks the types of a column of `relation`; 42P16 if one of them is its own row type. */
+MUST_CHECK enum status catalog__hold_column_type(struct sql_context *cx, uint32_t relation,
+                                                 const struct type *type);
+
+/* 0A000 if stored values of the type may hold dropped fields, which would get into index keys. */
+MUST_CHECK enum status catalog__check_key_type(struct sql_context *cx, const struct type *type);

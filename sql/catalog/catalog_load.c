@@ -42,6 +42,7 @@ load_columns(struct sql_context *cx, struct cached_table *table)
     struct value key = value_oid(def->id.v);
     struct catalog_scan scan;
     uint32_t *type_oids = arena_array(cx->arena, uint32_t, def->column_count + 1);
+    bool *is_varying = arena_array(cx->arena, bool, def->column_count + 1);
     TRY(catalog__scan(cx, ATTRIBUTE_INDEX, &key, 1, &scan));
     bool found = true;
     enum status status = STATUS_OK;
@@ -54,6 +55,7 @@ load_columns(struct sql_context *cx, struct cached_table *table)
         struct column_def *column = &def->columns[no - 1];
         column->name = keep_text(&table->arena, &scan.values[ATTRIBUTE_NAME]);
         type_oids[no - 1] = scan.values[ATTRIBUTE_TYPE].u32;
+        is_varying[no - 1] = scan.values[ATTRIBUTE_LENGTH].i16 < 0;
         column->typmod = scan.values[ATTRIBUTE_TYPMOD].i32;
         column->attribute_no = (uint16_t)no;
         column->not_null = scan.values[ATTRIBUTE_NOT_NULL].b != 0;
@@ -70,10 +72,14 @@ load_columns(struct sql_context *cx, struct cached_table *table)
     for (unsigned i = 0; status == STATUS_OK && i < def->column_count; i++) {
         const struct type *type = def->columns[i].type; /* of a dropped column */
         if (type == NULL) {
-            status = catalog__named_type(cx, type_oids[i], &type);
+            status = is_varying[i] ? catalog_type_by_oid(cx, type_oids[i], &type)
+                                   : catalog__named_type(cx, type_oids[i], &type);
+        }
+        if (type == NULL) { /* a row type that DROP .. CASCADE took before this column */
+            type = TYPE_BYTEA;
         }
         def->columns[i].type = type;
-        def->storage.kinds[i] = type == NULL ? COLUMN_BYTES : type->column_kind;
+        def->storage.kinds[i] = type->column_kind;
     }
     if (status == STATUS_OK) {
         catalog__encode_missing(&table->arena, def, def->column_count, (struct slice){0},

@@ -1,9 +1,4 @@
 /* catalog_type.c: enums and domains: rows of rustydb_type and pg_enum.
- *
- * Types are compared as pointers, by statements that were planned under different generations
- * of definitions, too: so an engine has one object for each type, made when it is first met and
- * kept until the engine ends (`catalogs->types`). What ALTER TYPE changes is behind an atomic
- * pointer; older sets of labels are kept for those who still look at them.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
 #include "sql/catalog/catalog_internal.h"
@@ -11,125 +6,8 @@
 
 #include <stdlib.h>
 
-struct known_type {
-    struct known_type *next;
-    struct type type, array;
-    _Atomic(const struct enum_labels *) labels;
-};
-
 #define ORDER_SCALE 4294967296.0 /* a sort order is a short binary fraction: exact */
 #define LABEL_SIZE_MAX 63U
-
-/* ---- one object for each type ---- */
-
-/* Under catalogs->mu. */
-static struct known_type *
-find_known(struct catalogs *catalogs, uint32_t oid)
-{
-    struct known_type *known = catalogs->types;
-    while (known != NULL && known->type.oid != oid && known->array.oid != oid) {
-        known = known->next;
-    }
-    return known;
-}
-
-const struct type *
-catalog_known_type(struct catalogs *catalogs, uint32_t oid)
-{
-    const struct type *type = type_by_oid(oid);
-    if (type != NULL || oid < CATALOG_OBJECT_ID_END) {
-        return type;
-    }
-    mutex_lock(&catalogs->mu);
-    struct known_type *known = find_known(catalogs, oid);
-    mutex_unlock(&catalogs->mu);
-    return known == NULL ? NULL : known->type.oid == oid ? &known->type : &known->array;
-}
-
-static const char *
-quoted(struct arena *arena, const char *name, const char *end)
-{
-    struct buf text = BUF_EMPTY;
-    catalog_quote_identifier(name, &text);
-    buf_append_text(&text, end);
-    const char *copy = arena_strndup(arena, text.data, text.size);
-    buf_deinit(&text);
-    return copy;
-}
-
-/* What a row of rustydb_type says of a type; labels of an enum. */
-struct type_row {
-    uint32_t oid, array;
-    const char *name;
-    const struct type *base; /* of a domain */
-    int32_t base_typmod;
-    struct enum_labels labels;
-};
-
-/* Under catalogs->mu. */
-static struct known_type *
-add_known(struct catalogs *catalogs, const struct type_row *row)
-{
-    struct arena *arena = &catalogs->type_arena;
-    struct known_type *known = arena_new(arena, struct known_type);
-    const struct type_description of = {
-        .oid = row->oid,
-        .array_oid = row->array,
-        .name = arena_strdup(arena, row->name),
-        .sql_name = quoted(arena, row->name, ""),
-        .array_name = arena_printf(arena, "_%s", row->name),
-        .array_sql_name = quoted(arena, row->name, "[]"),
-        .labels = &known->labels,
-        .base = row->base,
-        .base_typmod = row->base_typmod,
-    };
-    (row->base != NULL ? type_make_domain : type_make_enum)(&of, &known->type, &known->array);
-    known->next = catalogs->types;
-    catalogs->types = known;
-    return known;
-}
-
-static bool
-same_labels(const struct enum_labels *a, const struct enum_labels *b)
-{
-    bool same = a != NULL && a->count == b->count;
-    for (unsigned i = 0; same && i < a->count; i++) {
-        same = a->items[i].value == b->items[i].value &&
-               strcmp(a->items[i].name, b->items[i].name) == 0;
-    }
-    return same;
-}
-
-/* The type of these rows. An oid whose CREATE TYPE was rolled back may be another's now. */
-static bool
-is_as_known(const struct known_type *known, const struct type_row *row)
-{
-    return known != NULL && strcmp(known->type.name, row->name) == 0 &&
-           known->array.oid == row->array && known->type.base == row->base;
-}
-
-static const struct type *
-know(struct catalogs *catalogs, const struct type_row *row)
-{
-    mutex_lock(&catalogs->mu);
-    struct known_type *known = find_known(catalogs, row->oid);
-    if (!is_as_known(known, row)) {
-        known = add_known(catalogs, row);
-    }
-    if (row->base == NULL && !same_labels(atomic_load(&known->labels), &row->labels)) {
-        struct arena *arena = &catalogs->type_arena;
-        struct enum_labels *copy = arena_new(arena, struct enum_labels);
-        struct enum_label *items = arena_array(arena, struct enum_label, row->labels.count + 1);
-        for (unsigned i = 0; i < row->labels.count; i++) {
-            items[i].value = row->labels.items[i].value;
-            items[i].name = arena_strdup(arena, row->labels.items[i].name);
-        }
-        *copy = (struct enum_labels){row->labels.count, items};
-        atomic_store(&known->labels, copy); /* pairs with type_labels() */
-    }
-    mutex_unlock(&catalogs->mu);
-    return &known->type;
-}
 
 /* ---- rows ---- */
 
@@ -194,12 +72,13 @@ load_type(struct sql_context *cx, uint32_t index, const struct value *keys, unsi
     TRY(catalog__scan(cx, index, keys, key_count, &scan));
     bool found = false;
     enum status status = catalog__scan_next(cx, &scan, &found);
-    struct type_row row = {0};
+    struct type_description row = {0};
+    struct enum_labels labels;
     uint32_t base = 0;
     if (status == STATUS_OK && found) {
         struct slice text = scan.values[USER_TYPE_NAME].bytes;
         row.oid = scan.values[USER_TYPE_OID].u32;
-        row.array = scan.values[USER_TYPE_ARRAY].u32;
+        row.array_oid = scan.values[USER_TYPE_ARRAY].u32;
         row.name = arena_strndup(cx->arena, text.data, text.size);
         row.base_typmod = scan.values[USER_TYPE_TYPMOD].i32;
         base = scan.values[USER_TYPE_BASE].u32;
@@ -211,11 +90,14 @@ load_type(struct sql_context *cx, uint32_t index, const struct value *keys, unsi
     }
     if (base != 0) {
         TRY(thread_check_stack(cx->diag)); /* a domain may be made of a domain */
-        TRY(catalog__named_type(cx, base, &row.base));
+        TRY(catalog_type_by_oid(cx, base, &row.base));
+        if (row.base == NULL) {
+            return STATUS_OK; /* DROP .. CASCADE is about to take this domain, too */
+        }
     } else {
-        TRY(load_labels(cx, row.oid, &row.labels));
+        TRY(load_labels(cx, row.oid, &labels));
     }
-    *type_out = know(cx->catalog->catalogs, &row);
+    *type_out = catalog__know_type(cx->catalog->catalogs, &row, base == 0 ? &labels : NULL);
     return STATUS_OK;
 }
 
@@ -231,6 +113,20 @@ catalog_type_by_oid(struct sql_context *cx, uint32_t oid, const struct type **ty
     if (*type_out == NULL) {
         TRY(load_type(cx, TYPE_ARRAY_INDEX, &key, 1, type_out));
         *type_out = *type_out == NULL ? NULL : (*type_out)->array_type;
+    }
+    return *type_out != NULL ? STATUS_OK : catalog__row_type_by_oid(cx, oid, type_out);
+}
+
+static enum status
+load_named(struct sql_context *cx, const char *name, uint32_t schema,
+           const struct type **type_out)
+{
+    const struct value keys[2] = {value_text(name), value_oid(schema)};
+    const struct table_def *table = NULL;
+    TRY(load_type(cx, TYPE_NAME_INDEX, keys, 2, type_out));
+    if (*type_out == NULL) {
+        TRY(catalog_find_table_in(cx, schema, name, &table));
+        *type_out = table != NULL ? catalog_row_type(cx, table) : NULL;
     }
     return STATUS_OK;
 }
@@ -253,16 +149,15 @@ catalog_find_type(struct sql_context *cx, const char *schema, const char *name,
     if (*type_out != NULL || cx->txn == NULL || cx->catalog == NULL) {
         return STATUS_OK;
     }
-    struct value keys[2] = {value_text(name)};
     if (schema != NULL) {
-        TRY(catalog_schema_id(cx, schema, &keys[1].u32));
-        return keys[1].u32 == 0 ? STATUS_OK : load_type(cx, TYPE_NAME_INDEX, keys, 2, type_out);
+        uint32_t id;
+        TRY(catalog_schema_id(cx, schema, &id));
+        return id == 0 ? STATUS_OK : load_named(cx, name, id, type_out);
     }
     struct search_path_walk walk;
     TRY(search_path_first(cx, &walk));
     while (walk.schema != 0 && *type_out == NULL) {
-        keys[1] = value_oid(walk.schema);
-        TRY(load_type(cx, TYPE_NAME_INDEX, keys, 2, type_out));
+        TRY(load_named(cx, name, walk.schema, type_out));
         TRY(search_path_next(cx, &walk));
     }
     return STATUS_OK;
@@ -273,8 +168,7 @@ catalog_type_name_taken(struct sql_context *cx, uint32_t schema, const char *nam
                         bool *taken_out)
 {
     const struct type *type = NULL;
-    struct value keys[2] = {value_text(name), value_oid(schema)};
-    TRY(load_type(cx, TYPE_NAME_INDEX, keys, 2, &type));
+    TRY(load_named(cx, name, schema, &type));
     *taken_out = type != NULL;
     return STATUS_OK;
 }
@@ -289,10 +183,13 @@ catalog_type_schema(struct sql_context *cx, const struct type *type, uint32_t *s
     }
     struct value key = value_oid(oid);
     struct catalog_scan scan;
-    TRY(catalog__scan(cx, TYPE_OID_INDEX, &key, 1, &scan));
+    bool of_relation = type_is_of_relation(type_named(type));
+    TRY(catalog__scan(cx, of_relation ? CLASS_OID_INDEX : TYPE_OID_INDEX, &key, 1, &scan));
     bool found = false;
     enum status status = catalog__scan_next(cx, &scan, &found);
-    *schema_out = found ? scan.values[USER_TYPE_NAMESPACE].u32 : 0;
+    *schema_out =
+        found ? scan.values[of_relation ? (int)CLASS_NAMESPACE : (int)USER_TYPE_NAMESPACE].u32
+              : 0;
     catalog__scan_close(&scan);
     return status;
 }
@@ -430,11 +327,33 @@ catalog_rename_enum_label(struct sql_context *cx, const struct type *type, unsig
 enum status
 catalog_drop_type(struct sql_context *cx, const struct type *type)
 {
-    struct value key = value_oid(type->oid);
     TRY(references_check_others(cx, type->oid, 0, type->name));
+    if (type_is_of_relation(type)) {
+        TRY(catalog__delete_relation_rows(cx, type->oid));
+        return catalog__finish_change(cx);
+    }
+    struct value key = value_oid(type->oid);
     TRY(catalog__delete_where(cx, TYPE_OID_INDEX, &key, 1));
     TRY(catalog__delete_where(cx, ENUM_TYPE_INDEX, &key, 1));
     TRY(catalog__drop_domain_constraints(cx, type->oid));
     TRY(catalog__drop_comments(cx, type->oid));
+    return catalog__finish_change(cx);
+}
+
+static void
+edit_place(struct value *values, const void *arg)
+{
+    const struct value *place = arg;
+    values[USER_TYPE_NAME] = place[0];
+    values[USER_TYPE_NAMESPACE] = place[1];
+}
+
+enum status
+catalog_move_type(struct sql_context *cx, const struct type *type, uint32_t schema,
+                  const char *name)
+{
+    const struct value key = value_oid(type->oid),
+                       place[] = {value_text(name), value_oid(schema)};
+    TRY(catalog__edit_row(cx, TYPE_OID_INDEX, &key, 1, edit_place, place));
     return catalog__finish_change(cx);
 }

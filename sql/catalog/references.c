@@ -95,6 +95,9 @@ hold(struct sql_context *cx, const struct object_kind *kind, struct reference re
     struct snapshot newest = txn_newest_snapshot(cx->txn);
     uint32_t now, seen;
     TRY(read_oid(cx, newest, kind->index, reference, &now));
+    if (now == 0 && kind == &type_kind) { /* the row type of a relation has its id */
+        TRY(read_oid(cx, newest, CLASS_OID_INDEX, reference, &now));
+    }
     if (now == 0) {
         return diag_fail(cx->diag, STATUS_NOT_FOUND, kind->sqlstate,
                          "%s %u was concurrently dropped", kind->name, reference.object);

@@ -68,16 +68,18 @@ add_type(void *arg, const struct type *type, uint32_t schema)
     v[3] = value_oid(OWNER_OID);
     v[4] = value_i16(type->length);
     v[5] = value_bool(type->length > 0 && type->length <= 8);
-    v[6] = value_char(type->base != NULL         ? 'd'
-                      : type->category == 'P'    ? 'p'
-                      : type->category == 'E'    ? 'e'
-                      : type_is_range(type)      ? 'r'
-                      : type_is_multirange(type) ? 'm'
-                                                 : 'b');
+    v[6] = value_char(type->base != NULL                  ? 'd'
+                      : type_named(type)->category == 'P' ? 'p'
+                      : type_is_composite(type)           ? 'c'
+                      : type->category == 'E'             ? 'e'
+                      : type_is_range(type)               ? 'r'
+                      : type_is_multirange(type)          ? 'm'
+                                                          : 'b');
     v[7] = value_char(type->category);
     v[8] = value_bool(type->preferred);
     v[9] = value_bool(true);
     v[10] = value_char(',');
+    v[11] = value_oid(type_is_of_relation(type) ? type->oid : 0);
     bool has_elements = type->category != 'R' && type->base == NULL;
     v[13] = value_oid(has_elements ? type_oid(type->element_type) : 0);
     v[14] = value_oid(type_oid(type->array_type));
@@ -139,6 +141,7 @@ view_types(const struct table_def *table, struct sql_context *cx, struct value *
         TRY(add_type(&rows, types[i], SCHEMA_PG_CATALOG));
     }
     TRY(catalog_each_type(cx, add_user_type, &(struct user_types){&rows, cx}));
+    TRY(catalog__each_row_type(cx, add_user_type, &(struct user_types){&rows, cx}));
     return view_rows_give(&rows, values_out, row_count_out);
 }
 

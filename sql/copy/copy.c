@@ -201,6 +201,7 @@ table_query(struct sql_session *session, const struct ast_copy *statement,
         TRY(session__snapshot(session, cx->diag));
         TRY(catalog_get_table(cx, statement->table.schema, statement->table.name, &table));
     }
+    TRY(relation_refuse_composite(table, cx->diag));
     if (table->kind == RELATION_VIEW || table->kind == RELATION_SEQUENCE) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                   "cannot copy from %s \"%s\"",

@@ -44,6 +44,7 @@ check_target(struct sql_context *cx, const struct table_def *table)
 static enum status
 check_after_response(struct sql_context *cx, const struct table_def *table, bool freeze)
 {
+    TRY(relation_refuse_composite(table, cx->diag));
     if (table->kind != RELATION_TABLE) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                   "cannot copy to %s \"%s\"",
@@ -237,7 +238,8 @@ read_value(struct copy_in *copy, struct slice line, unsigned no, struct slice te
     if (column->type->physical == PHYSICAL_BYTES) {
         text = arena_copy(&copy->line_arena, text); /* the field's buffer is used again */
     }
-    struct value_source source = {column->type, column->typmod, text};
+    struct value_source source = {column->type, type_base_typmod(column->type, column->typmod),
+                                  text};
     enum status status =
         value_read(&copy->session->cx, &source, &copy->line_arena, value_out, diag);
     if (status == STATUS_OK && column->typmod >= 0) {

@@ -79,11 +79,9 @@ ddl__drop_column(struct sql_session *session, struct object_id table_id,
     }
     TRY(ddl__find_column(session, table_id, command->name, &table, &no));
     struct dependents dependents = {.session = session, .cascade = command->cascade};
+    TRY(ddl__check_field_unindexed(cx, table));
     TRY(dependents__add_column(&dependents, table, no));
-    TRY(dependents__release(&dependents,
-                            arena_printf(cx->arena, "column %s of table %s", command->name,
-                                         dependents__name(cx, table)),
-                            sink));
+    TRY(dependents__release(&dependents, dependents__column_name(cx, table, no), sink));
     TRY(catalog_table_by_id(cx, table_id, &table));
     for (unsigned i = 0; i < table->constraint_count; i++) {
         const struct constraint_def *constraint = &table->constraints[i];
@@ -426,6 +424,7 @@ ddl__alter_type(struct sql_session *session, struct object_id table_id,
     struct type_change change = {.session = session};
     TRY(ddl__find_column(session, table_id, command->name, &change.old, &change.no));
     TRY(refuse_views(cx, change.old, change.no));
+    TRY(ddl__check_field_unused(cx, change.old, change.no));
     TRY(refuse_generated(cx, change.old, change.no));
     TRY(find_keys(&change));
     TRY(check_new_type(&change, command));

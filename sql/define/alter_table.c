@@ -84,6 +84,7 @@ add_new_column(struct sql_session *session, const struct table_def *table,
     struct rewrite *rewrite = NULL;
     bool is_filled = column->default_sql != NULL || column->type->base != NULL ||
                      column->identity != 0 || generated != NULL;
+    is_filled &= table->kind != RELATION_COMPOSITE;
     if (is_filled) {
         TRY(ddl__has_rows(cx, table_id, &is_filled));
     }
@@ -134,9 +135,9 @@ add_filled_column(struct sql_session *session, const struct table_def *table,
     return not_null ? ddl__set_not_null(session, table_id, column_no) : STATUS_OK;
 }
 
-static enum status
-add_column(struct sql_session *session, struct object_id table_id,
-           const struct ast_alter_command *command, struct sql_sink *sink)
+enum status
+ddl__add_column(struct sql_session *session, struct object_id table_id,
+                const struct ast_alter_command *command, struct sql_sink *sink)
 {
     struct sql_context *cx = &session->cx;
     const struct table_def *table;
@@ -353,7 +354,7 @@ static const struct {
     const char *action;
 } commands[] = {
     [AST_ALTER_ADD_CONSTRAINT] = {PASS_CONSTRAINT, alter_add_constraint, "r", "ADD CONSTRAINT"},
-    [AST_ALTER_ADD_COLUMN] = {PASS_ADD_COLUMN, add_column, "r", "ADD COLUMN"},
+    [AST_ALTER_ADD_COLUMN] = {PASS_ADD_COLUMN, ddl__add_column, "r", "ADD COLUMN"},
     [AST_ALTER_DROP_CONSTRAINT] = {PASS_DROP, ddl__drop_constraint, "r", "DROP CONSTRAINT"},
     [AST_ALTER_VALIDATE] = {PASS_CONSTRAINT, ddl__validate_constraint, "r",
                             "VALIDATE CONSTRAINT"},

@@ -100,7 +100,7 @@ enum status
 ddl__check_new_column(struct sql_context *cx, const struct new_column *columns, unsigned no)
 {
     const struct new_column *column = &columns[no];
-    if (column->type->category == 'P') {
+    if (type_named(column->type)->category == 'P') {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,
                          "column \"%s\" has pseudo-type %s", column->name,
                          column->type->sql_name);
@@ -124,7 +124,7 @@ ddl__bind_columns(struct sql_session *session, const struct ast_column_def *colu
     TRY(ddl__check_column_name(cx, column->name));
     TRY(bind_type_name(cx, &column->type, &type, &typmod));
     const struct type *info = type;
-    if (info->category == 'P') {
+    if (type_named(info)->category == 'P') {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,
                          "column \"%s\" has pseudo-type %s", column->name, info->sql_name);
     }

@@ -1,4 +1,5 @@
-/* ddl_type.c: CREATE TYPE .. AS ENUM, ALTER TYPE .. ADD and RENAME VALUE, DROP TYPE.
+/* ddl_type.c: CREATE TYPE .. AS ENUM, ALTER TYPE .. ADD and RENAME VALUE; DROP, RENAME and
+ * SET SCHEMA of all types.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/dependents.h"
 
@@ -136,6 +137,17 @@ ddl__lock_type(struct sql_session *session, const struct ast_relation *name,
     }
 }
 
+/* The relation whose row type it is, or NULL. */
+static enum status
+find_relation(struct sql_context *cx, const struct type *type,
+              const struct table_def **relation_out)
+{
+    *relation_out = NULL;
+    return type_is_of_relation(type)
+               ? catalog_table_by_id(cx, (struct object_id){type->oid}, relation_out)
+               : STATUS_OK;
+}
+
 enum status
 ddl__drop_type(struct sql_session *session, const struct ast_drop *statement,
                const struct ast_relation *name, struct sql_sink *sink, bool *found_out)
@@ -156,8 +168,73 @@ ddl__drop_type(struct sql_session *session, const struct ast_drop *statement,
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "\"%s\" is not a domain", type->name);
     }
+    const struct table_def *relation;
+    TRY(find_relation(cx, type, &relation));
+    if (relation != NULL && relation->kind != RELATION_COMPOSITE) {
+        const char *kind = relation->kind == RELATION_VIEW ? "view" : "table";
+        diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
+                  "cannot drop type %s because %s %s requires it", type->sql_name, kind,
+                  type->sql_name);
+        diag_hint(cx->diag, "You can drop %s %s instead.", kind, type->sql_name);
+        return STATUS_INVALID;
+    }
     struct dependents dependents = {.session = session, .cascade = statement->cascade};
     TRY(dependents__add_type(&dependents, type));
     TRY(dependents__release(&dependents, dependents__type_name(cx, type), sink));
     return catalog_drop_type(cx, type);
+}
+
+static enum status
+move_composite(struct sql_session *session, const struct table_def *relation, uint32_t schema,
+               const char *name)
+{
+    struct sql_context *cx = &session->cx;
+    bool taken;
+    if (relation->kind != RELATION_COMPOSITE) {
+        diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                  "%s is a table's row type", dependents__name(cx, relation));
+        diag_hint(cx->diag, "Use ALTER TABLE instead.");
+        return STATUS_INVALID;
+    }
+    TRY(ddl__check_free_name(session, schema, name, false, NULL, &taken));
+    return schema != relation->schema ? catalog_move_relation(cx, relation, schema)
+                                      : catalog_rename_relation(cx, relation->id, name);
+}
+
+enum status
+statement__move_type(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                     struct sql_result *result)
+{
+    UNUSED(sink);
+    UNUSED(result);
+    const struct ast_move_type *ast = &run->compiled->ast->move_type;
+    struct sql_context *cx = &session->cx;
+    const char *name = ast->new_name != NULL ? ast->new_name : ast->type.name;
+    const struct type *type;
+    const struct table_def *relation;
+    uint32_t schema;
+    TRY(ddl__find_type(cx, &ast->type, &type));
+    if (ast->is_domain && type->base == NULL) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                         "%s is not a domain", type->sql_name);
+    }
+    if (type->oid < CATALOG_OBJECT_ID_END) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "ALTER of a built-in type is not supported");
+    }
+    TRY(ddl__lock_type(session, &ast->type, TABLE_LOCK_ACCESS_EXCLUSIVE, &type));
+    TRY(ddl__find_type(cx, &ast->type, &type));
+    TRY(catalog_type_schema(cx, type, &schema));
+    if (ast->new_schema != NULL) {
+        uint32_t before = schema;
+        TRY(ddl__schema(
+            session, &(struct ast_relation){.schema = ast->new_schema, .name = name}, &schema));
+        if (schema == before) {
+            return STATUS_OK;
+        }
+    }
+    TRY(ddl__check_free_type(cx, schema, name));
+    TRY(find_relation(cx, type, &relation));
+    return relation != NULL ? move_composite(session, relation, schema, name)
+                            : catalog_move_type(cx, type, schema, name);
 }

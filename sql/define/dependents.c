@@ -118,12 +118,23 @@ add_reference(struct dependents *d, const struct constraint_def *key, const char
     return STATUS_OK;
 }
 
+static enum status add_row_users(struct dependents *d, const struct table_def *table,
+                                 unsigned column_no, const char *needs);
+
 /* "view v" */
 static const char *
 with_kind(struct sql_context *cx, const struct table_def *table)
 {
     return arena_printf(cx->arena, "%s %s", relation_words_of(table->kind)->name,
                         dependents__name(cx, table));
+}
+
+const char *
+dependents__column_name(struct sql_context *cx, const struct table_def *table, unsigned no)
+{
+    return arena_printf(cx->arena, "column %s of %s%s", table->columns[no].name,
+                        table->kind == RELATION_COMPOSITE ? "composite " : "",
+                        with_kind(cx, table));
 }
 
 static bool
@@ -165,6 +176,9 @@ walk_views(struct dependents *d, struct object_id relation, unsigned attribute_n
         if (status == STATUS_OK) {
             const char *text = with_kind(cx, view);
             status = walk_views(d, id, 0, text);
+            if (status == STATUS_OK) {
+                status = add_row_users(d, view, ANY_COLUMN, NULL);
+            }
             push(d, &(struct dependent){
                         .text = text, .needs = needs, .table = id, .is_relation = true});
         }
@@ -192,6 +206,9 @@ dependents__add_views(struct dependents *d, const struct table_def *const *relat
         TRY(walk_views(d, relations[i]->id, 0, with_kind(&d->session->cx, relations[i])));
     }
     turn_around(d->items + first, d->count - first);
+    for (unsigned i = 0; i < count; i++) {
+        TRY(add_row_users(d, relations[i], ANY_COLUMN, NULL));
+    }
     return STATUS_OK;
 }
 
@@ -232,8 +249,8 @@ enum status
 dependents__add_column(struct dependents *d, const struct table_def *table, unsigned no)
 {
     struct sql_context *cx = &d->session->cx;
-    const char *needs = arena_printf(cx->arena, "column %s of table %s",
-                                     table->columns[no].name, dependents__name(cx, table));
+    const char *needs = dependents__column_name(cx, table, no);
+    TRY(add_row_users(d, table, no, needs));
     TRY(add_defaults(d, table, no));
     unsigned reader = 0;
     for (unsigned from = 0; from < table->column_count; from = reader + 1) {
@@ -268,9 +285,9 @@ dependents__add_column(struct dependents *d, const struct table_def *table, unsi
 /* Definitions name the type by its number (EXPR_TEXT_STORED): so their texts tell. */
 struct type_mentions {
     struct dependents *d;
-    const struct type *type;
-    const char *needs;      /* "type mood" */
-    const char *numbers[2]; /* of the type and of arrays of it, as they stand in texts */
+    const struct type *type; /* NULL: only a field is looked for */
+    const char *needs;       /* "type mood" */
+    const char *numbers[2];  /* of the type and of arrays of it, as they stand in texts */
 };
 
 static bool
@@ -317,7 +334,7 @@ add_columns_of_type(const struct type_mentions *names, const struct table_def *t
             one.needs = is_array && type_named(column->type) == names->type
                             ? arena_printf(arena, "%s[]", names->needs)
                             : names->needs;
-            one.text = arena_printf(arena, "column %s of table %s", column->name, name);
+            one.text = dependents__column_name(&names->d->session->cx, table, i);
             add(names->d, &one);
         } else if (names_type(names, column->default_sql)) {
             one.attribute_no = i + 1;
@@ -344,6 +361,7 @@ add_users_of_type(void *arg, struct sql_context *cx, const struct table_def *tab
         if (uses && !is_known(names->d, table->id)) {
             TRY(walk_views(names->d, table->id, 0, one.text));
             push(names->d, &one);
+            TRY(add_row_users(names->d, table, ANY_COLUMN, NULL));
         }
         return STATUS_OK;
     }
@@ -424,10 +442,27 @@ dependents__add_type(struct dependents *d, const struct type *type)
         .d = d,
         .type = type,
         .needs = dependents__type_name(cx, type),
-        .numbers = {arena_printf(cx->arena, "::\"$\".\"%u\"", type->oid),
-                    arena_printf(cx->arena, "::\"$\".\"%u\"", type->array_type->oid)},
+        .numbers = {arena_printf(cx->arena, STORED_TYPE_FORMAT, type->oid),
+                    arena_printf(cx->arena, STORED_TYPE_FORMAT, type->array_type->oid)},
     };
     TRY(catalog_each_type(cx, add_domain_of_type, &names));
+    return catalog_each_table(cx, add_users_of_type, &names);
+}
+
+/* What uses the row type of a relation, or selects one field of it. */
+static enum status
+add_row_users(struct dependents *d, const struct table_def *table, unsigned column_no,
+              const char *needs)
+{
+    struct sql_context *cx = &d->session->cx;
+    const struct type *type;
+    TRY(thread_check_stack(cx->diag));
+    TRY(catalog_used_row_type(cx, table, &type));
+    if (type == NULL || column_no == ANY_COLUMN) {
+        return type == NULL ? STATUS_OK : dependents__add_type(d, type);
+    }
+    const char *field = arena_printf(cx->arena, STORED_FIELD_FORMAT, type->oid, column_no + 1);
+    struct type_mentions names = {.d = d, .needs = needs, .numbers = {field, field}};
     return catalog_each_table(cx, add_users_of_type, &names);
 }
 
@@ -519,11 +554,18 @@ drop(const struct dependents *d, const struct dependent *one)
 {
     struct sql_context *cx = &d->session->cx;
     const struct table_def *table;
+    for (const struct dependent *before = d->items; before < one; before++) {
+        if (before->is_relation && before->table.v == one->table.v) {
+            return STATUS_OK;
+        }
+    }
     TRY(ddl__lock(d->session, one->table, TABLE_LOCK_ACCESS_EXCLUSIVE));
     TRY(catalog_table_by_id(cx, one->table, &table));
     if (one->column != NULL) {
         const struct ast_alter_command command = {.name = one->column, .cascade = true};
-        return ddl__drop_column(d->session, one->table, &command, NULL);
+        return ddl__column_no(table, one->column) == table->column_count
+                   ? STATUS_OK
+                   : ddl__drop_column(d->session, one->table, &command, NULL);
     }
     if (one->is_relation) {
         TRY(ddl__check_idle(d->session, table, "DROP TABLE"));
@@ -554,8 +596,10 @@ drop_all(const struct dependents *d)
     struct sql_context *cx = &d->session->cx;
     const struct type **types = arena_array(cx->arena, const struct type *, d->count);
     for (unsigned i = 0; i < d->count; i++) {
-        TRY(d->items[i].type != 0 ? catalog_type_by_oid(cx, d->items[i].type, &types[i])
-                                  : drop(d, &d->items[i]));
+        TRY(catalog_type_by_oid(cx, d->items[i].type, &types[i]));
+    }
+    for (unsigned i = 0; i < d->count; i++) {
+        TRY(d->items[i].type != 0 ? STATUS_OK : drop(d, &d->items[i]));
     }
     for (unsigned i = 0; i < d->count; i++) {
         TRY(types[i] == NULL ? STATUS_OK : catalog_drop_type(cx, types[i]));
@@ -572,6 +616,8 @@ dependents__release(struct dependents *d, const char *what, struct sql_sink *sin
     if (!d->cascade) {
         return refuse(d, what);
     }
-    tell(d, sink);
+    if (sink != NULL) {
+        tell(d, sink);
+    }
     return drop_all(d);
 }

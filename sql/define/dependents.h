@@ -48,6 +48,8 @@ MUST_CHECK enum status dependents__add_column(struct dependents *d,
                                               const struct table_def *table, unsigned no);
 /* Columns of the type, domains made of it, what names it: defaults, CHECKs, indexes, views. */
 MUST_CHECK enum status dependents__add_type(struct dependents *d, const struct type *type);
+const char *dependents__column_name(struct sql_context *cx, const struct table_def *table,
+                                    unsigned no);
 const char *dependents__type_name(struct sql_context *cx, const struct type *type);
 /* A relation of a schema that is dropped; it is in `going`. */
 MUST_CHECK enum status dependents__add_member(struct dependents *d,

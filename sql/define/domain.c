@@ -83,11 +83,13 @@ check_table(void *arg, struct sql_context *cx, const struct table_def *table)
         if (column->dropped) {
             continue;
         }
-        if (type_named(column->type) != column->type &&
-            is_made_of(type_named(column->type), use->domain)) {
+        if (!is_made_of(column->type, use->domain) &&
+            type_contains(column->type, use->domain)) {
+            const struct type *domain;
+            TRY(catalog_type_by_oid(cx, use->domain, &domain));
             return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                              "cannot alter type \"%s\" because column \"%s.%s\" uses it",
-                             type_named(column->type)->name, table->name, column->name);
+                             domain->name, table->name, column->name);
         }
         if (is_made_of(column->type, use->domain)) {
             TRY(ddl__lock(use->session, table->id, TABLE_LOCK_SHARE));

@@ -8,6 +8,7 @@ static const struct relation_words words[] = {
     [AST_OBJECT_SEQUENCE] = {RELATION_SEQUENCE, "sequence", "a sequence", "sequences",
                              "SEQUENCE"},
     [AST_OBJECT_VIEW] = {RELATION_VIEW, "view", "a view", "views", "VIEW"},
+    [AST_OBJECT_OTHER] = {RELATION_COMPOSITE, "type", "a type", "composite types", "TYPE"},
 };
 
 const struct relation_words *

@@ -142,7 +142,7 @@ statement__rename(struct sql_session *session, struct run *run, struct sql_sink 
     }
     TRY(ddl__find_relation(cx, &ast->relation, &table, &index));
     bool is_view = ast->kind == AST_RENAME_COLUMN && table != NULL && index == NULL &&
-                   table->view_query != NULL;
+                   (table->view_query != NULL || table->kind == RELATION_COMPOSITE);
     if (!is_view) {
         TRY(ddl__find_table(session, &ast->relation, "ALTER TABLE", &table));
     }

@@ -72,7 +72,7 @@ px__check_domain(struct execution *ex, const struct px *px, struct vector *value
                  unsigned row_count, struct arena *arena)
 {
     unsigned count = values->is_constant ? MIN(row_count, 1U) : row_count;
-    if (px->type->base != NULL) {
+    if (type_named(px->type) == px->type) {
         return count == 0 ? STATUS_OK : check_values(ex, px->domain, values, count, arena);
     }
     for (unsigned i = 0; i < count; i++) { /* an array of values */

@@ -8,6 +8,7 @@
  * ones are put together, for most calls give a few rows for each of many.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/exec_internal.h"
+#include "sql/types/record.h"
 
 struct call_state {
     const struct plan_set_call *plan;
@@ -42,7 +43,8 @@ set_calls_open(struct node *node)
     for (unsigned i = 0; i < plan->sets.call_count; i++) {
         struct call_state *state = &sets->calls[i];
         state->plan = &plan->sets.calls[i];
-        state->chunk = arena_array(&node->ex->arena, struct vector, state->plan->column_count);
+        state->chunk =
+            arena_array(&node->ex->arena, struct vector, state->plan->column_count + 1);
     }
     return STATUS_OK;
 }
@@ -110,8 +112,7 @@ start_call(struct set_calls_node *sets, struct call_state *state, const struct t
 }
 
 static enum status
-next_chunk(struct set_calls_node *sets, struct call_state *state,
-           const struct type *const *types)
+run_call(struct set_calls_node *sets, struct call_state *state, const struct type *const *types)
 {
     const struct plan_set_call *plan = state->plan;
     const uint16_t row = (uint16_t)sets->row;
@@ -124,13 +125,72 @@ next_chunk(struct set_calls_node *sets, struct call_state *state,
         return px__eval_rows(sets->node.ex, plan->scalar, sets->in, &row, 1, arena,
                              &state->chunk[0]);
     }
-    for (unsigned c = 0; c < plan->column_count; c++) {
+    for (unsigned c = 0; c < MAX(plan->function->column_count, 1U); c++) {
         vector_init(&state->chunk[c], types[c], BATCH_ROWS_MAX, arena);
     }
     state->call.call.arena = arena;
     TRY(txn_check(sets->node.ex->cx->txn, sets->node.ex->cx->diag));
     TRY(plan->function->next(&state->call, state->chunk, &state->count));
     state->ended = state->count == 0;
+    return plan->check == NULL ? STATUS_OK
+                               : px__check_domain(sets->node.ex, plan->check, state->chunk,
+                                                  state->count, arena);
+}
+
+/* A `record` has to be what the column definition list says. */
+static enum status
+check_record(struct record record, const struct type *const *types, unsigned count,
+             struct diag *diag)
+{
+    struct record_field field;
+    unsigned no = 0, given = record.left;
+    while (given == count && record_next(&record, &field) && field.type == types[no]) {
+        no++;
+    }
+    if (given == count && no == count) {
+        return STATUS_OK;
+    }
+    diag_fail(diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
+              "function return row and query-specified return row do not match");
+    if (given != count) {
+        diag_detail(diag, "Returned row contains %u attribute%s, but query expects %u.", given,
+                    given == 1 ? "" : "s", count);
+    } else {
+        diag_detail(diag, "Returned type %s at ordinal position %u, but query expects %s.",
+                    field.type->sql_name, no + 1, types[no]->sql_name);
+    }
+    return STATUS_INVALID;
+}
+
+/* Rows that come as values are taken apart into columns. */
+static enum status
+next_chunk(struct set_calls_node *sets, struct call_state *state,
+           const struct type *const *types)
+{
+    const struct plan_set_call *plan = state->plan;
+    struct arena *arena = &state->rows.arena;
+    TRY(run_call(sets, state, plan->row != NULL ? &plan->row : types));
+    if (plan->row == NULL || state->count == 0) {
+        return STATUS_OK;
+    }
+    const struct vector rows = state->chunk[0];
+    for (unsigned c = 0; c < plan->column_count; c++) {
+        vector_init(&state->chunk[c], types[c], state->count, arena);
+    }
+    for (unsigned i = 0; i < state->count; i++) {
+        struct value row;
+        struct record_field field = {.value = {.is_null = true}};
+        vector_get(&rows, i, &row);
+        struct record record =
+            row.is_null ? (struct record){0} : record_open(plan->row, row.bytes);
+        if (!row.is_null && plan->row == TYPE_RECORD) {
+            TRY(check_record(record, types, plan->column_count, sets->node.ex->cx->diag));
+        }
+        for (unsigned c = 0; c < plan->column_count; c++) {
+            (void)record_next(&record, &field);
+            vector__set_any(&state->chunk[c], i, &field.value, state->count, arena);
+        }
+    }
     return STATUS_OK;
 }
 
@@ -160,7 +220,8 @@ open_row(struct set_calls_node *sets)
 {
     const struct plan_node *plan = sets->node.plan;
     for (unsigned i = 0, column = sets->first; i < plan->sets.call_count; i++) {
-        TRY(start_call(sets, &sets->calls[i], plan->types[column]));
+        const struct type *row = sets->calls[i].plan->row;
+        TRY(start_call(sets, &sets->calls[i], row != NULL ? row : plan->types[column]));
         column += sets->calls[i].plan->column_count;
     }
     sets->is_row_open = true;

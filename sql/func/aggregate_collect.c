@@ -188,7 +188,7 @@ append_pairs(struct func_call *call, const struct collected_state *s, bool is_ob
             json_append_string(key, text);
             buf_append_text(text, " : ");
         } else if (i > 0 && !s->values[i].is_null &&
-                   (s->type->category == 'A' || s->type == TYPE_RECORD)) {
+                   (s->type->category == 'A' || type_is_row(s->type))) {
             buf_append_text(text, "\n ");
         }
         TRY(func__json_append(call, s->type, &s->values[i], text));

@@ -163,6 +163,9 @@ struct func_match {
 MUST_CHECK enum status operator_resolve(const char *name, const struct type *const *args,
                                         unsigned arg_count, struct func_match *match_out,
                                         struct diag *diag);
+#define FUNC_MISSING_HINT                                                                      \
+    "No function matches the given name and argument types. You might need to add explicit "   \
+    "type casts."
 /* 42883, with the types: there is no such function. */
 enum status func_is_missing(const char *name, const struct type *const *args,
                             unsigned arg_count, struct diag *diag);
@@ -201,6 +204,10 @@ struct cast_entry {
     enum cast_method method;
     struct func func; /* of CAST_FUNC */
 };
+/* A function behind syntax, which has the oid 0. It must exist. */
+const struct func *func_behind_syntax(const char *name);
+const struct func *func_by_oid(uint32_t oid); /* of functions.def; NULL: none */
+
 /* All of them, for pg_proc and friends. */
 const struct func *func_table(unsigned *count_out);
 const struct aggregate *aggregate_table(unsigned *count_out);

@@ -139,6 +139,7 @@ struct path_change {
     struct func_call *call;
     enum change change;
     bool creates; /* what is not there */
+    bool fills;   /* SET j[..] = creates the whole path, and nulls before an element */
     const struct json *value;
     unsigned length;
     const struct value *names;
@@ -146,6 +147,30 @@ struct path_change {
 
 static enum status change_inside(const struct path_change *c, unsigned level,
                                  const struct json *json, struct json_node **out);
+
+/* Adds the rest of the path, from `level` on, to a container that has `count` items. */
+static enum status
+add_path(const struct path_change *c, unsigned level, int64_t count, struct json_node *to)
+{
+    struct arena *arena = c->call->arena;
+    int32_t index = 0;
+    bool is_array = to->kind == JSON_ARRAY && func__json_index(c->names[level].bytes, &index);
+    struct slice key = is_array ? nothing : c->names[level].bytes;
+    TRY(thread_check_stack(c->call->diag));
+    for (; is_array && count < index; count++) {
+        json_node_add(to, nothing, json_node_new(arena, JSON_NULL, nothing));
+        TRY(func__row_done(c->call, 1));
+    }
+    if (level + 1 == c->length) {
+        add_copy(c->call, to, key, c->value);
+        return STATUS_OK;
+    }
+    struct json_node *inner = json_node_new(
+        arena, func__json_index(c->names[level + 1].bytes, &index) ? JSON_ARRAY : JSON_OBJECT,
+        nothing);
+    json_node_add(to, key, inner);
+    return add_path(c, level + 1, 0, inner);
+}
 
 static enum status
 change_field(const struct path_change *c, unsigned level, const struct json *object,
@@ -175,6 +200,9 @@ change_field(const struct path_change *c, unsigned level, const struct json *obj
         }
         json_node_add(to, key, node != NULL ? node : json_node_of(c->call->arena, &item));
     }
+    if (!found && c->fills) {
+        return add_path(c, level, 0, to);
+    }
     if (!found && last && c->creates) {
         add_copy(c->call, to, name, c->value);
     }
@@ -194,6 +222,16 @@ change_element(const struct path_change *c, unsigned level, const struct json *a
     }
     bool last = level + 1 == c->length, done = false;
     int64_t count = json_count(array), index = given < 0 ? given + count : given;
+    if (c->fills && index < 0) {
+        return func__invalid(c->call,
+                             arena_printf(c->call->arena,
+                                          "path element at position %u is out of range: %d",
+                                          level + 1, given));
+    }
+    if (c->fills && index >= count) {
+        add_all(c->call, array, to);
+        return add_path(c, level, count, to);
+    }
     if (last && c->creates && (index < 0 || count == 0)) {
         add_copy(c->call, to, nothing, c->value);
         done = true;
@@ -234,6 +272,12 @@ change_inside(const struct path_change *c, unsigned level, const struct json *js
                          "path element at position %u is null", level + 1);
     }
     TRY(thread_check_stack(c->call->diag));
+    if (json->kind < JSON_ARRAY && c->fills) {
+        enum status status = func__invalid(c->call, "cannot replace existing key");
+        diag_detail(c->call->diag,
+                    "The path assumes key is a composite object, but it is a scalar value.");
+        return status;
+    }
     if (json->kind < JSON_ARRAY) {
         return STATUS_OK;
     }
@@ -251,7 +295,7 @@ change_at_path(struct path_change *c, const struct value *v, struct value *out)
         return diag_fail(c->call->diag, STATUS_INVALID, SQLSTATE_ARRAY_SUBSCRIPT_ERROR,
                          "wrong number of array subscripts");
     }
-    if (document.kind < JSON_ARRAY) {
+    if (document.kind < JSON_ARRAY && !c->fills) {
         return func__invalid(c->call, c->change == CHANGE_DELETE
                                           ? "cannot delete path in scalar"
                                           : "cannot set path in scalar");
@@ -284,6 +328,65 @@ DEFINE_ROWS(jsonb_set, call->arg_count)
                             .value = &value,
                             .creates = call->arg_count == 3 || v[3].b != 0};
     return change_at_path(&c, v, out);
+}
+
+/* The jsonb `value`, or if that is NULL an empty document of `kind`. */
+static struct value
+or_empty(struct func_call *call, const struct value *value, enum json_kind kind)
+{
+    return !value->is_null
+               ? *value
+               : (struct value){.bytes = json_encode(json_node_new(call->arena, kind, nothing),
+                                                     call->arena)};
+}
+
+/* v[4] says what a replacement that is NULL means. */
+DEFINE_ROWS(jsonb_set_lax, 5)
+{
+    struct slice treatment = v[4].is_null ? nothing : v[4].bytes;
+    out->is_null = v[0].is_null || v[1].is_null || v[3].is_null;
+    if (out->is_null) {
+        return STATUS_OK;
+    }
+    if ((!v[2].is_null && !v[4].is_null) ||
+        slice_equal(treatment, slice_from_text("use_json_null"))) {
+        const struct value args[] = {v[0], v[1], or_empty(call, &v[2], JSON_NULL), v[3]};
+        return jsonb_set_row(call, args, out);
+    }
+    if (slice_equal(treatment, slice_from_text("delete_key"))) {
+        return jsonb_delete_path_row(call, v, out);
+    }
+    if (slice_equal(treatment, slice_from_text("return_target"))) {
+        *out = v[0];
+        return STATUS_OK;
+    }
+    if (!slice_equal(treatment, slice_from_text("raise_exception"))) {
+        return func__invalid(call,
+                             "null_value_treatment must be \"delete_key\", \"return_target\", "
+                             "\"use_json_null\", or \"raise_exception\"");
+    }
+    diag_fail(call->diag, STATUS_INVALID, SQLSTATE_NULL_VALUE_NOT_ALLOWED,
+              "JSON value must not be null");
+    diag_detail(call->diag,
+                "Exception was raised because null_value_treatment is \"raise_exception\".");
+    diag_hint(call->diag, "To avoid, either change the null_value_treatment argument or ensure "
+                          "that an SQL NULL is not passed.");
+    return STATUS_INVALID;
+}
+
+/* SET v[0][path v[1]] = v[2]. v[3] tells whether the first subscript is an integer. */
+DEFINE_ROWS(jsonb_assign, 4)
+{
+    if (v[1].is_null || array_open(TYPE_TEXT_ARRAY, v[1].bytes).nulls != NULL) {
+        return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_NULL_VALUE_NOT_ALLOWED,
+                         "jsonb subscript in assignment must not be null");
+    }
+    const struct value args[] = {or_empty(call, &v[0], v[3].b ? JSON_ARRAY : JSON_OBJECT),
+                                 v[1]};
+    struct json value = json_open(true, or_empty(call, &v[2], JSON_NULL).bytes);
+    struct path_change c = {
+        .call = call, .change = CHANGE_SET, .value = &value, .creates = true, .fills = true};
+    return change_at_path(&c, args, out);
 }
 DEFINE_ROWS(jsonb_insert, call->arg_count)
 {

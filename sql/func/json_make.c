@@ -18,8 +18,8 @@ append_date(struct func_call *call, const struct type *type, const struct value 
     struct text_style style = {.zone = func__zone(call), .differs = true};
     size_t begin = out->size;
     value_to_styled_text(type, value, &style, out);
-    if (type->physical == PHYSICAL_I64 && /* not a date, which has no time */
-        out->data[begin] != 'i' && out->data[begin] != '-') {
+    if (out->size > begin + 10 && out->data[begin] != 'i' && out->data[begin] != '-' &&
+        type != TYPE_DATE) {
         uint8_t *space = memchr(out->data + begin, ' ', out->size - begin);
         *space = 'T';
         if (type == TYPE_TIMESTAMPTZ) { /* +02 becomes +02:00 */
@@ -88,9 +88,8 @@ append_array(struct func_call *call, const struct type *type, struct array *arra
 }
 
 static enum status
-append_record(struct func_call *call, struct slice bytes, const char *gap, struct buf *out)
+append_record(struct func_call *call, struct record record, const char *gap, struct buf *out)
 {
-    struct record record = record_open(bytes);
     struct record_field field;
     buf_append(out, "{", 1);
     for (bool first = true; record_next(&record, &field); first = false) {
@@ -112,6 +111,7 @@ func__json_append(struct func_call *call, const struct type *type, const struct 
         buf_append_text(out, "null");
         return STATUS_OK;
     }
+    type = type_without_domain(type);
     if (is_json(type)) {
         value_to_text(type, value, out);
         return STATUS_OK;
@@ -124,8 +124,8 @@ func__json_append(struct func_call *call, const struct type *type, const struct 
         }
         return append_array(call, type, &array, 0, "", out);
     }
-    if (type == TYPE_RECORD) {
-        return append_record(call, value->bytes, "", out);
+    if (type_is_row(type)) {
+        return append_record(call, record_open(type, value->bytes), "", out);
     }
     struct buf text = BUF_EMPTY;
     enum status status = scalar_text(call, type, value, &text);
@@ -168,9 +168,9 @@ DEFINE_ROWS_OF(array_to_json_pretty, 2)
 }
 DEFINE_ROWS_OF(row_to_json_pretty, 2)
 {
-    UNUSED(types);
     struct buf text = BUF_EMPTY;
-    enum status status = append_record(call, v[0].bytes, v[1].b != 0 ? "\n " : "", &text);
+    enum status status =
+        append_record(call, record_open(types[0], v[0].bytes), v[1].b != 0 ? "\n " : "", &text);
     return keep(call, status, &text, out);
 }
 
@@ -196,9 +196,8 @@ array_node(struct func_call *call, struct array *array, unsigned depth, struct j
 }
 
 static enum status
-record_node(struct func_call *call, struct slice bytes, struct json_node **out)
+record_node(struct func_call *call, struct record record, struct json_node **out)
 {
-    struct record record = record_open(bytes);
     struct record_field field;
     *out = json_node_new(call->arena, JSON_OBJECT, slice_make(NULL, 0));
     while (record_next(&record, &field)) {
@@ -214,6 +213,7 @@ func__json_node(struct func_call *call, const struct type *type, const struct va
                 struct json_node **out)
 {
     struct slice nothing = slice_make(NULL, 0);
+    type = type_without_domain(type);
     if (value->is_null || type == TYPE_BOOL) {
         *out = json_node_new(call->arena,
                              value->is_null  ? JSON_NULL
@@ -234,8 +234,8 @@ func__json_node(struct func_call *call, const struct type *type, const struct va
         struct array array = array_open(type, value->bytes);
         return array_node(call, &array, 0, out);
     }
-    if (type == TYPE_RECORD) {
-        return record_node(call, value->bytes, out);
+    if (type_is_row(type)) {
+        return record_node(call, record_open(type, value->bytes), out);
     }
     struct buf text = BUF_EMPTY;
     enum status status = scalar_text(call, type, value, &text);
@@ -265,7 +265,7 @@ enum status
 func__json_key(struct func_call *call, const struct type *type, const struct value *value,
                struct slice *out)
 {
-    if (is_json(type) || type->category == 'A' || type == TYPE_RECORD) {
+    if (is_json(type) || type->category == 'A' || type_is_row(type)) {
         return func__invalid(call, "key value must be scalar, not array, composite, or json");
     }
     struct buf text = BUF_EMPTY;

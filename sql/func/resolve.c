@@ -396,6 +396,20 @@ meant(const struct type *wanted, const struct unified *unified)
                                                                         : element;
 }
 
+/* Arguments that are declared `record` keep their composite type if they all have the same. */
+static const struct type *
+row_type_meant(const struct candidate *chosen, const struct type *const *args,
+               unsigned arg_count)
+{
+    const struct type *type = NULL;
+    for (unsigned a = 0; a < arg_count; a++) {
+        if (declared(chosen, a) == TYPE_RECORD && args[a] != TYPE_UNKNOWN) {
+            type = type == NULL || type == args[a] ? args[a] : TYPE_RECORD;
+        }
+    }
+    return type != NULL ? type : TYPE_RECORD;
+}
+
 /* The types of the arguments and the result, for this call. */
 static enum status
 settle(const struct candidate *chosen, const struct type *const *args, unsigned arg_count,
@@ -414,9 +428,10 @@ settle(const struct candidate *chosen, const struct type *const *args, unsigned 
     for (unsigned a = 0; a < arg_count; a++) {
         const struct type *wanted = declared(chosen, a);
         bool keeps = args[a] != TYPE_UNKNOWN && (is_any(wanted) || wanted == TYPE_ANY);
-        out->arg_types[a] = keeps                ? args[a] /* int2vector is no int2[] */
-                            : wanted == TYPE_ANY ? TYPE_TEXT
-                                                 : meant(wanted, &unified);
+        out->arg_types[a] = keeps                   ? args[a] /* int2vector is no int2[] */
+                            : wanted == TYPE_ANY    ? TYPE_TEXT
+                            : wanted == TYPE_RECORD ? row_type_meant(chosen, args, arg_count)
+                                                    : meant(wanted, &unified);
         missing = out->arg_types[a] == NULL ? wanted : missing;
     }
     if (missing == NULL) {
@@ -624,8 +639,7 @@ report_func(const char *name, const struct type *const *args, unsigned arg_count
     } else {
         (void)diag_fail(diag, STATUS_INVALID, SQLSTATE_UNDEFINED_FUNCTION,
                         "function %.100s(%.*s) does not exist", name, size, text);
-        diag_hint(diag, "No function matches the given name and argument types. You might need "
-                        "to add explicit type casts.");
+        diag_hint(diag, FUNC_MISSING_HINT);
     }
     buf_deinit(&types);
     return STATUS_INVALID;

@@ -99,6 +99,28 @@ func_table(unsigned *count_out)
     return functions;
 }
 
+const struct func *
+func_behind_syntax(const char *name)
+{
+    const struct func *func = functions;
+    while (func->oid != 0 || strcmp(func->name, name) != 0) {
+        func++;
+        ASSERT(func < functions + ARRAY_SIZE(functions));
+    }
+    return func;
+}
+
+const struct func *
+func_by_oid(uint32_t oid)
+{
+    for (size_t i = 0; oid != 0 && i < ARRAY_SIZE(functions); i++) {
+        if (functions[i].oid == oid) {
+            return &functions[i];
+        }
+    }
+    return NULL;
+}
+
 const char *
 func_operator_sign(const struct func *func)
 {
@@ -153,7 +175,7 @@ array_cast(const struct type *from, const struct type *to, enum cast_context con
     if (element.method == CAST_NONE) {
         return element;
     }
-    bool same_bytes = element.method == CAST_RELABEL &&
+    bool same_bytes = element.method == CAST_RELABEL && to->element_type->base == NULL &&
                       from->element_type->column_kind == to->element_type->column_kind;
     return (struct cast){.method = same_bytes ? CAST_RELABEL : CAST_TEXT};
 }
@@ -173,6 +195,12 @@ cast_find(const struct type *from, const struct type *to, enum cast_context cont
             const struct func *func = casts[i].method == CAST_FUNC ? &casts[i].func : NULL;
             return (struct cast){.method = casts[i].method, .func = func};
         }
+    }
+    if (from->oid == to->oid) { /* a parameter that was prepared before ALTER TYPE */
+        return (struct cast){.method = CAST_TEXT};
+    }
+    if (type_is_composite(from) && to == TYPE_RECORD) {
+        return (struct cast){CAST_FUNC, func_behind_syntax("record_of_composite")};
     }
     if ((from->category == 'P' && from != TYPE_RECORD) || to->category == 'P') {
         return (struct cast){.method = CAST_NONE};

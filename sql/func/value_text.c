@@ -15,6 +15,14 @@ type_is_named(const struct type *type)
     return type->ops->names != NAMES_NONE;
 }
 
+/* Rows may have fields whose texts are names. */
+static bool
+has_named_elements(const struct type *type)
+{
+    return type_is_array(type) &&
+           (type_is_named(type->element_type) || type_is_row(type->element_type));
+}
+
 static const struct func_catalog_hooks *
 hooks_of(struct sql_context *cx)
 {
@@ -77,11 +85,12 @@ static enum status
 show_by_type(struct sql_context *cx, const struct type *type, const struct value *value,
              struct buf *out)
 {
-    if (type_is_array(type) && type_is_named(type->element_type)) {
+    if (has_named_elements(type)) {
         return array_show_with(type, value->bytes, show_element, cx, out);
     }
-    if (type == TYPE_RECORD) {
-        return record_show_with(value->bytes, show_element, cx, out);
+    if (type_is_row(type)) {
+        return record_show_with(record_open(type, value->bytes), show_element, cx, out,
+                                cx != NULL ? cx->diag : NULL);
     }
     if (!type_is_named(type) || value->u32 == 0) {
         value_to_styled_text(type, value, cx != NULL ? cx->style : NULL, out);
@@ -155,15 +164,28 @@ read_element(void *arg, const struct type *type, struct slice text, struct arena
     return value_read(arg, &source, arena, out, diag);
 }
 
+static enum status
+read_field(void *arg, const struct styled_text *field, struct arena *arena, struct value *out,
+           struct diag *diag)
+{
+    const struct value_source source = {field->type, field->typmod, field->text};
+    return value_read(arg, &source, arena, out, diag);
+}
+
 enum status
 value_read(struct sql_context *cx, const struct value_source *source, struct arena *arena,
            struct value *value_out, struct diag *diag)
 {
     const struct type *type = source->type;
-    if (type_is_array(type) && type_is_named(type->element_type)) {
+    if (has_named_elements(type)) {
         *value_out = (struct value){0};
         return array_read_with(type, source->text, read_element, cx, arena, &value_out->bytes,
                                diag);
+    }
+    if (type_is_row(type)) {
+        const struct styled_text row = {.type = type, .text = source->text};
+        *value_out = (struct value){0};
+        return record_read_with(&row, read_field, cx, arena, &value_out->bytes, diag);
     }
     struct slice name = type_is_named(type) ? number_text_trim(source->text) : source->text;
     bool is_dash = name.size == 1 && name.data[0] == '-';

@@ -24,6 +24,7 @@ struct ast_expr_list {
 struct ast_name {
     const char *name;
     int position;
+    struct ast_expr *place; /* INSERT INTO t (name[1]): the part of the column; else NULL */
 };
 struct ast_name_list {
     unsigned count;
@@ -207,6 +208,12 @@ enum ast_join_kind {
     AST_JOIN_CROSS
 };
 
+/* (a int, b text): of a composite type, or of a function in FROM. */
+struct ast_field_list {
+    unsigned count;
+    struct ast_column_def *items;
+};
+
 struct ast_from {
     enum ast_from_kind kind;
     int position;
@@ -217,7 +224,8 @@ struct ast_from {
         struct ast_relation table;
         struct ast_select *subquery;
         struct {
-            struct ast_expr_list calls; /* several: ROWS FROM */
+            struct ast_expr_list calls;         /* several: ROWS FROM */
+            struct ast_field_list *definitions; /* of each call; empty: none */
             bool with_ordinality;
         } function;
         struct {
@@ -430,6 +438,18 @@ struct ast_create_index {
     struct ast_expr *where;
     struct ast_option_list options;
     const char *tablespace;
+};
+
+struct ast_create_composite {
+    struct ast_relation name;
+    struct ast_field_list fields;
+};
+
+/* ALTER TYPE or DOMAIN .. RENAME TO, SET SCHEMA. NULL: that stays as it is. */
+struct ast_move_type {
+    struct ast_relation type;
+    bool is_domain;
+    const char *new_name, *new_schema;
 };
 
 struct ast_create_enum {
@@ -796,6 +816,8 @@ struct ast_statement {
         struct ast_create_index create_index;
         struct ast_create_sequence create_sequence;
         struct ast_create_enum create_enum;
+        struct ast_create_composite create_composite;
+        struct ast_move_type move_type;
         struct ast_alter_enum alter_enum;
         struct ast_create_domain create_domain;
         struct ast_alter_domain alter_domain;

@@ -177,6 +177,7 @@ static const struct altered_kind {
     {PG_QUERY__OBJECT_TYPE__OBJECT_SEQUENCE, AST_OBJECT_SEQUENCE, "ALTER SEQUENCE"},
     {PG_QUERY__OBJECT_TYPE__OBJECT_VIEW, AST_OBJECT_VIEW, "ALTER VIEW"},
     {PG_QUERY__OBJECT_TYPE__OBJECT_SCHEMA, AST_OBJECT_SCHEMA, "ALTER SCHEMA"},
+    {PG_QUERY__OBJECT_TYPE__OBJECT_TYPE, AST_OBJECT_TABLE, "ALTER TYPE"}, /* its attributes */
 };
 
 static const struct altered_kind *
@@ -194,6 +195,7 @@ static enum status
 read_renamed(struct reader *reader, const PgQuery__RenameStmt *node, struct ast_rename *rename)
 {
     switch (node->rename_type) {
+    case PG_QUERY__OBJECT_TYPE__OBJECT_ATTRIBUTE:
     case PG_QUERY__OBJECT_TYPE__OBJECT_COLUMN:
         rename->kind = AST_RENAME_COLUMN;
         break;
@@ -214,7 +216,12 @@ parse__rename(struct reader *reader, const PgQuery__RenameStmt *node,
               struct ast_statement *statement)
 {
     PgQuery__ObjectType type = node->rename_type;
-    if (type == PG_QUERY__OBJECT_TYPE__OBJECT_COLUMN) {
+    if (parse__moved_type(reader, type, node->object, statement)) {
+        statement->move_type.new_name = parse__text(reader, node->newname);
+        return STATUS_OK;
+    }
+    if (type == PG_QUERY__OBJECT_TYPE__OBJECT_COLUMN ||
+        type == PG_QUERY__OBJECT_TYPE__OBJECT_ATTRIBUTE) {
         type = node->relation_type;
     } else if (type == PG_QUERY__OBJECT_TYPE__OBJECT_TABCONSTRAINT) {
         type = PG_QUERY__OBJECT_TYPE__OBJECT_TABLE;
@@ -236,6 +243,10 @@ parse__set_schema(struct reader *reader, const PgQuery__AlterObjectSchemaStmt *n
                   struct ast_statement *statement)
 {
     const struct altered_kind *kind = find_altered_kind(node->object_type);
+    if (parse__moved_type(reader, node->object_type, node->object, statement)) {
+        statement->move_type.new_schema = parse__text(reader, node->newschema);
+        return STATUS_OK;
+    }
     if (kind == NULL || node->relation == NULL) {
         return parse__unsupported(reader, "ALTER .. SET SCHEMA of this kind of object", -1);
     }
@@ -259,6 +270,9 @@ parse__alter_table(struct reader *reader, const PgQuery__AlterTableStmt *node,
     statement->tag = kind->tag;
     TRY(parse__relation(reader, node->relation, &alter->table));
     alter->object = kind->object;
+    if (node->objtype == PG_QUERY__OBJECT_TYPE__OBJECT_TYPE) {
+        statement->kind = AST_ALTER_COMPOSITE;
+    }
     alter->if_exists = node->missing_ok;
     alter->command_count = (unsigned)node->n_cmds;
     alter->commands = arena_array(reader->arena, struct ast_alter_command, node->n_cmds);

@@ -94,6 +94,31 @@ read_join(struct reader *reader, const PgQuery__JoinExpr *node, struct ast_from 
     return STATUS_OK;
 }
 
+/* f() AS t (a int): a column definition list behind the alias belongs to the only call. */
+static enum status
+read_outer_definitions(struct reader *reader, const PgQuery__RangeFunction *node,
+                       struct ast_from *from)
+{
+    if (node->n_coldeflist == 0) {
+        return STATUS_OK;
+    }
+    const char *fault =
+        node->n_functions > 1
+            ? "ROWS FROM() with multiple functions cannot have a column definition list"
+        : from->function.definitions[0].count > 0
+            ? "multiple column definition lists are not allowed for the same function"
+        : node->ordinality ? "WITH ORDINALITY cannot be used with a column definition list"
+                           : NULL;
+    if (fault != NULL) {
+        diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR, "%s", fault);
+        diag_position(reader->diag,
+                      parse__position(reader, node->coldeflist[0]->column_def->location));
+        return STATUS_INVALID;
+    }
+    return parse__fields(reader, node->n_coldeflist, node->coldeflist,
+                         from->function.definitions);
+}
+
 static enum status
 read_range_function(struct reader *reader, const PgQuery__RangeFunction *node,
                     struct ast_from *from)
@@ -103,19 +128,20 @@ read_range_function(struct reader *reader, const PgQuery__RangeFunction *node,
     from->lateral = node->lateral;
     from->function.with_ordinality = node->ordinality;
     calls->items = arena_array(reader->arena, struct ast_expr *, node->n_functions);
+    from->function.definitions =
+        arena_array(reader->arena, struct ast_field_list, node->n_functions);
     for (size_t i = 0; i < node->n_functions; i++) {
         const PgQuery__List *function = node->functions[i]->list; /* and column definitions */
-        bool has_definitions = node->n_coldeflist > 0 ||
-                               (function->n_items > 1 &&
-                                function->items[1]->node_case == PG_QUERY__NODE__NODE_LIST &&
-                                function->items[1]->list->n_items > 0);
-        if (has_definitions) {
-            return parse__unsupported(reader, "a column definition list of a function in FROM",
-                                      -1);
+        if (function->n_items > 1 &&
+            function->items[1]->node_case == PG_QUERY__NODE__NODE_LIST) {
+            const PgQuery__List *own = function->items[1]->list;
+            TRY(parse__fields(reader, own->n_items, own->items,
+                              &from->function.definitions[i]));
         }
         TRY(parse__expr(reader, function->items[0], &calls->items[calls->count++]));
     }
     from->position = calls->items[0]->position;
+    TRY(read_outer_definitions(reader, node, from));
     read_alias(reader, node->alias, from);
     return STATUS_OK;
 }
@@ -362,6 +388,20 @@ read_multi_assignment(struct reader *reader, const PgQuery__MultiAssignRef *node
     return parse__expr(reader, row->args[node->colno - 1], expr_out);
 }
 
+/* The subscripts and fields behind the name of a column that is assigned to, if there are any. */
+static enum status
+read_place(struct reader *reader, const PgQuery__ResTarget *node, struct ast_expr **place_out)
+{
+    if (node->n_indirection == 0) {
+        return STATUS_OK;
+    }
+    struct ast_expr *column = *place_out = arena_new(reader->arena, struct ast_expr);
+    column->kind = AST_COLUMN;
+    column->position = parse__position(reader, node->location);
+    column->column.names[column->column.name_count++] = parse__text(reader, node->name);
+    return parse__parts(reader, node->n_indirection, node->indirection, place_out);
+}
+
 /* Only the first column of SET (a, b) = ROW carries the row in libpg_query's tree. */
 static enum status
 read_set_list(struct reader *reader, size_t count, PgQuery__Node **nodes,
@@ -374,14 +414,7 @@ read_set_list(struct reader *reader, size_t count, PgQuery__Node **nodes,
         struct ast_target *target = &list_out->items[i];
         target->name = parse__text(reader, node->name);
         target->position = parse__position(reader, node->location);
-        if (node->n_indirection > 0) {
-            struct ast_expr *column = arena_new(reader->arena, struct ast_expr);
-            column->kind = AST_COLUMN;
-            column->position = target->position;
-            column->column.names[column->column.name_count++] = target->name;
-            target->place = column;
-            TRY(parse__parts(reader, node->n_indirection, node->indirection, &target->place));
-        }
+        TRY(read_place(reader, node, &target->place));
         if (node->val->node_case == PG_QUERY__NODE__NODE_MULTI_ASSIGN_REF) {
             TRY(read_multi_assignment(reader, node->val->multi_assign_ref, node->location,
                                       &target->expr));
@@ -431,13 +464,10 @@ parse__insert(struct reader *reader, const PgQuery__InsertStmt *node,
     insert_out->columns.items = arena_array(reader->arena, struct ast_name, node->n_cols);
     for (size_t i = 0; i < node->n_cols; i++) {
         const PgQuery__ResTarget *column = node->cols[i]->res_target;
-        if (column->n_indirection > 0) {
-            return parse__unsupported(reader, "inserting into a part of a column",
-                                      column->location);
-        }
         insert_out->columns.items[i] =
             (struct ast_name){.name = parse__text(reader, column->name),
                               .position = parse__position(reader, column->location)};
+        TRY(read_place(reader, column, &insert_out->columns.items[i].place));
     }
     if (node->select_stmt != NULL) {
         insert_out->source = arena_new(reader->arena, struct ast_select);

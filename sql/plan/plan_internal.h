@@ -181,6 +181,9 @@ struct plan_set_call {
     struct px *scalar;
     unsigned column_count, arg_count;
     struct px **args;
+    const struct type *
+        row; /* the call gives values of this type, and their fields are the columns; or NULL */
+    struct px *check; /* of the domains in what `function` gives; or NULL */
 };
 
 struct plan_sort_key {

@@ -311,3 +311,7 @@ MUST_CHECK enum status plan__modify(struct planner *pl, struct plan_node **node_
 MUST_CHECK enum status plan__row_slots(struct planner *pl, unsigned range_no,
                                        const struct layout *layout,
                                        struct row_slots *slots_out);
+
+/* scalar.c: compiles the conditions into px->domain. */
+MUST_CHECK enum status plan__domain(struct planner *pl, const struct domain_check *check,
+                                    struct px *px);

@@ -277,8 +277,8 @@ take_operation(struct planner *pl, const struct expr *expr, struct px *px)
     }
 }
 
-static enum status
-compile_domain(struct planner *pl, const struct domain_check *check, struct px *px)
+enum status
+plan__domain(struct planner *pl, const struct domain_check *check, struct px *px)
 {
     struct px_domain *domain = arena_new(pl->cx->arena, struct px_domain);
     struct layout value = plan__row_layout(pl, check->row);
@@ -309,7 +309,7 @@ compile_operation(struct planner *pl, const struct expr *expr, const struct layo
     px->position = expr->position;
     take_operation(pl, expr, px);
     if (expr->kind == EXPR_CAST && expr->op.cast.method == CAST_DOMAIN) {
-        TRY(compile_domain(pl, expr->op.domain, px));
+        TRY(plan__domain(pl, expr->op.domain, px));
     }
     px->arg_count = expr->arg_count;
     px->args = arena_array(pl->cx->arena, struct px *, expr->arg_count + 1);

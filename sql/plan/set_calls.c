@@ -21,6 +21,11 @@ compile_call(struct planner *pl, const struct expr *expr, const struct layout *l
     if (expr->kind != EXPR_SET_CALL) {
         return plan__scalar(pl, expr, layout, &out->scalar);
     }
+    if (expr->op.domain != NULL) {
+        out->check = arena_new(pl->cx->arena, struct px);
+        out->check->type = expr->type;
+        TRY(plan__domain(pl, expr->op.domain, out->check));
+    }
     out->function = expr->op.set_func;
     out->column_count = MAX(out->function->column_count, 1U);
     out->arg_count = expr->arg_count;
@@ -188,6 +193,10 @@ plan__function_scan(struct planner *pl, const struct range *range, struct plan_n
     node->sets.calls = arena_array(pl->cx->arena, struct plan_set_call, range->call_count);
     for (unsigned i = 0; i < range->call_count; i++) {
         TRY(compile_call(pl, range->calls[i], &none, &node->sets.calls[i]));
+        if (range->call_rows[i] != NULL) {
+            node->sets.calls[i].row = range->calls[i]->type;
+            node->sets.calls[i].column_count = range->call_rows[i]->field_count;
+        }
         node->rows = range->calls[i]->kind == EXPR_SET_CALL ? ROWS_OF_CALL : node->rows;
     }
     node->cost = node->rows;

@@ -467,6 +467,14 @@ MUST_CHECK enum status ddl__check_free_name(struct sql_session *session, uint32_
                                             const char *name, bool if_not_exists,
                                             struct sql_sink *sink, bool *taken_out);
 /* 42710: there is a type of that name. */
+MUST_CHECK enum status ddl__add_column(struct sql_session *session, struct object_id table_id,
+                                       const struct ast_alter_command *command,
+                                       struct sql_sink *sink);
+/* composite.c: 0A000 if values of the relation's row type are kept where column `no` cannot get another type, or where no column can be dropped. */
+MUST_CHECK enum status ddl__check_field_unused(struct sql_context *cx,
+                                               const struct table_def *relation, unsigned no);
+MUST_CHECK enum status ddl__check_field_unindexed(struct sql_context *cx,
+                                                  const struct table_def *relation);
 MUST_CHECK enum status ddl__check_free_type(struct sql_context *cx, uint32_t schema,
                                             const char *name);
 /* The type, or 42704. */

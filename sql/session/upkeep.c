@@ -107,7 +107,8 @@ find_table(struct sql_session *session, const struct ast_relation *relation, con
     if (*table_out == NULL) { /* for its error */
         return catalog_get_table(cx, relation->schema, relation->name, table_out);
     }
-    if (index != NULL || (*table_out)->kind == RELATION_SEQUENCE) {
+    if (index != NULL || (*table_out)->kind == RELATION_SEQUENCE ||
+        (*table_out)->kind == RELATION_COMPOSITE) {
         session__notice(session, sink, "WARNING", SQLSTATE_WARNING,
                         "skipping \"%s\" --- cannot %s non-tables or special system tables",
                         relation->name, verb);

@@ -25,21 +25,22 @@
                                         .element_type = TYPE_##element_,                       \
                                         .ops = &ops_,                                          \
                                         .io = {(in_), (out_), (receive_), (send_)}}};          \
-    const struct type TYPE_##id_##_ARRAY[1] = {{.oid = (array_),                               \
-                                                .name = "_" name_,                             \
-                                                .sql_name = sql_ "[]",                         \
-                                                .physical = PHYSICAL_BYTES,                    \
-                                                .order = ORDER_OWN,                            \
-                                                .column_kind = COLUMN_ARRAY,                   \
-                                                .length = -1,                                  \
-                                                .align = (align_) == 'd' ? 'd' : 'i',          \
-                                                .storage = 'x',                                \
-                                                .category = 'A',                               \
-                                                .operator_class = 10000,                       \
-                                                .acts_as = TYPE_ANYARRAY,                      \
-                                                .element_type = TYPE_##id_,                    \
-                                                .ops = &type_array_ops,                        \
-                                                .io = {750, 751, 2400, 2401}}};
+    const struct type TYPE_##id_##_ARRAY[1] = {                                                \
+        {.oid = (array_),                                                                      \
+         .name = "_" name_,                                                                    \
+         .sql_name = sql_ "[]",                                                                \
+         .physical = PHYSICAL_BYTES,                                                           \
+         .order = ORDER_OWN,                                                                   \
+         .column_kind = (kind_) == 0 ? 0 : COLUMN_ARRAY,                                       \
+         .length = -1,                                                                         \
+         .align = (align_) == 'd' ? 'd' : 'i',                                                 \
+         .storage = 'x',                                                                       \
+         .category = 'A',                                                                      \
+         .operator_class = 10000,                                                              \
+         .acts_as = TYPE_ANYARRAY,                                                             \
+         .element_type = TYPE_##id_,                                                           \
+         .ops = &type_array_ops,                                                               \
+         .io = {750, 751, 2400, 2401}}};
 #define PSEUDO_TYPE(id_, oid_, name_, sql_, order_, length_, category_, acts_, ops_, in_,      \
                     out_, receive_, send_)                                                     \
     const struct type TYPE_##id_[1] = {{.oid = (oid_),                                         \

@@ -132,6 +132,14 @@ struct enum_labels {
     const struct enum_label *items;
 };
 
+/* A field of a composite type. */
+struct type_field {
+    const char *name;
+    const struct type *type;
+    int32_t typmod;
+    uint16_t attribute_no; /* from 1; dropped fields leave gaps */
+};
+
 struct type {
     uint32_t oid;         /* PostgreSQL's: goes over the wire and into catalogs */
     const char *name;     /* pg_type.typname: "int4" */
@@ -152,6 +160,9 @@ struct type {
     _Atomic(const struct enum_labels *) *labels; /* of an enum, else NULL */
     const struct type *base; /* of a domain: the type that it is made of; else NULL */
     int32_t base_typmod;
+    unsigned field_count; /* of a composite type */
+    const struct type_field *fields;
+    bool has_domain_field; /* a field is a domain or contains one */
 };
 
 /* TYPE_INT4, TYPE_INT4_ARRAY ...: arrays of one object, so that the name is a pointer. */
@@ -162,21 +173,26 @@ struct type {
 #undef PSEUDO_TYPE
 #define TYPE_INVALID ((const struct type *)NULL)
 
-/* Types of users are enums and domains, which the catalog makes (sql/catalog/catalog_type.c).
- */
+/* The catalog makes the types of users (sql/catalog/known_types.c). */
 struct type_description {
     uint32_t oid, array_oid;
     const char *name, *sql_name, *array_name, *array_sql_name;
     _Atomic(const struct enum_labels *) *labels; /* of an enum */
     const struct type *base;                     /* of a domain */
     int32_t base_typmod;
+    unsigned field_count;
+    const struct type_field *fields; /* of a composite type, else NULL */
 };
+void type_make_composite(const struct type_description *of, struct type *type,
+                         struct type *array);
 void type_make_enum(const struct type_description *of, struct type *type, struct type *array);
 /* A domain's values are its base type's. What they have to fulfil is the binder's affair. */
 void type_make_domain(const struct type_description *of, struct type *type, struct type *array);
 const struct enum_labels *type_labels(const struct type *type);
 /* What a domain, or an array of one, is made of in the end; any other type itself. */
 const struct type *type_without_domain(const struct type *type);
+/* The length or precision that a domain, or an array of one, gives its values; else `typmod`. */
+int32_t type_base_typmod(const struct type *type, int32_t typmod);
 
 /* Built-in types only; the catalog knows all (catalog_type_by_oid, catalog_find_type). */
 const struct type *type_by_oid(uint32_t oid);      /* NULL: unknown number */
@@ -205,7 +221,22 @@ type_named(const struct type *type)
 {
     return type->base == NULL && type_is_array(type) ? type->element_type : type;
 }
-/* The range of such a type. */
+static inline bool
+type_is_composite(const struct type *type)
+{
+    return type->category == 'C';
+}
+/* A composite type, or `record`: record.h reads the values of both. */
+static inline bool
+type_is_row(const struct type *type)
+{
+    return type->acts_as == TYPE_RECORD;
+}
+/* Is it the type `oid`, or built from it through arrays, domains and fields? */
+bool type_contains(const struct type *type, uint32_t oid);
+/* Is it a domain, or built from one? */
+bool type_contains_domain(const struct type *type);
+/* The range of an integer type. */
 void type_integer_range(const struct type *type, int64_t *min_out, int64_t *max_out);
 static inline int64_t
 value_integer(const struct type *type, const struct value *value)

@@ -34,10 +34,20 @@ type_without_domain(const struct type *type)
                                      ? type_without_domain(type->element_type)
                                      : type->element_type;
     if (element != type->element_type) {
-        return element->array_type;
+        return element->array_type != NULL ? element->array_type
+                                           : type; /* no arrays of arrays */
     }
     while (type->base != NULL) {
         type = type->base;
     }
     return type;
+}
+
+int32_t
+type_base_typmod(const struct type *type, int32_t typmod)
+{
+    for (type = type_named(type); type->base != NULL; type = type_named(type->base)) {
+        typmod = type->base_typmod;
+    }
+    return typmod;
 }

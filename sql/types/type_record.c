@@ -2,60 +2,11 @@
 #include "base/errors.h"
 #include "base/hash.h"
 #include "base/wait.h"
+#include "sql/types/number_text.h"
 #include "sql/types/record.h"
 #include "sql/types/type_internal.h"
 
 #define SIZE_OF_NULL UINT32_MAX
-
-struct record
-record_open(struct slice bytes)
-{
-    struct record record = {.reader = reader_make(bytes)};
-    record.left = read_u32(&record.reader);
-    return record;
-}
-
-bool
-record_next(struct record *record, struct record_field *out)
-{
-    struct reader *reader = &record->reader;
-    if (record->left == 0) {
-        return false;
-    }
-    record->left--;
-    memcpy(&out->type, read_slice(reader, sizeof(void *)).data, sizeof(void *));
-    out->name = read_slice(reader, (size_t)read_varint(reader));
-    out->value = (struct value){.is_null = read_u8(reader) != 0};
-    if (!out->value.is_null && out->type->physical == PHYSICAL_BYTES) {
-        out->value.bytes = read_slice(reader, (size_t)read_varint(reader));
-    } else if (!out->value.is_null) {
-        size_t size = physical_size(out->type->physical);
-        memcpy(out->value.wide, read_slice(reader, size).data, size);
-    }
-    return true;
-}
-
-void
-record_begin(struct buf *out, uint32_t count)
-{
-    buf_u32(out, count);
-}
-
-void
-record_add(struct buf *out, const struct record_field *field)
-{
-    const struct value *value = &field->value;
-    buf_append(out, &field->type, sizeof(void *));
-    buf_varint(out, field->name.size);
-    buf_append(out, field->name.data, field->name.size);
-    buf_u8(out, value->is_null);
-    if (!value->is_null && field->type->physical == PHYSICAL_BYTES) {
-        buf_varint(out, value->bytes.size);
-        buf_append(out, value->bytes.data, value->bytes.size);
-    } else if (!value->is_null) {
-        buf_append(out, value->wide, physical_size(field->type->physical));
-    }
-}
 
 /* ---- text ---- */
 
@@ -89,9 +40,9 @@ append_field(struct slice text, struct buf *out)
 }
 
 enum status
-record_show_with(struct slice bytes, record_field_show show, void *arg, struct buf *out)
+record_show_with(struct record record, array_element_show show, void *arg, struct buf *out,
+                 struct diag *diag)
 {
-    struct record record = record_open(bytes);
     struct record_field field;
     struct buf text = BUF_EMPTY;
     enum status status = STATUS_OK;
@@ -103,7 +54,14 @@ record_show_with(struct slice bytes, record_field_show show, void *arg, struct b
         if (!field.value.is_null) {
             text.size = 0;
             status = show(arg, field.type, &field.value, &text);
-            append_field(buf_slice(&text), out);
+            if (status == STATUS_OK) { /* each level of nesting doubles the quotes */
+                status = waiter_work(text.size)
+                             ? waiter_report_work(diag)
+                             : value_make_room(out, out->size, text.size, diag);
+            }
+            if (status == STATUS_OK) {
+                append_field(buf_slice(&text), out);
+            }
         }
     }
     buf_u8(out, ')');
@@ -123,43 +81,168 @@ static void
 record_show(const struct type *type, const struct value *value, const struct text_style *style,
             struct buf *out)
 {
-    UNUSED(type);
-    enum status status = record_show_with(value->bytes, show_field, &style, out);
-    ASSERT(status == STATUS_OK);
+    if (record_show_with(record_open(type, value->bytes), show_field, &style, out, NULL) !=
+        STATUS_OK) {
+        buf_append_text(out, "..."); /* in a message; value_show() reports the error */
+    }
+}
+
+static enum status
+check_composite(const struct type *type, struct diag *diag)
+{
+    return type_is_composite(type)
+               ? STATUS_OK
+               : diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                           "input of anonymous composite types is not implemented");
+}
+
+static bool
+skip(struct reader *in, char wanted)
+{
+    bool found = reader_left(in) > 0 && *in->next == (uint8_t)wanted;
+    in->next += found;
+    return found;
+}
+
+/* Copies a field without its quotes to `*to`, and advances that. False: the text ends in it. */
+static bool
+unquote_field(struct reader *in, uint8_t **to)
+{
+    bool quoted = false;
+    while (reader_left(in) > 0 && (quoted || (*in->next != ',' && *in->next != ')'))) {
+        uint8_t c = read_u8(in);
+        if (c == '"' && !(quoted && skip(in, '"'))) {
+            quoted = !quoted;
+        } else {
+            *(*to)++ = c == '\\' ? read_u8(in) : c;
+        }
+    }
+    return reader_left(in) > 0;
+}
+
+enum status
+record_read_with(const struct styled_text *source, record_field_read read, void *arg,
+                 struct arena *arena, struct slice *bytes_out, struct diag *diag)
+{
+    TRY(check_composite(source->type, diag));
+    struct reader in = reader_make(number_text_trim(source->text));
+    struct record shape = record_open(source->type, slice_from_text(""));
+    struct record_builder builder;
+    struct record_field field;
+    uint8_t *to = arena_alloc(arena, source->text.size + 1);
+    const char *fault = skip(&in, '(') ? NULL : "Missing left parenthesis.";
+    enum status status = STATUS_OK;
+    record_begin(&builder, source->type);
+    while (fault == NULL && status == STATUS_OK && record_next(&shape, &field)) {
+        if (builder.count > 0 && !skip(&in, ',')) {
+            fault = "Too few columns.";
+            break;
+        }
+        const uint8_t *from = in.next, *text = to;
+        if (!unquote_field(&in, &to)) {
+            fault = "Unexpected end of input.";
+        } else if (in.next > from) {
+            const struct styled_text part = {type_without_domain(field.type), field.typmod,
+                                             slice_make(text, (size_t)(to - text)),
+                                             source->style};
+            status = read(arg, &part, arena, &field.value, diag);
+        }
+        if (status == STATUS_OK) {
+            record_add(&builder, &field);
+        }
+    }
+    if (fault == NULL) {
+        fault = !skip(&in, ')')        ? "Too many columns."
+                : reader_left(&in) > 0 ? "Junk after right parenthesis."
+                                       : NULL;
+    }
+    if (status == STATUS_OK && fault != NULL) {
+        status = diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_TEXT_REPRESENTATION,
+                           "malformed record literal: \"%.*s\"",
+                           number_text_shown(source->text), (const char *)source->text.data);
+        diag_detail(diag, "%s", fault);
+    }
+    return record_finish(&builder, status, arena, bytes_out, diag);
+}
+
+static enum status
+read_field(void *arg, const struct styled_text *source, struct arena *arena, struct value *out,
+           struct diag *diag)
+{
+    UNUSED(arg);
+    return value_from_styled_text(source, arena, out, diag);
 }
 
 static enum status
 record_read(const struct styled_text *source, struct arena *arena, struct value *out,
             struct diag *diag)
 {
-    UNUSED(source);
-    UNUSED(arena);
-    UNUSED(out);
-    return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                     "input of anonymous composite types is not implemented");
+    return record_read_with(source, read_field, NULL, arena, &out->bytes, diag);
 }
 
 /* ---- the wire's binary form: the number of fields; of each its type, size, own form ---- */
 
 static enum status
+receive_field(struct reader *in, struct record_field *field, struct record_builder *builder,
+              struct arena *arena, struct diag *diag)
+{
+    const struct type *sent = type_by_oid(read_be32(in));
+    uint32_t size = read_be32(in);
+    struct slice bytes = read_slice(in, size == SIZE_OF_NULL ? 0 : size);
+    if (in->failed) {
+        return type__short_binary(slice_make("", 1), diag);
+    }
+    /* Types of users have other numbers in the cluster that a dump comes from. */
+    if (sent != NULL && sent != field->type && type_by_oid(field->type->oid) != NULL) {
+        return diag_fail(
+            diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
+            "binary data has type %u (%s) instead of expected %u (%s) in record column %u",
+            sent->oid, sent->sql_name, field->type->oid, field->type->sql_name,
+            builder->count + 1);
+    }
+    if (size != SIZE_OF_NULL) {
+        TRY(value_from_binary(type_without_domain(field->type), field->typmod, bytes, arena,
+                              &field->value, diag));
+    }
+    record_add(builder, field);
+    return STATUS_OK;
+}
+
+static enum status
 record_receive(const struct type *type, int32_t typmod, struct slice bytes, struct arena *arena,
                struct value *out, struct diag *diag)
 {
-    UNUSED(type);
     UNUSED(typmod);
-    UNUSED(bytes);
-    UNUSED(arena);
-    UNUSED(out);
-    return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                     "input of anonymous composite types is not implemented");
+    TRY(check_composite(type, diag));
+    struct reader in = reader_make(bytes);
+    uint32_t count = read_be32(&in);
+    if (in.failed) {
+        return type__short_binary(bytes, diag);
+    }
+    if (count != type->field_count) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
+                         "wrong number of columns: %d, expected %u", (int32_t)count,
+                         type->field_count);
+    }
+    struct record shape = record_open(type, slice_from_text(""));
+    struct record_builder builder;
+    struct record_field field;
+    enum status status = STATUS_OK;
+    record_begin(&builder, type);
+    while (status == STATUS_OK && record_next(&shape, &field)) {
+        status = receive_field(&in, &field, &builder, arena, diag);
+    }
+    if (status == STATUS_OK && reader_left(&in) > 0) {
+        status = type__bad_binary(diag);
+    }
+    return record_finish(&builder, status, arena, &out->bytes, diag);
 }
 
 static enum status
 record_send(const struct type *type, const struct value *value, struct buf *out,
             struct diag *diag)
 {
-    UNUSED(type);
-    struct record record = record_open(value->bytes);
+    struct record record = record_open(type, value->bytes);
     struct record_field field;
     buf_be32(out, record.left);
     while (record_next(&record, &field)) {
@@ -179,8 +262,7 @@ record_send(const struct type *type, const struct value *value, struct buf *out,
 static int
 record_compare(const struct type *type, const struct value *a, const struct value *b)
 {
-    UNUSED(type);
-    struct record left = record_open(a->bytes), right = record_open(b->bytes);
+    struct record left = record_open(type, a->bytes), right = record_open(type, b->bytes);
     struct record_field x, y;
     while (record_next(&left, &x)) {
         if (!record_next(&right, &y)) {
@@ -200,8 +282,7 @@ record_compare(const struct type *type, const struct value *a, const struct valu
 static uint64_t
 record_hash(const struct type *type, const struct value *value)
 {
-    UNUSED(type);
-    struct record record = record_open(value->bytes);
+    struct record record = record_open(type, value->bytes);
     struct record_field field;
     uint64_t hash = record.left;
     while (record_next(&record, &field)) {

@@ -209,6 +209,9 @@ key__encode_value(struct buf *out, enum column_kind kind, struct slice bytes)
     case COLUMN_RANGE:
         key__encode_range(out, bytes);
         return;
+    case COLUMN_COMPOSITE:
+        key__encode_composite(out, bytes);
+        return;
     }
     ASSERT(false);
 }

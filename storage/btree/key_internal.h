@@ -8,3 +8,4 @@ void key__encode_bytes(struct buf *out, struct slice bytes);
 void key__encode_array(struct buf *out, struct slice bytes);
 void key__encode_jsonb(struct buf *out, struct slice bytes);
 void key__encode_range(struct buf *out, struct slice bytes);
+void key__encode_composite(struct buf *out, struct slice bytes);

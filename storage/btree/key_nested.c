@@ -1,6 +1,7 @@
-/* key_nested.c: keys of values with values inside: arrays, ranges and jsonb documents. Their
+/* key_nested.c: keys of values with values inside: arrays, ranges, rows and jsonb documents. Their
  * layouts are in docs/format/tuple.md.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/codec.h"
 #include "storage/btree/key_internal.h"
 
 enum { ARRAY_END = 1, ARRAY_VALUE = 2, ARRAY_NULL = 3 };
@@ -85,6 +86,22 @@ key__encode_range(struct buf *out, struct slice bytes)
         key__encode_value(out, kind, bound);
         buf_u8(out, inclusive == (upper != 0));
     }
+}
+
+/* Field by field. A NULL field is not stored, so a higher field number comes in its place: NULLs sort last, and adding a field to the type changes no key. */
+void
+key__encode_composite(struct buf *out, struct slice bytes)
+{
+    struct reader in = reader_make(bytes);
+    while (reader_left(&in) > 0 && !in.failed) {
+        buf_be16(out, (uint16_t)read_varint(&in));
+        (void)read_varint(&in); /* the field's type */
+        enum column_kind kind = (enum column_kind)read_u8(&in);
+        size_t size = column_kind_size(kind);
+        key__encode_value(out, kind,
+                          read_slice(&in, size != 0 ? size : (size_t)read_varint(&in)));
+    }
+    buf_be16(out, UINT16_MAX);
 }
 
 enum { JSON_STRING = 1, JSON_NUMBER = 2, JSON_ARRAY = 5, JSON_OBJECT = 6 }; /* kinds */

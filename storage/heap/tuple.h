@@ -42,10 +42,11 @@ enum column_kind {
     COLUMN_BITS = 16,     /* u32 number of bits, then the bits, the first one highest */
     COLUMN_ARRAY = 17,    /* docs/format/tuple.md */
     COLUMN_JSONB = 18,
-    COLUMN_RANGE = 19, /* the same */
+    COLUMN_RANGE = 19,     /* the same */
+    COLUMN_COMPOSITE = 20, /* the same */
 };
 
-#define COLUMN_KIND_LAST COLUMN_RANGE
+#define COLUMN_KIND_LAST COLUMN_COMPOSITE
 
 /* Bytes of a fixed-size kind; 0 for a varying one. */
 unsigned column_kind_size(enum column_kind kind);

@@ -76,3 +76,12 @@ SELECT 'ok'::feeling;
 SELECT 'sad'::feeling;
 DROP TYPE mood;
 DROP TYPE mood CASCADE;
+-- An array of a domain that is an array itself.
+CREATE DOMAIN pair AS int[] CHECK (cardinality(VALUE) = 2);
+CREATE TABLE pairs (p pair[]);
+INSERT INTO pairs VALUES (ARRAY[ARRAY[1, 2]::pair]), ('{"{3,4}"}');
+INSERT INTO pairs VALUES (ARRAY[ARRAY[1, 2]]);
+SELECT '{"{3}"}'::text::pair[];
+SELECT p, (p[1])[2] FROM pairs ORDER BY 2;
+DROP TABLE pairs;
+DROP DOMAIN pair;

@@ -1,0 +1,174 @@
+/* bind_field.c: fields of rows: (r).name and (r).*.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include <stdlib.h>
+#include <string.h>
+
+#include "sql/bind/bind_internal.h"
+#include "sql/types/array.h"
+
+static const struct expr *
+target_of(const struct query *query, unsigned column_no)
+{
+    while (query->set_operation != SET_NONE) {
+        query = query->left;
+    }
+    for (unsigned i = 0; i < query->target_count; i++) {
+        if (!query->targets[i].junk && column_no-- == 0) {
+            return query->targets[i].expr;
+        }
+    }
+    return NULL;
+}
+
+/* The call that made the row which `expr` is: a column may bring it out of a sub-query. NULL:
+ * it is not known which fields there are. */
+static const struct expr *
+maker_of(const struct scope *scope, const struct expr *expr)
+{
+    const struct query *query = scope != NULL ? scope->query : NULL;
+    for (unsigned i = 0; expr->kind == EXPR_COLUMN && i < expr->column.level; i++) {
+        scope = scope->parent;
+        query = scope->query;
+    }
+    while (expr != NULL && expr->kind == EXPR_COLUMN) {
+        const struct range *range = &query->ranges[expr->column.range_no];
+        query = range->kind == RANGE_SUBQUERY ? range->subquery
+                : range->kind == RANGE_WITH   ? range->with->query
+                                              : NULL;
+        expr = query == NULL ? NULL : target_of(query, expr->column.column_no);
+        if (expr != NULL && expr->kind == EXPR_COLUMN && expr->column.level > 0) {
+            return NULL;
+        }
+    }
+    return expr != NULL && expr_makes_row(expr) ? expr : NULL;
+}
+
+/* A row, and which fields it has. */
+struct described_row {
+    struct expr *row;
+    unsigned count;
+    const struct type_field *fields;
+};
+
+static enum status
+describe_made(struct binder *b, const struct expr *maker, struct described_row *out)
+{
+    struct type_field *fields = arena_array(b->arena, struct type_field, maker->arg_count);
+    struct array names = array_open(TYPE_TEXT_ARRAY, maker->args[0]->constant.bytes);
+    struct value name;
+    for (out->fields = fields; array_next(&names, &name); out->count++) {
+        struct expr **field = &maker->args[out->count + 1];
+        TRY(bind__resolve_unknown(b, field));
+        fields[out->count] = (struct type_field){
+            .name = arena_strndup(b->arena, name.bytes.data, name.bytes.size),
+            .type = (*field)->type,
+            .typmod = (*field)->typmod};
+    }
+    return STATUS_OK;
+}
+
+static enum status
+no_such_field(struct binder *b, const struct ast_expr *ast, struct expr *row)
+{
+    struct diag *diag = b->cx->diag;
+    const char *type = bind__type_text(b, row->type), *name = ast->op.name;
+    if (ast->op.star && row->type == TYPE_RECORD) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                         "record type has not been registered");
+    }
+    if (ast->op.star) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                         "type %s is not composite", type);
+    }
+    if (row->type == TYPE_RECORD) {
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_UNDEFINED_COLUMN,
+                  "could not identify column \"%s\" in record data type", name);
+    } else if (type_is_composite(row->type)) {
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_UNDEFINED_COLUMN,
+                  "column \"%s\" not found in data type %s", name, type);
+    } else {
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                  "column notation .%s applied to type %s, which is not a composite type", name,
+                  type);
+    }
+    return bind__fail_at(b, bind__leftmost(ast->position, 1, &row), STATUS_INVALID);
+}
+
+static enum status
+describe(struct binder *b, struct scope *scope, const struct ast_expr *ast,
+         struct described_row *out)
+{
+    struct expr *row;
+    TRY(bind__expr(b, scope, ast->args.items[0], &row));
+    *out = (struct described_row){row, row->type->field_count, row->type->fields};
+    if (type_is_composite(row->type)) {
+        return STATUS_OK;
+    }
+    const struct expr *maker = row->type == TYPE_RECORD ? maker_of(scope, row) : NULL;
+    return maker != NULL ? describe_made(b, maker, out) : no_such_field(b, ast, row);
+}
+
+/* A row that is made on the spot is not needed: its argument is the field. */
+static struct expr *
+select_field(struct binder *b, struct expr *row, const struct type_field *fields, unsigned no)
+{
+    if (expr_makes_row(row)) {
+        return row->args[no + 1];
+    }
+    struct expr *args[] = {row, bind__int(b, no), bind__new(b, EXPR_CONST, TYPE_TEXT, 0)};
+    args[2]->constant.bytes = slice_from_text(fields[no].name);
+    struct expr *field = bind__syntax_call(b, "record_field", fields[no].type, 3, args);
+    field->typmod = fields[no].typmod;
+    return field;
+}
+
+struct expr *
+bind__composite_field(struct binder *b, struct expr *row, unsigned no)
+{
+    return select_field(b, row, row->type->fields, no);
+}
+
+/* Each field gets a tree of its own, because the planner changes trees in place. */
+enum status
+bind__fields(struct binder *b, struct scope *scope, const struct ast_expr *ast,
+             struct row_fields *fields_out)
+{
+    struct described_row of;
+    TRY(describe(b, scope, ast, &of));
+    *fields_out =
+        (struct row_fields){of.count, arena_array(b->arena, const char *, of.count + 1),
+                            arena_array(b->arena, struct expr *, of.count + 1)};
+    for (unsigned i = 0; i < of.count; i++) {
+        if (i > 0 && !expr_makes_row(of.row)) {
+            TRY(bind__expr(b, scope, ast->args.items[0], &of.row));
+        }
+        fields_out->names[i] = of.fields[i].name;
+        fields_out->exprs[i] = select_field(b, of.row, of.fields, i);
+    }
+    return STATUS_OK;
+}
+
+enum status
+bind__field(struct binder *b, struct scope *scope, const struct ast_expr *ast,
+            struct expr **expr_out)
+{
+    struct described_row of;
+    TRY(describe(b, scope, ast, &of));
+    if (ast->op.star) {
+        return bind__fail_at(b, ast->position,
+                             diag_fail(b->cx->diag, STATUS_INVALID,
+                                       SQLSTATE_FEATURE_NOT_SUPPORTED,
+                                       "row expansion via \"*\" is not supported here"));
+    }
+    const char *name = ast->op.name;
+    bool by_number =
+        b->no_positions && name[0] == '$' && type_is_composite(of.row->type); /* show_row.c */
+    for (unsigned i = 0; i < of.count; i++) {
+        if (by_number ? of.fields[i].attribute_no == strtoul(name + 1, NULL, 10)
+                      : strcmp(of.fields[i].name, name) == 0) {
+            *expr_out = select_field(b, of.row, of.fields, i);
+            return STATUS_OK;
+        }
+    }
+    return no_such_field(b, ast, of.row);
+}

@@ -1,0 +1,258 @@
+/* bind_place.c: parts of columns as targets of UPDATE and INSERT: a[1], c.f, a[1].f, j['k'].
+ *
+ * An assignment to a part becomes an expression for the whole column. Several assignments to one column wrap each other.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include <string.h>
+
+#include "sql/bind/bind_internal.h"
+#include "sql/bind/tree_walk.h"
+
+/* SET a[1].f reads the array twice, so each such assignment doubles the expression. */
+#define REPEATED_NODES_MAX 5000
+
+/* One step from a column towards the part. The last one has no `ast` and describes the part. */
+struct place_step {
+    const struct ast_expr *ast;
+    struct column_def of; /* what the step is applied to */
+    unsigned field_no;
+};
+
+static enum status
+find_field(struct binder *b, struct place_step *step)
+{
+    const struct type *type = step->of.type;
+    const struct ast_expr *ast = step->ast;
+    struct diag *diag = b->cx->diag;
+    if (ast->op.star) {
+        return bind__fail_at(b, ast->position,
+                             diag_fail(diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                                       "row expansion via \"*\" is not supported here"));
+    }
+    for (unsigned i = 0; i < type->field_count; i++) {
+        const struct type_field *field = &type->fields[i];
+        if (strcmp(field->name, ast->op.name) == 0) {
+            step->field_no = i;
+            step[1].of = (struct column_def){
+                .name = field->name, .type = field->type, .typmod = field->typmod};
+            return STATUS_OK;
+        }
+    }
+    if (type_is_composite(type)) {
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_UNDEFINED_COLUMN,
+                  "cannot assign to field \"%s\" of column \"%s\" because there is no such "
+                  "column in data type %s",
+                  ast->op.name, step->of.name, bind__type_text(b, type));
+    } else {
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
+                  "cannot assign to field \"%s\" of column \"%s\" because its type %s is not a "
+                  "composite type",
+                  ast->op.name, step->of.name, bind__type_text(b, type));
+    }
+    return bind__fail_at(b, ast->position, STATUS_INVALID);
+}
+
+struct column_place {
+    struct place_step *steps;
+    const struct column_def *part;
+};
+
+/* `ast` NULL: the whole column. */
+static enum status
+find_place(struct binder *b, const struct column_def *column, const struct ast_expr *ast,
+           struct column_place *out)
+{
+    unsigned count = 0;
+    for (const struct ast_expr *at = ast; at != NULL && at->kind != AST_COLUMN;
+         at = at->args.items[0]) {
+        count++;
+    }
+    struct place_step *step = arena_array(b->arena, struct place_step, count + 1);
+    *out = (struct column_place){step, &step[count].of};
+    for (; count > 0; ast = ast->args.items[0]) {
+        step[--count].ast = ast;
+    }
+    for (step->of = *column; step->ast != NULL; step++) {
+        const struct type *type = step->of.type;
+        if (step->ast->kind == AST_FIELD) {
+            TRY(find_field(b, step));
+            continue;
+        }
+        TRY(bind__check_subscripts(b, type, step->ast));
+        step[1].of = step->of;
+        step[1].of.type = type->category != 'A'          ? TYPE_JSONB
+                          : step->ast->kind == AST_SLICE ? type->element_type->array_type
+                                                         : type->element_type;
+    }
+    return STATUS_OK;
+}
+
+static void
+count_node(void *arg, struct expr *expr, unsigned depth)
+{
+    UNUSED(expr);
+    UNUSED(depth);
+    ++*(size_t *)arg;
+}
+
+static enum status
+check_size(struct binder *b, const struct expr *expr)
+{
+    size_t count = 0;
+    expr_walk(expr, 0, count_node, &count);
+    return count <= REPEATED_NODES_MAX
+               ? STATUS_OK
+               : diag_fail(b->cx->diag, STATUS_LIMIT, SQLSTATE_STATEMENT_TOO_COMPLEX,
+                           "too many assignments to parts of one column");
+}
+
+/* Where the new value of a field stands in *row_io; an earlier assignment may have made it. */
+static struct expr **
+field_slot(struct binder *b, struct expr **row_io, unsigned no)
+{
+    struct expr *at = *row_io;
+    for (; expr_calls(at, "record_set_field"); at = at->args[0]) {
+        if (at->args[1]->constant.u32 == no) {
+            return &at->args[2];
+        }
+    }
+    struct expr *args[] = {*row_io, bind__int(b, no), bind__composite_field(b, at, no)};
+    *row_io = bind__syntax_call(b, "record_set_field", type_without_domain(at->type), 3, args);
+    return &(*row_io)->args[2];
+}
+
+/* Makes *whole_io the value that has `value` at the end of the steps. */
+static enum status
+assign(struct binder *b, struct scope *scope, const struct place_step *step, struct expr *value,
+       struct expr **whole_io)
+{
+    struct expr *whole = *whole_io, *part = NULL;
+    if (step->ast == NULL) {
+        *whole_io = value;
+        return STATUS_OK;
+    }
+    TRY(thread_check_stack(b->cx->diag));
+    if (whole->kind == EXPR_CAST && whole->type->base != NULL && !whole->op.cast_explicit) {
+        whole = whole->args[0]; /* a domain is checked after the last assignment only */
+    }
+    TRY(check_size(b, whole));
+    if (step->ast->kind == AST_FIELD) {
+        TRY(assign(b, scope, step + 1, value, field_slot(b, &whole, step->field_no)));
+    } else {
+        if (step[1].ast != NULL) {
+            TRY(bind__subscripts(b, scope, step->ast, whole, NULL, &part));
+        }
+        TRY(assign(b, scope, step + 1, value, &part));
+        TRY(bind__subscripts(b, scope, step->ast, whole, part, &whole));
+    }
+    return bind__coerce(b, whole, step->of.type, -1, CAST_ASSIGNMENT, step->ast->position,
+                        whole_io);
+}
+
+static enum status
+refuse_default(struct binder *b, const struct ast_expr *place, const struct ast_expr *value)
+{
+    return place == NULL || value->kind != AST_DEFAULT
+               ? STATUS_OK
+               : bind__fail_at(
+                     b, place->position,
+                     diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                               "cannot set %s to DEFAULT",
+                               place->kind == AST_FIELD ? "a subfield" : "an array element"));
+}
+
+enum status
+bind__set_part(struct binder *b, struct scope *scope, const struct ast_target *ast,
+               const struct column_def *column, struct expr *whole, struct expr **expr_out)
+{
+    struct column_place place;
+    struct expr *value, *as_part;
+    TRY(refuse_default(b, ast->place, ast->expr));
+    TRY(find_place(b, column, ast->place, &place));
+    TRY(bind__expr(b, scope, ast->expr, &value));
+    TRY(bind__try_coerce(b, value, place.part->type, place.part->typmod, CAST_ASSIGNMENT,
+                         &as_part));
+    if (as_part == NULL) {
+        diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
+                  ast->place->kind == AST_FIELD
+                      ? "subfield \"%s\" is of type %s but expression is of type %s"
+                      : "subscripted assignment to \"%s\" requires type %s but expression is "
+                        "of type %s",
+                  place.part->name, bind__type_text(b, place.part->type),
+                  bind__type_text(b, value->type));
+        diag_hint(b->cx->diag, "You will need to rewrite or cast the expression.");
+        return bind__fail_at(b, ast->position, STATUS_INVALID);
+    }
+    *expr_out = whole;
+    return assign(b, scope, place.steps, as_part, expr_out);
+}
+
+/* ---- INSERT ---- */
+
+static bool
+has_places(const struct ast_insert *ast)
+{
+    for (unsigned i = 0; i < ast->columns.count; i++) {
+        if (ast->columns.items[i].place != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+enum status
+bind__split_insert(struct binder *b, const struct ast_insert *ast, struct query *insert)
+{
+    if (!has_places(ast)) {
+        return STATUS_OK;
+    }
+    struct table_def *parts = arena_new(b->arena, struct table_def);
+    parts->column_count = ast->columns.count;
+    parts->columns = arena_array(b->arena, struct column_def, parts->column_count);
+    for (unsigned i = 0; i < parts->column_count; i++) {
+        const struct column_def *column = &insert->table->columns[insert->insert_columns[i]];
+        struct column_place place;
+        TRY(find_place(b, column, ast->columns.items[i].place, &place));
+        for (unsigned r = 0; r < ast->source->row_count && i < ast->source->rows[r].count;
+             r++) {
+            TRY(refuse_default(b, ast->columns.items[i].place, ast->source->rows[r].items[i]));
+        }
+        parts->columns[i] = *column;
+        parts->columns[i].type = place.part->type;
+        parts->columns[i].typmod = place.part->typmod;
+        insert->insert_columns[i] = i;
+    }
+    insert->table = parts;
+    return STATUS_OK;
+}
+
+enum status
+bind__join_insert(struct binder *b, struct scope *scope, const struct ast_insert *ast)
+{
+    if (!has_places(ast)) {
+        return STATUS_OK;
+    }
+    struct query *insert = scope->query, *source = bind__wrap(b, insert->source);
+    struct scope inner = {
+        .parent = scope, .query = source, .with = scope->with, .clause = CLAUSE_SET};
+    const struct table_def *parts = insert->table;
+    unsigned count = 0;
+    insert->table = insert->ranges[0].table;
+    insert->source = source;
+    for (unsigned i = 0; i < parts->column_count; i++) {
+        unsigned column_no = parts->columns[i].attribute_no - 1U, at = 0;
+        const struct column_def *column = &insert->table->columns[column_no];
+        struct expr *value = source->targets[i].expr;
+        struct column_place place;
+        while (at < count && insert->insert_columns[at] != column_no) {
+            at++;
+        }
+        if (at == count) {
+            insert->insert_columns[count++] = column_no;
+            source->targets[at].expr = bind__null(b, column->type);
+        }
+        TRY(find_place(b, column, ast->columns.items[i].place, &place));
+        TRY(assign(b, &inner, place.steps, value, &source->targets[at].expr));
+    }
+    insert->insert_column_count = source->target_count = count;
+    return STATUS_OK;
+}

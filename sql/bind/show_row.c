@@ -1,0 +1,131 @@
+/* show_row.c: rows, their fields, and functions in FROM as SQL text.
+ *
+ * Stored texts survive changes of a composite type, because they name fields by number:
+ *   "$".row_make(NULL::type, "1" => a, "3" => b)   ROW(a, b)::type; a `record` has names
+ *   "$".row_make(first column of t)                t.*
+ *   ((r)::type)."$3"                               (r).name
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "sql/bind/show_internal.h"
+#include "sql/catalog/catalog_change.h"
+#include "sql/types/array.h"
+
+static enum status
+show_stored_row(struct shower *s, const struct expr *row)
+{
+    struct array names = array_open(TYPE_TEXT_ARRAY, row->args[0]->constant.bytes);
+    struct value name;
+    buf_append_text(s->out, "NULL::");
+    TRY(show__type(s, row->type, -1));
+    for (unsigned i = 0; array_next(&names, &name); i++) {
+        buf_append_text(s->out, ", ");
+        if (type_is_composite(row->type)) {
+            buf_printf(s->out, "\"%u\"", row->type->fields[i].attribute_no);
+        } else {
+            catalog_quote_identifier(
+                arena_strndup(s->cx->arena, name.bytes.data, name.bytes.size), s->out);
+        }
+        buf_append_text(s->out, " => ");
+        TRY(show__expr(s, row->args[i + 1], !type_is_composite(row->type)));
+    }
+    return STATUS_OK;
+}
+
+enum status
+show__row(struct shower *s, const struct expr *row)
+{
+    const struct show_frame *frame = s->frames;
+    bool is_whole = row->op.is_whole_row && frame != NULL && row->args[1]->kind == EXPR_COLUMN;
+    if (s->form == EXPR_TEXT_STORED) {
+        buf_printf(s->out, "\"$\".%s(", row->op.func->name);
+        TRY(is_whole ? show__expr(s, row->args[1], false) : show_stored_row(s, row));
+        buf_append_text(s->out, ")");
+        return STATUS_OK;
+    }
+    if (is_whole) {
+        for (unsigned i = 0; i < row->args[1]->column.level; i++) {
+            frame = frame->outer;
+        }
+        catalog_quote_identifier(frame->names[row->args[1]->column.range_no], s->out);
+        buf_append_text(s->out, ".*");
+        return STATUS_OK;
+    }
+    buf_append_text(s->out, "ROW(");
+    TRY(show__list(s, row->args + 1, row->arg_count - 1));
+    buf_append_text(s->out, type_is_composite(row->type) ? ")::" : ")");
+    return type_is_composite(row->type) ? show__type(s, row->type, -1) : STATUS_OK;
+}
+
+enum status
+show__field(struct shower *s, const struct expr *field)
+{
+    const struct expr *row = field->args[0];
+    struct slice name = field->args[2]->constant.bytes;
+    if (s->form == EXPR_TEXT_STORED && type_is_composite(row->type)) {
+        buf_append_text(s->out, "((");
+        TRY(show__expr(s, row, true));
+        buf_printf(s->out, ")::" STORED_FIELD_FORMAT, type_without_domain(row->type)->oid,
+                   row->type->fields[field->args[1]->constant.u32].attribute_no);
+        return STATUS_OK;
+    }
+    bool is_chain = expr_calls(row, "record_field") || expr_calls(row, "array_subscript");
+    buf_append_text(s->out, is_chain ? "" : "(");
+    TRY(show__expr(s, row, true));
+    buf_append_text(s->out, is_chain ? "." : ").");
+    catalog_quote_identifier(arena_strndup(s->cx->arena, name.data, name.size), s->out);
+    return STATUS_OK;
+}
+
+/* `columns` rename the fields, unless that is NULL. */
+static enum status
+show_definitions(struct shower *s, const struct type *row, const struct range_column *columns)
+{
+    for (unsigned i = 0; i < row->field_count; i++) {
+        buf_append_text(s->out, i == 0 ? "(" : ", ");
+        catalog_quote_identifier(columns != NULL ? columns[i].name : row->fields[i].name,
+                                 s->out);
+        buf_append_text(s->out, " ");
+        TRY(show__type(s, row->fields[i].type, row->fields[i].typmod));
+    }
+    buf_append_text(s->out, ")");
+    return STATUS_OK;
+}
+
+/* A view reads the columns of a call by position, so it needs each field that the type has now. The comments say so to DROP ATTRIBUTE; the count lets ADD ATTRIBUTE move no column. */
+static void
+pin_fields(struct shower *s, const struct type *row)
+{
+    for (unsigned i = 0; i < row->field_count; i++) {
+        buf_printf(s->out, " /* " STORED_FIELD_FORMAT " */", type_without_domain(row)->oid,
+                   row->fields[i].attribute_no);
+    }
+    buf_printf(s->out, " AS (\"%u\" \"$\".fields)", row->field_count);
+}
+
+enum status
+show__functions(struct shower *s, const struct range *range, const char *alias,
+                bool *has_columns_out)
+{
+    bool is_stored = s->form == EXPR_TEXT_STORED,
+         has_list = type_oid(range->call_rows[0]) == TYPE_RECORD->oid;
+    bool rows_from = range->call_count > 1 || (has_list && range->with_ordinality) ||
+                     (is_stored && range->call_rows[0] != NULL);
+    buf_append_text(s->out, rows_from ? "ROWS FROM(" : "");
+    for (unsigned i = 0; i < range->call_count; i++) {
+        const struct type *row = range->call_rows[i];
+        buf_append_text(s->out, i > 0 ? ", " : "");
+        TRY(show__expr(s, range->calls[i], true));
+        if (rows_from && row != NULL && row->oid == TYPE_RECORD->oid) {
+            buf_append_text(s->out, " AS ");
+            TRY(show_definitions(s, row, NULL));
+        } else if (is_stored && row != NULL) {
+            pin_fields(s, row);
+        }
+    }
+    buf_append_text(s->out, rows_from ? ")" : "");
+    buf_append_text(s->out, range->with_ordinality ? " WITH ORDINALITY " : " ");
+    catalog_quote_identifier(alias, s->out);
+    *has_columns_out = has_list && !rows_from;
+    return *has_columns_out ? show_definitions(s, range->call_rows[0], range->columns)
+                            : STATUS_OK;
+}

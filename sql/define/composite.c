@@ -1,0 +1,171 @@
+/* composite.c: CREATE TYPE .. AS (..), and ALTER TYPE .. ADD, DROP and ALTER ATTRIBUTE.
+ * Attributes are the columns of a relation without rows.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include <string.h>
+
+#include "sql/session/session_internal.h"
+
+enum status
+statement__create_composite(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                            struct sql_result *result)
+{
+    UNUSED(result);
+    const struct ast_create_composite *ast = &run->compiled->ast->create_composite;
+    struct sql_context *cx = &session->cx;
+    unsigned count = ast->fields.count;
+    uint32_t schema;
+    bool taken;
+    TRY(ddl__schema(session, &ast->name, &schema));
+    TRY(ddl__check_free_type(cx, schema, ast->name.name));
+    TRY(ddl__check_free_name(session, schema, ast->name.name, false, sink, &taken));
+    if (count > TUPLE_COLUMNS_MAX) {
+        return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_TOO_MANY_COLUMNS,
+                         "tables can have at most %d columns", TUPLE_COLUMNS_MAX);
+    }
+    struct new_column *fields = arena_array(cx->arena, struct new_column, count + 1);
+    for (unsigned i = 0; i < count; i++) {
+        enum status status = ddl__bind_columns(session, &ast->fields.items[i], &fields[i]);
+        cx->diag->position = 0; /* PostgreSQL shows no place here */
+        TRY(status);
+        TRY(ddl__check_new_column(cx, fields, i));
+    }
+    return catalog_add_composite(cx, schema, ast->name.name, fields, count);
+}
+
+/* ---- values that are kept ---- */
+
+struct row_type_use {
+    const struct table_def *relation;
+    const char
+        *texts[3]; /* stored texts with these select the field, or have constants of the type */
+};
+
+static bool
+is_used_in(const struct row_type_use *use, const char *text)
+{
+    for (size_t i = 0; text != NULL && i < ARRAY_SIZE(use->texts); i++) {
+        if (strstr(text, use->texts[i]) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static enum status
+refuse(struct sql_context *cx, const struct table_def *relation, const char *user)
+{
+    bool is_type = relation->kind == RELATION_COMPOSITE;
+    return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                     "cannot alter %s \"%s\" because %s uses %s", is_type ? "type" : "table",
+                     relation->name, user, is_type ? "it" : "its row type");
+}
+
+static enum status
+check_values(void *arg, struct sql_context *cx, const struct table_def *table)
+{
+    const struct row_type_use *use = arg;
+    bool used = is_used_in(use, table->view_query);
+    bool has_rows = table->kind != RELATION_VIEW && table->kind != RELATION_COMPOSITE;
+    for (unsigned i = 0; has_rows && i < table->column_count; i++) {
+        const struct column_def *column = &table->columns[i];
+        if (type_contains(column->type, use->relation->id.v) ||
+            is_used_in(use, column->default_sql)) {
+            return refuse(
+                cx, use->relation,
+                arena_printf(cx->arena, "column \"%s.%s\"", table->name, column->name));
+        }
+    }
+    for (unsigned i = 0; i < table->constraint_count; i++) {
+        used |= is_used_in(use, table->constraints[i].condition);
+    }
+    return used ? refuse(cx, use->relation, arena_printf(cx->arena, "\"%s\"", table->name))
+                : STATUS_OK;
+}
+
+enum status
+ddl__check_field_unused(struct sql_context *cx, const struct table_def *relation, unsigned no)
+{
+    const struct type *type;
+    TRY(catalog_used_row_type(cx, relation, &type));
+    if (type == NULL) {
+        return STATUS_OK;
+    }
+    struct row_type_use use = {
+        relation,
+        {arena_printf(cx->arena, STORED_FIELD_FORMAT, type->oid, no + 1),
+         arena_printf(cx->arena, "'::" STORED_TYPE_FORMAT, type->oid),
+         arena_printf(cx->arena, "'::" STORED_TYPE_FORMAT, type->array_type->oid)}};
+    return catalog_each_table(cx, check_values, &use);
+}
+
+/* Stored values keep a dropped field, and so their keys would differ from those of equal new values. */
+static enum status
+check_keys(void *arg, struct sql_context *cx, const struct table_def *table)
+{
+    const struct row_type_use *use = arg;
+    for (unsigned i = 0; i < table->index_count; i++) {
+        const struct index_def *index = &table->indexes[i];
+        for (unsigned k = 0; k < index->storage.column_count; k++) {
+            if (type_contains(index_key_type(table, index, k), use->relation->id.v)) {
+                return refuse(cx, use->relation,
+                              arena_printf(cx->arena, "index \"%s\"", index->name));
+            }
+        }
+    }
+    return STATUS_OK;
+}
+
+enum status
+ddl__check_field_unindexed(struct sql_context *cx, const struct table_def *relation)
+{
+    const struct type *type;
+    struct row_type_use use = {.relation = relation};
+    TRY(catalog_used_row_type(cx, relation, &type));
+    return type == NULL ? STATUS_OK : catalog_each_table(cx, check_keys, &use);
+}
+
+/* ---- ALTER TYPE ---- */
+
+static enum status
+alter_attribute(struct sql_session *session, struct object_id id,
+                const struct ast_alter_command *command)
+{
+    struct ast_column_def ast = command->column;
+    const struct table_def *relation;
+    struct new_column field;
+    unsigned no;
+    ast.name = command->name;
+    TRY(ddl__find_column(session, id, command->name, &relation, &no));
+    TRY(ddl__bind_columns(session, &ast, &field));
+    TRY(ddl__check_field_unused(&session->cx, relation, no));
+    return catalog_set_type(&session->cx, relation, no + 1, field.type, field.typmod);
+}
+
+enum status
+statement__alter_composite(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                           struct sql_result *result)
+{
+    UNUSED(result);
+    const struct ast_alter_table *ast = &run->compiled->ast->alter_table;
+    struct sql_context *cx = &session->cx;
+    const struct table_def *relation;
+    TRY(catalog_get_table(cx, ast->table.schema, ast->table.name, &relation));
+    if (relation->kind != RELATION_COMPOSITE) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                         "\"%s\" is not a composite type", relation->name);
+    }
+    struct object_id id = relation->id;
+    TRY(ddl__lock(session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    for (unsigned i = 0; i < ast->command_count; i++) {
+        const struct ast_alter_command *command = &ast->commands[i];
+        if (command->column.serial_bytes != 0) {
+            return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                             "type \"serial\" does not exist");
+        }
+        TRY(command->kind == AST_ALTER_ADD_COLUMN ? ddl__add_column(session, id, command, sink)
+            : command->kind == AST_ALTER_DROP_COLUMN
+                ? ddl__drop_column(session, id, command, sink)
+                : alter_attribute(session, id, command));
+    }
+    return STATUS_OK;
+}

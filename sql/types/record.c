@@ -1,0 +1,148 @@
+/* record.c: the bytes of rows. See record.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include <string.h>
+
+#include "base/errors.h"
+#include "sql/types/record.h"
+
+#define DEPTH_AT 4 /* in the header of a `record` */
+
+struct record
+record_open(const struct type *type, struct slice bytes)
+{
+    struct record record = {type, type->field_count, reader_make(bytes)};
+    if (!type_is_composite(type)) {
+        record.left = read_u32(&record.reader);
+        (void)read_u8(&record.reader);
+    }
+    return record;
+}
+
+static struct column_value
+read_column(struct reader *reader, enum column_kind kind)
+{
+    size_t size = column_kind_size(kind);
+    return (struct column_value){
+        .bytes = read_slice(reader, size != 0 ? size : (size_t)read_varint(reader))};
+}
+
+/* Skips the fields that were dropped since the value was written. A field that has got another type since then reads as NULL. */
+static struct column_value
+find_stored(struct reader *reader, const struct type_field *field)
+{
+    struct reader ahead = *reader;
+    while (reader_left(&ahead) > 0) {
+        uint64_t attribute_no = read_varint(&ahead), oid = read_varint(&ahead);
+        struct column_value column = read_column(&ahead, (enum column_kind)read_u8(&ahead));
+        if (ahead.failed || attribute_no > field->attribute_no) {
+            break;
+        }
+        *reader = ahead;
+        if (attribute_no == field->attribute_no && oid == field->type->oid) {
+            return column;
+        }
+    }
+    return (struct column_value){.is_null = true};
+}
+
+bool
+record_next(struct record *record, struct record_field *out)
+{
+    struct reader *reader = &record->reader;
+    struct column_value column = {.is_null = true};
+    if (record->left == 0) {
+        return false;
+    }
+    if (type_is_composite(record->type)) {
+        const struct type_field *field =
+            &record->type->fields[record->type->field_count - record->left];
+        out->name = slice_from_text(field->name);
+        out->type = field->type;
+        out->typmod = type_base_typmod(field->type, field->typmod);
+        column = find_stored(reader, field);
+    } else {
+        memcpy(&out->type, read_slice(reader, sizeof(void *)).data, sizeof(void *));
+        out->name = read_slice(reader, (size_t)read_varint(reader));
+        out->typmod = -1;
+        if (read_u8(reader) == 0) {
+            column = read_column(reader, out->type->column_kind);
+        }
+    }
+    value_from_column(out->type, &column, &out->value);
+    record->left--;
+    return true;
+}
+
+void
+record_begin(struct record_builder *builder, const struct type *type)
+{
+    *builder = (struct record_builder){.type = type};
+    if (!type_is_composite(type)) {
+        (void)buf_extend(&builder->bytes, DEPTH_AT + 1);
+    }
+}
+
+/* A recursive query can put a record into a record in each round. */
+static unsigned
+depth_of(const struct type *type, const struct value *value)
+{
+    unsigned depth = !value->is_null && type == TYPE_RECORD ? value->bytes.data[DEPTH_AT] : 0;
+    if (!value->is_null && type == TYPE_RECORD_ARRAY) {
+        struct array array = array_open(type, value->bytes);
+        struct value element;
+        while (array_next(&array, &element)) {
+            unsigned own = depth_of(TYPE_RECORD, &element);
+            depth = MAX(depth, own);
+        }
+    }
+    return depth;
+}
+
+void
+record_add(struct record_builder *builder, const struct record_field *field)
+{
+    struct buf *out = &builder->bytes;
+    uint8_t scratch[16];
+    struct column_value column;
+    value_to_column(field->type, &field->value, scratch, &column);
+    if (!type_is_composite(builder->type)) {
+        unsigned depth = depth_of(field->type, &field->value);
+        builder->depth = MAX(builder->depth, depth);
+        buf_append(out, &field->type, sizeof(void *));
+        buf_varint(out, field->name.size);
+        buf_append(out, field->name.data, field->name.size);
+        buf_u8(out, column.is_null);
+    } else if (!column.is_null) {
+        const struct type_field *declared = &builder->type->fields[builder->count];
+        buf_varint(out, declared->attribute_no);
+        buf_varint(out, declared->type->oid);
+        buf_u8(out, (uint8_t)declared->type->column_kind);
+    }
+    if (!column.is_null) {
+        if (column_kind_size(field->type->column_kind) == 0) {
+            buf_varint(out, column.bytes.size);
+        }
+        buf_append(out, column.bytes.data, column.bytes.size);
+    }
+    builder->count++;
+}
+
+enum status
+record_finish(struct record_builder *builder, enum status status, struct arena *arena,
+              struct slice *bytes_out, struct diag *diag)
+{
+    if (status == STATUS_OK && builder->depth >= RECORD_DEPTH_MAX) {
+        status = diag_fail(diag, STATUS_LIMIT, SQLSTATE_STATEMENT_TOO_COMPLEX,
+                           "records are nested more than %d levels deep", RECORD_DEPTH_MAX);
+    }
+    if (!type_is_composite(builder->type)) {
+        put_u32(builder->bytes.data, builder->count);
+        builder->bytes.data[DEPTH_AT] = (uint8_t)(builder->depth + 1);
+    }
+    if (status == STATUS_OK) {
+        *bytes_out = builder->bytes.size == 0 ? slice_from_text("")
+                                              : arena_copy(arena, buf_slice(&builder->bytes));
+    }
+    buf_deinit(&builder->bytes);
+    return status;
+}

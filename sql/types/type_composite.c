@@ -1,0 +1,48 @@
+/* type_composite.c: composite types: rows whose fields the type describes.
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "base/wait.h"
+#include "sql/types/type_internal.h"
+
+#define RECORD_OPERATOR_CLASS 10034
+
+void
+type_make_composite(const struct type_description *of, struct type *type, struct type *array)
+{
+    *type = *TYPE_RECORD;
+    type->oid = of->oid;
+    type->name = of->name;
+    type->sql_name = of->sql_name;
+    type->category = 'C';
+    type->column_kind = COLUMN_COMPOSITE;
+    type->operator_class = RECORD_OPERATOR_CLASS;
+    type->array_type = array;
+    type->field_count = of->field_count;
+    type->fields = of->fields;
+    for (unsigned i = 0; i < of->field_count; i++) {
+        type->has_domain_field |= type_contains_domain(of->fields[i].type);
+    }
+    type__make_array(of, type, array);
+}
+
+bool
+type_contains_domain(const struct type *type)
+{
+    type = type_named(type);
+    return type->base != NULL || type->has_domain_field;
+}
+
+bool
+type_contains(const struct type *type, uint32_t oid)
+{
+    type = type_named(type);
+    while (type->oid != oid && type->base != NULL) {
+        type = type_named(type->base);
+    }
+    bool found =
+        type->oid == oid || waiter_work(type->field_count); /* yes makes callers refuse */
+    for (unsigned i = 0; i < type->field_count && !found; i++) {
+        found = type_contains(type->fields[i].type, oid);
+    }
+    return found;
+}

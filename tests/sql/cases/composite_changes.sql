@@ -1,0 +1,58 @@
+-- ALTER TYPE of composite types, row types of tables, and what depends on both.
+CREATE TYPE spot AS (street text, no int, floor int);
+CREATE TABLE homes (id int, at spot DEFAULT ROW('Elm', 1, 0));
+INSERT INTO homes VALUES (1, '(Oak,2,3)');
+CREATE VIEW floors AS SELECT (at).floor, at IS NULL AS lost, ROW(id, 2)::text AS pair FROM homes;
+CREATE VIEW whole AS SELECT row_to_json(h) AS j, h FROM homes h;
+CREATE VIEW spread AS SELECT u.street, u.ordinality FROM homes, unnest(ARRAY[at]) WITH ORDINALITY u;
+ALTER TYPE spot ADD ATTRIBUTE town text;
+TABLE spread;
+ALTER TYPE spot DROP ATTRIBUTE street;
+DROP VIEW spread;
+ALTER TYPE spot DROP ATTRIBUTE no, DROP ATTRIBUTE IF EXISTS door;
+ALTER TYPE spot RENAME ATTRIBUTE floor TO storey;
+ALTER TYPE spot RENAME TO address;
+ALTER TABLE homes ADD rent int;
+INSERT INTO homes (id, rent) VALUES (2, 500);
+SELECT * FROM floors ORDER BY 1;
+SELECT *, pg_typeof(h) FROM whole ORDER BY h;
+SELECT pg_get_viewdef('floors'), pg_get_viewdef('whole');
+ALTER TYPE address DROP ATTRIBUTE storey;
+ALTER TYPE address ALTER ATTRIBUTE town TYPE int;
+ALTER TYPE address ADD ATTRIBUTE inside homes[];
+BEGIN;
+ALTER TYPE address DROP ATTRIBUTE storey CASCADE;
+SELECT at FROM homes ORDER BY id;
+ROLLBACK;
+SELECT at FROM homes ORDER BY id;
+DROP VIEW floors, whole;
+CREATE TABLE history (id int, was homes);
+INSERT INTO history SELECT id, homes FROM homes;
+SELECT (was).*, (was).at.street FROM history ORDER BY 1;
+SELECT typname, typtype, typcategory, typrelid::regclass, typarray::regtype FROM pg_type WHERE oid = (SELECT reltype FROM pg_class WHERE relname = 'homes');
+ALTER TABLE homes ALTER rent TYPE text;
+ALTER TYPE homes RENAME TO flats;
+CREATE TYPE homes AS ENUM ();
+DROP TYPE homes;
+DROP TABLE homes;
+DROP TABLE homes CASCADE;
+SELECT * FROM history ORDER BY id;
+ALTER TYPE address ALTER ATTRIBUTE town TYPE int[];
+CREATE SCHEMA maps;
+ALTER TYPE address SET SCHEMA maps;
+ALTER TABLE history ADD at maps.address DEFAULT '(a,1,{2})';
+\d history
+DROP SCHEMA maps CASCADE;
+DROP TABLE history;
+-- Enums get new names, too. A dropped column of an enum keeps its size.
+CREATE TYPE hue AS ENUM ('red');
+CREATE TABLE walls (h hue DEFAULT 'red', m macaddr8, n int);
+INSERT INTO walls VALUES (DEFAULT, '08:00:2b:01:02:03:04:05', 7);
+ALTER TYPE hue RENAME TO colour;
+ALTER DOMAIN colour RENAME TO tint;
+\d walls
+ALTER TABLE walls DROP h, DROP m;
+INSERT INTO walls VALUES (8);
+SELECT * FROM walls ORDER BY n;
+DROP TABLE walls;
+DROP TYPE colour;
