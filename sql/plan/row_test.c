@@ -217,7 +217,8 @@ join_test(const struct site *site, struct expr *expr)
     }
     struct arena *arena = site->arena;
     bool must_move = query__mask(test.query) != 0;
-    struct expr *asked = expr__duplicate(arena, expr);
+    /* A copy is moved: `expr` is still part of the query, and must keep its levels there. */
+    test = expr__row_test(expr__duplicate(arena, expr));
     reduce_to_rows(&test);
     unsigned range_no = add_range(site, &test);
     struct from_item *join = arena_new(arena, struct from_item), *before = *site->from;
@@ -233,9 +234,9 @@ join_test(const struct site *site, struct expr *expr)
     if (!query__pull_up_range(arena, site->query, range_no) && must_move) {
         *site->from = before;
         site->query->range_count--;
-        return asked;
+        return expr;
     }
-    join->asked = asked;
+    join->asked = expr;
     join_tests(&(struct site){arena, site->query, &join->right, &join->on});
     return NULL;
 }

@@ -36,3 +36,8 @@ UPDATE o SET n = 0 WHERE EXISTS (SELECT 1 FROM i WHERE i.k = o.k AND i.n = 21) R
 DELETE FROM o WHERE k IS NOT NULL AND NOT EXISTS (SELECT 1 FROM i WHERE i.k = o.k);
 SELECT * FROM o ORDER BY id;
 DROP TABLE o, i;
+-- a test that becomes a join reads a query two levels up; a lateral outer join stays where it is
+CREATE TABLE l (a int, b int);
+INSERT INTO l VALUES (1, 2), (2, NULL), (3, 1), (2, 2);
+SELECT x.a, y.a, (SELECT count(*) FROM l m WHERE m.b IN (SELECT a FROM (SELECT a FROM l GROUP BY a HAVING y.b = y.a) z)) FROM l x, l y ORDER BY 1, 2, 3;
+SELECT * FROM l m, LATERAL (SELECT y.a FROM l x LEFT JOIN l y ON x.a = y.b AND x.b BETWEEN m.b AND y.b) s ORDER BY 1, 2, 3;
