@@ -37,6 +37,7 @@ struct stream_ops {
     void (*finish)(struct stream *);
     void (*close)(struct stream *);
     const char *(*peer_name)(struct stream *);
+    void (*ping)(struct stream *); /* NULL: this kind of stream has no pings */
 };
 
 struct stream {
@@ -55,6 +56,11 @@ void stream_attach(struct stream *stream, struct loop *loop, stream_ready_fn on_
                    void *arg);
 /* What to report, a set of enum stream_ready; 0 mutes it. */
 void stream_watch(struct stream *stream, unsigned ready_wanted);
+/* From now on the stream ends within STREAM_PING_NS when the other machine stops answering;
+ * without this call that takes a minute or more. A peer that only does not read is not
+ * affected. The stream must be attached. A second call changes nothing. */
+void stream_ping(struct stream *stream);
+#define STREAM_PING_NS (INT64_C(6) * 1000 * 1000 * 1000)
 /* Nothing more will be written: the other end finds the end of the stream behind what was.
  * Reading goes on. */
 void stream_finish(struct stream *stream);

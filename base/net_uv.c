@@ -31,6 +31,9 @@
 #define KEEPALIVE_IDLE_S 30
 #define KEEPALIVE_INTERVAL_S 10
 #define KEEPALIVE_COUNT 3
+#define PING_IDLE_S 2
+#define PING_INTERVAL_S 1
+#define PING_LOOK_NS (INT64_C(1000) * 1000 * 1000)
 #define PEER_NAME_MAX 64
 
 /* ---- streams ---- */
@@ -46,6 +49,8 @@ struct tcp_stream {
     int fd;
     unsigned watched;
     struct poll_box *poll; /* NULL: not attached */
+    struct loop *loop;
+    struct loop_timer *ping_timer; /* NULL without stream_ping() */
     stream_ready_fn on_ready;
     void *arg;
     char peer_name[PEER_NAME_MAX];
@@ -163,6 +168,10 @@ detach(struct tcp_stream *stream)
         uv_close((uv_handle_t *)&stream->poll->uv, poll_closed);
         stream->poll = NULL;
     }
+    if (stream->ping_timer != NULL) {
+        loop_timer_delete(stream->ping_timer);
+        stream->ping_timer = NULL;
+    }
     stream->watched = 0;
 }
 
@@ -171,6 +180,7 @@ tcp_attach(struct stream *base, struct loop *loop, stream_ready_fn on_ready, voi
 {
     struct tcp_stream *stream = of(base);
     detach(stream);
+    stream->loop = loop;
     stream->on_ready = on_ready;
     stream->arg = arg;
     if (loop == NULL) {
@@ -203,20 +213,56 @@ tcp_peer_name(struct stream *base)
     return of(base)->peer_name;
 }
 
-/* Takes fd, which does not block. */
-static struct stream *
-stream_of_fd(int fd, const struct sockaddr_storage *peer)
+static void
+keep_alive(int fd, int idle_s, int interval_s)
 {
-    static const struct stream_ops ops = {tcp_read,   tcp_write, tcp_watch,    tcp_attach,
-                                          tcp_finish, tcp_close, tcp_peer_name};
-    int on = 1;
-    (void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
-    /* A client that vanished is noticed within a minute, and what it had locked is free. */
-    int idle_s = KEEPALIVE_IDLE_S, interval_s = KEEPALIVE_INTERVAL_S, count = KEEPALIVE_COUNT;
+    int on = 1, count = KEEPALIVE_COUNT;
     (void)setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
     (void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &idle_s, sizeof(idle_s));
     (void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPINTVL, &interval_s, sizeof(interval_s));
     (void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPCNT, &count, sizeof(count));
+}
+
+/* TCP sends no keepalive probes while it retransmits, which it does for 15 minutes.
+ * TCP_USER_TIMEOUT would end that, but also a connection whose peer is alive and reads late. */
+static void
+look_for_acks(void *arg)
+{
+    struct tcp_stream *stream = arg;
+    struct tcp_info info = {0};
+    socklen_t size = sizeof(info);
+    (void)getsockopt(stream->fd, IPPROTO_TCP, TCP_INFO, &info, &size);
+    if (MAX(info.tcpi_retransmits, info.tcpi_probes) < KEEPALIVE_COUNT ||
+        info.tcpi_last_ack_recv < (STREAM_PING_NS - PING_LOOK_NS) / 1000000) {
+        loop_timer_start(stream->ping_timer, PING_LOOK_NS);
+        return;
+    }
+    struct linger discard = {.l_onoff = 1}; /* unsent bytes must not arrive much later */
+    (void)setsockopt(stream->fd, SOL_SOCKET, SO_LINGER, &discard, sizeof(discard));
+    (void)shutdown(stream->fd, SHUT_RDWR);
+}
+
+static void
+tcp_ping(struct stream *base)
+{
+    struct tcp_stream *stream = of(base);
+    if (stream->ping_timer == NULL) {
+        keep_alive(stream->fd, PING_IDLE_S, PING_INTERVAL_S);
+        stream->ping_timer = loop_timer_new(stream->loop, look_for_acks, stream);
+        loop_timer_start(stream->ping_timer, PING_LOOK_NS);
+    }
+}
+
+/* Takes fd, which does not block. */
+static struct stream *
+stream_of_fd(int fd, const struct sockaddr_storage *peer)
+{
+    static const struct stream_ops ops = {tcp_read,   tcp_write, tcp_watch,     tcp_attach,
+                                          tcp_finish, tcp_close, tcp_peer_name, tcp_ping};
+    int on = 1;
+    (void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
+    /* A client that vanished is noticed within a minute, and what it had locked is free. */
+    keep_alive(fd, KEEPALIVE_IDLE_S, KEEPALIVE_INTERVAL_S);
     struct tcp_stream *stream = calloc(1, sizeof(*stream));
     ASSERT(stream != NULL);
     stream->base.ops = &ops;

@@ -29,6 +29,14 @@ stream_watch(struct stream *stream, unsigned ready_wanted)
 }
 
 void
+stream_ping(struct stream *stream)
+{
+    if (stream->ops->ping != NULL) {
+        stream->ops->ping(stream);
+    }
+}
+
+void
 stream_finish(struct stream *stream)
 {
     stream->ops->finish(stream);

@@ -67,8 +67,8 @@ static void
 watch(struct client *client)
 {
     size_t unsent = unsent_bytes(client);
-    bool listens = !client->busy && !client->disconnected && unsent <= CLIENT_OUT_BYTES_MAX &&
-                   !has_enough_input(client);
+    bool listens = !client->disconnected && unsent <= CLIENT_OUT_BYTES_MAX &&
+                   !(client->busy ? client->input_waits : has_enough_input(client));
     stream_watch(client->stream,
                  (listens ? STREAM_READABLE : 0) | (unsent > 0 ? STREAM_WRITABLE : 0));
 }
@@ -184,6 +184,9 @@ after_run(struct client *client)
         }
         return;
     }
+    if (client->is_relayed) {
+        stream_ping(client->stream);
+    }
     client_limit(client);
     client->reads_late = client->has_more && unsent_bytes(client) > CLIENT_OUT_BYTES_MAX;
     if (client->commit_known || client->read_known ||
@@ -191,7 +194,6 @@ after_run(struct client *client)
         lane_make_ready(client->lane, client);
     }
     if (client->input_waits) {
-        client->input_waits = false;
         client_ready(client, client->stream, STREAM_READABLE);
         return;
     }
@@ -281,6 +283,11 @@ read_input(struct client *client)
 {
     buf_consume(&client->in, client->in_used);
     client->in_used = 0;
+    if (client->input_waits) {
+        client->input_waits = false;
+        buf_u8(&client->in, client->early_byte);
+        drop_refused(client);
+    }
     for (size_t read = 0, got = READ_BYTES;
          got == READ_BYTES && read < READ_TURN_BYTES && make_input_room(client); read += got) {
         enum status status = stream_read(client->stream, client->in.data + client->in.size,
@@ -308,6 +315,22 @@ client_gone(struct client *client)
     }
 }
 
+/* The runner owns `in`, so input stays in the kernel. But if the connection has ended, the
+ * statement must not go on and hold its locks for nobody. */
+static void
+note_early_input(struct client *client)
+{
+    if (!client->input_waits) {
+        size_t got = 0;
+        enum status status = stream_read(client->stream, &client->early_byte, 1, &got, NULL);
+        client->input_waits = status == STATUS_OK;
+        if (status != STATUS_OK && status != STATUS_AGAIN) {
+            client_shut_down(client);
+        }
+    }
+    watch(client);
+}
+
 /* stream_ready_fn. */
 static void
 client_ready(void *arg, struct stream *stream, unsigned ready)
@@ -321,8 +344,7 @@ client_ready(void *arg, struct stream *stream, unsigned ready)
         return;
     }
     if (client->busy) {
-        client->input_waits = true;
-        watch(client);
+        note_early_input(client);
         return;
     }
     struct memory_account *before = memory_swap_account(client->memory);

@@ -54,6 +54,7 @@ struct client {
     bool commit_known;   /* `committed` came */
     bool read_known;     /* the voters have answered */
     bool input_waits;    /* bytes came while busy */
+    uint8_t early_byte;  /* of that input: read to see whether the connection has ended */
     bool shut_down;      /* 57P01 is due before it goes */
     bool reads_late;     /* its messages wait until it has read answers */
     int64_t deadline_ns; /* client_limits.c looks then; 0: none */
@@ -112,6 +113,7 @@ struct client {
     bool is_active;                /* counted by hold.h: in a transaction or a statement */
     bool is_relayed;               /* the other end is a replica's router */
     char gtid_told[GTID_TEXT_MAX]; /* to it, last; "": none */
+    int64_t idle_timeout_told_ns;  /* to it: idle_in_transaction_session_timeout */
     bool keeps_told;               /* to it: sql_session_keeps() */
     _Atomic(uint64_t) router_id;   /* whose; any thread reads it */
     struct relay *relay; /* to the primary, when this node is a replica; NULL: none yet */

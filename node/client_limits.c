@@ -17,7 +17,7 @@
 #define MS INT64_C(1000000)
 #define LOOK_NS (50 * MS)
 #define STARTUP_CROWDED_NS (1000 * MS)
-#define COMMIT_PATIENCE_NS (10000 * MS)
+#define COMMIT_PATIENCE_NS (7500 * MS) /* 10 s with the two election timeouts before it */
 #define COMMIT_PATIENCE_AT_STOP_NS (5000 * MS)
 
 /* ---- of a running statement ---- */
@@ -51,8 +51,7 @@ idle_timeout_ns(const struct client *client)
     if (client->session == NULL || client->is_relayed || client->phase != CLIENT_IDLE) {
         return 0; /* a relayed session is as idle as its client: that is its router's to see */
     }
-    bool in_block = sql_txn_status(client->session) != SQL_TXN_IDLE || relay_in_block(client);
-    return in_block ? sql_idle_in_transaction_timeout_ns(client->session) : 0;
+    return relay_idle_timeout_ns(client);
 }
 
 void

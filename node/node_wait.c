@@ -100,7 +100,8 @@ node_wait_applied(struct node *node, uint64_t index, struct waiter *waiter, int6
                : wait_failed(status, waiter, "waiting for the log to be applied", diag);
 }
 
-/* The newest position that the primary has told since this node came up; 0: none yet. */
+/* The end of the leader's log, as it has told since this node came up; 0: none yet. What it has
+ * applied is not enough: after a restart of all nodes it replays its own log, too. */
 static uint64_t
 told_by_primary(struct node *node)
 {
@@ -108,7 +109,7 @@ told_by_primary(struct node *node)
     cluster_state(node->cluster, &state);
     for (unsigned i = 0; i < state.member_count; i++) {
         if (state.members[i].leader && !state.members[i].self) {
-            return state.members[i].applied_index;
+            return MAX(state.members[i].log_index, state.members[i].applied_index);
         }
     }
     return 0;
@@ -120,10 +121,10 @@ node_has_caught_up(struct node *node)
     if (atomic_load(&node->caught_up)) {
         return true;
     }
-    uint64_t index = atomic_load(&node->start_index);
-    if (index == 0) {
-        index = told_by_primary(node);
-        atomic_store(&node->start_index, index); /* whoever is later asks for a little more */
+    uint64_t index = atomic_load(&node->start_index), told = told_by_primary(node);
+    if (index == 0 || (told != 0 && told < index)) { /* a later leader's log may be shorter */
+        index = told;
+        atomic_store(&node->start_index, index);
     }
     bool caught_up =
         node_is_primary(node) || (index != 0 && store_applied_index(node->store) >= index);

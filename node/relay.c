@@ -18,6 +18,7 @@
 #define MS ((int64_t)1000 * 1000)
 #define RETRY_NS (10 * MS)
 #define ATTEMPT_NS (2000 * MS) /* of one link, until it is ready */
+#define CANCEL_NS (500 * MS)   /* of passing a cancel request on */
 #define LOOK_NS (40 * MS)      /* who waits looks that often who the primary is */
 /* A member that is up says something every heartbeat. */
 #define SILENCE_NS_MAX (500 * MS)
@@ -161,6 +162,7 @@ relay_connected(void *arg, struct stream *stream, const struct diag *diag)
     }
     relay->stream = stream;
     stream_attach(stream, relay->client->lane->loop, relay_stream_ready, relay);
+    stream_ping(stream);
     set_link(relay, RELAY_UP);
     relay_write(relay);
 }
@@ -231,6 +233,7 @@ void
 relay_close(struct relay *relay)
 {
     if (relay != NULL) {
+        relay_close(relay->cancel_link);
         relay->closed = true;
         stream_close(relay->stream);
         relay->stream = NULL;
@@ -254,6 +257,7 @@ relay_delete(struct relay *relay)
         relay__drop_statement(relay, CONTAINER_OF(named, struct relay_statement, named));
     }
     names_deinit(&relay->statements);
+    relay_delete(relay->cancel_link);
     buf_deinit(&relay->batch);
     relay__forget_session(relay);
     buf_deinit(&relay->in);
@@ -313,6 +317,7 @@ relay_hang_up(struct relay *relay)
     relay->txn_status = SQL_TXN_IDLE;
     relay->lost_kept = relay->lost_kept || relay->keeps;
     relay->keeps = false;
+    relay->idle_timeout_ns = 0;
     relay->copy_in = false;
     relay->part_there = relay->part_failed = false;
     relay__untell(relay);
@@ -395,10 +400,8 @@ is_given_up(struct relay *relay, enum relay_wait wait)
         return false;
     }
     relay->deposed_ns = relay->deposed_ns == 0 ? now(relay) : relay->deposed_ns;
-    int64_t waited_ns = now(relay) - relay->deposed_ns;
-    return primary_moved(relay)
-               ? waited_ns >= DEPOSED_NS_MAX || primary_silent_ns(relay) >= SILENCE_NS_MAX
-               : waited_ns >= RELAY_PATIENCE_NS;
+    return now(relay) - relay->deposed_ns >= DEPOSED_NS_MAX ||
+           (primary_moved(relay) && primary_silent_ns(relay) >= SILENCE_NS_MAX);
 }
 
 /* After waiter_arm(). STATUS_IO: it is not worth waiting any longer. */
@@ -478,6 +481,10 @@ skip_to_ready(struct relay *relay, struct diag *diag)
     enum status status = STATUS_OK;
     do {
         status = relay_receive(relay, RELAY_WAIT_LINK, &message, diag);
+        if (message.size == HEADER_BYTES + sizeof(relay->cancel_key) &&
+            message.data[0] == 'K') {
+            memcpy(relay->cancel_key, message.data + HEADER_BYTES, sizeof(relay->cancel_key));
+        }
     } while (status == STATUS_OK && message.data[0] != 'Z');
     if (status == STATUS_OK && message.size > 5) {
         relay->txn_status = (char)message.data[5];
@@ -493,6 +500,23 @@ prime(struct relay *relay, struct diag *diag)
     for (const char *text; (text = relay__untold(relay)) != NULL;) {
         send_query(relay, text);
         TRY(skip_to_ready(relay, diag)); /* failing, the link is given up */
+    }
+    return STATUS_OK;
+}
+
+/* Afterwards the link is up or broken, unless the wait failed. */
+static enum status
+connect_to(struct relay *relay, const char *host, uint16_t port, struct diag *diag)
+{
+    mutex_lock(&relay->mu);
+    snprintf(relay->host, sizeof(relay->host), "%s", host);
+    relay->port = port;
+    relay->link_state = RELAY_CONNECTING;
+    mutex_unlock(&relay->mu);
+    waiter_arm(&relay->client->waiter);
+    loop_post(relay->client->lane->loop, &relay->connect_call);
+    while (link_of(relay) == RELAY_CONNECTING) {
+        TRY(wait_a_turn(relay, RELAY_WAIT_LINK, diag));
     }
     return STATUS_OK;
 }
@@ -516,22 +540,36 @@ try_link(struct relay *relay, struct diag *diag)
         return node_is_primary(relay->client->node) ? STATUS_AGAIN : STATUS_NOT_FOUND;
     }
     relay->primary_id = state.leader_id;
-    mutex_lock(&relay->mu);
-    snprintf(relay->host, sizeof(relay->host), "%s", primary->member.host);
-    relay->port = primary->member.sql_port;
-    relay->link_state = RELAY_CONNECTING;
-    mutex_unlock(&relay->mu);
-    waiter_arm(&relay->client->waiter);
     send_startup(relay);
-    loop_post(relay->client->lane->loop, &relay->connect_call);
-    enum status status = STATUS_OK;
-    while (link_of(relay) == RELAY_CONNECTING && status == STATUS_OK) {
-        status = wait_a_turn(relay, RELAY_WAIT_LINK, diag);
+    TRY(connect_to(relay, primary->member.host, primary->member.sql_port, diag));
+    TRY(skip_to_ready(relay, diag));
+    return prime(relay, diag);
+}
+
+bool
+relay_send_cancel(struct relay *relay)
+{
+    if (relay->cancel_link == NULL) {
+        relay->cancel_link = relay_new(relay->client);
     }
-    if (status == STATUS_OK) {
-        status = skip_to_ready(relay, diag);
+    struct relay *link = relay->cancel_link;
+    link->primary_id = relay->primary_id;
+    link->attempt_end_ns = now(relay) + CANCEL_NS;
+    bool sent =
+        connect_to(link, relay->host, relay->port, NULL) == STATUS_OK && relay_is_up(link);
+    if (sent) {
+        struct buf packet = BUF_EMPTY;
+        buf_be32(&packet, 8 + sizeof(relay->cancel_key));
+        buf_be32(&packet, WIRE_CANCEL);
+        buf_append(&packet, relay->cancel_key, sizeof(relay->cancel_key));
+        relay_send(link, buf_slice(&packet));
+        /* The end of the connection is the only answer. */
+        sent = relay_receive(link, RELAY_WAIT_LINK, &packet, NULL) == STATUS_IO &&
+               link_of(link) == RELAY_BROKEN;
+        buf_deinit(&packet);
     }
-    return status == STATUS_OK ? prime(relay, diag) : status;
+    relay_hang_up(link);
+    return sent;
 }
 
 enum status

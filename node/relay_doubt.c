@@ -44,10 +44,9 @@ relay__outcome(struct relay *relay, enum sql_txn_status block)
     if (!gtid_parse(relay->gtid, &gtid)) {
         return OUTCOME_UNKNOWN;
     }
-    int64_t deadline_ns = clock_monotonic_ns(node->env.clock) + RELAY_PATIENCE_NS;
     enum txn_outcome outcome = OUTCOME_IN_PROGRESS;
     while ((outcome = store_txn_outcome(node->store, gtid)) == OUTCOME_IN_PROGRESS &&
-           relay_rest(relay, deadline_ns, &diag) == STATUS_OK) {
+           relay_rest(relay, relay->patience_end_ns, &diag) == STATUS_OK) {
     }
     return outcome;
 }

@@ -26,25 +26,29 @@ struct relay {
 
     /* runner */
     struct names statements;
-    struct buf batch;         /* extended messages up to Sync or Flush */
-    struct list notes;        /* SET statements and their like: relay_session.c */
-    struct list block_notes;  /* the same, of the transaction under way */
-    char gtid[GTID_TEXT_MAX]; /* of the transaction there; "": it has written nothing */
-    bool part_there;          /* Flush or COPY sent a part of a unit there, its Sync is due */
-    bool part_here;           /* Flush had a part of a unit run here, its Sync is due */
-    bool part_wrote;          /* it did, this node being the primary by then: all stays */
-    bool part_failed;         /* the part there failed: nothing is answered before the Sync */
-    bool skips;               /* a part was lost: so is what comes before the Sync */
-    char txn_status;          /* of the session there: I, T or E */
-    bool keeps;               /* it has what lives only there: everything goes there */
-    bool lost_kept;           /* that is gone: the client's session ends, too */
-    bool copy_in;             /* CopyData goes there */
-    bool simple;              /* the unit under way is a Query */
-    unsigned copy_says;       /* of the unit that the COPY is of: enum sql_says */
-    unsigned lost_count;      /* links that were lost under the unit under way */
-    uint64_t primary_id;      /* whom the link goes to */
-    int64_t attempt_end_ns;   /* of making a link */
-    int64_t deposed_ns;       /* since when the primary of a unit under way leads no more; 0 */
+    struct buf batch;          /* extended messages up to Sync or Flush */
+    struct list notes;         /* SET statements and their like: relay_session.c */
+    struct list block_notes;   /* the same, of the transaction under way */
+    char gtid[GTID_TEXT_MAX];  /* of the transaction there; "": it has written nothing */
+    bool part_there;           /* Flush or COPY sent a part of a unit there, its Sync is due */
+    bool part_here;            /* Flush had a part of a unit run here, its Sync is due */
+    bool part_wrote;           /* it did, this node being the primary by then: all stays */
+    bool part_failed;          /* the part there failed: nothing is answered before the Sync */
+    bool skips;                /* a part was lost: so is what comes before the Sync */
+    char txn_status;           /* of the session there: I, T or E */
+    bool keeps;                /* it has what lives only there: everything goes there */
+    bool lost_kept;            /* that is gone: the client's session ends, too */
+    bool copy_in;              /* CopyData goes there */
+    bool simple;               /* the unit under way is a Query */
+    unsigned copy_says;        /* of the unit that the COPY is of: enum sql_says */
+    unsigned lost_count;       /* links that were lost under the unit under way */
+    uint64_t primary_id;       /* whom the link goes to */
+    int64_t attempt_end_ns;    /* of making a link */
+    int64_t deposed_ns;        /* since when the primary of a unit under way leads no more; 0 */
+    int64_t patience_end_ns;   /* when the client of the unit under way must hear of a loss */
+    int64_t idle_timeout_ns;   /* of the block there, as told */
+    uint8_t cancel_key[8];     /* BackendKeyData of the session there */
+    struct relay *cancel_link; /* a second connection, for cancel requests; NULL: none yet */
 
     /* lane */
     struct stream *stream;
@@ -79,6 +83,9 @@ MUST_CHECK enum status relay_ready_link(struct relay *relay, int64_t deadline_ns
 MUST_CHECK enum status relay_rest(struct relay *relay, int64_t deadline_ns, struct diag *diag);
 /* Runner: gives the link up (broken, or to a node that is not the primary). */
 void relay_hang_up(struct relay *relay);
+/* Runner: asks the primary to cancel what the session runs there. When this returns, the request
+ * has had its effect and cannot hit a later statement. False: the primary was not reached. */
+bool relay_send_cancel(struct relay *relay);
 void relay_send(struct relay *relay, struct slice bytes);
 /* Runner: until not too much of what was sent lies here. STATUS_IO as relay_receive(). */
 MUST_CHECK enum status relay_wait_for_room(struct relay *relay, struct diag *diag);

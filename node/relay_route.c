@@ -241,6 +241,16 @@ relay_in_block(const struct client *client)
             relay->part_there || relay->part_here || relay->skips);
 }
 
+int64_t
+relay_idle_timeout_ns(const struct client *client)
+{
+    if (client->relay != NULL && client->relay->txn_status != SQL_TXN_IDLE) {
+        return client->relay->idle_timeout_ns;
+    }
+    bool in_block = sql_txn_status(client->session) != SQL_TXN_IDLE || relay_in_block(client);
+    return in_block ? sql_idle_in_transaction_timeout_ns(client->session) : 0;
+}
+
 static bool
 block_is_here(struct client *client)
 {
@@ -617,16 +627,27 @@ relay_step(struct client *client, const struct wire_message *message)
     }
 }
 
+static void
+tell_number(struct client *client, const char *name, uint64_t number)
+{
+    char text[24];
+    snprintf(text, sizeof(text), "%llu", (unsigned long long)number);
+    wire_parameter(&client->out, name, text);
+}
+
 void
 relay_tell_position(struct client *client)
 {
     if (!client->is_relayed) {
         return;
     }
-    char index[24], gtid[GTID_TEXT_MAX];
-    snprintf(index, sizeof(index), "%llu",
-             (unsigned long long)store_applied_index(client->node->store));
-    wire_parameter(&client->out, "rustydb.position", index);
+    char gtid[GTID_TEXT_MAX];
+    tell_number(client, "rustydb.position", store_applied_index(client->node->store));
+    int64_t idle_ns = sql_idle_in_transaction_timeout_ns(client->session);
+    if (idle_ns != client->idle_timeout_told_ns && block_is_here(client)) {
+        client->idle_timeout_told_ns = idle_ns;
+        tell_number(client, "rustydb.idle_timeout_ns", (uint64_t)idle_ns);
+    }
     bool keeps = sql_session_keeps(client->session);
     if (keeps != client->keeps_told) {
         client->keeps_told = keeps;

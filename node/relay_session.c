@@ -1,8 +1,7 @@
 /* relay_session.c: what of a session lives in its own statements (SET, PREPARE ..): kept as
  * texts, to be told to the session that it has, or will have, on the primary.
  *
- *   ran, here or there --> block_notes --its transaction commits--> notes, told at the next
- * unit
+ *   ran, here or there --> block_notes --its transaction commits--> notes, told later
  *                                      \--rolls back--> forgotten
  *
  * What ran there is told already, and is run here, too. A later statement takes the place of an
@@ -18,7 +17,7 @@
 
 struct relay_note {
     struct list link;
-    enum sql_own own;
+    enum sql_own own; /* SQL_OWN_NOT: it marks a savepoint among block_notes */
     bool undoes;
     bool ran_there; /* in the block under way: not here yet */
     bool told;      /* the session there has it */
@@ -171,6 +170,10 @@ relay_block_ended(struct client *client, bool committed)
     LIST_EACH(link, &relay->block_notes)
     {
         struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
+        if (note->own == SQL_OWN_NOT) {
+            note_delete(note);
+            continue;
+        }
         if (note->ran_there) {
             run_quietly(client, note->text);
             note->ran_there = false;
@@ -187,6 +190,33 @@ struct noting {
     bool failed; /* the block that goes on is failed: its COMMIT is a ROLLBACK */
 };
 
+static bool
+has_block_notes(const struct client *client)
+{
+    return client->relay != NULL && !list_empty(&client->relay->block_notes);
+}
+
+/* ROLLBACK TO undoes the settings made since its savepoint. A savepoint that is older than all
+ * notes has no mark. */
+static void
+note_savepoint(struct list *notes, const struct sql_part *part)
+{
+    if (part->savepoint == SQL_SAVEPOINT_SET) {
+        list_push_back(notes, &note_new(part, false)->link);
+        return;
+    }
+    bool undoes = part->savepoint == SQL_SAVEPOINT_ROLLBACK, found = false;
+    for (struct list *link = notes->prev; link != notes && !found;) {
+        struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
+        link = link->prev;
+        bool is_mark = note->own == SQL_OWN_NOT;
+        found = is_mark && slice_equal(slice_make(note->name, note->name_size), part->name);
+        if (undoes ? !found && note->own != SQL_OWN_PREPARED : is_mark) {
+            note_delete(note);
+        }
+    }
+}
+
 /* sql_part_fn */
 static void
 note_part(void *arg, const struct sql_part *part)
@@ -195,6 +225,11 @@ note_part(void *arg, const struct sql_part *part)
     if (part->own != SQL_OWN_NOT) {
         struct relay *relay = relay_of(noting->client);
         list_push_back(&relay->block_notes, &note_new(part, noting->there)->link);
+    } else if (part->savepoint != SQL_SAVEPOINT_NOT) {
+        if (has_block_notes(noting->client)) {
+            note_savepoint(&noting->client->relay->block_notes, part);
+        }
+        noting->failed = false;
     } else if ((part->says & (SQL_SAYS_COMMIT | SQL_SAYS_ROLLBACK)) != 0) {
         relay_block_ended(noting->client,
                           (part->says & SQL_SAYS_COMMIT) != 0 && !noting->failed);
@@ -225,7 +260,10 @@ void
 relay_note_there(struct client *client, const char *text, bool failed)
 {
     struct noting noting = {client, true, failed};
-    if (may_be_noted(text)) {
+    bool may_undo = has_block_notes(client) && (strcasestr(text, "savepoint") != NULL ||
+                                                strcasestr(text, "release") != NULL ||
+                                                strcasestr(text, "rollback") != NULL);
+    if (may_undo || may_be_noted(text)) {
         sql_text_each_part(client->session, text, note_part, &noting);
     }
 }

@@ -5,8 +5,8 @@
  *       | block     v
  *       +------> judged --> again: nothing of it was done, and nothing said
  *         lost      |-----> told:  the COMMIT of a lost primary went through (relay_doubt.c)
- *                   |-----> here:  it gives up a block that is lost, or that the client knows
- * as |              failed: the session here takes it over as failed
+ *                   |-----> here:  it gives up a block that is lost, or that is
+ *                   |              failed: the session here takes it over as failed
  *                   +-----> told:  40001, or 08007 where a commit may have gone through
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
@@ -18,6 +18,8 @@
 #include <stdlib.h>
 
 #define PUSH_BYTES ((size_t)256 << 10) /* of answers, before they go on to the client */
+/* A lost primary is noticed within this time: by pings, or by is_given_up() of relay.c. */
+#define NOTICE_NS (STREAM_PING_NS + INT64_C(1000) * 1000 * 1000)
 
 /* A unit on its way, and what its answers have shown so far. */
 struct attempt {
@@ -174,22 +176,19 @@ note_position(struct node *node, uint64_t index)
 static bool
 take_parameter(struct relay *relay, const struct buf *message)
 {
+    const char *value = strchr((const char *)message->data + 5, '\0') + 1;
     if (message_is(message, "rustydb.position")) {
-        const char *value = (const char *)message->data + 5 + sizeof("rustydb.position");
         note_position(relay->client->node, strtoull(value, NULL, 10));
-        return true;
-    }
-    if (message_is(message, "rustydb.gtid")) {
-        const char *value = (const char *)message->data + 5 + sizeof("rustydb.gtid");
+    } else if (message_is(message, "rustydb.gtid")) {
         snprintf(relay->gtid, sizeof(relay->gtid), "%s", value);
-        return true;
+    } else if (message_is(message, "rustydb.keeps")) {
+        relay->keeps = strcmp(value, "on") == 0;
+    } else if (message_is(message, "rustydb.idle_timeout_ns")) {
+        relay->idle_timeout_ns = strtoll(value, NULL, 10);
+    } else {
+        return message_is(message, "in_hot_standby");
     }
-    if (message_is(message, "rustydb.keeps")) {
-        relay->keeps =
-            strcmp((const char *)message->data + 5 + sizeof("rustydb.keeps"), "on") == 0;
-        return true;
-    }
-    return message_is(message, "in_hot_standby");
+    return true;
 }
 
 static bool
@@ -286,11 +285,30 @@ take_answer(struct relay *relay, const struct buf *message, struct attempt *atte
     buf_append(&relay->client->out, message->data, message->size);
 }
 
+/* The client's cancel request goes to the primary, whose answer then ends the unit as usual:
+ * the block and its savepoints stay. Any other cancel, or one that cannot be delivered, costs
+ * the link. */
+static enum status
+pass_cancel(struct relay *relay, struct diag *diag)
+{
+    struct waiter *waiter = &relay->client->waiter;
+    diag_clear(diag);
+    if (atomic_load(&waiter->cancelled) == CANCEL_USER) {
+        waiter_reset_cancel(waiter);
+        if (relay_send_cancel(relay)) {
+            return STATUS_OK;
+        }
+    }
+    return waiter_report_cancel(waiter, diag);
+}
+
 /* Passes answers on until the unit has ended. STATUS_IO: the link is lost. */
 static enum status
 pass_answers(struct relay *relay, struct attempt *attempt, struct diag *diag)
 {
     struct buf message = BUF_EMPTY;
+    struct clock *clock = relay->client->node->env.clock;
+    int64_t sent_ns = clock_monotonic_ns(clock);
     enum status status = STATUS_OK;
     while (status == STATUS_OK && !attempt->ended) {
         status = relay_receive(relay, RELAY_WAIT_ANSWER, &message, diag);
@@ -301,8 +319,16 @@ pass_answers(struct relay *relay, struct attempt *attempt, struct diag *diag)
                 status = client_push(relay->client);
             }
         }
+        if (status == STATUS_CANCELLED ||
+            (status == STATUS_OK && !attempt->ended &&
+             atomic_load(&relay->client->waiter.cancelled) == CANCEL_USER)) {
+            status = pass_cancel(relay, diag);
+        }
     }
     buf_deinit(&message);
+    /* If the primary is lost, the client's 10 s began when it may have gone. */
+    relay->patience_end_ns =
+        MAX(sent_ns, clock_monotonic_ns(clock) - NOTICE_NS) + RELAY_PATIENCE_NS;
     return status;
 }
 
@@ -515,16 +541,9 @@ judge(struct client *client, const struct attempt *attempt, unsigned said, enum 
     return UNIT_TOLD;
 }
 
-static int64_t
-patience_from_now(const struct client *client)
-{
-    return clock_monotonic_ns(client->node->env.clock) + RELAY_PATIENCE_NS;
-}
-
-/* One try. UNIT_TOLD: the client has its answer. A primary that took the unit was there: the
- * patience for the next one begins when it is lost. */
+/* One try. UNIT_TOLD: the client has its answer. */
 static enum verdict
-try_unit(struct client *client, struct slice unit, int64_t *deadline_ns)
+try_unit(struct client *client, struct slice unit)
 {
     struct relay *relay = client->relay;
     struct diag diag = {0};
@@ -535,7 +554,7 @@ try_unit(struct client *client, struct slice unit, int64_t *deadline_ns)
                               .out_size = client->out.size};
     enum status status = STATUS_OK;
     if (!attempt.goes_on) {
-        status = relay_ready_link(relay, *deadline_ns, &diag);
+        status = relay_ready_link(relay, relay->patience_end_ns, &diag);
     } else if (!relay_is_up(relay)) {
         status = STATUS_CONFLICT; /* and with it what it had begun */
     }
@@ -551,7 +570,6 @@ try_unit(struct client *client, struct slice unit, int64_t *deadline_ns)
         return UNIT_TOLD;
     }
     status = exchange(relay, &attempt, &diag);
-    *deadline_ns = patience_from_now(client);
     if (status != STATUS_OK || attempt.not_primary) {
         return judge(client, &attempt, unit_says(client, unit), status, &diag);
     }
@@ -566,12 +584,13 @@ try_unit(struct client *client, struct slice unit, int64_t *deadline_ns)
 bool
 relay__run_there(struct client *client, struct slice unit)
 {
-    int64_t deadline_ns = client_patience_end(client);
     enum verdict verdict;
+    waiter_reset_cancel(&client->waiter); /* a cancel that came too late hits nothing */
+    client->relay->patience_end_ns = client_patience_end(client);
     client->relay->lost_count = 0;
-    while ((verdict = try_unit(client, unit, &deadline_ns)) == UNIT_AGAIN) {
+    while ((verdict = try_unit(client, unit)) == UNIT_AGAIN) {
         struct diag diag = {0};
-        if (relay_rest(client->relay, deadline_ns, &diag) != STATUS_OK) {
+        if (relay_rest(client->relay, client->relay->patience_end_ns, &diag) != STATUS_OK) {
             struct attempt attempt = {.block = SQL_TXN_IDLE, .is_part = relay__is_part(unit)};
             tell_loss(client, &attempt, unit_says(client, unit), &diag);
             return true;

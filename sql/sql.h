@@ -232,13 +232,20 @@ enum sql_own {
     SQL_OWN_PREPARED, /* PREPARE, DEALLOCATE */
     SQL_OWN_ALL       /* DISCARD ALL */
 };
+enum sql_savepoint {
+    SQL_SAVEPOINT_NOT,
+    SQL_SAVEPOINT_SET,
+    SQL_SAVEPOINT_RELEASE,
+    SQL_SAVEPOINT_ROLLBACK
+};
 /* One statement of a text. */
 struct sql_part {
     struct slice text; /* without the semicolon; lent for the call */
     size_t offset;     /* of it, in the whole text */
     unsigned says;     /* enum sql_says */
     enum sql_own own;
-    struct slice name; /* of the setting or prepared statement; empty: all of them */
+    enum sql_savepoint savepoint;
+    struct slice name; /* of the setting, prepared statement or savepoint; empty: all of them */
     bool undoes;       /* a session that never had it need not be told */
 };
 typedef void (*sql_part_fn)(void *arg, const struct sql_part *part);

@@ -179,6 +179,12 @@ part_of(const struct sql_prepared *prepared, const struct ast_statement *ast)
                             .offset = ast->text_offset,
                             .says = says(ast)};
     tell_own(ast, &part);
+    if (ast->kind == AST_TRANSACTION && ast->transaction.kind >= AST_TXN_SAVEPOINT) {
+        part.savepoint = ast->transaction.kind == AST_TXN_SAVEPOINT ? SQL_SAVEPOINT_SET
+                         : ast->transaction.kind == AST_TXN_RELEASE ? SQL_SAVEPOINT_RELEASE
+                                                                    : SQL_SAVEPOINT_ROLLBACK;
+        part.name = slice_from_text(ast->transaction.savepoint);
+    }
     return part;
 }
 

@@ -1,13 +1,11 @@
 """cancel_client.py PORT [WORD]: cancels long statements of many kinds, those with WORD in their name,
 and prints for each how many ms it took to end, and how. For cancel_test.sh.
 """
-import socket
-import struct
 import sys
 import threading
 import time
 
-from protocol_client import CANCEL, Client
+from protocol_client import Client
 
 WAITS_S = (0.3, 0.1, 0.03)  # before the cancel; the next one if the statement has ended by then
 # PostgreSQL's grammar cannot be interrupted: a text of 200,000 items is deaf for seconds. These are few
@@ -48,12 +46,6 @@ STATEMENTS = {
 }
 
 
-def cancel(port, client):
-    with socket.create_connection(("127.0.0.1", port), timeout=20) as other:
-        other.sendall(struct.pack("!iiii", 16, CANCEL, client.pid, client.secret))
-        other.recv(1)
-
-
 def measure(port, text, wait_s):
     """The client reads all the time; the clock runs from the cancel to ReadyForQuery."""
     client, said, end = Client(port), [], []
@@ -73,7 +65,7 @@ def measure(port, text, wait_s):
     time.sleep(wait_s)
     begin = time.monotonic()
     if not end:
-        cancel(port, client)
+        client.cancel()
     runner.join()
     client.socket.close()
     return max(0, round((end[0] - begin) * 1000)), said[0]

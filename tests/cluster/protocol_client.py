@@ -82,6 +82,11 @@ class Client:
             elif kind == "Z":
                 return " ".join(said + [body.decode()])
 
+    def cancel(self):
+        with socket.create_connection(self.socket.getpeername(), timeout=20) as other:
+            other.sendall(struct.pack("!iiii", 16, CANCEL, self.pid, self.secret))
+            other.recv(1)
+
     def query(self, text):
         self.send("Q", text.encode() + b"\0")
         return self.until_ready()

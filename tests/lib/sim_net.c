@@ -239,8 +239,8 @@ accept_due(struct sim_due *due)
 static struct sim_stream *
 stream_new(struct sim_node *node, const struct sim_node *peer)
 {
-    static const struct stream_ops ops = {sim_read,   sim_write, sim_watch,    sim_attach,
-                                          sim_finish, sim_close, sim_peer_name};
+    static const struct stream_ops ops = {sim_read,   sim_write, sim_watch,     sim_attach,
+                                          sim_finish, sim_close, sim_peer_name, NULL};
     struct sim_stream *stream = calloc(1, sizeof(*stream));
     ASSERT(stream != NULL);
     sim__adopt(&stream->object, node, &node->streams);

@@ -186,7 +186,7 @@ static struct hand_stream *
 side_new(struct ends *ends, unsigned from, unsigned to)
 {
     static const struct stream_ops ops = {hand_read,   hand_write, hand_watch, hand_attach,
-                                          hand_finish, hand_close, hand_name};
+                                          hand_finish, hand_close, hand_name,  NULL};
     struct hand_stream *stream = calloc(1, sizeof(*stream));
     ASSERT(stream != NULL);
     stream->base.ops = &ops;

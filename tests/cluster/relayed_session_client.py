@@ -1,0 +1,56 @@
+"""relayed_session_client.py PORT: the sessions of relayed_session_test.sh."""
+import sys
+
+from protocol_client import Client
+
+
+def session(*statements):
+    client = Client(int(sys.argv[1]))
+    for statement in statements:
+        said = client.query(statement)
+        assert said.endswith((" I", " T")) and "ERROR" not in said, said
+    return client
+
+
+def start_sleeping(client):
+    client.send("Q", b"SELECT pg_sleep(1000)\0")
+    assert not client.speaks(1)
+
+
+def expect_row_free():
+    session("SET lock_timeout = '15s'", "UPDATE t SET n = 0")
+
+
+def cancel_keeps_the_block():
+    client = session("BEGIN", "UPDATE t SET n = 7", "SAVEPOINT s")
+    start_sleeping(client)
+    while not client.speaks(0.5):
+        client.cancel()
+    assert client.until_ready() == "ERROR 57014 E"
+    client.cancel()  # too late: it must not hit the next statement
+    assert client.query("ROLLBACK TO s; SELECT n, pg_sleep(0.1) FROM t; COMMIT") == "ROLLBACK 7 SELECT 1 COMMIT I"
+
+
+def savepoints_undo_settings():
+    client = session("BEGIN", "SAVEPOINT a", "SET lock_timeout = 1", "ROLLBACK TO a", "SET work_mem = 100",
+                     "SAVEPOINT a", "SET work_mem = 200", "SAVEPOINT a", "RELEASE a", "ROLLBACK TO a", "COMMIT")
+    assert client.query("SHOW lock_timeout; SHOW work_mem") == "0 SHOW 100kB SHOW I"
+
+
+def idle_block_ends():
+    client = session("BEGIN", "UPDATE t SET n = 1", "SET LOCAL idle_in_transaction_session_timeout = 100")
+    expect_row_free()
+    assert client.until_ready() == "FATAL 25P03 end"
+
+
+def statement_ends_with_its_connection():
+    client = session("BEGIN", "UPDATE t SET n = 1")
+    start_sleeping(client)
+    client.socket.close()
+    expect_row_free()
+
+
+cancel_keeps_the_block()
+savepoints_undo_settings()
+idle_block_ends()
+statement_ends_with_its_connection()
