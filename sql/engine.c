@@ -43,7 +43,7 @@ sql_engine_open(const struct sql_options *options, struct sql_engine **engine_ou
     catalogs_set_expressions(engine->catalogs, stored_show);
     catalogs_set_index_keys(engine->catalogs, stored_show_index_key);
     catalogs_set_keys(engine->catalogs, index_key_text);
-    catalogs_set_views(engine->catalogs, stored_show_view);
+    catalogs_set_views(engine->catalogs, stored_show_view, bind_view_is_updatable);
     engine->zones = zones_open(vfs_system(), ZONE_DIRECTORY);
     mutex_init(&engine->sessions_mu, LOCK_RANK_SESSIONS);
     list_init(&engine->sessions);

@@ -178,6 +178,22 @@ bind_generated(struct sql_context *cx, const struct ast_expr *ast,
     return bind__assign(&b, *expr_out, column, expr_out);
 }
 
+enum status
+bind_copy_condition(struct sql_context *cx, const struct ast_expr *ast,
+                    const struct table_def *table, struct expr **expr_out)
+{
+    struct binder b = {.cx = cx, .arena = cx->arena};
+    struct scope scope;
+    struct generated_check check = {.table = table};
+    TRY(open_row(&b, table, CLAUSE_COPY_WHERE, &scope));
+    TRY(bind__condition(&b, &scope, ast, "WHERE", expr_out));
+    expr_walk(*expr_out, 0, check_generated, &check);
+    return check.wrong == NULL
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_COLUMN_REFERENCE,
+                           "generated columns are not supported in COPY FROM WHERE conditions");
+}
+
 static enum status
 no_conversion(struct binder *b, const struct column_def *column, bool has_using)
 {

@@ -53,3 +53,13 @@ const char *bind_column_name(const struct ast_expr *ast);
 /* Type of a type name with its modifiers; 42704. */
 MUST_CHECK enum status bind_type_name(struct sql_context *cx, const struct ast_type_name *name,
                                       const struct type **type_out, int32_t *typmod_out);
+/* Why rows cannot be changed through a view with this query, as words for VIEW_FAULT_FORMAT; NULL: they can. Views below it are not looked at. */
+const char *bind_view_fault(const struct query *query, bool needs_column);
+#define VIEW_FAULT_FORMAT "Views %s are not automatically updatable."
+/* Which columns can be written through the view? True if any can. */
+bool bind_view_is_updatable(struct sql_context *cx, const struct table_def *view,
+                            bool *columns_out);
+/* COPY .. FROM .. WHERE, over a row of the table (range 0). */
+MUST_CHECK enum status bind_copy_condition(struct sql_context *cx, const struct ast_expr *ast,
+                                           const struct table_def *table,
+                                           struct expr **expr_out);

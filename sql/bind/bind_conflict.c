@@ -17,7 +17,6 @@ static enum status
 target_key(struct binder *b, struct scope *scope, const struct ast_index_column *ast,
            struct expr **expr_out)
 {
-    const struct table_def *table = scope->query->table;
     if (ast->descending) {
         return fail(b, ast->position, SQLSTATE_INVALID_COLUMN_REFERENCE,
                     "ASC/DESC is not allowed in ON CONFLICT clause");
@@ -37,14 +36,11 @@ target_key(struct binder *b, struct scope *scope, const struct ast_index_column 
         scope->clause = CLAUSE_TABLE_EXPR;
         return bind__expr(b, scope, ast->expr, expr_out);
     }
-    for (unsigned i = 0; i < table->column_count; i++) {
-        const struct column_def *column = &table->columns[i];
-        if (!column->dropped && strcmp(column->name, ast->name) == 0) {
-            *expr_out = bind__new(b, EXPR_COLUMN, column->type, ast->position);
-            (*expr_out)->typmod = column->typmod;
-            (*expr_out)->column.column_no = i;
-            return STATUS_OK;
-        }
+    unsigned count;
+    const struct visible_column *column = bind__find_visible(scope->names, ast->name, &count);
+    if (column != NULL) {
+        *expr_out = column->expr;
+        return STATUS_OK;
     }
     return bind__fail_at(b, ast->position,
                          diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_COLUMN,
@@ -190,7 +186,7 @@ bind__conflict(struct binder *b, struct scope *scope, const struct ast_conflict 
     unsigned range_no;
     TRY(bind__table_range(b, query, &excluded, query->table, &range_no));
     ASSERT(range_no == 1);
-    scope->names = bind__join_names(b, names, bind__range_names(b, query, range_no, NULL));
+    scope->names = bind__join_names(b, names, bind__changed_names(b, query, range_no));
     TRY(bind__assignments(b, scope, &ast->set, &clause->assignments,
                           &clause->assignment_count));
     scope->clause = CLAUSE_WHERE;

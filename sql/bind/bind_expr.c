@@ -209,6 +209,12 @@ struct row_pair {
     struct expr **left, **right;
 };
 
+struct expr *
+bind__logic(struct binder *b, enum expr_kind kind, struct expr *first, struct expr *second)
+{
+    return new_logic(b, kind, first, second);
+}
+
 static enum status
 bind_row_pair(struct binder *b, struct scope *scope, const struct ast_expr *left,
               const struct ast_expr *right, int position, struct row_pair *out)
@@ -323,6 +329,9 @@ bind_operator_ast(struct binder *b, struct scope *scope, const struct ast_expr *
 {
     const struct ast_expr *first = ast->args.items[0];
     const struct ast_expr *last = ast->args.items[ast->args.count - 1];
+    if (first->kind == AST_ROW && last->kind == AST_SUBQUERY) {
+        return bind__row_with_query(b, scope, ast, expr_out);
+    }
     if (ast->args.count == 2 && first->kind == AST_ROW && last->kind == AST_ROW) {
         bool negated = strcmp(ast->op.name, "<>") == 0;
         const char *name = ast->op.name;
@@ -355,6 +364,9 @@ bind__condition(struct binder *b, struct scope *scope, const struct ast_expr *as
         return STATUS_OK;
     }
     TRY(bind__expr(b, scope, ast, expr_out));
+    if (strcmp(what, "WHERE") == 0) {
+        bind__simplify_row_tests(*expr_out);
+    }
     return bind__require(b, *expr_out, TYPE_BOOL, what, expr_out);
 }
 

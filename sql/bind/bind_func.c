@@ -30,6 +30,7 @@ bind__clause_name(enum clause clause)
         [CLAUSE_WINDOW_CALL] = "window function calls",
         [CLAUSE_FRAME] = "window frames",
         [CLAUSE_FILTER] = "FILTER",
+        [CLAUSE_COPY_WHERE] = "COPY FROM WHERE conditions",
     };
     return names[clause];
 }

@@ -48,6 +48,7 @@ enum clause {
     CLAUSE_WINDOW_CALL, /* arguments of a call with OVER */
     CLAUSE_FRAME,       /* ROWS 1 PRECEDING */
     CLAUSE_FILTER,
+    CLAUSE_COPY_WHERE,
     CLAUSE_COUNT
 };
 
@@ -222,6 +223,9 @@ MUST_CHECK enum status bind__expr(struct binder *b, struct scope *scope,
 MUST_CHECK enum status bind__condition(struct binder *b, struct scope *scope,
                                        const struct ast_expr *ast, const char *what,
                                        struct expr **expr_out);
+/* AND, NOT, IS NULL and their like; `second` NULL: it has one operand. */
+struct expr *bind__logic(struct binder *b, enum expr_kind kind, struct expr *first,
+                         struct expr *second);
 /* An operator over bound operands; `left` NULL: prefix. */
 MUST_CHECK enum status bind__operator(struct binder *b, const char *schema, const char *name,
                                       struct expr *left, struct expr *right, int position,
@@ -263,6 +267,15 @@ MUST_CHECK enum status bind__value_function(struct binder *b, const struct ast_e
                                             struct expr **expr_out);
 MUST_CHECK enum status bind__sublink(struct binder *b, struct scope *scope,
                                      const struct ast_expr *ast, struct expr **expr_out);
+/* (a, b) < (SELECT ..): `ast` is the operator. */
+MUST_CHECK enum status bind__row_with_query(struct binder *b, struct scope *scope,
+                                            const struct ast_expr *ast, struct expr **expr_out);
+/* One column of SET (a, b) = (SELECT ..). */
+MUST_CHECK enum status bind__assigned_column(struct binder *b, struct scope *scope,
+                                             const struct ast_target *ast,
+                                             struct expr **expr_out);
+/* In WHERE, unknown is false: (a, b) IN (SELECT ..) becomes an EXISTS, which can be a join. */
+void bind__simplify_row_tests(struct expr *where);
 MUST_CHECK enum status bind__array(struct binder *b, struct scope *scope,
                                    const struct ast_expr *ast, const struct type *element,
                                    struct expr **expr_out);
@@ -425,6 +438,35 @@ unsigned bind__visible_count(const struct query *query);
 MUST_CHECK enum status bind__conflict(struct binder *b, struct scope *scope,
                                       const struct ast_conflict *ast,
                                       const struct name_space *names);
+
+/* ---- bind_view_change.c ---- */
+struct changed_view {
+    const struct table_def *def;
+    const struct query *query;
+    const struct changed_view *below; /* the view that it reads; NULL: it reads the table */
+    const struct table_def *table;
+    struct expr **columns, *where; /* over the table, as range 0 */
+};
+/* The table or view that the change names. */
+static inline const struct table_def *
+bind__named_relation(const struct query *change)
+{
+    return change->view != NULL ? change->view->def : change->table;
+}
+/* Sets change->view; 55000 if the view is not simple enough. */
+MUST_CHECK enum status bind__open_changed_view(struct binder *b, struct query *change,
+                                               const struct table_def *view);
+/* The columns of the named relation, over a range of the changed table. */
+struct name_space *bind__changed_names(struct binder *b, const struct query *change,
+                                       unsigned range_no);
+/* From a column of the named relation to that of the table. */
+MUST_CHECK enum status bind__table_column(struct binder *b, const struct query *change,
+                                          unsigned *column_no);
+/* The column whose default counts for a column of the table: that of the uppermost view that has one. UPDATE goes by the named relation alone. */
+const struct column_def *bind__column_with_default(const struct query *change,
+                                                   unsigned column_no);
+/* Adds the conditions of the views to WHERE and to the checks, which are bound already. */
+MUST_CHECK enum status bind__view_conditions(struct binder *b, struct query *change);
 
 /* ---- bind_modify.c ---- */
 /* `parent`: the query that has the change in its WITH list; NULL: it is the statement. */

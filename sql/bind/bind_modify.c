@@ -13,9 +13,9 @@ open_changed_table(struct binder *b, struct query *query, const struct ast_relat
         return diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "cannot change sequence \"%s\"", table->name);
     }
-    if (table->view_query != NULL) {
-        return diag_fail(b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "changing rows through the view \"%s\" is not supported", table->name);
+    if (relation_is_user_view(table)) {
+        TRY(bind__open_changed_view(b, query, table));
+        table = query->view->table;
     }
     if (table->kind == RELATION_TABLE && table->schema == SCHEMA_PG_CATALOG) {
         return bind__fail_at(
@@ -49,13 +49,23 @@ find_changed_column(struct binder *b, const struct table_def *table, const char 
 
 /* A column's default as it is now in the catalog; NULL constant if it has none. */
 static enum status
-bind_default(struct binder *b, const struct column_def *column, struct expr **expr_out)
+bind_default(struct binder *b, const struct query *query, unsigned column_no,
+             struct expr **expr_out)
 {
+    const struct column_def *column = bind__column_with_default(query, column_no);
     if (!column_has_default(column) || column->generated) { /* that is computed last */
         *expr_out = bind__null(b, column->type);
         return STATUS_OK;
     }
     return stored_bind_default(b->cx, column, expr_out);
+}
+
+static enum status
+assigned_twice(struct binder *b, const struct query *query, unsigned column_no)
+{
+    return diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+                     "multiple assignments to same column \"%s\"",
+                     query->table->columns[column_no].name);
 }
 
 static enum status
@@ -75,7 +85,7 @@ bind_returning(struct binder *b, struct scope *scope, const struct ast_target_li
 static enum status
 list_insert_columns(struct binder *b, const struct ast_insert *ast, struct query *query)
 {
-    const struct table_def *table = query->table;
+    const struct table_def *table = bind__named_relation(query);
     query->insert_columns =
         arena_array(b->arena, unsigned, MAX(table->column_count, ast->columns.count));
     if (ast->columns.count == 0) {
@@ -146,7 +156,9 @@ check_identity(struct binder *b, const struct ast_insert *ast, const struct quer
             return refuse_generated(b, column, "cannot insert a non-DEFAULT value into ", "");
         }
     }
-    for (unsigned i = 0; i < query->insert_column_count && !ast->overriding_system; i++) {
+    for (unsigned i = 0;
+         i < query->insert_column_count && !ast->overriding_system && !ast->overriding_user;
+         i++) {
         const struct column_def *column = &query->table->columns[query->insert_columns[i]];
         if (column->identity == 'a' && !all_default(ast->source, i)) {
             enum status status =
@@ -158,7 +170,7 @@ check_identity(struct binder *b, const struct ast_insert *ast, const struct quer
     return STATUS_OK;
 }
 
-/* `count` values are given; `extra` is the first beyond the columns. */
+/* `count` values are given; `extra` is the first beyond the columns. From here on the columns are those of the table, also if the statement names a view. */
 static enum status
 match_value_count(struct binder *b, const struct ast_insert *ast, struct query *query,
                   unsigned count, int extra_position)
@@ -174,6 +186,14 @@ match_value_count(struct binder *b, const struct ast_insert *ast, struct query *
                                        "INSERT has more target columns than expressions"));
     }
     query->insert_column_count = count; /* without a list the last columns get their defaults */
+    for (unsigned i = 0; query->view != NULL && i < count; i++) {
+        TRY(bind__table_column(b, query, &query->insert_columns[i]));
+        for (unsigned k = 0; k < i; k++) {
+            if (query->insert_columns[k] == query->insert_columns[i]) {
+                return assigned_twice(b, query, query->insert_columns[i]);
+            }
+        }
+    }
     return STATUS_OK;
 }
 
@@ -184,11 +204,14 @@ bind_insert_row(struct binder *b, struct scope *scope, const struct query *inser
     for (unsigned i = 0; i < row->count; i++) {
         const struct column_def *column = &insert->table->columns[insert->insert_columns[i]];
         if (row->items[i]->kind == AST_DEFAULT) {
-            TRY(bind_default(b, column, &values[i]));
-            continue;
+            TRY(bind_default(b, insert, insert->insert_columns[i], &values[i]));
+        } else {
+            TRY(bind__expr(b, scope, row->items[i], &values[i]));
+            TRY(bind__assign(b, values[i], column, &values[i]));
         }
-        TRY(bind__expr(b, scope, row->items[i], &values[i]));
-        TRY(bind__assign(b, values[i], column, &values[i]));
+        if (insert->overriding_user && column->identity != 0) {
+            values[i] = bind__null(b, column->type);
+        }
     }
     return STATUS_OK;
 }
@@ -302,12 +325,13 @@ bind_other_defaults(struct binder *b, struct query *query)
     bool *given = arena_array(b->arena, bool, table->column_count);
     query->defaults = arena_array(b->arena, struct expr *, table->column_count);
     for (unsigned i = 0; i < query->insert_column_count; i++) {
-        given[query->insert_columns[i]] = true;
+        unsigned no = query->insert_columns[i];
+        given[no] = !query->overriding_user || table->columns[no].identity == 0;
     }
     for (unsigned i = 0; i < table->column_count; i++) {
-        const struct column_def *column = &table->columns[i];
+        const struct column_def *column = bind__column_with_default(query, i);
         if (!given[i] && !column->dropped && column_has_default(column)) {
-            TRY(bind_default(b, column, &query->defaults[i]));
+            TRY(bind_default(b, query, i, &query->defaults[i]));
         }
     }
     return STATUS_OK;
@@ -329,6 +353,7 @@ bind__insert(struct binder *b, struct scope *parent, const struct ast_insert *as
         .parent = parent, .query = query, .with = parent == NULL ? NULL : parent->with};
     TRY(bind__push_with(b, &scope, &ast->with));
     TRY(open_changed_table(b, query, &ast->table));
+    query->overriding_user = ast->overriding_user;
     TRY(list_insert_columns(b, ast, query));
     TRY(bind__split_insert(b, ast, query));
     if (ast->source == NULL) {
@@ -342,8 +367,8 @@ bind__insert(struct binder *b, struct scope *parent, const struct ast_insert *as
     TRY(bind__join_insert(b, &scope, ast));
     TRY(bind_other_defaults(b, query));
     TRY(stored_bind_checks(b->cx, query->table, &query->checks, &query->check_count));
-    const struct name_space *names = bind__range_names(
-        b, query, 0, ast->table.alias == NULL ? query->table->schema_name : NULL);
+    TRY(bind__view_conditions(b, query));
+    const struct name_space *names = bind__changed_names(b, query, 0);
     if (ast->conflict.action != AST_CONFLICT_ERROR) {
         TRY(bind__conflict(b, &scope, &ast->conflict, names));
     }
@@ -361,8 +386,7 @@ bind_changed_from(struct binder *b, struct scope *scope, const struct ast_relati
     struct query *query = scope->query;
     TRY(open_changed_table(b, query, table));
     bind__add_from(b, query, bind__leaf(b, 0));
-    scope->names =
-        bind__range_names(b, query, 0, table->alias == NULL ? query->table->schema_name : NULL);
+    scope->names = bind__changed_names(b, query, 0);
     scope->clause = CLAUSE_FROM;
     return bind__from(b, scope, others);
 }
@@ -387,16 +411,17 @@ bind_assignment(struct binder *b, struct scope *scope, const struct ast_target_l
     struct query *query = scope->query;
     const struct ast_target *ast = &set->items[no];
     unsigned column_no;
-    TRY(find_changed_column(b, query->table, ast->name, ast->position, &column_no));
+    TRY(find_changed_column(b, bind__named_relation(query), ast->name, ast->position,
+                            &column_no));
+    TRY(bind__table_column(b, query, &column_no));
     struct assignment *before = find_assignment(assignments, *count, column_no);
     if (before != NULL && (ast->place == NULL || !before->is_part)) {
-        return diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
-                         "multiple assignments to same column \"%s\"", ast->name);
+        return assigned_twice(b, query, column_no);
     }
     const struct column_def *column = &query->table->columns[column_no];
     struct expr *expr = NULL;
     if (ast->expr->kind == AST_DEFAULT && ast->place == NULL) {
-        TRY(bind_default(b, column, &expr));
+        TRY(bind_default(b, query, column_no, &expr));
     } else if (column->generated) {
         return refuse_generated(b, column, "", " can only be updated to DEFAULT");
     } else if (column->identity == 'a') {
@@ -405,7 +430,8 @@ bind_assignment(struct binder *b, struct scope *scope, const struct ast_target_l
         expr = before != NULL ? before->expr : bind__range_column(b, query, 0, column_no);
         TRY(bind__set_part(b, scope, ast, column, expr, &expr));
     } else {
-        TRY(bind__expr(b, scope, ast->expr, &expr));
+        TRY(ast->column_count > 0 ? bind__assigned_column(b, scope, ast, &expr)
+                                  : bind__expr(b, scope, ast->expr, &expr));
         TRY(bind__assign(b, expr, column, &expr));
     }
     struct assignment *to = before != NULL ? before : &assignments[(*count)++];
@@ -441,6 +467,7 @@ bind__update(struct binder *b, struct scope *parent, const struct ast_update *as
     scope.clause = CLAUSE_WHERE;
     query->current_of = ast->current_of;
     TRY(bind__condition(b, &scope, ast->where, "WHERE", &query->where));
+    TRY(bind__view_conditions(b, query));
     return bind_returning(b, &scope, &ast->returning);
 }
 
@@ -456,5 +483,6 @@ bind__delete(struct binder *b, struct scope *parent, const struct ast_delete *as
     scope.clause = CLAUSE_WHERE;
     query->current_of = ast->current_of;
     TRY(bind__condition(b, &scope, ast->where, "WHERE", &query->where));
+    TRY(bind__view_conditions(b, query));
     return bind_returning(b, &scope, &ast->returning);
 }

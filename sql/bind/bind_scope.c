@@ -13,25 +13,11 @@ raise_level(void *arg, struct expr *expr, unsigned depth)
     }
 }
 
-static struct expr *
-copy_tree(struct binder *b, const struct expr *expr)
-{
-    struct expr *copy = arena_alloc(b->arena, sizeof(*copy));
-    *copy = *expr;
-    if (expr->arg_count > 0) {
-        copy->args = arena_array(b->arena, struct expr *, expr->arg_count);
-        for (unsigned i = 0; i < expr->arg_count; i++) {
-            copy->args[i] = copy_tree(b, expr->args[i]);
-        }
-    }
-    return copy;
-}
-
-/* Only ever columns and what USING makes of two columns: no sub-queries inside. */
+/* The expression reads no query around its own. */
 struct expr *
 bind__copy(struct binder *b, const struct expr *expr, unsigned level)
 {
-    struct expr *copy = copy_tree(b, expr);
+    struct expr *copy = expr_copy(&(struct tree_copy){.arena = b->arena}, expr, 0);
     expr_walk(copy, 0, raise_level, &level);
     return copy;
 }

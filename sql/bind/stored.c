@@ -152,17 +152,23 @@ stored_make_query(struct sql_context *cx, const struct query *query, const char 
 }
 
 enum status
+stored_bind_view(struct sql_context *cx, const struct table_def *view, struct query **query_out)
+{
+    struct binder b = {.cx = cx, .arena = cx->arena};
+    return bind__view(&b, NULL, view, query_out);
+}
+
+enum status
 stored_show_view(struct sql_context *cx, const struct table_def *view, bool pretty,
                  struct buf *out)
 {
-    struct binder b = {.cx = cx, .arena = cx->arena};
     struct query *query = NULL;
     const char **names = arena_array(cx->arena, const char *, view->column_count + 1);
     for (unsigned i = 0; i < view->column_count; i++) {
         names[i] = view->columns[i].name;
     }
     bool shown;
-    TRY(bind__view(&b, NULL, view, &query));
+    TRY(stored_bind_view(cx, view, &query));
     TRY(query_show(cx, query, pretty ? EXPR_TEXT_PRETTY : EXPR_TEXT_PLAIN, names, NULL, out,
                    &shown));
     buf_append_text(out, ";");

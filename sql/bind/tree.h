@@ -48,6 +48,7 @@ enum expr_kind {
 };
 
 struct query;
+struct changed_view;
 
 struct expr {
     enum expr_kind kind;
@@ -275,6 +276,8 @@ struct conflict_clause {
 struct query {
     enum query_kind kind;
     bool is_wrapper; /* the binder's: SELECT * FROM (query), to hang casts on */
+    bool
+        compares_rows; /* the binder's: its target compares an outer row with each of its rows */
     const struct with_query *recursion; /* the recursive WITH query whose UNION this is */
     unsigned with_count;
     struct with_query **with;
@@ -318,11 +321,14 @@ struct query {
     struct query *left, *right;
     /* INSERT, UPDATE, DELETE: range 0 is the table changed */
     const struct table_def *table;
+    const struct changed_view
+        *view;            /* the binder's: what the statement names instead; or NULL */
+    bool overriding_user; /* INSERT: values for identity columns are ignored */
     struct query *source; /* INSERT: one target for each column of the table that gets a
                              value, in `insert_columns` order */
     unsigned insert_column_count;
     unsigned *insert_columns; /* column_no from 0 */
-    struct expr **defaults;   /* INSERT: by column_no; NULL = NULL */
+    struct expr **defaults;   /* INSERT: by column_no; NULL: the source's value, or NULL */
     unsigned assignment_count;
     struct assignment *assignments;
     const char *current_of; /* UPDATE, DELETE: of range 0 the row where this cursor stands */

@@ -250,7 +250,8 @@ copy_expr(struct pass *pass, struct expr **place, unsigned depth)
     if (*place == NULL) {
         return;
     }
-    struct expr *other = pass->copy.how->replace(pass->copy.how->arg, *place, depth);
+    const struct tree_copy *how = pass->copy.how;
+    struct expr *other = how->replace == NULL ? NULL : how->replace(how->arg, *place, depth);
     if (other != NULL) {
         *place = other;
         return;

@@ -26,7 +26,7 @@ bool query__is_volatile(const struct query *query);
 typedef struct expr *(*expr_replace_fn)(void *arg, const struct expr *expr, unsigned depth);
 struct tree_copy {
     struct arena *arena;
-    expr_replace_fn replace;
+    expr_replace_fn replace; /* NULL: nothing is replaced */
     void *arg;
 };
 struct expr *expr_copy(const struct tree_copy *copy, const struct expr *expr, unsigned depth);

@@ -52,6 +52,7 @@ enum constraint_kind { /* pg_constraint.contype */
                        CONSTRAINT_UNIQUE = 'u',
                        CONSTRAINT_CHECK = 'c',
                        CONSTRAINT_FOREIGN = 'f',
+                       CONSTRAINT_VIEW = 'v', /* never stored: WITH CHECK OPTION */
 };
 
 /* What happens to rows that refer to a key that goes (pg_constraint.confdeltype). */
@@ -123,7 +124,14 @@ struct table_def {
                              struct value **values_out, unsigned *row_count_out);
     const void *view_arg;
     const char *view_query; /* views of users: as sql/bind/stored.h keeps queries; else NULL */
+    char check_option;      /* of a view: 'l' LOCAL, 'c' CASCADED; 0: none */
 };
+
+static inline bool
+relation_is_user_view(const struct table_def *relation)
+{
+    return relation->kind == RELATION_VIEW && relation->view_query != NULL;
+}
 
 /* As it is compared: a domain's values are its base type's. */
 static inline const struct type *

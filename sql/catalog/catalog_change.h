@@ -60,7 +60,11 @@ void catalogs_set_keys(struct catalogs *catalogs, catalog_key_fn show);
 /* The query of a view, as pg_get_viewdef() shows it. */
 typedef enum status (*catalog_view_fn)(struct sql_context *cx, const struct table_def *view,
                                        bool pretty, struct buf *out);
-void catalogs_set_views(struct catalogs *catalogs, catalog_view_fn show);
+/* Which of its columns can be written; true if any can. */
+typedef bool (*catalog_updatable_fn)(struct sql_context *cx, const struct table_def *view,
+                                     bool *columns_out);
+void catalogs_set_views(struct catalogs *catalogs, catalog_view_fn show,
+                        catalog_updatable_fn is_updatable);
 /* What functions ask of the catalog: for sql_context.catalog_hooks. */
 const struct func_catalog_hooks *catalog_func_hooks(void);
 void catalogs_close(struct catalogs *catalogs); /* no reference may be left */

@@ -212,6 +212,7 @@ struct catalogs {
     catalog_index_key_fn show_index_key;
     catalog_key_fn show_key;
     catalog_view_fn show_view;
+    catalog_updatable_fn view_is_updatable;
     _Atomic(uint64_t) next_version;
     struct mutex mu; /* rank LEAF; below it: all that follows */
     struct catalog *current;

@@ -37,6 +37,14 @@ enum status
 catalog__load_view(struct sql_context *cx, struct cached_table *table)
 {
     uint32_t rule;
+    char **options;
+    unsigned count;
+    TRY(catalog_options(cx, table->def.id, &options, &count));
+    for (unsigned i = 0; i < count; i++) {
+        if (strcmp(strsep(&options[i], "="), "check_option") == 0) {
+            table->def.check_option = strcasecmp(options[i], "local") == 0 ? 'l' : 'c';
+        }
+    }
     return read_rule(cx, table->def.id, &table->arena, &rule, &table->def.view_query);
 }
 

@@ -62,8 +62,10 @@ catalogs_set_expressions(struct catalogs *catalogs, catalog_expression_fn show)
 }
 
 void
-catalogs_set_views(struct catalogs *catalogs, catalog_view_fn show)
+catalogs_set_views(struct catalogs *catalogs, catalog_view_fn show,
+                   catalog_updatable_fn is_updatable)
 {
+    catalogs->view_is_updatable = is_updatable;
     catalogs->show_view = show;
 }
 

@@ -483,6 +483,17 @@ view_sequences(const struct table_def *table, struct sql_context *cx, struct val
     return view_rows_give(&rows, values_out, row_count_out);
 }
 
+/* Can rows of the table or view be written, and which columns? */
+static bool
+is_updatable(struct sql_context *cx, const struct table_def *def, bool **columns_out)
+{
+    *columns_out = arena_array(cx->arena, bool, def->column_count + 1);
+    memset(*columns_out, def->kind == RELATION_TABLE, def->column_count);
+    return relation_is_user_view(def)
+               ? cx->catalog->catalogs->view_is_updatable(cx, def, *columns_out)
+               : def->kind == RELATION_TABLE;
+}
+
 static enum status
 add_information_table(void *arg, struct sql_context *cx, const struct table_def *def)
 {
@@ -496,7 +507,8 @@ add_information_table(void *arg, struct sql_context *cx, const struct table_def 
     v[1] = value_text(def->schema_name);
     v[2] = value_text(def->name);
     v[3] = value_text(is_table ? "BASE TABLE" : "VIEW");
-    v[9] = value_text(is_table ? "YES" : "NO");
+    bool *columns;
+    v[9] = value_text(is_updatable(cx, def, &columns) ? "YES" : "NO");
     v[10] = value_text("NO");
     return STATUS_OK;
 }
@@ -555,8 +567,12 @@ add_information_view(void *arg, struct sql_context *cx, const struct table_def *
     v[0] = value_text(cx->database);
     v[1] = value_text(def->schema_name);
     v[2] = value_text(def->name);
-    v[4] = value_text("NONE");
-    for (unsigned i = 5; i < 10; i++) { /* is_updatable .. is_trigger_insertable_into */
+    bool *columns;
+    v[4] = value_text(def->check_option == 'l'   ? "LOCAL"
+                      : def->check_option == 'c' ? "CASCADED"
+                                                 : "NONE");
+    v[5] = v[6] = value_text(is_updatable(cx, def, &columns) ? "YES" : "NO");
+    for (unsigned i = 7; i < 10; i++) { /* is_trigger_updatable .. is_trigger_insertable_into */
         v[i] = value_text("NO");
     }
     return view_text(cx, def, &v[3]);
@@ -598,6 +614,8 @@ add_information_columns(void *arg, struct sql_context *cx, const struct table_de
     if (def->kind != RELATION_TABLE && def->kind != RELATION_VIEW) {
         return STATUS_OK;
     }
+    bool *updatable;
+    (void)is_updatable(cx, def, &updatable);
     for (unsigned i = 0; i < def->column_count; i++) {
         const struct column_def *column = &def->columns[i];
         const struct type *type = column->type;
@@ -634,7 +652,7 @@ add_information_columns(void *arg, struct sql_context *cx, const struct table_de
         v[13] = value_text(type->name);
         v[14] = value_text(column->identity != 0 ? "YES" : "NO");
         v[15] = value_text(column->generated ? "ALWAYS" : "NEVER");
-        v[16] = value_text(def->kind == RELATION_TABLE ? "YES" : "NO");
+        v[16] = value_text(updatable[i] ? "YES" : "NO");
     }
     return STATUS_OK;
 }

@@ -94,6 +94,8 @@ copy__start_in(struct sql_session *session, struct run *run, const struct ast_co
     TRY(copy__check_forced(cx, table, columns, count, &options.force_not_null,
                            "FORCE_NOT_NULL"));
     TRY(copy__check_forced(cx, table, columns, count, &options.force_null, "FORCE_NULL"));
+    struct expr *where;
+    TRY(bind_copy_condition(cx, statement->where, table, &where));
     sink->binary = options.format == COPY_BINARY;
     enum status status = check_after_response(cx, table, options.freeze);
     if (status != STATUS_OK) {
@@ -122,7 +124,7 @@ copy__start_in(struct sql_session *session, struct run *run, const struct ast_co
     copy->values = arena_array(cx->arena, struct value, table->column_count + 1);
     run->copy_in = copy; /* freed with the run from here on */
     run->cx.catalog = cx->catalog;
-    TRY(row_inserter_open(&run->cx, table, given, &copy->inserter));
+    TRY(row_inserter_open(&run->cx, table, given, where, &copy->inserter));
     sink->copy_in_begin(sink, count);
     sink->binary = false;
     return STATUS_OK;
@@ -465,14 +467,15 @@ copy__take_line(struct copy_in *copy, struct slice line, bool whole)
 enum status
 copy__take_row(struct copy_in *copy, struct slice line, size_t size)
 {
-    if (copy->row_count == 0) {
+    bool taken = false;
+    if (copy->first_line == 0) {
         copy->first_line = copy->line_no;
     }
-    enum status status = row_inserter_insert(copy->inserter, copy->values);
+    enum status status = row_inserter_insert(copy->inserter, copy->values, &taken);
     if (status != STATUS_OK) {
         return say_refused(copy, line, status);
     }
-    copy->row_count++;
+    copy->row_count += taken;
     copy->batch_rows++;
     copy->batch_input_bytes += size;
     bool full = copy->batch_rows >= BATCH_ROWS || copy->batch_input_bytes >= BATCH_INPUT_BYTES;

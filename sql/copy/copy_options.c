@@ -266,8 +266,7 @@ refuse_sources(struct sql_context *cx, const struct ast_copy *statement)
     if (statement->program || statement->file != NULL) {
         return unfit(cx, "COPY with a file or program on the server is not supported");
     }
-    return statement->where == NULL ? STATUS_OK
-                                    : unfit(cx, "COPY FROM with WHERE is not supported");
+    return STATUS_OK;
 }
 
 enum status

@@ -1,5 +1,6 @@
 /* alter_options.c: ALTER .. SET (..), RESET (..), SET STATISTICS and SET STORAGE.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/stored.h"
 #include "sql/session/session_internal.h"
 #include "sql/settings/options.h"
 
@@ -44,8 +45,16 @@ ddl__alter_options(struct sql_context *cx, struct object_id relation, enum relat
                              "RESET must not include values for parameters");
         }
     }
-    TRY(kind == RELATION_VIEW ? view_options(cx, &all, &text)
-                              : storage_options(cx, &all, kind == RELATION_INDEX, &text));
+    if (kind == RELATION_VIEW) {
+        const struct table_def *view;
+        struct query *query;
+        TRY(view_options(cx, &all, &text));
+        TRY(catalog_table_by_id(cx, relation, &view));
+        TRY(stored_bind_view(cx, view, &query));
+        TRY(ddl__check_view_options(cx, query, text));
+    } else {
+        TRY(storage_options(cx, &all, kind == RELATION_INDEX, &text));
+    }
     return catalog_set_options(cx, relation, text);
 }
 

@@ -3,11 +3,49 @@
 
 #include <stdlib.h>
 
+/* The elements are made kind by kind, with the new schema first in the search path. */
+static enum status
+create_elements(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                struct sql_result *result)
+{
+    static const struct {
+        enum ast_statement_kind kind;
+        statement_fn *create;
+    } order[] = {
+        {AST_CREATE_SEQUENCE, statement__create_sequence},
+        {AST_CREATE_TABLE, statement__create_table},
+        {AST_CREATE_VIEW, statement__create_view},
+        {AST_CREATE_INDEX, statement__create_index},
+    };
+    const struct ast_create_schema *ast = &run->compiled->ast->create_schema;
+    struct sql_context *cx = &session->cx;
+    const char *const *setting = cx->search_path;
+    struct buf text = BUF_EMPTY;
+    catalog_quote_identifier(ast->name, &text);
+    buf_printf(&text, "%s%s", **setting == '\0' ? "" : ", ", *setting);
+    const char *path = arena_strndup(cx->arena, text.data, text.size);
+    buf_deinit(&text);
+    enum status status = STATUS_OK;
+    cx->search_path = &path;
+    for (unsigned k = 0; k < ARRAY_SIZE(order); k++) {
+        for (unsigned i = 0; status == STATUS_OK && i < ast->element_count; i++) {
+            if (ast->elements[i].kind == order[k].kind) {
+                struct compiled compiled = {.ast = &ast->elements[i]};
+                struct run element;
+                run__init(&element, session, run->prepared, &compiled, cx->arena);
+                status = order[k].create(session, &element, sink, result);
+                run__close(&element);
+            }
+        }
+    }
+    cx->search_path = setting;
+    return status;
+}
+
 enum status
 statement__create_schema(struct sql_session *session, struct run *run, struct sql_sink *sink,
                          struct sql_result *result)
 {
-    UNUSED(result);
     const struct ast_create_schema *ast = &run->compiled->ast->create_schema;
     struct sql_context *cx = &session->cx;
     uint32_t id = 0;
@@ -19,7 +57,8 @@ statement__create_schema(struct sql_session *session, struct run *run, struct sq
     }
     TRY(catalog_schema_id(cx, ast->name, &id));
     if (id == 0) {
-        return catalog_add_schema(cx, ast->name);
+        TRY(catalog_add_schema(cx, ast->name));
+        return create_elements(session, run, sink, result);
     }
     if (!ast->if_not_exists) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_SCHEMA,

@@ -5,6 +5,19 @@
 #include "sql/session/session_internal.h"
 #include "sql/settings/options.h"
 
+enum status
+ddl__check_view_options(struct sql_context *cx, const struct query *query, const char *options)
+{
+    const char *fault = bind_view_fault(query, true);
+    if (fault == NULL || options == NULL || strstr(options, "check_option=") == NULL) {
+        return STATUS_OK;
+    }
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "WITH CHECK OPTION is supported only on automatically updatable views");
+    diag_hint(cx->diag, VIEW_FAULT_FORMAT, fault);
+    return STATUS_INVALID;
+}
+
 /* ---- columns ---- */
 static enum status
 name_columns(struct sql_context *cx, const struct ast_create_view *ast,
@@ -169,6 +182,7 @@ statement__create_view(struct sql_session *session, struct run *run, struct sql_
     TRY(bind_query(cx, ast->query, NULL, &query));
     TRY(refuse_changes(cx, query));
     TRY(view_options(cx, &ast->options, &view.options));
+    TRY(ddl__check_view_options(cx, query, view.options));
     TRY(name_columns(cx, ast, query, &view));
     enum status status = stored_make_query(cx, query, &view.query, &needs);
     view.needs = &needs;

@@ -36,12 +36,13 @@ MUST_CHECK enum status expr_evaluate(struct sql_context *cx, const struct expr *
                                      struct value *value_out);
 /* Rows into a table with their defaults, checks and conversions: COPY. Values by column_no;
  * `given[i]` false: the default. They are inserted together: a row may be refused by a later
- * call. What table_insert() reports; 23502, 23505 with detail. */
+ * call. What table_insert() reports; 23502, 23505 with detail. `where` (NULL: none) says which rows are taken. */
 struct row_inserter;
 MUST_CHECK enum status row_inserter_open(struct sql_context *cx, const struct table_def *table,
-                                         const bool *given, struct row_inserter **inserter_out);
+                                         const bool *given, struct expr *where,
+                                         struct row_inserter **inserter_out);
 MUST_CHECK enum status row_inserter_insert(struct row_inserter *inserter,
-                                           const struct value *values);
+                                           const struct value *values, bool *taken_out);
 MUST_CHECK enum status row_inserter_flush(struct row_inserter *inserter);
 /* After a failure: the number of the row that it is about, from 0. */
 uint64_t row_inserter_refused(const struct row_inserter *inserter);

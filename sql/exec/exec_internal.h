@@ -346,6 +346,9 @@ void row_writer__load(struct row_writer *writer, struct slice tuple);
 /* Generated columns are computed, NOT NULL is checked (23502), then CHECK (23514). */
 MUST_CHECK enum status row_writer__encode(struct row_writer *writer, struct sql_context *cx,
                                           struct slice *tuple_out);
+/* WITH CHECK OPTION (44000), of the row that was encoded last, once it is written. */
+MUST_CHECK enum status row_writer__check_views(struct row_writer *writer,
+                                               struct sql_context *cx);
 /* After table_insert() or table_update() refused: 23505 as PostgreSQL words it. */
 enum status row_writer__refused(const struct row_writer *writer, struct sql_context *cx,
                                 const struct change_result *result, enum status status);
@@ -385,8 +388,7 @@ void upsert__deinit(struct upsert *upsert);
 /* Inserts the row that `writer` holds, or updates the one in its way. *row_out: what holds the
  * row as it is now, for RETURNING; NULL: nothing was changed. */
 MUST_CHECK enum status upsert__row(struct upsert *upsert, struct node *node,
-                                   struct row_writer *writer,
-                                   const struct row_writer **row_out);
+                                   struct row_writer *writer, struct row_writer **row_out);
 
 /* ---- newer.c: a row that another transaction changed first ---- */
 /* Row `row` of `in` with the newest version of one range in it, as a batch of one row. */

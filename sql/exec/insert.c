@@ -127,12 +127,13 @@ static enum status
 insert_or_update(struct insert_node *insert)
 {
     struct node *node = &insert->node;
-    const struct row_writer *changed = NULL;
+    struct row_writer *changed = NULL;
     TRY(upsert__row(&insert->upsert, node, &insert->writer, &changed));
     if (changed == NULL) {
         return STATUS_OK;
     }
     node->ex->changed++;
+    TRY(row_writer__check_views(changed, node->ex->cx));
     return return_row(insert, changed);
 }
 
@@ -154,6 +155,7 @@ insert_batch(struct insert_node *insert, const struct batch *in)
             continue;
         }
         TRY(in->row_count == 1 ? insert_row(&insert->writer, ex->cx) : insert_batched(insert));
+        TRY(row_writer__check_views(&insert->writer, ex->cx));
         ex->changed++;
         if (by_row) {
             TRY(return_row(insert, &insert->writer));
@@ -216,7 +218,8 @@ struct row_inserter {
     struct default_value *defaults;
     unsigned check_count;
     struct plan_check *checks;
-    uint64_t flushed_count; /* rows before those in `rows` */
+    struct px *where;       /* NULL: all rows are taken */
+    uint64_t flushed_count; /* rows before those in `rows`, also those that were left out */
 };
 
 static enum status
@@ -240,7 +243,7 @@ bind_defaults(struct row_inserter *inserter, struct expr *all)
 
 /* Defaults and CHECK constraints are planned into one plan, for their functions' states. */
 static enum status
-plan_expressions(struct row_inserter *inserter, struct px_scope *scope)
+plan_expressions(struct row_inserter *inserter, struct expr *where, struct px_scope *scope)
 {
     struct sql_context *cx = inserter->cx;
     const struct table_def *table = inserter->writer.table;
@@ -260,7 +263,11 @@ plan_expressions(struct row_inserter *inserter, struct px_scope *scope)
     for (unsigned i = 0; i < inserter->check_count; i++) {
         all->args[all->arg_count++] = checks[i].condition;
     }
+    if (where != NULL) {
+        all->args[all->arg_count++] = where;
+    }
     TRY(plan_over_row(cx, table, all, scope));
+    inserter->where = where == NULL ? NULL : scope->px->args[all->arg_count - 1];
     for (unsigned i = 0; i < inserter->default_count; i++) {
         inserter->defaults[i].px = scope->px->args[i];
     }
@@ -277,7 +284,7 @@ plan_expressions(struct row_inserter *inserter, struct px_scope *scope)
 
 enum status
 row_inserter_open(struct sql_context *cx, const struct table_def *table, const bool *given,
-                  struct row_inserter **inserter_out)
+                  struct expr *where, struct row_inserter **inserter_out)
 {
     *inserter_out = NULL;
     TRY(table_lock(cx->txn, table->id, TABLE_LOCK_ROW_EXCLUSIVE, LOCK_WAIT, cx->diag));
@@ -290,7 +297,7 @@ row_inserter_open(struct sql_context *cx, const struct table_def *table, const b
     inserter->given = arena_array(&inserter->arena, bool, MAX(table->column_count, 1U));
     memcpy(inserter->given, given, table->column_count * sizeof(*given));
     struct px_scope scope;
-    enum status status = plan_expressions(inserter, &scope);
+    enum status status = plan_expressions(inserter, where, &scope);
     if (status != STATUS_OK) {
         row_inserter_close(inserter);
         return status;
@@ -302,8 +309,26 @@ row_inserter_open(struct sql_context *cx, const struct table_def *table, const b
     return STATUS_OK;
 }
 
+/* Rows before one that is left out are inserted first, so that a batch has consecutive rows. */
+static enum status
+apply_where(struct row_inserter *inserter, bool *taken_out)
+{
+    struct arena *arena = &inserter->scratch.arena;
+    struct batch row;
+    uint16_t kept;
+    unsigned count;
+    row_writer__lend(&inserter->writer, arena, &row);
+    TRY(px__select(inserter->ex, inserter->where, &row, arena, &kept, &count));
+    *taken_out = count > 0;
+    if (count == 0) {
+        TRY(row_inserter_flush(inserter));
+        inserter->flushed_count++;
+    }
+    return STATUS_OK;
+}
+
 enum status
-row_inserter_insert(struct row_inserter *inserter, const struct value *values)
+row_inserter_insert(struct row_inserter *inserter, const struct value *values, bool *taken_out)
 {
     struct sql_context *cx = inserter->cx;
     const struct table_def *table = inserter->writer.table;
@@ -315,7 +340,7 @@ row_inserter_insert(struct row_inserter *inserter, const struct value *values)
             row_writer__set_value(&inserter->writer, i, &values[i]);
         }
     }
-    if (inserter->default_count > 0) {
+    if (inserter->default_count > 0 || inserter->where != NULL) {
         scratch__reset(&inserter->scratch);
     }
     for (unsigned i = 0; i < inserter->default_count; i++) {
@@ -325,6 +350,13 @@ row_inserter_insert(struct row_inserter *inserter, const struct value *values)
     }
     struct slice tuple;
     inserter->rows.failed = inserter->rows.count;
+    *taken_out = true;
+    if (inserter->where != NULL) {
+        TRY(apply_where(inserter, taken_out));
+    }
+    if (!*taken_out) {
+        return STATUS_OK;
+    }
     TRY(row_writer__encode(&inserter->writer, cx, &tuple));
     uint64_t before = inserter->rows.count;
     TRY(row_batch__add(&inserter->rows, cx, tuple));

@@ -134,6 +134,7 @@ change_row(struct change_node *change, const struct batch *in, unsigned row)
         TRY(try_change(change, in, row, values, &result));
         if (result.outcome == ROW_DONE) {
             node->ex->changed++;
+            TRY(row_writer__check_views(&change->writer, node->ex->cx));
             TRY(note_keys(change, in, row, buf_slice(&change->writer.tuple)));
             return add_returning(change, in, row, values);
         }

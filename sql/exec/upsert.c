@@ -126,7 +126,7 @@ update_existing(struct upsert *upsert, struct node *node, const struct row_write
 
 enum status
 upsert__row(struct upsert *upsert, struct node *node, struct row_writer *writer,
-            const struct row_writer **row_out)
+            struct row_writer **row_out)
 {
     const struct plan_conflict *plan = upsert->plan;
     struct sql_context *cx = node->ex->cx;

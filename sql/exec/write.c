@@ -243,12 +243,38 @@ generate_columns(struct row_writer *writer, struct sql_context *cx, unsigned *ne
     return STATUS_OK;
 }
 
+static bool
+is_of_view(const struct plan_check *check)
+{
+    return check->constraint != NULL && check->constraint->kind == CONSTRAINT_VIEW;
+}
+
+enum status
+row_writer__check_views(struct row_writer *writer, struct sql_context *cx)
+{
+    for (unsigned i = 0; i < writer->checks.count; i++) {
+        const struct plan_check *check = &writer->checks.checks[i];
+        struct vector result;
+        if (!is_of_view(check)) {
+            continue;
+        }
+        TRY(eval_check(writer, cx, check->condition, &result));
+        if (vector_is_null(&result, 0) || VECTOR_AT(&result, uint8_t, 0) == 0) {
+            diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WITH_CHECK_OPTION_VIOLATION,
+                      "new row violates check option for view \"%s\"", check->constraint->name);
+            describe_row(writer, cx);
+            return STATUS_INVALID;
+        }
+    }
+    return STATUS_OK;
+}
+
 /* NULL is no violation. */
 static enum status
 run_checks(struct row_writer *writer, struct sql_context *cx, unsigned first)
 {
     const struct row_checks *checks = &writer->checks;
-    for (unsigned i = first; i < checks->count; i++) {
+    for (unsigned i = first; i < checks->count && !is_of_view(&checks->checks[i]); i++) {
         struct vector result;
         TRY(eval_check(writer, cx, checks->checks[i].condition, &result));
         if (!vector_is_null(&result, 0) && VECTOR_AT(&result, uint8_t, 0) == 0) {

@@ -246,6 +246,7 @@ struct ast_target { /* of SELECT and RETURNING; of SET: name = expr */
     struct ast_expr *expr;
     const char *name;       /* AS; NULL: none */
     struct ast_expr *place; /* SET name[1] = ..: the part of the column; NULL: all of it */
+    unsigned column_no, column_count; /* SET (a, b) = (query): which of how many; else 0 */
     int position;
 };
 struct ast_target_list {
@@ -336,6 +337,7 @@ struct ast_insert {
     struct ast_name_list columns; /* empty: all */
     struct ast_select *source;    /* NULL: DEFAULT VALUES */
     bool overriding_system;       /* OVERRIDING SYSTEM VALUE */
+    bool overriding_user;
     struct ast_conflict conflict;
     struct ast_target_list returning;
 };
@@ -635,6 +637,8 @@ struct ast_comment {
 
 struct ast_create_schema {
     const char *name;
+    unsigned element_count;
+    struct ast_statement *elements; /* what they create has the schema in its name */
     bool if_not_exists;
 };
 

@@ -56,7 +56,8 @@ parse__options(struct reader *reader, size_t count, PgQuery__Node **nodes,
                struct ast_option_list *list_out)
 {
     list_out->count = (unsigned)count;
-    list_out->items = arena_array(reader->arena, struct ast_option, count);
+    /* with room for WITH CHECK OPTION */
+    list_out->items = arena_array(reader->arena, struct ast_option, count + 1);
     for (size_t i = 0; i < count; i++) {
         const PgQuery__DefElem *node = nodes[i]->def_elem;
         struct ast_option *option = &list_out->items[i];
@@ -560,22 +561,54 @@ read_create_sequence(struct reader *reader, const PgQuery__CreateSeqStmt *node,
     return parse__sequence_options(reader, node->n_options, node->options, create);
 }
 
+static enum status
+read_schema_element(struct reader *reader, const PgQuery__Node *node, const char *schema,
+                    struct ast_statement *element)
+{
+    TRY(parse__statement(reader, node, element));
+    if (element->kind == AST_UNSUPPORTED) {
+        *reader->diag = *element->unsupported;
+        return STATUS_UNSUPPORTED;
+    }
+    struct ast_relation *name =
+        element->kind == AST_CREATE_TABLE      ? &element->create_table.table
+        : element->kind == AST_CREATE_VIEW     ? &element->create_view.view
+        : element->kind == AST_CREATE_INDEX    ? &element->create_index.table
+        : element->kind == AST_CREATE_SEQUENCE ? &element->create_sequence.sequence
+                                               : NULL;
+    if (name == NULL) {
+        return parse__unsupported(reader, "this element of CREATE SCHEMA", -1);
+    }
+    if (name->schema != NULL && strcmp(name->schema, schema) != 0) {
+        return diag_fail(
+            reader->diag, STATUS_INVALID, SQLSTATE_INVALID_SCHEMA_DEFINITION,
+            "CREATE specifies a schema (%s) different from the one being created (%s)",
+            name->schema, schema);
+    }
+    name->schema = schema;
+    return STATUS_OK;
+}
+
 /* The role given is the owner, and has given the schema its name if that has none. */
 static enum status
 read_create_schema(struct reader *reader, const PgQuery__CreateSchemaStmt *node,
                    struct ast_create_schema *create)
 {
-    if (node->n_schema_elts > 0) {
-        return parse__unsupported(reader, "CREATE SCHEMA with what is in it", -1);
-    }
     create->if_not_exists = node->if_not_exists;
     create->name = parse__text(reader, node->schemaname);
     if (create->name == NULL && node->authrole != NULL) {
         create->name = parse__text(reader, node->authrole->rolename);
     }
-    return create->name != NULL
-               ? STATUS_OK
-               : parse__unsupported(reader, "a schema named after the current user", -1);
+    if (create->name == NULL) {
+        return parse__unsupported(reader, "a schema named after the current user", -1);
+    }
+    create->element_count = (unsigned)node->n_schema_elts;
+    create->elements = arena_array(reader->arena, struct ast_statement, node->n_schema_elts);
+    for (size_t i = 0; i < node->n_schema_elts; i++) {
+        TRY(read_schema_element(reader, node->schema_elts[i], create->name,
+                                &create->elements[i]));
+    }
+    return STATUS_OK;
 }
 
 static enum status
@@ -683,15 +716,22 @@ static enum status
 read_create_view(struct reader *reader, const PgQuery__ViewStmt *node,
                  struct ast_create_view *create)
 {
-    if (node->with_check_option > PG_QUERY__VIEW_CHECK_OPTION__NO_CHECK_OPTION) {
-        return parse__unsupported(reader, "WITH CHECK OPTION", -1);
-    }
     TRY(read_created(reader, node->view, &create->view));
     create->or_replace = node->replace;
     create->columns = parse__names(reader, node->n_aliases, node->aliases);
     create->query = arena_new(reader->arena, struct ast_statement);
     TRY(parse__options(reader, node->n_options, node->options, &create->options));
-    return parse__statement(reader, node->query, create->query);
+    if (node->with_check_option > PG_QUERY__VIEW_CHECK_OPTION__NO_CHECK_OPTION) {
+        bool is_local =
+            node->with_check_option == PG_QUERY__VIEW_CHECK_OPTION__LOCAL_CHECK_OPTION;
+        create->options.items[create->options.count++] = (struct ast_option){
+            .name = "check_option", .value = is_local ? "local" : "cascaded"};
+    }
+    TRY(parse__statement(reader, node->query, create->query));
+    return create->query->kind != AST_CREATE_AS
+               ? STATUS_OK
+               : diag_fail(reader->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                           "views must not contain SELECT INTO");
 }
 
 /* ---- enums ---- */

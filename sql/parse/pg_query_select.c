@@ -373,10 +373,23 @@ parse__select(struct reader *reader, const PgQuery__SelectStmt *node,
 /* SET (a, b) = (1, 2): the element of the row for this column. */
 static enum status
 read_multi_assignment(struct reader *reader, const PgQuery__MultiAssignRef *node, int location,
-                      struct ast_expr **expr_out)
+                      struct ast_target *target)
 {
     if (node->source->node_case != PG_QUERY__NODE__NODE_ROW_EXPR) {
-        return parse__unsupported(reader, "SET (columns) = (sub-query)", location);
+        TRY(parse__expr(reader, node->source, &target->expr));
+        if (target->expr->kind != AST_SUBQUERY) {
+            diag_fail(reader->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                      "source for a multiple-column UPDATE item must be a sub-SELECT or ROW() "
+                      "expression");
+            diag_position(reader->diag, target->expr->position);
+            return STATUS_UNSUPPORTED;
+        }
+        target->column_no = (unsigned)node->colno - 1;
+        target->column_count = (unsigned)node->ncolumns;
+        return target->place == NULL
+                   ? STATUS_OK
+                   : parse__unsupported(
+                         reader, "a part of a column in SET (columns) = (sub-query)", location);
     }
     const PgQuery__RowExpr *row = node->source->row_expr;
     if ((int)row->n_args != node->ncolumns) {
@@ -385,7 +398,7 @@ read_multi_assignment(struct reader *reader, const PgQuery__MultiAssignRef *node
         diag_position(reader->diag, parse__position(reader, row->location));
         return status;
     }
-    return parse__expr(reader, row->args[node->colno - 1], expr_out);
+    return parse__expr(reader, row->args[node->colno - 1], &target->expr);
 }
 
 /* The subscripts and fields behind the name of a column that is assigned to, if there are any. */
@@ -417,7 +430,7 @@ read_set_list(struct reader *reader, size_t count, PgQuery__Node **nodes,
         TRY(read_place(reader, node, &target->place));
         if (node->val->node_case == PG_QUERY__NODE__NODE_MULTI_ASSIGN_REF) {
             TRY(read_multi_assignment(reader, node->val->multi_assign_ref, node->location,
-                                      &target->expr));
+                                      target));
         } else {
             TRY(parse__expr(reader, node->val, &target->expr));
         }
@@ -453,9 +466,8 @@ enum status
 parse__insert(struct reader *reader, const PgQuery__InsertStmt *node,
               struct ast_insert *insert_out)
 {
-    if (node->override == PG_QUERY__OVERRIDING_KIND__OVERRIDING_USER_VALUE) {
-        return parse__unsupported(reader, "OVERRIDING USER VALUE", -1);
-    }
+    insert_out->overriding_user =
+        node->override == PG_QUERY__OVERRIDING_KIND__OVERRIDING_USER_VALUE;
     insert_out->overriding_system =
         node->override == PG_QUERY__OVERRIDING_KIND__OVERRIDING_SYSTEM_VALUE;
     TRY(read_with(reader, node->with_clause, &insert_out->with));

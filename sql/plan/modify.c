@@ -120,8 +120,7 @@ plan_insert(struct planner *pl, struct plan_node *node)
         node->modify.values[column_no] = plan__slot(pl, i, node->left->types[i], -1);
     }
     for (unsigned i = 0; i < table->column_count; i++) {
-        bool given = node->modify.values[i] != NULL;
-        if (!given && query->defaults != NULL && query->defaults[i] != NULL) {
+        if (query->defaults != NULL && query->defaults[i] != NULL) {
             TRY(plan__scalar(pl, query->defaults[i], &none, &node->modify.values[i]));
         }
     }

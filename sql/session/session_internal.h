@@ -555,6 +555,9 @@ alter_command_fn ddl__alter_constraint, ddl__set_statistics, ddl__set_storage;
 MUST_CHECK enum status ddl__alter_options(struct sql_context *cx, struct object_id relation,
                                           enum relation_kind kind,
                                           const struct ast_alter_command *command);
+/* 0A000 for a check option of a view that rows cannot be changed through. */
+MUST_CHECK enum status ddl__check_view_options(struct sql_context *cx,
+                                               const struct query *query, const char *options);
 /* Options of ALTER SEQUENCE. */
 MUST_CHECK enum status ddl__change_sequence(struct sql_session *session,
                                             const struct ast_create_sequence *ast,

@@ -191,7 +191,13 @@ check_view_option(struct sql_context *cx, const struct ast_option *option)
     if (strcmp(option->name, "check_option") != 0) {
         return refuse_parameter(cx, option, true);
     }
-    return option_unsupported(cx, option, "view");
+    if (strcasecmp(text, "local") == 0 || strcasecmp(text, "cascaded") == 0) {
+        return STATUS_OK;
+    }
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+              "invalid value for enum option \"check_option\": %s", text);
+    diag_detail(cx->diag, "Valid values are \"local\" and \"cascaded\".");
+    return STATUS_INVALID;
 }
 
 enum status

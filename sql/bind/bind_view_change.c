@@ -1,0 +1,264 @@
+/* bind_view_change.c: INSERT, UPDATE and DELETE through a view.
+ *
+ * Range 0 of the statement is the table below all views. The names of the view's columns stand
+ * for expressions over that range, and the conditions of the views join WHERE and the checks of
+ * new rows. The planner sees a change of a table.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/bind_internal.h"
+
+/* Of a column with those of lower views put in. This bounds its depth for walks of the tree. */
+#define COLUMN_NODES_MAX 1000U
+
+static bool
+is_plain_column(const struct expr *expr)
+{
+    return expr->kind == EXPR_COLUMN && expr->column.column_no < COLUMN_NO_ROW_ID;
+}
+
+const char *
+bind_view_fault(const struct query *query, bool needs_column)
+{
+    const struct table_def *from = query->range_count == 1 ? query->ranges[0].table : NULL;
+    bool has_column = false;
+    for (unsigned i = 0; i < query->target_count; i++) {
+        has_column |= !query->targets[i].junk && is_plain_column(query->targets[i].expr);
+    }
+    const struct {
+        bool holds;
+        const char *words;
+    } faults[] = {
+        {query->distinct, "containing DISTINCT"},
+        {query->group_count > 0 || query->grouping_set_count > 0, "containing GROUP BY"},
+        {query->having != NULL, "containing HAVING"},
+        {query->set_operation != SET_NONE, "containing UNION, INTERSECT, or EXCEPT"},
+        {query->with_count > 0, "containing WITH"},
+        {query->limit != NULL || query->offset != NULL, "containing LIMIT or OFFSET"},
+        {query->has_aggregates, "that return aggregate functions"},
+        {query->window_count > 0, "that return window functions"},
+        {query->has_set_calls, "that return set-returning functions"},
+        {from == NULL || (from->kind != RELATION_TABLE && !relation_is_user_view(from)),
+         "that do not select from a single table or view"},
+        {needs_column && !has_column, "that have no updatable columns"},
+    };
+    for (unsigned i = 0; i < ARRAY_SIZE(faults); i++) {
+        if (faults[i].holds) {
+            return faults[i].words;
+        }
+    }
+    return NULL;
+}
+
+static const struct change_words {
+    const char *verb, *gerund, *keyword;
+} change_words[] = {
+    [QUERY_INSERT] = {"insert into", "inserting into", "INSERT"},
+    [QUERY_UPDATE] = {"update", "updating", "UPDATE"},
+    [QUERY_DELETE] = {"delete from", "deleting from", "DELETE"},
+};
+
+static enum status
+check_updatable(struct binder *b, enum query_kind kind, const struct table_def *view,
+                const struct query *query)
+{
+    const struct change_words *words = &change_words[kind];
+    const char *fault = bind_view_fault(query, kind != QUERY_DELETE);
+    if (fault == NULL) {
+        return STATUS_OK;
+    }
+    diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+              "cannot %s view \"%s\"", words->verb, view->name);
+    diag_detail(b->cx->diag, VIEW_FAULT_FORMAT, fault);
+    diag_hint(b->cx->diag,
+              "To enable %s the view, provide an INSTEAD OF %s trigger or an unconditional ON "
+              "%s DO INSTEAD rule.",
+              words->gerund, words->keyword, words->keyword);
+    return STATUS_INVALID;
+}
+
+struct substitution {
+    struct binder *b;
+    const struct changed_view *below;
+};
+
+/* expr_replace_fn. Each view can multiply the size of an expression: the arena bounds that. */
+static struct expr *
+column_of_below(void *arg, const struct expr *expr, unsigned depth)
+{
+    const struct substitution *s = arg;
+    bool is_replaced = s->below != NULL && expr->kind == EXPR_COLUMN &&
+                       expr->column.level == depth && !arena_is_spent(s->b->arena);
+    return is_replaced ? bind__copy(s->b, s->below->columns[expr->column.column_no], depth)
+                       : NULL;
+}
+
+static void
+count_node(void *arg, struct expr *expr, unsigned depth)
+{
+    UNUSED(expr);
+    UNUSED(depth);
+    ++*(unsigned *)arg;
+}
+
+static enum status
+resolve(struct binder *b, enum query_kind kind, const struct table_def *def,
+        const struct query *query, const struct changed_view **view_out)
+{
+    struct changed_view *view = arena_new(b->arena, struct changed_view);
+    *view = (struct changed_view){.def = def, .query = query};
+    *view_out = view;
+    TRY(check_updatable(b, kind, def, query));
+    const struct range *from = &query->ranges[0];
+    view->table = from->table;
+    if (from->kind == RANGE_SUBQUERY) {
+        TRY(resolve(b, kind, from->table, from->subquery, &view->below));
+        view->table = view->below->table;
+    }
+    struct substitution substitution = {b, view->below};
+    const struct tree_copy copy = {b->arena, column_of_below, &substitution};
+    view->columns = arena_array(b->arena, struct expr *, def->column_count + 1);
+    for (unsigned i = 0; i < def->column_count; i++) {
+        view->columns[i] = expr_copy(&copy, query->targets[i].expr, 0);
+    }
+    view->where = expr_copy(&copy, query->where, 0);
+    for (unsigned i = 0; i < def->column_count; i++) {
+        unsigned size = 0;
+        expr_walk(view->columns[i], 0, count_node, &size);
+        if (size > COLUMN_NODES_MAX) {
+            return diag_fail(b->cx->diag, STATUS_LIMIT, SQLSTATE_STATEMENT_TOO_COMPLEX,
+                             "a column of view \"%s\" is too complex", def->name);
+        }
+    }
+    return arena_is_spent(b->arena) ? sql_out_of_memory(b->cx) : STATUS_OK;
+}
+
+enum status
+bind__open_changed_view(struct binder *b, struct query *change, const struct table_def *view)
+{
+    struct query *query;
+    TRY(bind__view(b, NULL, view, &query));
+    return resolve(b, change->kind, view, query, &change->view);
+}
+
+static void
+move_to_range(void *arg, struct expr *expr, unsigned depth)
+{
+    if (expr->kind == EXPR_COLUMN && expr->column.level == depth) {
+        expr->column.range_no = *(const unsigned *)arg;
+    }
+}
+
+struct name_space *
+bind__changed_names(struct binder *b, const struct query *change, unsigned range_no)
+{
+    const struct table_def *named = bind__named_relation(change);
+    bool has_alias = change->ranges[range_no].has_alias;
+    struct name_space *names =
+        bind__range_names(b, change, range_no, has_alias ? NULL : named->schema_name);
+    struct visible_table *table = &names->tables[0];
+    if (change->view == NULL) {
+        return names;
+    }
+    table->alias = has_alias ? table->alias : named->name;
+    table->column_count = names->column_count = named->column_count;
+    table->columns = names->columns =
+        arena_array(b->arena, struct visible_column, named->column_count + 1);
+    for (unsigned i = 0; i < named->column_count; i++) {
+        names->columns[i].name = named->columns[i].name;
+        names->columns[i].expr = bind__copy(b, change->view->columns[i], 0);
+        expr_walk(names->columns[i].expr, 0, move_to_range, &range_no);
+    }
+    return names;
+}
+
+enum status
+bind__table_column(struct binder *b, const struct query *change, unsigned *column_no)
+{
+    for (const struct changed_view *view = change->view; view != NULL; view = view->below) {
+        const struct expr *expr = view->query->targets[*column_no].expr;
+        if (!is_plain_column(expr)) {
+            diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                      "cannot %s column \"%s\" of view \"%s\"", change_words[change->kind].verb,
+                      view->def->columns[*column_no].name, view->def->name);
+            diag_detail(
+                b->cx->diag,
+                "View columns that are not columns of their base relation are not updatable.");
+            return STATUS_INVALID;
+        }
+        *column_no = expr->column.column_no;
+    }
+    return STATUS_OK;
+}
+
+const struct column_def *
+bind__column_with_default(const struct query *change, unsigned column_no)
+{
+    for (const struct changed_view *view = change->view; view != NULL; view = view->below) {
+        for (unsigned i = 0; i < view->def->column_count; i++) {
+            const struct expr *expr = view->columns[i];
+            bool counts =
+                change->kind == QUERY_UPDATE || view->def->columns[i].default_sql != NULL;
+            if (counts && is_plain_column(expr) && expr->column.column_no == column_no) {
+                return &view->def->columns[i];
+            }
+        }
+    }
+    return &change->table->columns[column_no];
+}
+
+/* The conditions of lower views come first. */
+static void
+add_conditions(struct binder *b, struct query *change, const struct changed_view *view,
+               bool is_cascaded)
+{
+    char option = view->def->check_option;
+    if (view->where != NULL && change->kind != QUERY_INSERT) {
+        struct expr *where = bind__copy(b, view->where, 0);
+        change->where =
+            change->where == NULL ? where : bind__logic(b, EXPR_AND, where, change->where);
+    }
+    if (view->below != NULL) {
+        add_conditions(b, change, view->below, is_cascaded || option == 'c');
+    }
+    if (view->where != NULL && change->kind != QUERY_DELETE && (is_cascaded || option != 0)) {
+        struct constraint_def *constraint = arena_new(b->arena, struct constraint_def);
+        struct row_check *checks =
+            arena_array(b->arena, struct row_check, change->check_count + 1);
+        *constraint = (struct constraint_def){.kind = CONSTRAINT_VIEW, .name = view->def->name};
+        memcpy(checks, change->checks, change->check_count * sizeof(*checks));
+        checks[change->check_count++] =
+            (struct row_check){.constraint = constraint, .condition = view->where};
+        change->checks = checks;
+    }
+}
+
+enum status
+bind__view_conditions(struct binder *b, struct query *change)
+{
+    if (change->view == NULL) {
+        return STATUS_OK;
+    }
+    if (change->current_of != NULL) {
+        return diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "WHERE CURRENT OF on a view is not implemented");
+    }
+    add_conditions(b, change, change->view, false);
+    return STATUS_OK;
+}
+
+bool
+bind_view_is_updatable(struct sql_context *cx, const struct table_def *view, bool *columns_out)
+{
+    struct diag ignored;
+    struct sql_context quiet = *cx;
+    struct binder b = {.cx = &quiet, .arena = cx->arena};
+    struct query change = {.kind = QUERY_DELETE};
+    bool any = false;
+    diag_clear(&ignored);
+    quiet.diag = &ignored;
+    bool is_simple = bind__open_changed_view(&b, &change, view) == STATUS_OK;
+    for (unsigned i = 0; i < view->column_count; i++) {
+        columns_out[i] = is_simple && is_plain_column(change.view->columns[i]);
+        any |= columns_out[i];
+    }
+    return any;
+}
