@@ -13,6 +13,10 @@ open_changed_table(struct binder *b, struct query *query, const struct ast_relat
         return diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "cannot change sequence \"%s\"", table->name);
     }
+    if (table->kind == RELATION_MATERIALIZED && !relation->is_refreshed) {
+        return diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                         "cannot change materialized view \"%s\"", table->name);
+    }
     if (relation_is_user_view(table)) {
         TRY(bind__open_changed_view(b, query, table));
         table = query->view->table;
@@ -356,7 +360,9 @@ bind__insert(struct binder *b, struct scope *parent, const struct ast_insert *as
     query->overriding_user = ast->overriding_user;
     TRY(list_insert_columns(b, ast, query));
     TRY(bind__split_insert(b, ast, query));
-    if (ast->source == NULL) {
+    if (ast->table.is_refreshed && query->table->kind == RELATION_MATERIALIZED) {
+        TRY(bind__view(b, &scope, query->table, &query->source));
+    } else if (ast->source == NULL) {
         query->insert_column_count = 0;
     } else if (is_plain_values(ast->source)) {
         TRY(bind_insert_values(b, &scope, ast, query));

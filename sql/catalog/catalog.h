@@ -23,8 +23,9 @@ enum relation_kind { /* pg_class.relkind */
                          'v', /* those of users have a query; of built-in ones and the host's a
                                              function makes the rows */
                      RELATION_COMPOSITE =
-                         'c',               /* CREATE TYPE .. AS (..): columns, but no rows */
-                     RELATION_DOMAIN = 'd', /* none of pg_class: catalog_domain() */
+                         'c', /* CREATE TYPE .. AS (..): columns, but no rows */
+                     RELATION_MATERIALIZED = 'm', /* a view with stored rows */
+                     RELATION_DOMAIN = 'd',       /* none of pg_class: catalog_domain() */
 };
 
 #define SCHEMA_PG_CATALOG 11
@@ -125,7 +126,14 @@ struct table_def {
     const void *view_arg;
     const char *view_query; /* views of users: as sql/bind/stored.h keeps queries; else NULL */
     char check_option;      /* of a view: 'l' LOCAL, 'c' CASCADED; 0: none */
+    bool is_unpopulated;    /* a materialized view WITH NO DATA */
 };
+
+static inline bool
+relation_stores_rows(const struct table_def *relation)
+{
+    return relation->kind == RELATION_TABLE || relation->kind == RELATION_MATERIALIZED;
+}
 
 static inline bool
 relation_is_user_view(const struct table_def *relation)

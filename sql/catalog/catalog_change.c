@@ -51,7 +51,7 @@ catalog__add_class_row(struct sql_context *cx, const struct class_row *c)
     v[CLASS_KIND] = value_char((char)c->kind);
     v[CLASS_NATTS] = value_i16((int)c->column_count);
     v[CLASS_HAS_RULES] = value_bool(c->kind == RELATION_VIEW);
-    v[24] = value_bool(true); /* relispopulated */
+    v[CLASS_POPULATED] = value_bool(true);
     v[25] = value_char(c->kind == RELATION_TABLE ? 'd' : 'n');
     v[CLASS_OPTIONS] = value_array(cx->arena, TYPE_TEXT_ARRAY, c->options);
     return catalog__insert(cx, PG_CLASS_OID, row.values);
@@ -675,14 +675,15 @@ catalog_drop_relation(struct sql_context *cx, const struct table_def *table)
     if (table->kind == RELATION_COMPOSITE) {
         return catalog_drop_type(cx, catalog_row_type(cx, table));
     }
-    ASSERT(table->kind == RELATION_TABLE);
+    ASSERT(relation_stores_rows(table));
     TRY(object_drop(cx->txn, table->id, cx->diag)); /* takes its indexes along */
     for (unsigned i = 0; i < table->index_count; i++) {
         TRY(delete_index_rows(cx, table->indexes[i].id.v));
     }
     TRY(catalog__drop_constraints(cx, table->id));
     TRY(catalog__drop_owned_sequences(cx, table->id, 0));
-    TRY(catalog__delete_relation_rows(cx, table->id.v));
+    TRY(table->kind == RELATION_MATERIALIZED ? catalog__drop_view(cx, table->id)
+                                             : catalog__delete_relation_rows(cx, table->id.v));
     return catalog__finish_change(cx);
 }
 

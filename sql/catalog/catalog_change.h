@@ -148,6 +148,11 @@ struct new_view {
 MUST_CHECK enum status catalog_add_view(struct sql_context *cx, uint32_t schema,
                                         const struct new_view *view,
                                         const struct table_def *replaced);
+/* A new table becomes a materialized view with the query and the needs of `view`. */
+MUST_CHECK enum status catalog_materialize(struct sql_context *cx, struct object_id table,
+                                           const struct new_view *view);
+MUST_CHECK enum status catalog_set_populated(struct sql_context *cx, struct object_id view,
+                                             bool populated);
 /* Appends (as struct object_id) the views that read the relation, the oldest first;
  * `attribute_no` 0: whatever they read of it. */
 MUST_CHECK enum status catalog_view_users(struct sql_context *cx, struct object_id relation,

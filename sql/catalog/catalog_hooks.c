@@ -540,7 +540,7 @@ add_size(void *arg, struct sql_context *cx, const struct table_def *table)
     struct size_sum *sum = arg;
     int64_t bytes = 0;
     bool found = false;
-    if (table->kind == RELATION_TABLE) {
+    if (relation_stores_rows(table)) {
         TRY(relation_size(cx, table->id.v, true, &bytes, &found));
     }
     sum->bytes += bytes;

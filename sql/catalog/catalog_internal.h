@@ -50,6 +50,7 @@ enum {
     CLASS_CHECKS = 18,
     CLASS_HAS_RULES = 19,
     CLASS_HAS_TRIGGERS = 20,
+    CLASS_POPULATED = 24,
     CLASS_OPTIONS = 31
 };
 enum {

@@ -283,19 +283,20 @@ load_rest(struct sql_context *cx, struct cached_table *table, struct cached_tabl
     if (status == STATUS_OK && table->def.kind != RELATION_SEQUENCE) {
         status = load_defaults(cx, table);
     }
-    if (status == STATUS_OK && table->def.kind == RELATION_TABLE) {
+    if (status == STATUS_OK && relation_stores_rows(&table->def)) {
         status = load_identities(cx, table);
     }
-    if (status == STATUS_OK && table->def.kind == RELATION_TABLE) {
+    if (status == STATUS_OK && relation_stores_rows(&table->def)) {
         status = load_indexes(cx, table);
     }
-    if (status == STATUS_OK && table->def.kind == RELATION_TABLE) {
+    if (status == STATUS_OK && relation_stores_rows(&table->def)) {
         status = catalog__load_constraints(cx, table);
     }
-    if (status == STATUS_OK && table->def.kind == RELATION_TABLE) {
+    if (status == STATUS_OK && relation_stores_rows(&table->def)) {
         status = catalog__load_statistics(cx, table);
     }
-    if (status == STATUS_OK && table->def.kind == RELATION_VIEW) {
+    if (status == STATUS_OK &&
+        (table->def.kind == RELATION_VIEW || table->def.kind == RELATION_MATERIALIZED)) {
         status = catalog__load_view(cx, table);
     }
     if (status != STATUS_OK) {
@@ -322,6 +323,7 @@ table_from_class_row(const struct value *values)
         def->column_count = TUPLE_COLUMNS_MAX;
     }
     def->columns = arena_array(&arena, struct column_def, def->column_count);
+    def->is_unpopulated = values[CLASS_POPULATED].b == 0;
     def->row_count = (double)values[CLASS_TUPLES].f32;
     table->arena = arena;
     return table;

@@ -226,3 +226,29 @@ catalog__drop_view(struct sql_context *cx, struct object_id view)
     TRY(drop_rule(cx, view));
     return catalog__delete_relation_rows(cx, view.v);
 }
+
+static void
+edit_materialized(struct value *values, const void *arg)
+{
+    UNUSED(arg);
+    values[CLASS_KIND] = value_char(RELATION_MATERIALIZED);
+    values[CLASS_HAS_RULES] = value_bool(true);
+    values[CLASS_POPULATED] = value_bool(false);
+}
+
+enum status
+catalog_materialize(struct sql_context *cx, struct object_id table, const struct new_view *view)
+{
+    struct value key = value_oid(table.v);
+    TRY(catalog__edit_row(cx, CLASS_OID_INDEX, &key, 1, edit_materialized, NULL));
+    TRY(add_rule(cx, table, (struct object_id){0}, view));
+    return catalog__finish_change(cx);
+}
+
+enum status
+catalog_set_populated(struct sql_context *cx, struct object_id view, bool populated)
+{
+    struct value key = value_oid(view.v);
+    return catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, CLASS_POPULATED,
+                              value_bool(populated));
+}

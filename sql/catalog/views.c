@@ -537,7 +537,7 @@ view_text(struct sql_context *cx, const struct table_def *view, struct value *ou
 static enum status
 add_view_row(void *arg, struct sql_context *cx, const struct table_def *def)
 {
-    if (def->view_query == NULL) {
+    if (!relation_is_user_view(def)) {
         return STATUS_OK;
     }
     struct value *v = view_rows_add(arg);
@@ -558,9 +558,34 @@ view_views(const struct table_def *table, struct sql_context *cx, struct value *
 }
 
 static enum status
+add_matview_row(void *arg, struct sql_context *cx, const struct table_def *def)
+{
+    if (def->kind != RELATION_MATERIALIZED) {
+        return STATUS_OK;
+    }
+    struct value *v = view_rows_add(arg);
+    v[0] = value_text(def->schema_name);
+    v[1] = value_text(def->name);
+    v[2] = value_text(OWNER_NAME);
+    v[4] = value_bool(def->index_count > 0);
+    v[5] = value_bool(!def->is_unpopulated);
+    return view_text(cx, def, &v[6]);
+}
+
+enum status
+view_matviews(const struct table_def *table, struct sql_context *cx, struct value **values_out,
+              unsigned *row_count_out)
+{
+    struct view_rows rows;
+    view_rows_init(&rows, table, cx);
+    TRY(catalog_each_table(cx, add_matview_row, &rows));
+    return view_rows_give(&rows, values_out, row_count_out);
+}
+
+static enum status
 add_information_view(void *arg, struct sql_context *cx, const struct table_def *def)
 {
-    if (def->view_query == NULL) {
+    if (!relation_is_user_view(def)) {
         return STATUS_OK;
     }
     struct value *v = view_rows_add(arg);

@@ -22,6 +22,7 @@ VIEW(view_roles);
 VIEW(view_users);
 VIEW(view_tables);
 VIEW(view_views);
+VIEW(view_matviews);
 VIEW(view_information_views);
 VIEW(view_indexes);
 VIEW(view_settings);

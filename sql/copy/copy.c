@@ -1,6 +1,7 @@
 /* copy.c: columns of COPY, and COPY TO STDOUT.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/copy/copy.h"
+#include "sql/define/relation_kinds.h"
 
 #include <stdio.h>
 
@@ -202,11 +203,11 @@ table_query(struct sql_session *session, const struct ast_copy *statement,
         TRY(catalog_get_table(cx, statement->table.schema, statement->table.name, &table));
     }
     TRY(relation_refuse_composite(table, cx->diag));
-    if (table->kind == RELATION_VIEW || table->kind == RELATION_SEQUENCE) {
+    if (table->kind != RELATION_TABLE) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
-                  "cannot copy from %s \"%s\"",
-                  table->kind == RELATION_VIEW ? "view" : "sequence", table->name);
-        if (table->kind == RELATION_VIEW) {
+                  "cannot copy from %s \"%s\"", relation_words_of(table->kind)->name,
+                  table->name);
+        if (table->kind != RELATION_SEQUENCE) {
             diag_hint(cx->diag, "Try the COPY (SELECT ...) TO variant.");
         }
         return STATUS_INVALID;

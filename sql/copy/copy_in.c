@@ -4,6 +4,7 @@
  * `pending`. A newline after an odd number of backslashes belongs to the data.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/copy/copy.h"
+#include "sql/define/relation_kinds.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/types/utf8.h"
 
@@ -47,8 +48,8 @@ check_after_response(struct sql_context *cx, const struct table_def *table, bool
     TRY(relation_refuse_composite(table, cx->diag));
     if (table->kind != RELATION_TABLE) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
-                  "cannot copy to %s \"%s\"",
-                  table->kind == RELATION_VIEW ? "view" : "sequence", table->name);
+                  "cannot copy to %s \"%s\"", relation_words_of(table->kind)->name,
+                  table->name);
         if (table->kind == RELATION_VIEW) {
             diag_hint(cx->diag, "To enable copying to a view, provide an INSTEAD OF INSERT "
                                 "trigger.");

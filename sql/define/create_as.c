@@ -51,11 +51,11 @@ fill(struct sql_session *session, struct run *run, struct object_id table_id,
     insert->insert.table =
         (struct ast_relation){.schema = table->schema_name, .name = table->name};
     insert->insert.source = source;
-    struct sql_prepared *prepared = prepared__within(session, run->prepared, insert, NULL, 0);
-    enum status status = nested__run_prepared(session, prepared, &(struct nested_statement){0},
-                                              NULL, row_count_out);
-    prepared__unref(prepared);
-    return status;
+    if (ast->is_materialized) {
+        TRY(catalog_set_populated(cx, table_id, true));
+    }
+    insert->insert.table.is_refreshed = ast->is_materialized;
+    return nested__run_tree(session, run->prepared, insert, row_count_out);
 }
 
 enum status
@@ -85,6 +85,9 @@ statement__create_as(struct sql_session *session, struct run *run, struct sql_si
     TRY(catalog_add_table(cx, schema, ast->table.name, columns, count, options, &table));
     temporary__note(session, table, ast->on_commit);
     TRY(table_lock(cx->txn, table, TABLE_LOCK_ACCESS_EXCLUSIVE, LOCK_WAIT, cx->diag));
+    if (ast->is_materialized) {
+        TRY(ddl__materialize(cx, table, query));
+    }
     if (!ast->without_data) {
         TRY(fill(session, run, table, &row_count));
         snprintf(result->tag, sizeof(result->tag), "SELECT %llu",

@@ -93,7 +93,6 @@ enum status
 ddl__find_table(struct sql_session *session, const struct ast_relation *relation,
                 const char *verb, const struct table_def **table_out)
 {
-    UNUSED(verb);
     struct sql_context *cx = &session->cx;
     const struct index_def *index = NULL;
     TRY(catalog_find_table(cx, relation->schema, relation->name, table_out));
@@ -109,7 +108,9 @@ ddl__find_table(struct sql_session *session, const struct ast_relation *relation
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
                          "permission denied: \"%s\" is a system catalog", (*table_out)->name);
     }
-    if ((*table_out)->kind != RELATION_TABLE) {
+    bool takes_materialized = strcmp(verb, "CREATE INDEX") == 0;
+    if (takes_materialized ? !relation_stores_rows(*table_out)
+                           : (*table_out)->kind != RELATION_TABLE) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "\"%s\" is not a table", (*table_out)->name);
     }

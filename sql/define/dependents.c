@@ -351,7 +351,7 @@ add_users_of_type(void *arg, struct sql_context *cx, const struct table_def *tab
     const struct type_mentions *names = arg;
     const char *name = dependents__name(cx, table);
     struct dependent one = {.needs = names->needs, .table = table->id};
-    if (table->kind == RELATION_VIEW) {
+    if (table->view_query != NULL) {
         bool uses = names_type(names, table->view_query);
         for (unsigned i = 0; i < table->column_count; i++) {
             uses |= type_named(table->columns[i].type) == names->type;

@@ -78,7 +78,7 @@ static enum status
 check_table(void *arg, struct sql_context *cx, const struct table_def *table)
 {
     const struct domain_use *use = arg;
-    for (unsigned i = 0; table->kind == RELATION_TABLE && i < table->column_count; i++) {
+    for (unsigned i = 0; relation_stores_rows(table) && i < table->column_count; i++) {
         const struct column_def *column = &table->columns[i];
         if (column->dropped) {
             continue;

@@ -133,7 +133,7 @@ find_source(struct sql_session *session, const struct ast_like *like,
 {
     struct sql_context *cx = &session->cx;
     enum status status = catalog_get_table(cx, like->table.schema, like->table.name, from_out);
-    if (status == STATUS_OK && (*from_out)->kind != RELATION_TABLE &&
+    if (status == STATUS_OK && !relation_stores_rows(*from_out) &&
         (*from_out)->kind != RELATION_VIEW && (*from_out)->kind != RELATION_COMPOSITE) {
         status = diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                            "relation \"%s\" is invalid in LIKE clause", (*from_out)->name);

@@ -9,6 +9,9 @@ static const struct relation_words words[] = {
                              "SEQUENCE"},
     [AST_OBJECT_VIEW] = {RELATION_VIEW, "view", "a view", "views", "VIEW"},
     [AST_OBJECT_OTHER] = {RELATION_COMPOSITE, "type", "a type", "composite types", "TYPE"},
+    [AST_OBJECT_MATERIALIZED] = {RELATION_MATERIALIZED, "materialized view",
+                                 "a materialized view", "materialized views",
+                                 "MATERIALIZED VIEW"},
 };
 
 const struct relation_words *

@@ -192,3 +192,21 @@ statement__create_view(struct sql_session *session, struct run *run, struct sql_
     buf_deinit(&needs);
     return status;
 }
+
+enum status
+ddl__materialize(struct sql_context *cx, struct object_id table, const struct query *query)
+{
+    struct buf needs = BUF_EMPTY;
+    struct new_view view = {.needs = &needs};
+    TRY(refuse_changes(cx, query));
+    enum status status = stored_make_query(cx, query, &view.query, &needs);
+    if (status == STATUS_OK && reads_temporary(&needs)) {
+        status = diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                           "materialized views must not use temporary tables or views");
+    }
+    if (status == STATUS_OK) {
+        status = catalog_materialize(cx, table, &view);
+    }
+    buf_deinit(&needs);
+    return status;
+}

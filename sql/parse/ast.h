@@ -37,6 +37,8 @@ struct ast_relation {
     const char *name;
     bool only;
     bool is_temporary; /* CREATE TEMPORARY .. */
+    bool
+        is_refreshed; /* set by REFRESH alone: the materialized view may be changed, and an INSERT takes the rows of its query */
     const char *alias;
     struct ast_name_list column_aliases;
     int position;
@@ -496,6 +498,7 @@ enum ast_object_kind {
     AST_OBJECT_INDEX,
     AST_OBJECT_SEQUENCE,
     AST_OBJECT_VIEW,
+    AST_OBJECT_MATERIALIZED,
     AST_OBJECT_SCHEMA,
     AST_OBJECT_OTHER, /* a type; or IF EXISTS of a kind that is not built */
 };
@@ -599,10 +602,16 @@ struct ast_rename {
 struct ast_create_as {
     struct ast_relation table;
     bool if_not_exists, without_data;
+    bool is_materialized;         /* CREATE MATERIALIZED VIEW */
     struct ast_name_list columns; /* empty: as the query calls them */
     struct ast_option_list options;
     enum ast_on_commit on_commit;
     struct ast_statement *query;
+};
+
+struct ast_refresh {
+    struct ast_relation view;
+    bool concurrently, without_data;
 };
 
 struct ast_create_view {
@@ -831,6 +840,7 @@ struct ast_statement {
         struct ast_create_schema create_schema;
         struct ast_create_view create_view;
         struct ast_create_as create_as;
+        struct ast_refresh refresh;
         struct ast_comment comment;
         struct ast_drop drop;
         struct ast_truncate truncate;

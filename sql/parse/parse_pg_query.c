@@ -150,7 +150,6 @@ static const struct unsupported_statement {
     {PG_QUERY__NODE__NODE_CREATE_SUBSCRIPTION_STMT, "CREATE SUBSCRIPTION"},
     {PG_QUERY__NODE__NODE_CREATE_STATS_STMT, "CREATE STATISTICS"},
     {PG_QUERY__NODE__NODE_CALL_STMT, "CALL"},
-    {PG_QUERY__NODE__NODE_REFRESH_MAT_VIEW_STMT, "REFRESH MATERIALIZED VIEW"},
 };
 
 static const char *
@@ -177,6 +176,12 @@ read_supported(struct reader *reader, const PgQuery__Node *node,
         statement->kind = AST_SELECT;
         statement->returns_rows = true;
         return parse__select(reader, node->select_stmt, &statement->select);
+    case PG_QUERY__NODE__NODE_REFRESH_MAT_VIEW_STMT:
+        statement->kind = AST_REFRESH;
+        statement->refresh.concurrently = node->refresh_mat_view_stmt->concurrent;
+        statement->refresh.without_data = node->refresh_mat_view_stmt->skip_data;
+        return parse__relation(reader, node->refresh_mat_view_stmt->relation,
+                               &statement->refresh.view);
     case PG_QUERY__NODE__NODE_INSERT_STMT:
         statement->kind = AST_INSERT;
         statement->returns_rows = node->insert_stmt->n_returning_list > 0;

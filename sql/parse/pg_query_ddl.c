@@ -316,8 +316,6 @@ other_kind(PgQuery__ObjectType type)
         KIND(PUBLICATION, "publication", NAME),
         {PG_QUERY__OBJECT_TYPE__OBJECT_EVENT_TRIGGER,
          {"DROP EVENT TRIGGER", "event trigger", AST_DROP_NAME}},
-        {PG_QUERY__OBJECT_TYPE__OBJECT_MATVIEW,
-         {"DROP MATERIALIZED VIEW", "materialized view", AST_DROP_RELATION}},
         {PG_QUERY__OBJECT_TYPE__OBJECT_FOREIGN_TABLE,
          {"DROP FOREIGN TABLE", "foreign table", AST_DROP_RELATION}},
 #undef KIND
@@ -427,6 +425,10 @@ read_drop(struct reader *reader, const PgQuery__DropStmt *node, struct ast_state
     case PG_QUERY__OBJECT_TYPE__OBJECT_VIEW:
         drop->object = AST_OBJECT_VIEW;
         statement->tag = "DROP VIEW";
+        break;
+    case PG_QUERY__OBJECT_TYPE__OBJECT_MATVIEW:
+        drop->object = AST_OBJECT_MATERIALIZED;
+        statement->tag = "DROP MATERIALIZED VIEW";
         break;
     case PG_QUERY__OBJECT_TYPE__OBJECT_SCHEMA:
         drop->object = AST_OBJECT_SCHEMA;
@@ -634,6 +636,7 @@ read_comment(struct reader *reader, const PgQuery__CommentStmt *node,
         {PG_QUERY__OBJECT_TYPE__OBJECT_INDEX, AST_COMMENT_RELATION, AST_OBJECT_INDEX},
         {PG_QUERY__OBJECT_TYPE__OBJECT_SEQUENCE, AST_COMMENT_RELATION, AST_OBJECT_SEQUENCE},
         {PG_QUERY__OBJECT_TYPE__OBJECT_VIEW, AST_COMMENT_RELATION, AST_OBJECT_VIEW},
+        {PG_QUERY__OBJECT_TYPE__OBJECT_MATVIEW, AST_COMMENT_RELATION, AST_OBJECT_MATERIALIZED},
         {PG_QUERY__OBJECT_TYPE__OBJECT_COLUMN, AST_COMMENT_COLUMN, AST_OBJECT_TABLE},
         {PG_QUERY__OBJECT_TYPE__OBJECT_TABCONSTRAINT, AST_COMMENT_CONSTRAINT, AST_OBJECT_TABLE},
         {PG_QUERY__OBJECT_TYPE__OBJECT_SCHEMA, AST_COMMENT_SCHEMA, AST_OBJECT_SCHEMA},
@@ -697,16 +700,16 @@ parse__select_into(struct reader *reader, const PgQuery__SelectStmt *node,
 
 static enum status
 read_create_as(struct reader *reader, const PgQuery__CreateTableAsStmt *node,
-               struct ast_create_as *create)
+               struct ast_statement *statement)
 {
-    if (node->objtype == PG_QUERY__OBJECT_TYPE__OBJECT_MATVIEW) {
-        return parse__unsupported(reader, "CREATE MATERIALIZED VIEW", -1);
-    }
+    struct ast_create_as *create = &statement->create_as;
+    create->is_materialized = node->objtype == PG_QUERY__OBJECT_TYPE__OBJECT_MATVIEW;
+    statement->tag = create->is_materialized ? "CREATE MATERIALIZED VIEW" : NULL;
     create->if_not_exists = node->if_not_exists;
     create->query = arena_new(reader->arena, struct ast_statement);
     TRY(read_into(reader, node->into, create));
     TRY(parse__statement(reader, node->query, create->query));
-    return create->query->kind == AST_SELECT
+    return create->query->kind == AST_SELECT || create->query->kind == AST_UNSUPPORTED
                ? STATUS_OK
                : parse__unsupported(reader, "CREATE TABLE AS EXECUTE", -1);
 }
@@ -796,7 +799,7 @@ parse__definition(struct reader *reader, const PgQuery__Node *node,
     }
     case PG_QUERY__NODE__NODE_CREATE_TABLE_AS_STMT:
         statement->kind = AST_CREATE_AS;
-        return read_create_as(reader, node->create_table_as_stmt, &statement->create_as);
+        return read_create_as(reader, node->create_table_as_stmt, statement);
     case PG_QUERY__NODE__NODE_COMMENT_STMT:
         statement->kind = AST_COMMENT;
         return read_comment(reader, node->comment_stmt, &statement->comment);

@@ -177,7 +177,7 @@ enum status
 plan__modify(struct planner *pl, struct plan_node **node_out)
 {
     const struct query *query = pl->query;
-    if (query->table->view_rows != NULL || query->table->kind != RELATION_TABLE) {
+    if (!relation_stores_rows(query->table)) {
         return diag_fail(pl->cx->diag, STATUS_INVALID,
                          SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
                          "cannot change \"%s\": it is not a table", query->table->name);

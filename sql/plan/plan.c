@@ -74,6 +74,12 @@ plan__note_ranges(struct planner *pl)
             continue;
         }
         bool changed = query->table != NULL && i == 0;
+        if (range->table->is_unpopulated && !changed) {
+            diag_fail(pl->cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+                      "materialized view \"%s\" has not been populated", range->table->name);
+            diag_hint(pl->cx->diag, "Use the REFRESH MATERIALIZED VIEW command.");
+            return STATUS_INVALID;
+        }
         bool locked = query->lock_mode != 0 && !range->is_tested;
         pl->needs_id[i] = pl->needs_row[i] = locked || (changed && query->kind != QUERY_INSERT);
         plan__lock_table(pl, range->table->id,

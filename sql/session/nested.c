@@ -66,3 +66,14 @@ nested__run(struct sql_session *session, const struct nested_statement *statemen
     prepared__unref(prepared);
     return status;
 }
+
+enum status
+nested__run_tree(struct sql_session *session, struct sql_prepared *owner,
+                 const struct ast_statement *statement, uint64_t *count_out)
+{
+    struct sql_prepared *prepared = prepared__within(session, owner, statement, NULL, 0);
+    enum status status =
+        nested__run_prepared(session, prepared, &(struct nested_statement){0}, NULL, count_out);
+    prepared__unref(prepared);
+    return status;
+}

@@ -558,6 +558,9 @@ MUST_CHECK enum status ddl__alter_options(struct sql_context *cx, struct object_
 /* 0A000 for a check option of a view that rows cannot be changed through. */
 MUST_CHECK enum status ddl__check_view_options(struct sql_context *cx,
                                                const struct query *query, const char *options);
+/* A new table becomes a materialized view of the query, without rows. */
+MUST_CHECK enum status ddl__materialize(struct sql_context *cx, struct object_id table,
+                                        const struct query *query);
 /* Options of ALTER SEQUENCE. */
 MUST_CHECK enum status ddl__change_sequence(struct sql_session *session,
                                             const struct ast_create_sequence *ast,

@@ -72,7 +72,7 @@ collect_task(void *arg, struct sql_context *cx, const struct table_def *table)
 {
     UNUSED(cx);
     const struct collecting *collecting = arg;
-    if (table->kind == RELATION_TABLE &&
+    if (relation_stores_rows(table) &&
         (collecting->schema == NULL || strcmp(collecting->schema, table->schema_name) == 0)) {
         const struct task task = {.table = table->id};
         buf_append(collecting->tasks, &task, sizeof(task));

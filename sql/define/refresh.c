@@ -1,0 +1,66 @@
+/* refresh.c: REFRESH MATERIALIZED VIEW: the old rows go, and an INSERT of the view's query
+ * makes the new ones. CONCURRENTLY deletes the rows instead of truncating the table, so that
+ * readers go on meanwhile.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/nested.h"
+#include "sql/session/session_internal.h"
+
+static enum status
+check_concurrently(struct sql_context *cx, const struct ast_refresh *ast,
+                   const struct table_def *view)
+{
+    if (view->is_unpopulated) {
+        return diag_fail(
+            cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+            "CONCURRENTLY cannot be used when the materialized view is not populated");
+    }
+    if (ast->without_data) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+                         "CONCURRENTLY and WITH NO DATA options cannot be used together");
+    }
+    for (unsigned i = 0; i < view->index_count; i++) {
+        if (view->indexes[i].storage.unique && index_is_plain(&view->indexes[i])) {
+            return STATUS_OK;
+        }
+    }
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+              "cannot refresh materialized view \"%s.%s\" concurrently", view->schema_name,
+              view->name);
+    diag_hint(cx->diag, "Create a unique index with no WHERE clause on one or more columns of "
+                        "the materialized view.");
+    return STATUS_INVALID;
+}
+
+enum status
+statement__refresh(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                   struct sql_result *result)
+{
+    UNUSED(sink);
+    UNUSED(result);
+    const struct ast_refresh *ast = &run->compiled->ast->refresh;
+    struct sql_context *cx = &session->cx;
+    const struct table_def *view;
+    uint64_t count;
+    TRY(catalog_get_table(cx, ast->view.schema, ast->view.name, &view));
+    if (view->kind != RELATION_MATERIALIZED) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "\"%s\" is not a materialized view", view->name);
+    }
+    TRY(ddl__lock(session, view->id,
+                  ast->concurrently ? TABLE_LOCK_EXCLUSIVE : TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(catalog_table_by_id(cx, view->id, &view));
+    TRY(ddl__check_idle(session, view, "REFRESH MATERIALIZED VIEW"));
+    const struct ast_relation name = {
+        .schema = view->schema_name, .name = view->name, .is_refreshed = true};
+    if (ast->concurrently) {
+        const struct ast_statement empty = {.kind = AST_DELETE, .delete_from.table = name};
+        TRY(check_concurrently(cx, ast, view));
+        TRY(nested__run_tree(session, run->prepared, &empty, &count));
+    } else {
+        TRY(table_truncate(cx->txn, view->id, cx->diag));
+        TRY(catalog_set_populated(cx, view->id, !ast->without_data));
+    }
+    const struct ast_statement fill = {.kind = AST_INSERT, .insert.table = name};
+    return ast->without_data ? STATUS_OK
+                             : nested__run_tree(session, run->prepared, &fill, &count);
+}
