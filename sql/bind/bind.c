@@ -49,6 +49,9 @@ bind_statement(struct binder *b, const struct ast_statement *statement,
     case AST_DELETE:
         TRY(bind__delete(b, NULL, &statement->delete_from, query_out));
         break;
+    case AST_MERGE:
+        TRY(bind__merge(b, &statement->merge, query_out));
+        break;
     case AST_UNSUPPORTED:
         if (diag != NULL && diag->status == STATUS_OK) {
             *diag = *statement->unsupported;

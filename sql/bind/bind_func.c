@@ -31,6 +31,7 @@ bind__clause_name(enum clause clause)
         [CLAUSE_FRAME] = "window frames",
         [CLAUSE_FILTER] = "FILTER",
         [CLAUSE_COPY_WHERE] = "COPY FROM WHERE conditions",
+        [CLAUSE_MERGE_WHEN] = "MERGE WHEN conditions",
     };
     return names[clause];
 }

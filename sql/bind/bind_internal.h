@@ -49,6 +49,7 @@ enum clause {
     CLAUSE_FRAME,       /* ROWS 1 PRECEDING */
     CLAUSE_FILTER,
     CLAUSE_COPY_WHERE,
+    CLAUSE_MERGE_WHEN,
     CLAUSE_COUNT
 };
 
@@ -481,3 +482,14 @@ MUST_CHECK enum status bind__assignments(struct binder *b, struct scope *scope,
                                          unsigned *count_out);
 MUST_CHECK enum status bind__delete(struct binder *b, struct scope *parent,
                                     const struct ast_delete *ast, struct query **query_out);
+/* The relation becomes range 0 of the change. */
+MUST_CHECK enum status bind__changed_table(struct binder *b, struct query *query,
+                                           const struct ast_relation *relation);
+/* The INSERT of a MERGE: an assignment for each column that gets a value. */
+MUST_CHECK enum status bind__merge_insert(struct binder *b, struct scope *scope,
+                                          const struct ast_insert *ast,
+                                          struct merge_action *action);
+
+/* ---- bind_merge.c ---- */
+MUST_CHECK enum status bind__merge(struct binder *b, const struct ast_merge *ast,
+                                   struct query **query_out);

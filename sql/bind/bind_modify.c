@@ -4,8 +4,8 @@
 
 /* ---- the table changed ---- */
 
-static enum status
-open_changed_table(struct binder *b, struct query *query, const struct ast_relation *relation)
+enum status
+bind__changed_table(struct binder *b, struct query *query, const struct ast_relation *relation)
 {
     const struct table_def *table = NULL;
     TRY(bind__table(b, relation, &table));
@@ -356,7 +356,7 @@ bind__insert(struct binder *b, struct scope *parent, const struct ast_insert *as
     struct scope scope = {
         .parent = parent, .query = query, .with = parent == NULL ? NULL : parent->with};
     TRY(bind__push_with(b, &scope, &ast->with));
-    TRY(open_changed_table(b, query, &ast->table));
+    TRY(bind__changed_table(b, query, &ast->table));
     query->overriding_user = ast->overriding_user;
     TRY(list_insert_columns(b, ast, query));
     TRY(bind__split_insert(b, ast, query));
@@ -382,6 +382,40 @@ bind__insert(struct binder *b, struct scope *parent, const struct ast_insert *as
     return bind_returning(b, &scope, &ast->returning);
 }
 
+enum status
+bind__merge_insert(struct binder *b, struct scope *scope, const struct ast_insert *ast,
+                   struct merge_action *action)
+{
+    const struct table_def *table = scope->query->table;
+    const struct ast_expr_list *row = &ast->source->rows[0];
+    struct query insert = {
+        .kind = QUERY_INSERT, .table = table, .overriding_user = ast->overriding_user};
+    struct expr **values = arena_array(b->arena, struct expr *, row->count + 1);
+    TRY(list_insert_columns(b, ast, &insert));
+    int extra = row->count > insert.insert_column_count
+                    ? row->items[insert.insert_column_count]->position
+                    : 0;
+    TRY(match_value_count(b, ast, &insert, row->count, extra));
+    unsigned set_calls = scope->set_call_count;
+    scope->clause = CLAUSE_VALUES;
+    TRY(bind_insert_row(b, scope, &insert, row, values));
+    TRY(bind__refuse_set_calls(b, scope, set_calls, "MERGE"));
+    TRY(check_identity(b, ast, &insert));
+    TRY(bind_other_defaults(b, &insert));
+    for (unsigned i = 0; i < row->count; i++) {
+        struct expr **value = &insert.defaults[insert.insert_columns[i]];
+        *value = *value != NULL ? *value : values[i];
+    }
+    action->assignments = arena_array(b->arena, struct assignment, table->column_count + 1);
+    for (unsigned i = 0; i < table->column_count; i++) {
+        if (insert.defaults[i] != NULL) {
+            action->assignments[action->assignment_count++] =
+                (struct assignment){.column_no = i, .expr = insert.defaults[i]};
+        }
+    }
+    return STATUS_OK;
+}
+
 /* ---- UPDATE, DELETE ---- */
 
 /* The table changed is range 0 and the first of FROM; the others are joined to it. */
@@ -390,7 +424,7 @@ bind_changed_from(struct binder *b, struct scope *scope, const struct ast_relati
                   const struct ast_from_list *others)
 {
     struct query *query = scope->query;
-    TRY(open_changed_table(b, query, table));
+    TRY(bind__changed_table(b, query, table));
     bind__add_from(b, query, bind__leaf(b, 0));
     scope->names = bind__changed_names(b, query, 0);
     scope->clause = CLAUSE_FROM;

@@ -226,7 +226,14 @@ struct grouping {
     struct grouping *items; /* the others */
 };
 
-enum query_kind { QUERY_SELECT, QUERY_INSERT, QUERY_UPDATE, QUERY_DELETE, QUERY_VALUES };
+enum query_kind {
+    QUERY_SELECT,
+    QUERY_INSERT,
+    QUERY_UPDATE,
+    QUERY_DELETE,
+    QUERY_VALUES,
+    QUERY_MERGE
+};
 enum set_operation {
     SET_NONE,
     SET_UNION,
@@ -270,6 +277,15 @@ struct conflict_clause {
         assignment_count; /* over range 0, the row that is there, and range 1, the new one */
     struct assignment *assignments;
     struct expr *where;
+};
+
+/* WHEN [NOT] MATCHED of MERGE. */
+struct merge_action {
+    bool matched;
+    enum query_kind kind;      /* INSERT, UPDATE or DELETE; SELECT: DO NOTHING */
+    struct expr *condition;    /* NULL: always */
+    unsigned assignment_count; /* INSERT: defaults, too */
+    struct assignment *assignments;
 };
 
 /* show_query.c writes each field of a SELECT, for views are kept as text. */
@@ -335,6 +351,9 @@ struct query {
     struct conflict_clause *conflict; /* INSERT; NULL: 23505 */
     unsigned check_count;             /* INSERT, UPDATE */
     struct row_check *checks;
+    struct expr *merge_on; /* MERGE: FROM joins the source and range 0 by it */
+    unsigned action_count;
+    struct merge_action *actions;
     unsigned returning_count;
     struct target *returning; /* over range 0 (new row; DELETE: old row) and FROM */
     bool reads_only;    /* no change, no lock, no function with effects: may run on a replica */

@@ -154,6 +154,13 @@ places_of_change(struct pass *pass, struct query *query, unsigned depth)
                               query->conflict->assignment_count, depth);
         pass->expr(pass, &query->conflict->where, depth);
     }
+    pass->expr(pass, &query->merge_on, depth);
+    OWN(pass, query->actions, query->action_count);
+    for (unsigned i = 0; i < query->action_count; i++) {
+        struct merge_action *action = &query->actions[i];
+        pass->expr(pass, &action->condition, depth);
+        places_of_assignments(pass, &action->assignments, action->assignment_count, depth);
+    }
     pass->query(pass, &query->source, depth + 1);
 }
 

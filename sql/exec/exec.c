@@ -37,6 +37,7 @@ exec__ops_of(enum plan_kind kind)
         [PLAN_INSERT] = &exec__insert_ops,
         [PLAN_UPDATE] = &exec__update_ops,
         [PLAN_DELETE] = &exec__delete_ops,
+        [PLAN_MERGE] = &exec__merge_ops,
     };
     ASSERT((unsigned)kind < ARRAY_SIZE(ops) && ops[kind] != NULL);
     return ops[kind];

@@ -390,6 +390,12 @@ void upsert__deinit(struct upsert *upsert);
 MUST_CHECK enum status upsert__row(struct upsert *upsert, struct node *node,
                                    struct row_writer *writer, struct row_writer **row_out);
 
+/* ---- insert.c, update.c: the operators as actions of MERGE, for a batch of one row ---- */
+MUST_CHECK enum status insert__row(struct node *node, const struct batch *row);
+/* ROW_CHANGED: nothing was done, and *newest_out is lent until the next call. */
+MUST_CHECK enum status change__try_row(struct node *node, const struct batch *row,
+                                       enum row_outcome *outcome_out, struct slice *newest_out);
+
 /* ---- newer.c: a row that another transaction changed first ---- */
 /* Row `row` of `in` with the newest version of one range in it, as a batch of one row. */
 MUST_CHECK enum status row__newer(struct sql_context *cx, const struct batch *in, unsigned row,
@@ -401,5 +407,5 @@ extern const struct node_ops exec__result_ops, exec__filter_ops, exec__project_o
     exec__with_scan_ops, exec__seq_scan_ops, exec__index_scan_ops, exec__nest_loop_ops,
     exec__hash_join_ops, exec__aggregate_ops, exec__sort_ops, exec__distinct_ops,
     exec__set_operation_ops, exec__lock_rows_ops, exec__insert_ops, exec__update_ops,
-    exec__delete_ops, exec__cursor_row_ops, exec__window_ops, exec__recursive_ops,
-    exec__working_scan_ops;
+    exec__delete_ops, exec__merge_ops, exec__cursor_row_ops, exec__window_ops,
+    exec__recursive_ops, exec__working_scan_ops;

@@ -174,6 +174,12 @@ insert_batch(struct insert_node *insert, const struct batch *in)
     return returning__add(&insert->returning, node, &rows);
 }
 
+enum status
+insert__row(struct node *node, const struct batch *row)
+{
+    return insert_batch((struct insert_node *)node, row);
+}
+
 static enum status
 insert_next(struct node *node, struct batch **batch_out)
 {

@@ -163,6 +163,24 @@ change_row(struct change_node *change, const struct batch *in, unsigned row)
     }
 }
 
+enum status
+change__try_row(struct node *node, const struct batch *row, enum row_outcome *outcome_out,
+                struct slice *newest_out)
+{
+    struct change_node *change = (struct change_node *)node;
+    struct change_result result;
+    scratch__reset(&node->scratch);
+    TRY(eval_values(change, row, change->values));
+    TRY(try_change(change, row, 0, change->values, &result));
+    *outcome_out = result.outcome;
+    *newest_out = buf_slice(&change->newest);
+    if (result.outcome != ROW_DONE) {
+        return STATUS_OK;
+    }
+    node->ex->changed++;
+    return note_keys(change, row, 0, buf_slice(&change->writer.tuple));
+}
+
 static enum status
 change_next(struct node *node, struct batch **batch_out)
 {

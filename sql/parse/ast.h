@@ -361,6 +361,23 @@ struct ast_delete {
     struct ast_target_list returning;
 };
 
+enum ast_merge_verb { AST_MERGE_NOTHING, AST_MERGE_INSERT, AST_MERGE_UPDATE, AST_MERGE_DELETE };
+struct ast_merge_action {
+    bool matched;
+    enum ast_merge_verb verb;
+    struct ast_expr *condition; /* NULL: always */
+    struct ast_target_list set;
+    struct ast_insert insert; /* its columns, one row of VALUES, OVERRIDING */
+};
+struct ast_merge {
+    struct ast_cte_list with;
+    struct ast_relation table;
+    struct ast_from *source;
+    struct ast_expr *on;
+    unsigned action_count;
+    struct ast_merge_action *actions;
+};
+
 /* ---- definitions ---- */
 struct ast_column_def {
     const char *name;
@@ -825,6 +842,7 @@ struct ast_statement {
         struct ast_insert insert;
         struct ast_update update;
         struct ast_delete delete_from;
+        struct ast_merge merge;
         struct ast_create_table create_table;
         struct ast_create_index create_index;
         struct ast_create_sequence create_sequence;

@@ -114,7 +114,6 @@ static const struct unsupported_statement {
     PgQuery__Node__NodeCase node_case;
     const char *name;
 } unsupported_statements[] = {
-    {PG_QUERY__NODE__NODE_MERGE_STMT, "MERGE"},
     {PG_QUERY__NODE__NODE_GRANT_STMT, "GRANT or REVOKE"},
     {PG_QUERY__NODE__NODE_GRANT_ROLE_STMT, "GRANT or REVOKE of roles"},
     {PG_QUERY__NODE__NODE_ALTER_DEFAULT_PRIVILEGES_STMT, "ALTER DEFAULT PRIVILEGES"},
@@ -190,6 +189,9 @@ read_supported(struct reader *reader, const PgQuery__Node *node,
         statement->kind = AST_UPDATE;
         statement->returns_rows = node->update_stmt->n_returning_list > 0;
         return parse__update(reader, node->update_stmt, &statement->update);
+    case PG_QUERY__NODE__NODE_MERGE_STMT:
+        statement->kind = AST_MERGE;
+        return parse__merge(reader, node->merge_stmt, &statement->merge);
     case PG_QUERY__NODE__NODE_DELETE_STMT:
         statement->kind = AST_DELETE;
         statement->returns_rows = node->delete_stmt->n_returning_list > 0;

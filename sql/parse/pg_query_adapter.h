@@ -71,6 +71,8 @@ MUST_CHECK enum status parse__update(struct reader *reader, const PgQuery__Updat
                                      struct ast_update *update_out);
 MUST_CHECK enum status parse__delete(struct reader *reader, const PgQuery__DeleteStmt *node,
                                      struct ast_delete *delete_out);
+MUST_CHECK enum status parse__merge(struct reader *reader, const PgQuery__MergeStmt *node,
+                                    struct ast_merge *merge_out);
 
 /* pg_query_ddl.c */
 MUST_CHECK enum status parse__options(struct reader *reader, size_t count,

@@ -462,25 +462,33 @@ read_conflict(struct reader *reader, const PgQuery__OnConflictClause *node,
     return parse__expr(reader, node->where_clause, &conflict->where);
 }
 
-enum status
-parse__insert(struct reader *reader, const PgQuery__InsertStmt *node,
-              struct ast_insert *insert_out)
+static enum status
+read_insert_columns(struct reader *reader, size_t count, PgQuery__Node **nodes,
+                    PgQuery__OverridingKind overriding, struct ast_insert *insert_out)
 {
     insert_out->overriding_user =
-        node->override == PG_QUERY__OVERRIDING_KIND__OVERRIDING_USER_VALUE;
+        overriding == PG_QUERY__OVERRIDING_KIND__OVERRIDING_USER_VALUE;
     insert_out->overriding_system =
-        node->override == PG_QUERY__OVERRIDING_KIND__OVERRIDING_SYSTEM_VALUE;
-    TRY(read_with(reader, node->with_clause, &insert_out->with));
-    TRY(parse__relation(reader, node->relation, &insert_out->table));
-    insert_out->columns.count = (unsigned)node->n_cols;
-    insert_out->columns.items = arena_array(reader->arena, struct ast_name, node->n_cols);
-    for (size_t i = 0; i < node->n_cols; i++) {
-        const PgQuery__ResTarget *column = node->cols[i]->res_target;
+        overriding == PG_QUERY__OVERRIDING_KIND__OVERRIDING_SYSTEM_VALUE;
+    insert_out->columns.count = (unsigned)count;
+    insert_out->columns.items = arena_array(reader->arena, struct ast_name, count);
+    for (size_t i = 0; i < count; i++) {
+        const PgQuery__ResTarget *column = nodes[i]->res_target;
         insert_out->columns.items[i] =
             (struct ast_name){.name = parse__text(reader, column->name),
                               .position = parse__position(reader, column->location)};
         TRY(read_place(reader, column, &insert_out->columns.items[i].place));
     }
+    return STATUS_OK;
+}
+
+enum status
+parse__insert(struct reader *reader, const PgQuery__InsertStmt *node,
+              struct ast_insert *insert_out)
+{
+    TRY(read_with(reader, node->with_clause, &insert_out->with));
+    TRY(parse__relation(reader, node->relation, &insert_out->table));
+    TRY(read_insert_columns(reader, node->n_cols, node->cols, node->override, insert_out));
     if (node->select_stmt != NULL) {
         insert_out->source = arena_new(reader->arena, struct ast_select);
         TRY(parse__select(reader, node->select_stmt->select_stmt, insert_out->source));
@@ -532,4 +540,49 @@ parse__delete(struct reader *reader, const PgQuery__DeleteStmt *node,
                           &delete_out->current_of));
     return read_targets(reader, node->n_returning_list, node->returning_list,
                         &delete_out->returning);
+}
+
+static enum status
+read_merge_action(struct reader *reader, const PgQuery__MergeWhenClause *node,
+                  struct ast_merge_action *action)
+{
+    action->matched = node->matched;
+    TRY(parse__expr(reader, node->condition, &action->condition));
+    switch (node->command_type) {
+    case PG_QUERY__CMD_TYPE__CMD_UPDATE:
+        action->verb = AST_MERGE_UPDATE;
+        return read_set_list(reader, node->n_target_list, node->target_list, &action->set);
+    case PG_QUERY__CMD_TYPE__CMD_DELETE:
+        action->verb = AST_MERGE_DELETE;
+        return STATUS_OK;
+    case PG_QUERY__CMD_TYPE__CMD_INSERT: {
+        struct ast_select *values = arena_new(reader->arena, struct ast_select);
+        values->row_count = 1;
+        values->rows = arena_new(reader->arena, struct ast_expr_list);
+        action->verb = AST_MERGE_INSERT;
+        action->insert.source = values;
+        TRY(read_insert_columns(reader, node->n_target_list, node->target_list, node->override,
+                                &action->insert));
+        return parse__exprs(reader, node->n_values, node->values, values->rows);
+    }
+    default:
+        return STATUS_OK;
+    }
+}
+
+enum status
+parse__merge(struct reader *reader, const PgQuery__MergeStmt *node, struct ast_merge *merge_out)
+{
+    TRY(read_with(reader, node->with_clause, &merge_out->with));
+    TRY(parse__relation(reader, node->relation, &merge_out->table));
+    TRY(read_from(reader, node->source_relation, &merge_out->source));
+    TRY(parse__expr(reader, node->join_condition, &merge_out->on));
+    merge_out->action_count = (unsigned)node->n_merge_when_clauses;
+    merge_out->actions =
+        arena_array(reader->arena, struct ast_merge_action, merge_out->action_count);
+    for (unsigned i = 0; i < merge_out->action_count; i++) {
+        TRY(read_merge_action(reader, node->merge_when_clauses[i]->merge_when_clause,
+                              &merge_out->actions[i]));
+    }
+    return STATUS_OK;
 }

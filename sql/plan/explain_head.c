@@ -36,6 +36,7 @@ static const char *const node_types[] = {
     [PLAN_INSERT] = "Insert",
     [PLAN_UPDATE] = "Update",
     [PLAN_DELETE] = "Delete",
+    [PLAN_MERGE] = "Merge",
 };
 
 static void

@@ -141,8 +141,58 @@ assignment_of(const struct query *query, unsigned column_no)
     return -1;
 }
 
+static const enum plan_kind change_kinds[] = {[QUERY_INSERT] = PLAN_INSERT,
+                                              [QUERY_UPDATE] = PLAN_UPDATE,
+                                              [QUERY_DELETE] = PLAN_DELETE,
+                                              [QUERY_MERGE] = PLAN_MERGE};
+
+/* The values of an INSERT are by column, those of an UPDATE by assignment. */
 static enum status
-plan_update_or_delete(struct planner *pl, struct plan_node *node)
+plan_assignments(struct planner *pl, const struct assignment *assignments, unsigned count,
+                 const struct layout *layout, struct plan_node *node)
+{
+    bool by_column = node->kind == PLAN_INSERT;
+    unsigned value_count = by_column ? node->modify.table->column_count : count;
+    node->modify.value_count = value_count;
+    node->modify.column_nos = arena_array(pl->cx->arena, unsigned, MAX(count, 1U));
+    node->modify.values = arena_array(pl->cx->arena, struct px *, MAX(value_count, 1U));
+    for (unsigned i = 0; i < count; i++) {
+        unsigned column_no = node->modify.column_nos[i] = assignments[i].column_no;
+        TRY(plan__scalar(pl, assignments[i].expr, layout,
+                         &node->modify.values[by_column ? column_no : i]));
+    }
+    node->modify.by_row = px__needs_order(node->modify.values, value_count);
+    return STATUS_OK;
+}
+
+static enum status
+plan_actions(struct planner *pl, const struct layout *layout, struct plan_node *node)
+{
+    const struct query *query = pl->query;
+    struct plan_action *actions =
+        arena_array(pl->cx->arena, struct plan_action, query->action_count);
+    for (unsigned i = 0; i < query->action_count; i++) {
+        const struct merge_action *action = &query->actions[i];
+        actions[i].matched = action->matched;
+        if (action->condition != NULL) {
+            TRY(plan__scalar(pl, action->condition, layout, &actions[i].condition));
+        }
+        if (action->kind != QUERY_SELECT) {
+            struct plan_node *change = actions[i].change =
+                plan__node(pl, change_kinds[action->kind]);
+            change->modify = node->modify; /* table, slots and checks */
+            plan__set_types(pl, change, 0);
+            TRY(plan_assignments(pl, action->assignments, action->assignment_count, layout,
+                                 change));
+        }
+    }
+    node->modify.action_count = query->action_count;
+    node->modify.actions = actions;
+    return STATUS_OK;
+}
+
+static enum status
+plan_over_found_rows(struct planner *pl, struct plan_node *node)
 {
     const struct query *query = pl->query;
     struct rel rel;
@@ -151,19 +201,15 @@ plan_update_or_delete(struct planner *pl, struct plan_node *node)
     node->rows = rel.node->rows;
     node->cost = rel.node->cost + rel.node->rows;
     TRY(plan__row_slots(pl, 0, &rel.layout, &node->modify.slots));
-    const struct expr *conditions = query__conditions(pl->cx->arena, query);
+    const struct expr *conditions =
+        query->kind == QUERY_MERGE ? query->merge_on : query__conditions(pl->cx->arena, query);
     if (conditions != NULL) { /* asked again of a newer version */
         TRY(plan__scalar(pl, conditions, &rel.layout, &node->filter));
     }
-    unsigned count = query->assignment_count;
-    node->modify.value_count = count;
-    node->modify.column_nos = arena_array(pl->cx->arena, unsigned, MAX(count, 1U));
-    node->modify.values = arena_array(pl->cx->arena, struct px *, MAX(count, 1U));
-    for (unsigned i = 0; i < count; i++) {
-        node->modify.column_nos[i] = query->assignments[i].column_no;
-        TRY(plan__scalar(pl, query->assignments[i].expr, &rel.layout, &node->modify.values[i]));
-    }
-    node->modify.by_row = px__needs_order(node->modify.values, count);
+    TRY(query->kind == QUERY_MERGE
+            ? plan_actions(pl, &rel.layout, node)
+            : plan_assignments(pl, query->assignments, query->assignment_count, &rel.layout,
+                               node));
     node->modify.new_value_of_slot = arena_array(pl->cx->arena, int, MAX(rel.layout.count, 1U));
     for (unsigned i = 0; i < rel.layout.count; i++) {
         const struct slot_ref *slot = &rel.layout.slots[i];
@@ -182,14 +228,11 @@ plan__modify(struct planner *pl, struct plan_node **node_out)
                          SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
                          "cannot change \"%s\": it is not a table", query->table->name);
     }
-    struct plan_node *node = plan__node(pl, query->kind == QUERY_INSERT   ? PLAN_INSERT
-                                            : query->kind == QUERY_UPDATE ? PLAN_UPDATE
-                                                                          : PLAN_DELETE);
+    struct plan_node *node = plan__node(pl, change_kinds[query->kind]);
     node->modify.table = query->table;
     node->range = &query->ranges[0];
     *node_out = node;
     plan__lock_table(pl, query->table->id, TABLE_LOCK_ROW_EXCLUSIVE);
     TRY(plan_checks(pl, node));
-    return query->kind == QUERY_INSERT ? plan_insert(pl, node)
-                                       : plan_update_or_delete(pl, node);
+    return query->kind == QUERY_INSERT ? plan_insert(pl, node) : plan_over_found_rows(pl, node);
 }

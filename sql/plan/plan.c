@@ -601,6 +601,7 @@ plan_by_kind(struct planner *pl, struct plan_node **node_out)
     case QUERY_INSERT:
     case QUERY_UPDATE:
     case QUERY_DELETE:
+    case QUERY_MERGE:
         pl->plan->changes = true;
         return plan__modify(pl, node_out);
     }

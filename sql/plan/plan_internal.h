@@ -112,6 +112,7 @@ enum plan_kind {
     PLAN_INSERT, /* this and all that follow change rows */
     PLAN_UPDATE,
     PLAN_DELETE,
+    PLAN_MERGE,
 };
 
 struct scan_column {
@@ -220,6 +221,13 @@ struct plan_conflict {
     struct px *where; /* NULL: always */
 };
 
+/* WHEN [NOT] MATCHED of MERGE, over a row of its input. */
+struct plan_action {
+    bool matched;
+    struct px *condition;     /* NULL: always */
+    struct plan_node *change; /* INSERT, UPDATE or DELETE without an input; NULL: DO NOTHING */
+};
+
 struct plan_node {
     enum plan_kind kind;
     unsigned no; /* in the plan, from 0 */
@@ -315,6 +323,8 @@ struct plan_node {
             const struct plan_conflict *conflict; /* INSERT; NULL: 23505 */
             unsigned check_count;
             struct plan_check *checks;
+            unsigned action_count; /* MERGE */
+            struct plan_action *actions;
         } modify;
     };
 };

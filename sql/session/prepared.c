@@ -296,8 +296,7 @@ static void
 describe_unit(struct plan_unit *unit)
 {
     const struct query *query = unit->query;
-    bool changes = query->kind == QUERY_INSERT || query->kind == QUERY_UPDATE ||
-                   query->kind == QUERY_DELETE;
+    bool changes = query->table != NULL;
     unsigned count = changes ? query->returning_count : query->target_count;
     const struct target *targets = changes ? query->returning : query->targets;
     unit->has_result = count > 0 || !changes;

@@ -99,8 +99,7 @@ run__keep_execution(struct run *run)
 static bool
 changes_rows(const struct query *query)
 {
-    return query->kind == QUERY_INSERT || query->kind == QUERY_UPDATE ||
-           query->kind == QUERY_DELETE;
+    return query->table != NULL;
 }
 
 /* execution_open() locks the tables and may wait for it; what others committed meanwhile may
@@ -116,10 +115,9 @@ open_execution(struct sql_session *session, struct run *run, struct sql_result *
         if (session->block != BLOCK_NONE && !compiled->unit->query->reads_only &&
             txn_read_only(session->txn)) {
             const struct query *query = compiled->unit->query;
-            const char *what = query->kind == QUERY_INSERT   ? "INSERT"
-                               : query->kind == QUERY_UPDATE ? "UPDATE"
-                               : query->kind == QUERY_DELETE ? "DELETE"
-                                                             : query->effect;
+            const char *what = changes_rows(query)
+                                   ? statement_kind(statement__query(compiled->ast)->kind)->tag
+                                   : query->effect;
             return diag_fail(&result->diag, STATUS_INVALID, SQLSTATE_READ_ONLY_SQL_TRANSACTION,
                              "cannot execute %s in a read-only transaction", what);
         }
@@ -252,11 +250,9 @@ write_tag(char *tag, const char *words, uint64_t number)
 static void
 make_tag(const struct run *run, struct sql_result *result)
 {
-    static const char *const words[] = {[QUERY_SELECT] = "SELECT ",
-                                        [QUERY_INSERT] = "INSERT 0 ",
-                                        [QUERY_UPDATE] = "UPDATE ",
-                                        [QUERY_DELETE] = "DELETE ",
-                                        [QUERY_VALUES] = "SELECT "};
+    static const char *const words[] = {
+        [QUERY_SELECT] = "SELECT ", [QUERY_INSERT] = "INSERT 0 ", [QUERY_UPDATE] = "UPDATE ",
+        [QUERY_DELETE] = "DELETE ", [QUERY_MERGE] = "MERGE ",     [QUERY_VALUES] = "SELECT "};
     const struct query *query = run->unit->query;
     uint64_t rows =
         changes_rows(query) ? execution_changed_count(run->execution) : run->row_count;
