@@ -48,6 +48,7 @@ sql_engine_open(const struct sql_options *options, struct sql_engine **engine_ou
     mutex_init(&engine->sessions_mu, LOCK_RANK_SESSIONS);
     list_init(&engine->sessions);
     list_init(&engine->left);
+    advisory_locks_init(&engine->advisory);
     *engine_out = engine;
     return STATUS_OK;
 }
@@ -65,6 +66,7 @@ sql_engine_close(struct sql_engine *engine)
     }
     catalogs_close(engine->catalogs);
     zones_close(engine->zones);
+    advisory_locks_deinit(&engine->advisory);
     mutex_deinit(&engine->sessions_mu);
     free(engine);
 }

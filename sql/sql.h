@@ -39,7 +39,7 @@ MUST_CHECK enum status sql_engine_bootstrap(struct sql_engine *engine, struct wa
 /* The catalogs are there: clients may be let in. */
 bool sql_engine_ready(struct sql_engine *engine);
 
-/* This node is not the primary any more: sessions that have temporary tables end, for their
+/* This node is not the primary any more: sessions that have temporary tables or advisory locks end, for their
  * next statements would run elsewhere, without them. Any thread. */
 void sql_engine_end_temporary(struct sql_engine *engine);
 

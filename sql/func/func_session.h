@@ -11,6 +11,13 @@
 
 struct table_def;
 
+struct advisory_request {
+    enum { ADVISORY_LOCK, ADVISORY_TRY, ADVISORY_UNLOCK, ADVISORY_UNLOCK_ALL } verb;
+    bool shared, of_transaction;
+    bool is_pair; /* keys of two integers are not those of a bigint */
+    uint64_t key;
+};
+
 struct func_session_hooks {
     /* nextval() and setval(.., true) gave `value` of this sequence to the session. */
     void (*sequence_note)(struct sql_context *cx, uint32_t sequence, int64_t value);
@@ -31,6 +38,9 @@ struct func_session_hooks {
     bool (*interrupt)(struct sql_context *cx, uint64_t session_no, bool terminates);
     /* pg_sleep(): without the lane, until a cancel (57014). */
     enum status (*sleep)(struct sql_context *cx, int64_t duration_ns);
+    /* *done_out: the lock was taken, or released. */
+    enum status (*advisory)(struct sql_context *cx, const struct advisory_request *request,
+                            bool *done_out);
     /* inet_client_addr() and its like; NULL: unknown. */
     const struct sql_end *(*end)(struct sql_context *cx, bool is_server);
     /* Where a cursor stands in a table; *found_out false: on none of its rows. */

@@ -440,20 +440,6 @@ no_log_positions(FUNC_PARAMETERS)
                                    "views)");
 }
 enum status
-no_advisory_locks(FUNC_PARAMETERS)
-{
-    FUNC_UNUSED();
-    return func__unsupported(call, "an advisory lock");
-}
-/* Pools call it when a client leaves: there is nothing to unlock. */
-DEFINE_ROWS(advisory_unlock_all, 0)
-{
-    UNUSED(call);
-    UNUSED(v);
-    out->bytes = slice_make(NULL, 0); /* void */
-    return STATUS_OK;
-}
-enum status
 no_reload(FUNC_PARAMETERS)
 {
     FUNC_UNUSED();

@@ -14,14 +14,16 @@ is_of_primary(const char *name)
                                         "currval",
                                         "lastval",
                                         "set_config",
-                                        "pg_advisory_lock",
+
                                         "rustydb_transaction_status"};
     for (unsigned i = 0; i < ARRAY_SIZE(names); i++) {
         if (strcmp(names[i], name) == 0) {
             return true;
         }
     }
-    return false;
+    /* Unlocking needs no rule: a session that holds a lock is served by the primary. */
+    return strstr(name, "_advisory_lock") != NULL ||
+           strstr(name, "_advisory_xact_lock") != NULL;
 }
 
 static bool select_needs(const struct ast_select *select);

@@ -22,7 +22,8 @@ sql_prepared_needs_primary(const struct sql_prepared *prepared)
 bool
 sql_session_keeps(struct sql_session *session)
 {
-    return portal__any_held(session) || temporary_used(&session->cx);
+    return portal__any_held(session) || temporary_used(&session->cx) ||
+           !list_empty(&session->advisory.of_session);
 }
 
 /* Read by a session whose reads are strong: only the primary can find out what is newest. */

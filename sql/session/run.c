@@ -607,7 +607,10 @@ run__step(struct sql_session *session, struct run *run, uint64_t row_limit,
     }
     int64_t begin_ns = start_clock(session);
     struct sql_prepared *prepared = prepared__ref(run->prepared); /* DEALLOCATE, VACUUM */
+    struct sql_sink *outer_sink = session->sink;
+    session->sink = sink;
     step(session, run, row_limit, sink, result);
+    session->sink = outer_sink;
     report_slow(session, prepared->text, begin_ns, result);
     prepared__unref(prepared);
     if (result->state != SQL_COPY_IN) {

@@ -77,6 +77,7 @@ sql_session_open(struct sql_engine *engine, const struct sql_session_options *op
     arena_init(&session->txn_arena);
     list_init(&session->open_runs);
     list_init(&session->texts);
+    advisory_owner_init(&session->advisory, session->waiter);
     names_init(&session->names);
     names_init(&session->portals);
     rng_seed(&session->rng, engine->options.env->seed ^ hash_word(options->session_no + 1) ^
@@ -119,6 +120,7 @@ sql_session_close(struct sql_session *session)
     sql_script_close(&session->script);
     session__abort(session, BLOCK_NONE);
     portal__close_held(session);
+    advisory_release_session(session);
     portal__free_spare(session);
     prepared__close_all(session);
     prepared__drop_texts(session);
@@ -338,7 +340,8 @@ sql_engine_end_temporary(struct sql_engine *engine)
     LIST_EACH(it, &engine->sessions)
     {
         struct sql_session *session = LIST_ITEM(it, struct sql_session, link);
-        if (atomic_load(&session->temporary.used)) {
+        if (atomic_load(&session->temporary.used) ||
+            atomic_load(&session->advisory.hold_count) > 0) {
             (void)interrupt(session, true);
         }
     }
@@ -383,6 +386,7 @@ session__hooks(void)
         .in_recovery = session__in_recovery,
         .interrupt = hook_interrupt,
         .sleep = hook_sleep,
+        .advisory = advisory_run,
         .end = hook_end,
         .cursor_row = cursor__row_of,
     };

@@ -22,6 +22,7 @@
 #include "sql/exec/key_events.h"
 #include "sql/func/value_text.h"
 #include "sql/parse/parse.h"
+#include "sql/session/advisory.h"
 #include "sql/session/commit.h"
 #include "sql/settings/settings.h"
 #include "sql/sql.h"
@@ -38,6 +39,7 @@ struct sql_engine {
     struct sql_options options;
     struct catalogs *catalogs;
     struct zones *zones;
+    struct advisory_locks advisory;
     struct mutex sessions_mu; /* rank SESSIONS; below it: sessions */
     struct list sessions;
     struct list left;    /* pending_commit that a late call may still name */
@@ -222,6 +224,8 @@ struct sql_session {
     struct temporary temporary;
     struct buf on_commit; /* define/temporary.c */
 
+    struct advisory_owner advisory;
+    struct sql_sink *sink; /* of the statement that runs, for warnings of functions; or NULL */
     struct key_events key_events;
     struct buf key_timing; /* of SET CONSTRAINTS: struct key_timing, the newest counts */
     struct key_statement key_statements[KEY_STATEMENTS];

@@ -229,6 +229,7 @@ forget_transaction(struct sql_session *session, enum block block_after)
     session->savepoints = NULL;
     session->temporary.others_changed = session->temporary.discarded = false;
     foreign_keys__forget(session);
+    advisory_release_since(session, 0);
     arena_reset(&session->txn_arena);
     if (session->cx.catalog != NULL && catalog_is_private(session->cx.catalog)) {
         set_catalog(session, NULL);
@@ -264,6 +265,7 @@ session__fail(struct sql_session *session)
         /* An outer savepoint may still be gone back to: the inner part alone is undone. */
         portal__close_since(session, session->savepoints->number);
         txn_rollback_to(session->txn, session->savepoints->number);
+        advisory_release_since(session, session->savepoints->number);
         foreign_keys__rollback_to(session, session->savepoints);
         session->block = BLOCK_FAILED;
         return;
@@ -646,6 +648,7 @@ run_savepoint(struct sql_session *session, const struct ast_transaction *stateme
     }
     portal__close_since(session, savepoint->number);
     txn_rollback_to(session->txn, savepoint->number);
+    advisory_release_since(session, savepoint->number);
     foreign_keys__rollback_to(session, savepoint);
     settings_rollback(&session->settings, savepoint->settings_mark);
     session->savepoints = savepoint;

@@ -338,6 +338,7 @@ statement__discard(struct sql_session *session, struct run *run, struct sql_sink
         settings_reset_all(&session->settings, true);
         prepared__close_all(session);
         portal__close_held(session);
+        advisory_release_session(session);
         session->sequence_count = 0;
         session->last_sequence = 0;
         return temporary__discard(session);

@@ -1,0 +1,330 @@
+/* advisory.c: see advisory.h. A waiter takes its lock by itself once nothing is in its way.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/advisory.h"
+
+#include "base/env.h"
+#include "sql/session/session_internal.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#define HOLDS_MAX 16384U /* of one session */
+#define KEY_TEXT_BYTES 24
+
+struct advisory_lock {
+    struct named named;
+    char key[KEY_TEXT_BYTES];
+    struct list holds, queue;
+};
+
+struct advisory_hold {
+    struct list lock_link, owner_link;
+    struct advisory_lock *lock;
+    struct advisory_owner *owner;
+    bool shared, of_transaction;
+    uint64_t savepoint; /* within which it was first taken */
+    uint64_t count;
+};
+
+void
+advisory_locks_init(struct advisory_locks *locks)
+{
+    mutex_init(&locks->mu, LOCK_RANK_SESSIONS);
+    names_init(&locks->locks);
+}
+
+void
+advisory_locks_deinit(struct advisory_locks *locks)
+{
+    names_deinit(&locks->locks);
+    mutex_deinit(&locks->mu);
+}
+
+void
+advisory_owner_init(struct advisory_owner *owner, struct waiter *waiter)
+{
+    list_init(&owner->of_session);
+    list_init(&owner->of_transaction);
+    owner->waiter = waiter;
+}
+
+/* ---- who waits for whom; the mutex is held ---- */
+struct deadlock_walk {
+    uint64_t mark;
+    struct advisory_owner *pending;
+};
+
+static void
+reach(struct deadlock_walk *walk, struct advisory_owner *owner)
+{
+    if (walk != NULL && owner->walk_mark != walk->mark) {
+        owner->walk_mark = walk->mark;
+        owner->walk_next = walk->pending;
+        walk->pending = owner;
+    }
+}
+
+/* Counts the sessions that keep a queued owner from its lock, and adds them to `walk` unless that is NULL. A holder of the lock does not wait for the queue, which may be waiting for it. */
+static unsigned
+visit_blockers(const struct advisory_owner *owner, struct deadlock_walk *walk)
+{
+    unsigned count = 0;
+    bool is_holder = false;
+    LIST_EACH(it, &owner->wanted->holds)
+    {
+        struct advisory_hold *hold = LIST_ITEM(it, struct advisory_hold, lock_link);
+        is_holder |= hold->owner == owner;
+        if (hold->owner != owner && !(hold->shared && owner->wants_shared)) {
+            count++;
+            reach(walk, hold->owner);
+        }
+    }
+    LIST_EACH(it, &owner->wanted->queue)
+    {
+        struct advisory_owner *other = LIST_ITEM(it, struct advisory_owner, queue_link);
+        if (other == owner || is_holder || (walk == NULL && count > 0)) {
+            break;
+        }
+        if (!(other->wants_shared && owner->wants_shared)) {
+            count++;
+            reach(walk, other);
+        }
+    }
+    return count;
+}
+
+static bool
+find_deadlock(struct advisory_locks *locks, const struct advisory_owner *owner)
+{
+    struct deadlock_walk walk = {.mark = ++locks->walk_count};
+    (void)visit_blockers(owner, &walk);
+    while (walk.pending != NULL) {
+        const struct advisory_owner *next = walk.pending;
+        walk.pending = next->walk_next;
+        if (next->wanted != NULL) {
+            (void)visit_blockers(next, &walk);
+        }
+    }
+    return owner->walk_mark == walk.mark;
+}
+
+/* ---- locks and holds; the mutex is held ---- */
+static struct advisory_lock *
+find_or_add_lock(struct advisory_locks *locks, const struct advisory_request *request)
+{
+    char key[KEY_TEXT_BYTES];
+    snprintf(key, sizeof(key), "%d:%llx", request->is_pair, (unsigned long long)request->key);
+    struct named *named = names_find(&locks->locks, key);
+    if (named != NULL) {
+        return CONTAINER_OF(named, struct advisory_lock, named);
+    }
+    struct advisory_lock *lock = calloc(1, sizeof(*lock));
+    ASSERT(lock != NULL);
+    lock->named.name = memcpy(lock->key, key, sizeof(key));
+    list_init(&lock->holds);
+    list_init(&lock->queue);
+    names_add(&locks->locks, &lock->named);
+    return lock;
+}
+
+/* After a change: wakes the waiters that can go on, and frees a lock that nobody uses. */
+static void
+settle(struct advisory_locks *locks, struct advisory_lock *lock)
+{
+    LIST_EACH(it, &lock->queue)
+    {
+        struct advisory_owner *owner = LIST_ITEM(it, struct advisory_owner, queue_link);
+        if (visit_blockers(owner, NULL) == 0) {
+            waiter_wake(owner->waiter);
+        }
+    }
+    if (list_empty(&lock->holds) && list_empty(&lock->queue)) {
+        names_remove(&locks->locks, &lock->named);
+        free(lock);
+    }
+}
+
+static struct advisory_hold *
+find_hold(struct advisory_lock *lock, const struct advisory_owner *owner,
+          const struct advisory_request *request)
+{
+    LIST_EACH(it, &lock->holds)
+    {
+        struct advisory_hold *hold = LIST_ITEM(it, struct advisory_hold, lock_link);
+        if (hold->owner == owner && hold->shared == request->shared &&
+            hold->of_transaction == request->of_transaction) {
+            return hold;
+        }
+    }
+    return NULL;
+}
+
+static void
+add_hold(struct sql_session *session, struct advisory_lock *lock,
+         const struct advisory_request *request)
+{
+    struct advisory_owner *owner = &session->advisory;
+    struct advisory_hold *hold = find_hold(lock, owner, request);
+    if (hold == NULL) {
+        hold = malloc(sizeof(*hold));
+        ASSERT(hold != NULL);
+        *hold = (struct advisory_hold){
+            .lock = lock,
+            .owner = owner,
+            .shared = request->shared,
+            .of_transaction = request->of_transaction,
+            .savepoint = session->savepoints == NULL ? 0 : session->savepoints->number};
+        list_push_back(&lock->holds, &hold->lock_link);
+        list_push_back(request->of_transaction ? &owner->of_transaction : &owner->of_session,
+                       &hold->owner_link);
+        atomic_fetch_add(&owner->hold_count, 1);
+    }
+    hold->count++;
+}
+
+static void
+delete_hold(struct advisory_hold *hold)
+{
+    list_remove(&hold->lock_link);
+    list_remove(&hold->owner_link);
+    atomic_fetch_sub(&hold->owner->hold_count, 1);
+    free(hold);
+}
+
+/* ---- taking and releasing ---- */
+static enum status
+sleep_until(struct sql_context *cx, int64_t deadline_ns)
+{
+    enum status status = waiter_wait(cx->session->waiter, deadline_ns);
+    switch (status) {
+    case STATUS_OK:
+        return STATUS_OK;
+    case STATUS_TIMEOUT:
+        return diag_fail(cx->diag, STATUS_CONFLICT, SQLSTATE_LOCK_NOT_AVAILABLE,
+                         "canceling statement due to lock timeout");
+    case STATUS_CANCELLED:
+        return waiter_report_cancel(cx->session->waiter, cx->diag);
+    default:
+        return diag_fail(cx->diag, status, SQLSTATE_OUT_OF_MEMORY,
+                         "no thread is left to wait for a lock");
+    }
+}
+
+static enum status
+acquire(struct sql_context *cx, const struct advisory_request *request, bool *done_out)
+{
+    struct advisory_locks *locks = &cx->engine->advisory;
+    struct advisory_owner *owner = &cx->session->advisory;
+    int64_t timeout_ns = cx->session->settings.lock_timeout_ns;
+    int64_t deadline_ns = timeout_ns == 0
+                              ? WAIT_FOREVER
+                              : clock_monotonic_ns(cx->engine->options.env->clock) + timeout_ns;
+    enum status status = STATUS_OK;
+    mutex_lock(&locks->mu);
+    struct advisory_lock *lock = owner->wanted = find_or_add_lock(locks, request);
+    owner->wants_shared = request->shared;
+    list_push_back(&lock->queue, &owner->queue_link);
+    while (status == STATUS_OK && request->verb == ADVISORY_LOCK &&
+           visit_blockers(owner, NULL) > 0) {
+        if (find_deadlock(locks, owner)) {
+            status = diag_fail(cx->diag, STATUS_CONFLICT, SQLSTATE_DEADLOCK_DETECTED,
+                               "deadlock detected");
+            break;
+        }
+        waiter_arm(owner->waiter);
+        mutex_unlock(&locks->mu);
+        status = sleep_until(cx, deadline_ns);
+        mutex_lock(&locks->mu);
+    }
+    *done_out = status == STATUS_OK && visit_blockers(owner, NULL) == 0;
+    if (*done_out) {
+        add_hold(cx->session, lock, request);
+    }
+    list_remove(&owner->queue_link);
+    owner->wanted = NULL;
+    settle(locks, lock);
+    mutex_unlock(&locks->mu);
+    return status;
+}
+
+/* False: the session does not hold the lock in this way. */
+static bool
+release(struct sql_session *session, const struct advisory_request *request)
+{
+    struct advisory_locks *locks = &session->engine->advisory;
+    mutex_lock(&locks->mu);
+    struct advisory_lock *lock = find_or_add_lock(locks, request);
+    struct advisory_hold *hold = find_hold(lock, &session->advisory, request);
+    bool was_held = hold != NULL;
+    if (was_held && --hold->count == 0) {
+        delete_hold(hold);
+    }
+    settle(locks, lock);
+    mutex_unlock(&locks->mu);
+    return was_held;
+}
+
+static void
+release_holds(struct advisory_locks *locks, struct list *holds, uint64_t savepoint)
+{
+    if (list_empty(holds)) {
+        return;
+    }
+    mutex_lock(&locks->mu);
+    LIST_EACH(it, holds)
+    {
+        struct advisory_hold *hold = LIST_ITEM(it, struct advisory_hold, owner_link);
+        struct advisory_lock *lock = hold->lock;
+        if (hold->savepoint >= savepoint) {
+            delete_hold(hold);
+            settle(locks, lock);
+        }
+    }
+    mutex_unlock(&locks->mu);
+}
+
+void
+advisory_release_since(struct sql_session *session, uint64_t savepoint)
+{
+    release_holds(&session->engine->advisory, &session->advisory.of_transaction, savepoint);
+}
+
+void
+advisory_release_session(struct sql_session *session)
+{
+    release_holds(&session->engine->advisory, &session->advisory.of_session, 0);
+}
+
+enum status
+advisory_run(struct sql_context *cx, const struct advisory_request *request, bool *done_out)
+{
+    struct sql_session *session = cx->session;
+    *done_out = true;
+    if (request->verb == ADVISORY_UNLOCK_ALL) {
+        advisory_release_session(session);
+        return STATUS_OK;
+    }
+    if (request->verb == ADVISORY_UNLOCK) {
+        *done_out = release(session, request);
+        if (!*done_out && session->sink != NULL) {
+            session__notice(session, session->sink, "WARNING", SQLSTATE_WARNING,
+                            "you don't own a lock of type %s",
+                            request->shared ? "ShareLock" : "ExclusiveLock");
+        }
+        return STATUS_OK;
+    }
+    if (atomic_load(&session->advisory.hold_count) >= HOLDS_MAX) {
+        return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_OUT_OF_MEMORY,
+                         "a session can hold at most %u advisory locks", HOLDS_MAX);
+    }
+    TRY(acquire(cx, request, done_out));
+    /* The role is read after the hold is counted: a node that steps down later sees the hold. */
+    if (!session__in_recovery(cx)) {
+        return STATUS_OK;
+    }
+    if (*done_out) {
+        (void)release(session, request);
+    }
+    return diag_fail(cx->diag, STATUS_NOT_LEADER, SQLSTATE_READ_ONLY_SQL_TRANSACTION,
+                     "cannot take an advisory lock: this node is not the primary");
+}

@@ -1,0 +1,43 @@
+/* advisory.h: advisory locks: keys that applications lock, for a transaction or a session.
+ *
+ * Promises: PostgreSQL's modes and counting; waiters are served in order. Only the primary gives
+ *           locks, and sessions that hold some end when it steps down.
+ * Does not: see waits for rows and tables: a deadlock is found only among advisory locks.
+ * Thread:   the session's.
+ * Fails:    40P01, 55P03 (lock_timeout), 57014, 53200 (too many), 25006 (on a replica).
+ * See:      docs/adr/0039-advisory-locks.md.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "base/lock.h"
+#include "base/names.h"
+#include "sql/func/func_session.h"
+
+/* Of an engine. */
+struct advisory_locks {
+    struct mutex mu; /* rank SESSIONS; guards all locks, and owners but for their lists */
+    struct names locks;
+    uint64_t walk_count;
+};
+
+/* Of a session. */
+struct advisory_owner {
+    struct list of_session, of_transaction; /* its holds; only its own thread uses the lists */
+    _Atomic(unsigned) hold_count;           /* sql_engine_end_temporary() reads it */
+    struct waiter *waiter;
+    struct advisory_lock *wanted; /* that it queues for; NULL: none */
+    bool wants_shared;
+    struct list queue_link;
+    uint64_t walk_mark; /* of the search for a deadlock */
+    struct advisory_owner *walk_next;
+};
+
+void advisory_locks_init(struct advisory_locks *locks);
+void advisory_locks_deinit(struct advisory_locks *locks);
+void advisory_owner_init(struct advisory_owner *owner, struct waiter *waiter);
+/* func_session_hooks.advisory */
+MUST_CHECK enum status advisory_run(struct sql_context *cx,
+                                    const struct advisory_request *request, bool *done_out);
+/* Releases the transaction's locks that were taken since the savepoint; 0: all of them. */
+void advisory_release_since(struct sql_session *session, uint64_t savepoint);
+void advisory_release_session(struct sql_session *session);
