@@ -508,16 +508,76 @@ bind_join_condition(struct binder *b, struct scope *scope, const struct ast_from
     return status;
 }
 
+struct lateral_search {
+    unsigned first, end;
+    const struct expr *found;
+};
+
+static void
+find_lateral(void *arg, struct expr *expr, unsigned depth)
+{
+    struct lateral_search *search = arg;
+    if (search->found == NULL && expr->kind == EXPR_COLUMN && expr->column.level == depth &&
+        expr->column.range_no >= search->first && expr->column.range_no < search->end) {
+        search->found = expr;
+    }
+}
+
+enum status
+bind__refuse_lateral(struct binder *b, const struct query *query, unsigned first,
+                     unsigned later)
+{
+    struct query readers = {.range_count = query->range_count - later,
+                            .ranges = query->ranges + later};
+    struct lateral_search search = {.first = first, .end = later};
+    struct diag *diag = b->cx->diag;
+    query_walk(&readers, 0, find_lateral, &search);
+    if (search.found == NULL) {
+        return STATUS_OK;
+    }
+    const char *alias = query->ranges[search.found->column.range_no].alias;
+    diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_COLUMN_REFERENCE,
+              "invalid reference to FROM-clause entry for table \"%s\"", alias);
+    if (query->table != NULL && first == 0) {
+        diag_hint(diag,
+                  "There is an entry for table \"%s\", but it cannot be referenced from this "
+                  "part of the query.",
+                  alias);
+    } else {
+        diag_detail(diag,
+                    "The combining JOIN type must be INNER or LEFT for a LATERAL reference.");
+    }
+    return bind__fail_at(b, search.found->position, STATUS_INVALID);
+}
+
+/* USING (a, b) AS j: a name for the merged columns alone, which come first. */
+static enum status
+alias_using(struct binder *b, const struct ast_from *ast, struct joined *out)
+{
+    struct visible_table table = {.alias = ast->join.using_alias,
+                                  .column_count = ast->join.using_columns.count,
+                                  .columns = out->names->columns};
+    const struct name_space merged = {.table_count = 1, .tables = &table};
+    TRY(check_aliases(b, out->names, &merged));
+    out->names = bind__join_names(b, out->names, &merged);
+    return STATUS_OK;
+}
+
 static enum status
 bind_join(struct binder *b, struct scope *scope, const struct ast_from *ast, struct joined *out)
 {
     struct joined left = {0}, right = {0};
+    unsigned first_left = scope->query->range_count;
     TRY(bind_item(b, scope, ast->join.left, &left));
+    unsigned first_right = scope->query->range_count;
     const struct name_space *before = scope->names;
     scope->names = bind__join_names(b, before, left.names); /* for LATERAL on the right */
     enum status status = bind_item(b, scope, ast->join.right, &right);
     scope->names = before;
     TRY(status);
+    if (ast->join.kind == AST_JOIN_RIGHT || ast->join.kind == AST_JOIN_FULL) {
+        TRY(bind__refuse_lateral(b, scope->query, first_left, first_right));
+    }
     TRY(check_aliases(b, left.names, right.names));
     out->item = arena_new(b->arena, struct from_item);
     out->item->is_join = true;
@@ -525,6 +585,9 @@ bind_join(struct binder *b, struct scope *scope, const struct ast_from *ast, str
     out->item->left = left.item;
     out->item->right = right.item;
     TRY(bind_join_condition(b, scope, ast, &left, &right, out));
+    if (ast->join.using_alias != NULL) {
+        TRY(alias_using(b, ast, out));
+    }
     return alias_join(b, ast, out->names);
 }
 

@@ -354,6 +354,9 @@ MUST_CHECK enum status bind__whole_row(struct binder *b, struct scope *scope,
 /* ---- bind_from.c ---- */
 MUST_CHECK enum status bind__from(struct binder *b, struct scope *scope,
                                   const struct ast_from_list *list);
+/* 42P10 if a range from `later` on reads one of those from `first` up to it by LATERAL. */
+MUST_CHECK enum status bind__refuse_lateral(struct binder *b, const struct query *query,
+                                            unsigned first, unsigned later);
 /* Adds a range and returns its number; the array may move. */
 unsigned bind__add_range(struct binder *b, struct query *query, const struct range *range);
 struct from_item *bind__leaf(struct binder *b, unsigned range_no);

@@ -428,7 +428,8 @@ bind_changed_from(struct binder *b, struct scope *scope, const struct ast_relati
     bind__add_from(b, query, bind__leaf(b, 0));
     scope->names = bind__changed_names(b, query, 0);
     scope->clause = CLAUSE_FROM;
-    return bind__from(b, scope, others);
+    TRY(bind__from(b, scope, others));
+    return bind__refuse_lateral(b, query, 0, 1);
 }
 
 /* The assignment to the column that is there already; NULL: none. */

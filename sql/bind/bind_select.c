@@ -1,6 +1,8 @@
 /* bind_select.c: SELECT, VALUES and set operations. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 
+#include <stdlib.h>
+
 struct query *
 bind__new_query(struct binder *b, enum query_kind kind)
 {
@@ -421,41 +423,58 @@ refuse_lock(struct binder *b, const struct ast_select *ast, const char *with_wha
                      "%s is not allowed with %s", lock_name(ast->row_lock), with_what);
 }
 
-/* FOR UPDATE OF names: each must be there; as locks are the query's, all tables must be named.
- */
-static enum status
-check_lock_of(struct binder *b, const struct ast_select *ast, const struct query *query)
+/* A stored text names a range by its number. */
+static struct range *
+find_locked(const struct binder *b, struct query *query, const char *name)
 {
-    for (unsigned i = 0; i < ast->lock_of.count; i++) {
-        const struct range *found = NULL;
-        for (unsigned r = 0; r < query->range_count && found == NULL; r++) {
-            bool is_named = strcmp(query->ranges[r].alias, ast->lock_of.items[i].name) == 0;
-            found = is_named ? &query->ranges[r] : NULL;
-        }
-        if (found != NULL && found->kind == RANGE_WITH) {
-            return bind__fail_at(
-                b, ast->lock_of.items[i].position,
-                diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                          "%s cannot be applied to a WITH query", lock_name(ast->row_lock)));
-        }
-        if (found == NULL) {
-            return bind__fail_at(
-                b, ast->lock_of.items[i].position,
-                diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_TABLE,
-                          "relation \"%s\" in %s clause not found in FROM clause",
-                          ast->lock_of.items[i].name, lock_name(ast->row_lock)));
+    for (unsigned r = 0; r < query->range_count; r++) {
+        if (b->stored_query ? strtoul(name, NULL, 10) == r
+                            : strcmp(query->ranges[r].alias, name) == 0) {
+            return &query->ranges[r];
         }
     }
+    return NULL;
+}
+
+/* FOR UPDATE OF names: the other ranges are only read. */
+static enum status
+choose_locked(struct binder *b, const struct ast_select *ast, struct query *query)
+{
+    struct diag *diag = b->cx->diag;
+    const char *lock = lock_name(ast->row_lock);
     for (unsigned r = 0; r < query->range_count; r++) {
-        bool named = ast->lock_of.count == 0;
-        for (unsigned i = 0; i < ast->lock_of.count; i++) {
-            named = named || strcmp(query->ranges[r].alias, ast->lock_of.items[i].name) == 0;
+        query->ranges[r].is_unlocked = ast->lock_of.count > 0;
+    }
+    for (unsigned i = 0; i < ast->lock_of.count; i++) {
+        const struct ast_name *name = &ast->lock_of.items[i];
+        struct range *found = find_locked(b, query, name->name);
+        if (found == NULL) {
+            return bind__fail_at(
+                b, name->position,
+                diag_fail(diag, STATUS_INVALID, SQLSTATE_UNDEFINED_TABLE,
+                          "relation \"%s\" in %s clause not found in FROM clause", name->name,
+                          lock));
         }
-        bool is_table = query->ranges[r].kind == RANGE_TABLE;
-        if ((is_table && !named) || (query->ranges[r].kind == RANGE_SUBQUERY && named)) {
-            return diag_fail(b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                             "%s of %s is not supported", lock_name(ast->row_lock),
-                             is_table ? "some of several tables" : "a sub-query");
+        if (found->kind != RANGE_TABLE && found->kind != RANGE_SUBQUERY) {
+            return bind__fail_at(
+                b, name->position,
+                diag_fail(diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                          "%s cannot be applied to a %s", lock,
+                          found->kind == RANGE_FUNCTION ? "function" : "WITH query"));
+        }
+        found->is_unlocked = false;
+    }
+    for (unsigned r = 0; r < query->range_count; r++) {
+        const struct range *range = &query->ranges[r];
+        if (!range->is_unlocked && range->kind == RANGE_SUBQUERY) {
+            return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                             "%s of a sub-query is not supported", lock);
+        }
+        if (!range->is_unlocked && range->kind == RANGE_TABLE &&
+            range->table->kind == RELATION_MATERIALIZED) {
+            return diag_fail(diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                             "cannot lock rows in materialized view \"%s\"",
+                             range->table->name);
         }
     }
     return STATUS_OK;
@@ -480,7 +499,7 @@ bind_locks(struct binder *b, const struct ast_select *ast, struct query *query)
     if (with_what != NULL) {
         return refuse_lock(b, ast, with_what);
     }
-    TRY(check_lock_of(b, ast, query));
+    TRY(choose_locked(b, ast, query));
     static const enum row_lock_mode modes[] = {
         [AST_LOCK_KEY_SHARE] = ROW_LOCK_KEY_SHARE,
         [AST_LOCK_SHARE] = ROW_LOCK_SHARE,

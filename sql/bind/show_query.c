@@ -388,18 +388,19 @@ show_locks(struct shower *s, const struct query *query)
     if (query->lock_mode == 0) {
         return;
     }
-    if (s->form == EXPR_TEXT_STORED) { /* it is of all tables */
-        buf_printf(s->out, " %s%s", words[query->lock_mode], waits[query->lock_wait]);
-        return;
-    }
+    const char *before = " OF ";
+    new_line(s, 1, words[query->lock_mode]);
     for (unsigned i = 0; i < query->range_count; i++) {
-        if (query->ranges[i].kind == RANGE_TABLE) {
-            new_line(s, 1, words[query->lock_mode]);
-            buf_append_text(s->out, " OF ");
-            catalog_quote_identifier(s->frames->names[i], s->out);
-            buf_append_text(s->out, waits[query->lock_wait]);
+        if (query->ranges[i].kind == RANGE_TABLE && !query->ranges[i].is_unlocked) {
+            buf_append_text(s->out, before);
+            catalog_quote_identifier(s->form == EXPR_TEXT_STORED
+                                         ? arena_printf(s->cx->arena, "%u", i)
+                                         : s->frames->names[i],
+                                     s->out);
+            before = ", ";
         }
     }
+    buf_append_text(s->out, waits[query->lock_wait]);
 }
 
 static unsigned

@@ -196,7 +196,8 @@ struct catalog {
     /* Where a session with temporary objects has all other definitions; a reference. NULL: they
      * are here. */
     struct catalog *shared;
-    struct mutex mu; /* rank CATALOG; below it: the buckets */
+    _Atomic(uint32_t) public_schema; /* its id; 0: not looked up yet, or dropped */
+    struct mutex mu;                 /* rank CATALOG; below it: the buckets */
     struct cached_table *by_name[CATALOG_BUCKETS], *by_id[CATALOG_BUCKETS];
 };
 

@@ -32,12 +32,24 @@ find_oid(struct sql_context *cx, uint32_t index_id, const struct value *keys,
     return find_flagged(cx, index_id, keys, key_count, 0, oid_out, &ignored);
 }
 
+/* Nearly every statement asks for it: a generation of the catalog looks it up once. */
+static enum status
+find_public(struct sql_context *cx, uint32_t *id_out)
+{
+    *id_out = atomic_load(&cx->catalog->public_schema);
+    if (*id_out == 0) {
+        struct value key = value_text("public");
+        TRY(find_oid(cx, NAMESPACE_NAME_INDEX, &key, 1, id_out));
+        atomic_store(&cx->catalog->public_schema, *id_out);
+    }
+    return STATUS_OK;
+}
+
 enum status
 catalog_schema_id(struct sql_context *cx, const char *name, uint32_t *id_out)
 {
     if (strcmp(name, "public") == 0) {
-        *id_out = SCHEMA_PUBLIC;
-        return STATUS_OK;
+        return find_public(cx, id_out);
     }
     if (strcmp(name, "pg_catalog") == 0) {
         *id_out = SCHEMA_PG_CATALOG;

@@ -490,6 +490,24 @@ dependents__add_member(struct dependents *d, const struct table_def *table)
     return dependents__add_views(d, &table, 1);
 }
 
+enum status
+dependents__add_member_type(struct dependents *d, const struct type *type, const char *schema)
+{
+    struct sql_context *cx = &d->session->cx;
+    for (unsigned i = 0; i < d->count; i++) {
+        if (d->items[i].domain == type->oid) {
+            return STATUS_OK;
+        }
+    }
+    TRY(table_lock(cx->txn, (struct object_id){type->oid}, TABLE_LOCK_ACCESS_EXCLUSIVE,
+                   LOCK_WAIT, cx->diag));
+    TRY(session__refresh_latest(d->session, cx->diag));
+    TRY(dependents__add_type(d, type));
+    push(d, &(struct dependent){
+                .text = dependents__type_name(cx, type), .needs = schema, .domain = type->oid});
+    return STATUS_OK;
+}
+
 /* The lines that fit into a detail, and how many do not. */
 static void
 describe(const struct dependents *d, bool with_needs, struct buf *text)

@@ -94,6 +94,21 @@ compare_ids(const void *a, const void *b)
     return x < y ? -1 : x > y;
 }
 
+struct schema_types {
+    struct dependents *dependents;
+    uint32_t schema;
+    const char *what;
+};
+
+static enum status
+add_type(void *arg, const struct type *type, uint32_t schema)
+{
+    const struct schema_types *types = arg;
+    return schema == types->schema
+               ? dependents__add_member_type(types->dependents, type, types->what)
+               : STATUS_OK;
+}
+
 static enum status
 drop_members(struct sql_session *session, uint32_t schema, const char *what, bool cascade,
              struct sql_sink *sink)
@@ -118,6 +133,7 @@ drop_members(struct sql_session *session, uint32_t schema, const char *what, boo
         TRY(ddl__check_idle(session, table, "DROP TABLE"));
         TRY(dependents__add_member(&dependents, table));
     }
+    TRY(catalog_each_type(cx, add_type, &(struct schema_types){&dependents, schema, what}));
     return dependents__release(&dependents, what, sink);
 }
 
@@ -153,11 +169,7 @@ ddl__drop_schemas(struct sql_session *session, const struct ast_drop *statement,
             return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_SCHEMA_NAME,
                              "schema \"%s\" does not exist", name);
         }
-        if (id == SCHEMA_PUBLIC) {
-            return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                             "DROP of the schema \"public\" is not supported");
-        }
-        if (id < CATALOG_OBJECT_ID_END) {
+        if (id < CATALOG_OBJECT_ID_END && id != SCHEMA_PUBLIC) {
             return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
                              "cannot drop schema %s because it is required by the database "
                              "system",

@@ -235,6 +235,7 @@ struct ast_from {
             bool natural;
             struct ast_from *left, *right;
             struct ast_name_list using_columns;
+            const char *using_alias; /* NULL: none */
             struct ast_expr *on;
         } join;
     };

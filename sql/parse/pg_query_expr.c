@@ -91,11 +91,15 @@ parse__sort(struct reader *reader, size_t count, PgQuery__Node **nodes,
     for (size_t i = 0; i < count; i++) {
         const PgQuery__SortBy *by = nodes[i]->sort_by;
         struct ast_sort *sort = &list_out->items[i];
-        if (by->sortby_dir == PG_QUERY__SORT_BY_DIR__SORTBY_USING) {
-            return parse__unsupported(reader, "ORDER BY USING", by->location);
+        const char *sign =
+            by->n_use_op == 0 ? "<" : parse__string(reader, by->use_op[by->n_use_op - 1]);
+        if (strcmp(sign, "<") != 0 && strcmp(sign, ">") != 0) {
+            return parse__unsupported(
+                reader, "ORDER BY USING with an operator other than < and >", by->location);
         }
         TRY(parse__expr(reader, by->node, &sort->expr));
-        sort->descending = by->sortby_dir == PG_QUERY__SORT_BY_DIR__SORTBY_DESC;
+        sort->descending =
+            by->sortby_dir == PG_QUERY__SORT_BY_DIR__SORTBY_DESC || sign[0] == '>';
         sort->nulls_given = by->sortby_nulls != PG_QUERY__SORT_BY_NULLS__SORTBY_NULLS_DEFAULT;
         sort->nulls_first =
             sort->nulls_given ? by->sortby_nulls == PG_QUERY__SORT_BY_NULLS__SORTBY_NULLS_FIRST

@@ -68,7 +68,7 @@ read_join(struct reader *reader, const PgQuery__JoinExpr *node, struct ast_from 
     from->kind = AST_FROM_JOIN;
     from->join.natural = node->is_natural;
     if (node->join_using_alias != NULL) {
-        return parse__unsupported(reader, "an alias of JOIN USING", -1);
+        from->join.using_alias = parse__text(reader, node->join_using_alias->aliasname);
     }
     TRY(read_from(reader, node->larg, &from->join.left));
     TRY(read_from(reader, node->rarg, &from->join.right));

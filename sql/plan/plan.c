@@ -80,7 +80,7 @@ plan__note_ranges(struct planner *pl)
             diag_hint(pl->cx->diag, "Use the REFRESH MATERIALIZED VIEW command.");
             return STATUS_INVALID;
         }
-        bool locked = query->lock_mode != 0 && !range->is_tested;
+        bool locked = query->lock_mode != 0 && !range->is_tested && !range->is_unlocked;
         pl->needs_id[i] = pl->needs_row[i] = locked || (changed && query->kind != QUERY_INSERT);
         plan__lock_table(pl, range->table->id,
                          changed  ? TABLE_LOCK_ROW_EXCLUSIVE

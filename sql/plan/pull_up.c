@@ -43,7 +43,7 @@ is_movable(const struct query *outer, const struct query *inner)
     }
     return query__is_flat(inner) && inner->sort_count == 0 && inner->from_count > 0 &&
            outer->range_count + inner->range_count <= RANGES_MAX + 1 && computes_only(inner) &&
-           !query__is_volatile(inner);
+           !query__is_volatile(inner) && !query__reads_outer_in_from(inner);
 }
 
 struct size {

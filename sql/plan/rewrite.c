@@ -26,6 +26,15 @@ query__is_flat(const struct query *query)
            query->limit == NULL && query->offset == NULL && query->lock_mode == 0;
 }
 
+bool
+query__reads_outer_in_from(const struct query *query)
+{
+    struct query rest = *query;
+    rest.where = NULL;
+    rest.target_count = 0;
+    return query__mask(&rest) != 0;
+}
+
 uint64_t
 from__mask(const struct from_item *item)
 {

@@ -72,16 +72,6 @@ is_plain(const struct row_test *test)
            query->grouping_set_count == 0 && query->lock_mode == 0 && query->with_count == 0;
 }
 
-/* Rows of the query around it, outside of WHERE: a join has no place for them. */
-static bool
-reads_outer_in_from(const struct query *query)
-{
-    struct query rest = *query;
-    rest.where = NULL;
-    rest.target_count = 0;
-    return query__mask(&rest) != 0;
-}
-
 static bool
 is_of_one_side(const struct expr *expr, bool outer)
 {
@@ -124,7 +114,7 @@ may_join(const struct site *site, const struct row_test *test, const struct expr
     if (query__mask(test->query) == 0) {
         return in_is_link(test);
     }
-    return is_plain(test) && !reads_outer_in_from(test->query) &&
+    return is_plain(test) && !query__reads_outer_in_from(test->query) &&
            (has_link(test->query->where) || in_is_link(test));
 }
 
