@@ -39,8 +39,8 @@ MUST_CHECK enum status sql_engine_bootstrap(struct sql_engine *engine, struct wa
 /* The catalogs are there: clients may be let in. */
 bool sql_engine_ready(struct sql_engine *engine);
 
-/* This node is not the primary any more: sessions that have temporary tables or advisory locks end, for their
- * next statements would run elsewhere, without them. Any thread. */
+/* This node is not the primary any more: sessions that have temporary tables or advisory locks
+ * end, for their next statements would run elsewhere, without them. Any thread. */
 void sql_engine_end_temporary(struct sql_engine *engine);
 
 /* One end of a client's connection. */

@@ -466,7 +466,8 @@ struct name_space *bind__changed_names(struct binder *b, const struct query *cha
 /* From a column of the named relation to that of the table. */
 MUST_CHECK enum status bind__table_column(struct binder *b, const struct query *change,
                                           unsigned *column_no);
-/* The column whose default counts for a column of the table: that of the uppermost view that has one. UPDATE goes by the named relation alone. */
+/* The column whose default counts for a column of the table: that of the uppermost view that
+ * has one. UPDATE goes by the named relation alone. */
 const struct column_def *bind__column_with_default(const struct query *change,
                                                    unsigned column_no);
 /* Adds the conditions of the views to WHERE and to the checks, which are bound already. */

@@ -2,8 +2,8 @@
  * rows. The join is an outer one if an action is for rows without a match.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/relation_kinds.h"
 #include "sql/bind/stored.h"
-#include "sql/define/relation_kinds.h"
 
 static enum status
 check_statement(struct binder *b, const struct ast_merge *ast)

@@ -174,7 +174,8 @@ check_identity(struct binder *b, const struct ast_insert *ast, const struct quer
     return STATUS_OK;
 }
 
-/* `count` values are given; `extra` is the first beyond the columns. From here on the columns are those of the table, also if the statement names a view. */
+/* `count` values are given; `extra` is the first beyond the columns. From here on the columns
+ * are those of the table, also if the statement names a view. */
 static enum status
 match_value_count(struct binder *b, const struct ast_insert *ast, struct query *query,
                   unsigned count, int extra_position)

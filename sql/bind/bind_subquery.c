@@ -119,7 +119,8 @@ bind_inner_query(struct binder *b, struct scope *scope, const struct ast_expr *a
 }
 
 /* ---- several columns ---- */
-/* SELECT .. FROM (query), with one target that the caller sets. The names of its range hide none that a statement is likely to use. */
+/* SELECT .. FROM (query), with one target that the caller sets. The names of its range hide
+ * none that a statement is likely to use. */
 static struct query *
 select_from(struct binder *b, struct query *query)
 {

@@ -294,7 +294,8 @@ struct query {
     enum query_kind kind;
     bool is_wrapper; /* the binder's: SELECT * FROM (query), to hang casts on */
     bool
-        compares_rows; /* the binder's: its target compares an outer row with each of its rows */
+        /* the binder's: its target compares an outer row with each of its rows */
+        compares_rows;
     const struct with_query *recursion; /* the recursive WITH query whose UNION this is */
     unsigned with_count;
     struct with_query **with;

@@ -187,7 +187,8 @@ MUST_CHECK enum status catalog_set_type(struct sql_context *cx, const struct tab
 /* No row lacks the column any more. */
 MUST_CHECK enum status catalog_drop_missing(struct sql_context *cx, struct object_id table,
                                             unsigned attribute_no);
-/* pg_class.reloptions of any relation: read as "name=value" in cx->arena, written as "{name=value,..}" or NULL. */
+/* pg_class.reloptions of any relation: read as "name=value" in cx->arena, written as
+ * "{name=value,..}" or NULL. */
 MUST_CHECK enum status catalog_options(struct sql_context *cx, struct object_id relation,
                                        char ***options_out, unsigned *count_out);
 MUST_CHECK enum status catalog_set_options(struct sql_context *cx, struct object_id relation,

@@ -414,7 +414,8 @@ MUST_CHECK enum status catalog__part_id(struct sql_context *cx, struct object_id
 /* `values`: a row of pg_attribute. */
 void catalog__write_missing(struct arena *arena, struct slice missing, struct value *values);
 struct slice catalog__read_missing(struct arena *arena, const struct value *values);
-/* Makes definition->missing of the table's columns. Column `no` (from 0) has `missing` instead; it may be a new one, or none of the definition's. */
+/* Makes definition->missing of the table's columns. Column `no` (from 0) has `missing` instead;
+ * it may be a new one, or none of the definition's. */
 void catalog__encode_missing(struct arena *arena, const struct table_def *table, unsigned no,
                              struct slice missing, struct table_definition *definition);
 

@@ -1,7 +1,7 @@
 /* copy.c: columns of COPY, and COPY TO STDOUT.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/copy/copy.h"
-#include "sql/define/relation_kinds.h"
+#include "sql/bind/relation_kinds.h"
 
 #include <stdio.h>
 

@@ -3,8 +3,8 @@
  * Input comes in pieces of any size: whole lines are read where they lie, the rest waits in
  * `pending`. A newline after an odd number of backslashes belongs to the data.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/relation_kinds.h"
 #include "sql/copy/copy.h"
-#include "sql/define/relation_kinds.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/types/utf8.h"
 

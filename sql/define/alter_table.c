@@ -5,15 +5,16 @@
  * changed it.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind.h"
+#include "sql/bind/relation_kinds.h"
 #include "sql/bind/stored.h"
 #include "sql/bind/tree_walk.h"
-#include "sql/define/relation_kinds.h"
 #include "sql/exec/rewrite.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/session_internal.h"
 
 #define BOOTSTRAP_ROLE 10U
-/* Defaults of added columns are kept in the table's definition up to this size, all together. */
+/* Defaults of added columns are kept in the table's definition up to this size, all
+ * together. */
 #define MISSING_BYTES_MAX 2000U
 
 /* ---- ADD COLUMN, ADD CONSTRAINT ---- */
@@ -42,7 +43,8 @@ fill_column(struct sql_session *session, struct rewrite *rewrite, struct object_
     return rewrite_rows(rewrite, table, values);
 }
 
-/* A short default that is the same for all rows is computed once, into column->missing, and no row is touched. *rewrites_out: each row has to be written with its value. */
+/* A short default that is the same for all rows is computed once, into column->missing, and no
+ * row is touched. *rewrites_out: each row has to be written with its value. */
 static enum status
 compute_missing(struct sql_context *cx, const struct table_def *table,
                 struct new_column *column, bool *rewrites_out)

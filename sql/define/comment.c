@@ -1,5 +1,5 @@
 /* comment.c: COMMENT ON. SPDX-License-Identifier: Apache-2.0 */
-#include "sql/define/relation_kinds.h"
+#include "sql/bind/relation_kinds.h"
 #include "sql/session/session_internal.h"
 
 static enum status

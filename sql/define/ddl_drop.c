@@ -1,7 +1,7 @@
 /* ddl_drop.c: DROP TABLE, SEQUENCE, INDEX; DROP .. IF EXISTS of kinds that are not built.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/relation_kinds.h"
 #include "sql/define/dependents.h"
-#include "sql/define/relation_kinds.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/session_internal.h"
 

@@ -1,7 +1,7 @@
 /* dependents.c: see dependents.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/dependents.h"
 #include "base/thread.h"
-#include "sql/define/relation_kinds.h"
+#include "sql/bind/relation_kinds.h"
 
 #include <limits.h>
 

@@ -1,6 +1,6 @@
 /* rename.c: ALTER .. RENAME. Nothing else changes: definitions know numbers, not names.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/define/relation_kinds.h"
+#include "sql/bind/relation_kinds.h"
 #include "sql/session/session_internal.h"
 
 enum status

@@ -36,7 +36,8 @@ MUST_CHECK enum status expr_evaluate(struct sql_context *cx, const struct expr *
                                      struct value *value_out);
 /* Rows into a table with their defaults, checks and conversions: COPY. Values by column_no;
  * `given[i]` false: the default. They are inserted together: a row may be refused by a later
- * call. What table_insert() reports; 23502, 23505 with detail. `where` (NULL: none) says which rows are taken. */
+ * call. What table_insert() reports; 23502, 23505 with detail. `where` (NULL: none) says which
+ * rows are taken. */
 struct row_inserter;
 MUST_CHECK enum status row_inserter_open(struct sql_context *cx, const struct table_def *table,
                                          const bool *given, struct expr *where,

@@ -38,7 +38,9 @@ struct ast_relation {
     bool only;
     bool is_temporary; /* CREATE TEMPORARY .. */
     bool
-        is_refreshed; /* set by REFRESH alone: the materialized view may be changed, and an INSERT takes the rows of its query */
+        /* set by REFRESH alone: the materialized view may be changed, and an INSERT takes the
+         * rows of its query */
+        is_refreshed;
     const char *alias;
     struct ast_name_list column_aliases;
     int position;

@@ -62,7 +62,8 @@ struct expr *expr__duplicate(struct arena *arena, const struct expr *expr);
 struct expr *expr__both(struct arena *arena, struct expr *a, struct expr *b); /* a AND b */
 /* Is a row of FROM that passes WHERE a row of the result, and the other way round? */
 bool query__is_flat(const struct query *query);
-/* Does its FROM read rows of the query around it? A join with that query has no place for them. */
+/* Does its FROM read rows of the query around it? A join with that query has no place for
+ * them. */
 bool query__reads_outer_in_from(const struct query *query);
 uint64_t from__mask(const struct from_item *item);
 /* What every row of the result fits: WHERE, and ON of inner joins. */

@@ -64,7 +64,9 @@ reach(struct deadlock_walk *walk, struct advisory_owner *owner)
     }
 }
 
-/* Counts the sessions that keep a queued owner from its lock, and adds them to `walk` unless that is NULL. A holder of the lock does not wait for the queue, which may be waiting for it. */
+/* Counts the sessions that keep a queued owner from its lock, and adds them to `walk` unless
+ * that is NULL. A holder of the lock does not wait for the queue, which may be waiting for
+ * it. */
 static unsigned
 visit_blockers(const struct advisory_owner *owner, struct deadlock_walk *walk)
 {
@@ -318,7 +320,8 @@ advisory_run(struct sql_context *cx, const struct advisory_request *request, boo
                          "a session can hold at most %u advisory locks", HOLDS_MAX);
     }
     TRY(acquire(cx, request, done_out));
-    /* The role is read after the hold is counted: a node that steps down later sees the hold. */
+    /* The role is read after the hold is counted: a node that steps down later sees the
+     * hold. */
     if (!session__in_recovery(cx)) {
         return STATUS_OK;
     }

@@ -1,7 +1,7 @@
 /* advisory.h: advisory locks: keys that applications lock, for a transaction or a session.
  *
- * Promises: PostgreSQL's modes and counting; waiters are served in order. Only the primary gives
- *           locks, and sessions that hold some end when it steps down.
+ * Promises: PostgreSQL's modes and counting; waiters are served in order. Only the primary
+ *           gives locks, and sessions that hold some end when it steps down.
  * Does not: see waits for rows and tables: a deadlock is found only among advisory locks.
  * Thread:   the session's.
  * Fails:    40P01, 55P03 (lock_timeout), 57014, 53200 (too many), 25006 (on a replica).

@@ -392,7 +392,8 @@ MUST_CHECK enum status run__plan_query(struct sql_session *session,
 /* Runs a statement that is no query and no transaction statement. */
 void utility__run(struct sql_session *session, struct run *run, struct sql_sink *sink,
                   struct sql_result *result);
-/* A run of the statement that EXECUTE names, with its arguments; `compiled` is NULL if that statement is empty. The caller closes the run. */
+/* A run of the statement that EXECUTE names, with its arguments; `compiled` is NULL if that
+ * statement is empty. The caller closes the run. */
 MUST_CHECK enum status utility__init_execute(struct sql_session *session,
                                              const struct ast_execute *execute,
                                              struct run *run_out);

@@ -19,7 +19,8 @@
 struct table_definition {
     unsigned column_count; /* kinds of the columns, as many as the table ever had */
     enum column_kind kinds[TUPLE_COLUMNS_MAX];
-    /* A plain tuple: what a column is in rows that were written before it was added. Empty: NULL. Borrowed from the bytes that were decoded. */
+    /* A plain tuple: what a column is in rows that were written before it was added. Empty:
+     * NULL. Borrowed from the bytes that were decoded. */
     struct slice missing;
 };
 /* The first `count` columns of a row; those that it does not hold come from `missing`. */

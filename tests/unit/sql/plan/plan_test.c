@@ -42,7 +42,8 @@ teardown(void **state)
     return 0;
 }
 
-/* The plan's operators and WITH queries, joined by "; ": without costs, details, sub-queries of expressions, and the "Hash" of a join. */
+/* The plan's operators and WITH queries, joined by "; ": without costs, details, sub-queries of
+ * expressions, and the "Hash" of a join. */
 static char *
 shape(struct lab_session *client, const char *text)
 {

@@ -1,6 +1,6 @@
 /* relation_kinds.c: see relation_kinds.h.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/define/relation_kinds.h"
+#include "sql/bind/relation_kinds.h"
 
 static const struct relation_words words[] = {
     [AST_OBJECT_TABLE] = {RELATION_TABLE, "table", "a table", "tables", "TABLE"},
