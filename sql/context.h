@@ -37,6 +37,7 @@ struct sql_context {
     struct rng *rng;      /* of the session: random() */
     int64_t txn_start_us; /* now(): microseconds since 2000-01-01 UTC */
     int64_t statement_start_us;
+    bool now_was_read;          /* by a text such as 'today' */
     const struct value *params; /* $1 .. ; values of a bound portal */
     const struct type *const *param_types;
     unsigned param_count;

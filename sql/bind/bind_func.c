@@ -256,6 +256,8 @@ bind__value_function(struct binder *b, const struct ast_expr *ast, struct expr *
         {"current_timestamp", "now", TYPE_TIMESTAMPTZ},
         {"localtimestamp", "now", TYPE_TIMESTAMP},
         {"current_date", "now", TYPE_DATE},
+        {"current_time", "now", TYPE_TIMETZ},
+        {"localtime", "now", TYPE_TIME},
         {"current_user", "current_user", TYPE_INVALID},
         {"current_role", "current_user", TYPE_INVALID},
         {"user", "current_user", TYPE_INVALID},

@@ -93,8 +93,24 @@ overlaps(const struct type *type, const struct value *v, struct value *out)
 }
 DEFINE_ROWS_OF(overlaps_moments, 4)
 {
-    UNUSED(call);
-    overlaps(types[0], v, out);
+    struct value ends[] = {v[0], v[1], v[2], v[3]};
+    for (unsigned i = 1; i < ARRAY_SIZE(ends);
+         i += 2) { /* an interval is the length of its period */
+        ends[i].is_null |= types[i] == TYPE_INTERVAL && v[i - 1].is_null;
+        if (types[i] != TYPE_INTERVAL || ends[i].is_null) {
+            continue;
+        }
+        if (types[0] == TYPE_TIME) {
+            (void)timestamp_date(v[i - 1].i64 + v[i].interval.microseconds % DAY_US,
+                                 &ends[i].i64);
+        } else {
+            TRY(types[0] == TYPE_TIMESTAMPTZ
+                    ? func__add_in_zone(call, v[i - 1].i64, &v[i].interval, &ends[i].i64)
+                    : timestamp_add_interval(v[i - 1].i64, &v[i].interval, &ends[i].i64,
+                                             call->diag));
+        }
+    }
+    overlaps(types[0], ends, out);
     return STATUS_OK;
 }
 

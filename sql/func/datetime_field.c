@@ -84,6 +84,8 @@ static const struct {
     {"epoch", FIELD_EPOCH},
     {"julian", FIELD_JULIAN},
     {"timezone", FIELD_TIMEZONE},
+    {"timezone_h", FIELD_TIMEZONE},
+    {"timezone_m", FIELD_TIMEZONE},
     {"timezone_hour", FIELD_TIMEZONE},
     {"timezone_minute", FIELD_TIMEZONE},
 };
@@ -93,7 +95,9 @@ struct field_value {
     __int128 value; /* microseconds of 178 million years do not fit 64 bits */
     int scale;
     bool is_null;
-    int infinity; /* 1, -1: epoch, year and larger ones of an infinite timestamp */
+    bool has_time;
+    int64_t time_us; /* of a Julian day: its fraction */
+    int infinity;    /* 1, -1: epoch, year and larger ones of an infinite timestamp */
 };
 
 static enum field
@@ -125,22 +129,6 @@ wrong_unit(struct func_call *call, struct slice name, const char *type, bool kno
                   (int)lower.size, lower.data != NULL ? (const char *)lower.data : "", type);
     buf_deinit(&lower);
     return status;
-}
-
-/* Monday is 1, Sunday 7. 2000-01-01 was a Saturday. */
-static int
-iso_weekday(int32_t date)
-{
-    int64_t day = ((int64_t)date + 5) % 7;
-    return (int)(day < 0 ? day + 7 : day) + 1;
-}
-
-/* The Monday of week 1: the week that has January 4. */
-static int32_t
-iso_year_start(int year)
-{
-    int32_t fourth = date_from_calendar(year, 1, 4);
-    return fourth - (iso_weekday(fourth) - 1);
 }
 
 static int
@@ -219,6 +207,8 @@ date_field(enum field field, const struct calendar *at, int32_t date)
         return count_of(year, 1000);
     case FIELD_ISOYEAR:
         return shown_year(iso_year(date, year));
+    case FIELD_JULIAN:
+        return (int64_t)date - DATE_MIN;
     case FIELD_DOW:
         return iso_weekday(date) % 7;
     case FIELD_ISODOW:
@@ -255,6 +245,8 @@ timestamp_field(enum field field, int64_t timestamp)
     struct calendar at;
     date_to_calendar(date, &at);
     out.value = date_field(field, &at, date);
+    out.has_time = field == FIELD_JULIAN;
+    out.time_us = out.has_time ? time : 0;
     return out;
 }
 
@@ -310,6 +302,13 @@ to_numeric(struct func_call *call, const struct field_value *field, struct value
     numeric_from_int64(units[field->scale], call->arena, &unit);
     numeric_divide_scale(&value, &unit, field->scale, true, call->arena, &n);
     n.scale = field->scale;
+    if (field->has_time) {
+        struct numeric time, fraction;
+        numeric_from_int64(field->time_us, call->arena, &time);
+        numeric_from_int64(DAY_US, call->arena, &unit);
+        TRY(numeric_divide(&time, &unit, call->arena, &fraction, call->diag));
+        numeric_add(&value, &fraction, call->arena, &n);
+    }
     return func__numeric_result(call, &n, out);
 }
 
@@ -319,17 +318,18 @@ to_double(const struct field_value *field, struct value *out)
     static const double units[] = {1, 0, 0, 1e3, 0, 0, 1e6};
     out->is_null = field->is_null;
     out->f64 = field->infinity != 0 ? field->infinity * __builtin_inf()
-                                    : (double)field->value / units[field->scale];
+                                    : (double)field->value / units[field->scale] +
+                                          (double)field->time_us / (double)DAY_US;
 }
 
 /* timezone, timezone_hour, timezone_minute: east is positive. */
 static int
 offset_field(struct slice name, int offset_seconds)
 {
-    static const size_t hour_size = sizeof("timezone_hour") - 1;
-    return name.size < hour_size    ? offset_seconds
-           : name.size == hour_size ? offset_seconds / 3600
-                                    : offset_seconds / 60 % 60;
+    static const size_t letter = sizeof("timezone_") - 1;
+    return name.size < letter                  ? offset_seconds
+           : (name.data[letter] | 0x20) == 'h' ? offset_seconds / 3600
+                                               : offset_seconds / 60 % 60;
 }
 
 static enum status
@@ -345,7 +345,7 @@ read_timestamp(struct func_call *call, const struct value *v, const char *type, 
         }
         return STATUS_OK;
     }
-    if (field == FIELD_UNKNOWN || field == FIELD_TIMEZONE || field == FIELD_JULIAN) {
+    if (field == FIELD_UNKNOWN || field == FIELD_TIMEZONE) {
         return wrong_unit(call, v[0].bytes, type, field != FIELD_UNKNOWN);
     }
     *out =
@@ -376,8 +376,7 @@ static enum status
 read_date(struct func_call *call, const struct value *v, struct field_value *out)
 {
     enum field field = field_of(v[0].bytes);
-    if (field <= FIELD_HOUR || field == FIELD_TIMEZONE || field == FIELD_UNKNOWN ||
-        field == FIELD_JULIAN) {
+    if (field <= FIELD_HOUR || field == FIELD_TIMEZONE || field == FIELD_UNKNOWN) {
         return wrong_unit(call, v[0].bytes, "date", field != FIELD_UNKNOWN);
     }
     int64_t timestamp = v[1].i32 == DATE_INFINITY         ? TIMESTAMP_INFINITY
@@ -441,6 +440,26 @@ DEFINE_ROWS(date_part_interval, 2)
         out->f64 += 30.0 * 86400.0 * (x.months % 12);
         out->f64 += 86400.0 * x.days;
     }
+    return STATUS_OK;
+}
+
+/* extract() and date_part() of a time, with or without zone. */
+DEFINE_ROWS_OF(time_field, 2)
+{
+    enum field field = field_of(v[0].bytes);
+    int west = types[1] == TYPE_TIMETZ ? v[1].timetz.zone : 0;
+    struct field_value value = clock_field(field, v[1].i64);
+    if (field == FIELD_EPOCH) {
+        value = (struct field_value){.value = v[1].i64 + west * SECOND_US, .scale = 6};
+    } else if (field == FIELD_TIMEZONE && types[1] == TYPE_TIMETZ) {
+        value.value = offset_field(v[0].bytes, -west);
+    } else if (field > FIELD_HOUR) {
+        return wrong_unit(call, v[0].bytes, types[1]->sql_name, field != FIELD_UNKNOWN);
+    }
+    if (call->result_type == TYPE_NUMERIC) {
+        return to_numeric(call, &value, out);
+    }
+    to_double(&value, out);
     return STATUS_OK;
 }
 
@@ -524,9 +543,13 @@ DEFINE_ROWS(date_trunc_timestamptz, 2)
 }
 DEFINE_ROWS(date_trunc_in_zone, 3)
 {
-    const struct zone *zone = NULL;
-    TRY(func__find_zone(call, v[2].bytes, &zone));
-    return truncate_in_zone(call, v, zone, out);
+    struct wall_clock clock;
+    TRY(func__find_clock(call, v[2].bytes, &clock));
+    int64_t offset_us = timestamp_is_finite(v[1].i64) ? clock.offset_us : 0;
+    const struct value moved[] = {v[0], {.i64 = v[1].i64 + offset_us}};
+    TRY(truncate_in_zone(call, moved, clock.zone, out));
+    out->i64 -= offset_us;
+    return STATUS_OK;
 }
 DEFINE_ROWS(date_trunc_interval, 2)
 {

@@ -218,10 +218,12 @@ scale_interval(struct func_call *call, const struct interval *x, double factor, 
     double seconds =
         round_to_microsecond((days - out->days + month_days - (int)month_days) * 86400);
     if (fabs(seconds) >= 86400) {
-        out->days += (int32_t)(seconds / 86400);
+        days = trunc(days) + trunc(seconds / 86400);
         seconds -= (int32_t)(seconds / 86400) * 86400.0;
     }
-    out->days += (int32_t)month_days;
+    if (__builtin_add_overflow((int64_t)days, (int64_t)month_days, &out->days)) {
+        return interval_overflow(call);
+    }
     double time = divide ? (double)x->microseconds / factor : (double)x->microseconds * factor;
     double total = rint(time + seconds * 1e6);
     if (__builtin_isnan(total) || fabs(total) >= 9223372036854775807.0) {
@@ -409,6 +411,13 @@ DEFINE_ROWS(justify_interval, 1)
 {
     struct interval *interval = &out->interval;
     *interval = v[0].interval;
+    if ((interval->days > 0) ==
+        (interval->microseconds > 0)) { /* the days alone may overflow */
+        TRY(check_justified(
+            call, &(struct interval){.days = interval->days, .months = interval->months}));
+        interval->months += interval->days / 30;
+        interval->days %= 30;
+    }
     TRY(check_justified(call, interval));
     interval->days += (int32_t)(interval->microseconds / DAY_US);
     interval->microseconds %= DAY_US;
@@ -429,12 +438,12 @@ DEFINE_ROWS(make_interval, 7)
     __int128 months = (__int128)v[0].i32 * 12 + v[1].i32;
     __int128 days = (__int128)v[2].i32 * 7 + v[3].i32;
     double seconds = rint(v[6].f64 * (double)SECOND_US);
-    bool fits = isfinite(seconds) && fabs(seconds) < 0x1p62 && months == (int32_t)months &&
+    bool fits = isfinite(seconds) && fabs(seconds) < 0x1p63 && months == (int32_t)months &&
                 days == (int32_t)days;
     out->interval = (struct interval){.days = (int32_t)days, .months = (int32_t)months};
     int64_t time = v[4].i32 * HOUR_US + v[5].i32 * MINUTE_US;
     if (!fits || __builtin_add_overflow(time, (int64_t)seconds, &out->interval.microseconds)) {
-        return func__out_of_range(call, "interval");
+        return interval_overflow(call);
     }
     return STATUS_OK;
 }
@@ -442,7 +451,7 @@ DEFINE_ROWS(make_interval, 7)
 DEFINE_ROWS(make_date, 3)
 {
     int year = v[0].i32 < 0 ? v[0].i32 + 1 : v[0].i32, month = v[1].i32, day = v[2].i32;
-    if (v[0].i32 == 0 || month < 1 || month > 12 || day < 1 || year > 5874897 || year < -4713 ||
+    if (v[0].i32 == 0 || month < 1 || month > 12 || day < 1 || !year_is_valid(year) ||
         day > days_in_month(year, month)) {
         return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_DATETIME_FIELD_OVERFLOW,
                          "date field value out of range: %d-%02d-%02d", v[0].i32, month, day);
@@ -458,36 +467,28 @@ func__zone(const struct func_call *call)
     return call->cx != NULL && call->cx->style != NULL ? call->cx->style->zone : NULL;
 }
 
-/* A zone by its name, or the fixed offset of an abbreviation. */
-struct wall_clock {
-    const struct zone *zone;
-    int64_t offset_us;
-};
-
 enum status
-func__find_zone(struct func_call *call, struct slice text, const struct zone **zone_out)
+func__find_clock(struct func_call *call, struct slice text, struct wall_clock *clock_out)
 {
     const char *name = arena_strndup(call->arena, text.data, text.size);
     const struct text_style *style = call->cx != NULL ? call->cx->style : NULL;
     struct zones *zones = style != NULL ? style->zones : NULL;
-    enum status status = zones_find(zones, name, zone_out, call->diag);
+    *clock_out = (struct wall_clock){0};
+    enum status status = wall_clock_find(zones, name, clock_out)
+                             ? STATUS_OK
+                             : zones_find(zones, name, &clock_out->zone, call->diag);
+    int west;
+    if (status == STATUS_NOT_FOUND && zone_offset_from_text(name, &west) == STATUS_OK) {
+        clock_out->offset_us = -west * SECOND_US; /* the sign is that of POSIX */
+        return STATUS_OK;
+    }
     if (status != STATUS_NOT_FOUND) {
         return status;
     }
     return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
                      "time zone \"%s\" not recognized", name);
 }
-static enum status
-find_clock(struct func_call *call, struct slice name, struct wall_clock *out)
-{
-    int seconds = 0;
-    *out = (struct wall_clock){0};
-    if (!zone_offset(name, &seconds)) {
-        return func__find_zone(call, name, &out->zone);
-    }
-    out->offset_us = seconds * SECOND_US;
-    return STATUS_OK;
-}
+
 static enum status
 clock_of_interval(struct func_call *call, const struct interval *interval,
                   struct wall_clock *out)
@@ -519,30 +520,29 @@ read_clock(const struct wall_clock *clock, int64_t timestamp, int64_t *out, stru
 {
     *out = timestamp;
     return timestamp_is_finite(timestamp)
-               ? move_by(zone_to_local(clock->zone, timestamp), clock->offset_us, out, diag)
+               ? move_by(timestamp, wall_clock_offset(clock, timestamp), out, diag)
                : STATUS_OK;
 }
 
 static enum status
 when_clock_shows(const struct wall_clock *clock, int64_t local, int64_t *out, struct diag *diag)
 {
-    int64_t back_us = clock->offset_us == INT64_MIN ? INT64_MAX : -clock->offset_us;
     *out = local;
     return timestamp_is_finite(local)
-               ? move_by(zone_from_local(clock->zone, local), back_us, out, diag)
+               ? move_by(local, -wall_clock_offset_showing(clock, local), out, diag)
                : STATUS_OK;
 }
 /* timestamptz AT TIME ZONE z: the clock on the wall there. */
 DEFINE_ROWS(timezone_of_timestamptz, 2)
 {
     struct wall_clock clock;
-    TRY(find_clock(call, v[0].bytes, &clock));
+    TRY(func__find_clock(call, v[0].bytes, &clock));
     return read_clock(&clock, v[1].i64, &out->i64, call->diag);
 }
 DEFINE_ROWS(timezone_of_timestamp, 2)
 {
     struct wall_clock clock;
-    TRY(find_clock(call, v[0].bytes, &clock));
+    TRY(func__find_clock(call, v[0].bytes, &clock));
     return when_clock_shows(&clock, v[1].i64, &out->i64, call->diag);
 }
 DEFINE_ROWS(interval_zone_of_timestamptz, 2)
@@ -556,4 +556,104 @@ DEFINE_ROWS(interval_zone_of_timestamp, 2)
     struct wall_clock clock;
     TRY(clock_of_interval(call, &v[0].interval, &clock));
     return when_clock_shows(&clock, v[1].i64, &out->i64, call->diag);
+}
+
+DEFINE_ROWS_OF(timezone_of_timetz, 2)
+{
+    struct wall_clock clock;
+    TRY(types[0] == TYPE_INTERVAL ? clock_of_interval(call, &v[0].interval, &clock)
+                                  : func__find_clock(call, v[0].bytes, &clock));
+    int64_t east = wall_clock_offset(&clock, call->cx != NULL ? call->cx->txn_start_us : 0);
+    if (east / SECOND_US < -ZONE_OFFSET_MAX || east / SECOND_US > ZONE_OFFSET_MAX) {
+        return interval_overflow(call);
+    }
+    out->timetz = (struct timetz){.zone = (int32_t)(-east / SECOND_US)};
+    (void)timestamp_date(v[1].timetz.time + v[1].timetz.zone * SECOND_US + east,
+                         &out->timetz.time);
+    return STATUS_OK;
+}
+
+/* With the offset that the session's zone has today. */
+DEFINE_ROWS(cast_time_timetz, 1)
+{
+    int64_t local = start_of_today(call) + v[0].i64;
+    out->timetz = (struct timetz){
+        .time = v[0].i64,
+        .zone = (int32_t)((zone_from_local(func__zone(call), local) - local) / SECOND_US)};
+    return STATUS_OK;
+}
+
+/* ---- out of fields ---- */
+
+DEFINE_ROWS(make_time, 3)
+{
+    bool fits = v[0].u32 <= 24 && v[1].u32 < 60 && v[2].f64 >= 0 && v[2].f64 <= 60;
+    out->i64 = fits ? v[0].i32 * HOUR_US + v[1].i32 * MINUTE_US + llrint(v[2].f64 * 1e6) : 0;
+    return fits && out->i64 <= DAY_US
+               ? STATUS_OK
+               : diag_fail(call->diag, STATUS_INVALID, SQLSTATE_DATETIME_FIELD_OVERFLOW,
+                           "time field value out of range: %d:%02d:%02g", v[0].i32, v[1].i32,
+                           v[2].f64);
+}
+
+/* As func__find_clock(), but "+02" is east, as in the text of a timestamp. */
+static enum status
+find_iso_clock(struct func_call *call, struct slice text, struct wall_clock *out)
+{
+    const char *name = arena_strndup(call->arena, text.data, text.size);
+    int east = 0;
+    enum status status = zone_offset_from_text(name, &east);
+    *out = (struct wall_clock){.offset_us = east * SECOND_US};
+    if (name[0] >= '0' && name[0] <= '9') {
+        status = func__invalid(
+            call,
+            arena_printf(call->arena, "invalid input syntax for type numeric time zone: \"%s\"",
+                         name));
+        diag_hint(call->diag,
+                  "Numeric time zones must have \"-\" or \"+\" as first character.");
+        return status;
+    }
+    return status == STATUS_OK ? STATUS_OK
+           : status == STATUS_NOT_FOUND
+               ? func__find_clock(call, text, out)
+               : func__invalid(
+                     call,
+                     arena_printf(call->arena, "numeric time zone \"%s\" out of range", name));
+}
+
+static enum status
+join_in(struct func_call *call, int32_t date, int64_t time, const struct wall_clock *clock,
+        struct value *out)
+{
+    if (!date_is_finite(date)) {
+        return timestamp_from_date(date, &out->i64, call->diag);
+    }
+    return timestamp_make(date, time, clock, &out->i64)
+               ? STATUS_OK
+               : diag_fail(call->diag, STATUS_INVALID, SQLSTATE_DATETIME_FIELD_OVERFLOW,
+                           "timestamp out of range");
+}
+
+DEFINE_ROWS(make_timestamp, call->arg_count)
+{
+    struct wall_clock clock = {.zone = call->result_type == TYPE_TIMESTAMPTZ ? func__zone(call)
+                                                                             : NULL};
+    struct value date = {0}, time = {0};
+    TRY(make_date_row(call, v, &date));
+    TRY(make_time_row(call, v + 3, &time));
+    if (call->arg_count == 7) {
+        TRY(find_iso_clock(call, v[6].bytes, &clock));
+    }
+    return join_in(call, date.i32, time.i64, &clock, out);
+}
+
+/* A date and a time, with or without zone, in either order. */
+DEFINE_ROWS_OF(timestamptz_of_parts, 2)
+{
+    unsigned time = types[0] == TYPE_DATE;
+    struct wall_clock clock = {.zone = func__zone(call)};
+    if (types[time] == TYPE_TIMETZ) {
+        clock = (struct wall_clock){.offset_us = -v[time].timetz.zone * SECOND_US};
+    }
+    return join_in(call, v[1 - time].i32, v[time].i64, &clock, out);
 }

@@ -29,6 +29,7 @@ struct func_call {
     const struct type *result_type;
     unsigned arg_count;
     int32_t typmod; /* of a cast's target, else -1 */
+    bool uses_zone; /* set by the _tz functions of jsonpath for the function that they share */
     void *state;    /* the node's memory between batches (a compiled pattern); starts NULL */
     struct arena *state_arena; /* of the statement: lives as long as `state` */
     const struct arg_order

@@ -167,9 +167,10 @@ void func__set_null(struct func_call *call, struct vector *result, unsigned row,
 
 /* The session's time zone; NULL: UTC. */
 const struct zone *func__zone(const struct func_call *call);
-/* By name; 22023 if there is none. */
-MUST_CHECK enum status func__find_zone(struct func_call *call, struct slice text,
-                                       const struct zone **zone_out);
+struct wall_clock; /* sql/types/zone.h */
+/* By name or abbreviation; 22023 if there is none. */
+MUST_CHECK enum status func__find_clock(struct func_call *call, struct slice text,
+                                        struct wall_clock *clock_out);
 MUST_CHECK enum status func__out_of_range(struct func_call *call, const char *type);
 /* For DEFINE_CHECKED_..: what the result does not fit; `zero`: the divisor, or the result, is.
  */

@@ -29,7 +29,8 @@ enum status jsonb_array_elements(SET_PARAMETERS);
 enum status jsonb_array_elements_text(SET_PARAMETERS);
 enum status json_object_keys(SET_PARAMETERS);
 enum status jsonb_object_keys(SET_PARAMETERS);
-enum status jsonb_path_query(SET_PARAMETERS);        /* jsonpath_func.c */
+enum status jsonb_path_query(SET_PARAMETERS); /* jsonpath_func.c */
+enum status jsonb_path_query_tz(SET_PARAMETERS);
 enum status json_populate_recordset(SET_PARAMETERS); /* json_populate.c */
 
 /* Appends a value of any type as JSON text. */

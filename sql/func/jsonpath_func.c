@@ -33,6 +33,7 @@ run_path(struct func_call *call, const struct value *v, unsigned arg_count, bool
 {
     struct path_query query = {
         .document = json_open(true, v[0].bytes),
+        .uses_zone = call->uses_zone,
         .is_silent = is_silent || (arg_count > 3 && v[3].b != 0),
     };
     struct json_node *none = json_node_new(call->arena, JSON_OBJECT, slice_make("", 0));
@@ -146,4 +147,24 @@ jsonb_path_query(SET_PARAMETERS)
         vector_set(result, (*count_out)++, &value);
     }
     return STATUS_OK;
+}
+
+/* ---- the same, where times without a zone may be compared with times that have one ---- */
+
+#define DEFINE_IN_ZONE(name)                                                                   \
+    enum status name##_tz(FUNC_PARAMETERS)                                                     \
+    {                                                                                          \
+        call->uses_zone = true;                                                                \
+        return name(call, args, count, result);                                                \
+    }
+DEFINE_IN_ZONE(jsonb_path_exists)
+DEFINE_IN_ZONE(jsonb_path_match)
+DEFINE_IN_ZONE(jsonb_path_query_first)
+DEFINE_IN_ZONE(jsonb_path_query_array)
+
+enum status
+jsonb_path_query_tz(SET_PARAMETERS)
+{
+    call->call.uses_zone = true;
+    return jsonb_path_query(call, result, count_out);
 }

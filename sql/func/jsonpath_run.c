@@ -36,6 +36,12 @@ is_lax(const struct run *run)
     return !run->query->path->is_strict;
 }
 
+static bool
+is_string(const struct json *value)
+{
+    return value->kind == JSON_STRING && value->moment == NULL;
+}
+
 static enum path_outcome
 fail(struct run *run, const char *state, const char *message)
 {
@@ -367,7 +373,10 @@ walk_type(struct run *run, const struct path_item *item, const struct json *valu
         [JSON_NULL] = "null",     [JSON_STRING] = "string", [JSON_NUMBER] = "number",
         [JSON_FALSE] = "boolean", [JSON_TRUE] = "boolean",  [JSON_ARRAY] = "array",
         [JSON_OBJECT] = "object"};
-    struct json name = new_value(run, JSON_STRING, slice_from_text(names[value->kind]));
+    struct json name = new_value(
+        run, JSON_STRING,
+        slice_from_text(value->moment != NULL ? path__moment_type(value->moment)->sql_name
+                                              : names[value->kind]));
     return hand_on(run, item, &name, found);
 }
 
@@ -400,7 +409,7 @@ walk_double(struct run *run, const struct path_item *item, const struct json *va
                           "range for type double precision")
                    : hand_on(run, item, value, found);
     }
-    if (value->kind != JSON_STRING) {
+    if (!is_string(value)) {
         return refuse_method(run, SQLSTATE_NON_NUMERIC_JSON_ITEM, item,
                              "a string or numeric value");
     }
@@ -467,6 +476,27 @@ walk_key_values(struct run *run, const struct path_item *item, const struct json
 }
 
 static enum path_outcome
+walk_datetime(struct run *run, const struct path_item *item, const struct json *value,
+              struct path_items *found)
+{
+    const struct slice *format = item->left != NULL ? &item->left->text : NULL;
+    struct func_call call = *run->call;
+    struct json moment;
+    if (!is_string(value)) {
+        return refuse_method(run, SQLSTATE_INVALID_JSON_DATETIME_ARGUMENT, item, "a string");
+    }
+    call.diag = run->throws ? call.diag : NULL;
+    enum status status = path__datetime(&call, json_string(value, call.arena), format, &moment);
+    if (status == STATUS_OK) {
+        return hand_on(run, item, &moment, found);
+    }
+    run->status = run->throws      ? status
+                  : format != NULL ? to_date__check_format(run->call, *format)
+                                   : func__row_done(run->call, STEP_COST);
+    return PATH_FAILED;
+}
+
+static enum path_outcome
 walk_method(struct run *run, const struct path_item *item, const struct json *value,
             struct path_items *found)
 {
@@ -483,8 +513,7 @@ walk_method(struct run *run, const struct path_item *item, const struct json *va
         return walk_key_values(run, item, value, found);
     }
     if (is_method(item, "datetime")) {
-        run->status = func__unsupported(run->call, "jsonpath item method .datetime()");
-        return PATH_FAILED;
+        return walk_datetime(run, item, value, found);
     }
     return walk_rounded(run, item, value, found);
 }
@@ -603,7 +632,14 @@ compare(struct run *run, const struct path_item *item, const struct json *a,
     if (a->kind >= JSON_ARRAY) {
         return IS_UNKNOWN;
     }
-    if (of_booleans) {
+    if (a->moment != NULL || b->moment != NULL) {
+        if (a->moment == NULL || b->moment == NULL ||
+            a->moment->has_date != b->moment->has_date) {
+            return IS_UNKNOWN;
+        }
+        run->status = path__compare_moments(run->call, run->query->uses_zone, a->moment,
+                                            b->moment, &order);
+    } else if (of_booleans) {
         order = (a->kind == JSON_TRUE) - (b->kind == JSON_TRUE);
     } else if (a->kind == JSON_NUMBER) {
         order = numeric_compare_bytes(json_number(a), json_number(b));
@@ -632,7 +668,7 @@ starts_with(struct run *run, const struct path_item *item, const struct json *a,
             const struct json *b)
 {
     UNUSED(item);
-    if (a->kind != JSON_STRING || b->kind != JSON_STRING) {
+    if (!is_string(a) || !is_string(b)) {
         return IS_UNKNOWN;
     }
     struct slice text = json_string(a, run->call->arena);
@@ -647,7 +683,7 @@ like_regex(struct run *run, const struct path_item *item, const struct json *a,
            const struct json *b)
 {
     UNUSED(b);
-    if (a->kind != JSON_STRING) {
+    if (!is_string(a)) {
         return IS_UNKNOWN;
     }
     struct regex_options options = {.dot_excludes_newline = true};

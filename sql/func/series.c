@@ -368,7 +368,7 @@ static const struct set_func set_funcs[] = {
                 {"x", TYPE_ANYELEMENT}, {"n", TYPE_INT4}),
     SET_FUNC(4006, "jsonb_path_query", JSONB, jsonb_path_query, true, 4, TYPE_JSONB,
              TYPE_JSONPATH, TYPE_JSONB, TYPE_BOOL),
-    SET_FUNC(1179, "jsonb_path_query_tz", JSONB, jsonb_path_query, true, 4, TYPE_JSONB,
+    SET_FUNC(1179, "jsonb_path_query_tz", JSONB, jsonb_path_query_tz, true, 4, TYPE_JSONB,
              TYPE_JSONPATH, TYPE_JSONB, TYPE_BOOL),
     SET_FUNC_OF(3955, "json_array_elements", JSON, json_array_elements, TYPE_JSON, 1,
                 {"value", TYPE_JSON}),

@@ -212,28 +212,13 @@ put_name(const char *name, size_t size, enum letters letters, int width, struct 
     }
 }
 
-/* Monday 1 .. Sunday 7 */
-static int
-iso_weekday(int32_t date)
-{
-    int64_t day = ((int64_t)date + 5) % 7;
-    return (int)(day < 0 ? day + 7 : day) + 1;
-}
-
-static int32_t
-iso_year_start(int64_t year)
-{
-    int32_t fourth = date_from_calendar((int)year, 1, 4);
-    return fourth - (iso_weekday(fourth) - 1);
-}
-
 static int64_t
 iso_year(const struct moment *m)
 {
-    if (m->date >= iso_year_start(m->year + 1)) {
+    if (m->date >= iso_year_start((int)m->year + 1)) {
         return m->year + 1;
     }
-    return m->date < iso_year_start(m->year) ? m->year - 1 : m->year;
+    return m->date < iso_year_start((int)m->year) ? m->year - 1 : m->year;
 }
 
 /* 1 BC is year 0 inside and 1 outside. */
@@ -314,7 +299,7 @@ put_day(enum word word, const struct moment *m, bool fill, struct buf *out)
                    fill, out);
         return;
     case WORD_IDDD:
-        put_number(m->date - iso_year_start(iso_year(m)) + 1, 3, fill, out);
+        put_number(m->date - iso_year_start((int)iso_year(m)) + 1, 3, fill, out);
         return;
     case WORD_DD:
         put_number(m->day, 2, fill, out);
@@ -329,7 +314,7 @@ put_day(enum word word, const struct moment *m, bool fill, struct buf *out)
         put_number((day_of_year - 1) / 7 + 1, 2, fill, out);
         return;
     case WORD_IW:
-        put_number((m->date - iso_year_start(iso_year(m))) / 7 + 1, 2, fill, out);
+        put_number((m->date - iso_year_start((int)iso_year(m))) / 7 + 1, 2, fill, out);
         return;
     case WORD_W:
         buf_printf(out, "%d", (m->day - 1) / 7 + 1);

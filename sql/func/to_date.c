@@ -1,12 +1,12 @@
-/* to_date.c: to_date() and to_timestamp() by a format: years, months, days (YYYY YY MM MON DD
- * DDD J ..), the time of the day (HH24 HH12 MI SS MS US FF1 .. SSSS AM), BC, TZH, TZM, FM,
- * quoted text and separators. What else PostgreSQL's formats have is refused.
+/* to_date.c: to_date() and to_timestamp() by a format.
  *
  * Rules (PostgreSQL's): blanks before and after fields are skipped; a separator of the format
  * eats one of the input if there is one; a number has as many digits as its word has letters,
- * or any number of them when no number follows it in the format.
+ * or any number of them when no number follows it in the format. With FX nothing is skipped.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/to_date.h"
 #include "sql/func/func_internal.h"
+#include "sql/types/utf8.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -18,17 +18,25 @@ enum field {
     FIELD_DAY,
     FIELD_DAY_OF_YEAR,
     FIELD_JULIAN,
-    FIELD_HOUR,
+    FIELD_CENTURY,
+    FIELD_WEEK,
+    FIELD_WEEK_OF_MONTH,
+    FIELD_WEEKDAY,
+    FIELD_QUARTER, /* read and not used */
+    FIELD_ERA,     /* 1: AD, 2: BC */
+    FIELD_HOUR,    /* the first field of the time */
+
     FIELD_HOUR_OF_HALF, /* 1 to 12 */
     FIELD_HALF,         /* 1: AM, 2: PM */
     FIELD_MINUTE,
     FIELD_SECOND,
     FIELD_SECOND_OF_DAY,
+    FIELD_MILLISECOND,
     FIELD_MICROSECOND,
-    FIELD_ERA, /* 1: AD, 2: BC */
     FIELD_ZONE_HOUR,
     FIELD_ZONE_MINUTE,
-    FIELD_WEEKDAY, /* read and not used */
+    FIELD_FIXED,
+    FIELD_OUTPUT_ONLY,
     FIELD_COUNT
 };
 
@@ -38,6 +46,7 @@ static const struct word {
     enum field field;
     unsigned digits; /* 0: a name */
 } words[] = {
+    {"Y,YYY", FIELD_YEAR, 5},
     {"YYYY", FIELD_YEAR, 4},
     {"YYY", FIELD_YEAR, 3},
     {"YY", FIELD_YEAR, 2},
@@ -57,7 +66,7 @@ static const struct word {
     {"SSSSS", FIELD_SECOND_OF_DAY, 5},
     {"SSSS", FIELD_SECOND_OF_DAY, 5},
     {"SS", FIELD_SECOND, 2},
-    {"MS", FIELD_MICROSECOND, 3},
+    {"MS", FIELD_MILLISECOND, 3},
     {"US", FIELD_MICROSECOND, 6},
     {"FF1", FIELD_MICROSECOND, 1},
     {"FF2", FIELD_MICROSECOND, 2},
@@ -75,6 +84,22 @@ static const struct word {
     {"AD", FIELD_ERA, 0},
     {"TZH", FIELD_ZONE_HOUR, 2},
     {"TZM", FIELD_ZONE_MINUTE, 2},
+    {"TZ", FIELD_OUTPUT_ONLY, 0},
+    {"OF", FIELD_OUTPUT_ONLY, 0},
+    {"FX", FIELD_FIXED, 0},
+    {"IYYY", FIELD_YEAR, 4},
+    {"IYY", FIELD_YEAR, 3},
+    {"IY", FIELD_YEAR, 2},
+    {"IW", FIELD_WEEK, 2},
+    {"IDDD", FIELD_DAY_OF_YEAR, 3},
+    {"ID", FIELD_WEEKDAY, 1},
+    {"I", FIELD_YEAR, 1},
+    {"WW", FIELD_WEEK, 2},
+    {"W", FIELD_WEEK_OF_MONTH, 1},
+    {"D", FIELD_WEEKDAY, 1},
+    {"CC", FIELD_CENTURY, 2},
+    {"Q", FIELD_QUARTER, 1},
+    {"RM", FIELD_MONTH, 0},
 };
 
 /* Names of a field's values, in order from 1. */
@@ -83,6 +108,8 @@ static const char *const months[] = {"January",  "February", "March",  "April", 
                                      "November", "December", NULL};
 static const char *const weekdays[] = {"Sunday",   "Monday", "Tuesday",  "Wednesday",
                                        "Thursday", "Friday", "Saturday", NULL};
+static const char *const roman_months[] = {"I",    "II", "III", "IV", "V",   "VI", "VII",
+                                           "VIII", "IX", "X",   "XI", "XII", NULL};
 static const char *const halves[] = {"AM", "PM", NULL};
 static const char *const dotted_halves[] = {"A.M.", "P.M.", NULL};
 static const char *const eras[] = {"AD", "BC", NULL};
@@ -91,8 +118,9 @@ static const char *const dotted_eras[] = {"A.D.", "B.C.", NULL};
 /* One piece of the format: a word, or a blank or separator (word NULL). */
 struct node {
     const struct word *word;
-    bool fills;  /* FM: any number of digits */
-    bool passes; /* of a text in quotes */
+    bool fills;      /* FM: any number of digits */
+    bool passes;     /* any other character, or one in quotes */
+    bool is_ordinal; /* TH */
     const char *text;
 };
 
@@ -100,7 +128,11 @@ struct reading {
     struct func_call *call;
     const char *at; /* of the input, which ends with a zero */
     int64_t fields[FIELD_COUNT];
-    bool zone_is_west, has_zone;
+    bool zone_is_west, is_fixed, is_standard, is_iso, is_gregorian, has_half_hours;
+    int skipped;   /* blanks and separators of the input beyond those of the format */
+    int precision; /* FF1 to FF6; 0: none */
+    unsigned year_digits;
+    struct formatted_moment moment;
 };
 
 static bool
@@ -121,35 +153,48 @@ find_word(const char *at)
 }
 
 static enum status
-read_format(struct func_call *call, const char *format, struct node **nodes_out,
-            unsigned *count_out)
+bad_format(struct func_call *call, const char *message)
 {
-    struct node *nodes = arena_array(call->arena, struct node, strlen(format) + 1);
-    unsigned count = 0;
-    for (const char *at = format; *at != '\0';) {
-        if (*at == '"') { /* text in quotes: each of its characters passes one of the input */
-            for (at++; *at != '\0' && *at != '"'; at++) {
-                at += *at == '\\' && at[1] != '\0';
-                nodes[count++] = (struct node){.passes = true, .text = at};
-            }
-            at += *at == '"';
+    return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_INVALID_DATETIME_FORMAT, "%s",
+                     message);
+}
+
+/* The last node has no text. */
+static enum status
+read_format(struct func_call *call, struct slice format, bool is_standard,
+            struct node **nodes_out)
+{
+    TRY(func__check_room(call, call->arena, format.size * 2 * sizeof(struct node)));
+    struct node *node = *nodes_out = arena_array(call->arena, struct node, format.size + 1);
+    bool quoted = false;
+    for (const char *at = arena_strndup(call->arena, format.data, format.size); *at != '\0';) {
+        if (*at == '"') {
+            quoted = !quoted;
+            at++;
             continue;
         }
-        struct node node = {.fills = strncasecmp(at, "FM", 2) == 0};
-        at += node.fills ? 2 : 0;
-        node.word = find_word(at);
-        bool is_blank = isspace((unsigned char)*at) || (is_separator(*at) && *at != '"');
-        if (node.word == NULL && (!is_blank || *at == '\\' || node.fills)) {
-            return diag_fail(call->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                             "\"%.40s\" in a format of a date is not supported", at);
+        if (!quoted && (strncasecmp(at, "FM", 2) == 0 || strncasecmp(at, "TM", 2) == 0)) {
+            node->fills = toupper((uint8_t)*at) == 'F';
+            at += 2;
+            continue;
         }
-        size_t size = node.word == NULL ? 1 : strlen(node.word->text);
-        node.text = arena_strndup(call->arena, at, size);
-        nodes[count++] = node;
-        at += size;
+        node->word = quoted ? NULL : find_word(at);
+        at += *at == '\\' && (quoted ? at[1] != '\0' : at[1] == '"');
+        size_t size = node->word == NULL ? strnlen(at, utf8_size((uint8_t)*at))
+                                         : strlen(node->word->text);
+        node->text = arena_strndup(call->arena, at, size);
+        node->passes =
+            node->word == NULL && (quoted || !(isspace((uint8_t)*at) || is_separator(*at)));
+        if (is_standard && !quoted && node->word == NULL && strchr("-./,':; ", *at) == NULL) {
+            return bad_format(call, arena_printf(call->arena,
+                                                 "invalid datetime format separator: \"%s\"",
+                                                 node->text));
+        }
+        node->is_ordinal = node->word != NULL && strncasecmp(at + size, "TH", 2) == 0;
+        at += size + (node->is_ordinal ? 2 : 0);
+        node++;
+        TRY(func__row_done(call, ROW_STEPS));
     }
-    *nodes_out = nodes;
-    *count_out = count;
     return STATUS_OK;
 }
 
@@ -211,7 +256,10 @@ adjust_number(const struct node *node, unsigned digits, int64_t *value)
                   : *value < 1000 ? 1000
                                   : 0;
     }
-    for (; node->word->field == FIELD_MICROSECOND && digits < 6; digits++) {
+    unsigned decimals = node->word->field == FIELD_MICROSECOND   ? 6
+                        : node->word->field == FIELD_MILLISECOND ? 3
+                                                                 : 0;
+    for (; digits < decimals; digits++) {
         *value *= 10;
     }
 }
@@ -247,7 +295,7 @@ static const char *const *
 names_of(const struct word *word)
 {
     bool dotted = word->text[1] == '.';
-    return word->field == FIELD_MONTH     ? months
+    return word->field == FIELD_MONTH     ? (word->text[0] == 'R' ? roman_months : months)
            : word->field == FIELD_WEEKDAY ? weekdays
            : word->field == FIELD_HALF    ? (dotted ? dotted_halves : halves)
                                           : (dotted ? dotted_eras : eras);
@@ -258,13 +306,17 @@ read_name(struct reading *reading, const struct node *node, int64_t *value_out)
 {
     const char *const *names = names_of(node->word);
     bool is_short = strcmp(node->word->text, "MON") == 0 || strcmp(node->word->text, "DY") == 0;
+    size_t longest = 0;
     for (size_t i = 0; names[i] != NULL; i++) {
         size_t size = is_short ? 3 : strlen(names[i]);
-        if (strncasecmp(reading->at, names[i], size) == 0) {
+        if (size > longest && strncasecmp(reading->at, names[i], size) == 0) {
             *value_out = (int64_t)i + 1;
-            reading->at += size;
-            return STATUS_OK;
+            longest = size;
         }
+    }
+    if (longest > 0) {
+        reading->at += longest;
+        return STATUS_OK;
     }
     const char *word =
         arena_strndup(reading->call->arena, reading->at, strcspn(reading->at, " \t\n\v\f\r"));
@@ -273,17 +325,97 @@ read_name(struct reading *reading, const struct node *node, int64_t *value_out)
                          "field.");
 }
 
-static enum status
-read_field(struct reading *reading, const struct node *node, bool exact)
+static void
+skip_blanks(struct reading *reading)
 {
-    int64_t value = 0, *field = &reading->fields[node->word->field];
-    if (node->word->field == FIELD_ZONE_HOUR) {
-        reading->has_zone = true;
-        reading->zone_is_west = *reading->at == '-';
-        reading->at += *reading->at == '-' || *reading->at == '+';
+    while (isspace((unsigned char)*reading->at)) {
+        reading->at++;
+        reading->skipped++;
     }
-    TRY(node->word->digits == 0 ? read_name(reading, node, &value)
-                                : read_number(reading, node, exact, &value));
+}
+
+static void
+skip_character(struct reading *reading)
+{
+    reading->at += strnlen(reading->at, utf8_size((uint8_t)*reading->at));
+}
+
+/* Notes what the word itself says about the result. */
+static enum status
+note_word(struct reading *reading, const struct node *node)
+{
+    const struct word *word = node->word;
+    enum field field = word->field;
+    if (field == FIELD_OUTPUT_ONLY) {
+        return diag_fail(reading->call->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "formatting field \"%s\" is only supported in to_char", node->text);
+    }
+    reading->moment.has_date |= field < FIELD_HOUR;
+    reading->moment.has_time |= field >= FIELD_HOUR && field < FIELD_ZONE_HOUR;
+    reading->moment.has_zone |= field >= FIELD_ZONE_HOUR;
+    reading->has_half_hours |= field == FIELD_HALF || field == FIELD_HOUR_OF_HALF;
+    reading->year_digits = field == FIELD_YEAR ? word->digits : reading->year_digits;
+    reading->precision = word->text[0] == 'F' ? (int)word->digits : reading->precision;
+    reading->is_iso |= word->text[0] == 'I';
+    reading->is_gregorian |=
+        word->text[0] != 'I' &&
+        (field < FIELD_JULIAN || word->text[0] == 'W' || strcmp(word->text, "D") == 0);
+    if (reading->is_iso && reading->is_gregorian) {
+        enum status status =
+            bad_format(reading->call, "invalid combination of date conventions");
+        diag_hint(
+            reading->call->diag,
+            "Do not mix Gregorian and ISO week date conventions in a formatting template.");
+        return status;
+    }
+    return STATUS_OK;
+}
+
+static enum status
+read_value(struct reading *reading, const struct node *node, int64_t *value_out)
+{
+    const struct node *next = node + 1;
+    bool number_follows = next->word != NULL
+                              ? next->word->digits > 0 && next->word->field != FIELD_ZONE_HOUR
+                              : next->text != NULL && isdigit((uint8_t)next->text[0]);
+    if (node->word->digits == 0) {
+        return read_name(reading, node, value_out);
+    }
+    if (node->word->field == FIELD_ZONE_HOUR) { /* a separator may have eaten the sign */
+        bool has_sign = strspn(reading->at, "+- ") > 0;
+        reading->zone_is_west =
+            has_sign ? *reading->at == '-' : reading->skipped > 0 && reading->at[-1] == '-';
+        reading->at += has_sign;
+    }
+    skip_blanks(reading);
+    bool has_comma = node->word->text[1] == ',';
+    TRY(read_number(reading, node,
+                    number_follows && !node->fills && !node->is_ordinal && !has_comma,
+                    value_out));
+    if (has_comma && (reading->at[0] != ',' || strspn(reading->at + 1, "0123456789") < 3)) {
+        return bad_format(reading->call, "invalid input string for \"Y,YYY\"");
+    }
+    reading->at += has_comma;
+    for (unsigned i = 0; has_comma && i < 3; i++) {
+        *value_out = *value_out * 10 + (*reading->at++ - '0');
+    }
+    for (unsigned i = 0; node->is_ordinal && i < 2; i++) {
+        skip_character(reading);
+    }
+    *value_out =
+        strcmp(node->word->text, "ID") == 0 ? *value_out % 7 + 1 : *value_out; /* Sunday is 1 */
+    return STATUS_OK;
+}
+
+static enum status
+read_field(struct reading *reading, const struct node *node)
+{
+    int64_t value = 0,
+            *field =
+                &reading->fields[node->word->field == FIELD_HOUR_OF_HALF ? FIELD_HOUR
+                                                                         : node->word->field];
+    TRY(note_word(reading, node));
+    TRY(read_value(reading, node, &value));
     if (*field != 0 && *field != value) {
         enum status status =
             diag_fail(reading->call->diag, STATUS_INVALID, SQLSTATE_INVALID_DATETIME_FORMAT,
@@ -297,160 +429,200 @@ read_field(struct reading *reading, const struct node *node, bool exact)
     return STATUS_OK;
 }
 
-static void
-skip_blanks(struct reading *reading)
+static enum status
+read_literal(struct reading *reading, const struct node *node)
 {
-    while (isspace((unsigned char)*reading->at)) {
-        reading->at++;
+    if (reading->is_standard && strncmp(reading->at, node->text, strlen(node->text)) != 0) {
+        return bad_format(reading->call,
+                          arena_printf(reading->call->arena, "unmatched format %s \"%s\"",
+                                       node->passes ? "character" : "separator", node->text));
     }
+    if (reading->is_fixed ||
+        (node->passes ? reading->skipped <= 0
+                      : isspace((uint8_t)*reading->at) || is_separator(*reading->at))) {
+        skip_character(reading);
+    } else {
+        reading->skipped--;
+    }
+    return STATUS_OK;
 }
 
 static enum status
-read_fields(struct reading *reading, const struct node *nodes, unsigned count)
+read_fields(struct reading *reading, const struct node *nodes)
 {
-    for (unsigned i = 0; i < count && *reading->at != '\0'; i++) {
-        const struct node *node = &nodes[i];
-        if (node->passes) {
-            reading->at++;
+    const struct node *node = nodes;
+    for (; node->text != NULL && *reading->at != '\0'; node++) {
+        if (node->word != NULL && node->word->field == FIELD_FIXED) {
+            reading->is_fixed = true;
             continue;
+        }
+        if (!reading->is_fixed && (node->word != NULL || node == nodes)) {
+            skip_blanks(reading);
         }
         if (node->word == NULL) {
-            if (i == 0 && node->text[0] != ' ') {
-                skip_blanks(reading);
-            }
-            char c = *reading->at;
-            reading->at += isspace((unsigned char)c) || is_separator(c);
+            TRY(read_literal(reading, node));
             continue;
         }
-        skip_blanks(reading);
-        if (*reading->at == '\0') {
-            break;
+        TRY(read_field(reading, node));
+        reading->skipped = 0;
+        if (!reading->is_fixed) {
+            skip_blanks(reading);
         }
-        bool number_follows =
-            i + 1 < count && nodes[i + 1].word != NULL && nodes[i + 1].word->digits > 0;
-        TRY(read_field(reading, node, number_follows && !node->fills));
-        skip_blanks(reading);
     }
-    return STATUS_OK;
+    skip_blanks(reading);
+    return !reading->is_standard ? STATUS_OK
+           : node->text != NULL
+               ? bad_format(reading->call, "input string is too short for datetime format")
+           : *reading->at != '\0'
+               ? bad_format(reading->call,
+                            "trailing characters remain in input string after datetime format")
+               : STATUS_OK;
 }
 
-/* Fields that the input has not are the first day of the year 1 BC. As in PostgreSQL, a day is
- * looked up in its month only where a year was given: 30 February is then 1 March. */
+/* ---- what the fields mean ---- */
+
 static enum status
-make_date_of(struct reading *reading, const char *text, int32_t *date_out)
+out_of_range(const struct reading *reading, const char *what, const char *text)
+{
+    return diag_fail(reading->call->diag, STATUS_INVALID, SQLSTATE_DATETIME_FIELD_OVERFLOW,
+                     "%s out of range: \"%s\"", what, text);
+}
+
+/* Astronomical: without any field it is 0, which is 1 BC. */
+static int64_t
+year_of(const struct reading *reading)
+{
+    int64_t year = reading->fields[FIELD_YEAR], century = reading->fields[FIELD_CENTURY];
+    if (century != 0 && (year == 0 || reading->year_digits <= 2)) {
+        int64_t within = year % 100 != 0 ? year % 100
+                         : year == 0 && (century > 0) != (reading->fields[FIELD_ERA] == 2)
+                             ? 1
+                             : 100;
+        year = ((llabs(century) - 1) * 100 + within) * (century < 0 ? -1 : 1);
+    }
+    year = reading->fields[FIELD_ERA] == 2 ? -year : year;
+    return year + (year < 0);
+}
+
+/* As in PostgreSQL, a day is looked up in its month only where a year was given: 30 February is then 1 March. */
+static enum status
+make_date_of(struct reading *reading, const char *text)
 {
     const int64_t *fields = reading->fields;
-    struct diag *diag = reading->call->diag;
-    bool has_year = fields[FIELD_YEAR] != 0;
-    int64_t of_year = fields[FIELD_DAY_OF_YEAR];
-    int64_t year = fields[FIELD_ERA] == 2 ? -llabs(fields[FIELD_YEAR]) : fields[FIELD_YEAR];
-    year += year < 0; /* -44 is 44 BC */
+    int64_t year = year_of(reading), date, week = fields[FIELD_WEEK];
+    bool has_year = fields[FIELD_YEAR] != 0 || fields[FIELD_CENTURY] != 0, fits = true;
+    int64_t of_year = week != 0 ? (week - 1) * 7 + 1 : fields[FIELD_DAY_OF_YEAR];
     int64_t month = fields[FIELD_MONTH] != 0 ? fields[FIELD_MONTH] : 1;
-    int64_t day = fields[FIELD_DAY] != 0 ? fields[FIELD_DAY] : 1;
+    int64_t day = fields[FIELD_WEEK_OF_MONTH] != 0 ? (fields[FIELD_WEEK_OF_MONTH] - 1) * 7 + 1
+                  : fields[FIELD_DAY] != 0         ? fields[FIELD_DAY]
+                                                   : 1;
+    if (!year_is_valid(year)) {
+        return out_of_range(reading, "date", text);
+    }
     if (fields[FIELD_JULIAN] != 0) {
-        *date_out = (int32_t)(fields[FIELD_JULIAN] + DATE_MIN);
-        return STATUS_OK;
-    }
-    bool counts_days = of_year != 0 && (month <= 1 || day <= 1);
-    if (counts_days && !has_year) {
-        return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_DATETIME_FORMAT,
-                         "cannot calculate day of year without year information");
-    }
-    if (year < -4713 || year > 5874897) {
-        return diag_fail(diag, STATUS_INVALID, SQLSTATE_DATETIME_FIELD_OVERFLOW,
-                         "date out of range: \"%s\"", text);
-    }
-    bool in_range = false;
-    if (counts_days) {
-        int64_t days = days_in_month((int)year, 2) == 29 ? 366 : 365;
-        in_range = of_year >= 1 && of_year <= days;
-        month = day = 1;
+        date = fields[FIELD_JULIAN] + DATE_MIN;
+    } else if (of_year == 0 || (month > 1 && day > 1)) {
+        fits = month >= 1 && month <= 12 && day >= 1 &&
+               day <= (has_year ? days_in_month((int)year, (int)month) : 31);
+        date = fits ? date_from_calendar((int)year, (int)month, 1) + day - 1 : 0;
+    } else if (!has_year && !(reading->is_iso && week != 0)) {
+        return bad_format(reading->call,
+                          "cannot calculate day of year without year information");
+    } else if (reading->is_iso) {
+        date = iso_year_start((int)year) + of_year - 1 +
+               (week != 0 && fields[FIELD_WEEKDAY] != 0 ? (fields[FIELD_WEEKDAY] + 5) % 7 : 0);
     } else {
-        in_range = month >= 1 && month <= 12 && day >= 1 &&
-                   day <= (has_year ? days_in_month((int)year, (int)month) : 31);
+        fits = of_year >= 1 && of_year <= (days_in_month((int)year, 2) == 29 ? 366 : 365);
+        date = date_from_calendar((int)year, 1, 1) + of_year - 1;
     }
-    if (!in_range) {
-        return diag_fail(diag, STATUS_INVALID, SQLSTATE_DATETIME_FIELD_OVERFLOW,
-                         "date/time field value out of range: \"%s\"", text);
-    }
-    *date_out = date_from_calendar((int)year, (int)month, 1) +
-                (int32_t)(counts_days ? of_year : day) - 1;
-    return STATUS_OK;
+    reading->moment.date = (int32_t)date;
+    return fits && date >= DATE_MIN && date < DATE_END
+               ? STATUS_OK
+               : out_of_range(reading, fits ? "date" : "date/time field value", text);
 }
 
 static enum status
-read_by_format(struct func_call *call, const struct value *v, struct reading *reading,
-               const char **text_out)
-{
-    struct node *nodes = NULL;
-    unsigned count = 0;
-    const char *text = arena_strndup(call->arena, v[0].bytes.data, v[0].bytes.size);
-    const char *format = arena_strndup(call->arena, v[1].bytes.data, v[1].bytes.size);
-    *text_out = text;
-    *reading = (struct reading){.call = call, .at = text};
-    TRY(read_format(call, format, &nodes, &count));
-    return read_fields(reading, nodes, count);
-}
-
-static enum status
-make_time_of(struct reading *reading, const char *text, int64_t *time_out)
+make_time_of(struct reading *reading, const char *text)
 {
     const int64_t *fields = reading->fields;
-    int64_t hour = fields[FIELD_HOUR], of_half = fields[FIELD_HOUR_OF_HALF];
-    int64_t minute = fields[FIELD_MINUTE], second = fields[FIELD_SECOND];
-    if (fields[FIELD_HALF] != 0) { /* HH24 with AM is of twelve hours, too */
-        of_half = of_half != 0 ? of_half : hour;
-        if (of_half < 1 || of_half > 12) {
-            enum status status =
-                diag_fail(reading->call->diag, STATUS_INVALID, SQLSTATE_INVALID_DATETIME_FORMAT,
-                          "hour \"%d\" is invalid for the 12-hour clock", (int)of_half);
-            diag_hint(reading->call->diag,
-                      "Use the 24-hour clock, or give an hour between 1 and 12.");
-            return status;
-        }
-        hour = of_half % 12 + (fields[FIELD_HALF] == 2 ? 12 : 0);
-    } else if (of_half != 0) {
-        hour = of_half;
+    int64_t of_day = fields[FIELD_SECOND_OF_DAY];
+    int64_t hour = fields[FIELD_HOUR] != 0 ? fields[FIELD_HOUR] : of_day / 3600;
+    int64_t minute = fields[FIELD_MINUTE] != 0 ? fields[FIELD_MINUTE] : of_day / 60 % 60;
+    int64_t second = fields[FIELD_SECOND] != 0 ? fields[FIELD_SECOND] : of_day % 60;
+    int64_t fraction = fields[FIELD_MILLISECOND] * 1000 + fields[FIELD_MICROSECOND];
+    if (reading->has_half_hours && (hour < 1 || hour > 12)) {
+        enum status status =
+            bad_format(reading->call,
+                       arena_printf(reading->call->arena,
+                                    "hour \"%d\" is invalid for the 12-hour clock", (int)hour));
+        diag_hint(reading->call->diag,
+                  "Use the 24-hour clock, or give an hour between 1 and 12.");
+        return status;
     }
-    if (fields[FIELD_SECOND_OF_DAY] != 0) {
-        hour = fields[FIELD_SECOND_OF_DAY] / 3600;
-        minute = fields[FIELD_SECOND_OF_DAY] / 60 % 60;
-        second = fields[FIELD_SECOND_OF_DAY] % 60;
+    hour = reading->has_half_hours ? hour % 12 + (fields[FIELD_HALF] == 2 ? 12 : 0) : hour;
+    if ((uint64_t)hour > 23 || (uint64_t)minute > 59 || (uint64_t)second > 59 ||
+        (uint64_t)fraction >= SECOND_US) {
+        return out_of_range(reading, "date/time field value", text);
     }
-    if (hour < 0 || hour > 23 || minute < 0 || minute > 59 || second < 0 || second > 59) {
-        return diag_fail(reading->call->diag, STATUS_INVALID, SQLSTATE_DATETIME_FIELD_OVERFLOW,
-                         "date/time field value out of range: \"%s\"", text);
+    if ((uint64_t)fields[FIELD_ZONE_HOUR] > 15 || (uint64_t)fields[FIELD_ZONE_MINUTE] > 59) {
+        return diag_fail(reading->call->diag, STATUS_INVALID, "22009",
+                         "time zone displacement out of range: \"%s\"", text);
     }
-    *time_out =
-        hour * HOUR_US + minute * MINUTE_US + second * SECOND_US + fields[FIELD_MICROSECOND];
+    reading->moment.time_us =
+        timestamp_round(hour * HOUR_US + minute * MINUTE_US + second * SECOND_US + fraction,
+                        reading->precision != 0 ? reading->precision : -1);
+    reading->moment.zone_seconds =
+        (int)(fields[FIELD_ZONE_HOUR] * 3600 + fields[FIELD_ZONE_MINUTE] * 60) *
+        (reading->zone_is_west ? -1 : 1);
     return STATUS_OK;
+}
+
+static enum status
+read_by_format(struct func_call *call, struct slice input, struct slice format,
+               bool is_standard, struct formatted_moment *out)
+{
+    const char *text = arena_strndup(call->arena, input.data, input.size);
+    struct node *nodes = NULL;
+    struct reading reading = {
+        .call = call, .at = text, .is_standard = is_standard, .is_fixed = is_standard};
+    TRY(read_format(call, format, is_standard, &nodes));
+    TRY(read_fields(&reading, nodes));
+    TRY(make_time_of(&reading, text));
+    TRY(make_date_of(&reading, text));
+    *out = reading.moment;
+    return STATUS_OK;
+}
+
+enum status
+to_date__standard(struct func_call *call, struct slice text, struct slice format,
+                  struct formatted_moment *out)
+{
+    return read_by_format(call, text, format, true, out);
+}
+
+enum status
+to_date__check_format(struct func_call *call, struct slice format)
+{
+    struct node *nodes;
+    return read_format(call, format, true, &nodes);
 }
 
 DEFINE_ROWS(to_date, 2)
 {
-    struct reading reading;
-    const char *text;
-    TRY(read_by_format(call, v, &reading, &text));
-    return make_date_of(&reading, text, &out->i32);
+    struct formatted_moment moment;
+    TRY(read_by_format(call, v[0].bytes, v[1].bytes, false, &moment));
+    out->i32 = moment.date;
+    return STATUS_OK;
 }
 
 DEFINE_ROWS(to_timestamp_by_format, 2)
 {
-    struct reading reading;
-    const char *text;
-    int32_t date = 0;
-    int64_t time = 0;
-    TRY(read_by_format(call, v, &reading, &text));
-    TRY(make_date_of(&reading, text, &date));
-    TRY(make_time_of(&reading, text, &time));
-    TRY(timestamp_from_date(date, &out->i64, call->diag));
-    out->i64 += time;
-    if (!reading.has_zone) {
-        out->i64 = zone_from_local(func__zone(call), out->i64);
-        return STATUS_OK;
-    }
-    int64_t east = reading.fields[FIELD_ZONE_HOUR] * HOUR_US +
-                   reading.fields[FIELD_ZONE_MINUTE] * MINUTE_US;
-    out->i64 -= reading.zone_is_west ? -east : east;
-    return STATUS_OK;
+    struct formatted_moment moment;
+    TRY(read_by_format(call, v[0].bytes, v[1].bytes, false, &moment));
+    const struct wall_clock clock = {.zone = moment.has_zone ? NULL : func__zone(call),
+                                     .offset_us = moment.zone_seconds * SECOND_US};
+    return timestamp_make(moment.date, moment.time_us, &clock, &out->i64)
+               ? STATUS_OK
+               : diag_fail(call->diag, STATUS_INVALID, SQLSTATE_DATETIME_FIELD_OVERFLOW,
+                           "timestamp out of range");
 }

@@ -8,6 +8,7 @@
 #include "sql/types/array.h"
 #include "sql/types/number_text.h"
 #include "sql/types/record.h"
+#include "sql/types/text_style.h"
 
 bool
 type_is_named(const struct type *type)
@@ -190,8 +191,13 @@ value_read(struct sql_context *cx, const struct value_source *source, struct are
     struct slice name = type_is_named(type) ? number_text_trim(source->text) : source->text;
     bool is_dash = name.size == 1 && name.data[0] == '-';
     if (!type_is_named(type) || is_number(name) || is_dash) {
-        const struct text_style *style = cx != NULL ? cx->style : NULL;
-        const struct styled_text styled = {type, source->typmod, name, style};
+        struct text_style style = {0};
+        if (cx != NULL && cx->style != NULL) {
+            style = *cx->style;
+            style.now_was_read = &cx->now_was_read;
+            style.now_us = cx->txn_start_us;
+        }
+        const struct styled_text styled = {type, source->typmod, name, &style};
         return value_from_styled_text(&styled, arena, value_out, diag);
     }
     const struct func_catalog_hooks *hooks = hooks_of(cx);

@@ -3,9 +3,11 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
 #include "sql/cursor/cursor.h"
+#include "sql/func/func_session.h"
 #include "sql/session/session_internal.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 struct portal *
 portal__find(struct sql_session *session, const char *name)
@@ -132,7 +134,12 @@ read_text(struct sql_session *session, struct portal *portal, const struct type 
           struct slice text, struct value *value_out, struct diag *diag)
 {
     struct value_source source = {type, -1, text};
-    if (type_is_named(type) && session->block != BLOCK_FAILED) {
+    if (session->block == BLOCK_NONE &&
+        strchr("ADR", type->category) != NULL) { /* 'now', before its transaction */
+        session->cx.txn_start_us = session->cx.session_hooks->now_us(&session->cx);
+    }
+    bool may_name = type_is_named(type_named(type)) || type_is_row(type_named(type));
+    if (may_name && session->block != BLOCK_FAILED) {
         if (session->block == BLOCK_NONE) {
             TRY(session__begin(session, BLOCK_IMPLICIT, diag));
         }

@@ -125,7 +125,7 @@ is_current(const struct sql_session *session, const struct sql_prepared *prepare
                                                                  catalog_number(own)
                                             : catalog_csn(unit->catalog).v == newest);
         current &= unit == NULL || unit->meaning_changes == session->settings.meaning_changes;
-        if (!current) {
+        if (!current || (unit != NULL && unit->now_was_read)) {
             return false;
         }
     }
@@ -331,6 +331,7 @@ make_unit(struct sql_session *session, struct compiled *compiled, struct sql_pre
     cx.arena = &unit->arena;
     cx.memory_limit_bytes = arena.budget_bytes;
     cx.diag = diag;
+    cx.now_was_read = false;
     cx.params = NULL;
     cx.param_count = 0;
     struct bind_params params = compiled->params;
@@ -351,6 +352,7 @@ make_unit(struct sql_session *session, struct compiled *compiled, struct sql_pre
         return status;
     }
     describe_unit(unit);
+    unit->now_was_read = cx.now_was_read;
     if (params.count > compiled->params.capacity) {
         compiled->params.types =
             arena_array(&prepared->arena, const struct type *, params.count);

@@ -49,6 +49,8 @@ struct sql_engine {
 /* ---- statements ---- */
 /* A bound and planned query; immutable but for the count. One session's. */
 struct plan_unit {
+    bool
+        now_was_read; /* a constant such as 'today': the same text means something else later */
     unsigned reference_count;
     struct arena arena;
     struct catalog *catalog;  /* reference: definitions that the plan borrows */

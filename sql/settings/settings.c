@@ -152,6 +152,7 @@ note_style(struct settings *settings)
         date_style_read(value_of(settings, SETTING_DATESTYLE), style, &fault) &&
         interval_style_read(value_of(settings, SETTING_INTERVALSTYLE), &style->interval_style);
     ASSERT(good);
+    style->float_digits_cut = 1 - (int)number_of(settings, SETTING_EXTRA_FLOAT_DIGITS);
     style->bytea_escape = strcmp(value_of(settings, SETTING_BYTEA_OUTPUT), "escape") == 0;
     struct diag ignored = {0}; /* a zone that was found once stays */
     enum status status =

@@ -174,10 +174,6 @@ check_number(const struct setting *setting, const char **value, char out[SETTING
                          given, unit != NULL ? " " : "", unit != NULL ? unit : "",
                          setting->name, min, max);
     }
-    if (number < 1 && strcmp(setting->name, "extra_float_digits") == 0) {
-        return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "parameter \"%s\" below 1 is not supported", setting->name);
-    }
     number_show(number, unit, out);
     *value = out;
     return STATUS_OK;

@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/types/datetime.h"
 #include "base/errors.h"
+#include "sql/types/zone.h"
 
 /* Days from civil and back (Howard Hinnant, "chrono-compatible low-level date algorithms"). */
 int32_t
@@ -108,11 +109,9 @@ timestamp_add_interval(int64_t timestamp, const struct interval *interval, int64
         int day = MIN(at.day, days_in_month((int)year, month));
         sum = date_from_calendar((int)year, month, day) * DAY_US + time;
     }
-    int64_t days = 0;
-    if (__builtin_mul_overflow((int64_t)interval->days, DAY_US, &days) ||
-        __builtin_add_overflow(sum, days, &sum) ||
-        __builtin_add_overflow(sum, interval->microseconds, &sum) || sum < TIMESTAMP_MIN ||
-        sum >= TIMESTAMP_END) {
+    if (__builtin_add_overflow((__int128)interval->days * DAY_US + sum, interval->microseconds,
+                               &sum) ||
+        sum < TIMESTAMP_MIN || sum >= TIMESTAMP_END) {
         return out_of_range(diag);
     }
     *out = sum;
@@ -183,4 +182,30 @@ timestamp_round(int64_t timestamp, int precision)
         return timestamp; /* an interval at its limit */
     }
     return sum / unit * unit;
+}
+
+/* 2000-01-01 was a Saturday. */
+int
+iso_weekday(int32_t date)
+{
+    int64_t day = ((int64_t)date + 5) % 7;
+    return (int)(day < 0 ? day + 7 : day) + 1;
+}
+
+int32_t
+iso_year_start(int year)
+{
+    int32_t fourth = date_from_calendar(year, 1, 4);
+    return fourth - (iso_weekday(fourth) - 1);
+}
+
+bool
+timestamp_make(int64_t date, int64_t time_us, const struct wall_clock *clock, int64_t *out)
+{
+    __int128 sum = (__int128)date * DAY_US + time_us;
+    if (clock != NULL && sum > TIMESTAMP_MIN - DAY_US && sum < TIMESTAMP_END + DAY_US) {
+        sum -= wall_clock_offset_showing(clock, (int64_t)sum);
+    }
+    *out = (int64_t)sum;
+    return sum >= TIMESTAMP_MIN && sum < TIMESTAMP_END;
 }

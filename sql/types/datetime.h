@@ -41,6 +41,18 @@ date_is_finite(int32_t date)
     return date != DATE_INFINITY && date != DATE_MINUS_INFINITY;
 }
 
+static inline bool
+year_is_valid(int64_t year)
+{
+    return year >= -4713 && year <= 5874897;
+}
+
+struct wall_clock; /* sql/types/zone.h */
+/* The moment when `clock` shows that date and time; NULL: UTC. False: it is out of range. */
+bool timestamp_make(int64_t date, int64_t time_us, const struct wall_clock *clock,
+                    int64_t *out);
+int iso_weekday(int32_t date);    /* Monday is 1, Sunday 7 */
+int32_t iso_year_start(int year); /* the Monday of the week that has January 4 */
 int32_t date_from_calendar(int year, int month, int day);
 void date_to_calendar(int32_t date, struct calendar *out); /* time of day is zero */
 void timestamp_to_calendar(int64_t timestamp, struct calendar *out);
@@ -91,12 +103,11 @@ void timestamptz_to_text(int64_t timestamp, const struct text_style *style, stru
 void interval_to_text(const struct interval *interval, const struct text_style *style,
                       struct buf *out);
 /* `zone_out` NULL: of a time without time zone. Seconds west of Greenwich: those of the text,
- * of its date in the style's zone, or, without a date, of that zone in January 2000. */
+ * of its date in the style's zone, or, without a date, of that zone today. */
 MUST_CHECK enum status time_from_text(struct slice text, const struct text_style *style,
                                       int32_t *zone_out, int64_t *out, struct diag *diag);
 void time_to_text(int64_t time, const int32_t *zone, struct buf *out);
 /* Rounds to `precision` decimals of a second, 0..6. */
 int64_t timestamp_round(int64_t timestamp, int precision);
-/* Seconds east of Greenwich of an abbreviation or an offset as AT TIME ZONE takes it (POSIX: +
- * is west); false: unknown. */
-bool zone_offset(struct slice name, int *seconds_out);
+/* "+05:30" as seconds east. Without a message: NOT_FOUND for another text, INVALID for too many. */
+MUST_CHECK enum status zone_offset_from_text(const char *text, int *seconds_out);

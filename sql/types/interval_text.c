@@ -3,8 +3,10 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "sql/types/datetime.h"
+#include "sql/types/datetime_internal.h"
 #include "sql/types/number_text.h"
 #include <math.h>
+#include <stdlib.h>
 #include <strings.h>
 
 #define WORD_LETTERS_MAX 10U
@@ -89,35 +91,6 @@ static const struct {
     {"millennium", UNIT_MILLENNIUM},
 };
 
-/* Sums that are checked at the end. */
-struct sums {
-    int64_t months, days;
-    __int128 microseconds;
-    unsigned seen;  /* bit set of units: none counts twice */
-    enum unit last; /* of a number at the end that names none */
-    bool any, too_large;
-    bool counts_seconds; /* 2:03 are minutes and seconds */
-};
-
-struct number {
-    bool minus;
-    int64_t whole;
-    double fraction; /* 0 <= fraction < 1, without the sign */
-    bool too_large;
-};
-
-static bool
-is_digit(uint8_t c)
-{
-    return c >= '0' && c <= '9';
-}
-
-static bool
-is_letter(uint8_t c)
-{
-    return (c | 0x20) >= 'a' && (c | 0x20) <= 'z';
-}
-
 /* Of a long word its first letters count, as in PostgreSQL: "millenniums". */
 static enum unit
 unit_of(struct slice word)
@@ -132,265 +105,6 @@ unit_of(struct slice word)
     return UNIT_NONE;
 }
 
-static void
-add_microseconds(struct sums *sums, double seconds)
-{
-    sums->microseconds += (__int128)rint(seconds * 1e6);
-}
-
-static void
-add_days(struct sums *sums, double days)
-{
-    double whole = trunc(days);
-    sums->days += (int64_t)whole;
-    add_microseconds(sums, (days - whole) * 86400);
-}
-
-/* A unit's whole part counts exactly; its fraction spills into the smaller units. */
-static bool
-add(struct sums *sums, const struct number *n, enum unit unit)
-{
-    int64_t whole = n->minus ? -n->whole : n->whole;
-    double fraction = n->minus ? -n->fraction : n->fraction;
-    static const int64_t time_units[] = {[UNIT_MICROSECOND] = 1,
-                                         [UNIT_MILLISECOND] = 1000,
-                                         [UNIT_SECOND] = SECOND_US,
-                                         [UNIT_MINUTE] = MINUTE_US,
-                                         [UNIT_HOUR] = HOUR_US};
-    static const int month_units[] = {[UNIT_YEAR] = 12,
-                                      [UNIT_DECADE] = 120,
-                                      [UNIT_CENTURY] = 1200,
-                                      [UNIT_MILLENNIUM] = 12000};
-    sums->any = true;
-    sums->too_large |= n->too_large;
-    if (n->too_large || (sums->seen >> unit & 1U) != 0) {
-        return false;
-    }
-    sums->seen |= 1U << unit;
-    if (whole > INT32_MAX || whole < INT32_MIN) {
-        if (unit > UNIT_HOUR) {
-            sums->too_large = true;
-            return false;
-        }
-    }
-    if (unit <= UNIT_HOUR) {
-        sums->microseconds += (__int128)whole * time_units[unit];
-        sums->microseconds += (__int128)rint(fraction * (double)time_units[unit]);
-    } else if (unit == UNIT_DAY) {
-        sums->days += whole;
-        add_microseconds(sums, fraction * 86400);
-    } else if (unit == UNIT_WEEK) {
-        sums->days += whole * 7;
-        add_days(sums, fraction * 7);
-    } else if (unit == UNIT_MONTH) {
-        sums->months += whole;
-        add_days(sums, fraction * 30);
-    } else {
-        sums->months += whole * month_units[unit] + (int64_t)rint(fraction * month_units[unit]);
-    }
-    return true;
-}
-
-static bool
-read_number(const uint8_t **at, const uint8_t *end, struct number *out)
-{
-    const uint8_t *p = *at;
-    *out = (struct number){0};
-    if (p < end && (*p == '-' || *p == '+')) {
-        out->minus = *p++ == '-';
-    }
-    const uint8_t *begin = p;
-    for (; p < end && is_digit(*p); p++) {
-        out->too_large |= __builtin_mul_overflow(out->whole, 10, &out->whole) ||
-                          __builtin_add_overflow(out->whole, *p - '0', &out->whole);
-    }
-    out->whole = out->too_large ? INT64_MAX : out->whole;
-    bool any = p > begin;
-    if (p < end && *p == '.') {
-        double unit = 1, value = 0;
-        for (p++; p < end && is_digit(*p); p++, any = true) {
-            if (unit < 1e15) {
-                unit *= 10;
-                value = value * 10 + (*p - '0');
-            }
-        }
-        out->fraction = value / unit;
-    }
-    *at = p;
-    return any;
-}
-
-/* hh:mm[:ss[.ffffff]] after `hours` was read; *at is at the colon. */
-static bool
-read_clock(const uint8_t **at, const uint8_t *end, const struct number *hours,
-           struct sums *sums)
-{
-    const uint8_t *p = *at + 1;
-    struct number minutes, seconds = {0};
-    if (hours->fraction != 0 || p == end || !is_digit(*p) || !read_number(&p, end, &minutes)) {
-        return false;
-    }
-    struct number h = *hours, m = minutes;
-    if (p < end && *p == ':') {
-        p++;
-        if (p == end || !is_digit(*p) || !read_number(&p, end, &seconds)) {
-            return false;
-        }
-    } else if (minutes.fraction != 0 || sums->counts_seconds) { /* mm:ss.ffffff */
-        seconds = minutes;
-        m = *hours;
-        h = (struct number){0};
-    }
-    if (m.whole > 59 || seconds.whole > 60) {
-        sums->too_large = true;
-        return false;
-    }
-    m.fraction = 0;
-    m.minus = seconds.minus = hours->minus;
-    *at = p;
-    return add(sums, &h, UNIT_HOUR) && add(sums, &m, UNIT_MINUTE) &&
-           add(sums, &seconds, UNIT_SECOND);
-}
-
-static struct slice
-read_word(const uint8_t **at, const uint8_t *end)
-{
-    const uint8_t *begin = *at;
-    while (*at < end && is_letter(**at)) {
-        (*at)++;
-    }
-    return slice_make(begin, (size_t)(*at - begin));
-}
-
-static void
-skip_spaces(const uint8_t **at, const uint8_t *end)
-{
-    while (*at < end && (**at == ' ' || **at == ',' || (**at >= '\t' && **at <= '\r'))) {
-        (*at)++;
-    }
-}
-
-static bool
-parse_iso(const uint8_t *p, const uint8_t *end, struct sums *sums)
-{
-    bool time = false;
-    while (p < end) {
-        if (*p == 'T' && !time) {
-            time = true;
-            p++;
-            continue;
-        }
-        struct number n;
-        if (!read_number(&p, end, &n) || p == end) {
-            return false;
-        }
-        enum unit unit = UNIT_NONE;
-        switch (*p++) {
-        case 'Y':
-            unit = UNIT_YEAR;
-            break;
-        case 'M':
-            unit = time ? UNIT_MINUTE : UNIT_MONTH;
-            break;
-        case 'W':
-            unit = UNIT_WEEK;
-            break;
-        case 'D':
-            unit = UNIT_DAY;
-            break;
-        case 'H':
-            unit = UNIT_HOUR;
-            break;
-        case 'S':
-            unit = UNIT_SECOND;
-            break;
-        default:
-            return false;
-        }
-        if (!add(sums, &n, unit)) {
-            return false;
-        }
-    }
-    return sums->any;
-}
-
-static bool
-parse_verbose(const uint8_t *p, const uint8_t *end, struct sums *sums)
-{
-    skip_spaces(&p, end);
-    if (p < end && *p == '@') {
-        p++;
-    }
-    bool clock = false;
-    for (skip_spaces(&p, end); p < end; skip_spaces(&p, end)) {
-        if (is_letter(*p)) {
-            struct slice word = read_word(&p, end);
-            skip_spaces(&p, end);
-            if (word.size != 3 || strncasecmp((const char *)word.data, "ago", 3) != 0 ||
-                p != end || !sums->any) {
-                return false;
-            }
-            sums->months = -sums->months;
-            sums->days = -sums->days;
-            sums->microseconds = -sums->microseconds;
-            return true;
-        }
-        struct number n;
-        if (!read_number(&p, end, &n)) {
-            return false;
-        }
-        if (p < end && *p == ':') {
-            if (!read_clock(&p, end, &n, sums)) {
-                return false;
-            }
-            clock = true;
-            continue;
-        }
-        if (p < end && *p == '-' && n.fraction == 0 && p + 1 < end && is_digit(p[1])) {
-            struct number months; /* years-months */
-            p++;
-            if (!read_number(&p, end, &months) || months.whole > 11) {
-                return false;
-            }
-            months.minus = n.minus;
-            if (!add(sums, &n, UNIT_YEAR) || !add(sums, &months, UNIT_MONTH)) {
-                return false;
-            }
-            continue;
-        }
-        skip_spaces(&p, end);
-        enum unit unit = sums->last;
-        if (p < end && is_letter(*p)) {
-            unit = unit_of(read_word(&p, end));
-        } else if (p < end) {
-            unit = UNIT_DAY; /* "1 02:03:04" */
-        }
-        __int128 before = sums->microseconds;
-        if (unit == UNIT_NONE || !add(sums, &n, unit)) {
-            return false;
-        }
-        if (clock) { /* "02:03 0.5 days": PostgreSQL loses the half day, too */
-            sums->microseconds = before;
-        }
-    }
-    return sums->any;
-}
-
-/* In sql_standard "-1 2:03:04" is less than nothing as a whole, if no other part has a sign. */
-static void
-spread_sign(struct slice text, struct sums *sums)
-{
-    bool has_more = false;
-    for (size_t i = 1; i < text.size; i++) {
-        has_more |= (text.data[i] == '-' || text.data[i] == '+') && text.data[i - 1] == ' ';
-    }
-    if (text.size > 0 && text.data[0] == '-' && !has_more) {
-        sums->months = sums->months > 0 ? -sums->months : sums->months;
-        sums->days = sums->days > 0 ? -sums->days : sums->days;
-        sums->microseconds = sums->microseconds > 0 ? -sums->microseconds : sums->microseconds;
-    }
-}
-
 /* INTERVAL '1' DAY: a number without a unit is of the smallest field. */
 static enum unit
 last_unit(unsigned fields)
@@ -403,35 +117,234 @@ last_unit(unsigned fields)
                                              : UNIT_YEAR;
 }
 
+#define SECOND_UNITS (1U << UNIT_MICROSECOND | 1U << UNIT_MILLISECOND | 1U << UNIT_SECOND)
+#define CLOCK_UNITS (SECOND_UNITS | 1U << UNIT_MINUTE | 1U << UNIT_HOUR)
+
+struct sums {
+    int32_t years, months, days;
+    int64_t microseconds;
+    unsigned seen; /* a bit for each unit: none counts twice */
+    bool too_large;
+};
+
+#define ADD_TO(sums, field, amount)                                                            \
+    ((sums)->too_large |= __builtin_add_overflow((sums)->field, (amount), &(sums)->field))
+
+/* Halves are rounded towards zero. */
+static void
+add_time_fraction(struct sums *sums, double microseconds)
+{
+    ADD_TO(sums, microseconds, (int64_t)copysign(ceil(fabs(microseconds) - 0.5), microseconds));
+}
+
+/* The whole part counts exactly; the fraction, of the same sign, spills into smaller units. */
+static void
+add(struct sums *sums, int64_t whole, double fraction, enum unit unit)
+{
+    static const int64_t sizes[] = {
+        [UNIT_MICROSECOND] = 1,    [UNIT_MILLISECOND] = 1000, [UNIT_SECOND] = SECOND_US,
+        [UNIT_MINUTE] = MINUTE_US, [UNIT_HOUR] = HOUR_US,     [UNIT_DAY] = 1,
+        [UNIT_WEEK] = 7,           [UNIT_MONTH] = 30,         [UNIT_YEAR] = 1,
+        [UNIT_DECADE] = 10,        [UNIT_CENTURY] = 100,      [UNIT_MILLENNIUM] = 1000};
+    __int128 amount = (__int128)whole * sizes[unit];
+    fraction *= (double)sizes[unit];
+    if (unit <= UNIT_HOUR) {
+        ADD_TO(sums, microseconds, amount);
+        add_time_fraction(sums, fraction);
+    } else if (unit <= UNIT_MONTH) {
+        ADD_TO(sums, months, unit == UNIT_MONTH ? whole : 0);
+        ADD_TO(sums, days, (unit == UNIT_MONTH ? 0 : amount) + (int)fraction);
+        add_time_fraction(sums, (fraction - trunc(fraction)) * (double)DAY_US);
+    } else {
+        ADD_TO(sums, years, amount);
+        ADD_TO(sums, months, llrint(fraction * 12));
+    }
+}
+
+static bool
+note_units(struct sums *sums, unsigned units)
+{
+    bool is_new = (sums->seen & units) == 0;
+    sums->seen |= units;
+    return is_new;
+}
+
+/* ---- "1 day 02:03" ---- */
+
+/* `text` is without its sign. "1-2" is a year and two months. */
+static bool
+take_number(struct sums *sums, const char *text, int sign, enum unit *unit_io)
+{
+    char *end;
+    double fraction = 0;
+    int64_t whole;
+    __int128 number = strtoull(text, &end, 10);
+    if (*end == '-') {
+        long months = strtol(end + 1, &end, 10);
+        sums->too_large |= months < 0 || months > 11;
+        number = number * 12 + months;
+        *unit_io = UNIT_MONTH;
+        if (*end != '\0') {
+            return false;
+        }
+    }
+    sums->too_large |= __builtin_mul_overflow(number, sign, &whole);
+    if (!datetime__fraction(end, &fraction)) {
+        return false;
+    }
+    enum unit unit = *unit_io;
+    add(sums, whole, sign * fraction, unit);
+    *unit_io = unit == UNIT_HOUR ? UNIT_DAY : unit; /* "1 2 hours" */
+    return note_units(sums, unit == UNIT_SECOND && fraction != 0 ? SECOND_UNITS : 1U << unit);
+}
+
+/* It replaces the time so far: PostgreSQL loses the half day of "02:03 0.5 days", too. */
+static bool
+take_clock(struct sums *sums, const char *text, int sign, unsigned fields)
+{
+    int64_t time;
+    enum datetime_fault fault =
+        datetime__clock(text, fields == (INTERVAL_MINUTE | INTERVAL_SECOND), &time);
+    sums->too_large |= fault == DATETIME_FIELD;
+    sums->microseconds = fault == DATETIME_OK ? sign * time : 0;
+    return fault == DATETIME_OK && note_units(sums, CLOCK_UNITS);
+}
+
+/* In sql_standard the sign of "-1 2:03:04" is that of all parts, if no other part has one. */
+static bool
+is_all_negative(const struct datetime_tokens *tokens)
+{
+    for (unsigned i = 1; i < tokens->count; i++) {
+        if (tokens->items[i].kind == DATETIME_SIGNED) {
+            return false;
+        }
+    }
+    return tokens->count > 0 && tokens->items[0].text[0] == '-';
+}
+
+/* From the end, because a unit stands behind its number. */
+static bool
+parse_verbose(struct slice text, unsigned fields, bool is_sql, struct sums *sums)
+{
+    struct datetime_tokens tokens;
+    enum unit unit = last_unit(fields);
+    bool ago = false;
+    if (!datetime__tokens(text, &tokens)) {
+        return false;
+    }
+    bool all_negative = is_sql && is_all_negative(&tokens), ok = true;
+    for (unsigned i = tokens.count; ok && i-- > 0;) {
+        const struct datetime_token *token = &tokens.items[i];
+        const char *digits = token->text + (token->kind == DATETIME_SIGNED);
+        int sign = all_negative || token->text[0] == '-' ? -1 : 1;
+        if (token->kind == DATETIME_WORD) {
+            unit = unit_of(slice_from_text(token->text));
+            ago |= unit == UNIT_NONE;
+            ok = unit != UNIT_NONE || strcmp(token->text, "ago") == 0;
+        } else if (strchr(digits, ':') != NULL) {
+            ok = take_clock(sums, digits, sign, fields);
+            unit = UNIT_DAY;
+        } else {
+            ok = take_number(sums, digits, sign, &unit) && unit != UNIT_NONE;
+        }
+    }
+    if (ago) {
+        ADD_TO(sums, years, (__int128)-2 * sums->years);
+        ADD_TO(sums, months, (__int128)-2 * sums->months);
+        ADD_TO(sums, days, (__int128)-2 * sums->days);
+        ADD_TO(sums, microseconds, (__int128)-2 * sums->microseconds);
+    }
+    return ok && sums->seen != 0;
+}
+
+/* ---- ISO 8601 ---- */
+
+static bool
+read_iso_number(char **at, struct sums *sums, int64_t *whole_out, double *fraction_out)
+{
+    const char *start = *at;
+    double number = strspn(start, DIGITS "-.") > 0 ? strtod(start, at) : 0;
+    sums->too_large |= !(fabs(number) <= 1e15);
+    *whole_out = sums->too_large ? 0 : (int64_t)number;
+    *fraction_out = number - (double)*whole_out;
+    return *at > start && !sums->too_large;
+}
+
+/* The date or the time, in one of three forms: 1Y2M3D, 0001-02-03, 00010203. */
+static bool
+parse_iso_half(char *at, bool is_time, struct sums *sums)
+{
+    static const enum unit all_units[2][4] = {{UNIT_YEAR, UNIT_MONTH, UNIT_DAY, UNIT_WEEK},
+                                              {UNIT_HOUR, UNIT_MINUTE, UNIT_SECOND}};
+    const enum unit *units = all_units[is_time];
+    const char *letters = is_time ? "HMS" : "YMDW";
+    bool has_letters = strpbrk(at, letters) != NULL,
+         is_packed = strspn(at + (*at == '-'), DIGITS) == (is_time ? 6U : 8U);
+    for (unsigned i = 0; *at != '\0'; i++) {
+        int64_t whole;
+        double fraction;
+        if (!has_letters && i > 0 && (i > 2 || *at++ != (is_time ? ':' : '-'))) {
+            return false;
+        }
+        if (!read_iso_number(&at, sums, &whole, &fraction)) {
+            return false;
+        }
+        if (has_letters) {
+            const char *letter = *at == '\0' ? NULL : strchr(letters, *at++);
+            if (letter == NULL) {
+                return false;
+            }
+            add(sums, whole, fraction, units[letter - letters]);
+        } else if (is_packed && i == 0 && *at == '\0') {
+            add(sums, whole / 10000, 0, units[0]);
+            add(sums, whole / 100 % 100, 0, units[1]);
+            add(sums, whole % 100, fraction, units[2]);
+        } else {
+            add(sums, whole, fraction, units[i]);
+        }
+    }
+    return true;
+}
+
+static bool
+parse_iso(struct slice text, struct sums *sums)
+{
+    char date[DATETIME_TEXT_MAX] = "";
+    if (text.size > sizeof(date)) {
+        return false;
+    }
+    memcpy(date, text.data + 1, text.size - 1);
+    char *time = strchr(date, 'T');
+    if (time != NULL) {
+        *time++ = '\0';
+    }
+    return parse_iso_half(date, false, sums) &&
+           (time == NULL || parse_iso_half(time, true, sums));
+}
+
 enum status
 interval_from_text(struct slice whole, int32_t typmod, const struct text_style *style,
                    struct interval *out, struct diag *diag)
 {
-    unsigned fields = interval_fields(typmod);
     struct slice text = number_text_trim(whole);
-    const uint8_t *end = text.data + text.size;
-    struct sums sums = {.last = last_unit(fields),
-                        .counts_seconds = fields == (INTERVAL_MINUTE | INTERVAL_SECOND)};
-    *out = (struct interval){0};
-    bool ok = text.size > 1 && text.data[0] == 'P' ? parse_iso(text.data + 1, end, &sums)
-                                                   : parse_verbose(text.data, end, &sums);
-    if (style != NULL && style->interval_style == INTERVAL_STYLE_SQL) {
-        spread_sign(text, &sums);
-    }
-    if (!ok && !sums.too_large) {
-        return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_DATETIME_FORMAT,
-                         "invalid input syntax for type interval: \"%.*s\"",
-                         number_text_shown(whole), (const char *)whole.data);
-    }
-    if (sums.too_large || sums.months > INT32_MAX || sums.months < INT32_MIN ||
-        sums.days > INT32_MAX || sums.days < INT32_MIN || sums.microseconds > INT64_MAX ||
-        sums.microseconds < INT64_MIN) {
+    struct sums sums = {0};
+    bool is_sql = style != NULL && style->interval_style == INTERVAL_STYLE_SQL;
+    bool ok = text.size > 1 && text.data[0] == 'P'
+                  ? parse_iso(text, &sums)
+                  : parse_verbose(text, interval_fields(typmod), is_sql, &sums);
+    *out = (struct interval){.microseconds = sums.microseconds, .days = sums.days};
+    if (sums.too_large) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_INTERVAL_FIELD_OVERFLOW,
                          "interval field value out of range: \"%.*s\"",
                          number_text_shown(whole), (const char *)whole.data);
     }
-    *out = (struct interval){.microseconds = (int64_t)sums.microseconds,
-                             .days = (int32_t)sums.days,
-                             .months = (int32_t)sums.months};
-    return STATUS_OK;
+    if (!ok) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_DATETIME_FORMAT,
+                         "invalid input syntax for type interval: \"%.*s\"",
+                         number_text_shown(whole), (const char *)whole.data);
+    }
+    return __builtin_add_overflow((int64_t)sums.years * 12, sums.months, &out->months)
+               ? diag_fail(diag, STATUS_INVALID, SQLSTATE_DATETIME_FIELD_OVERFLOW,
+                           "interval out of range")
+               : STATUS_OK;
 }

@@ -27,6 +27,8 @@ struct json {
     enum json_kind kind;
     bool is_binary;   /* jsonb */
     struct slice raw; /* its text without spaces around it, or its bytes */
+    const struct formatted_moment
+        *moment; /* of a STRING that .datetime() of a path made; else NULL */
 };
 /* Of valid documents. */
 struct json json_open(bool is_binary, struct slice document);

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <stdbool.h>
+#include <stdint.h>
 
 struct zone; /* sql/types/zone.h */
 struct zones;
@@ -25,6 +26,9 @@ struct text_style {
     enum date_order date_order;
     enum interval_style interval_style;
     bool bytea_escape;
+    int float_digits_cut;    /* 1 - extra_float_digits; 0 or less: the shortest exact text */
+    bool *now_was_read;      /* set when a text reads `now_us`; NULL: such texts are 0A000 */
+    int64_t now_us;          /* what 'now' and 'today' mean */
     const struct zone *zone; /* NULL: UTC; borrowed from `zones` */
     struct zones *zones;     /* for zones that a text names; NULL: they are 0A000 */
 };

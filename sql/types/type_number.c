@@ -2,7 +2,10 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/hash.h"
 #include "sql/types/number_text.h"
+#include "sql/types/text_style.h"
 #include "sql/types/type_internal.h"
+#include <float.h>
+#include <math.h>
 
 static enum status
 int2_read(const struct styled_text *source, struct arena *arena, struct value *out,
@@ -92,13 +95,25 @@ float8_read(const struct styled_text *source, struct arena *arena, struct value 
     return double_from_text(source->text, &out->f64, diag);
 }
 
+/* False: extra_float_digits does not ask for it. */
+static bool
+show_rounded(double value, int digits, const struct text_style *style, struct buf *out)
+{
+    if (style == NULL || style->float_digits_cut <= 0 || !isfinite(value)) {
+        return false;
+    }
+    buf_printf(out, "%.*g", MAX(digits + 1 - style->float_digits_cut, 1), value);
+    return true;
+}
+
 static void
 float4_show(const struct type *type, const struct value *value, const struct text_style *style,
             struct buf *out)
 {
     UNUSED(type);
-    UNUSED(style);
-    float_to_text(value->f32, out);
+    if (!show_rounded((double)value->f32, FLT_DIG, style, out)) {
+        float_to_text(value->f32, out);
+    }
 }
 
 static void
@@ -106,8 +121,9 @@ float8_show(const struct type *type, const struct value *value, const struct tex
             struct buf *out)
 {
     UNUSED(type);
-    UNUSED(style);
-    double_to_text(value->f64, out);
+    if (!show_rounded(value->f64, DBL_DIG, style, out)) {
+        double_to_text(value->f64, out);
+    }
 }
 
 /* NaN above all, and equal to itself. */

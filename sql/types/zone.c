@@ -370,3 +370,10 @@ zones_close(struct zones *zones)
         free(zones);
     }
 }
+
+bool
+zone_is_fixed(const struct zone *zone)
+{
+    return zone == NULL ||
+           (zone->transition_count == 0 && !(zone->has_rule && zone->rule.has_daylight));
+}

@@ -44,3 +44,17 @@ const char *zone_name(const struct zone *zone);
 struct zone_moment zone_at(const struct zone *zone, int64_t timestamp);
 int64_t zone_to_local(const struct zone *zone, int64_t timestamp);
 int64_t zone_from_local(const struct zone *zone, int64_t local);
+
+bool zone_is_fixed(const struct zone *zone); /* it has had one offset only */
+
+/* What a text means by a zone: the zone's time, moved by an offset (wall_clock.c). */
+struct wall_clock {
+    const struct zone *zone;
+    int64_t offset_us; /* east */
+    bool is_standard;  /* the zone's summer time does not count: MSK */
+};
+/* By an abbreviation such as "PST", without case; false: it is none. */
+bool wall_clock_find(struct zones *zones, const char *abbreviation, struct wall_clock *out);
+/* Microseconds east at a finite moment, or when the clock shows `local`. */
+int64_t wall_clock_offset(const struct wall_clock *clock, int64_t timestamp);
+int64_t wall_clock_offset_showing(const struct wall_clock *clock, int64_t local);

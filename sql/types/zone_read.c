@@ -11,7 +11,7 @@ is_letter(char c)
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
 }
 
-/* "CET" or "<+02>": three characters at least. */
+/* "CET" or "<+02>": three characters at least; or nothing, as in "+02:00". */
 static bool
 read_abbreviation(const char **at, struct arena *arena, const char **out)
 {
@@ -29,7 +29,7 @@ read_abbreviation(const char **at, struct arena *arena, const char **out)
     }
     *at = end + is_quoted;
     *out = arena_strndup(arena, begin, (size_t)(end - begin));
-    return end - begin >= 3;
+    return end - begin >= 3 || (end == begin && strchr(end, ':') != NULL);
 }
 
 static bool
