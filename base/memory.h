@@ -62,7 +62,8 @@ void memory_prefer_huge_pages(void *memory, size_t size);
  * be refused takes a large piece. */
 MUST_CHECK bool memory_has_room(size_t size);
 
-/* What is taken by malloc() on a client's behalf, as by a library during a call. False: refused. */
+/* What is taken by malloc() on a client's behalf, as by a library during a call. False:
+ * refused. */
 struct memory_claim {
     struct memory_account *account;
     size_t size;

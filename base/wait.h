@@ -63,10 +63,10 @@ void waiter_reset_cancel(struct waiter *waiter);
 bool waiter_cancelled(const struct waiter *waiter);
 /* From here on this thread runs statements of the waiter's session; NULL: of none. */
 void waiter_set_current(struct waiter *waiter);
-/* A computation whose outcome must not depend on time or on a cancel, such as the key of an index.
- * Between these two calls waiter_work() is true only after `steps_max` steps, and
- * waiter_report_work() is 54000 then. At the end the steps count for the statement; false: they were
- * too many. */
+/* A computation whose outcome must not depend on time or on a cancel, such as the key of an
+ * index. Between these two calls waiter_work() is true only after `steps_max` steps, and
+ * waiter_report_work() is 54000 then. At the end the steps count for the statement; false: they
+ * were too many. */
 struct bounded_work {
     uint64_t steps, steps_max;
     struct waiter *waiter; /* that was current */

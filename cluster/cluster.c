@@ -115,8 +115,8 @@ know_members(struct cluster *cluster, const struct cluster_options *options, str
     return status == STATUS_NOT_FOUND ? STATUS_OK : status;
 }
 
-/* A vote vouches for a log, and so does a term that a sole founder has begun. Another term may have
- * come from a leader whose first entries were not written yet. */
+/* A vote vouches for a log, and so does a term that a sole founder has begun. Another term may
+ * have come from a leader whose first entries were not written yet. */
 static enum status
 check_log_is_new(struct cluster *cluster, struct diag *diag)
 {

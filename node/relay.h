@@ -53,7 +53,8 @@ MUST_CHECK enum status relay_run_refused(struct client *client, const char *text
 /* Runner, before ReadyForQuery: tells a router the position of the log that covers all that the
  * session has read or written. */
 void relay_tell_position(struct client *client);
-/* Tells a router which transaction its client's next commit is about; "": one without changes. */
+/* Tells a router which transaction its client's next commit is about; "": one without
+ * changes. */
 void relay_tell_gtid(struct client *client, const char *gtid);
 /* Lane: ends the connection; relay_delete() comes later, from the loop. NULL is fine. */
 void relay_close(struct relay *relay);

@@ -83,8 +83,9 @@ MUST_CHECK enum status relay_ready_link(struct relay *relay, int64_t deadline_ns
 MUST_CHECK enum status relay_rest(struct relay *relay, int64_t deadline_ns, struct diag *diag);
 /* Runner: gives the link up (broken, or to a node that is not the primary). */
 void relay_hang_up(struct relay *relay);
-/* Runner: asks the primary to cancel what the session runs there. When this returns, the request
- * has had its effect and cannot hit a later statement. False: the primary was not reached. */
+/* Runner: asks the primary to cancel what the session runs there. When this returns, the
+ * request has had its effect and cannot hit a later statement. False: the primary was not
+ * reached. */
 bool relay_send_cancel(struct relay *relay);
 void relay_send(struct relay *relay, struct slice bytes);
 /* Runner: until not too much of what was sent lies here. STATUS_IO as relay_receive(). */

@@ -536,7 +536,8 @@ judge(struct client *client, const struct attempt *attempt, unsigned said, enum 
     struct diag end = {0};
     UNUSED(diag_fail(&end, STATUS_IO, SQLSTATE_ADMIN_SHUTDOWN,
                      "terminating connection because the primary has changed"));
-    diag_detail(&end, "Held cursors or temporary tables of the session are gone with it.");
+    diag_detail(&end,
+                "The session's held cursors, temporary tables and advisory locks are gone.");
     client_fail(client, "FATAL", &end);
     return UNIT_TOLD;
 }

@@ -105,8 +105,8 @@ struct object_id object_id_temporary(struct store *store);
 /* Their session is over: temporary tables, indexes and sequences that nobody reads any more.
  * Needs no transaction, and no leadership. Those that are gone already are fine. */
 void store_forget_temporary(struct store *store, const struct object_id *objects, size_t count);
-/* Frees dropped and truncated objects that no snapshot needs. Vacuum and checkpoints do it, too, but
- * temporary tables cause neither. */
+/* Frees dropped and truncated objects that no snapshot needs. Vacuum and checkpoints do it,
+ * too, but temporary tables cause neither. */
 void store_free_dropped(struct store *store);
 
 /* ---- upkeep ---- */

@@ -68,8 +68,8 @@ struct sweep {
     struct diag *diag;
 };
 
-/* To a folder that is a volume of its own the file is copied. The original goes last, so that a crash
- * leaves it to be copied again. */
+/* To a folder that is a volume of its own the file is copied. The original goes last, so that a
+ * crash leaves it to be copied again. */
 static enum status
 move_file(const struct sweep *sweep, const char *from, const char *to)
 {

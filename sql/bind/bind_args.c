@@ -53,7 +53,8 @@ check_names(struct binder *b, const struct ast_expr_list *args, bool *named_out)
     return STATUS_OK;
 }
 
-/* Puts each argument in its parameter's place. False: the arguments do not fit. Last parameters without a value are left out, for a shorter function of the same name. */
+/* Puts each argument in its parameter's place. False: the arguments do not fit. Last parameters
+ * without a value are left out, for a shorter function of the same name. */
 static bool
 place_args(struct binder *b, const struct ast_expr *ast,
            const struct func_parameters *parameters, struct ast_expr_list *out)

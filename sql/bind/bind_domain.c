@@ -78,7 +78,8 @@ is_null(struct binder *b, struct expr *value)
     return test;
 }
 
-/* CASE WHEN row IS NULL THEN true WHEN (row).a::domain IS NULL THEN true ELSE true END. The condition always holds; it is the cast inside that fails. */
+/* CASE WHEN row IS NULL THEN true WHEN (row).a::domain IS NULL THEN true ELSE true END. The
+ * condition always holds; it is the cast inside that fails. */
 static enum status
 field_condition(struct binder *b, const struct type *type, unsigned no,
                 struct expr **condition_out)

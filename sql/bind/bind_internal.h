@@ -190,7 +190,8 @@ struct expr *bind__convert(struct binder *b, struct expr *arg, const struct type
 MUST_CHECK enum status bind__to_domain(struct binder *b, struct expr *expr,
                                        const struct type *type, enum cast_context context,
                                        struct expr **expr_out);
-/* A composite value, or an array of them, came from outside: adds the checks of the domains among its fields. Other values stay as they are. */
+/* A composite value, or an array of them, came from outside: adds the checks of the domains
+ * among its fields. Other values stay as they are. */
 MUST_CHECK enum status bind__check_fields(struct binder *b, struct expr **expr_io);
 /* Types of users in stored texts, and their values: EXPR_TEXT_STORED (show.h). */
 bool bind__is_stored_type(const struct binder *b, const struct ast_type_name *name);
@@ -298,7 +299,8 @@ MUST_CHECK enum status bind__refuse_set_calls(struct binder *b, const struct sco
 /* ---- bind_part.c: a[1] ---- */
 MUST_CHECK enum status bind__part(struct binder *b, struct scope *scope,
                                   const struct ast_expr *ast, struct expr **expr_out);
-/* The part of `whole` that the subscripts of `ast` name; with a `value`, `whole` with that part replaced. */
+/* The part of `whole` that the subscripts of `ast` name; with a `value`, `whole` with that part
+ * replaced. */
 MUST_CHECK enum status bind__subscripts(struct binder *b, struct scope *scope,
                                         const struct ast_expr *ast, struct expr *whole,
                                         struct expr *value, struct expr **expr_out);

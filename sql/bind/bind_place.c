@@ -1,6 +1,7 @@
 /* bind_place.c: parts of columns as targets of UPDATE and INSERT: a[1], c.f, a[1].f, j['k'].
  *
- * An assignment to a part becomes an expression for the whole column. Several assignments to one column wrap each other.
+ * An assignment to a part becomes an expression for the whole column. Several assignments to
+ * one column wrap each other.
  * SPDX-License-Identifier: Apache-2.0 */
 #include <string.h>
 

@@ -214,7 +214,8 @@ first_fields(struct binder *b, const struct type *type, unsigned count)
     return shorter;
 }
 
-/* json_to_record() and json_populate_record(NULL::record, ..) make the row that they are asked for. */
+/* json_to_record() and json_populate_record(NULL::record, ..) make the row that they are asked
+ * for. */
 static bool
 adapts_result(const struct expr *call)
 {
@@ -227,7 +228,8 @@ adapts_result(const struct expr *call)
            (call->args[0]->kind == EXPR_CONST && call->args[0]->constant.is_null);
 }
 
-/* *row_out: the type whose fields are the columns of the call; NULL if it gives no rows as values. */
+/* *row_out: the type whose fields are the columns of the call; NULL if it gives no rows as
+ * values. */
 static enum status
 find_row(struct binder *b, const struct ast_field_list *list, struct expr **call_io,
          const struct type **row_out)

@@ -50,6 +50,7 @@ MUST_CHECK enum status show__type(struct shower *s, const struct type *type, int
 /* show_row.c */
 MUST_CHECK enum status show__row(struct shower *s, const struct expr *row);
 MUST_CHECK enum status show__field(struct shower *s, const struct expr *field);
-/* Functions in FROM, with their alias. *has_columns_out: the names of the columns are written, too. */
+/* Functions in FROM, with their alias. *has_columns_out: the names of the columns are written,
+ * too. */
 MUST_CHECK enum status show__functions(struct shower *s, const struct range *range,
                                        const char *alias, bool *has_columns_out);

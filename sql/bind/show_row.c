@@ -91,7 +91,8 @@ show_definitions(struct shower *s, const struct type *row, const struct range_co
     return STATUS_OK;
 }
 
-/* A view reads the columns of a call by position, so it needs each field that the type has now. The comments say so to DROP ATTRIBUTE; the count lets ADD ATTRIBUTE move no column. */
+/* A view reads the columns of a call by position, so it needs each field that the type has now.
+ * The comments say so to DROP ATTRIBUTE; the count lets ADD ATTRIBUTE move no column. */
 static void
 pin_fields(struct shower *s, const struct type *row)
 {

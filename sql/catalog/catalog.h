@@ -169,7 +169,8 @@ MUST_CHECK enum status catalog_find_table(struct sql_context *cx, const char *sc
                                           const char *name, const struct table_def **table_out);
 MUST_CHECK enum status catalog_table_by_id(struct sql_context *cx, struct object_id id,
                                            const struct table_def **table_out);
-/* The row type of a relation has the relation's id as its oid; its array type has this bit, too. Catalogs and temporary relations have no row type. See ADR 0035. */
+/* The row type of a relation has the relation's id as its oid; its array type has this bit,
+ * too. Catalogs and temporary relations have no row type. See ADR 0035. */
 #define ROW_ARRAY_OID_BIT 0x40000000U
 static inline bool
 relation_has_row_type(struct object_id id)
@@ -192,7 +193,8 @@ relation_refuse_composite(const struct table_def *table, struct diag *diag)
                : diag_fail(diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                            "\"%s\" is a composite type", table->name);
 }
-/* How stored texts name a type of a user, and a field of it. What depends on a type is found by these texts. */
+/* How stored texts name a type of a user, and a field of it. What depends on a type is found by
+ * these texts. */
 #define STORED_TYPE_FORMAT "\"$\".\"%u\""
 #define STORED_FIELD_FORMAT STORED_TYPE_FORMAT ").\"$%u\""
 

@@ -387,7 +387,8 @@ MUST_CHECK enum status catalog_move_type(struct sql_context *cx, const struct ty
 MUST_CHECK enum status catalog_add_composite(struct sql_context *cx, uint32_t schema,
                                              const char *name, const struct new_column *fields,
                                              unsigned count);
-/* The row type of a relation, if any definition may use it; else NULL. It loads no definitions to find that out. */
+/* The row type of a relation, if any definition may use it; else NULL. It loads no definitions
+ * to find that out. */
 MUST_CHECK enum status catalog_used_row_type(struct sql_context *cx,
                                              const struct table_def *table,
                                              const struct type **type_out);

@@ -471,7 +471,8 @@ void catalog__cached_free(struct cached_table *table);
 
 /* ---- objects of types (known_types.c, catalog_row_type.c) ---- */
 
-/* The engine's object for a type. Of the names in `of` only `name` is read. `labels`: of an enum, else NULL. */
+/* The engine's object for a type. Of the names in `of` only `name` is read. `labels`: of an
+ * enum, else NULL. */
 const struct type *catalog__know_type(struct catalogs *catalogs,
                                       const struct type_description *of,
                                       const struct enum_labels *labels);
@@ -489,5 +490,6 @@ MUST_CHECK enum status catalog__each_row_type(
 MUST_CHECK enum status catalog__hold_column_type(struct sql_context *cx, uint32_t relation,
                                                  const struct type *type);
 
-/* 0A000 if stored values of the type may hold dropped fields, which would get into index keys. */
+/* 0A000 if stored values of the type may hold dropped fields, which would get into index
+ * keys. */
 MUST_CHECK enum status catalog__check_key_type(struct sql_context *cx, const struct type *type);

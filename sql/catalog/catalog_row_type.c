@@ -1,4 +1,5 @@
-/* catalog_row_type.c: composite types. Each is the row type of a table, of a view, or of a relation that CREATE TYPE made for it (ADR 0035).
+/* catalog_row_type.c: composite types. Each is the row type of a table, of a view, or of a
+ * relation that CREATE TYPE made for it (ADR 0035).
  * SPDX-License-Identifier: Apache-2.0 */
 #include <stdlib.h>
 
@@ -131,7 +132,8 @@ catalog_add_composite(struct sql_context *cx, uint32_t schema, const char *name,
     return catalog__finish_change(cx);
 }
 
-/* Does a column of a catalog table, an oid or a stored text, name the row type of `id` or its array type? */
+/* Does a column of a catalog table, an oid or a stored text, name the row type of `id` or its
+ * array type? */
 static enum status
 find_mention(struct sql_context *cx, uint32_t catalog, unsigned column_no, uint32_t id,
              bool *used_out)

@@ -1,6 +1,10 @@
 /* known_types.c: the objects of the types of users.
  *
- * Types are compared as pointers, also by statements that were planned under different generations of definitions. So an engine has one object for each form that a type has had, made when it is first met and kept until the engine ends. Only the labels of an enum change in place, behind an atomic pointer; older sets of labels are kept for those who still read them.
+ * Types are compared as pointers, also by statements that were planned under different
+ * generations of definitions. So an engine has one object for each form that a type has had,
+ * made when it is first met and kept until the engine ends. Only the labels of an enum change
+ * in place, behind an atomic pointer; older sets of labels are kept for those who still read
+ * them.
  * SPDX-License-Identifier: Apache-2.0 */
 #include <stdlib.h>
 

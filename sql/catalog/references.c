@@ -59,8 +59,8 @@ reference_of(struct sql_context *cx, const struct reference_column *column,
 
 /* ---- holding ---- */
 
-/* The id of an object as `snapshot` sees it, or by ATTRIBUTE_INDEX the type of a column; 0: it is
- * not there. */
+/* The id of an object as `snapshot` sees it, or by ATTRIBUTE_INDEX the type of a column; 0: it
+ * is not there. */
 static enum status
 read_oid(struct sql_context *cx, struct snapshot snapshot, uint32_t index, struct reference key,
          uint32_t *oid_out)
@@ -135,8 +135,8 @@ references_hold(struct sql_context *cx, uint32_t table, const struct value *valu
 
 /* ---- all references ---- */
 
-/* Appends a struct reference for each one that the session's temporary objects make (`object` 0), or
- * the id of each row that names `object`. */
+/* Appends a struct reference for each one that the session's temporary objects make (`object`
+ * 0), or the id of each row that names `object`. */
 static enum status
 collect(struct sql_context *cx, uint32_t object, struct buf *out)
 {

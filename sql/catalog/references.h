@@ -1,11 +1,11 @@
 /* references.h: keeps definitions from naming objects that are gone.
  *
- * Promises: a transaction that writes a catalog row holds each schema, type and relation that the
- *           row names: it has the object's ACCESS SHARE lock, and has seen after taking it that the
- *           object still exists. So a statement that takes the ACCESS EXCLUSIVE lock before it looks
- *           for dependents finds all of them. Two kinds of dependents are hidden from its snapshot
- *           and are asked for here: those of a later commit under REPEATABLE READ, and temporary
- *           objects of other sessions.
+ * Promises: a transaction that writes a catalog row holds each schema, type and relation that
+ *           the row names: it has the object's ACCESS SHARE lock, and has seen after taking it
+ *           that the object still exists. So a statement that takes the ACCESS EXCLUSIVE lock
+ *           before it looks for dependents finds all of them. Two kinds of dependents are
+ *           hidden from its snapshot and are asked for here: those of a later commit under
+ *           REPEATABLE READ, and temporary objects of other sessions.
  * Thread:   the session's.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
@@ -19,8 +19,8 @@ MUST_CHECK enum status references_hold(struct sql_context *cx, uint32_t table,
 /* 40001 if others have added or removed a reference to the object since the snapshot. */
 MUST_CHECK enum status references_check_seen(struct sql_context *cx, struct object_id object);
 
-/* Tells other sessions what the temporary objects of this one name. To be called before a commit,
- * while the locks are held; it costs nothing if they name nothing. */
+/* Tells other sessions what the temporary objects of this one name. To be called before a
+ * commit, while the locks are held; it costs nothing if they name nothing. */
 MUST_CHECK enum status references_publish(struct sql_context *cx);
 struct catalogs;
 void references_withdraw(struct catalogs *catalogs,

@@ -98,7 +98,8 @@ ddl__check_field_unused(struct sql_context *cx, const struct table_def *relation
     return catalog_each_table(cx, check_values, &use);
 }
 
-/* Stored values keep a dropped field, and so their keys would differ from those of equal new values. */
+/* Stored values keep a dropped field, and so their keys would differ from those of equal new
+ * values. */
 static enum status
 check_keys(void *arg, struct sql_context *cx, const struct table_def *table)
 {

@@ -495,7 +495,7 @@ dependents__add_member_type(struct dependents *d, const struct type *type, const
 {
     struct sql_context *cx = &d->session->cx;
     for (unsigned i = 0; i < d->count; i++) {
-        if (d->items[i].domain == type->oid) {
+        if (d->items[i].type == type->oid) {
             return STATUS_OK;
         }
     }
@@ -504,7 +504,7 @@ dependents__add_member_type(struct dependents *d, const struct type *type, const
     TRY(session__refresh_latest(d->session, cx->diag));
     TRY(dependents__add_type(d, type));
     push(d, &(struct dependent){
-                .text = dependents__type_name(cx, type), .needs = schema, .domain = type->oid});
+                .text = dependents__type_name(cx, type), .needs = schema, .type = type->oid});
     return STATUS_OK;
 }
 
@@ -606,8 +606,8 @@ drop(const struct dependents *d, const struct dependent *one)
     return STATUS_OK; /* another one was faster */
 }
 
-/* Definitions cannot be read without their types, nor a domain without its base: so all types are
- * looked up first, and go last. */
+/* Definitions cannot be read without their types, nor a domain without its base: so all types
+ * are looked up first, and go last. */
 static enum status
 drop_all(const struct dependents *d)
 {

@@ -137,7 +137,8 @@ drop_members(struct sql_session *session, uint32_t schema, const char *what, boo
     return dependents__release(&dependents, what, sink);
 }
 
-/* Waits for what is being made in it, and looks again. pg_temp is no schema that could be dropped. */
+/* Waits for what is being made in it, and looks again. pg_temp is no schema that could be
+ * dropped. */
 static enum status
 lock_schema(struct sql_session *session, const char *name, uint32_t *id_out)
 {

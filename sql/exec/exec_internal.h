@@ -270,8 +270,9 @@ void row_hash__find(const struct row_hash *hash, const struct rows *rows,
 /* The next older row that has key `key_no` as row `number` does, or ROW_NONE. */
 uint32_t row_hash__find_next(const struct row_hash *hash, const struct rows *rows,
                              const struct hashed_keys *keys, unsigned key_no, uint32_t number);
-/* For rows that consist of their key: as row_hash__find(), but a key that is missing becomes the
- * next row. `added_out` (may be NULL) lists these keys; rows->count tells how many they are. */
+/* For rows that consist of their key: as row_hash__find(), but a key that is missing becomes
+ * the next row. `added_out` (may be NULL) lists these keys; rows->count tells how many they
+ * are. */
 MUST_CHECK enum status row_hash__find_or_add(struct row_hash *hash, struct rows *rows,
                                              const struct hashed_keys *keys,
                                              uint32_t *numbers_out, uint16_t *added_out);

@@ -10,8 +10,8 @@
 
 #define MACHINES_KEPT 16
 #define KEPT_BYTES_MAX ((size_t)256 << 10) /* of what functions keep */
-/* Memory and steps of one run, and more of both for each byte of the row. No cancel ends a run, and a
- * limit of time would not be the same on every node. */
+/* Memory and steps of one run, and more of both for each byte of the row. No cancel ends a run,
+ * and a limit of time would not be the same on every node. */
 #define WORK_BYTES_MAX ((uint64_t)8 << 20)
 #define WORK_BYTES_A_BYTE 8U
 #define WORK_STEPS_MAX ((uint64_t)10 * 1000 * 1000)

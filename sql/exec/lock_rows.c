@@ -1,5 +1,5 @@
-/* lock_rows.c: SELECT .. FOR UPDATE and its kin: rows are locked and given out one at a time, so
- * that neither a LIMIT nor a cursor locks rows which nobody has fetched.
+/* lock_rows.c: SELECT .. FOR UPDATE and its kin: rows are locked and given out one at a time,
+ * so that neither a LIMIT nor a cursor locks rows which nobody has fetched.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/exec_internal.h"
 

@@ -85,7 +85,8 @@ merge_matched(struct merge_node *merge, struct batch row, bool *matched)
     const struct vector *id = &row.columns[slots->row_slot];
     struct sql_context *cx = node->ex->cx;
     uint64_t hash;
-    vector__hash_all(id, 1, 1, &hash);
+    uint32_t number;
+    struct hashed_keys key = hashed_keys__make(id, 1, 1, &hash);
     while (*matched) {
         enum row_outcome outcome;
         struct slice newest;
@@ -93,7 +94,8 @@ merge_matched(struct merge_node *merge, struct batch row, bool *matched)
         if (change == NULL) {
             return STATUS_OK;
         }
-        if (row_set__find(&merge->changed, &merge->hash, id, 1, 0, hash) != ROW_NONE) {
+        row_hash__find(&merge->hash, &merge->changed, &key, &number);
+        if (number != ROW_NONE) {
             diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_CARDINALITY_VIOLATION,
                       "MERGE command cannot affect row a second time");
             diag_hint(cx->diag,
@@ -102,10 +104,7 @@ merge_matched(struct merge_node *merge, struct batch row, bool *matched)
         }
         TRY(change__try_row(change, &row, &outcome, &newest));
         if (outcome == ROW_DONE) {
-            uint32_t number;
-            bool added;
-            return row_set__find_or_add(&merge->changed, &merge->hash, id, 1, 0, hash, &number,
-                                        &added);
+            return row_hash__find_or_add(&merge->hash, &merge->changed, &key, &number, NULL);
         }
         *matched = outcome == ROW_CHANGED;
         if (*matched) {

@@ -1,8 +1,8 @@
 /* row_hash.c: a chained hash table over kept rows.
  *
- * A batch is looked up in passes: the heads of all chains, then the first row of each chain with
- * the same hash, then the keys column by column. No load of a pass waits for another one, so the
- * cache misses of a large table overlap.
+ * A batch is looked up in passes: the heads of all chains, then the first row of each chain
+ * with the same hash, then the keys column by column. No load of a pass waits for another one,
+ * so the cache misses of a large table overlap.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/exec_internal.h"
 

@@ -1,10 +1,10 @@
 /* row_order.c: kept rows in the order of some of their columns.
  *
  * Row numbers are sorted, not rows. The keys of a row are read as a sequence of words that have
- * the order of the keys: one word for a number, one for each seven bytes of a text. A radix sort
- * goes by the first word, then by the second among rows that tie in the first, and so on. Whole
- * keys are compared only where a word cannot tell. Equal rows stay in the order in which they
- * came.
+ * the order of the keys: one word for a number, one for each seven bytes of a text. A radix
+ * sort goes by the first word, then by the second among rows that tie in the first, and so on.
+ * Whole keys are compared only where a word cannot tell. Equal rows stay in the order in which
+ * they came.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/exec_internal.h"
 
@@ -53,8 +53,8 @@ word_of_double(double value)
     return (bits >> 63) != 0 ? ~bits : bits | (uint64_t)1 << 63;
 }
 
-/* Seven bytes, then how many are left: so "a" comes before "a\0". The 2 keeps the word away from
- * those of NULLs. */
+/* Seven bytes, then how many are left: so "a" comes before "a\0". The 2 keeps the word away
+ * from those of NULLs. */
 static enum tie
 word_of_text(struct slice bytes, size_t offset, uint64_t *word_out)
 {

@@ -46,8 +46,8 @@ MUST_CHECK enum status scan__filter_batch(struct node *node, bool *any_out);
  * reads for all rows, the others for rows that it leaves. */
 MUST_CHECK enum status decoder__filter(struct decoder *decoder, struct node *node,
                                        bool *any_out);
-/* scan_columns.c: the columns of decoder__add(), one at a time for all rows. False, with nothing
- * done: the rows are not alike enough for that. */
+/* scan_columns.c: the columns of decoder__add(), one at a time for all rows. False, with
+ * nothing done: the rows are not alike enough for that. */
 bool decoder__add_by_column(const struct decoder *decoder, const struct row_view *views,
                             unsigned count, unsigned first, unsigned capacity,
                             struct vector *columns, struct arena *arena);

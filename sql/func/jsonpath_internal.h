@@ -32,7 +32,8 @@ MUST_CHECK enum status path_run(struct func_call *call, const struct path_query 
 
 /* ---- jsonpath_datetime.c ---- */
 
-/* .datetime(format) of a text; `format` NULL: any of ISO 8601. The result is a string with a `moment`. */
+/* .datetime(format) of a text; `format` NULL: any of ISO 8601. The result is a string with a
+ * `moment`. */
 MUST_CHECK enum status path__datetime(struct func_call *call, struct slice text,
                                       const struct slice *format, struct json *out);
 const struct type *path__moment_type(const struct formatted_moment *moment);

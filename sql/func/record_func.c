@@ -56,7 +56,8 @@ DEFINE_ROWS_OF(record_field, 3)
     return STATUS_OK;
 }
 
-/* The composite value v[0] in the result's type. With three arguments, field number v[1] becomes v[2]. */
+/* The composite value v[0] in the result's type. With three arguments, field number v[1]
+ * becomes v[2]. */
 DEFINE_ROWS_OF(record_copy, call->arg_count)
 {
     struct record record =

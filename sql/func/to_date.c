@@ -504,7 +504,8 @@ year_of(const struct reading *reading)
     return year + (year < 0);
 }
 
-/* As in PostgreSQL, a day is looked up in its month only where a year was given: 30 February is then 1 March. */
+/* As in PostgreSQL, a day is looked up in its month only where a year was given: 30 February is
+ * then 1 March. */
 static enum status
 make_date_of(struct reading *reading, const char *text)
 {

@@ -340,7 +340,8 @@ skip_line_comment(struct limits_scan *scan)
 }
 
 /* At the start of each comment, also of a nested one, the grammar's lexer reads on through all
- * operator characters and then goes back. A long run of such starts would take quadratic time. */
+ * operator characters and then goes back. A long run of such starts would take quadratic
+ * time. */
 static enum status
 skip_block_comment(struct limits_scan *scan)
 {

@@ -28,8 +28,8 @@ struct reader {
 /* Where the reader goes one level down: 54001 without stack, 53200 when the tree has grown
  * beyond its arena's budget. */
 MUST_CHECK enum status parse__check(const struct reader *reader);
-/* 54011 for more keys or windows than a select list may have entries. Later steps compare each one
- * with all others. */
+/* 54011 for more keys or windows than a select list may have entries. Later steps compare each
+ * one with all others. */
 MUST_CHECK enum status parse__check_key_count(const struct reader *reader, size_t count);
 /* ---- own_forms.c ---- */
 /* A text that the grammar has refused: is it a statement that only RustyDB has? */
@@ -144,6 +144,7 @@ MUST_CHECK enum status parse__fields(struct reader *reader, size_t count, PgQuer
 MUST_CHECK enum status parse__create_composite(struct reader *reader,
                                                const PgQuery__CompositeTypeStmt *node,
                                                struct ast_statement *statement);
-/* Reads the name in a RENAME or SET SCHEMA. False: the object is neither a type nor a domain. */
+/* Reads the name in a RENAME or SET SCHEMA. False: the object is neither a type nor a
+ * domain. */
 bool parse__moved_type(struct reader *reader, PgQuery__ObjectType kind,
                        const PgQuery__Node *name, struct ast_statement *statement);

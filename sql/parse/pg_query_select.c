@@ -401,7 +401,8 @@ read_multi_assignment(struct reader *reader, const PgQuery__MultiAssignRef *node
     return parse__expr(reader, row->args[node->colno - 1], &target->expr);
 }
 
-/* The subscripts and fields behind the name of a column that is assigned to, if there are any. */
+/* The subscripts and fields behind the name of a column that is assigned to, if there are
+ * any. */
 static enum status
 read_place(struct reader *reader, const PgQuery__ResTarget *node, struct ast_expr **place_out)
 {

@@ -3,10 +3,10 @@
 #include "sql/session/advisory.h"
 
 #include "base/env.h"
+#include "base/memory.h"
 #include "sql/session/session_internal.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 #define HOLDS_MAX 16384U /* of one session */
 #define KEY_TEXT_BYTES 24
@@ -120,8 +120,7 @@ find_or_add_lock(struct advisory_locks *locks, const struct advisory_request *re
     if (named != NULL) {
         return CONTAINER_OF(named, struct advisory_lock, named);
     }
-    struct advisory_lock *lock = calloc(1, sizeof(*lock));
-    ASSERT(lock != NULL);
+    struct advisory_lock *lock = memory_zalloc_anyway(sizeof(*lock));
     lock->named.name = memcpy(lock->key, key, sizeof(key));
     list_init(&lock->holds);
     list_init(&lock->queue);
@@ -142,7 +141,7 @@ settle(struct advisory_locks *locks, struct advisory_lock *lock)
     }
     if (list_empty(&lock->holds) && list_empty(&lock->queue)) {
         names_remove(&locks->locks, &lock->named);
-        free(lock);
+        memory_free(lock);
     }
 }
 
@@ -168,8 +167,7 @@ add_hold(struct sql_session *session, struct advisory_lock *lock,
     struct advisory_owner *owner = &session->advisory;
     struct advisory_hold *hold = find_hold(lock, owner, request);
     if (hold == NULL) {
-        hold = malloc(sizeof(*hold));
-        ASSERT(hold != NULL);
+        hold = memory_zalloc_anyway(sizeof(*hold));
         *hold = (struct advisory_hold){
             .lock = lock,
             .owner = owner,
@@ -190,7 +188,7 @@ delete_hold(struct advisory_hold *hold)
     list_remove(&hold->lock_link);
     list_remove(&hold->owner_link);
     atomic_fetch_sub(&hold->owner->hold_count, 1);
-    free(hold);
+    memory_free(hold);
 }
 
 /* ---- taking and releasing ---- */

@@ -9,13 +9,8 @@
 static bool
 is_of_primary(const char *name)
 {
-    static const char *const names[] = {"nextval",
-                                        "setval",
-                                        "currval",
-                                        "lastval",
-                                        "set_config",
-
-                                        "rustydb_transaction_status"};
+    static const char *const names[] = {"nextval", "setval",     "currval",
+                                        "lastval", "set_config", "rustydb_transaction_status"};
     for (unsigned i = 0; i < ARRAY_SIZE(names); i++) {
         if (strcmp(names[i], name) == 0) {
             return true;

@@ -424,10 +424,10 @@ must_ask(struct sql_session *session, const struct ast_statement *ast)
            !options->host->reads_at_once(options->host_arg);
 }
 
-/* A write has read, too. If it changes nothing ("UPDATE 0") or fails on what it found (23505), no
- * commit will show that this node was the primary: then the voters are asked afterwards. The same goes
- * for a read by a REPEATABLE READ snapshot that was taken without asking. Gives the statement's
- * status. */
+/* A write has read, too. If it changes nothing ("UPDATE 0") or fails on what it found (23505),
+ * no commit will show that this node was the primary: then the voters are asked afterwards. The
+ * same goes for a read by a REPEATABLE READ snapshot that was taken without asking. Gives the
+ * statement's status. */
 static enum status
 confirm_snapshot(struct sql_session *session, const struct ast_statement *ast,
                  enum status status, struct diag *diag)

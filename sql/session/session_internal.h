@@ -432,8 +432,8 @@ MUST_CHECK enum status ddl__find_relation(struct sql_context *cx,
                                           const struct index_def **index_out);
 MUST_CHECK enum status ddl__lock(struct sql_session *session, struct object_id table,
                                  enum table_lock_mode mode);
-/* The same for any object, by its id. Afterwards the snapshot shows all that depends on it; 40001
- * under REPEATABLE READ if it does not. */
+/* The same for any object, by its id. Afterwards the snapshot shows all that depends on it;
+ * 40001 under REPEATABLE READ if it does not. */
 MUST_CHECK enum status ddl__lock_object(struct sql_session *session, uint32_t object,
                                         enum table_lock_mode mode);
 /* Finds a type, locks it, and looks again; *type_out NULL: there is none. */
@@ -477,7 +477,8 @@ MUST_CHECK enum status ddl__check_free_name(struct sql_session *session, uint32_
 MUST_CHECK enum status ddl__add_column(struct sql_session *session, struct object_id table_id,
                                        const struct ast_alter_command *command,
                                        struct sql_sink *sink);
-/* composite.c: 0A000 if values of the relation's row type are kept where column `no` cannot get another type, or where no column can be dropped. */
+/* composite.c: 0A000 if values of the relation's row type are kept where column `no` cannot get
+ * another type, or where no column can be dropped. */
 MUST_CHECK enum status ddl__check_field_unused(struct sql_context *cx,
                                                const struct table_def *relation, unsigned no);
 MUST_CHECK enum status ddl__check_field_unindexed(struct sql_context *cx,

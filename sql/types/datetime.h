@@ -109,5 +109,6 @@ MUST_CHECK enum status time_from_text(struct slice text, const struct text_style
 void time_to_text(int64_t time, const int32_t *zone, struct buf *out);
 /* Rounds to `precision` decimals of a second, 0..6. */
 int64_t timestamp_round(int64_t timestamp, int precision);
-/* "+05:30" as seconds east. Without a message: NOT_FOUND for another text, INVALID for too many. */
+/* "+05:30" as seconds east. Without a message: NOT_FOUND for another text, INVALID for too
+ * many. */
 MUST_CHECK enum status zone_offset_from_text(const char *text, int *seconds_out);

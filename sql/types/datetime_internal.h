@@ -1,6 +1,8 @@
 /* datetime_internal.h: reading the texts of dates, times and intervals.
  *
- * A text is cut into tokens (datetime_token.c), which are then given their meaning (datetime_parts.c, interval_text.c). The rules are those of the appendix "Date/Time Input Interpretation" of PostgreSQL's manual.
+ * A text is cut into tokens (datetime_token.c), which are then given their meaning
+ * (datetime_parts.c, interval_text.c). The rules are those of the appendix "Date/Time Input
+ * Interpretation" of PostgreSQL's manual.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -61,7 +63,8 @@ enum {
     PARTS_MOMENT = PARTS_DATE | PARTS_TIME | PART_ZONE,
 };
 
-/* A word that gives `parts`. Without parts it labels the next number, which gives those in `value`. */
+/* A word that gives `parts`. Without parts it labels the next number, which gives those in
+ * `value`. */
 struct datetime_word {
     const char *text;
     unsigned parts;

@@ -1,4 +1,5 @@
-/* datetime_parts.c: what the tokens of a date or time mean. Each token gives some parts; the first fault is kept and ends the reading.
+/* datetime_parts.c: what the tokens of a date or time mean. Each token gives some parts; the
+ * first fault is kept and ends the reading.
  * SPDX-License-Identifier: Apache-2.0 */
 #include <ctype.h>
 #include <math.h>

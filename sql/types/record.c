@@ -26,7 +26,8 @@ read_column(struct reader *reader, enum column_kind kind)
         .bytes = read_slice(reader, size != 0 ? size : (size_t)read_varint(reader))};
 }
 
-/* Skips the fields that were dropped since the value was written. A field that has got another type since then reads as NULL. */
+/* Skips the fields that were dropped since the value was written. A field that has got another
+ * type since then reads as NULL. */
 static struct column_value
 find_stored(struct reader *reader, const struct type_field *field)
 {

@@ -40,7 +40,8 @@ struct record_builder {
 };
 void record_begin(struct record_builder *builder, const struct type *type);
 void record_add(struct record_builder *builder, const struct record_field *field);
-/* Frees what the builder has. A `status` other than OK is returned as it is; 54001 beyond RECORD_DEPTH_MAX. */
+/* Frees what the builder has. A `status` other than OK is returned as it is; 54001 beyond
+ * RECORD_DEPTH_MAX. */
 MUST_CHECK enum status record_finish(struct record_builder *builder, enum status status,
                                      struct arena *arena, struct slice *bytes_out,
                                      struct diag *diag);

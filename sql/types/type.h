@@ -191,7 +191,8 @@ void type_make_domain(const struct type_description *of, struct type *type, stru
 const struct enum_labels *type_labels(const struct type *type);
 /* What a domain, or an array of one, is made of in the end; any other type itself. */
 const struct type *type_without_domain(const struct type *type);
-/* The length or precision that a domain, or an array of one, gives its values; else `typmod`. */
+/* The length or precision that a domain, or an array of one, gives its values; else
+ * `typmod`. */
 int32_t type_base_typmod(const struct type *type, int32_t typmod);
 
 /* Built-in types only; the catalog knows all (catalog_type_by_oid, catalog_find_type). */

@@ -27,8 +27,8 @@ struct zone_moment {
 };
 
 struct zones *zones_open(struct vfs *vfs, const char *directory);
-/* For one session: it keeps the zones that are made up by POSIX forms, and asks `shared`, which must
- * outlive it, for those of the tz data. */
+/* For one session: it keeps the zones that are made up by POSIX forms, and asks `shared`, which
+ * must outlive it, for those of the tz data. */
 struct zones *zones_open_own(struct zones *shared);
 void zones_close(struct zones *zones); /* NULL is fine */
 /* By name without case; `zones` NULL: there is only UTC. */

@@ -1,5 +1,5 @@
-/* key_nested.c: keys of values with values inside: arrays, ranges, rows and jsonb documents. Their
- * layouts are in docs/format/tuple.md.
+/* key_nested.c: keys of values with values inside: arrays, ranges, rows and jsonb documents.
+ * Their layouts are in docs/format/tuple.md.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/codec.h"
 #include "storage/btree/key_internal.h"
@@ -88,7 +88,8 @@ key__encode_range(struct buf *out, struct slice bytes)
     }
 }
 
-/* Field by field. A NULL field is not stored, so a higher field number comes in its place: NULLs sort last, and adding a field to the type changes no key. */
+/* Field by field. A NULL field is not stored, so a higher field number comes in its place:
+ * NULLs sort last, and adding a field to the type changes no key. */
 void
 key__encode_composite(struct buf *out, struct slice bytes)
 {

@@ -489,8 +489,8 @@ unknown_object(struct object_id id, struct diag *diag)
                      "storage object %" PRIu32 " does not exist", id.v);
 }
 
-/* No generation can go before its transaction has ended, so it counts as the client's memory until then. A
- * table's definition is most of its size. `txn` NULL: apply. */
+/* No generation can go before its transaction has ended, so it counts as the client's memory
+ * until then. A table's definition is most of its size. `txn` NULL: apply. */
 static enum status
 claim_generation(struct txn *txn, struct diag *diag)
 {

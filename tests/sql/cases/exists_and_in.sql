@@ -41,3 +41,4 @@ CREATE TABLE l (a int, b int);
 INSERT INTO l VALUES (1, 2), (2, NULL), (3, 1), (2, 2);
 SELECT x.a, y.a, (SELECT count(*) FROM l m WHERE m.b IN (SELECT a FROM (SELECT a FROM l GROUP BY a HAVING y.b = y.a) z)) FROM l x, l y ORDER BY 1, 2, 3;
 SELECT * FROM l m, LATERAL (SELECT y.a FROM l x LEFT JOIN l y ON x.a = y.b AND x.b BETWEEN m.b AND y.b) s ORDER BY 1, 2, 3;
+DROP TABLE l;

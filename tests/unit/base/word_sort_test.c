@@ -1,4 +1,5 @@
-/* word_sort_test.c: the radix sort against its definition. SPDX-License-Identifier: Apache-2.0 */
+/* word_sort_test.c: the radix sort against its definition.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "base/macros.h"
 #include "base/rng.h"
 #include "base/word_sort.h"
@@ -32,7 +33,8 @@ assert_all_there(const struct sort_item *items, size_t count, uint64_t sum)
 }
 
 /* Words rise, and equal ones keep their order.
- * Method: sizes around the limits of the sort; words that differ in few, many or distant bits. */
+ * Method: sizes around the limits of the sort; words that differ in few, many or distant
+ * bits. */
 static void
 word_sort__any_words__stable_order(void **state)
 {

@@ -67,8 +67,8 @@ drop_type__uncommitted_table_has_it__waits(void **state)
     expect(&f->a, "DROP TABLE moods; DROP TYPE mood", "DROP TABLE\nDROP TYPE\n");
 }
 
-/* Texts that once ended a node, or took time or memory without a bound. A text is `head`, `open` so many
- * times, `middle`, `close` as often, and `tail`. */
+/* Texts that once ended a node, or took time or memory without a bound. A text is `head`,
+ * `open` so many times, `middle`, `close` as often, and `tail`. */
 static const struct grown_text {
     const char *head, *open, *middle, *close, *tail;
     unsigned times;

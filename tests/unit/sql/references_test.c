@@ -1,5 +1,6 @@
-/* references_test.c: no order of two sessions' statements leaves a definition that names what is gone,
- * or rows that break a valid constraint. SPDX-License-Identifier: Apache-2.0 */
+/* references_test.c: no order of two sessions' statements leaves a definition that names what
+ * is gone, or rows that break a valid constraint.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "tests/unit/sql/cases.h"
 
 #define OLD_SNAPSHOT "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1"
@@ -10,8 +11,8 @@
     "int; "                                                                                    \
     "CREATE TYPE e AS ENUM ('x'); CREATE TABLE t (a used, b text); CREATE SEQUENCE q"
 
-/* `first` runs in one session, `second` in the other, `third` (may be NULL) in the first again. The last
- * one of them fails with `sqlstate`; 55P03 means that it has to wait. */
+/* `first` runs in one session, `second` in the other, `third` (may be NULL) in the first again.
+ * The last one of them fails with `sqlstate`; 55P03 means that it has to wait. */
 static const struct race {
     const char *first, *second, *third, *sqlstate;
 } races[] = {

@@ -311,7 +311,8 @@ read__strong__asks_first(void **state)
     expect(&f->a, "SELECT n FROM t", "[n]\n2\nSELECT 1\n");
 }
 
-/* Goal: a former primary does not answer a write by its old rows where no commit would stop it. */
+/* Goal: a former primary does not answer a write by its old rows where no commit would stop
+ * it. */
 static void
 write__changes_nothing_on_a_former_primary__is_refused(void **state)
 {
