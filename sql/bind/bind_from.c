@@ -577,6 +577,12 @@ bind_join(struct binder *b, struct scope *scope, const struct ast_from *ast, str
     TRY(status);
     if (ast->join.kind == AST_JOIN_RIGHT || ast->join.kind == AST_JOIN_FULL) {
         TRY(bind__refuse_lateral(b, scope->query, first_left, first_right));
+        TRY(bind__refuse_optional_round(b, scope->query->ranges + first_left,
+                                        first_right - first_left));
+    }
+    if (ast->join.kind == AST_JOIN_LEFT || ast->join.kind == AST_JOIN_FULL) {
+        TRY(bind__refuse_optional_round(b, scope->query->ranges + first_right,
+                                        scope->query->range_count - first_right));
     }
     TRY(check_aliases(b, left.names, right.names));
     out->item = arena_new(b->arena, struct from_item);

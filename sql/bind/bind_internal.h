@@ -80,9 +80,13 @@ struct with_entry {
     struct with_query *with;
     const struct ast_cte *cte;
     const struct recursion_fault *refused; /* 42P19: the name must not stand here */
+    bool is_complete;                      /* its query is bound */
     bool is_recursion;                     /* what names it is inside of it */
     bool is_later;                         /* in its WITH list, and not bound yet */
     bool hides_tables;  /* of its name, though it comes later: WITH RECURSIVE */
+    struct scope *home; /* of a later one: whose list has it */
+    struct with_entry
+        *bound;         /* of a later one: what stands for it once its binding has begun */
     unsigned use_count; /* of a recursion */
     unsigned effect_count;
     const char *effect;
@@ -399,6 +403,10 @@ MUST_CHECK enum status bind__begin_right_side(struct binder *b, struct recursion
 /* Binds the queries of `list`, and lets `scope` and all inside of it name them. */
 MUST_CHECK enum status bind__push_with(struct binder *b, struct scope *scope,
                                        const struct ast_cte_list *list);
+
+/* 42P19 if one of the ranges, which an outer join may leave out, is a recursive reference. */
+MUST_CHECK enum status bind__refuse_optional_round(struct binder *b, const struct range *ranges,
+                                                   unsigned count);
 
 /* ---- bind_select.c ---- */
 /* `keep_unknown`: literals without a type stay so (INSERT, UNION give them one). */

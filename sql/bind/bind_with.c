@@ -70,6 +70,11 @@ bind__begin_right_side(struct binder *b, struct recursion *recursion, const stru
     struct with_query *with = recursion->entry.with;
     with->query = (struct query *)left; /* until the whole query is bound */
     TRY(name_with_columns(b, recursion->cte, with));
+    for (unsigned i = 0; i < with->column_count; i++) { /* a literal without a type is text */
+        if (with->columns[i].type == TYPE_UNKNOWN) {
+            with->columns[i].type = TYPE_TEXT;
+        }
+    }
     recursion->entry.refused = NULL;
     recursion->entry.is_recursion = true;
     return STATUS_OK;
@@ -165,6 +170,20 @@ bind__check_round(struct binder *b, const struct query *query)
                                          "query's recursive term"));
 }
 
+enum status
+bind__refuse_optional_round(struct binder *b, const struct range *ranges, unsigned count)
+{
+    for (unsigned i = 0; i < count; i++) {
+        if (ranges[i].kind == RANGE_WORKING) {
+            return diag_fail(
+                b->cx->diag, STATUS_INVALID, SQLSTATE_INVALID_RECURSION,
+                "recursive reference to query \"%s\" must not appear within an outer join",
+                ranges[i].with->name);
+        }
+    }
+    return STATUS_OK;
+}
+
 /* ---- the list ---- */
 
 static enum status
@@ -180,8 +199,6 @@ bind_change(struct binder *b, struct scope *scope, const struct ast_cte *cte,
     }
     const struct ast_statement *statement = cte->statement;
     with->changes = true;
-    b->effect_count++;
-    b->effect = b->effect != NULL ? b->effect : "SELECT"; /* whose WITH this is */
     return statement->kind == AST_INSERT
                ? bind__insert(b, scope, &statement->insert, &with->query)
            : statement->kind == AST_UPDATE
@@ -220,20 +237,50 @@ bind_with_query(struct binder *b, struct scope *scope, const struct ast_cte *cte
 
 /* Each name is known from the beginning. In WITH RECURSIVE it is the query that is meant, also
  * where a table has the name. What is bound then hides these entries. */
-static void
+static struct with_entry *
 announce(struct binder *b, struct scope *scope, const struct ast_cte_list *list)
 {
+    struct with_entry *entries = arena_array(b->arena, struct with_entry, list->count);
     for (unsigned i = 0; i < list->count; i++) {
         struct with_query *with = arena_new(b->arena, struct with_query);
-        struct with_entry *entry = arena_new(b->arena, struct with_entry);
+        struct with_entry *entry = &entries[i];
         with->name = list->items[i].name;
         *entry = (struct with_entry){.with = with,
                                      .cte = &list->items[i],
                                      .is_later = true,
                                      .hides_tables = list->recursive,
+                                     .home = scope,
                                      .outer = scope->with};
         scope->with = entry;
     }
+    return entries;
+}
+
+/* A query of the list is bound in its turn, or earlier when another one names it. */
+static enum status
+bind_announced(struct binder *b, struct with_entry *later)
+{
+    struct scope *home = later->home;
+    if (later->bound != NULL) {
+        return later->bound->is_complete
+                   ? STATUS_OK
+                   : bind__fail_at(
+                         b, later->cte->position,
+                         later->cte->statement != NULL
+                             ? diag_fail(b->cx->diag, STATUS_INVALID,
+                                         SQLSTATE_INVALID_RECURSION,
+                                         "recursive query \"%s\" must not contain "
+                                         "data-modifying statements",
+                                         later->cte->name)
+                             : diag_fail(
+                                   b->cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                                   "mutual recursion between WITH items is not implemented"));
+    }
+    later->bound = arena_new(b->arena, struct with_entry);
+    TRY(bind_with_query(b, home, later->cte, home->query->may_recurse, later->bound));
+    later->bound->is_complete = true;
+    home->query->with[home->query->with_count++] = later->bound->with;
+    return STATUS_OK;
 }
 
 enum status
@@ -246,13 +293,16 @@ bind__push_with(struct binder *b, struct scope *scope, const struct ast_cte_list
     TRY(check_with_names(b, list));
     struct query *query = scope->query;
     query->may_recurse = list->recursive;
-    announce(b, scope, list);
+    struct with_entry *entries = announce(b, scope, list);
     query->with = arena_array(b->arena, struct with_query *, list->count);
     for (unsigned i = 0; i < list->count; i++) {
-        struct with_entry *entry = arena_new(b->arena, struct with_entry);
-        TRY(bind_with_query(b, scope, &list->items[i], list->recursive, entry));
-        query->with[query->with_count++] = entry->with;
-        scope->with = entry;
+        TRY(bind_announced(b, &entries[i]));
+        entries[i].bound->outer = scope->with;
+        scope->with = entries[i].bound;
+        if (list->items[i].statement != NULL) {
+            b->effect_count++;
+            b->effect = b->effect != NULL ? b->effect : "SELECT"; /* whose WITH this is */
+        }
     }
     return STATUS_OK;
 }
@@ -295,17 +345,12 @@ enum status
 bind__from_with(struct binder *b, struct scope *scope, const struct ast_from *ast,
                 struct with_entry *entry, unsigned *range_no_out)
 {
+    if (entry->is_later) {
+        TRY(bind_announced(b, entry));
+        entry = entry->bound;
+    }
     struct with_query *with = entry->with;
     bool is_itself = entry->is_recursion;
-    if (entry->is_later) {
-        enum status status =
-            diag_fail(b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                      "a query of WITH RECURSIVE that names the later one "
-                      "\"%s\" is not supported",
-                      with->name);
-        diag_hint(b->cx->diag, "Re-order the WITH items.");
-        return bind__fail_at(b, ast->position, status);
-    }
     if (entry->refused != NULL) {
         bool is_whole = entry->refused == &not_a_union; /* the query is wrong, not the place */
         return refuse_recursion(b, entry->cte, is_whole ? entry->cte->position : ast->position,

@@ -4,6 +4,7 @@
  * columns, what is said of columns, constraints. Each finds the table anew: one before it has
  * changed it.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/thread.h"
 #include "sql/bind/bind.h"
 #include "sql/bind/relation_kinds.h"
 #include "sql/bind/stored.h"
@@ -435,6 +436,33 @@ find_altered(struct sql_context *cx, const struct ast_alter_table *statement,
     return STATUS_OK;
 }
 
+/* Commands run one after the other here, but USING is about the row as it was before all of
+ * them. So it must not read a column that one of the first `count` commands has converted. */
+static enum status
+check_using(struct sql_context *cx, const struct ast_expr *expr,
+            const struct ast_alter_command *before, unsigned count)
+{
+    if (expr == NULL) {
+        return STATUS_OK;
+    }
+    TRY(thread_check_stack(cx->diag));
+    for (unsigned i = 0; expr->kind == AST_COLUMN && i < count; i++) {
+        if (before[i].kind == AST_ALTER_COLUMN_TYPE &&
+            (expr->column.star ||
+             strcmp(expr->column.names[expr->column.name_count - 1], before[i].name) == 0)) {
+            return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                             "USING with column \"%s\", whose type the same statement changes, "
+                             "is not supported",
+                             before[i].name);
+        }
+    }
+    for (unsigned i = 0; i < expr->args.count; i++) {
+        TRY(check_using(cx, expr->args.items[i], before, count));
+    }
+    return check_using(cx, expr->kind == AST_CASE ? expr->case_of.operand : NULL, before,
+                       count);
+}
+
 static enum status
 run_command(struct sql_session *session, const struct altered_relation *relation,
             const struct ast_alter_command *command, struct sql_sink *sink)
@@ -473,6 +501,11 @@ statement__alter_table(struct sql_session *session, struct run *run, struct sql_
         return STATUS_OK;
     }
     TRY(ddl__check_idle(session, relation.table, "ALTER TABLE"));
+    for (unsigned i = 0; i < statement->command_count; i++) {
+        if (statement->commands[i].kind == AST_ALTER_COLUMN_TYPE) {
+            TRY(check_using(&session->cx, statement->commands[i].expr, statement->commands, i));
+        }
+    }
     for (unsigned pass = 0; pass < PASS_COUNT; pass++) {
         for (unsigned i = 0; i < statement->command_count; i++) {
             if (pass_of(&statement->commands[i]) == pass) {

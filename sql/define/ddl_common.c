@@ -278,12 +278,12 @@ sequence_bounds(struct sql_context *cx, const struct ast_create_sequence *option
     if (options->has_max) {
         d->max = options->max;
     } else if (is_new || options->no_max || (retyped && d->max == old_high)) {
-        d->max = up ? high : -1;
+        d->max = up || (!is_new && retyped && d->max == old_high) ? high : -1;
     }
     if (options->has_min) {
         d->min = options->min;
     } else if (is_new || options->no_min || (retyped && d->min == old_low)) {
-        d->min = up ? 1 : low;
+        d->min = up && !(!is_new && retyped && d->min == old_low) ? 1 : low;
     }
     return d->max > high || d->max < low   ? out_of_type(cx, type, "MAXVALUE", d->max)
            : d->min < low || d->min > high ? out_of_type(cx, type, "MINVALUE", d->min)

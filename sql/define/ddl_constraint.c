@@ -8,6 +8,10 @@
 
 #include <stdio.h>
 
+static void find_constraint(const struct table_def *table, const char *name,
+                            const struct constraint_def **constraint_out,
+                            const struct index_def **key_out);
+
 /* ---- NOT NULL, columns ---- */
 /* 23502 when a row has a NULL in the column. */
 static enum status
@@ -164,14 +168,14 @@ enum status
 ddl__check_constraint_name(struct sql_context *cx, const struct table_def *table,
                            const char *name)
 {
-    for (unsigned i = 0; i < table->constraint_count; i++) {
-        if (strcmp(table->constraints[i].name, name) == 0) {
-            return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
-                             "constraint \"%s\" for relation \"%s\" already exists", name,
-                             table->name);
-        }
-    }
-    return STATUS_OK;
+    const struct constraint_def *constraint;
+    const struct index_def *key;
+    find_constraint(table, name, &constraint, &key);
+    return constraint == NULL && key == NULL
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
+                           "constraint \"%s\" for relation \"%s\" already exists", name,
+                           table->name);
 }
 
 /* The name that was given, or one of PostgreSQL's making: with the column if there is just
@@ -346,6 +350,7 @@ add_key(struct sql_session *session, struct object_id table_id,
     }
     bool taken = false;
     TRY(ddl__check_free_name(session, table->schema, index.name, false, sink, &taken));
+    TRY(ddl__check_constraint_name(cx, table, index.name));
     struct object_id id;
     TRY(catalog_add_index(cx, table, &index, &id));
     for (unsigned i = 0; primary && i < index.column_count; i++) {

@@ -31,5 +31,11 @@ INSERT INTO t VALUES (2, 1);
 COMMIT;
 ALTER TABLE t ALTER g TYPE bigint;
 SELECT seqmax FROM pg_sequence WHERE seqrelid = 't_g_seq'::regclass;
+ALTER TABLE t ADD CONSTRAINT t_key CHECK (id > 0);
+ALTER TABLE t ADD CONSTRAINT up UNIQUE (s);
+CREATE SEQUENCE q AS smallint MINVALUE -32768 OWNED BY t.id;
+ALTER SEQUENCE q AS int;
+SELECT seqmin, seqmax FROM pg_sequence WHERE seqrelid = 'q'::regclass;
+ALTER SEQUENCE q OWNED BY pg_class.oid;
 \d+ t
 DROP TABLE t CASCADE;

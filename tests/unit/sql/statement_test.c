@@ -59,6 +59,9 @@ prepare__executed__runs_with_its_values(void **state)
         {"DEALLOCATE ALL", "DEALLOCATE ALL\n"},
         {"DECLARE c CURSOR WITH HOLD FOR SELECT 1 FROM pg_class TABLESAMPLE SYSTEM (5)",
          "ERROR 0A000: TABLESAMPLE is not supported\n"}, /* of a query that is refused */
+        {"SELECT (random(), 1) IN (SELECT 1, 1)",
+         "ERROR 0A000: aggregate, window and volatile functions in a row that is compared with "
+         "a sub-query are not supported"},
         {"EXPLAIN (WAL) SELECT 1", "ERROR 0A000: EXPLAIN option \"wal\" is not "
                                    "supported\n"},
         {"DISCARD ALL", "DISCARD ALL\n"},
