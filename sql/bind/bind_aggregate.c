@@ -18,13 +18,10 @@ note_level(void *arg, struct expr *expr, unsigned depth)
 
 /* sum(outer.x) in a sub-query is an aggregate of the outer query, by the standard. */
 static enum status
-refuse_outer_aggregate(struct binder *b, const struct ast_expr *ast, struct expr **args,
-                       unsigned arg_count)
+refuse_outer_aggregate(struct binder *b, const struct ast_expr *ast, const struct expr *call)
 {
     struct level_range range = {0};
-    for (unsigned i = 0; i < arg_count; i++) {
-        expr_walk(args[i], 0, note_level, &range);
-    }
+    expr_walk(call, 0, note_level, &range);
     if (range.has_own || !range.has_outer) {
         return STATUS_OK;
     }
@@ -229,7 +226,9 @@ bind__aggregate(struct binder *b, struct scope *scope, const struct ast_expr *as
     struct expr *cast;
     TRY(bind__resolve_call(b, ast, args, arg_count, &match, &cast));
     ASSERT(match.kind == FUNC_KIND_AGGREGATE && cast == NULL);
-    TRY(refuse_outer_aggregate(b, ast, args, arg_count));
+    const struct expr arguments = {
+        .kind = EXPR_AGGREGATE, .arg_count = arg_count, .args = args};
+    TRY(refuse_outer_aggregate(b, ast, &arguments));
     TRY(bind__check_aggregate_place(b, scope, ast));
     TRY(check_form(b, ast, match.aggregate->kind));
     if (match.aggregate->kind == AGGREGATE_HYPOTHETICAL) {
@@ -243,6 +242,7 @@ bind__aggregate(struct binder *b, struct scope *scope, const struct ast_expr *as
     TRY(order_call(b, ast, keys, expr));
     if (ast->op.filter != NULL) {
         TRY(bind_filter(b, scope, ast, &expr->op.filter));
+        TRY(refuse_outer_aggregate(b, ast, expr)); /* count(*) FILTER (WHERE outer.x) */
     }
     scope->query->has_aggregates = true;
     *expr_out = expr;

@@ -22,7 +22,8 @@ create_elements(struct sql_session *session, struct run *run, struct sql_sink *s
     const char *const *setting = cx->search_path;
     struct buf text = BUF_EMPTY;
     catalog_quote_identifier(ast->name, &text);
-    buf_printf(&text, "%s%s", **setting == '\0' ? "" : ", ", *setting);
+    bool is_empty = (*setting)[strspn(*setting, " \t\r\n\f")] == '\0';
+    buf_printf(&text, "%s%s", is_empty ? "" : ", ", *setting);
     const char *path = arena_strndup(cx->arena, text.data, text.size);
     buf_deinit(&text);
     enum status status = STATUS_OK;

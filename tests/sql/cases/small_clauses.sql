@@ -21,3 +21,6 @@ CREATE SCHEMA other CREATE TABLE public.u (a int);
 DROP VIEW "S".v;
 DROP TABLE t, "S".u;
 DROP SCHEMA "S" CASCADE;
+SELECT set_config('search_path', ' ', false);
+CREATE SCHEMA other CREATE TABLE u (a int) CREATE VIEW v AS TABLE u;
+DROP SCHEMA other CASCADE;

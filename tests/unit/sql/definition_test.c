@@ -80,8 +80,11 @@ definitions__not_built__0a000(void **state)
          "ERROR 42P01: relation \"public.pg_locks\" does not exist\n"},
         {"SELECT to_regclass('pg_locks') IS NULL AS r", "[r]\nt\nSELECT 1\n"},
         {"WITH RECURSIVE a AS (SELECT * FROM pg_type), pg_type AS (SELECT 1) SELECT * FROM a",
-         "ERROR 0A000: a query of WITH RECURSIVE that names the later one \"pg_type\" is not "
-         "supported\nHINT: Re-order the WITH items.\n"},
+         "[?column?]\n1\nSELECT 1\n"},
+        {"CREATE TABLE swapped (a int, b int)", "CREATE TABLE\n"},
+        {"ALTER TABLE swapped ALTER a TYPE int USING b, ALTER b TYPE int USING a",
+         "ERROR 0A000: USING with column \"a\", whose type the same statement changes, is not "
+         "supported\n"},
     };
     struct fixture *f = *state;
     EXPECT_ALL(&f->a, cases);
