@@ -73,9 +73,9 @@ rename_constraint(struct sql_session *session, const struct ast_rename *ast,
                   const struct table_def *table)
 {
     struct sql_context *cx = &session->cx;
-    TRY(ddl__check_constraint_name(cx, table, ast->new_name));
     for (unsigned i = 0; i < table->constraint_count; i++) {
         if (strcmp(table->constraints[i].name, ast->name) == 0) {
+            TRY(ddl__check_constraint_name(cx, table, ast->new_name));
             return catalog_rename_constraint(cx, table->id, ast->name, ast->new_name);
         }
     }
@@ -86,6 +86,7 @@ rename_constraint(struct sql_session *session, const struct ast_rename *ast,
         }
         bool taken = false;
         TRY(ddl__check_free_name(session, table->schema, ast->new_name, false, NULL, &taken));
+        TRY(ddl__check_constraint_name(cx, table, ast->new_name));
         TRY(catalog_rename_constraint(cx, table->id, ast->name, ast->new_name));
         return catalog_rename_relation(cx, index->id, ast->new_name);
     }

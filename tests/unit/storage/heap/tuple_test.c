@@ -133,7 +133,10 @@ definition__encoded__decodes(void **state)
         assert_int_equal(table_definition_decode(slice_make(bytes.data, cut), &got_table, NULL),
                          STATUS_CORRUPT);
     }
-    bytes.data[0] = 2; /* of a later version: no damage */
+    bytes.data[0] = 2; /* with values of added columns, which are cut off */
+    assert_int_equal(table_definition_decode(buf_slice(&bytes), &got_table, NULL),
+                     STATUS_CORRUPT);
+    bytes.data[0] = 3; /* of a later version: no damage */
     assert_int_equal(table_definition_decode(buf_slice(&bytes), &got_table, NULL),
                      STATUS_UNSUPPORTED);
     buf_clear(&bytes);
