@@ -94,6 +94,23 @@ find_expression(struct binder *b, struct scope *scope, const struct ast_expr *as
     return STATUS_OK;
 }
 
+/* json and point can be neither sorted nor grouped. */
+static enum status
+check_comparable(struct binder *b, const struct expr *expr, bool orders, int position)
+{
+    const struct type *type = type_named(expr->type)->acts_as;
+    if (type->operator_class != 0 || operator_func("=", type, type) != NULL) {
+        return STATUS_OK;
+    }
+    diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_FUNCTION,
+              "could not identify an %s operator for type %s", orders ? "ordering" : "equality",
+              bind__type_text(b, expr->type));
+    if (orders) {
+        diag_hint(b->cx->diag, "Use an explicit ordering operator or modify the query.");
+    }
+    return bind__fail_at(b, position, STATUS_INVALID);
+}
+
 /* ---- ORDER BY ---- */
 
 /* Where an expression that was not bound begins. */
@@ -223,7 +240,13 @@ bind__order_by(struct binder *b, struct scope *scope, const struct ast_select *a
                           "for SELECT DISTINCT, ORDER BY expressions must appear in select "
                           "list"));
         }
+        TRY(check_comparable(b, query->targets[target_no].expr, true, begin_of(sort->expr)));
         add_sort_key(query, sort, target_no);
+    }
+    for (unsigned i = 0;
+         query->distinct && ast->distinct_on.count == 0 && i < query->target_count; i++) {
+        TRY(check_comparable(b, query->targets[i].expr, false,
+                             query->targets[i].expr->position));
     }
     return ast->distinct_on.count == 0 ? STATUS_OK : bind_distinct_on(b, scope, ast);
 }
@@ -325,6 +348,7 @@ bind__group(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     if (!found) {
         TRY(find_expression(b, scope, ast, &target_no));
     }
+    TRY(check_comparable(b, query->targets[target_no].expr, false, begin_of(ast)));
     return add_group(b, query, target_no, group_no_out);
 }
 

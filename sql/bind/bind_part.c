@@ -79,7 +79,7 @@ bind_subscripts(struct binder *b, struct scope *scope, const struct ast_expr *as
     while (type->base != NULL) {
         type = type->base;
     }
-    *expr_out = bind__syntax_call(b, name,
+    *expr_out = bind__syntax_call(b, type == TYPE_POINT ? "point_subscript" : name,
                                   value == NULL && !is_slice ? type->element_type
                                                              : type->element_type->array_type,
                                   count, args);
@@ -89,6 +89,10 @@ bind_subscripts(struct binder *b, struct scope *scope, const struct ast_expr *as
 enum status
 bind__check_subscripts(struct binder *b, const struct type *type, const struct ast_expr *ast)
 {
+    if (type->acts_as == TYPE_POINT) {
+        return diag_fail(b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "this use of a subscript of a point is not supported");
+    }
     if (type->category == 'A' || type->acts_as == TYPE_JSONB) {
         return STATUS_OK;
     }
@@ -115,5 +119,8 @@ bind__part(struct binder *b, struct scope *scope, const struct ast_expr *ast,
 {
     struct expr *whole = NULL;
     TRY(bind__expr(b, scope, ast->args.items[0], &whole));
+    if (whole->type->acts_as == TYPE_POINT && ast->args.count == 2) {
+        return bind_subscripts(b, scope, ast, whole, NULL, expr_out);
+    }
     return bind__subscripts(b, scope, ast, whole, NULL, expr_out);
 }

@@ -378,7 +378,8 @@ show_call(struct shower *s, const struct expr *expr)
         return show_variadic(s, expr);
     }
     bool is_slice = strcmp(expr->op.func->name, "array_slice") == 0;
-    if (is_slice || strcmp(expr->op.func->name, "array_subscript") == 0) {
+    if (is_slice || expr_calls(expr, "point_subscript") ||
+        strcmp(expr->op.func->name, "array_subscript") == 0) {
         return show_subscript(s, expr, is_slice);
     }
     catalog_quote_identifier(expr->op.func->name, s->out);

@@ -82,3 +82,31 @@ enum status func__var_samp_finish(FINISH_PARAMETERS);
 enum status func__var_pop_finish(FINISH_PARAMETERS);
 enum status func__stddev_samp_finish(FINISH_PARAMETERS);
 enum status func__stddev_pop_finish(FINISH_PARAMETERS);
+
+/* regression.c: sums, and sums of the products of the distances from the means. */
+struct regression_state {
+    double count, x, y, xx, yy, xy;
+};
+enum status regression_update(UPDATE_PARAMETERS);
+enum status regr_sxx_finish(FINISH_PARAMETERS);
+enum status regr_syy_finish(FINISH_PARAMETERS);
+enum status regr_sxy_finish(FINISH_PARAMETERS);
+enum status regr_avgx_finish(FINISH_PARAMETERS);
+enum status regr_avgy_finish(FINISH_PARAMETERS);
+enum status covar_pop_finish(FINISH_PARAMETERS);
+enum status covar_samp_finish(FINISH_PARAMETERS);
+enum status corr_finish(FINISH_PARAMETERS);
+enum status regr_r2_finish(FINISH_PARAMETERS);
+enum status regr_slope_finish(FINISH_PARAMETERS);
+enum status regr_intercept_finish(FINISH_PARAMETERS);
+enum status regr_count_finish(FINISH_PARAMETERS);
+
+/* aggregate_bits.c */
+struct bitwise_state {
+    bool has_value;
+    int64_t bits;
+};
+enum status bit_and_update(UPDATE_PARAMETERS);
+enum status bit_or_update(UPDATE_PARAMETERS);
+enum status bit_xor_update(UPDATE_PARAMETERS);
+enum status bitwise_finish(FINISH_PARAMETERS);

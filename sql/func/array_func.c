@@ -1,6 +1,7 @@
 /* array_func.c: making arrays, joining them, their shape and their texts.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/func_internal.h"
+#include "sql/func/set_internal.h"
 #include "sql/func/value_text.h"
 #include "sql/types/array.h"
 
@@ -441,4 +442,19 @@ DEFINE_ROWS(string_to_array, 2)
 DEFINE_ROWS(string_to_array_null, 3)
 {
     return split(call, v, &v[2], out);
+}
+
+enum status
+string_to_table(SET_PARAMETERS)
+{
+    if (call->state == NULL) {
+        struct func_call lasting = call->call;
+        struct value parts = {0};
+        lasting.arena = lasting.state_arena;
+        TRY(split(&lasting, call->args, lasting.arg_count > 2 ? &call->args[2] : NULL, &parts));
+        set__start_elements(call, TYPE_TEXT_ARRAY,
+                            parts.is_null ? array_empty(TYPE_TEXT, lasting.arena)
+                                          : parts.bytes);
+    }
+    return set__next_elements(call, result, count_out);
 }

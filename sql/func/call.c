@@ -127,6 +127,16 @@ func__keep_text(struct func_call *call, const struct buf *text, struct slice *ou
 }
 
 enum status
+func__take_text(struct func_call *call, enum status status, struct buf *text, struct value *out)
+{
+    if (status == STATUS_OK) {
+        status = func__keep_text(call, text, &out->bytes);
+    }
+    buf_deinit(text);
+    return status;
+}
+
+enum status
 func__invalid(struct func_call *call, const char *message)
 {
     return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE, "%s",

@@ -328,14 +328,16 @@ DEFINE_ROWS(quote_nullable, 1)
 struct format_spec {
     unsigned arg; /* 0: the next one */
     bool left, arg_is_zero;
-    int width;
+    bool width_is_arg;
+    unsigned width_arg; /* *, *2$; 0: the next one */
+    int64_t width;
     uint8_t kind;
 };
 
+/* "2$", if it is there. */
 static size_t
-read_spec(struct slice text, size_t at, struct format_spec *spec)
+read_arg_no(struct slice text, size_t at, struct format_spec *spec, unsigned *no_out)
 {
-    *spec = (struct format_spec){0};
     int number = 0;
     size_t digits = at;
     while (digits < text.size && text.data[digits] >= '0' && text.data[digits] <= '9') {
@@ -343,20 +345,47 @@ read_spec(struct slice text, size_t at, struct format_spec *spec)
         digits++;
     }
     if (digits > at && digits < text.size && text.data[digits] == '$') {
-        spec->arg = (unsigned)number;
-        spec->arg_is_zero = number == 0;
+        *no_out = (unsigned)number;
+        spec->arg_is_zero |= number == 0;
         at = digits + 1;
     }
+    return at;
+}
+
+static size_t
+read_spec(struct slice text, size_t at, struct format_spec *spec)
+{
+    *spec = (struct format_spec){0};
+    at = read_arg_no(text, at, spec, &spec->arg);
     while (at < text.size && text.data[at] == '-') {
         spec->left = true;
         at++;
     }
-    while (at < text.size && text.data[at] >= '0' && text.data[at] <= '9') {
+    spec->width_is_arg = at < text.size && text.data[at] == '*';
+    if (spec->width_is_arg) {
+        at = read_arg_no(text, at + 1, spec, &spec->width_arg);
+    }
+    while (!spec->width_is_arg && at < text.size && text.data[at] >= '0' &&
+           text.data[at] <= '9') {
         spec->width = MIN(spec->width * 10 + (text.data[at] - '0'), 1000000);
         at++;
     }
     spec->kind = at < text.size ? text.data[at] : 0;
     return at + 1;
+}
+
+static enum status
+read_width(struct func_call *call, const struct vector *arg, unsigned row,
+           struct format_spec *spec)
+{
+    struct value width;
+    vector_get(arg, row, &width);
+    TRY(value_convert(call->cx, arg->type,
+                      &(struct value_source){.type = TYPE_INT4, .typmod = -1}, call->arena,
+                      &width, call->diag));
+    spec->left |= width.i32 < 0;
+    spec->width = width.i32 < 0 ? -(int64_t)width.i32 : width.i32;
+    return func__check_room(call, call->arena, (size_t)spec->width);
 }
 
 static enum status
@@ -421,9 +450,6 @@ format_row(struct func_call *call, struct slice text, const struct vector *args,
             buf_append(out, "%", 1);
             continue;
         }
-        if (spec.kind == '*') {
-            return func__unsupported(call, "format() with a width that is an argument (*)");
-        }
         if (spec.kind == 0) {
             (void)diag_fail(call->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
                             "unterminated format() type specifier");
@@ -436,10 +462,15 @@ format_row(struct func_call *call, struct slice text, const struct vector *args,
             diag_hint(call->diag, "For a single \"%%\" use \"%%%%\".");
             return STATUS_INVALID;
         }
+        unsigned width_arg = spec.width_arg != 0 ? spec.width_arg : next;
+        next = spec.width_is_arg ? width_arg + 1 : next;
         unsigned arg = spec.arg != 0 ? spec.arg : next;
         next = arg + 1;
-        if (arg >= arg_count) {
+        if (arg >= arg_count || (spec.width_is_arg && width_arg >= arg_count)) {
             return func__invalid(call, "too few arguments for format()");
+        }
+        if (spec.width_is_arg && !vector_is_null(&args[width_arg], row)) {
+            TRY(read_width(call, &args[width_arg], row, &spec));
         }
         TRY(format_one(call, &spec, &args[arg], row, out));
         TRY(func__check_room(call, call->arena, out->size));
@@ -479,4 +510,27 @@ type_of_any(FUNC_PARAMETERS)
         ((uint32_t *)result->data)[i] = args[0].type->oid;
     }
     return STATUS_OK;
+}
+
+DEFINE_ROWS(num_nulls, call->arg_count)
+{
+    for (unsigned i = 0; i < call->arg_count; i++) {
+        out->i32 += v[i].is_null;
+    }
+    return STATUS_OK;
+}
+
+DEFINE_ROWS(num_nonnulls, call->arg_count)
+{
+    TRY(num_nulls_row(call, v, out));
+    out->i32 = (int32_t)call->arg_count - out->i32;
+    return STATUS_OK;
+}
+
+/* float8send() and its like: the binary form of the wire. */
+DEFINE_ROWS_OF(send_any, 1)
+{
+    struct buf bytes = BUF_EMPTY;
+    return func__take_text(call, value_to_binary(types[0], &v[0], &bytes, call->diag), &bytes,
+                           out);
 }

@@ -200,6 +200,11 @@ func__row_done(const struct func_call *call, uint64_t steps)
  */
 MUST_CHECK enum status func__keep_text(struct func_call *call, const struct buf *text,
                                        struct slice *out);
+/* As func__keep_text() if `status` is OK; frees the text in any case. */
+MUST_CHECK enum status func__take_text(struct func_call *call, enum status status,
+                                       struct buf *text, struct value *out);
+/* 22025 unless the ESCAPE of a pattern is empty or one character. */
+MUST_CHECK enum status func__check_escape(struct func_call *call, struct slice escape);
 /* The first place of `needle`; NULL: it is not there. */
 const uint8_t *func__find(struct slice text, struct slice needle);
 /* A result in the batch's memory. */
@@ -207,6 +212,8 @@ struct slice func__text(struct func_call *call, const char *text);
 MUST_CHECK enum status func__numeric_result(struct func_call *call, const struct numeric *n,
                                             struct value *out);
 
+MUST_CHECK enum status func__power(struct func_call *call, double base, double exponent,
+                                   double *out);
 /* timestamptz + interval. */
 MUST_CHECK enum status func__add_in_zone(struct func_call *call, int64_t timestamp,
                                          const struct interval *interval, int64_t *out);

@@ -138,21 +138,11 @@ func__json_append(struct func_call *call, const struct type *type, const struct 
     return status;
 }
 
-static enum status
-keep(struct func_call *call, enum status status, struct buf *text, struct value *out)
-{
-    if (status == STATUS_OK) {
-        status = func__keep_text(call, text, &out->bytes);
-    }
-    buf_deinit(text);
-    return status;
-}
-
 DEFINE_ROWS_OF(to_json, 1)
 {
     struct buf text = BUF_EMPTY;
     enum status status = func__json_append(call, types[0], &v[0], &text);
-    return keep(call, status, &text, out);
+    return func__take_text(call, status, &text, out);
 }
 DEFINE_ROWS_OF(array_to_json_pretty, 2)
 {
@@ -164,14 +154,14 @@ DEFINE_ROWS_OF(array_to_json_pretty, 2)
     } else {
         status = append_array(call, types[0], &array, 0, v[1].b != 0 ? "\n " : "", &text);
     }
-    return keep(call, status, &text, out);
+    return func__take_text(call, status, &text, out);
 }
 DEFINE_ROWS_OF(row_to_json_pretty, 2)
 {
     struct buf text = BUF_EMPTY;
     enum status status =
         append_record(call, record_open(types[0], v[0].bytes), v[1].b != 0 ? "\n " : "", &text);
-    return keep(call, status, &text, out);
+    return func__take_text(call, status, &text, out);
 }
 
 /* ---- jsonb ---- */
@@ -320,7 +310,7 @@ DEFINE_ROWS_OF(json_build_object, call->arg_count)
         }
     }
     buf_append(&text, "}", 1);
-    return keep(call, status, &text, out);
+    return func__take_text(call, status, &text, out);
 }
 DEFINE_ROWS_OF(json_build_array, call->arg_count)
 {
@@ -332,7 +322,7 @@ DEFINE_ROWS_OF(json_build_array, call->arg_count)
         status = func__json_append(call, types[i], &v[i], &text);
     }
     buf_append(&text, "]", 1);
-    return keep(call, status, &text, out);
+    return func__take_text(call, status, &text, out);
 }
 DEFINE_ROWS_OF(jsonb_build_object, call->arg_count)
 {
@@ -429,5 +419,5 @@ DEFINE_ROWS_OF(json_object, call->arg_count)
         out->bytes = json_encode(object, call->arena);
         return STATUS_OK;
     }
-    return keep(call, status, &text, out);
+    return func__take_text(call, status, &text, out);
 }

@@ -203,12 +203,7 @@ text_not_ilike(FUNC_PARAMETERS)
 DEFINE_ROWS(like_escape, 2)
 {
     struct slice pattern = v[0].bytes, escape = v[1].bytes;
-    if (escape.size > 0 && utf8_size(escape.data[0]) != escape.size) {
-        (void)diag_fail(call->diag, STATUS_INVALID, SQLSTATE_INVALID_ESCAPE_SEQUENCE,
-                        "invalid escape string");
-        diag_hint(call->diag, "Escape string must be empty or one character.");
-        return STATUS_INVALID;
-    }
+    TRY(func__check_escape(call, escape));
     if (escape.size == 1 && escape.data[0] == '\\') {
         out->bytes = pattern;
         return STATUS_OK;
@@ -233,5 +228,17 @@ DEFINE_ROWS(like_escape, 2)
         at += width;
     }
     out->bytes = slice_make(bytes, size);
+    return STATUS_OK;
+}
+
+enum status
+func__check_escape(struct func_call *call, struct slice escape)
+{
+    if (escape.size > 0 && utf8_size(escape.data[0]) != escape.size) {
+        (void)diag_fail(call->diag, STATUS_INVALID, SQLSTATE_INVALID_ESCAPE_SEQUENCE,
+                        "invalid escape string");
+        diag_hint(call->diag, "Escape string must be empty or one character.");
+        return STATUS_INVALID;
+    }
     return STATUS_OK;
 }

@@ -62,7 +62,7 @@ DEFINE_ROWS(power_f64, 2)
     if (x == 0 && y < 0) {
         return power_error(call, "zero raised to a negative power is undefined");
     }
-    if (x < 0 && !isinf(x) && !isinf(y) && !isnan(y) && floor(y) != y) {
+    if (x < 0 && !isinf(y) && !isnan(y) && floor(y) != y) {
         return power_error(call,
                            "a negative number raised to a non-integer power yields a complex "
                            "result");
@@ -73,6 +73,15 @@ DEFINE_ROWS(power_f64, 2)
     }
     return out->f64 == 0 && x != 0 && !isinf(x) && !isinf(y) ? func__report_float(call, true)
                                                              : STATUS_OK;
+}
+
+enum status
+func__power(struct func_call *call, double base, double exponent, double *out)
+{
+    struct value power = {0};
+    TRY(power_f64_row(call, (const struct value[]){{.f64 = base}, {.f64 = exponent}}, &power));
+    *out = power.f64;
+    return STATUS_OK;
 }
 
 #define PLAIN(name, expression)                                                                \
@@ -200,22 +209,6 @@ DEFINE_ROWS(lcm_i64, 2)
 }
 
 /* Up to 10 of the next unit it stays in a unit; halves round away from zero. */
-DEFINE_ROWS(size_pretty_i64, 1)
-{
-    static const char *const units[] = {"bytes", "kB", "MB", "GB", "TB", "PB"};
-    int64_t size = v[0].i64;
-    unsigned unit = 0;
-    if (magnitude(size) >= 10 * 1024) {
-        size /= 512; /* one bit more, to round by */
-        for (unit = 1; unit + 1 < ARRAY_SIZE(units) && magnitude(size) >= 20 * 1024 - 1;
-             unit++) {
-            size /= 1024;
-        }
-        size = (size + (size < 0 ? -1 : 1)) / 2;
-    }
-    out->bytes = slice_from_text(arena_printf(call->arena, "%ld %s", (long)size, units[unit]));
-    return STATUS_OK;
-}
 
 /* Version 4: random but for six bits. */
 enum status

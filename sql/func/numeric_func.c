@@ -245,13 +245,40 @@ power_to_int(struct func_call *call, const struct numeric *base, int32_t exponen
     return func__numeric_result(call, &raised, out);
 }
 
+/* A double that counts the same beside NaN or an infinity: it has the sign, is on the same side
+ * of 1, and is whole or odd if the number is. */
+static double
+stand_in(const struct numeric *n)
+{
+    if (numeric_is_special(n) || n->count == 0) {
+        return numeric_to_double(n);
+    }
+    bool is_odd = n->count == n->weight + 1 && n->digits[n->count - 1] % 2 != 0;
+    return numeric_sign(n) * (n->weight < 0                        ? 0.5
+                              : n->count > n->weight + 1           ? 1.5
+                              : !is_odd                            ? 2
+                              : n->count == 1 && n->digits[0] == 1 ? 1
+                                                                   : 3);
+}
+
+/* NaN, an infinity, 0 or 1. */
+static enum status
+special_result(struct func_call *call, double value, struct value *out)
+{
+    struct numeric n;
+    numeric_from_double(value, 1, call->arena, &n);
+    return func__numeric_result(call, &n, out);
+}
+
 DEFINE_ROWS(power_numeric, 2)
 {
     struct numeric base, exponent, result;
     numeric_decode(v[0].bytes, call->arena, &base);
     numeric_decode(v[1].bytes, call->arena, &exponent);
     if (numeric_is_special(&base) || numeric_is_special(&exponent)) {
-        return func__unsupported(call, "power() of NaN or infinity (cast to double precision)");
+        double power;
+        TRY(func__power(call, stand_in(&base), stand_in(&exponent), &power));
+        return special_result(call, power, out);
     }
     int64_t whole = 0;
     if (exponent.count <= exponent.weight + 1 && numeric_to_int64(&exponent, &whole) &&
@@ -329,7 +356,7 @@ logarithm(struct func_call *call, const struct numeric *base, const struct numer
     TRY(check_logarithm(call, n));
     numeric_from_int64(1, call->arena, &one);
     if (numeric_is_special(base) || numeric_is_special(n)) {
-        return func__unsupported(call, "log() of NaN or infinity (cast to double precision)");
+        return special_result(call, fabs(log(stand_in(n)) / log(stand_in(base))), out);
     }
     if (numeric_compare(base, &one) == 0) {
         return func__division_by_zero(call);
@@ -396,4 +423,69 @@ DEFINE_ROWS(numeric_trim_scale, 1)
     numeric_decode(v[0].bytes, call->arena, &n);
     n.scale = numeric_is_special(&n) ? n.scale : needed_scale(&n);
     return func__numeric_result(call, &n, out);
+}
+
+/* ---- factorial, gcd, lcm ---- */
+
+#define FACTORIAL_MAX 32177 /* the largest that fits */
+
+/* low * .. * high, by halves, so that the factors have similar sizes. */
+static void
+product_of(int64_t low, int64_t high, struct arena *arena, struct numeric *out)
+{
+    struct numeric left, right;
+    if (low >= high) {
+        numeric_from_int64(low, arena, out);
+        return;
+    }
+    product_of(low, (low + high) / 2, arena, &left);
+    product_of((low + high) / 2 + 1, high, arena, &right);
+    numeric_multiply(&left, &right, arena, out);
+}
+
+DEFINE_ROWS(factorial, 1)
+{
+    struct numeric product;
+    if (v[0].i64 < 0) {
+        return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_NUMERIC_VALUE_OUT_OF_RANGE,
+                         "factorial of a negative number is undefined");
+    }
+    if (v[0].i64 > FACTORIAL_MAX) {
+        return power_overflow(call);
+    }
+    product_of(1, v[0].i64, call->arena, &product);
+    return func__numeric_result(call, &product, out);
+}
+
+static enum status
+common_measure(struct func_call *call, const struct value *v, bool multiple, struct value *out)
+{
+    struct numeric a, b, rest;
+    numeric_decode(v[0].bytes, call->arena, &a);
+    numeric_decode(v[1].bytes, call->arena, &b);
+    if (numeric_is_special(&a) || numeric_is_special(&b)) {
+        return special_result(call, (double)NAN, out);
+    }
+    a.flags = b.flags = NUMERIC_PLUS;
+    struct numeric result = a;
+    for (struct numeric next = b; next.count > 0; result = next, next = rest) {
+        TRY(numeric_modulo(&result, &next, call->arena, &rest, call->diag));
+        TRY(func__row_done(call, ROW_STEPS));
+    }
+    if (multiple && result.count > 0) {
+        numeric_divide_scale(&a, &result, 0, false, call->arena, &rest);
+        numeric_multiply(&rest, &b, call->arena, &result);
+    }
+    result.scale = MAX(a.scale, b.scale);
+    return func__numeric_result(call, &result, out);
+}
+
+DEFINE_ROWS(gcd_numeric, 2)
+{
+    return common_measure(call, v, false, out);
+}
+
+DEFINE_ROWS(lcm_numeric, 2)
+{
+    return common_measure(call, v, true, out);
 }

@@ -110,10 +110,10 @@ static uint32_t
 pcre2_options_of(const struct regex_options *options)
 {
     uint32_t caseless = options->caseless ? PCRE2_CASELESS : 0;
-    return PCRE2_UTF | PCRE2_NO_UTF_CHECK | PCRE2_UCP | PCRE2_DOLLAR_ENDONLY |
-           PCRE2_NO_AUTO_POSSESS | caseless | /* answer_callout() makes it give digits back */
+    return PCRE2_UTF | PCRE2_NO_UTF_CHECK | PCRE2_UCP | PCRE2_NO_AUTO_POSSESS |
+           caseless | /* answer_callout() makes it give digits back */
            (options->dot_excludes_newline ? 0 : PCRE2_DOTALL) |
-           (options->multiline ? PCRE2_MULTILINE : 0);
+           (options->multiline ? PCRE2_MULTILINE | PCRE2_ALT_CIRCUMFLEX : PCRE2_DOLLAR_ENDONLY);
 }
 
 static pcre2_code *
@@ -519,10 +519,13 @@ names_groups(struct slice replacement)
     return false;
 }
 
+/* `v`: text, pattern, replacement. The first `skipped` characters stay. Match number `wanted`
+ * is replaced; 0: all; -1: as the flags say. */
 static enum status
-replace(struct func_call *call, struct slice text, struct slice pattern,
-        struct slice replacement, struct slice flags, struct value *out)
+replace(struct func_call *call, const struct value *v, struct slice flags, size_t skipped,
+        int32_t wanted, struct value *out)
 {
+    struct slice text = v[0].bytes, pattern = v[1].bytes, replacement = v[2].bytes;
     struct regex_options options;
     bool global = false, found = false;
     struct regex *regex = NULL;
@@ -530,17 +533,21 @@ replace(struct func_call *call, struct slice text, struct slice pattern,
     TRY(regex__get(call, pattern, &options, &regex));
     struct buf built = BUF_EMPTY;
     bool with_groups = names_groups(replacement);
-    size_t at = 0;
+    size_t at = utf8_offset(text, skipped);
     enum status status = STATUS_OK;
-    while (at <= text.size) {
+    bool is_inside = skipped == 0 || skipped <= utf8_length(text);
+    wanted = wanted < 0 ? !global : wanted;
+    buf_append(&built, text.data, at);
+    for (int64_t no = 1; is_inside && at <= text.size; no++) {
         status = regex__search(call, regex, text, at, with_groups, &found);
         if (status != STATUS_OK || !found) {
             break;
         }
         const PCRE2_SIZE *spans = pcre2_get_ovector_pointer(regex->match);
         size_t begin = spans[0], end = spans[1];
-        buf_append(&built, text.data + at, begin - at);
-        status = append_replacement(call, regex, text, replacement, &built);
+        buf_append(&built, text.data + at, (no < wanted ? end : begin) - at);
+        status = no < wanted ? func__row_done(call, ROW_STEPS)
+                             : append_replacement(call, regex, text, replacement, &built);
         if (status != STATUS_OK) {
             break;
         }
@@ -552,7 +559,7 @@ replace(struct func_call *call, struct slice text, struct slice pattern,
         } else if (end == begin) {
             break;
         }
-        if (!global) {
+        if (no == wanted) {
             break;
         }
     }
@@ -565,11 +572,22 @@ replace(struct func_call *call, struct slice text, struct slice pattern,
 }
 DEFINE_ROWS(regexp_replace, 3)
 {
-    return replace(call, v[0].bytes, v[1].bytes, v[2].bytes, slice_make(NULL, 0), out);
+    return replace(call, v, slice_make(NULL, 0), 0, -1, out);
 }
 DEFINE_ROWS(regexp_replace_flags, 4)
 {
-    return replace(call, v[0].bytes, v[1].bytes, v[2].bytes, v[3].bytes, out);
+    return replace(call, v, v[3].bytes, 0, -1, out);
+}
+
+DEFINE_ROWS(regexp_replace_from, call->arg_count)
+{
+    int32_t start = v[3].i32, wanted = call->arg_count > 4 ? v[4].i32 : 1;
+    if (start < 1 || wanted < 0) {
+        return regex__bad_parameter(call, start < 1 ? "start" : "n",
+                                    start < 1 ? start : wanted);
+    }
+    return replace(call, v, call->arg_count > 5 ? v[5].bytes : slice_make(NULL, 0),
+                   (size_t)start - 1, wanted, out);
 }
 /* The first parenthesised part if there is one, else the whole match. */
 DEFINE_ROWS(regexp_substring, 2)
@@ -592,13 +610,4 @@ DEFINE_ROWS(regexp_substring, 2)
         }
     }
     return STATUS_OK;
-}
-/* substring(text SIMILAR pattern ESCAPE escape), and the same as a call. */
-enum status
-no_similar_substring(FUNC_PARAMETERS)
-{
-    UNUSED(args);
-    UNUSED(count);
-    UNUSED(result);
-    return func__unsupported(call, "substring() with an SQL regular expression (SIMILAR)");
 }

@@ -24,3 +24,6 @@ MUST_CHECK enum status regex__search(struct func_call *call, struct regex *regex
 unsigned regex__group_count(const struct regex *regex);
 /* Where a group of the last match lies; 0: all of the match. false: it has no part in it. */
 bool regex__group(const struct regex *regex, unsigned group, struct match_place *out);
+
+MUST_CHECK enum status regex__bad_parameter(struct func_call *call, const char *parameter,
+                                            int32_t value); /* 22023 */

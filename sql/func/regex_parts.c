@@ -23,8 +23,8 @@ struct search {
     bool with_groups;
 };
 
-static enum status
-must_be_positive(struct func_call *call, const char *parameter, int32_t value)
+enum status
+regex__bad_parameter(struct func_call *call, const char *parameter, int32_t value)
 {
     return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
                      "invalid value for parameter \"%s\": %d", parameter, value);
@@ -182,7 +182,7 @@ DEFINE_ROWS(regexp_count, call->arg_count)
     struct walk walk;
     struct match_place match;
     if (search.start < 1) {
-        return must_be_positive(call, "start", search.start);
+        return regex__bad_parameter(call, "start", search.start);
     }
     out->i32 = 0;
     TRY(begin(call, &search, &walk));
@@ -215,13 +215,13 @@ find_nth(struct func_call *call, struct search *search, int32_t nth, int32_t gro
 {
     struct walk walk;
     if (search->start < 1) {
-        return must_be_positive(call, "start", search->start);
+        return regex__bad_parameter(call, "start", search->start);
     }
     if (nth < 1) {
-        return must_be_positive(call, "n", nth);
+        return regex__bad_parameter(call, "n", nth);
     }
     if (group < 0) {
-        return must_be_positive(call, "subexpr", group);
+        return regex__bad_parameter(call, "subexpr", group);
     }
     search->with_groups = group > 0;
     TRY(begin(call, search, &walk));
@@ -266,7 +266,7 @@ DEFINE_ROWS(regexp_instr, call->arg_count)
     struct match_place span;
     bool found;
     if (behind != 0 && behind != 1) {
-        return must_be_positive(call, "endoption", behind);
+        return regex__bad_parameter(call, "endoption", behind);
     }
     TRY(find_nth(call, &search, given > 3 ? v[3].i32 : 1, given > 6 ? v[6].i32 : 0, &span,
                  &found));

@@ -14,3 +14,5 @@ MUST_CHECK enum status set__next_elements(SET_PARAMETERS);
 
 enum status regexp_matches(SET_PARAMETERS);
 enum status regexp_split_to_table(SET_PARAMETERS);
+
+enum status string_to_table(SET_PARAMETERS);

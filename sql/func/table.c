@@ -150,7 +150,10 @@ const char *
 func_comparison_name(const struct func *func)
 {
     const char *sign = func_operator_sign(func);
-    return sign != NULL && strcmp(sign, "<>") == 0 ? sign : func_operator_name(func);
+    return sign != NULL && strcmp(sign, "<>") == 0 &&
+                   func->run != point_ne /* which has a tolerance */
+               ? sign
+               : func_operator_name(func);
 }
 
 const struct func *

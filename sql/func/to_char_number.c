@@ -1,227 +1,53 @@
-/* to_char_number.c: to_char() of numbers: 9 0 . , D G S MI PL PR FM and literal text. V, EEEE,
- * RN, TH and L are refused by name.
+/* to_char_number.c: to_char() of numbers.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/func_internal.h"
+#include "sql/func/number_format.h"
 
 #include <float.h>
 #include <math.h>
 #include <stdio.h>
 
-#define NODES_MAX 256
 #define DOUBLE_TEXT_MAX 400 /* 309 digits before the point, 15 behind it */
-
-enum node_kind { NODE_DIGIT, NODE_POINT, NODE_COMMA, NODE_SIGN, NODE_MI, NODE_PL, NODE_TEXT };
-enum sign_style { SIGN_PLAIN, SIGN_S_FRONT, SIGN_S_BACK, SIGN_MI, SIGN_PR };
-
-struct node {
-    enum node_kind kind;
-    bool zero; /* 0, not 9 */
-    struct slice text;
-};
-
-struct format {
-    unsigned count;
-    struct node nodes[NODES_MAX];
-    int whole, decimals; /* digits before and after the point */
-    int first_zero;      /* number of the first 0 before the point, from 0; -1: none */
-    int last_zero;       /* decimals up to the last 0 */
-    bool fill_mode_off, point, bracket, has_sign, sign_back, has_minus, has_plus;
-};
-
-static bool
-takes(struct slice text, size_t at, const char *word)
-{
-    size_t size = strlen(word);
-    if (size > text.size - at) {
-        return false;
-    }
-    for (size_t i = 0; i < size; i++) {
-        uint8_t c = text.data[at + i];
-        if ((c >= 'a' && c <= 'z' ? c - 32 : c) != word[i]) {
-            return false;
-        }
-    }
-    return true;
-}
-
-static enum status
-add_node(struct func_call *call, struct format *format, const struct node *node)
-{
-    if (format->count == NODES_MAX) {
-        return diag_fail(call->diag, STATUS_LIMIT, SQLSTATE_PROGRAM_LIMIT_EXCEEDED,
-                         "number format has more than %d parts", NODES_MAX);
-    }
-    format->nodes[format->count++] = *node;
-    return STATUS_OK;
-}
-
-static void
-count_digit(struct format *format, bool zero)
-{
-    if (format->point) {
-        format->decimals++;
-        format->last_zero = zero ? format->decimals : format->last_zero;
-    } else {
-        format->first_zero =
-            zero && format->first_zero < 0 ? format->whole : format->first_zero;
-        format->whole++;
-    }
-}
-
-static enum status
-bad_format(struct func_call *call, const char *message)
-{
-    return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR, "%s", message);
-}
-
-/* PR, S */
-static enum status
-take_sign_style(struct func_call *call, struct slice text, size_t *at, struct format *format)
-{
-    bool others = format->has_minus || format->has_plus;
-    bool bracket = takes(text, *at, "PR");
-    if (bracket && (others || format->has_sign)) {
-        return bad_format(call, "cannot use \"PR\" and \"S\"/\"PL\"/\"MI\"/\"SG\" together");
-    }
-    if (!bracket && format->has_sign) {
-        return bad_format(call, "cannot use \"S\" twice");
-    }
-    if (!bracket && (others || format->bracket)) {
-        return bad_format(call, "cannot use \"S\" and \"PL\"/\"MI\"/\"SG\"/\"PR\" together");
-    }
-    if (bracket) {
-        format->bracket = true;
-    } else {
-        format->has_sign = true;
-        format->sign_back = format->whole + format->decimals > 0 || format->point;
-    }
-    *at += bracket ? 2 : 1;
-    return STATUS_OK;
-}
-
-/* MI, SG, PL: a sign of its own in its place. */
-static enum status
-take_sign_node(struct func_call *call, struct slice text, size_t *at, struct format *format)
-{
-    bool plus = takes(text, *at, "PL");
-    struct node node = {.kind = plus ? NODE_PL : takes(text, *at, "SG") ? NODE_SIGN : NODE_MI};
-    if (format->bracket) {
-        return func__unsupported(call, "to_char() with PR before MI, PL or SG");
-    }
-    if (format->has_sign) {
-        return bad_format(call,
-                          arena_printf(call->arena, "cannot use \"S\" and \"%c%c\" together",
-                                       text.data[*at] & ~0x20, text.data[*at + 1] & ~0x20));
-    }
-    format->has_plus |= plus;
-    format->has_minus |= !plus;
-    *at += 2;
-    return add_node(call, format, &node);
-}
-
-static enum status
-take_place(struct func_call *call, uint8_t c, struct format *format)
-{
-    struct node node = {.kind = NODE_DIGIT, .zero = c == '0'};
-    if (c == ',' || (c | 0x20) == 'g') {
-        node.kind = NODE_COMMA;
-    } else if (c == '.' || (c | 0x20) == 'd') {
-        if (format->point) {
-            return bad_format(call, "multiple decimal points");
-        }
-        node.kind = NODE_POINT;
-        format->point = true;
-    } else if (format->bracket) {
-        return bad_format(call, arena_printf(call->arena, "\"%c\" must be ahead of \"PR\"", c));
-    } else {
-        count_digit(format, node.zero);
-    }
-    return add_node(call, format, &node);
-}
-
-/* Words, and the places of digits; *taken false: literal text. */
-static enum status
-take_word(struct func_call *call, struct slice text, size_t *at, struct format *format,
-          bool *taken)
-{
-    static const char *const refused[] = {"EEEE", "RN", "TH", "V", "L"};
-    *taken = true;
-    for (unsigned i = 0; i < ARRAY_SIZE(refused); i++) {
-        if (takes(text, *at, refused[i])) {
-            return func__unsupported(
-                call,
-                arena_printf(call->arena, "to_char() with %s in a number format", refused[i]));
-        }
-    }
-    if (takes(text, *at, "FM")) {
-        format->fill_mode_off = true;
-        *at += 2;
-    } else if (takes(text, *at, "B") || takes(text, *at, "C") || takes(text, *at, "SP")) {
-        *at += takes(text, *at, "SP") ? 2 : 1; /* words that PostgreSQL takes and shows not */
-    } else if (takes(text, *at, "MI") || takes(text, *at, "SG") || takes(text, *at, "PL")) {
-        return take_sign_node(call, text, at, format);
-    } else if (takes(text, *at, "PR") || takes(text, *at, "S")) {
-        return take_sign_style(call, text, at, format);
-    } else if (memchr("90.,DdGg", text.data[*at], 8) != NULL) {
-        return take_place(call, text.data[(*at)++], format);
-    } else {
-        *taken = false;
-    }
-    return STATUS_OK;
-}
-
-static enum status
-parse(struct func_call *call, struct slice text, struct format *format)
-{
-    *format = (struct format){.first_zero = -1};
-    for (size_t at = 0; at < text.size;) {
-        bool taken = false;
-        TRY(take_word(call, text, &at, format, &taken));
-        if (taken) {
-            continue;
-        }
-        struct node node = {.kind = NODE_TEXT, .text = slice_make(text.data + at, 1)};
-        if (text.data[at] == '"') {
-            size_t end = at + 1;
-            while (end < text.size && text.data[end] != '"') {
-                end++;
-            }
-            node.text = slice_make(text.data + at + 1, end - at - 1);
-            at = end + 1;
-        } else {
-            node.text.size = utf8_size(text.data[at]);
-            at += node.text.size;
-        }
-        TRY(add_node(call, format, &node));
-    }
-    return STATUS_OK;
-}
 
 /* The number's digits, cut into the format's places. */
 struct digits {
     bool minus, too_wide;
+    bool is_word;   /* NaN or Infinity stands in the places of digits */
+    int64_t number; /* rounded, for RN */
     char whole[NODES_MAX + 1], decimals[NODES_MAX + 1];
     int whole_count;   /* of significant digits; 0 for 0.x */
     int decimals_used; /* up to the last that is not 0 */
 };
 
 static void
-cut_digits(const struct numeric *n, const struct format *format, struct arena *arena,
+cut_digits(const struct numeric *n, const struct number_format *format, struct arena *arena,
            struct digits *out)
 {
     struct numeric copy = *n;
     struct buf text = BUF_EMPTY;
     *out = (struct digits){0};
-    numeric_round(&copy, format->decimals, arena);
-    copy.scale = format->decimals;
-    out->minus = numeric_sign(&copy) < 0;
-    copy.flags = copy.flags == NUMERIC_MINUS ? NUMERIC_PLUS : copy.flags;
+    if (!numeric_is_special(n)) {
+        struct numeric ten;
+        numeric_from_int64(10, arena, &ten);
+        for (int i = 0; i < format->shift; i++) {
+            struct numeric before = copy;
+            numeric_multiply(&before, &ten, arena, &copy);
+        }
+        numeric_round(&copy, format->decimals, arena);
+        copy.scale = format->decimals;
+    }
+    out->number = numeric_to_int64(&copy, &out->number) ? out->number : 0;
+    out->minus = copy.flags != NUMERIC_NAN && numeric_sign(&copy) < 0;
+    if (out->minus) {
+        numeric_negate(&copy);
+    }
     numeric_to_text(&copy, &text);
     const uint8_t *point = memchr(text.data, '.', text.size);
     size_t whole = point != NULL ? (size_t)(point - text.data) : text.size;
     bool is_zero = whole == 1 && text.data[0] == '0';
     out->whole_count = is_zero ? 0 : (int)MIN(whole, (size_t)NODES_MAX);
     out->too_wide = (!is_zero && whole > (size_t)format->whole) || format->whole == 0;
+    out->is_word = numeric_is_special(n) && !out->too_wide;
     if (!out->too_wide && !is_zero) {
         memcpy(out->whole, text.data, whole);
     }
@@ -240,7 +66,8 @@ put_char(struct buf *out, char c)
 
 /* The sign that stands right before the first digit shown. */
 static void
-put_floating_sign(const struct format *format, const struct digits *digits, struct buf *out)
+put_floating_sign(const struct number_format *format, const struct digits *digits,
+                  struct buf *out)
 {
     if (format->bracket) {
         if (digits->minus) {
@@ -260,7 +87,7 @@ put_floating_sign(const struct format *format, const struct digits *digits, stru
 }
 
 struct writer {
-    const struct format *format;
+    const struct number_format *format;
     const struct digits *digits;
     int whole_at, decimal_at;
     bool started; /* a digit was shown, or the sign */
@@ -270,7 +97,7 @@ struct writer {
 static void
 write_whole_digit(struct writer *w, struct buf *out)
 {
-    const struct format *f = w->format;
+    const struct number_format *f = w->format;
     int place = w->whole_at++; /* from the left */
     int significant = f->whole - w->digits->whole_count;
     bool shown = place >= significant || (f->first_zero >= 0 && place >= f->first_zero);
@@ -299,9 +126,9 @@ write_whole_digit(struct writer *w, struct buf *out)
 static void
 write_decimal_digit(struct writer *w, struct buf *out)
 {
-    const struct format *f = w->format;
+    const struct number_format *f = w->format;
     int place = w->decimal_at++;
-    if (place >= f->decimals) { /* a double has no digits left for it */
+    if (place >= f->decimals || w->digits->is_word) { /* a double has no digits left for it */
         return;
     }
     if (f->fill_mode_off && !w->digits->too_wide && place >= w->digits->decimals_used &&
@@ -319,15 +146,59 @@ write_point(struct writer *w, struct buf *out)
         put_floating_sign(w->format, w->digits, out);
         w->started = true;
     }
-    if (w->format->decimals > 0 || w->digits->too_wide) { /* a point at the end is not shown */
+    if ((w->format->decimals > 0 && !w->digits->is_word) ||
+        w->digits->too_wide) { /* a point at the end is not shown */
         put_char(out, '.');
     }
 }
 
 static void
-write_node(struct writer *w, const struct node *node, struct buf *out)
+put_in_case(const struct number_node *node, const char *upper, struct buf *out)
 {
-    const struct format *f = w->format;
+    for (; *upper != '\0'; upper++) {
+        put_char(out, (char)(*upper | (node->text.data[0] & 0x20)));
+    }
+}
+
+static void
+write_ordinal(const struct writer *w, const struct number_node *node, struct buf *out)
+{
+    const struct digits *d = w->digits;
+    if (d->minus || d->too_wide || w->format->point) {
+        return;
+    }
+    int last =
+        d->whole_count == 0 || (d->whole_count > 1 && d->whole[d->whole_count - 2] == '1')
+            ? '0'
+            : d->whole[d->whole_count - 1];
+    put_in_case(node, last == '1' ? "ST" : last == '2' ? "ND" : last == '3' ? "RD" : "TH", out);
+}
+
+static void
+write_roman(const struct writer *w, const struct number_node *node, struct buf *out)
+{
+    /* Each digit in ones (0), fives (1) and tens (2) of its place. */
+    static const char *const shapes[] = {"",  "0",  "00",  "000",  "01",
+                                         "1", "10", "100", "1000", "02"};
+    char text[] = "###############";
+    int64_t number = w->digits->number;
+    size_t size = 0;
+    for (int place = 3, unit = 1000; place >= 0 && number >= 1 && number <= 3999;
+         place--, unit /= 10) {
+        for (const char *at = shapes[number / unit % 10]; *at != '\0'; at++) {
+            text[size++] = "IVXLCDM"[2 * place + *at - '0'];
+        }
+        text[size] = '\0';
+    }
+    buf_printf(out, "%*s",
+               w->format->fill_mode_off ? 0 : (int)(sizeof(text) - 1 - strlen(text)), "");
+    put_in_case(node, text, out);
+}
+
+static void
+write_node(struct writer *w, const struct number_node *node, struct buf *out)
+{
+    const struct number_format *f = w->format;
     switch (node->kind) {
     case NODE_DIGIT:
         w->digit = false;
@@ -365,6 +236,15 @@ write_node(struct writer *w, const struct node *node, struct buf *out)
     case NODE_SIGN:
         put_char(out, w->digits->minus ? '-' : '+');
         return;
+    case NODE_CURRENCY:
+        put_char(out, ' '); /* the C locale has no symbol */
+        return;
+    case NODE_ORDINAL:
+        write_ordinal(w, node, out);
+        return;
+    case NODE_ROMAN:
+        write_roman(w, node, out);
+        return;
     case NODE_TEXT:
         buf_append(out, node->text.data, node->text.size);
         return;
@@ -372,7 +252,7 @@ write_node(struct writer *w, const struct node *node, struct buf *out)
 }
 
 static void
-write_number(const struct format *format, const struct digits *digits, struct buf *out)
+write_number(const struct number_format *format, const struct digits *digits, struct buf *out)
 {
     struct writer w = {.format = format, .digits = digits};
     for (unsigned i = 0; i < format->count; i++) {
@@ -390,7 +270,7 @@ write_number(const struct format *format, const struct digits *digits, struct bu
 }
 
 static void
-show_parsed(struct func_call *call, const struct numeric *n, const struct format *format,
+show_parsed(struct func_call *call, const struct numeric *n, const struct number_format *format,
             bool minus, struct value *out)
 {
     struct digits digits;
@@ -401,13 +281,40 @@ show_parsed(struct func_call *call, const struct numeric *n, const struct format
     out->bytes = arena_copy(call->arena, buf_slice(&shown));
     buf_deinit(&shown);
 }
+/* EEEE: " 1.23e+04" */
+static enum status
+show_scientific(struct func_call *call, const struct numeric *n,
+                const struct number_format *format, struct value *out)
+{
+    struct buf text = BUF_EMPTY;
+    struct numeric moved = *n, divisor, mantissa;
+    int exponent = n->count > 0 ? n->weight * 4 : 0, unit = 1;
+    buf_append_text(&text, n->flags == NUMERIC_MINUS ? "" : " ");
+    if (numeric_is_special(n)) {
+        for (int i = 0; i < format->whole + format->decimals + 5; i++) {
+            put_char(&text, i == format->whole ? '.' : '#');
+        }
+        return func__take_text(call, STATUS_OK, &text, out);
+    }
+    for (; n->count > 0 && n->digits[0] >= unit * 10; unit *= 10) {
+        exponent++;
+    }
+    moved.weight = 0;
+    numeric_from_int64(unit, call->arena, &divisor);
+    numeric_divide_scale(&moved, &divisor, format->decimals, true, call->arena, &mantissa);
+    mantissa.scale = format->decimals;
+    numeric_to_text(&mantissa, &text);
+    buf_printf(&text, "e%+03d", exponent);
+    return func__take_text(call, STATUS_OK, &text, out);
+}
+
 static enum status
 show(struct func_call *call, const struct numeric *n, struct slice text, struct value *out)
 {
-    struct format format;
-    TRY(parse(call, text, &format));
-    if (numeric_is_special(n)) {
-        return func__unsupported(call, "to_char() of NaN or an infinity");
+    struct number_format format;
+    TRY(number_format__parse(call, text, &format));
+    if (format.is_scientific) {
+        return show_scientific(call, n, &format, out);
     }
     show_parsed(call, n, &format, false, out);
     return STATUS_OK;
@@ -419,17 +326,24 @@ static enum status
 show_double(struct func_call *call, double value, int digits_max, struct slice text,
             struct value *out)
 {
-    struct format format;
+    struct number_format format;
     struct numeric n;
     char shown[DOUBLE_TEXT_MAX];
-    TRY(parse(call, text, &format));
+    TRY(number_format__parse(call, text, &format));
     if (!isfinite(value)) {
-        return func__unsupported(call, "to_char() of NaN or an infinity");
+        numeric_from_double(value, digits_max, call->arena, &n);
+        return show(call, &n, text, out);
+    }
+    if (format.is_scientific) {
+        out->bytes =
+            slice_from_text(arena_printf(call->arena, "% .*e", format.decimals, value));
+        return STATUS_OK;
     }
     int whole = snprintf(shown, sizeof shown, "%.0f", fabs(value));
     format.decimals = MIN(format.decimals, MAX(digits_max - whole, 0));
     format.last_zero = MIN(format.last_zero, format.decimals);
-    int size = snprintf(shown, sizeof shown, "%.*f", format.decimals, fabs(value));
+    int size = snprintf(shown, sizeof shown, "%.*f",
+                        format.decimals + MIN(format.shift, digits_max), fabs(value));
     ASSERT(size > 0 && (size_t)size < sizeof shown);
     TRY(numeric_from_text(slice_make(shown, (size_t)size), call->arena, &n, call->diag));
     show_parsed(call, &n, &format, value < 0, out);

@@ -230,6 +230,7 @@ read_a_expr(struct reader *reader, const PgQuery__AExpr *node, struct ast_expr *
     case PG_QUERY__A__EXPR__KIND__AEXPR_OP:
     case PG_QUERY__A__EXPR__KIND__AEXPR_LIKE:
     case PG_QUERY__A__EXPR__KIND__AEXPR_ILIKE:
+    case PG_QUERY__A__EXPR__KIND__AEXPR_SIMILAR:
         break;
     case PG_QUERY__A__EXPR__KIND__AEXPR_OP_ANY:
         expr->kind = AST_ANY_ARRAY;
@@ -261,7 +262,7 @@ read_a_expr(struct reader *reader, const PgQuery__AExpr *node, struct ast_expr *
                              node->kind == PG_QUERY__A__EXPR__KIND__AEXPR_NOT_BETWEEN_SYM;
         return read_first_and_list(reader, node->lexpr, node->rexpr, expr);
     default:
-        return parse__unsupported(reader, "SIMILAR TO", node->location);
+        return parse__unsupported(reader, "this kind of operator", node->location);
     }
     return read_two_args(reader, node->lexpr, node->rexpr, expr);
 }

@@ -282,6 +282,14 @@ numeric_square_root(const struct numeric *n, int scale, struct arena *arena,
             break;
         }
     }
+    numeric_multiply(&x, &x, arena, &sum);
+    if (numeric_compare(&sum, n) >
+        0) { /* a root just below a half must not be rounded up twice */
+        const struct numeric tiny = {
+            .scale = work + 4, .weight = -work / 4 - 1, .count = 1, .digits = (uint16_t[]){1}};
+        numeric_subtract(&x, &tiny, arena, &next);
+        x = next;
+    }
     numeric_round(&x, scale, arena);
     x.scale = scale;
     *out = x;

@@ -64,6 +64,7 @@ struct value {
         double f64;
         struct interval interval;
         struct timetz timetz;
+        double point[2]; /* x, y */
         uint8_t wide[16];
         struct slice bytes;
     };

@@ -1,0 +1,22 @@
+-- SIMILAR TO, and functions that read or write a notation.
+SELECT p, 'a.b_c' SIMILAR TO p, similar_to_escape(p) FROM unnest(ARRAY['a.b%', 'a', '_._\_(c|d)+', '[]a%]%', '[^[:digit:]_]%$']) p;
+SELECT 'a%' NOT SIMILAR TO 'aé%' ESCAPE 'é', 'a\' SIMILAR TO 'a\' ESCAPE '';
+SELECT 'a' SIMILAR TO 'a' ESCAPE 'xy';
+SELECT p, substring('née 1234 x' SIMILAR p ESCAPE '#') FROM unnest(ARRAY['%#"[0-9]+#"%', '% #"%', 'n%', '#"x#"%', '%#"1|123#"%']) p;
+SELECT 'a' SIMILAR TO '#"#"#"' ESCAPE '#';
+SELECT regexp_replace('banana', 'a', 'o', 3), regexp_replace('banana', 'a', 'o', 1, 3), regexp_replace('banana', 'A', 'o', 3, 0, 'i');
+SELECT regexp_matches(E'a\nb\n', '^.?$', 'mg');
+SELECT format('[%*s] [%*s] [%1$*3$s]', 4, 'a', -3, 'b'), num_nulls(1, NULL, NULL), num_nonnulls(VARIADIC '{1,NULL}'::int[]);
+SELECT t, t IS NULL FROM string_to_table('a,,-', ',', '-') t;
+SELECT unistr('\00e4\\\+01F600\ud83d\ude00'), parse_ident(' Shop . "A ""b""" '), parse_ident('f(x)', strict => false);
+SELECT unistr('\d83d');
+SELECT parse_ident('a.');
+SELECT parse_ident('a b');
+SELECT sha256(convert_to('ä', 'UTF8')), length(sha224('') || sha384('') || sha512('')), convert_from('\xc3a4', 'utf-8'), float4send(1.5);
+SELECT convert_from('\xc3', 'UTF8');
+SELECT pg_size_bytes(' 1.5e1 mb'), pg_size_pretty(10485248::numeric), pg_size_pretty(-10485247::bigint);
+SELECT pg_size_bytes('1 cup');
+SELECT f, to_char(1492.6, f), to_char(-0.25::float8, f) FROM unnest(ARRAY['9999th', 'L9999', 'RN', 'FMrn', '9999V99', '9.99EEEE', '"a\"b"9999']) f;
+SELECT to_char('NaN'::numeric, '9999.9'), to_char('-inf'::float8, '99.9');
+SELECT t, to_number(t, f) FROM (VALUES ('1,234.56-', '9G999D99S'), ('<12>', '99PR'), ('$ 7.891', 'L99.99'), ('x-5', 'xMI9'), ('1234', '99V99')) v (t, f);
+SELECT to_number('x', '9');
