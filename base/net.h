@@ -57,7 +57,7 @@ void stream_attach(struct stream *stream, struct loop *loop, stream_ready_fn on_
 /* What to report, a set of enum stream_ready; 0 mutes it. */
 void stream_watch(struct stream *stream, unsigned ready_wanted);
 /* From now on the stream ends within STREAM_PING_NS when the other machine stops answering;
- * without this call that takes a minute or more. A peer that only does not read is not
+ * without this call that takes a minute. A peer that only does not read is not
  * affected. The stream must be attached. A second call changes nothing. */
 void stream_ping(struct stream *stream);
 #define STREAM_PING_NS (INT64_C(6) * 1000 * 1000 * 1000)

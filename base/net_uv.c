@@ -33,7 +33,7 @@
 #define KEEPALIVE_COUNT 3
 #define PING_IDLE_S 2
 #define PING_INTERVAL_S 1
-#define PING_LOOK_NS (INT64_C(1000) * 1000 * 1000)
+#define NS_PER_S INT64_C(1000000000)
 #define PEER_NAME_MAX 64
 
 /* ---- streams ---- */
@@ -48,9 +48,9 @@ struct tcp_stream {
     struct stream base;
     int fd;
     unsigned watched;
-    struct poll_box *poll; /* NULL: not attached */
-    struct loop *loop;
-    struct loop_timer *ping_timer; /* NULL without stream_ping() */
+    struct poll_box *poll;        /* NULL: not attached */
+    struct loop_timer *ack_timer; /* with `poll` */
+    int idle_s, interval_s;       /* of keepalive */
     stream_ready_fn on_ready;
     void *arg;
     char peer_name[PEER_NAME_MAX];
@@ -167,12 +167,29 @@ detach(struct tcp_stream *stream)
     if (stream->poll != NULL) {
         uv_close((uv_handle_t *)&stream->poll->uv, poll_closed);
         stream->poll = NULL;
-    }
-    if (stream->ping_timer != NULL) {
-        loop_timer_delete(stream->ping_timer);
-        stream->ping_timer = NULL;
+        loop_timer_delete(stream->ack_timer);
     }
     stream->watched = 0;
+}
+
+/* TCP sends no keepalive probes while it retransmits, which it does for 15 minutes.
+ * TCP_USER_TIMEOUT would end that, but also a connection whose peer is alive and reads late. */
+static void
+look_for_acks(void *arg)
+{
+    struct tcp_stream *stream = arg;
+    int patience_s = stream->idle_s + KEEPALIVE_COUNT * stream->interval_s;
+    struct tcp_info info = {0};
+    socklen_t size = sizeof(info);
+    (void)getsockopt(stream->fd, IPPROTO_TCP, TCP_INFO, &info, &size);
+    if (MAX(info.tcpi_retransmits, info.tcpi_probes) < KEEPALIVE_COUNT ||
+        info.tcpi_last_ack_recv < patience_s * INT64_C(1000)) {
+        loop_timer_start(stream->ack_timer, stream->interval_s * NS_PER_S);
+        return;
+    }
+    struct linger discard = {.l_onoff = 1}; /* unsent bytes must not arrive much later */
+    (void)setsockopt(stream->fd, SOL_SOCKET, SO_LINGER, &discard, sizeof(discard));
+    (void)shutdown(stream->fd, SHUT_RDWR);
 }
 
 static void
@@ -180,7 +197,6 @@ tcp_attach(struct stream *base, struct loop *loop, stream_ready_fn on_ready, voi
 {
     struct tcp_stream *stream = of(base);
     detach(stream);
-    stream->loop = loop;
     stream->on_ready = on_ready;
     stream->arg = arg;
     if (loop == NULL) {
@@ -189,6 +205,8 @@ tcp_attach(struct stream *base, struct loop *loop, stream_ready_fn on_ready, voi
     stream->poll = calloc(1, sizeof(*stream->poll));
     ASSERT(stream->poll != NULL);
     stream->poll->stream = stream;
+    stream->ack_timer = loop_timer_new(loop, look_for_acks, stream);
+    loop_timer_start(stream->ack_timer, stream->interval_s * NS_PER_S);
     ASSERT(uv_poll_init(loop_uv_native(loop), &stream->poll->uv, stream->fd) == 0);
 }
 
@@ -214,42 +232,24 @@ tcp_peer_name(struct stream *base)
 }
 
 static void
-keep_alive(int fd, int idle_s, int interval_s)
+keep_alive(struct tcp_stream *stream, int idle_s, int interval_s)
 {
-    int on = 1, count = KEEPALIVE_COUNT;
+    int fd = stream->fd, on = 1, count = KEEPALIVE_COUNT;
+    stream->idle_s = idle_s;
+    stream->interval_s = interval_s;
     (void)setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
     (void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &idle_s, sizeof(idle_s));
     (void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPINTVL, &interval_s, sizeof(interval_s));
     (void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPCNT, &count, sizeof(count));
 }
 
-/* TCP sends no keepalive probes while it retransmits, which it does for 15 minutes.
- * TCP_USER_TIMEOUT would end that, but also a connection whose peer is alive and reads late. */
-static void
-look_for_acks(void *arg)
-{
-    struct tcp_stream *stream = arg;
-    struct tcp_info info = {0};
-    socklen_t size = sizeof(info);
-    (void)getsockopt(stream->fd, IPPROTO_TCP, TCP_INFO, &info, &size);
-    if (MAX(info.tcpi_retransmits, info.tcpi_probes) < KEEPALIVE_COUNT ||
-        info.tcpi_last_ack_recv < (STREAM_PING_NS - PING_LOOK_NS) / 1000000) {
-        loop_timer_start(stream->ping_timer, PING_LOOK_NS);
-        return;
-    }
-    struct linger discard = {.l_onoff = 1}; /* unsent bytes must not arrive much later */
-    (void)setsockopt(stream->fd, SOL_SOCKET, SO_LINGER, &discard, sizeof(discard));
-    (void)shutdown(stream->fd, SHUT_RDWR);
-}
-
 static void
 tcp_ping(struct stream *base)
 {
     struct tcp_stream *stream = of(base);
-    if (stream->ping_timer == NULL) {
-        keep_alive(stream->fd, PING_IDLE_S, PING_INTERVAL_S);
-        stream->ping_timer = loop_timer_new(stream->loop, look_for_acks, stream);
-        loop_timer_start(stream->ping_timer, PING_LOOK_NS);
+    if (stream->idle_s != PING_IDLE_S) {
+        keep_alive(stream, PING_IDLE_S, PING_INTERVAL_S);
+        loop_timer_start(stream->ack_timer, PING_INTERVAL_S * NS_PER_S);
     }
 }
 
@@ -261,12 +261,12 @@ stream_of_fd(int fd, const struct sockaddr_storage *peer)
                                           tcp_finish, tcp_close, tcp_peer_name, tcp_ping};
     int on = 1;
     (void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
-    /* A client that vanished is noticed within a minute, and what it had locked is free. */
-    keep_alive(fd, KEEPALIVE_IDLE_S, KEEPALIVE_INTERVAL_S);
     struct tcp_stream *stream = calloc(1, sizeof(*stream));
     ASSERT(stream != NULL);
     stream->base.ops = &ops;
     stream->fd = fd;
+    /* A client that vanished is noticed after a minute, and what it had locked is free. */
+    keep_alive(stream, KEEPALIVE_IDLE_S, KEEPALIVE_INTERVAL_S);
     name_address(peer, stream->peer_name);
     return &stream->base;
 }

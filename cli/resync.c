@@ -248,7 +248,7 @@ set_aside(const struct local_cluster *cluster, const struct local_node *node, bo
     return true;
 }
 
-/* Seconds it took; below 0: the time was up. */
+/* Seconds it took; below 0: the time was up, or the node has ended. */
 static double
 wait_for_vote(const struct local_cluster *cluster, const struct local_node *node,
               long wait_seconds)
@@ -260,7 +260,7 @@ wait_for_vote(const struct local_cluster *cluster, const struct local_node *node
         clock_gettime(CLOCK_MONOTONIC, &now);
         double seconds =
             (double)(now.tv_sec - begun.tv_sec) + (double)(now.tv_nsec - begun.tv_nsec) / 1e9;
-        if (good || seconds >= (double)wait_seconds) {
+        if (good || seconds >= (double)wait_seconds || local_pid(cluster, node) <= 0) {
             return good ? seconds : -1;
         }
         usleep(POLL_US);
@@ -291,7 +291,7 @@ report(const struct request *request, const char *aside, double seconds)
     }
     if (!good && waited) {
         fprintf(stderr,
-                "%s does not vote yet; it goes on catching up (`rusty-db-cluster "
+                "%s does not vote: it is still catching up, or has ended (`rusty-db-cluster "
                 "--status`, logs/rustydb.log)\n",
                 request->node);
     }

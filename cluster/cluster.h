@@ -179,7 +179,7 @@ void cluster_ask(struct cluster *cluster, uint64_t to_id, struct slice request,
 /* ---- observers ---- */
 /* Why a member should not lead while another one can; told along with heartbeats. */
 enum member_trouble {
-    TROUBLE_DISK = 1,     /* its disk is nearly full */
+    TROUBLE_DISK = 1,     /* its disk is nearly full, or takes no checkpoint */
     TROUBLE_APPLY = 2,    /* it cannot apply the log for now */
     TROUBLE_STOPPING = 4, /* it is about to stop */
 };

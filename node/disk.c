@@ -39,7 +39,6 @@ disk_look(struct node *node)
     if (low != node->disk_is_low) {
         node->disk_is_low = low;
         store_refuse_growth(node->store, low);
-        cluster_note_trouble(node->cluster, TROUBLE_DISK, low);
         if (low) {
             log_warning(&node->log, "node",
                         "the disk is nearly full: %llu MiB are left, growth is refused (53100)",

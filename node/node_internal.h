@@ -25,17 +25,22 @@ struct applied_waits {
     struct list waiting; /* guarded by mu: struct applied_wait */
 };
 
+enum upkeep_duty { UPKEEP_WATCH, UPKEEP_CHECKPOINT, UPKEEP_VACUUM, UPKEEP_FILL, UPKEEP_DUTIES };
+
 struct upkeep {
-    struct thread thread;
     struct mutex mu; /* LEAF */
-    struct cond changed, vacuum_changed, fill_changed;
-    bool stopping, checkpoint_wanted, bootstrap_wanted; /* guarded by mu */
-    uint64_t checkpoints_done;                          /* guarded by mu */
+    bool stopping;   /* guarded by mu */
+    struct upkeep_worker {
+        struct thread thread;
+        struct cond changed;
+        bool called;          /* guarded by mu: its next turn is due at once */
+        struct waiter waiter; /* cancelled when the node stops */
+    } workers[UPKEEP_DUTIES];
+    atomic_bool bootstrap_wanted;
+    atomic_bool checkpoint_failed; /* the newest one did */
     struct mutex checkpoint_mu;  /* one checkpoint at a time; NODE rank is not held below it */
     _Atomic(uint64_t) log_bytes; /* of entries applied */
     _Atomic(uint64_t) log_bytes_in_root; /* of those that the newest checkpoint has */
-    struct thread vacuum_thread, fill_thread;
-    struct waiter vacuum_waiter, fill_waiter; /* cancelled when the node stops */
 };
 
 struct node {

@@ -1,6 +1,6 @@
-/* upkeep.c: the node's background threads: one for checkpoints by time and by log written, for
- * the catalogs of a new cluster, and for memory that is free; one for vacuum of the tables that
- * ask for it, and one that fills indexes which the log created, both of which may take long.
+/* upkeep.c: the node's background threads. Checkpoints (with the catalogs of a new cluster),
+ * vacuum and the filling of indexes may each take long, and have a thread each. A fourth one
+ * watches the disk, silent members and free memory, which must not wait for any of those.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "node/node_internal.h"
@@ -24,6 +24,7 @@ take_checkpoint(struct node *node, struct diag *diag)
     ASSERT(mutex_held(&node->upkeep.checkpoint_mu));
     uint64_t log_bytes = atomic_load(&node->upkeep.log_bytes);
     enum status status = store_checkpoint(node->store, &result, diag);
+    atomic_store(&node->upkeep.checkpoint_failed, status != STATUS_OK);
     if (status == STATUS_OK) {
         atomic_store(&node->upkeep.log_bytes_in_root, log_bytes);
         log_info(
@@ -62,13 +63,20 @@ upkeep_pin_checkpoint(struct node *node, const char *name, struct pin_info *pin_
     return status;
 }
 
+static void
+call_worker(struct upkeep *upkeep, enum upkeep_duty duty)
+{
+    mutex_lock(&upkeep->mu);
+    upkeep->workers[duty].called = true;
+    cond_signal(&upkeep->workers[duty].changed);
+    mutex_unlock(&upkeep->mu);
+}
+
 void
 upkeep_want_bootstrap(struct node *node)
 {
-    mutex_lock(&node->upkeep.mu);
-    node->upkeep.bootstrap_wanted = true;
-    cond_signal(&node->upkeep.changed);
-    mutex_unlock(&node->upkeep.mu);
+    atomic_store(&node->upkeep.bootstrap_wanted, true);
+    call_worker(&node->upkeep, UPKEEP_CHECKPOINT);
 }
 
 static bool
@@ -81,6 +89,7 @@ checkpoint_is_due(struct node *node, int64_t last_ns)
     uint64_t bytes_max = ((uint64_t)node->settings.wal_keep_mb << 20) / 2;
     return (behind > 0 && age_ms >= node->settings.wal_checkpoint_interval_ms) ||
            behind > CHECKPOINT_ENTRIES_MAX || bytes > bytes_max ||
+           atomic_load(&node->upkeep.checkpoint_failed) ||
            pages_want_checkpoint(store_pages(node->store));
 }
 
@@ -135,22 +144,21 @@ bootstrap(struct node *node, struct waiter *waiter)
     return status == STATUS_OK;
 }
 
-struct turn {
-    bool stop, bootstrap;
-};
-
-static struct turn
-next_turn(struct upkeep *upkeep, struct clock *clock, int64_t wait_ns)
+/* Waits until the worker is called, for `wait_ns` at most. False: the node stops. */
+static bool
+next_turn(struct node *node, enum upkeep_duty duty, int64_t wait_ns)
 {
+    struct upkeep *upkeep = &node->upkeep;
+    struct upkeep_worker *worker = &upkeep->workers[duty];
     mutex_lock(&upkeep->mu);
-    if (!upkeep->stopping && !upkeep->bootstrap_wanted) {
-        UNUSED(cond_wait_until(&upkeep->changed, &upkeep->mu,
-                               clock_monotonic_ns(clock) + wait_ns));
+    if (!upkeep->stopping && !worker->called) {
+        UNUSED(cond_wait_until(&worker->changed, &upkeep->mu,
+                               clock_monotonic_ns(node->env.clock) + wait_ns));
     }
-    struct turn turn = {.stop = upkeep->stopping, .bootstrap = upkeep->bootstrap_wanted};
-    upkeep->bootstrap_wanted = false;
+    worker->called = false;
+    bool goes_on = !upkeep->stopping;
     mutex_unlock(&upkeep->mu);
-    return turn;
+    return goes_on;
 }
 
 /* 0: unknown. */
@@ -182,152 +190,136 @@ give_memory_back(uint64_t *kept_io)
     *kept_io = MIN(*kept_io, resident);
 }
 
-/* The others may have the room that this node lacks: growth is refused only where nobody has.
- * */
+/* The others may have the disk that this node lacks: growth is refused only if nobody has. */
 static void
-leave_where_full(struct node *node)
+leave_failing_disk(struct node *node)
 {
     int64_t now_ns = clock_monotonic_ns(node->env.clock);
-    if (node->disk_is_low && node_is_primary(node) && now_ns - node->away_ns > AWAY_NS) {
-        switchover_away(node, "its disk is nearly full");
+    bool fails = node->disk_is_low || atomic_load(&node->upkeep.checkpoint_failed);
+    cluster_note_trouble(node->cluster, TROUBLE_DISK, fails);
+    if (fails && node_is_primary(node) && now_ns - node->away_ns > AWAY_NS) {
+        switchover_away(node, node->disk_is_low ? "its disk is nearly full"
+                                                : "it cannot write a checkpoint");
         node->away_ns = clock_monotonic_ns(node->env.clock);
     }
 }
 
 static void
-upkeep_run(void *arg)
+watch_run(void *arg)
 {
     struct node *node = arg;
-    struct waiter waiter;
-    waiter_init(&waiter);
-    int64_t last_ns = clock_monotonic_ns(node->env.clock);
     struct silent_members silent = {0};
     uint64_t kept = 0;
-    for (;;) {
-        int64_t wait_ns = MIN(TURN_NS, disk_look(node));
-        leave_where_full(node);
-        struct turn turn = next_turn(&node->upkeep, node->env.clock, wait_ns);
-        if (turn.stop) {
-            break;
-        }
+    while (next_turn(node, UPKEEP_WATCH, disk_look(node))) {
+        call_worker(&node->upkeep, UPKEEP_CHECKPOINT); /* more often when room is short */
+        leave_failing_disk(node);
         relayed_look(node, &silent);
-        if (turn.bootstrap && !bootstrap(node, &waiter)) {
+        give_memory_back(&kept);
+    }
+}
+
+static void
+checkpoint_run(void *arg)
+{
+    struct node *node = arg;
+    struct upkeep *upkeep = &node->upkeep;
+    int64_t last_ns = clock_monotonic_ns(node->env.clock);
+    while (next_turn(node, UPKEEP_CHECKPOINT, 2 * TURN_NS)) {
+        if (atomic_exchange(&upkeep->bootstrap_wanted, false) &&
+            !bootstrap(node, &upkeep->workers[UPKEEP_CHECKPOINT].waiter)) {
             upkeep_want_bootstrap(node);
         }
         if (checkpoint_is_due(node, last_ns)) {
-            struct diag diag = {0};
-            STATUS_IGNORED(
-                upkeep_checkpoint(node, &diag)); /* logged; storage latches what is damage */
+            struct diag diag = {0}; /* it is logged, and storage latches what is damage */
+            STATUS_IGNORED(upkeep_checkpoint(node, &diag));
             last_ns = clock_monotonic_ns(node->env.clock);
         }
-        give_memory_back(&kept);
     }
-    waiter_deinit(&waiter);
 }
 
 static void
 vacuum_run(void *arg)
 {
     struct node *node = arg;
-    struct upkeep *upkeep = &node->upkeep;
-    for (bool stop = false; !stop;) {
+    do {
         store_free_dropped(node->store);
-        vacuum_where_due(node, &upkeep->vacuum_waiter);
-        mutex_lock(&upkeep->mu);
-        if (!upkeep->stopping) {
-            UNUSED(cond_wait_until(&upkeep->vacuum_changed, &upkeep->mu,
-                                   clock_monotonic_ns(node->env.clock) + TURN_NS));
-        }
-        stop = upkeep->stopping;
-        mutex_unlock(&upkeep->mu);
-    }
+        vacuum_where_due(node, &node->upkeep.workers[UPKEEP_VACUUM].waiter);
+    } while (next_turn(node, UPKEEP_VACUUM, TURN_NS));
 }
 
 void
 upkeep_want_fill(struct node *node)
 {
-    mutex_lock(&node->upkeep.mu);
-    cond_signal(&node->upkeep.fill_changed);
-    mutex_unlock(&node->upkeep.mu);
+    call_worker(&node->upkeep, UPKEEP_FILL);
 }
 
 static void
 fill_run(void *arg)
 {
     struct node *node = arg;
-    struct upkeep *upkeep = &node->upkeep;
-    for (bool stop = false; !stop;) {
+    struct waiter *waiter = &node->upkeep.workers[UPKEEP_FILL].waiter;
+    bool has_more = true;
+    while (next_turn(node, UPKEEP_FILL, has_more ? 0 : TURN_NS)) {
         struct diag diag = {0};
         enum status status = STATUS_OK;
         if (store_fill_wanted(node->store)) {
-            status = store_fill_indexes(node->store, &upkeep->fill_waiter, &diag);
+            status = store_fill_indexes(node->store, waiter, &diag);
         }
         if (status != STATUS_OK && status != STATUS_CANCELLED) {
             log_warning(&node->log, "storage", "building an index is put off: %s",
                         diag.message);
         }
-        mutex_lock(&upkeep->mu);
-        if (!upkeep->stopping && (status != STATUS_OK || !store_fill_wanted(node->store))) {
-            UNUSED(cond_wait_until(&upkeep->fill_changed, &upkeep->mu,
-                                   clock_monotonic_ns(node->env.clock) + TURN_NS));
-        }
-        stop = upkeep->stopping;
-        mutex_unlock(&upkeep->mu);
+        has_more = status == STATUS_OK && store_fill_wanted(node->store);
     }
 }
 
+/* Of the first `count` duties. */
 static void
-stop_thread(struct upkeep *upkeep, struct thread *thread)
+stop_workers(struct upkeep *upkeep, unsigned count)
 {
     mutex_lock(&upkeep->mu);
     upkeep->stopping = true;
-    cond_signal(&upkeep->changed);
-    cond_signal(&upkeep->vacuum_changed);
-    cond_signal(&upkeep->fill_changed);
     mutex_unlock(&upkeep->mu);
-    thread_join(thread);
+    for (unsigned i = 0; i < count; i++) {
+        waiter_cancel(&upkeep->workers[i].waiter);
+        call_worker(upkeep, (enum upkeep_duty)i);
+    }
+    for (unsigned i = 0; i < count; i++) {
+        thread_join(&upkeep->workers[i].thread);
+        waiter_deinit(&upkeep->workers[i].waiter);
+    }
 }
 
 enum status
 upkeep_start(struct node *node, struct diag *diag)
 {
-    struct upkeep *upkeep = &node->upkeep;
-    const struct {
-        struct thread *thread;
+    static const struct {
         const char *name;
         void (*run)(void *);
-    } threads[] = {{&upkeep->thread, "upkeep", upkeep_run},
-                   {&upkeep->vacuum_thread, "vacuum", vacuum_run},
-                   {&upkeep->fill_thread, "index fill", fill_run}};
+    } duties[] = {[UPKEEP_WATCH] = {"upkeep", watch_run},
+                  [UPKEEP_CHECKPOINT] = {"checkpoint", checkpoint_run},
+                  [UPKEEP_VACUUM] = {"vacuum", vacuum_run},
+                  [UPKEEP_FILL] = {"index fill", fill_run}};
+    struct upkeep *upkeep = &node->upkeep;
     mutex_init(&upkeep->mu, LOCK_RANK_LEAF);
     mutex_init(&upkeep->checkpoint_mu, LOCK_RANK_CONTROL);
-    cond_init(&upkeep->changed);
-    cond_init(&upkeep->vacuum_changed);
-    cond_init(&upkeep->fill_changed);
-    waiter_init(&upkeep->vacuum_waiter);
-    waiter_init(&upkeep->fill_waiter);
-    enum status status = STATUS_OK;
-    unsigned count = 0;
-    while (status == STATUS_OK && count < ARRAY_SIZE(threads)) {
-        status = thread_start(threads[count].thread, THREAD_BACKGROUND, threads[count].name,
-                              threads[count].run, node, diag);
-        count += status == STATUS_OK;
+    for (unsigned i = 0; i < UPKEEP_DUTIES; i++) {
+        cond_init(&upkeep->workers[i].changed);
+        waiter_init(&upkeep->workers[i].waiter);
     }
-    while (status != STATUS_OK && count > 0) {
-        stop_thread(upkeep, threads[--count].thread);
+    for (unsigned i = 0; i < UPKEEP_DUTIES; i++) {
+        enum status status = thread_start(&upkeep->workers[i].thread, THREAD_BACKGROUND,
+                                          duties[i].name, duties[i].run, node, diag);
+        if (status != STATUS_OK) {
+            stop_workers(upkeep, i);
+            return status;
+        }
     }
-    return status;
+    return STATUS_OK;
 }
 
 void
 upkeep_stop(struct node *node)
 {
-    struct upkeep *upkeep = &node->upkeep;
-    waiter_cancel(&upkeep->vacuum_waiter);
-    waiter_cancel(&upkeep->fill_waiter);
-    stop_thread(upkeep, &upkeep->thread);
-    stop_thread(upkeep, &upkeep->vacuum_thread);
-    stop_thread(upkeep, &upkeep->fill_thread);
-    waiter_deinit(&upkeep->vacuum_waiter);
-    waiter_deinit(&upkeep->fill_waiter);
+    stop_workers(&node->upkeep, UPKEEP_DUTIES);
 }

@@ -21,9 +21,10 @@ struct foreign {
 struct early {
     struct gtid gtid;
     struct foreign foreign;
-    size_t part_count; /* of its parts the first ones, applied */
-    bool closed;       /* the rest waits for the commit */
-    bool commits;      /* in the entry in hand */
+    size_t part_count;  /* of its parts the first ones, applied */
+    uint64_t savepoint; /* whose effects are among them; 0: none */
+    bool closed;        /* the rest waits for the commit */
+    bool commits;       /* in the entry in hand */
 };
 
 struct apply_scratch {

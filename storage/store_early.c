@@ -6,8 +6,9 @@
  * of this may be given up at any time; the commit then finds the parts in the log, as it does
  * after a restart, which aborts what was in progress (rule 10).
  *
- * Only the first parts are applied early, up to one with effects of a savepoint: such effects
- * may be rolled back, and the log tells that with the commit.
+ * Effects of a savepoint may be rolled back, and the log tells that only with the commit. So
+ * nothing may be built on them: early work ends with the effects of the first savepoint, and
+ * is given up if the commit names that savepoint.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/store_apply.h"
 
@@ -36,19 +37,24 @@ find_or_add(struct store *store, struct gtid gtid)
     return early;
 }
 
-/* Rows, tables and indexes of the transaction itself. A sequence is not versioned. */
+/* Rows, tables and indexes may be; a sequence is not versioned. Notes the first savepoint. */
 static bool
-may_be_early(struct slice effects)
+may_be_early(struct early *early, struct slice effects)
 {
     struct reader in = reader_make(effects);
     struct effect effect;
     enum status status;
+    uint64_t first = early->savepoint, current = 0;
     while ((status = effect_decode(&in, &effect, NULL)) == STATUS_OK) {
-        if (effect.kind == EFFECT_SEQUENCE_SET ||
-            (effect.kind == EFFECT_SAVEPOINT && effect.number != 0)) {
+        if (effect.kind == EFFECT_SAVEPOINT) {
+            current = effect.number;
+            first = first == 0 ? current : first;
+        }
+        if (effect.kind == EFFECT_SEQUENCE_SET || current != first) {
             return false;
         }
     }
+    early->savepoint = first;
     return status == STATUS_NOT_FOUND;
 }
 
@@ -56,7 +62,7 @@ static enum status
 apply_next(struct store *store, struct early *early, struct slice effects)
 {
     struct apply_scratch *a = store->apply;
-    early->closed = !may_be_early(effects);
+    early->closed = !may_be_early(early, effects);
     if (early->closed) {
         return STATUS_OK;
     }

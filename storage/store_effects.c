@@ -303,6 +303,11 @@ store__apply_record(struct store *store, const struct txn_record *record, struct
 {
     struct apply_scratch *a = store->apply;
     struct early *early = early_find(store, record->gtid);
+    TRY(note_rolled_back(a, record->rolled_back, diag));
+    if (early != NULL && is_rolled_back(a, early->savepoint)) {
+        early_drop(store, record->gtid);
+        early = NULL;
+    }
     a->into = &a->entry;
     if (early != NULL) {
         early->commits = true;
@@ -311,7 +316,6 @@ store__apply_record(struct store *store, const struct txn_record *record, struct
     if (a->into->xid.v == 0) {
         a->into->xid = xids_assign(&store->xids);
     }
-    TRY(note_rolled_back(a, record->rolled_back, diag));
     TRY(apply_parts(store, record, early == NULL ? 0 : early->part_count, diag));
     return store__apply_effects(store, record->effects, diag);
 }

@@ -139,35 +139,13 @@ locate(struct query *outer, unsigned range_no, struct place *place)
 }
 
 static bool
-has_outer_join(const struct from_item *item)
-{
-    return item->is_join && ((item->join != JOIN_INNER && item->join != JOIN_CROSS) ||
-                             has_outer_join(item->left) || has_outer_join(item->right));
-}
-
-/* Does an outer join of the sub-query read the query around it? Those rows would be on neither
- * side of the join after the move. */
-static bool
-has_lateral_outer_join(const struct query *inner)
-{
-    struct query from = *inner;
-    from.where = NULL;
-    from.target_count = 0;
-    bool found = false;
-    for (unsigned i = 0; i < inner->from_count && !found; i++) {
-        found = has_outer_join(inner->from[i]);
-    }
-    return found && query__mask(&from) != 0;
-}
-
-static bool
 has_place(struct query *outer, unsigned range_no, const struct query *inner)
 {
     struct place place;
     locate(outer, range_no, &place);
     bool is_lateral = query__mask(inner) != 0;
     return !(place.is_kept_whole && inner->where != NULL) &&
-           !(is_lateral && (place.has_outer_join || has_lateral_outer_join(inner))) &&
+           !(is_lateral && place.has_outer_join) &&
            (!place.is_optional || all_null_without_rows(inner));
 }
 

@@ -242,6 +242,6 @@ pages_want_checkpoint(struct pages *pages)
     slots_counts(&pages->slots, &all, &free_count);
     uint64_t twice = placed + atomic_load(&pages->pool.dirty_count);
     uint64_t needed = all - free_count - MIN(placed, all - free_count);
-    return placed > PLACED_ENOUGH ||
+    return placed > PLACED_ENOUGH || atomic_load(&pages->slots.write_failed) ||
            twice > MAX(needed / TWICE_SHARE_MAX, TWICE_BYTES_MIN / pages->page_size);
 }

@@ -142,7 +142,8 @@ struct page_counts {
 struct page_counts pages_counts_of_thread(void);
 
 /* Much was written since the newest root: where it lies is only in memory, and what it replaces
- * takes room on disk until the next one. */
+ * takes room on disk until the next one. Or a write has failed: a checkpoint shows whether that
+ * lasts. */
 bool pages_want_checkpoint(struct pages *pages);
 
 /* Checks maps, slots and (deep) every page's checksum; false logs the clause that broke. */

@@ -336,9 +336,13 @@ slots_write(struct slots *slots, uint32_t slot, const struct iovec *pages, unsig
     ASSERT(count > 0 && count <= SLOT_RUN_MAX);
     ASSERT(slot % slots->segment_slots + count <= slots->segment_slots);
     struct vfs_file *file = NULL;
-    TRY(open_segment(slots, slot / slots->segment_slots, VFS_CREATE, &file, diag));
-    enum status status = vfs_write_parts(file, offset_of(slots, slot), pages, count, diag);
-    atomic_store(&slots->segments[slot / slots->segment_slots].dirty, true);
+    uint32_t segment = slot / slots->segment_slots;
+    enum status status = open_segment(slots, segment, VFS_CREATE, &file, diag);
+    if (status == STATUS_OK) {
+        status = vfs_write_parts(file, offset_of(slots, slot), pages, count, diag);
+        atomic_store(&slots->segments[segment].dirty, true);
+    }
+    atomic_store(&slots->write_failed, status != STATUS_OK);
     return status;
 }
 

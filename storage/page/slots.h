@@ -42,6 +42,7 @@ struct slots {
     struct slot_segment *segments; /* SLOT_SEGMENTS_MAX */
     struct mutex open_mu;          /* opening a segment */
     atomic_bool names_dirty;       /* a segment was made since the last sync of the directory */
+    atomic_bool write_failed;      /* the newest write did */
     struct mutex mu;               /* guards all below */
     uint64_t *used;                /* bit = slot */
     uint8_t *touched;              /* extent: may hold blocks of the file system */

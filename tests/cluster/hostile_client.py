@@ -106,6 +106,9 @@ def in_turns(port, seconds, seed, attack):
         while time.monotonic() < end:
             try:
                 attack(port, chance)
+            except ConnectionRefusedError:
+                print("no answer: the node is gone")
+                return
             except (EOFError, OSError):
                 pass  # the server may hang up first
             counts[number] += 1
@@ -231,6 +234,8 @@ def run_statements(statements):
                 print("no answer to:", text, flush=True)
                 return
             if said.endswith("end"):
+                if "FATAL" not in said:
+                    print("no answer but the end of the connection to:", text, flush=True)
                 return
     return attack
 

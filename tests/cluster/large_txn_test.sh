@@ -47,3 +47,21 @@ equal "rows on the standby" 120000 "$(must "$(port_of "$standby")" "INSERT INTO 
 smaller() { [ "$(segments "$primary")" -le 12 ]; }
 for other in $(all_ports); do must "$other" "CHECKPOINT"; done
 wait_for 20 smaller
+
+# Followers apply a savepoint's parts early, and take them back if it is rolled back, also while
+# another transaction takes its rows.
+open_session 1 "$port"
+for end in RELEASE "ROLLBACK TO"; do
+    expect 1 "BEGIN" "BEGIN"
+    expect 1 "DELETE FROM big WHERE id = (SELECT max(id) FROM big)" "DELETE 1"
+    expect 1 "SAVEPOINT s" "SAVEPOINT"
+    expect 1 "UPDATE big SET what = repeat(md5(what), 30) WHERE id <= 5000" "UPDATE 5000"
+    expect 1 "$end s" "${end% TO}"
+    [ "$end" = RELEASE ] || must "$port" "UPDATE big SET what = what || 'y' WHERE id = 1"
+    expect 1 "UPDATE big SET what = upper(what) WHERE id <= 5000" "UPDATE 5000"
+    expect 1 "COMMIT" "COMMIT"
+done
+close_session 1
+must "$port" "BEGIN; DELETE FROM small; SAVEPOINT s; TRUNCATE big; CREATE INDEX ON big (id);
+              INSERT INTO big SELECT g, repeat('x', 1000) FROM generate_series(1, 5000) g; ROLLBACK TO s; COMMIT"
+expect_one_hash
