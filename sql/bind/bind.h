@@ -64,3 +64,8 @@ bool bind_view_is_updatable(struct sql_context *cx, const struct table_def *view
 MUST_CHECK enum status bind_copy_condition(struct sql_context *cx, const struct ast_expr *ast,
                                            const struct table_def *table,
                                            struct expr **expr_out);
+/* The present form of a parameter's type, which ALTER TYPE may have changed. */
+MUST_CHECK enum status bind_renew_type(struct sql_context *cx, const struct type **type_io);
+/* 42704 unless the collation has the order of C.UTF-8, the only one here. */
+MUST_CHECK enum status bind_check_collation(const char *schema, const char *name,
+                                            struct diag *diag);

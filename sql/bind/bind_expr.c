@@ -77,6 +77,7 @@ bind_param(struct binder *b, const struct ast_expr *ast, struct expr **expr_out)
     for (; params->count < no; params->count++) {
         params->types[params->count] = TYPE_INVALID;
     }
+    TRY(bind_renew_type(b->cx, &params->types[no - 1]));
     const struct type *type = params->types[no - 1];
     struct expr *expr =
         bind__new(b, EXPR_PARAM, type == TYPE_INVALID ? TYPE_UNKNOWN : type, ast->position);
@@ -219,8 +220,11 @@ static enum status
 bind_row_pair(struct binder *b, struct scope *scope, const struct ast_expr *left,
               const struct ast_expr *right, int position, struct row_pair *out)
 {
-    *out = (struct row_pair){.count = left->args.count};
-    if (left->args.count != right->args.count) {
+    struct expr *rows[2];
+    TRY(bind__row(b, scope, left, &rows[0]));
+    TRY(bind__row(b, scope, right, &rows[1]));
+    *out = (struct row_pair){rows[0]->arg_count - 1, rows[0]->op.untyped, rows[1]->op.untyped};
+    if (rows[0]->arg_count != rows[1]->arg_count) {
         return bind__fail_at(b, position,
                              diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
                                        "unequal number of entries in row expressions"));
@@ -230,12 +234,6 @@ bind_row_pair(struct binder *b, struct scope *scope, const struct ast_expr *left
                              diag_fail(b->cx->diag, STATUS_UNSUPPORTED,
                                        SQLSTATE_FEATURE_NOT_SUPPORTED,
                                        "cannot compare rows of zero length"));
-    }
-    out->left = arena_array(b->arena, struct expr *, out->count);
-    out->right = arena_array(b->arena, struct expr *, out->count);
-    for (unsigned i = 0; i < out->count; i++) {
-        TRY(bind__expr(b, scope, left->args.items[i], &out->left[i]));
-        TRY(bind__expr(b, scope, right->args.items[i], &out->right[i]));
     }
     return STATUS_OK;
 }
@@ -833,8 +831,7 @@ static enum status
 bind_collate(struct binder *b, struct scope *scope, const struct ast_expr *ast,
              struct expr **expr_out)
 {
-    static const char *const known[] = {"default", "C",      "POSIX",
-                                        "C.UTF-8", "C.utf8", "ucs_basic"};
+
     TRY(bind__expr(b, scope, ast->args.items[0], expr_out));
     TRY(bind__resolve_unknown(b, expr_out));
     const struct type *info = ((*expr_out)->type);
@@ -845,16 +842,8 @@ bind_collate(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                                        "collations are not supported by type %s",
                                        bind__type_text(b, (*expr_out)->type)));
     }
-    bool is_ours = ast->op.schema == NULL || strcmp(ast->op.schema, "pg_catalog") == 0;
-    for (size_t i = 0; is_ours && i < ARRAY_SIZE(known); i++) {
-        if (strcmp(ast->op.name, known[i]) == 0) {
-            return STATUS_OK; /* all are the order of C.UTF-8, the only one here */
-        }
-    }
-    return bind__fail_at(b, ast->position,
-                         diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
-                                   "collation \"%s\" for encoding \"UTF8\" does not exist",
-                                   ast->op.name));
+    enum status status = bind_check_collation(ast->op.schema, ast->op.name, b->cx->diag);
+    return status == STATUS_OK ? status : bind__fail_at(b, ast->position, status);
 }
 
 /* The forms that need nothing said beside them. */

@@ -47,6 +47,11 @@ check_schema(struct binder *b, const struct ast_expr *ast)
                        : strcmp(schema, is_other ? "information_schema" : "pg_catalog") == 0) {
         return STATUS_OK;
     }
+    const struct type *constructed;
+    TRY(bind__constructed_type(b, ast, &constructed));
+    if (constructed != NULL) {
+        return STATUS_OK;
+    }
     bool is_known = schema == NULL || strcmp(schema, "pg_catalog") == 0 ||
                     strcmp(schema, "public") == 0 || strcmp(schema, "information_schema") == 0;
     enum status status;
@@ -107,13 +112,20 @@ bind__resolve_call(struct binder *b, const struct ast_expr *ast, struct expr **a
     }
     *cast_out = NULL;
     memset(match_out, 0, sizeof(*match_out));
-    if (count == 1 && func_resolve(ast->op.name, types, count, match_out, NULL) != STATUS_OK) {
-        TRY(try_cast_call(b, ast, args[0], cast_out));
+    enum status status = func_resolve(ast->op.name, types, count, match_out, NULL);
+    if (status != STATUS_OK && !func_is_aggregate(ast->op.name)) {
+        TRY(bind__constructor(b, ast, args, count, cast_out));
+        if (*cast_out == NULL && count == 1) {
+            TRY(try_cast_call(b, ast, args[0], cast_out));
+        }
         if (*cast_out != NULL) {
             return STATUS_OK;
         }
     }
-    enum status status = func_resolve(ast->op.name, types, count, match_out, b->cx->diag);
+    if (status != STATUS_OK) {
+        status = func_resolve(ast->op.name, types, count, match_out,
+                              b->cx->diag); /* for its error */
+    }
     if (status == STATUS_OK && match_out->func != NULL && match_out->func->oid == 0) {
         status = func_is_missing(ast->op.name, types, count, b->cx->diag);
     }
@@ -181,7 +193,8 @@ enum status
 bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                struct expr **expr_out)
 {
-    if (b->no_positions && ast->op.schema != NULL && strcmp(ast->op.schema, "$") == 0) {
+    if (b->no_positions && ast->op.schema != NULL && strcmp(ast->op.schema, "$") == 0 &&
+        strncmp(ast->op.name, "row_", 4) == 0) {
         return bind__stored_row(b, scope, ast, expr_out);
     }
     TRY(check_schema(b, ast));

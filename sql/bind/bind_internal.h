@@ -249,6 +249,13 @@ MUST_CHECK enum status bind__resolve_call(struct binder *b, const struct ast_exp
                                           struct func_match *match_out, struct expr **cast_out);
 MUST_CHECK enum status bind__args(struct binder *b, struct scope *scope,
                                   const struct ast_expr *ast, struct expr **args);
+/* bind_constructor.c: the type that the call is named after, and the call. NULL: there is none
+ * that fits. */
+MUST_CHECK enum status bind__constructed_type(struct binder *b, const struct ast_expr *ast,
+                                              const struct type **type_out);
+MUST_CHECK enum status bind__constructor(struct binder *b, const struct ast_expr *ast,
+                                         struct expr *const *args, unsigned count,
+                                         struct expr **expr_out);
 /* bind_args.c: the call with its arguments in order, and those that were left out. */
 MUST_CHECK enum status bind__order_args(struct binder *b, struct scope *scope,
                                         const struct ast_expr *ast,

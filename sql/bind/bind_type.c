@@ -386,3 +386,29 @@ bind__type_name(struct binder *b, const struct ast_type_name *name,
     *type_out = name->is_array ? info->array_type : info;
     return *type_out == TYPE_INVALID ? no_such_type(b, name) : STATUS_OK;
 }
+
+enum status
+bind_check_collation(const char *schema, const char *name, struct diag *diag)
+{
+    static const char *const known[] = {"default", "C",      "POSIX",
+                                        "C.UTF-8", "C.utf8", "ucs_basic"};
+    bool is_ours = schema == NULL || strcmp(schema, "pg_catalog") == 0;
+    for (size_t i = 0; is_ours && i < ARRAY_SIZE(known); i++) {
+        if (strcmp(name, known[i]) == 0) {
+            return STATUS_OK;
+        }
+    }
+    return diag_fail(diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
+                     "collation \"%s\" for encoding \"UTF8\" does not exist", name);
+}
+
+enum status
+bind_renew_type(struct sql_context *cx, const struct type **type_io)
+{
+    const struct type *now = NULL;
+    if (type_oid(*type_io) >= CATALOG_OBJECT_ID_END && cx->txn != NULL) {
+        TRY(catalog_type_by_oid(cx, (*type_io)->oid, &now));
+    }
+    *type_io = now != NULL && now->ops == (*type_io)->ops ? now : *type_io;
+    return STATUS_OK;
+}

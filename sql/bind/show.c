@@ -382,7 +382,11 @@ show_call(struct shower *s, const struct expr *expr)
         strcmp(expr->op.func->name, "array_subscript") == 0) {
         return show_subscript(s, expr, is_slice);
     }
-    catalog_quote_identifier(expr->op.func->name, s->out);
+    if (expr_calls(expr, "range_of_user") || expr_calls(expr, "multirange_of_user")) {
+        TRY(show__type(s, expr->type, -1));
+    } else {
+        catalog_quote_identifier(expr->op.func->name, s->out);
+    }
     buf_append_text(s->out, "(");
     TRY(show__list(s, expr->args, expr->arg_count));
     buf_append_text(s->out, ")");

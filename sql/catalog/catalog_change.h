@@ -381,7 +381,13 @@ catalog_each_type(struct sql_context *cx,
 /* Appends an identifier, quoted when it must be. */
 void catalog_quote_identifier(const char *name, struct buf *out);
 
-/* Gives an enum or a domain another name or schema. */
+struct new_range {
+    uint32_t schema, multirange_schema;
+    const char *name, *multirange_name;
+    const struct type *subtype;
+};
+MUST_CHECK enum status catalog_add_range(struct sql_context *cx, const struct new_range *range);
+/* Gives an enum, a range or a domain another name or schema. */
 MUST_CHECK enum status catalog_move_type(struct sql_context *cx, const struct type *type,
                                          uint32_t schema, const char *name);
 MUST_CHECK enum status catalog_add_composite(struct sql_context *cx, uint32_t schema,

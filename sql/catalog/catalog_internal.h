@@ -78,7 +78,10 @@ enum { /* of rustydb_type */
        USER_TYPE_BASE, /* of a domain; else 0 */
        USER_TYPE_TYPMOD,
        USER_TYPE_NOT_NULL,
-       USER_TYPE_DEFAULT
+       USER_TYPE_DEFAULT,
+       USER_TYPE_SUBTYPE,   /* of a range; of a multirange its range; else NULL */
+       USER_TYPE_MULTIRANGE /* of a range; else NULL */
+
 };
 enum { ENUM_OID, ENUM_TYPE, ENUM_ORDER, ENUM_LABEL };
 enum { ATTRDEF_OID, ATTRDEF_RELID, ATTRDEF_NUM, ATTRDEF_TEXT };

@@ -70,6 +70,8 @@ catalog__each_row_type(struct sql_context *cx,
                        void *arg)
 {
     static const struct type_field none;
+    struct buf made = BUF_EMPTY; /* by CREATE TYPE */
+
     struct catalog_scan scan;
     bool found = true;
     enum status status = STATUS_OK;
@@ -83,9 +85,19 @@ catalog__each_row_type(struct sql_context *cx,
             struct type_description of = describe(
                 v[CLASS_OID].u32, arena_strndup(cx->arena, name.data, name.size), &none);
             status = visit(arg, catalog__passing_type(cx->arena, &of), v[CLASS_NAMESPACE].u32);
+            if (v[CLASS_KIND].b == RELATION_COMPOSITE) {
+                buf_u32(&made, of.oid);
+            }
         }
     }
     catalog__scan_close(&scan);
+    /* A driver that has read these oids may declare parameters by them:
+     * catalog_known_type(). */
+    for (size_t at = 0; status == STATUS_OK && at < made.size; at += sizeof(uint32_t)) {
+        const struct type *type;
+        status = catalog__row_type_by_oid(cx, get_u32(made.data + at), &type);
+    }
+    buf_deinit(&made);
     return status;
 }
 

@@ -1,4 +1,4 @@
-/* catalog_type.c: enums and domains: rows of rustydb_type and pg_enum.
+/* catalog_type.c: enums, domains and ranges: rows of rustydb_type and pg_enum.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
 #include "sql/catalog/catalog_internal.h"
@@ -62,42 +62,71 @@ load_labels(struct sql_context *cx, uint32_t type, struct enum_labels *out)
     return STATUS_OK;
 }
 
+/* A row of rustydb_type. `of.oid` 0: there is none. */
+struct type_row {
+    struct type_description of;
+    uint32_t base, subtype, multirange;
+};
+
+static enum status
+read_row(struct sql_context *cx, uint32_t index, const struct value *keys, unsigned key_count,
+         struct type_row *out)
+{
+    struct catalog_scan scan;
+    const struct value *v = scan.values;
+    bool found = false;
+    *out = (struct type_row){0};
+    TRY(catalog__scan(cx, index, keys, key_count, &scan));
+    enum status status = catalog__scan_next(cx, &scan, &found);
+    if (status == STATUS_OK && found) {
+        struct slice name = v[USER_TYPE_NAME].bytes;
+        out->of.oid = v[USER_TYPE_OID].u32;
+        out->of.array_oid = v[USER_TYPE_ARRAY].u32;
+        out->of.name = arena_strndup(cx->arena, name.data, name.size);
+        out->of.base_typmod = v[USER_TYPE_TYPMOD].i32;
+        out->base = v[USER_TYPE_BASE].u32;
+        out->subtype = v[USER_TYPE_SUBTYPE].is_null ? 0 : v[USER_TYPE_SUBTYPE].u32;
+        out->multirange = v[USER_TYPE_MULTIRANGE].is_null ? 0 : v[USER_TYPE_MULTIRANGE].u32;
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
 /* The first row that the key finds; *type_out NULL: none. */
 static enum status
 load_type(struct sql_context *cx, uint32_t index, const struct value *keys, unsigned key_count,
           const struct type **type_out)
 {
-    struct catalog_scan scan;
-    *type_out = NULL;
-    TRY(catalog__scan(cx, index, keys, key_count, &scan));
-    bool found = false;
-    enum status status = catalog__scan_next(cx, &scan, &found);
-    struct type_description row = {0};
+    struct type_row row, multirange;
     struct enum_labels labels;
-    uint32_t base = 0;
-    if (status == STATUS_OK && found) {
-        struct slice text = scan.values[USER_TYPE_NAME].bytes;
-        row.oid = scan.values[USER_TYPE_OID].u32;
-        row.array_oid = scan.values[USER_TYPE_ARRAY].u32;
-        row.name = arena_strndup(cx->arena, text.data, text.size);
-        row.base_typmod = scan.values[USER_TYPE_TYPMOD].i32;
-        base = scan.values[USER_TYPE_BASE].u32;
-    }
-    catalog__scan_close(&scan);
-    TRY(status);
-    if (!found) {
+    const struct type *inner;
+    *type_out = NULL;
+    TRY(read_row(cx, index, keys, key_count, &row));
+    if (row.of.oid == 0) {
         return STATUS_OK;
     }
-    if (base != 0) {
-        TRY(thread_check_stack(cx->diag)); /* a domain may be made of a domain */
-        TRY(catalog_type_by_oid(cx, base, &row.base));
-        if (row.base == NULL) {
-            return STATUS_OK; /* DROP .. CASCADE is about to take this domain, too */
-        }
-    } else {
-        TRY(load_labels(cx, row.oid, &labels));
+    if (row.base == 0 && row.subtype == 0) {
+        TRY(load_labels(cx, row.of.oid, &labels));
+        *type_out = catalog__know_type(cx->catalog->catalogs, &row.of, &labels);
+        return STATUS_OK;
     }
-    *type_out = catalog__know_type(cx->catalog->catalogs, &row, base == 0 ? &labels : NULL);
+    TRY(thread_check_stack(cx->diag)); /* a domain may be made of a domain */
+    TRY(catalog_type_by_oid(cx, row.base != 0 ? row.base : row.subtype, &inner));
+    if (inner == NULL) {
+        return STATUS_OK; /* DROP .. CASCADE is about to take this type, too */
+    }
+    if (row.base != 0) {
+        row.of.base = inner;
+    } else if (row.multirange != 0) {
+        const struct value key = value_oid(row.multirange);
+        TRY(read_row(cx, TYPE_OID_INDEX, &key, 1, &multirange));
+        row.of.subtype = inner;
+        row.of.multirange = &multirange.of;
+    } else {
+        *type_out = inner->multirange;
+        return STATUS_OK;
+    }
+    *type_out = catalog__know_type(cx->catalog->catalogs, &row.of, NULL);
     return STATUS_OK;
 }
 
@@ -291,6 +320,21 @@ catalog_add_domain(struct sql_context *cx, uint32_t schema, const struct new_col
 }
 
 enum status
+catalog_add_range(struct sql_context *cx, const struct new_range *range)
+{
+    struct catalog_row one, multi;
+    TRY(catalog__hold_type(cx, range->subtype));
+    TRY(begin_type(cx, range->schema, range->name, &one));
+    TRY(begin_type(cx, range->multirange_schema, range->multirange_name, &multi));
+    one.values[USER_TYPE_SUBTYPE] = value_oid(range->subtype->oid);
+    one.values[USER_TYPE_MULTIRANGE] = multi.values[USER_TYPE_OID];
+    multi.values[USER_TYPE_SUBTYPE] = one.values[USER_TYPE_OID];
+    TRY(catalog__insert(cx, RUSTYDB_TYPE_OID, one.values));
+    TRY(catalog__insert(cx, RUSTYDB_TYPE_OID, multi.values));
+    return catalog__finish_change(cx);
+}
+
+enum status
 catalog_add_enum_label(struct sql_context *cx, const struct type *type, unsigned place,
                        const char *label)
 {
@@ -331,6 +375,12 @@ catalog_drop_type(struct sql_context *cx, const struct type *type)
     if (type_is_of_relation(type)) {
         TRY(catalog__delete_relation_rows(cx, type->oid));
         return catalog__finish_change(cx);
+    }
+    type = type_owner(type);
+    if (type->base == NULL && type->multirange != NULL) {
+        const struct value multirange = value_oid(type->multirange->oid);
+        TRY(catalog__delete_where(cx, TYPE_OID_INDEX, &multirange, 1));
+        TRY(catalog__drop_comments(cx, multirange.u32));
     }
     struct value key = value_oid(type->oid);
     TRY(catalog__delete_where(cx, TYPE_OID_INDEX, &key, 1));

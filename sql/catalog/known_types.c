@@ -18,6 +18,15 @@ struct known_type {
     _Atomic(const struct enum_labels *) labels;
 };
 
+/* The type or one that was made with it; NULL: none has the oid. */
+static const struct type *
+with_oid(const struct type *type, uint32_t oid)
+{
+    return type == NULL || type->oid == oid ? type
+           : type->array_type->oid == oid   ? type->array_type
+                                            : with_oid(type->multirange, oid);
+}
+
 const struct type *
 catalog_known_type(struct catalogs *catalogs, uint32_t oid)
 {
@@ -30,7 +39,7 @@ catalog_known_type(struct catalogs *catalogs, uint32_t oid)
          i++) { /* an array's oid is a little above its element's */
         const struct known_type *at = catalogs->types[(oid - i) % CATALOG_BUCKETS];
         for (; at != NULL && type == NULL; at = at->next) {
-            type = at->type.oid == oid ? &at->type : at->array.oid == oid ? &at->array : NULL;
+            type = with_oid(&at->type, oid);
         }
     }
     mutex_unlock(&catalogs->mu);
@@ -65,8 +74,14 @@ make_known(struct arena *arena, const struct type_description *given)
         fields[i].name = arena_strdup(arena, fields[i].name);
     }
     (given->fields != NULL ? type_make_composite
+     : of.subtype != NULL  ? type_make_range
      : of.base != NULL     ? type_make_domain
                            : type_make_enum)(&of, &known->type, &known->array);
+    if (of.multirange != NULL) {
+        struct type_description multirange = *of.multirange;
+        multirange.subtype = &known->type;
+        known->type.multirange = &make_known(arena, &multirange)->type;
+    }
     return known;
 }
 
@@ -108,6 +123,10 @@ is_as_described(const struct type *type, const struct type_description *of)
     bool same = type->oid == of->oid && strcmp(type->name, of->name) == 0 &&
                 type->array_type->oid == of->array_oid && type->base == of->base &&
                 (of->base != NULL || type->field_count == of->field_count);
+    if (same && of->multirange != NULL) {
+        same = type->element_type == of->subtype && type->multirange != NULL &&
+               is_as_described(type->multirange, of->multirange);
+    }
     for (unsigned i = 0; same && i < of->field_count; i++) {
         const struct type_field *a = &type->fields[i], *b = &of->fields[i];
         same = a->type == b->type && a->typmod == b->typmod &&

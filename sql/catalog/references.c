@@ -49,7 +49,7 @@ reference_of(struct sql_context *cx, const struct reference_column *column,
                                   ? catalog_known_type(cx->catalog->catalogs, reference.object)
                                   : NULL;
     if (type != NULL) {
-        reference.object = type_named(type)->oid;
+        reference.object = type_owner(type_named(type))->oid;
     }
     if (column->table == PG_DEPEND_OID) {
         reference.attribute_no = (uint32_t)values[DEPEND_REF_SUB].i32;

@@ -145,6 +145,23 @@ view_types(const struct table_def *table, struct sql_context *cx, struct value *
     return view_rows_give(&rows, values_out, row_count_out);
 }
 
+static enum status
+add_range(void *rows, const struct type *type, uint32_t schema)
+{
+    UNUSED(schema);
+    if (type->base == NULL && type_is_range(type)) {
+        const struct type *subtype = type->element_type;
+        struct value *v = view_rows_add(rows);
+        v[0] = value_oid(type->oid);
+        v[1] = value_oid(subtype->oid);
+        v[2] = value_oid(type_oid(type_multirange(type)));
+        v[3] = value_oid(type_collation(subtype));
+        v[4] = value_oid(subtype->operator_class);
+        v[5] = v[6] = value_oid(0); /* their functions cannot be called */
+    }
+    return STATUS_OK;
+}
+
 enum status
 view_ranges(const struct table_def *table, struct sql_context *cx, struct value **values_out,
             unsigned *row_count_out)
@@ -154,17 +171,9 @@ view_ranges(const struct table_def *table, struct sql_context *cx, struct value 
     unsigned count;
     const struct type *const *types = type_table(&count);
     for (unsigned i = 0; i < count; i++) {
-        if (type_is_range(types[i])) {
-            const struct type *subtype = types[i]->element_type;
-            struct value *v = view_rows_add(&rows);
-            v[0] = value_oid(types[i]->oid);
-            v[1] = value_oid(subtype->oid);
-            v[2] = value_oid(type_oid(type_multirange(types[i])));
-            v[3] = value_oid(type_collation(subtype));
-            v[4] = value_oid(subtype->operator_class);
-            v[5] = v[6] = value_oid(0); /* their functions cannot be called */
-        }
+        TRY(add_range(&rows, types[i], SCHEMA_PG_CATALOG));
     }
+    TRY(catalog_each_type(cx, add_range, &rows));
     return view_rows_give(&rows, values_out, row_count_out);
 }
 
@@ -664,9 +673,10 @@ add_information_columns(void *arg, struct sql_context *cx, const struct table_de
             buf_deinit(&text);
         }
         v[6] = value_text(column->not_null ? "NO" : "YES");
-        v[7] = value_text(type->category == 'A'   ? "ARRAY"
-                          : type->category == 'E' ? "USER-DEFINED"
-                                                  : type->sql_name);
+        v[7] = value_text(type->category == 'A' ? "ARRAY"
+                          : type_without_domain(type)->oid >= CATALOG_OBJECT_ID_END
+                              ? "USER-DEFINED"
+                              : type->sql_name);
         set_sizes(v, column);
         v[11] = value_text(cx->database);
         uint32_t schema;

@@ -110,8 +110,9 @@ read_value(struct copy_in *copy, unsigned no, struct slice bytes, struct value *
     const struct column_def *column = &copy->table->columns[no];
     struct diag *diag = copy->session->cx.diag;
     bytes = arena_copy(&copy->line_arena, bytes);
-    enum status status = value_from_binary(column->type, column->typmod, bytes,
-                                           &copy->line_arena, value_out, diag);
+    enum status status = value_from_binary(type_without_domain(column->type),
+                                           type_base_typmod(column->type, column->typmod),
+                                           bytes, &copy->line_arena, value_out, diag);
     if (status == STATUS_OK && column->typmod >= 0) {
         status = value_apply_typmod(column->type, column->typmod, false, value_out,
                                     &copy->line_arena, diag);

@@ -241,8 +241,8 @@ read_value(struct copy_in *copy, struct slice line, unsigned no, struct slice te
     if (column->type->physical == PHYSICAL_BYTES) {
         text = arena_copy(&copy->line_arena, text); /* the field's buffer is used again */
     }
-    struct value_source source = {column->type, type_base_typmod(column->type, column->typmod),
-                                  text};
+    struct value_source source = {type_without_domain(column->type),
+                                  type_base_typmod(column->type, column->typmod), text};
     enum status status =
         value_read(&copy->session->cx, &source, &copy->line_arena, value_out, diag);
     if (status == STATUS_OK && column->typmod >= 0) {

@@ -327,6 +327,7 @@ ddl__own_sequence(struct sql_session *session, const struct ast_create_sequence 
     struct sql_context *cx = &session->cx;
     const struct table_def *table;
     TRY(catalog_get_table(cx, statement->owned_by_schema, statement->owned_by_table, &table));
+    TRY(relation_refuse_composite(table, cx->diag));
     const struct table_def *owned;
     TRY(catalog_table_by_id(cx, sequence, &owned));
     if (owned->schema != table->schema) {

@@ -170,12 +170,15 @@ ddl__drop_type(struct sql_session *session, const struct ast_drop *statement,
     }
     const struct table_def *relation;
     TRY(find_relation(cx, type, &relation));
-    if (relation != NULL && relation->kind != RELATION_COMPOSITE) {
-        const char *kind = relation->kind == RELATION_VIEW ? "view" : "table";
+    if (type_owner(type) != type ||
+        (relation != NULL && relation->kind != RELATION_COMPOSITE)) {
+        const char *kind = relation == NULL                  ? "type"
+                           : relation->kind == RELATION_VIEW ? "view"
+                                                             : "table",
+                   *owner = type_owner(type)->sql_name;
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
-                  "cannot drop type %s because %s %s requires it", type->sql_name, kind,
-                  type->sql_name);
-        diag_hint(cx->diag, "You can drop %s %s instead.", kind, type->sql_name);
+                  "cannot drop type %s because %s %s requires it", type->sql_name, kind, owner);
+        diag_hint(cx->diag, "You can drop %s %s instead.", kind, owner);
         return STATUS_INVALID;
     }
     struct dependents dependents = {.session = session, .cascade = statement->cascade};

@@ -409,7 +409,9 @@ add_domain_of_type(void *arg, const struct type *type, uint32_t schema)
 {
     const struct type_mentions *names = arg;
     UNUSED(schema);
-    return type->base == NULL || type_named(type->base) != names->type
+    const struct type *inner =
+        type->base == NULL && type->multirange != NULL ? type->element_type : type->base;
+    return inner == NULL || type_named(inner) != names->type
                ? STATUS_OK
                : add_going_type(names->d, type, names->needs);
 }
@@ -424,7 +426,9 @@ static enum status
 add_type_of_schema(void *arg, const struct type *type, uint32_t schema)
 {
     const struct schema_types *of = arg;
-    return schema == of->schema ? add_going_type(of->d, type, of->needs) : STATUS_OK;
+    return schema == of->schema && type_owner(type) == type
+               ? add_going_type(of->d, type, of->needs)
+               : STATUS_OK;
 }
 
 enum status
@@ -445,6 +449,9 @@ dependents__add_type(struct dependents *d, const struct type *type)
         .numbers = {arena_printf(cx->arena, STORED_TYPE_FORMAT, type->oid),
                     arena_printf(cx->arena, STORED_TYPE_FORMAT, type->array_type->oid)},
     };
+    if (type->base == NULL && type->multirange != NULL) {
+        TRY(dependents__add_type(d, type->multirange));
+    }
     TRY(catalog_each_type(cx, add_domain_of_type, &names));
     return catalog_each_table(cx, add_users_of_type, &names);
 }
@@ -488,24 +495,6 @@ dependents__add_member(struct dependents *d, const struct table_def *table)
     push(d, &one);
     TRY(dependents__add_relation(d, table));
     return dependents__add_views(d, &table, 1);
-}
-
-enum status
-dependents__add_member_type(struct dependents *d, const struct type *type, const char *schema)
-{
-    struct sql_context *cx = &d->session->cx;
-    for (unsigned i = 0; i < d->count; i++) {
-        if (d->items[i].type == type->oid) {
-            return STATUS_OK;
-        }
-    }
-    TRY(table_lock(cx->txn, (struct object_id){type->oid}, TABLE_LOCK_ACCESS_EXCLUSIVE,
-                   LOCK_WAIT, cx->diag));
-    TRY(session__refresh_latest(d->session, cx->diag));
-    TRY(dependents__add_type(d, type));
-    push(d, &(struct dependent){
-                .text = dependents__type_name(cx, type), .needs = schema, .type = type->oid});
-    return STATUS_OK;
 }
 
 /* The lines that fit into a detail, and how many do not. */

@@ -60,6 +60,3 @@ MUST_CHECK enum status dependents__add_types_of(struct dependents *d, uint32_t s
 /* `what` is dropped: "table p"; NULL: several things. */
 MUST_CHECK enum status dependents__release(struct dependents *d, const char *what,
                                            struct sql_sink *sink);
-/* A type of a schema that goes, after what needs the type. */
-MUST_CHECK enum status dependents__add_member_type(struct dependents *d,
-                                                   const struct type *type, const char *schema);

@@ -95,21 +95,6 @@ compare_ids(const void *a, const void *b)
     return x < y ? -1 : x > y;
 }
 
-struct schema_types {
-    struct dependents *dependents;
-    uint32_t schema;
-    const char *what;
-};
-
-static enum status
-add_type(void *arg, const struct type *type, uint32_t schema)
-{
-    const struct schema_types *types = arg;
-    return schema == types->schema
-               ? dependents__add_member_type(types->dependents, type, types->what)
-               : STATUS_OK;
-}
-
 static enum status
 drop_members(struct sql_session *session, uint32_t schema, const char *what, bool cascade,
              struct sql_sink *sink)
@@ -134,7 +119,6 @@ drop_members(struct sql_session *session, uint32_t schema, const char *what, boo
         TRY(ddl__check_idle(session, table, "DROP TABLE"));
         TRY(dependents__add_member(&dependents, table));
     }
-    TRY(catalog_each_type(cx, add_type, &(struct schema_types){&dependents, schema, what}));
     return dependents__release(&dependents, what, sink);
 }
 

@@ -262,6 +262,9 @@ DEFINE_ROWS(to_regtype, 1)
 {
     const char *name = arena_strndup(call->arena, v[0].bytes.data, v[0].bytes.size);
     const struct type *info = type_by_name(name);
+    if (info == NULL && hooks_of(call)->type_by_name != NULL) {
+        TRY(hooks_of(call)->type_by_name(call->cx, v[0].bytes, &info));
+    }
     out->is_null = info == NULL;
     out->u32 = type_oid(info);
     return STATUS_OK;

@@ -199,8 +199,11 @@ cast_find(const struct type *from, const struct type *to, enum cast_context cont
             return (struct cast){.method = casts[i].method, .func = func};
         }
     }
-    if (from->oid == to->oid) { /* a parameter that was prepared before ALTER TYPE */
+    if (from->oid == to->oid) { /* two forms of a type, before and after ALTER TYPE */
         return (struct cast){.method = CAST_TEXT};
+    }
+    if (from->multirange == to && context == CAST_EXPLICIT) {
+        return (struct cast){CAST_FUNC, func_behind_syntax("multirange_of_user")};
     }
     if (type_is_composite(from) && to == TYPE_RECORD) {
         return (struct cast){CAST_FUNC, func_behind_syntax("record_of_composite")};

@@ -464,6 +464,12 @@ struct ast_create_index {
     const char *tablespace;
 };
 
+/* Names that are NULL were not given. */
+struct ast_create_range {
+    struct ast_relation name;
+    struct ast_type_name subtype, multirange, difference, collation;
+};
+
 struct ast_create_composite {
     struct ast_relation name;
     struct ast_field_list fields;
@@ -852,6 +858,7 @@ struct ast_statement {
         struct ast_create_enum create_enum;
         struct ast_create_composite create_composite;
         struct ast_move_type move_type;
+        struct ast_create_range create_range;
         struct ast_alter_enum alter_enum;
         struct ast_create_domain create_domain;
         struct ast_alter_domain alter_domain;

@@ -141,9 +141,8 @@ MUST_CHECK enum status parse__statement(struct reader *reader, const PgQuery__No
 /* pg_query_type.c */
 MUST_CHECK enum status parse__fields(struct reader *reader, size_t count, PgQuery__Node **nodes,
                                      struct ast_field_list *list_out);
-MUST_CHECK enum status parse__create_composite(struct reader *reader,
-                                               const PgQuery__CompositeTypeStmt *node,
-                                               struct ast_statement *statement);
+MUST_CHECK enum status parse__create_type(struct reader *reader, const PgQuery__Node *node,
+                                          struct ast_statement *statement);
 /* Reads the name in a RENAME or SET SCHEMA. False: the object is neither a type nor a
  * domain. */
 bool parse__moved_type(struct reader *reader, PgQuery__ObjectType kind,

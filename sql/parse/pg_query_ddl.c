@@ -810,7 +810,8 @@ parse__definition(struct reader *reader, const PgQuery__Node *node,
         statement->kind = AST_CREATE_SEQUENCE;
         return read_create_sequence(reader, node->create_seq_stmt, &statement->create_sequence);
     case PG_QUERY__NODE__NODE_COMPOSITE_TYPE_STMT:
-        return parse__create_composite(reader, node->composite_type_stmt, statement);
+    case PG_QUERY__NODE__NODE_CREATE_RANGE_STMT:
+        return parse__create_type(reader, node, statement);
     case PG_QUERY__NODE__NODE_CREATE_ENUM_STMT:
         statement->kind = AST_CREATE_ENUM;
         read_create_enum(reader, node->create_enum_stmt, &statement->create_enum);

@@ -1,7 +1,8 @@
-/* pg_query_type.c: CREATE TYPE .. AS (..), lists of fields, new names of types.
+/* pg_query_type.c: CREATE TYPE .. AS (..) and AS RANGE, lists of fields, new names of types.
  * SPDX-License-Identifier: Apache-2.0 */
 
 #include "sql/parse/pg_query_adapter.h"
+#include <string.h>
 
 enum status
 parse__fields(struct reader *reader, size_t count, PgQuery__Node **nodes,
@@ -22,14 +23,62 @@ parse__fields(struct reader *reader, size_t count, PgQuery__Node **nodes,
     return STATUS_OK;
 }
 
-enum status
-parse__create_composite(struct reader *reader, const PgQuery__CompositeTypeStmt *node,
-                        struct ast_statement *statement)
+static enum status
+read_composite(struct reader *reader, const PgQuery__CompositeTypeStmt *node,
+               struct ast_statement *statement)
 {
     statement->kind = AST_CREATE_COMPOSITE;
     TRY(parse__relation(reader, node->typevar, &statement->create_composite.name));
     return parse__fields(reader, node->n_coldeflist, node->coldeflist,
                          &statement->create_composite.fields);
+}
+
+static enum status
+read_range_option(struct reader *reader, const PgQuery__DefElem *option,
+                  struct ast_create_range *range)
+{
+    const char *name = option->defname;
+    struct ast_type_name *to = strcmp(name, "subtype") == 0                ? &range->subtype
+                               : strcmp(name, "multirange_type_name") == 0 ? &range->multirange
+                               : strcmp(name, "subtype_diff") == 0         ? &range->difference
+                               : strcmp(name, "collation") == 0            ? &range->collation
+                                                                           : NULL;
+    if (strcmp(name, "canonical") == 0 || strcmp(name, "subtype_opclass") == 0) {
+        return parse__unsupported(reader, "CANONICAL or SUBTYPE_OPCLASS of a range type",
+                                  option->location);
+    }
+    if (to == NULL || to->name != NULL) {
+        return diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+                         to == NULL ? "type attribute \"%s\" not recognized"
+                                    : "conflicting or redundant options",
+                         name);
+    }
+    if (option->arg != NULL && option->arg->node_case == PG_QUERY__NODE__NODE_TYPE_NAME) {
+        return parse__type(reader, option->arg->type_name, to);
+    }
+    if (option->arg != NULL && option->arg->node_case == PG_QUERY__NODE__NODE_STRING) {
+        to->name = parse__string(reader, option->arg);
+        return STATUS_OK;
+    }
+    return diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+                     "argument of %s must be a name", name);
+}
+
+enum status
+parse__create_type(struct reader *reader, const PgQuery__Node *node,
+                   struct ast_statement *statement)
+{
+    if (node->node_case == PG_QUERY__NODE__NODE_COMPOSITE_TYPE_STMT) {
+        return read_composite(reader, node->composite_type_stmt, statement);
+    }
+    const PgQuery__CreateRangeStmt *range = node->create_range_stmt;
+    statement->kind = AST_CREATE_RANGE;
+    parse__last_names(reader, range->n_type_name, range->type_name,
+                      &statement->create_range.name);
+    for (size_t i = 0; i < range->n_params; i++) {
+        TRY(read_range_option(reader, range->params[i]->def_elem, &statement->create_range));
+    }
+    return STATUS_OK;
 }
 
 bool

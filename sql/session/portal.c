@@ -127,28 +127,32 @@ portal__new(struct sql_session *session, const char *name)
     return portal;
 }
 
-/* A parameter in the text form. A name (regclass) is looked up in the catalog, which takes a
+/* A name (regclass) and the fields of a row are looked up in the catalog, which takes a
  * transaction and what it sees now. */
 static enum status
-read_text(struct sql_session *session, struct portal *portal, const struct type *type,
-          struct slice text, struct value *value_out, struct diag *diag)
+read_param(struct sql_session *session, struct portal *portal, const struct type *type,
+           const struct sql_param *param, struct value *value_out, struct diag *diag)
 {
-    struct value_source source = {type, -1, text};
     if (session->block == BLOCK_NONE &&
         strchr("ADR", type->category) != NULL) { /* 'now', before its transaction */
         session->cx.txn_start_us = session->cx.session_hooks->now_us(&session->cx);
     }
-    bool may_name = type_is_named(type_named(type)) || type_is_row(type_named(type));
-    if (may_name && session->block != BLOCK_FAILED) {
+    bool needs_catalog =
+        (!param->binary && type_is_named(type_named(type))) || type_is_row(type_named(type));
+    if (needs_catalog && session->block != BLOCK_FAILED) {
         if (session->block == BLOCK_NONE) {
             TRY(session__begin(session, BLOCK_IMPLICIT, diag));
         }
         TRY(session__snapshot(session, diag));
         session->cx.arena = &portal->arena;
         session->cx.diag = diag;
-        return value_read(&session->cx, &source, &portal->arena, value_out, diag);
+        TRY(bind_renew_type(&session->cx, &type));
     }
-    return value_read(&session->cx, &source, &portal->arena, value_out, diag);
+    /* The bytes are the client's buffer: values keep a copy. */
+    struct value_source source = {type, -1, arena_copy(&portal->arena, param->bytes)};
+    return param->binary
+               ? value_from_binary(type, -1, source.text, &portal->arena, value_out, diag)
+               : value_read(&session->cx, &source, &portal->arena, value_out, diag);
 }
 
 static enum status
@@ -166,12 +170,8 @@ read_params(struct sql_session *session, struct portal *portal, const struct com
         if (params[i].is_null) {
             continue;
         }
-        /* The bytes are the client's buffer: values keep a copy. */
-        struct slice bytes = arena_copy(&portal->arena, params[i].bytes);
         enum status status =
-            params[i].binary
-                ? value_from_binary(type, -1, bytes, &portal->arena, &portal->params[i], diag)
-                : read_text(session, portal, type, bytes, &portal->params[i], diag);
+            read_param(session, portal, type, &params[i], &portal->params[i], diag);
         if (status != STATUS_OK) {
             diag_while(diag,
                        portal->named.name[0] == 0 ? "unnamed portal%s parameter $%u = '%s'"

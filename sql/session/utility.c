@@ -226,6 +226,7 @@ statement__prepare(struct sql_session *session, struct run *run, struct sql_sink
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
                          "utility statements cannot be prepared");
     }
+    TRY(session__snapshot(session, cx->diag)); /* types of users are looked up with it */
     uint32_t *types = arena_array(cx->arena, uint32_t, prepare->type_count + 1);
     for (unsigned i = 0; i < prepare->type_count; i++) {
         const struct type *type;
@@ -235,10 +236,8 @@ statement__prepare(struct sql_session *session, struct run *run, struct sql_sink
     }
     struct sql_prepared *prepared = prepared__within(session, run->prepared, prepare->statement,
                                                      types, prepare->type_count);
-    enum status status = session__snapshot(session, cx->diag);
-    if (status == STATUS_OK) {
-        status = prepared__compile(session, prepared, &prepared->statements[0], cx->diag);
-    }
+    enum status status =
+        prepared__compile(session, prepared, &prepared->statements[0], cx->diag);
     if (status != STATUS_OK) {
         prepared__unref(prepared);
         return status;
@@ -280,6 +279,7 @@ utility__init_execute(struct sql_session *session, const struct ast_execute *exe
     for (unsigned i = 0; i < count; i++) {
         struct expr *expr = NULL;
         types[i] = compiled->params.types[i];
+        TRY(bind_renew_type(cx, &types[i]));
         TRY(bind_scalar(cx, execute->args.items[i], types[i], -1, &expr));
         TRY(expr_evaluate(cx, expr, &values[i]));
     }

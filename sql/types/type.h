@@ -163,7 +163,8 @@ struct type {
     int32_t base_typmod;
     unsigned field_count; /* of a composite type */
     const struct type_field *fields;
-    bool has_domain_field; /* a field is a domain or contains one */
+    const struct type *multirange; /* of a user's range type */
+    bool has_domain_field;         /* a field is a domain or contains one */
 };
 
 /* TYPE_INT4, TYPE_INT4_ARRAY ...: arrays of one object, so that the name is a pointer. */
@@ -182,8 +183,12 @@ struct type_description {
     const struct type *base;                     /* of a domain */
     int32_t base_typmod;
     unsigned field_count;
-    const struct type_field *fields; /* of a composite type, else NULL */
+    const struct type_field *fields;           /* of a composite type, else NULL */
+    const struct type *subtype;                /* of a range; of a multirange its range */
+    const struct type_description *multirange; /* of a range */
 };
+/* A range, or without `of->multirange` a multirange. */
+void type_make_range(const struct type_description *of, struct type *type, struct type *array);
 void type_make_composite(const struct type_description *of, struct type *type,
                          struct type *array);
 void type_make_enum(const struct type_description *of, struct type *type, struct type *array);
@@ -227,6 +232,13 @@ static inline bool
 type_is_composite(const struct type *type)
 {
     return type->category == 'C';
+}
+/* A multirange is made, locked and dropped with its range; any other type by itself. */
+static inline const struct type *
+type_owner(const struct type *type)
+{
+    return type->base == NULL && type->acts_as == TYPE_ANYMULTIRANGE ? type->element_type
+                                                                     : type;
 }
 /* A composite type, or `record`: record.h reads the values of both. */
 static inline bool

@@ -38,7 +38,19 @@ type_multirange(const struct type *range)
             return types[i];
         }
     }
-    return NULL;
+    return range->multirange;
+}
+
+void
+type_make_range(const struct type_description *of, struct type *type, struct type *array)
+{
+    *type = of->multirange != NULL ? *TYPE_NUMRANGE : *TYPE_NUMMULTIRANGE;
+    type->oid = of->oid;
+    type->name = of->name;
+    type->sql_name = of->sql_name;
+    type->array_type = array;
+    type->element_type = of->subtype;
+    type__make_array(of, type, array);
 }
 
 /* ---- bytes ---- */
@@ -197,9 +209,11 @@ step(const struct type *subtype, struct value *value, struct diag *diag)
 }
 
 static enum status
-make_half_open(const struct type *subtype, struct span_bound *bound, struct diag *diag)
+make_half_open(const struct type *range, struct span_bound *bound, struct diag *diag)
 {
-    bool is_stepped = subtype == TYPE_INT4 || subtype == TYPE_INT8 || subtype == TYPE_DATE;
+    const struct type *subtype = range->element_type;
+    bool is_stepped = range->multirange == NULL /* built in */ &&
+                      (subtype == TYPE_INT4 || subtype == TYPE_INT8 || subtype == TYPE_DATE);
     if (!is_stepped || bound->infinite || bound->inclusive == bound->is_lower ||
         (subtype == TYPE_DATE && !date_is_finite(bound->value.i32))) {
         return STATUS_OK;
@@ -241,8 +255,8 @@ span_encode(const struct type *range, const struct span *given, struct arena *ar
         given = is_nothing(order, &span) ? NULL : &span;
     }
     if (given != NULL) {
-        TRY(make_half_open(subtype, &span.lower, diag));
-        TRY(make_half_open(subtype, &span.upper, diag));
+        TRY(make_half_open(range, &span.lower, diag));
+        TRY(make_half_open(range, &span.upper, diag));
         given = is_nothing(compare_ends(subtype, &span), &span) ? NULL : &span;
     }
     struct buf bytes = BUF_EMPTY;

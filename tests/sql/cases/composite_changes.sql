@@ -56,3 +56,19 @@ INSERT INTO walls VALUES (8);
 SELECT * FROM walls ORDER BY n;
 DROP TABLE walls;
 DROP TYPE colour;
+-- A prepared statement follows its parameter's type; a chain of domains goes whole.
+CREATE TYPE box2 AS (w int, h int);
+PREPARE area (box2) AS SELECT ($1).w * ($1).h, ROW(($1).*) = ROW(($1).*);
+EXECUTE area('(2,3)');
+ALTER TYPE box2 ADD ATTRIBUTE d int;
+EXECUTE area('(2,3,4)');
+CREATE DOMAIN crate AS box2;
+CREATE DOMAIN chest AS crate;
+SELECT to_regtype('box2');
+DROP TYPE box2 CASCADE;
+CREATE DOMAIN chest AS int;
+DROP DOMAIN chest;
+-- A field or a type may have the name of an aggregate.
+CREATE TYPE avg AS ENUM ('a');
+SELECT avg(true) IS NULL;
+DROP TYPE avg;

@@ -3,7 +3,7 @@ SELECT x, width_bucket(x, 0, 9, 3), width_bucket(x::float8, 9, 0, 3), width_buck
 SELECT width_bucket(1.0, 2, 2, 3);
 SELECT factorial(25), factorial(0), gcd(1.50, -6), lcm(0.4, 0.6), lcm(0.0, 0), sqrt(1.000000000000005);
 SELECT a, b, power(a, b) FROM unnest('{-inf,0.5,1,nan}'::numeric[]) a, unnest('{-3,3,inf}'::numeric[]) b ORDER BY 1, 2;
-SELECT log('inf'::numeric), log('inf'::numeric, 2);
+SELECT log10(20.0), log('inf'::numeric), log('inf'::numeric, 2);
 SELECT n, regr_count(y, x), regr_slope(y, x), regr_intercept(y, x), regr_r2(y, x), corr(y, x), covar_pop(y, x), covar_samp(y, x),
     regr_avgx(y, x), regr_avgy(y, x), regr_sxx(y, x), regr_syy(y, x), regr_sxy(y, x), bit_and(x), bit_or(x::int2), bit_xor(x::int8), string_agg('a'::bytea, 'b')
     FROM (VALUES (1, 2, 1), (1, 5, 3), (1, 6, 7), (1, NULL, 5), (2, 1, 1), (3, 1, NULL)) v (n, y, x) GROUP BY n ORDER BY n;
