@@ -167,6 +167,7 @@ line_take(struct line *line, struct stream *stream)
 {
     line->stream = stream;
     stream_attach(stream, line->loop, wake, line);
+    stream_ping(stream);
 }
 
 static void

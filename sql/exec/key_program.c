@@ -8,6 +8,7 @@
 
 #include <stdlib.h>
 
+#define PROGRAM_BYTES_MAX ((size_t)256 << 10) /* it goes into the log in one piece */
 #define MACHINES_KEPT 16
 #define KEPT_BYTES_MAX ((size_t)256 << 10) /* of what functions keep */
 /* Memory and steps of one run, and more of both for each byte of the row. No cancel ends a run,
@@ -59,6 +60,11 @@ key_program_make(struct sql_context *cx, const struct key_program_source *source
     sql_key_programs.close(opened);
     *bytes_out = arena_copy(cx->arena, buf_slice(&out));
     buf_deinit(&out);
+    if (bytes_out->size > PROGRAM_BYTES_MAX) {
+        return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_PROGRAM_LIMIT_EXCEEDED,
+                         "the expressions of an index take %zu bytes, maximum size is %zu",
+                         bytes_out->size, PROGRAM_BYTES_MAX);
+    }
     return good ? STATUS_OK
                 : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                             "this expression in an index is not supported");

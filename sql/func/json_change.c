@@ -449,7 +449,7 @@ strip_text(struct func_call *call, const struct json *json, struct buf *out)
     struct slice key;
     struct json item;
     buf_append_text(out, is_object ? "{" : "[");
-    while (json_next(&items, call->arena, &key, &item)) {
+    while (json_next(&items, call->arena, &key, &item) && !waiter_work(item.raw.size)) {
         if (is_object && item.kind == JSON_NULL) {
             continue;
         }

@@ -200,7 +200,7 @@ has_item(const struct json *array, const struct json *part)
     struct json_items items = json_items(array);
     struct slice key;
     struct json item;
-    while (json_next(&items, NULL, &key, &item)) {
+    while (json_next(&items, NULL, &key, &item) && !waiter_work(ROW_STEPS)) {
         if (part->kind >= JSON_ARRAY ? item.kind == part->kind && contains(&item, part)
                                      : json_compare(&item, part) == 0) {
             return true;

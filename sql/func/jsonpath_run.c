@@ -268,12 +268,16 @@ walk_subscript(struct run *run, const struct path_item *item,
                     "jsonpath array subscript is out of bounds");
     }
     enum path_outcome all = PATH_NOTHING, one = PATH_NOTHING;
-    for (int64_t i = MAX(from, 0); i <= MIN(to, size - 1) && goes_on(one, &all, found); i++) {
+    struct json_items items =
+        value->kind == JSON_ARRAY ? json_items(value) : (struct json_items){0};
+    for (int64_t i = 0; i <= MIN(to, size - 1) && goes_on(one, &all, found) && !waiter_work(1);
+         i++) {
         struct json element = *value;
+        struct slice key;
         if (value->kind == JSON_ARRAY) {
-            (void)json_element(value, i, run->call->arena, &element);
+            (void)json_next(&items, run->call->arena, &key, &element);
         }
-        one = hand_on(run, item, &element, found);
+        one = i < from ? PATH_NOTHING : hand_on(run, item, &element, found);
     }
     (void)goes_on(one, &all, found);
     return all;

@@ -28,6 +28,7 @@ STATEMENTS = {
     "text of an array": "SELECT length(array_fill(1e131000, ARRAY[100000])::text)",
     "text of jsonb": "SELECT length(('[' || repeat('1e131000,', 100000) || '1]')::jsonb::text)",
     "jsonb less names": "SELECT jsonb_agg(g::text) - array_agg('x' || g) FROM generate_series(1, 100000) g",
+    "jsonb contains": "SELECT jsonb_agg(g) <@ jsonb_agg(g) FROM generate_series(1, 100000) g",
     "jsonb has names": "SELECT jsonb_agg(g::text) ?| array_agg('x' || g) FROM generate_series(1, 100000) g",
     "index expression": "CREATE TABLE slow (a text); CREATE INDEX ON slow ((a LIKE '%' || repeat('a_', 500) || 'b'));"
                         "INSERT INTO slow SELECT repeat('a', 3000) FROM generate_series(1, 100000)",

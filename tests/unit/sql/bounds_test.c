@@ -84,6 +84,7 @@ static const struct grown_text {
     {"SELECT * FROM ", "(SELECT DISTINCT a + a AS a FROM ", "t", ") s", " WHERE a = 1", 40,
      NULL},
     {"CREATE INDEX ON t ((j @? '", "$[*]?(exists(", "$.x", "))", "'))", 12, "54000"},
+    {"CREATE INDEX ON t ((a::text = '", "xxxxxxxxxx", "", "", "'))", 200000, "54000"},
     {"SELECT enum_range('1')", "", "", "", "", 0, "42883"},
     {"SELECT to_jsonb('294276-12-31'::date)", "", "", "", "", 0, NULL},
 };
