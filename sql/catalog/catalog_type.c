@@ -323,7 +323,6 @@ enum status
 catalog_add_range(struct sql_context *cx, const struct new_range *range)
 {
     struct catalog_row one, multi;
-    TRY(catalog__hold_type(cx, range->subtype));
     TRY(begin_type(cx, range->schema, range->name, &one));
     TRY(begin_type(cx, range->multirange_schema, range->multirange_name, &multi));
     one.values[USER_TYPE_SUBTYPE] = value_oid(range->subtype->oid);

@@ -28,6 +28,7 @@ static const struct reference_column {
     {PG_INDEX_OID, INDEX_TABLE, &relation_kind},
     {RUSTYDB_TYPE_OID, USER_TYPE_BASE, &type_kind},
     {RUSTYDB_TYPE_OID, USER_TYPE_NAMESPACE, &schema_kind},
+    {RUSTYDB_TYPE_OID, USER_TYPE_SUBTYPE, &type_kind},
 };
 
 struct reference {

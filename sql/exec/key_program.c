@@ -17,6 +17,7 @@
 #define WORK_BYTES_A_BYTE 8U
 #define WORK_STEPS_MAX ((uint64_t)10 * 1000 * 1000)
 #define WORK_STEPS_A_BYTE 32U
+#define USED_MACHINE_SHARE 4U /* of these limits */
 
 struct machine {
     struct sql_context cx;
@@ -212,36 +213,54 @@ compute(const struct key_program_parts *parts, struct machine *machine, struct b
 static enum status
 too_much_work(struct diag *diag)
 {
-    diag_clear(diag);
     (void)diag_fail(diag, STATUS_LIMIT, SQLSTATE_PROGRAM_LIMIT_EXCEEDED,
                     "an index expression needs too much memory or time for this row");
     diag_hint(diag, "Texts on the way to the key may be a few times as large as the row.");
     return STATUS_LIMIT;
 }
 
-/* The statement's waiter stays out of it: half an answer would be a wrong key. */
+/* Loads the row and sets the limits, divided by `share`. The statement's waiter stays out of a
+ * run: half an answer would be a wrong key. */
+static void
+begin_run(const struct key_program *program, struct machine *machine,
+          const struct column_value *values, unsigned share, struct bounded_work *work)
+{
+    scratch__reset(&machine->scratch);
+    machine->cx.arena = &machine->scratch.arena;
+    size_t bytes = load_columns(&program->parts, values, machine);
+    machine->cx.memory_limit_bytes = (WORK_BYTES_MAX + WORK_BYTES_A_BYTE * bytes) / share;
+    bounded_work_begin(work, (WORK_STEPS_MAX + WORK_STEPS_A_BYTE * bytes) / share);
+}
+
+/* Whether a row has a key must depend on the row alone. So the client's memory account stays
+ * out of it, and what comes near the limits is decided in a new machine, which has kept
+ * nothing. */
 static enum status
 program_run(struct key_program *program, const struct column_value *values, struct buf *out,
             struct column_value *keys, bool *holds_out, struct diag *diag)
 {
+    struct memory_account *account = memory_swap_account(NULL);
+    enum status status = STATUS_OK;
+    bool fits = false;
     *holds_out = false;
-    struct machine *machine = take_machine(program);
-    scratch__reset(&machine->scratch);
-    machine->cx.diag = diag;
-    machine->cx.arena = &machine->scratch.arena;
-    buf_clear(out);
-    size_t bytes = load_columns(&program->parts, values, machine);
-    struct bounded_work work;
-    machine->cx.memory_limit_bytes = WORK_BYTES_MAX + WORK_BYTES_A_BYTE * bytes;
-    bounded_work_begin(&work, WORK_STEPS_MAX + WORK_STEPS_A_BYTE * bytes);
-    enum status status = compute(&program->parts, machine, out, keys, holds_out);
-    if (!bounded_work_end(&work) ||
-        (status == STATUS_LIMIT && strcmp(diag->sqlstate, SQLSTATE_OUT_OF_MEMORY) == 0)) {
-        machine_delete(machine); /* its functions may have kept half a result */
-        return too_much_work(diag);
+    for (unsigned attempt = 0; attempt < 2 && !fits; attempt++) {
+        struct machine *machine = attempt == 0 ? take_machine(program) : machine_new(program);
+        struct bounded_work work;
+        machine->cx.diag = diag;
+        buf_clear(out);
+        begin_run(program, machine, values, attempt == 0 ? USED_MACHINE_SHARE : 1, &work);
+        status = compute(&program->parts, machine, out, keys, holds_out);
+        fits = bounded_work_end(&work) &&
+               (status != STATUS_LIMIT || strcmp(diag->sqlstate, SQLSTATE_OUT_OF_MEMORY) != 0);
+        if (fits) {
+            give_machine(program, machine);
+        } else {
+            machine_delete(machine); /* its functions may have kept half a result */
+            diag_clear(diag);
+        }
     }
-    give_machine(program, machine);
-    return status;
+    UNUSED(memory_swap_account(account));
+    return fits ? status : too_much_work(diag);
 }
 
 const struct key_program_ops sql_key_programs = {

@@ -308,8 +308,7 @@ statistics_collect(struct sql_context *cx, const struct table_def *table, const 
                    struct sample_counts *counts_out)
 {
     struct sample sample = {.capacity = SAMPLE_ROWS};
-    struct object_size size = {0};
-    TRY(object_size(cx->store, table->id, &size, cx->diag));
+    struct object_size size = table_size(cx->txn, table->id);
     arena_init(&sample.arena);
     sample.distance = (double)size.live_rows / SAMPLE_ROWS;
     sample.columns =

@@ -40,7 +40,6 @@ analyze_table(const struct analyzing *a, const struct task *task)
     struct sql_context *cx = &a->session->cx;
     const struct table_def *table;
     struct sample_counts counts;
-    struct object_size size = {0};
     TRY(table_lock(cx->txn, task->table, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE, LOCK_WAIT,
                    cx->diag));
     TRY(session__refresh_latest(a->session, cx->diag));
@@ -53,7 +52,7 @@ analyze_table(const struct analyzing *a, const struct task *task)
                         table->schema_name, table->name);
     }
     TRY(statistics_collect(cx, table, task->columns, &counts));
-    TRY(object_size(cx->store, table->id, &size, cx->diag));
+    struct object_size size = table_size(cx->txn, table->id);
     uint64_t pages = (size.heap_bytes + RELPAGE_BYTES - 1) / RELPAGE_BYTES;
     if (a->verbose) {
         report(a, table, pages, &size, &counts);

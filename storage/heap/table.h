@@ -214,5 +214,9 @@ struct object_size {
     uint64_t long_value_bytes;     /* beside the heap, all in all */
     uint64_t live_rows, dead_rows; /* estimates */
 };
+/* As the transaction sees the table, which it may have made or filled itself; without
+ * indexes. */
+struct object_size table_size(struct txn *txn, struct object_id table);
+/* Of what is committed. */
 MUST_CHECK enum status object_size(struct store *store, struct object_id object,
                                    struct object_size *size_out, struct diag *diag);

@@ -164,6 +164,33 @@ add_index_sizes(struct store *store, struct object_id table, struct object_size 
     }
 }
 
+static void
+measure_table(struct store *store, struct body *body, struct object_size *size_out)
+{
+    size_out->heap_bytes = space_bytes(store->pages, body->heap);
+    size_out->row_map_bytes = space_bytes(store->pages, body->row_map);
+    const struct body *pieces = body_pieces(body);
+    if (pieces != NULL) {
+        size_out->long_value_bytes = space_bytes(store->pages, pieces->heap) +
+                                     space_bytes(store->pages, pieces->row_map);
+    }
+    size_out->live_rows = (uint64_t)MAX(0, atomic_load(&body->live_rows));
+    size_out->dead_rows = (uint64_t)MAX(0, atomic_load(&body->dead_rows));
+}
+
+struct object_size
+table_size(struct txn *txn, struct object_id table)
+{
+    struct object_size size = {0};
+    const struct table_view *view = objects_table_read(txn, table);
+    if (view != NULL && view->table->kind == OBJECT_TABLE) {
+        measure_table(txn_store(txn), view->table->body, &size);
+        int64_t rows = (int64_t)size.live_rows + txn_added_rows(txn, view->table->body);
+        size.live_rows = (uint64_t)MAX(0, rows);
+    }
+    return size;
+}
+
 enum status
 object_size(struct store *store, struct object_id object, struct object_size *size_out,
             struct diag *diag)
@@ -178,15 +205,7 @@ object_size(struct store *store, struct object_id object, struct object_size *si
     if (generation->kind == OBJECT_INDEX) {
         size_out->index_bytes = space_bytes(store->pages, body->heap);
     } else if (generation->kind == OBJECT_TABLE) {
-        size_out->heap_bytes = space_bytes(store->pages, body->heap);
-        size_out->row_map_bytes = space_bytes(store->pages, body->row_map);
-        const struct body *pieces = body_pieces(body);
-        if (pieces != NULL) {
-            size_out->long_value_bytes = space_bytes(store->pages, pieces->heap) +
-                                         space_bytes(store->pages, pieces->row_map);
-        }
-        size_out->live_rows = (uint64_t)MAX(0, atomic_load(&body->live_rows));
-        size_out->dead_rows = (uint64_t)MAX(0, atomic_load(&body->dead_rows));
+        measure_table(store, body, size_out);
         add_index_sizes(store, object, size_out);
     }
     generation_unpin(generation);

@@ -139,6 +139,8 @@ MUST_CHECK enum status objects_create_index(struct store *store, struct txn *txn
 /* A table takes its indexes along. Dropping what is dropped already by this transaction: OK. */
 MUST_CHECK enum status objects_drop(struct store *store, struct txn *txn, struct xid xid,
                                     struct object_id object, struct diag *diag);
+/* Rows that the transaction has inserted into `body`, less those that it has deleted. */
+int64_t txn_added_rows(const struct txn *txn, const struct body *body);
 /* Was the current generation of the table made by this transaction, at its present savepoint?
  */
 bool objects_is_new_in(struct txn *txn, struct object_id table);

@@ -39,6 +39,16 @@ txn__delta(struct txn *txn, struct body *body, struct hash128 hash, int64_t rows
         (struct txn_delta){.body = body, .hash = hash, .rows = rows, .depth = txn->depth};
 }
 
+int64_t
+txn_added_rows(const struct txn *txn, const struct body *body)
+{
+    int64_t rows = 0;
+    for (size_t i = 0; i < txn->delta_count; i++) {
+        rows += txn->deltas[i].body == body ? txn->deltas[i].rows : 0;
+    }
+    return rows;
+}
+
 void
 txn__drop_deltas(struct txn *txn, unsigned depth)
 {

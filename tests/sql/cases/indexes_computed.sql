@@ -105,3 +105,9 @@ UPDATE any_key SET a = a + 1;
 SELECT a, b FROM any_key WHERE (a = ANY (ARRAY[1, 2])) ORDER BY b;
 SELECT a, b FROM any_key WHERE a <> ALL ('{7,8}'::int[]) ORDER BY b;
 DROP TABLE any_key;
+-- a key that needs nearly all the memory it may have is the same each time
+CREATE TABLE heavy (n int);
+CREATE UNIQUE INDEX ON heavy (left(repeat('a', n), 1));
+INSERT INTO heavy VALUES (6000000);
+INSERT INTO heavy VALUES (1) ON CONFLICT DO NOTHING;
+DROP TABLE heavy;
