@@ -15,7 +15,7 @@ bind__visible_count(const struct query *query)
 bool
 expr_calls(const struct expr *expr, const char *name)
 {
-    return expr->kind == EXPR_FUNC && expr->op.func->oid == 0 &&
+    return expr->kind == EXPR_FUNC && expr->op.func != NULL && expr->op.func->oid == 0 &&
            strcmp(expr->op.func->name, name) == 0;
 }
 
