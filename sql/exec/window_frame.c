@@ -2,6 +2,19 @@
  * partition are gone through, so that finding all frames of a partition takes one pass.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/window.h"
+#include "sql/types/numeric.h"
+
+#include <math.h>
+
+static bool
+is_nan(const struct type *type, const struct value *value)
+{
+    if (value->is_null) {
+        return false;
+    }
+    return (type == TYPE_FLOAT8 && isnan(value->f64)) ||
+           (type == TYPE_NUMERIC && value->bytes.data[0] == NUMERIC_NAN);
+}
 
 /* ---- offsets ---- */
 
@@ -33,7 +46,7 @@ read_offset(struct execution *ex, const struct plan_window *plan, const struct p
         return value.i64 < 0 ? refuse_offset(ex, which, false) : STATUS_OK;
     }
     TRY(value_from_text(px->type, -1, slice_from_text("0"), arena, &zero, ex->cx->diag));
-    return value_compare(px->type, &value, &zero) >= 0
+    return value_compare(px->type, &value, &zero) >= 0 && !is_nan(px->type, &value)
                ? STATUS_OK
                : diag_fail(ex->cx->diag, STATUS_INVALID,
                            SQLSTATE_INVALID_PRECEDING_OR_FOLLOWING_SIZE,
@@ -81,7 +94,8 @@ group_edge(struct window_rows *in, struct frame_cursor *cursor, int64_t peers_no
 
 /* Does the row at `place` come before the limit that the row in hand sets? */
 static bool
-is_before(struct window_rows *in, uint32_t place, unsigned limit_column, bool or_at)
+is_before(struct window_rows *in, uint32_t place, unsigned limit_column, bool or_at,
+          bool is_from_nan)
 {
     const struct arg_order *key = &in->plan->keys[in->plan->partition_count];
     struct value value, limit;
@@ -90,7 +104,11 @@ is_before(struct window_rows *in, uint32_t place, unsigned limit_column, bool or
         return key->nulls_first;
     }
     window_rows__value(in, limit_column, in->place, &limit);
-    int sign = value_compare(in->sorter.types[limit_column], &value, &limit);
+    const struct type *type = in->sorter.types[limit_column];
+    int sign = value_compare(type, &value, &limit);
+    if (is_nan(type, &limit) && !is_from_nan) {
+        sign = is_nan(type, &value); /* infinity less infinity: every number is in range */
+    }
     sign = key->descending ? -sign : sign;
     return or_at ? sign <= 0 : sign < 0;
 }
@@ -105,7 +123,9 @@ range_edge(struct window_rows *in, struct frame_cursor *cursor, unsigned limit_c
     if (value.is_null) {
         return is_end ? in->peers_end : in->peers_first;
     }
-    while (cursor->place < in->end && is_before(in, cursor->place, limit_column, is_end)) {
+    bool is_from_nan = is_nan(in->sorter.types[limit_column], &value);
+    while (cursor->place < in->end &&
+           is_before(in, cursor->place, limit_column, is_end, is_from_nan)) {
         cursor->place++;
     }
     return cursor->place;
