@@ -43,15 +43,43 @@ const struct node_ops exec__result_ops = {
 
 /* ---- FILTER ---- */
 
+struct filter_node {
+    struct node node;
+    struct batch *in; /* whose rows are passed on one at a time */
+    uint16_t next_row;
+};
+
 static void
-restart_left(struct node *node)
+filter_restart(struct node *node)
 {
+    ((struct filter_node *)node)->in = NULL;
     exec__restart(node->left);
+}
+
+static enum status
+pass_one_row(struct filter_node *filter, struct batch **batch_out)
+{
+    struct node *node = &filter->node;
+    if (filter->in == NULL || filter->next_row == filter->in->row_count) {
+        filter->next_row = 0;
+        TRY(exec__next(node->left, &filter->in));
+    }
+    if (filter->in != NULL) {
+        scratch__reset(&node->scratch);
+        batch__gather(&node->out, filter->in, &filter->next_row, 1, NULL, 0,
+                      &node->scratch.arena);
+        filter->next_row++;
+        *batch_out = &node->out;
+    }
+    return STATUS_OK;
 }
 
 static enum status
 filter_next(struct node *node, struct batch **batch_out)
 {
+    if (node->plan->filter == NULL) {
+        return pass_one_row((struct filter_node *)node, batch_out);
+    }
     for (;;) {
         struct batch *in;
         TRY(exec__next(node->left, &in));
@@ -77,7 +105,7 @@ filter_next(struct node *node, struct batch **batch_out)
 }
 
 const struct node_ops exec__filter_ops = {
-    .size = sizeof(struct node), .restart = restart_left, .next = filter_next};
+    .size = sizeof(struct filter_node), .restart = filter_restart, .next = filter_next};
 
 /* ---- PROJECT ---- */
 

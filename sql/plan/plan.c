@@ -504,6 +504,7 @@ plan_limit(struct planner *pl, struct plan_node **node, const unsigned *place)
     }
     if (query->limit != NULL) {
         TRY(plan__scalar(pl, query->limit, &none, &(*node)->limit.limit));
+        plan__pace_volatile(pl, *node);
         const struct px *limit = (*node)->limit.limit;
         if (limit->kind == EXPR_CONST && !limit->constant.is_null) {
             (*node)->rows = MIN((*node)->rows, (double)limit->constant.i64);

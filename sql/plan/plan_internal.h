@@ -95,7 +95,7 @@ enum plan_kind {
     PLAN_FUNCTION_SCAN,
     PLAN_VALUES_SCAN,
     PLAN_WITH_SCAN,
-    PLAN_FILTER,
+    PLAN_FILTER, /* without a condition it passes rows on one at a time (pace.c) */
     PLAN_PROJECT,
     PLAN_PROJECT_SET, /* a row of its input once for each row of its calls */
     PLAN_NEST_LOOP,

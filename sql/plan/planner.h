@@ -315,3 +315,6 @@ MUST_CHECK enum status plan__row_slots(struct planner *pl, unsigned range_no,
 /* scalar.c: compiles the conditions into px->domain. */
 MUST_CHECK enum status plan__domain(struct planner *pl, const struct domain_check *check,
                                     struct px *px);
+
+/* ---- pace.c ---- */
+void plan__pace_volatile(struct planner *pl, struct plan_node *limit);

@@ -1,0 +1,75 @@
+/* pace.c: volatile calls below a LIMIT get their rows one at a time, so that they run for no
+ * row after the last one that is wanted: WHERE pg_try_advisory_lock(id) LIMIT 1 takes one lock.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/plan/planner.h"
+
+static struct plan_node *
+filter_above(struct planner *pl, struct plan_node *input, struct px *condition)
+{
+    struct plan_node *node = plan__node(pl, PLAN_FILTER);
+    node->left = input;
+    node->filter = condition;
+    node->rows = input->rows;
+    node->cost = input->cost;
+    node->column_count = input->column_count;
+    node->types = input->types;
+    return node;
+}
+
+static bool
+has_volatile_target(const struct plan_node *project)
+{
+    bool found = false;
+    for (unsigned i = 0; i < project->column_count; i++) {
+        found |= project->project.targets[i]->is_volatile;
+    }
+    return found;
+}
+
+/* Does it give rows before it has read all of its left input? */
+static bool
+streams(const struct plan_node *node)
+{
+    switch (node->kind) {
+    case PLAN_FILTER:
+    case PLAN_PROJECT:
+    case PLAN_PROJECT_SET:
+    case PLAN_LOCK_ROWS:
+    case PLAN_NEST_LOOP:
+    case PLAN_HASH_JOIN:
+    case PLAN_SET_OPERATION:
+        return true;
+    default:
+        return node->kind == PLAN_LIMIT && node->limit.limit == NULL;
+    }
+}
+
+static void
+pace(struct planner *pl, struct plan_node **link)
+{
+    while (*link != NULL) {
+        struct plan_node *node = *link;
+        if (node->kind != PLAN_LOCK_ROWS && node->filter != NULL && node->filter->is_volatile) {
+            *link = filter_above(pl, filter_above(pl, node, NULL), node->filter);
+            node->filter = NULL;
+        } else if (node->kind == PLAN_PROJECT && has_volatile_target(node)) {
+            node->left = filter_above(pl, node->left, NULL);
+        } else if (node->kind == PLAN_SET_OPERATION) {
+            pace(pl, &node->right);
+        }
+        if (!streams(node)) {
+            return;
+        }
+        link = &node->left;
+    }
+}
+
+void
+plan__pace_volatile(struct planner *pl, struct plan_node *limit)
+{
+    struct plan_node **link = &limit->left;
+    while ((*link)->kind == PLAN_PROJECT) { /* these learn the limit: exec__set_bound() */
+        link = &(*link)->left;
+    }
+    pace(pl, link);
+}
