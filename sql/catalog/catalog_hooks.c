@@ -37,6 +37,12 @@ read_part(struct arena *arena, const uint8_t **at, const uint8_t *end)
 }
 
 static enum status
+invalid_name(struct sql_context *cx)
+{
+    return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_NAME, "invalid name syntax");
+}
+
+static enum status
 split_name(struct sql_context *cx, struct slice text, const char **schema_out,
            const char **name_out)
 {
@@ -65,8 +71,7 @@ split_name(struct sql_context *cx, struct slice text, const char **schema_out,
                          (int)MIN(text.size, 200U), (const char *)text.data);
     }
     if (*name_out == NULL || at != end) {
-        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_NAME,
-                         "invalid name syntax");
+        return invalid_name(cx);
     }
     return STATUS_OK;
 }
@@ -77,11 +82,13 @@ struct named_kind {
     const char *sqlstate, *what;
 };
 
+static const struct named_kind schema_kind = {catalog_schema_id, SQLSTATE_INVALID_SCHEMA_NAME,
+                                              "schema"};
+
 static enum status
-oid_by_name(struct sql_context *cx, const struct named_kind *kind, struct slice name,
-            uint32_t *oid_out)
+find_named(struct sql_context *cx, const struct named_kind *kind, const char *text,
+           uint32_t *oid_out)
 {
-    const char *text = arena_strndup(cx->arena, name.data, name.size);
     TRY(kind->find(cx, text, oid_out));
     return *oid_out != 0 ? STATUS_OK
                          : diag_fail(cx->diag, STATUS_NOT_FOUND, kind->sqlstate,
@@ -89,11 +96,18 @@ oid_by_name(struct sql_context *cx, const struct named_kind *kind, struct slice 
 }
 
 static enum status
+oid_by_name(struct sql_context *cx, const struct named_kind *kind, struct slice name,
+            uint32_t *oid_out)
+{
+    const uint8_t *at = name.data, *end = name.data + name.size;
+    const char *text = read_part(cx->arena, &at, end);
+    return text == NULL || at != end ? invalid_name(cx) : find_named(cx, kind, text, oid_out);
+}
+
+static enum status
 schema_by_name(struct sql_context *cx, struct slice name, uint32_t *oid_out)
 {
-    static const struct named_kind kind = {catalog_schema_id, SQLSTATE_INVALID_SCHEMA_NAME,
-                                           "schema"};
-    return oid_by_name(cx, &kind, name, oid_out);
+    return oid_by_name(cx, &schema_kind, name, oid_out);
 }
 
 static enum status
@@ -126,7 +140,7 @@ relation_by_name(struct sql_context *cx, struct slice text, bool missing_ok, uin
     }
     if (schema != NULL) {
         uint32_t schema_id;
-        TRY(schema_by_name(cx, slice_from_text(schema), &schema_id));
+        TRY(find_named(cx, &schema_kind, schema, &schema_id));
     }
     return catalog_get_table(cx, schema, name, &table);
 }
@@ -505,7 +519,7 @@ serial_sequence(struct sql_context *cx, struct slice table_text, struct slice co
 }
 
 static enum status
-relation_size(struct sql_context *cx, uint32_t oid, bool total, int64_t *bytes_out,
+relation_size(struct sql_context *cx, uint32_t oid, enum size_part part, int64_t *bytes_out,
               bool *found_out)
 {
     *bytes_out = 0;
@@ -520,12 +534,13 @@ relation_size(struct sql_context *cx, uint32_t oid, bool total, int64_t *bytes_o
     if (object_size(cx->store, (struct object_id){oid}, &size, &ignored) != STATUS_OK) {
         return STATUS_OK; /* a view or a sequence has no pages */
     }
-    uint64_t bytes = size.heap_bytes;
-    if (total) {
-        bytes += size.row_map_bytes + size.long_value_bytes + size.index_bytes;
-    } else if (bytes == 0) {
-        bytes = size.index_bytes;
-    }
+    const struct table_def *table;
+    const struct index_def *index;
+    TRY(catalog_find_index(cx, schema, name, &table, &index));
+    uint64_t own = index != NULL ? size.index_bytes : size.heap_bytes;
+    uint64_t bytes = (part & SIZE_MAIN) != 0 ? own : 0;
+    bytes += (part & SIZE_AUXILIARY) != 0 ? size.row_map_bytes + size.long_value_bytes : 0;
+    bytes += (part & SIZE_INDEXES) != 0 && index == NULL ? size.index_bytes : 0;
     *bytes_out = (int64_t)bytes;
     return STATUS_OK;
 }
@@ -541,7 +556,7 @@ add_size(void *arg, struct sql_context *cx, const struct table_def *table)
     int64_t bytes = 0;
     bool found = false;
     if (relation_stores_rows(table)) {
-        TRY(relation_size(cx, table->id.v, true, &bytes, &found));
+        TRY(relation_size(cx, table->id.v, SIZE_TOTAL, &bytes, &found));
     }
     sum->bytes += bytes;
     return STATUS_OK;

@@ -402,24 +402,32 @@ DEFINE_ROWS(is_no_temp_schema, 1)
 /* ---- sizes ---- */
 
 static enum status
-relation_size(struct func_call *call, uint32_t oid, bool total, struct value *out)
+relation_size(struct func_call *call, uint32_t oid, enum size_part part, struct value *out)
 {
     const struct func_catalog_hooks *hooks = hooks_of(call);
     bool found = false;
     if (hooks->relation_size == NULL) {
         return func__unsupported(call, "the size of a relation");
     }
-    TRY(hooks->relation_size(call->cx, oid, total, &out->i64, &found));
+    TRY(hooks->relation_size(call->cx, oid, part, &out->i64, &found));
     out->is_null = !found;
     return STATUS_OK;
 }
 DEFINE_ROWS(relation_size_main, 1)
 {
-    return relation_size(call, v[0].u32, false, out);
+    return relation_size(call, v[0].u32, SIZE_MAIN, out);
+}
+DEFINE_ROWS(relation_size_table, 1)
+{
+    return relation_size(call, v[0].u32, SIZE_TABLE, out);
+}
+DEFINE_ROWS(relation_size_indexes, 1)
+{
+    return relation_size(call, v[0].u32, SIZE_INDEXES, out);
 }
 DEFINE_ROWS(relation_size_total, 1)
 {
-    return relation_size(call, v[0].u32, true, out);
+    return relation_size(call, v[0].u32, SIZE_TOTAL, out);
 }
 DEFINE_ROWS(database_size, 1)
 {

@@ -11,6 +11,14 @@
 
 struct array_builder; /* sql/types/array.h */
 
+enum size_part {
+    SIZE_MAIN = 1,
+    SIZE_AUXILIARY = 2, /* the row map and long values */
+    SIZE_INDEXES = 4,
+    SIZE_TABLE = SIZE_MAIN | SIZE_AUXILIARY,
+    SIZE_TOTAL = SIZE_TABLE | SIZE_INDEXES,
+};
+
 struct func_catalog_hooks {
     /* regclass input: "t", "s.t", "\"T\""; 42P01 with PostgreSQL's message if there is none,
      * unless `missing_ok`: then *oid_out is 0. */
@@ -65,8 +73,8 @@ struct func_catalog_hooks {
     /* pg_get_serial_sequence(): "public.t_id_seq". */
     enum status (*serial_sequence)(struct sql_context *cx, struct slice table,
                                    struct slice column, struct buf *out, bool *found_out);
-    /* pg_relation_size() (`total` false), pg_total_relation_size() (with indexes). */
-    enum status (*relation_size)(struct sql_context *cx, uint32_t oid, bool total,
+    /* pg_relation_size() and its like. */
+    enum status (*relation_size)(struct sql_context *cx, uint32_t oid, enum size_part part,
                                  int64_t *bytes_out, bool *found_out);
     enum status (*database_size)(struct sql_context *cx, int64_t *bytes_out);
     /* pg_tablespace_location(); without the hook: "", where the built-in ones lie. */

@@ -4,6 +4,7 @@
 #include "base/wait.h"
 #include "sql/func/func.h"
 #include "sql/func/func_catalog.h"
+#include "sql/func/func_internal.h"
 #include "sql/func/proc_name.h"
 #include "sql/types/array.h"
 #include "sql/types/number_text.h"
@@ -68,6 +69,13 @@ show_name(struct sql_context *cx, enum type_names names, uint32_t oid, struct bu
         TRY(proc_name_show(cx, oid, names == NAMES_SIGNATURE, out, &found));
     } else if (hook != NULL) {
         TRY(hook(cx, oid, out, &found));
+        if (found && names != NAMES_RELATION) {
+            struct buf name = BUF_EMPTY;
+            buf_append(&name, out->data + begin, out->size - begin);
+            out->size = begin;
+            func__quote_identifier(buf_slice(&name), out);
+            buf_deinit(&name);
+        }
     }
     if (!found) {
         out->size = begin;
