@@ -178,11 +178,9 @@ catalog_used_row_type(struct sql_context *cx, const struct table_def *table,
     static const struct {
         uint32_t catalog;
         unsigned column_no;
-    } places[] = {{PG_ATTRIBUTE_OID, ATTRIBUTE_TYPE},
-                  {RUSTYDB_TYPE_OID, USER_TYPE_BASE},
-                  {PG_ATTRDEF_OID, ATTRDEF_TEXT},
-                  {PG_CONSTRAINT_OID, CONSTRAINT_CONDITION},
-                  {PG_REWRITE_OID, REWRITE_ACTION}};
+    } places[] = {{PG_ATTRIBUTE_OID, ATTRIBUTE_TYPE},        {RUSTYDB_TYPE_OID, USER_TYPE_BASE},
+                  {RUSTYDB_TYPE_OID, USER_TYPE_DEFAULT},     {PG_ATTRDEF_OID, ATTRDEF_TEXT},
+                  {PG_CONSTRAINT_OID, CONSTRAINT_CONDITION}, {PG_REWRITE_OID, REWRITE_ACTION}};
     bool used = false;
     for (size_t i = 0;
          catalog__has_row_type(table->id.v, table->kind) && !used && i < ARRAY_SIZE(places);

@@ -35,6 +35,7 @@ statement__create_composite(struct sql_session *session, struct run *run, struct
 /* ---- values that are kept ---- */
 
 struct row_type_use {
+    struct sql_context *cx;
     const struct table_def *relation;
     const char
         *texts[3]; /* stored texts with these select the field, or have constants of the type */
@@ -65,10 +66,10 @@ check_values(void *arg, struct sql_context *cx, const struct table_def *table)
 {
     const struct row_type_use *use = arg;
     bool used = is_used_in(use, table->view_query);
-    bool has_rows = table->kind != RELATION_VIEW && table->kind != RELATION_COMPOSITE;
-    for (unsigned i = 0; has_rows && i < table->column_count; i++) {
+    bool has_rows = relation_stores_rows(table);
+    for (unsigned i = 0; i < table->column_count; i++) {
         const struct column_def *column = &table->columns[i];
-        if (type_contains(column->type, use->relation->id.v) ||
+        if ((has_rows && type_contains(column->type, use->relation->id.v)) ||
             is_used_in(use, column->default_sql)) {
             return refuse(
                 cx, use->relation,
@@ -82,6 +83,19 @@ check_values(void *arg, struct sql_context *cx, const struct table_def *table)
                 : STATUS_OK;
 }
 
+static enum status
+check_domain(void *arg, const struct type *type, uint32_t schema)
+{
+    const struct row_type_use *use = arg;
+    const struct table_def *domain;
+    UNUSED(schema);
+    if (type->base == NULL) {
+        return STATUS_OK;
+    }
+    TRY(catalog_domain(use->cx, type, &domain));
+    return check_values(arg, use->cx, domain);
+}
+
 enum status
 ddl__check_field_unused(struct sql_context *cx, const struct table_def *relation, unsigned no)
 {
@@ -91,11 +105,13 @@ ddl__check_field_unused(struct sql_context *cx, const struct table_def *relation
         return STATUS_OK;
     }
     struct row_type_use use = {
+        cx,
         relation,
         {arena_printf(cx->arena, STORED_FIELD_FORMAT, type->oid, no + 1),
          arena_printf(cx->arena, "'::" STORED_TYPE_FORMAT, type->oid),
          arena_printf(cx->arena, "'::" STORED_TYPE_FORMAT, type->array_type->oid)}};
-    return catalog_each_table(cx, check_values, &use);
+    TRY(catalog_each_table(cx, check_values, &use));
+    return catalog_each_type(cx, check_domain, &use);
 }
 
 /* Stored values keep a dropped field, and so their keys would differ from those of equal new

@@ -404,6 +404,30 @@ add_going_type(struct dependents *d, const struct type *type, const char *needs)
     return dependents__add_type(d, type);
 }
 
+/* A CHECK that names the type or field goes alone; a default takes its domain with it. */
+static enum status
+add_domain_expressions(const struct type_mentions *names, const struct type *type)
+{
+    struct sql_context *cx = &names->d->session->cx;
+    const struct table_def *domain;
+    TRY(catalog_domain(cx, type, &domain));
+    if (names_type(names, domain->columns[0].default_sql)) {
+        return add_going_type(names->d, type, names->needs);
+    }
+    for (unsigned i = 0; i < domain->constraint_count; i++) {
+        const char *name = domain->constraints[i].name;
+        if (names_type(names, domain->constraints[i].condition)) {
+            add(names->d,
+                &(struct dependent){.text = arena_printf(cx->arena, "constraint %s", name),
+                                    .needs = names->needs,
+                                    .table = domain->id,
+                                    .constraint = name,
+                                    .is_of_domain = true});
+        }
+    }
+    return STATUS_OK;
+}
+
 static enum status
 add_domain_of_type(void *arg, const struct type *type, uint32_t schema)
 {
@@ -411,9 +435,11 @@ add_domain_of_type(void *arg, const struct type *type, uint32_t schema)
     UNUSED(schema);
     const struct type *inner =
         type->base == NULL && type->multirange != NULL ? type->element_type : type->base;
-    return inner == NULL || type_named(inner) != names->type
-               ? STATUS_OK
-               : add_going_type(names->d, type, names->needs);
+    if (inner != NULL && type_named(inner) == names->type) {
+        return add_going_type(names->d, type, names->needs);
+    }
+    return type->base == NULL || type == names->type ? STATUS_OK
+                                                     : add_domain_expressions(names, type);
 }
 
 struct schema_types {
@@ -470,6 +496,7 @@ add_row_users(struct dependents *d, const struct table_def *table, unsigned colu
     }
     const char *field = arena_printf(cx->arena, STORED_FIELD_FORMAT, type->oid, column_no + 1);
     struct type_mentions names = {.d = d, .needs = needs, .numbers = {field, field}};
+    TRY(catalog_each_type(cx, add_domain_of_type, &names));
     return catalog_each_table(cx, add_users_of_type, &names);
 }
 
@@ -557,6 +584,33 @@ tell(const struct dependents *d, struct sql_sink *sink)
 }
 
 static enum status
+drop_constraint(struct sql_context *cx, const struct table_def *table,
+                const struct dependent *one)
+{
+    for (unsigned i = 0; i < table->constraint_count && one->constraint != NULL; i++) {
+        if (strcmp(table->constraints[i].name, one->constraint) == 0) {
+            return catalog_drop_constraint(cx, table, &table->constraints[i]);
+        }
+    }
+    return STATUS_OK; /* another one was faster */
+}
+
+static enum status
+drop_of_domain(const struct dependents *d, const struct dependent *one)
+{
+    struct sql_context *cx = &d->session->cx;
+    const struct type *type;
+    const struct table_def *domain;
+    TRY(ddl__lock_object(d->session, one->table.v, TABLE_LOCK_EXCLUSIVE));
+    TRY(catalog_type_by_oid(cx, one->table.v, &type));
+    if (type == NULL) {
+        return STATUS_OK;
+    }
+    TRY(catalog_domain(cx, type, &domain));
+    return drop_constraint(cx, domain, one);
+}
+
+static enum status
 drop(const struct dependents *d, const struct dependent *one)
 {
     struct sql_context *cx = &d->session->cx;
@@ -587,12 +641,7 @@ drop(const struct dependents *d, const struct dependent *one)
             return catalog_drop_index(cx, table, &table->indexes[i]);
         }
     }
-    for (unsigned i = 0; i < table->constraint_count && one->constraint != NULL; i++) {
-        if (strcmp(table->constraints[i].name, one->constraint) == 0) {
-            return catalog_drop_constraint(cx, table, &table->constraints[i]);
-        }
-    }
-    return STATUS_OK; /* another one was faster */
+    return drop_constraint(cx, table, one);
 }
 
 /* Definitions cannot be read without their types, nor a domain without its base: so all types
@@ -604,9 +653,11 @@ drop_all(const struct dependents *d)
     const struct type **types = arena_array(cx->arena, const struct type *, d->count);
     for (unsigned i = 0; i < d->count; i++) {
         TRY(catalog_type_by_oid(cx, d->items[i].type, &types[i]));
+        TRY(d->items[i].is_of_domain ? drop_of_domain(d, &d->items[i]) : STATUS_OK);
     }
     for (unsigned i = 0; i < d->count; i++) {
-        TRY(d->items[i].type != 0 ? STATUS_OK : drop(d, &d->items[i]));
+        TRY(d->items[i].type != 0 || d->items[i].is_of_domain ? STATUS_OK
+                                                              : drop(d, &d->items[i]));
     }
     for (unsigned i = 0; i < d->count; i++) {
         TRY(types[i] == NULL ? STATUS_OK : catalog_drop_type(cx, types[i]));

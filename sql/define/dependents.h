@@ -16,6 +16,7 @@ struct dependent {
     struct object_id table; /* whose default or constraint it is */
     unsigned attribute_no;  /* of a default; 0: a constraint */
     const char *constraint;
+    bool is_of_domain;      /* `table` is a domain, and this is its constraint */
     bool is_relation;       /* `table` itself */
     const char *column;     /* a column; else NULL */
     uint32_t type;          /* else 0 */
