@@ -510,6 +510,10 @@ MUST_CHECK enum status bind__changed_table(struct binder *b, struct query *query
 MUST_CHECK enum status bind__merge_insert(struct binder *b, struct scope *scope,
                                           const struct ast_insert *ast,
                                           struct merge_action *action);
+/* Turns the insert_columns of a view into those of its table. */
+MUST_CHECK enum status bind__insert_table_columns(struct binder *b,
+                                                  const struct ast_insert *ast,
+                                                  struct query *insert);
 
 /* ---- bind_merge.c ---- */
 MUST_CHECK enum status bind__merge(struct binder *b, const struct ast_merge *ast,

@@ -174,6 +174,27 @@ check_identity(struct binder *b, const struct ast_insert *ast, const struct quer
     return STATUS_OK;
 }
 
+static bool
+names_part(const struct ast_insert *ast, unsigned no)
+{
+    return no < ast->columns.count && ast->columns.items[no].place != NULL;
+}
+
+enum status
+bind__insert_table_columns(struct binder *b, const struct ast_insert *ast, struct query *insert)
+{
+    for (unsigned i = 0; insert->view != NULL && i < insert->insert_column_count; i++) {
+        TRY(bind__table_column(b, insert, &insert->insert_columns[i]));
+        for (unsigned k = 0; k < i; k++) {
+            if (insert->insert_columns[k] == insert->insert_columns[i] &&
+                !(names_part(ast, k) && names_part(ast, i))) {
+                return assigned_twice(b, insert, insert->insert_columns[i]);
+            }
+        }
+    }
+    return STATUS_OK;
+}
+
 /* `count` values are given; `extra` is the first beyond the columns. From here on the columns
  * are those of the table, also if the statement names a view. */
 static enum status
@@ -191,32 +212,22 @@ match_value_count(struct binder *b, const struct ast_insert *ast, struct query *
                                        "INSERT has more target columns than expressions"));
     }
     query->insert_column_count = count; /* without a list the last columns get their defaults */
-    for (unsigned i = 0; query->view != NULL && i < count; i++) {
-        TRY(bind__table_column(b, query, &query->insert_columns[i]));
-        for (unsigned k = 0; k < i; k++) {
-            if (query->insert_columns[k] == query->insert_columns[i]) {
-                return assigned_twice(b, query, query->insert_columns[i]);
-            }
-        }
-    }
-    return STATUS_OK;
+    return bind__insert_table_columns(b, ast, query);
 }
 
 static enum status
-bind_insert_row(struct binder *b, struct scope *scope, const struct query *insert,
-                const struct ast_expr_list *row, struct expr **values)
+bind_insert_value(struct binder *b, struct scope *scope, const struct query *insert,
+                  unsigned column_no, const struct ast_expr *ast, struct expr **value_out)
 {
-    for (unsigned i = 0; i < row->count; i++) {
-        const struct column_def *column = &insert->table->columns[insert->insert_columns[i]];
-        if (row->items[i]->kind == AST_DEFAULT) {
-            TRY(bind_default(b, insert, insert->insert_columns[i], &values[i]));
-        } else {
-            TRY(bind__expr(b, scope, row->items[i], &values[i]));
-            TRY(bind__assign(b, values[i], column, &values[i]));
-        }
-        if (insert->overriding_user && column->identity != 0) {
-            values[i] = bind__null(b, column->type);
-        }
+    const struct column_def *column = &insert->table->columns[column_no];
+    if (ast->kind == AST_DEFAULT) {
+        TRY(bind_default(b, insert, column_no, value_out));
+    } else {
+        TRY(bind__expr(b, scope, ast, value_out));
+        TRY(bind__assign(b, *value_out, column, value_out));
+    }
+    if (insert->overriding_user && column->identity != 0) {
+        *value_out = bind__null(b, column->type);
     }
     return STATUS_OK;
 }
@@ -262,7 +273,10 @@ bind_insert_values(struct binder *b, struct scope *outer, const struct ast_inser
     struct expr ***rows = arena_array(b->arena, struct expr **, select->row_count);
     for (unsigned r = 0; r < select->row_count; r++) {
         rows[r] = arena_array(b->arena, struct expr *, count);
-        TRY(bind_insert_row(b, &scope, insert, &select->rows[r], rows[r]));
+        for (unsigned i = 0; i < count; i++) {
+            TRY(bind_insert_value(b, &scope, insert, insert->insert_columns[i],
+                                  select->rows[r].items[i], &rows[r][i]));
+        }
     }
     insert->source = source;
     if (is_single) {
@@ -360,6 +374,7 @@ bind__insert(struct binder *b, struct scope *parent, const struct ast_insert *as
     TRY(bind__changed_table(b, query, &ast->table));
     query->overriding_user = ast->overriding_user;
     TRY(list_insert_columns(b, ast, query));
+    const struct changed_view *view = query->view;
     TRY(bind__split_insert(b, ast, query));
     if (ast->table.is_refreshed && query->table->kind == RELATION_MATERIALIZED) {
         TRY(bind__view(b, &scope, query->table, &query->source));
@@ -372,6 +387,7 @@ bind__insert(struct binder *b, struct scope *parent, const struct ast_insert *as
     }
     TRY(check_identity(b, ast, query));
     TRY(bind__join_insert(b, &scope, ast));
+    query->view = view;
     TRY(bind_other_defaults(b, query));
     TRY(stored_bind_checks(b->cx, query->table, &query->checks, &query->check_count));
     TRY(bind__view_conditions(b, query));
@@ -391,7 +407,7 @@ bind__merge_insert(struct binder *b, struct scope *scope, const struct ast_inser
     const struct ast_expr_list *row = &ast->source->rows[0];
     struct query insert = {
         .kind = QUERY_INSERT, .table = table, .overriding_user = ast->overriding_user};
-    struct expr **values = arena_array(b->arena, struct expr *, row->count + 1);
+    struct expr **values = arena_array(b->arena, struct expr *, table->column_count + 1);
     TRY(list_insert_columns(b, ast, &insert));
     int extra = row->count > insert.insert_column_count
                     ? row->items[insert.insert_column_count]->position
@@ -399,13 +415,25 @@ bind__merge_insert(struct binder *b, struct scope *scope, const struct ast_inser
     TRY(match_value_count(b, ast, &insert, row->count, extra));
     unsigned set_calls = scope->set_call_count;
     scope->clause = CLAUSE_VALUES;
-    TRY(bind_insert_row(b, scope, &insert, row, values));
+    for (unsigned i = 0; i < row->count; i++) {
+        unsigned no = insert.insert_columns[i];
+        if (!names_part(ast, i)) {
+            TRY(bind_insert_value(b, scope, &insert, no, row->items[i], &values[no]));
+            continue;
+        }
+        const struct ast_name *name = &ast->columns.items[i];
+        const struct ast_target part = {
+            .place = name->place, .expr = row->items[i], .position = name->position};
+        struct expr *whole =
+            values[no] != NULL ? values[no] : bind__null(b, table->columns[no].type);
+        TRY(bind__set_part(b, scope, &part, &table->columns[no], whole, &values[no]));
+    }
     TRY(bind__refuse_set_calls(b, scope, set_calls, "MERGE"));
     TRY(check_identity(b, ast, &insert));
     TRY(bind_other_defaults(b, &insert));
     for (unsigned i = 0; i < row->count; i++) {
         struct expr **value = &insert.defaults[insert.insert_columns[i]];
-        *value = *value != NULL ? *value : values[i];
+        *value = *value != NULL ? *value : values[insert.insert_columns[i]];
     }
     action->assignments = arena_array(b->arena, struct assignment, table->column_count + 1);
     for (unsigned i = 0; i < table->column_count; i++) {

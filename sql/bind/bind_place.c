@@ -206,6 +206,7 @@ bind__split_insert(struct binder *b, const struct ast_insert *ast, struct query 
     if (!has_places(ast)) {
         return STATUS_OK;
     }
+    TRY(bind__insert_table_columns(b, ast, insert));
     struct table_def *parts = arena_new(b->arena, struct table_def);
     parts->column_count = ast->columns.count;
     parts->columns = arena_array(b->arena, struct column_def, parts->column_count);
@@ -218,11 +219,14 @@ bind__split_insert(struct binder *b, const struct ast_insert *ast, struct query 
             TRY(refuse_default(b, ast->columns.items[i].place, ast->source->rows[r].items[i]));
         }
         parts->columns[i] = *column;
+        parts->columns[i].default_sql =
+            bind__column_with_default(insert, insert->insert_columns[i])->default_sql;
         parts->columns[i].type = place.part->type;
         parts->columns[i].typmod = place.part->typmod;
         insert->insert_columns[i] = i;
     }
     insert->table = parts;
+    insert->view = NULL; /* its columns are not those of `parts`; the caller puts it back */
     return STATUS_OK;
 }
 
