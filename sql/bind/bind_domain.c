@@ -94,6 +94,18 @@ field_condition(struct binder *b, const struct type *type, unsigned no,
     return STATUS_OK;
 }
 
+/* A set-returning call carries its check itself. */
+static struct expr *
+with_check(struct binder *b, struct expr *expr, struct domain_check *check)
+{
+    if (expr->kind != EXPR_SET_CALL) {
+        expr =
+            bind__convert(b, expr, expr->type, -1, (struct cast){.method = CAST_DOMAIN}, false);
+    }
+    expr->op.domain = check;
+    return expr;
+}
+
 enum status
 bind__check_fields(struct binder *b, struct expr **expr_io)
 {
@@ -121,11 +133,27 @@ bind__check_fields(struct binder *b, struct expr **expr_io)
             TRY(field_condition(b, type, i, &one->condition));
         }
     }
-    if (expr->kind != EXPR_SET_CALL) {
-        *expr_io =
-            bind__convert(b, expr, expr->type, -1, (struct cast){.method = CAST_DOMAIN}, false);
+    *expr_io = with_check(b, expr, check);
+    return STATUS_OK;
+}
+
+enum status
+bind__check_filled_row(struct binder *b, struct expr *row, struct expr **call_io)
+{
+    const struct type *type = row->type;
+    struct expr *call = *call_io;
+    TRY(bind__check_fields(b, call_io));
+    if (type->base == NULL) {
+        return STATUS_OK;
     }
-    (*expr_io)->op.domain = check;
+    struct domain_check *check = arena_new(b->arena, struct domain_check);
+    call->args[0] = row; /* without the cast to the base type, so a view keeps the domain */
+    if (call->kind == EXPR_SET_CALL && call->op.domain != NULL) {
+        *check = *call->op.domain;
+    }
+    check->domain = type;
+    TRY(collect(b, type, check));
+    *call_io = with_check(b, *call_io, check);
     return STATUS_OK;
 }
 

@@ -207,6 +207,7 @@ bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast
     }
     struct expr **args = arena_array(b->arena, struct expr *, ast->args.count);
     TRY(bind__args(b, scope, ast, args));
+    struct expr *first = ast->args.count > 0 ? args[0] : NULL;
     struct func_match match;
     struct expr *cast = NULL;
     if (ast->op.variadic) {
@@ -226,8 +227,8 @@ bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast
     } else {
         *expr_out = new_call(b, ast, &match, args);
     }
-    bool reads_fields = strstr(ast->op.name, "_populate_record") != NULL;
-    return reads_fields ? bind__check_fields(b, expr_out) : STATUS_OK;
+    bool reads_fields = first != NULL && strstr(ast->op.name, "_populate_record") != NULL;
+    return reads_fields ? bind__check_filled_row(b, first, expr_out) : STATUS_OK;
 }
 
 /* ---- CURRENT_TIMESTAMP and its like ---- */

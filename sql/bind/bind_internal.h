@@ -197,6 +197,9 @@ MUST_CHECK enum status bind__to_domain(struct binder *b, struct expr *expr,
 /* A composite value, or an array of them, came from outside: adds the checks of the domains
  * among its fields. Other values stay as they are. */
 MUST_CHECK enum status bind__check_fields(struct binder *b, struct expr **expr_io);
+/* The same for a call that fills rows like `row`, whose type may be a domain itself. */
+MUST_CHECK enum status bind__check_filled_row(struct binder *b, struct expr *row,
+                                              struct expr **call_io);
 /* Types of users in stored texts, and their values: EXPR_TEXT_STORED (show.h). */
 bool bind__is_stored_type(const struct binder *b, const struct ast_type_name *name);
 MUST_CHECK enum status bind__stored_value(struct binder *b, const struct ast_expr *ast,
