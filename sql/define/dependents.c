@@ -615,10 +615,10 @@ drop(const struct dependents *d, const struct dependent *one)
 {
     struct sql_context *cx = &d->session->cx;
     const struct table_def *table;
-    for (const struct dependent *before = d->items; before < one; before++) {
-        if (before->is_relation && before->table.v == one->table.v) {
-            return STATUS_OK;
-        }
+    const char *schema, *name;
+    TRY(catalog_relation_name(cx, one->table.v, &schema, &name));
+    if (name == NULL) {
+        return STATUS_OK; /* it went with an earlier dependent */
     }
     TRY(ddl__lock(d->session, one->table, TABLE_LOCK_ACCESS_EXCLUSIVE));
     TRY(catalog_table_by_id(cx, one->table, &table));
