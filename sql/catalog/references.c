@@ -34,6 +34,7 @@ static const struct reference_column {
 struct reference {
     uint32_t object; /* 0: none, or one that no other session can drop */
     uint32_t attribute_no;
+    bool is_type;
 };
 
 /* An array type has no row and no lock of its own: its element type stands for it. */
@@ -41,7 +42,8 @@ static struct reference
 reference_of(struct sql_context *cx, const struct reference_column *column,
              const struct value *values)
 {
-    struct reference reference = {.object = values[column->no].u32};
+    struct reference reference = {.object = values[column->no].u32,
+                                  .is_type = column->kind == &type_kind};
     if (reference.object < CATALOG_OBJECT_ID_END ||
         object_is_temporary((struct object_id){reference.object})) {
         return (struct reference){0};
@@ -134,6 +136,26 @@ references_hold(struct sql_context *cx, uint32_t table, const struct value *valu
     return STATUS_OK;
 }
 
+static bool
+sees_newest_catalog(struct sql_context *cx)
+{
+    return store_catalog_csn(cx->store) <= txn_snapshot_csn(cx->txn).v;
+}
+
+enum status
+references_hold_fields(struct sql_context *cx, uint32_t type)
+{
+    const struct table_def *relation;
+    if (txn_isolation(cx->txn) != ISOLATION_REPEATABLE_READ || sees_newest_catalog(cx)) {
+        return STATUS_OK;
+    }
+    TRY(catalog_table_by_id(cx, (struct object_id){type}, &relation));
+    for (unsigned no = 1; no <= relation->column_count + 1; no++) { /* one may be new */
+        TRY(hold(cx, &type_kind, (struct reference){.object = type, .attribute_no = no}));
+    }
+    return STATUS_OK;
+}
+
 /* ---- all references ---- */
 
 /* Appends a struct reference for each one that the session's temporary objects make (`object`
@@ -184,7 +206,7 @@ references_check_seen(struct sql_context *cx, struct object_id object)
     struct snapshot newest = txn_newest_snapshot(cx->txn),
                     own = {txn_snapshot_csn(cx->txn), newest.command};
     uint64_t seen, now;
-    if (store_catalog_csn(cx->store) <= own.csn.v || object_is_temporary(object)) {
+    if (sees_newest_catalog(cx) || object_is_temporary(object)) {
         return STATUS_OK;
     }
     TRY(digest_users(cx, own, object.v, &seen));
@@ -273,4 +295,70 @@ references_check_others(struct sql_context *cx, uint32_t object, unsigned attrib
               name);
     diag_hint(cx->diag, "Drop the temporary object in its session, or end that session.");
     return STATUS_INVALID;
+}
+
+/* ---- values inside other types ---- */
+
+static enum status
+check_temporary_values(struct sql_context *cx, uint32_t inner, const char *name)
+{
+    struct catalogs *catalogs = cx->catalog->catalogs;
+    struct buf all = BUF_EMPTY;
+    mutex_lock(&catalogs->mu);
+    LIST_EACH(it, &catalogs->referring)
+    {
+        const struct temporary *temporary = LIST_ITEM(it, struct temporary, link);
+        buf_append(&all, temporary->references.data, temporary->references.size);
+    }
+    mutex_unlock(&catalogs->mu);
+    enum status status = STATUS_OK;
+    struct reference one;
+    for (size_t at = 0; status == STATUS_OK && at < all.size; at += sizeof(one)) {
+        const struct type *type = NULL;
+        memcpy(&one, all.data + at, sizeof(one));
+        status = one.is_type ? catalog_type_by_oid(cx, one.object, &type) : STATUS_OK;
+        if (status == STATUS_OK && type != NULL && type_contains(type, inner)) {
+            status = references_check_others(cx, one.object, 0, name);
+        }
+    }
+    buf_deinit(&all);
+    return status;
+}
+
+struct inner_type {
+    struct sql_context *cx;
+    uint32_t oid;
+};
+
+static enum status
+check_outer_type(void *arg, const struct type *type, uint32_t schema)
+{
+    const struct inner_type *inner = arg;
+    UNUSED(schema);
+    return type_contains(type, inner->oid)
+               ? references_check_seen(inner->cx, (struct object_id){type->oid})
+               : STATUS_OK;
+}
+
+static enum status
+check_outer_relation(void *arg, struct sql_context *cx, const struct table_def *table)
+{
+    const struct inner_type *inner = arg;
+    for (unsigned i = 0; i < table->column_count; i++) {
+        if (!table->columns[i].dropped && type_contains(table->columns[i].type, inner->oid)) {
+            return references_check_seen(cx, table->id);
+        }
+    }
+    return STATUS_OK;
+}
+
+enum status
+references_check_values(struct sql_context *cx, uint32_t type, const char *name)
+{
+    struct inner_type inner = {cx, type};
+    if (!sees_newest_catalog(cx)) {
+        TRY(catalog_each_type(cx, check_outer_type, &inner));
+        TRY(catalog_each_table(cx, check_outer_relation, &inner));
+    }
+    return check_temporary_values(cx, type, name);
 }

@@ -16,6 +16,8 @@
  * 3F000, 42704, 42P01: the object was dropped meanwhile. 40001: the column was changed. */
 MUST_CHECK enum status references_hold(struct sql_context *cx, uint32_t table,
                                        const struct value *values, const struct value *before);
+/* 40001 if others have changed the fields of a row type since a REPEATABLE READ snapshot. */
+MUST_CHECK enum status references_hold_fields(struct sql_context *cx, uint32_t type);
 /* 40001 if others have added or removed a reference to the object since the snapshot. */
 MUST_CHECK enum status references_check_seen(struct sql_context *cx, struct object_id object);
 
@@ -29,3 +31,7 @@ void references_withdraw(struct catalogs *catalogs,
  * (`attribute_no` not 0). Only its own session can drop it, so CASCADE does not help. */
 MUST_CHECK enum status references_check_others(struct sql_context *cx, uint32_t object,
                                                unsigned attribute_no, const char *name);
+/* Before a change of a type that concerns its stored values: 2BP01 or 40001 if a hidden
+ * dependent may have some, also inside other types. */
+MUST_CHECK enum status references_check_values(struct sql_context *cx, uint32_t type,
+                                               const char *name);

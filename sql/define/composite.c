@@ -100,6 +100,7 @@ enum status
 ddl__check_field_unused(struct sql_context *cx, const struct table_def *relation, unsigned no)
 {
     const struct type *type;
+    TRY(references_check_values(cx, relation->id.v, relation->name));
     TRY(catalog_used_row_type(cx, relation, &type));
     if (type == NULL) {
         return STATUS_OK;
@@ -137,6 +138,7 @@ ddl__check_field_unindexed(struct sql_context *cx, const struct table_def *relat
 {
     const struct type *type;
     struct row_type_use use = {.relation = relation};
+    TRY(references_check_values(cx, relation->id.v, relation->name));
     TRY(catalog_used_row_type(cx, relation, &type));
     return type == NULL ? STATUS_OK : catalog_each_table(cx, check_keys, &use);
 }

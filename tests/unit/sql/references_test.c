@@ -9,7 +9,9 @@
 #define OBJECTS                                                                                \
     "CREATE SCHEMA s; CREATE SCHEMA empty; CREATE DOMAIN d AS int; CREATE DOMAIN used AS "     \
     "int; "                                                                                    \
-    "CREATE TYPE e AS ENUM ('x'); CREATE TABLE t (a used, b text); CREATE SEQUENCE q"
+    "CREATE TYPE e AS ENUM ('x'); CREATE TABLE t (a used, b text); CREATE SEQUENCE q; "        \
+    "CREATE TYPE part AS (a int); CREATE TYPE whole AS (p part)"
+#define RETYPE_PART "ALTER TYPE part ALTER ATTRIBUTE a TYPE text"
 
 /* `first` runs in one session, `second` in the other, `third` (may be NULL) in the first again.
  * The last one of them fails with `sqlstate`; 55P03 means that it has to wait. */
@@ -40,7 +42,10 @@ static const struct race {
     {OLD_SNAPSHOT, "INSERT INTO t VALUES (0)", "ALTER TABLE t ADD CHECK (a > 0)", "23514"},
     {OLD_SNAPSHOT, "INSERT INTO t VALUES (0)", "ALTER DOMAIN used ADD CHECK (value > 0)",
      "23514"},
+    {OLD_SNAPSHOT, "CREATE TABLE u (w whole)", RETYPE_PART, "40001"},
+    {OLD_SNAPSHOT, RETYPE_PART, "CREATE TABLE u (w whole)", "40001"},
 
+    {"CREATE TEMP TABLE u (w whole)", RETYPE_PART, NULL, "2BP01"},
     {"CREATE TEMP TABLE u (a e[])", "DROP TYPE e CASCADE", NULL, "2BP01"},
     {"CREATE TEMP TABLE u (a d)", "DROP SCHEMA s CASCADE", NULL, "2BP01"},
     {"CREATE TEMP TABLE u (a int DEFAULT nextval('q'))", "DROP SEQUENCE q", NULL, "2BP01"},
