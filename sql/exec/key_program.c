@@ -5,6 +5,9 @@
  * run mostly allocates nothing.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/key_program_internal.h"
+#include "sql/types/datetime.h"
+#include "sql/types/text_style.h"
+#include "sql/types/zone.h"
 
 #include <stdlib.h>
 
@@ -34,6 +37,40 @@ struct key_program {
 };
 
 /* ---- making ---- */
+static bool
+is_fixed_offset(struct sql_context *cx, const struct px *zone)
+{
+    if (zone->kind != EXPR_CONST || zone->constant.is_null) {
+        return false;
+    }
+    const char *name =
+        arena_strndup(cx->arena, zone->constant.bytes.data, zone->constant.bytes.size);
+    struct wall_clock clock;
+    int offset;
+    return wall_clock_find(cx->style != NULL ? cx->style->zones : NULL, name, &clock)
+               ? clock.zone == NULL
+               : zones_find(NULL, name, &clock.zone, &(struct diag){0}) == STATUS_OK ||
+                     zone_offset_from_text(name, &offset) == STATUS_OK;
+}
+
+/* Programs run without the tz data, which may differ between nodes and over time. */
+static enum status
+refuse_zone_rules(struct sql_context *cx, struct px *const *exprs, unsigned count)
+{
+    for (unsigned i = 0; i < count && exprs[i] != NULL; i++) {
+        const struct px *px = exprs[i];
+        if (px->kind == EXPR_FUNC && strcmp(px->func->name, "timezone") == 0 &&
+            px->func->args[0] == TYPE_TEXT && !is_fixed_offset(cx, px->args[0])) {
+            return diag_fail(
+                cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                "AT TIME ZONE in an index is supported for UTC and fixed offsets only");
+        }
+        TRY(thread_check_stack(cx->diag));
+        TRY(refuse_zone_rules(cx, px->args, px->arg_count));
+    }
+    return STATUS_OK;
+}
+
 enum status
 key_program_make(struct sql_context *cx, const struct key_program_source *source,
                  struct slice *bytes_out)
@@ -52,6 +89,8 @@ key_program_make(struct sql_context *cx, const struct key_program_source *source
     if (source->condition != NULL) {
         TRY(plan_over_columns(cx, &over, source->condition, &parts.condition));
     }
+    TRY(refuse_zone_rules(cx, parts.exprs, parts.expr_count));
+    TRY(refuse_zone_rules(cx, &parts.condition, 1));
     struct buf out = BUF_EMPTY;
     struct key_program *opened = NULL;
     struct diag ignored;

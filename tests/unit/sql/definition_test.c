@@ -81,6 +81,10 @@ definitions__not_built__0a000(void **state)
         {"SELECT to_regclass('pg_locks') IS NULL AS r", "[r]\nt\nSELECT 1\n"},
         {"WITH RECURSIVE a AS (SELECT * FROM pg_type), pg_type AS (SELECT 1) SELECT * FROM a",
          "[?column?]\n1\nSELECT 1\n"},
+        {"CREATE TABLE events (t timestamptz)", "CREATE TABLE\n"},
+        {"CREATE INDEX ON events ((t AT TIME ZONE 'UTC'))", "CREATE INDEX\n"},
+        {"CREATE INDEX ON events ((t AT TIME ZONE 'Europe/Berlin'))",
+         "ERROR 0A000: AT TIME ZONE in an index is supported for UTC and fixed offsets only\n"},
         {"CREATE TABLE swapped (a int, b int)", "CREATE TABLE\n"},
         {"ALTER TABLE swapped ALTER a TYPE int USING b, ALTER b TYPE int USING a",
          "ERROR 0A000: USING with column \"a\", whose type the same statement changes, is not "
