@@ -287,6 +287,10 @@ read_declare(struct reader *reader, const PgQuery__DeclareCursorStmt *node,
     declare->insensitive = (options & CURSOR_INSENSITIVE) != 0;
     declare->query = arena_new(reader->arena, struct ast_statement);
     TRY(parse__statement(reader, node->query, declare->query));
+    if (declare->query->kind == AST_CREATE_AS) {
+        return diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+                         "SELECT ... INTO is not allowed here");
+    }
     if (declare->query->kind != AST_UNSUPPORTED) {
         return STATUS_OK;
     }

@@ -15,7 +15,10 @@ while [ $# -gt 0 ]; do
     esac
 done
 up 2
-for name in $(node_names); do restart_with "$name" server 'max_connections = 20'; done
+for name in $(node_names); do
+    restart_with "$name" server 'max_connections = 20'
+    restart_with "$name" storage 'buffer_pool_pages = 2048' # full from the start: it cannot hide a leak
+done
 timeout 60 pgbench -q -i -s 1 -p "$P" >"$WORK/init.log" 2>&1 || fail "pgbench -i"
 # Random statements may drop the tables of pgbench, so the sessions beside them use a table that no test names.
 must "$P" "CREATE SCHEMA bystanders; CREATE TABLE bystanders.counter AS SELECT 0 AS n"
@@ -44,7 +47,7 @@ all_places_free() {
 
 all_tables_free() {
     local tables
-    tables=$(sql "$P" "SELECT string_agg('public.' || quote_ident(relname), ', ') FROM pg_class WHERE relkind = 'r' AND relnamespace = 2200") &&
+    tables=$(sql "$P" "SELECT string_agg(oid::regclass::text, ', ') FROM pg_class WHERE relkind = 'r' AND relpersistence = 'p' AND oid >= 16384") &&
         sql "$P" "SET lock_timeout = '1s'; BEGIN; LOCK $tables; COMMIT"
 }
 

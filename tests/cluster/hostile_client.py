@@ -185,21 +185,50 @@ def fuzz(port, seconds, seed):
     in_turns(port, seconds, seed, mutate)
 
 
-TOKEN = re.compile(r"""'(?:[^']|'')*'|"[^"]*"|\w+|[-+*/<>=~!@#%^&|?:]+|.""", re.S)
+TOKEN = re.compile(r"""[BEX]?'(?:[^']|'')*'|"[^"]*"|\d+\.\w+|[$\w]+|[-+*/<>=~!@#%^&|?:]+|.""", re.S)
 
 
-def read_statements():
-    """Those of tests/sql/cases, as tokens without blanks."""
+EDGES = ("NULL", "''", "0", "-1", "2147483647", "-9223372036854775808", "1e300", "'infinity'", "ROW(1, NULL)", "ARRAY[NULL]",
+         "(SELECT NULL)", "count(*)", "rank() OVER ()", "generate_series(1, 2)")
+# Other ways for a statement to reach binder, planner and deparser.
+WRAPPERS = ("%s", "%s", "EXPLAIN (VERBOSE) %s", "EXPLAIN (ANALYZE, BUFFERS, FORMAT json) %s", "COPY (%s) TO STDOUT (FORMAT binary)",
+            "DEALLOCATE ALL; PREPARE wrapped AS %s; EXECUTE wrapped; EXPLAIN EXECUTE wrapped",
+            "CREATE VIEW wrapped (a) AS %s; UPDATE wrapped SET a = a RETURNING *; DELETE FROM wrapped",
+            "CREATE MATERIALIZED VIEW wrapped (a) AS %s; CREATE INDEX ON wrapped (a); REFRESH MATERIALIZED VIEW wrapped",
+            "CREATE VIEW wrapped AS %s; SELECT pg_get_viewdef('wrapped'); TABLE wrapped",
+            "CREATE TABLE wrapped AS %s; ANALYZE wrapped; SELECT DISTINCT w FROM wrapped w ORDER BY 1",
+            "WITH w AS (%s) SELECT to_jsonb(w), * FROM w NATURAL FULL JOIN w v",
+            "DECLARE wrapped SCROLL CURSOR FOR %s; FETCH 2 wrapped; FETCH BACKWARD ALL wrapped")
+
+
+def read_cases():
+    """The statements of each file of tests/sql/cases, as tokens without blanks."""
     folder = pathlib.Path(__file__).resolve().parent.parent / "sql" / "cases"
     texts = [path.read_text() for path in sorted(folder.glob("*.sql"))]
     texts = [re.sub(r"(?m)^\\.*$|--.*$", "", text) for text in texts]
-    return [tokens for text in texts for part in text.split(";")
-            if (tokens := [token for token in TOKEN.findall(part) if not token.isspace()])]
+    cases = [[tokens for part in text.split(";") if (tokens := [token for token in TOKEN.findall(part) if not token.isspace()])]
+             for text in texts]
+    return [case for case in cases if case]
 
 
-def change_statement(statements, chance):
-    """One of them with some tokens left out, doubled, moved in from another, or whole brackets of another."""
-    tokens = list(chance.choice(statements))
+def kind_of(token):
+    return "value" if token[0] == "'" or token[0].isdigit() else "name" if token.islower() else token.isupper()
+
+
+def swap_tokens(tokens, statements, chance):
+    """A name gives way to a name, a value to a value: the text mostly still parses."""
+    tokens = list(tokens)
+    for at in chance.choices(range(len(tokens)), k=chance.choice((1, 2, 4))):
+        kind = kind_of(tokens[at])
+        alike = [token for token in chance.choice(statements) if kind_of(token) == kind]
+        if alike and kind in ("value", "name"):
+            tokens[at] = chance.choice(alike + [chance.choice(EDGES)])
+    return " ".join(tokens)
+
+
+def change_statement(tokens, statements, chance):
+    """Some tokens are left out, doubled, or come from another statement, also whole brackets."""
+    tokens = list(tokens)
     for _ in range(chance.choice((0, 1, 1, 2, 4))):
         other, at = chance.choice(statements), chance.randrange(len(tokens) + 1)
         begin = chance.randrange(len(other))
@@ -211,38 +240,49 @@ def change_statement(statements, chance):
     return " ".join(tokens)
 
 
-def run_statements(statements):
-    def attack(port, chance):
-        client = Client(port, options="-c statement_timeout=2000")
-        client.socket.settimeout(60)
-        for _ in range(200):
-            text = change_statement(statements, chance).encode("utf-8", "replace")
-            if b"statement_timeout" in text or b"pg_terminate_backend" in text:
-                continue
-            simple = chance.random() < 0.5
-            if simple:
-                client.send("Q", text + b"\0")
-            else:
-                client.socket.sendall(message("P", b"\0" + text + b"\0\0\0") + message("B", bytes(8)) +
-                                      message("D", b"P\0") + message("E", bytes(5)) + message("S"))
-            try:
-                said = client.until_ready()
-                if said.endswith("copy"):
-                    client.socket.sendall(message("f", b"\0") + (b"" if simple else message("S")))
-                    said = client.until_ready()
-            except TimeoutError:
-                print("no answer to:", text, flush=True)
-                return
-            if said.endswith("end"):
-                if "FATAL" not in said:
-                    print("no answer but the end of the connection to:", text, flush=True)
-                return
-    return attack
+def run_statement(client, text, chance):
+    """By either protocol. EOFError: the connection is over."""
+    text = text.encode("utf-8", "replace")
+    if b"statement_timeout" in text or b"pg_terminate_backend" in text or b"pg_cancel_backend" in text:
+        return
+    simple = b";" in text or chance.random() < 0.5
+    if simple:
+        client.send("Q", text + b"\0")
+    else:
+        client.socket.sendall(message("P", b"\0" + text + b"\0\0\0") + message("B", bytes(8)) +
+                              message("D", b"P\0") + message("E", bytes(5)) + message("S"))
+    try:
+        said = client.until_ready()
+        if said.endswith("copy"):
+            client.socket.sendall(message("f", b"\0") + (b"" if simple else message("S")))
+            said = client.until_ready()
+    except TimeoutError:
+        said = "end"
+    if said.endswith("end"):
+        if "FATAL" not in said:
+            print("no answer to:", text, flush=True)
+        raise EOFError
 
 
 def statements(port, seconds, seed):
-    """Statements of the tests, changed at random, in both protocols."""
-    in_turns(port, seconds, seed, run_statements(read_statements()))
+    """A case of the tests runs in a schema of its own. Before each of its statements some changed ones run, and are rolled back."""
+    cases = read_cases()
+
+    def attack(port, chance):
+        schema = "own%d" % threading.get_native_id()
+        client = Client(port, options="-c statement_timeout=2000 -c search_path=" + schema)
+        client.socket.settimeout(60)
+        run_statement(client, f"DROP SCHEMA IF EXISTS {schema} CASCADE; CREATE SCHEMA {schema}", chance)
+        case = chance.choice(cases)
+        for tokens in case:
+            for change in chance.choices((swap_tokens, swap_tokens, change_statement), k=chance.choice((0, 4, 8))):
+                text = change(tokens, chance.choice((case, case, chance.choice(cases))), chance)
+                wrappers = WRAPPERS[:{"SELECT": None, "WITH": None, "CREATE": 1, "ALTER": 1}.get(tokens[0], 6)]
+                for step in ("BEGIN", chance.choice(wrappers) % text, "ROLLBACK"):
+                    run_statement(client, step, chance)
+            run_statement(client, " ".join(tokens), chance)
+
+    in_turns(port, seconds, seed, attack)
 
 
 DEFINITIONS = """CREATE TABLE IF NOT EXISTS {s}{t} (a int PRIMARY KEY, b text, c {y})
