@@ -751,16 +751,21 @@ read_create_enum(struct reader *reader, const PgQuery__CreateEnumStmt *node,
     }
 }
 
-static void
+static enum status
 read_alter_enum(struct reader *reader, const PgQuery__AlterEnumStmt *node,
                 struct ast_alter_enum *alter)
 {
     parse__last_names(reader, node->n_type_name, node->type_name, &alter->name);
-    alter->label = parse__text(reader, node->new_val);
+    alter->label = arena_strdup(reader->arena, node->new_val);
     alter->renamed = parse__text(reader, node->old_val);
     alter->neighbor = parse__text(reader, node->new_val_neighbor);
     alter->is_after = node->new_val_is_after != 0;
     alter->if_not_exists = node->skip_if_new_val_exists != 0;
+    if (!alter->is_after && alter->renamed == NULL && alter->neighbor == NULL) {
+        /* The parse tree does not tell these two apart. */
+        return parse__unsupported(reader, "RENAME VALUE '' or BEFORE ''", -1);
+    }
+    return STATUS_OK;
 }
 
 enum status
@@ -818,8 +823,7 @@ parse__definition(struct reader *reader, const PgQuery__Node *node,
         return STATUS_OK;
     case PG_QUERY__NODE__NODE_ALTER_ENUM_STMT:
         statement->kind = AST_ALTER_ENUM;
-        read_alter_enum(reader, node->alter_enum_stmt, &statement->alter_enum);
-        return STATUS_OK;
+        return read_alter_enum(reader, node->alter_enum_stmt, &statement->alter_enum);
     case PG_QUERY__NODE__NODE_CREATE_DOMAIN_STMT:
         statement->kind = AST_CREATE_DOMAIN;
         return parse__create_domain(reader, node->create_domain_stmt,
