@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 #define RETAIN_TICKS 16U
+#define MATCH_TIMEOUTS INT64_C(3) /* of elections: the leader finds a common entry by then */
 #define TERM_JUMP_MAX ((uint64_t)1 << 32) /* ages of elections: terms must not run out */
 #define SEGMENTS_KEPT 2U                  /* though nobody is known to need them */
 
@@ -248,20 +249,37 @@ cluster__note_state(struct cluster *cluster, uint64_t from_id,
         state->trouble = message->trouble;
         state->applied_commit_time_us = message->commit_time_us;
         cluster__note_heard(cluster, state);
-        state->expelled =
-            state->expelled && !log_leads_on(wal_first_index(cluster->wal), message->log_index);
+        state->expelled = state->expelled &&
+                          !log_leads_on(wal_first_index(cluster->wal), message->applied_index);
     }
     mutex_unlock(&cluster->mu);
 }
 
-/* The leader's log begins behind the end of ours. */
+/* Our log may reach into the leader's and still have no entry in common with it: a former
+ * primary has entries of its own there. With a common entry we would soon know it as agreed. */
+static bool
+finds_no_common_entry(struct cluster *cluster, uint64_t first_index)
+{
+    int64_t now_ns = loop_now_ns(cluster->loop);
+    uint64_t agreed = MAX(atomic_load(&cluster->agreed_index), apply_index(cluster->apply));
+    if (log_leads_on(first_index, agreed)) {
+        cluster->unmatched_ns = 0;
+        return false;
+    }
+    cluster->unmatched_ns = cluster->unmatched_ns == 0 ? now_ns : cluster->unmatched_ns;
+    return (now_ns - cluster->unmatched_ns) / NS_PER_MS >
+           MATCH_TIMEOUTS * cluster->options.election_timeout_ms;
+}
+
+/* Can the leader's log bring this member up to date? */
 static void
 watch_leader(struct cluster *cluster, uint64_t from_id, const struct peer_message *message)
 {
     if (from_id != core_leader_id(cluster->core)) {
         return;
     }
-    bool behind = !log_leads_on(message->first_index, wal_last_index(cluster->wal));
+    bool behind = finds_no_common_entry(cluster, message->first_index) ||
+                  !log_leads_on(message->first_index, wal_last_index(cluster->wal));
     if (behind && !cluster->left_behind) {
         log_warning(cluster->env->log, "cluster",
                     "this member is left behind: it has the log up to %llu, the primary keeps "

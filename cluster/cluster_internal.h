@@ -133,7 +133,9 @@ struct cluster {
     struct pace pace;
     uint64_t watched_term; /* led, but not served yet, since watched_ns; cluster_lead.c */
     int64_t watched_ns;
-    bool left_behind;      /* warned of: the leader has not the log that this member needs */
+    int64_t
+        unmatched_ns; /* since when no entry of the leader's log is agreed here; 0: one is */
+    bool left_behind; /* warned of: the leader has not the log that this member needs */
     struct givers *givers; /* these two NULL: without checkpoints */
     struct taker *taker;
     struct fetch fetch;

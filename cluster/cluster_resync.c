@@ -1,6 +1,6 @@
 /* cluster_resync.c: a checkpoint instead of a log that is gone, or that would take too long.
  *
- *   left behind: the primary's log begins behind the end of ours --.
+ *   left behind: our log has no entry of the primary's ------------.
  *   a new directory, whose cluster has much log, before it joins --+--> fetch (resync/taker.h)
  *
  *   it came whole --> rule 11 --> noted (resync/arrival.h) --> the node is opened anew

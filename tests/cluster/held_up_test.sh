@@ -19,13 +19,17 @@ for ((round = 1; round <= rounds; round++)); do
     until [ "$(count)" -gt "$before" ]; do
         [ $SECONDS -lt $end ] || fail "nobody was elected"
     done
+    # Two nodes that start together may both win, one after the other: the last one counts.
+    until [ "$(count)" = "$before" ]; do
+        before=$(count)
+        sleep 0.1 # the others have heard of it
+    done
     primary=$(elections | tail -n 1 | cut -d' ' -f3)
-    sleep 0.1 # the others have heard of it
     pid=$(node_pid "$primary")
     kill -STOP "$pid"
     sleep 0.5
     kill -CONT "$pid"
     wait "$starter" || { cat "$WORK/up.log" >&2; fail "local up"; }
-    equal "elections since the start" $((before + 1)) "$(count)"
+    equal "elections after the pause" "$before" "$(count)"
     grep -q 'held up: members heard nothing' "$DIR/$primary/logs/rustydb.log" || fail "$primary does not say that it was held up"
 done
