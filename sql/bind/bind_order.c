@@ -300,7 +300,8 @@ static void
 note_aggregate(void *arg, struct expr *expr, unsigned depth)
 {
     struct aggregate_search *search = arg;
-    bool is_one = expr->kind == EXPR_AGGREGATE || expr->kind == EXPR_WINDOW;
+    bool is_one = expr->kind == EXPR_AGGREGATE || expr->kind == EXPR_GROUPING ||
+                  expr->kind == EXPR_WINDOW;
     if (is_one && depth == 0 && search->found == NULL) {
         search->found = expr;
     }

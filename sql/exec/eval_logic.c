@@ -311,8 +311,8 @@ px__eval_logic(struct execution *ex, const struct px *px, const struct batch *in
     case EXPR_GREATEST:
     case EXPR_LEAST:
         return eval_extreme(ex, px, in, arena, out);
-    default:
-        ASSERT(false);
-        return STATUS_INVALID;
+    default: /* an aggregate or the like that no node below has computed */
+        return diag_fail(ex->cx->diag, STATUS_INVALID, SQLSTATE_INTERNAL_ERROR,
+                         "an expression of kind %d cannot be computed here", (int)px->kind);
     }
 }

@@ -270,7 +270,7 @@ def statements(port, seconds, seed):
 
     def attack(port, chance):
         schema = "own%d" % threading.get_native_id()
-        client = Client(port, options="-c statement_timeout=2000 -c search_path=" + schema)
+        client = Client(port, options="-c statement_timeout=300 -c search_path=" + schema)
         client.socket.settimeout(60)
         run_statement(client, f"DROP SCHEMA IF EXISTS {schema} CASCADE; CREATE SCHEMA {schema}", chance)
         case = chance.choice(cases)

@@ -87,6 +87,7 @@ static const struct grown_text {
     {"CREATE INDEX ON t ((a::text = '", "xxxxxxxxxx", "", "", "'))", 200000, "54000"},
     {"DECLARE c CURSOR WITH HOLD FOR SELECT 1 INTO u", "", "", "", "", 0, "42601"},
     {"CREATE TYPE e AS ENUM ('a'); ALTER TYPE e ADD VALUE ''", "", "", "", "", 0, NULL},
+    {"SELECT grouping(a) FROM t GROUP BY 1", "", "", "", "", 0, "42803"},
     {"SELECT enum_range('1')", "", "", "", "", 0, "42883"},
     {"SELECT to_jsonb('294276-12-31'::date)", "", "", "", "", 0, NULL},
 };
