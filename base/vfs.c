@@ -77,6 +77,14 @@ vfs_sync(struct vfs_file *file, struct diag *diag)
     return file->vfs->ops->sync(file, diag);
 }
 
+void
+vfs_write_back(struct vfs_file *file)
+{
+    if (file->vfs->ops->write_back != NULL) {
+        file->vfs->ops->write_back(file);
+    }
+}
+
 enum status
 vfs_truncate(struct vfs_file *file, uint64_t size, struct diag *diag)
 {

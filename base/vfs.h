@@ -47,6 +47,7 @@ struct vfs_ops {
     enum status (*write)(struct vfs_file *, uint64_t offset, const struct iovec *parts,
                          unsigned part_count, struct diag *);
     enum status (*sync)(struct vfs_file *, struct diag *);
+    void (*write_back)(struct vfs_file *); /* may be NULL */
     enum status (*truncate)(struct vfs_file *, uint64_t size, struct diag *);
     enum status (*allocate)(struct vfs_file *, uint64_t offset, uint64_t size, struct diag *);
     enum status (*punch)(struct vfs_file *, uint64_t offset, uint64_t size, struct diag *);
@@ -86,6 +87,9 @@ MUST_CHECK enum status vfs_write_parts(struct vfs_file *file, uint64_t offset,
                                        const struct iovec *parts, unsigned part_count,
                                        struct diag *diag);
 MUST_CHECK enum status vfs_sync(struct vfs_file *file, struct diag *diag);
+/* Starts to write to the device what was written to the file, so that the next sync has less to
+ * do. It promises nothing, and a failure is left for vfs_sync() to report. */
+void vfs_write_back(struct vfs_file *file);
 MUST_CHECK enum status vfs_truncate(struct vfs_file *file, uint64_t size, struct diag *diag);
 /* Reserves space; it reads as zeros. The size grows if need be. */
 MUST_CHECK enum status vfs_allocate(struct vfs_file *file, uint64_t offset, uint64_t size,

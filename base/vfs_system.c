@@ -89,7 +89,7 @@ system_read_cached(struct vfs_file *file, uint64_t offset, void *data, size_t si
 static ssize_t
 write_from(int fd, uint64_t offset, const struct iovec *parts, unsigned count, size_t skip)
 {
-    struct iovec rest[16];
+    struct iovec rest[64];
     unsigned used = 0;
     size_t passed = 0;
     for (unsigned i = 0; i < count && used < ARRAY_SIZE(rest); i++) {
@@ -139,6 +139,13 @@ static enum status
 system_sync(struct vfs_file *file, struct diag *diag)
 {
     return fdatasync(fd_of(file)) == 0 ? STATUS_OK : sync_failed(errno, "a file", diag);
+}
+
+/* No flag that waits: such a call would take an error away from the next fdatasync(). */
+static void
+system_write_back(struct vfs_file *file)
+{
+    (void)sync_file_range(fd_of(file), 0, 0, SYNC_FILE_RANGE_WRITE);
 }
 
 static enum status
@@ -286,6 +293,7 @@ vfs_system(void)
         .read_cached = system_read_cached,
         .write = system_write,
         .sync = system_sync,
+        .write_back = system_write_back,
         .truncate = system_truncate,
         .allocate = system_allocate,
         .punch = system_punch,

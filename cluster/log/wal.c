@@ -327,6 +327,9 @@ wal_close(struct wal *wal)
     wal__forget_group(wal);
     forget_all(wal);
     vfs_close(wal->spare);
+    if (wal->retiring != NULL) {
+        wal__segment_unref(wal, wal->retiring);
+    }
     free(wal->ring);
     free(wal->runs);
     free(wal->markers);

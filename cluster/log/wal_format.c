@@ -108,46 +108,6 @@ wal__header_read(struct vfs_file *file, struct wal_header *header_out, struct di
                            diag);
 }
 
-/* Zeros up to the size of a segment, so that later syncs need no metadata. */
-static enum status
-fill_with_zeros(struct wal *wal, struct vfs_file *file, struct diag *diag)
-{
-    const size_t step = (size_t)1 << 20;
-    uint8_t *zeros = calloc(1, step);
-    ASSERT(zeros != NULL);
-    enum status status = STATUS_OK;
-    for (uint64_t at = 0; at < wal->segment_bytes && status == STATUS_OK; at += step) {
-        status = vfs_write(file, at, zeros, (size_t)MIN(step, wal->segment_bytes - at), diag);
-    }
-    free(zeros);
-    return status;
-}
-
-/* The file of the next segment: the spare if it is ready, else a new one. */
-static enum status
-segment_file(struct wal *wal, uint64_t no, struct vfs_file **file_out, struct diag *diag)
-{
-    char path[4096], spare_path[4096];
-    wal__segment_path(wal, no, path, sizeof(path));
-    if (wal->spare != NULL && wal->spare_bytes >= wal->segment_bytes) {
-        snprintf(spare_path, sizeof(spare_path), "%s/spare", wal->dir);
-        TRY(vfs_rename(wal->env->vfs, spare_path, path, diag));
-        *file_out = wal->spare;
-        wal->spare = NULL;
-        wal->spare_bytes = 0;
-        return STATUS_OK;
-    }
-    struct vfs_file *file = NULL;
-    TRY(vfs_open(wal->env->vfs, path, VFS_READ | VFS_WRITE | VFS_CREATE, &file, diag));
-    enum status status = fill_with_zeros(wal, file, diag);
-    if (status != STATUS_OK) {
-        vfs_close(file);
-        return status;
-    }
-    *file_out = file;
-    return STATUS_OK;
-}
-
 /* ---- the mark ---- */
 
 enum status
@@ -189,7 +149,7 @@ wal__segment_create(struct wal *wal, uint64_t first_index, const struct wal_past
         no = wal->segments[wal->segment_count - 1]->no + 1;
     }
     struct vfs_file *file = NULL;
-    TRY(segment_file(wal, no, &file, diag));
+    TRY(wal__spare_take(wal, no, &file, diag));
     struct wal_header header = {.segment_no = no,
                                 .first_index = first_index,
                                 .first_batch_no = wal->next_batch_no,

@@ -88,10 +88,11 @@ struct wal {
     uint64_t next_block; /* of the last segment */
     uint64_t next_batch_no;
     struct buf stream, blocks;
-    struct vfs_file *spare;  /* a zeroed file to become the next segment */
-    uint64_t spare_bytes;    /* zeroed so far */
-    struct wal_item **group; /* entries being written */
-    bool written;            /* the group is written, and not yet synced */
+    struct vfs_file *spare;       /* a file to become the next segment */
+    uint64_t spare_bytes;         /* prepared so far */
+    struct wal_segment *retiring; /* off the list, but its file could not go yet */
+    struct wal_item **group;      /* entries being written */
+    bool written;                 /* the group is written, and not yet synced */
     struct wal_group written_group;
     uint64_t written_block;
     size_t group_count, group_capacity;
@@ -149,6 +150,17 @@ MUST_CHECK enum status wal__scan_batch(struct wal_scan *scan, struct diag *diag)
  * segment may leave behind. `clean_out`: nothing of an unsynced write is among it. */
 MUST_CHECK enum status wal__scan_tail(struct wal_scan *scan, bool *torn_out, bool *clean_out,
                                       struct diag *diag);
+
+/* ---- wal_spare.c ---- */
+MUST_CHECK enum status wal__spare_open(struct wal *wal, struct diag *diag);
+bool wal__spare_is_ready(const struct wal *wal);
+/* Prepares a part. True: there is more to do. A failure is left for the next roll to report. */
+bool wal__spare_prepare(struct wal *wal);
+/* Gives the spare as the file of segment `no`. Its name is not synced. */
+MUST_CHECK enum status wal__spare_take(struct wal *wal, uint64_t no, struct vfs_file **file_out,
+                                       struct diag *diag);
+/* True: retention let the oldest segment go. */
+bool wal__drop_oldest(struct wal *wal);
 
 /* ---- wal_open.c, wal.c, wal_writer.c ---- */
 void wal__cache_push(struct wal *wal, struct wal_item *item); /* takes item */

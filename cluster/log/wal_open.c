@@ -181,7 +181,6 @@ drop_unmarked(struct wal *wal, uint64_t no, struct diag *diag)
 {
     char path[4096];
     uint8_t block[WAL_BLOCK_BYTES] = {0};
-    static const uint8_t zeros[WAL_BLOCK_BYTES];
     size_t got = 0;
     struct vfs_file *file = NULL;
     wal__segment_path(wal, no, path, sizeof(path));
@@ -189,7 +188,9 @@ drop_unmarked(struct wal *wal, uint64_t no, struct diag *diag)
     enum status status = vfs_read_some(file, WAL_BLOCK_BYTES, block, sizeof(block), &got, diag);
     vfs_close(file);
     TRY(status);
-    if (memcmp(block, zeros, sizeof(zeros)) != 0) {
+    struct wal_block_view view;
+    wal__block_decode(block, no, 1, &view);
+    if (view.state != WAL_BLOCK_BLANK && view.state != WAL_BLOCK_OLD) {
         return damage(diag, no, "it holds entries, but the log's mark does not know of it");
     }
     return vfs_remove(wal->env->vfs, path, diag);
@@ -296,17 +297,6 @@ read_all(struct wal *wal, const struct names *names, struct diag *diag)
     return STATUS_OK;
 }
 
-static enum status
-find_spare(struct wal *wal, struct diag *diag)
-{
-    char path[4096];
-    snprintf(path, sizeof(path), "%s/spare", wal->dir);
-    TRY(vfs_open(wal->env->vfs, path, VFS_READ | VFS_WRITE | VFS_CREATE, &wal->spare, diag));
-    wal->spare_bytes =
-        0; /* whatever it held, it is zeroed anew: it may never have been synced */
-    return STATUS_OK;
-}
-
 enum status
 wal_open(const struct wal_options *options, struct wal **wal_out, struct diag *diag)
 {
@@ -344,7 +334,7 @@ wal_open(const struct wal_options *options, struct wal **wal_out, struct diag *d
         status = read_all(wal, &names, diag);
     }
     if (status == STATUS_OK) {
-        status = find_spare(wal, diag);
+        status = wal__spare_open(wal, diag);
     }
     free(names.numbers);
     wal->write_next = wal->last_index + 1;

@@ -6,8 +6,7 @@
  * group, whose first record cuts them off; wal_truncate() has taken them out of durable_index
  * by then, and `truncate_from` keeps this group from putting them back.
  *
- * With nothing to write the step prepares a zeroed file for the next segment, a part at a time,
- * so that a roll costs a rename and one small sync.
+ * With nothing to write the step prepares the file of the next segment (wal_spare.c).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/fault.h"
@@ -15,11 +14,9 @@
 #include "cluster/log/wal_internal.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define SPARE_STEP_BYTES ((size_t)256 << 10)
 #define SLOW_SYNC_US 200000 /* of FAULT_LOG_SYNC_SLOW */
 #define SHORTAGE_PATIENCE_MS 10000
 #define SHORTAGE_RETRY_MS 100
@@ -107,6 +104,7 @@ write_group(struct wal *wal, const struct wal_group *group, uint64_t *block_out,
     if (ends || wal->next_block + count > wal->segment_bytes / WAL_BLOCK_BYTES) {
         uint64_t first = group->truncate_from != 0 ? group->truncate_from : group->first;
         TRY(wal__segment_create(wal, first, &group->past, diag));
+        (void)wal__drop_oldest(wal); /* a writer that is never idle must not let the log grow */
     }
     ASSERT(wal->next_block + count <= wal->segment_bytes / WAL_BLOCK_BYTES);
     struct wal_segment *segment = growing(wal);
@@ -195,104 +193,10 @@ wal__latch_damage(struct wal *wal, const struct diag *diag)
 
 /* ---- housekeeping ---- */
 
-/* The oldest segment, taken off the list, if retention lets it go. */
-static struct wal_segment *
-take_oldest(struct wal *wal)
-{
-    struct wal_segment *oldest = NULL;
-    mutex_lock(&wal->mu);
-    if (wal->segment_count > 1 && wal->marker_count > 0 &&
-        wal->segment_count * wal->segment_bytes > wal->keep_bytes + wal->segment_bytes) {
-        uint64_t no = wal->segments[0]->no;
-        size_t dead = 0;
-        while (dead < wal->marker_count && wal->markers[dead].segment_no == no) {
-            dead++;
-        }
-        /* What the next segment begins with is the first entry that stays. */
-        if (dead < wal->marker_count && wal->markers[dead].index <= wal->keep_index) {
-            oldest = wal->segments[0];
-            wal->first_index = MAX(wal->first_index, wal->markers[dead].index);
-            memmove(wal->markers, wal->markers + dead,
-                    (wal->marker_count - dead) * sizeof(*wal->markers));
-            wal->marker_count -= dead;
-            memmove(wal->segments, wal->segments + 1,
-                    (wal->segment_count - 1) * sizeof(struct wal_segment *));
-            wal->segment_count--;
-            wal__cache_drop_below(wal, wal->first_index);
-        }
-    }
-    mutex_unlock(&wal->mu);
-    return oldest;
-}
-
-/* True when a segment went. One is gone for good before the next goes: a loss of power that
- * brought back the older of two would leave a gap. */
-static bool
-drop_oldest(struct wal *wal, enum status *status_out, struct diag *diag)
-{
-    struct wal_segment *oldest = take_oldest(wal);
-    if (oldest == NULL) {
-        return false;
-    }
-    char path[4096];
-    wal__segment_path(wal, oldest->no, path, sizeof(path));
-    *status_out = vfs_remove(wal->env->vfs, path, diag);
-    if (*status_out == STATUS_OK) {
-        *status_out = vfs_sync_dir(wal->env->vfs, wal->dir, diag);
-    }
-    wal__segment_unref(wal, oldest);
-    return true;
-}
-
-/* True when there is more to do. A failure here is not damage: a roll makes its own file. */
-static bool
-prepare_spare(struct wal *wal)
-{
-    char path[4096];
-    struct diag diag = {0};
-    if (wal->spare == NULL) {
-        snprintf(path, sizeof(path), "%s/spare", wal->dir);
-        if (vfs_open(wal->env->vfs, path, VFS_READ | VFS_WRITE | VFS_CREATE, &wal->spare,
-                     &diag) != STATUS_OK) {
-            return false;
-        }
-        wal->spare_bytes = 0;
-    }
-    if (wal->spare_bytes >= wal->segment_bytes) {
-        return false;
-    }
-    static const uint8_t zeros[SPARE_STEP_BYTES];
-    size_t size =
-        (size_t)MIN((uint64_t)SPARE_STEP_BYTES, wal->segment_bytes - wal->spare_bytes);
-    enum status status = vfs_write(wal->spare, wal->spare_bytes, zeros, size, &diag);
-    if (status == STATUS_OK && wal->spare_bytes + size >= wal->segment_bytes) {
-        status = vfs_sync(wal->spare, &diag);
-    }
-    if (status != STATUS_OK) { /* a full disk: the next roll will say so */
-        vfs_close(wal->spare);
-        wal->spare = NULL;
-        return false;
-    }
-    wal->spare_bytes += size;
-    return wal->spare_bytes < wal->segment_bytes;
-}
-
 static bool
 keep_house(struct wal *wal)
 {
-    enum status status = STATUS_OK;
-    struct diag diag = {0};
-    if (wal_damaged(wal)) {
-        return false;
-    }
-    if (drop_oldest(wal, &status, &diag)) {
-        if (status != STATUS_OK) {
-            log_warning(wal->env->log, "cluster", "cannot remove a log segment: %s",
-                        diag.message);
-        }
-        return true;
-    }
-    return prepare_spare(wal);
+    return !wal_damaged(wal) && (wal__drop_oldest(wal) || wal__spare_prepare(wal));
 }
 
 /* Entries that wait, or a file that the next segment will want. Old segments are looked at when
@@ -303,7 +207,7 @@ has_work(struct wal *wal)
     mutex_lock(&wal->mu);
     bool waits = wal->write_next <= wal->last_index || wal->truncate_from != 0;
     mutex_unlock(&wal->mu);
-    return waits || wal->spare == NULL || wal->spare_bytes < wal->segment_bytes;
+    return waits || !wal__spare_is_ready(wal);
 }
 
 void

@@ -482,6 +482,35 @@ wal_retain__old_segments__go(void **state)
     fixture_delete(f);
 }
 
+/* What an old segment held never shows in the segment that its file becomes.
+ * Method: a log that keeps little goes through many files; the power goes at a random sync. */
+static void
+wal_reopen__recycled_segments__hold_only_new_entries(void **state)
+{
+    UNUSED(state);
+    unsigned recycled_count = 0;
+    for (uint64_t seed = 1; seed <= 24; seed++) {
+        struct wal_fixture *f = fixture_new(seed);
+        struct diag diag = {0};
+        uint64_t durable = 0;
+        sim_vfs_crash_at_sync(f->sim, 40 + seed);
+        do {
+            durable = f->last;
+            recycled_count += wal__spare_is_ready(f->wal) && wal_first_index(f->wal) > 1;
+            wal_retain(f->wal, durable, 0);
+            append(f, 1, 700000 + (unsigned)rng_below(&f->rng, 300000));
+        } while (wal_write_now(f->wal, &diag) == STATUS_OK);
+        wal_close(f->wal);
+        f->wal = NULL;
+        sim_vfs_power_on(f->sim);
+        reopen(f);
+        assert_in_range(wal_last_index(f->wal), durable, f->last);
+        check_content(f, wal_first_index(f->wal), wal_last_index(f->wal));
+        fixture_delete(f);
+    }
+    assert_true(recycled_count > 0);
+}
+
 int
 main(void)
 {
@@ -494,6 +523,7 @@ main(void)
         cmocka_unit_test(wal_open__newer_format__asks_min_reader),
         cmocka_unit_test(wal_write__sync_fails__latches_damage),
         cmocka_unit_test(wal_write__disk_is_full_for_a_while__goes_on),
+        cmocka_unit_test(wal_reopen__recycled_segments__hold_only_new_entries),
         cmocka_unit_test(wal_retain__old_segments__go),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
