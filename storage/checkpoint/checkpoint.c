@@ -323,8 +323,7 @@ run_checkpoint(struct pages *pages, struct cut *cut, checkpoint_log_fn log_durab
         }
         return status;
     }
-    TRY(publish_root(pages, cut, &record, diag));
-    return punch_free(pages, diag);
+    return publish_root(pages, cut, &record, diag);
 }
 
 enum status
@@ -344,6 +343,9 @@ pages_checkpoint(struct pages *pages, checkpoint_cut_fn cut_fn, checkpoint_log_f
         take_cut(pages, cut_fn, arg, &cut);
         if (cut.changed) {
             status = run_checkpoint(pages, &cut, log_durable, arg, diag);
+        }
+        if (status == STATUS_OK) { /* an earlier checkpoint may have left some */
+            status = punch_free(pages, diag);
         }
         result_out->applied_index = cut.applied_index;
         result_out->page_count = atomic_load(&pages->write_count) - written;

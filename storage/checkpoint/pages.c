@@ -14,7 +14,7 @@
 #define POOL_PAGES_MIN 8u
 #define PLACED_ENOUGH (512u << 10) /* about 20 MiB of places: 2 GiB of 4 KiB pages */
 /* Pages changed since the newest root lie on disk twice until the next one: */
-#define TWICE_SHARE_MAX 4u                   /* a quarter of them at most, */
+#define TWICE_SHARE_MAX 8u                   /* an eighth of them at most, */
 #define TWICE_BYTES_MIN ((uint64_t)32 << 20) /* but not for so little */
 
 static enum status
@@ -240,8 +240,8 @@ pages_want_checkpoint(struct pages *pages)
 {
     uint64_t all = 0, free_count = 0, placed = atomic_load(&pages->spaces.placed.count);
     slots_counts(&pages->slots, &all, &free_count);
-    uint64_t twice = placed + atomic_load(&pages->pool.dirty_count);
     uint64_t needed = all - free_count - MIN(placed, all - free_count);
     return placed > PLACED_ENOUGH || atomic_load(&pages->slots.write_failed) ||
-           twice > MAX(needed / TWICE_SHARE_MAX, TWICE_BYTES_MIN / pages->page_size);
+           slots_have_surplus(&pages->slots) ||
+           placed > MAX(needed / TWICE_SHARE_MAX, TWICE_BYTES_MIN / pages->page_size);
 }

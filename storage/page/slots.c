@@ -10,9 +10,10 @@
 
 #define PATH_BYTES 4096
 #define PUNCH_RESERVE_EXTENTS 8u /* free extents that keep their space, for the next writes */
-#define FREE_SHARE_MAX 8u        /* grow the file only below a free share of 1/8 ... */
-#define SMALL_EXTENTS 64u        /* ... unless it has fewer extents than this */
-#define FREED_AT_ONCE 4096u      /* extents */
+#define FREE_SHARE_MAX 8u        /* the files grow only while less than 1/8 of them is free, */
+#define SMALL_EXTENTS 64u        /* or while they have fewer extents than this */
+#define WRITE_BACK_BYTES (2u << 20) /* of one file: then the device is set to work */
+#define FREED_AT_ONCE 4096u         /* extents */
 
 void
 slots_init(struct slots *slots, struct vfs *vfs, const char *dir, uint32_t page_size)
@@ -180,32 +181,43 @@ slots_counts(struct slots *slots, uint64_t *all_out, uint64_t *free_out)
     mutex_unlock(&slots->mu);
 }
 
-/* A whole free extent, else a new one, else (much is free, but in pieces) any with room. */
+/* The next extent with at least `room` free slots that takes space on disk, or that takes none.
+ * The caller knows that there is one. */
+static uint32_t
+next_with_room(struct slots *slots, unsigned room, bool touched)
+{
+    for (uint32_t i = 0;; i++) {
+        ASSERT(i < slots->extent_count);
+        uint32_t extent = (slots->next_extent + i) % slots->extent_count;
+        if ((slots->touched[extent] != 0) == touched &&
+            (unsigned)__builtin_popcountll(~slots->used[extent]) >= room) {
+            slots->next_extent = extent;
+            return extent;
+        }
+    }
+}
+
+/* Space that the files have comes first: a whole extent, then pieces if they add up to much. A
+ * hole costs as much disk as a new extent does. */
 static enum status
 find_extent(struct slots *slots, uint32_t *extent_out, struct diag *diag)
 {
-    uint64_t total = (uint64_t)slots->extent_count * SLOT_EXTENT;
-    bool in_pieces = slots->extent_count > SMALL_EXTENTS &&
-                     total - slots->used_count > total / FREE_SHARE_MAX;
-    if (slots->free_extent_count > 0 || in_pieces) {
-        for (uint32_t i = 0; i < slots->extent_count; i++) {
-            uint32_t extent = slots->next_extent + i;
-            extent -= extent >= slots->extent_count ? slots->extent_count : 0;
-            bool fits = slots->free_extent_count > 0 ? slots->used[extent] == 0
-                                                     : slots->used[extent] != UINT64_MAX;
-            if (fits) {
-                slots->next_extent = extent;
-                *extent_out = extent;
-                return STATUS_OK;
-            }
-        }
-    }
-    if (total + SLOT_EXTENT > slots_max(slots)) {
+    uint32_t holes = slots->free_extent_count - slots->idle_count;
+    uint64_t on_disk = (uint64_t)(slots->extent_count - holes) * SLOT_EXTENT;
+    if (slots->idle_count > 0) {
+        *extent_out = next_with_room(slots, SLOT_EXTENT, true);
+    } else if (on_disk > (uint64_t)SMALL_EXTENTS * SLOT_EXTENT &&
+               on_disk - slots->used_count > on_disk / FREE_SHARE_MAX) {
+        *extent_out = next_with_room(slots, SLOT_EXTENT / FREE_SHARE_MAX, true);
+    } else if (holes > 0) {
+        *extent_out = next_with_room(slots, SLOT_EXTENT, false);
+    } else if (on_disk + SLOT_EXTENT <= slots_max(slots)) {
+        *extent_out = slots->extent_count;
+        reach_extent(slots, slots->extent_count);
+    } else {
         return diag_fail(diag, STATUS_LIMIT, SQLSTATE_DISK_FULL,
                          "the slot files have reached their largest size");
     }
-    *extent_out = slots->extent_count;
-    reach_extent(slots, slots->extent_count);
     return STATUS_OK;
 }
 
@@ -250,12 +262,29 @@ find_idle(struct slots *slots)
     return 0;
 }
 
+/* The reserve goes by the data that is left, not by the size that the files once had. */
+static bool
+has_surplus(const struct slots *slots)
+{
+    uint64_t share = slots->used_count / SLOT_EXTENT / FREE_SHARE_MAX;
+    return slots->idle_count > MAX(PUNCH_RESERVE_EXTENTS, share);
+}
+
+bool
+slots_have_surplus(struct slots *slots)
+{
+    mutex_lock(&slots->mu);
+    bool surplus = has_surplus(slots);
+    mutex_unlock(&slots->mu);
+    return surplus;
+}
+
 uint32_t
 slots_punch_begin(struct slots *slots)
 {
     uint32_t extent = 0;
     mutex_lock(&slots->mu);
-    if (slots->idle_count > MAX(PUNCH_RESERVE_EXTENTS, slots->extent_count / 16)) {
+    if (has_surplus(slots)) {
         extent = find_idle(slots);
     }
     if (extent != 0) {
@@ -328,6 +357,18 @@ slots_read(struct slots *slots, uint32_t slot, void *data, struct diag *diag)
     return vfs_read(file, offset, data, slots->page_size, diag);
 }
 
+/* Otherwise the kernel collects gigabytes. The sync of a checkpoint would write them all at
+ * once, and commits would wait behind them. */
+static void
+note_written(struct slots *slots, struct slot_segment *segment, unsigned count)
+{
+    unsigned step = WRITE_BACK_BYTES / slots->page_size;
+    atomic_store(&segment->dirty, true);
+    if (atomic_fetch_add(&segment->write_count, count) % step + count >= step) {
+        vfs_write_back(atomic_load(&segment->file));
+    }
+}
+
 enum status
 slots_write(struct slots *slots, uint32_t slot, const struct iovec *pages, unsigned count,
             struct diag *diag)
@@ -340,7 +381,7 @@ slots_write(struct slots *slots, uint32_t slot, const struct iovec *pages, unsig
     enum status status = open_segment(slots, segment, VFS_CREATE, &file, diag);
     if (status == STATUS_OK) {
         status = vfs_write_parts(file, offset_of(slots, slot), pages, count, diag);
-        atomic_store(&slots->segments[segment].dirty, true);
+        note_written(slots, &slots->segments[segment], count);
     }
     atomic_store(&slots->write_failed, status != STATUS_OK);
     return status;

@@ -33,6 +33,7 @@ slot_is_stored(uint32_t slot)
 struct slot_segment {
     _Atomic(struct vfs_file *) file; /* opened at first use */
     atomic_bool dirty;               /* written since its last sync */
+    atomic_uint write_count;         /* pages; it may wrap around */
 };
 
 struct slots {
@@ -69,6 +70,8 @@ bool slots_is_used(struct slots *slots, uint32_t slot);
 bool slots_mark_used(struct slots *slots, uint32_t slot);
 bool slots_mark_all(struct slots *slots, struct slice bits);
 void slots_counts(struct slots *slots, uint64_t *all_out, uint64_t *free_out);
+/* Would slots_punch_begin() find something? */
+bool slots_have_surplus(struct slots *slots);
 /* An extent that is free but takes space, beyond the reserve: it is marked used until
  * slots_punch_done(); 0: none. Punch between the two. */
 uint32_t slots_punch_begin(struct slots *slots);

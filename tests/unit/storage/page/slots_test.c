@@ -89,6 +89,31 @@ slots__free_in_pieces__are_used_again(void **state)
     assert_int_equal(f->slots.used_count, 6400 + 1);
 }
 
+/* Space goes back down to a reserve that fits the data left, and stays there.
+ * Method: of 2,000 extents half of each of the first 100 stays used. */
+static void
+slots__most_are_freed__space_goes_back_and_pieces_come_first(void **state)
+{
+    struct slots_fixture *f = *state;
+    uint32_t hint = 0;
+    for (unsigned i = 0; i < 2000 * SLOT_EXTENT; i++) {
+        take(f, &hint);
+    }
+    for (uint32_t slot = SLOT_EXTENT; slot < 2001 * SLOT_EXTENT; slot++) {
+        if (slot % 2 == 0 || slot >= 100 * SLOT_EXTENT) {
+            slots_free(&f->slots, slot);
+        }
+    }
+    while (slots_have_surplus(&f->slots)) {
+        slots_punch_done(&f->slots, slots_punch_begin(&f->slots));
+    }
+    assert_true(f->slots.idle_count <= 8);
+    hint = 0;
+    for (unsigned i = 0; i < 30 * SLOT_EXTENT; i++) {
+        assert_true(take(f, &hint) < 108 * SLOT_EXTENT);
+    }
+}
+
 /* A bitmap frees what it names, and marks it once.
  * Method: take 200, free those of the bitmap, mark them by it, twice. */
 static void
@@ -162,6 +187,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         WITH_FIXTURE(slots__two_owners_in_turn__each_has_its_extent),
         WITH_FIXTURE(slots__free_in_pieces__are_used_again),
+        WITH_FIXTURE(slots__most_are_freed__space_goes_back_and_pieces_come_first),
         WITH_FIXTURE(slots__by_bitmap__are_freed_and_marked),
         WITH_FIXTURE(slots__free_when_opened__are_given_back),
         WITH_FIXTURE(slots__written_and_synced__survive),
