@@ -16,6 +16,7 @@
 
 #include <stdlib.h>
 
+#define HORIZON_PAGES 256u                     /* pages after which a newer horizon is taken */
 #define COLLECTED_BYTES_MAX ((size_t)16 << 20) /* collected before they are removed */
 
 /* ---- a page ---- */
@@ -211,6 +212,19 @@ finish_pages(struct vacuum *vacuum, struct diag *diag)
     return STATUS_OK;
 }
 
+/* The vacuum of a large table takes minutes. With the horizon of its start it would rewrite
+ * each page and leave there what died meanwhile. Both looks at a page need the same horizon. */
+static void
+advance_horizon(struct vacuum *vacuum)
+{
+    if (vacuum->heap.definition != NULL && vacuum->unfinished_count == 0 &&
+        vacuum->result->pages_scanned >= vacuum->advanced_at + HORIZON_PAGES) {
+        struct csn now = store_horizon(vacuum->store);
+        vacuum->horizon.v = MAX(vacuum->horizon.v, now.v);
+        vacuum->advanced_at = vacuum->result->pages_scanned;
+    }
+}
+
 static enum status
 visit_changed(struct vacuum *vacuum, struct changed_pages *changed, struct diag *diag)
 {
@@ -221,6 +235,7 @@ visit_changed(struct vacuum *vacuum, struct changed_pages *changed, struct diag 
         if (no.v == PAGE_NO_NONE) {
             return finish_pages(vacuum, diag);
         }
+        advance_horizon(vacuum);
         TRY(visit(vacuum, no, epoch, first_look, diag));
         if (vacuum->entry_bytes > COLLECTED_BYTES_MAX) {
             TRY(finish_pages(vacuum, diag));
@@ -267,7 +282,9 @@ vacuum_heap(struct vacuum *vacuum, struct diag *diag)
     atomic_store(&body->vacuumed_at, atomic_load(&store->xids.next));
     changed_pages_init(&changed, store->pages, vacuum->heap.space,
                        atomic_load(&body->changed_since));
+    struct csn of_all_pages = vacuum->horizon;
     enum status status = visit_changed(vacuum, &changed, diag);
+    vacuum->horizon = of_all_pages;
     changed_pages_deinit(&changed);
     warm_release(&vacuum->warm);
     if (status == STATUS_OK) {
@@ -276,8 +293,8 @@ vacuum_heap(struct vacuum *vacuum, struct diag *diag)
     return status;
 }
 
-/* Pieces of long values: after the rows, for these need them for their keys; at the same
- * horizon, so that none goes before the versions that refer to it. */
+/* Pieces of long values: after the rows, for these need them for their keys; at the horizon
+ * that the rows began with, so that none goes before the versions that refer to it. */
 static enum status
 vacuum_pieces(const struct vacuum *rows, struct diag *diag)
 {

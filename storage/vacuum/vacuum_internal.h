@@ -1,8 +1,8 @@
 /* vacuum_internal.h: one vacuum of one heap, as the files of this folder share it.
  *
- * What it takes away is settled when it begins: versions that were superseded or deleted at or
- * below the horizon, and those undone by transactions that had ended. So a page may be looked
- * at twice, and both looks find the same; what dies meanwhile is left to the next vacuum.
+ * It takes away versions that were superseded or deleted at or below its horizon, and those
+ * undone by transactions that had ended when it began. The horizon advances only while no page
+ * waits for its second look, so both looks at a page find the same.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -28,6 +28,7 @@ struct vacuum {
     struct generation *table;
     struct heap heap;
     struct csn horizon;
+    uint64_t advanced_at;   /* pages scanned when the horizon was taken */
     uint64_t first_running; /* xid: those below had ended when the vacuum began */
     struct waiter *waiter;
     struct warm warm;
@@ -61,7 +62,7 @@ vacuum__is_dead(const struct vacuum *vacuum, const struct version *version)
            version_expired(vacuum->store, version, vacuum->horizon);
 }
 
-/* Was it dead when the vacuum began? */
+/* Does this vacuum take it away? */
 static inline bool
 vacuum__may_go(const struct vacuum *vacuum, const struct version *version)
 {

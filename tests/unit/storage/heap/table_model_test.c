@@ -5,7 +5,8 @@
  * keep them, give them again or change them. A session never touches what another has open, for
  * it would wait for itself. After each step a session's view by scan and by both indexes is
  * compared with the model; in the end a second store is fed the log and must have the same rows
- * and state hash.
+ * and state hash. The seeds take five sizes of the pool in turn; MODEL_SECONDS=3000 is the long
+ * form.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/verify/verify.h"
 #include "tests/lib/table_world.h"
@@ -13,6 +14,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <time.h>
 
 #include "base/rng.h"
 
@@ -503,11 +505,11 @@ check_follower(struct model *m)
 }
 
 static void
-run_model(uint64_t seed, unsigned steps)
+run_model(uint64_t seed, uint32_t pool_pages, unsigned steps)
 {
     struct model *m = calloc(1, sizeof(*m));
     rng_seed(&m->rng, seed);
-    world_open(&m->world, 4096, 64);
+    world_open(&m->world, 4096, pool_pages);
     world_make_table(&m->world);
     for (unsigned s = 0; s < SESSIONS; s++) {
         session_init(&m->sessions[s].session, &m->world);
@@ -547,12 +549,14 @@ static void
 table__random_operations__answers_as_the_model(void **state)
 {
     UNUSED(state);
-    const char *text = getenv("MODEL_SEED");
+    static const uint32_t pools[] = {64, 96, 256, 1024, 8192};
+    const char *text = getenv("MODEL_SEED"), *seconds = getenv("MODEL_SECONDS");
     uint64_t first = text != NULL ? strtoull(text, NULL, 10) : 1;
     uint64_t count = text != NULL ? 1 : 12;
-    for (uint64_t seed = first; seed < first + count; seed++) {
+    time_t end = time(NULL) + (seconds != NULL ? strtol(seconds, NULL, 10) : 0);
+    for (uint64_t seed = first; seed < first + count || time(NULL) < end; seed++) {
         print_message("seed %llu\n", (unsigned long long)seed);
-        run_model(seed, 2500);
+        run_model(seed, pools[seed % ARRAY_SIZE(pools)], 2500);
     }
 }
 
