@@ -19,7 +19,7 @@
 #include <unistd.h>
 
 #define STOP_SECONDS_MAX 30
-#define PIECE_BYTES_KEPT (512 << 10)
+#define PIECE_BYTES_KEPT (1088 << 10) /* a log entry is a little above 1 MiB at most */
 
 enum exit_code { EXIT_OK = 0, EXIT_GENERAL = 1, EXIT_CONFIG = 2, EXIT_OPEN = 3 };
 
@@ -236,6 +236,7 @@ main(int argc, char **argv)
     /* Larger pieces go back to the machine when they are freed. By itself malloc() would keep
      * ever larger ones, and the node would hold more than its clients do. */
     (void)mallopt(M_MMAP_THRESHOLD, PIECE_BYTES_KEPT);
+    (void)mallopt(M_TRIM_THRESHOLD, 4 * PIECE_BYTES_KEPT);
     const char *home = getenv("RUSTYDB_HOME");
     bool check_only = false;
     for (int option = 0; (option = getopt_long(argc, argv, "", options, NULL)) != -1;) {

@@ -17,7 +17,8 @@
 #include <stdlib.h>
 
 #define NS_PER_S ((int64_t)1000000000)
-#define SILENCE_MS 30000 /* a member that asks for nothing for so long is gone */
+#define SILENCE_MS 30000            /* a member that asks for nothing for so long is gone */
+#define CATCH_UP_NS (NS_PER_S / 10) /* so much of a delay is made up for */
 #define SLEEP_US_MAX 50000
 #define LOG_ENTRIES_MAX 256U
 #define LOG_BYTES_MAX ((size_t)256 << 10)
@@ -75,7 +76,7 @@ wait_for_rate(struct giver *giver, size_t bytes)
     double rate = (double)givers->options.ops->rate(givers->options.ops_arg);
     int64_t now_ns = clock_monotonic_ns(clock);
     mutex_lock(&givers->mu);
-    int64_t due_ns = MAX(now_ns, givers->free_ns);
+    int64_t due_ns = MAX(now_ns - CATCH_UP_NS, givers->free_ns);
     givers->free_ns = due_ns + (int64_t)((double)bytes / rate * (double)NS_PER_S);
     mutex_unlock(&givers->mu);
     while (now_ns < due_ns && !loop_stopping(giver->line.loop)) {

@@ -1,66 +1,84 @@
 #!/usr/bin/env bash
-# large_table.sh: a table much larger than the buffer pool: load, update every row twice, vacuum, scan,
-# kill -9 and recover. Prints times, the size of the files and the most memory that the server had.
+# large_table.sh: a table much larger than the buffer pool, on a primary and a standby: load, update every
+# row twice at random, vacuum, scan, kill -9 and recover. Prints for each step its time, how much longer the
+# standby needed, and the largest files and the most memory of either node.
 #
-#   --mb N (2048)  --pool-mb N (64)
+#   --mb N (2048)  --pool-mb N (64)  --row-bytes N (1000)  --run N (1)
 #
-# Rows of 400 bytes. An update takes every 20th row, at another place in each pass, so that each of its 20
-# statements touches nearly all pages. Exit status 1: the files are above twice those of the fresh load, memory is
-# above the pool and 256 MiB, or rows are lost.
+# The updates go through the primary key in a scattered order, 2,000 rows a statement; with --run N they
+# take N neighbouring rows at each place. Exit status 1: the files are above twice those of the fresh load,
+# memory is above the pool and 256 MiB, or rows are lost.
 source "$(dirname "$0")/../cluster/lib.sh"
 
-mb=2048 pool_mb=64
+mb=2048 pool_mb=64 row_bytes=1000 run=1
 while [ $# -gt 0 ]; do
     case $1 in
     --mb) mb=$2 ;;
     --pool-mb) pool_mb=$2 ;;
-    *) sed -n '2,9p' "$0" >&2; exit 2 ;;
+    --row-bytes) row_bytes=$2 ;;
+    --run) run=$2 ;;
+    *) sed -n '2,10p' "$0" >&2; exit 2 ;;
     esac
     shift 2
 done
-rows=$((mb * 1024 * 1024 / 400)) part=50000
+part=2000
+rows=$((mb * 1024 * 1024 / row_bytes / part * part))
+((part % run == 0)) || fail "--run must divide $part"
 
-long_sql() { PGOPTIONS='-c statement_timeout=0' timeout 3600 psql -XAtq -v ON_ERROR_STOP=1 -p "$P" -c "$1" || fail "$1"; }
-files_mb() { du -sm "$DIR/n1/data/pages" | cut -f1; }
-memory_mb() { awk '/^VmHWM/ { print int($2 / 1024) }' "/proc/$(node_pid n1)/status"; }
-most=0
-# step WHAT COMMAND...: its time, and what the files and the memory have come to.
+long_sql() { psql -XAtq -v ON_ERROR_STOP=1 -p "$(port_of "$1")" "${@:2}" || fail "a statement at $1"; }
+files_mb() { du -sm "$DIR"/n?/data/pages | sort -n | tail -n 1 | cut -f1; }
+memory_mb() { awk '/^VmHWM/ && $2 > most { most = $2 } END { print int(most / 1024) }' "/proc/$(node_pid n1)/status" "/proc/$(node_pid n2)/status"; }
+has_mark() { [ "$(sql "$(port_of "$1")" 'SELECT n FROM mark')" = "$2" ]; }
+catch_up() {
+    local mark name
+    mark=$(long_sql "$(primary_name)" -c 'UPDATE mark SET n = n + 1 RETURNING n')
+    for name in n1 n2; do wait_for 3600 has_mark "$name" "$mark"; done
+}
+
+most_memory=0 most_files=0
+# step WHAT COMMAND...
 step() {
-    local what=$1 begun=$SECONDS memory
+    local what=$1 begun=$SECONDS ended memory files
     shift
     "$@"
-    memory=$(memory_mb)
-    most=$((memory > most ? memory : most))
-    say "$(printf '%-22s %5d s, files %5d MiB, most memory %4d MiB' "$what" $((SECONDS - begun)) "$(files_mb)" "$memory")"
+    ended=$SECONDS
+    catch_up
+    memory=$(memory_mb) files=$(files_mb)
+    most_memory=$((memory > most_memory ? memory : most_memory)) most_files=$((files > most_files ? files : most_files))
+    say "$(printf '%-14s %5d s, standby %3d s more, files %5d MiB, most memory %4d MiB' \
+        "$what" $((ended - begun)) $((SECONDS - ended)) "$files" "$memory")"
 }
-load() {
-    local from
-    for ((from = 1; from <= rows; from += part)); do
-        long_sql "INSERT INTO large SELECT g, 0, repeat('x', 340) FROM generate_series($from, $((from + part - 1 < rows ? from + part - 1 : rows))) g"
+# for_all_rows FORMAT: a statement for each part; the format takes its first and last number.
+for_all_rows() {
+    long_sql "$(primary_name)" < <(awk -v rows="$rows" -v part="$part" -v text="$1;\n" \
+        'BEGIN { for (i = 0; i < rows; i += part) printf text, i, i + part - 1 }')
+}
+# update_all PRIME: multiplying by a prime above the count of runs permutes them.
+update_all() {
+    for_all_rows "UPDATE large SET n = n + 1 WHERE id = ANY (ARRAY(SELECT g / $run * $1 %% $((rows / run)) * $run + g %% $run FROM generate_series(%d::bigint, %d) g))"
+}
+scan() {
+    local name
+    for name in n1 n2; do
+        equal "rows and updates at $name" "$rows|2|2" "$(long_sql "$name" -c 'SELECT count(*), min(n), max(n) FROM large')"
     done
 }
-update_all() {
-    local k
-    for ((k = 0; k < 20; k++)); do long_sql "UPDATE large SET n = n + 1 WHERE id * $1 % 20 = $k"; done
-}
 recover() {
-    kill_node n1
-    cluster local start n1 --dir "$DIR" >/dev/null || fail "local start"
-    wait_for 600 answers "$P"
+    kill_node n1 n2
+    up_again
 }
 
-up 1
-restart_with n1 storage "buffer_pool_pages = $((pool_mb * 256))"
-long_sql "CREATE TABLE large (id bigint PRIMARY KEY, n int, what text)"
-step load load
-step checkpoint sleep 1
+up 2
+for name in n1 n2; do restart_with "$name" storage "buffer_pool_pages = $((pool_mb * 256))"; done
+must "$P" "CREATE TABLE large (id bigint PRIMARY KEY, n int, what text); CREATE TABLE mark AS SELECT 0 AS n"
+step load for_all_rows "INSERT INTO large SELECT g, 0, repeat('x', $((row_bytes - 60))) FROM generate_series(%d, %d) g"
 fresh=$(files_mb)
-step 'first update' update_all 7
-step 'second update' update_all 13
-step vacuum long_sql 'VACUUM large'
-step scan equal 'rows and updates' "$rows|$((2 * rows))" "$(long_sql 'SELECT count(*), sum(n) FROM large')"
+step 'first update' update_all 2654435761
+step 'second update' update_all 2246822519
+step vacuum long_sql "$(primary_name)" -c 'VACUUM large'
+step scan scan
 step recover recover
-step 'scan again' equal 'rows and updates' "$rows|$((2 * rows))" "$(long_sql 'SELECT count(*), sum(n) FROM large')"
-say "$rows rows; files $(files_mb) MiB, $fresh MiB after the load; most memory $most MiB with a pool of $pool_mb MiB"
-[ "$(files_mb)" -le $((2 * fresh)) ] || fail "the files are more than twice as large as after the load"
-[ "$most" -le $((pool_mb + 256)) ] || fail "memory is above the pool and 256 MiB"
+step 'scan again' scan
+say "$rows rows; files at most $most_files MiB, $fresh MiB after the load; most memory $most_memory MiB with a pool of $pool_mb MiB"
+[ "$most_files" -le $((2 * fresh)) ] || fail "the files are more than twice as large as after the load"
+[ "$most_memory" -le $((pool_mb + 256)) ] || fail "memory is above the pool and 256 MiB"
