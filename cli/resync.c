@@ -5,6 +5,7 @@
  * cannot be overruled. The old data is set aside; the rest is done by the servers (walk G).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "cli/resync.h"
+#include "base/toml.h"
 #include "cli/connect.h"
 #include "cli/local_internal.h"
 
@@ -12,10 +13,12 @@
 #include <ftw.h>
 #include <getopt.h>
 #include <jansson.h>
+#include <limits.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -179,8 +182,59 @@ votes_again(const struct local_cluster *cluster, const struct local_node *node)
 
 /* ---- the node ---- */
 
+/* The value of [paths] data_dir; NULL: the configuration cannot be read. */
+static const char *
+configured_data_dir(const char *path, struct arena *arena)
+{
+    struct toml_document document;
+    struct diag diag = {0};
+    char *text = NULL;
+    size_t capacity = 0;
+    FILE *file = fopen(path, "re");
+    if (file == NULL) {
+        return NULL;
+    }
+    ssize_t size = getdelim(&text, &capacity, '\0', file);
+    fclose(file);
+    bool good = size >= 0 && toml_parse(slice_make(text, (size_t)size), arena, &document,
+                                        &diag) == STATUS_OK;
+    free(text);
+    for (unsigned i = 0; good && i < document.count; i++) {
+        const struct toml_value *value = &document.values[i];
+        if (strcmp(value->section, "paths") == 0 && strcmp(value->key, "data_dir") == 0) {
+            return value->kind == TOML_STRING ? value->string : NULL;
+        }
+    }
+    return good ? "data" : NULL;
+}
+
+/* Symbolic links are followed: the new directory belongs on the volume that the old one is
+ * on. */
 static bool
-may_give_up(const struct local_cluster *cluster, const struct local_node *node, bool force)
+find_data(const struct local_cluster *cluster, const struct local_node *node,
+          char data_out[PATH_MAX])
+{
+    struct arena arena;
+    arena_init(&arena);
+    const char *home = arena_printf(&arena, "%s/%s", cluster->dir, node->name);
+    const char *configuration = arena_printf(&arena, "%s/conf/rustydb.toml", home);
+    const char *data = configured_data_dir(configuration, &arena);
+    bool found = data != NULL;
+    if (found) {
+        data = data[0] == '/' ? data : arena_printf(&arena, "%s/%s", home, data);
+        if (realpath(data, data_out) == NULL) {
+            snprintf(data_out, PATH_MAX, "%s", data);
+        }
+    } else {
+        fprintf(stderr, "cannot read the data directory's name from \"%s\"\n", configuration);
+    }
+    arena_deinit(&arena);
+    return found;
+}
+
+static bool
+may_give_up(const struct local_cluster *cluster, const struct local_node *node,
+            const char *data, bool force)
 {
     char path[PATH_BYTES];
     if (!force && local_state(cluster, node) != LOCAL_STOPPED) {
@@ -188,7 +242,7 @@ may_give_up(const struct local_cluster *cluster, const struct local_node *node, 
                 node->name);
         return false;
     }
-    snprintf(path, sizeof(path), "%s/%s/data/raft/damaged", cluster->dir, node->name);
+    snprintf(path, sizeof(path), "%s/raft/damaged", data);
     if (!force && access(path, F_OK) != 0) {
         fprintf(stderr,
                 "node \"%s\" is not known to be damaged: `local start %s` may be all it needs; "
@@ -214,19 +268,15 @@ remove_one(const char *path, const struct stat *about, int kind, struct FTW *pla
 {
     (void)about;
     (void)kind;
-    (void)place;
-    return remove(path);
+    return place->level == 0 ? 0 : remove(path); /* the directory may be a mount point */
 }
 
 /* `aside` (of PATH_BYTES): where the old data is now; empty: nowhere. */
 static bool
-set_aside(const struct local_cluster *cluster, const struct local_node *node, bool discard,
-          char *aside)
+set_aside(const char *data, bool discard, char *aside)
 {
-    char data[PATH_BYTES - 64];
     time_t now = time(NULL);
     struct tm when;
-    snprintf(data, sizeof(data), "%s/%s/data", cluster->dir, node->name);
     *aside = '\0';
     if (access(data, F_OK) != 0) {
         return true;
@@ -241,7 +291,7 @@ set_aside(const struct local_cluster *cluster, const struct local_node *node, bo
     int length = snprintf(aside, PATH_BYTES, "%s.", data);
     strftime(aside + length, PATH_BYTES - (size_t)length, "%Y%m%d-%H%M%S",
              gmtime_r(&now, &when));
-    if (rename(data, aside) != 0) {
+    if (rename(data, aside) != 0 || mkdir(data, 0700) != 0) {
         fprintf(stderr, "could not move \"%s\" away: %s\n", data, strerror(errno));
         return false;
     }
@@ -303,7 +353,7 @@ resync_main(int argc, char **argv)
 {
     struct request request;
     struct local_cluster cluster;
-    char aside[PATH_BYTES];
+    char data[PATH_MAX], aside[PATH_BYTES];
     int end = read_request(argc, argv, &request);
     if (end != 0) {
         return end - 1;
@@ -318,8 +368,8 @@ resync_main(int argc, char **argv)
         return 2;
     }
     struct local_node launched = *node;
-    if (!may_give_up(&cluster, node, request.force) || !stop(&cluster, node) ||
-        !set_aside(&cluster, node, request.discard, aside) ||
+    if (!find_data(&cluster, node, data) || !may_give_up(&cluster, node, data, request.force) ||
+        !stop(&cluster, node) || !set_aside(data, request.discard, aside) ||
         !local_launch(&cluster, &launched)) {
         return 1;
     }
