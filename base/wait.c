@@ -213,6 +213,12 @@ waiter_report_work(struct diag *diag)
     return waiter_report_cancel(current, diag);
 }
 
+struct side_calls *
+waiter_side_calls(void)
+{
+    return current == NULL ? NULL : current->side_calls;
+}
+
 bool
 waiter_cares_about_io(void)
 {

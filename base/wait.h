@@ -43,6 +43,7 @@ struct waiter {
     MUST_CHECK enum status (*about_to_block)(struct waiter *waiter); /* NULL: nothing to do */
     void (*breathe)(struct waiter *waiter); /* NULL, or: a statement has run for a while */
     void *owner;                            /* for the hooks */
+    struct side_calls *side_calls;          /* NULL: none; see side_call.h */
 };
 
 void waiter_init(struct waiter *waiter);
@@ -73,6 +74,8 @@ struct bounded_work {
 };
 void bounded_work_begin(struct bounded_work *work, uint64_t steps_max);
 MUST_CHECK bool bounded_work_end(struct bounded_work *work);
+/* Of the statement that this thread runs; NULL: none. */
+struct side_calls *waiter_side_calls(void);
 /* Is there a hook to run before this thread waits for the disk? */
 bool waiter_cares_about_io(void);
 /* Runs it. STATUS_LIMIT, 53200: it says that this thread must not wait. */

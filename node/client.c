@@ -474,6 +474,7 @@ client_accept(void *arg, struct stream *stream)
     client->waiter.about_to_block = before_blocking;
     client->waiter.breathe = client_breathe;
     client->waiter.owner = client;
+    client->waiter.side_calls = node->side_calls;
     client_sink_init(client);
     loop_call_init(&client->start_call, client_start, client);
     loop_call_init(&client->finished_call, client_finished, client);

@@ -7,6 +7,7 @@
 #include "node/node.h"
 #include "base/errors.h"
 #include "base/net.h"
+#include "base/side_call.h"
 #include "base/thread.h"
 #include "node/node_internal.h"
 #include "node/secret.h"
@@ -305,6 +306,7 @@ open_parts(struct node *node, struct diag *diag)
     TRY(lock_data(node, diag));
     TRY(write_pid(node, diag));
     open_client_memory(node);
+    node->side_calls = node->world == NULL ? side_calls_new() : NULL;
     clients_init(&node->clients, connections_max(node), node->env.seed);
     node->clients_made = true;
     TRY(open_store(node, diag));
@@ -411,6 +413,7 @@ static void
 node_free(struct node *node)
 {
     lanes_stop(node);
+    side_calls_delete(node->side_calls);
     if (node->engine != NULL) {
         sql_engine_close(node->engine);
     }

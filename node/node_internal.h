@@ -58,6 +58,7 @@ struct node {
     struct sql_host host;
     struct clients clients;
     struct memory_budget client_memory; /* theirs, together */
+    struct side_calls *side_calls;      /* NULL in a simulation */
     struct lane *lanes;
     unsigned lane_count, next_lane;
     struct drivers drivers;

@@ -14,8 +14,10 @@
 #include "sql/parse/parse_limits.h"
 
 #include "base/errors.h"
+#include "base/wait.h"
 #include <strings.h>
 
+#define TOKEN_STEPS 4
 #define SELECT_WEIGHT 8
 #define UNION_WEIGHT 2
 #define RESCANNED_BYTES_MAX ((size_t)4 << 20)
@@ -549,6 +551,7 @@ parse_limits_check(struct slice text, size_t *token_count_out, struct diag *diag
     while (scan.at < scan.end) {
         token_count += classify(*scan.at) != BYTE_SPACE;
         TRY(read_token(&scan));
+        TRY(waiter_progress(TOKEN_STEPS, diag));
     }
     if (token_count_out != NULL) {
         *token_count_out = token_count;

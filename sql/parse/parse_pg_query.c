@@ -7,6 +7,7 @@
  * libpg_query leaves its errors by longjmp; none of ours runs below it, and its result is freed
  * on every path. The unpacked tree lies in an arena of its own, which goes when the parse ends.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/side_call.h"
 #include "sql/parse/parse_limits.h"
 #include "sql/parse/pg_query_adapter.h"
 
@@ -39,6 +40,7 @@ parse__position(struct reader *reader, int location)
 #define GRAMMAR_BYTES_A_TOKEN 64
 #define GRAMMAR_BYTES_CLAIMED 256 /* a token; long lists of values take about 200 */
 #define GRAMMAR_TEXT_COPIES 4     /* of a long literal, on its way to the tree */
+#define GRAMMAR_BYTES_IN_PLACE ((size_t)512 << 10) /* claimed; beyond that it is a side call */
 #define LEVEL_STEPS 32
 
 static enum status
@@ -319,6 +321,60 @@ syntax_error(struct reader *reader, const PgQueryError *error)
     return status;
 }
 
+struct grammar_call {
+    struct memory_claim claim;
+    PgQueryProtobufParseResult parsed;
+    char text[]; /* of a side call */
+};
+
+static void
+grammar_call_deinit(struct grammar_call *call)
+{
+    pg_query_free_protobuf_parse_result(call->parsed);
+    memory_unclaim(&call->claim);
+}
+
+static void
+run_aside(void *arg)
+{
+    struct grammar_call *call = arg;
+    call->parsed = pg_query_parse_protobuf(call->text);
+}
+
+static void
+discard_aside(void *call)
+{
+    grammar_call_deinit(call);
+    memory_free(call);
+}
+
+/* `bytes`: what the library is expected to take. */
+static enum status
+call_grammar(struct reader *reader, size_t bytes, struct grammar_call *call_out)
+{
+    *call_out = (struct grammar_call){0};
+    if (!memory_claim(bytes, &call_out->claim)) {
+        return out_of_memory(reader->diag, reader->arena);
+    }
+    if (bytes <= GRAMMAR_BYTES_IN_PLACE) {
+        call_out->parsed = pg_query_parse_protobuf(reader->text);
+        return STATUS_OK;
+    }
+    size_t size = strlen(reader->text) + 1;
+    struct grammar_call *call = memory_alloc(sizeof(*call) + size);
+    if (call == NULL) {
+        memory_unclaim(&call_out->claim);
+        return out_of_memory(reader->diag, reader->arena);
+    }
+    *call = *call_out;
+    memcpy(call->text, reader->text, size);
+    TRY(side_call((struct side_work){.run = run_aside, .discard = discard_aside, .arg = call},
+                  reader->diag));
+    *call_out = *call;
+    memory_free(call);
+    return STATUS_OK;
+}
+
 static enum status
 grammar_read(struct reader *reader, struct grammar *grammar)
 {
@@ -330,12 +386,10 @@ grammar_read(struct reader *reader, struct grammar *grammar)
     if (budget != 0 && token_count > budget / GRAMMAR_BYTES_A_TOKEN) {
         return out_of_memory(reader->diag, reader->arena);
     }
-    struct memory_claim claim;
-    if (!memory_claim(text.size * GRAMMAR_TEXT_COPIES + token_count * GRAMMAR_BYTES_CLAIMED,
-                      &claim)) {
-        return out_of_memory(reader->diag, reader->arena);
-    }
-    PgQueryProtobufParseResult parsed = pg_query_parse_protobuf(reader->text);
+    struct grammar_call call;
+    TRY(call_grammar(
+        reader, text.size * GRAMMAR_TEXT_COPIES + token_count * GRAMMAR_BYTES_CLAIMED, &call));
+    PgQueryProtobufParseResult parsed = call.parsed;
     enum status status = STATUS_OK;
     if (parsed.error != NULL) {
         status = syntax_error(reader, parsed.error);
@@ -349,8 +403,7 @@ grammar_read(struct reader *reader, struct grammar *grammar)
             status = status == STATUS_OK ? out_of_memory(reader->diag, reader->arena) : status;
         }
     }
-    pg_query_free_protobuf_parse_result(parsed);
-    memory_unclaim(&claim);
+    grammar_call_deinit(&call);
     return status;
 }
 

@@ -8,8 +8,7 @@ import time
 from protocol_client import Client
 
 WAITS_S = (0.3, 0.1, 0.03)  # before the cancel; the next one if the statement has ended by then
-# PostgreSQL's grammar cannot be interrupted: a text of 200,000 items is deaf for seconds. These are few
-# enough to be parsed by then, and keep the comparison busy.
+# Few enough to be parsed by then; they keep the comparison busy.
 ITEMS = ", ".join(str(-number) for number in range(1, 10000))
 STATEMENTS = {
     "IN list": "SELECT count(*) FROM big WHERE a IN (%s)" % ITEMS,
@@ -44,6 +43,7 @@ STATEMENTS = {
     "row lock": "UPDATE held SET a = 2",
     "table lock": "LOCK TABLE held",
     "sleep": "SELECT pg_sleep(20)",
+    "long text": "SELECT %s1 IN (%s)%s" % ("abs(" * 10, ", ".join([ITEMS] * 15), ")" * 10),
 }
 
 
