@@ -130,6 +130,16 @@ btree_cursor_entry(const struct btree_cursor *cursor, unsigned i)
         .row = copied->row};
 }
 
+#define BTREE_ROWS_END UINT64_MAX
+struct btree_rows {
+    struct row_id *items; /* the caller's */
+    unsigned count, capacity;
+    struct row_id rest; /* where to read on; BTREE_ROWS_END: the key has no more rows */
+};
+/* Reads rows of from.key, from from.row on, out of one leaf, which may have none. */
+MUST_CHECK enum status btree_read_rows(const struct btree *tree, struct btree_entry from,
+                                       struct btree_rows *rows, struct diag *diag);
+
 /* ---- bulk build into an empty tree that nobody else knows yet; outside the gate ---- */
 struct btree_build;
 struct btree_build *btree_build_new(const struct btree *tree, size_t longest_key);

@@ -92,10 +92,10 @@ let_go(struct page *page)
 
 /* NULL in *page_out: it was freed since the link was read. */
 static enum status
-pin_shared(const struct btree_cursor *cursor, struct btree_link link, struct page **page_out,
+pin_shared(const struct btree *tree, struct btree_link link, struct page **page_out,
            struct diag *diag)
 {
-    TRY(page_pin(cursor->tree.pages, cursor->tree.space, link.page, 0, page_out, diag));
+    TRY(page_pin(tree->pages, tree->space, link.page, 0, page_out, diag));
     page_latch_shared(*page_out);
     if (UNLIKELY(btree_page_use(page_data(*page_out)) != link.use)) {
         let_go(*page_out);
@@ -129,14 +129,16 @@ copy_forward(struct btree_cursor *cursor, const uint8_t *data, unsigned slot)
     cursor->upper_row = high.row;
 }
 
-static enum status
-find_from(struct btree_cursor *cursor, struct btree_entry from, struct diag *diag)
+/* The leaf that covers `from`, pinned and latched. */
+static inline enum status
+find_leaf(const struct btree *tree, struct btree_entry from, struct page **leaf_out,
+          struct diag *diag)
 {
     struct btree_entry high;
     struct btree_link at = BTREE_ROOT;
     for (;;) {
         struct page *page = NULL;
-        TRY(pin_shared(cursor, at, &page, diag));
+        TRY(pin_shared(tree, at, &page, diag));
         if (UNLIKELY(page == NULL)) {
             at = BTREE_ROOT;
             continue;
@@ -147,12 +149,22 @@ find_from(struct btree_cursor *cursor, struct btree_entry from, struct diag *dia
         } else if (btree_page_level(data) > 0) {
             at = btree_page_item(data, btree_page_child_slot(data, from)).child;
         } else {
-            copy_forward(cursor, data, btree_page_lower_bound(data, from));
-            let_go(page);
+            *leaf_out = page;
             return STATUS_OK;
         }
         let_go(page);
     }
+}
+
+static enum status
+find_from(struct btree_cursor *cursor, struct btree_entry from, struct diag *diag)
+{
+    struct page *leaf = NULL;
+    TRY(find_leaf(&cursor->tree, from, &leaf, diag));
+    const uint8_t *data = page_data(leaf);
+    copy_forward(cursor, data, btree_page_lower_bound(data, from));
+    let_go(leaf);
+    return STATUS_OK;
 }
 
 static enum status
@@ -162,7 +174,7 @@ read_forward(struct btree_cursor *cursor, struct diag *diag)
         return find_from(cursor, (struct btree_entry){.key = buf_slice(&cursor->from)}, diag);
     }
     struct page *page = NULL;
-    TRY(pin_shared(cursor, cursor->next, &page, diag));
+    TRY(pin_shared(&cursor->tree, cursor->next, &page, diag));
     if (UNLIKELY(page == NULL)) {
         struct buf key = BUF_EMPTY; /* copy_forward() writes to `upper` */
         buf_append(&key, cursor->upper.data, cursor->upper.size);
@@ -239,7 +251,7 @@ descend_backward(struct btree_cursor *cursor, struct fence *fence, struct diag *
     struct btree_entry high;
     for (;;) {
         struct page *page = NULL;
-        TRY(pin_shared(cursor, at, &page, diag));
+        TRY(pin_shared(&cursor->tree, at, &page, diag));
         if (UNLIKELY(page == NULL)) {
             at = BTREE_ROOT;
             fence->there = false;
@@ -295,26 +307,50 @@ btree_cursor_next(struct btree_cursor *cursor, struct diag *diag)
     return STATUS_OK;
 }
 
+/* ---- the rows of one key ---- */
+static void
+copy_rows(const uint8_t *data, struct btree_entry from, struct btree_rows *rows)
+{
+    struct btree_entry entry;
+    for (unsigned slot = btree_page_lower_bound(data, from); slot < btree_page_count(data);
+         slot++) {
+        entry = btree_page_item(data, slot).entry;
+        if (!slice_equal(entry.key, from.key)) {
+            return;
+        }
+        if (rows->count == rows->capacity) {
+            rows->rest = entry.row;
+            return;
+        }
+        rows->items[rows->count++] = entry.row;
+    }
+    if (btree_page_high(data, &entry) && slice_equal(entry.key, from.key)) {
+        rows->rest = entry.row;
+    }
+}
+
+enum status
+btree_read_rows(const struct btree *tree, struct btree_entry from, struct btree_rows *rows,
+                struct diag *diag)
+{
+    rows->count = 0;
+    rows->rest.v = BTREE_ROWS_END;
+    if (space_page_count(tree->pages, tree->space) > 0) {
+        struct page *leaf = NULL;
+        TRY(find_leaf(tree, from, &leaf, diag));
+        copy_rows(page_data(leaf), from, rows);
+        let_go(leaf);
+    }
+    return STATUS_OK;
+}
+
 enum status
 btree_contains(const struct btree *tree, struct btree_entry entry, bool *found_out,
                struct diag *diag)
 {
-    struct btree_cursor cursor;
-    struct btree_bound bound = {.key = entry.key, .inclusive = true};
-    *found_out = false;
-    btree_cursor_init(&cursor);
-    btree_cursor_start(&cursor, tree, bound, bound, false);
-    enum status status = STATUS_OK;
-    while (!*found_out) {
-        status = btree_cursor_next(&cursor, diag);
-        if (status != STATUS_OK || cursor.count == 0) {
-            break;
-        }
-        for (unsigned i = 0; i < cursor.count; i++) {
-            *found_out =
-                *found_out || btree_compare(btree_cursor_entry(&cursor, i), entry) == 0;
-        }
-    }
-    btree_cursor_deinit(&cursor);
+    struct row_id first = {0};
+    struct btree_rows rows = {.items = &first, .capacity = 1};
+    enum status status = btree_read_rows(tree, entry, &rows, diag);
+    *found_out = rows.count > 0 && first.v == entry.row.v;
     return status;
 }

@@ -255,16 +255,12 @@ key_columns_needed(const struct index_definition *definition)
     return count;
 }
 
-/* What the index computes of the row, into `keys` in the order of its computed columns. */
-static enum status
-run_program(const struct index_definition *definition, const struct column_value *values,
-            struct buf *bytes, struct column_value *keys, bool *holds_out, struct diag *diag)
+enum status
+key__run_program(const struct index_definition *definition, const struct column_value *values,
+                 struct buf *bytes, struct column_value *keys, bool *holds_out,
+                 struct diag *diag)
 {
     struct column_value reads[INDEX_READS_MAX];
-    *holds_out = true;
-    if (LIKELY(definition->program.size == 0)) {
-        return STATUS_OK;
-    }
     if (definition->opened == NULL) {
         return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "this version cannot compute the keys of index %u",
@@ -290,8 +286,11 @@ key_from_tuple(struct buf *out, const struct index_definition *definition,
     table_decode_row(table, tuple, count, values);
     buf_clear(out);
     *form_out = KEY_ABSENT;
-    bool holds = false;
-    enum status status = run_program(definition, values, &bytes, computed, &holds, diag);
+    bool holds = true;
+    enum status status =
+        LIKELY(definition->program.size == 0)
+            ? STATUS_OK
+            : key__run_program(definition, values, &bytes, computed, &holds, diag);
     if (status == STATUS_OK && holds) {
         *form_out = KEY_WHOLE;
         for (unsigned i = 0; i < definition->column_count; i++) {

@@ -9,3 +9,21 @@ void key__encode_array(struct buf *out, struct slice bytes);
 void key__encode_jsonb(struct buf *out, struct slice bytes);
 void key__encode_range(struct buf *out, struct slice bytes);
 void key__encode_composite(struct buf *out, struct slice bytes);
+/* What the index computes of the row, into `keys` in the order of its computed columns. */
+MUST_CHECK enum status key__run_program(const struct index_definition *definition,
+                                        const struct column_value *values, struct buf *bytes,
+                                        struct column_value *keys, bool *holds_out,
+                                        struct diag *diag);
+
+enum { JSON_STRING = 1, JSON_NUMBER = 2, JSON_ARRAY = 5, JSON_OBJECT = 6 }; /* kinds */
+
+/* Reads the elements of a stored array in order. */
+struct array_reader {
+    struct reader in;
+    enum column_kind kind;
+    struct slice shape, nulls;
+    uint32_t count, position;
+};
+struct array_reader key__open_array(struct slice bytes);
+/* False at the end. */
+bool key__next_element(struct array_reader *array, struct column_value *element_out);

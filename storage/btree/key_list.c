@@ -85,6 +85,15 @@ key_list_add(struct key_list *list, struct btree_entry entry, bool has_null)
     buf_append(&list->bytes, entry.key.data, entry.key.size);
 }
 
+void
+key_list_add_terms(struct key_list *list, const struct term_set *terms, struct row_id row)
+{
+    for (size_t i = 0; i < terms->count; i++) {
+        key_list_add(list, (struct btree_entry){.key = term_set_key(terms, i), .row = row},
+                     false);
+    }
+}
+
 /* ---- sorting ---- */
 
 static int

@@ -9,6 +9,7 @@
 
 #include "base/word_sort.h"
 #include "storage/btree/btree_page.h"
+#include "storage/btree/term_set.h"
 
 struct key_list {
     struct buf bytes; /* of each entry: row u64, size of the key and has_null u32, the key */
@@ -20,6 +21,7 @@ struct key_list {
 
 /* `has_null`: some column is NULL, so that the entry conflicts with no other. */
 void key_list_add(struct key_list *list, struct btree_entry entry, bool has_null);
+void key_list_add_terms(struct key_list *list, const struct term_set *terms, struct row_id row);
 void key_list_sort(struct key_list *list);
 struct btree_entry key_list_entry(const struct key_list *list, size_t i, bool *has_null_out);
 /* The next entries are read soon: the memory they lie in has no order of its own. */

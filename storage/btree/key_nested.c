@@ -6,7 +6,6 @@
 
 enum { ARRAY_END = 1, ARRAY_VALUE = 2, ARRAY_NULL = 3 };
 #define ARRAY_FLAG_NULLS 1
-#define ARRAY_HEADER_BYTES 3
 #define SIGN_32 ((uint32_t)1 << 31)
 
 static struct slice
@@ -21,36 +20,58 @@ read_sized(const uint8_t **at)
     return slice_make(next, (size_t)size);
 }
 
+struct array_reader
+key__open_array(struct slice bytes)
+{
+    struct array_reader array = {.in = reader_make(bytes)};
+    size_t dimensions = read_u8(&array.in);
+    bool has_nulls = (read_u8(&array.in) & ARRAY_FLAG_NULLS) != 0;
+    array.kind = (enum column_kind)read_u8(&array.in);
+    array.shape = read_slice(&array.in, 8 * dimensions);
+    array.count = dimensions > 0;
+    for (size_t at = 0; at < array.shape.size; at += 8) {
+        array.count *= get_u32(array.shape.data + at);
+    }
+    array.nulls = read_slice(&array.in, has_nulls ? ((size_t)array.count + 7) / 8 : 0);
+    return array;
+}
+
+bool
+key__next_element(struct array_reader *array, struct column_value *element_out)
+{
+    if (array->position == array->count) {
+        return false;
+    }
+    uint32_t i = array->position++;
+    *element_out = (struct column_value){
+        .is_null =
+            array->nulls.size > 0 && ((unsigned)array->nulls.data[i / 8] >> (i % 8) & 1U) != 0};
+    if (!element_out->is_null) {
+        unsigned size = column_kind_size(array->kind);
+        element_out->bytes = size == 0 ? read_bytes(&array->in) : read_slice(&array->in, size);
+    }
+    return !array->in.failed;
+}
+
 /* Element by element, NULLs last, a shorter array before its continuations; then dimensions,
  * their sizes and their lower bounds. */
 void
 key__encode_array(struct buf *out, struct slice bytes)
 {
-    unsigned dimensions = bytes.data[0];
-    enum column_kind kind = (enum column_kind)bytes.data[2];
-    const uint8_t *shape = bytes.data + ARRAY_HEADER_BYTES, *at = shape + 8 * dimensions;
-    const uint8_t *nulls = (bytes.data[1] & ARRAY_FLAG_NULLS) != 0 ? at : NULL;
-    uint32_t count = dimensions > 0;
-    for (unsigned i = 0; i < dimensions; i++) {
-        count *= get_u32(shape + 8 * i);
-    }
-    at += nulls != NULL ? (count + 7U) / 8U : 0;
-    for (uint32_t i = 0; i < count; i++) {
-        if (nulls != NULL && ((unsigned)nulls[i / 8] >> (i % 8) & 1U) != 0) {
-            buf_u8(out, ARRAY_NULL);
-            continue;
+    struct array_reader array = key__open_array(bytes);
+    struct column_value element;
+    size_t dimensions = array.shape.size / 8;
+    while (key__next_element(&array, &element)) {
+        buf_u8(out, element.is_null ? ARRAY_NULL : ARRAY_VALUE);
+        if (!element.is_null) {
+            key__encode_value(out, array.kind, element.bytes);
         }
-        unsigned size = column_kind_size(kind);
-        struct slice element = size == 0 ? read_sized(&at) : slice_make(at, size);
-        at += size;
-        buf_u8(out, ARRAY_VALUE);
-        key__encode_value(out, kind, element);
     }
     buf_u8(out, ARRAY_END);
     buf_u8(out, (uint8_t)dimensions);
     for (unsigned part = 0; part < 2; part++) {
         for (unsigned i = 0; i < dimensions; i++) {
-            buf_be32(out, get_u32(shape + 8 * i + 4 * part) ^ SIGN_32);
+            buf_be32(out, get_u32(array.shape.data + 8 * i + 4 * part) ^ SIGN_32);
         }
     }
 }
@@ -104,8 +125,6 @@ key__encode_composite(struct buf *out, struct slice bytes)
     }
     buf_be16(out, UINT16_MAX);
 }
-
-enum { JSON_STRING = 1, JSON_NUMBER = 2, JSON_ARRAY = 5, JSON_OBJECT = 6 }; /* kinds */
 
 /* The kind comes first, then the number of items: that is the order of documents. */
 static void

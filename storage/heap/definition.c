@@ -6,9 +6,10 @@
 #define DEFINITION_VERSION 1
 #define TABLE_VERSION_MISSING 2  /* has values for rows that lack a column */
 #define INDEX_VERSION_COMPUTED 2 /* has a program */
+#define INDEX_VERSION_INVERTED 3 /* has terms, and a program that may be empty */
 
 enum { INDEX_UNIQUE = 1 };
-enum { COLUMN_DESCENDING = 1, COLUMN_NULLS_FIRST = 2 };
+enum { COLUMN_DESCENDING = 1, COLUMN_NULLS_FIRST = 2, COLUMN_TERMS_SHIFT = 2 };
 
 /* Its version is also the lowest one whose readers understand a definition. */
 static enum status
@@ -99,8 +100,10 @@ void
 index_definition_encode(struct buf *out, const struct index_definition *definition)
 {
     ASSERT(definition->column_count <= INDEX_COLUMNS_MAX);
-    bool is_computed = definition->program.size > 0;
-    buf_u8(out, is_computed ? INDEX_VERSION_COMPUTED : DEFINITION_VERSION);
+    uint8_t version = index_is_inverted(definition)  ? INDEX_VERSION_INVERTED
+                      : definition->program.size > 0 ? INDEX_VERSION_COMPUTED
+                                                     : DEFINITION_VERSION;
+    buf_u8(out, version);
     buf_u8(out, definition->unique ? INDEX_UNIQUE : 0);
     buf_u32(out, definition->index.v);
     buf_u32(out, definition->table.v);
@@ -110,9 +113,10 @@ index_definition_encode(struct buf *out, const struct index_definition *definiti
         buf_u16(out, column->column_no);
         buf_u8(out, (uint8_t)column->kind);
         buf_u8(out, (uint8_t)((column->descending ? COLUMN_DESCENDING : 0) |
-                              (column->nulls_first ? COLUMN_NULLS_FIRST : 0)));
+                              (column->nulls_first ? COLUMN_NULLS_FIRST : 0) |
+                              column->terms << COLUMN_TERMS_SHIFT));
     }
-    if (is_computed) {
+    if (version >= INDEX_VERSION_COMPUTED) {
         ASSERT(definition->read_count <= INDEX_READS_MAX);
         buf_u8(out, (uint8_t)definition->read_count);
         for (unsigned i = 0; i < definition->read_count; i++) {
@@ -123,7 +127,16 @@ index_definition_encode(struct buf *out, const struct index_definition *definiti
 }
 
 static bool
-read_index_column(struct reader *reader, struct index_column *column)
+terms_fit(const struct index_column *column)
+{
+    return column->terms == TERMS_ELEMENTS
+               ? column->kind == COLUMN_ARRAY
+               : column->kind == COLUMN_JSONB &&
+                     (column->terms == TERMS_PATHS || column->terms == TERMS_PATHS_AND_NAMES);
+}
+
+static bool
+read_index_column(struct reader *reader, bool inverted, struct index_column *column)
 {
     column->column_no = read_u16(reader);
     unsigned kind = read_u8(reader);
@@ -131,7 +144,8 @@ read_index_column(struct reader *reader, struct index_column *column)
     column->kind = (enum column_kind)kind;
     column->descending = (flags & COLUMN_DESCENDING) != 0;
     column->nulls_first = (flags & COLUMN_NULLS_FIRST) != 0;
-    return kind_known(kind) && flags <= (COLUMN_DESCENDING | COLUMN_NULLS_FIRST) &&
+    column->terms = (uint8_t)(flags >> COLUMN_TERMS_SHIFT);
+    return kind_known(kind) && (inverted ? terms_fit(column) : column->terms == TERMS_NONE) &&
            (column->column_no < TUPLE_COLUMNS_MAX || column->column_no == COLUMN_COMPUTED);
 }
 
@@ -146,7 +160,8 @@ read_program(struct reader *reader, struct index_definition *definition)
     }
     definition->read_count = good ? count : 0;
     definition->program = read_bytes(reader);
-    return good && definition->program.size > 0;
+    return good &&
+           (definition->program.size > 0 || (index_is_inverted(definition) && count == 0));
 }
 
 static bool
@@ -167,20 +182,21 @@ index_definition_decode(struct slice bytes, struct index_definition *definition_
     memset(definition_out, 0, sizeof(*definition_out));
     struct reader reader = reader_make(bytes);
     unsigned version = read_u8(&reader);
-    TRY(check_version("index", version, INDEX_VERSION_COMPUTED, diag));
+    TRY(check_version("index", version, INDEX_VERSION_INVERTED, diag));
     unsigned flags = read_u8(&reader);
     definition_out->unique = (flags & INDEX_UNIQUE) != 0;
     definition_out->index.v = read_u32(&reader);
     definition_out->table.v = read_u32(&reader);
     unsigned count = read_u8(&reader);
-    bool good = (version == DEFINITION_VERSION || version == INDEX_VERSION_COMPUTED) &&
-                flags <= INDEX_UNIQUE && count > 0 && count <= INDEX_COLUMNS_MAX;
+    bool inverted = version == INDEX_VERSION_INVERTED;
+    bool good = version >= DEFINITION_VERSION && flags <= (inverted ? 0U : INDEX_UNIQUE) &&
+                count > 0 && count <= INDEX_COLUMNS_MAX;
     for (unsigned i = 0; good && i < count; i++) {
-        good = read_index_column(&reader, &definition_out->columns[i]);
+        good = read_index_column(&reader, inverted, &definition_out->columns[i]);
     }
     definition_out->column_count = good ? count : 0;
-    good = good && (version == INDEX_VERSION_COMPUTED ? read_program(&reader, definition_out)
-                                                      : !has_computed(definition_out));
+    good = good && (version == DEFINITION_VERSION || read_program(&reader, definition_out)) &&
+           (definition_out->program.size > 0 || !has_computed(definition_out));
     if (!good || !reader_done(&reader)) {
         return diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
                          "bytes that are no index definition (%zu bytes, version %u)",

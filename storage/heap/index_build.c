@@ -20,6 +20,7 @@ struct building {
     struct btree tree;
     struct key_sorter keys;
     struct buf key;        /* of the row at hand */
+    struct term_set terms; /* the same, in an inverted index */
     struct row_view *rows; /* of the page in hand */
     bool misses_rows;      /* that the builder's snapshot sees */
     uint64_t merged;       /* entries that went from the sorter to the tree */
@@ -40,9 +41,26 @@ check_wanted(const struct index_build *build, struct diag *diag)
                : STATUS_OK;
 }
 
+/* The rows of one page may have more terms than the memory holds. */
+static enum status
+add_terms(struct building *in, struct row_id row, struct slice tuple, struct diag *diag)
+{
+    TRY(terms_from_tuple(&in->terms, in->build->index->index_def, in->build->heap->definition,
+                         tuple, diag));
+    for (size_t i = 0; i < in->terms.count; i++) {
+        struct btree_entry entry = {.key = term_set_key(&in->terms, i), .row = row};
+        key_sorter_add(&in->keys, entry, false);
+    }
+    TRY(waiter_progress(tuple.size, diag));
+    return key_sorter_make_room(&in->keys, diag);
+}
+
 static enum status
 add_key(struct building *in, struct row_id row, struct slice tuple, struct diag *diag)
 {
+    if (index_is_inverted(in->build->index->index_def)) {
+        return add_terms(in, row, tuple, diag);
+    }
     enum key_form form;
     TRY(key_from_tuple(&in->key, in->build->index->index_def, in->build->heap->definition,
                        tuple, &form, diag));
@@ -245,6 +263,7 @@ index_build_run(const struct index_build *build, struct diag *diag)
     }
     key_sorter_deinit(&in.keys);
     buf_deinit(&in.key);
+    term_set_deinit(&in.terms);
     free(in.rows);
     return status;
 }

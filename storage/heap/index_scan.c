@@ -37,6 +37,21 @@ index_usable(struct txn *txn, struct object_id index)
     return found != NULL && generation_index_state(found) == INDEX_COMPLETE;
 }
 
+enum status
+index_pin_usable(struct txn *txn, struct object_id index, struct generation **index_out,
+                 struct diag *diag)
+{
+    struct generation *found = objects_index_read(txn, index);
+    if (found == NULL || generation_index_state(found) != INDEX_COMPLETE) {
+        (void)diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                        "index %u does not exist for this snapshot", index.v);
+        return STATUS_NOT_FOUND;
+    }
+    generation_pin(found);
+    *index_out = found;
+    return STATUS_OK;
+}
+
 static void
 start(struct index_scan *scan, const struct index_range *range)
 {
@@ -51,12 +66,8 @@ index_scan_open(struct txn *txn, struct object_id index, const struct index_rang
                 struct index_scan **scan_out, struct diag *diag)
 {
     *scan_out = NULL;
-    struct generation *found = objects_index_read(txn, index);
-    if (found == NULL || generation_index_state(found) != INDEX_COMPLETE) {
-        return diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
-                         "index %u does not exist for this snapshot", index.v);
-    }
-    generation_pin(found);
+    struct generation *found = NULL;
+    TRY(index_pin_usable(txn, index, &found, diag));
     const struct table_view *view = objects_table_read(txn, found->table);
     if (view == NULL) {
         generation_unpin(found);

@@ -59,6 +59,22 @@ keys_equal(const struct heap *heap, const struct index_definition *definition, s
     return true;
 }
 
+enum status
+terms_of_version(struct term_set *out, const struct heap *heap,
+                 const struct index_definition *definition, struct slice tuple,
+                 struct diag *diag)
+{
+    struct key_source source = {0};
+    enum status status = key_source_plain(&source, heap, definition, &tuple, diag);
+    if (status == STATUS_OK) {
+        struct diag ignored;
+        diag_clear(&ignored);
+        STATUS_IGNORED(terms_from_tuple(out, definition, heap->definition, tuple, &ignored));
+    }
+    key_source_deinit(&source);
+    return status;
+}
+
 /* ---- unique check ---- */
 struct unique_check {
     const struct key_writer *writer;
@@ -282,6 +298,32 @@ make_key(struct unique_check *check, struct scratch *scratch, enum key_form *for
     return status == STATUS_OK ? waiter_progress(1, diag) : status;
 }
 
+#define TERM_STEPS 200U /* of one insertion, for waiter_progress() */
+
+static enum status
+insert_terms(struct unique_check *check, const struct btree *tree, struct diag *diag)
+{
+    const struct key_writer *writer = check->writer;
+    const struct btree_hooks hooks = {
+        .arg = check, .warm = writer->warm, .admit = writer->txn != NULL ? admit : NULL};
+    struct term_set terms = {0};
+    struct slice tuple = writer->tuple;
+    enum status status =
+        key_source_plain(&check->source, writer->heap, check->definition, &tuple, diag);
+    if (status == STATUS_OK) {
+        status =
+            terms_from_tuple(&terms, check->definition, writer->heap->definition, tuple, diag);
+    }
+    key_source_deinit(&check->source);
+    for (size_t i = 0; status == STATUS_OK && i < terms.count; i++) {
+        struct btree_entry entry = {.key = term_set_key(&terms, i), .row = writer->row};
+        status = btree_insert(tree, entry, &hooks, diag);
+        status = status == STATUS_OK ? waiter_progress(TERM_STEPS, diag) : status;
+    }
+    term_set_deinit(&terms);
+    return status == STATUS_OK ? waiter_progress(tuple.size, diag) : status;
+}
+
 enum status
 key_insert(const struct key_writer *writer, struct generation *index, struct diag *diag)
 {
@@ -292,6 +334,9 @@ key_insert(const struct key_writer *writer, struct generation *index, struct dia
     }
     struct btree tree = btree_of(writer->heap->store, index);
     struct unique_check check = {.writer = writer, .definition = definition};
+    if (UNLIKELY(index_is_inverted(definition))) {
+        return insert_terms(&check, &tree, diag);
+    }
     struct scratch scratch;
     enum key_form form = KEY_ABSENT;
     enum status status = make_key(&check, &scratch, &form, diag);

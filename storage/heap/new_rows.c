@@ -214,6 +214,30 @@ collect_keys(struct entries *entries, const struct generation *index)
     key_list_sort(&entries->keys);
 }
 
+/* Rows are put off after a failure, and once the list is long. */
+static void
+collect_terms(struct entries *entries, const struct generation *index)
+{
+    const struct new_rows *rows = entries->rows;
+    struct term_set terms = {0};
+    struct diag ignored;
+    bool good = true;
+    diag_clear(&ignored);
+    key_list_clear(&entries->keys);
+    for (unsigned i = 0; i < rows->count; i++) {
+        good = good && entries->keys.count < TERMS_MAX && !waiter_work(1 + terms.count) &&
+               terms_from_tuple(&terms, index->index_def, rows->heap->definition,
+                                rows->tuples[i], &ignored) == STATUS_OK;
+        if (good) {
+            key_list_add_terms(&entries->keys, &terms, row_at(rows, i));
+        } else {
+            put_off(entries, i);
+        }
+    }
+    term_set_deinit(&terms);
+    key_list_sort(&entries->keys);
+}
+
 /* One that did not go with others: its leaf must be split, or its key is there. */
 static enum status
 insert_one(struct entries *entries, const struct btree *tree, size_t at, bool unique,
@@ -242,7 +266,11 @@ insert_sorted(struct entries *entries, const struct generation *index, bool uniq
 {
     struct btree tree = btree_of(entries->rows->heap->store, index);
     struct btree_hooks hooks = {.arg = entries, .warm = &entries->warm, .admit = admit};
-    collect_keys(entries, index);
+    if (index_is_inverted(index->index_def)) {
+        collect_terms(entries, index);
+    } else {
+        collect_keys(entries, index);
+    }
     for (size_t at = 0; at < entries->keys.count;) {
         size_t done = 0;
         enum status status =

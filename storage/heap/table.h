@@ -34,10 +34,19 @@ void table_missing_values(const struct table_definition *definition, unsigned co
 #define INDEX_READS_MAX 32
 #define COLUMN_COMPUTED UINT16_MAX
 
+/* The parts of a value that an inverted index has entries for. Numbers are stored. */
+enum term_kind {
+    TERMS_NONE = 0,            /* the index is not inverted */
+    TERMS_ELEMENTS = 1,        /* of an array */
+    TERMS_PATHS = 2,           /* the scalars of a jsonb document, each with its path */
+    TERMS_PATHS_AND_NAMES = 3, /* also its top-level names */
+};
+
 struct index_column {
     uint16_t column_no; /* from 0; COLUMN_COMPUTED: the next result of the program */
     enum column_kind kind;
     bool descending, nulls_first;
+    uint8_t terms; /* enum term_kind */
 };
 
 struct index_definition {
@@ -53,6 +62,12 @@ struct index_definition {
     struct key_program *opened;      /* by the store; NULL: unreadable here */
     const struct key_program_ops *ops;
 };
+/* An inverted index has several entries for a row (storage/btree/terms.h). */
+static inline bool
+index_is_inverted(const struct index_definition *definition)
+{
+    return definition->columns[0].terms != TERMS_NONE;
+}
 /* Columns that a key is made of: its own, then those that the program reads. */
 static inline unsigned
 index_source_count(const struct index_definition *definition)

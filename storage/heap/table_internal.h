@@ -11,6 +11,7 @@
 
 #include "storage/btree/btree.h"
 #include "storage/btree/key.h"
+#include "storage/btree/terms.h"
 #include "storage/heap/heap_page.h"
 #include "storage/heap/table_apply.h"
 #include "storage/store_internal.h"
@@ -90,6 +91,11 @@ MUST_CHECK enum status walk_visible(struct walk *walk, const struct txn *txn, bo
 unsigned heap_collect(const struct heap *heap, struct page *page, struct version_test test,
                       struct row_view *rows_out);
 
+/* ---- index_scan.c ---- */
+/* Fails unless index_usable(). The caller unpins it. */
+MUST_CHECK enum status index_pin_usable(struct txn *txn, struct object_id index,
+                                        struct generation **index_out, struct diag *diag);
+
 /* ---- version.c: who sees what ---- */
 bool version_undone(struct store *store, const struct version *version);
 bool version_visible(const struct txn *txn, const struct version *version);
@@ -132,6 +138,12 @@ size_t key_bound(const struct heap *heap, const struct index_definition *definit
 /* Do both tuples have the same key in the index? */
 bool keys_equal(const struct heap *heap, const struct index_definition *definition,
                 struct slice a, struct slice b);
+
+/* The terms of a stored version; it has none if its program fails, because then its writer
+ * failed. Reads long values, so the caller holds no latch. */
+MUST_CHECK enum status terms_of_version(struct term_set *out, const struct heap *heap,
+                                        const struct index_definition *definition,
+                                        struct slice tuple, struct diag *diag);
 
 /* Until the index is no longer being built; a session's, outside the gate. */
 MUST_CHECK enum status index_wait_filled(struct txn *txn, const struct generation *index,

@@ -105,7 +105,9 @@ vacuum__collect_entries(struct vacuum *vacuum, const struct dead *dead, struct d
 {
     enum status status = STATUS_OK;
     for (unsigned i = 0; i < vacuum->index_count && status == STATUS_OK; i++) {
-        status = collect_entry(vacuum, i, dead, diag);
+        status = index_is_inverted(vacuum->indexes[i]->index_def)
+                     ? vacuum__remove_terms(vacuum, vacuum->indexes[i], dead, diag)
+                     : collect_entry(vacuum, i, dead, diag);
         forget_long_values(vacuum);
     }
     return status;

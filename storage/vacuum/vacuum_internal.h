@@ -86,6 +86,12 @@ MUST_CHECK enum status vacuum__collect_entries(struct vacuum *vacuum, const stru
 /* Removes all that were noted, each index in the order of its keys. */
 MUST_CHECK enum status vacuum__remove_entries(struct vacuum *vacuum, struct diag *diag);
 
+/* ---- dead_terms.c ---- */
+/* Removes at once the entries of an inverted index that only this dead version needs. */
+MUST_CHECK enum status vacuum__remove_terms(struct vacuum *vacuum,
+                                            const struct generation *index,
+                                            const struct dead *dead, struct diag *diag);
+
 /* ---- unlink.c ---- */
 /* Afterwards the version is in no chain, unless it is undone and the row's head. */
 MUST_CHECK enum status vacuum__unlink(struct vacuum *vacuum, const struct dead *dead,

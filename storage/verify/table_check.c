@@ -54,35 +54,54 @@ check_reachable(struct checking *c, const struct version *version, struct versio
 }
 
 static bool
+check_has_entry(struct checking *c, const struct generation *index, struct slice key,
+                struct row_id row)
+{
+    struct btree tree = btree_of(c->store, index);
+    bool found = false;
+    return btree_contains(&tree, (struct btree_entry){.key = key, .row = row}, &found,
+                          c->diag) == STATUS_OK &&
+           (found || broken(c, row, "an index has no entry for the live version"));
+}
+
+static bool
+check_key(struct checking *c, const struct generation *index, const struct version *version)
+{
+    struct key_source source = {0};
+    struct slice tuple = version->tuple;
+    bool good =
+        key_source_plain(&source, &c->heap, index->index_def, &tuple, c->diag) == STATUS_OK;
+    if (good &&
+        key_of_version(&c->key, index->index_def, c->heap.definition, tuple) != KEY_ABSENT) {
+        good = check_has_entry(c, index, buf_slice(&c->key), version->row);
+    }
+    key_source_deinit(&source);
+    return good;
+}
+
+static bool
+check_terms(struct checking *c, const struct generation *index, const struct version *version)
+{
+    struct term_set terms = {0};
+    bool good = terms_of_version(&terms, &c->heap, index->index_def, version->tuple, c->diag) ==
+                STATUS_OK;
+    for (size_t i = 0; good && i < terms.count; i++) {
+        good = check_has_entry(c, index, term_set_key(&terms, i), version->row);
+    }
+    term_set_deinit(&terms);
+    return good;
+}
+
+static bool
 check_entries(struct checking *c, const struct version *version)
 {
-    for (unsigned i = 0; i < c->index_count; i++) {
-        struct btree tree = btree_of(c->store, c->indexes[i]);
-        bool found = false;
-        struct key_source source = {0};
-        struct slice tuple = version->tuple;
-        enum status status =
-            key_source_plain(&source, &c->heap, c->indexes[i]->index_def, &tuple, c->diag);
-        enum key_form form = KEY_ABSENT;
-        if (status == STATUS_OK) {
-            form = key_of_version(&c->key, c->indexes[i]->index_def, c->heap.definition, tuple);
-        }
-        key_source_deinit(&source);
-        if (status != STATUS_OK) {
-            return false;
-        }
-        if (form == KEY_ABSENT) {
-            continue;
-        }
-        struct btree_entry entry = {.key = buf_slice(&c->key), .row = version->row};
-        if (btree_contains(&tree, entry, &found, c->diag) != STATUS_OK) {
-            return false;
-        }
-        if (!found) {
-            return broken(c, version->row, "an index has no entry for the live version");
-        }
+    bool good = true;
+    for (unsigned i = 0; good && i < c->index_count; i++) {
+        const struct generation *index = c->indexes[i];
+        good = index_is_inverted(index->index_def) ? check_terms(c, index, version)
+                                                   : check_key(c, index, version);
     }
-    return true;
+    return good;
 }
 
 /* Reads the value whole: each piece is there and each block can be unpacked. */

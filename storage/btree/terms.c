@@ -1,0 +1,253 @@
+/* terms.c: see terms.h. SPDX-License-Identifier: Apache-2.0 */
+#include "storage/btree/terms.h"
+#include "base/hash.h"
+#include "storage/btree/key_internal.h"
+
+#define DEPTH_MAX 200U
+
+/* The first byte of what is hashed. Numbers are stored. */
+enum tag { TAG_ELEMENT = 1, TAG_NO_ELEMENT = 2, TAG_FIELD = 3, TAG_SCALAR = 4, TAG_NAME = 5 };
+
+struct extractor {
+    struct term_set *out;
+    unsigned column;
+    bool with_names;
+    bool overflow;   /* some terms were left out */
+    struct buf part; /* the bytes to be hashed */
+};
+
+static struct buf *
+begin_part(struct extractor *x, enum tag tag)
+{
+    buf_clear(&x->part);
+    buf_u8(&x->part, (uint8_t)tag);
+    return &x->part;
+}
+
+static void
+add_part(struct extractor *x, uint64_t seed)
+{
+    x->overflow |= x->out->count == TERMS_MAX;
+    if (!x->overflow) {
+        term_set_add(x->out, hash64(buf_slice(&x->part), seed));
+    }
+}
+
+static void
+add_name(struct extractor *x, struct slice name)
+{
+    buf_append(begin_part(x, TAG_NAME), name.data, name.size);
+    add_part(x, x->column);
+}
+
+/* ---- arrays ---- */
+
+static void
+add_no_element(struct extractor *x)
+{
+    (void)begin_part(x, TAG_NO_ELEMENT);
+    add_part(x, x->column);
+}
+
+/* `tag` is TAG_ELEMENT or TAG_NAME. */
+static void
+add_elements(struct extractor *x, struct slice bytes, enum tag tag)
+{
+    struct array_reader array = key__open_array(bytes);
+    struct column_value element;
+    while (!x->overflow && key__next_element(&array, &element)) {
+        if (element.is_null) {
+            continue;
+        }
+        if (tag == TAG_NAME) {
+            add_name(x, element.bytes);
+        } else {
+            key__encode_value(begin_part(x, tag), array.kind, element.bytes);
+            add_part(x, x->column);
+        }
+    }
+}
+
+/* ---- jsonb ---- */
+
+struct json_place {
+    uint64_t path;
+    unsigned depth;
+    bool in_object; /* directly */
+};
+
+static void
+add_scalar(struct extractor *x, struct reader *in, uint8_t kind, struct json_place place)
+{
+    struct slice bytes =
+        kind == JSON_STRING || kind == JSON_NUMBER ? read_bytes(in) : (struct slice){0};
+    buf_u8(begin_part(x, TAG_SCALAR), kind);
+    if (kind == JSON_NUMBER) {
+        key__encode_value(&x->part, COLUMN_NUMERIC, bytes);
+    } else {
+        buf_append(&x->part, bytes.data, bytes.size);
+    }
+    add_part(x, place.path);
+    if (x->with_names && kind == JSON_STRING && place.depth <= 1 && !place.in_object) {
+        add_name(x, bytes);
+    }
+}
+
+static void
+add_json(struct extractor *x, struct reader *in, struct json_place place)
+{
+    uint8_t kind = read_u8(in);
+    x->overflow |= place.depth > DEPTH_MAX;
+    if (kind < JSON_ARRAY) {
+        add_scalar(x, in, kind, place);
+        return;
+    }
+    uint32_t count = read_u32(in);
+    (void)read_u32(in); /* the size of the items */
+    struct json_place inner = {place.path, place.depth + 1, kind == JSON_OBJECT};
+    for (uint32_t i = 0; i < count && !x->overflow && !in->failed; i++) {
+        if (inner.in_object) {
+            struct slice name = read_bytes(in);
+            if (x->with_names && place.depth == 0) {
+                add_name(x, name);
+            }
+            buf_append(begin_part(x, TAG_FIELD), name.data, name.size);
+            inner.path = hash64(buf_slice(&x->part), place.path);
+        }
+        add_json(x, in, inner);
+    }
+}
+
+/* ---- rows ---- */
+
+static void
+add_value(struct extractor *x, enum term_kind kind, struct slice bytes)
+{
+    if (kind == TERMS_ELEMENTS) {
+        size_t before = x->out->count;
+        add_elements(x, bytes, TAG_ELEMENT);
+        if (x->out->count == before) {
+            add_no_element(x);
+        }
+        return;
+    }
+    struct reader in = reader_make(bytes);
+    x->with_names = kind == TERMS_PATHS_AND_NAMES;
+    add_json(x, &in, (struct json_place){.path = x->column});
+}
+
+static void
+finish(struct extractor *x)
+{
+    term_set_sort(x->out);
+    buf_deinit(&x->part);
+}
+
+enum status
+terms_from_tuple(struct term_set *out, const struct index_definition *definition,
+                 const struct table_definition *table, struct slice tuple, struct diag *diag)
+{
+    struct column_value values[TUPLE_COLUMNS_MAX], computed[INDEX_COLUMNS_MAX];
+    struct buf bytes = BUF_EMPTY;
+    struct extractor x = {.out = out};
+    bool holds = true;
+    out->count = 0;
+    table_decode_row(table, tuple, key_columns_needed(definition), values);
+    enum status status =
+        definition->program.size == 0
+            ? STATUS_OK
+            : key__run_program(definition, values, &bytes, computed, &holds, diag);
+    unsigned count = status == STATUS_OK && holds ? definition->column_count : 0;
+    for (unsigned next = 0; x.column < count; x.column++) {
+        const struct index_column *column = &definition->columns[x.column];
+        const struct column_value *value = column->column_no == COLUMN_COMPUTED
+                                               ? &computed[next++]
+                                               : &values[column->column_no];
+        if (!value->is_null) {
+            ASSERT(value->form == COLUMN_PLAIN); /* key_source.c */
+            add_value(&x, column->terms, value->bytes);
+        }
+    }
+    if (x.overflow) {
+        out->count = 0;
+        term_set_add(out, TERM_OVERFLOW);
+    }
+    finish(&x);
+    buf_deinit(&bytes);
+    return status;
+}
+
+/* ---- queries ---- */
+
+/* Most rows have the same names, so names are searched only where there is no scalar. */
+static void
+add_contained(struct extractor *x, enum term_kind kind, struct slice operand)
+{
+    if (kind == TERMS_ELEMENTS) {
+        add_elements(x, operand, TAG_ELEMENT);
+        return;
+    }
+    add_value(x, TERMS_PATHS, operand);
+    if (x->out->count == 0) {
+        add_value(x, kind, operand);
+    }
+}
+
+/* Returns whether a row needs all of the terms. */
+static bool
+add_operand(struct extractor *x, const struct term_condition *condition, struct slice operand)
+{
+    switch (condition->test) {
+    case TERM_CONTAINS:
+        add_contained(x, condition->kind, operand);
+        return true;
+    case TERM_CONTAINED:
+        add_no_element(x);
+        add_elements(x, operand, TAG_ELEMENT);
+        return false;
+    case TERM_OVERLAPS:
+        add_elements(x, operand, TAG_ELEMENT);
+        return false;
+    case TERM_EQUALS:
+        add_value(x, condition->kind, operand);
+        return true;
+    case TERM_HAS_NAME:
+        add_name(x, operand);
+        return true;
+    case TERM_HAS_ANY_NAME:
+    case TERM_HAS_ALL_NAMES:
+        add_elements(x, operand, TAG_NAME);
+        break;
+    }
+    return condition->test == TERM_HAS_ALL_NAMES;
+}
+
+void
+term_query_make(struct term_query *query, const struct term_condition *condition,
+                const struct column_value *operand)
+{
+    struct extractor x = {.out = &query->terms, .column = condition->column};
+    query->terms.count = 0;
+    query->needs_all = !operand->is_null && add_operand(&x, condition, operand->bytes);
+    if (x.overflow && !query->needs_all) { /* any row may have a term that was left out */
+        query->terms.count = 0;
+        query->needs_all = true;
+    }
+    finish(&x);
+}
+
+bool
+term_query_admits(const struct term_query *query, const struct term_condition *condition,
+                  struct slice value)
+{
+    struct term_set terms = {0};
+    struct extractor x = {.out = &terms, .column = condition->column};
+    add_value(&x, condition->kind, value);
+    finish(&x);
+    size_t shared = 0;
+    for (size_t i = 0; i < terms.count; i++) {
+        shared += term_set_has(&query->terms, term_set_at(&terms, i));
+    }
+    term_set_deinit(&terms);
+    return x.overflow || (query->needs_all ? shared == query->terms.count : shared > 0);
+}
