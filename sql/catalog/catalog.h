@@ -89,8 +89,7 @@ struct index_def {
     struct index_definition storage; /* what the storage layer knows of it */
     enum constraint_kind constraint;
     const char *constraint_name;
-    uint32_t pattern_columns; /* a bit each: text_pattern_ops and its like. Texts are in the
-                                 order of their bytes anyway: it is only shown */
+    const struct operator_class *classes[INDEX_COLUMNS_MAX]; /* NULL in indexes of catalogs */
     /* What is computed, as sql/bind/stored_index.h keeps it; NULL: nothing. */
     const char *expressions; /* of the columns that are COLUMN_COMPUTED, in order */
     const char *condition;   /* of a partial index */

@@ -42,7 +42,9 @@ catalog__add_class_row(struct sql_context *cx, const struct class_row *c)
         v[CLASS_TYPE] = value_oid(c->id);
     }
     v[5] = value_oid(OWNER_OID);
-    v[6] = value_oid(c->kind == RELATION_TABLE ? 2u : c->kind == RELATION_INDEX ? 403u : 0u);
+    v[CLASS_METHOD] = value_oid(c->kind == RELATION_TABLE   ? 2u
+                                : c->kind == RELATION_INDEX ? index_methods[METHOD_BTREE].oid
+                                                            : 0u);
     v[7] = value_oid(c->kind == RELATION_VIEW ? 0 : c->id);
     v[CLASS_TUPLES].f32 = -1;
     /* the catalogs have all theirs from the start; others get them one by one */
@@ -294,13 +296,6 @@ catalog_drop_expression(struct sql_context *cx, const struct table_def *table,
     return catalog__finish_change(cx);
 }
 
-/* Of B-trees; 0: values of the type have no order. */
-static uint32_t
-operator_class(const struct type *type)
-{
-    return type->operator_class != 0 ? type->operator_class : type->acts_as->operator_class;
-}
-
 /* Frees the text. */
 static struct value
 take_vector(struct arena *arena, const struct type *type, struct buf *text)
@@ -308,14 +303,6 @@ take_vector(struct arena *arena, const struct type *type, struct buf *text)
     struct value value = value_array(arena, type, arena_strndup(arena, text->data, text->size));
     buf_deinit(text);
     return value;
-}
-
-static uint32_t
-pattern_class(const struct type *type)
-{
-    return type == TYPE_VARCHAR  ? CLASS_VARCHAR_PATTERN
-           : type == TYPE_BPCHAR ? CLASS_BPCHAR_PATTERN
-                                 : CLASS_TEXT_PATTERN;
 }
 
 static const struct type *
@@ -326,10 +313,25 @@ new_key_type(const struct table_def *table, const struct new_index *index,
                                                 : table->columns[column->column_no].type;
 }
 
+static enum status
+resolve_classes(struct sql_context *cx, const struct table_def *table,
+                const struct new_index *index, const struct index_definition *definition,
+                const struct operator_class **classes_out)
+{
+    for (unsigned i = 0; i < definition->column_count; i++) {
+        const struct type *type = new_key_type(table, index, &definition->columns[i], i);
+        TRY(operator_class_resolve(index->method, index->class_names[i], type, &classes_out[i],
+                                   cx->diag));
+    }
+    return STATUS_OK;
+}
+
 enum status
 catalog__add_index_row(struct sql_context *cx, const struct table_def *table,
                        const struct index_definition *definition, const struct new_index *index)
 {
+    const struct operator_class *classes[INDEX_COLUMNS_MAX];
+    TRY(resolve_classes(cx, table, index, definition, classes));
     struct buf key = BUF_EMPTY, option = BUF_EMPTY, collation = BUF_EMPTY, class = BUF_EMPTY;
     for (unsigned i = 0; i < definition->column_count; i++) {
         const struct index_column *column = &definition->columns[i];
@@ -338,10 +340,8 @@ catalog__add_index_row(struct sql_context *cx, const struct table_def *table,
         buf_printf(&key, "%s%u", gap, (uint16_t)(column->column_no + 1u)); /* computed: 0 */
         buf_printf(&option, "%s%u", gap,
                    (column->descending ? 1u : 0u) | (column->nulls_first ? 2u : 0u));
-        bool is_pattern = (index->pattern_columns >> i & 1U) != 0;
         buf_printf(&collation, "%s%u", gap, type_collation(type));
-        buf_printf(&class, "%s%u", gap,
-                   is_pattern ? pattern_class(type) : operator_class(type));
+        buf_printf(&class, "%s%u", gap, classes[i]->oid);
     }
     for (unsigned i = 0; i < index->include_count; i++) {
         buf_printf(&key, " %u", index->includes[i] + 1u);
@@ -470,31 +470,10 @@ build_index(struct sql_context *cx, const struct table_def *table,
     return status;
 }
 
-/* Keys are in the order of their bytes; arrays are not. */
-static enum status
-check_index_types(struct sql_context *cx, const struct table_def *table,
-                  const struct new_index *index)
-{
-    for (unsigned i = 0; i < index->column_count; i++) {
-        const struct type *type = new_key_type(table, index, &index->columns[i], i);
-        TRY(catalog__check_key_type(cx, type));
-        if (operator_class(type) == 0) {
-            (void)diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
-                            "data type %s has no default operator class for access method "
-                            "\"btree\"",
-                            type->sql_name);
-            diag_hint(cx->diag, "You must specify an operator class for the index or define a "
-                                "default operator class for the data type.");
-            return STATUS_INVALID;
-        }
-    }
-    return STATUS_OK;
-}
-
 /* The columns of an index are called as those of the table, or as what they compute. */
 static enum status
 add_index_attributes(struct sql_context *cx, const struct table_def *table, uint32_t id,
-                     const struct new_index *index)
+                     const struct new_index *index, const struct operator_class *const *classes)
 {
     unsigned count = index->column_count;
     for (unsigned i = 0; i < count + index->include_count; i++) {
@@ -509,6 +488,10 @@ add_index_attributes(struct sql_context *cx, const struct table_def *table, uint
             copy = (struct new_column){
                 .name = column->name, .type = column->type, .typmod = column->typmod};
         }
+        if (i < count && classes[i]->key_type != NULL) {
+            copy.type = operator_class_key_type(classes[i], copy.type);
+            copy.typmod = -1;
+        }
         TRY(catalog__add_attribute_row(cx, id, i + 1, &copy));
     }
     return STATUS_OK;
@@ -520,13 +503,16 @@ catalog_add_index(struct sql_context *cx, const struct table_def *table,
 {
     struct index_definition definition = {
         .table = table->id, .unique = index->unique, .column_count = index->column_count};
-    TRY(check_index_types(cx, table, index));
-    TRY(catalog__part_id(cx, table->id, &definition.index));
+    const struct operator_class *classes[INDEX_COLUMNS_MAX];
+    memcpy(definition.columns, index->columns, sizeof(definition.columns));
+    TRY(resolve_classes(cx, table, index, &definition, classes));
     for (unsigned i = 0; i < index->column_count; i++) {
-        definition.columns[i] = index->columns[i];
-        definition.columns[i].kind =
-            new_key_type(table, index, &index->columns[i], i)->column_kind;
+        const struct type *type = new_key_type(table, index, &index->columns[i], i);
+        TRY(catalog__check_key_type(cx, type));
+        definition.columns[i].kind = type->column_kind;
+        definition.columns[i].terms = (uint8_t)classes[i]->terms;
     }
+    TRY(catalog__part_id(cx, table->id, &definition.index));
     if (index->program != NULL) {
         definition.program = index->program->code;
         definition.read_count = index->program->read_count;
@@ -542,7 +528,7 @@ catalog_add_index(struct sql_context *cx, const struct table_def *table,
                                   index->column_count + index->include_count,
                                   index->options};
     TRY(catalog__add_class_row(cx, &class_row));
-    TRY(add_index_attributes(cx, table, id, index));
+    TRY(add_index_attributes(cx, table, id, index, classes));
     TRY(catalog__add_index_row(cx, table, &definition, index));
     if (index->constraint != CONSTRAINT_NONE) {
         TRY(add_constraint_row(cx, table, index->name, index->constraint, &definition));
@@ -551,6 +537,11 @@ catalog_add_index(struct sql_context *cx, const struct table_def *table,
     struct value key = value_oid(table->id.v);
     bool has_index = true;
     TRY(catalog__edit_row(cx, CLASS_OID_INDEX, &key, 1, edit_has_index, &has_index));
+    if (index->method != METHOD_BTREE) {
+        key = value_oid(id);
+        TRY(catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, CLASS_METHOD,
+                               value_oid(index_methods[index->method].oid)));
+    }
     *id_out = definition.index;
     return catalog__finish_change(cx);
 }

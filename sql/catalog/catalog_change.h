@@ -12,6 +12,7 @@
 #pragma once
 
 #include "sql/catalog/catalog.h"
+#include "sql/catalog/operator_class.h"
 
 struct catalogs;
 struct func_catalog_hooks;
@@ -257,11 +258,16 @@ struct new_index {
     enum constraint_kind constraint; /* PRIMARY, UNIQUE: a pg_constraint row of the same name */
     unsigned column_count;
     struct index_column columns[INDEX_COLUMNS_MAX]; /* kinds are filled in */
-    uint32_t pattern_columns;                       /* as in struct index_def */
-    const struct index_program *program;            /* what it computes; NULL: nothing */
+    enum index_method method;
+    const char *class_names[INDEX_COLUMNS_MAX]; /* NULL: the default operator class */
+    const struct index_program *program;        /* what it computes; NULL: nothing */
     unsigned include_count;
     uint16_t includes[INDEX_COLUMNS_MAX];
 };
+/* *index_out NULL: there is no such index. */
+MUST_CHECK enum status catalog_index_by_id(struct sql_context *cx, uint32_t oid,
+                                           const struct table_def **table_out,
+                                           const struct index_def **index_out);
 /* Builds it, too. 23505 with PostgreSQL's message when a unique one cannot be. */
 MUST_CHECK enum status catalog_add_index(struct sql_context *cx, const struct table_def *table,
                                          const struct new_index *index,

@@ -313,9 +313,9 @@ schemas_of_path(struct sql_context *cx, bool with_implicit, struct array_builder
 }
 
 /* The table that an index is of; *index_out NULL: none. */
-static enum status
-index_by_id(struct sql_context *cx, uint32_t oid, const struct table_def **table_out,
-            const struct index_def **index_out)
+enum status
+catalog_index_by_id(struct sql_context *cx, uint32_t oid, const struct table_def **table_out,
+                    const struct index_def **index_out)
 {
     *index_out = NULL;
     struct value key = value_oid(oid);
@@ -343,7 +343,7 @@ index_definition(struct sql_context *cx, uint32_t oid, int column, bool pretty, 
 {
     const struct table_def *table;
     const struct index_def *index;
-    TRY(index_by_id(cx, oid, &table, &index));
+    TRY(catalog_index_by_id(cx, oid, &table, &index));
     *found_out = index != NULL;
     if (index == NULL) {
         return STATUS_OK;
@@ -454,7 +454,7 @@ view_definition(struct sql_context *cx, uint32_t oid, bool pretty, struct buf *o
         return STATUS_OK;
     }
     const struct index_def *index;
-    TRY(index_by_id(cx, oid, &view, &index));
+    TRY(catalog_index_by_id(cx, oid, &view, &index));
     if (index != NULL) {
         return STATUS_OK;
     }

@@ -41,6 +41,7 @@ enum {
     CLASS_NAME,
     CLASS_NAMESPACE,
     CLASS_TYPE,
+    CLASS_METHOD = 6,
     CLASS_PAGES = 9,
     CLASS_TUPLES = 10,
     CLASS_HAS_INDEX = 13,
@@ -377,11 +378,6 @@ MUST_CHECK enum status catalog__set_field(struct sql_context *cx, uint32_t index
                                           unsigned column_no, struct value value);
 /* Later commands of the transaction see the change, and definitions are read anew. */
 MUST_CHECK enum status catalog__finish_change(struct sql_context *cx);
-
-/* Operator classes whose order is that of bytes: for text, varchar, char. */
-#define CLASS_TEXT_PATTERN 4217u
-#define CLASS_VARCHAR_PATTERN 4218u
-#define CLASS_BPCHAR_PATTERN 4219u
 
 /* Rows of pg_class and pg_attribute. `options`: "{fillfactor=100}" or NULL. */
 struct class_row {

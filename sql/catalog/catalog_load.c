@@ -166,9 +166,9 @@ read_index_row(struct cached_table *table, const struct value *values, struct in
         struct index_column *column = &index->storage.columns[index->storage.column_count++];
         column->column_no = keys[i] == 0 ? COLUMN_COMPUTED : (uint16_t)(keys[i] - 1);
         column->kind = keys[i] == 0 ? COLUMN_BYTES : table->def.storage.kinds[keys[i] - 1];
-        if (classes[i] >= (int)CLASS_TEXT_PATTERN && classes[i] <= (int)CLASS_BPCHAR_PATTERN) {
-            index->pattern_columns |= 1U << i;
-        }
+        index->classes[i] = operator_class_by_oid((uint32_t)classes[i]);
+        column->terms =
+            (uint8_t)(index->classes[i] == NULL ? TERMS_NONE : index->classes[i]->terms);
         column->descending = (options[i] & 1) != 0;
         column->nulls_first = (options[i] & 2) != 0;
     }
@@ -196,6 +196,10 @@ load_computed(struct sql_context *cx, struct index_def *index)
         struct index_column *column = &index->storage.columns[i];
         if (column->column_no == COLUMN_COMPUTED) {
             status = catalog__named_type(cx, types[i], &index->computed[i]);
+            if (index->computed[i] != NULL && index->classes[i] != NULL) {
+                index->computed[i] =
+                    operator_class_value_type(index->classes[i], index->computed[i]);
+            }
             column->kind =
                 index->computed[i] == NULL ? COLUMN_BYTES : index->computed[i]->column_kind;
         }

@@ -21,8 +21,6 @@ static const char *const missing[] = {
     "pg_init_privs",
     "pg_largeobject",
     "pg_locks",
-    "pg_opclass",
-    "pg_opfamily",
     "pg_parameter_acl",
     "pg_policies",
     "pg_prepared_statements",

@@ -240,25 +240,6 @@ view_tablespaces(const struct table_def *table, struct sql_context *cx,
 }
 
 enum status
-view_access_methods(const struct table_def *table, struct sql_context *cx,
-                    struct value **values_out, unsigned *row_count_out)
-{
-    struct view_rows rows;
-    view_rows_init(&rows, table, cx);
-    struct value *v = view_rows_add(&rows);
-    v[0] = value_oid(2);
-    v[1] = value_text("heap");
-    v[2] = value_oid(0);
-    v[3] = value_char('t');
-    v = view_rows_add(&rows);
-    v[0] = value_oid(403);
-    v[1] = value_text("btree");
-    v[2] = value_oid(0);
-    v[3] = value_char('i');
-    return view_rows_give(&rows, values_out, row_count_out);
-}
-
-enum status
 view_languages(const struct table_def *table, struct sql_context *cx, struct value **values_out,
                unsigned *row_count_out)
 {

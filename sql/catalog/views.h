@@ -16,6 +16,8 @@ VIEW(view_operators);
 VIEW(view_casts);
 VIEW(view_tablespaces);
 VIEW(view_access_methods);
+VIEW(view_operator_classes);
+VIEW(view_operator_families);
 VIEW(view_languages);
 VIEW(view_collations);
 VIEW(view_roles);

@@ -315,7 +315,10 @@ restore_indexes(struct type_change *change, struct sql_sink *sink)
                                   .unique = old->storage.unique,
                                   .constraint = old->constraint,
                                   .column_count = old->storage.column_count};
-        index.pattern_columns = is_text(change->column.type) ? old->pattern_columns : 0;
+        index.method = index_method_of(old);
+        for (unsigned k = 0; k < index.column_count; k++) {
+            index.class_names[k] = index_class_name(old, k);
+        }
         memcpy(index.columns, old->storage.columns, sizeof(index.columns));
         memcpy(index.includes, old->includes, sizeof(index.includes));
         const struct table_def *table;

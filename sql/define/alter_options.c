@@ -53,7 +53,13 @@ ddl__alter_options(struct sql_context *cx, struct object_id relation, enum relat
         TRY(stored_bind_view(cx, view, &query));
         TRY(ddl__check_view_options(cx, query, text));
     } else {
-        TRY(storage_options(cx, &all, kind == RELATION_INDEX, &text));
+        const struct table_def *table;
+        const struct index_def *index;
+        TRY(catalog_index_by_id(cx, relation.v, &table, &index));
+        TRY(storage_options(cx, &all,
+                            index == NULL ? OPTIONS_OF_TABLE
+                                          : options_of_index(index_method_of(index)),
+                            &text));
     }
     return catalog_set_options(cx, relation, text);
 }

@@ -79,7 +79,7 @@ statement__create_as(struct sql_session *session, struct run *run, struct sql_si
     }
     TRY(bind_query(cx, ast->query, NULL, &query));
     TRY(columns_of(cx, ast, query, &columns, &count));
-    TRY(storage_options(cx, &ast->options, false, &options));
+    TRY(storage_options(cx, &ast->options, OPTIONS_OF_TABLE, &options));
     struct object_id table;
     uint64_t row_count = 0;
     TRY(catalog_add_table(cx, schema, ast->table.name, columns, count, options, &table));

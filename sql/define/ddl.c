@@ -335,7 +335,7 @@ statement__create_table(struct sql_session *session, struct run *run, struct sql
     TRY(check_duplicates(cx, statement));
     TRY(check_primary_keys(cx, statement));
     const char *options;
-    TRY(storage_options(cx, &statement->options, false, &options));
+    TRY(storage_options(cx, &statement->options, OPTIONS_OF_TABLE, &options));
     struct new_column *columns =
         arena_array(cx->arena, struct new_column, statement->column_count + 1);
     for (unsigned i = 0; i < statement->column_count; i++) {

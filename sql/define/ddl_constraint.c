@@ -239,8 +239,7 @@ index_fault(struct arena *arena, const struct index_def *index)
     }
     for (unsigned i = 0; i < index->storage.column_count; i++) {
         const struct index_column *column = &index->storage.columns[i];
-        if (column->descending || column->nulls_first ||
-            (index->pattern_columns >> i & 1U) != 0) {
+        if (column->descending || column->nulls_first || index_class_name(index, i) != NULL) {
             return arena_printf(
                 arena, "index \"%s\" column number %u does not have default sorting behavior",
                 index->name, i + 1);
@@ -316,7 +315,7 @@ add_key(struct sql_session *session, struct object_id table_id,
     TRY(catalog_table_by_id(cx, table_id, &table));
     bool primary = constraint->kind == AST_CONSTRAINT_PRIMARY;
     const char *options;
-    TRY(storage_options(cx, &constraint->options, true, &options));
+    TRY(storage_options(cx, &constraint->options, OPTIONS_OF_BTREE, &options));
     TRY(ddl__check_tablespace(cx, constraint->tablespace));
     for (unsigned i = 0; primary && i < table->index_count; i++) {
         if (table->indexes[i].constraint == CONSTRAINT_PRIMARY) {

@@ -16,52 +16,31 @@ struct index_maker {
     unsigned name_count;
 };
 
-/* Classes for LIKE in other collations than C. Here each index does for that. */
+/* Only B-trees have an order, unique keys and included columns. */
 static enum status
-check_class(struct sql_context *cx, const struct type *of, const char *name,
-            bool *is_pattern_out)
+check_method(struct sql_context *cx, const struct ast_create_index *statement,
+             enum index_method method)
 {
-    bool is_char = of == TYPE_BPCHAR;
-    bool is_text = of == TYPE_TEXT || of == TYPE_VARCHAR;
-    *is_pattern_out = false;
-    if (name == NULL) {
+    const char *what = statement->unique              ? "unique indexes"
+                       : statement->include.count > 0 ? "included columns"
+                                                      : NULL;
+    for (unsigned i = 0; what == NULL && i < statement->column_count; i++) {
+        what = statement->columns[i].order_given   ? "ASC/DESC options"
+               : statement->columns[i].nulls_given ? "NULLS FIRST/LAST options"
+                                                   : NULL;
+    }
+    if (method == METHOD_BTREE || what == NULL) {
         return STATUS_OK;
     }
-    bool for_char = strcmp(name, "bpchar_pattern_ops") == 0;
-    bool for_text =
-        strcmp(name, "text_pattern_ops") == 0 || strcmp(name, "varchar_pattern_ops") == 0;
-    if (!for_char && !for_text) {
-        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "the operator class \"%s\" of an index column is not supported", name);
-    }
-    *is_pattern_out = (for_char && is_char) || (for_text && is_text);
-    if (*is_pattern_out) {
-        return STATUS_OK;
-    }
-    struct buf type = BUF_EMPTY;
-    type_format(of, -1, &type);
-    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
-              "operator class \"%s\" does not accept data type %.*s", name, (int)type.size,
-              (const char *)type.data);
-    buf_deinit(&type);
-    return STATUS_INVALID;
+    return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                     "access method \"%s\" does not support %s", index_methods[method].name,
+                     what);
 }
 
 static enum status
 refuse_index_features(struct sql_context *cx, const struct ast_create_index *statement)
 {
-    static const char *const methods[] = {"hash", "gist", "gin", "spgist", "brin"};
     const char *what = NULL;
-    for (unsigned i = 0; statement->method != NULL && i < ARRAY_SIZE(methods); i++) {
-        if (strcmp(statement->method, methods[i]) == 0) {
-            return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                             "access method \"%s\" is not supported", statement->method);
-        }
-    }
-    if (statement->method != NULL && strcmp(statement->method, "btree") != 0) {
-        return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
-                         "access method \"%s\" does not exist", statement->method);
-    }
     TRY(ddl__check_tablespace(cx, statement->tablespace));
     if (statement->nulls_not_distinct) {
         what = "NULLS NOT DISTINCT indexes";
@@ -178,9 +157,17 @@ add_column(struct index_maker *m, unsigned no)
     }
     column->descending = ast->descending;
     column->nulls_first = ast->nulls_first;
-    bool is_pattern;
-    TRY(check_class(cx, type, ast->operator_class, &is_pattern));
-    m->index.pattern_columns |= (is_pattern ? 1U : 0U) << no;
+    const struct operator_class *class;
+    TRY(operator_class_resolve(m->index.method, ast->operator_class, type, &class, cx->diag));
+    if (ast->has_class_options) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                         "operator class %s has no options", class->name);
+    }
+    if (type->column_kind == 0) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,
+                         "column \"%s\" has pseudo-type %s", m->names[no], type->sql_name);
+    }
+    m->index.class_names[no] = ast->operator_class;
     return STATUS_OK;
 }
 
@@ -271,7 +258,12 @@ ddl__create_index(struct sql_session *session, const struct ast_create_index *st
     m->index = (struct new_index){.name = statement->name,
                                   .unique = statement->unique,
                                   .column_count = statement->column_count};
-    TRY(storage_options(cx, &statement->options, true, &m->index.options));
+    if (statement->method != NULL) {
+        TRY(index_method_find(statement->method, &m->index.method, cx->diag));
+    }
+    TRY(check_method(cx, statement, m->index.method));
+    TRY(storage_options(cx, &statement->options, options_of_index(m->index.method),
+                        &m->index.options));
     TRY(ddl__check_key_size(cx, statement->column_count + statement->include.count));
     TRY(ddl__find_table(session, &statement->table, "CREATE INDEX", &m->table));
     TRY(ddl__lock(session, m->table->id, TABLE_LOCK_SHARE));

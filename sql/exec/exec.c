@@ -15,6 +15,8 @@ exec__ops_of(enum plan_kind kind)
         [PLAN_RESULT] = &exec__result_ops,
         [PLAN_SEQ_SCAN] = &exec__seq_scan_ops,
         [PLAN_INDEX_SCAN] = &exec__index_scan_ops,
+        [PLAN_GIN_SEARCH] = &exec__gin_search_ops,
+        [PLAN_GIN_FETCH] = &exec__gin_fetch_ops,
         [PLAN_CURSOR_ROW] = &exec__cursor_row_ops,
         [PLAN_VIEW_SCAN] = &exec__view_scan_ops,
         [PLAN_FUNCTION_SCAN] = &exec__set_calls_ops,

@@ -231,12 +231,31 @@ parse__index_column(struct reader *reader, const PgQuery__IndexElem *node,
     if (node->n_opclass > 0) {
         column->operator_class = parse__string(reader, node->opclass[node->n_opclass - 1]);
     }
+    column->has_class_options = node->n_opclassopts > 0;
+    column->order_given = node->ordering > PG_QUERY__SORT_BY_DIR__SORTBY_DEFAULT;
     column->descending = node->ordering == PG_QUERY__SORT_BY_DIR__SORTBY_DESC;
     column->nulls_given = node->nulls_ordering > PG_QUERY__SORT_BY_NULLS__SORTBY_NULLS_DEFAULT;
     column->nulls_first = column->nulls_given ? node->nulls_ordering ==
                                                     PG_QUERY__SORT_BY_NULLS__SORTBY_NULLS_FIRST
                                               : column->descending;
     return STATUS_OK;
+}
+
+static enum status
+read_included(struct reader *reader, const PgQuery__IndexElem *node, struct ast_name *name)
+{
+    struct ast_index_column column = {0};
+    TRY(parse__index_column(reader, node, &column));
+    name->name = column.name;
+    const char *what = column.collation != NULL        ? "a collation"
+                       : column.operator_class != NULL ? "an operator class"
+                       : column.order_given            ? "ASC/DESC options"
+                       : column.nulls_given            ? "NULLS FIRST/LAST options"
+                                                       : NULL;
+    return what == NULL
+               ? STATUS_OK
+               : diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_INVALID_OBJECT_DEFINITION,
+                           "including column does not support %s", what);
 }
 
 static enum status
@@ -260,8 +279,8 @@ read_create_index(struct reader *reader, const PgQuery__IndexStmt *node,
     create->include.count = (unsigned)node->n_index_including_params;
     create->include.items = arena_array(reader->arena, struct ast_name, create->include.count);
     for (size_t i = 0; i < node->n_index_including_params; i++) {
-        create->include.items[i].name =
-            parse__text(reader, node->index_including_params[i]->index_elem->name);
+        TRY(read_included(reader, node->index_including_params[i]->index_elem,
+                          &create->include.items[i]));
     }
     TRY(parse__expr(reader, node->where_clause, &create->where));
     return parse__options(reader, node->n_options, node->options, &create->options);

@@ -3,18 +3,14 @@
  * Costs count rows touched; a look-up by a whole unique key always wins, for statistics may be
  * old and dead versions are not counted.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/plan/access.h"
 #include "sql/catalog/temporary.h"
-#include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
 #include <limits.h>
 
 #define ROWS_UNKNOWN 1000.0
 #define RANGE_BOTH 0.05 /* between two bounds, where nothing is known */
-#define LOOK_UP_COST 4.0
-#define LOOP_LOOK_UP_COST                                                                      \
-    25.0               /* of each row of a loop, in rows of a sequential scan: measured */
-#define FETCH_COST 3.0 /* a row through an index, in rows of a sequential scan */
 
 static double
 table_rows(struct planner *pl, const struct table_def *table)
@@ -40,44 +36,11 @@ types_fit(const struct type *column, const struct type *value)
                            (type_is_text(column) && type_is_text(value))));
 }
 
-/* Casts that keep equality and order: to a type of the same form, to a wider integer. */
-static bool
-keeps_order(const struct expr *cast)
-{
-    const struct type *to = cast->type, *from = cast->args[0]->type;
-    bool widens = type_is_integer(to) && type_is_integer(from) &&
-                  physical_size(to->physical) >= physical_size(from->physical);
-    return cast->typmod < 0 && (cast->op.cast.method == CAST_RELABEL || widens);
-}
-
-static const struct expr *
-without_casts(const struct expr *expr)
-{
-    while (expr->kind == EXPR_CAST && keeps_order(expr)) {
-        expr = expr->args[0];
-    }
-    return expr;
-}
-
 struct bound_match {
     char operator; /* '=', '<' or '>'; 0: none */
     bool inclusive;
     const struct expr *value;
 };
-
-/* The part of `expr` that is the key; NULL: it is none. */
-static const struct expr *
-find_key(const struct expr *expr, unsigned range_no, const struct index_key *key)
-{
-    const struct expr *bare = without_casts(expr);
-    if (key->expr != NULL) {
-        return expr_equal(expr, key->expr) ? expr : expr_equal(bare, key->expr) ? bare : NULL;
-    }
-    return bare->kind == EXPR_COLUMN && bare->column.level == 0 &&
-                   bare->column.range_no == range_no && bare->column.column_no == key->column_no
-               ? bare
-               : NULL;
-}
 
 static bool
 value_usable(const struct expr *value, const struct index_key *key, uint64_t outer_mask)
@@ -94,7 +57,7 @@ match_prefix(struct planner *pl, const struct expr *expr, unsigned range_no,
     struct prefix_range range;
     bool fits = side != '=' && expr->kind == EXPR_FUNC && expr->arg_count == 2 &&
                 type_is_text(key->type) && key->type != TYPE_BPCHAR &&
-                find_key(expr->args[0], range_no, key) != NULL &&
+                plan__find_key(expr->args[0], range_no, key) != NULL &&
                 plan__prefix_range(pl, expr, &range);
     return fits ? (struct bound_match){.operator= side,
                                        .inclusive = side == '>',
@@ -116,9 +79,9 @@ match_bound(const struct expr *expr, unsigned range_no, const struct index_key *
         return match;
     }
     bool flipped = false;
-    if (find_key(expr->args[0], range_no, key) != NULL) {
+    if (plan__find_key(expr->args[0], range_no, key) != NULL) {
         match.value = expr->args[1];
-    } else if (find_key(expr->args[1], range_no, key) != NULL) {
+    } else if (plan__find_key(expr->args[1], range_no, key) != NULL) {
         match.value = expr->args[0];
         flipped = true;
     } else {
@@ -140,7 +103,7 @@ matches_any(const struct expr *expr, unsigned range_no, const struct index_key *
             uint64_t outer_mask)
 {
     bool kind = expr->kind == EXPR_IN_LIST || expr->kind == EXPR_ANY_ARRAY;
-    if (!kind || expr->op.negated || find_key(expr->args[0], range_no, key) == NULL) {
+    if (!kind || expr->op.negated || plan__find_key(expr->args[0], range_no, key) == NULL) {
         return false;
     }
     const char *name = func_operator_name(expr->op.func);
@@ -168,17 +131,8 @@ struct scan_path {
     int equal[INDEX_COLUMNS_MAX];
     int any, low, high;
     bool single, ordered, backward;
+    bool is_gin; /* it searches a GIN index, and has no bounds */
     double rows, cost;
-};
-
-struct scan_request {
-    struct planner *pl;
-    unsigned range_no;
-    const struct table_def *table;
-    const struct conjunct *conjuncts;
-    unsigned count;
-    uint64_t outer_mask;
-    double table_rows;
 };
 
 /* How condition `no` bounds the key on that side: '=', '<' or '>'; operator 0: not at all. */
@@ -221,7 +175,7 @@ static bool
 has_one_value(const struct scan_path *path, unsigned range_no, const struct expr *expr)
 {
     for (unsigned i = 0; i < path->equal_count; i++) {
-        if (find_key(expr, range_no, &path->keys->columns[i]) == expr) {
+        if (plan__find_key(expr, range_no, &path->keys->columns[i]) == expr) {
             return true;
         }
     }
@@ -246,7 +200,7 @@ serves_order(const struct scan_request *request, struct scan_path *path)
             continue;
         }
         if (next == index->column_count ||
-            find_key(expr, request->range_no, &path->keys->columns[next]) != expr) {
+            plan__find_key(expr, request->range_no, &path->keys->columns[next]) != expr) {
             return false;
         }
         bool not_null = path->keys->columns[next].not_null;
@@ -290,6 +244,10 @@ index_path(const struct scan_request *request, const struct index_keys *keys)
     struct scan_path path = {
         .index = keys->index, .keys = keys, .any = -1, .low = -1, .high = -1};
     const struct index_definition *storage = &keys->index->storage;
+    if (index_is_inverted(storage)) {
+        path.is_gin = gin_path__estimate(request, keys, &path.rows, &path.cost);
+        return path;
+    }
     double rows = request->table_rows;
     if (keys->condition != NULL) {
         rows *= plan__selectivity(request->pl, keys->condition);
@@ -351,7 +309,8 @@ best_path(const struct scan_request *request)
         }
         struct scan_path path = index_path(request, keys);
         bool bounded = path.equal_count > 0 || path.any >= 0 || path.low >= 0 ||
-                       path.high >= 0 || keys->condition != NULL;
+                       path.high >= 0 || path.is_gin ||
+                       (keys->condition != NULL && !index_is_inverted(&keys->index->storage));
         if ((!bounded && !path.ordered) || !is_usable(pl, path.index)) {
             continue;
         }
@@ -396,9 +355,10 @@ any_scalar(const struct scan_request *request, int condition, const struct index
     /* the key itself is not looked at: give it a slot that nobody reads */
     const struct expr *expr = request->conjuncts[condition].expr;
     struct layout layout = {0};
-    layout__add(request->pl, &layout,
-                (struct slot_ref){.range_no = RANGE_NO_EXPR,
-                                  .expr = find_key(expr->args[0], request->range_no, key)});
+    layout__add(
+        request->pl, &layout,
+        (struct slot_ref){.range_no = RANGE_NO_EXPR,
+                          .expr = plan__find_key(expr->args[0], request->range_no, key)});
     return plan__scalar(request->pl, expr, &layout, px_out);
 }
 
@@ -503,6 +463,7 @@ plan__scan_table(struct planner *pl, unsigned range_no, const struct conjunct *c
     *index_used_out = path.index != NULL;
     struct plan_node *node = plan__node(pl, range->table->view_rows != NULL ? PLAN_VIEW_SCAN
                                             : cursor != NULL                ? PLAN_CURSOR_ROW
+                                            : path.is_gin                   ? PLAN_GIN_FETCH
                                             : path.index != NULL            ? PLAN_INDEX_SCAN
                                                                             : PLAN_SEQ_SCAN);
     node->scan.table = range->table;
@@ -520,17 +481,26 @@ plan__scan_table(struct planner *pl, unsigned range_no, const struct conjunct *c
     node->rows = path.rows;
     node->cost = path.cost;
     if (path.index != NULL) {
-        node->scan.bounds = arena_new(pl->cx->arena, struct index_bounds);
+        node->scan.bounds = path.is_gin ? NULL : arena_new(pl->cx->arena, struct index_bounds);
         struct outer_refs *loop = pl->loop;
         pl->loop = &rel_out->loop;
-        enum status status = make_bounds(&request, &path, taken, node->scan.bounds);
+        enum status status = path.is_gin
+                                 ? gin_path__plan(&request, path.keys, taken, rel_out)
+                                 : make_bounds(&request, &path, taken, node->scan.bounds);
         pl->loop = loop;
         TRY(status);
     }
     if (rel_out->loop.count > 0) {
         rel_out->depends = outer_mask;
     }
-    return scan_filter(&request, taken, &rel_out->layout, &node->rows, &node->filter);
+    struct px *filter = NULL;
+    TRY(scan_filter(&request, taken, &rel_out->layout, &node->rows, &filter));
+    if (!path.is_gin) {
+        node->filter = filter;
+    } else if (filter != NULL) { /* it must not see rows that fail the recheck */
+        rel_out->node = plan__filter_above(pl, node, filter);
+    }
+    return STATUS_OK;
 }
 
 /* ---- a scan for each row of a loop ---- */
@@ -578,8 +548,8 @@ plan__look_up_cost(struct planner *pl, const struct rel *right, const struct con
     pl->wants_order = ORDER_ANY;
     struct scan_path path = best_path(&request);
     pl->wants_order = order;
-    bool uses_outer = reads_outer(&request, path.any) || reads_outer(&request, path.low) ||
-                      reads_outer(&request, path.high);
+    bool uses_outer = path.is_gin || reads_outer(&request, path.any) ||
+                      reads_outer(&request, path.low) || reads_outer(&request, path.high);
     for (unsigned i = 0; i < path.equal_count; i++) {
         uses_outer = uses_outer || reads_outer(&request, path.equal[i]);
     }

@@ -75,7 +75,10 @@ index_key(struct explainer *e, const struct plan_node *node, unsigned no)
         e->status =
             catalog_index_column(e->cx, node->scan.table, node->scan.index, no, false, &text);
     }
-    const char *key = text.size == 0 ? "" : arena_strndup(e->cx->arena, text.data, text.size);
+    /* A definition has one more pair of parentheses around all but calls. */
+    size_t cut = text.size > 2 && text.data[0] == '(';
+    const char *key =
+        text.size == 0 ? "" : arena_strndup(e->cx->arena, text.data + cut, text.size - 2 * cut);
     buf_deinit(&text);
     return key;
 }
@@ -105,6 +108,19 @@ write_index_bounds(struct explainer *e, const struct plan_node *node, struct tex
                        explain__scalar(e, bounds->high, &none));
     }
     write_conditions(e, "Index Cond", list);
+}
+
+static void
+write_gin_search(struct explainer *e, const struct plan_node *node)
+{
+    static const struct explain_row none = {0};
+    struct text_list list = {0};
+    for (unsigned i = 0; i < node->scan.search->count; i++) {
+        const struct gin_condition *condition = &node->scan.search->conditions[i];
+        add_comparison(e, &list, index_key(e, node, condition->terms.column), condition->sign,
+                       explain__scalar(e, condition->operand, &none));
+    }
+    write_conditions(e, "Index Cond", &list);
 }
 
 static void
@@ -166,13 +182,27 @@ write_conflict(struct explainer *e, const struct plan_node *node)
 }
 
 static void
-write_removed(struct explainer *e, const struct plan_node *top)
+write_removed(struct explainer *e, const char *name, const struct plan_counts *scan,
+              uint64_t removed)
 {
-    const struct plan_counts *scan = &e->options->counts[explain__shown_node(top)->no];
-    uint64_t removed = scan->rows_read - e->options->counts[top->no].rows;
     if (removed > 0 || e->out->format != EXPLAIN_TEXT) {
-        explain_number(e->out, "Rows Removed by Filter",
-                       (double)removed / (double)MAX(scan->loops, 1U), 0);
+        explain_number(e->out, name, (double)removed / (double)MAX(scan->loops, 1U), 0);
+    }
+}
+
+static void
+write_recheck(struct explainer *e, const struct plan_node *node, struct text_list *list)
+{
+    const struct gin_search *search = node->scan.search;
+    const struct explain_row row = {.left = node, .qualified = e->options->verbose};
+    for (unsigned i = 0; i < search->count; i++) {
+        add_conditions(e, list, search->conditions[i].recheck, &row, list);
+    }
+    add_conditions(e, list, search->predicate, &row, list);
+    write_conditions(e, "Recheck Cond", list);
+    if (e->options->counts != NULL) {
+        const struct plan_counts *scan = &e->options->counts[node->no];
+        write_removed(e, "Rows Removed by Index Recheck", scan, scan->rows_read - scan->rows);
     }
 }
 
@@ -205,7 +235,8 @@ void
 explain__outputs(struct explainer *e, const struct plan_node *top)
 {
     struct text_list columns = {0};
-    for (unsigned i = 0; e->options->verbose && i < top->column_count; i++) {
+    bool shown = e->options->verbose && top->kind != PLAN_GIN_SEARCH;
+    for (unsigned i = 0; shown && i < top->column_count; i++) {
         add_text(e, &columns, explain__output(e, top, i, e->plan->range_count > 1));
     }
     explain_list(e->out, "Output", columns.items, columns.count);
@@ -220,6 +251,10 @@ explain__details(struct explainer *e, const struct plan_node *top)
     struct text_list bounds = {0}, filters = {0};
     if (node->kind == PLAN_INDEX_SCAN) {
         write_index_bounds(e, node, &bounds);
+    } else if (node->kind == PLAN_GIN_SEARCH) {
+        write_gin_search(e, node);
+    } else if (node->kind == PLAN_GIN_FETCH) {
+        write_recheck(e, node, &bounds);
     } else if (node->kind == PLAN_NEST_LOOP || node->kind == PLAN_HASH_JOIN) {
         write_join(e, node);
     } else if (node->kind == PLAN_INSERT && node->modify.conflict != NULL) {
@@ -233,7 +268,9 @@ explain__details(struct explainer *e, const struct plan_node *top)
     }
     write_conditions(e, node->kind == PLAN_RESULT ? "One-Time Filter" : "Filter", &filters);
     if (counts != NULL && filters.count > 0 && counts[node->no].rows_read > 0) {
-        write_removed(e, top);
+        const struct plan_counts *scan = &counts[node->no];
+        uint64_t before = node->kind == PLAN_GIN_FETCH ? scan->rows : scan->rows_read;
+        write_removed(e, "Rows Removed by Filter", scan, before - counts[top->no].rows);
     }
     if (counts != NULL && e->options->buffers) {
         write_buffers(e, &counts[top->no].pages);

@@ -16,6 +16,8 @@ static const char *const node_types[] = {
     [PLAN_RESULT] = "Result",
     [PLAN_SEQ_SCAN] = "Seq Scan",
     [PLAN_INDEX_SCAN] = "Index Scan",
+    [PLAN_GIN_SEARCH] = "Bitmap Index Scan",
+    [PLAN_GIN_FETCH] = "Bitmap Heap Scan",
     [PLAN_CURSOR_ROW] = "Tid Scan",
     [PLAN_VIEW_SCAN] = "View Scan",
     [PLAN_FUNCTION_SCAN] = "Function Scan",
@@ -79,6 +81,11 @@ static void
 name_object(const struct plan_node *node, bool verbose, struct operator_head *head)
 {
     const struct range *range = node->range;
+    if (node->kind == PLAN_GIN_SEARCH) {
+        head->object_kind = "Index Name";
+        head->object = node->scan.index->name;
+        return;
+    }
     head->alias = explain__alias(node);
     if (node->kind == PLAN_INDEX_SCAN) {
         head->index = node->scan.index->name;

@@ -186,6 +186,7 @@ explain__output(struct explainer *e, const struct plan_node *node, unsigned slot
     switch (node->kind) {
     case PLAN_SEQ_SCAN:
     case PLAN_INDEX_SCAN:
+    case PLAN_GIN_FETCH:
     case PLAN_CURSOR_ROW:
     case PLAN_VIEW_SCAN:
         return range_output(e, node, node->scan.columns[slot].column_no, qualified);

@@ -4,6 +4,7 @@
  * where the statement's memory bounds it.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/planner.h"
+#include "sql/types/array.h"
 
 #define FOLD_WORK_BYTES_MAX ((size_t)1 << 20)
 #define FOLD_VALUE_BYTES_MAX ((size_t)16 << 10)
@@ -82,6 +83,23 @@ cast_constant(struct sql_context *cx, struct px *px, struct diag *diag, struct v
     return STATUS_OK;
 }
 
+/* Arrays of several dimensions are left to the execution. */
+static enum status
+array_constant(const struct px *px, struct arena *arena, struct value *value_out)
+{
+    struct array_builder builder;
+    array_begin(&builder, px->type->element_type);
+    for (unsigned i = 0; i < px->arg_count; i++) {
+        if (px->args[i]->type == px->type || builder.bytes.size > FOLD_VALUE_BYTES_MAX) {
+            array_abandon(&builder);
+            return STATUS_UNSUPPORTED;
+        }
+        array_add(&builder, &px->args[i]->constant);
+    }
+    *value_out = (struct value){.bytes = array_finish(&builder, arena)};
+    return STATUS_OK;
+}
+
 /* Computes it in `work`; the value is copied into the plan's memory, or refused as too large.
  */
 static enum status
@@ -93,8 +111,9 @@ compute(struct sql_context *cx, struct px *px, struct arena *work, struct value 
     inner.arena = work;
     inner.diag = &ignored;
     inner.memory_limit_bytes = FOLD_WORK_BYTES_MAX;
-    TRY(px->kind == EXPR_FUNC ? call_constant(&inner, px->func, px, &ignored, value_out)
-                              : cast_constant(&inner, px, &ignored, value_out));
+    TRY(px->kind == EXPR_ARRAY  ? array_constant(px, work, value_out)
+        : px->kind == EXPR_FUNC ? call_constant(&inner, px->func, px, &ignored, value_out)
+                                : cast_constant(&inner, px, &ignored, value_out));
     if (!value_out->is_null && px->type->physical == PHYSICAL_BYTES) {
         if (value_out->bytes.size > FOLD_VALUE_BYTES_MAX) {
             return STATUS_LIMIT;
@@ -111,7 +130,8 @@ plan__fold(struct sql_context *cx, struct px *px)
     bool is_func = px->kind == EXPR_FUNC;
     bool is_cast = px->kind == EXPR_CAST;
     const struct func *func = is_func ? px->func : is_cast ? px->cast.func : NULL;
-    if ((!is_func && !is_cast) || !all_constant(px) || (is_func && func->run == NULL) ||
+    if ((!is_func && !is_cast && px->kind != EXPR_ARRAY) || !all_constant(px) ||
+        (is_func && func->run == NULL) ||
         (func != NULL && func->volatility != VOLATILITY_IMMUTABLE)) {
         return;
     }

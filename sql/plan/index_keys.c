@@ -96,3 +96,35 @@ index_keys__serve(struct planner *pl, const struct index_keys *keys,
     }
     return expr_is_implied(keys->condition, given, count);
 }
+
+/* Casts that keep equality and order: to a type of the same form, to a wider integer. */
+static bool
+keeps_order(const struct expr *cast)
+{
+    const struct type *to = cast->type, *from = cast->args[0]->type;
+    bool widens = type_is_integer(to) && type_is_integer(from) &&
+                  physical_size(to->physical) >= physical_size(from->physical);
+    return cast->typmod < 0 && (cast->op.cast.method == CAST_RELABEL || widens);
+}
+
+static const struct expr *
+without_casts(const struct expr *expr)
+{
+    while (expr->kind == EXPR_CAST && keeps_order(expr)) {
+        expr = expr->args[0];
+    }
+    return expr;
+}
+
+const struct expr *
+plan__find_key(const struct expr *expr, unsigned range_no, const struct index_key *key)
+{
+    const struct expr *bare = without_casts(expr);
+    if (key->expr != NULL) {
+        return expr_equal(expr, key->expr) ? expr : expr_equal(bare, key->expr) ? bare : NULL;
+    }
+    return bare->kind == EXPR_COLUMN && bare->column.level == 0 &&
+                   bare->column.range_no == range_no && bare->column.column_no == key->column_no
+               ? bare
+               : NULL;
+}

@@ -51,7 +51,7 @@ has_index(const struct ends *ends, unsigned column_no)
         struct columns_read read = {.index = index};
         expr_walk(ends->query->where, 0, visit_column, &read);
         if (index->columns[0].column_no == column_no && !read.others &&
-            ends->table->indexes[i].condition == NULL) {
+            !index_is_inverted(index) && ends->table->indexes[i].condition == NULL) {
             return true;
         }
     }

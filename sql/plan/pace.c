@@ -3,19 +3,6 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/planner.h"
 
-static struct plan_node *
-filter_above(struct planner *pl, struct plan_node *input, struct px *condition)
-{
-    struct plan_node *node = plan__node(pl, PLAN_FILTER);
-    node->left = input;
-    node->filter = condition;
-    node->rows = input->rows;
-    node->cost = input->cost;
-    node->column_count = input->column_count;
-    node->types = input->types;
-    return node;
-}
-
 static bool
 has_volatile_target(const struct plan_node *project)
 {
@@ -50,10 +37,10 @@ pace(struct planner *pl, struct plan_node **link)
     while (*link != NULL) {
         struct plan_node *node = *link;
         if (node->kind != PLAN_LOCK_ROWS && node->filter != NULL && node->filter->is_volatile) {
-            *link = filter_above(pl, filter_above(pl, node, NULL), node->filter);
+            *link = plan__filter_above(pl, plan__filter_above(pl, node, NULL), node->filter);
             node->filter = NULL;
         } else if (node->kind == PLAN_PROJECT && has_volatile_target(node)) {
-            node->left = filter_above(pl, node->left, NULL);
+            node->left = plan__filter_above(pl, node->left, NULL);
         } else if (node->kind == PLAN_SET_OPERATION) {
             pace(pl, &node->right);
         }

@@ -19,6 +19,19 @@ plan__set_types(struct planner *pl, struct plan_node *node, unsigned count)
     node->types = arena_array(pl->cx->arena, const struct type *, MAX(count, 1U));
 }
 
+struct plan_node *
+plan__filter_above(struct planner *pl, struct plan_node *input, struct px *condition)
+{
+    struct plan_node *node = plan__node(pl, PLAN_FILTER);
+    node->left = input;
+    node->filter = condition;
+    node->rows = input->rows;
+    node->cost = input->cost;
+    node->column_count = input->column_count;
+    node->types = input->types;
+    return node;
+}
+
 /* Locks are taken once, in the strongest mode that the statement needs, in order of mention. */
 void
 plan__lock_table(struct planner *pl, struct object_id table, enum table_lock_mode mode)

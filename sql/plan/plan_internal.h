@@ -12,6 +12,7 @@
 #include "base/errors.h"
 #include "base/thread.h"
 #include "sql/plan/plan.h"
+#include "storage/btree/terms.h"
 
 #define RANGES_MAX 64 /* in one FROM: sets of ranges are words */
 
@@ -90,6 +91,8 @@ enum plan_kind {
     PLAN_RESULT, /* one row without columns */
     PLAN_SEQ_SCAN,
     PLAN_INDEX_SCAN,
+    PLAN_GIN_SEARCH, /* ids of the rows that a GIN index has for some conditions */
+    PLAN_GIN_FETCH,  /* these rows; its filter rechecks the conditions */
     PLAN_CURSOR_ROW, /* the row where a cursor stands */
     PLAN_VIEW_SCAN,
     PLAN_FUNCTION_SCAN,
@@ -130,6 +133,18 @@ struct index_bounds {
     struct px *any; /* equal[0] is one of a list (EXPR_IN_LIST, EXPR_ANY_ARRAY); else NULL */
     bool backward;
     bool is_single; /* all columns of a unique index: at most one row */
+};
+
+/* What a GIN index is asked. Further conditions are left to a filter. */
+#define GIN_CONDITIONS_MAX 8
+struct gin_search {
+    unsigned count;
+    struct gin_condition {
+        struct term_condition terms;
+        const char *sign;             /* of the operator, with the key on its left */
+        struct px *recheck, *operand; /* the whole condition; its side that is not the key */
+    } conditions[GIN_CONDITIONS_MAX];
+    struct px *predicate; /* conditions that the WHERE of a partial index repeats; or NULL */
 };
 
 struct plan_aggregate {
@@ -243,7 +258,8 @@ struct plan_node {
             const char *cursor; /* CURSOR_ROW */
             const struct index_def *index;
             struct index_bounds *bounds;
-            struct scan_column *columns; /* column_count */
+            const struct gin_search *search; /* GIN_SEARCH, GIN_FETCH */
+            struct scan_column *columns;     /* column_count */
         } scan;
         /* FUNCTION_SCAN, PROJECT_SET: columns are those of the input, then of each call. */
         struct {

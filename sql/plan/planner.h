@@ -203,6 +203,8 @@ void plan__fold(struct sql_context *cx, struct px *px);
 MUST_CHECK enum status plan__note_ranges(struct planner *pl);
 struct plan_node *plan__node(struct planner *pl, enum plan_kind kind);
 void plan__set_types(struct planner *pl, struct plan_node *node, unsigned count);
+struct plan_node *plan__filter_above(struct planner *pl, struct plan_node *input,
+                                     struct px *condition);
 /* `query` inside `pl`'s; what it reads of outer queries is in child_out->outer. `runs_once`: it
  * does if `pl`'s does. */
 MUST_CHECK enum status plan__child(struct planner *pl, const struct query *query,
@@ -228,6 +230,9 @@ const struct column_stats *plan__column_stats(const struct planner *pl,
 /* ---- index_keys.c ---- */
 const struct index_keys *plan__index_keys(struct planner *pl, unsigned range_no,
                                           unsigned index_no);
+/* The part of `expr` that is the key; NULL: it is none. */
+const struct expr *plan__find_key(const struct expr *expr, unsigned range_no,
+                                  const struct index_key *key);
 /* Has the index all rows for which the conditions are true? */
 bool index_keys__serve(struct planner *pl, const struct index_keys *keys,
                        const struct conjunct *conds, unsigned count);

@@ -49,29 +49,31 @@ enum parameter_type { PARAMETER_BOOL, PARAMETER_INT, PARAMETER_REAL };
  * checked, kept and shown. */
 static const struct parameter {
     const char *name;
-    bool of_index;
+    enum options_owner owner;
     enum parameter_type type;
     double min, max;
 } parameters[] = {
-    {"fillfactor", true, PARAMETER_INT, 10, 100},
-    {"fillfactor", false, PARAMETER_INT, 10, 100},
-    {"deduplicate_items", true, PARAMETER_BOOL, 0, 0},
-    {"autovacuum_enabled", false, PARAMETER_BOOL, 0, 0},
-    {"vacuum_truncate", false, PARAMETER_BOOL, 0, 0},
-    {"autovacuum_analyze_scale_factor", false, PARAMETER_REAL, 0, 100},
-    {"autovacuum_analyze_threshold", false, PARAMETER_INT, 0, INT32_MAX},
-    {"autovacuum_freeze_max_age", false, PARAMETER_INT, 100000, 2000000000},
-    {"autovacuum_freeze_min_age", false, PARAMETER_INT, 0, 1000000000},
-    {"autovacuum_freeze_table_age", false, PARAMETER_INT, 0, 2000000000},
-    {"autovacuum_vacuum_cost_delay", false, PARAMETER_REAL, 0, 100},
-    {"autovacuum_vacuum_cost_limit", false, PARAMETER_INT, 1, 10000},
-    {"autovacuum_vacuum_insert_scale_factor", false, PARAMETER_REAL, 0, 100},
-    {"autovacuum_vacuum_insert_threshold", false, PARAMETER_INT, -1, INT32_MAX},
-    {"autovacuum_vacuum_scale_factor", false, PARAMETER_REAL, 0, 100},
-    {"autovacuum_vacuum_threshold", false, PARAMETER_INT, 0, INT32_MAX},
-    {"log_autovacuum_min_duration", false, PARAMETER_INT, -1, INT32_MAX},
-    {"parallel_workers", false, PARAMETER_INT, 0, 1024},
-    {"toast_tuple_target", false, PARAMETER_INT, 128, 8160},
+    {"fillfactor", OPTIONS_OF_BTREE, PARAMETER_INT, 10, 100},
+    {"fillfactor", OPTIONS_OF_TABLE, PARAMETER_INT, 10, 100},
+    {"deduplicate_items", OPTIONS_OF_BTREE, PARAMETER_BOOL, 0, 0},
+    {"fastupdate", OPTIONS_OF_GIN, PARAMETER_BOOL, 0, 0},
+    {"gin_pending_list_limit", OPTIONS_OF_GIN, PARAMETER_INT, 64, INT32_MAX},
+    {"autovacuum_enabled", OPTIONS_OF_TABLE, PARAMETER_BOOL, 0, 0},
+    {"vacuum_truncate", OPTIONS_OF_TABLE, PARAMETER_BOOL, 0, 0},
+    {"autovacuum_analyze_scale_factor", OPTIONS_OF_TABLE, PARAMETER_REAL, 0, 100},
+    {"autovacuum_analyze_threshold", OPTIONS_OF_TABLE, PARAMETER_INT, 0, INT32_MAX},
+    {"autovacuum_freeze_max_age", OPTIONS_OF_TABLE, PARAMETER_INT, 100000, 2000000000},
+    {"autovacuum_freeze_min_age", OPTIONS_OF_TABLE, PARAMETER_INT, 0, 1000000000},
+    {"autovacuum_freeze_table_age", OPTIONS_OF_TABLE, PARAMETER_INT, 0, 2000000000},
+    {"autovacuum_vacuum_cost_delay", OPTIONS_OF_TABLE, PARAMETER_REAL, 0, 100},
+    {"autovacuum_vacuum_cost_limit", OPTIONS_OF_TABLE, PARAMETER_INT, 1, 10000},
+    {"autovacuum_vacuum_insert_scale_factor", OPTIONS_OF_TABLE, PARAMETER_REAL, 0, 100},
+    {"autovacuum_vacuum_insert_threshold", OPTIONS_OF_TABLE, PARAMETER_INT, -1, INT32_MAX},
+    {"autovacuum_vacuum_scale_factor", OPTIONS_OF_TABLE, PARAMETER_REAL, 0, 100},
+    {"autovacuum_vacuum_threshold", OPTIONS_OF_TABLE, PARAMETER_INT, 0, INT32_MAX},
+    {"log_autovacuum_min_duration", OPTIONS_OF_TABLE, PARAMETER_INT, -1, INT32_MAX},
+    {"parallel_workers", OPTIONS_OF_TABLE, PARAMETER_INT, 0, 1024},
+    {"toast_tuple_target", OPTIONS_OF_TABLE, PARAMETER_INT, 128, 8160},
 };
 
 static enum status
@@ -121,10 +123,11 @@ refuse_parameter(struct sql_context *cx, const struct ast_option *option, bool i
 
 /* *kept_out false: OIDS = false, which says what is so. */
 static enum status
-check_option(struct sql_context *cx, const struct ast_option *option, bool is_index,
+check_option(struct sql_context *cx, const struct ast_option *option, enum options_owner owner,
              bool *kept_out)
 {
     const char *text = option->value == NULL ? "true" : option->value;
+    bool is_index = owner != OPTIONS_OF_TABLE;
     if (!is_index && strcmp(option->name, "oids") == 0) {
         bool has_oids = true;
         *kept_out = false;
@@ -138,7 +141,7 @@ check_option(struct sql_context *cx, const struct ast_option *option, bool is_in
     *kept_out = is_index || strncmp(option->name, "toast.", 6) != 0;
     const char *name = option->name + (*kept_out ? 0 : 6);
     for (unsigned i = 0; i < ARRAY_SIZE(parameters); i++) {
-        if (parameters[i].of_index == is_index && strcmp(parameters[i].name, name) == 0) {
+        if (parameters[i].owner == owner && strcmp(parameters[i].name, name) == 0) {
             return check_parameter(cx, &parameters[i], text);
         }
     }
@@ -165,13 +168,13 @@ keep_option(struct sql_context *cx, const struct ast_option_list *options, unsig
 }
 
 enum status
-storage_options(struct sql_context *cx, const struct ast_option_list *options, bool is_index,
-                const char **text_out)
+storage_options(struct sql_context *cx, const struct ast_option_list *options,
+                enum options_owner owner, const char **text_out)
 {
     *text_out = NULL;
     for (unsigned i = 0; i < options->count; i++) {
         bool is_kept = true;
-        TRY(check_option(cx, &options->items[i], is_index, &is_kept));
+        TRY(check_option(cx, &options->items[i], owner, &is_kept));
         if (is_kept) {
             TRY(keep_option(cx, options, i, text_out));
         }

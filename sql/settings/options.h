@@ -6,6 +6,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "sql/catalog/operator_class.h"
 #include "sql/context.h"
 #include "sql/parse/ast.h"
 
@@ -19,11 +20,18 @@ MUST_CHECK enum status option_unknown(struct sql_context *cx, const struct ast_o
 MUST_CHECK enum status option_unsupported(struct sql_context *cx,
                                           const struct ast_option *option,
                                           const char *statement);
+
+enum options_owner { OPTIONS_OF_TABLE, OPTIONS_OF_BTREE, OPTIONS_OF_GIN };
+static inline enum options_owner
+options_of_index(enum index_method method)
+{
+    return method == METHOD_GIN ? OPTIONS_OF_GIN : OPTIONS_OF_BTREE;
+}
 /* Storage parameters of a table or index, as text for pg_class.reloptions: "{fillfactor=70}";
  * NULL: none. */
 MUST_CHECK enum status storage_options(struct sql_context *cx,
-                                       const struct ast_option_list *options, bool is_index,
-                                       const char **text_out);
+                                       const struct ast_option_list *options,
+                                       enum options_owner owner, const char **text_out);
 /* The same of a view. */
 MUST_CHECK enum status view_options(struct sql_context *cx,
                                     const struct ast_option_list *options,

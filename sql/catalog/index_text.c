@@ -1,0 +1,110 @@
+/* index_text.c: the definitions of indexes and keys as SQL.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/catalog_internal.h"
+
+enum status
+catalog_index_column(struct sql_context *cx, const struct table_def *table,
+                     const struct index_def *index, unsigned no, bool pretty, struct buf *out)
+{
+    uint16_t column_no = index->storage.columns[no].column_no;
+    if (column_no == COLUMN_COMPUTED) {
+        return cx->catalog->catalogs->show_index_key(cx, table, index,
+                                                     index_computed_no(index, no), pretty, out);
+    }
+    catalog_quote_identifier(table->columns[column_no].name, out);
+    return STATUS_OK;
+}
+
+static void
+append_order(const struct index_column *column, struct buf *out)
+{
+    if (column->descending) {
+        buf_append_text(out, column->nulls_first ? " DESC" : " DESC NULLS LAST");
+    } else if (column->nulls_first) {
+        buf_append_text(out, " NULLS FIRST");
+    }
+}
+
+static void
+append_names(const struct table_def *table, const uint16_t *columns, unsigned count,
+             struct buf *out)
+{
+    for (unsigned i = 0; i < count; i++) {
+        buf_append_text(out, i == 0 ? "" : ", ");
+        catalog_quote_identifier(table->columns[columns[i]].name, out);
+    }
+}
+
+static void
+append_include(const struct table_def *table, const struct index_def *index, struct buf *out)
+{
+    if (index->include_count > 0) {
+        buf_append_text(out, " INCLUDE (");
+        append_names(table, index->includes, index->include_count, out);
+        buf_append_text(out, ")");
+    }
+}
+
+/* Values are numbers and Boolean words. They are quoted unless they are plain identifiers. */
+static enum status
+append_options(struct sql_context *cx, const struct index_def *index, struct buf *out)
+{
+    char **options;
+    unsigned count;
+    TRY(catalog_options(cx, index->id, &options, &count));
+    for (unsigned i = 0; i < count; i++) {
+        buf_printf(out, "%s%s=", i == 0 ? " WITH (" : ", ", strsep(&options[i], "="));
+        size_t start = out->size;
+        catalog_quote_identifier(options[i], out);
+        if (out->data[start] == '"') {
+            out->data[start] = out->data[out->size - 1] = '\'';
+        }
+    }
+    buf_append_text(out, count > 0 ? ")" : "");
+    return STATUS_OK;
+}
+
+enum status
+catalog_index_definition(struct sql_context *cx, const struct table_def *table,
+                         const struct index_def *index, bool pretty, struct buf *out)
+{
+    buf_append_text(out, index->storage.unique ? "CREATE UNIQUE INDEX " : "CREATE INDEX ");
+    catalog_quote_identifier(index->name, out);
+    buf_append_text(out, " ON ");
+    catalog_quote_identifier(table->schema_name, out);
+    buf_append_text(out, ".");
+    catalog_quote_identifier(table->name, out);
+    buf_printf(out, " USING %s (", index_methods[index_method_of(index)].name);
+    for (unsigned i = 0; i < index->storage.column_count; i++) {
+        buf_append_text(out, i == 0 ? "" : ", ");
+        TRY(catalog_index_column(cx, table, index, i, pretty, out));
+        const char *class = index_class_name(index, i);
+        if (class != NULL) {
+            buf_printf(out, " %s", class);
+        }
+        append_order(&index->storage.columns[i], out);
+    }
+    buf_append_text(out, ")");
+    append_include(table, index, out);
+    TRY(append_options(cx, index, out));
+    if (index->condition != NULL) {
+        buf_append_text(out, " WHERE ");
+        TRY(cx->catalog->catalogs->show_expression(cx, table, index->condition, pretty, out));
+    }
+    return STATUS_OK;
+}
+
+void
+catalog_key_definition(const struct table_def *table, const struct index_def *index,
+                       struct buf *out)
+{
+    uint16_t columns[INDEX_COLUMNS_MAX];
+    for (unsigned i = 0; i < index->storage.column_count; i++) {
+        columns[i] = index->storage.columns[i].column_no; /* keys have no others */
+    }
+    buf_append_text(out,
+                    index->constraint == CONSTRAINT_PRIMARY ? "PRIMARY KEY (" : "UNIQUE (");
+    append_names(table, columns, index->storage.column_count, out);
+    buf_append_text(out, ")");
+    append_include(table, index, out);
+}

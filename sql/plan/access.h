@@ -1,0 +1,31 @@
+/* access.h: what the ways to scan a table share (access.c, gin_path.c).
+ * Thread: one.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/plan/planner.h"
+
+#define LOOK_UP_COST 4.0
+#define LOOP_LOOK_UP_COST                                                                      \
+    25.0               /* of each row of a loop, in rows of a sequential scan: measured */
+#define FETCH_COST 3.0 /* a row through an index, in rows of a sequential scan */
+
+struct scan_request {
+    struct planner *pl;
+    unsigned range_no;
+    const struct table_def *table;
+    const struct conjunct *conjuncts;
+    unsigned count;
+    uint64_t outer_mask;
+    double table_rows;
+};
+
+/* ---- gin_path.c ---- */
+/* False: the GIN index answers none of the conditions; in a loop, none on the outer row. */
+bool gin_path__estimate(const struct scan_request *request, const struct index_keys *keys,
+                        double *rows_out, double *cost_out);
+/* Gives rel->node, a GIN_FETCH, its search and its recheck. Marks their conditions in
+ * `taken`. */
+MUST_CHECK enum status gin_path__plan(const struct scan_request *request,
+                                      const struct index_keys *keys, bool *taken,
+                                      struct rel *rel);

@@ -1,0 +1,60 @@
+-- GIN indexes: what is accepted and shown, and how they follow their table.
+CREATE TABLE g (id int, doc jsonb, tags text[], nums int[], raw json[]);
+INSERT INTO g VALUES (1, '{"a": {"b": 1}}', '{x}', '{1,2}');
+CREATE INDEX ON g USING gin (doc jsonb_ops);
+CREATE INDEX g_path ON g USING gin (doc jsonb_path_ops, nums array_ops);
+CREATE INDEX g_expr ON g USING gin ((doc -> 'a'), array_append(tags, 'z')) WITH (fastupdate = off) WHERE id > 0;
+ALTER INDEX g_expr SET (gin_pending_list_limit = 128);
+ALTER INDEX g_expr SET (fillfactor = 50);
+\d g
+\d g_path
+\d g_expr
+SELECT relname, relam, indclass, indoption FROM pg_class JOIN pg_index ON indexrelid = oid WHERE indrelid = 'g'::regclass ORDER BY 1;
+CREATE INDEX ON g USING gin (id);
+CREATE INDEX ON g USING gin (raw);
+CREATE INDEX ON g USING gin (tags jsonb_ops);
+CREATE INDEX ON g USING gin (doc array_ops);
+CREATE INDEX ON g USING gin (doc gin_trgm_ops);
+CREATE INDEX ON g USING gin (doc ASC);
+CREATE INDEX ON g USING gin (doc NULLS FIRST);
+CREATE INDEX ON g USING gin (doc) INCLUDE (id);
+CREATE UNIQUE INDEX ON g USING gin (doc);
+CREATE INDEX ON g (id) WITH (fastupdate = on);
+CREATE INDEX ON g USING gin ((ARRAY[1 / (id - 1)]));
+CREATE INDEX g_fails ON g USING gin ((ARRAY[1 / id]));
+INSERT INTO g (id) VALUES (0);
+INSERT INTO g (id) SELECT generate_series(-50, 50);
+DROP INDEX g_fails;
+ALTER TABLE g ALTER nums TYPE bigint[];
+ALTER TABLE g ALTER nums TYPE text;
+SELECT id FROM g WHERE nums @> '{2}' AND doc @> '{"a": {"b": 1}}';
+SELECT id FROM g WHERE array_append(tags, 'z') @> '{x,z}' AND doc -> 'a' ? 'b' AND id > 0;
+ALTER TABLE g ADD later int[] DEFAULT '{7}';
+CREATE INDEX ON g USING gin (later);
+SELECT id FROM g WHERE later && '{7}';
+SELECT min(later), max(later) FROM g;
+BEGIN;
+TRUNCATE g;
+INSERT INTO g (id) VALUES (2);
+SELECT id FROM g WHERE later && '{7}' ORDER BY later;
+ROLLBACK;
+CREATE TEMP TABLE h (LIKE g INCLUDING INDEXES);
+INSERT INTO h SELECT * FROM g;
+SELECT id FROM h WHERE doc ? 'a';
+ALTER TABLE g DROP doc;
+SELECT tablename, substring(indexdef FROM 'USING.*') FROM pg_indexes WHERE tablename IN ('g', 'h') ORDER BY 1, 2;
+DROP TABLE g, h;
+-- Elements that are equal without having the same bytes, and types of users.
+CREATE TYPE hue AS ENUM ('red', 'blue');
+CREATE TYPE pair AS (a numeric, b text);
+CREATE DOMAIN ints AS int[];
+CREATE DOMAIN small AS int;
+CREATE TABLE e (n numeric[], f float8[], c char(3)[], i interval[], h hue[], p pair[], d ints, s small[], v varchar(5)[], j jsonb[], r numrange[]);
+CREATE INDEX ON e USING gin (n, f, c, i, h, p, d, s, v, j, r);
+INSERT INTO e VALUES ('{1.50}', '{-0,NaN}', '{a}', '{1 day}', '{blue}', '{"(1.0,)"}', '{{1},{2}}', '{3}', '{v}', '{"[1.0]"}', '{"[1.0,2)"}');
+ALTER TYPE hue ADD VALUE 'green' BEFORE 'blue';
+SELECT count(*) FROM e WHERE n @> '{1.5}' AND f @> '{0,NaN}' AND c && '{"a "}' AND i = '{24 hours}' AND h <@ '{red,blue}';
+SELECT count(*) FROM e WHERE p @> '{"(1,)"}' AND d @> '{2}' AND s @> '{3}' AND v @> ARRAY['v']::varchar(5)[] AND j @> '{"[1]"}' AND r @> '{"[1,2)"}';
+DROP TABLE e;
+DROP TYPE hue, pair;
+DROP DOMAIN ints, small;

@@ -1,0 +1,78 @@
+-- Searches of GIN indexes: answers and plans.
+CREATE TABLE g (id int, doc jsonb, nums int[], live bool);
+INSERT INTO g SELECT i, jsonb_build_object('n', i, 'all', true, 'k' || i % 500, 1, 'in', jsonb_build_array(i % 700)),
+    ARRAY[0, i, i % 300], i % 2 = 0 FROM generate_series(1, 6000) i;
+CREATE INDEX g_doc ON g USING gin (doc) WITH (fastupdate = off);
+CREATE INDEX g_nums ON g USING gin (nums) WITH (fastupdate = off);
+CREATE INDEX g_in ON g USING gin ((doc -> 'in') jsonb_path_ops) WITH (fastupdate = off) WHERE live;
+ANALYZE g;
+EXPLAIN (COSTS OFF) SELECT id FROM g WHERE doc @> '{"n": 7}';
+EXPLAIN (COSTS OFF) SELECT id FROM g WHERE '{"n": 7}' <@ doc AND id > 3;
+EXPLAIN (COSTS OFF) SELECT id FROM g WHERE doc ? 'k7' AND doc ?| '{k7,k8}';
+EXPLAIN (COSTS OFF) SELECT id FROM g WHERE nums && ARRAY[1000, 2000];
+EXPLAIN (COSTS OFF) SELECT id FROM g WHERE doc -> 'in' @> '[8]' AND live;
+EXPLAIN (COSTS OFF) SELECT id FROM g WHERE doc -> 'in' @> '[8]';
+EXPLAIN (COSTS OFF) SELECT id FROM g WHERE doc @> '{"all": true}';
+EXPLAIN (COSTS OFF) SELECT id FROM g WHERE nums @> ARRAY[0];
+EXPLAIN (COSTS OFF) SELECT id FROM g WHERE nums @> '{}';
+EXPLAIN (COSTS OFF, VERBOSE, FORMAT JSON) SELECT id FROM g WHERE nums @> '{1000}';
+EXPLAIN (COSTS OFF) SELECT id FROM generate_series(1000, 1001) s JOIN g ON nums @> ARRAY[s];
+INSERT INTO g VALUES (-1, '{}', '{}'), (-2, '[]', '{NULL}'), (-4, '"k7"', '{7,NULL}'), (-8, '["k7", ["k8"], 1.0]', '{7,7}'),
+    (-16, NULL, NULL), (-32, '{"n": [7], "e": {}}', '[2:3]={7,7}'), (-64, 'null', '{{7},{8}}');
+SELECT count(*), sum(id) FROM g WHERE doc @> '{"n": 7.00}';
+SELECT count(*), sum(id) FROM g WHERE doc @> '{"n": 7}' AND (doc ->> 'n')::int = 7;
+SELECT count(*), sum(id) FROM g WHERE doc @> '"k7"';
+SELECT count(*), sum(id) FROM g WHERE doc @> '1';
+SELECT count(*), sum(id) FROM g WHERE doc @> 'null';
+SELECT count(*), sum(id) FROM g WHERE doc @> '{"e": {}}';
+SELECT count(*), sum(id) FROM g WHERE doc ? 'k7';
+SELECT count(*), sum(id) FROM g WHERE doc ? 'k8'::varchar;
+SELECT count(*), sum(id) FROM g WHERE doc ?| '{e,NULL,k9}';
+SELECT count(*), sum(id) FROM g WHERE doc ?| '{}';
+SELECT count(*), sum(id) FROM g WHERE doc ?& '{e,NULL,n}';
+SELECT count(*), sum(id) FROM g WHERE doc ?& (SELECT '{}'::text[]);
+SELECT count(*), sum(id) FROM g WHERE doc @> (SELECT '[]'::jsonb);
+SELECT count(*), sum(id) FROM g WHERE doc @> NULL;
+SELECT count(*), sum(id) FROM g WHERE doc -> 'in' @> '8' AND live;
+SELECT count(*), sum(id) FROM g WHERE nums @> '{7,0}';
+SELECT count(*), sum(id) FROM g WHERE nums @> '{7,NULL}';
+SELECT count(*), sum(id) FROM g WHERE nums && '{NULL,8}';
+SELECT count(*), sum(id) FROM g WHERE nums <@ '{7,8}';
+SELECT count(*), sum(id) FROM g WHERE nums <@ '{}';
+SELECT count(*), sum(id) FROM g WHERE '{7}' @> nums;
+SELECT count(*), sum(id) FROM g WHERE nums = '{7,7}';
+SELECT count(*), sum(id) FROM g WHERE nums = '{NULL}';
+SELECT count(*), sum(id) FROM g WHERE nums = '{}';
+SELECT count(*), sum(id) FROM g WHERE nums = '{7,NULL}';
+SELECT s, count(id) FROM (VALUES (7), (NULL), (9999), (1000)) v(s) LEFT JOIN g ON nums && ARRAY[s] AND live GROUP BY 1 ORDER BY 1;
+SELECT s, id FROM generate_series(1000, 1001) s JOIN g ON nums @> (SELECT ARRAY[s + 1]) ORDER BY 1;
+SELECT s, (SELECT count(*) FROM g WHERE doc ? ('k' || s)) FROM generate_series(499, 500) s;
+SELECT s FROM generate_series(5999, 6001) s WHERE NOT EXISTS (SELECT FROM g WHERE nums @> ARRAY[s]);
+PREPARE find(int[]) AS SELECT count(*) FROM g WHERE nums @> $1;
+EXECUTE find('{0}');
+EXECUTE find('{}');
+EXECUTE find(NULL);
+EXECUTE find('{0,299}');
+-- A statement does not meet the rows that it writes.
+UPDATE g SET nums = nums || 10 WHERE nums && '{9,10}';
+INSERT INTO g SELECT * FROM g WHERE nums @> '{10}';
+DELETE FROM g WHERE nums @> '{9}';
+BEGIN;
+DECLARE c CURSOR FOR SELECT id FROM g WHERE nums @> '{1000}' AND live FOR UPDATE;
+FETCH c;
+UPDATE g SET nums = '{-5}' WHERE CURRENT OF c;
+COMMIT;
+SELECT count(*), sum(id) FROM g WHERE nums && '{-5,10}';
+-- Long elements, very many elements and deep documents.
+INSERT INTO g VALUES (10001, jsonb_build_object(repeat('name', 5000), repeat('value', 50000)), array_fill(-7, '{100001}') || -8),
+    (10002, (repeat('[', 300) || '5' || repeat(']', 300))::jsonb, ARRAY(SELECT generate_series(-3000, -8)));
+SELECT count(*), sum(id) FROM g WHERE doc ? repeat('name', 5000);
+SELECT count(*), sum(id) FROM g WHERE doc @> jsonb_build_object(repeat('name', 5000), repeat('value', 50000));
+SELECT count(*), sum(id) FROM g WHERE doc @> (SELECT (repeat('[', 300) || '5' || repeat(']', 300))::jsonb);
+SELECT count(*), sum(id) FROM g WHERE nums @> '{-8}';
+SELECT count(*), sum(id) FROM g WHERE nums @> '{-9}';
+SELECT count(*), sum(id) FROM g WHERE nums @> ARRAY(SELECT generate_series(-100, -8));
+DELETE FROM g WHERE id > 0;
+VACUUM g;
+SELECT count(*), sum(id) FROM g WHERE nums && (SELECT array_fill(-1, '{100001}') || 8);
+DROP TABLE g;
