@@ -1,6 +1,6 @@
 /* hold.c: see hold.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/hold.h"
-#include "node/client.h"
+#include "node/client/client.h"
 #include "node/node_internal.h"
 
 #include <stdatomic.h>

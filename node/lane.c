@@ -1,7 +1,7 @@
 /* lane.c: see lane.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/lane.h"
 #include "base/errors.h"
-#include "node/client.h"
+#include "node/client/client.h"
 #include "node/farewell.h"
 #include "node/node_internal.h"
 

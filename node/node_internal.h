@@ -8,7 +8,7 @@
 #include "base/vfs.h"
 #include "base/worker.h"
 #include "cluster/cluster.h"
-#include "node/clients.h"
+#include "node/client/clients.h"
 #include "node/hold.h"
 #include "node/lane.h"
 #include "node/node.h"

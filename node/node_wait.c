@@ -1,7 +1,7 @@
 /* node_wait.c: sessions that wait for a position of the log.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
-#include "node/client.h"
+#include "node/client/client.h"
 #include "node/node_internal.h"
 
 #include <stdatomic.h>

@@ -5,8 +5,8 @@
 #include "base/list.h"
 #include "base/names.h"
 #include "base/net.h"
-#include "node/client.h"
-#include "node/relay.h"
+#include "node/client/client.h"
+#include "node/router/relay.h"
 
 enum relay_link { RELAY_DOWN, RELAY_CONNECTING, RELAY_UP, RELAY_BROKEN };
 

@@ -18,7 +18,7 @@
 
 #include "base/net.h"
 #include "base/wait.h"
-#include "node/clients.h"
+#include "node/client/clients.h"
 #include "node/lane.h"
 #include "node/wire.h"
 

@@ -8,7 +8,7 @@
 #include "base/errors.h"
 #include "base/memory.h"
 #include "node/node_internal.h"
-#include "node/relay_internal.h"
+#include "node/router/relay_internal.h"
 
 #include <stdatomic.h>
 #include <stdio.h>

@@ -1,6 +1,6 @@
 /* client_sink.c: rows, COPY lines and notices of a running statement, as messages.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "node/client.h"
+#include "node/client/client.h"
 
 #include <stdlib.h>
 

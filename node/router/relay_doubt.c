@@ -6,7 +6,7 @@
  * fraction of a second.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/node_internal.h"
-#include "node/relay_internal.h"
+#include "node/router/relay_internal.h"
 #include "proto/ids.h"
 
 /* Messages whose answers are known without having been seen: those of a COMMIT. */

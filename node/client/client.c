@@ -6,11 +6,11 @@
  * commit: `committed` (apply thread) posts committed_call; the client is made ready and
  * client_step goes on with the answer.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "node/client.h"
+#include "node/client/client.h"
 #include "base/errors.h"
 #include "node/farewell.h"
 #include "node/node_internal.h"
-#include "node/relay.h"
+#include "node/router/relay.h"
 
 #include <stdlib.h>
 

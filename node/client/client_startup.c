@@ -1,7 +1,7 @@
 /* client_startup.c: from the first bytes of a connection to its session.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
-#include "node/client.h"
+#include "node/client/client.h"
 #include "node/node_internal.h"
 
 #include <stdio.h>

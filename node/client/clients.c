@@ -1,7 +1,7 @@
 /* clients.c: see clients.h. SPDX-License-Identifier: Apache-2.0 */
-#include "node/clients.h"
+#include "node/client/clients.h"
 #include "cluster/cluster.h"
-#include "node/client.h"
+#include "node/client/client.h"
 
 #include <stdlib.h>
 

@@ -11,7 +11,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "node/node_internal.h"
-#include "node/relay_internal.h"
+#include "node/router/relay_internal.h"
 
 #include <stdatomic.h>
 #include <stdio.h>

@@ -4,7 +4,7 @@
  * its clients had locked here would stay locked. A silence counts when it is seen twice, a turn
  * apart: this node may have hung itself, and not have read what the others said.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "node/client.h"
+#include "node/client/client.h"
 #include "node/node_internal.h"
 
 #define SILENCE_NS ((int64_t)4 * 1000 * 1000 * 1000)

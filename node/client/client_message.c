@@ -1,9 +1,9 @@
 /* client_message.c: the protocol of a session: what each message does and what is answered.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
-#include "node/client.h"
+#include "node/client/client.h"
 #include "node/node_internal.h"
-#include "node/relay.h"
+#include "node/router/relay.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -10,7 +10,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
 #include "node/node_internal.h"
-#include "node/relay_internal.h"
+#include "node/router/relay_internal.h"
 
 #include <stdlib.h>
 #include <strings.h>

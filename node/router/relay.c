@@ -6,7 +6,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "node/node_internal.h"
-#include "node/relay_internal.h"
+#include "node/router/relay_internal.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -8,9 +8,9 @@
  * the client gets 08007 and its session goes on.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
-#include "node/client.h"
+#include "node/client/client.h"
 #include "node/node_internal.h"
-#include "node/relay.h"
+#include "node/router/relay.h"
 
 #include <stdatomic.h>
 
