@@ -3,7 +3,7 @@
  * Happy path: readable -> client_readable reads into `in` -> ready -> client_run -> client_step
  * as long as there is something -> the lane writes `out`. When a step blocked, the thread came
  * out of it without the lane: finished_call brings the client back (client_finished). A pending
- * commit: `committed` (apply thread) posts committed_call; the client is made ready and
+ * commit: `committed` (apply thread) posts answered_call; the client is made ready and
  * client_step goes on with the answer.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/client/client.h"
@@ -59,7 +59,7 @@ has_enough_input(const struct client *client)
     size_t size = client->in.size - client->in_used, whole = 0;
     return size > READ_TURN_BYTES &&
            wire_read(slice_make(client->in.data + client->in_used, size),
-                     client->phase == CLIENT_STARTUP, &message, &whole, NULL) != STATUS_AGAIN;
+                     client->state == CLIENT_STARTUP, &message, &whole, NULL) != STATUS_AGAIN;
 }
 
 /* A client that sends and does not read is not listened to until it reads. */
@@ -171,13 +171,13 @@ after_run(struct client *client)
     buf_consume(&client->in, client->in_used);
     client->in_used = 0;
     buf_trim(&client->in, IDLE_BYTES_MAX);
-    if (!client->awaits_commit && !client->awaits_read) {
+    if (!client_is(client, CLIENT_WAITING)) {
         send_out(client); /* else one write for all, with what is awaited */
     }
     bool closing =
-        client->disconnected || client->phase == CLIENT_CLOSING || client->out_broken;
+        client->disconnected || client_is(client, CLIENT_CLOSING) || client->out_broken;
     if (closing && !client_in_work(client)) {
-        if (client->shut_down && client->phase != CLIENT_CLOSING) {
+        if (client->shut_down && !client_is(client, CLIENT_CLOSING)) {
             end_shut_down(client);
         } else {
             client_delete(client);
@@ -189,8 +189,7 @@ after_run(struct client *client)
     }
     client_limit(client);
     client->reads_late = client->has_more && unsent_bytes(client) > CLIENT_OUT_BYTES_MAX;
-    if (client->commit_known || client->read_known ||
-        (client->has_more && !client->reads_late)) {
+    if (client->answered || (client->has_more && !client->reads_late)) {
         lane_make_ready(client->lane, client);
     }
     if (client->input_waits) {
@@ -206,19 +205,11 @@ client_finished(void *arg)
     after_run(arg);
 }
 
-/* Nothing can go on before another thread has said something. */
-static bool
-client_awaits(const struct client *client)
-{
-    return (client->awaits_commit && !client->commit_known) ||
-           (client->awaits_read && !client->read_known);
-}
-
 void
 client_run(struct client *client, struct driver *driver)
 {
     ASSERT(!client->busy);
-    if (client_awaits(client)) {
+    if (client_is(client, CLIENT_WAITING) && !client->answered) {
         return; /* input that came early waits in `in` */
     }
     client->busy = true;
@@ -243,7 +234,7 @@ client_run(struct client *client, struct driver *driver)
 bool
 client_in_work(const struct client *client)
 {
-    return client->busy || client->awaits_commit || client->awaits_read;
+    return client->busy || client_is(client, CLIENT_WAITING);
 }
 
 /* ---- in ---- */
@@ -364,14 +355,15 @@ void
 client_committed(void *arg)
 {
     struct client *client = arg;
-    loop_post(client->lane->loop, &client->committed_call);
+    loop_post(client->lane->loop, &client->answered_call);
 }
 
+/* Lane: the outcome of a commit, or the answer of the voters, has come. */
 static void
-client_commit_known(void *arg)
+client_answered(void *arg)
 {
     struct client *client = arg;
-    client->commit_known = true;
+    client->answered = true;
     if (!client->busy) {
         lane_make_ready(client->lane, client);
     }
@@ -401,17 +393,7 @@ void
 client_read_answered(struct client *client, bool admitted)
 {
     client->read.admitted = admitted;
-    loop_post(client->lane->loop, &client->read_call);
-}
-
-static void
-client_read_known(void *arg)
-{
-    struct client *client = arg;
-    client->read_known = true;
-    if (!client->busy) {
-        lane_make_ready(client->lane, client);
-    }
+    loop_post(client->lane->loop, &client->answered_call);
 }
 
 /* ---- life ---- */
@@ -478,8 +460,7 @@ client_accept(void *arg, struct stream *stream)
     client_sink_init(client);
     loop_call_init(&client->start_call, client_start, client);
     loop_call_init(&client->finished_call, client_finished, client);
-    loop_call_init(&client->committed_call, client_commit_known, client);
-    loop_call_init(&client->read_call, client_read_known, client);
+    loop_call_init(&client->answered_call, client_answered, client);
     loop_call_init(&client->flush_call, client_flush, client);
     loop_call_init(&client->terminate_call, client_end_asked, client);
     loop_call_init(&client->free_call, client_free, client);
@@ -490,7 +471,7 @@ client_accept(void *arg, struct stream *stream)
 void
 client_shut_down(struct client *client)
 {
-    if (!client->busy && client->phase == CLIENT_STARTUP) {
+    if (!client->busy && client->state == CLIENT_STARTUP) {
         return; /* it will be told 57P03 when it has said who it is */
     }
     client->disconnected = client->shut_down = true;
@@ -548,7 +529,7 @@ client_delete(struct client *client)
     }
     list_remove(&client->ready_link);
     list_remove(&client->link);
-    if (client->says_farewell) {
+    if (client->state == CLIENT_DISMISSED) {
         farewell(client->lane, client->stream);
     } else {
         stream_close(client->stream);

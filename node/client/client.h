@@ -3,34 +3,21 @@
  * Promises: messages are answered in order; after an error of the extended protocol everything
  *           up to Sync is skipped; a broken message ends this connection and no other. A result
  *           larger than memory waits for the client to read (CLIENT_OUT_BYTES_MAX).
- * Picture:  phases. In any but STARTUP a commit may be pending: work goes on when its fate is
- *           known.
- *
- *             STARTUP --> IDLE <--> SCRIPT (a simple query's statements) <--> COPY_IN
- *                         IDLE <--> COPY_IN (extended)
- *             any --> CLOSING --> deleted
- *
  * Owns:     stream, buffers, sql session.
  * Thread:   "lane" fields by the thread that drives the lane; "runner" fields by whoever runs
  *           the client: the same thread, or alone after the lane was given away.
+ * See:      client_state.h, README.md.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
 #include "base/net.h"
 #include "base/wait.h"
+#include "node/client/client_state.h"
 #include "node/client/clients.h"
 #include "node/lane.h"
 #include "node/wire.h"
 
 #define CLIENT_OUT_BYTES_MAX ((size_t)1 << 20)
-
-enum client_phase {
-    CLIENT_STARTUP,
-    CLIENT_IDLE,
-    CLIENT_SCRIPT,
-    CLIENT_COPY_IN,
-    CLIENT_CLOSING,
-};
 
 struct relay;
 struct memory_account;
@@ -51,8 +38,7 @@ struct client {
     bool queued;         /* in lane->ready */
     bool busy;           /* a thread is in client_run, perhaps alone */
     bool disconnected;   /* the other side is gone: delete when not busy */
-    bool commit_known;   /* `committed` came */
-    bool read_known;     /* the voters have answered */
+    bool answered;       /* what CLIENT_WAITING waits for has come */
     bool input_waits;    /* bytes came while busy */
     uint8_t early_byte;  /* of that input: read to see whether the connection has ended */
     bool shut_down;      /* 57P01 is due before it goes */
@@ -60,8 +46,8 @@ struct client {
     int64_t deadline_ns; /* client_limits.c looks then; 0: none */
     int64_t accepted_ns;
     enum client_place place; /* guarded by the mutex of struct clients */
-    struct loop_call start_call, finished_call, committed_call, read_call, flush_call,
-        terminate_call, free_call;
+    struct loop_call start_call, finished_call, answered_call, flush_call, terminate_call,
+        free_call;
 
     /* A message that there was no memory for: the rest of it is dropped as it comes. */
     struct {
@@ -74,25 +60,20 @@ struct client {
     struct node *node;
     struct memory_account *memory; /* all that is below, and its session */
     struct waiter waiter;
-    enum client_phase phase;
-    struct buf in;  /* lane reads into it, and only while not busy */
-    size_t in_used; /* of `in`: taken in this run */
-    bool has_more;  /* it may go on as soon as there is room for answers */
+    enum client_state state; /* changed by client_move() alone */
+    struct buf in;           /* lane reads into it, and only while not busy */
+    size_t in_used;          /* of `in`: taken in this run */
+    bool has_more;           /* it may go on as soon as there is room for answers */
     struct buf out;
     struct sql_session *session;
     struct sql_script *script;
     unsigned script_left;
-    bool says_farewell; /* FATAL is its last word */
-    bool awaits_commit; /* SQL_COMMITTING: nothing goes on before commit_known */
-    bool awaits_read;   /* SQL_READING: the statement runs again once read_known */
-    /* The cluster loop's from node_ask_read() until read_call is posted. In words of its own:
+    /* The cluster loop's from node_ask_read() until answered_call is posted. In words of its own:
      * a compiler may read neighbouring flags by one load. */
     struct {
         struct applied_wait wait;
         bool admitted; /* what the voters said */
     } read;
-    bool sync_after_commit; /* it was Sync's commit: ReadyForQuery, no tag */
-    bool skip_to_sync;
     bool unit_failed;       /* what Sync ends did not end well */
     bool at_unit_end;       /* ReadyForQuery was the last thing said */
     bool rolled_back;       /* the newest command tag is ROLLBACK */
@@ -101,7 +82,6 @@ struct client {
     size_t script_out;      /* of `out`, before its first answer */
     int64_t waits_since_ns; /* the text at hand, for a primary that serves it; 0: it does not */
     bool copies_out;        /* CopyDone is due before the tag */
-    bool copy_is_simple;    /* COPY_IN came from a script */
     struct sql_sink sink;
     struct diag diag;
     struct sql_result result;
@@ -138,7 +118,17 @@ void client_end(struct client *client, const struct diag *diag);
 /* Lane (or after the lanes ended): not in work. Takes client. */
 void client_delete(struct client *client);
 
-/* ---- for client_*.c and relay.c ---- */
+/* ---- for client_*.c and the router ---- */
+/* Runner: makes the transition, which must be legal. */
+void client_move(struct client *client, enum client_event event);
+
+/* `states`: a set of client_state.h. */
+static inline bool
+client_is(const struct client *client, uint32_t states)
+{
+    return (FROM(client->state) & states) != 0;
+}
+
 /* Runner: processes one step; false when nothing can go on now. What it awaits is known. */
 bool client_step(struct client *client);
 bool client_step_startup(struct client *client);
@@ -149,6 +139,8 @@ void client_step_refused(struct client *client);
 void client_statement_ended(struct client *client);
 /* 57P01 is FATAL whoever reports it. */
 void client_fail(struct client *client, const char *severity, const struct diag *diag);
+/* An ERROR of the extended protocol: all before the next Sync is skipped. */
+void client_fail_extended(struct client *client, const struct diag *diag);
 /* Runner: `out` has grown: hands it to the lane and waits for room if need be. */
 MUST_CHECK enum status client_push(struct client *client);
 void client_sink_init(struct client *client);

@@ -42,13 +42,14 @@ now(const struct client *client)
 static bool
 awaits_fate(const struct client *client)
 {
-    return client->awaits_commit && !client->commit_known;
+    return client_is(client, CLIENT_COMMITTING) && !client->answered;
 }
 
 static int64_t
 idle_timeout_ns(const struct client *client)
 {
-    if (client->session == NULL || client->is_relayed || client->phase != CLIENT_IDLE) {
+    if (client->session == NULL || client->is_relayed ||
+        !client_is(client, CLIENT_BETWEEN_MESSAGES)) {
         return 0; /* a relayed session is as idle as its client: that is its router's to see */
     }
     return relay_idle_timeout_ns(client);
@@ -59,7 +60,7 @@ client_limit(struct client *client)
 {
     struct lane *lane = client->lane;
     client->deadline_ns = 0;
-    if (client->phase == CLIENT_STARTUP) {
+    if (client->state == CLIENT_STARTUP) {
         client->deadline_ns =
             client->accepted_ns + client->node->settings.server_authentication_timeout_ms * MS;
     } else if (awaits_fate(client)) {
@@ -91,7 +92,7 @@ give_up_commit(struct client *client)
 {
     client->deadline_ns = 0;
     if (sql_commit_give_up(client->session)) {
-        client->commit_known = true; /* as far as it ever will be for this session */
+        client->answered = true; /* as far as it ever will be for this session */
         lane_make_ready(client->lane, client);
     }
 }
@@ -102,7 +103,7 @@ look_at(struct client *client, int64_t now_ns)
     if (client->busy) {
         return;
     }
-    if (client->phase == CLIENT_STARTUP) {
+    if (client->state == CLIENT_STARTUP) {
         bool crowded = now_ns >= client->accepted_ns + STARTUP_CROWDED_NS &&
                        clients_crowded(&client->node->clients);
         if (crowded || now_ns >= client->deadline_ns) {
@@ -115,7 +116,7 @@ look_at(struct client *client, int64_t now_ns)
     } else if (now_ns >= client->deadline_ns) {
         if (awaits_fate(client)) {
             give_up_commit(client);
-        } else {
+        } else if (!client_in_work(client)) { /* else the outcome came in this very turn */
             end_idle(client);
         }
     }

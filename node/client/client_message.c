@@ -25,11 +25,10 @@ use_formats(struct client *client, const char *portal)
 static void
 ready_for_query(struct client *client, bool failed)
 {
-    if (client->phase == CLIENT_CLOSING) {
+    if (client_is(client, CLIENT_CLOSING)) {
         return; /* FATAL was the last word */
     }
     client->waits_since_ns = 0;
-    client->phase = CLIENT_IDLE;
     client->at_unit_end = true;
     if (sql_txn_status(client->session) == SQL_TXN_IDLE) {
         relay_block_ended(client, !failed && !client->rolled_back);
@@ -41,14 +40,21 @@ ready_for_query(struct client *client, bool failed)
 }
 
 static void
+close_script(struct client *client)
+{
+    sql_script_close(client->script);
+    client->script = NULL;
+    client_move(client, CLIENT_ON_QUERY_END);
+}
+
+static void
 script_ended(struct client *client)
 {
     bool failed = client->result.state == SQL_FAILED;
     if (!failed) {
         relay_note_script(client, client->began_failed);
     }
-    sql_script_close(client->script);
-    client->script = NULL;
+    close_script(client);
     ready_for_query(client, failed);
 }
 
@@ -90,9 +96,7 @@ run_anew(struct client *client)
     struct diag diag = {0};
     char *text = strdup(sql_script_text(client->script));
     ASSERT(text != NULL);
-    sql_script_close(client->script);
-    client->script = NULL;
-    client->phase = CLIENT_IDLE;
+    close_script(client);
     client->copies_out = false;
     client->out.size = client->script_out;
     client->waiter.limit_ns = WAIT_FOREVER; /* the session there has its own */
@@ -132,9 +136,8 @@ statement_failed(struct client *client, const struct diag *diag)
     report_failure(client, diag);
     if (client->script != NULL) {
         script_ended(client);
-    } else if (client->phase != CLIENT_CLOSING) {
-        client->phase = CLIENT_IDLE;
-        client->skip_to_sync = true;
+    } else {
+        client_move(client, CLIENT_ON_ERROR);
     }
 }
 
@@ -151,7 +154,6 @@ statement_done(struct client *client)
         wire_complete(&client->out, client->result.tag);
         client->rolled_back = strcmp(client->result.tag, "ROLLBACK") == 0;
     }
-    client->phase = client->script != NULL ? CLIENT_SCRIPT : CLIENT_IDLE;
 }
 
 static void
@@ -171,7 +173,7 @@ client_statement_ended(struct client *client)
         statement_done(client);
         break;
     case SQL_READING:
-        client->awaits_read = true;
+        client_move(client, CLIENT_ON_READ);
         note_wait(client);
         node_ask_read(client->node, client);
         break;
@@ -179,11 +181,10 @@ client_statement_ended(struct client *client)
         wire_empty(&client->out, 's');
         break;
     case SQL_COPY_IN:
-        client->copy_is_simple = client->script != NULL;
-        client->phase = CLIENT_COPY_IN;
+        client_move(client, CLIENT_ON_COPY);
         break;
     case SQL_COMMITTING:
-        client->awaits_commit = true;
+        client_move(client, CLIENT_ON_COMMIT);
         break;
     case SQL_FAILED:
         statement_failed(client, &client->result.diag);
@@ -191,13 +192,19 @@ client_statement_ended(struct client *client)
     }
 }
 
+static void
+take_answer(struct client *client)
+{
+    client->answered = false;
+    client_move(client, CLIENT_ON_ANSWER);
+}
+
 /* The statement that asked comes again: the next of its script, or its Execute. Refused, this
  * node does not lead any more, and the statement fails, or goes elsewhere. */
 static void
 admit_read(struct client *client)
 {
-    client->awaits_read = false;
-    client->read_known = false;
+    take_answer(client);
     if (client->read.admitted) {
         client->waits_since_ns = 0;
     }
@@ -207,11 +214,10 @@ admit_read(struct client *client)
 static void
 finish_commit(struct client *client)
 {
-    client->awaits_commit = false;
-    client->commit_known = false;
+    bool of_sync = client->state == CLIENT_SYNC_COMMIT;
+    take_answer(client);
     sql_commit_finish(client->session, &client->sink, &client->result);
-    if (client->sync_after_commit) {
-        client->sync_after_commit = false;
+    if (of_sync) {
         sync_ended(client);
     } else {
         client_statement_ended(client);
@@ -259,14 +265,13 @@ simple_query(struct client *client, struct reader *body)
         ready_for_query(client, true);
         return;
     }
+    client_move(client, CLIENT_ON_QUERY);
     client->script_left = sql_script_count(client->script);
     if (client->script_left == 0) {
         client->result.state = SQL_DONE;
         wire_empty(&client->out, 'I');
         script_ended(client);
-        return;
     }
-    client->phase = CLIENT_SCRIPT;
 }
 
 static void
@@ -285,11 +290,11 @@ next_of_script(struct client *client)
 
 /* ---- extended protocol ---- */
 
-static void
-extended_failed(struct client *client, const struct diag *diag)
+void
+client_fail_extended(struct client *client, const struct diag *diag)
 {
     client_fail(client, "ERROR", diag);
-    client->skip_to_sync = true;
+    client_move(client, CLIENT_ON_ERROR);
 }
 
 static enum status
@@ -492,14 +497,13 @@ close_named(struct client *client, struct reader *body, struct diag *diag)
 static void
 sync(struct client *client)
 {
-    bool failed = client->skip_to_sync;
-    client->skip_to_sync = false;
+    bool failed = client->state == CLIENT_SKIPPING;
+    client_move(client, CLIENT_ON_SYNC);
     client->unit_failed = failed;
     diag_clear(&client->result.diag);
     sql_sync(client->session, failed, &client->sink, &client->result);
     if (client->result.state == SQL_COMMITTING) {
-        client->awaits_commit = true;
-        client->sync_after_commit = true;
+        client_move(client, CLIENT_ON_SYNC_COMMIT);
     } else {
         sync_ended(client);
     }
@@ -523,7 +527,7 @@ copy_message(struct client *client, char type, struct reader *body)
     if (type == 'f' && failure == NULL) {
         failure = "";
     }
-    client->phase = client->copy_is_simple ? CLIENT_SCRIPT : CLIENT_IDLE;
+    client_move(client, CLIENT_ON_COPY_END);
     sql_copy_end(client->session, failure, &client->sink, &client->result);
     client_statement_ended(client);
 }
@@ -566,7 +570,7 @@ extended(struct client *client, char type, struct reader *body)
         break;
     }
     if (status != STATUS_OK) {
-        extended_failed(client, diag);
+        client_fail_extended(client, diag);
     }
 }
 
@@ -584,9 +588,12 @@ client_step_message(struct client *client, const struct wire_message *message)
     struct reader body = reader_make(message->body);
     char type = message->type;
     client->at_unit_end = false;
+    if (client_is(client, CLIENT_CLOSING)) {
+        return true; /* a Parse that the router put before the message ended with FATAL */
+    }
     if (type == 'X') {
-        client->phase = CLIENT_CLOSING;
-    } else if (client->phase == CLIENT_COPY_IN || relay_copies_in(client)) {
+        client_move(client, CLIENT_ON_LEAVE);
+    } else if (client_is(client, CLIENT_COPYING) || relay_copies_in(client)) {
         if (is_copy_message(type)) {
             copy_message(client, type, &body);
         } else if (type != 'H' && type != 'S') {
@@ -596,7 +603,7 @@ client_step_message(struct client *client, const struct wire_message *message)
         return true;
     } else if (type == 'S') {
         sync(client);
-    } else if (client->skip_to_sync && strchr("QF", type) != NULL && type != '\0') {
+    } else if (client->state == CLIENT_SKIPPING && strchr("QF", type) != NULL && type != '\0') {
         return true; /* skipped like the messages of the extended protocol */
     } else if (type == 'Q') {
         simple_query(client, &body);
@@ -606,10 +613,10 @@ client_step_message(struct client *client, const struct wire_message *message)
                          "the FunctionCall message is not supported"));
         message_failed(client, &diag);
     } else if (strchr("PBDECH", type) != NULL && type != '\0') {
-        if (!client->skip_to_sync) {
+        if (client->state != CLIENT_SKIPPING) {
             extended(client, type, &body);
         }
-        if (type == 'P' && !client->skip_to_sync) {
+        if (type == 'P' && client->state == CLIENT_IDLE) {
             relay_note_parse(client, message);
         }
     } else {
@@ -630,16 +637,16 @@ client_step_refused(struct client *client)
     STATUS_IGNORED(memory_report(&diag)); /* the message's only effect */
     if (relay_in_block(client) || relay_copies_in(client)) {
         client_fail(client, "FATAL", &diag);
-    } else if (client->phase == CLIENT_COPY_IN) {
+    } else if (client_is(client, CLIENT_COPYING)) {
         waiter_cancel_for(&client->waiter, CANCEL_MEMORY);
         diag_clear(&client->result.diag);
         sql_copy_data(client->session, slice_make("", 0), &client->result);
         client_statement_ended(client);
-    } else if (type == 'Q' && !client->skip_to_sync) {
+    } else if (type == 'Q' && client->state != CLIENT_SKIPPING) {
         message_failed(client, &diag);
-    } else if (!is_copy_message(type) && !client->skip_to_sync) {
+    } else if (!is_copy_message(type) && client->state != CLIENT_SKIPPING) {
         sql_fail(client->session);
-        extended_failed(client, &diag);
+        client_fail_extended(client, &diag);
     }
 }
 
@@ -647,9 +654,8 @@ client_step_refused(struct client *client)
 static bool
 is_at_rest(const struct client *client)
 {
-    return client->phase == CLIENT_IDLE && !client->awaits_commit && !client->skip_to_sync &&
-           client->at_unit_end && sql_txn_status(client->session) == SQL_TXN_IDLE &&
-           !relay_in_block(client);
+    return client->state == CLIENT_IDLE && client->at_unit_end &&
+           sql_txn_status(client->session) == SQL_TXN_IDLE && !relay_in_block(client);
 }
 
 /* The next whole message of the input, if there is one. */
@@ -685,8 +691,9 @@ step_input(struct client *client)
         client->at_unit_end = !relay_in_block(client);
         return go_on;
     }
+    relay_parse_named(client, &message);
     bool go_on = client_step_message(client, &message);
-    if (client->awaits_read && client->phase != CLIENT_SCRIPT) {
+    if (client->state == CLIENT_PORTAL_READ) {
         client->in_used -= size; /* Execute stays in the input until its read is admitted */
     }
     return go_on;
@@ -695,17 +702,17 @@ step_input(struct client *client)
 bool
 client_step(struct client *client)
 {
-    if (client->phase == CLIENT_CLOSING) {
+    if (client_is(client, CLIENT_CLOSING)) {
         return false;
     }
     bool go_on = true;
-    if (client->awaits_commit) {
+    if (client_is(client, CLIENT_COMMITTING)) {
         finish_commit(client);
-    } else if (client->awaits_read) {
+    } else if (client_is(client, CLIENT_READING)) {
         admit_read(client);
-    } else if (client->phase == CLIENT_STARTUP) {
+    } else if (client->state == CLIENT_STARTUP) {
         return client_step_startup(client);
-    } else if (client->phase == CLIENT_SCRIPT) {
+    } else if (client->state == CLIENT_SCRIPT) {
         next_of_script(client);
     } else {
         go_on = step_input(client);
@@ -713,5 +720,5 @@ client_step(struct client *client)
     if (is_at_rest(client)) {
         hold_leave(client);
     }
-    return go_on && !client->awaits_commit && !client->awaits_read;
+    return go_on && !client_is(client, CLIENT_WAITING);
 }

@@ -21,7 +21,7 @@ static void
 sink_columns(struct sql_sink *sink, const struct sql_column *columns, unsigned count)
 {
     struct client *client = of(sink);
-    if (client->phase == CLIENT_SCRIPT) {
+    if (client->state == CLIENT_SCRIPT) {
         static const uint16_t binary = 1;
         wire_row_description(&client->out, columns, count, &binary, sink->binary);
     }

@@ -26,8 +26,7 @@ client_fail(struct client *client, const char *severity, const struct diag *diag
     bool fatal = severity[0] == 'F' || strcmp(diag->sqlstate, SQLSTATE_ADMIN_SHUTDOWN) == 0;
     wire_report(&client->out, 'E', fatal ? "FATAL" : severity, diag);
     if (fatal) {
-        client->phase = CLIENT_CLOSING;
-        client->says_farewell = true;
+        client_move(client, CLIENT_ON_FATAL);
     }
 }
 
@@ -271,7 +270,7 @@ open_session(struct client *client, const struct startup *startup, struct diag *
     send_parameters(client);
     wire_key_data(&client->out, client->pid, client->secret);
     wire_ready(&client->out, SQL_TXN_IDLE);
-    client->phase = CLIENT_IDLE;
+    client_move(client, CLIENT_ON_SESSION);
     return STATUS_OK;
 }
 
@@ -313,7 +312,7 @@ startup_packet(struct client *client, struct slice body)
     if (code == WIRE_CANCEL) {
         uint32_t pid = read_be32(&reader), secret = read_be32(&reader);
         clients_cancel(&client->node->clients, pid, secret);
-        client->phase = CLIENT_CLOSING;
+        client_move(client, CLIENT_ON_LEAVE);
         return;
     }
     struct diag diag = {0};

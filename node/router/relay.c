@@ -27,10 +27,10 @@
 /* ---- lane ---- */
 
 static void
-set_link(struct relay *relay, enum relay_link link)
+report_link(struct relay *relay, enum relay_link_event event)
 {
     mutex_lock(&relay->mu);
-    relay->link_state = link;
+    relay__move_link(relay, event);
     mutex_unlock(&relay->mu);
     waiter_wake(&relay->client->waiter);
 }
@@ -67,7 +67,9 @@ write_out(struct relay *relay)
     bool wake = relay->runner_waits && relay->out.size < OUT_BYTES_MAX / 4;
     relay->runner_waits = relay->runner_waits && !wake;
     bool broken = status != STATUS_OK && status != STATUS_AGAIN;
-    relay->link_state = broken ? RELAY_BROKEN : relay->link_state;
+    if (broken) {
+        relay__move_link(relay, LINK_ON_FAILURE);
+    }
     watch(relay);
     mutex_unlock(&relay->mu);
     if (wake || broken) {
@@ -102,7 +104,7 @@ read_in(struct relay *relay)
         relay->in.size += got;
     }
     if (status != STATUS_OK && status != STATUS_AGAIN) {
-        relay->link_state = RELAY_BROKEN;
+        relay__move_link(relay, LINK_ON_FAILURE);
     }
     watch(relay);
     mutex_unlock(&relay->mu);
@@ -153,17 +155,17 @@ relay_connected(void *arg, struct stream *stream, const struct diag *diag)
     if (relay->drop_wanted) {
         stream_close(stream);
         relay->drop_wanted = false;
-        set_link(relay, RELAY_DOWN);
+        report_link(relay, LINK_ON_CLOSE);
         return;
     }
     if (stream == NULL) {
-        set_link(relay, RELAY_BROKEN);
+        report_link(relay, LINK_ON_FAILURE);
         return;
     }
     relay->stream = stream;
     stream_attach(stream, relay->client->lane->loop, relay_stream_ready, relay);
     stream_ping(stream);
-    set_link(relay, RELAY_UP);
+    report_link(relay, LINK_ON_CONNECTED);
     relay_write(relay);
 }
 
@@ -184,7 +186,7 @@ relay_connect(void *arg)
         mutex_lock(&relay->mu);
         relay->connect_pending = false;
         mutex_unlock(&relay->mu);
-        set_link(relay, RELAY_BROKEN);
+        report_link(relay, LINK_ON_FAILURE);
     }
 }
 
@@ -198,7 +200,7 @@ relay_drop_stream(void *arg)
     if (!relay->drop_wanted) {
         stream_close(relay->stream);
         relay->stream = NULL;
-        set_link(relay, RELAY_DOWN);
+        report_link(relay, LINK_ON_CLOSE);
     }
 }
 
@@ -303,7 +305,9 @@ void
 relay_hang_up(struct relay *relay)
 {
     waiter_arm(&relay->client->waiter);
-    loop_post(relay->client->lane->loop, &relay->hang_up_call);
+    if (link_of(relay) != RELAY_DOWN) { /* a call that is not awaited would hit the next link */
+        loop_post(relay->client->lane->loop, &relay->hang_up_call);
+    }
     while (link_of(relay) != RELAY_DOWN) {
         STATUS_IGNORED(
             waiter_wait_woken(&relay->client->waiter)); /* the loop answers at once */
@@ -318,8 +322,7 @@ relay_hang_up(struct relay *relay)
     relay->lost_kept = relay->lost_kept || relay->keeps;
     relay->keeps = false;
     relay->idle_timeout_ns = 0;
-    relay->copy_in = false;
-    relay->part_there = relay->part_failed = false;
+    relay__move_there(relay, THERE_ON_HANG_UP);
     relay__untell(relay);
     for (struct named *named = NULL; (named = names_next(&relay->statements, named)) != NULL;) {
         CONTAINER_OF(named, struct relay_statement, named)->known_there = false;
@@ -511,7 +514,7 @@ connect_to(struct relay *relay, const char *host, uint16_t port, struct diag *di
     mutex_lock(&relay->mu);
     snprintf(relay->host, sizeof(relay->host), "%s", host);
     relay->port = port;
-    relay->link_state = RELAY_CONNECTING;
+    relay__move_link(relay, LINK_ON_CONNECT);
     mutex_unlock(&relay->mu);
     waiter_arm(&relay->client->waiter);
     loop_post(relay->client->lane->loop, &relay->connect_call);

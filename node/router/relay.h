@@ -28,6 +28,9 @@ struct relay;
 
 /* Runner: is this message the router's business? False: it runs here. */
 bool relay_takes(struct client *client, const struct wire_message *message);
+/* Runner, before a message that relay_takes() left: a statement that it names and that only the
+ * primary has parsed is parsed here. This node is the primary by now, or a block is lost. */
+void relay_parse_named(struct client *client, const struct wire_message *message);
 /* Runner: deals with a message that relay_takes() took. True: go on with the next. */
 bool relay_step(struct client *client, const struct wire_message *message);
 /* Runner: the session has a block on the primary, or a COPY or half a unit under way. */

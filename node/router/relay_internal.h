@@ -7,8 +7,7 @@
 #include "base/net.h"
 #include "node/client/client.h"
 #include "node/router/relay.h"
-
-enum relay_link { RELAY_DOWN, RELAY_CONNECTING, RELAY_UP, RELAY_BROKEN };
+#include "node/router/relay_state.h"
 
 /* A prepared statement by name: known to the session here, to the one there, or to neither yet.
  */
@@ -30,16 +29,11 @@ struct relay {
     struct list notes;         /* SET statements and their like: relay_session.c */
     struct list block_notes;   /* the same, of the transaction under way */
     char gtid[GTID_TEXT_MAX];  /* of the transaction there; "": it has written nothing */
-    bool part_there;           /* Flush or COPY sent a part of a unit there, its Sync is due */
-    bool part_here;            /* Flush had a part of a unit run here, its Sync is due */
-    bool part_wrote;           /* it did, this node being the primary by then: all stays */
-    bool part_failed;          /* the part there failed: nothing is answered before the Sync */
-    bool skips;                /* a part was lost: so is what comes before the Sync */
+    enum relay_there there;    /* changed by relay__move_there() alone */
+    enum relay_here here;      /* changed by relay__move_here() alone */
     char txn_status;           /* of the session there: I, T or E */
     bool keeps;                /* it has what lives only there: everything goes there */
     bool lost_kept;            /* that is gone: the client's session ends, too */
-    bool copy_in;              /* CopyData goes there */
-    bool simple;               /* the unit under way is a Query */
     unsigned copy_says;        /* of the unit that the COPY is of: enum sql_says */
     unsigned lost_count;       /* links that were lost under the unit under way */
     uint64_t primary_id;       /* whom the link goes to */
@@ -99,6 +93,13 @@ enum relay_wait {
  * lost, or it is not worth waiting any longer. */
 MUST_CHECK enum status relay_receive(struct relay *relay, enum relay_wait wait,
                                      struct buf *message_out, struct diag *diag);
+
+/* ---- relay_state.c: each transition must be legal ---- */
+void relay__move_link(struct relay *relay, enum relay_link_event event); /* mu is held */
+void relay__move_there(struct relay *relay, enum relay_there_event event);
+void relay__move_here(struct relay *relay, enum relay_here_event event);
+/* `states`: a set of relay_state.h. False for a client without a relay (NULL). */
+bool relay__there_is(const struct relay *relay, uint32_t states);
 
 /* ---- relay_route.c ---- */
 struct relay_statement *relay__find_statement(struct relay *relay, const char *name);

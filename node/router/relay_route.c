@@ -158,13 +158,13 @@ parse_here(struct client *client, struct relay_statement *statement)
 {
     struct wire_message message;
     size_t size = 0;
-    if (statement->known_here ||
+    if (statement->known_here || client->state != CLIENT_IDLE || relay_copies_in(client) ||
         wire_read(buf_slice(&statement->message), false, &message, &size, NULL) != STATUS_OK) {
         return;
     }
     size_t before = client->out.size;
     UNUSED(client_step_message(client, &message));
-    statement->known_here = !client->skip_to_sync;
+    statement->known_here = client->state == CLIENT_IDLE;
     if (statement->known_here) {
         client->out.size = before;
     }
@@ -190,10 +190,10 @@ run_unit_here(struct client *client, struct slice unit)
     struct slice whole;
     struct diag diag = {0};
     if (wait_for_what_was_seen(client, &diag) != STATUS_OK) {
-        client_fail(client, "ERROR", &diag);
-        client->skip_to_sync = true;
+        client_fail_extended(client, &diag);
     }
-    while (relay__next_message(&reader, &message, &whole) && client->phase != CLIENT_CLOSING) {
+    while (relay__next_message(&reader, &message, &whole) &&
+           !client_is(client, CLIENT_CLOSING)) {
         struct reader body = reader_make(message.body);
         const char *name =
             message.type == 'P' ? read_cstring(&body) : relay__statement_named(&message);
@@ -209,15 +209,17 @@ run_unit_here(struct client *client, struct slice unit)
             parse_here(client, statement);
         }
         UNUSED(client_step_message(client, &message));
-        if (is_new &&
-            client->skip_to_sync) { /* it was not made: its text would stay for good */
+        if (is_new && client->state == CLIENT_SKIPPING) {
+            /* The statement was not made: its text would stay for good. */
             relay__drop_statement(client->relay, statement);
         }
-        if (client->awaits_read) { /* it comes again, and the rest behind it */
+        if (client_is(client, CLIENT_READING)) { /* it comes again, and the rest behind it */
             put_back(client, slice_make(whole.data, whole.size + reader.rest.size));
             return;
         }
-        if (client->awaits_commit) { /* this is the primary by now: the rest comes behind it */
+        if (client_is(
+                client,
+                CLIENT_COMMITTING)) { /* this is the primary by now: the rest comes behind it */
             put_back(client, reader.rest);
             return;
         }
@@ -229,16 +231,15 @@ run_unit_here(struct client *client, struct slice unit)
 bool
 relay_copies_in(const struct client *client)
 {
-    return client->relay != NULL && client->relay->copy_in;
+    return relay__there_is(client->relay, THERE_COPYING);
 }
 
 bool
 relay_in_block(const struct client *client)
 {
     const struct relay *relay = client->relay;
-    return relay != NULL &&
-           (relay->txn_status != SQL_TXN_IDLE || relay->copy_in || relay->batch.size > 0 ||
-            relay->part_there || relay->part_here || relay->skips);
+    return relay != NULL && (relay->txn_status != SQL_TXN_IDLE || relay->batch.size > 0 ||
+                             relay->there != THERE_NOTHING || relay->here != HERE_NOTHING);
 }
 
 int64_t
@@ -307,37 +308,35 @@ static bool
 query_goes_there(struct client *client, const struct wire_message *message)
 {
     const char *text = query_text(message);
-    if (block_is_there(client) || (client->relay != NULL && client->relay->part_there)) {
+    if (block_is_there(client) || relay__there_is(client->relay, THERE_IN_PART)) {
         return true; /* also what is no text: it fails the block, which a part may have begun */
     }
     return text != NULL && !block_is_here(client) &&
            sql_text_needs_primary(client->session, text);
 }
 
-/* What was parsed only there is parsed here when it is used: this node is the primary by now,
- * or a block that was there is lost. */
-static void
-parse_named_here(struct client *client, const struct wire_message *message)
+void
+relay_parse_named(struct client *client, const struct wire_message *message)
 {
     const char *name = client->relay == NULL ? NULL : relay__statement_named(message);
     struct relay_statement *statement =
         name == NULL ? NULL : relay__find_statement(client->relay, name);
-    if (statement != NULL && message->type != 'C' && !client->skip_to_sync &&
-        client->phase != CLIENT_COPY_IN) {
+    if (statement != NULL && message->type != 'C') {
         parse_here(client, statement);
     }
 }
 
-static bool
-goes_by_router(struct client *client, const struct wire_message *message)
+bool
+relay_takes(struct client *client, const struct wire_message *message)
 {
     bool primary = node_is_primary(client->node);
     char type = message->type;
     if (client->is_relayed) {
-        return !primary && !client->skip_to_sync && refuse_as_replica(client, message);
+        return !primary && client->state == CLIENT_IDLE && refuse_as_replica(client, message);
     }
     bool there = relay_in_block(client) || (client->relay != NULL && client->relay->keeps);
-    if ((primary && !there) || type == 'X' || type == '\0' || client->phase == CLIENT_COPY_IN) {
+    if ((primary && !there) || type == 'X' || type == '\0' ||
+        client_is(client, CLIENT_COPYING)) {
         return false;
     }
     if (type == 'd' || type == 'c' || type == 'f') {
@@ -352,27 +351,17 @@ goes_by_router(struct client *client, const struct wire_message *message)
     return type == 'Q' || (type == 'F' && there);
 }
 
-bool
-relay_takes(struct client *client, const struct wire_message *message)
-{
-    bool takes = goes_by_router(client, message);
-    if (!takes) {
-        parse_named_here(client, message);
-    }
-    return takes;
-}
-
 static bool
 step_relayed(struct client *client, const struct wire_message *message)
 {
     struct diag diag = {0};
     UNUSED(diag_fail(&diag, STATUS_NOT_LEADER, SQLSTATE_NOT_PRIMARY,
                      "this node is not the primary any more"));
-    client_fail(client, "ERROR", &diag);
     if (message->type == 'Q') {
+        client_fail(client, "ERROR", &diag);
         wire_ready(&client->out, sql_txn_status(client->session));
     } else {
-        client->skip_to_sync = true;
+        client_fail_extended(client, &diag);
     }
     return true;
 }
@@ -441,8 +430,7 @@ run_query(struct client *client, const struct wire_message *message, struct slic
 {
     struct diag diag = {0};
     if (message->type == 'F' || query_goes_there(client, message)) {
-        struct relay *relay = relay_of(client);
-        relay->simple = true;
+        UNUSED(relay_of(client));
         if (!relay__run_there(client, whole)) {
             return client_step_message(client, message);
         }
@@ -482,7 +470,6 @@ relay_run_refused(struct client *client, const char *text, struct diag *diag)
     struct buf query = BUF_EMPTY;
     make_rest(text, 0, &query);
     struct wire_message message = {'Q', slice_make(query.data + 5, query.size - 5)};
-    relay->simple = true;
     if (!relay__run_there(client, buf_slice(&query))) {
         UNUSED(client_step_message(client, &message));
     }
@@ -501,8 +488,8 @@ step_copy(struct client *client, const struct wire_message *message, struct slic
     if (message->type == 'd') {
         return true;
     }
-    relay->copy_in = false;
-    if (relay->simple) { /* else its Sync is to come */
+    relay__move_there(relay, THERE_ON_COPY_END);
+    if (relay->there == THERE_QUERY) { /* else its Sync is to come */
         relay__end_copy(client);
     }
     return true;
@@ -514,7 +501,7 @@ skip_message(struct client *client, char type)
 {
     struct relay *relay = client->relay;
     if (type == 'S') {
-        relay->skips = false;
+        relay__move_there(relay, THERE_ON_SYNC);
         wire_ready(&client->out, sql_txn_status(client->session));
     }
 }
@@ -527,7 +514,7 @@ leave_part_here(struct client *client)
     diag_clear(diag);
     sql_sync(client->session, false, &client->sink, &client->result);
     relay_block_ended(client, client->result.state != SQL_FAILED);
-    client->relay->part_here = false;
+    relay__move_here(client->relay, HERE_ON_LEAVE);
 }
 
 /* Where the messages up to a Sync or Flush go. */
@@ -536,19 +523,19 @@ run_extended(struct client *client, struct slice unit)
 {
     struct relay *relay = client->relay;
     bool part = relay__is_part(unit);
-    relay->simple = false;
-    bool needs = !client->skip_to_sync && unit_needs_primary(client, unit); /* and notes it */
-    needs |= relay->part_there || block_is_there(client);
-    if (relay->part_failed && part) {
+    bool needs =
+        client->state != CLIENT_SKIPPING && unit_needs_primary(client, unit); /* and notes it */
+    needs |= relay__there_is(relay, THERE_IN_PART) || block_is_there(client);
+    if (relay->there == THERE_PART_FAILED && part) {
         return; /* skipped there as well */
     }
-    bool stays = relay->part_here && relay->part_wrote;
-    if (needs && relay->part_here && !stays) {
+    if (needs && relay->here == HERE_READ) {
         leave_part_here(client);
     }
-    if (stays || !needs || !relay__run_there(client, unit)) {
-        relay->part_wrote = part && (stays || needs);
-        relay->part_here = part;
+    if (relay->here == HERE_WROTE || !needs || !relay__run_there(client, unit)) {
+        relay__move_here(relay, !part   ? HERE_ON_SYNC
+                                : needs ? HERE_ON_WRITE_PART
+                                        : HERE_ON_READ_PART);
         run_unit_here(client, unit);
     }
 }
@@ -567,11 +554,11 @@ static bool
 step_extended(struct client *client, const struct wire_message *message, struct slice whole)
 {
     struct relay *relay = relay_of(client);
-    if (relay->skips) {
+    if (relay->there == THERE_PART_LOST) {
         skip_message(client, message->type);
         return true;
     }
-    if (relay->copy_in || (message->type == 'H' && relay->batch.size == 0)) {
+    if (relay_copies_in(client) || (message->type == 'H' && relay->batch.size == 0)) {
         return true; /* no part of a COPY, or nothing is due */
     }
     buf_append(&relay->batch, whole.data, whole.size);
@@ -600,8 +587,8 @@ waits_or_skips(struct client *client, struct slice query)
         run_batch(client);
         return true;
     }
-    bool skips = relay->skips || relay->part_failed || client->skip_to_sync;
-    if (!skips && relay->part_here && !relay->part_wrote) {
+    bool skips = relay__there_is(relay, THERE_SKIPPING) || client->state == CLIENT_SKIPPING;
+    if (!skips && relay->here == HERE_READ) {
         leave_part_here(client);
     }
     return skips;

@@ -212,7 +212,7 @@ static void
 count_answer(struct relay *relay, char type, struct attempt *attempt)
 {
     if (type == 'E') {
-        relay->part_failed = true;
+        relay__move_there(relay, THERE_ON_PART_ERROR);
         attempt->due = 0;
     } else if (strchr("123TnCIs", type) != NULL) {
         attempt->due--;
@@ -271,15 +271,14 @@ take_answer(struct relay *relay, const struct buf *message, struct attempt *atte
     }
     if (type == 'Z') {
         relay->txn_status = (char)message->data[5];
-        relay->part_there = relay->part_failed = false;
+        relay__move_there(relay, THERE_ON_READY);
         attempt->ended = true;
         if (attempt->not_primary) {
             return;
         }
     }
     if (type == 'G') {
-        relay->copy_in = true;
-        relay->part_there = !relay->simple;
+        relay__move_there(relay, THERE_ON_COPY);
         attempt->ended = true;
     }
     buf_append(&relay->client->out, message->data, message->size);
@@ -367,7 +366,10 @@ exchange(struct relay *relay, struct attempt *attempt, struct diag *diag)
     }
     send_missing_statements(relay, attempt);
     relay_send(relay, attempt->unit);
-    relay->part_there = attempt->is_part;
+    bool is_query = attempt->unit.data[0] == 'Q' || attempt->unit.data[0] == 'F';
+    relay__move_there(relay, is_query           ? THERE_ON_QUERY
+                             : attempt->is_part ? THERE_ON_PART
+                                                : THERE_ON_SYNC);
     return pass_answers(relay, attempt, diag);
 }
 
@@ -401,7 +403,8 @@ note_unit(struct client *client, const struct attempt *attempt)
             relay_note_there(client, text, attempt->block == SQL_TXN_FAILED);
         }
     }
-    if (client->relay->txn_status == SQL_TXN_IDLE && !client->relay->part_there) {
+    if (client->relay->txn_status == SQL_TXN_IDLE &&
+        !relay__there_is(client->relay, THERE_IN_PART)) {
         relay_block_ended(client,
                           attempt->committed || (!attempt->failed && !attempt->rolled_back));
     }
@@ -413,7 +416,7 @@ static void
 end_unit(struct relay *relay, bool is_part, enum sql_txn_status txn_status)
 {
     if (is_part) {
-        relay->skips = true;
+        relay__move_there(relay, THERE_ON_PART_LOSS);
     } else {
         wire_ready(&relay->client->out, txn_status);
     }
@@ -551,7 +554,7 @@ try_unit(struct client *client, struct slice unit)
     struct attempt attempt = {.unit = unit,
                               .block = (enum sql_txn_status)relay->txn_status,
                               .is_part = relay__is_part(unit),
-                              .goes_on = relay->part_there,
+                              .goes_on = relay__there_is(relay, THERE_IN_PART),
                               .out_size = client->out.size};
     enum status status = STATUS_OK;
     if (!attempt.goes_on) {
@@ -574,7 +577,7 @@ try_unit(struct client *client, struct slice unit)
     if (status != STATUS_OK || attempt.not_primary) {
         return judge(client, &attempt, unit_says(client, unit), status, &diag);
     }
-    if (relay->copy_in) {
+    if (relay_copies_in(client)) {
         relay->copy_says = unit_says(client, unit);
     }
     note_unit(client, &attempt);
@@ -610,7 +613,7 @@ relay__may_copy(struct client *client)
     enum status status = relay_wait_for_room(relay, &diag);
     if (status != STATUS_OK) {
         struct attempt attempt = {.block = (enum sql_txn_status)relay->txn_status,
-                                  .is_part = !relay->simple,
+                                  .is_part = relay->there == THERE_PART_COPY,
                                   .pushed = true, /* CopyInResponse */
                                   .not_primary = true};
         UNUSED(judge(client, &attempt, relay->copy_says, status, &diag));
