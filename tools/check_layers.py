@@ -22,6 +22,16 @@ def read_layers():
     return may, only
 
 
+def sub_folder_may(may, place, name):
+    """May the file at `place` include `name`, which is of the same top folder?"""
+    top, sub, *rest = place.split("/")
+    if not rest or top == "tests":
+        return True
+    allowed = may.get(f"{top}/{sub}", set()) | {sub + "/"}
+    within = name.removeprefix(top + "/")
+    return within in allowed or within.split("/")[0] + "/" in allowed
+
+
 def main():
     may, only = read_layers()
     broken = 0
@@ -35,12 +45,13 @@ def main():
                 name = match.group(2)
                 target = name.split("/")[0]
                 wrong = match.group(1) == '"' and target in FOLDERS and target not in may[folder]
+                wrong |= target == folder and not sub_folder_may(may, place, name)
                 for header, places in only.items():
                     hit = name.startswith(header) if header.endswith("/") else name == header or name.endswith("/" + header)
                     wrong |= hit and not any(place.startswith(p + "/") for p in places)
                 if wrong:
                     broken += 1
-                    print(f"{place}:{number}: {folder}/ may not include {name}")
+                    print(f"{place}:{number}: tools/layers.txt does not allow {name}")
     return 1 if broken else 0
 
 
