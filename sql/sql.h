@@ -207,11 +207,7 @@ bool sql_session_keeps(struct sql_session *session);
 /* A read must see all that was acknowledged to anybody before it began: so it was set, or a
  * primary has served the session, whose default it is, and which may be none any more. */
 bool sql_reads_strong(struct sql_session *session);
-/* Must this statement run on the primary? Write, lock, effects, a block not READ ONLY, or a
- * strong read. For the router of a replica; parses only. */
-bool sql_text_needs_primary(struct sql_session *session, const char *text);
-/* All of it only reads: nothing of it can be lost, or be done twice. */
-bool sql_text_only_reads(struct sql_session *session, const char *text);
+/* Must it run on the primary? sql_text.h has the questions about a text. */
 bool sql_prepared_needs_primary(const struct sql_prepared *prepared);
 /* The same of a statement prepared under that name; true when there is none here. */
 bool sql_name_needs_primary(struct sql_session *session, const char *name);
@@ -223,7 +219,7 @@ enum sql_says {
     SQL_SAYS_ROLLBACK = 4,
     SQL_SAYS_OTHER = 8
 };
-unsigned sql_text_says(struct sql_session *session, const char *text);
+unsigned sql_script_says(const struct sql_script *script);
 /* What of the session a statement changes, for it to be taken along to another node. SET LOCAL
  * and SET TRANSACTION are the transaction's. */
 enum sql_own {
@@ -249,18 +245,13 @@ struct sql_part {
     bool undoes;       /* a session that never had it need not be told */
 };
 typedef void (*sql_part_fn)(void *arg, const struct sql_part *part);
-/* Calls `each` for the statements of a text in their order; not at all where it does not
- * parse. */
-void sql_text_each_part(struct sql_session *session, const char *text, sql_part_fn each,
-                        void *arg);
+/* Calls `each` for the statements of a script in their order. */
 void sql_script_each_part(const struct sql_script *script, sql_part_fn each, void *arg);
 /* The same of a prepared statement; not at all where there is none of that name. */
 void sql_name_each_part(struct sql_session *session, const char *name, sql_part_fn each,
                         void *arg);
 /* The whole text, lent until the script is closed. */
 const char *sql_script_text(const struct sql_script *script);
-/* All its statements change the session and nothing else. */
-bool sql_text_is_of_session(struct sql_session *session, const char *text);
 /* ---- */
 /* SHOW's value; NULL: unknown. For ParameterStatus. */
 const char *sql_setting(struct sql_session *session, const char *name);

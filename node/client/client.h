@@ -16,6 +16,7 @@
 #include "node/client/clients.h"
 #include "node/lane.h"
 #include "node/wire.h"
+#include "sql/sql_text.h"
 
 #define CLIENT_OUT_BYTES_MAX ((size_t)1 << 20)
 
@@ -66,10 +67,11 @@ struct client {
     bool has_more;           /* it may go on as soon as there is room for answers */
     struct buf out;
     struct sql_session *session;
+    struct sql_text query; /* of the Query that the router has at hand; else no chars */
     struct sql_script *script;
     unsigned script_left;
-    /* The cluster loop's from node_ask_read() until answered_call is posted. In words of its own:
-     * a compiler may read neighbouring flags by one load. */
+    /* The cluster loop's from node_ask_read() until answered_call is posted. In words of its
+     * own: a compiler may read neighbouring flags by one load. */
     struct {
         struct applied_wait wait;
         bool admitted; /* what the voters said */

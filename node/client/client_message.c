@@ -87,7 +87,7 @@ runs_anew(struct client *client, const struct diag *diag)
     }
     note_wait(client);
     return clock_monotonic_ns(client->node->env.clock) < client_patience_end(client) &&
-           sql_text_says(client->session, sql_script_text(client->script)) == SQL_SAYS_OTHER;
+           sql_script_says(client->script) == SQL_SAYS_OTHER;
 }
 
 static void
@@ -259,7 +259,10 @@ simple_query(struct client *client, struct reader *body)
     client->began_failed = sql_txn_status(client->session) == SQL_TXN_FAILED;
     client->answers_sent = false;
     client->script_out = client->out.size;
-    if (sql_script_open(client->session, text, &client->script, &diag) != STATUS_OK) {
+    enum status status = client->query.chars != NULL
+                             ? sql_text_open_script(&client->query, &client->script, &diag)
+                             : sql_script_open(client->session, text, &client->script, &diag);
+    if (status != STATUS_OK) {
         client->script = NULL;
         client_fail(client, "ERROR", &diag);
         ready_for_query(client, true);

@@ -26,6 +26,7 @@ struct relay {
     /* runner */
     struct names statements;
     struct buf batch;          /* extended messages up to Sync or Flush */
+    struct sql_text bound;     /* of the Bind that relay_there.c asks about */
     struct list notes;         /* SET statements and their like: relay_session.c */
     struct list block_notes;   /* the same, of the transaction under way */
     char gtid[GTID_TEXT_MAX];  /* of the transaction there; "": it has written nothing */
@@ -104,6 +105,9 @@ bool relay__there_is(const struct relay *relay, uint32_t states);
 /* ---- relay_route.c ---- */
 struct relay_statement *relay__find_statement(struct relay *relay, const char *name);
 void relay__drop_statement(struct relay *relay, struct relay_statement *statement);
+/* `text` stands for `chars` from now on; NULL: for nothing. Returns `text`. */
+struct sql_text *relay__set_text(struct client *client, struct sql_text *text,
+                                 const char *chars);
 /* The messages of a unit, one by one. */
 struct unit_reader {
     struct slice rest;
@@ -137,7 +141,7 @@ bool relay__answer_commit(struct client *client, struct slice unit, unsigned sai
 /* ---- relay_session.c ---- */
 bool relay_is_session_text(struct client *client, const char *text);
 /* A text that ran there, to its end; `failed`: in a block that was failed. */
-void relay_note_there(struct client *client, const char *text, bool failed);
+void relay_note_there(struct client *client, struct sql_text *text, bool failed);
 /* The next text that the session there is to run before any other, which counts as told then;
  * NULL: it knows all. The text is lent until the next note. */
 const char *relay__untold(struct relay *relay);

@@ -18,6 +18,14 @@
 /* Of messages kept here before their unit is run, but for one message. */
 #define BATCH_BYTES_MAX ((size_t)1 << 20)
 
+struct sql_text *
+relay__set_text(struct client *client, struct sql_text *text, const char *chars)
+{
+    sql_text_deinit(text);
+    *text = (struct sql_text){.session = client->session, .chars = chars};
+    return text;
+}
+
 /* ---- statements by name ---- */
 
 struct relay_statement *
@@ -55,6 +63,15 @@ note_statement(struct client *client, struct slice whole, const char *name, cons
     return statement;
 }
 
+static bool
+chars_need_primary(struct client *client, const char *chars)
+{
+    struct sql_text text = {.session = client->session, .chars = chars};
+    bool needs = sql_text_needs_primary(&text);
+    sql_text_deinit(&text);
+    return needs;
+}
+
 /* Looked up when first asked: on a primary nobody asks. */
 static bool
 needs_primary(struct client *client, struct relay_statement *statement)
@@ -63,7 +80,7 @@ needs_primary(struct client *client, struct relay_statement *statement)
     if (!statement->classified || statement->classified_strong != strong) {
         statement->classified = true;
         statement->classified_strong = strong;
-        statement->needs_primary = sql_text_needs_primary(client->session, statement->text);
+        statement->needs_primary = chars_need_primary(client, statement->text);
     }
     return statement->needs_primary;
 }
@@ -290,14 +307,14 @@ static const char *
 query_text(const struct wire_message *message)
 {
     struct reader body = reader_make(message->body);
-    return read_cstring(&body);
+    return message->type == 'Q' ? read_cstring(&body) : NULL;
 }
 
 /* On a relayed session of a node that is not the primary (any more). */
 static bool
 refuse_as_replica(struct client *client, const struct wire_message *message)
 {
-    const char *text = message->type == 'Q' ? query_text(message) : NULL;
+    const char *text = query_text(message);
     if (text != NULL && relay_is_session_text(client, text)) {
         return false;
     }
@@ -305,14 +322,13 @@ refuse_as_replica(struct client *client, const struct wire_message *message)
 }
 
 static bool
-query_goes_there(struct client *client, const struct wire_message *message)
+query_goes_there(struct client *client)
 {
-    const char *text = query_text(message);
     if (block_is_there(client) || relay__there_is(client->relay, THERE_IN_PART)) {
         return true; /* also what is no text: it fails the block, which a part may have begun */
     }
-    return text != NULL && !block_is_here(client) &&
-           sql_text_needs_primary(client->session, text);
+    return client->query.chars != NULL && !block_is_here(client) &&
+           sql_text_needs_primary(&client->query);
 }
 
 void
@@ -397,22 +413,22 @@ make_rest(const char *text, size_t rest_at, struct buf *rest)
 /* "ROLLBACK; INSERT .." in a block that is failed here: its end runs here, and what is behind
  * it becomes a Query of its own, for the primary. False: it is not so. */
 static bool
-end_block_before(struct client *client, const struct wire_message *message, struct buf *rest)
+end_block_before(struct client *client, struct buf *rest)
 {
-    const char *text = message->type == 'Q' ? query_text(message) : NULL;
+    const char *text = client->query.chars;
     struct opening opening = {0};
     if (text == NULL || sql_txn_status(client->session) != SQL_TXN_FAILED) {
         return false;
     }
-    sql_text_each_part(client->session, text, look_at_opening, &opening);
+    sql_text_each_part(&client->query, look_at_opening, &opening);
     if (opening.rest_at == 0 ||
         (opening.says != SQL_SAYS_COMMIT && opening.says != SQL_SAYS_ROLLBACK) ||
-        !sql_text_needs_primary(client->session, text + opening.rest_at)) {
+        !chars_need_primary(client, text + opening.rest_at)) {
         return false;
     }
     struct sql_script *script = NULL;
     struct diag diag = {0};
-    if (sql_script_open(client->session, text, &script, &diag) != STATUS_OK) {
+    if (sql_text_open_script(&client->query, &script, &diag) != STATUS_OK) {
         return false;
     }
     diag_clear(&client->result.diag);
@@ -429,7 +445,7 @@ static bool
 run_query(struct client *client, const struct wire_message *message, struct slice whole)
 {
     struct diag diag = {0};
-    if (message->type == 'F' || query_goes_there(client, message)) {
+    if (message->type == 'F' || query_goes_there(client)) {
         UNUSED(relay_of(client));
         if (!relay__run_there(client, whole)) {
             return client_step_message(client, message);
@@ -449,11 +465,14 @@ step_query(struct client *client, const struct wire_message *message, struct sli
 {
     struct buf rest = BUF_EMPTY;
     struct wire_message query = *message;
-    if (end_block_before(client, message, &rest)) {
+    relay__set_text(client, &client->query, query_text(message));
+    if (end_block_before(client, &rest)) {
         whole = buf_slice(&rest);
         query.body = slice_make(rest.data + 5, rest.size - 5);
+        relay__set_text(client, &client->query, query_text(&query));
     }
     bool go_on = run_query(client, &query, whole);
+    relay__set_text(client, &client->query, NULL);
     buf_deinit(&rest);
     return go_on;
 }
@@ -470,9 +489,11 @@ relay_run_refused(struct client *client, const char *text, struct diag *diag)
     struct buf query = BUF_EMPTY;
     make_rest(text, 0, &query);
     struct wire_message message = {'Q', slice_make(query.data + 5, query.size - 5)};
+    relay__set_text(client, &client->query, text);
     if (!relay__run_there(client, buf_slice(&query))) {
         UNUSED(client_step_message(client, &message));
     }
+    relay__set_text(client, &client->query, NULL);
     buf_deinit(&query);
     return STATUS_OK;
 }

@@ -257,14 +257,14 @@ may_be_noted(const char *text)
 }
 
 void
-relay_note_there(struct client *client, const char *text, bool failed)
+relay_note_there(struct client *client, struct sql_text *text, bool failed)
 {
     struct noting noting = {client, true, failed};
-    bool may_undo = has_block_notes(client) && (strcasestr(text, "savepoint") != NULL ||
-                                                strcasestr(text, "release") != NULL ||
-                                                strcasestr(text, "rollback") != NULL);
-    if (may_undo || may_be_noted(text)) {
-        sql_text_each_part(client->session, text, note_part, &noting);
+    bool may_undo = has_block_notes(client) && (strcasestr(text->chars, "savepoint") != NULL ||
+                                                strcasestr(text->chars, "release") != NULL ||
+                                                strcasestr(text->chars, "rollback") != NULL);
+    if (may_undo || may_be_noted(text->chars)) {
+        sql_text_each_part(text, note_part, &noting);
     }
 }
 
@@ -289,5 +289,8 @@ relay_note_bind(struct client *client, const char *prepared)
 bool
 relay_is_session_text(struct client *client, const char *text)
 {
-    return may_be_noted(text) && sql_text_is_of_session(client->session, text);
+    struct sql_text parsed = {.session = client->session, .chars = text};
+    bool is = may_be_noted(text) && sql_text_is_of_session(&parsed);
+    sql_text_deinit(&parsed);
+    return is;
 }

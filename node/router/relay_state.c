@@ -19,9 +19,9 @@ static const struct state_transition of_there[] = {
     {THERE_ON_COPY_END, FROM(THERE_QUERY_COPY), THERE_QUERY},
     {THERE_ON_COPY_END, FROM(THERE_PART_COPY), THERE_PART},
 
-    /* What the primary answers. Answers are read only in THERE_ANSWERING, and each of these ends
-     * the reading, so no order of answers is illegal. A COPY ignores a Sync that was sent before
-     * its data: the client sends another. */
+    /* What the primary answers. Answers are read only in THERE_ANSWERING, and each of these
+     * ends the reading, so no order of answers is illegal. A COPY ignores a Sync that was
+     * sent before its data: the client sends another. */
     {THERE_ON_READY, THERE_ANSWERING, THERE_NOTHING},
     {THERE_ON_COPY, FROM(THERE_QUERY), THERE_QUERY_COPY},
     {THERE_ON_COPY, FROM(THERE_SYNC) | FROM(THERE_PART), THERE_PART_COPY},

@@ -40,18 +40,19 @@ struct attempt {
 
 /* ---- what a unit says ---- */
 
-/* The text that a message runs: Query's own, Bind's by name; NULL: not known here, or none. */
-static const char *
+/* The text that a message runs: Query's own, Bind's by name; NULL: not known here, or none.
+ * It is lent until the next call. */
+static struct sql_text *
 text_of(struct client *client, const struct wire_message *message)
 {
-    struct reader body = reader_make(message->body);
     if (message->type == 'Q') {
-        return read_cstring(&body);
+        return client->query.chars == NULL ? NULL : &client->query;
     }
     const char *name = message->type == 'B' ? relay__statement_named(message) : NULL;
     struct relay_statement *statement =
         name == NULL ? NULL : relay__find_statement(client->relay, name);
-    return statement == NULL ? NULL : statement->text;
+    return statement == NULL ? NULL
+                             : relay__set_text(client, &client->relay->bound, statement->text);
 }
 
 /* Of all its statements: enum sql_says. */
@@ -64,9 +65,8 @@ unit_says(struct client *client, struct slice unit)
     unsigned said = 0, bound_count = 0, run_count = 0;
     while (relay__next_message(&reader, &message, &whole)) {
         if (message.type == 'B' || message.type == 'Q') {
-            const char *text = text_of(client, &message);
-            said |=
-                text == NULL ? (unsigned)SQL_SAYS_OTHER : sql_text_says(client->session, text);
+            struct sql_text *text = text_of(client, &message);
+            said |= text == NULL ? (unsigned)SQL_SAYS_OTHER : sql_text_says(text);
         }
         bound_count += message.type == 'B';
         run_count += message.type == 'E';
@@ -83,8 +83,8 @@ unit_only_reads(struct client *client, struct slice unit)
     bool reads = true;
     while (relay__next_message(&reader, &message, &whole)) {
         if (message.type == 'B' || message.type == 'Q') {
-            const char *text = text_of(client, &message);
-            reads = reads && text != NULL && sql_text_only_reads(client->session, text);
+            struct sql_text *text = text_of(client, &message);
+            reads = reads && text != NULL && sql_text_only_reads(text);
         }
     }
     return reads;
@@ -398,7 +398,7 @@ note_unit(struct client *client, const struct attempt *attempt)
     struct wire_message message;
     struct slice whole;
     while (!attempt->failed && relay__next_message(&reader, &message, &whole)) {
-        const char *text = text_of(client, &message);
+        struct sql_text *text = text_of(client, &message);
         if (text != NULL) {
             relay_note_there(client, text, attempt->block == SQL_TXN_FAILED);
         }
@@ -597,9 +597,10 @@ relay__run_there(struct client *client, struct slice unit)
         if (relay_rest(client->relay, client->relay->patience_end_ns, &diag) != STATUS_OK) {
             struct attempt attempt = {.block = SQL_TXN_IDLE, .is_part = relay__is_part(unit)};
             tell_loss(client, &attempt, unit_says(client, unit), &diag);
-            return true;
+            break;
         }
     }
+    relay__set_text(client, &client->relay->bound, NULL);
     return verdict != UNIT_HERE;
 }
 

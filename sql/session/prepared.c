@@ -272,6 +272,23 @@ prepared__parse(struct sql_session *session, const char *text, const uint32_t *p
     return STATUS_OK;
 }
 
+void
+sql_text_deinit(struct sql_text *text)
+{
+    prepared__unref(text->parsed);
+    text->parsed = NULL;
+}
+
+enum status
+prepared__of_text(struct sql_text *text, struct diag *diag)
+{
+    if (text->parsed != NULL && is_current(text->session, text->parsed)) {
+        return STATUS_OK;
+    }
+    sql_text_deinit(text);
+    return prepared__parse(text->session, text->chars, NULL, 0, &text->parsed, diag);
+}
+
 struct sql_prepared *
 prepared__within(struct sql_session *session, struct sql_prepared *owner,
                  const struct ast_statement *statement, const uint32_t *param_types,

@@ -48,13 +48,21 @@ sql_name_needs_primary(struct sql_session *session, const char *name)
            reads_newest(session, named->prepared);
 }
 
-bool
-sql_text_needs_primary(struct sql_session *session, const char *text)
+/* NULL: the text does not parse. Running it reports the error. */
+static const struct sql_prepared *
+parsed(struct sql_text *text)
 {
     struct diag ignored;
     diag_clear(&ignored);
-    struct sql_prepared *prepared = NULL;
-    if (prepared__parse(session, text, NULL, 0, &prepared, &ignored) != STATUS_OK) {
+    return prepared__of_text(text, &ignored) == STATUS_OK ? text->parsed : NULL;
+}
+
+bool
+sql_text_needs_primary(struct sql_text *text)
+{
+    struct sql_session *session = text->session;
+    const struct sql_prepared *prepared = parsed(text);
+    if (prepared == NULL) {
         return false; /* the error is the same anywhere */
     }
     bool needs = sql_prepared_needs_primary(prepared) || reads_newest(session, prepared);
@@ -62,17 +70,14 @@ sql_text_needs_primary(struct sql_session *session, const char *text)
         const struct ast_statement *ast = prepared->statements[i].ast;
         needs |= ast->kind == AST_EXECUTE && sql_name_needs_primary(session, ast->execute.name);
     }
-    prepared__unref(prepared);
     return needs;
 }
 
 bool
-sql_text_only_reads(struct sql_session *session, const char *text)
+sql_text_only_reads(struct sql_text *text)
 {
-    struct diag ignored;
-    diag_clear(&ignored);
-    struct sql_prepared *prepared = NULL;
-    if (prepared__parse(session, text, NULL, 0, &prepared, &ignored) != STATUS_OK) {
+    const struct sql_prepared *prepared = parsed(text);
+    if (prepared == NULL) {
         return false;
     }
     bool reads = !sql_prepared_needs_primary(prepared);
@@ -81,7 +86,6 @@ sql_text_only_reads(struct sql_session *session, const char *text)
         reads = reads && run__reads_for_client(ast) && ast->kind != AST_EXECUTE &&
                 ast->kind != AST_EXPLAIN;
     }
-    prepared__unref(prepared);
     return reads;
 }
 
@@ -105,21 +109,27 @@ says(const struct ast_statement *ast)
     }
 }
 
-unsigned
-sql_text_says(struct sql_session *session, const char *text)
+static unsigned
+all_say(const struct sql_prepared *prepared)
 {
-    struct diag ignored;
-    diag_clear(&ignored);
-    struct sql_prepared *prepared = NULL;
-    if (prepared__parse(session, text, NULL, 0, &prepared, &ignored) != STATUS_OK) {
-        return SQL_SAYS_OTHER;
-    }
     unsigned said = 0;
     for (unsigned i = 0; i < prepared->count; i++) {
         said |= says(prepared->statements[i].ast);
     }
-    prepared__unref(prepared);
     return said;
+}
+
+unsigned
+sql_text_says(struct sql_text *text)
+{
+    const struct sql_prepared *prepared = parsed(text);
+    return prepared == NULL ? SQL_SAYS_OTHER : all_say(prepared);
+}
+
+unsigned
+sql_script_says(const struct sql_script *script)
+{
+    return all_say(script->prepared);
 }
 
 /* What a statement makes of the session, in `part`. */
@@ -199,14 +209,11 @@ each_part(const struct sql_prepared *prepared, sql_part_fn each, void *arg)
 }
 
 void
-sql_text_each_part(struct sql_session *session, const char *text, sql_part_fn each, void *arg)
+sql_text_each_part(struct sql_text *text, sql_part_fn each, void *arg)
 {
-    struct diag ignored;
-    diag_clear(&ignored);
-    struct sql_prepared *prepared = NULL;
-    if (prepared__parse(session, text, NULL, 0, &prepared, &ignored) == STATUS_OK) {
+    const struct sql_prepared *prepared = parsed(text);
+    if (prepared != NULL) {
         each_part(prepared, each, arg);
-        prepared__unref(prepared);
     }
 }
 
@@ -245,9 +252,9 @@ count_part(void *arg, const struct sql_part *part)
 }
 
 bool
-sql_text_is_of_session(struct sql_session *session, const char *text)
+sql_text_is_of_session(struct sql_text *text)
 {
     struct part_counts counts = {0};
-    sql_text_each_part(session, text, count_part, &counts);
+    sql_text_each_part(text, count_part, &counts);
     return counts.all > 0 && counts.own == counts.all;
 }

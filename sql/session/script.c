@@ -7,19 +7,29 @@ enum status
 sql_script_open(struct sql_session *session, const char *text, struct sql_script **script_out,
                 struct diag *diag)
 {
+    struct sql_text own = {.session = session, .chars = text};
+    enum status status = sql_text_open_script(&own, script_out, diag);
+    sql_text_deinit(&own);
+    return status;
+}
+
+enum status
+sql_text_open_script(struct sql_text *text, struct sql_script **script_out, struct diag *diag)
+{
     *script_out = NULL;
+    struct sql_session *session = text->session;
     struct sql_script *script = &session->script;
     ASSERT(!script->open);
     waiter_reset_cancel(session->waiter);
-    struct sql_prepared *prepared = NULL;
-    enum status status = prepared__parse(session, text, NULL, 0, &prepared, diag);
+    enum status status = prepared__of_text(text, diag);
     if (status != STATUS_OK) {
         session__fail(session);
         return status;
     }
     /* A simple query drops the unnamed statement, as PostgreSQL's does. */
     sql_prepared_close(session, "");
-    *script = (struct sql_script){.session = session, .prepared = prepared, .open = true};
+    *script = (struct sql_script){
+        .session = session, .prepared = prepared__ref(text->parsed), .open = true};
     *script_out = script;
     return STATUS_OK;
 }

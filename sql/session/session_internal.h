@@ -25,7 +25,7 @@
 #include "sql/session/advisory.h"
 #include "sql/session/commit.h"
 #include "sql/settings/settings.h"
-#include "sql/sql.h"
+#include "sql/sql_text.h"
 #include "storage/txn/snapshot.h"
 
 #include <stdatomic.h>
@@ -304,7 +304,9 @@ MUST_CHECK enum status session__refresh_latest(struct sql_session *session, stru
 MUST_CHECK enum status prepared__parse(struct sql_session *session, const char *text,
                                        const uint32_t *param_types, unsigned param_count,
                                        struct sql_prepared **prepared_out, struct diag *diag);
-/* The same, not kept by its text. */
+/* The same into text->parsed, unless that is there and its plans are current. */
+MUST_CHECK enum status prepared__of_text(struct sql_text *text, struct diag *diag);
+/* As prepared__parse(), not kept by its text. */
 MUST_CHECK enum status prepared__read(struct sql_session *session, const char *text,
                                       const uint32_t *param_types, unsigned param_count,
                                       struct sql_prepared **prepared_out, struct diag *diag);

@@ -67,8 +67,8 @@ machines__each_state__is_reached_and_no_dead_end(void **state)
     }
 }
 
-/* The promises of the READMEs, each in the form: from these states, only this event leads out of
- * those states. */
+/* The promises of the READMEs, each in the form: from these states, only this event leads out
+ * of those states. */
 static void
 machines__without_an_event__stay_within_states(void **state)
 {

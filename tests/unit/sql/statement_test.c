@@ -1,5 +1,6 @@
 /* statement_test.c: settings, PREPARE, COPY, VACUUM, and the extended protocol.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/sql_text.h"
 #include "tests/unit/sql/cases.h"
 
 #include <stdio.h>
@@ -381,6 +382,35 @@ describe__results__told_from_none(void **state)
     assert_int_equal(count, 2);
 }
 
+static bool
+needs_primary(struct fixture *f, const char *chars)
+{
+    struct sql_text text = {.session = f->a.session, .chars = chars};
+    bool needs = sql_text_needs_primary(&text);
+    sql_text_deinit(&text);
+    return needs;
+}
+
+/* Goal: a text that is too long for the session's cache is parsed once for all questions and
+ * for its run. Method: its characters are spoilt after the first question. */
+static void
+route__long_text__is_parsed_once(void **state)
+{
+    struct fixture *f = *state;
+    char chars[10000];
+    snprintf(chars, sizeof(chars), "%9000s", "BEGIN");
+    struct sql_text text = {.session = f->a.session, .chars = chars};
+    assert_true(sql_text_needs_primary(&text));
+    chars[0] = ')';
+    assert_int_equal(sql_text_says(&text), SQL_SAYS_BEGIN);
+    struct sql_script *script = NULL;
+    struct diag diag = {0};
+    assert_int_equal(sql_text_open_script(&text, &script, &diag), STATUS_OK);
+    sql_text_deinit(&text);
+    assert_int_equal(sql_script_says(script), SQL_SAYS_BEGIN);
+    sql_script_close(script);
+}
+
 /* Goal: what must run on the primary is told by the text alone. */
 static void
 route__texts__know_the_primary(void **state)
@@ -415,7 +445,7 @@ route__texts__know_the_primary(void **state)
     expect(&f->a, "PREPARE find AS SELECT 1", "PREPARE\n");
     expect(&f->a, "SET rustydb.read_consistency = session", "SET\n");
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-        assert_int_equal(sql_text_needs_primary(f->a.session, cases[i].text), cases[i].needs);
+        assert_int_equal(needs_primary(f, cases[i].text), cases[i].needs);
     }
 }
 
@@ -438,9 +468,9 @@ route__strong_reads__need_the_primary(void **state)
                strong ? "[rustydb.read_consistency]\nstrong\nSHOW\n"
                       : "[rustydb.read_consistency]\nsession\nSHOW\n");
         for (size_t i = 0; i < ARRAY_SIZE(reads); i++) {
-            assert_int_equal(sql_text_needs_primary(f->a.session, reads[i]), strong);
+            assert_int_equal(needs_primary(f, reads[i]), strong);
         }
-        assert_false(sql_text_needs_primary(f->a.session, show));
+        assert_false(needs_primary(f, show));
         expect(&f->a,
                turn == 0 ? "SET rustydb.read_consistency = session"
                          : "SET rustydb.read_consistency = strong",
@@ -493,9 +523,11 @@ route__texts__know_what_is_the_sessions(void **state)
     struct fixture *f = *state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         char parts[500] = "";
-        sql_text_each_part(f->a.session, cases[i].text, write_part, parts);
+        struct sql_text text = {.session = f->a.session, .chars = cases[i].text};
+        sql_text_each_part(&text, write_part, parts);
         assert_string_equal(parts, cases[i].parts);
-        assert_int_equal(sql_text_is_of_session(f->a.session, cases[i].text), cases[i].all);
+        assert_int_equal(sql_text_is_of_session(&text), cases[i].all);
+        sql_text_deinit(&text);
     }
 }
 
@@ -726,6 +758,7 @@ main(void)
         CASE(describe__results__told_from_none),
         CASE(route__texts__know_the_primary),
         CASE(route__strong_reads__need_the_primary),
+        CASE(route__long_text__is_parsed_once),
         CASE(route__texts__know_what_is_the_sessions),
         CASE(portal__bound_and_not_run__ends_at_sync),
         CASE(prepared__name_above_the_budget__53200),

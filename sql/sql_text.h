@@ -1,0 +1,32 @@
+/* sql_text.h: a client's text as one parsed object, for the router of a replica.
+ *
+ * Promises: a valid text is parsed once, at the first question, however long it is; running it
+ *           does not parse it again. A text that nobody asks about is not parsed.
+ * Borrows:  the session and the characters, until sql_text_deinit().
+ * Thread:   the one that runs the session.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/sql.h"
+
+/* The caller sets `session` and `chars`; the rest begins as zero. */
+struct sql_text {
+    struct sql_session *session;
+    const char *chars;
+    struct sql_prepared *parsed; /* NULL: not parsed yet */
+};
+void sql_text_deinit(struct sql_text *text);
+
+/* Must it run on the primary? Write, lock, effects, a block not READ ONLY, or a strong read. */
+bool sql_text_needs_primary(struct sql_text *text);
+/* All of it only reads: nothing of it can be lost, or be done twice. */
+bool sql_text_only_reads(struct sql_text *text);
+/* All its statements change the session and nothing else. */
+bool sql_text_is_of_session(struct sql_text *text);
+/* A set of enum sql_says. */
+unsigned sql_text_says(struct sql_text *text);
+/* Calls `each` for its statements in their order; not at all if it does not parse. */
+void sql_text_each_part(struct sql_text *text, sql_part_fn each, void *arg);
+/* As sql_script_open(). The script does not borrow the text. */
+MUST_CHECK enum status sql_text_open_script(struct sql_text *text,
+                                            struct sql_script **script_out, struct diag *diag);
