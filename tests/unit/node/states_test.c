@@ -1,5 +1,6 @@
 /* states_test.c: the state machines of client and router.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/macros.h"
 #include "node/client/client_state.h"
 #include "node/router/relay_state.h"
 #include "tests/lib/unit.h"
