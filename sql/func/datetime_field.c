@@ -100,11 +100,12 @@ struct field_value {
     int infinity;    /* 1, -1: epoch, year and larger ones of an infinite timestamp */
 };
 
+/* This runs for each row, so the first letter is compared before any function is called. */
 static enum field
 field_of(struct slice name)
 {
-    for (unsigned i = 0; i < ARRAY_SIZE(words); i++) {
-        if (strlen(words[i].word) == name.size &&
+    for (unsigned i = 0; name.size > 0 && i < ARRAY_SIZE(words); i++) {
+        if (words[i].word[0] == (name.data[0] | 0x20) && strlen(words[i].word) == name.size &&
             strncasecmp((const char *)name.data, words[i].word, name.size) == 0) {
             return words[i].field;
         }
