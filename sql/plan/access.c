@@ -276,6 +276,8 @@ index_path(const struct scan_request *request, const struct index_keys *keys)
     if (request->outer_mask != 0) { /* against a hash join, which touches each row twice */
         path.cost = LOOP_LOOK_UP_COST + path.rows * FETCH_COST;
     }
+    path.cost += (path.rows - 1) *
+                 plan__scatter_cost(request->table, request->table_rows, &keys->columns[0]);
     path.ordered = serves_order(request, &path);
     return path;
 }

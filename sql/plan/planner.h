@@ -222,6 +222,9 @@ bool plan__prefix_range(struct planner *pl, const struct expr *expr, struct pref
 /* ---- selectivity.c ---- */
 /* The part of the rows, above 0 and up to 1. */
 double plan__selectivity(struct planner *pl, const struct expr *expr);
+/* What a row that an index finds costs more because it is not on the page of the row before. */
+double plan__scatter_cost(const struct table_def *table, double table_rows,
+                          const struct index_key *first);
 /* Of a column of a table, in its whole; 0: not known. */
 double plan__distinct_values(const struct planner *pl, const struct expr *expr);
 const struct column_stats *plan__column_stats(const struct planner *pl,

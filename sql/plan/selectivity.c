@@ -9,6 +9,8 @@
 #define OTHER_SELECTIVITY 0.33
 #define PREFIX_SELECTIVITY 0.02
 #define SMALLEST 1e-7
+#define SCATTER_COST 15.0   /* in rows of a sequential scan: measured, see ADR 0041 */
+#define CACHED_ROWS 50000.0 /* of a table fit into the processor's caches */
 
 static double
 clamp(double share)
@@ -48,6 +50,19 @@ plan__distinct_values(const struct planner *pl, const struct expr *expr)
     }
     double rows = pl->total_rows[expr__mask(expr) == 0 ? 0 : __builtin_ctzll(expr__mask(expr))];
     return MAX(stats->distinct < 0 ? -stats->distinct * rows : stats->distinct, 1);
+}
+
+double
+plan__scatter_cost(const struct table_def *table, double table_rows,
+                   const struct index_key *first)
+{
+    const struct column_stats *stats =
+        first->column_no == COLUMN_COMPUTED ? NULL : table->columns[first->column_no].stats;
+    if (stats == NULL || !stats->has_correlation || table_rows <= CACHED_ROWS) {
+        return 0;
+    }
+    return SCATTER_COST * (1 - stats->correlation * stats->correlation) *
+           (1 - CACHED_ROWS / table_rows);
 }
 
 /* ---- column and value ---- */
