@@ -267,31 +267,6 @@ px__eval_rows(struct execution *ex, const struct px *px, const struct batch *in,
 }
 
 enum status
-px__select(struct execution *ex, const struct px *px, const struct batch *in,
-           struct arena *arena, uint16_t *rows_out, unsigned *count_out)
-{
-    struct vector result;
-    *count_out = 0;
-    TRY(px__eval(ex, px, in, arena, &result));
-    if (result.is_constant) {
-        bool all = !vector_is_null(&result, 0) && VECTOR_AT(&result, uint8_t, 0) != 0;
-        for (unsigned i = 0; all && i < in->row_count; i++) {
-            rows_out[i] = (uint16_t)i;
-        }
-        *count_out = all ? in->row_count : 0;
-        return STATUS_OK;
-    }
-    const uint8_t *data = result.data;
-    unsigned count = 0;
-    for (unsigned i = 0; i < in->row_count; i++) {
-        rows_out[count] = (uint16_t)i;
-        count += data[i] != 0 && (result.nulls == NULL || !result.nulls[i]);
-    }
-    *count_out = count;
-    return STATUS_OK;
-}
-
-enum status
 px__value(struct execution *ex, const struct px *px, struct arena *arena,
           struct value *value_out)
 {

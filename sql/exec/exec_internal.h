@@ -160,7 +160,7 @@ MUST_CHECK enum status px__eval_rows(struct execution *ex, const struct px *px,
 MUST_CHECK enum status px__eval_all(struct execution *ex, struct px *const *exprs,
                                     unsigned count, bool by_row, const struct batch *in,
                                     struct arena *arena, struct vector *out);
-/* The rows for which it is true. */
+/* selection.c: the rows for which it is true, ascending. */
 MUST_CHECK enum status px__select(struct execution *ex, const struct px *px,
                                   const struct batch *in, struct arena *arena,
                                   uint16_t *rows_out, unsigned *count_out);
