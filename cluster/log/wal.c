@@ -264,6 +264,7 @@ wal__segment_push(struct wal *wal, struct wal_segment *segment)
         ASSERT(wal->segments != NULL);
     }
     wal->segments[wal->segment_count++] = segment;
+    wal->total_bytes += segment->size_bytes;
 }
 
 void
@@ -401,7 +402,7 @@ wal_retain(struct wal *wal, uint64_t keep_index, uint64_t keep_bytes)
     mutex_lock(&wal->mu);
     wal->keep_index = keep_index;
     wal->keep_bytes = keep_bytes;
-    bool much = wal->segment_count * wal->segment_bytes > keep_bytes + wal->segment_bytes;
+    bool much = wal->total_bytes > keep_bytes + wal->segment_bytes;
     mutex_unlock(&wal->mu);
     if (much && wal->writer != NULL) {
         worker_kick(wal->writer);
@@ -485,7 +486,7 @@ uint64_t
 wal_bytes(struct wal *wal)
 {
     mutex_lock(&wal->mu);
-    uint64_t bytes = wal->segment_count * wal->segment_bytes;
+    uint64_t bytes = wal->total_bytes;
     mutex_unlock(&wal->mu);
     return bytes;
 }

@@ -174,8 +174,11 @@ wal__segment_create(struct wal *wal, uint64_t first_index, const struct wal_past
     }
     struct wal_segment *segment = calloc(1, sizeof(*segment));
     ASSERT(segment != NULL);
-    *segment = (struct wal_segment){
-        .no = no, .first_index = first_index, .file = file, .ref_count = 1};
+    *segment = (struct wal_segment){.no = no,
+                                    .first_index = first_index,
+                                    .size_bytes = wal->segment_bytes,
+                                    .file = file,
+                                    .ref_count = 1};
     mutex_lock(&wal->mu);
     wal__segment_push(wal, segment);
     mutex_unlock(&wal->mu);

@@ -24,7 +24,7 @@ enum wal_record_kind { WAL_RECORD_ENTRY = 1, WAL_RECORD_TRUNCATE = 2, WAL_RECORD
 
 struct wal_segment {
     uint64_t no; /* also the generation of its blocks */
-    uint64_t first_index;
+    uint64_t first_index, size_bytes;
     struct vfs_file *file;
     unsigned ref_count; /* guarded by mu; the list has one */
 };
@@ -76,6 +76,7 @@ struct wal {
     size_t run_count, run_capacity;
     struct wal_segment **segments; /* oldest first; the last one grows */
     size_t segment_count, segment_capacity;
+    uint64_t total_bytes; /* of the segments; older ones may have another size */
     struct wal_marker *markers;
     size_t marker_count, marker_capacity;
     uint64_t keep_index, keep_bytes;

@@ -76,9 +76,11 @@ apply_record(struct wal *wal, const struct wal_record *record, struct wal_marker
              struct diag *diag)
 {
     if (record->kind == WAL_RECORD_TRUNCATE) {
-        if (record->index < wal->first_index || record->index > wal->last_index + 1) {
+        if (record->index <= wal->agreed_index || record->index > wal->last_index + 1) {
             return damage(diag, at.segment_no, "it cuts the log outside its range");
         }
+        /* What was cut may have begun in a segment that retention has dropped since. */
+        wal->first_index = MIN(wal->first_index, record->index);
         wal__cache_truncate(wal, record->index);
         wal__runs_truncate(wal, record->index);
         wal__markers_truncate(wal, record->index);
@@ -241,6 +243,7 @@ read_headers(struct wal *wal, const struct names *names, struct wal_header *head
         ASSERT(segment != NULL);
         *segment = (struct wal_segment){.no = names->numbers[i],
                                         .first_index = headers[i].first_index,
+                                        .size_bytes = headers[i].segment_bytes,
                                         .file = file,
                                         .ref_count = 1};
         wal__segment_push(wal, segment);

@@ -111,7 +111,7 @@ take_oldest(struct wal *wal)
     struct wal_segment *oldest = NULL;
     mutex_lock(&wal->mu);
     if (wal->segment_count > 1 && wal->marker_count > 0 &&
-        wal->segment_count * wal->segment_bytes > wal->keep_bytes + wal->segment_bytes) {
+        wal->total_bytes > wal->keep_bytes + wal->segment_bytes) {
         uint64_t no = wal->segments[0]->no;
         size_t dead = 0;
         while (dead < wal->marker_count && wal->markers[dead].segment_no == no) {
@@ -127,6 +127,7 @@ take_oldest(struct wal *wal)
             memmove(wal->segments, wal->segments + 1,
                     (wal->segment_count - 1) * sizeof(struct wal_segment *));
             wal->segment_count--;
+            wal->total_bytes -= oldest->size_bytes;
             wal__cache_drop_below(wal, wal->first_index);
         }
     }

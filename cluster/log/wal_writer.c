@@ -101,12 +101,12 @@ write_group(struct wal *wal, const struct wal_group *group, uint64_t *block_out,
     encode_group(wal, group);
     uint64_t count = (wal->stream.size + WAL_BLOCK_PAYLOAD_BYTES - 1) / WAL_BLOCK_PAYLOAD_BYTES;
     bool ends = wal->next_block > 1 && fault_fires(wal->env->faults, FAULT_LOG_SEGMENT_ENDS);
-    if (ends || wal->next_block + count > wal->segment_bytes / WAL_BLOCK_BYTES) {
+    if (ends || wal->next_block + count > growing(wal)->size_bytes / WAL_BLOCK_BYTES) {
         uint64_t first = group->truncate_from != 0 ? group->truncate_from : group->first;
         TRY(wal__segment_create(wal, first, &group->past, diag));
         (void)wal__drop_oldest(wal); /* a writer that is never idle must not let the log grow */
     }
-    ASSERT(wal->next_block + count <= wal->segment_bytes / WAL_BLOCK_BYTES);
+    ASSERT(wal->next_block + count <= growing(wal)->size_bytes / WAL_BLOCK_BYTES);
     struct wal_segment *segment = growing(wal);
     wal__blocks_encode(&wal->blocks, buf_slice(&wal->stream), segment->no, wal->next_block,
                        wal->next_batch_no);

@@ -482,6 +482,32 @@ wal_retain__old_segments__go(void **state)
     fixture_delete(f);
 }
 
+/* Method: entries 1 to 12 fill a segment and half of the next; 5 and up are replaced; the first
+ * segment goes. */
+static void
+wal_reopen__cut_began_in_a_dropped_segment__begins_at_the_cut(void **state)
+{
+    UNUSED(state);
+    struct wal_fixture *f = fixture_new(5);
+    struct diag diag = {0};
+    for (int i = 0; i < 12; i++) {
+        append(f, 1, 500000);
+        assert_int_equal(wal_write_now(f->wal, &diag), STATUS_OK);
+    }
+    wal_truncate(f->wal, 5);
+    f->last = 4;
+    append(f, 2, 100);
+    append(f, 2, 100);
+    assert_int_equal(wal_write_now(f->wal, &diag), STATUS_OK);
+    wal_retain(f->wal, 6, 0);
+    assert_true(wal__drop_oldest(f->wal));
+    reopen(f);
+    assert_int_equal(wal_first_index(f->wal), 5);
+    assert_int_equal(wal_term_of(f->wal, 4), 1);
+    check_content(f, 5, 6);
+    fixture_delete(f);
+}
+
 /* What an old segment held never shows in the segment that its file becomes.
  * Method: a log that keeps little goes through many files; the power goes at a random sync. */
 static void
@@ -524,6 +550,7 @@ main(void)
         cmocka_unit_test(wal_write__sync_fails__latches_damage),
         cmocka_unit_test(wal_write__disk_is_full_for_a_while__goes_on),
         cmocka_unit_test(wal_reopen__recycled_segments__hold_only_new_entries),
+        cmocka_unit_test(wal_reopen__cut_began_in_a_dropped_segment__begins_at_the_cut),
         cmocka_unit_test(wal_retain__old_segments__go),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
