@@ -158,6 +158,9 @@ pages_open(const struct pages_options *options, struct pages **pages_out,
     if (status == STATUS_OK) {
         status = open_root(pages, root_out, diag);
     }
+    if (status == STATUS_OK) {
+        status = slots_find_files(&pages->slots, diag);
+    }
     if (status != STATUS_OK) {
         pages_close(pages);
         *root_out = (struct root_info){0};

@@ -12,6 +12,10 @@
 
 #include <stdlib.h>
 
+/* Pages looked at for one question. The last of them is asked for even if it is there: the
+ * source hangs up on a member that verifies gigabytes in silence. */
+#define LOOKS_MAX 4096u
+
 /* ---- where it comes from ---- */
 
 enum status
@@ -137,7 +141,8 @@ pages_copy_ask(struct pages_copy *copy, struct buf *question_out, struct diag *d
 {
     buf_clear(question_out);
     ASSERT(copy->asked_count == 0);
-    while (copy->asked_count < COPY_PAGES_MAX) {
+    for (unsigned looks = 1; looks <= LOOKS_MAX && copy->asked_count < COPY_PAGES_MAX;
+         looks++) {
         struct walk_item item;
         unsigned count = 0;
         if (copy->asked_count == 0 || copy->walk.count > 0) { /* else the answer leads on */
@@ -146,7 +151,8 @@ pages_copy_ask(struct pages_copy *copy, struct buf *question_out, struct diag *d
         if (count == 0) {
             break;
         }
-        if (is_there(copy, &item)) {
+        if (looks < LOOKS_MAX && is_there(copy, &item)) {
+            slots_note_unsynced(&copy->slots, item.ref.slot);
             TRY(count_and_enter(copy, &item, copy->image, diag));
             continue;
         }

@@ -18,6 +18,8 @@
 #define PINS_NAME "pins"
 #define PINS_MAGIC "RDBPINS1"
 #define PINS_MAGIC_BYTES 8u
+#define PINS_VERSION 1u
+#define PINS_HEAD_BYTES 20u
 #define PIN_HEAD_BYTES 64u
 #define PIN_BYTES (PIN_HEAD_BYTES + ROOT_RECORD_BYTES)
 
@@ -27,6 +29,7 @@ static void
 encode_pin(const struct root_pin *pin, struct buf *out)
 {
     uint8_t *at = buf_extend(out, PIN_BYTES);
+    put_u32(at, 0);
     put_u64(at + 8, pin->info.id);
     put_u64(at + 16, (uint64_t)pin->info.created_us);
     memcpy(at + 24, pin->info.name, PIN_NAME_BYTES);
@@ -39,7 +42,7 @@ static enum status
 write_pins(struct pages *pages, uint64_t without, struct diag *diag)
 {
     struct buf bytes = BUF_EMPTY;
-    buf_append(&bytes, PINS_MAGIC, PINS_MAGIC_BYTES);
+    memcpy(buf_extend(&bytes, PINS_HEAD_BYTES), PINS_MAGIC, PINS_MAGIC_BYTES);
     mutex_lock(&pages->owners.mu);
     for (unsigned i = 0; i < pages->owners.pin_count; i++) {
         const struct root_pin *pin = &pages->owners.pins[i];
@@ -48,10 +51,42 @@ write_pins(struct pages *pages, uint64_t without, struct diag *diag)
         }
     }
     mutex_unlock(&pages->owners.mu);
+    put_u16(bytes.data + 8, PINS_VERSION);
+    put_u16(bytes.data + 10, PINS_VERSION); /* min_reader */
+    put_u32(bytes.data + 12, (uint32_t)(bytes.size / PIN_BYTES));
+    put_u32(bytes.data + 16, crc32c(0, bytes.data, 16));
     enum status status =
         vfs_write_file(pages->env->vfs, pages->dir, PINS_NAME, bytes.data, bytes.size, diag);
     buf_deinit(&bytes);
     return pages__note(pages, status, diag);
+}
+
+static enum status
+check_head(struct slice file, struct diag *diag)
+{
+    bool sound = file.size >= PINS_HEAD_BYTES &&
+                 memcmp(file.data, PINS_MAGIC, PINS_MAGIC_BYTES) == 0 &&
+                 get_u32(file.data + 16) == crc32c(0, file.data, 16);
+    if (sound && get_u16(file.data + 10) > PINS_VERSION) {
+        return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "the list of pinned roots needs a reader of format %u; this version "
+                         "reads format %u",
+                         get_u16(file.data + 10), PINS_VERSION);
+    }
+    if (!sound || file.size != PINS_HEAD_BYTES + (size_t)get_u32(file.data + 12) * PIN_BYTES) {
+        return diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
+                         "the list of pinned roots has a wrong header or size");
+    }
+    return STATUS_OK;
+}
+
+static void
+add_pin(struct pages *pages, struct pin_info *info, const struct root_record *record)
+{
+    info->epoch = record->epoch;
+    info->applied_index = record->applied_index;
+    info->applied_term = record->applied_term;
+    owners_pin(&pages->owners, info, record);
 }
 
 static enum status
@@ -70,7 +105,7 @@ decode_pin(struct pages *pages, const uint8_t *at, struct diag *diag)
         return diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
                          "a pinned root is none of these pages");
     }
-    owners_pin(&pages->owners, &info, &record);
+    add_pin(pages, &info, &record);
     return STATUS_OK;
 }
 
@@ -115,13 +150,10 @@ pins__open(struct pages *pages, struct diag *diag)
     if (status == STATUS_NOT_FOUND) {
         return STATUS_OK;
     }
-    if (status == STATUS_OK && (bytes.size % PIN_BYTES != PINS_MAGIC_BYTES ||
-                                memcmp(bytes.data, PINS_MAGIC, PINS_MAGIC_BYTES) != 0)) {
-        status = diag_fail(&quiet, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
-                           "the list of pinned roots is none");
+    if (status == STATUS_OK) {
+        status = check_head(buf_slice(&bytes), &quiet);
     }
-    for (size_t at = PINS_MAGIC_BYTES; status == STATUS_OK && at < bytes.size;
-         at += PIN_BYTES) {
+    for (size_t at = PINS_HEAD_BYTES; status == STATUS_OK && at < bytes.size; at += PIN_BYTES) {
         status = decode_pin(pages, bytes.data + at, &quiet);
     }
     for (unsigned i = pages->owners.pin_count; status == STATUS_OK && i-- > 0;) {
@@ -159,14 +191,10 @@ pin_newest(struct pages *pages, const char *name, bool lasts, struct pin_info *i
         return diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
                          "there is no checkpoint yet");
     }
-    *info = (struct pin_info){.created_us = clock_wall_us(pages->env->clock),
-                              .lasts = lasts,
-                              .epoch = pages->record.epoch,
-                              .applied_index = pages->record.applied_index,
-                              .applied_term = pages->record.applied_term};
+    *info = (struct pin_info){.created_us = clock_wall_us(pages->env->clock), .lasts = lasts};
     info->id = next_id(pages, info->created_us);
     snprintf(info->name, sizeof(info->name), "%s", name);
-    owners_pin(&pages->owners, info, &pages->record);
+    add_pin(pages, info, &pages->record);
     enum status status = lasts ? write_pins(pages, 0, diag) : STATUS_OK;
     if (status != STATUS_OK) {
         (void)owners_unpin(&pages->owners, info->id);

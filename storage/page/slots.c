@@ -9,6 +9,7 @@
 #include <string.h>
 
 #define PATH_BYTES 4096
+#define NAME_FORMAT "slots.%04u"
 #define PUNCH_RESERVE_EXTENTS 8u /* free extents that keep their space, for the next writes */
 #define FREE_SHARE_MAX 8u        /* the files grow only while less than 1/8 of them is free, */
 #define SMALL_EXTENTS 64u        /* or while they have fewer extents than this */
@@ -136,10 +137,6 @@ slots_mark_all(struct slots *slots, struct slice bits)
         reach_extent(slots, (uint32_t)extent);
         alone = (slots->used[extent] & word) == 0;
         set_used(slots, (uint32_t)extent, slots->used[extent] | word);
-        if (slots->used[extent] == 0 && slots->touched[extent] == 0) {
-            slots->touched[extent] = 1; /* nobody knows: it may take space since the last run */
-            slots->idle_count++;
-        }
     }
     mutex_unlock(&slots->mu);
     return alone;
@@ -316,7 +313,7 @@ open_segment(struct slots *slots, uint32_t segment_no, unsigned flags,
         return STATUS_OK;
     }
     char path[PATH_BYTES];
-    int length = snprintf(path, sizeof(path), "%s/slots.%04u", slots->dir, segment_no);
+    int length = snprintf(path, sizeof(path), "%s/" NAME_FORMAT, slots->dir, segment_no);
     ASSERT(length > 0 && (size_t)length < sizeof(path));
     enum status status = STATUS_OK;
     mutex_lock(&slots->open_mu);
@@ -330,6 +327,41 @@ open_segment(struct slots *slots, uint32_t segment_no, unsigned flags,
     }
     mutex_unlock(&slots->open_mu);
     return status;
+}
+
+static void
+count_files(void *arg, const char *name)
+{
+    char own[32];
+    uint32_t *count = arg;
+    unsigned no = (unsigned)strtoul(name + strcspn(name, "0123456789"), NULL, 10);
+    snprintf(own, sizeof(own), NAME_FORMAT, no);
+    if (no < SLOT_SEGMENTS_MAX && strcmp(name, own) == 0) {
+        *count = MAX(*count, no + 1);
+    }
+}
+
+enum status
+slots_find_files(struct slots *slots, struct diag *diag)
+{
+    uint32_t count = 0;
+    uint64_t size = 0;
+    struct vfs_file *last = NULL;
+    TRY(vfs_list(slots->vfs, slots->dir, count_files, &count, diag));
+    if (count == 0) {
+        return STATUS_OK;
+    }
+    TRY(open_segment(slots, count - 1, 0, &last, diag));
+    TRY(vfs_size(last, &size, diag));
+    uint64_t end = (uint64_t)(count - 1) * slots->segment_slots + size / slots->page_size;
+    mutex_lock(&slots->mu);
+    for (uint32_t extent = 0; extent < MIN(end, slots_max(slots)) / SLOT_EXTENT; extent++) {
+        reach_extent(slots, extent);
+        slots->idle_count += slots->touched[extent] == 0;
+        slots->touched[extent] = 1;
+    }
+    mutex_unlock(&slots->mu);
+    return STATUS_OK;
 }
 
 static uint64_t
@@ -395,6 +427,13 @@ slots_punch(struct slots *slots, uint32_t extent, struct diag *diag)
     TRY(open_segment(slots, slot / slots->segment_slots, VFS_CREATE, &file, diag));
     return vfs_punch(file, offset_of(slots, slot), (uint64_t)SLOT_EXTENT * slots->page_size,
                      diag);
+}
+
+void
+slots_note_unsynced(struct slots *slots, uint32_t slot)
+{
+    atomic_store(&slots->segments[slot / slots->segment_slots].dirty, true);
+    atomic_store(&slots->names_dirty, true);
 }
 
 enum status

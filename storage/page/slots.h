@@ -69,6 +69,9 @@ bool slots_is_used(struct slots *slots, uint32_t slot);
  * no file can have it. */
 bool slots_mark_used(struct slots *slots, uint32_t slot);
 bool slots_mark_all(struct slots *slots, struct slice bits);
+/* At the end of opening: all that is free within the files may take space since the last
+ * run. */
+MUST_CHECK enum status slots_find_files(struct slots *slots, struct diag *diag);
 void slots_counts(struct slots *slots, uint64_t *all_out, uint64_t *free_out);
 /* Would slots_punch_begin() find something? */
 bool slots_have_surplus(struct slots *slots);
@@ -86,5 +89,7 @@ MUST_CHECK enum status slots_read(struct slots *slots, uint32_t slot, void *data
 MUST_CHECK enum status slots_write(struct slots *slots, uint32_t slot,
                                    const struct iovec *pages, unsigned count,
                                    struct diag *diag);
+/* The slot was read, and an earlier process may have written it without a sync. */
+void slots_note_unsynced(struct slots *slots, uint32_t slot);
 /* All writes that ended before the call are durable after it. */
 MUST_CHECK enum status slots_sync(struct slots *slots, struct diag *diag);

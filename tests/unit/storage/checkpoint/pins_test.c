@@ -181,6 +181,29 @@ pins__changes__are_the_pages_written_since(void **state)
     assert_int_equal(all.pages, PAGE_COUNT + 10);
 }
 
+/* A pin is listed after a restart as it was before, and a list that was cut short is damage. */
+static void
+pins__reopened__are_all_there_or_damage(void **state)
+{
+    struct fixture *f = *state;
+    struct vfs_file *file = NULL;
+    struct diag diag = {0};
+    fixture_open(f, 64);
+    fixture_next_checkpoint(f);
+    struct pin_info before = pin(f, "one", true), after;
+    fixture_crash(f, 64);
+    assert_int_equal(pages_pins(f->pages, &after, 1), 1);
+    assert_int_equal(after.epoch, before.epoch);
+    assert_int_equal(after.applied_index, before.applied_index);
+    pages_close(f->pages);
+    f->pages = NULL;
+    assert_int_equal(vfs_open(f->env.vfs, FIXTURE_DIR "/pins", VFS_WRITE, &file, NULL),
+                     STATUS_OK);
+    assert_int_equal(vfs_truncate(file, 20, NULL), STATUS_OK);
+    vfs_close(file);
+    assert_int_equal(fixture_try_open(f, 64, &diag), STATUS_CORRUPT);
+}
+
 /* Carries answers until nothing is asked for, `most` at most; true: the copy is complete. */
 static bool
 carry(struct fixture *f, struct pages_copy *copy, unsigned most)
@@ -243,8 +266,13 @@ copy__broken_off__goes_on_and_is_the_root(void **state)
     pages_copy_progress(copy, &progress);
     assert_true(progress.page_count > PAGE_COUNT);
     assert_true(progress.asked_count < PAGE_COUNT - 7 * COPY_PAGES_MAX / 2);
-    assert_int_equal(pages_copy_finish(copy, NULL), STATUS_OK);
     pages_copy_close(copy);
+    copy = open_copy(f, pin(f, "copy", false).id); /* this try writes nothing, and must sync */
+    assert_true(carry(f, copy, UINT32_MAX));
+    assert_int_equal(pages_copy_finish(copy, NULL), STATUS_OK);
+    assert_int_equal(vfs_sync_dir(f->env.vfs, "/", NULL), STATUS_OK);
+    pages_copy_close(copy);
+    fixture_crash(f, 64);
     pages_close(f->pages);
     struct pages_options options = {
         .env = &f->env, .dir = "/copy", .page_size = FIXTURE_PAGE_BYTES, .pool_pages = 64};
@@ -285,6 +313,7 @@ main(void)
         TEST(pins__released__slots_are_free),
         TEST(pins__for_this_process__end_with_it),
         TEST(pins__changes__are_the_pages_written_since),
+        TEST(pins__reopened__are_all_there_or_damage),
         TEST(copy__broken_off__goes_on_and_is_the_root),
         TEST(copy__wrong_answer__is_refused),
     };

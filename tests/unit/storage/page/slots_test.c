@@ -138,14 +138,15 @@ slots__by_bitmap__are_freed_and_marked(void **state)
 }
 
 /* What is free when the files are opened may still take space: it is given back.
- * Method: a bitmap of 200 extents of which only the last is used. */
+ * Method: a file of 200 extents, of which no root knows. */
 static void
 slots__free_when_opened__are_given_back(void **state)
 {
     struct slots_fixture *f = *state;
-    uint8_t bits[200 * 8] = {0};
-    bits[sizeof(bits) - 1] = 1;
-    assert_true(slots_mark_all(&f->slots, slice_make(bits, sizeof(bits))));
+    static uint8_t page[PAGE_BYTES];
+    struct iovec part = {.iov_base = page, .iov_len = PAGE_BYTES};
+    assert_int_equal(slots_write(&f->slots, 200 * SLOT_EXTENT, &part, 1, NULL), STATUS_OK);
+    assert_int_equal(slots_find_files(&f->slots, NULL), STATUS_OK);
     uint32_t extent = slots_punch_begin(&f->slots);
     assert_int_not_equal(extent, 0);
     slots_punch_done(&f->slots, extent);
