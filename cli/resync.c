@@ -10,6 +10,7 @@
 #include "cli/local_internal.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <ftw.h>
 #include <getopt.h>
 #include <jansson.h>
@@ -18,6 +19,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
@@ -263,12 +265,52 @@ stop(const struct local_cluster *cluster, const struct local_node *node)
            (local_signal(cluster, node, SIGTERM) && local_wait_gone(cluster, node));
 }
 
+/* Folders and symbolic links stay: they may stand for volumes. */
 static int
-remove_one(const char *path, const struct stat *about, int kind, struct FTW *place)
+remove_file(const char *path, const struct stat *about, int kind, struct FTW *place)
 {
     (void)about;
-    (void)kind;
-    return place->level == 0 ? 0 : remove(path); /* the directory may be a mount point */
+    (void)place;
+    return kind == FTW_F ? remove(path) : 0;
+}
+
+static const char *const volumes[] = {"/wal", "/pages", ""}; /* each may be one */
+
+static bool
+discard_files(const char *data)
+{
+    for (size_t i = 0; i < ARRAY_SIZE(volumes); i++) {
+        char path[PATH_BYTES];
+        snprintf(path, sizeof(path), "%s%s/.", data, volumes[i]);
+        if (access(path, F_OK) == 0 && nftw(path, remove_file, 16, FTW_PHYS) != 0) {
+            fprintf(stderr, "could not empty \"%s\": %s\n", path, strerror(errno));
+            return false;
+        }
+    }
+    return true;
+}
+
+/* A volume cannot be renamed, or would go aside with the old data. */
+static bool
+can_move(const char *data)
+{
+    char path[PATH_BYTES];
+    struct stat parent, folder;
+    snprintf(path, sizeof(path), "%s/..", data);
+    if (stat(path, &parent) != 0) {
+        return true;
+    }
+    for (size_t i = 0; i < ARRAY_SIZE(volumes); i++) {
+        snprintf(path, sizeof(path), "%s%s", data, volumes[i]);
+        if (stat(path, &folder) == 0 && folder.st_dev != parent.st_dev) {
+            fprintf(stderr,
+                    "\"%s\" is on a volume of its own and cannot be set aside: copy what you "
+                    "want to keep, then use --discard\n",
+                    path);
+            return false;
+        }
+    }
+    return true;
 }
 
 /* `aside` (of PATH_BYTES): where the old data is now; empty: nowhere. */
@@ -282,17 +324,27 @@ set_aside(const char *data, bool discard, char *aside)
         return true;
     }
     if (discard) {
-        if (nftw(data, remove_one, 16, FTW_DEPTH | FTW_PHYS) != 0) {
-            fprintf(stderr, "could not remove \"%s\": %s\n", data, strerror(errno));
-            return false;
-        }
-        return true;
+        return discard_files(data);
     }
     int length = snprintf(aside, PATH_BYTES, "%s.", data);
     strftime(aside + length, PATH_BYTES - (size_t)length, "%Y%m%d-%H%M%S",
              gmtime_r(&now, &when));
     if (rename(data, aside) != 0 || mkdir(data, 0700) != 0) {
         fprintf(stderr, "could not move \"%s\" away: %s\n", data, strerror(errno));
+        return false;
+    }
+    return true;
+}
+
+/* Two at once would each count on the copy that the other gives up. The lock ends with the
+ * process. */
+static bool
+be_the_only_resync(const struct local_cluster *cluster)
+{
+    int fd = open(cluster->dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (fd < 0 || flock(fd, LOCK_EX | LOCK_NB) != 0) {
+        fprintf(stderr, "cannot lock \"%s\": %s\n", cluster->dir,
+                errno == EWOULDBLOCK ? "another resync is under way" : strerror(errno));
         return false;
     }
     return true;
@@ -368,9 +420,10 @@ resync_main(int argc, char **argv)
         return 2;
     }
     struct local_node launched = *node;
-    if (!find_data(&cluster, node, data) || !may_give_up(&cluster, node, data, request.force) ||
-        !stop(&cluster, node) || !set_aside(data, request.discard, aside) ||
-        !local_launch(&cluster, &launched)) {
+    if (!be_the_only_resync(&cluster) || !find_data(&cluster, node, data) ||
+        !(request.discard || can_move(data)) ||
+        !may_give_up(&cluster, node, data, request.force) || !stop(&cluster, node) ||
+        !set_aside(data, request.discard, aside) || !local_launch(&cluster, &launched)) {
         return 1;
     }
     local_wait_known(&cluster, &launched);

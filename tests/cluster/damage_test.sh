@@ -96,6 +96,7 @@ grep -q 'not known to be damaged' "$WORK/refused" || fail "resync of a sound nod
 cluster local start "$second" --dir "$DIR" >/dev/null || fail "local start"
 two_healthy() { [ "$(must "$(port_of "$primary")" "SELECT count(*) FROM v_cluster_nodes WHERE status = 'healthy'")" = 2 ]; }
 wait_for 30 two_healthy
+flock "$DIR" "$BIN/rusty-db-cluster" resync "$first" 2>/dev/null && fail "two resyncs at once"
 mv "$DIR/$first/data" "$WORK/volume" && ln -s "$WORK/volume" "$DIR/$first/elsewhere"
 printf '[paths]\ndata_dir = "elsewhere"\n' >>"$DIR/$first/conf/rustydb.toml"
 said=$(cluster resync "$first" --dir "$DIR" -o json) || fail "resync $first"
@@ -103,4 +104,6 @@ said=$(cluster resync "$first" --dir "$DIR" -o json) || fail "resync $first"
 [ -e "$(sed -n 's/.*"old_data": "\(.*\)".*/\1/p' <<<"$said")/raft/damaged" ] || fail "the old data is not where resync says: $said"
 [ -d "$WORK/volume/wal" ] || fail "the new data is not where the old was"
 wait_for 30 all_healthy
+expect_one_hash
+cluster resync "$first" --force --discard >/dev/null || fail "resync --discard"
 expect_one_hash
