@@ -4,6 +4,8 @@
 #include "base/codec.h"
 #include "sql/exec/key_program_internal.h"
 
+_Static_assert(EXPR_ARRAY == 30 && CAST_DOMAIN == 4, "these numbers are stored");
+
 /* Enums have numbers that only the catalog knows. To compare their values none is needed. */
 enum { TYPE_NONE_HERE, TYPE_BUILT_IN, TYPE_ENUM_HERE };
 
