@@ -198,6 +198,7 @@ cluster__my_state(struct cluster *cluster, enum peer_kind kind, uint64_t number)
         .term = core_term(cluster->core),
         .number = number,
         .first_index = wal_first_index(cluster->wal),
+        .log_bytes = wal_bytes(cluster->wal),
         .log_index = wal_durable_index(cluster->wal),
         .applied_index = apply_index(cluster->apply),
         .commit_time_us = atomic_load(&cluster->commit_time_us),

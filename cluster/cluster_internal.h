@@ -93,6 +93,7 @@ struct fetch {
     bool gives_up;     /* and will */
     uint64_t leader_id, from_id, failed_id;
     unsigned failure_count;
+    unsigned fruitless_count; /* failures in a row that were no mere interruption */
     int64_t next_ns;
     bool cleared; /* nothing of an earlier try is left */
 };

@@ -4,7 +4,7 @@
  *   a new directory, whose cluster has much log, before it joins --+--> fetch (resync/taker.h)
  *
  *   it came whole --> rule 11 --> noted (resync/arrival.h) --> the node is opened anew
- *   it did not    --> again, elsewhere if possible; a new directory takes the log in the end
+ *   it did not    --> again, elsewhere if the source failed; a new directory may take the log
  *
  * Rule 11. The checkpoint comes in only if it holds more than this member has applied and its
  * log does not lead there. What this member acknowledged lies below the checkpoint then: it is
@@ -22,9 +22,11 @@
 
 #include <inttypes.h>
 
-#define LOG_ENTRIES_FEW ((uint64_t)20000) /* a new directory replays so many rather */
+#define LOG_ENTRIES_FEW ((uint64_t)20000)  /* a new directory replays so many rather */
+#define LOG_BYTES_FEW ((uint64_t)64 << 20) /* if they take no more than this */
 #define RETRY_MS 500
 #define RETRY_TIMES_MAX 20 /* of RETRY_MS */
+#define TRIES_A_SOURCE 2U
 #define TRIES_BEFORE_LOG 4U
 #define SURE_TICKS 256U /* after which a member would know that it needs a checkpoint */
 #define REACH_NS ((int64_t)20 * 1000 * NS_PER_MS) /* a member may be opened anew meanwhile */
@@ -84,7 +86,8 @@ cluster__needed_index(struct cluster *cluster)
 
 /* ---- fetching ---- */
 
-/* The less, the better; a primary has enough to do. */
+/* The less, the better; a primary has enough to do, and another source than the last one means
+ * starting again. */
 static unsigned
 busyness(const struct cluster *cluster, unsigned i)
 {
@@ -92,7 +95,8 @@ busyness(const struct cluster *cluster, unsigned i)
     const struct contact *contact = &cluster->contacts[i];
     bool leads = state->member.id == cluster->fetch.leader_id;
     return contact->sending + (leads ? 4U : 0U) + (state->trouble != 0 ? 8U : 0U) +
-           (state->member.id == cluster->fetch.failed_id ? 16U : 0U);
+           (contact->told_id != taker_origin(cluster->taker) ? 16U : 0U) +
+           (contact->told_id == cluster->fetch.failed_id ? 32U : 0U);
 }
 
 /* The checkpoint must reach to *least_io, and to where the primary's log begins. False: nobody
@@ -168,7 +172,7 @@ cluster__prefers_checkpoint(struct cluster *cluster, const struct peer_message *
     if (cluster->taker == NULL || cluster->fetch.gives_up) {
         return false;
     }
-    return gone || answer->log_index > LOG_ENTRIES_FEW ||
+    return gone || answer->log_index > LOG_ENTRIES_FEW || answer->log_bytes > LOG_BYTES_FEW ||
            fault_fires(cluster->env->faults, FAULT_LOG_LONG);
 }
 
@@ -181,13 +185,17 @@ failed(struct cluster *cluster, enum status status, const struct diag *diag)
     if (status == STATUS_CANCELLED) {
         return;
     }
-    fetch->failed_id = fetch->from_id;
+    fetch->fruitless_count =
+        taker_was_interrupted(cluster->taker) ? 0 : fetch->fruitless_count + 1;
+    if (fetch->fruitless_count > 0 && fetch->fruitless_count % TRIES_A_SOURCE == 0) {
+        fetch->failed_id = fetch->from_id;
+    }
     fetch->failure_count++;
     fetch->next_ns = loop_now_ns(cluster->loop) +
                      (int64_t)MIN(fetch->failure_count, RETRY_TIMES_MAX) * RETRY_MS * NS_PER_MS;
     log_warning(cluster->env->log, "cluster",
                 "the checkpoint did not come, and is tried again: %s", diag->message);
-    if (fetch->joins && fetch->log_is_whole && fetch->failure_count >= TRIES_BEFORE_LOG) {
+    if (fetch->joins && fetch->log_is_whole && fetch->fruitless_count >= TRIES_BEFORE_LOG) {
         fetch->gives_up = true; /* the log takes longer, but does, too */
         cluster__join(cluster);
     }

@@ -4,6 +4,7 @@
  * A checkpoint that has arrived cannot come in while anything is open: the node asks to be
  * closed and opened again (node_wait()), and cluster_install() puts it in place.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/errors.h"
 #include "node/node_internal.h"
 #include "storage/page/pages_copy.h"
 
@@ -74,38 +75,58 @@ rate(void *arg)
     return (uint64_t)node->settings.clustering_checkpoint_rate_mb << 20;
 }
 
+struct copy_sink {
+    struct node *node;
+    struct pages_copy *copy;
+};
+
 static enum status
 sink_open(void *arg, const char *dir, struct slice head, void **sink_out, struct diag *diag)
 {
     struct node *node = arg;
     struct pages_copy *copy = NULL;
-    enum status status = pages_copy_open(&node->env, dir, head, &copy, diag);
-    *sink_out = copy;
-    return status;
+    *sink_out = NULL;
+    TRY(pages_copy_open(&node->env, dir, head, &copy, diag));
+    struct copy_sink *sink = malloc(sizeof(*sink));
+    ASSERT(sink != NULL);
+    *sink = (struct copy_sink){.node = node, .copy = copy};
+    *sink_out = sink;
+    return STATUS_OK;
 }
 
 static enum status
-sink_ask(void *sink, struct buf *question_out, struct diag *diag)
+sink_ask(void *arg, struct buf *question_out, struct diag *diag)
 {
-    return pages_copy_ask(sink, question_out, diag);
+    struct copy_sink *sink = arg;
+    if (!disk_takes_checkpoint(sink->node)) {
+        return diag_fail(diag, STATUS_LIMIT, SQLSTATE_DISK_FULL,
+                         "the disk has no room for it: make room, or give the old data up with "
+                         "`rusty-db-cluster resync %s --force --discard`",
+                         sink->node->settings.instance_name);
+    }
+    return pages_copy_ask(sink->copy, question_out, diag);
 }
 
 static enum status
-sink_take(void *sink, struct slice answer, struct diag *diag)
+sink_take(void *arg, struct slice answer, struct diag *diag)
 {
-    return pages_copy_take(sink, answer, diag);
+    struct copy_sink *sink = arg;
+    return pages_copy_take(sink->copy, answer, diag);
 }
 
 static enum status
-sink_finish(void *sink, struct diag *diag)
+sink_finish(void *arg, struct diag *diag)
 {
-    return pages_copy_finish(sink, diag);
+    struct copy_sink *sink = arg;
+    return pages_copy_finish(sink->copy, diag);
 }
 
 static void
-sink_close(void *sink)
+sink_close(void *arg)
 {
-    pages_copy_close(sink);
+    struct copy_sink *sink = arg;
+    pages_copy_close(sink->copy);
+    free(sink);
 }
 
 static void

@@ -28,10 +28,23 @@ least_free_bytes(const struct node *node)
     return least;
 }
 
+static uint64_t
+reserve_bytes(const struct node *node)
+{
+    return RESERVE_SEGMENTS * ((uint64_t)node->settings.wal_max_segment_mb << 20);
+}
+
+bool
+disk_takes_checkpoint(const struct node *node)
+{
+    return vfs_free_bytes(node->env.vfs, node->settings.paths_data_dir) >=
+           reserve_bytes(node) / 2;
+}
+
 int64_t
 disk_look(struct node *node)
 {
-    uint64_t reserve = RESERVE_SEGMENTS * ((uint64_t)node->settings.wal_max_segment_mb << 20);
+    uint64_t reserve = reserve_bytes(node);
     uint64_t left = least_free_bytes(node);
     /* It ends a little later than it begins, so that it does not flutter. */
     uint64_t enough = node->disk_is_low ? reserve + reserve / 4 : reserve;

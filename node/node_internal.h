@@ -178,3 +178,5 @@ unsigned descriptors_for_clients(const struct settings *settings);
 /* ---- disk.c ---- */
 /* Upkeep: admits or refuses growth by what is left; when to look again. */
 int64_t disk_look(struct node *node);
+/* May more of a fetched checkpoint be written? Half the reserve stays, for log and votes. */
+bool disk_takes_checkpoint(const struct node *node);

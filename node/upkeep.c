@@ -12,6 +12,7 @@
 
 #define TURN_NS ((int64_t)1000 * 1000 * 1000)
 #define AWAY_NS (10 * TURN_NS) /* between two tries to hand the primary's role over */
+#define CHECKPOINT_RETRY_MS 900
 #define VACUUM_TABLES_MAX 16
 #define FREE_BYTES_MAX ((size_t)64 << 20)         /* kept for the next statements */
 #define CHECKPOINT_ENTRIES_MAX ((uint64_t)200000) /* bounds replay when entries are small */
@@ -87,9 +88,11 @@ checkpoint_is_due(struct node *node, int64_t last_ns)
     uint64_t bytes =
         atomic_load(&node->upkeep.log_bytes) - atomic_load(&node->upkeep.log_bytes_in_root);
     uint64_t bytes_max = ((uint64_t)node->settings.wal_keep_mb << 20) / 2;
+    if (atomic_load(&node->upkeep.checkpoint_failed)) {
+        return age_ms >= CHECKPOINT_RETRY_MS;
+    }
     return (behind > 0 && age_ms >= node->settings.wal_checkpoint_interval_ms) ||
            behind > CHECKPOINT_ENTRIES_MAX || bytes > bytes_max ||
-           atomic_load(&node->upkeep.checkpoint_failed) ||
            pages_want_checkpoint(store_pages(node->store));
 }
 

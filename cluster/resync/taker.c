@@ -38,6 +38,8 @@ struct taker {
     _Atomic(bool) running;
     _Atomic(uint64_t) index;
     /* the thread's, then the loop's: */
+    uint64_t origin_id;
+    bool interrupted;
     struct arrival arrival;
     uint64_t log_from;
     struct wal_past past; /* before log_from */
@@ -47,6 +49,17 @@ struct taker {
     struct diag diag;
 };
 
+static uint64_t
+read_origin(const struct taker *taker)
+{
+    struct buf bytes = BUF_EMPTY;
+    enum status status = durable_file_read(taker->options.env->vfs, taker->dir, ORIGIN_NAME,
+                                           ORIGIN_MAGIC, &bytes, NULL);
+    uint64_t id = status == STATUS_OK && bytes.size == 8 ? get_u64(bytes.data) : 0;
+    buf_deinit(&bytes);
+    return id;
+}
+
 struct taker *
 taker_new(const struct taker_options *options)
 {
@@ -54,6 +67,7 @@ taker_new(const struct taker_options *options)
     ASSERT(taker != NULL);
     taker->options = *options;
     snprintf(taker->dir, sizeof(taker->dir), "%s/" COMING_DIR, options->data_dir);
+    taker->origin_id = read_origin(taker);
     return taker;
 }
 
@@ -68,24 +82,27 @@ taker_delete(struct taker *taker)
 
 /* ---- the folder ---- */
 
+static enum status
+write_origin(struct taker *taker, uint64_t origin_id, struct diag *diag)
+{
+    uint8_t id[8];
+    put_u64(id, origin_id);
+    taker->origin_id = 0;
+    TRY(durable_file_write(taker->options.env->vfs, taker->dir, ORIGIN_NAME, ORIGIN_MAGIC,
+                           slice_make(id, 8), diag));
+    taker->origin_id = origin_id;
+    return STATUS_OK;
+}
+
 /* What came from another directory is of no use: its pages lie elsewhere. */
 static enum status
 keep_if_from(struct taker *taker, struct diag *diag)
 {
-    struct vfs *vfs = taker->options.env->vfs;
-    struct buf bytes = BUF_EMPTY;
-    uint8_t id[8];
-    put_u64(id, taker->from.id);
-    enum status status =
-        durable_file_read(vfs, taker->dir, ORIGIN_NAME, ORIGIN_MAGIC, &bytes, NULL);
-    bool same = status == STATUS_OK && slice_equal(buf_slice(&bytes), slice_make(id, 8));
-    buf_deinit(&bytes);
-    if (same) {
+    if (taker->origin_id != 0 && taker->origin_id == taker->from.id) {
         return STATUS_OK;
     }
     TRY(arrival_empty(taker->options.env, taker->options.data_dir, COMING_DIR "/pages", diag));
-    return durable_file_write(vfs, taker->dir, ORIGIN_NAME, ORIGIN_MAGIC, slice_make(id, 8),
-                              diag);
+    return write_origin(taker, taker->from.id, diag);
 }
 
 static enum status
@@ -284,6 +301,8 @@ fetch(struct taker *taker, struct diag *diag)
     TRY(begin(taker, &head, diag));
     TRY(options->ops->sink_open(options->ops_arg, dir, head, &sink, diag));
     enum status status = fetch_pages(taker, sink, diag);
+    taker->interrupted = status == STATUS_LIMIT ||
+                         (status != STATUS_OK && status != STATUS_CORRUPT && taker->bytes > 0);
     if (status == STATUS_OK) {
         status = fetch_log(taker, diag);
     }
@@ -301,6 +320,7 @@ run(void *arg)
     struct taker *taker = arg;
     int64_t begun_ns = clock_monotonic_ns(taker->options.env->clock);
     taker->bytes = 0;
+    taker->interrupted = false;
     taker->told_ns = begun_ns;
     taker->status = fetch(taker, &taker->diag);
     if (taker->status == STATUS_OK) {
@@ -323,6 +343,9 @@ run_clear(void *arg)
     for (size_t i = 0; i < ARRAY_SIZE(folders); i++) {
         STATUS_IGNORED(arrival_empty(taker->options.env, taker->options.data_dir, folders[i],
                                      &taker->diag)); /* the next start tries again */
+    }
+    if (taker->origin_id != 0) {
+        STATUS_IGNORED(write_origin(taker, 0, &taker->diag));
     }
     taker->status = STATUS_CANCELLED;
     atomic_store(&taker->running, false);
@@ -386,6 +409,19 @@ taker_take_result(struct taker *taker, enum status *status_out, struct arrival *
     *arrival_out = taker->arrival;
     *diag = taker->diag;
     return true;
+}
+
+uint64_t
+taker_origin(const struct taker *taker)
+{
+    ASSERT(!taker->used);
+    return taker->origin_id;
+}
+
+bool
+taker_was_interrupted(const struct taker *taker)
+{
+    return taker->interrupted;
 }
 
 bool

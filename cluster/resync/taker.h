@@ -40,6 +40,11 @@ MUST_CHECK enum status taker_clear(struct taker *taker, struct diag *diag);
 /* True once for each start, when it has ended. */
 bool taker_take_result(struct taker *taker, enum status *status_out,
                        struct arrival *arrival_out, struct diag *diag);
+/* The member whose pages lie in data/coming; 0: none. Only while no try runs. */
+uint64_t taker_origin(const struct taker *taker);
+/* After a try that failed: nothing speaks against its source. The connection broke while pages
+ * came, or this node lacks room. */
+bool taker_was_interrupted(const struct taker *taker);
 bool taker_runs(const struct taker *taker);
 /* Of the checkpoint under way: log from here on will be needed. 0: not known, or none. */
 uint64_t taker_index(const struct taker *taker);

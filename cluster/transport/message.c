@@ -91,6 +91,7 @@ header_fill(Rustydb__Proto__PeerHeader *out, const struct peer_message *message)
     out->commit_time_us = message->commit_time_us;
     out->trouble = message->trouble;
     out->needs_index = message->needs_index;
+    out->log_bytes = message->log_bytes;
     out->sending = message->sending;
 }
 
@@ -221,6 +222,7 @@ header_read(const Rustydb__Proto__PeerHeader *header, struct slice payload, stru
                                  .commit_time_us = header->commit_time_us,
                                  .trouble = header->trouble,
                                  .needs_index = header->needs_index,
+                                 .log_bytes = header->log_bytes,
                                  .sending = header->sending};
     if ((out->kind == PEER_HELLO) != (header->hello != NULL)) {
         return corrupt(diag, "a hello says nothing");

@@ -68,6 +68,7 @@ struct peer_message {
     bool disrupt, pre_vote, granted;
     uint64_t number, first_index, log_index, applied_index;
     uint64_t needs_index; /* of the log, from here on; 0: what follows from log_index */
+    uint64_t log_bytes;   /* of all its segments */
     uint32_t sending;     /* checkpoints, to how many */
     int64_t commit_time_us;
     uint32_t trouble;

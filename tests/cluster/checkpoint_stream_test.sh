@@ -87,7 +87,14 @@ for ((i = 1; i <= 10; i++)); do
     kill_node "$victim"
     start_node "$victim"
 done
-wait_for 30 more_has_come "$victim" 90000
+source_name() { sed -n 's/.*asks member=\([^ ]*\) for a checkpoint.*/\1/p' "$DIR/$victim/logs/rustydb.log" | tail -n 1; }
+source=$(source_name)
+kill_node "$victim"
+primary_is "$source" || cluster --switchover --from "$(primary_name)" --to "$source" >/dev/null || fail "switchover to $source"
+had=$(coming_kb "$victim")
+start_node "$victim"
+wait_for 30 more_has_come "$victim" "$had"
+equal "the source, which has become the primary meanwhile" "$source" "$(source_name)"
 from=$(coming_kb "$victim") begun=${EPOCHREALTIME/[.,]/}
 sleep 3
 kb=$(($(coming_kb "$victim") - from)) ms=$(((${EPOCHREALTIME/[.,]/} - begun) / 1000))
