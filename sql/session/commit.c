@@ -75,6 +75,7 @@ commit_start(struct pending_commit *commit, struct sql_engine *engine, struct tx
     commit->fate = COMMIT_PENDING;
     commit->left = false;
     commit->txn = txn;
+    commit->gtid = txn_gtid(txn);
     commit->committed = committed;
     commit->arg = arg;
     struct buf record = BUF_EMPTY;

@@ -27,6 +27,7 @@ struct pending_commit {
     struct csn csn;
     bool left;
     struct txn *txn;
+    struct gtid gtid; /* apply takes it from the transaction when it decides */
     void (*committed)(void *arg);
     void *arg;
 };

@@ -371,7 +371,7 @@ sql_commit_give_up(struct sql_session *session)
 {
     struct pending_commit *commit = session->commit;
     ASSERT(commit != NULL);
-    struct gtid gtid = txn_gtid(commit->txn);
+    struct gtid gtid = commit->gtid;
     if (!commit_leave(commit, session->engine)) {
         return false;
     }
