@@ -237,6 +237,7 @@ run(void *arg)
         options->ops->source_close(giver->source);
         giver->source = NULL;
     }
+    line_hang_up(&giver->line);
     buf_deinit(&giver->answer);
     atomic_store(&giver->log_from, UINT64_MAX);
     atomic_store(&giver->running, false);

@@ -40,6 +40,14 @@ line_close(struct line *line)
 }
 
 void
+line_hang_up(struct line *line)
+{
+    stream_close(line->stream);
+    line->stream = NULL;
+    loop_run_once(line->loop, false);
+}
+
+void
 line_stop(struct line *line)
 {
     loop_stop(line->loop);

@@ -36,7 +36,8 @@ struct line_target {
 /* So that line_stop() finds it, the loop is made by the one who starts the thread. */
 MUST_CHECK enum status line_open(struct line *line, struct env *env, struct loops *loops,
                                  struct diag *diag);
-void line_close(struct line *line); /* fine if it was never opened */
+void line_close(struct line *line);   /* fine if it was never opened */
+void line_hang_up(struct line *line); /* the other side hears of it at once */
 void line_stop(struct line *line);
 
 MUST_CHECK enum status line_call(struct line *line, const struct line_target *target,
