@@ -78,6 +78,14 @@ vfs_sync(struct vfs_file *file, struct diag *diag)
 }
 
 void
+vfs_read_ahead(struct vfs_file *file, uint64_t offset, uint64_t size)
+{
+    if (file->vfs->ops->read_ahead != NULL) {
+        file->vfs->ops->read_ahead(file, offset, size);
+    }
+}
+
+void
 vfs_write_back(struct vfs_file *file)
 {
     if (file->vfs->ops->write_back != NULL) {

@@ -44,6 +44,7 @@ struct vfs_ops {
     /* As read, but STATUS_AGAIN where it would wait for the device; NULL: it always would. */
     enum status (*read_cached)(struct vfs_file *, uint64_t offset, void *data, size_t size,
                                size_t *size_out, struct diag *);
+    void (*read_ahead)(struct vfs_file *, uint64_t offset, uint64_t size); /* may be NULL */
     enum status (*write)(struct vfs_file *, uint64_t offset, const struct iovec *parts,
                          unsigned part_count, struct diag *);
     enum status (*sync)(struct vfs_file *, struct diag *);
@@ -78,6 +79,8 @@ MUST_CHECK enum status vfs_read(struct vfs_file *file, uint64_t offset, void *da
  * left to vfs_read() to find. */
 MUST_CHECK enum status vfs_read_cached(struct vfs_file *file, uint64_t offset, void *data,
                                        size_t size);
+/* A hint: these bytes will be read soon. It does not wait for them. */
+void vfs_read_ahead(struct vfs_file *file, uint64_t offset, uint64_t size);
 /* Reads up to `size` bytes; fewer only at the end of the file. */
 MUST_CHECK enum status vfs_read_some(struct vfs_file *file, uint64_t offset, void *data,
                                      size_t size, size_t *size_out, struct diag *diag);

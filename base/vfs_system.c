@@ -85,6 +85,12 @@ system_read_cached(struct vfs_file *file, uint64_t offset, void *data, size_t si
     return got >= 0 ? STATUS_OK : STATUS_AGAIN;
 }
 
+static void
+system_read_ahead(struct vfs_file *file, uint64_t offset, uint64_t size)
+{
+    (void)posix_fadvise(fd_of(file), (off_t)offset, (off_t)size, POSIX_FADV_WILLNEED);
+}
+
 /* Writes parts[0..count) less the first `skip` bytes. */
 static ssize_t
 write_from(int fd, uint64_t offset, const struct iovec *parts, unsigned count, size_t skip)
@@ -291,6 +297,7 @@ vfs_system(void)
         .close = system_close,
         .read = system_read,
         .read_cached = system_read_cached,
+        .read_ahead = system_read_ahead,
         .write = system_write,
         .sync = system_sync,
         .write_back = system_write_back,

@@ -91,7 +91,8 @@ checkpoint_is_due(struct node *node, int64_t last_ns)
     if (atomic_load(&node->upkeep.checkpoint_failed)) {
         return age_ms >= CHECKPOINT_RETRY_MS;
     }
-    return (behind > 0 && age_ms >= node->settings.wal_checkpoint_interval_ms) ||
+    bool changed = behind > 0 || pages_have_changed(store_pages(node->store));
+    return (changed && age_ms >= node->settings.wal_checkpoint_interval_ms) ||
            behind > CHECKPOINT_ENTRIES_MAX || bytes > bytes_max ||
            pages_want_checkpoint(store_pages(node->store));
 }

@@ -4,6 +4,7 @@
 #include "base/thread.h"
 #include "base/wait.h"
 #include "storage/buffer/map_cache.h"
+#include "storage/buffer/read_ahead.h"
 
 #include <string.h>
 
@@ -229,7 +230,7 @@ load_page(struct pages *pages, struct page *page, uint64_t key, struct diag *dia
         memset(page->data, 0, pages->page_size);
         return STATUS_OK;
     }
-    enum status status = slots_read(&pages->slots, ref.slot, page->data, &met);
+    enum status status = pages__read_page(pages, key, ref.slot, page->data, &met);
     atomic_fetch_add(&pages->read_count, 1);
     thread_counts.reads++;
     if (status == STATUS_OK) {

@@ -47,11 +47,16 @@ now_ns(const struct pages *pages)
     return clock_monotonic_ns(pages->env->clock);
 }
 
+bool
+pages_have_changed(struct pages *pages)
+{
+    return atomic_load(&pages->spaces.changed) || atomic_load(&pages->pool.dirty_count) != 0;
+}
+
 static bool
 anything_new(struct pages *pages, const struct cut *cut)
 {
-    return atomic_load(&pages->spaces.changed) || pages->record.sequence == 0 ||
-           atomic_load(&pages->pool.dirty_count) != 0 ||
+    return pages_have_changed(pages) || pages->record.sequence == 0 ||
            cut->applied_index != pages->record.applied_index ||
            cut->applied_term != pages->record.applied_term ||
            !slice_equal(buf_slice(&cut->meta), buf_slice(&pages->meta.bytes));
@@ -292,16 +297,11 @@ fold_back(struct pages *pages)
 static enum status
 punch_free(struct pages *pages, struct diag *diag)
 {
-    for (unsigned i = 0; i < PUNCHES_MAX; i++) {
-        uint32_t extent = slots_punch_begin(&pages->slots);
-        if (extent == 0) {
-            return STATUS_OK;
-        }
-        enum status status = pages__note(pages, slots_punch(&pages->slots, extent, diag), diag);
-        slots_punch_done(&pages->slots, extent);
-        TRY(status);
+    enum status status = STATUS_OK;
+    for (unsigned i = 0; i < PUNCHES_MAX && status == STATUS_OK; i++) {
+        status = slots_give_back(&pages->slots, diag);
     }
-    return STATUS_OK;
+    return status == STATUS_NOT_FOUND ? STATUS_OK : pages__note(pages, status, diag);
 }
 
 static enum status

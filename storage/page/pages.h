@@ -141,6 +141,8 @@ struct page_counts {
 };
 struct page_counts pages_counts_of_thread(void);
 
+/* Since the newest root. Vacuum changes pages without a log entry. */
+bool pages_have_changed(struct pages *pages);
 /* Much was written since the newest root: where it lies is only in memory, and what it replaces
  * takes room on disk until the next one. Or a write has failed: a checkpoint shows whether that
  * lasts. Or free space waits to go back to the file system. */

@@ -10,7 +10,7 @@
 
 #define PATH_BYTES 4096
 #define NAME_FORMAT "slots.%04u"
-#define PUNCH_RESERVE_EXTENTS 8u /* free extents that keep their space, for the next writes */
+#define PUNCH_RESERVE_EXTENTS 2u /* free extents that keep their space, for the next writes */
 #define FREE_SHARE_MAX 8u        /* the files grow only while less than 1/8 of them is free, */
 #define SMALL_EXTENTS 64u        /* or while they have fewer extents than this */
 #define WRITE_BACK_BYTES (2u << 20) /* of one file: then the device is set to work */
@@ -62,7 +62,7 @@ reach_extent(struct slots *slots, uint32_t extent)
         uint32_t old = slots->extent_capacity;
         uint32_t capacity = MAX(MAX(extent + 1, old + old / 2), 1024u);
         slots->used = grow_zeroed(slots->used, old, capacity, sizeof(uint64_t));
-        slots->touched = grow_zeroed(slots->touched, old, capacity, 1);
+        slots->touched = grow_zeroed(slots->touched, old, capacity, sizeof(uint64_t));
         slots->extent_capacity = capacity;
     }
     if (extent >= slots->extent_count) {
@@ -71,22 +71,29 @@ reach_extent(struct slots *slots, uint32_t extent)
     }
 }
 
-/* What is said of extent `extent` has changed from `before` to `after`. */
-static void
-set_used(struct slots *slots, uint32_t extent, uint64_t after)
+static uint64_t
+bits_in(uint64_t word)
 {
-    uint64_t before = slots->used[extent];
-    slots->used[extent] = after;
-    slots->used_count += (uint64_t)__builtin_popcountll(after);
-    slots->used_count -= (uint64_t)__builtin_popcountll(before);
-    if (before == 0 && after != 0) {
-        slots->free_extent_count--;
-        slots->idle_count -= slots->touched[extent];
-        slots->touched[extent] = 1;
-    } else if (before != 0 && after == 0) {
-        slots->free_extent_count++;
-        slots->idle_count += slots->touched[extent];
-    }
+    return (uint64_t)__builtin_popcountll(word);
+}
+
+static void
+set_extent(struct slots *slots, uint32_t extent, uint64_t used, uint64_t touched)
+{
+    uint64_t was_used = slots->used[extent], was_touched = slots->touched[extent];
+    slots->used[extent] = used;
+    slots->touched[extent] = touched;
+    slots->used_count += bits_in(used) - bits_in(was_used);
+    slots->touched_count += bits_in(touched) - bits_in(was_touched);
+    slots->free_extent_count += (uint32_t)((used == 0) - (was_used == 0));
+    slots->idle_count +=
+        (uint32_t)((used == 0 && touched != 0) - (was_used == 0 && was_touched != 0));
+}
+
+static void
+set_used(struct slots *slots, uint32_t extent, uint64_t used)
+{
+    set_extent(slots, extent, used, slots->touched[extent] | used);
 }
 
 static bool
@@ -186,8 +193,7 @@ next_with_room(struct slots *slots, unsigned room, bool touched)
     for (uint32_t i = 0;; i++) {
         ASSERT(i < slots->extent_count);
         uint32_t extent = (slots->next_extent + i) % slots->extent_count;
-        if ((slots->touched[extent] != 0) == touched &&
-            (unsigned)__builtin_popcountll(~slots->used[extent]) >= room) {
+        if ((slots->touched[extent] != 0) == touched && bits_in(~slots->used[extent]) >= room) {
             slots->next_extent = extent;
             return extent;
         }
@@ -240,65 +246,6 @@ slots_take(struct slots *slots, uint32_t *hint, uint32_t *slot_out, struct diag 
     enum status status = take(slots, hint, slot_out, diag);
     mutex_unlock(&slots->mu);
     return status;
-}
-
-/* ---- giving space back ---- */
-
-static uint32_t
-find_idle(struct slots *slots)
-{
-    for (uint32_t i = 1; i < slots->extent_count; i++) {
-        uint32_t from = slots->punch_from;
-        uint32_t extent =
-            from > 1 && from <= slots->extent_count ? from - 1 : slots->extent_count - 1;
-        slots->punch_from = extent;
-        if (slots->used[extent] == 0 && slots->touched[extent] != 0) {
-            return extent;
-        }
-    }
-    return 0;
-}
-
-/* The reserve goes by the data that is left, not by the size that the files once had. */
-static bool
-has_surplus(const struct slots *slots)
-{
-    uint64_t share = slots->used_count / SLOT_EXTENT / FREE_SHARE_MAX;
-    return slots->idle_count > MAX(PUNCH_RESERVE_EXTENTS, share);
-}
-
-bool
-slots_have_surplus(struct slots *slots)
-{
-    mutex_lock(&slots->mu);
-    bool surplus = has_surplus(slots);
-    mutex_unlock(&slots->mu);
-    return surplus;
-}
-
-uint32_t
-slots_punch_begin(struct slots *slots)
-{
-    uint32_t extent = 0;
-    mutex_lock(&slots->mu);
-    if (has_surplus(slots)) {
-        extent = find_idle(slots);
-    }
-    if (extent != 0) {
-        set_used(slots, extent, UINT64_MAX);
-    }
-    mutex_unlock(&slots->mu);
-    return extent;
-}
-
-void
-slots_punch_done(struct slots *slots, uint32_t extent)
-{
-    mutex_lock(&slots->mu);
-    ASSERT(slots->used[extent] == UINT64_MAX);
-    slots->touched[extent] = 0;
-    set_used(slots, extent, 0);
-    mutex_unlock(&slots->mu);
 }
 
 /* ---- the files ---- */
@@ -357,8 +304,7 @@ slots_find_files(struct slots *slots, struct diag *diag)
     mutex_lock(&slots->mu);
     for (uint32_t extent = 0; extent < MIN(end, slots_max(slots)) / SLOT_EXTENT; extent++) {
         reach_extent(slots, extent);
-        slots->idle_count += slots->touched[extent] == 0;
-        slots->touched[extent] = 1;
+        set_extent(slots, extent, slots->used[extent], UINT64_MAX);
     }
     mutex_unlock(&slots->mu);
     return STATUS_OK;
@@ -368,6 +314,24 @@ static uint64_t
 offset_of(const struct slots *slots, uint32_t slot)
 {
     return (uint64_t)(slot % slots->segment_slots) * slots->page_size;
+}
+
+bool
+slots_read_cached(struct slots *slots, uint32_t slot, void *data)
+{
+    struct vfs_file *file = NULL;
+    return open_segment(slots, slot / slots->segment_slots, 0, &file, NULL) == STATUS_OK &&
+           vfs_read_cached(file, offset_of(slots, slot), data, slots->page_size) == STATUS_OK;
+}
+
+void
+slots_read_ahead(struct slots *slots, uint32_t slot, uint32_t count)
+{
+    struct vfs_file *file = NULL;
+    if (slot_is_stored(slot) &&
+        open_segment(slots, slot / slots->segment_slots, 0, &file, NULL) == STATUS_OK) {
+        vfs_read_ahead(file, offset_of(slots, slot), (uint64_t)count * slots->page_size);
+    }
 }
 
 enum status
@@ -419,16 +383,6 @@ slots_write(struct slots *slots, uint32_t slot, const struct iovec *pages, unsig
     return status;
 }
 
-enum status
-slots_punch(struct slots *slots, uint32_t extent, struct diag *diag)
-{
-    struct vfs_file *file = NULL;
-    uint32_t slot = extent * SLOT_EXTENT;
-    TRY(open_segment(slots, slot / slots->segment_slots, VFS_CREATE, &file, diag));
-    return vfs_punch(file, offset_of(slots, slot), (uint64_t)SLOT_EXTENT * slots->page_size,
-                     diag);
-}
-
 void
 slots_note_unsynced(struct slots *slots, uint32_t slot)
 {
@@ -449,4 +403,84 @@ slots_sync(struct slots *slots, struct diag *diag)
         TRY(vfs_sync_dir(slots->vfs, slots->dir, diag));
     }
     return STATUS_OK;
+}
+
+/* ---- giving space back ---- */
+
+/* The reserves go by the data that is left, not by the size that the files once had. */
+static bool
+has_surplus_extents(const struct slots *slots)
+{
+    uint64_t share = slots->used_count / SLOT_EXTENT / FREE_SHARE_MAX;
+    return slots->idle_count > MAX(PUNCH_RESERVE_EXTENTS, share);
+}
+
+/* Holes within extents cut a file into many pieces: they are made only where much is to
+ * gain. */
+static bool
+has_surplus(const struct slots *slots)
+{
+    return has_surplus_extents(slots) ||
+           slots->touched_count - slots->used_count >
+               (uint64_t)PUNCH_RESERVE_EXTENTS * SLOT_EXTENT + slots->used_count / 2;
+}
+
+bool
+slots_have_surplus(struct slots *slots)
+{
+    mutex_lock(&slots->mu);
+    bool surplus = has_surplus(slots);
+    mutex_unlock(&slots->mu);
+    return surplus;
+}
+
+/* The free slots of an extent that has some to give back. They count as used until they are
+ * holes, so that nobody writes them meanwhile. */
+static uint64_t
+hold_surplus(struct slots *slots, uint32_t *extent_out)
+{
+    bool whole = has_surplus_extents(slots);
+    for (uint32_t i = 0;; i++) {
+        ASSERT(i < slots->extent_count);
+        uint32_t extent = (slots->punch_from > 0 ? slots->punch_from : slots->extent_count) - 1;
+        uint64_t unused = ~slots->used[extent];
+        slots->punch_from = extent;
+        if ((slots->touched[extent] & unused) != 0 && (!whole || unused == UINT64_MAX)) {
+            set_used(slots, extent, UINT64_MAX);
+            *extent_out = extent;
+            return unused;
+        }
+    }
+}
+
+static enum status
+punch(struct slots *slots, uint32_t extent, uint64_t bits, struct diag *diag)
+{
+    struct vfs_file *file = NULL;
+    uint32_t first = extent * SLOT_EXTENT;
+    TRY(open_segment(slots, first / slots->segment_slots, VFS_CREATE, &file, diag));
+    while (bits != 0) {
+        uint64_t rest = bits & (bits + (bits & -bits)); /* without the lowest run of ones */
+        TRY(vfs_punch(file, offset_of(slots, first + (uint32_t)__builtin_ctzll(bits)),
+                      bits_in(bits ^ rest) * slots->page_size, diag));
+        bits = rest;
+    }
+    return STATUS_OK;
+}
+
+enum status
+slots_give_back(struct slots *slots, struct diag *diag)
+{
+    uint32_t extent = 0;
+    mutex_lock(&slots->mu);
+    uint64_t held = has_surplus(slots) ? hold_surplus(slots, &extent) : 0;
+    mutex_unlock(&slots->mu);
+    if (held == 0) {
+        return STATUS_NOT_FOUND;
+    }
+    enum status status = punch(slots, extent, held, diag);
+    mutex_lock(&slots->mu);
+    set_extent(slots, extent, slots->used[extent] & ~held, ~held);
+    mutex_unlock(&slots->mu);
+    return status;
 }

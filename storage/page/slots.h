@@ -1,8 +1,8 @@
 /* slots.h: the slot files: where pages lie on disk, and which slots are free.
  *
  * Promises: a slot is given out to one owner until slots_free(). Slots of one hint come near
- * each other: each hint fills an extent of 64 slots before it asks for another. Whole free
- *           extents go back to the file system, but for a reserve.
+ * each other: each hint fills an extent of 64 slots before it asks for another. Free
+ *           slots go back to the file system, but for a reserve.
  * Does not: know what lies in a slot or when it may be freed (spaces.h does).
  * Owns:     data/pages/slots.NNNN, 1 GiB each.  Borrows: vfs, dir.
  * Thread:   any; slots_sync() and giving space back: the checkpoint only. `hint` is guarded by
@@ -46,10 +46,10 @@ struct slots {
     atomic_bool write_failed;      /* the newest write did */
     struct mutex mu;               /* guards all below */
     uint64_t *used;                /* bit = slot */
-    uint8_t *touched;              /* extent: may hold blocks of the file system */
+    uint64_t *touched; /* bit = slot: may hold blocks of the file system; all used ones do */
     uint32_t extent_count, extent_capacity;
     uint32_t free_extent_count;
-    uint64_t used_count;
+    uint64_t used_count, touched_count;
     uint32_t idle_count;  /* extents free and touched */
     uint32_t next_extent; /* where the search for a free extent goes on */
     uint32_t punch_from;  /* the same for giving space back, downwards */
@@ -73,18 +73,19 @@ bool slots_mark_all(struct slots *slots, struct slice bits);
  * run. */
 MUST_CHECK enum status slots_find_files(struct slots *slots, struct diag *diag);
 void slots_counts(struct slots *slots, uint64_t *all_out, uint64_t *free_out);
-/* Would slots_punch_begin() find something? */
+/* Do free slots take more space than the reserve for the next writes? */
 bool slots_have_surplus(struct slots *slots);
-/* An extent that is free but takes space, beyond the reserve: it is marked used until
- * slots_punch_done(); 0: none. Punch between the two. */
-uint32_t slots_punch_begin(struct slots *slots);
-MUST_CHECK enum status slots_punch(struct slots *slots, uint32_t extent, struct diag *diag);
-void slots_punch_done(struct slots *slots, uint32_t extent);
+/* Gives the space of one extent's free slots back. STATUS_NOT_FOUND: there is no surplus. */
+MUST_CHECK enum status slots_give_back(struct slots *slots, struct diag *diag);
 
 /* A thread that runs statements of a session hears of it first if it must wait for the disk
  * (waiter_before_io()). */
 MUST_CHECK enum status slots_read(struct slots *slots, uint32_t slot, void *data,
                                   struct diag *diag);
+/* False: the read would wait for the disk, or fail. */
+MUST_CHECK bool slots_read_cached(struct slots *slots, uint32_t slot, void *data);
+/* A hint that these slots will be read soon; SLOT_NONE and SLOT_ZEROS are fine. */
+void slots_read_ahead(struct slots *slots, uint32_t slot, uint32_t count);
 /* `count` pages into consecutive slots from `slot` on, at most SLOT_RUN_MAX. */
 MUST_CHECK enum status slots_write(struct slots *slots, uint32_t slot,
                                    const struct iovec *pages, unsigned count,

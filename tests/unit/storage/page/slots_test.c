@@ -105,7 +105,7 @@ slots__most_are_freed__space_goes_back_and_pieces_come_first(void **state)
         }
     }
     while (slots_have_surplus(&f->slots)) {
-        slots_punch_done(&f->slots, slots_punch_begin(&f->slots));
+        assert_int_equal(slots_give_back(&f->slots, NULL), STATUS_OK);
     }
     assert_true(f->slots.idle_count <= 8);
     hint = 0;
@@ -147,10 +147,35 @@ slots__free_when_opened__are_given_back(void **state)
     struct iovec part = {.iov_base = page, .iov_len = PAGE_BYTES};
     assert_int_equal(slots_write(&f->slots, 200 * SLOT_EXTENT, &part, 1, NULL), STATUS_OK);
     assert_int_equal(slots_find_files(&f->slots, NULL), STATUS_OK);
-    uint32_t extent = slots_punch_begin(&f->slots);
-    assert_int_not_equal(extent, 0);
-    slots_punch_done(&f->slots, extent);
-    assert_int_not_equal(slots_punch_begin(&f->slots), extent);
+    assert_int_equal(slots_give_back(&f->slots, NULL), STATUS_OK);
+}
+
+/* Few pages in many extents take little space, and keep their content.
+ * Method: of 2,000 written slots every 19th stays. */
+static void
+slots__free_between_used_ones__become_holes(void **state)
+{
+    struct slots_fixture *f = *state;
+    static uint8_t page[PAGE_BYTES] = {1}, back[PAGE_BYTES];
+    struct iovec part = {.iov_base = page, .iov_len = PAGE_BYTES};
+    uint32_t hint = 0, slots[2000], kept = 0;
+    for (unsigned i = 0; i < ARRAY_SIZE(slots); i++) {
+        slots[i] = take(f, &hint);
+        assert_int_equal(slots_write(&f->slots, slots[i], &part, 1, NULL), STATUS_OK);
+    }
+    for (unsigned i = 0; i < ARRAY_SIZE(slots); i++) {
+        if (i % 19 != 0) {
+            slots_free(&f->slots, slots[i]);
+        }
+    }
+    while (slots_give_back(&f->slots, NULL) == STATUS_OK) {
+    }
+    for (unsigned i = 0; i < ARRAY_SIZE(slots); i++) {
+        assert_int_equal(slots_read(&f->slots, slots[i], back, NULL), STATUS_OK);
+        assert_true(back[0] == 1 || i % 19 != 0);
+        kept += back[0];
+    }
+    assert_true(kept < 300);
 }
 
 /* Written runs come back, survive a crash once synced, and a second owner is noticed.
@@ -189,6 +214,7 @@ main(void)
         WITH_FIXTURE(slots__two_owners_in_turn__each_has_its_extent),
         WITH_FIXTURE(slots__free_in_pieces__are_used_again),
         WITH_FIXTURE(slots__most_are_freed__space_goes_back_and_pieces_come_first),
+        WITH_FIXTURE(slots__free_between_used_ones__become_holes),
         WITH_FIXTURE(slots__by_bitmap__are_freed_and_marked),
         WITH_FIXTURE(slots__free_when_opened__are_given_back),
         WITH_FIXTURE(slots__written_and_synced__survive),
