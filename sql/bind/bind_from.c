@@ -238,6 +238,17 @@ bind_from_subquery(struct binder *b, struct scope *scope, const struct ast_from 
 
 /* ---- views ---- */
 
+static enum status
+cast_to_columns(struct binder *b, const struct table_def *view, struct query *query)
+{
+    ASSERT(query->target_count == view->column_count);
+    for (unsigned i = 0; i < view->column_count; i++) {
+        struct expr **expr = &query->targets[i].expr;
+        TRY(bind__coerce(b, *expr, view->columns[i].type, -1, CAST_EXPLICIT, 0, expr));
+    }
+    return STATUS_OK;
+}
+
 enum status
 bind__view(struct binder *b, struct scope *parent, const struct table_def *view,
            struct query **query_out)
@@ -252,15 +263,23 @@ bind__view(struct binder *b, struct scope *parent, const struct table_def *view,
     struct sql_context stored = sql_context_of_stored_text(b->cx);
     struct open_view open = {.outer = b->views, .id = view->id};
     struct parsed_script script;
-    TRY(parse_script(view->view_query, b->arena, &script, b->cx->diag));
+    static const char *const system_path = "pg_catalog, pg_temp";
+    bool is_system = view->system_query != NULL;
+    stored.search_path = is_system ? &system_path : NULL;
+    TRY(parse_script(is_system ? view->system_query : view->view_query, b->arena, &script,
+                     b->cx->diag));
     struct binder outer = *b;
     b->cx = &stored;
     b->params = NULL;
-    b->no_positions = b->stored_query = true;
+    b->no_positions = true;
+    b->stored_query = !is_system;
     b->stored_over = NULL;
     b->views = &open;
     enum status status =
         bind__select(b, parent, NULL, &script.statements[0]->select, false, query_out);
+    if (status == STATUS_OK && is_system) {
+        status = cast_to_columns(b, view, *query_out);
+    }
     b->cx = outer.cx;
     b->params = outer.params;
     b->no_positions = outer.no_positions;
@@ -624,7 +643,7 @@ bind_item(struct binder *b, struct scope *scope, const struct ast_from *ast, str
             bind__explain_later_with(b, scope, &ast->table);
             return status;
         }
-        TRY(relation_is_user_view(table)
+        TRY(relation_is_user_view(table) || table->system_query != NULL
                 ? bind_from_view(b, scope, &ast->table, table, &range_no)
                 : bind__table_range(b, scope->query, &ast->table, table, &range_no));
         schema = ast->alias == NULL ? table->schema_name : NULL;

@@ -21,7 +21,7 @@ bind__changed_table(struct binder *b, struct query *query, const struct ast_rela
         TRY(bind__open_changed_view(b, query, table));
         table = query->view->table;
     }
-    if (table->kind == RELATION_TABLE && table->schema == SCHEMA_PG_CATALOG) {
+    if (table->schema == SCHEMA_PG_CATALOG || table->view_rows != NULL) {
         return bind__fail_at(
             b, relation->position,
             diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,

@@ -12,13 +12,18 @@ struct builtin {
     enum status (*rows)(const struct table_def *table, struct sql_context *cx,
                         struct value **values_out, unsigned *row_count_out);
     const char *columns;
+    const char *query; /* of system_views.def; else NULL */
 };
 
 static const struct builtin builtins[] = {
 #define BUILTIN(id, schema, name, kind, rows, columns)                                         \
-    {(id), SCHEMA_##schema, (name), (kind), (rows), (columns)},
+    {(id), SCHEMA_##schema, (name), (kind), (rows), (columns), NULL},
 #include "sql/catalog/builtin.def"
 #undef BUILTIN
+#define SYSTEM_VIEW(id, schema, name, columns, query)                                          \
+    {(id), SCHEMA_##schema, (name), 'v', view_nothing, (columns), (query)},
+#include "sql/catalog/system_views.def"
+#undef SYSTEM_VIEW
 };
 
 static const struct builtin_index indexes[] = {
@@ -125,7 +130,7 @@ parse_columns(struct arena *arena, const char *spec, struct table_def *table)
     for (const char *p = spec; *p != 0; p++) {
         count += *p == ',';
     }
-    ASSERT(count <= CATALOG_COLUMNS_MAX);
+    ASSERT(count <= CATALOG_COLUMNS_MAX || table->kind == RELATION_VIEW);
     table->column_count = count;
     table->columns = arena_array(arena, struct column_def, count);
     const char *p = spec;
@@ -259,6 +264,7 @@ catalog__build_builtins(struct catalogs *catalogs, const struct sql_host *host, 
             builtins[i].schema == SCHEMA_PG_CATALOG ? "pg_catalog" : "information_schema";
         table->kind = (enum relation_kind)builtins[i].kind;
         table->view_rows = builtins[i].rows;
+        table->system_query = builtins[i].query;
         table->row_count = -1;
         parse_columns(arena, builtins[i].columns, table);
         attach_indexes(arena, table);

@@ -123,6 +123,8 @@ struct table_def {
     enum status (*view_rows)(const struct table_def *table, struct sql_context *cx,
                              struct value **values_out, unsigned *row_count_out);
     const void *view_arg;
+    /* Of system_views.def: plain SQL that is bound in place of the view; else NULL. */
+    const char *system_query;
     const char *view_query; /* views of users: as sql/bind/stored.h keeps queries; else NULL */
     char check_option;      /* of a view: 'l' LOCAL, 'c' CASCADED; 0: none */
     bool is_unpopulated;    /* a materialized view WITH NO DATA */

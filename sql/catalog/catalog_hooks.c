@@ -597,6 +597,7 @@ catalog_func_hooks(void)
         .constraint_definition = constraint_definition,
         .expression_text = expression_text,
         .view_definition = view_definition,
+        .column_is_updatable = catalog__column_is_updatable,
         .comment = comment,
         .serial_sequence = serial_sequence,
         .relation_size = relation_size,

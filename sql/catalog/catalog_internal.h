@@ -427,6 +427,10 @@ MUST_CHECK enum status catalog__add_comment_rows(struct sql_context *cx,
                                                  struct view_rows *rows);
 MUST_CHECK enum status catalog__drop_comments(struct sql_context *cx, uint32_t object);
 
+/* ---- views.c ---- */
+MUST_CHECK enum status catalog__column_is_updatable(struct sql_context *cx, uint32_t relation,
+                                                    unsigned attribute_no, bool *updatable_out);
+
 /* ---- views of users (catalog_view.c) ---- */
 MUST_CHECK enum status catalog__load_view(struct sql_context *cx, struct cached_table *table);
 MUST_CHECK enum status catalog__drop_view(struct sql_context *cx, struct object_id view);

@@ -70,7 +70,6 @@ static const char *const missing[] = {
     "pg_stat_xact_user_tables",
     "pg_statio_all_indexes",
     "pg_statio_all_sequences",
-    "pg_statio_all_tables",
     "pg_statio_sys_indexes",
     "pg_statio_sys_sequences",
     "pg_statio_sys_tables",

@@ -287,88 +287,6 @@ view_collations(const struct table_def *table, struct sql_context *cx,
     return view_rows_give(&rows, values_out, row_count_out);
 }
 
-/* Copies a value of a catalog row: bytes are borrowed from a page until the scan moves on. */
-static struct value
-keep(struct arena *arena, const struct value *value, bool is_bytes)
-{
-    struct value copy = *value;
-    if (is_bytes && !copy.is_null) {
-        copy.bytes = arena_copy(arena, copy.bytes);
-    }
-    return copy;
-}
-
-/* Rows of pg_authid, some columns of them: `columns[i]` is the pg_authid column (from 0) of
- * column i, or -1: stays NULL. */
-static enum status
-roles_as(const struct table_def *table, struct sql_context *cx, const int *columns,
-         struct value **values_out, unsigned *row_count_out)
-{
-    struct view_rows rows;
-    view_rows_init(&rows, table, cx);
-    struct catalog_scan scan;
-    TRY(catalog__scan_all(cx, PG_AUTHID_OID, &scan));
-    bool found = true;
-    enum status status = STATUS_OK;
-    while (status == STATUS_OK && found) {
-        status = catalog__scan_next(cx, &scan, &found);
-        if (status != STATUS_OK || !found) {
-            continue;
-        }
-        struct value *v = view_rows_add(&rows);
-        for (unsigned i = 0; i < table->column_count; i++) {
-            if (columns[i] >= 0) {
-                v[i] = keep(cx->arena, &scan.values[columns[i]], columns[i] == 1);
-            }
-        }
-    }
-    catalog__scan_close(&scan);
-    TRY(status);
-    return view_rows_give(&rows, values_out, row_count_out);
-}
-
-enum status
-view_roles(const struct table_def *table, struct sql_context *cx, struct value **values_out,
-           unsigned *row_count_out)
-{
-    static const int columns[] = {1, 2, 3, 4, 5, 6, 7, 9, -1, 11, 8, -1, 0};
-    TRY(roles_as(table, cx, columns, values_out, row_count_out));
-    for (unsigned i = 0; i < *row_count_out; i++) {
-        (*values_out)[i * table->column_count + 8] = value_text("********");
-    }
-    return STATUS_OK;
-}
-
-enum status
-view_users(const struct table_def *table, struct sql_context *cx, struct value **values_out,
-           unsigned *row_count_out)
-{
-    static const int columns[] = {1, 0, 5, 2, 7, 8, -1, 11, -1};
-    TRY(roles_as(table, cx, columns, values_out, row_count_out));
-    for (unsigned i = 0; i < *row_count_out; i++) {
-        (*values_out)[i * table->column_count + 6] = value_text("********");
-    }
-    return STATUS_OK;
-}
-
-/* The definitions borrow from the catalog until the transaction's end: no copies needed. */
-static enum status
-add_table_row(void *arg, struct sql_context *cx, const struct table_def *def)
-{
-    UNUSED(cx);
-    struct view_rows *rows = arg;
-    if (def->kind != RELATION_TABLE) {
-        return STATUS_OK;
-    }
-    struct value *v = view_rows_add(rows);
-    v[0] = value_text(def->schema_name);
-    v[1] = value_text(def->name);
-    v[2] = value_text(OWNER_NAME);
-    v[4] = value_bool(def->index_count > 0);
-    v[5] = v[6] = v[7] = value_bool(false);
-    return STATUS_OK;
-}
-
 /* Runs `each` over the built-in tables and the stored ones. */
 static enum status
 each_relation(struct sql_context *cx, catalog_each_fn each, void *arg)
@@ -378,43 +296,6 @@ each_relation(struct sql_context *cx, catalog_each_fn each, void *arg)
         TRY(each(arg, cx, &catalogs->builtins[i]));
     }
     return catalog_each_table(cx, each, arg);
-}
-
-enum status
-view_tables(const struct table_def *table, struct sql_context *cx, struct value **values_out,
-            unsigned *row_count_out)
-{
-    struct view_rows rows;
-    view_rows_init(&rows, table, cx);
-    TRY(each_relation(cx, add_table_row, &rows));
-    return view_rows_give(&rows, values_out, row_count_out);
-}
-
-static enum status
-add_index_rows(void *arg, struct sql_context *cx, const struct table_def *def)
-{
-    struct view_rows *rows = arg;
-    for (unsigned i = 0; i < def->index_count; i++) {
-        struct buf text = BUF_EMPTY;
-        TRY(catalog_index_definition(cx, def, &def->indexes[i], false, &text));
-        struct value *v = view_rows_add(rows);
-        v[0] = value_text(def->schema_name);
-        v[1] = value_text(def->name);
-        v[2] = value_text(def->indexes[i].name);
-        v[4] = (struct value){.bytes = arena_copy(cx->arena, buf_slice(&text))};
-        buf_deinit(&text);
-    }
-    return STATUS_OK;
-}
-
-enum status
-view_indexes(const struct table_def *table, struct sql_context *cx, struct value **values_out,
-             unsigned *row_count_out)
-{
-    struct view_rows rows;
-    view_rows_init(&rows, table, cx);
-    TRY(each_relation(cx, add_index_rows, &rows));
-    return view_rows_give(&rows, values_out, row_count_out);
 }
 
 enum status
@@ -484,6 +365,20 @@ is_updatable(struct sql_context *cx, const struct table_def *def, bool **columns
                : def->kind == RELATION_TABLE;
 }
 
+enum status
+catalog__column_is_updatable(struct sql_context *cx, uint32_t relation, unsigned attribute_no,
+                             bool *updatable_out)
+{
+    const char *schema, *name;
+    const struct table_def *def = NULL;
+    bool *columns;
+    TRY(catalog_relation_name(cx, relation, &schema, &name));
+    TRY(name == NULL ? STATUS_OK : catalog_find_table(cx, schema, name, &def));
+    *updatable_out = def != NULL && attribute_no - 1 < def->column_count &&
+                     is_updatable(cx, def, &columns) && columns[attribute_no - 1];
+    return STATUS_OK;
+}
+
 static enum status
 add_information_table(void *arg, struct sql_context *cx, const struct table_def *def)
 {
@@ -525,54 +420,6 @@ view_text(struct sql_context *cx, const struct table_def *view, struct value *ou
 }
 
 static enum status
-add_view_row(void *arg, struct sql_context *cx, const struct table_def *def)
-{
-    if (!relation_is_user_view(def)) {
-        return STATUS_OK;
-    }
-    struct value *v = view_rows_add(arg);
-    v[0] = value_text(def->schema_name);
-    v[1] = value_text(def->name);
-    v[2] = value_text(OWNER_NAME);
-    return view_text(cx, def, &v[3]);
-}
-
-enum status
-view_views(const struct table_def *table, struct sql_context *cx, struct value **values_out,
-           unsigned *row_count_out)
-{
-    struct view_rows rows;
-    view_rows_init(&rows, table, cx);
-    TRY(catalog_each_table(cx, add_view_row, &rows));
-    return view_rows_give(&rows, values_out, row_count_out);
-}
-
-static enum status
-add_matview_row(void *arg, struct sql_context *cx, const struct table_def *def)
-{
-    if (def->kind != RELATION_MATERIALIZED) {
-        return STATUS_OK;
-    }
-    struct value *v = view_rows_add(arg);
-    v[0] = value_text(def->schema_name);
-    v[1] = value_text(def->name);
-    v[2] = value_text(OWNER_NAME);
-    v[4] = value_bool(def->index_count > 0);
-    v[5] = value_bool(!def->is_unpopulated);
-    return view_text(cx, def, &v[6]);
-}
-
-enum status
-view_matviews(const struct table_def *table, struct sql_context *cx, struct value **values_out,
-              unsigned *row_count_out)
-{
-    struct view_rows rows;
-    view_rows_init(&rows, table, cx);
-    TRY(catalog_each_table(cx, add_matview_row, &rows));
-    return view_rows_give(&rows, values_out, row_count_out);
-}
-
-static enum status
 add_information_view(void *arg, struct sql_context *cx, const struct table_def *def)
 {
     if (!relation_is_user_view(def)) {
@@ -600,110 +447,6 @@ view_information_views(const struct table_def *table, struct sql_context *cx,
     struct view_rows rows;
     view_rows_init(&rows, table, cx);
     TRY(catalog_each_table(cx, add_information_view, &rows));
-    return view_rows_give(&rows, values_out, row_count_out);
-}
-
-/* Precision and length, as information_schema derives them from type and typmod. */
-static void
-set_sizes(struct value *v, const struct column_def *column)
-{
-    const struct type *type = column->type;
-    int32_t modifier = column->typmod - 4;
-    if (type_is_integer(type)) {
-        v[9] = value_i32(8 * (int)physical_size(type->physical));
-        v[10] = value_i32(0);
-    } else if (type->physical == PHYSICAL_F32 || type->physical == PHYSICAL_F64) {
-        v[9] = value_i32(type->physical == PHYSICAL_F32 ? 24 : 53);
-    } else if (type->column_kind == COLUMN_NUMERIC && modifier >= 0) {
-        v[9] = value_i32((modifier >> 16) & 0xffff);
-        v[10] = value_i32(modifier & 0x7ff);
-    } else if (type_is_text(type) && modifier >= 0) {
-        v[8] = value_i32(modifier);
-    }
-}
-
-static enum status
-add_information_columns(void *arg, struct sql_context *cx, const struct table_def *def)
-{
-    struct view_rows *rows = arg;
-    if (def->kind != RELATION_TABLE && def->kind != RELATION_VIEW) {
-        return STATUS_OK;
-    }
-    bool *updatable;
-    (void)is_updatable(cx, def, &updatable);
-    for (unsigned i = 0; i < def->column_count; i++) {
-        const struct column_def *column = &def->columns[i];
-        const struct type *type = column->type;
-        if (column->dropped || type == NULL) {
-            continue;
-        }
-        while (type->base != NULL) { /* what kind of values it has, domain or not */
-            type = type->base;
-        }
-        struct value *v = view_rows_add(rows);
-        v[0] = value_text(cx->database);
-        v[1] = value_text(def->schema_name);
-        v[2] = value_text(def->name);
-        v[3] = value_text(column->name);
-        v[4] = value_i32(column->attribute_no);
-        if (column->default_sql != NULL && column->identity == 0 && !column->generated) {
-            struct buf text = BUF_EMPTY;
-            TRY(cx->catalog->catalogs->show_expression(cx, def, column->default_sql, false,
-                                                       &text));
-            v[5] = (struct value){.bytes = arena_copy(cx->arena, buf_slice(&text))};
-            buf_deinit(&text);
-        }
-        v[6] = value_text(column->not_null ? "NO" : "YES");
-        v[7] = value_text(type->category == 'A' ? "ARRAY"
-                          : type_without_domain(type)->oid >= CATALOG_OBJECT_ID_END
-                              ? "USER-DEFINED"
-                              : type->sql_name);
-        set_sizes(v, column);
-        v[11] = value_text(cx->database);
-        uint32_t schema;
-        TRY(catalog_type_schema(cx, type, &schema));
-        const char *schema_name = NULL;
-        TRY(catalog__schema_name(cx, schema, cx->arena, &schema_name));
-        v[12] = value_text(schema_name);
-        v[13] = value_text(type->name);
-        v[14] = value_text(column->identity != 0 ? "YES" : "NO");
-        v[15] = value_text(column->generated ? "ALWAYS" : "NEVER");
-        v[16] = value_text(updatable[i] ? "YES" : "NO");
-    }
-    return STATUS_OK;
-}
-
-enum status
-view_information_columns(const struct table_def *table, struct sql_context *cx,
-                         struct value **values_out, unsigned *row_count_out)
-{
-    struct view_rows rows;
-    view_rows_init(&rows, table, cx);
-    TRY(each_relation(cx, add_information_columns, &rows));
-    return view_rows_give(&rows, values_out, row_count_out);
-}
-
-enum status
-view_information_schemata(const struct table_def *table, struct sql_context *cx,
-                          struct value **values_out, unsigned *row_count_out)
-{
-    struct view_rows rows;
-    view_rows_init(&rows, table, cx);
-    struct catalog_scan scan;
-    TRY(catalog__scan_all(cx, PG_NAMESPACE_OID, &scan));
-    bool found = true;
-    enum status status = STATUS_OK;
-    while (status == STATUS_OK && found) {
-        status = catalog__scan_next(cx, &scan, &found);
-        if (status == STATUS_OK && found) {
-            struct value *v = view_rows_add(&rows);
-            v[0] = value_text(cx->database);
-            v[1] = keep(cx->arena, &scan.values[NAMESPACE_NAME], true);
-            v[2] = value_text(OWNER_NAME);
-        }
-    }
-    catalog__scan_close(&scan);
-    TRY(status);
     return view_rows_give(&rows, values_out, row_count_out);
 }
 

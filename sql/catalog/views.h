@@ -20,21 +20,13 @@ VIEW(view_operator_classes);
 VIEW(view_operator_families);
 VIEW(view_languages);
 VIEW(view_collations);
-VIEW(view_roles);
-VIEW(view_users);
-VIEW(view_tables);
-VIEW(view_views);
-VIEW(view_matviews);
 VIEW(view_information_views);
-VIEW(view_indexes);
 VIEW(view_settings);
 VIEW(view_cursors);
 VIEW(view_sequence); /* of one sequence: its state */
 VIEW(view_sequences);
 VIEW(view_stats);
 VIEW(view_information_tables);
-VIEW(view_information_columns);
-VIEW(view_information_schemata);
 VIEW(view_table_constraints); /* of information_schema: views_constraint.c */
 VIEW(view_key_column_usage);
 VIEW(view_constraint_column_usage);

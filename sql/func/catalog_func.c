@@ -31,8 +31,9 @@ DEFINE_ROWS(format_type, 2)
     if (!out->is_null) {
         struct buf text = BUF_EMPTY;
         int32_t typmod = v[1].is_null ? -1 : v[1].i32;
-        if (v[1].is_null && v[0].u32 == TYPE_BPCHAR->oid) {
-            buf_append_text(&text, "character"); /* NULL: the standard's name, no modifier */
+        if (v[1].is_null && (v[0].u32 == TYPE_BPCHAR->oid || v[0].u32 == TYPE_BIT->oid)) {
+            /* NULL: the standard's name, no modifier */
+            buf_append_text(&text, type_by_oid(v[0].u32)->sql_name);
         } else {
             const struct type *type = type_by_oid(v[0].u32);
             if (type == NULL && hooks_of(call)->type_by_oid != NULL) {
@@ -226,6 +227,17 @@ DEFINE_ROWS(get_viewdef_by_name_pretty, 2)
 DEFINE_ROWS(get_viewdef_wrapped, 2)
 {
     return view_definition(call, v[0].u32, true, out);
+}
+DEFINE_ROWS(column_is_updatable, 3)
+{
+    const struct func_catalog_hooks *hooks = hooks_of(call);
+    bool updatable = false;
+    if (hooks->column_is_updatable == NULL) {
+        return func__unsupported(call, "pg_column_is_updatable()");
+    }
+    TRY(hooks->column_is_updatable(call->cx, v[0].u32, (unsigned)v[1].i16, &updatable));
+    out->b = updatable;
+    return STATUS_OK;
 }
 DEFINE_ROWS(tablespace_location, 1)
 {

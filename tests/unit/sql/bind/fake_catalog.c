@@ -17,6 +17,9 @@ static const struct fake_relation {
     {id, SCHEMA_##schema, name, kind, columns},
 #include "sql/catalog/builtin.def"
 #undef BUILTIN
+#define SYSTEM_VIEW(id, schema, name, columns, query) {id, SCHEMA_##schema, name, 'v', columns},
+#include "sql/catalog/system_views.def"
+#undef SYSTEM_VIEW
     {20001, SCHEMA_PUBLIC, "t1", 'r', "id int4, name varchar, v numeric?, ts timestamptz?"},
     {20002, SCHEMA_PUBLIC, "t2", 'r', "a int4?, b text?"},
     {20003, SCHEMA_PUBLIC, "t3", 'r', "id int8?, name text?, w float8?"},
