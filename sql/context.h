@@ -48,6 +48,7 @@ struct sql_context {
     uint64_t work_bytes;           /* of one operator, before it uses files; 0: it never does */
     struct temp_use *temp_use;     /* what its session has in files */
     struct temporary *temporary;   /* its temporary objects: sql/catalog/temporary.h; or NULL */
+    struct object_id refilled;     /* a table whose rows the statement writes anew; 0: none */
     struct key_events *key_events; /* sql/exec/key_events.h; NULL: foreign keys do not count */
 };
 

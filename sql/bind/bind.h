@@ -69,3 +69,9 @@ MUST_CHECK enum status bind_renew_type(struct sql_context *cx, const struct type
 /* 42704 unless the collation has the order of C.UTF-8, the only one here. */
 MUST_CHECK enum status bind_check_collation(const char *schema, const char *name,
                                             struct diag *diag);
+/* The body of a function, as a query with at most one row and one column of the result's type;
+ * 42P13 if the body gives something else. */
+struct user_function;
+MUST_CHECK enum status bind_function_body(struct sql_context *cx,
+                                          const struct user_function *function,
+                                          struct ast_select *body, struct query **query_out);

@@ -2,6 +2,7 @@
  * the name that a result column gets from its expression.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/catalog/catalog_change.h"
 
 const char *
 bind__clause_name(enum clause clause)
@@ -36,8 +37,8 @@ bind__clause_name(enum clause clause)
     return names[clause];
 }
 
-/* All functions are in pg_catalog, but for one that information_schema's views are made with
- * and that clients call. */
+/* Built-in functions are in pg_catalog, but for one that information_schema's views are made
+ * with and that clients call. */
 static enum status
 check_schema(struct binder *b, const struct ast_expr *ast)
 {
@@ -52,10 +53,10 @@ check_schema(struct binder *b, const struct ast_expr *ast)
     if (constructed != NULL) {
         return STATUS_OK;
     }
-    bool is_known = schema == NULL || strcmp(schema, "pg_catalog") == 0 ||
-                    strcmp(schema, "public") == 0 || strcmp(schema, "information_schema") == 0;
+    uint32_t schema_id = SCHEMA_PG_CATALOG;
+    TRY(schema == NULL ? STATUS_OK : catalog_schema_id(b->cx, schema, &schema_id));
     enum status status;
-    if (is_known) {
+    if (schema_id != 0) {
         status = diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_FUNCTION,
                            "function %s%s%s does not exist", schema == NULL ? "" : schema,
                            schema == NULL ? "" : ".", ast->op.name);
@@ -197,8 +198,14 @@ bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast
         strncmp(ast->op.name, "row_", 4) == 0) {
         return bind__stored_row(b, scope, ast, expr_out);
     }
-    TRY(check_schema(b, ast));
-    TRY(bind__order_args(b, scope, ast, &ast));
+    struct user_function *of_users = NULL;
+    if (ast->op.over == NULL && !ast->op.variadic) {
+        TRY(bind__user_functions(b, ast, &of_users));
+    }
+    if (of_users == NULL) {
+        TRY(check_schema(b, ast));
+        TRY(bind__order_args(b, scope, ast, &ast));
+    }
     if (ast->op.over != NULL) {
         return bind__window_call(b, scope, ast, expr_out);
     }
@@ -206,10 +213,11 @@ bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast
         return bind__aggregate(b, scope, ast, expr_out);
     }
     struct expr **args = arena_array(b->arena, struct expr *, ast->args.count);
-    TRY(bind__args(b, scope, ast, args));
+    struct expr *cast = NULL; /* or any other call that is complete */
+    TRY(of_users != NULL ? bind__user_call(b, scope, ast, of_users, args, &cast)
+                         : bind__args(b, scope, ast, args));
     struct expr *first = ast->args.count > 0 ? args[0] : NULL;
     struct func_match match;
-    struct expr *cast = NULL;
     if (ast->op.variadic) {
         TRY(bind__variadic_call(b, ast, args, &cast));
     }

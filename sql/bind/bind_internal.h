@@ -16,6 +16,7 @@
 #include "base/wait.h"
 #include "sql/bind/bind.h"
 #include "sql/bind/tree_walk.h"
+#include "sql/func/user_function.h"
 #include "sql/parse/parse.h"
 
 /* Sub-queries bound for one statement; and how often one expression may be repeated by BETWEEN
@@ -145,7 +146,20 @@ struct binder {
     const struct table_def *stored_over; /* $n is this table's column n: stored.h */
     bool stored_query; /* of a view: names are numbers, as query_show() writes */
     const struct open_view *views;
+    const struct user_function *function; /* whose body this is; else NULL */
 };
+
+/* ---- bind_user_call.c: functions of users ---- */
+/* Those that the name of a call may mean. */
+MUST_CHECK enum status bind__user_functions(struct binder *b, const struct ast_expr *ast,
+                                            struct user_function **list_out);
+/* Binds the arguments into `args` and chooses. *expr_out NULL: a built-in function is meant. */
+MUST_CHECK enum status bind__user_call(struct binder *b, struct scope *scope,
+                                       const struct ast_expr *ast,
+                                       const struct user_function *list, struct expr **args,
+                                       struct expr **expr_out);
+/* The $n that "a" or "f.a" means in the body of f; NULL: none. */
+const struct ast_expr *bind__named_parameter(struct binder *b, const struct ast_expr *column);
 
 /* ---- bind_type.c: types and conversions ---- */
 MUST_CHECK enum status bind__fail_at(struct binder *b, int position, enum status status);

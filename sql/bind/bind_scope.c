@@ -338,8 +338,11 @@ bind__column(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                                        SQLSTATE_FEATURE_NOT_SUPPORTED,
                                        "cannot use column reference in DEFAULT expression"));
     }
+    const struct ast_expr *param = bind__named_parameter(b, ast); /* columns come first */
     if (ast->column.name_count > 1) {
-        return qualified_column(b, scope, ast, expr_out);
+        return param != NULL && !names_a_table(scope, ast->column.names[0])
+                   ? bind__expr(b, scope, param, expr_out)
+                   : qualified_column(b, scope, ast, expr_out);
     }
     const char *name = ast->column.names[0];
     unsigned level = 0;
@@ -361,6 +364,9 @@ bind__column(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     if (only != NULL) {
         *expr_out = use_column(b, only, level, ast->position);
         return STATUS_OK;
+    }
+    if (param != NULL && !names_a_table(scope, name)) {
+        return bind__expr(b, scope, param, expr_out);
     }
     return names_a_table(scope, name) ? bind__whole_row(b, scope, ast, expr_out)
                                       : no_such_column(b, NULL, name, ast->position);

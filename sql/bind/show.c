@@ -1,6 +1,8 @@
 /* show.c: see show.h; the rules are those of PostgreSQL's ruleutils.c.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/show_internal.h"
+#include "sql/func/func_catalog.h"
+#include "sql/func/user_function.h"
 
 #define CASE_INDENT 4
 
@@ -352,6 +354,24 @@ show_variadic(struct shower *s, const struct expr *expr)
 }
 
 static enum status
+show_user_call(struct shower *s, const struct expr *expr)
+{
+    uint32_t oid = expr->args[0]->constant.u32;
+    if (s->form == EXPR_TEXT_STORED) {
+        TRY(s->cx->catalog_hooks->hold_function(s->cx, oid));
+        buf_printf(s->out, STORED_FUNCTION_FORMAT, oid);
+    } else {
+        struct user_function *function;
+        TRY(user_function_get(s->cx, oid, &function));
+        TRY(user_function_show(s->cx, function, false, s->out));
+    }
+    buf_append_text(s->out, "(");
+    TRY(show__list(s, expr->args + 1, expr->arg_count - 1));
+    buf_append_text(s->out, ")");
+    return STATUS_OK;
+}
+
+static enum status
 show_call(struct shower *s, const struct expr *expr)
 {
     const char *sign = sign_of(expr);
@@ -373,6 +393,9 @@ show_call(struct shower *s, const struct expr *expr)
                                   .arg_count = 1,
                                   .args = expr->args};
         return show__expr(s, &test, true);
+    }
+    if (expr_calls(expr, "user_call_stable") || expr_calls(expr, "user_call_volatile")) {
+        return show_user_call(s, expr);
     }
     if (expr_calls(expr, "variadic_call") || expr_calls(expr, "variadic_call_stable")) {
         return show_variadic(s, expr);

@@ -28,6 +28,13 @@ static const struct builtin builtins[] = {
 
 static const struct builtin_index indexes[] = {
     {COMMENT_INDEX, RUSTYDB_COMMENT_OID, "rustydb_comment_o_c_o_index", true, 3, {0, 1, 2}},
+    {FUNCTION_OID_INDEX, RUSTYDB_FUNCTION_OID, "rustydb_function_oid_index", true, 1, {0}},
+    {FUNCTION_NAME_INDEX,
+     RUSTYDB_FUNCTION_OID,
+     "rustydb_function_name_index",
+     false,
+     3,
+     {FUNCTION_NAME, FUNCTION_NAMESPACE, FUNCTION_ARG_TYPES}},
     {TYPE_OID_INDEX, RUSTYDB_TYPE_OID, "rustydb_type_oid_index", true, 1, {0}},
     {TYPE_NAME_INDEX, RUSTYDB_TYPE_OID, "rustydb_type_typname_nsp_index", false, 2, {1, 2}},
     {TYPE_ARRAY_INDEX, RUSTYDB_TYPE_OID, "rustydb_type_typarray_index", false, 1, {3}},

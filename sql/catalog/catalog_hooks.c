@@ -1,6 +1,7 @@
 /* catalog_hooks.c: what functions ask of the catalog (sql/func/func_catalog.h).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/functions.h"
 #include "sql/catalog/search_path.h"
 #include "sql/func/func_catalog.h"
 #include "sql/types/array.h"
@@ -581,6 +582,9 @@ catalog_func_hooks(void)
     static const struct func_catalog_hooks hooks = {
         .relation_by_name = relation_by_name,
         .relation_name = relation_name,
+        .split_name = split_name,
+        .functions = catalog_find_functions,
+        .hold_function = references_hold_function,
         .type_by_name = type_of_name,
         .type_by_oid = catalog_type_by_oid,
         .type_prefix = type_prefix,

@@ -32,6 +32,8 @@
 #define PG_STATISTIC_OID 2619u
 #define PG_REWRITE_OID 2618u
 #define PG_ENUM_OID 3501u
+#define RUSTYDB_FUNCTION_OID 9010u
+#define LANGUAGE_SQL_OID 14u
 #define RUSTYDB_COMMENT_OID 9005u
 #define RUSTYDB_TYPE_OID 9001u /* types of users; pg_type is a view of all */
 
@@ -83,6 +85,19 @@ enum { /* of rustydb_type */
        USER_TYPE_SUBTYPE,   /* of a range; of a multirange its range; else NULL */
        USER_TYPE_MULTIRANGE /* of a range; else NULL */
 
+};
+enum {
+    FUNCTION_OID,
+    FUNCTION_NAME,
+    FUNCTION_NAMESPACE,
+    FUNCTION_ARG_TYPES,
+    FUNCTION_ARG_NAMES,
+    FUNCTION_RESULT,
+    FUNCTION_LANGUAGE,
+    FUNCTION_VOLATILITY,
+    FUNCTION_PARALLEL,
+    FUNCTION_STRICT,
+    FUNCTION_BODY
 };
 enum { ENUM_OID, ENUM_TYPE, ENUM_ORDER, ENUM_LABEL };
 enum { ATTRDEF_OID, ATTRDEF_RELID, ATTRDEF_NUM, ATTRDEF_TEXT };
@@ -177,6 +192,8 @@ const struct builtin_index *builtin_indexes(unsigned *count_out);
 #define DEPEND_OBJECT_INDEX 2673u
 #define DEPEND_REFERENCE_INDEX 2674u
 #define ENUM_TYPE_INDEX 3534u
+#define FUNCTION_OID_INDEX 9011u
+#define FUNCTION_NAME_INDEX 9012u
 #define COMMENT_INDEX 9006u
 #define TYPE_OID_INDEX 9002u
 #define TYPE_NAME_INDEX 9003u
@@ -200,6 +217,7 @@ struct catalog {
     /* Where a session with temporary objects has all other definitions; a reference. NULL: they
      * are here. */
     struct catalog *shared;
+    _Atomic(bool) has_no_functions;  /* false: it has some, or nobody has looked */
     _Atomic(uint32_t) public_schema; /* its id; 0: not looked up yet, or dropped */
     struct mutex mu;                 /* rank CATALOG; below it: the buckets */
     struct cached_table *by_name[CATALOG_BUCKETS], *by_id[CATALOG_BUCKETS];

@@ -26,6 +26,8 @@ static const struct reference_column {
     {PG_DEPEND_OID, DEPEND_REF_OBJECT, &relation_kind},
     {PG_ENUM_OID, ENUM_TYPE, &type_kind},
     {PG_INDEX_OID, INDEX_TABLE, &relation_kind},
+    {RUSTYDB_FUNCTION_OID, FUNCTION_NAMESPACE, &schema_kind},
+    {RUSTYDB_FUNCTION_OID, FUNCTION_RESULT, &type_kind},
     {RUSTYDB_TYPE_OID, USER_TYPE_BASE, &type_kind},
     {RUSTYDB_TYPE_OID, USER_TYPE_NAMESPACE, &schema_kind},
     {RUSTYDB_TYPE_OID, USER_TYPE_SUBTYPE, &type_kind},
@@ -134,6 +136,22 @@ references_hold(struct sql_context *cx, uint32_t table, const struct value *valu
         }
     }
     return STATUS_OK;
+}
+
+enum status
+references_hold_type(struct sql_context *cx, const struct type *type)
+{
+    struct reference reference = {.object = type_owner(type_named(type))->oid};
+    return reference.object < CATALOG_OBJECT_ID_END ? STATUS_OK
+                                                    : hold(cx, &type_kind, reference);
+}
+
+enum status
+references_hold_function(struct sql_context *cx, uint32_t oid)
+{
+    static const struct object_kind kind = {"function", SQLSTATE_UNDEFINED_FUNCTION,
+                                            FUNCTION_OID_INDEX};
+    return hold(cx, &kind, (struct reference){.object = oid});
 }
 
 static bool

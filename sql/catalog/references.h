@@ -35,3 +35,7 @@ MUST_CHECK enum status references_check_others(struct sql_context *cx, uint32_t 
  * dependent may have some, also inside other types. */
 MUST_CHECK enum status references_check_values(struct sql_context *cx, uint32_t type,
                                                const char *name);
+/* references_hold() for what no column names by itself: the type of a function's parameter, and
+ * a function in a stored text. */
+MUST_CHECK enum status references_hold_type(struct sql_context *cx, const struct type *type);
+MUST_CHECK enum status references_hold_function(struct sql_context *cx, uint32_t oid);

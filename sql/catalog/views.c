@@ -248,7 +248,7 @@ view_languages(const struct table_def *table, struct sql_context *cx, struct val
     static const struct {
         uint32_t id;
         const char *name;
-    } languages[] = {{12, "internal"}, {14, "sql"}};
+    } languages[] = {{12, "internal"}, {LANGUAGE_SQL_OID, "sql"}};
     for (unsigned i = 0; i < ARRAY_SIZE(languages); i++) {
         struct value *v = view_rows_add(&rows);
         v[0] = value_oid(languages[i].id);

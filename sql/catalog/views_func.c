@@ -2,6 +2,7 @@
  * pg_cast.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/functions.h"
 #include "sql/catalog/views.h"
 #include "sql/func/func.h"
 #include "sql/func/type_io.h"
@@ -96,6 +97,24 @@ add_io_functions(struct view_rows *rows)
     }
 }
 
+static enum status
+add_user_functions(struct sql_context *cx, struct view_rows *rows)
+{
+    enum { NAMESPACE = 2, LANGUAGE = 4, COST = 5, PARALLEL = 15, ARG_NAMES = 22, SOURCE = 25 };
+    struct user_function *one;
+    TRY(catalog_find_functions(cx, &(struct function_search){0}, &one));
+    for (; one != NULL; one = one->next) {
+        struct value *v = add_proc(rows, &one->func, 'f');
+        v[NAMESPACE] = value_oid(one->schema);
+        v[LANGUAGE] = value_oid(LANGUAGE_SQL_OID);
+        v[COST].f32 = 100;
+        v[PARALLEL] = value_char(one->parallel);
+        v[ARG_NAMES] = catalog_argument_names(rows->arena, one);
+        v[SOURCE] = value_text(one->body);
+    }
+    return STATUS_OK;
+}
+
 enum status
 view_functions(const struct table_def *table, struct sql_context *cx, struct value **values_out,
                unsigned *row_count_out)
@@ -131,6 +150,7 @@ view_functions(const struct table_def *table, struct sql_context *cx, struct val
     }
     add_hidden_procs(&rows);
     add_io_functions(&rows);
+    TRY(add_user_functions(cx, &rows));
     return view_rows_give(&rows, values_out, row_count_out);
 }
 

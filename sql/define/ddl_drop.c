@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/relation_kinds.h"
 #include "sql/define/dependents.h"
+#include "sql/define/function.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/session_internal.h"
 
@@ -289,9 +290,11 @@ drop_others(struct sql_session *session, const struct ast_drop *statement,
         bool is_type = statement->other->form == AST_DROP_TYPE;
         if (is_type) {
             TRY(ddl__drop_type(session, statement, name, sink, &exists));
-            if (exists) {
-                continue;
-            }
+        } else if (statement->signatures != NULL) {
+            TRY(ddl__drop_function(session, statement, i, sink, &exists));
+        }
+        if (exists) {
+            continue;
         }
         TRY(other_exists(cx, statement->other, name, &exists));
         if (!exists && !statement->if_exists) {

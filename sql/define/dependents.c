@@ -442,6 +442,53 @@ add_domain_of_type(void *arg, const struct type *type, uint32_t schema)
                                                      : add_domain_expressions(names, type);
 }
 
+enum status
+dependents__function_name(struct sql_context *cx, const struct user_function *function,
+                          const char **name_out)
+{
+    struct buf text = BUF_EMPTY;
+    buf_append_text(&text, "function ");
+    enum status status = user_function_show(cx, function, true, &text);
+    *name_out = arena_strndup(cx->arena, text.data, text.size);
+    buf_deinit(&text);
+    return status;
+}
+
+enum status
+dependents__add_callers(struct dependents *d, uint32_t function, const char *needs)
+{
+    struct sql_context *cx = &d->session->cx;
+    const char *call = arena_printf(cx->arena, STORED_FUNCTION_FORMAT, function);
+    struct type_mentions names = {.d = d, .needs = needs, .numbers = {call, call}};
+    TRY(ddl__lock_object(d->session, function, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(catalog_each_type(cx, add_domain_of_type, &names));
+    return catalog_each_table(cx, add_users_of_type, &names);
+}
+
+/* The functions that lie in `schema`, or take or give `type`. */
+static enum status
+add_functions(struct dependents *d, uint32_t schema, const struct type *type, const char *needs)
+{
+    struct user_function *one;
+    TRY(catalog_find_functions(&d->session->cx, &(struct function_search){0}, &one));
+    for (; one != NULL; one = one->next) {
+        bool goes = one->schema == schema || type_named(one->func.result) == type;
+        for (unsigned i = 0; i < one->func.arg_count; i++) {
+            goes |= type_named(one->func.args[i]) == type;
+        }
+        for (unsigned i = 0; goes && i < d->count; i++) {
+            goes = d->items[i].function != one->func.oid;
+        }
+        if (goes) {
+            struct dependent going = {.needs = needs, .function = one->func.oid};
+            TRY(dependents__function_name(&d->session->cx, one, &going.text));
+            push(d, &going);
+            TRY(dependents__add_callers(d, going.function, going.text));
+        }
+    }
+    return STATUS_OK;
+}
+
 struct schema_types {
     struct dependents *d;
     uint32_t schema;
@@ -460,6 +507,7 @@ add_type_of_schema(void *arg, const struct type *type, uint32_t schema)
 enum status
 dependents__add_types_of(struct dependents *d, uint32_t schema, const char *needs)
 {
+    TRY(add_functions(d, schema, NULL, needs));
     return catalog_each_type(&d->session->cx, add_type_of_schema,
                              &(struct schema_types){d, schema, needs});
 }
@@ -478,6 +526,7 @@ dependents__add_type(struct dependents *d, const struct type *type)
     if (type->base == NULL && type->multirange != NULL) {
         TRY(dependents__add_type(d, type->multirange));
     }
+    TRY(add_functions(d, 0, type, names.needs));
     TRY(catalog_each_type(cx, add_domain_of_type, &names));
     return catalog_each_table(cx, add_users_of_type, &names);
 }
@@ -616,6 +665,9 @@ drop(const struct dependents *d, const struct dependent *one)
     struct sql_context *cx = &d->session->cx;
     const struct table_def *table;
     const char *schema, *name;
+    if (one->function != 0) {
+        return STATUS_OK; /* see drop_all() */
+    }
     TRY(catalog_relation_name(cx, one->table.v, &schema, &name));
     if (name == NULL) {
         return STATUS_OK; /* it went with an earlier dependent */
@@ -645,7 +697,7 @@ drop(const struct dependents *d, const struct dependent *one)
 }
 
 /* Definitions cannot be read without their types, nor a domain without its base: so all types
- * are looked up first, and go last. */
+ * are looked up first, and go last, with the functions. */
 static enum status
 drop_all(const struct dependents *d)
 {
@@ -660,6 +712,8 @@ drop_all(const struct dependents *d)
                                                               : drop(d, &d->items[i]));
     }
     for (unsigned i = 0; i < d->count; i++) {
+        uint32_t function = d->items[i].function;
+        TRY(function == 0 ? STATUS_OK : catalog_drop_function(cx, function));
         TRY(types[i] == NULL ? STATUS_OK : catalog_drop_type(cx, types[i]));
     }
     return STATUS_OK;

@@ -8,6 +8,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "sql/catalog/functions.h"
 #include "sql/session/session_internal.h"
 
 struct dependent {
@@ -20,6 +21,7 @@ struct dependent {
     bool is_relation;       /* `table` itself */
     const char *column;     /* a column; else NULL */
     uint32_t type;          /* else 0 */
+    uint32_t function;      /* else 0 */
     struct object_id index; /* else 0 */
 };
 
@@ -55,7 +57,14 @@ const char *dependents__type_name(struct sql_context *cx, const struct type *typ
 /* A relation of a schema that is dropped; it is in `going`. */
 MUST_CHECK enum status dependents__add_member(struct dependents *d,
                                               const struct table_def *table);
-/* The types of a schema that is dropped; `needs`: "schema s". */
+/* Locks a function, and adds the defaults, CHECKs and views that call it. */
+MUST_CHECK enum status dependents__add_callers(struct dependents *d, uint32_t function,
+                                               const char *needs);
+/* "function f(integer)" */
+MUST_CHECK enum status dependents__function_name(struct sql_context *cx,
+                                                 const struct user_function *function,
+                                                 const char **name_out);
+/* The types and functions of a schema that is dropped; `needs`: "schema s". */
 MUST_CHECK enum status dependents__add_types_of(struct dependents *d, uint32_t schema,
                                                 const char *needs);
 /* `what` is dropped: "table p"; NULL: several things. */

@@ -61,6 +61,9 @@ statement__refresh(struct sql_session *session, struct run *run, struct sql_sink
         TRY(catalog_set_populated(cx, view->id, !ast->without_data));
     }
     const struct ast_statement fill = {.kind = AST_INSERT, .insert.table = name};
-    return ast->without_data ? STATUS_OK
-                             : nested__run_tree(session, run->prepared, &fill, &count);
+    cx->refilled = view->id;
+    enum status status =
+        ast->without_data ? STATUS_OK : nested__run_tree(session, run->prepared, &fill, &count);
+    cx->refilled.v = 0;
+    return status;
 }

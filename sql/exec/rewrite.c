@@ -23,6 +23,7 @@ rewrite_begin(struct sql_context *cx, const struct table_def *table,
     struct rewrite *rewrite = *rewrite_out = calloc(1, sizeof(*rewrite));
     ASSERT(rewrite != NULL);
     rewrite->cx = cx;
+    cx->refilled = table->id;
     arena_init(&rewrite->arena);
     row_writer__init(&rewrite->from, table, &rewrite->arena);
     txn_look_at_newest(cx->txn);
@@ -133,6 +134,7 @@ rewrite_end(struct rewrite *rewrite)
     if (rewrite == NULL) {
         return;
     }
+    rewrite->cx->refilled.v = 0;
     table_scan_close(rewrite->scan);
     row_writer__deinit(&rewrite->from);
     row_writer__deinit(&rewrite->to);

@@ -92,7 +92,7 @@ DEFINE_ROWS(type_is_visible, 1)
     out->b = found == type;
     return STATUS_OK;
 }
-/* Functions, operators and collations lie in pg_catalog. */
+/* Operators and collations lie in pg_catalog. */
 DEFINE_ROWS(always_true, 1)
 {
     UNUSED(call);

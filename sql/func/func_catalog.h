@@ -9,7 +9,9 @@
 
 #include "sql/context.h"
 
-struct array_builder; /* sql/types/array.h */
+struct array_builder;   /* sql/types/array.h */
+struct function_search; /* sql/func/user_function.h */
+struct user_function;
 
 enum size_part {
     SIZE_MAIN = 1,
@@ -28,6 +30,14 @@ struct func_catalog_hooks {
      * none. */
     enum status (*relation_name)(struct sql_context *cx, uint32_t oid, struct buf *out,
                                  bool *found_out);
+    /* "s.f" as its parts, in cx->arena; *schema_out NULL: it has none. */
+    enum status (*split_name)(struct sql_context *cx, struct slice text,
+                              const char **schema_out, const char **name_out);
+    /* Functions of users, in cx->arena. */
+    enum status (*functions)(struct sql_context *cx, const struct function_search *search,
+                             struct user_function **list_out);
+    /* Keeps others from dropping the function until the transaction ends. */
+    enum status (*hold_function)(struct sql_context *cx, uint32_t oid);
     /* Types of users. *type_out NULL: there is none. */
     enum status (*type_by_name)(struct sql_context *cx, struct slice name,
                                 const struct type **type_out);

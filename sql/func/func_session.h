@@ -9,6 +9,7 @@
 
 #include "sql/context.h"
 
+struct func_call;
 struct table_def;
 
 struct advisory_request {
@@ -41,6 +42,9 @@ struct func_session_hooks {
     /* *done_out: the lock was taken, or released. */
     enum status (*advisory)(struct sql_context *cx, const struct advisory_request *request,
                             bool *done_out);
+    /* Runs the body of a user's function for one row of arguments. */
+    enum status (*call_function)(struct func_call *call, uint32_t oid, const struct value *args,
+                                 struct value *result_out);
     /* inet_client_addr() and its like; NULL: unknown. */
     const struct sql_end *(*end)(struct sql_context *cx, bool is_server);
     /* Where a cursor stands in a table; *found_out false: on none of its rows. */

@@ -1,107 +1,165 @@
-/* proc_func.c: functions as text: arguments, results, definitions. All of them are built in.
+/* proc_func.c: functions as text: arguments, results, definitions.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/func_internal.h"
+#include "sql/func/user_function.h"
+#include "sql/func/value_text.h"
 
-/* What pg_proc has under that number: a function, or an aggregate. */
-struct proc {
-    const char *name;
-    const struct type *result;
-    unsigned arg_count;
-    const struct type *const *args;
-    const struct func *func; /* NULL: an aggregate */
-};
-
-static bool
-find_proc(uint32_t oid, struct proc *proc_out)
+/* Describes any function or aggregate of pg_proc in the form of a user's function. An aggregate
+ * has no body. *proc_out NULL: there is none. */
+static enum status
+find_proc(struct sql_context *cx, uint32_t oid, struct user_function **proc_out)
 {
+    if (oid >= CATALOG_OBJECT_ID_END) {
+        return user_functions_find(cx, &(struct function_search){.oid = oid}, proc_out);
+    }
+    struct user_function *proc = arena_new(cx->arena, struct user_function);
+    const struct func *func = oid == 0 ? NULL : func_by_oid(oid);
+    if (func != NULL) {
+        *proc = (struct user_function){
+            .func = *func, .schema_name = "pg_catalog", .body = func->name, .parallel = 's'};
+    }
     unsigned count;
-    const struct func *funcs = func_table(&count);
-    for (unsigned i = 0; i < count; i++) {
-        const struct func *func = &funcs[i];
-        if (func->oid == oid) {
-            *proc_out =
-                (struct proc){func->name, func->result, func->arg_count, func->args, func};
-            return true;
-        }
-    }
     const struct aggregate *aggregates = aggregate_table(&count);
-    for (unsigned i = 0; i < count; i++) {
-        const struct aggregate *one = &aggregates[i];
+    for (const struct aggregate *one = aggregates; one < aggregates + count; one++) {
         if (one->oid == oid) {
-            *proc_out = (struct proc){one->name, one->result, one->arg_count, one->args, NULL};
-            return true;
+            proc->func = (struct func){
+                .name = one->name, .result = one->result, .arg_count = one->arg_count};
+            memcpy(proc->func.args, one->args, sizeof(one->args));
         }
     }
-    return false;
+    *proc_out = proc->func.name != NULL ? proc : NULL;
+    return STATUS_OK;
 }
 
-static void
-append_arguments(const struct proc *proc, struct buf *out)
+typedef enum status append_fn(struct sql_context *cx, const struct user_function *proc,
+                              struct buf *out);
+
+static enum status
+append_type(struct sql_context *cx, const struct type *type, struct buf *out)
 {
-    for (unsigned i = 0; i < proc->arg_count; i++) {
+    if (type == TYPE_BPCHAR ||
+        type == TYPE_BIT) { /* a parameter has no length, whatever its type is called */
+        buf_append_text(out, type->sql_name);
+        return STATUS_OK;
+    }
+    return type_show(cx, type, -1, out);
+}
+
+static enum status
+append_arguments(struct sql_context *cx, const struct user_function *proc, struct buf *out)
+{
+    for (unsigned i = 0; i < proc->func.arg_count; i++) {
+        const char *name = proc->arg_names[i];
         buf_append_text(out, i == 0 ? "" : ", ");
-        type_format(proc->args[i], -1, out);
+        if (name != NULL && name[0] != '\0') {
+            func__quote_identifier(slice_from_text(name), out);
+            buf_append_text(out, " ");
+        }
+        TRY(append_type(cx, proc->func.args[i], out));
+    }
+    return STATUS_OK;
+}
+
+static enum status
+append_result(struct sql_context *cx, const struct user_function *proc, struct buf *out)
+{
+    return append_type(cx, proc->func.result, out);
+}
+
+/* In dollar quotes whose tag has more x than any such tag within the body. */
+static void
+append_body(const char *body, struct buf *out)
+{
+    static const char tag[] = "$function";
+    size_t x_count = 0;
+    for (const char *at = body; (at = strstr(at, tag)) != NULL; at++) {
+        x_count = MAX(x_count, strspn(at + strlen(tag), "x") + 1);
+    }
+    for (unsigned side = 0; side < 2; side++) {
+        buf_append_text(out, tag);
+        memset(buf_extend(out, x_count), 'x', x_count);
+        buf_printf(out, "$%s", side == 0 ? body : "\n");
     }
 }
 
-static void
-append_definition(const struct proc *proc, struct buf *out)
+static enum status
+append_definition(struct sql_context *cx, const struct user_function *proc, struct buf *out)
 {
     static const char *const volatilities[] = {" IMMUTABLE", " STABLE", ""};
-    buf_printf(out, "CREATE OR REPLACE FUNCTION pg_catalog.%s(", proc->name);
-    append_arguments(proc, out);
+    if (proc->body == NULL) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                         "\"%s\" is an aggregate function", proc->func.name);
+    }
+    buf_append_text(out, "CREATE OR REPLACE FUNCTION ");
+    func__quote_identifier(slice_from_text(proc->schema_name), out);
+    buf_append_text(out, ".");
+    func__quote_identifier(slice_from_text(proc->func.name), out);
+    buf_append_text(out, "(");
+    TRY(append_arguments(cx, proc, out));
     buf_append_text(out, ")\n RETURNS ");
-    type_format(proc->result, -1, out);
-    buf_printf(out, "\n LANGUAGE internal\n%s PARALLEL SAFE%s\nAS $function$%s$function$\n",
-               volatilities[proc->func->volatility], proc->func->strict ? " STRICT" : "",
-               proc->name);
+    TRY(append_result(cx, proc, out));
+    buf_printf(out, "\n LANGUAGE %s\n",
+               proc->func.oid < CATALOG_OBJECT_ID_END ? "internal" : "sql");
+    size_t before = out->size;
+    buf_printf(out, "%s%s%s", volatilities[proc->func.volatility],
+               proc->parallel == 's'   ? " PARALLEL SAFE"
+               : proc->parallel == 'r' ? " PARALLEL RESTRICTED"
+                                       : "",
+               proc->func.strict ? " STRICT" : "");
+    buf_append_text(out, out->size > before ? "\nAS " : "AS ");
+    append_body(proc->body, out);
+    return STATUS_OK;
 }
 
-/* `text` is taken. */
-static void
-give_text(struct func_call *call, struct buf *text, struct value *out)
+/* Look-ups for one row take the memory of the batch. */
+static struct sql_context
+context_of(const struct func_call *call)
 {
-    out->bytes = arena_copy(call->arena, buf_slice(text));
-    buf_deinit(text);
+    struct sql_context cx = *call->cx;
+    cx.arena = call->arena;
+    cx.diag = call->diag;
+    return cx;
+}
+
+static enum status
+give_text(struct func_call *call, uint32_t oid, append_fn *append, struct value *out)
+{
+    struct sql_context cx = context_of(call);
+    struct user_function *proc;
+    struct buf text = BUF_EMPTY;
+    TRY(find_proc(&cx, oid, &proc));
+    enum status status = proc == NULL ? STATUS_OK : append(&cx, proc, &text);
+    out->is_null = proc == NULL;
+    out->bytes = arena_copy(call->arena, buf_slice(&text));
+    buf_deinit(&text);
+    return status;
 }
 
 DEFINE_ROWS(get_function_text, 1)
 {
-    struct proc proc;
-    out->is_null = !find_proc(v[0].u32, &proc);
-    if (!out->is_null) {
-        struct buf text = BUF_EMPTY;
-        append_arguments(&proc, &text);
-        give_text(call, &text, out);
-    }
-    return STATUS_OK;
+    return give_text(call, v[0].u32, append_arguments, out);
 }
 
 DEFINE_ROWS(get_function_result, 1)
 {
-    struct proc proc;
-    out->is_null = !find_proc(v[0].u32, &proc);
-    if (!out->is_null) {
-        struct buf text = BUF_EMPTY;
-        type_format(proc.result, -1, &text);
-        give_text(call, &text, out);
-    }
-    return STATUS_OK;
+    return give_text(call, v[0].u32, append_result, out);
 }
 
 DEFINE_ROWS(function_definition, 1)
 {
-    struct proc proc;
-    out->is_null = !find_proc(v[0].u32, &proc);
-    if (out->is_null) {
-        return STATUS_OK;
+    return give_text(call, v[0].u32, append_definition, out);
+}
+
+DEFINE_ROWS(function_is_visible, 1)
+{
+    bool visible = true;
+    if (v[0].u32 >= CATALOG_OBJECT_ID_END) {
+        struct sql_context cx = context_of(call);
+        struct user_function *proc;
+        TRY(find_proc(&cx, v[0].u32, &proc));
+        TRY(proc == NULL ? STATUS_OK : user_function_is_visible(&cx, proc, &visible));
+        out->is_null = proc == NULL;
     }
-    if (proc.func == NULL) {
-        return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
-                         "\"%s\" is an aggregate function", proc.name);
-    }
-    struct buf text = BUF_EMPTY;
-    append_definition(&proc, &text);
-    give_text(call, &text, out);
+    out->b = visible;
     return STATUS_OK;
 }

@@ -2,7 +2,9 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/proc_name.h"
 #include "base/errors.h"
+#include "sql/func/func_catalog.h"
 #include "sql/func/type_io.h"
+#include "sql/func/user_function.h"
 #include "sql/func/value_text.h"
 #include "sql/types/number_text.h"
 
@@ -133,7 +135,12 @@ proc_name_show(struct sql_context *cx, uint32_t oid, bool with_args, struct buf 
     each_proc(has_oid, &proc);
     *found_out = proc.name != NULL;
     if (!*found_out) {
-        return STATUS_OK;
+        struct user_function *function = NULL;
+        TRY(oid == 0
+                ? STATUS_OK
+                : user_functions_find(cx, &(struct function_search){.oid = oid}, &function));
+        *found_out = function != NULL;
+        return function == NULL ? STATUS_OK : user_function_show(cx, function, with_args, out);
     }
     buf_append_text(out, proc.name);
     for (unsigned i = 0; with_args && i < proc.arg_count; i++) {
@@ -167,6 +174,26 @@ is_wanted(void *arg, const struct proc *proc)
     return search->is_ambiguous;
 }
 
+static enum status
+search_user_functions(struct sql_context *cx, struct slice name, struct search *search)
+{
+    struct user_function *one = NULL;
+    if (cx != NULL && cx->catalog_hooks != NULL && cx->catalog_hooks->split_name != NULL) {
+        struct function_search by_name = {0};
+        TRY(cx->catalog_hooks->split_name(cx, name, &by_name.schema, &by_name.name));
+        TRY(user_functions_find(cx, &by_name, &one));
+    }
+    for (; one != NULL; one = one->next) {
+        const struct func *func = &one->func;
+        const struct proc proc = proc_of(func->oid, func->name, func->args, func->arg_count);
+        search->name = slice_from_text(func->name);
+        if (!search->by_args || search->oid == 0 || one->hides_builtin) {
+            (void)is_wanted(search, &proc);
+        }
+    }
+    return STATUS_OK;
+}
+
 static struct slice
 without_schema(struct slice name)
 {
@@ -184,10 +211,11 @@ no_function(struct slice name, struct diag *diag)
 }
 
 enum status
-proc_by_name(struct slice name, uint32_t *oid_out, struct diag *diag)
+proc_by_name(struct sql_context *cx, struct slice name, uint32_t *oid_out, struct diag *diag)
 {
     struct search search = {.name = without_schema(name)};
     each_proc(is_wanted, &search);
+    TRY(search_user_functions(cx, name, &search));
     *oid_out = search.oid;
     if (search.is_ambiguous) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_AMBIGUOUS_FUNCTION,
@@ -223,6 +251,7 @@ proc_by_signature(struct sql_context *cx, struct slice text, struct arena *arena
         at = comma + 1;
     }
     each_proc(is_wanted, &search);
+    TRY(search_user_functions(cx, name, &search));
     *oid_out = search.oid;
     return search.oid != 0 ? STATUS_OK : no_function(text, diag);
 }

@@ -11,7 +11,8 @@
 /* "lower", or with its arguments "lower(text)"; false: there is none of that number. */
 MUST_CHECK enum status proc_name_show(struct sql_context *cx, uint32_t oid, bool with_args,
                                       struct buf *out, bool *found_out);
-MUST_CHECK enum status proc_by_name(struct slice name, uint32_t *oid_out, struct diag *diag);
+MUST_CHECK enum status proc_by_name(struct sql_context *cx, struct slice name,
+                                    uint32_t *oid_out, struct diag *diag);
 MUST_CHECK enum status proc_by_signature(struct sql_context *cx, struct slice text,
                                          struct arena *arena, uint32_t *oid_out,
                                          struct diag *diag);

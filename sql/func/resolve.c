@@ -7,6 +7,7 @@
  * known.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/func_internal.h"
+#include "sql/func/user_function.h"
 #include "sql/types/span.h"
 #include <stdio.h>
 #include <stdlib.h>
@@ -652,10 +653,41 @@ func_is_missing(const char *name, const struct type *const *args, unsigned arg_c
     return report_func(name, args, arg_count, false, diag);
 }
 
+/* Of two functions with the same parameters, the search path decides. */
+static void
+collect_user_funcs(const struct user_function *list, struct candidates *all)
+{
+    const unsigned builtin_count = all->count;
+    for (; list != NULL; list = list->next) {
+        const struct func *func = &list->func;
+        const struct candidate one = {.kind = FUNC_KIND_PLAIN,
+                                      .result = func->result,
+                                      .args = func->args,
+                                      .arg_count = func->arg_count,
+                                      .func = func};
+        const struct candidate *same = find_exact(all, func->args, func->arg_count);
+        if (same == NULL) {
+            add_candidate(all, &one);
+        } else if (same < all->list + builtin_count &&
+                   (list->hides_builtin || (same->func != NULL && same->func->oid == 0))) {
+            all->list[same - all->list] = one;
+        }
+    }
+}
+
 enum status
 func_resolve(const char *name, const struct type *const *given, unsigned arg_count,
              struct func_match *out, struct diag *diag)
 {
+    return func_resolve_among(&(struct func_choices){.name = name, .with_builtins = true},
+                              given, arg_count, out, diag);
+}
+
+enum status
+func_resolve_among(const struct func_choices *choices, const struct type *const *given,
+                   unsigned arg_count, struct func_match *out, struct diag *diag)
+{
+    const char *name = choices->name;
     *out = (struct func_match){0};
     if (arg_count > FUNC_ARGS_MAX) {
         return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
@@ -664,7 +696,10 @@ func_resolve(const char *name, const struct type *const *given, unsigned arg_cou
     const struct type *args[FUNC_ARGS_MAX];
     without_domains(given, arg_count, args);
     struct candidates all = {0};
-    collect_funcs(name, arg_count, &all);
+    if (choices->with_builtins) {
+        collect_funcs(name, arg_count, &all);
+    }
+    collect_user_funcs(choices->of_users, &all);
     const struct candidate *chosen = find_exact(&all, args, arg_count);
     if (chosen == NULL) {
         chosen = find_best(&all, args, arg_count);

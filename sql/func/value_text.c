@@ -214,7 +214,7 @@ value_read(struct sql_context *cx, const struct value_source *source, struct are
         return read_type_name(cx, type, without_modifiers(name, arena), value_out, diag);
     }
     if (type->ops->names == NAMES_FUNCTION) {
-        return proc_by_name(name, &value_out->u32, diag);
+        return proc_by_name(cx, name, &value_out->u32, diag);
     }
     if (type->ops->names == NAMES_SIGNATURE) {
         return proc_by_signature(cx, name, arena, &value_out->u32, diag);

@@ -542,10 +542,26 @@ struct ast_drop_kind {
     const char *tag, *what; /* "DROP FUNCTION", "function" */
     enum ast_drop_form form;
 };
+/* A function by its name and parameters. */
+struct ast_signature {
+    struct ast_relation name;
+    struct ast_field_list parameters; /* a name may be NULL */
+    bool is_name_only;
+};
+
+struct ast_create_function {
+    struct ast_signature signature;
+    struct ast_type_name result;
+    const char *body;
+    char volatility, parallel; /* the first letter of the word */
+    bool or_replace, strict;
+};
+
 struct ast_drop {
     enum ast_object_kind object;
     const struct ast_drop_kind *other; /* OTHER only; a constant */
     const char **details;              /* of each name */
+    struct ast_signature *signatures;  /* DROP FUNCTION, ROUTINE: of each name; else NULL */
     struct ast_relation_list names;
     bool if_exists, cascade, concurrently;
 };
@@ -856,6 +872,7 @@ struct ast_statement {
         struct ast_create_table create_table;
         struct ast_create_index create_index;
         struct ast_create_sequence create_sequence;
+        struct ast_create_function create_function;
         struct ast_create_enum create_enum;
         struct ast_create_composite create_composite;
         struct ast_move_type move_type;

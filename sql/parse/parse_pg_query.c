@@ -121,7 +121,6 @@ static const struct unsupported_statement {
     {PG_QUERY__NODE__NODE_ALTER_DEFAULT_PRIVILEGES_STMT, "ALTER DEFAULT PRIVILEGES"},
     {PG_QUERY__NODE__NODE_CLUSTER_STMT, "CLUSTER"},
     {PG_QUERY__NODE__NODE_DEFINE_STMT, "CREATE of this kind of object"},
-    {PG_QUERY__NODE__NODE_CREATE_FUNCTION_STMT, "CREATE FUNCTION"},
     {PG_QUERY__NODE__NODE_ALTER_FUNCTION_STMT, "ALTER FUNCTION"},
     {PG_QUERY__NODE__NODE_DO_STMT, "DO"},
     {PG_QUERY__NODE__NODE_RULE_STMT, "CREATE RULE"},
@@ -182,6 +181,10 @@ read_supported(struct reader *reader, const PgQuery__Node *node,
         statement->refresh.without_data = node->refresh_mat_view_stmt->skip_data;
         return parse__relation(reader, node->refresh_mat_view_stmt->relation,
                                &statement->refresh.view);
+    case PG_QUERY__NODE__NODE_CREATE_FUNCTION_STMT:
+        statement->kind = AST_CREATE_FUNCTION;
+        return parse__create_function(reader, node->create_function_stmt,
+                                      &statement->create_function);
     case PG_QUERY__NODE__NODE_INSERT_STMT:
         statement->kind = AST_INSERT;
         statement->returns_rows = node->insert_stmt->n_returning_list > 0;

@@ -147,3 +147,11 @@ MUST_CHECK enum status parse__create_type(struct reader *reader, const PgQuery__
  * domain. */
 bool parse__moved_type(struct reader *reader, PgQuery__ObjectType kind,
                        const PgQuery__Node *name, struct ast_statement *statement);
+
+/* pg_query_function.c */
+MUST_CHECK enum status parse__create_function(struct reader *reader,
+                                              const PgQuery__CreateFunctionStmt *node,
+                                              struct ast_create_function *create);
+MUST_CHECK enum status parse__signature(struct reader *reader,
+                                        const PgQuery__ObjectWithArgs *node,
+                                        struct ast_signature *signature_out);

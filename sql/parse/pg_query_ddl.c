@@ -399,13 +399,15 @@ read_other_name(struct reader *reader, const PgQuery__Node *node, struct ast_rel
     }
 }
 
-/* But for types, none of these kinds can be made: with IF EXISTS there is an answer. */
+/* But for types and functions, none of these kinds can be made. IF EXISTS has an answer. */
 static enum status
 read_other_drop(struct reader *reader, const PgQuery__DropStmt *node, struct ast_drop *drop)
 {
     const struct ast_drop_kind *kind = other_kind(node->remove_type);
     bool is_type = kind != NULL && kind->form == AST_DROP_TYPE;
-    if (kind == NULL || (!node->missing_ok && !is_type)) {
+    bool is_function = node->remove_type == PG_QUERY__OBJECT_TYPE__OBJECT_FUNCTION ||
+                       node->remove_type == PG_QUERY__OBJECT_TYPE__OBJECT_ROUTINE;
+    if (kind == NULL || (!node->missing_ok && !is_type && !is_function)) {
         return parse__unsupported(reader,
                                   kind != NULL ? kind->tag : "DROP of this kind of object", -1);
     }
@@ -420,6 +422,13 @@ read_other_drop(struct reader *reader, const PgQuery__DropStmt *node, struct ast
     for (size_t i = 0; i < node->n_objects; i++) {
         read_other_name(reader, node->objects[i], &drop->names.items[i],
                         has_detail ? &drop->details[i] : NULL);
+    }
+    if (is_function) {
+        drop->signatures = arena_array(reader->arena, struct ast_signature, node->n_objects);
+        for (size_t i = 0; i < node->n_objects; i++) {
+            TRY(parse__signature(reader, node->objects[i]->object_with_args,
+                                 &drop->signatures[i]));
+        }
     }
     return STATUS_OK;
 }

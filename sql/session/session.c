@@ -5,6 +5,7 @@
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/func/func_catalog.h"
 #include "sql/func/func_session.h"
+#include "sql/session/function_call.h"
 #include "sql/session/session_internal.h"
 #include "sql/types/zone.h"
 
@@ -379,6 +380,7 @@ session__hooks(void)
         .sequence_note = note_sequence,
         .sequence_current = current_of_sequence,
         .sequence_last = last_of_sequences,
+        .call_function = function__call,
         .now_us = hook_now_us,
         .session_no = hook_session_no,
         .setting = hook_setting,

@@ -1,5 +1,6 @@
 /* fake_catalog.c: see fake_catalog.h. SPDX-License-Identifier: Apache-2.0 */
 #include "tests/unit/sql/bind/fake_catalog.h"
+#include "sql/catalog/catalog_change.h"
 
 #include "base/errors.h"
 #include "sql/func/func_catalog.h"
@@ -227,5 +228,16 @@ catalog_domain(struct sql_context *cx, const struct type *domain,
     UNUSED(cx);
     UNUSED(domain);
     *def_out = NULL; /* there are none */
+    return STATUS_OK;
+}
+
+enum status
+catalog_schema_id(struct sql_context *cx, const char *name, uint32_t *id_out)
+{
+    (void)cx;
+    *id_out = strcmp(name, "public") == 0               ? SCHEMA_PUBLIC
+              : strcmp(name, "pg_catalog") == 0         ? SCHEMA_PG_CATALOG
+              : strcmp(name, "information_schema") == 0 ? SCHEMA_INFORMATION
+                                                        : 0;
     return STATUS_OK;
 }

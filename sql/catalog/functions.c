@@ -1,0 +1,182 @@
+/* functions.c: see functions.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/functions.h"
+#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/search_path.h"
+#include "sql/types/array.h"
+
+static const char *
+copy_text(struct sql_context *cx, const struct value *value)
+{
+    return arena_strndup(cx->arena, value->bytes.data, value->bytes.size);
+}
+
+static enum status
+read_function(struct sql_context *cx, const struct value *v, struct user_function *out)
+{
+    struct func *func = &out->func;
+    func->oid = v[FUNCTION_OID].u32;
+    func->name = copy_text(cx, &v[FUNCTION_NAME]);
+    func->strict = v[FUNCTION_STRICT].b;
+    func->volatility = volatility_of_letter((char)v[FUNCTION_VOLATILITY].b);
+    out->schema = v[FUNCTION_NAMESPACE].u32;
+    out->parallel = (char)v[FUNCTION_PARALLEL].b;
+    out->body = copy_text(cx, &v[FUNCTION_BODY]);
+    struct array types = array_open(TYPE_OID_ARRAY, v[FUNCTION_ARG_TYPES].bytes), names = {0};
+    if (!v[FUNCTION_ARG_NAMES].is_null) {
+        names = array_open(TYPE_TEXT_ARRAY, v[FUNCTION_ARG_NAMES].bytes);
+    }
+    for (struct value one; func->arg_count < FUNC_ARGS_DECLARED_MAX && array_next(&types, &one);
+         func->arg_count++) {
+        TRY(catalog__named_type(cx, one.u32, &func->args[func->arg_count]));
+        out->arg_names[func->arg_count] = array_next(&names, &one) ? copy_text(cx, &one) : "";
+    }
+    TRY(catalog__named_type(cx, v[FUNCTION_RESULT].u32, &func->result));
+    return catalog__schema_name(cx, out->schema, cx->arena, &out->schema_name);
+}
+
+static enum status
+read_functions(struct sql_context *cx, uint32_t index, const struct value *keys,
+               unsigned key_count, struct user_function **list_out)
+{
+    struct catalog_scan scan;
+    bool found;
+    enum status status = STATUS_OK;
+    *list_out = NULL;
+    TRY(catalog__scan(cx, index, keys, key_count, &scan));
+    while (status == STATUS_OK &&
+           (status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+        *list_out = arena_new(cx->arena, struct user_function);
+        status = read_function(cx, scan.values, *list_out);
+        list_out = &(*list_out)->next;
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
+static enum status
+has_row(struct sql_context *cx, uint32_t index, const struct value *key, bool *found_out)
+{
+    struct catalog_scan scan;
+    TRY(catalog__scan(cx, index, key, key != NULL, &scan));
+    enum status status = catalog__scan_next(cx, &scan, found_out);
+    catalog__scan_close(&scan);
+    return status;
+}
+
+/* Every call of a built-in function asks, so a generation remembers that it has none. The table
+ * itself is missing while the primary runs an earlier version. */
+static enum status
+has_functions(struct sql_context *cx, bool *any_out)
+{
+    struct value table = value_oid(RUSTYDB_FUNCTION_OID);
+    *any_out = false;
+    if (cx->txn == NULL || cx->catalog == NULL || atomic_load(&cx->catalog->has_no_functions)) {
+        return STATUS_OK;
+    }
+    TRY(has_row(cx, CLASS_OID_INDEX, &table, any_out));
+    TRY(*any_out ? has_row(cx, FUNCTION_OID_INDEX, NULL, any_out) : STATUS_OK);
+    atomic_store(&cx->catalog->has_no_functions, !*any_out);
+    return STATUS_OK;
+}
+
+static enum status
+find_along_path(struct sql_context *cx, const char *name, struct user_function **list_out)
+{
+    struct value key = value_text(name);
+    struct user_function *all, **end = list_out;
+    struct search_path_walk walk = {0};
+    TRY(read_functions(cx, FUNCTION_NAME_INDEX, &key, 1, &all));
+    TRY(all == NULL ? STATUS_OK : search_path_first(cx, &walk));
+    for (bool before_catalog = true; walk.schema != 0;) {
+        before_catalog &= walk.schema != SCHEMA_PG_CATALOG;
+        for (const struct user_function *one = all; one != NULL; one = one->next) {
+            if (one->schema == walk.schema &&
+                user_function_like(*list_out, &one->func) == NULL) {
+                struct user_function *copy = arena_new(cx->arena, struct user_function);
+                *copy = *one;
+                copy->next = NULL;
+                copy->hides_builtin = before_catalog;
+                *end = copy;
+                end = &copy->next;
+            }
+        }
+        TRY(search_path_next(cx, &walk));
+    }
+    return STATUS_OK;
+}
+
+enum status
+catalog_find_functions(struct sql_context *cx, const struct function_search *search,
+                       struct user_function **list_out)
+{
+    bool any;
+    *list_out = NULL;
+    TRY(has_functions(cx, &any));
+    if (!any) {
+        return STATUS_OK;
+    }
+    if (search->name == NULL) {
+        struct value key = value_oid(search->oid);
+        return read_functions(cx, FUNCTION_OID_INDEX, &key, search->oid != 0, list_out);
+    }
+    if (search->schema == NULL) {
+        return find_along_path(cx, search->name, list_out);
+    }
+    struct value keys[2] = {value_text(search->name)};
+    TRY(catalog_schema_id(cx, search->schema, &keys[1].u32));
+    return read_functions(cx, FUNCTION_NAME_INDEX, keys, 2, list_out);
+}
+
+struct value
+catalog_argument_names(struct arena *arena, const struct user_function *function)
+{
+    struct array_builder names;
+    bool any = false;
+    array_begin(&names, TYPE_TEXT);
+    for (unsigned i = 0; i < function->func.arg_count; i++) {
+        struct value name = value_text(function->arg_names[i]);
+        array_add(&names, &name);
+        any |= name.bytes.size > 0;
+    }
+    return (struct value){.bytes = array_finish(&names, arena), .is_null = !any};
+}
+
+enum status
+catalog_put_function(struct sql_context *cx, struct user_function *function)
+{
+    struct func *func = &function->func;
+    struct object_id id = {func->oid};
+    TRY(id.v == 0 ? object_id_next(cx->txn, &id, cx->diag) : catalog_drop_function(cx, id.v));
+    func->oid = id.v;
+    struct array_builder types;
+    array_begin(&types, TYPE_OID);
+    for (unsigned i = 0; i < func->arg_count; i++) {
+        array_add(&types, &(struct value){.u32 = func->args[i]->oid});
+    }
+    const struct value row[] = {
+        [FUNCTION_OID] = value_oid(id.v),
+        [FUNCTION_NAME] = value_text(func->name),
+        [FUNCTION_NAMESPACE] = value_oid(function->schema),
+        [FUNCTION_ARG_TYPES] = {.bytes = array_finish(&types, cx->arena)},
+        [FUNCTION_ARG_NAMES] = catalog_argument_names(cx->arena, function),
+        [FUNCTION_RESULT] = value_oid(func->result->oid),
+        [FUNCTION_LANGUAGE] = value_oid(LANGUAGE_SQL_OID),
+        [FUNCTION_VOLATILITY] = value_char("isv"[func->volatility]),
+        [FUNCTION_PARALLEL] = value_char(function->parallel),
+        [FUNCTION_STRICT] = value_bool(func->strict),
+        [FUNCTION_BODY] = value_text(function->body),
+    };
+    TRY(catalog__insert(cx, RUSTYDB_FUNCTION_OID, row));
+    for (unsigned i = 0; i < func->arg_count; i++) {
+        TRY(references_hold_type(cx, func->args[i]));
+    }
+    return catalog__finish_change(cx);
+}
+
+enum status
+catalog_drop_function(struct sql_context *cx, uint32_t oid)
+{
+    struct value key = value_oid(oid);
+    TRY(catalog__delete_where(cx, FUNCTION_OID_INDEX, &key, 1));
+    return catalog__finish_change(cx);
+}

@@ -1,0 +1,87 @@
+/* user_function.c: see user_function.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/user_function.h"
+#include "sql/func/func_catalog.h"
+#include "sql/func/func_internal.h"
+#include "sql/func/func_session.h"
+#include "sql/func/value_text.h"
+
+enum status
+user_functions_find(struct sql_context *cx, const struct function_search *search,
+                    struct user_function **list_out)
+{
+    *list_out = NULL;
+    return cx == NULL || cx->catalog_hooks == NULL || cx->catalog_hooks->functions == NULL
+               ? STATUS_OK
+               : cx->catalog_hooks->functions(cx, search, list_out);
+}
+
+enum status
+user_function_get(struct sql_context *cx, uint32_t oid, struct user_function **function_out)
+{
+    TRY(user_functions_find(cx, &(struct function_search){.oid = oid}, function_out));
+    if (*function_out == NULL) {
+        diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_FUNCTION,
+                  "function with OID %u does not exist", oid);
+        return STATUS_NOT_FOUND;
+    }
+    return STATUS_OK;
+}
+
+struct user_function *
+user_function_like(struct user_function *list, const struct func *signature)
+{
+    for (; list != NULL; list = list->next) {
+        bool same = list->func.arg_count == signature->arg_count;
+        for (unsigned i = 0; same && i < signature->arg_count; i++) {
+            same = list->func.args[i]->oid == signature->args[i]->oid;
+        }
+        if (same) {
+            break;
+        }
+    }
+    return list;
+}
+
+enum status
+user_function_is_visible(struct sql_context *cx, const struct user_function *function,
+                         bool *visible_out)
+{
+    struct user_function *found;
+    TRY(user_functions_find(cx, &(struct function_search){.name = function->func.name},
+                            &found));
+    found = user_function_like(found, &function->func);
+    *visible_out = found != NULL && found->func.oid == function->func.oid;
+    return STATUS_OK;
+}
+
+enum status
+user_function_show(struct sql_context *cx, const struct user_function *function, bool with_args,
+                   struct buf *out)
+{
+    bool visible;
+    TRY(user_function_is_visible(cx, function, &visible));
+    if (!visible) {
+        func__quote_identifier(slice_from_text(function->schema_name), out);
+        buf_append_text(out, ".");
+    }
+    func__quote_identifier(slice_from_text(function->func.name), out);
+    if (with_args) {
+        buf_append_text(out, "(");
+        for (unsigned i = 0; i < function->func.arg_count; i++) {
+            buf_append_text(out, i == 0 ? "" : ",");
+            TRY(type_show(cx, function->func.args[i], -1, out));
+        }
+        buf_append_text(out, ")");
+    }
+    return STATUS_OK;
+}
+
+/* Arguments: the oid of the function, then its own. */
+DEFINE_ROWS(user_call, call->arg_count)
+{
+    const struct func_session_hooks *hooks = call->cx->session_hooks;
+    if (hooks == NULL || hooks->call_function == NULL) {
+        return func__unsupported(call, "a user-defined function");
+    }
+    return hooks->call_function(call, v[0].u32, v + 1, out);
+}

@@ -1,0 +1,61 @@
+/* user_function.h: a function that CREATE FUNCTION has made, as the catalog gives it out.
+ * Owns: nothing; definitions lie in the arena of the look-up.
+ * See:  ADR 0043.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/func/func.h"
+
+struct user_function {
+    struct user_function *next; /* of the same look-up */
+    struct func func;           /* without `run` */
+    uint32_t schema;
+    const char *schema_name;
+    const char *arg_names[FUNC_ARGS_DECLARED_MAX]; /* "": none */
+    const char *body;
+    char parallel;      /* pg_proc.proparallel: kept and shown */
+    bool hides_builtin; /* the search path has its schema before pg_catalog */
+};
+
+/* pg_proc.provolatile */
+static inline enum volatility
+volatility_of_letter(char letter)
+{
+    return letter == 'i'   ? VOLATILITY_IMMUTABLE
+           : letter == 's' ? VOLATILITY_STABLE
+                           : VOLATILITY_VOLATILE;
+}
+
+/* By `oid` if that is not 0; else by `name`, in `schema` or, if that is NULL, along the search
+ * path without those that an earlier schema hides; else all. */
+struct function_search {
+    uint32_t oid;
+    const char *schema, *name;
+};
+/* *list_out NULL: there is none, or no catalog. */
+MUST_CHECK enum status user_functions_find(struct sql_context *cx,
+                                           const struct function_search *search,
+                                           struct user_function **list_out);
+/* 42883 if it was dropped. */
+MUST_CHECK enum status user_function_get(struct sql_context *cx, uint32_t oid,
+                                         struct user_function **function_out);
+/* The one of `list` whose parameters have exactly the types of `signature`; NULL: none. */
+struct user_function *user_function_like(struct user_function *list,
+                                         const struct func *signature);
+MUST_CHECK enum status user_function_is_visible(struct sql_context *cx,
+                                                const struct user_function *function,
+                                                bool *visible_out);
+/* Appends "f", "s.f" if it is not visible, and `with_args` "(integer,text)". */
+MUST_CHECK enum status user_function_show(struct sql_context *cx,
+                                          const struct user_function *function, bool with_args,
+                                          struct buf *out);
+
+/* func_resolve() over the built-in functions and those of users together. */
+struct func_choices {
+    const char *name;
+    bool with_builtins;
+    const struct user_function *of_users; /* without domains as parameters */
+};
+MUST_CHECK enum status func_resolve_among(const struct func_choices *choices,
+                                          const struct type *const *args, unsigned arg_count,
+                                          struct func_match *match_out, struct diag *diag);

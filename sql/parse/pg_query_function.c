@@ -1,0 +1,128 @@
+/* pg_query_function.c: CREATE FUNCTION, and functions as other statements name them.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/parse/pg_query_adapter.h"
+
+#include <string.h>
+
+enum status
+parse__signature(struct reader *reader, const PgQuery__ObjectWithArgs *node,
+                 struct ast_signature *signature_out)
+{
+    struct ast_field_list *list = &signature_out->parameters;
+    parse__last_names(reader, node->n_objname, node->objname, &signature_out->name);
+    signature_out->is_name_only = node->args_unspecified;
+    list->count = (unsigned)node->n_objargs;
+    list->items = arena_array(reader->arena, struct ast_column_def, list->count + 1);
+    for (unsigned i = 0; i < list->count; i++) {
+        TRY(parse__type(reader, node->objargs[i]->type_name, &list->items[i].type));
+    }
+    return STATUS_OK;
+}
+
+static enum status
+read_parameters(struct reader *reader, const PgQuery__CreateFunctionStmt *node,
+                struct ast_field_list *list)
+{
+    list->count = (unsigned)node->n_parameters;
+    list->items = arena_array(reader->arena, struct ast_column_def, list->count + 1);
+    for (unsigned i = 0; i < list->count; i++) {
+        const PgQuery__FunctionParameter *one = node->parameters[i]->function_parameter;
+        if (one->mode != PG_QUERY__FUNCTION_PARAMETER_MODE__FUNC_PARAM_IN &&
+            one->mode != PG_QUERY__FUNCTION_PARAMETER_MODE__FUNC_PARAM_DEFAULT) {
+            return parse__unsupported(reader,
+                                      "a function with OUT, TABLE or VARIADIC parameters", -1);
+        }
+        if (one->defexpr != NULL) {
+            return parse__unsupported(reader, "DEFAULT of a parameter", -1);
+        }
+        list->items[i].name = parse__text(reader, one->name);
+        TRY(parse__type(reader, one->arg_type, &list->items[i].type));
+    }
+    return STATUS_OK;
+}
+
+static enum status
+invalid(struct reader *reader, const char *message)
+{
+    return diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION, "%s",
+                     message);
+}
+
+static enum status
+read_option(struct reader *reader, const PgQuery__DefElem *option,
+            struct ast_create_function *create)
+{
+    const char *name = option->defname;
+    if (strcmp(name, "as") == 0) {
+        if (option->arg->list->n_items != 1) {
+            return invalid(reader, "only one AS item needed for language \"sql\"");
+        }
+        create->body = parse__string(reader, option->arg->list->items[0]);
+    } else if (strcmp(name, "volatility") == 0) {
+        create->volatility = parse__string(reader, option->arg)[0];
+    } else if (strcmp(name, "strict") == 0) {
+        create->strict = option->arg->boolean->boolval;
+    } else if (strcmp(name, "parallel") == 0) {
+        const char *word = parse__string(reader, option->arg);
+        if (strcmp(word, "safe") != 0 && strcmp(word, "restricted") != 0 &&
+            strcmp(word, "unsafe") != 0) {
+            return diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+                             "parameter \"parallel\" must be SAFE, RESTRICTED, or UNSAFE");
+        }
+        create->parallel = word[0];
+    } else if (strcmp(name, "language") != 0 &&
+               (strcmp(name, "security") != 0 || option->arg->boolean->boolval)) {
+        return parse__unsupported(reader,
+                                  arena_printf(reader->arena, "function option \"%s\"", name),
+                                  option->location);
+    }
+    return STATUS_OK;
+}
+
+static enum status
+check_language(struct reader *reader, const PgQuery__CreateFunctionStmt *node)
+{
+    for (size_t i = 0; i < node->n_options; i++) {
+        const PgQuery__DefElem *option = node->options[i]->def_elem;
+        if (strcmp(option->defname, "language") == 0) {
+            const char *name = parse__string(reader, option->arg);
+            return strcmp(name, "sql") == 0
+                       ? STATUS_OK
+                       : parse__unsupported(reader,
+                                            arena_printf(reader->arena,
+                                                         "CREATE FUNCTION in language \"%s\"",
+                                                         name),
+                                            -1);
+        }
+    }
+    return invalid(reader, "no language specified");
+}
+
+enum status
+parse__create_function(struct reader *reader, const PgQuery__CreateFunctionStmt *node,
+                       struct ast_create_function *create)
+{
+    if (node->is_procedure || node->sql_body != NULL) {
+        return parse__unsupported(reader,
+                                  node->is_procedure
+                                      ? "CREATE PROCEDURE"
+                                      : "a function body with RETURN or BEGIN ATOMIC",
+                                  -1);
+    }
+    TRY(check_language(reader, node));
+    *create = (struct ast_create_function){
+        .or_replace = node->replace, .volatility = 'v', .parallel = 'u'};
+    parse__last_names(reader, node->n_funcname, node->funcname, &create->signature.name);
+    TRY(read_parameters(reader, node, &create->signature.parameters));
+    for (size_t i = 0; i < node->n_options; i++) {
+        TRY(read_option(reader, node->options[i]->def_elem, create));
+    }
+    if (node->return_type == NULL) {
+        return invalid(reader, "function result type must be specified");
+    }
+    if (node->return_type->setof) {
+        return parse__unsupported(reader, "RETURNS SETOF", -1);
+    }
+    TRY(parse__type(reader, node->return_type, &create->result));
+    return create->body != NULL ? STATUS_OK : invalid(reader, "no function body specified");
+}

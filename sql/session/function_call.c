@@ -1,0 +1,109 @@
+/* function_call.c: see function_call.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/function_call.h"
+#include "sql/session/session_internal.h"
+
+struct planned_function {
+    struct user_function *function;
+    struct plan *plan;
+};
+
+static enum status
+bind_body(struct sql_context *cx, const struct user_function *function,
+          struct query **query_out)
+{
+    struct parsed_script script;
+    TRY(parse_script(function->body, cx->arena, &script, cx->diag));
+    struct ast_statement *body = script.count == 1 ? script.statements[0] : NULL;
+    if (body != NULL && body->kind == AST_UNSUPPORTED) {
+        *cx->diag = *body->unsupported;
+        return STATUS_UNSUPPORTED;
+    }
+    if (body != NULL && body->kind == AST_SELECT && !statement__needs_primary(body) &&
+        statement__config_set(body) == NULL) {
+        TRY(bind_function_body(cx, function, &body->select, query_out));
+        if ((*query_out)->reads_only) {
+            return STATUS_OK;
+        }
+    }
+    return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                     "a function body other than one SELECT without effects is not supported");
+}
+
+enum status
+function__bind(struct sql_context *cx, const struct user_function *function,
+               struct query **query_out)
+{
+    enum status status = bind_body(cx, function, query_out);
+    if (status != STATUS_OK) {
+        cx->diag->position = 0; /* it is not a place in the client's text */
+        diag_while(cx->diag, "SQL function \"%s\"", function->func.name);
+    }
+    return status;
+}
+
+static enum status
+plan_call(struct func_call *call, uint32_t oid)
+{
+    struct sql_context cx = *call->cx;
+    cx.arena = call->state_arena;
+    cx.params = NULL;
+    cx.param_count = 0;
+    struct planned_function *planned = arena_new(cx.arena, struct planned_function);
+    struct query *query = NULL;
+    TRY(user_function_get(&cx, oid, &planned->function));
+    TRY(function__bind(&cx, planned->function, &query));
+    TRY(plan_query(&cx, query, &planned->plan));
+    if (plan_locks(planned->plan, cx.refilled)) { /* it would find the table empty */
+        return diag_fail(cx.diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "a function that reads the table being rewritten is not supported");
+    }
+    call->state = planned;
+    return STATUS_OK;
+}
+
+/* Leaves *value_io as it is if there is no row. */
+static enum status
+read_value(struct execution *execution, struct arena *arena, struct value *value_io)
+{
+    struct batch *batch;
+    do {
+        TRY(execution_next(execution, &batch));
+    } while (batch != NULL && batch->row_count == 0);
+    if (batch != NULL) {
+        vector_get(&batch->columns[0], 0, value_io);
+        if (!value_io->is_null && batch->columns[0].type->physical == PHYSICAL_BYTES) {
+            value_io->bytes = arena_copy(arena, value_io->bytes);
+        }
+    }
+    return STATUS_OK;
+}
+
+enum status
+function__call(struct func_call *call, uint32_t oid, const struct value *args,
+               struct value *result_out)
+{
+    TRY(call->state == NULL ? plan_call(call, oid) : STATUS_OK);
+    const struct planned_function *planned = call->state;
+    const struct func *func = &planned->function->func;
+    *result_out = (struct value){.is_null = true};
+    for (unsigned i = 0; func->strict && i < func->arg_count; i++) {
+        if (args[i].is_null) {
+            return STATUS_OK;
+        }
+    }
+    struct arena arena;
+    arena_init(&arena);
+    struct sql_context cx = *call->cx;
+    cx.arena = &arena;
+    cx.params = args;
+    cx.param_types = func->args;
+    cx.param_count = func->arg_count;
+    struct execution *execution;
+    enum status status = execution_open(&cx, planned->plan, &execution);
+    if (status == STATUS_OK) {
+        status = read_value(execution, call->arena, result_out);
+    }
+    execution_close(execution);
+    arena_deinit(&arena);
+    return status;
+}
