@@ -73,6 +73,10 @@ bind_subscripts(struct binder *b, struct scope *scope, const struct ast_expr *as
         args[first - 1] = bind__new(b, EXPR_CONST, TYPE_INT4, 0);
         args[first - 1]->constant.i32 = given;
     }
+    if (array->type == TYPE_NAME) {
+        *expr_out = bind__syntax_call(b, "name_subscript", TYPE_CHAR, count, args);
+        return STATUS_OK;
+    }
     const char *name = value == NULL ? (is_slice ? "array_slice" : "array_subscript")
                                      : (is_slice ? "array_set_slice" : "array_set_element");
     const struct type *type = array->type;
@@ -119,7 +123,8 @@ bind__part(struct binder *b, struct scope *scope, const struct ast_expr *ast,
 {
     struct expr *whole = NULL;
     TRY(bind__expr(b, scope, ast->args.items[0], &whole));
-    if (whole->type->acts_as == TYPE_POINT && ast->args.count == 2) {
+    if ((whole->type->acts_as == TYPE_POINT || whole->type == TYPE_NAME) &&
+        ast->args.count == 2) {
         return bind_subscripts(b, scope, ast, whole, NULL, expr_out);
     }
     return bind__subscripts(b, scope, ast, whole, NULL, expr_out);

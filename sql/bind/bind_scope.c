@@ -360,6 +360,10 @@ bind__column(struct binder *b, struct scope *scope, const struct ast_expr *ast,
             return STATUS_OK;
         }
     }
+    if (strcmp(name, "tableoid") == 0 && scope != NULL && scope->names != NULL &&
+        scope->names->table_count == 1) {
+        return bind_tableoid(b, scope->query, scope->names->tables, 0, ast->position, expr_out);
+    }
     const struct visible_column *only = column_of_function(scope, name, &level);
     if (only != NULL) {
         *expr_out = use_column(b, only, level, ast->position);

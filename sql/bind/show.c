@@ -401,7 +401,7 @@ show_call(struct shower *s, const struct expr *expr)
         return show_variadic(s, expr);
     }
     bool is_slice = strcmp(expr->op.func->name, "array_slice") == 0;
-    if (is_slice || expr_calls(expr, "point_subscript") ||
+    if (is_slice || expr_calls(expr, "point_subscript") || expr_calls(expr, "name_subscript") ||
         strcmp(expr->op.func->name, "array_subscript") == 0) {
         return show_subscript(s, expr, is_slice);
     }

@@ -1,4 +1,4 @@
-/* catalog_depend.c: pg_depend: what goes with a relation, and what holds it.
+/* catalog_depend.c: the stored rows of pg_depend: what goes with a relation, and what holds it.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/catalog_internal.h"
 

@@ -8,8 +8,6 @@
 
 static const char *const missing[] = {
     "pg_aggregate",
-    "pg_amop",
-    "pg_amproc",
     "pg_available_extension_versions",
     "pg_available_extensions",
     "pg_backend_memory_contexts",
@@ -18,10 +16,8 @@ static const char *const missing[] = {
     "pg_group",
     "pg_hba_file_rules",
     "pg_ident_file_mappings",
-    "pg_init_privs",
     "pg_largeobject",
     "pg_locks",
-    "pg_parameter_acl",
     "pg_policies",
     "pg_prepared_statements",
     "pg_prepared_xacts",
@@ -31,11 +27,9 @@ static const char *const missing[] = {
     "pg_replication_slots",
     "pg_rules",
     "pg_seclabel",
-    "pg_seclabels",
     "pg_shadow",
     "pg_shdepend",
     "pg_shmem_allocations",
-    "pg_shseclabel",
     "pg_stat_activity",
     "pg_stat_all_indexes",
     "pg_stat_all_tables",
@@ -82,7 +76,6 @@ static const char *const missing[] = {
     "pg_subscription_rel",
     "pg_timezone_abbrevs",
     "pg_timezone_names",
-    "pg_transform",
 };
 
 static int

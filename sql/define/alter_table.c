@@ -319,9 +319,9 @@ drop_not_null(struct sql_session *session, struct object_id table_id,
 }
 
 /* ---- OWNER TO ---- */
-/* Of any relation. All belong to the role that the cluster began with: a dump may say so. */
-static enum status
-alter_owner(struct sql_context *cx, const char *name)
+/* All objects belong to the role that the cluster began with: a dump may say so. */
+enum status
+ddl__check_owner(struct sql_context *cx, const char *name)
 {
     uint32_t role = 0;
     if (name == NULL) {
@@ -474,7 +474,7 @@ run_command(struct sql_session *session, const struct altered_relation *relation
     case AST_ALTER_TABLESPACE:
         return ddl__check_tablespace(&session->cx, command->name);
     case AST_ALTER_OWNER:
-        return alter_owner(&session->cx, command->name);
+        return ddl__check_owner(&session->cx, command->name);
     default:
         return commands[command->kind].run(session, relation->id, command, sink);
     }

@@ -33,7 +33,9 @@ ddl__store_default(struct sql_context *cx, const struct ast_expr *ast, struct ne
     out->default_need_count = 0;
     /* whether it fits the column's length shows when it is used */
     TRY(reword_mismatch(cx, out->name, bind_scalar(cx, ast, out->type, -1, &expr)));
-    if (expr->kind == EXPR_CONST && expr->constant.is_null) {
+    /* PostgreSQL keeps and shows DEFAULT NULL where it applies a length to it. */
+    bool has_length = out->typmod >= 0 && out->type != TYPE_INTERVAL;
+    if (expr->kind == EXPR_CONST && expr->constant.is_null && !has_length) {
         return STATUS_OK;
     }
     struct stored_expr stored;
@@ -221,6 +223,7 @@ ddl__add_serial_sequences(struct sql_session *session, const struct ast_create_t
         TRY(sequence_type(cx, ast, &columns[i], &type));
         TRY(ddl__make_name(session, schema, statement->table.name, columns[i].name, "seq",
                            &name));
+        TRY(ddl__take_sequence_name(session, schema, ast->identity_options, &name));
         TRY(ddl__add_sequence(session, schema, name, type, ast->identity_options,
                               &sequences[i]));
         if (ast->identity != 0) {

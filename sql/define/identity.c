@@ -11,6 +11,25 @@ refuse(struct sql_context *cx, const struct table_def *table, unsigned no, const
 }
 
 enum status
+ddl__take_sequence_name(struct sql_session *session, uint32_t schema,
+                        const struct ast_create_sequence *options, const char **name_io)
+{
+    if (options == NULL || options->sequence.name == NULL) {
+        return STATUS_OK;
+    }
+    uint32_t named = schema;
+    bool taken;
+    TRY(options->sequence.schema == NULL ? STATUS_OK
+                                         : ddl__schema(session, &options->sequence, &named));
+    if (named != schema) {
+        return diag_fail(session->cx.diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "SEQUENCE NAME in another schema than the table's is not supported");
+    }
+    *name_io = options->sequence.name;
+    return ddl__check_free_name(session, schema, *name_io, false, NULL, &taken);
+}
+
+enum status
 ddl__add_identity(struct sql_session *session, struct object_id table_id,
                   const struct ast_alter_command *command, struct sql_sink *sink)
 {
@@ -36,6 +55,8 @@ ddl__add_identity(struct sql_session *session, struct object_id table_id,
     const char *name;
     struct object_id sequence;
     TRY(ddl__make_name(session, table->schema, table->name, column->name, "seq", &name));
+    TRY(ddl__take_sequence_name(session, table->schema, command->column.identity_options,
+                                &name));
     TRY(ddl__add_sequence(session, table->schema, name, column->type,
                           command->column.identity_options, &sequence));
     TRY(catalog_own_sequence(cx, sequence, table_id, no + 1));

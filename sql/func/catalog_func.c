@@ -5,6 +5,7 @@
 #include "sql/func/func_catalog.h"
 #include "sql/func/func_internal.h"
 #include "sql/func/value_text.h"
+#include "sql/types/name_list.h"
 
 static const struct func_catalog_hooks *
 hooks_of(struct func_call *call)
@@ -359,6 +360,14 @@ DEFINE_ROWS(no_description_bool, 2)
     UNUSED(call);
     UNUSED(v);
     out->is_null = true;
+    return STATUS_OK;
+}
+/* typname[0]: a name is an array of bytes from 0, filled up with zeros. */
+DEFINE_ROWS(name_subscript, 2)
+{
+    UNUSED(call);
+    out->is_null = v[1].u32 >= NAME_TEXT_MAX;
+    out->b = v[1].u32 < v[0].bytes.size ? v[0].bytes.data[v[1].u32] : 0;
     return STATUS_OK;
 }
 DEFINE_ROWS(encoding_to_char, 1)

@@ -294,6 +294,28 @@ pg_expandarray(SET_PARAMETERS)
     return STATUS_OK;
 }
 
+/* Splits each "name=value" of an array. */
+static enum status
+options_to_table(SET_PARAMETERS)
+{
+    TRY(unnest(call, &result[0], count_out));
+    (void)vector_nulls(&result[1], BATCH_ROWS_MAX, call->call.arena);
+    for (unsigned i = 0; i < *count_out; i++) {
+        struct slice *name = (struct slice *)result[0].data + i;
+        const uint8_t *sign = vector_is_null(&result[0], i) || name->size == 0
+                                  ? NULL
+                                  : memchr(name->data, '=', name->size);
+        struct value value = {.is_null = sign == NULL};
+        if (sign != NULL) {
+            size_t size = (size_t)(sign - name->data);
+            value.bytes = slice_make(sign + 1, name->size - size - 1);
+            name->size = size;
+        }
+        vector_set(&result[1], i, &value);
+    }
+    return STATUS_OK;
+}
+
 /* ---- partitions, of which there are none: psql asks on behalf of foreign keys ---- */
 
 static enum status
@@ -369,6 +391,8 @@ static const struct set_func set_funcs[] = {
     SET_FUNC(3931, "jsonb_object_keys", TEXT, jsonb_object_keys, true, 1, TYPE_JSONB),
     SET_FUNC_OF(12011, "_pg_expandarray", RECORD, pg_expandarray, TYPE_ANYARRAY, 2,
                 {"x", TYPE_ANYELEMENT}, {"n", TYPE_INT4}),
+    SET_FUNC_OF(2289, "pg_options_to_table", RECORD, options_to_table, TYPE_TEXT_ARRAY, 2,
+                {"option_name", TYPE_TEXT}, {"option_value", TYPE_TEXT}),
     SET_FUNC(4006, "jsonb_path_query", JSONB, jsonb_path_query, true, 4, TYPE_JSONB,
              TYPE_JSONPATH, TYPE_JSONB, TYPE_BOOL),
     SET_FUNC(1179, "jsonb_path_query_tz", JSONB, jsonb_path_query_tz, true, 4, TYPE_JSONB,

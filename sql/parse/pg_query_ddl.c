@@ -289,8 +289,8 @@ read_create_index(struct reader *reader, const PgQuery__IndexStmt *node,
 /* ---- DROP, TRUNCATE ---- */
 
 static enum status
-read_dropped_name(struct reader *reader, const PgQuery__Node *node,
-                  struct ast_relation *relation)
+read_dotted_name(struct reader *reader, const PgQuery__Node *node,
+                 struct ast_relation *relation)
 {
     const PgQuery__List *names = node->list;
     if (names->n_items > 3) {
@@ -477,7 +477,7 @@ read_drop(struct reader *reader, const PgQuery__DropStmt *node, struct ast_state
             drop->names.items[i].name = parse__string(reader, node->objects[i]);
             continue;
         }
-        TRY(read_dropped_name(reader, node->objects[i], &drop->names.items[i]));
+        TRY(read_dotted_name(reader, node->objects[i], &drop->names.items[i]));
     }
     return STATUS_OK;
 }
@@ -533,6 +533,10 @@ read_sequence_option(struct reader *reader, const PgQuery__DefElem *element,
     if (strcmp(name, "as") == 0) {
         create->has_type = true;
         return parse__type(reader, element->arg->type_name, &create->type);
+    }
+    if (strcmp(name, "sequence_name") == 0 &&
+        create->sequence.name == NULL) { /* of an identity */
+        return read_dotted_name(reader, element->arg, &create->sequence);
     }
     if (strcmp(name, "owned_by") == 0) {
         return read_owned_by(reader, element, create);

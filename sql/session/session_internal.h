@@ -487,6 +487,8 @@ MUST_CHECK enum status ddl__check_field_unindexed(struct sql_context *cx,
                                                   const struct table_def *relation);
 MUST_CHECK enum status ddl__check_free_type(struct sql_context *cx, uint32_t schema,
                                             const char *name);
+/* May the role (NULL: the user) own objects? */
+MUST_CHECK enum status ddl__check_owner(struct sql_context *cx, const char *name);
 /* The type, or 42704. */
 MUST_CHECK enum status ddl__find_type(struct sql_context *cx, const struct ast_relation *name,
                                       const struct type **type_out);
@@ -507,6 +509,10 @@ MUST_CHECK enum status ddl__generate_column(struct sql_context *cx, const struct
 MUST_CHECK enum status ddl__find_generated(struct sql_context *cx,
                                            const struct table_def *table, unsigned no,
                                            unsigned from, unsigned *reader_out);
+/* Replaces the name by an identity's SEQUENCE NAME, if `options` (may be NULL) has one. */
+MUST_CHECK enum status ddl__take_sequence_name(struct sql_session *session, uint32_t schema,
+                                               const struct ast_create_sequence *options,
+                                               const char **name_io);
 /* The sequences of serial columns come first: the columns' defaults name them. */
 MUST_CHECK enum status ddl__add_serial_sequences(struct sql_session *session,
                                                  const struct ast_create_table *statement,

@@ -75,8 +75,8 @@ definitions__not_built__0a000(void **state)
         {"CREATE TABLE classed (n int); CREATE INDEX ON classed (n oid_ops)",
          "CREATE TABLE\nERROR 0A000: operator class \"oid_ops\" is not supported for data type "
          "integer\n"},
-        {"SELECT * FROM pg_amproc",
-         "ERROR 0A000: system relation \"pg_amproc\" is not supported\n"},
+        {"SELECT * FROM pg_config",
+         "ERROR 0A000: system relation \"pg_config\" is not supported\n"},
         {"SELECT * FROM pg_catalog.pg_locks",
          "ERROR 0A000: system relation \"pg_locks\" is not supported\n"},
         {"SELECT * FROM public.pg_locks",
