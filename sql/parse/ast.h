@@ -557,6 +557,13 @@ struct ast_create_function {
     bool or_replace, strict;
 };
 
+/* ALTER .. OWNER TO of what is no relation. */
+struct ast_set_owner {
+    enum ast_owned { AST_OWNED_SCHEMA, AST_OWNED_TYPE, AST_OWNED_FUNCTION } kind;
+    struct ast_signature object;
+    const char *role; /* NULL: the user's own */
+};
+
 struct ast_drop {
     enum ast_object_kind object;
     const struct ast_drop_kind *other; /* OTHER only; a constant */
@@ -882,6 +889,7 @@ struct ast_statement {
         struct ast_alter_domain alter_domain;
         struct ast_alter_table alter_table;
         struct ast_rename rename;
+        struct ast_set_owner set_owner;
         struct ast_set_schema set_schema;
         struct ast_create_schema create_schema;
         struct ast_create_view create_view;

@@ -141,7 +141,6 @@ static const struct unsupported_statement {
     {PG_QUERY__NODE__NODE_ALTER_DATABASE_SET_STMT, "ALTER DATABASE .. SET"},
     {PG_QUERY__NODE__NODE_CREATE_TABLE_SPACE_STMT, "CREATE TABLESPACE"},
     {PG_QUERY__NODE__NODE_DROP_TABLE_SPACE_STMT, "DROP TABLESPACE"},
-    {PG_QUERY__NODE__NODE_ALTER_OWNER_STMT, "ALTER .. OWNER TO"},
     {PG_QUERY__NODE__NODE_CREATE_EXTENSION_STMT, "CREATE EXTENSION"},
     {PG_QUERY__NODE__NODE_ALTER_SYSTEM_STMT, "ALTER SYSTEM"},
     {PG_QUERY__NODE__NODE_CREATE_POLICY_STMT, "CREATE POLICY"},
@@ -160,6 +159,38 @@ unsupported_name(PgQuery__Node__NodeCase node_case)
         }
     }
     return "this kind of statement";
+}
+
+static enum status
+read_set_owner(struct reader *reader, const PgQuery__AlterOwnerStmt *node,
+               struct ast_statement *statement)
+{
+    struct ast_set_owner *set = &statement->set_owner;
+    set->role = node->newowner->roletype == PG_QUERY__ROLE_SPEC_TYPE__ROLESPEC_PUBLIC
+                    ? "public"
+                    : parse__text(reader, node->newowner->rolename);
+    switch (node->object_type) {
+    case PG_QUERY__OBJECT_TYPE__OBJECT_SCHEMA:
+        statement->tag = "ALTER SCHEMA";
+        set->kind = AST_OWNED_SCHEMA;
+        set->object.name.name = parse__string(reader, node->object);
+        return STATUS_OK;
+    case PG_QUERY__OBJECT_TYPE__OBJECT_TYPE:
+    case PG_QUERY__OBJECT_TYPE__OBJECT_DOMAIN:
+        statement->tag = node->object_type == PG_QUERY__OBJECT_TYPE__OBJECT_TYPE
+                             ? "ALTER TYPE"
+                             : "ALTER DOMAIN";
+        set->kind = AST_OWNED_TYPE;
+        parse__last_names(reader, node->object->list->n_items, node->object->list->items,
+                          &set->object.name);
+        return STATUS_OK;
+    case PG_QUERY__OBJECT_TYPE__OBJECT_FUNCTION:
+        statement->tag = "ALTER FUNCTION";
+        set->kind = AST_OWNED_FUNCTION;
+        return parse__signature(reader, node->object->object_with_args, &set->object);
+    default:
+        return parse__unsupported(reader, "OWNER TO of this kind of object", -1);
+    }
 }
 
 static enum status
@@ -185,6 +216,9 @@ read_supported(struct reader *reader, const PgQuery__Node *node,
         statement->kind = AST_CREATE_FUNCTION;
         return parse__create_function(reader, node->create_function_stmt,
                                       &statement->create_function);
+    case PG_QUERY__NODE__NODE_ALTER_OWNER_STMT:
+        statement->kind = AST_SET_OWNER;
+        return read_set_owner(reader, node->alter_owner_stmt, statement);
     case PG_QUERY__NODE__NODE_INSERT_STMT:
         statement->kind = AST_INSERT;
         statement->returns_rows = node->insert_stmt->n_returning_list > 0;
