@@ -9,8 +9,7 @@ struct builtin {
     uint32_t id, schema;
     const char *name;
     char kind;
-    enum status (*rows)(const struct table_def *table, struct sql_context *cx,
-                        struct value **values_out, unsigned *row_count_out);
+    view_fn *rows;
     const char *columns;
     const char *query; /* of system_views.def; else NULL */
 };
@@ -270,7 +269,7 @@ catalog__build_builtins(struct catalogs *catalogs, const struct sql_host *host, 
         table->schema_name =
             builtins[i].schema == SCHEMA_PG_CATALOG ? "pg_catalog" : "information_schema";
         table->kind = (enum relation_kind)builtins[i].kind;
-        table->view_rows = builtins[i].rows;
+        table->view_rows = table->kind == RELATION_VIEW ? builtins[i].rows : NULL;
         table->system_query = builtins[i].query;
         table->row_count = -1;
         parse_columns(arena, builtins[i].columns, table);

@@ -1,5 +1,5 @@
 /* missing.c: PostgreSQL 15's system relations that are not built: asking for one is 0A000, not
- * 42P01.
+ * 42P01. The list is asked only after a look-up has failed.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/catalog_internal.h"
 
