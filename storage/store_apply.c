@@ -205,7 +205,7 @@ commit_delta(struct store *store, const struct txn_delta *delta)
     delta->body->hash = hash128_add(delta->body->hash, delta->hash);
     store->hash = hash128_add(store->hash, delta->hash);
     if (delta->rows != 0) {
-        atomic_fetch_add(&delta->body->live_rows, delta->rows);
+        body_settle_pending(delta->body, delta->rows, true);
     }
 }
 

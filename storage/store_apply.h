@@ -82,6 +82,8 @@ void foreign_free(struct foreign *foreign);
 /* ---- store_early.c ---- */
 /* A part came: applies it, if that may be. What cannot be applied now waits for the commit. */
 void early_take_part(struct store *store, struct gtid gtid, struct slice effects);
+/* Gives up other transactions' early work on an object that DDL is about to change. */
+void early_make_way(struct store *store, struct object_id object);
 struct early *early_find(struct store *store, struct gtid gtid); /* NULL: none */
 void early_drop(struct store *store, struct gtid gtid);          /* undone, if it is there */
 void early_drop_older_terms(struct store *store, uint64_t term);

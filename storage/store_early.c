@@ -85,6 +85,36 @@ undo(struct store *store, struct early *early)
     early->commits = false;
 }
 
+static bool
+touches(const struct foreign *foreign, const struct generation *object)
+{
+    bool found = false;
+    for (size_t i = 0; i < foreign->ddl.count; i++) {
+        found |= foreign->ddl.items[i].generation->table.v == object->table.v;
+    }
+    for (size_t i = 0; i < foreign->delta_count; i++) {
+        found |= foreign->deltas[i].body == object->body;
+    }
+    return found;
+}
+
+/* DDL nearly always needs a lock that such work would still hold, had the primary not rolled it
+ * back. Its rows must not reach a new index, or be decoded by new columns. Giving up is right
+ * in the other cases too, because the commit then reads the parts from the log. */
+void
+early_make_way(struct store *store, struct object_id object)
+{
+    struct apply_scratch *a = store->apply;
+    for (size_t i = 0; i < a->early_count; i++) {
+        struct early *early = &a->early[i];
+        const struct table_view *view = objects_table_apply(store, a->into->xid, object);
+        if (view != NULL && &early->foreign != a->into && !early->commits &&
+            touches(&early->foreign, view->table)) {
+            undo(store, early);
+        }
+    }
+}
+
 void
 early_take_part(struct store *store, struct gtid gtid, struct slice effects)
 {
@@ -99,7 +129,10 @@ early_take_part(struct store *store, struct gtid gtid, struct slice effects)
         struct slice earlier = {0}; /* of before a restart */
         uint64_t index = before->indexes[early->part_count];
         status = store__read_part(store, gtid, index, &earlier, NULL);
-        if (status == STATUS_OK) {
+        /* A savepoint may have been rolled back since, and others' DDL may have followed. */
+        early->closed =
+            status != STATUS_OK || !may_be_early(early, earlier) || early->savepoint != 0;
+        if (!early->closed) {
             status = apply_next(store, early, earlier);
         }
     }

@@ -17,6 +17,7 @@ store__apply_ddl(struct store *store)
 static void
 add_delta(struct foreign *to, struct body *body, struct hash128 hash, int64_t rows)
 {
+    body_add_pending(body, rows);
     for (size_t i = to->delta_count; i-- > 0;) {
         if (to->deltas[i].body == body) {
             to->deltas[i].hash = hash128_add(to->deltas[i].hash, hash);
@@ -176,10 +177,12 @@ apply_effect(struct store *store, const struct effect *effect, struct diag *diag
     case EFFECT_PIECES_END:
         return apply_pieces_end(store, effect, diag);
     case EFFECT_BUILD_INDEX:
+        early_make_way(store, effect->table);
         return apply_index(store, effect, diag);
     case EFFECT_NEW_GENERATION:
     case EFFECT_DROP:
     case EFFECT_SEQUENCE_SET:
+        early_make_way(store, effect->object);
         gate_enter(store->pages);
         status = effect->kind == EFFECT_NEW_GENERATION ? apply_generation(store, effect, diag)
                  : effect->kind == EFFECT_DROP
@@ -322,6 +325,19 @@ store__apply_record(struct store *store, const struct txn_record *record, struct
 
 /* ---- undoing it ---- */
 
+static void
+count_undone_rows(void *arg, struct generation *g)
+{
+    const struct foreign *foreign = arg;
+    for (size_t i = 0; i < foreign->delta_count; i++) {
+        struct txn_delta *delta = &foreign->deltas[i];
+        if (delta->body == g->body || delta->body == body_pieces(g->body)) {
+            body_settle_pending(delta->body, delta->rows, false);
+            delta->rows = 0; /* generations share bodies */
+        }
+    }
+}
+
 void
 foreign_undo(struct store *store, struct foreign *foreign)
 {
@@ -330,6 +346,12 @@ foreign_undo(struct store *store, struct foreign *foreign)
         gate_enter(store->pages);
         xids_set(&store->xids, foreign->xid, XID_VALUE_ABORTED);
         gate_leave(store->pages);
+    }
+    /* Bodies are looked up: a table may have been dropped and freed since its early work. */
+    if (foreign->delta_count > 0) {
+        mutex_lock(&store->objects.mu);
+        objects__foreach(store, count_undone_rows, foreign);
+        mutex_unlock(&store->objects.mu);
     }
     foreign->xid.v = 0;
     foreign->delta_count = 0;

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/btree/btree.h"
 #include "base/errors.h"
+#include "base/wait.h"
 
 static enum status
 too_deep(struct diag *diag, const struct btree *tree)
@@ -390,6 +391,9 @@ insert_at_level(struct insertion *in, struct diag *diag)
             return status;
         }
         TRY(warm_fetch(in->warm, in->tree->pages, diag));
+        if (in->hooks->check != NULL) { /* one key's entries may fill many leaves */
+            TRY(waiter_progress(in->tree->page_size, diag));
+        }
     }
 }
 

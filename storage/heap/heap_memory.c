@@ -3,6 +3,7 @@
  * the table for vacuum.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/heap/free_space.h"
+#include "storage/heap/key_claims.h"
 #include <stdlib.h>
 
 #define TARGETS 16
@@ -14,6 +15,7 @@ struct table_memory {
     } targets[TARGETS];
     _Atomic(bool) looked, vacuuming, fill_wanted;
     struct free_space free_space;
+    struct key_claims claims;
 };
 
 struct table_memory *
@@ -21,6 +23,7 @@ table_memory_new(void)
 {
     struct table_memory *memory = calloc(1, sizeof(*memory));
     ASSERT(memory != NULL);
+    key_claims_init(&memory->claims);
     free_space_init(&memory->free_space);
     for (unsigned i = 0; i < TARGETS; i++) {
         atomic_init(&memory->targets[i].page, PAGE_NO_NONE);
@@ -33,6 +36,7 @@ table_memory_delete(struct table_memory *memory)
 {
     if (memory != NULL) {
         free_space_deinit(&memory->free_space);
+        key_claims_deinit(&memory->claims);
         free(memory);
     }
 }
@@ -89,6 +93,12 @@ heap_memory_set_target(struct table_memory *memory, struct page_no no)
 {
     atomic_store_explicit(&memory->targets[thread_number() % TARGETS].page, no.v,
                           memory_order_relaxed);
+}
+
+struct key_claims *
+heap_memory_claims(const struct heap *heap)
+{
+    return &heap->memory->claims;
 }
 
 bool

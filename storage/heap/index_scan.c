@@ -182,6 +182,7 @@ take_row(struct index_scan *scan, struct btree_entry entry, bool *taken_out, str
             buf_append(&scan->tuples, tuple.data, tuple.size);
             *taken_out = true;
         }
+        key_source_forget(&scan->key_source);
     }
     walk_end(&walk);
     return status;
@@ -205,9 +206,6 @@ index_scan_next(struct index_scan *scan, struct row_view *rows, unsigned capacit
     unsigned count = 0;
     *count_out = 0;
     buf_clear(&scan->tuples);
-    if (UNLIKELY(scan->key_source.arena.used_bytes > 0)) {
-        key_source_deinit(&scan->key_source);
-    }
     struct snapshot snapshot = txn_snapshot(scan->txn);
     if (scan->remembered_for.csn.v != snapshot.csn.v ||
         scan->remembered_for.command != snapshot.command) {

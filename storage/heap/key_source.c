@@ -89,7 +89,8 @@ key_source__tuple(struct key_source *source, const struct heap *heap,
                   const struct index_definition *definition, struct slice *tuple)
 {
     struct column_value values[TUPLE_COLUMNS_MAX]; /* only the first ones are touched */
-    unsigned count = tuple_column_count(*tuple);
+    /* The version may have later columns, which this definition of the table does not know. */
+    unsigned count = MIN(tuple_column_count(*tuple), key_columns_needed(definition));
     bool all = true, changed = false;
     tuple_decode(*tuple, heap->definition->kinds, count, values);
     bool whole = definition->program.size > 0;

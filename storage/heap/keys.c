@@ -1,8 +1,10 @@
 /* keys.c: index entries of a row that changed, and the unique check (rule 8). The check runs
  * under the latch of the leaf that every writer of this key must latch; what it cannot decide
- * (a writer in progress) is waited for outside, then everything is asked anew.
+ * (a writer in progress) is waited for outside, then everything is asked anew. Long chains,
+ * long values and many rows on disk are read outside as well, under a watch (key_claims.h).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "storage/heap/key_claims.h"
 #include "storage/heap/long_value.h"
 
 void
@@ -84,9 +86,14 @@ struct unique_check {
     bool is_new;         /* the version in the way is of this very command */
     bool is_seen;        /* it is the transaction's own, or its snapshot shows it */
     struct key_source source;
+    unsigned misses;         /* of the pool, inside the gate */
+    struct key_watch *watch; /* NULL until rows must be read outside the gate */
 };
 
-/* Of check_other() to key_insert(): for wait_for, or for values that `source` wants. */
+#define VERSION_STEPS 200U /* of a look at one version, for waiter_progress() */
+
+/* The check cannot be decided here: wait_for must end or, if that is 0, the other rows must be
+ * read outside the gate. */
 #define MUST_WAIT STATUS_TIMEOUT
 
 static enum status
@@ -118,6 +125,7 @@ has_key(struct unique_check *check, struct slice tuple, bool *known_out)
         key_of_version(&scratch.buf, check->definition, heap->definition, tuple);
     bool equal = form != KEY_ABSENT && slice_equal(buf_slice(&scratch.buf), check->key);
     scratch_deinit(&scratch);
+    key_source_forget(&check->source);
     return equal;
 }
 
@@ -130,7 +138,14 @@ writer_state(const struct txn *txn, struct store *store, uint64_t value, bool is
     return *mine_out ? XID_RUNNING : version_writer_state(store, value, is_csn, csn_out);
 }
 
-enum finding { FINDING_OLDER, FINDING_FREE, FINDING_TAKEN, FINDING_WAIT, FINDING_ENDED };
+enum finding {
+    FINDING_OLDER,
+    FINDING_FREE,
+    FINDING_TAKEN,
+    FINDING_WAIT,
+    FINDING_ENDED,
+    FINDING_UNREAD
+};
 
 /* One version of the other row, newest first. FINDING_ENDED: the transaction that ended the
  * version had committed at *ended_out, perhaps after the version was read. */
@@ -152,7 +167,7 @@ judge_other(struct unique_check *check, const struct version *version, struct cs
     bool known;
     bool same = has_key(check, version->tuple, &known);
     if (!known) {
-        return FINDING_WAIT;
+        return FINDING_UNREAD;
     }
     check->is_new = mine && !txn_sees(txn, (struct xid){version->xmin}, version->cmin);
     check->is_seen = mine || version_visible(txn, version);
@@ -182,36 +197,89 @@ judge_other(struct unique_check *check, const struct version *version, struct cs
  * the walk began: else the row may have a successor with the same key, which the walk came too
  * early to see. So the walk is repeated until it meets the end that the one before it met. */
 static enum status
-check_other(void *arg, struct row_id other, struct diag *diag)
+judge_chain(struct unique_check *check, struct walk *walk, enum finding *finding_out,
+            struct diag *diag)
 {
-    struct unique_check *check = arg;
-    struct walk walk;
     struct csn met = {0}, ended = {0};
-    bool there = false;
-    enum finding finding = FINDING_OLDER;
-    walk_init(&walk, check->writer->heap, other, check->writer->warm);
-    enum status status = STATUS_OK;
-    while (status == STATUS_OK && finding == FINDING_OLDER) {
-        status = walk_step(&walk, &there, diag);
-        if (!there) {
-            break;
+    do {
+        bool there = false;
+        if (walk_is_too_long(walk)) {
+            *finding_out = FINDING_UNREAD;
+            return STATUS_OK;
         }
-        finding = judge_other(check, &walk.version, &ended);
-        if (finding == FINDING_ENDED && ended.v != met.v) {
+        TRY(walk->warm == NULL ? waiter_progress(VERSION_STEPS, diag) : STATUS_OK);
+        TRY(walk_step(walk, &there, diag));
+        *finding_out = there ? judge_other(check, &walk->version, &ended) : FINDING_FREE;
+        while (*finding_out == FINDING_UNREAD && walk->warm == NULL) {
+            TRY(key_source_read(&check->source, walk->heap, diag));
+            *finding_out = judge_other(check, &walk->version, &ended);
+        }
+        if (*finding_out == FINDING_ENDED && ended.v != met.v) {
             met = ended;
-            finding = FINDING_OLDER;
-            walk_end(&walk);
-            walk_init(&walk, check->writer->heap, other, check->writer->warm);
+            *finding_out = FINDING_OLDER;
+            walk_end(walk); /* the next step begins at the row map */
         }
-    }
+    } while (*finding_out == FINDING_OLDER);
+    return STATUS_OK;
+}
+
+/* `warm` NULL: outside the gate. */
+static enum status
+check_row(struct unique_check *check, struct row_id other, struct warm *warm, struct diag *diag)
+{
+    struct walk walk;
+    enum finding finding = FINDING_FREE;
+    walk_init(&walk, check->writer->heap, other, warm);
+    enum status status = judge_chain(check, &walk, &finding, diag);
     walk_end(&walk);
-    if (status == STATUS_OK && finding == FINDING_TAKEN) {
-        return conflict(check, other, diag);
-    }
+    key_source_forget(&check->source);
     if (status == STATUS_OK && finding == FINDING_WAIT) {
         return MUST_WAIT;
     }
     check->wait_for.v = 0;
+    TRY(status);
+    if (finding == FINDING_TAKEN) {
+        return conflict(check, other, diag);
+    }
+    return finding == FINDING_UNREAD ? MUST_WAIT : STATUS_OK;
+}
+
+/* key_claims.h says why such a row need not be read. */
+static bool
+may_pass(const struct unique_check *check, struct row_id other)
+{
+    struct key_claims *claims = heap_memory_claims(check->writer->heap);
+    return key_batches_pass(claims, other) ||
+           (check->watch != NULL && key_watch_has(claims, check->watch, other));
+}
+
+/* Runs under the leaf's latch. Each miss starts the check over with the key's first entry, so
+ * it may never end once the rows' pages no longer fit `warm`. */
+static enum status
+check_other(void *arg, struct row_id other, struct diag *diag)
+{
+    struct unique_check *check = arg;
+    if (may_pass(check, other)) {
+        return STATUS_OK;
+    }
+    enum status status = check_row(check, other, check->writer->warm, diag);
+    return status == STATUS_AGAIN && ++check->misses > WARM_PAGES_MAX ? MUST_WAIT : status;
+}
+
+static enum status
+check_other_outside(struct unique_check *check, struct row_id other, struct diag *diag)
+{
+    struct key_claims *claims = heap_memory_claims(check->writer->heap);
+    if (other.v == check->writer->row.v || may_pass(check, other)) {
+        return STATUS_OK;
+    }
+    if (check->watch != NULL) {
+        key_watch_set(claims, check->watch, other, true);
+    }
+    enum status status = check_row(check, other, NULL, diag);
+    if (check->watch != NULL && status != STATUS_OK) {
+        key_watch_set(claims, check->watch, other, false);
+    }
     return status;
 }
 
@@ -247,37 +315,75 @@ settle_uniqueness(const struct key_writer *writer, const struct generation *inde
     return STATUS_OK;
 }
 
-/* Does `status` say that the check lacks something, and not that it failed? */
-static bool
-lacks_something(const struct unique_check *check, enum status status)
+/* All entries of the key, asked one by one. */
+static enum status
+ask_entries(struct unique_check *check, struct btree_cursor *cursor, struct diag *diag)
 {
-    return status == MUST_WAIT && (check->source.wanted != NULL || check->wait_for.v != 0);
+    for (;;) {
+        TRY(btree_cursor_next(cursor, diag));
+        if (cursor->count == 0) {
+            return STATUS_OK;
+        }
+        for (unsigned i = 0; i < cursor->count; i++) {
+            struct btree_entry entry = btree_cursor_entry(cursor, i);
+            if (slice_equal(entry.key, check->key)) {
+                TRY(check_other_outside(check, entry.row, diag));
+            }
+        }
+    }
 }
 
+/* The whole check, outside the gate; waits for the writers that decide it. */
 static enum status
-get_what_lacks(struct unique_check *check, struct diag *diag)
+check_outside(struct unique_check *check, const struct btree *tree, struct diag *diag)
 {
-    const struct key_writer *writer = check->writer;
-    if (writer->warm != NULL) {
-        warm_release(writer->warm);
+    struct btree_bound bound = {.key = check->key, .inclusive = true};
+    for (;;) {
+        struct btree_cursor cursor;
+        btree_cursor_init(&cursor);
+        btree_cursor_start(&cursor, tree, bound, bound, false);
+        enum status status = ask_entries(check, &cursor, diag);
+        btree_cursor_deinit(&cursor);
+        if (status != MUST_WAIT) {
+            return status;
+        }
+        TRY(txn_wait_xid(check->writer->txn, check->wait_for, diag));
     }
-    return check->source.wanted != NULL ? key_source_read(&check->source, writer->heap, diag)
-                                        : txn_wait_xid(writer->txn, check->wait_for, diag);
 }
 
 static enum status
 insert_entry(struct unique_check *check, const struct btree *tree,
              const struct btree_hooks *hooks, struct diag *diag)
 {
-    struct btree_entry entry = {.key = check->key, .row = check->writer->row};
-    for (;;) {
-        check->wait_for.v = 0;
-        enum status status = btree_insert(tree, entry, hooks, diag);
-        if (!lacks_something(check, status)) {
-            return status;
-        }
-        TRY(get_what_lacks(check, diag));
+    const struct key_writer *writer = check->writer;
+    struct key_claims *claims = heap_memory_claims(writer->heap);
+    struct btree_entry entry = {.key = check->key, .row = writer->row};
+    struct key_watch watch;
+    if (hooks->check == NULL) {
+        return btree_insert(tree, entry, hooks, diag);
     }
+    if (writer->is_update) {
+        key_watches_tell(claims, entry);
+    }
+    enum status status = STATUS_OK;
+    while (status == STATUS_OK &&
+           (status = btree_insert(tree, entry, hooks, diag)) == MUST_WAIT) {
+        warm_release(writer->warm);
+        if (check->wait_for.v != 0) {
+            status = txn_wait_xid(writer->txn, check->wait_for, diag);
+            continue;
+        }
+        if (check->watch == NULL) {
+            check->watch = &watch;
+            key_watch_begin(claims, &watch, check->key);
+        }
+        status = check_outside(check, tree, diag);
+    }
+    if (check->watch != NULL) {
+        key_watch_end(claims, &watch);
+    }
+    check->watch = NULL;
+    return status;
 }
 
 /* The key of the writer's tuple, in `scratch`, which the caller ends; long values are read. */
@@ -357,24 +463,6 @@ key_insert(const struct key_writer *writer, struct generation *index, struct dia
     return status;
 }
 
-/* All entries of the key, asked one by one. */
-static enum status
-ask_entries(struct unique_check *check, struct btree_cursor *cursor, struct diag *diag)
-{
-    for (;;) {
-        TRY(btree_cursor_next(cursor, diag));
-        if (cursor->count == 0) {
-            return STATUS_OK;
-        }
-        for (unsigned i = 0; i < cursor->count; i++) {
-            struct btree_entry entry = btree_cursor_entry(cursor, i);
-            if (slice_equal(entry.key, check->key)) {
-                TRY(check_other(check, entry.row, diag));
-            }
-        }
-    }
-}
-
 enum status
 key_find(const struct key_writer *writer, struct generation *index, struct diag *diag)
 {
@@ -382,21 +470,11 @@ key_find(const struct key_writer *writer, struct generation *index, struct diag 
     struct btree tree = btree_of(writer->heap->store, index);
     struct unique_check check = {.writer = writer, .definition = index->index_def};
     struct scratch scratch;
-    struct btree_cursor cursor;
     enum key_form form = KEY_ABSENT;
-    btree_cursor_init(&cursor);
     enum status status = make_key(&check, &scratch, &form, diag);
-    while (status == STATUS_OK && form == KEY_WHOLE) {
-        struct btree_bound bound = {.key = check.key, .inclusive = true};
-        check.wait_for.v = 0;
-        btree_cursor_start(&cursor, &tree, bound, bound, false);
-        status = ask_entries(&check, &cursor, diag);
-        if (!lacks_something(&check, status)) {
-            break;
-        }
-        status = get_what_lacks(&check, diag);
+    if (status == STATUS_OK && form == KEY_WHOLE) {
+        status = check_outside(&check, &tree, diag);
     }
-    btree_cursor_deinit(&cursor);
     scratch_deinit(&scratch);
     key_source_deinit(&check.source);
     return status;

@@ -53,7 +53,7 @@ column_value_take_lent(struct column_value *value)
 
 /* ---- reading ---- */
 /* The first `size` bytes of a value of any form. `txn`: the row is one that its snapshot sees,
- * or NULL: of any version. */
+ * or NULL: of any version that is not undone. */
 MUST_CHECK enum status heap_value_read(const struct heap *table, const struct txn *txn,
                                        const struct column_value *value, uint8_t *to,
                                        size_t size, struct diag *diag);
@@ -99,6 +99,14 @@ struct key_source {
     struct buf tuple;
 };
 void key_source_deinit(struct key_source *source);
+/* Frees the values of one version before the next one is looked at. */
+static inline void
+key_source_forget(struct key_source *source)
+{
+    if (UNLIKELY(source->arena.used_bytes > 0)) {
+        key_source_deinit(source);
+    }
+}
 bool key_source__tuple(struct key_source *source, const struct heap *heap,
                        const struct index_definition *definition, struct slice *tuple);
 /* *tuple becomes one with the same values in the index's columns, all plain; mostly it is that

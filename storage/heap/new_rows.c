@@ -7,6 +7,7 @@
 #include "storage/heap/new_rows.h"
 #include "storage/btree/key_list.h"
 #include "storage/heap/index_build.h"
+#include "storage/heap/key_claims.h"
 
 #include <stdlib.h>
 
@@ -144,6 +145,7 @@ struct later {
 
 struct entries {
     struct new_rows *rows;
+    struct key_batch batch;
     struct key_list keys;
     struct warm warm;
     struct later *later;
@@ -330,36 +332,62 @@ compare_later(const void *a, const void *b)
 }
 
 static enum status
-insert_later(struct entries *entries, struct diag *diag)
+insert_checked(struct entries *entries, struct later which, struct diag *diag)
 {
     struct new_rows *rows = entries->rows;
+    struct generation *index = rows->view->indexes[which.index];
+    const struct key_writer writer = {.heap = rows->heap,
+                                      .txn = rows->txn,
+                                      .warm = &entries->warm,
+                                      .row = row_at(rows, which.row),
+                                      .tuple = rows->tuples[which.row],
+                                      .result = rows->result};
+    struct diag local;
+    diag_clear(&local);
+    rows->failed = which.row;
+    enum status status = key_insert(&writer, index, &local);
+    return settle(rows, index, status, &local, diag);
+}
+
+/* The rows before `end` have all their entries. Those that another check has passed over are
+ * checked again, which key_insert() does also for an entry that is there. */
+static enum status
+claim_keys(struct entries *entries, unsigned end, struct diag *diag)
+{
+    const struct table_view *view = entries->rows->view;
+    struct key_claims *claims = heap_memory_claims(entries->rows->heap);
+    unsigned row;
+    while ((row = key_batch_claim(claims, &entries->batch, end)) < end) {
+        for (unsigned i = 0; i < view->index_count; i++) {
+            if (view->indexes[i]->index_def->unique) {
+                TRY(insert_checked(entries, (struct later){row, i}, diag));
+            }
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
+insert_later(struct entries *entries, struct diag *diag)
+{
     if (entries->later_count > 1) {
         qsort(entries->later, entries->later_count, sizeof(entries->later[0]), compare_later);
     }
     for (size_t i = 0; i < entries->later_count; i++) {
-        const struct later *later = &entries->later[i];
-        struct generation *index = rows->view->indexes[later->index];
-        const struct key_writer writer = {.heap = rows->heap,
-                                          .txn = rows->txn,
-                                          .warm = &entries->warm,
-                                          .row = row_at(rows, later->row),
-                                          .tuple = rows->tuples[later->row],
-                                          .result = rows->result};
-        struct diag local;
-        diag_clear(&local);
-        rows->failed = later->row;
-        enum status status = key_insert(&writer, index, &local);
-        TRY(settle(rows, index, status, &local, diag));
+        TRY(claim_keys(entries, entries->later[i].row, diag));
+        TRY(insert_checked(entries, entries->later[i], diag));
     }
-    return STATUS_OK;
+    return claim_keys(entries, entries->rows->count, diag);
 }
 
 enum status
 new_rows_insert(struct new_rows *rows, struct diag *diag)
 {
-    struct entries entries = {.rows = rows};
+    struct entries entries = {.rows = rows,
+                              .batch = {.first = rows->first, .count = rows->count}};
     rows->failed = 0;
     enum status status = place_rows(rows, diag);
+    key_batch_begin(heap_memory_claims(rows->heap), &entries.batch);
     for (unsigned i = 0; status == STATUS_OK && i < rows->view->index_count; i++) {
         entries.index = i;
         status = insert_index(&entries, rows->view->indexes[i], diag);
@@ -367,6 +395,7 @@ new_rows_insert(struct new_rows *rows, struct diag *diag)
     if (status == STATUS_OK) {
         status = insert_later(&entries, diag);
     }
+    key_batch_end(heap_memory_claims(rows->heap), &entries.batch);
     warm_release(&entries.warm);
     key_list_deinit(&entries.keys);
     free(entries.later);

@@ -5,6 +5,7 @@
  *           An entry that raises a question (its key is there, somebody must be waited for) is
  *           put off until all others are in, and then asked about in the order of the rows: so
  *           the error is that of the first row that has one, as if they had come one by one.
+ *           While a row waits, the rows after it keep nobody from their keys (key_claims.h).
  * Does not: undo anything, write redo, or look at what the row map has for these numbers.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once

@@ -547,6 +547,7 @@ insert_entries(struct change *change, struct change_result *result, struct diag 
                                       .warm = &change->warm,
                                       .row = change->walk.row,
                                       .tuple = change->tuple,
+                                      .is_update = true,
                                       .result = result};
     for (unsigned i = 0; i < change->view->index_count; i++) {
         if ((change->keys_changed >> MIN(i, 63U) & 1U) != 0) {

@@ -36,6 +36,7 @@ struct btree btree_of(struct store *store, const struct generation *index);
 /* ---- heap_memory.c: what is kept in memory beside a table's pages ---- */
 struct page_no heap_memory_target(const struct heap *heap); /* of this thread */
 void heap_memory_set_target(struct table_memory *memory, struct page_no no);
+struct key_claims *heap_memory_claims(const struct heap *heap); /* key_claims.h */
 /* False: another vacuum of this table is under way. */
 bool heap_memory_begin_vacuum(struct table_memory *memory);
 void heap_memory_end_vacuum(struct table_memory *memory);
@@ -71,8 +72,15 @@ struct walk {
     struct version_at at;   /* of the version */
     struct page *page;      /* pinned while `version` is used */
     struct version version; /* as of one look; the tuple is borrowed from the page */
-    unsigned restarts;
+    unsigned restarts, pages_visited;
 };
+/* A walk inside the gate starts over after each miss, so it is certain to end only while its
+ * pages fit `warm`. True: the caller must walk this chain outside the gate. */
+static inline bool
+walk_is_too_long(const struct walk *walk)
+{
+    return walk->warm != NULL && walk->pages_visited > WARM_PAGES_MAX / 2;
+}
 void walk_init(struct walk *walk, const struct heap *heap, struct row_id row,
                struct warm *warm);
 /* The head, or the next older version. After a restart newer ones may come again.
@@ -155,6 +163,7 @@ struct key_writer {
     struct warm *warm;
     struct row_id row;
     struct slice tuple;
+    bool is_update;               /* the row may have had this key before */
     struct change_result *result; /* 23505: who is in the way */
 };
 /* Inserts the row's entry; waits for writers whose fate decides a unique conflict. Outside the

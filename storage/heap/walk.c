@@ -33,6 +33,7 @@ pin_at(struct walk *walk, struct version_at at, struct diag *diag)
         }
         walk_end(walk);
     }
+    walk->pages_visited++;
     if (walk->warm == NULL) {
         return page_pin(heap->pages, heap->space, at.page, 0, &walk->page, diag);
     }

@@ -43,6 +43,7 @@ body_create(struct store *store, enum object_kind kind, bool temporary)
     struct space_id (*make)(struct pages *) = temporary ? space_create_temporary : space_create;
     struct body *body = body_new(kind);
     body->is_temporary = temporary;
+    body->first_xid = atomic_load(&store->xids.next);
     /* who ended before writes nothing here */
     atomic_store(&body->oldest_xid, xids_first_running(&store->xids).v);
     if (kind != OBJECT_SEQUENCE) {
@@ -90,6 +91,17 @@ body_drop_spaces(struct store *store, struct body *body)
     }
 }
 
+void
+body_settle_pending(struct body *body, int64_t rows, bool committed)
+{
+    body_add_pending(body, -rows);
+    if (committed) {
+        atomic_fetch_add(&body->live_rows, rows);
+    } else if (rows > 0) {
+        atomic_fetch_add_explicit(&body->dead_rows, rows, memory_order_relaxed);
+    }
+}
+
 struct hash128
 body_hash(const struct body *body)
 {
@@ -116,7 +128,9 @@ body_save(const struct body *body, struct buf *out)
     buf_varint(out, body->free_map.v);
     buf_varint(out, atomic_load(&body->next_row));
     buf_varint(out, (uint64_t)atomic_load(&body->live_rows));
-    buf_varint(out, (uint64_t)atomic_load(&body->dead_rows));
+    /* A start from this checkpoint aborts all that is running now (rule 10). */
+    int64_t pending = atomic_load(&body->pending_rows);
+    buf_varint(out, (uint64_t)(atomic_load(&body->dead_rows) + MAX(pending, 0)));
     buf_u64(out, body->hash.low);
     buf_u64(out, body->hash.high);
     if (body->kind == OBJECT_TABLE) {

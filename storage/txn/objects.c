@@ -319,11 +319,10 @@ objects_pin_indexes(struct store *store, struct object_id table, struct generati
     const struct object *object = object_find(store, table);
     for (const struct object *index = object == NULL ? NULL : object->first_index;
          index != NULL; index = index->next_index) {
-        for (struct generation *g = index->newest; g != NULL; g = g->older) {
-            if (!g->created_aborted && count < capacity) {
-                generation_pin(g);
-                out[count++] = g;
-            }
+        struct generation *g = find_in(store, NULL, (struct xid){0}, VIEW_WRITE, index);
+        if (g != NULL && count < capacity) {
+            generation_pin(g);
+            out[count++] = g;
         }
     }
     mutex_unlock(&store->objects.mu);
@@ -658,14 +657,13 @@ objects_drop(struct store *store, struct txn *txn, struct xid xid, struct object
 
 /* ---- the end of the transaction that made or dropped ---- */
 
-/* A body falls out of the sum when none of its generations is alive any more. */
+/* A body falls out of the sum when none of its committed generations is alive any more. */
 static bool
 body_has_living(struct store *store, const struct generation *of)
 {
-    const struct object *object = object_find(store, of->id);
-    ASSERT(object != NULL);
-    for (const struct generation *g = object->newest; g != NULL; g = g->older) {
-        if (g->body == of->body && !g->created_aborted && g->dropped_csn.v == 0) {
+    for (const struct generation *g = objects__newest(store, of->id); g != NULL; g = g->older) {
+        bool committed = !g->created_aborted && g->created_by.v == 0;
+        if (g->body == of->body && committed && g->dropped_csn.v == 0) {
             return true;
         }
     }
@@ -951,6 +949,7 @@ load_generation(struct store *store, struct object *object, enum object_kind kin
     body->is_catalog = g->table.v < CATALOG_OBJECT_ID_END;
     g->body->reference_count++;
     atomic_store(&body->oldest_xid, atomic_load(&store->xids.oldest));
+    body->first_xid = atomic_load(&store->xids.next);
     if ((flags & SAVED_PIECES) != 0) {
         struct body *pieces = body_load(OBJECT_TABLE, definition, in);
         pieces->reference_count = 1;

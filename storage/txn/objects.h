@@ -46,6 +46,9 @@ struct body {
     _Atomic(uint64_t) next_row; /* tables: the row id to give out next, from 1 */
     _Atomic(int64_t) live_rows; /* rows of committed transactions, moved at commit */
     _Atomic(int64_t) dead_rows; /* estimate; the heap and vacuum keep it */
+    /* What running transactions will add to live_rows, or else leave dead. An estimate. */
+    _Atomic(int64_t) pending_rows;
+    uint64_t first_xid; /* the next xid when the body was created or loaded */
     /* tables: versions name xids below this by their CSN only; raised by vacuum */
     _Atomic(uint64_t) oldest_xid;
     _Atomic(uint64_t) vacuumed_at; /* the next xid when a vacuum last began */
@@ -81,6 +84,15 @@ body_pieces(const struct body *body)
 {
     return atomic_load_explicit(&body->pieces, memory_order_acquire);
 }
+static inline void
+body_add_pending(struct body *body, int64_t rows)
+{
+    if (rows != 0) {
+        atomic_fetch_add_explicit(&body->pending_rows, rows, memory_order_relaxed);
+    }
+}
+/* The transaction that added these pending rows has ended. */
+void body_settle_pending(struct body *body, int64_t rows, bool committed);
 /* Makes it if need be. Outside the gate. */
 struct body *body_make_pieces(struct store *store, struct body *body);
 
@@ -105,8 +117,9 @@ const struct table_view *objects_table_apply(struct store *store, struct xid xid
 /* For vacuum, verify and sizes: the newest committed generation, pinned (generation_unpin), or
  * NULL. Indexes of a table come with objects_pin_indexes. */
 struct generation *objects_pin(struct store *store, struct object_id object);
-/* Fills `out` with up to `capacity` pinned index generations of the table: all that pages may
- * still be read through, dropped but not yet collected ones included. */
+/* Fills `out` with the newest committed generations of up to `capacity` indexes of the table,
+ * pinned. They belong to a generation of the table that objects_pin() gives before and after.
+ */
 unsigned objects_pin_indexes(struct store *store, struct object_id table,
                              struct generation **out, unsigned capacity);
 void generation_unpin(struct generation *generation);

@@ -23,6 +23,7 @@ row_hash(struct object_id table, struct row_id row, struct slice tuple)
 void
 txn__delta(struct txn *txn, struct body *body, struct hash128 hash, int64_t rows)
 {
+    body_add_pending(body, rows);
     for (size_t i = txn->delta_count; i-- > 0 && txn->deltas[i].depth == txn->depth;) {
         if (txn->deltas[i].body == body) {
             txn->deltas[i].hash = hash128_add(txn->deltas[i].hash, hash);
@@ -54,10 +55,7 @@ txn__drop_deltas(struct txn *txn, unsigned depth)
 {
     while (txn->delta_count > 0 && txn->deltas[txn->delta_count - 1].depth >= depth) {
         const struct txn_delta *delta = &txn->deltas[--txn->delta_count];
-        if (delta->rows > 0) { /* they lie there, for vacuum */
-            atomic_fetch_add_explicit(&delta->body->dead_rows, delta->rows,
-                                      memory_order_relaxed);
-        }
+        body_settle_pending(delta->body, delta->rows, false);
     }
 }
 

@@ -9,56 +9,52 @@
 #include "base/errors.h"
 #include "storage/vacuum/vacuum_internal.h"
 
+/* Does a living version of the row have the key? living.answered means yes. */
 struct key_question {
-    struct vacuum *vacuum;
-    const struct index_definition *definition;
-    struct row_id row;
+    struct living living;
     struct slice key;
 };
 
-/* MUST_READ: vacuum->key_source wants long values, which cannot be read here. */
-#define MUST_READ STATUS_TIMEOUT
-
 static enum status
-lives_with_key(const struct key_question *question, const struct version *version,
-               bool *lives_out)
+compare_key(void *arg, struct slice tuple, bool in_gate, struct diag *diag)
 {
-    struct vacuum *vacuum = question->vacuum;
-    struct slice tuple = version->tuple;
-    *lives_out = false;
-    if (vacuum__is_dead(vacuum, version)) {
-        return STATUS_OK;
+    struct key_question *question = arg;
+    struct vacuum *vacuum = question->living.vacuum;
+    const struct index_definition *definition = question->living.definition;
+    key_source_forget(&vacuum->key_source);
+    if (!in_gate) {
+        TRY(key_source_plain(&vacuum->key_source, &vacuum->heap, definition, &tuple, diag));
+    } else if (!key_source_tuple(&vacuum->key_source, &vacuum->heap, definition, &tuple)) {
+        return VISIT_OUTSIDE;
     }
-    if (!key_source_tuple(&vacuum->key_source, &vacuum->heap, question->definition, &tuple)) {
-        return MUST_READ;
-    }
-    enum key_form form = key_of_version(&vacuum->other_key, question->definition,
-                                        vacuum->heap.definition, tuple);
-    *lives_out =
+    enum key_form form =
+        key_of_version(&vacuum->other_key, definition, vacuum->heap.definition, tuple);
+    question->living.answered =
         form != KEY_ABSENT && slice_equal(buf_slice(&vacuum->other_key), question->key);
     return STATUS_OK;
 }
 
-/* Does a living version of the row have the key? `warm` NULL: outside the gate. */
-static enum status
-ask_chain(const struct key_question *question, struct warm *warm, bool *keep_out,
-          struct diag *diag)
+static void
+question_init(struct key_question *question, struct vacuum *vacuum,
+              const struct generation *index)
 {
-    struct walk walk;
-    bool there = true;
-    enum status status = STATUS_OK;
-    *keep_out = false;
-    walk_init(&walk, &question->vacuum->heap, question->row, warm);
-    while (status == STATUS_OK && !*keep_out) {
-        status = walk_step(&walk, &there, diag);
-        if (status != STATUS_OK || !there ||
-            vacuum__has_ended(question->vacuum, &walk.version)) {
-            break;
-        }
-        status = lives_with_key(question, &walk.version, keep_out);
+    *question = (struct key_question){.living = {.vacuum = vacuum,
+                                                 .definition = index->index_def,
+                                                 .visit = compare_key,
+                                                 .arg = question}};
+}
+
+/* Goes on from the last call if that was about the same entry. */
+static enum status
+ask(struct key_question *question, struct btree_entry entry, bool in_gate, struct diag *diag)
+{
+    struct living *living = &question->living;
+    if (entry.row.v != living->row.v || !slice_equal(entry.key, question->key)) {
+        vacuum__forget_living(living);
+        living->row = entry.row;
+        question->key = entry.key;
     }
-    walk_end(&walk);
-    return status;
+    return living->answered ? STATUS_OK : vacuum__visit_living(living, in_gate, diag);
 }
 
 /* ---- collecting ---- */
@@ -68,49 +64,50 @@ collect_entry(struct vacuum *vacuum, unsigned index, const struct dead *dead, st
 {
     const struct index_definition *definition = vacuum->indexes[index]->index_def;
     struct slice tuple = dead->version.tuple;
+    key_source_forget(&vacuum->key_source);
     TRY(key_source_plain(&vacuum->key_source, &vacuum->heap, definition, &tuple, diag));
     if (key_of_version(&vacuum->key, definition, vacuum->heap.definition, tuple) ==
         KEY_ABSENT) {
         return STATUS_OK;
     }
-    struct key_question question = {.vacuum = vacuum,
-                                    .definition = definition,
-                                    .row = dead->version.row,
-                                    .key = buf_slice(&vacuum->key)};
-    bool keep = false;
-    enum status status;
-    while ((status = ask_chain(&question, NULL, &keep, diag)) == MUST_READ &&
-           vacuum->key_source.wanted != NULL) {
-        TRY(key_source_read(&vacuum->key_source, &vacuum->heap, diag));
-    }
-    if (status == STATUS_OK && !keep) {
-        struct btree_entry entry = {.key = question.key, .row = question.row};
+    struct btree_entry entry = {.key = buf_slice(&vacuum->key), .row = dead->version.row};
+    struct key_question question;
+    question_init(&question, vacuum, vacuum->indexes[index]);
+    enum status status = ask(&question, entry, false, diag);
+    if (status == STATUS_OK && !question.living.answered) {
         key_list_add(&vacuum->entries[index], entry, false);
         vacuum->entry_count++;
         vacuum->entry_bytes += entry.key.size + sizeof(struct sort_item) * 2;
     }
+    vacuum__forget_living(&question.living);
     return status;
 }
 
-static void
-forget_long_values(struct vacuum *vacuum)
+static enum status
+remove_terms(struct vacuum *vacuum, const struct generation *index, const struct dead *dead,
+             struct diag *diag)
 {
-    if (UNLIKELY(vacuum->key_source.arena.used_bytes > 0)) {
-        key_source_deinit(&vacuum->key_source);
+    struct term_set terms = {0};
+    enum status status =
+        terms_of_version(&terms, &vacuum->heap, index->index_def, dead->version.tuple, diag);
+    if (status == STATUS_OK) {
+        status = vacuum__remove_terms(vacuum, index, dead->version.row, &terms, diag);
     }
+    term_set_deinit(&terms);
+    return status;
 }
 
 enum status
 vacuum__collect_entries(struct vacuum *vacuum, const struct dead *dead, struct diag *diag)
 {
-    enum status status = STATUS_OK;
-    for (unsigned i = 0; i < vacuum->index_count && status == STATUS_OK; i++) {
-        status = index_is_inverted(vacuum->indexes[i]->index_def)
-                     ? vacuum__remove_terms(vacuum, vacuum->indexes[i], dead, diag)
-                     : collect_entry(vacuum, i, dead, diag);
-        forget_long_values(vacuum);
+    for (unsigned i = 0; i < vacuum->index_count; i++) {
+        const struct generation *index = vacuum->indexes[i];
+        if (vacuum__knows_keys(vacuum, index, &dead->version)) { /* else it has been swept */
+            TRY(index_is_inverted(index->index_def) ? remove_terms(vacuum, index, dead, diag)
+                                                    : collect_entry(vacuum, i, dead, diag));
+        }
     }
-    return status;
+    return STATUS_OK;
 }
 
 /* ---- removing ---- */
@@ -120,31 +117,32 @@ static enum status
 keep_entry(void *arg, struct btree_entry entry, bool *keep_out, struct diag *diag)
 {
     struct key_question *question = arg;
-    question->row = entry.row;
-    question->key = entry.key;
-    return ask_chain(question, &question->vacuum->warm, keep_out, diag);
+    TRY(ask(question, entry, true, diag));
+    *keep_out = question->living.answered;
+    return STATUS_OK;
 }
 
-static enum status
-remove_from_index(struct vacuum *vacuum, const struct generation *index,
-                  const struct key_list *list, struct diag *diag)
+enum status
+vacuum__remove_keys(struct vacuum *vacuum, const struct generation *index,
+                    const struct key_list *list, struct diag *diag)
 {
     struct btree tree = btree_of(vacuum->store, index);
-    struct key_question question = {.vacuum = vacuum, .definition = index->index_def};
-    for (size_t at = 0; at < list->count;) {
+    struct key_question question;
+    enum status status = STATUS_OK;
+    question_init(&question, vacuum, index);
+    for (size_t at = 0; status == STATUS_OK && at < list->count;) {
         size_t removed = 0;
-        TRY(vacuum__check_cancel(vacuum, diag));
-        enum status status = btree_remove_run(&tree, list, &at, &vacuum->warm, keep_entry,
-                                              &question, &removed, diag);
+        status = btree_remove_run(&tree, list, &at, &vacuum->warm, keep_entry, &question,
+                                  &removed, diag);
         vacuum->result->index_entries_removed += removed;
-        if (status == MUST_READ && vacuum->key_source.wanted != NULL) {
-            TRY(key_source_read(&vacuum->key_source, &vacuum->heap, diag));
-            continue; /* the values are needed for the next look */
+        if (status == VISIT_OUTSIDE) {
+            status = vacuum__visit_living(&question.living, false, diag);
         }
-        TRY(status);
-        forget_long_values(vacuum);
+        status = status == STATUS_OK ? vacuum__check_cancel(vacuum, diag) : status;
     }
-    return STATUS_OK;
+    vacuum__forget_living(&question.living);
+    warm_release(&vacuum->warm);
+    return status;
 }
 
 enum status
@@ -153,9 +151,8 @@ vacuum__remove_entries(struct vacuum *vacuum, struct diag *diag)
     for (unsigned i = 0; i < vacuum->index_count; i++) {
         struct key_list *list = &vacuum->entries[i];
         key_list_sort(list);
-        TRY(remove_from_index(vacuum, vacuum->indexes[i], list, diag));
+        TRY(vacuum__remove_keys(vacuum, vacuum->indexes[i], list, diag));
         key_list_clear(list);
-        warm_release(&vacuum->warm);
     }
     vacuum->entry_count = vacuum->entry_bytes = 0;
     return STATUS_OK;

@@ -1,10 +1,10 @@
 /* unlink.c: takes dead versions out of their rows' chains.
  *
  * Chains are walked outside the gate, for a long one may lie on more pages than fit the pool.
- * What was found there stays true, because a chain only grows at its head, is cut at dead
- * versions by vacuum alone (one at a time a table), and what is dead stays dead. Inside the
- * gate a few pages are touched, each verified under its latch: the line's bytes tell whether it
- * still holds what was found, for our pin keeps them in place.
+ * A chain grows only at its head, and what is dead stays dead. But writers prune dead versions
+ * and swing lines meanwhile, so the same lines may come to hold other versions of the same row.
+ * Each change therefore verifies under the latch that its line still holds what was found. The
+ * address of the tuple tells, because our pin keeps it from being moved or used again.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/vacuum/vacuum_internal.h"
 
@@ -14,6 +14,7 @@ struct found {
     bool there;
     struct version_at at, before_at;
     struct page *page, *before; /* before NULL: it is the head */
+    const uint8_t *before_bytes;
     struct version version;
 };
 typedef bool (*stop_fn)(const struct vacuum *vacuum, const struct walk *walk, const void *arg);
@@ -60,6 +61,7 @@ find(struct vacuum *vacuum, struct row_id row, stop_fn stop, const void *arg,
         }
         remember(&found->before, walk.page);
         found->before_at = walk.at;
+        found->before_bytes = walk.version.tuple.data;
     }
     walk_end(&walk);
     return status;
@@ -84,8 +86,7 @@ stop_at_bytes(const struct vacuum *vacuum, const struct walk *walk, const void *
 /* The version before `found` gets `next` as its previous one, if it still has `found`. Nothing
  * happens when a swung line came between: the caller looks again. */
 static void
-relink(struct vacuum *vacuum, struct row_id row, const struct found *found,
-       struct version_at next)
+relink(struct vacuum *vacuum, const struct found *found, struct version_at next)
 {
     struct version version;
     struct page *page = found->before;
@@ -93,7 +94,8 @@ relink(struct vacuum *vacuum, struct row_id row, const struct found *found,
     gate_enter(vacuum->heap.pages);
     page_latch_exclusive(page);
     if (heap_page_read(data, vacuum->heap.page_size, found->before_at.line, &version) &&
-        version.row.v == row.v && version_at_equal(version.prev, found->at)) {
+        version.tuple.data == found->before_bytes &&
+        version_at_equal(version.prev, found->at)) {
         page_dirty(page);
         version.prev = next;
         version.flags &= (uint8_t)~VERSION_KEYS_SAME;
@@ -135,7 +137,7 @@ cut_expired(struct vacuum *vacuum, struct row_id row, struct page *map_page, str
         if (there && found.before == NULL) {
             forget_row(vacuum, row, &found, map_page);
         } else if (there) {
-            relink(vacuum, row, &found, VERSION_AT_NONE);
+            relink(vacuum, &found, VERSION_AT_NONE);
         }
         found_release(&found);
         if (!there) {
@@ -157,7 +159,7 @@ bypass_undone(struct vacuum *vacuum, const struct dead *dead, struct diag *diag)
         bool there = status == STATUS_OK && found.there && found.before != NULL &&
                      found.version.tuple.data == bytes;
         if (there) {
-            relink(vacuum, dead->version.row, &found, found.version.prev);
+            relink(vacuum, &found, found.version.prev);
         }
         found_release(&found);
         if (!there) {

@@ -16,8 +16,7 @@
 
 #include <stdlib.h>
 
-#define HORIZON_PAGES 256u                     /* pages after which a newer horizon is taken */
-#define COLLECTED_BYTES_MAX ((size_t)16 << 20) /* collected before they are removed */
+#define HORIZON_PAGES 256u /* pages after which a newer horizon is taken */
 
 /* ---- a page ---- */
 /* Notes the dead; answers whether something can be stamped. */
@@ -124,8 +123,9 @@ note_what_is_left(struct vacuum *vacuum, uint64_t epoch)
             vacuum->oldest_xid = MIN(vacuum->oldest_xid, version.xmin);
             settled = false;
         }
-        vacuum->dead_left += version.xmax != 0;
-        vacuum->result->rows_live += version.xmax == 0;
+        bool dead = version.xmax != 0 || version_undone(vacuum->store, &version);
+        vacuum->dead_left += dead;
+        vacuum->result->rows_live += !dead;
         settled = settled && version.xmax == 0;
         if (version.xmax != 0 && (version.flags & VERSION_XMAX_IS_CSN) == 0) {
             vacuum->oldest_xid = MIN(vacuum->oldest_xid, version.xmax);
@@ -151,34 +151,50 @@ finish_page(struct vacuum *vacuum, bool stampable, uint64_t epoch, struct diag *
 }
 
 static void
-finish_later(struct vacuum *vacuum, struct page_no no, uint64_t epoch)
+put_off(struct page_list *list, struct page_no no, uint64_t epoch)
 {
-    if (vacuum->unfinished_count == vacuum->unfinished_capacity) {
-        vacuum->unfinished_capacity = vacuum->unfinished_capacity * 2 + 64;
-        vacuum->unfinished = realloc(vacuum->unfinished, vacuum->unfinished_capacity *
-                                                             sizeof(vacuum->unfinished[0]));
-        ASSERT(vacuum->unfinished != NULL);
+    if (list->count == list->capacity) {
+        list->capacity = list->capacity * 2 + 64;
+        list->items = realloc(list->items, list->capacity * sizeof(list->items[0]));
+        ASSERT(list->items != NULL);
     }
-    vacuum->unfinished[vacuum->unfinished_count++] = (struct unfinished){no, epoch};
+    list->items[list->count++] = (struct unfinished){no, epoch};
 }
 
 /* ---- looks ---- */
 
 static enum status
-first_look(struct vacuum *vacuum, uint64_t epoch, struct diag *diag)
+unlink_dead(struct vacuum *vacuum, bool stampable, uint64_t epoch, struct diag *diag)
 {
     size_t entries_before = vacuum->entry_count;
-    bool stampable = look_at_page(vacuum);
     for (unsigned i = 0; i < vacuum->dead_count; i++) {
         TRY(vacuum__collect_entries(vacuum, &vacuum->dead[i], diag));
         TRY(vacuum__unlink(vacuum, &vacuum->dead[i], diag));
     }
     vacuum->result->pages_scanned++;
     if (vacuum->entry_count > entries_before) {
-        finish_later(vacuum, page_number(vacuum->page), epoch);
+        put_off(&vacuum->unfinished, page_number(vacuum->page), epoch);
         return STATUS_OK;
     }
     return finish_page(vacuum, stampable, epoch, diag);
+}
+
+static enum status
+first_look(struct vacuum *vacuum, uint64_t epoch, struct diag *diag)
+{
+    bool stampable = look_at_page(vacuum);
+    if (vacuum__note_for_sweep(vacuum)) {
+        put_off(&vacuum->unswept, page_number(vacuum->page), epoch);
+        return STATUS_OK;
+    }
+    return unlink_dead(vacuum, stampable, epoch, diag);
+}
+
+/* The undone versions that may go are the same throughout a vacuum, so all were swept. */
+static enum status
+look_after_sweep(struct vacuum *vacuum, uint64_t epoch, struct diag *diag)
+{
+    return unlink_dead(vacuum, look_at_page(vacuum), epoch, diag);
 }
 
 static enum status
@@ -204,23 +220,66 @@ static enum status
 finish_pages(struct vacuum *vacuum, struct diag *diag)
 {
     TRY(vacuum__remove_entries(vacuum, diag));
-    for (size_t i = 0; i < vacuum->unfinished_count; i++) {
-        TRY(visit(vacuum, vacuum->unfinished[i].no, vacuum->unfinished[i].epoch, second_look,
-                  diag));
+    for (size_t i = 0; i < vacuum->unfinished.count; i++) {
+        struct unfinished page = vacuum->unfinished.items[i];
+        TRY(visit(vacuum, page.no, page.epoch, second_look, diag));
     }
-    vacuum->unfinished_count = 0;
+    vacuum->unfinished.count = 0;
     return STATUS_OK;
 }
 
+static enum status
+finish_if_many(struct vacuum *vacuum, struct diag *diag)
+{
+    return vacuum->entry_bytes > COLLECTED_BYTES_MAX ? finish_pages(vacuum, diag) : STATUS_OK;
+}
+
+static enum status
+visit_unswept(struct vacuum *vacuum, struct diag *diag)
+{
+    if (vacuum->unswept.count > 0) {
+        TRY(vacuum__sweep(vacuum, diag));
+    }
+    for (size_t i = 0; i < vacuum->unswept.count; i++) {
+        struct unfinished page = vacuum->unswept.items[i];
+        TRY(visit(vacuum, page.no, page.epoch, look_after_sweep, diag));
+        TRY(finish_if_many(vacuum, diag));
+    }
+    vacuum->unswept.count = 0;
+    return STATUS_OK;
+}
+
+/* Are the pinned generations of the table and its indexes still the committed ones? */
+static bool
+is_current(const struct vacuum *vacuum)
+{
+    struct generation *now[INDEXES_MAX];
+    unsigned count = objects_pin_indexes(vacuum->store, vacuum->heap.table, now, INDEXES_MAX);
+    bool same = count == vacuum->index_count;
+    for (unsigned i = 0; i < count; i++) {
+        same = same && now[i] == vacuum->indexes[i];
+        generation_unpin(now[i]);
+    }
+    struct generation *table = objects_pin(vacuum->store, vacuum->heap.table);
+    same = same && table == vacuum->table;
+    if (table != NULL) {
+        generation_unpin(table);
+    }
+    return same;
+}
+
 /* The vacuum of a large table takes minutes. With the horizon of its start it would rewrite
- * each page and leave there what died meanwhile. Both looks at a page need the same horizon. */
+ * each page and leave there what died meanwhile. Both looks at a page need the same horizon.
+ * It must not pass the commit of a new index: see vacuum_begin(). */
 static void
 advance_horizon(struct vacuum *vacuum)
 {
-    if (vacuum->heap.definition != NULL && vacuum->unfinished_count == 0 &&
+    if (vacuum->heap.definition != NULL && vacuum->unfinished.count == 0 &&
         vacuum->result->pages_scanned >= vacuum->advanced_at + HORIZON_PAGES) {
         struct csn now = store_horizon(vacuum->store);
-        vacuum->horizon.v = MAX(vacuum->horizon.v, now.v);
+        if (now.v > vacuum->horizon.v && is_current(vacuum)) {
+            vacuum->horizon = now;
+        }
         vacuum->advanced_at = vacuum->result->pages_scanned;
     }
 }
@@ -233,12 +292,14 @@ visit_changed(struct vacuum *vacuum, struct changed_pages *changed, struct diag 
         uint64_t epoch;
         TRY(changed_pages_next(changed, &no, &epoch, diag));
         if (no.v == PAGE_NO_NONE) {
+            TRY(visit_unswept(vacuum, diag));
             return finish_pages(vacuum, diag);
         }
         advance_horizon(vacuum);
         TRY(visit(vacuum, no, epoch, first_look, diag));
-        if (vacuum->entry_bytes > COLLECTED_BYTES_MAX) {
-            TRY(finish_pages(vacuum, diag));
+        TRY(finish_if_many(vacuum, diag));
+        if (vacuum->sweep_rows.count * sizeof(struct row_id) > COLLECTED_BYTES_MAX) {
+            TRY(visit_unswept(vacuum, diag));
         }
     }
 }
@@ -277,7 +338,7 @@ vacuum_heap(struct vacuum *vacuum, struct diag *diag)
     struct body *body = vacuum->heap.body;
     struct changed_pages changed;
     vacuum->changed_since = pages_epoch(store->pages);
-    vacuum->first_running = vacuum->oldest_xid = xids_first_running(&store->xids).v;
+    vacuum->oldest_xid = vacuum->first_running;
     vacuum->dead_before = atomic_load(&body->dead_rows);
     atomic_store(&body->vacuumed_at, atomic_load(&store->xids.next));
     changed_pages_init(&changed, store->pages, vacuum->heap.space,
@@ -302,6 +363,7 @@ vacuum_pieces(const struct vacuum *rows, struct diag *diag)
     struct vacuum vacuum = {.store = rows->store,
                             .table = rows->table,
                             .horizon = rows->horizon,
+                            .first_running = rows->first_running,
                             .waiter = rows->waiter,
                             .dead = rows->dead,
                             .result = &result};
@@ -324,13 +386,16 @@ take_turn(struct vacuum *vacuum, struct diag *diag)
         TRY(vacuum__check_cancel(vacuum, diag));
         thread_sleep_us(1000);
     }
-    vacuum->horizon = store_horizon(vacuum->store);
     return STATUS_OK;
 }
 
+/* What may go is fixed before the indexes are pinned. An index that commits later has entries
+ * only for versions that end above this horizon, or are undone by younger xids. */
 static void
 vacuum_begin(struct vacuum *vacuum)
 {
+    vacuum->horizon = store_horizon(vacuum->store);
+    vacuum->first_running = xids_first_running(&vacuum->store->xids).v;
     size_t lines_max = vacuum->heap.page_size / VERSION_HEADER_BYTES;
     vacuum->dead = malloc(lines_max * sizeof(vacuum->dead[0]));
     vacuum->index_count =
@@ -347,7 +412,9 @@ vacuum_end(struct vacuum *vacuum)
         generation_unpin(vacuum->indexes[i]);
     }
     free(vacuum->entries);
-    free(vacuum->unfinished);
+    free(vacuum->unfinished.items);
+    free(vacuum->unswept.items);
+    term_set_deinit(&vacuum->sweep_rows);
     free(vacuum->dead);
     buf_deinit(&vacuum->key);
     buf_deinit(&vacuum->other_key);
@@ -355,12 +422,13 @@ vacuum_end(struct vacuum *vacuum)
     generation_unpin(vacuum->table);
 }
 
-enum status
-store_vacuum(struct store *store, struct object_id table, struct waiter *waiter,
-             struct vacuum_result *result_out, struct diag *diag)
+/* *stale_out: nothing was done, because DDL has committed since the table was pinned. The
+ * indexes may be those of another heap then, or of columns that the table's generation lacks.
+ */
+static enum status
+vacuum_table(struct store *store, struct object_id table, struct waiter *waiter,
+             struct vacuum_result *result_out, bool *stale_out, struct diag *diag)
 {
-    *result_out = (struct vacuum_result){0};
-    objects_collect(store);
     struct generation *generation = objects_pin(store, table);
     if (generation == NULL || generation->kind != OBJECT_TABLE) {
         if (generation != NULL) {
@@ -374,15 +442,28 @@ store_vacuum(struct store *store, struct object_id table, struct waiter *waiter,
                             .heap = heap_of(store, generation),
                             .waiter = waiter,
                             .result = result_out};
-    vacuum_begin(&vacuum);
     enum status status = take_turn(&vacuum, diag);
     if (status == STATUS_OK) {
-        status = vacuum_heap(&vacuum, diag);
-        if (status == STATUS_OK) {
-            status = vacuum_pieces(&vacuum, diag);
+        vacuum_begin(&vacuum);
+        *stale_out = !is_current(&vacuum);
+        if (!*stale_out) {
+            status = vacuum_heap(&vacuum, diag);
+            status = status == STATUS_OK ? vacuum_pieces(&vacuum, diag) : status;
         }
         heap_memory_end_vacuum(vacuum.heap.memory);
     }
     vacuum_end(&vacuum);
     return status;
+}
+
+enum status
+store_vacuum(struct store *store, struct object_id table, struct waiter *waiter,
+             struct vacuum_result *result_out, struct diag *diag)
+{
+    *result_out = (struct vacuum_result){0};
+    objects_collect(store);
+    for (bool stale = true; stale;) {
+        TRY(vacuum_table(store, table, waiter, result_out, &stale, diag));
+    }
+    return STATUS_OK;
 }

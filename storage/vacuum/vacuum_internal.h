@@ -11,6 +11,7 @@
 #include "storage/heap/table_internal.h"
 
 #define INDEXES_MAX 256
+#define COLLECTED_BYTES_MAX ((size_t)16 << 20) /* collected before they are removed */
 
 struct dead {
     unsigned line;
@@ -21,6 +22,11 @@ struct dead {
 struct unfinished {
     struct page_no no;
     uint64_t epoch; /* in which it was last changed, or later */
+};
+
+struct page_list {
+    struct unfinished *items;
+    size_t count, capacity;
 };
 
 struct vacuum {
@@ -43,10 +49,14 @@ struct vacuum {
     struct key_list *entries;
     unsigned index_count;
     size_t entry_count, entry_bytes;
-    struct unfinished *unfinished;
-    size_t unfinished_count, unfinished_capacity;
+    struct page_list unfinished;
     struct buf key, other_key;
     struct key_source key_source; /* of one index entry */
+
+    /* Rows whose entries must be searched for, where, and the pages that wait for that. */
+    struct term_set sweep_rows;
+    bool sweeps[INDEXES_MAX];
+    struct page_list unswept;
 
     /* What is left on the pages it has seen. */
     uint64_t oldest_xid;    /* lowest that a version names; at first: first_running */
@@ -79,7 +89,42 @@ vacuum__has_ended(const struct vacuum *vacuum, const struct version *version)
            version_expired(vacuum->store, version, vacuum->horizon);
 }
 
+/* ---- living.c ---- */
+/* The answer of a visit inside the gate that must be made outside. */
+#define VISIT_OUTSIDE STATUS_CONFLICT
+
+/* Visits of one row's living versions, for one question about one index. */
+struct living {
+    struct vacuum *vacuum;
+    const struct index_definition *definition;
+    struct row_id row;
+    enum status (*visit)(void *arg, struct slice tuple, bool in_gate, struct diag *diag);
+    void *arg;
+    bool answered; /* set by `visit`: no other version matters */
+    /* The head at the last walk outside the gate, and its page, pinned; NULL: there is none. */
+    struct version mark;
+    struct page *mark_page;
+};
+/* Visits the versions that no earlier call outside the gate has covered. */
+MUST_CHECK enum status vacuum__visit_living(struct living *living, bool in_gate,
+                                            struct diag *diag);
+/* Is due before the next question, and at the end. */
+void vacuum__forget_living(struct living *living);
+
+/* ---- sweep.c ---- */
+/* Can the keys of this dead version be computed from it? */
+bool vacuum__knows_keys(const struct vacuum *vacuum, const struct generation *index,
+                        const struct version *version);
+/* Notes the dead of the page at hand whose keys are unknown. False: there are none. */
+bool vacuum__note_for_sweep(struct vacuum *vacuum);
+/* Removes the entries of the noted rows that no living version needs. */
+MUST_CHECK enum status vacuum__sweep(struct vacuum *vacuum, struct diag *diag);
+
 /* ---- entries.c ---- */
+/* Removes the entries of the sorted list that no living version needs. */
+MUST_CHECK enum status vacuum__remove_keys(struct vacuum *vacuum,
+                                           const struct generation *index,
+                                           const struct key_list *list, struct diag *diag);
 /* Notes the index entries that only this dead version of its row needs. */
 MUST_CHECK enum status vacuum__collect_entries(struct vacuum *vacuum, const struct dead *dead,
                                                struct diag *diag);
@@ -87,10 +132,11 @@ MUST_CHECK enum status vacuum__collect_entries(struct vacuum *vacuum, const stru
 MUST_CHECK enum status vacuum__remove_entries(struct vacuum *vacuum, struct diag *diag);
 
 /* ---- dead_terms.c ---- */
-/* Removes at once the entries of an inverted index that only this dead version needs. */
+/* Removes the row's entries for those of the sorted terms that no living version has. The set
+ * is empty afterwards. */
 MUST_CHECK enum status vacuum__remove_terms(struct vacuum *vacuum,
-                                            const struct generation *index,
-                                            const struct dead *dead, struct diag *diag);
+                                            const struct generation *index, struct row_id row,
+                                            struct term_set *terms, struct diag *diag);
 
 /* ---- unlink.c ---- */
 /* Afterwards the version is in no chain, unless it is undone and the row's head. */

@@ -145,6 +145,11 @@ check_version(struct checking *c, const struct version *version, struct version_
         c->pieces_found += lives;
         return !lives || check_reachable(c, version, at);
     }
+    struct csn csn;
+    bool is_csn = (version->flags & VERSION_XMIN_IS_CSN) != 0;
+    if (version_writer_state(c->store, version->xmin, is_csn, &csn) != XID_COMMITTED) {
+        return true; /* it may have columns that were never committed */
+    }
     if (tuple_check(version->tuple, c->heap.definition->kinds, c->heap.definition->column_count,
                     c->diag) != STATUS_OK) {
         return false;
@@ -221,15 +226,14 @@ check_index(struct checking *c, struct generation *index)
     return good;
 }
 
-/* Those that are read: not dropped ones, nor those being built or that failed here. */
+/* Those that are read: not those being built or that failed here. */
 static void
 pin_indexes(struct checking *c, struct object_id table)
 {
     struct generation *all[INDEXES_MAX];
     unsigned count = objects_pin_indexes(c->store, table, all, INDEXES_MAX);
     for (unsigned i = 0; i < count; i++) {
-        if (all[i]->dropped_csn.v == 0 && all[i]->dropped_by.v == 0 &&
-            !all[i]->created_aborted && generation_index_state(all[i]) == INDEX_COMPLETE) {
+        if (generation_index_state(all[i]) == INDEX_COMPLETE) {
             c->indexes[c->index_count++] = all[i];
         } else {
             generation_unpin(all[i]);

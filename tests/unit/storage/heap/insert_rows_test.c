@@ -173,10 +173,44 @@ insert_rows__after_crash_in_the_middle__replay_links_over(void **state)
     rows_delete(rows);
 }
 
+static enum status
+change_key_to_2(struct waiter *waiter)
+{
+    struct table_fixture *f = waiter->owner;
+    session_next(&f->a);
+    ASSERT(table_fixture_update(f, &f->a, (struct row_id){1}, 2, 0) == STATUS_OK);
+    session_commit(&f->a);
+    return STATUS_OK;
+}
+
+/* While the batch waits for key 1, its holder takes key 2. That is no deadlock, and the batch
+ * finds key 2 taken although its own entry was there first. */
+static void
+insert_rows__first_row_waits__later_keys_are_free(void **state)
+{
+    struct table_fixture *f = *state;
+    struct rows *rows = calloc(1, sizeof(*rows));
+    unsigned failed;
+    for (int64_t id = 1; id <= 3; id++) {
+        rows_add(rows, id, 0);
+    }
+    session_begin(&f->a, ISOLATION_READ_COMMITTED);
+    assert_int_equal(table_fixture_insert(f, &f->a, 1, 0), STATUS_OK);
+    f->b.waiter.about_to_block = change_key_to_2;
+    f->b.waiter.owner = f;
+    session_begin(&f->b, ISOLATION_READ_COMMITTED);
+    assert_int_equal(insert(f, &f->b, rows, &failed), STATUS_CONFLICT);
+    assert_string_equal(f->b.diag.sqlstate, "23505");
+    assert_int_equal(failed, 1);
+    rows_delete(rows);
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(insert_rows__first_row_waits__later_keys_are_free,
+                                        table_fixture_setup, table_fixture_teardown),
         cmocka_unit_test_setup_teardown(insert_rows__keys_in_no_order__all_are_found_everywhere,
                                         table_fixture_setup, table_fixture_teardown),
         cmocka_unit_test_setup_teardown(insert_rows__several_keys_taken__first_row_is_named,

@@ -1,0 +1,169 @@
+/* chain_test.c: chains of versions that change under vacuum, or are longer than the pool.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/thread.h"
+#include "storage/vacuum/vacuum_internal.h"
+#include "tests/lib/table_fixture.h"
+#include "tests/lib/unit.h"
+
+#define VERSIONS 1500 /* three a page: twice the pool */
+
+static struct slice
+wide_row(struct table_fixture *f, int64_t id)
+{
+    static char text[1200];
+    memset(text, 'x', sizeof(text) - 1);
+    world_row_encode(&f->tuple, &(struct world_row){.id = id, .text = text});
+    return buf_slice(&f->tuple);
+}
+
+static void
+update(struct table_fixture *f, struct row_id row, int64_t id, unsigned times)
+{
+    for (unsigned i = 0; i < times; i++) {
+        assert_int_equal(table_update(f->a.txn, WORLD_TABLE, row, wide_row(f, id), &f->newest,
+                                      &f->result, &f->a.diag),
+                         STATUS_OK);
+        session_next(&f->a);
+    }
+}
+
+/* Commits a row with id 1 and a second version with `id`; a begins another transaction. */
+static struct row_id
+two_versions(struct table_fixture *f, int64_t id)
+{
+    session_begin(&f->a, ISOLATION_READ_COMMITTED);
+    assert_int_equal(table_fixture_insert(f, &f->a, 1, 0), STATUS_OK);
+    struct row_id row = f->result.row;
+    session_next(&f->a);
+    update(f, row, id, 1);
+    session_commit(&f->a);
+    session_begin(&f->a, ISOLATION_READ_COMMITTED);
+    return row;
+}
+
+static void
+vacuum__chain_longer_than_pool__ends(void **state)
+{
+    struct table_fixture *f = *state;
+    struct vacuum_result result;
+    update(f, two_versions(f, 2), 2, VERSIONS);
+    f->b.waiter.limit_ns = clock_monotonic_ns(clock_system()) + INT64_C(30000000000);
+    assert_int_equal(store_vacuum(f->world.store, WORLD_TABLE, &f->b.waiter, &result, NULL),
+                     STATUS_OK);
+    assert_int_equal(result.index_entries_removed, 1);
+}
+
+static void
+unique_check__chain_longer_than_pool__ends(void **state)
+{
+    struct table_fixture *f = *state;
+    update(f, two_versions(f, 2), 3, VERSIONS);
+    session_begin(&f->b, ISOLATION_READ_COMMITTED);
+    assert_int_equal(table_fixture_insert(f, &f->b, 1, 0), STATUS_OK);
+    session_abort(&f->a);
+    assert_int_equal(table_fixture_insert(f, &f->b, 2, 0), STATUS_CONFLICT);
+}
+
+static enum status
+move_key_to_first_row(struct waiter *waiter)
+{
+    struct table_fixture *f = waiter->owner;
+    update(f, (struct row_id){2}, 4, 1);
+    update(f, (struct row_id){1}, 1, 1);
+    session_commit(&f->a);
+    return STATUS_OK;
+}
+
+/* Method: b has read the first row outside the gate, and is about to wait for the second. */
+static void
+unique_check__row_gets_key_back__is_read_again(void **state)
+{
+    struct table_fixture *f = *state;
+    struct buf tuple = BUF_EMPTY;
+    update(f, two_versions(f, 2), 3, 30);
+    assert_int_equal(table_fixture_insert(f, &f->a, 1, 0), STATUS_OK);
+    session_next(&f->a);
+    f->b.waiter.about_to_block = move_key_to_first_row;
+    f->b.waiter.owner = f;
+    session_begin(&f->b, ISOLATION_READ_COMMITTED);
+    world_row_encode(&tuple, &(struct world_row){.id = 1, .text = ""});
+    assert_int_equal(
+        table_insert(f->b.txn, WORLD_TABLE, buf_slice(&tuple), &f->result, &f->b.diag),
+        STATUS_CONFLICT);
+    assert_int_equal(f->result.conflicting_row.v, 1);
+    buf_deinit(&tuple);
+}
+
+/* Method: the rows that had the key lie a page apart. */
+static void
+unique_check__rows_of_key_exceed_pool__ends(void **state)
+{
+    struct table_fixture *f = *state;
+    session_begin(&f->a, ISOLATION_READ_COMMITTED);
+    for (int64_t i = 0; i < 900; i++) {
+        assert_int_equal(table_insert(f->a.txn, WORLD_TABLE, wide_row(f, i % 3 == 0 ? 0 : i),
+                                      &f->result, &f->a.diag),
+                         STATUS_OK);
+        session_next(&f->a);
+        assert_int_equal(table_fixture_delete(f, &f->a, f->result.row), STATUS_OK);
+    }
+    assert_int_equal(table_fixture_insert(f, &f->a, 0, 0), STATUS_OK);
+    assert_int_equal(table_fixture_insert(f, &f->a, 0, 0), STATUS_CONFLICT);
+}
+
+static void
+unlink_dead(void *arg)
+{
+    struct vacuum *vacuum = arg;
+    ASSERT(vacuum__unlink(vacuum, vacuum->dead, NULL) == STATUS_OK);
+}
+
+/* Method: the closed gate holds vacuum between its walk and its cut. Meanwhile the dead version
+ * is pruned, and an update moves the living one to that line. */
+static void
+vacuum__line_used_again_by_same_row__cuts_nothing(void **state)
+{
+    struct table_fixture *f = *state;
+    struct store *store = f->world.store;
+    struct row_id row = two_versions(f, 1);
+    struct dead dead = {.version = {.row = row, .flags = VERSION_XMIN_IS_CSN}};
+    struct vacuum vacuum = {.store = store, .horizon = store_horizon(store), .dead = &dead};
+    struct thread thread;
+    struct page *page;
+    assert_int_equal(table_fixture_insert(f, &f->a, 9, 0), STATUS_OK);
+    vacuum.heap = heap_of(store, objects_table_write(f->a.txn, WORLD_TABLE)->table);
+    assert_int_equal(
+        page_pin(store->pages, vacuum.heap.space, (struct page_no){0}, 0, &page, NULL),
+        STATUS_OK);
+    gate_close(store->pages);
+    assert_int_equal(
+        thread_start(&thread, THREAD_BACKGROUND, "vacuum", unlink_dead, &vacuum, NULL),
+        STATUS_OK);
+    thread_sleep_us(200000);
+    page_latch_exclusive(page);
+    page_dirty(page);
+    place_prune(&vacuum.heap, page, vacuum.horizon);
+    page_unlatch(page);
+    page_unpin(page);
+    update(f, row, 1, 1);
+    gate_open(store->pages);
+    thread_join(&thread);
+    session_begin(&f->b, ISOLATION_READ_COMMITTED);
+    assert_true(world_find(&f->b, 1, &row, NULL));
+}
+
+int
+main(void)
+{
+#define T(name)                                                                                \
+    cmocka_unit_test_setup_teardown(name, table_fixture_setup, table_fixture_teardown)
+    const struct CMUnitTest tests[] = {
+        T(vacuum__line_used_again_by_same_row__cuts_nothing),
+        T(vacuum__chain_longer_than_pool__ends),
+        T(unique_check__chain_longer_than_pool__ends),
+        T(unique_check__row_gets_key_back__is_read_again),
+        T(unique_check__rows_of_key_exceed_pool__ends),
+    };
+#undef T
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
