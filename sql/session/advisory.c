@@ -10,6 +10,7 @@
 
 #define HOLDS_MAX 16384U /* of one session */
 #define KEY_TEXT_BYTES 24
+#define DEADLOCK_CHECK_NS INT64_C(1000000000)
 
 struct advisory_lock {
     struct named named;
@@ -31,6 +32,7 @@ advisory_locks_init(struct advisory_locks *locks)
 {
     mutex_init(&locks->mu, LOCK_RANK_SESSIONS);
     names_init(&locks->locks);
+    list_init(&locks->waiting);
 }
 
 void
@@ -50,6 +52,7 @@ advisory_owner_init(struct advisory_owner *owner, struct waiter *waiter)
 
 /* ---- who waits for whom; the mutex is held ---- */
 struct deadlock_walk {
+    struct advisory_locks *locks;
     uint64_t mark;
     struct advisory_owner *pending;
 };
@@ -95,16 +98,32 @@ visit_blockers(const struct advisory_owner *owner, struct deadlock_walk *walk)
     return count;
 }
 
-static bool
-find_deadlock(struct advisory_locks *locks, const struct advisory_owner *owner)
+static void
+reach_by_waiter(void *arg, const struct waiter *waiter)
 {
-    struct deadlock_walk walk = {.mark = ++locks->walk_count};
+    struct deadlock_walk *walk = arg;
+    LIST_EACH(it, &walk->locks->waiting)
+    {
+        struct advisory_owner *owner = LIST_ITEM(it, struct advisory_owner, waiting_link);
+        if (owner->waiter == waiter) {
+            reach(walk, owner);
+        }
+    }
+}
+
+static bool
+find_deadlock(struct advisory_locks *locks, struct store *store,
+              const struct advisory_owner *owner)
+{
+    struct deadlock_walk walk = {.locks = locks, .mark = ++locks->walk_count};
     (void)visit_blockers(owner, &walk);
     while (walk.pending != NULL) {
         const struct advisory_owner *next = walk.pending;
         walk.pending = next->walk_next;
         if (next->wanted != NULL) {
             (void)visit_blockers(next, &walk);
+        } else {
+            locks_visit_awaited(store, next->waiter, reach_by_waiter, &walk);
         }
     }
     return owner->walk_mark == walk.mark;
@@ -192,16 +211,20 @@ delete_hold(struct advisory_hold *hold)
 }
 
 /* ---- taking and releasing ---- */
+/* A wait for a row may close a cycle later, which storage cannot see. So the sleep ends from time to time, and the caller looks again. */
 static enum status
 sleep_until(struct sql_context *cx, int64_t deadline_ns)
 {
-    enum status status = waiter_wait(cx->session->waiter, deadline_ns);
+    int64_t check_ns = clock_monotonic_ns(cx->engine->options.env->clock) + DEADLOCK_CHECK_NS;
+    bool checks = deadline_ns == WAIT_FOREVER || check_ns < deadline_ns;
+    enum status status = waiter_wait(cx->session->waiter, checks ? check_ns : deadline_ns);
     switch (status) {
     case STATUS_OK:
         return STATUS_OK;
     case STATUS_TIMEOUT:
-        return diag_fail(cx->diag, STATUS_CONFLICT, SQLSTATE_LOCK_NOT_AVAILABLE,
-                         "canceling statement due to lock timeout");
+        return checks ? STATUS_OK
+                      : diag_fail(cx->diag, STATUS_CONFLICT, SQLSTATE_LOCK_NOT_AVAILABLE,
+                                  "canceling statement due to lock timeout");
     case STATUS_CANCELLED:
         return waiter_report_cancel(cx->session->waiter, cx->diag);
     default:
@@ -224,9 +247,10 @@ acquire(struct sql_context *cx, const struct advisory_request *request, bool *do
     struct advisory_lock *lock = owner->wanted = find_or_add_lock(locks, request);
     owner->wants_shared = request->shared;
     list_push_back(&lock->queue, &owner->queue_link);
+    list_push_back(&locks->waiting, &owner->waiting_link);
     while (status == STATUS_OK && request->verb == ADVISORY_LOCK &&
            visit_blockers(owner, NULL) > 0) {
-        if (find_deadlock(locks, owner)) {
+        if (find_deadlock(locks, cx->store, owner)) {
             status = diag_fail(cx->diag, STATUS_CONFLICT, SQLSTATE_DEADLOCK_DETECTED,
                                "deadlock detected");
             break;
@@ -241,6 +265,7 @@ acquire(struct sql_context *cx, const struct advisory_request *request, bool *do
         add_hold(cx->session, lock, request);
     }
     list_remove(&owner->queue_link);
+    list_remove(&owner->waiting_link);
     owner->wanted = NULL;
     settle(locks, lock);
     mutex_unlock(&locks->mu);

@@ -2,7 +2,7 @@
  *
  * Promises: PostgreSQL's modes and counting; waiters are served in order. Only the primary
  *           gives locks, and sessions that hold some end when it steps down.
- * Does not: see waits for rows and tables: a deadlock is found only among advisory locks.
+ *           A deadlock that also has waits for rows or tables is found within a second.
  * Thread:   the session's.
  * Fails:    40P01, 55P03 (lock_timeout), 57014, 53200 (too many), 25006 (on a replica).
  * See:      docs/adr/0039-advisory-locks.md.
@@ -17,6 +17,7 @@
 struct advisory_locks {
     struct mutex mu; /* rank SESSIONS; guards all locks, and owners but for their lists */
     struct names locks;
+    struct list waiting; /* the owners in all queues */
     uint64_t walk_count;
 };
 
@@ -27,7 +28,7 @@ struct advisory_owner {
     struct waiter *waiter;
     struct advisory_lock *wanted; /* that it queues for; NULL: none */
     bool wants_shared;
-    struct list queue_link;
+    struct list queue_link, waiting_link;
     uint64_t walk_mark; /* of the search for a deadlock */
     struct advisory_owner *walk_next;
 };

@@ -939,3 +939,26 @@ deadlock_check(struct txn *txn, struct diag *diag)
                              "deadlock detected")
                  : STATUS_OK;
 }
+
+void
+locks_visit_awaited(struct store *store, const struct waiter *waiter,
+                    void (*visit)(void *arg, const struct waiter *awaited), void *arg)
+{
+    mutex_lock(&store->table_locks.mu);
+    mutex_lock(&store->row_locks.mu);
+    mutex_lock(&store->txns.mu);
+    struct txn *txn = atomic_load(&store->txns.all);
+    while (txn != NULL && !(txn->sleeps && txn->waiter == waiter)) {
+        txn = txn->all_next;
+    }
+    struct walk walk = {0};
+    if (txn != NULL) {
+        (void)find_cycle(store, txn, &walk);
+    }
+    for (const struct txn *it = walk.first; it != NULL; it = it->walk_next) {
+        visit(arg, it->waiter);
+    }
+    mutex_unlock(&store->txns.mu);
+    mutex_unlock(&store->row_locks.mu);
+    mutex_unlock(&store->table_locks.mu);
+}

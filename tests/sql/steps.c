@@ -53,7 +53,10 @@ print_error(const PGresult *result)
     } more[] = {{PG_DIAG_MESSAGE_DETAIL, "DETAIL"}, {PG_DIAG_MESSAGE_HINT, "HINT"}};
     printf("ERROR %s: %s\n", PQresultErrorField(result, PG_DIAG_SQLSTATE),
            PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY));
-    for (size_t i = 0; i < ARRAY_SIZE(more); i++) {
+    /* The detail of a deadlock has process ids. */
+    const char *sqlstate = PQresultErrorField(result, PG_DIAG_SQLSTATE);
+    bool is_deadlock = sqlstate != NULL && strcmp(sqlstate, "40P01") == 0;
+    for (size_t i = 0; !is_deadlock && i < ARRAY_SIZE(more); i++) {
         const char *text = PQresultErrorField(result, more[i].field);
         if (text != NULL) {
             printf("%s: %s\n", more[i].name, text);
