@@ -3,7 +3,7 @@
  *   insert, unless a row has the key --- nobody has ---> inserted
  *     | somebody has it
  *     +-- DO NOTHING ------------------------------> left out
- *     +-- DO UPDATE: lock that row --- it is gone ---> again from the start
+ *     +-- DO UPDATE: lock that row --- gone, changed -> again from the start
  *           | locked, in its newest version
  *           +-- WHERE is not true -----------------> left as it is, locked
  *           +-- SET over both rows ----------------> updated
@@ -43,11 +43,10 @@ check_visible(const struct sql_context *cx, const struct change_result *result)
                      "could not serialize access due to concurrent update");
 }
 
-/* Locks the row and brings its newest version into `existing`. *there_out false: it has gone.
- * */
+/* Locks the row and brings its newest version into `existing`. *there_out false: it has gone, or has changed and may have another key now. In the latter case it becomes *locked_io, and counts when the key leads to it again. */
 static enum status
 lock_existing(struct upsert *upsert, struct sql_context *cx, const struct change_result *found,
-              bool *there_out)
+              struct row_id *locked_io, bool *there_out)
 {
     if (found->conflicting_is_new) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_CARDINALITY_VIOLATION,
@@ -57,11 +56,15 @@ lock_existing(struct upsert *upsert, struct sql_context *cx, const struct change
                   "have duplicate constrained values.");
         return STATUS_INVALID;
     }
+    *there_out = locked_io->v == found->conflicting_row.v;
+    if (*there_out) {
+        return STATUS_OK;
+    }
     struct object_id table = upsert->writer.table->id;
     struct change_result result = {0};
     TRY(table_lock_row(cx->txn, table, found->conflicting_row, ROW_LOCK_NO_KEY_UPDATE,
                        LOCK_WAIT, &upsert->existing, &result, cx->diag));
-    *there_out = result.outcome == ROW_CHANGED;
+    locked_io->v = result.outcome == ROW_CHANGED ? found->conflicting_row.v : 0;
     return result.outcome == ROW_DONE ? table_fetch(cx->txn, table, found->conflicting_row,
                                                     &upsert->existing, there_out, cx->diag)
                                       : STATUS_OK;
@@ -131,6 +134,7 @@ upsert__row(struct upsert *upsert, struct node *node, struct row_writer *writer,
     const struct plan_conflict *plan = upsert->plan;
     struct sql_context *cx = node->ex->cx;
     struct slice tuple;
+    struct row_id locked = {0};
     *row_out = NULL;
     TRY(row_writer__encode(writer, cx, &tuple));
     for (;;) {
@@ -149,7 +153,7 @@ upsert__row(struct upsert *upsert, struct node *node, struct row_writer *writer,
             return check_visible(cx, &result);
         }
         bool there = false, changed = false;
-        TRY(lock_existing(upsert, cx, &result, &there));
+        TRY(lock_existing(upsert, cx, &result, &locked, &there));
         if (there) {
             TRY(update_existing(upsert, node, writer, result.conflicting_row, &changed));
             *row_out = changed ? &upsert->writer : NULL;
