@@ -40,9 +40,10 @@ struct column_def {
     int32_t typmod;
     uint16_t attribute_no; /* from 1, as pg_attribute.attnum */
     bool not_null, dropped;
-    bool generated;          /* always computed: `default_sql` over the row */
-    char identity;           /* 'a' GENERATED ALWAYS AS IDENTITY, 'd' BY DEFAULT; 0: none */
-    const char *default_sql; /* as sql/bind/stored.h keeps expressions; NULL: none */
+    bool generated;            /* always computed: `default_sql` over the row */
+    char identity;             /* 'a' GENERATED ALWAYS AS IDENTITY, 'd' BY DEFAULT; 0: none */
+    const char *default_sql;   /* as sql/bind/stored.h keeps expressions; NULL: none */
+    int32_t statistics_target; /* SET STATISTICS; -1: the default */
     const struct column_stats *stats; /* NULL: ANALYZE has not looked at it */
     struct slice missing; /* its stored bytes in rows that are older than it; data NULL: NULL */
 };

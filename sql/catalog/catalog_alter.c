@@ -70,10 +70,27 @@ catalog_set_statistics_target(struct sql_context *cx, struct object_id table,
     return set_attribute(cx, table, attribute_no, ATTRIBUTE_STATISTICS, value_i32(target));
 }
 
+uint8_t
+catalog__storage_flags(const struct type *type, char storage)
+{
+    if (storage == type->storage) {
+        return 0;
+    }
+    return (storage == 'p' || storage == 'e' ? COLUMN_NOT_PACKED : 0) |
+           (storage == 'p' || storage == 'm' ? COLUMN_STAYS_IN_ROW : 0);
+}
+
 enum status
 catalog_set_storage(struct sql_context *cx, struct object_id table, unsigned attribute_no,
                     char storage)
 {
+    const struct table_def *def;
+    TRY(catalog_table_by_id(cx, table, &def));
+    struct table_definition *definition = arena_new(cx->arena, struct table_definition);
+    *definition = def->storage;
+    definition->storage_flags[attribute_no - 1] =
+        catalog__storage_flags(def->columns[attribute_no - 1].type, storage);
+    TRY(table_alter(cx->txn, table, definition, cx->diag));
     return set_attribute(cx, table, attribute_no, ATTRIBUTE_STORAGE, value_char(storage));
 }
 
@@ -241,10 +258,12 @@ catalog_set_type(struct sql_context *cx, const struct table_def *table, unsigned
     enum column_kind kind = type->column_kind;
     TRY(references_check_others(cx, table->id.v, attribute_no, table->columns[no].name));
     TRY(catalog__hold_column_type(cx, table->id.v, type));
-    if (table->storage.kinds[no] != kind && table->kind != RELATION_COMPOSITE) {
+    if ((table->storage.kinds[no] != kind || table->storage.storage_flags[no] != 0) &&
+        table->kind != RELATION_COMPOSITE) {
         struct table_definition *definition = arena_new(cx->arena, struct table_definition);
         *definition = table->storage;
         definition->kinds[no] = kind;
+        definition->storage_flags[no] = 0;
         TRY(table_alter(cx->txn, table->id, definition, cx->diag));
     }
     struct value keys[] = {value_oid(table->id.v), value_i16((int)attribute_no)};

@@ -440,6 +440,9 @@ void catalog__encode_missing(struct arena *arena, const struct table_def *table,
 MUST_CHECK enum status catalog__load_statistics(struct sql_context *cx,
                                                 struct cached_table *table);
 
+/* table_definition.storage_flags for pg_attribute.attstorage. The mode of the type has none. */
+uint8_t catalog__storage_flags(const struct type *type, char storage);
+
 /* ---- comments (catalog_comment.c) ---- */
 MUST_CHECK enum status catalog__add_comment_rows(struct sql_context *cx,
                                                  struct view_rows *rows);

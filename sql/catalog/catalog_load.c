@@ -42,6 +42,7 @@ load_columns(struct sql_context *cx, struct cached_table *table)
     struct value key = value_oid(def->id.v);
     struct catalog_scan scan;
     uint32_t *type_oids = arena_array(cx->arena, uint32_t, def->column_count + 1);
+    char *modes = arena_array(cx->arena, char, def->column_count + 1);
     bool *is_varying = arena_array(cx->arena, bool, def->column_count + 1);
     TRY(catalog__scan(cx, ATTRIBUTE_INDEX, &key, 1, &scan));
     bool found = true;
@@ -56,8 +57,10 @@ load_columns(struct sql_context *cx, struct cached_table *table)
         column->name = keep_text(&table->arena, &scan.values[ATTRIBUTE_NAME]);
         type_oids[no - 1] = scan.values[ATTRIBUTE_TYPE].u32;
         is_varying[no - 1] = scan.values[ATTRIBUTE_LENGTH].i16 < 0;
+        modes[no - 1] = (char)scan.values[ATTRIBUTE_STORAGE].b;
         column->typmod = scan.values[ATTRIBUTE_TYPMOD].i32;
         column->attribute_no = (uint16_t)no;
+        column->statistics_target = scan.values[ATTRIBUTE_STATISTICS].i32;
         column->not_null = scan.values[ATTRIBUTE_NOT_NULL].b != 0;
         column->identity = (char)scan.values[ATTRIBUTE_IDENTITY].b;
         column->generated = scan.values[ATTRIBUTE_GENERATED].b != 0;
@@ -80,6 +83,8 @@ load_columns(struct sql_context *cx, struct cached_table *table)
         }
         def->columns[i].type = type;
         def->storage.kinds[i] = type->column_kind;
+        def->storage.storage_flags[i] =
+            def->columns[i].dropped ? 0 : catalog__storage_flags(type, modes[i]);
     }
     if (status == STATUS_OK) {
         catalog__encode_missing(&table->arena, def, def->column_count, (struct slice){0},

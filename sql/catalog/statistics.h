@@ -10,8 +10,6 @@
 
 #include "sql/catalog/catalog.h"
 
-#define STATISTICS_VALUES_MAX 101U
-
 struct column_stats {
     double null_share;
     double distinct;    /* how many values; below 0: as a share of the rows; 0: not known */

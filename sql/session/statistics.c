@@ -10,8 +10,8 @@
 #include <math.h>
 #include <stdlib.h>
 
-#define SAMPLE_ROWS 30000U
-#define COMMON_MAX 100U
+#define SAMPLE_ROWS_MIN 30000U
+#define ROWS_PER_TARGET 300U
 #define WIDE_BYTES 1024U /* longer values are counted, and not kept */
 
 struct sampled {
@@ -21,6 +21,7 @@ struct sampled {
 
 struct column_sample {
     const struct type *type;
+    unsigned target; /* how many common values, and parts of the histogram; 0: not wanted */
     unsigned null_count, wide_count, count;
     double width_sum;
     struct sampled *items; /* neither NULL nor wide */
@@ -120,7 +121,7 @@ struct summary {
     double rows, sampled; /* of the table, of the sample */
     unsigned distinct, repeated;
     unsigned common_count;
-    struct run_of_equals common[COMMON_MAX]; /* the longest first */
+    struct run_of_equals *common; /* the longest first */
 };
 
 static void
@@ -132,10 +133,10 @@ note_run(struct summary *s, struct run_of_equals run)
     }
     s->repeated++;
     unsigned at = s->common_count;
-    if (at == COMMON_MAX && s->common[at - 1].count >= run.count) {
+    if (at == s->column->target && s->common[at - 1].count >= run.count) {
         return;
     }
-    at = at == COMMON_MAX ? at - 1 : s->common_count++;
+    at = at == s->column->target ? at - 1 : s->common_count++;
     for (; at > 0 && s->common[at - 1].count < run.count; at--) {
         s->common[at] = s->common[at - 1];
     }
@@ -183,7 +184,7 @@ count_common(const struct summary *s, double distinct, double null_share)
 {
     unsigned kept = s->common_count;
     double rows = s->rows, sampled = s->sampled, in_kept = 0;
-    if (sampled >= rows || (s->repeated == s->distinct && s->distinct <= COMMON_MAX)) {
+    if (sampled >= rows || (s->repeated == s->distinct && s->distinct <= s->column->target)) {
         return kept;
     }
     for (unsigned i = 0; i + 1 < kept; i++) {
@@ -203,30 +204,23 @@ count_common(const struct summary *s, double distinct, double null_share)
     return kept;
 }
 
-static bool
-is_common(const struct summary *s, unsigned kept, unsigned item)
-{
-    for (unsigned i = 0; i < kept; i++) {
-        if (item >= s->common[i].first && item < s->common[i].first + s->common[i].count) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Values at equal distances among those that are not common. */
 static void
 find_bounds(const struct summary *s, unsigned kept, struct arena *arena,
             struct column_stats *out)
 {
     const struct column_sample *column = s->column;
-    unsigned count = MIN(s->distinct - kept, STATISTICS_VALUES_MAX), left = 0;
+    unsigned count = MIN(s->distinct - kept, column->target + 1), left = 0;
     if (count < 2) {
         return;
     }
+    bool *is_common = arena_array(arena, bool, column->count);
+    for (unsigned i = 0; i < kept; i++) {
+        memset(&is_common[s->common[i].first], true, s->common[i].count);
+    }
     unsigned *others = arena_array(arena, unsigned, column->count);
     for (unsigned i = 0; i < column->count; i++) {
-        if (!is_common(s, kept, i)) {
+        if (!is_common[i]) {
             others[left++] = i;
         }
     }
@@ -272,6 +266,7 @@ summarise(const struct sample *sample, struct column_sample *column, double rows
     }
     qsort_r(column->items, column->count, sizeof(column->items[0]), compare_items,
             (void *)column->type);
+    s.common = arena_array(arena, struct run_of_equals, column->target);
     find_runs(&s);
     out->distinct = estimate_distinct(&s);
     unsigned kept = count_common(&s, out->distinct, out->null_share);
@@ -298,27 +293,51 @@ write_columns(struct sql_context *cx, const struct table_def *table, struct samp
             summarise(sample, &sample->columns[i], (double)sample->seen, &sample->arena,
                       &stats);
             TRY(catalog_set_statistics(cx, table, i + 1, &stats));
+            TRY(txn_check(cx->txn, cx->diag));
         }
     }
     return STATUS_OK;
 }
 
+/* A high target makes the sample larger, as far as the statement's memory allows. */
+static uint64_t
+rows_to_take(const struct sql_context *cx, const struct sample *sample, unsigned column_count)
+{
+    uint64_t rows = 0, row_bytes = 1;
+    for (unsigned i = 0; i < column_count; i++) {
+        const struct column_sample *column = &sample->columns[i];
+        rows = MAX(rows, (uint64_t)column->target * ROWS_PER_TARGET);
+        if (column->target > 0) {
+            row_bytes += sizeof(struct sampled) +
+                         (column->type->physical == PHYSICAL_BYTES ? WIDE_BYTES : 0);
+        }
+    }
+    return MAX(MIN(rows, cx->memory_limit_bytes / row_bytes), (uint64_t)SAMPLE_ROWS_MIN);
+}
+
 enum status
 statistics_collect(struct sql_context *cx, const struct table_def *table, const bool *wanted,
-                   struct sample_counts *counts_out)
+                   unsigned default_target, struct sample_counts *counts_out)
 {
-    struct sample sample = {.capacity = SAMPLE_ROWS};
+    struct sample sample = {0};
     struct object_size size = table_size(cx->txn, table->id);
     arena_init(&sample.arena);
-    sample.distance = (double)size.live_rows / SAMPLE_ROWS;
     sample.columns =
         arena_array(&sample.arena, struct column_sample, MAX(table->column_count, 1U));
-    unsigned room = (unsigned)MIN(size.live_rows + 1024, (uint64_t)SAMPLE_ROWS);
-    sample.capacity = room;
     for (unsigned i = 0; i < table->column_count; i++) {
         sample.columns[i].type = table->columns[i].type;
         if (!table->columns[i].dropped && (wanted == NULL || wanted[i])) {
-            sample.columns[i].items = arena_array(&sample.arena, struct sampled, room);
+            int32_t target = table->columns[i].statistics_target;
+            sample.columns[i].target = target < 0 ? default_target : (unsigned)target;
+        }
+    }
+    uint64_t rows = rows_to_take(cx, &sample, table->column_count);
+    sample.distance = (double)size.live_rows / (double)rows;
+    sample.capacity = (unsigned)MIN(size.live_rows + 1024, rows);
+    for (unsigned i = 0; i < table->column_count; i++) {
+        if (sample.columns[i].target > 0) {
+            sample.columns[i].items =
+                arena_array(&sample.arena, struct sampled, sample.capacity);
         }
     }
     enum status status = take_rows(cx, table, &sample);

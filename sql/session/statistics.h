@@ -1,5 +1,5 @@
 /* statistics.h: ANALYZE's look at the values of a table.
- * Thread: the session's; takes a sample of up to 30,000 rows into memory.
+ * Thread: the session's; takes a sample of the rows into memory.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -10,4 +10,5 @@ struct sample_counts {
 };
 /* `wanted` by column, NULL: all. Writes what it finds (sql/catalog/statistics.h). */
 MUST_CHECK enum status statistics_collect(struct sql_context *cx, const struct table_def *table,
-                                          const bool *wanted, struct sample_counts *counts_out);
+                                          const bool *wanted, unsigned default_target,
+                                          struct sample_counts *counts_out);

@@ -51,7 +51,9 @@ analyze_table(const struct analyzing *a, const struct task *task)
         session__notice(a->session, a->sink, "INFO", SQLSTATE_SUCCESS, "analyzing \"%s.%s\"",
                         table->schema_name, table->name);
     }
-    TRY(statistics_collect(cx, table, task->columns, &counts));
+    const char *target = settings_get(&a->session->settings, "default_statistics_target");
+    TRY(statistics_collect(cx, table, task->columns, (unsigned)strtoul(target, NULL, 10),
+                           &counts));
     struct object_size size = table_size(cx->txn, table->id);
     uint64_t pages = (size.heap_bytes + RELPAGE_BYTES - 1) / RELPAGE_BYTES;
     if (a->verbose) {

@@ -4,6 +4,7 @@
 #include "storage/heap/table.h"
 
 #define DEFINITION_VERSION 1
+#define TABLE_VERSION_FLAGS 3    /* has storage flags, too */
 #define TABLE_VERSION_MISSING 2  /* has values for rows that lack a column */
 #define INDEX_VERSION_COMPUTED 2 /* has a program */
 #define INDEX_VERSION_INVERTED 3 /* has terms, and a program that may be empty */
@@ -57,13 +58,20 @@ void
 table_definition_encode(struct buf *out, const struct table_definition *definition)
 {
     ASSERT(definition->column_count <= TUPLE_COLUMNS_MAX);
-    buf_u8(out, definition->missing.size > 0 ? TABLE_VERSION_MISSING : DEFINITION_VERSION);
+    uint8_t version = definition->missing.size > 0 ? TABLE_VERSION_MISSING : DEFINITION_VERSION;
+    for (unsigned i = 0; i < definition->column_count; i++) {
+        version = definition->storage_flags[i] != 0 ? TABLE_VERSION_FLAGS : version;
+    }
+    buf_u8(out, version);
     buf_u16(out, (uint16_t)definition->column_count);
     for (unsigned i = 0; i < definition->column_count; i++) {
         buf_u8(out, (uint8_t)definition->kinds[i]);
     }
-    if (definition->missing.size > 0) {
+    if (version >= TABLE_VERSION_MISSING) {
         buf_bytes(out, definition->missing);
+    }
+    if (version >= TABLE_VERSION_FLAGS) {
+        buf_append(out, definition->storage_flags, definition->column_count);
     }
 }
 
@@ -74,7 +82,7 @@ table_definition_decode(struct slice bytes, struct table_definition *definition_
     memset(definition_out, 0, sizeof(*definition_out));
     struct reader reader = reader_make(bytes);
     unsigned version = read_u8(&reader);
-    TRY(check_version("table", version, TABLE_VERSION_MISSING, diag));
+    TRY(check_version("table", version, TABLE_VERSION_FLAGS, diag));
     unsigned count = read_u16(&reader);
     bool good = version >= DEFINITION_VERSION && count <= TUPLE_COLUMNS_MAX;
     for (unsigned i = 0; good && i < count; i++) {
@@ -82,10 +90,16 @@ table_definition_decode(struct slice bytes, struct table_definition *definition_
         good = kind_known(kind);
         definition_out->kinds[i] = (enum column_kind)kind;
     }
-    if (good && version == TABLE_VERSION_MISSING) {
+    if (good && version >= TABLE_VERSION_MISSING) {
         struct slice missing = definition_out->missing = read_bytes(&reader);
-        good = missing.size > 0 && tuple_is_plain(missing) &&
-               tuple_check(missing, definition_out->kinds, count, NULL) == STATUS_OK;
+        good = missing.size == 0
+                   ? version >= TABLE_VERSION_FLAGS
+                   : tuple_is_plain(missing) &&
+                         tuple_check(missing, definition_out->kinds, count, NULL) == STATUS_OK;
+    }
+    for (unsigned i = 0; good && version >= TABLE_VERSION_FLAGS && i < count; i++) {
+        definition_out->storage_flags[i] = read_u8(&reader);
+        good = definition_out->storage_flags[i] <= (COLUMN_NOT_PACKED | COLUMN_STAYS_IN_ROW);
     }
     definition_out->column_count = good ? count : 0;
     if (!good || !reader_done(&reader)) {

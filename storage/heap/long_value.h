@@ -78,8 +78,8 @@ MUST_CHECK enum status row_shrink(struct txn *txn, const struct table_view *view
 /* Writes the value; *value becomes a reference of `reference`'s bytes. */
 #define REFERENCE_BYTES_MAX 30
 MUST_CHECK enum status heap_value_write(struct txn *txn, const struct heap *table,
-                                        struct column_value *value, uint8_t *reference,
-                                        struct diag *diag);
+                                        struct column_value *value, bool packs,
+                                        uint8_t *reference, struct diag *diag);
 /* Ends the long values of `tuple` that `kept` does not refer to. */
 MUST_CHECK enum status heap_values_end(struct txn *txn, const struct heap *table,
                                        struct slice tuple, struct slice kept,

@@ -17,6 +17,7 @@ struct value_writer {
     struct page *target; /* pinned */
     struct row_id next;
     uint64_t stored;
+    bool packs;
     size_t filled; /* of the piece in hand */
     uint8_t piece[PIECE_BYTES];
 };
@@ -113,7 +114,7 @@ put_value(struct value_writer *writer, const struct column_value *value, struct 
     enum status status = STATUS_OK;
     while (status == STATUS_OK && left.size > 0) {
         struct slice block = slice_make(left.data, MIN(left.size, PACK_BLOCK_BYTES));
-        size_t size = pack(block, packed);
+        size_t size = writer->packs ? pack(block, packed) : 0;
         status =
             put_block(writer, size == 0 ? block : slice_make(packed, size), size == 0, diag);
         left = slice_make(left.data + block.size, left.size - block.size);
@@ -143,7 +144,7 @@ put_varint(uint8_t *at, uint64_t v)
 
 enum status
 heap_value_write(struct txn *txn, const struct heap *table, struct column_value *value,
-                 uint8_t *reference, struct diag *diag)
+                 bool packs, uint8_t *reference, struct diag *diag)
 {
     size_t size = column_value_size(value);
     if (size > TUPLE_VALUE_MAX) {
@@ -151,7 +152,7 @@ heap_value_write(struct txn *txn, const struct heap *table, struct column_value 
                          "a value of %zu bytes is too long: %zu are the most", size,
                          TUPLE_VALUE_MAX);
     }
-    struct value_writer writer = {.txn = txn};
+    struct value_writer writer = {.txn = txn, .packs = packs};
     struct body *body = body_make_pieces(table->store, table->body);
     bool there = heap_of_pieces(table, &writer.heap);
     ASSERT(there);

@@ -85,6 +85,20 @@ share_unchanged(struct shrinking *s, struct slice old, struct diag *diag)
     return STATUS_OK;
 }
 
+static bool
+has_flag(const struct shrinking *s, unsigned column, unsigned flag)
+{
+    return (s->heap.definition->storage_flags[column] & flag) != 0;
+}
+
+static bool
+may_pack(const struct shrinking *s, unsigned column)
+{
+    return !s->was_packed[column] && s->values[column].form == COLUMN_PLAIN &&
+           s->values[column].bytes.size <= TUPLE_PACKED_MAX &&
+           !has_flag(s, column, COLUMN_NOT_PACKED);
+}
+
 /* The longest value that may be made smaller; s->count: none. */
 static unsigned
 find_longest(const struct shrinking *s, bool must_fit)
@@ -96,6 +110,7 @@ find_longest(const struct shrinking *s, bool must_fit)
         bool may = column_kind_size(s->heap.definition->kinds[i]) == 0 && !value->is_null &&
                    value->form != COLUMN_LONG &&
                    (must_fit || !s->is_key[i] || value->bytes.size > ROW_BYTES_GOAL);
+        may &= must_fit || !has_flag(s, i, COLUMN_STAYS_IN_ROW) || may_pack(s, i);
         if (may && value->bytes.size > longest) {
             longest = value->bytes.size;
             found = i;
@@ -104,22 +119,18 @@ find_longest(const struct shrinking *s, bool must_fit)
     return found;
 }
 
-/* False: it is compressed already, or that does not pay. */
-static bool
+/* The value stays as it is if compression does not pay. */
+static void
 pack_value(struct shrinking *s, unsigned column)
 {
     struct slice bytes = s->values[column].bytes;
-    if (s->was_packed[column] || s->values[column].form != COLUMN_PLAIN ||
-        bytes.size > TUPLE_PACKED_MAX) {
-        return false;
-    }
     s->was_packed[column] = true;
     struct arena_mark mark = arena_mark(&s->arena);
     uint8_t *packed = arena_alloc(&s->arena, pack_bound(bytes.size) + 8);
     size_t size = pack(bytes, packed + 3);
     if (size == 0) {
         arena_rewind(&s->arena, mark);
-        return false;
+        return;
     }
     packed[0] = (uint8_t)(bytes.size | 0x80); /* the size as a varint of three bytes */
     packed[1] = (uint8_t)(bytes.size >> 7 | 0x80);
@@ -127,7 +138,6 @@ pack_value(struct shrinking *s, unsigned column)
     replace(
         s, column,
         &(struct column_value){.form = COLUMN_PACKED, .bytes = slice_make(packed, size + 3)});
-    return true;
 }
 
 /* The value to make smaller next; s->count: the row stays as it is. */
@@ -146,12 +156,14 @@ shrink(struct shrinking *s, struct diag *diag)
         if (column == s->count) {
             return STATUS_OK; /* place_check_size() says whether that will do */
         }
-        if (pack_value(s, column)) {
+        if (may_pack(s, column)) {
+            pack_value(s, column);
             continue;
         }
         uint8_t *reference = arena_alloc(&s->arena, REFERENCE_BYTES_MAX);
         struct column_value value = s->values[column];
-        TRY(heap_value_write(s->txn, &s->heap, &value, reference, diag));
+        TRY(heap_value_write(s->txn, &s->heap, &value, !has_flag(s, column, COLUMN_NOT_PACKED),
+                             reference, diag));
         replace(s, column, &value);
     }
     return STATUS_OK;

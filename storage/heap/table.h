@@ -15,10 +15,14 @@
 #include "storage/heap/tuple.h"
 #include "storage/txn/locks.h"
 
+/* Storage flags of a column: its values are never compressed; they leave the row only if it would not fit into a page. */
+enum { COLUMN_NOT_PACKED = 1, COLUMN_STAYS_IN_ROW = 2 };
+
 /* ---- definitions: encoded in EFFECT_NEW_GENERATION and EFFECT_BUILD_INDEX ---- */
 struct table_definition {
     unsigned column_count; /* kinds of the columns, as many as the table ever had */
     enum column_kind kinds[TUPLE_COLUMNS_MAX];
+    uint8_t storage_flags[TUPLE_COLUMNS_MAX];
     /* A plain tuple: what a column is in rows that were written before it was added. Empty:
      * NULL. Borrowed from the bytes that were decoded. */
     struct slice missing;

@@ -136,7 +136,12 @@ definition__encoded__decodes(void **state)
     bytes.data[0] = 2; /* with values of added columns, which are cut off */
     assert_int_equal(table_definition_decode(buf_slice(&bytes), &got_table, NULL),
                      STATUS_CORRUPT);
-    bytes.data[0] = 3; /* of a later version: no damage */
+    table.storage_flags[2] = COLUMN_NOT_PACKED;
+    buf_clear(&bytes);
+    table_definition_encode(&bytes, &table);
+    assert_int_equal(table_definition_decode(buf_slice(&bytes), &got_table, NULL), STATUS_OK);
+    assert_memory_equal(table.storage_flags, got_table.storage_flags, table.column_count);
+    bytes.data[0] = 4; /* of a later version: no damage */
     assert_int_equal(table_definition_decode(buf_slice(&bytes), &got_table, NULL),
                      STATUS_UNSUPPORTED);
     buf_clear(&bytes);

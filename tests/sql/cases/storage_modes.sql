@@ -1,0 +1,21 @@
+-- SET STORAGE decides whether long values are compressed and whether they leave their rows.
+CREATE TABLE note (body text);
+PREPARE fill (text) AS INSERT INTO note SELECT $1 FROM generate_series(1, 100);
+PREPARE sizes AS SELECT pg_relation_size('note') > 200000 AS in_rows, pg_table_size('note') > 200000 AS in_all, sum(length(body)) FROM note;
+EXECUTE fill (repeat('x', 3000));
+EXECUTE sizes;
+ALTER TABLE note ALTER body SET STORAGE EXTERNAL;
+ALTER TABLE note ADD more int DEFAULT 1;
+EXECUTE fill (repeat('x', 3000));
+EXECUTE sizes;
+ALTER TABLE note ALTER body SET STORAGE PLAIN;
+TRUNCATE note;
+EXECUTE fill (repeat('x', 3000));
+EXECUTE sizes;
+ALTER TABLE note ALTER body SET STORAGE MAIN;
+TRUNCATE note;
+EXECUTE fill (repeat('x', 3000));
+EXECUTE sizes;
+INSERT INTO note SELECT (SELECT string_agg(md5(i::text), '') FROM generate_series(1, 100) i) FROM generate_series(1, 100);
+EXECUTE sizes;
+DROP TABLE note;
