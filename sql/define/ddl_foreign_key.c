@@ -1,6 +1,7 @@
 /* ddl_foreign_key.c: FOREIGN KEY constraints are made, and rows that are there already looked
  * at.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/foreign_key/foreign_key.h"
 #include "sql/session/nested.h"
 #include "sql/session/session_internal.h"
 
@@ -130,6 +131,20 @@ family_of(const struct type *type)
                                                                                      : 0;
 }
 
+/* No action may write a generated column. */
+static enum status
+refuse_setting_actions(struct key_maker *m)
+{
+    bool by_update = m->key.on_update != KEY_NO_ACTION && m->key.on_update != KEY_RESTRICT;
+    bool by_delete = m->key.on_delete == KEY_SET_NULL || m->key.on_delete == KEY_SET_DEFAULT;
+    return !by_update && !by_delete
+               ? STATUS_OK
+               : diag_fail(m->session->cx.diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+                           "invalid ON %s action for foreign key constraint containing "
+                           "generated column",
+                           by_update ? "UPDATE" : "DELETE");
+}
+
 static enum status
 check_types(struct key_maker *m)
 {
@@ -137,6 +152,7 @@ check_types(struct key_maker *m)
     for (unsigned i = 0; i < m->key.column_count; i++) {
         const struct column_def *child = &m->child->columns[m->key.columns[i] - 1];
         const struct column_def *parent = &m->parent->columns[m->key.referenced_columns[i] - 1];
+        TRY(child->generated ? refuse_setting_actions(m) : STATUS_OK);
         if (child->type == parent->type ||
             (family_of(child->type) != 0 &&
              family_of(child->type) == family_of(parent->type)) ||
@@ -236,6 +252,9 @@ write_query(const struct table_def *child, const struct table_def *parent,
         catalog_quote_identifier(parent->columns[key->referenced_columns[i] - 1].name, &joins);
         buf_append_text(&joins, " = fk.");
         catalog_quote_identifier(child->columns[key->columns[i] - 1].name, &joins);
+        buf_append_text(
+            &joins, foreign_keys__cast(child->columns[key->columns[i] - 1].type,
+                                       parent->columns[key->referenced_columns[i] - 1].type));
         buf_append_text(&given, i == 0 ? "fk." : key->match == 'f' ? " OR fk." : " AND fk.");
         catalog_quote_identifier(child->columns[key->columns[i] - 1].name, &given);
         buf_append_text(&given, " IS NOT NULL");

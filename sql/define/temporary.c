@@ -47,6 +47,26 @@ drop_relations(struct sql_session *session, const struct object_id *ids, unsigne
     return dependents__release(&dependents, NULL, NULL);
 }
 
+/* A table that refers to an emptied one has to be emptied or dropped, too. */
+static enum status
+check_referrers(struct sql_session *session, struct object_id id)
+{
+    const struct on_commit *items = (const struct on_commit *)(void *)session->on_commit.data;
+    const struct table_def *table;
+    TRY(catalog_table_by_id(&session->cx, id, &table));
+    for (unsigned i = 0; i < table->reference_count; i++) {
+        bool goes = false;
+        for (size_t k = 0; k < session->on_commit.size / sizeof(*items); k++) {
+            goes |= items[k].table.v == table->references[i].table.v;
+        }
+        if (!goes) {
+            return diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                             "unsupported ON COMMIT and foreign key combination");
+        }
+    }
+    return STATUS_OK;
+}
+
 static enum status
 act(struct sql_session *session, const struct on_commit *item)
 {
@@ -54,6 +74,7 @@ act(struct sql_session *session, const struct on_commit *item)
     if (item->drops) {
         return drop_relations(session, &item->table, 1);
     }
+    TRY(check_referrers(session, item->table));
     TRY(ddl__has_rows(&session->cx, item->table, &has_rows));
     return has_rows ? table_truncate(session->txn, item->table, session->cx.diag) : STATUS_OK;
 }

@@ -35,24 +35,14 @@ load_key(struct sql_context *cx, const struct table_def *table, struct column_va
     return stored_values_load(cx, table->id, key, count, cx->arena);
 }
 
+/* By their bytes: a change from 1.0 to 1.00 cascades, as in PostgreSQL. A value in another stored form counts as changed, which only costs a look-up. */
 static bool
-same_value(const struct type *type, const struct column_value *a, const struct column_value *b)
-{
-    if (a->is_null || b->is_null || slice_equal(a->bytes, b->bytes)) {
-        return a->is_null == b->is_null;
-    }
-    struct value x, y;
-    value_from_column(type, a, &x);
-    value_from_column(type, b, &y);
-    return value_compare(type, &x, &y) == 0;
-}
-
-static bool
-same_key(const struct table_def *table, const uint16_t *columns, unsigned count,
-         const struct column_value *a, const struct column_value *b)
+same_key(unsigned count, const struct column_value *a, const struct column_value *b)
 {
     for (unsigned i = 0; i < count; i++) {
-        if (!same_value(table->columns[columns[i] - 1].type, &a[i], &b[i])) {
+        if (a[i].is_null != b[i].is_null ||
+            (!a[i].is_null &&
+             (a[i].form != b[i].form || !slice_equal(a[i].bytes, b[i].bytes)))) {
             return false;
         }
     }
@@ -148,18 +138,7 @@ key_events__updated(struct sql_context *cx, const struct table_def *table, struc
                     struct slice old, struct slice tuple)
 {
     struct column_value before[INDEX_COLUMNS_MAX], after[INDEX_COLUMNS_MAX];
-    for (unsigned i = 0; cx->key_events != NULL && i < table->constraint_count; i++) {
-        const struct constraint_def *constraint = &table->constraints[i];
-        unsigned count = constraint->column_count;
-        if (constraint->kind != CONSTRAINT_FOREIGN) {
-            continue;
-        }
-        (void)take_key(table, constraint->columns, count, old, before);
-        (void)take_key(table, constraint->columns, count, tuple, after);
-        if (!same_key(table, constraint->columns, count, before, after)) {
-            TRY(note_added(cx, constraint, row));
-        }
-    }
+    /* Actions come first: in a table that refers to itself they may repair this very row. */
     for (unsigned i = 0; cx->key_events != NULL && i < table->reference_count; i++) {
         const struct constraint_def *constraint = &table->references[i];
         const uint16_t *columns = constraint->referenced_columns;
@@ -168,9 +147,22 @@ key_events__updated(struct sql_context *cx, const struct table_def *table, struc
         (void)take_key(table, columns, count, tuple, after);
         TRY(load_key(cx, table, before, count));
         TRY(load_key(cx, table, after, count));
-        if (nulls == 0 && !same_key(table, columns, count, before, after)) {
+        if (nulls == 0 && !same_key(count, before, after)) {
             TRY(note_removed(cx, table, constraint, before, after));
         }
     }
+    for (unsigned i = 0; cx->key_events != NULL && i < table->constraint_count; i++) {
+        const struct constraint_def *constraint = &table->constraints[i];
+        unsigned count = constraint->column_count;
+        if (constraint->kind != CONSTRAINT_FOREIGN) {
+            continue;
+        }
+        (void)take_key(table, constraint->columns, count, old, before);
+        (void)take_key(table, constraint->columns, count, tuple, after);
+        if (!same_key(count, before, after)) {
+            TRY(note_added(cx, constraint, row));
+        }
+    }
+
     return STATUS_OK;
 }

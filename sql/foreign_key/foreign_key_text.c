@@ -31,6 +31,17 @@ cast_of(const struct type *type)
     return type == TYPE_VARCHAR ? "::pg_catalog.text" : "";
 }
 
+const char *
+foreign_keys__cast(const struct type *child, const struct type *parent)
+{
+    const struct type *from = type_without_domain(child), *to = type_without_domain(parent);
+    if (to == TYPE_BPCHAR && from != to) {
+        return "::pg_catalog.bpchar";
+    }
+    return to == TYPE_FLOAT4 && from != to && from != TYPE_FLOAT8 ? "::pg_catalog.float4"
+                                                                  : cast_of(child);
+}
+
 /* WHERE "id" OPERATOR(pg_catalog.=) $1 AND ..; of a referring table with the parameter first.
  * */
 static void
@@ -42,16 +53,18 @@ append_where(const struct key_tables *t, enum key_text kind, unsigned first_para
         const struct column_def *parent =
             &t->parent->columns[t->key->referenced_columns[i] - 1];
         const struct column_def *child = &t->child->columns[t->key->columns[i] - 1];
-        const struct type *given = kind == KEY_TEXT_FIND_PARENT ? child->type : parent->type;
+        const char *child_cast = foreign_keys__cast(child->type, parent->type);
+        const char *param_cast =
+            kind == KEY_TEXT_FIND_PARENT ? child_cast : cast_of(parent->type);
         buf_append_text(out, i == 0 ? " WHERE " : " AND ");
         if (of_parent) {
             append_quoted(parent->name, out);
             buf_printf(out, "%s OPERATOR(pg_catalog.=) $%u%s", cast_of(parent->type),
-                       first_param + i, cast_of(given));
+                       first_param + i, param_cast);
         } else {
-            buf_printf(out, "$%u%s OPERATOR(pg_catalog.=) ", first_param + i, cast_of(given));
+            buf_printf(out, "$%u%s OPERATOR(pg_catalog.=) ", first_param + i, param_cast);
             append_quoted(child->name, out);
-            buf_append_text(out, cast_of(child->type));
+            buf_append_text(out, child_cast);
         }
     }
 }
