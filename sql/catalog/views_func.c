@@ -154,6 +154,37 @@ view_functions(const struct table_def *table, struct sql_context *cx, struct val
     return view_rows_give(&rows, values_out, row_count_out);
 }
 
+static uint32_t
+find_operator(const char *name, const struct type *left, const struct type *right)
+{
+    unsigned count;
+    const struct operator_entry *all = operator_table(&count);
+    for (unsigned i = 0; i < count; i++) {
+        if (all[i].func.args[0] == left && all[i].func.args[1] == right &&
+            strcmp(all[i].name, name) == 0) {
+            return all[i].oid;
+        }
+    }
+    return 0;
+}
+
+/* oprcom and oprnegate of a comparison. */
+static void
+add_relatives(const struct operator_entry *entry, struct value *v)
+{
+    static const struct {
+        const char *name, *commutator, *negator;
+    } signs[] = {{"=", "=", "<>"}, {"<>", "<>", "="}, {"<", ">", ">="},
+                 {">", "<", "<="}, {"<=", ">=", ">"}, {">=", "<=", "<"}};
+    const struct type *const *args = entry->func.args;
+    for (unsigned i = 0; i < ARRAY_SIZE(signs); i++) {
+        if (strcmp(signs[i].name, entry->name) == 0) {
+            v[10] = value_oid(find_operator(signs[i].commutator, args[1], args[0]));
+            v[11] = value_oid(find_operator(signs[i].negator, args[0], args[1]));
+        }
+    }
+}
+
 enum status
 view_operators(const struct table_def *table, struct sql_context *cx, struct value **values_out,
                unsigned *row_count_out)
@@ -178,6 +209,7 @@ view_operators(const struct table_def *table, struct sql_context *cx, struct val
         v[8] = value_oid(type_oid(func->args[is_prefix ? 0 : 1]));
         v[9] = value_oid(type_oid(func->result));
         v[12] = value_oid(func->oid);
+        add_relatives(&operators[i], v);
     }
     return view_rows_give(&rows, values_out, row_count_out);
 }

@@ -105,6 +105,7 @@ enum status regr_count_finish(FINISH_PARAMETERS);
 struct bitwise_state {
     bool has_value;
     int64_t bits;
+    struct kept string; /* of type bit */
 };
 enum status bit_and_update(UPDATE_PARAMETERS);
 enum status bit_or_update(UPDATE_PARAMETERS);

@@ -230,6 +230,12 @@ DEFINE_ROWS(cast_text_name, 1)
 {
     return value_from_text(TYPE_NAME, -1, v[0].bytes, call->arena, out, call->diag);
 }
+DEFINE_ROWS(cast_bpchar_name, 1)
+{
+    struct value text = {0};
+    TRY(cast_bpchar_text_row(call, v, &text));
+    return cast_text_name_row(call, &text, out);
+}
 DEFINE_ROWS(cast_bool_text, 1)
 {
     out->bytes = func__text(call, v[0].b != 0 ? "true" : "false");

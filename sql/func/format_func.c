@@ -323,6 +323,25 @@ DEFINE_ROWS(quote_nullable, 1)
     return STATUS_OK;
 }
 
+/* quote_literal() and quote_nullable() of any type. */
+DEFINE_ROWS_OF(quote_value, 1)
+{
+    struct value text = v[0];
+    const struct value_source to = {.type = TYPE_TEXT, .typmod = -1};
+    if (text.is_null) {
+        return quote_nullable_row(call, &text, out);
+    }
+    if (types[0] == TYPE_BOOL ||
+        types[0] == TYPE_INET) { /* their casts differ from their output */
+        struct vector arg, result = {.type = TYPE_TEXT, .data = &text.bytes};
+        vector_set_constant(&arg, types[0], &v[0], call->arena);
+        TRY((types[0] == TYPE_BOOL ? cast_bool_text : network_show)(call, &arg, 1, &result));
+    } else {
+        TRY(value_convert(call->cx, types[0], &to, call->arena, &text, call->diag));
+    }
+    return quote_literal_row(call, &text, out);
+}
+
 /* ---- format(): %s %I %L %%, with n$, - and a width ---- */
 
 struct format_spec {

@@ -111,6 +111,30 @@ DEFINE_ROWS_OF(inet_set_masklen, 2)
     return STATUS_OK;
 }
 
+DEFINE_ROWS(inet_same_family, 2)
+{
+    UNUSED(call);
+    out->b = inet_open(v[0].bytes).size == inet_open(v[1].bytes).size;
+    return STATUS_OK;
+}
+/* The smallest network that holds both. */
+DEFINE_ROWS(inet_merge, 2)
+{
+    struct inet a = inet_open(v[0].bytes), b = inet_open(v[1].bytes);
+    unsigned bits = 0;
+    if (a.size != b.size) {
+        return func__invalid(call, "cannot merge addresses from different families");
+    }
+    while (bits < MIN(a.bits, b.bits) &&
+           ((a.address[bits / 8] ^ b.address[bits / 8]) & 0x80 >> bits % 8) == 0) {
+        bits++;
+    }
+    a.bits = bits;
+    inet_mask(a.address, a.size, a.bits);
+    out->bytes = inet_encode(&a, call->arena);
+    return STATUS_OK;
+}
+
 /* ---- enums: the argument only tells the type ---- */
 
 static enum status

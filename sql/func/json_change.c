@@ -106,9 +106,20 @@ DEFINE_ROWS(jsonb_delete, 2)
 {
     return delete_named(call, v, NULL, out);
 }
+
+static enum status
+check_one_dimension(struct func_call *call, const struct array *texts)
+{
+    if (texts->shape.dimensions > 1) {
+        return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_ARRAY_SUBSCRIPT_ERROR,
+                         "wrong number of array subscripts");
+    }
+    return STATUS_OK;
+}
 DEFINE_ROWS(jsonb_delete_array, 2)
 {
     struct array names = array_open(TYPE_TEXT_ARRAY, v[1].bytes);
+    TRY(check_one_dimension(call, &names));
     return delete_named(call, v, &names, out);
 }
 DEFINE_ROWS(jsonb_delete_idx, 2)
@@ -291,10 +302,7 @@ change_at_path(struct path_change *c, const struct value *v, struct value *out)
 {
     struct json document = json_open(true, v[0].bytes);
     struct array path = array_open(TYPE_TEXT_ARRAY, v[1].bytes);
-    if (path.shape.dimensions > 1) {
-        return diag_fail(c->call->diag, STATUS_INVALID, SQLSTATE_ARRAY_SUBSCRIPT_ERROR,
-                         "wrong number of array subscripts");
-    }
+    TRY(check_one_dimension(c->call, &path));
     if (document.kind < JSON_ARRAY && !c->fills) {
         return func__invalid(c->call, c->change == CHANGE_DELETE
                                           ? "cannot delete path in scalar"

@@ -34,6 +34,7 @@ run_path(struct func_call *call, const struct value *v, unsigned arg_count, bool
     struct path_query query = {
         .document = json_open(true, v[0].bytes),
         .uses_zone = call->uses_zone,
+        .has_variables = !is_silent,
         .is_silent = is_silent || (arg_count > 3 && v[3].b != 0),
     };
     struct json_node *none = json_node_new(call->arena, JSON_OBJECT, slice_make("", 0));

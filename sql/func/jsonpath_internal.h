@@ -22,8 +22,9 @@ struct path_items {
 struct path_query {
     const struct path *path;
     struct json document, variables;
-    bool uses_zone; /* the _tz functions: times without a zone are in the session's */
-    bool is_silent; /* a failure of the path is PATH_FAILED and no error */
+    bool has_variables; /* the operators have none: each variable is null there */
+    bool uses_zone;     /* the _tz functions: times without a zone are in the session's */
+    bool is_silent;     /* a failure of the path is PATH_FAILED and no error */
 };
 
 /* `found` NULL: only whether there is anything, for which a lax path stops at the first. */

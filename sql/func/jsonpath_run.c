@@ -820,7 +820,11 @@ walk_variable(struct run *run, const struct path_item *item, struct path_items *
 {
     struct json value;
     const struct json *variables = &run->query->variables;
-    if (!json_field(variables, item->text, run->call->arena, &value)) {
+    if (!run->query->has_variables) {
+        value = json_open(
+            true, json_encode(json_node_new(run->call->arena, JSON_NULL, slice_make("", 0)),
+                              run->call->arena));
+    } else if (!json_field(variables, item->text, run->call->arena, &value)) {
         run->throws = true; /* PostgreSQL tells this one always */
         return fail_named(run, SQLSTATE_UNDEFINED_OBJECT, "could not find jsonpath variable \"",
                           item->text);

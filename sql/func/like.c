@@ -203,7 +203,8 @@ text_not_ilike(FUNC_PARAMETERS)
 DEFINE_ROWS(like_escape, 2)
 {
     struct slice pattern = v[0].bytes, escape = v[1].bytes;
-    TRY(func__check_escape(call, escape));
+    bool is_binary = call->result_type == TYPE_BYTEA; /* then each byte is a character */
+    TRY(func__check_escape(call, is_binary ? slice_make("..", MIN(escape.size, 2U)) : escape));
     if (escape.size == 1 && escape.data[0] == '\\') {
         out->bytes = pattern;
         return STATUS_OK;
@@ -212,7 +213,7 @@ DEFINE_ROWS(like_escape, 2)
     size_t size = 0;
     bool after_escape = false;
     for (size_t at = 0; at < pattern.size;) {
-        size_t width = utf8_size(pattern.data[at]);
+        size_t width = is_binary ? 1 : utf8_size(pattern.data[at]);
         struct slice c = slice_make(pattern.data + at, width);
         if (escape.size > 0 && slice_equal(c, escape) && !after_escape) {
             bytes[size++] = '\\';

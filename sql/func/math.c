@@ -107,7 +107,11 @@ CIRCULAR(sin_f64, sin(x))
 CIRCULAR(cos_f64, cos(x))
 CIRCULAR(tan_f64, tan(x))
 PLAIN(atan_f64, atan(x))
-PLAIN(degrees_f64, x / (M_PI / 180.0))
+DEFINE_ROWS(degrees_f64, 1)
+{
+    out->f64 = v[0].f64 / (M_PI / 180.0);
+    return isinf(out->f64) && !isinf(v[0].f64) ? func__report_float(call, false) : STATUS_OK;
+}
 PLAIN(radians_f64, x *(M_PI / 180.0))
 DEFINE_ROWS(atan2_f64, 2)
 {

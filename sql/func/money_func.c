@@ -90,6 +90,11 @@ DEFINE_ROWS(cast_numeric_money, 1)
 {
     struct numeric n, hundred, amount;
     numeric_decode(v[0].bytes, call->arena, &n);
+    if (numeric_is_special(&n)) {
+        return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "cannot convert %s to bigint",
+                         n.flags == NUMERIC_NAN ? "NaN" : "infinity");
+    }
     numeric_from_int64(HUNDREDTHS, call->arena, &hundred);
     numeric_multiply(&n, &hundred, call->arena, &amount);
     return numeric_to_int64(&amount, &out->i64) ? STATUS_OK

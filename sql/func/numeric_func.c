@@ -352,6 +352,9 @@ logarithm(struct func_call *call, const struct numeric *base, const struct numer
           struct value *out)
 {
     struct numeric one, result;
+    if (base->flags == NUMERIC_NAN || n->flags == NUMERIC_NAN) {
+        return special_result(call, (double)NAN, out);
+    }
     TRY(check_logarithm(call, base));
     TRY(check_logarithm(call, n));
     numeric_from_int64(1, call->arena, &one);

@@ -242,12 +242,30 @@ join_spans(struct func_call *call, const struct spans *a, const struct spans *b)
     return all;
 }
 
+/* Equal bounds may look different, as 1 and 1.0 do. PostgreSQL shows those of `operand`. */
+static void
+prefer_bounds(const struct type *type, const struct spans *operand, struct spans *result)
+{
+    if (!type_is_range(type) || operand->count == 0 || result->count == 0) {
+        return;
+    }
+    const struct span *own = &operand->items[0];
+    struct span *span = &result->items[0];
+    if (span_compare_bounds(type->element_type, &own->lower, &span->lower) == 0) {
+        span->lower = own->lower;
+    }
+    if (span_compare_bounds(type->element_type, &own->upper, &span->upper) == 0) {
+        span->upper = own->upper;
+    }
+}
+
 DEFINE_ROWS_OF(range_union, 2)
 {
     struct spans a = spans_open(types[0], v[0].bytes, call->arena);
     struct spans b = spans_open(types[1], v[1].bytes, call->arena);
     struct spans all = join_spans(call, &a, &b);
     spans_normalize(range_of(types[0]), &all);
+    prefer_bounds(types[0], &b, &all);
     return give(call, types[0], &all, "result of range union would not be contiguous", out);
 }
 
@@ -260,6 +278,7 @@ DEFINE_ROWS_OF(range_merge, call->arg_count)
         struct spans other = spans_open(types[1], v[1].bytes, call->arena);
         all = join_spans(call, &all, &other);
         spans_normalize(range, &all);
+        prefer_bounds(range, &other, &all);
     }
     if (all.count > 0) {
         all.items[0].upper = *last_upper(&all);
@@ -295,6 +314,7 @@ DEFINE_ROWS_OF(range_intersect, 2)
     struct spans a = spans_open(types[0], v[0].bytes, call->arena);
     struct spans b = spans_open(types[1], v[1].bytes, call->arena);
     struct spans both = intersect(range_of(types[0]), call->arena, &a, &b);
+    prefer_bounds(types[0], &a, &both);
     return give(call, types[0], &both, "", out);
 }
 

@@ -164,7 +164,11 @@ take_number_escape(struct translation *t, bool in_brackets)
         (void)snprintf(text, sizeof text, "\\g{%u}", number);
         put(t, text);
         t->source->has_backreference = true;
-        if (number > t->group_count) {
+        bool looks_around = false;
+        for (unsigned i = 1; i <= t->depth; i++) {
+            looks_around |= t->levels[i].lookaround;
+        }
+        if (number > t->group_count || looks_around) {
             fault(t, "invalid backreference number");
         }
         return;

@@ -167,11 +167,15 @@ static enum status
 fill_host(struct func_call *call, bool is_server, unsigned count, struct vector *result)
 {
     const struct sql_end *end = end_of(call, is_server);
-    if (end != NULL) {
-        fill_text(call, end->host, count, result);
-    }
-    for (unsigned i = 0; end == NULL && i < count; i++) {
-        func__set_null(call, result, i, count);
+    struct value address;
+    bool is_known = end != NULL && value_from_text(TYPE_INET, -1, slice_from_text(end->host),
+                                                   call->arena, &address, NULL) == STATUS_OK;
+    for (unsigned i = 0; i < count; i++) {
+        if (is_known) {
+            ((struct slice *)result->data)[i] = address.bytes;
+        } else {
+            func__set_null(call, result, i, count);
+        }
     }
     return STATUS_OK;
 }
@@ -280,8 +284,10 @@ name_sequence(struct func_call *call, uint32_t sequence, enum status status)
     if (status == STATUS_OK) {
         return STATUS_OK;
     }
-    char *after = strstr(diag->message, " sequence (");
-    if (strstr(diag->message, "sequence with id") != NULL &&
+    bool has_bounds = strcmp(diag->sqlstate, SQLSTATE_SEQUENCE_GENERATOR_LIMIT_EXCEEDED) == 0 ||
+                      strcmp(diag->sqlstate, SQLSTATE_NUMERIC_VALUE_OUT_OF_RANGE) == 0;
+    char *after = has_bounds ? strrchr(diag->message, '(') : NULL; /* the bounds come last */
+    if (status == STATUS_NOT_FOUND &&
         value_show(call->cx, TYPE_REGCLASS, &value, &name) == STATUS_OK) {
         diag_clear(diag);
         diag_fail(diag, status, SQLSTATE_WRONG_OBJECT_TYPE, "\"%.*s\" is not a sequence",
@@ -289,7 +295,6 @@ name_sequence(struct func_call *call, uint32_t sequence, enum status status)
     } else if (after != NULL &&
                value_show(call->cx, TYPE_REGCLASS, &value, &name) == STATUS_OK) {
         char rest[64];
-        after += strlen(" sequence ");
         snprintf(rest, sizeof(rest), "%s", after);
         snprintf(after, sizeof(diag->message) - (size_t)(after - diag->message), "\"%.*s\" %s",
                  (int)name.size, (const char *)name.data, rest);
@@ -367,7 +372,15 @@ lastval(FUNC_PARAMETERS)
     if (hooks->sequence_last == NULL) {
         return func__unsupported(call, "lastval()");
     }
-    if (!hooks->sequence_last(call->cx, &sequence, &value)) {
+    bool found = hooks->sequence_last(call->cx, &sequence, &value);
+    const struct func_catalog_hooks *catalog = call->cx->catalog_hooks;
+    if (found && catalog != NULL && catalog->relation_name != NULL) { /* it may be dropped */
+        struct buf name = BUF_EMPTY;
+        enum status status = catalog->relation_name(call->cx, sequence, &name, &found);
+        buf_deinit(&name);
+        TRY(status);
+    }
+    if (!found) {
         return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
                          "lastval is not yet defined in this session");
     }

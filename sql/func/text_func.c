@@ -147,7 +147,7 @@ DEFINE_ROWS(text_substr, 3)
 }
 DEFINE_ROWS(text_substr_from, 2)
 {
-    return substring(call, v[0].bytes, v[1].i32, INT32_MAX, false, out);
+    return substring(call, v[0].bytes, v[1].i32, UINT32_MAX, false, out);
 }
 DEFINE_ROWS(bytea_substr, 3)
 {
@@ -155,7 +155,7 @@ DEFINE_ROWS(bytea_substr, 3)
 }
 DEFINE_ROWS(bytea_substr_from, 2)
 {
-    return substring(call, v[0].bytes, v[1].i32, INT32_MAX, true, out);
+    return substring(call, v[0].bytes, v[1].i32, UINT32_MAX, true, out);
 }
 /* A negative count leaves so many off at the other end. */
 DEFINE_ROWS(text_left, 2)
@@ -183,6 +183,7 @@ overlay(struct func_call *call, struct slice text, struct slice part, int64_t fr
         int64_t length, struct value *out)
 {
     struct value head, tail;
+    bool bytes = call->result_type == TYPE_BYTEA;
     if (from <= 0) {
         return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_SUBSTRING_ERROR,
                          "negative substring length not allowed");
@@ -190,8 +191,8 @@ overlay(struct func_call *call, struct slice text, struct slice part, int64_t fr
     if (from + length > INT32_MAX) {
         return func__out_of_range(call, "integer");
     }
-    TRY(substring(call, text, 1, from - 1, false, &head));
-    TRY(substring(call, text, from + length, INT32_MAX, false, &tail));
+    TRY(substring(call, text, 1, from - 1, bytes, &head));
+    TRY(substring(call, text, from + length, UINT32_MAX, bytes, &tail));
     TRY(func__check_room(call, call->arena, text.size + part.size));
     struct buf built = BUF_EMPTY;
     buf_append(&built, head.bytes.data, head.bytes.size);
@@ -204,6 +205,10 @@ overlay(struct func_call *call, struct slice text, struct slice part, int64_t fr
 DEFINE_ROWS(text_overlay, 4)
 {
     return overlay(call, v[0].bytes, v[1].bytes, v[2].i32, v[3].i32, out);
+}
+DEFINE_ROWS(bytea_overlay_all, 3)
+{
+    return overlay(call, v[0].bytes, v[1].bytes, v[2].i32, (int64_t)v[1].bytes.size, out);
 }
 DEFINE_ROWS(text_overlay_all, 3)
 {

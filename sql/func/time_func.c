@@ -41,6 +41,10 @@ DEFINE_ROWS(timetz_plus_interval, 2)
     out->timetz.time = wrap(v[0].timetz.time + v[1].interval.microseconds % DAY_US);
     return STATUS_OK;
 }
+DEFINE_ROWS(interval_plus_timetz, 2)
+{
+    return timetz_plus_interval_row(call, (struct value[]){v[1], v[0]}, out);
+}
 DEFINE_ROWS(timetz_minus_interval, 2)
 {
     UNUSED(call);

@@ -232,7 +232,7 @@ static void
 put_year(enum word word, const struct moment *m, bool fill, struct buf *out)
 {
     bool iso = word >= WORD_IYYY && word <= WORD_I;
-    int64_t year = shown_year(m, iso && !m->is_interval ? iso_year(m) : m->year);
+    int64_t year = shown_year(m, iso ? iso_year(m) : m->year);
     switch (word) {
     case WORD_Y_COMMA:
         buf_printf(out, "%ld,%03ld", (long)(year / 1000), (long)(year % 1000));
@@ -379,27 +379,29 @@ put_zone(enum word word, const struct moment *m, enum letters letters, bool fill
     }
 }
 
-static enum status
-put_month(struct func_call *call, enum word word, const struct moment *m, enum letters letters,
-          bool fill, struct buf *out)
+static void
+put_month(enum word word, const struct moment *m, enum letters letters, bool fill,
+          struct buf *out)
 {
     static const char *const roman[] = {"I",   "II",   "III", "IV", "V",  "VI",
                                         "VII", "VIII", "IX",  "X",  "XI", "XII"};
     if (word == WORD_MM) {
         put_number(m->month, 2, fill, out);
-        return STATUS_OK;
+        return;
     }
-    if (m->month < 1 || m->month > 12) {
-        return word == WORD_RM ? STATUS_OK
-                               : func__unsupported(call, "the name of an interval's month");
+    if (word == WORD_RM && m->month == 0 && m->year == 0) {
+        return;
     }
-    if (word == WORD_RM) {
-        put_name(roman[m->month - 1], 4, letters, fill ? 4 : 0, out);
+    if (word == WORD_RM) { /* the months of a negative interval count back from XII */
+        int month = m->month > 0   ? m->month
+                    : m->month < 0 ? 13 + m->month
+                    : m->year > 0  ? 12
+                                   : 1;
+        put_name(roman[month - 1], 4, letters, fill ? 4 : 0, out);
     } else {
         bool whole = word == WORD_MONTH;
         put_name(months[m->month - 1], whole ? 9 : 3, letters, whole && fill ? 9 : 0, out);
     }
-    return STATUS_OK;
 }
 
 static enum status
@@ -408,12 +410,16 @@ put_word(struct func_call *call, enum word word, const struct moment *m, enum le
 {
     bool needs_date = (word >= WORD_DAY && word <= WORD_DY) || word == WORD_IDDD ||
                       (word >= WORD_D && word <= WORD_J) || (word >= WORD_TZ) ||
-                      word == WORD_BC || word == WORD_BC_DOTS;
+                      word == WORD_BC || word == WORD_BC_DOTS || word == WORD_MONTH ||
+                      word == WORD_MON;
     if (m->is_interval && needs_date && word != WORD_CC && word != WORD_Q) {
         (void)diag_fail(call->diag, STATUS_INVALID, SQLSTATE_INVALID_DATETIME_FORMAT,
                         "invalid format specification for an interval value");
         diag_hint(call->diag, "Intervals are not tied to specific calendar dates.");
         return STATUS_INVALID;
+    }
+    if (m->is_interval && word >= WORD_IYYY && word <= WORD_I) {
+        return func__unsupported(call, "the ISO year of an interval");
     }
     if (word >= WORD_HH12 && word <= WORD_FF) {
         put_clock(word, m, precision, fill, out);
@@ -422,7 +428,7 @@ put_word(struct func_call *call, enum word word, const struct moment *m, enum le
     } else if (word <= WORD_I) {
         put_year(word, m, fill, out);
     } else if (word <= WORD_RM) {
-        return put_month(call, word, m, letters, fill, out);
+        put_month(word, m, letters, fill, out);
     } else if (word == WORD_DAY || word == WORD_DY) {
         bool whole = word == WORD_DAY;
         put_name(days[iso_weekday(m->date) % 7], whole ? 9 : 3, letters, whole && fill ? 9 : 0,
