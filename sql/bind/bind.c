@@ -93,12 +93,13 @@ bind_query(struct sql_context *cx, const struct ast_statement *statement,
 
 enum status
 bind_scalar(struct sql_context *cx, const struct ast_expr *ast, const struct type *type,
-            int32_t typmod, struct expr **expr_out)
+            const char *default_of, struct expr **expr_out)
 {
-    struct binder b = {.cx = cx, .arena = cx->arena};
+    struct binder b = {.is_default = default_of != NULL, .cx = cx, .arena = cx->arena};
     struct scope scope = {.clause = CLAUSE_DEFAULT};
     TRY(bind__expr(&b, &scope, ast, expr_out));
-    const struct column_def column = {.name = "?column?", .type = type, .typmod = typmod};
+    const struct column_def column = {
+        .name = b.is_default ? default_of : "?column?", .type = type, .typmod = -1};
     return bind__assign(&b, *expr_out, &column, expr_out);
 }
 
@@ -151,6 +152,7 @@ check_generated(void *arg, struct expr *expr, unsigned depth)
         check->table->columns[expr->column.column_no].generated) {
         check->wrong = expr;
     }
+    check->is_volatile |= expr__needs_date_settings(expr);
     check->is_volatile |=
         expr->kind == EXPR_FUNC && expr->op.func->volatility != VOLATILITY_IMMUTABLE;
 }
@@ -160,7 +162,7 @@ bind_generated(struct sql_context *cx, const struct ast_expr *ast,
                const struct table_def *table, const struct column_def *column,
                struct expr **expr_out)
 {
-    struct binder b = {.cx = cx, .arena = cx->arena};
+    struct binder b = {.cx = cx, .arena = cx->arena, .is_default = true};
     struct scope scope;
     struct generated_check check = {.table = table};
     TRY(open_row(&b, table, CLAUSE_GENERATED, &scope));
@@ -255,8 +257,9 @@ gives_rows_of_tables(const struct query *query)
 }
 
 void
-bind_add_row_ids(struct sql_context *cx, struct query *query)
+bind_as_cursor(struct sql_context *cx, struct query *query)
 {
+    query->is_cursor = true;
     if (!gives_rows_of_tables(query)) {
         return;
     }

@@ -24,10 +24,10 @@ MUST_CHECK enum status bind_query(struct sql_context *cx, const struct ast_state
                                   struct bind_params *params, struct query **query_out);
 /* For a cursor: rows of tables that are given out as they are carry their row ids, as hidden
  * targets behind all others, so that WHERE CURRENT OF finds them. */
-void bind_add_row_ids(struct sql_context *cx, struct query *query);
-/* A default or similar: no columns, no parameters, cast to `type` by assignment. */
+void bind_as_cursor(struct sql_context *cx, struct query *query);
+/* A default or similar: no columns, no parameters, cast to `type` by assignment. `default_of` names its column, or is NULL. */
 MUST_CHECK enum status bind_scalar(struct sql_context *cx, const struct ast_expr *ast,
-                                   const struct type *type, int32_t typmod,
+                                   const struct type *type, const char *default_of,
                                    struct expr **expr_out);
 /* The relations that constants of type regclass name, each once, in the arena; NULL: none. What
  * such a constant names must stay as long as the expression is used. */
@@ -75,3 +75,8 @@ struct user_function;
 MUST_CHECK enum status bind_function_body(struct sql_context *cx,
                                           const struct user_function *function,
                                           struct ast_select *body, struct query **query_out);
+/* 42804 if the type has no collations, else as bind_check_collation(). `name` NULL: none. */
+MUST_CHECK enum status bind_check_collation_of(const struct type *type, const char *schema,
+                                               const char *name, struct diag *diag);
+/* "FOR UPDATE", "FOR SHARE" .. */
+const char *bind_lock_name(enum row_lock_mode mode);

@@ -2,35 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 
-struct level_range {
-    bool has_own, has_outer;
-};
-
-static void
-note_level(void *arg, struct expr *expr, unsigned depth)
-{
-    struct level_range *range = arg;
-    if (expr->kind == EXPR_COLUMN) {
-        range->has_own = range->has_own || expr->column.level == depth;
-        range->has_outer = range->has_outer || expr->column.level > depth;
-    }
-}
-
-/* sum(outer.x) in a sub-query is an aggregate of the outer query, by the standard. */
-static enum status
-refuse_outer_aggregate(struct binder *b, const struct ast_expr *ast, const struct expr *call)
-{
-    struct level_range range = {0};
-    expr_walk(call, 0, note_level, &range);
-    if (range.has_own || !range.has_outer) {
-        return STATUS_OK;
-    }
-    return bind__fail_at(b, ast->position,
-                         diag_fail(b->cx->diag, STATUS_UNSUPPORTED,
-                                   SQLSTATE_FEATURE_NOT_SUPPORTED,
-                                   "an aggregate over columns of an outer query only is not "
-                                   "supported"));
-}
+#include <limits.h>
 
 bool
 bind__may_aggregate(enum clause clause)
@@ -52,11 +24,79 @@ bind__check_aggregate_place(struct binder *b, const struct scope *scope,
         status = diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_GROUPING_ERROR,
                            "aggregate function calls cannot be nested");
     } else {
-        status =
-            diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_GROUPING_ERROR,
-                      "aggregate functions are not allowed in %s", bind__clause_name(clause));
+        status = diag_fail(
+            b->cx->diag, STATUS_INVALID, SQLSTATE_GROUPING_ERROR, "%s are not allowed in %s",
+            ast->kind == AST_GROUPING ? "grouping operations" : "aggregate functions",
+            bind__clause_name(clause));
     }
     return bind__fail_at(b, ast->position, status);
+}
+
+/* ---- the query that an aggregate belongs to ---- */
+
+struct aggregate_levels {
+    const struct scope *scope;
+    unsigned of_column, of_aggregate; /* the nearest that the call reads; UINT_MAX: none */
+    bool has_query;
+};
+
+static void
+note_level(void *arg, struct expr *expr, unsigned depth)
+{
+    struct aggregate_levels *levels = arg;
+    levels->has_query |= expr_has_query(expr);
+    if (expr->kind != EXPR_COLUMN || expr->column.level < depth) {
+        return;
+    }
+    unsigned level = expr->column.level - depth;
+    levels->of_column = MIN(levels->of_column, level);
+    if (level > 0 && query_lifted_aggregate(bind__query_at(levels->scope, level), expr,
+                                            expr->column.level) != NULL) {
+        levels->of_aggregate = MIN(levels->of_aggregate, level);
+    }
+}
+
+static struct expr *
+lift(struct binder *b, struct query *owner, unsigned level, const struct expr *call)
+{
+    struct range range = {.kind = RANGE_AGGREGATES,
+                          .alias = "*AGGREGATE*",
+                          .column_count = 1,
+                          .columns = arena_new(b->arena, struct range_column),
+                          .call_count = 1,
+                          .calls = arena_new(b->arena, struct expr *)};
+    range.columns[0] = (struct range_column){"*", call->type, call->typmod};
+    range.calls[0] = expr_move(b->arena, call, -(int)level);
+    struct expr *column = bind__range_column(b, owner, bind__add_range(b, owner, &range), 0);
+    column->column.level = level;
+    column->position = call->position;
+    return column;
+}
+
+enum status
+bind__place_aggregate(struct binder *b, struct scope *scope, const struct ast_expr *ast,
+                      struct expr **call_io)
+{
+    struct aggregate_levels levels = {scope, UINT_MAX, UINT_MAX, false};
+    expr_walk(*call_io, 0, note_level, &levels);
+    unsigned level = levels.of_column == UINT_MAX ? 0 : levels.of_column;
+    for (unsigned i = 0; i < level; i++) {
+        scope = scope->parent;
+    }
+    const struct scope nested = {.clause = CLAUSE_AGGREGATE};
+    TRY(bind__check_aggregate_place(b, levels.of_aggregate == level ? &nested : scope, ast));
+    if (level > 0 && (levels.has_query || scope->query->kind != QUERY_SELECT)) {
+        return bind__fail_at(b, ast->position,
+                             diag_fail(b->cx->diag, STATUS_UNSUPPORTED,
+                                       SQLSTATE_FEATURE_NOT_SUPPORTED,
+                                       "an aggregate of an outer query is supported in SELECT "
+                                       "and without sub-queries only"));
+    }
+    scope->query->has_aggregates = true;
+    if (level > 0) {
+        *call_io = lift(b, scope->query, level, *call_io);
+    }
+    return STATUS_OK;
 }
 
 /* ---- ORDER BY ---- */
@@ -197,6 +237,7 @@ bind_parts(struct binder *b, struct scope *scope, const struct ast_expr *ast,
         TRY(bind__expr(b, scope, ast->op.order_by.items[i].expr, &keys[i]));
         if (!ast->op.within_group) {
             TRY(bind__resolve_unknown(b, &keys[i]));
+            TRY(bind__check_comparable(b, keys[i], true, keys[i]->position));
         }
     }
     return STATUS_OK;
@@ -209,30 +250,35 @@ bind__aggregate(struct binder *b, struct scope *scope, const struct ast_expr *as
     unsigned arg_count = ast->args.count, key_count = ast->op.order_by.count;
     struct expr **args = arena_array(b->arena, struct expr *, arg_count + key_count + 1);
     struct expr **keys = arena_array(b->arena, struct expr *, key_count + 1);
-    enum clause outer = scope == NULL ? CLAUSE_DEFAULT : scope->clause;
+    if (scope == NULL) {
+        return bind__check_aggregate_place(b, scope, ast);
+    }
+    enum clause outer = scope->clause;
     if (bind__may_aggregate(outer)) {
         scope->clause = CLAUSE_AGGREGATE;
     }
     enum status status = bind_parts(b, scope, ast, args, keys);
-    if (scope != NULL) {
-        scope->clause = outer;
-    }
+    scope->clause = outer;
     TRY(status);
     if (ast->op.within_group) {
         memcpy(args + arg_count, keys, key_count * sizeof(*keys));
         arg_count += key_count;
     }
+    const struct type *given = arg_count > 0 ? args[0]->type : TYPE_INVALID;
     struct func_match match;
     struct expr *cast;
     TRY(bind__resolve_call(b, ast, args, arg_count, &match, &cast));
     ASSERT(match.kind == FUNC_KIND_AGGREGATE && cast == NULL);
-    const struct expr arguments = {
-        .kind = EXPR_AGGREGATE, .arg_count = arg_count, .args = args};
-    TRY(refuse_outer_aggregate(b, ast, &arguments));
-    TRY(bind__check_aggregate_place(b, scope, ast));
+    for (unsigned i = 0; ast->op.distinct && i < arg_count; i++) {
+        TRY(bind__check_comparable(b, args[i], false, args[i]->position));
+    }
     TRY(check_form(b, ast, match.aggregate->kind));
     if (match.aggregate->kind == AGGREGATE_HYPOTHETICAL) {
         TRY(match_pairs(b, ast, args));
+    }
+    if (given != TYPE_INVALID && given->base != NULL && given->array_type != TYPE_INVALID &&
+        match.aggregate->args[0] == TYPE_ANYNONARRAY) {
+        match.result = given->array_type; /* array_agg() of a domain */
     }
     struct expr *expr = bind__new(b, EXPR_AGGREGATE, match.result, ast->position);
     expr->op.aggregate = match.aggregate;
@@ -242,9 +288,7 @@ bind__aggregate(struct binder *b, struct scope *scope, const struct ast_expr *as
     TRY(order_call(b, ast, keys, expr));
     if (ast->op.filter != NULL) {
         TRY(bind_filter(b, scope, ast, &expr->op.filter));
-        TRY(refuse_outer_aggregate(b, ast, expr)); /* count(*) FILTER (WHERE outer.x) */
     }
-    scope->query->has_aggregates = true;
     *expr_out = expr;
-    return STATUS_OK;
+    return bind__place_aggregate(b, scope, ast, expr_out);
 }

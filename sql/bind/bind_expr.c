@@ -571,7 +571,8 @@ bind_in_list(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     const struct type *common = TYPE_INVALID;
     bool is_plain =
         count > 2 && type_common(types, count, "IN types", &common, NULL) == STATUS_OK;
-    if (!is_plain || common == TYPE_UNKNOWN) {
+    /* A date may be beyond all timestamps: it can be compared with them, but not cast. */
+    if (!is_plain || common == TYPE_UNKNOWN || (types[0] == TYPE_DATE && common != TYPE_DATE)) {
         return in_as_comparisons(b, args, count, ast, expr_out);
     }
     struct func_match match = {0};
@@ -616,10 +617,17 @@ bind_any_array(struct binder *b, struct scope *scope, const struct ast_expr *ast
                struct expr **expr_out)
 {
     struct expr *left = NULL, *array = NULL;
-    const struct type *element;
-    TRY(check_schema(b, ast->op.schema, ast->op.name, ast->position));
     TRY(bind__expr(b, scope, ast->args.items[0], &left));
     TRY(bind__expr(b, scope, ast->args.items[1], &array));
+    return bind__any_of_array(b, ast, left, array, expr_out);
+}
+
+enum status
+bind__any_of_array(struct binder *b, const struct ast_expr *ast, struct expr *left,
+                   struct expr *array, struct expr **expr_out)
+{
+    const struct type *element;
+    TRY(check_schema(b, ast->op.schema, ast->op.name, ast->position));
     TRY(element_type(b, array, ast, &element));
     const struct type *pair[2] = {left->type, element};
     struct func_match match = {0};
@@ -642,7 +650,7 @@ bind_any_array(struct binder *b, struct scope *scope, const struct ast_expr *ast
     }
     struct expr *expr = new_logic(b, EXPR_ANY_ARRAY, left, array);
     expr->op.func = match.func;
-    expr->op.negated = ast->kind == AST_ALL_ARRAY;
+    expr->op.negated = ast->kind == AST_ALL_ARRAY || ast->kind == AST_ALL_SUBQUERY;
     *expr_out = expr;
     return STATUS_OK;
 }
@@ -723,7 +731,7 @@ bind_common_list(struct binder *b, struct scope *scope, const struct ast_expr *a
     TRY(bind__common(b, expr->arg_count, expr->args, what, ast->position, &expr->type));
     expr->typmod = bind__common_typmod(expr->arg_count, expr->args);
     return ast->kind == AST_COALESCE ? bind__refuse_set_calls(b, scope, set_calls, "COALESCE")
-                                     : STATUS_OK;
+                                     : bind__check_comparable(b, expr, true, ast->position);
 }
 
 static enum status
@@ -827,25 +835,6 @@ bind_cast(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     return STATUS_OK;
 }
 
-static enum status
-bind_collate(struct binder *b, struct scope *scope, const struct ast_expr *ast,
-             struct expr **expr_out)
-{
-
-    TRY(bind__expr(b, scope, ast->args.items[0], expr_out));
-    TRY(bind__resolve_unknown(b, expr_out));
-    const struct type *info = ((*expr_out)->type);
-    bool is_text = info != NULL && info->category == 'S';
-    if (!is_text) {
-        return bind__fail_at(b, ast->position,
-                             diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
-                                       "collations are not supported by type %s",
-                                       bind__type_text(b, (*expr_out)->type)));
-    }
-    enum status status = bind_check_collation(ast->op.schema, ast->op.name, b->cx->diag);
-    return status == STATUS_OK ? status : bind__fail_at(b, ast->position, status);
-}
-
 /* The forms that need nothing said beside them. */
 typedef enum status (*bind_form)(struct binder *b, struct scope *scope,
                                  const struct ast_expr *ast, struct expr **expr_out);
@@ -875,7 +864,7 @@ static const bind_form forms[] = {
     [AST_LEAST] = bind_common_list,
     [AST_CASE] = bind_case,
     [AST_CAST] = bind_cast,
-    [AST_COLLATE] = bind_collate,
+    [AST_COLLATE] = bind__collate,
     [AST_SUBQUERY] = bind__sublink,
     [AST_EXISTS] = bind__sublink,
     [AST_ANY_SUBQUERY] = bind__sublink,
@@ -930,6 +919,7 @@ bind__expr(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     default:
         ASSERT((size_t)ast->kind < ARRAY_SIZE(forms));
         ASSERT(forms[ast->kind] != NULL);
-        return forms[ast->kind](b, scope, ast, expr_out);
+        TRY(forms[ast->kind](b, scope, ast, expr_out));
+        return bind__merge_collations(b, *expr_out);
     }
 }

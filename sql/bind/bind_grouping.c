@@ -203,13 +203,6 @@ enum status
 bind__grouping(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                struct expr **expr_out)
 {
-    enum clause clause = scope == NULL ? CLAUSE_DEFAULT : scope->clause;
-    if (!bind__may_aggregate(clause)) {
-        return bind__fail_at(b, ast->position,
-                             diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_GROUPING_ERROR,
-                                       "grouping operations are not allowed in %s",
-                                       bind__clause_name(clause)));
-    }
     if (ast->args.count > 31) {
         return bind__fail_at(b, ast->position,
                              diag_fail(b->cx->diag, STATUS_LIMIT, SQLSTATE_TOO_MANY_ARGUMENTS,
@@ -219,7 +212,6 @@ bind__grouping(struct binder *b, struct scope *scope, const struct ast_expr *ast
     expr->arg_count = ast->args.count;
     expr->args = arena_array(b->arena, struct expr *, ast->args.count);
     TRY(bind__args(b, scope, ast, expr->args));
-    scope->query->has_aggregates = true;
     *expr_out = expr;
-    return STATUS_OK;
+    return bind__place_aggregate(b, scope, ast, expr_out);
 }

@@ -147,6 +147,7 @@ struct binder {
     bool stored_query; /* of a view: names are numbers, as query_show() writes */
     const struct open_view *views;
     const struct user_function *function; /* whose body this is; else NULL */
+    bool is_default;                      /* of a column: a wrong type has another message */
 };
 
 /* ---- bind_user_call.c: functions of users ---- */
@@ -283,6 +284,9 @@ MUST_CHECK enum status bind__variadic_call(struct binder *b, const struct ast_ex
 /* bind_aggregate.c: `ast` calls by a name that aggregates have. */
 MUST_CHECK enum status bind__aggregate(struct binder *b, struct scope *scope,
                                        const struct ast_expr *ast, struct expr **expr_out);
+/* Gives an aggregate or GROUPING() to the innermost query whose columns it reads. If that is an outer one, *call_io becomes a column of its RANGE_AGGREGATES. */
+MUST_CHECK enum status bind__place_aggregate(struct binder *b, struct scope *scope,
+                                             const struct ast_expr *ast, struct expr **call_io);
 /* May aggregates stand in this clause? */
 bool bind__may_aggregate(enum clause clause);
 /* bind_window.c: a call with OVER. */
@@ -304,6 +308,18 @@ MUST_CHECK enum status bind__row_with_query(struct binder *b, struct scope *scop
 MUST_CHECK enum status bind__assigned_column(struct binder *b, struct scope *scope,
                                              const struct ast_target *ast,
                                              struct expr **expr_out);
+/* left op ANY (array), or ALL, as `ast` says. */
+MUST_CHECK enum status bind__any_of_array(struct binder *b, const struct ast_expr *ast,
+                                          struct expr *left, struct expr *array,
+                                          struct expr **expr_out);
+/* show_query.c: equal sub-queries of one scope have equal texts. NULL: it cannot be shown. */
+MUST_CHECK enum status bind__subquery_text(struct binder *b, const struct scope *scope,
+                                           const struct query *query, const char **text_out);
+/* SELECT * FROM (query); the columns of its range are named "*1", "*2" .. */
+struct query *bind__select_from(struct binder *b, struct query *query);
+/* Binds an expression that the binder has written over those columns. */
+MUST_CHECK enum status bind__text_over(struct binder *b, struct query *query, const char *text,
+                                       struct expr **expr_out);
 /* In WHERE, unknown is false: (a, b) IN (SELECT ..) becomes an EXISTS, which can be a join. */
 void bind__simplify_row_tests(struct expr *where);
 MUST_CHECK enum status bind__array(struct binder *b, struct scope *scope,
@@ -432,6 +448,20 @@ MUST_CHECK enum status bind__push_with(struct binder *b, struct scope *scope,
 MUST_CHECK enum status bind__refuse_optional_round(struct binder *b, const struct range *ranges,
                                                    unsigned count);
 
+/* ---- bind_search.c: adds the columns of SEARCH and CYCLE to a bound WITH query ---- */
+MUST_CHECK enum status bind__search_and_cycle(struct binder *b, const struct ast_cte *cte,
+                                              struct with_query *with);
+
+/* ---- bind_lock.c ---- */
+MUST_CHECK enum status bind__locks(struct binder *b, const struct ast_select *ast,
+                                   struct query *query);
+
+/* ---- bind_collate.c ---- */
+MUST_CHECK enum status bind__collate(struct binder *b, struct scope *scope,
+                                     const struct ast_expr *ast, struct expr **expr_out);
+/* An operation takes the explicit collation of its operands; 42P21 if they differ. */
+MUST_CHECK enum status bind__merge_collations(struct binder *b, struct expr *expr);
+
 /* ---- bind_select.c ---- */
 /* `keep_unknown`: literals without a type stay so (INSERT, UNION give them one). */
 MUST_CHECK enum status bind__select(struct binder *b, struct scope *parent,
@@ -442,6 +472,8 @@ MUST_CHECK enum status bind__targets(struct binder *b, struct scope *scope,
                                      struct target **targets_out, unsigned *count_out);
 struct query *bind__new_query(struct binder *b, enum query_kind kind);
 MUST_CHECK enum status bind__open_query(struct binder *b);
+/* Appends a target and returns its number. */
+unsigned bind__add_target(struct binder *b, struct query *query, struct target target);
 /* Is it sure that a target may be replaced by a cast of it? Not where it orders, groups or is
  * made distinct, nor of a set operation. */
 bool bind__targets_are_free(const struct query *query);
@@ -464,8 +496,14 @@ MUST_CHECK enum status bind__set_order_by(struct binder *b, const struct ast_sel
                                           struct query *query);
 MUST_CHECK enum status bind__limit(struct binder *b, struct scope *scope,
                                    const struct ast_select *ast);
+/* 42883 for types such as json and point, which can be neither sorted nor grouped. */
+MUST_CHECK enum status bind__check_comparable(struct binder *b, const struct expr *expr,
+                                              bool orders, int position);
 /* 42803 for columns neither grouped nor aggregated. */
 MUST_CHECK enum status bind__check_groups(struct binder *b, const struct query *query);
+
+/* volatility.c: is this node a cast or operator that TimeZone or DateStyle changes? */
+bool expr__needs_date_settings(const struct expr *expr);
 
 /* ---- bind_walk.c ---- */
 /* Targets that are in the result. */

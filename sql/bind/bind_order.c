@@ -3,15 +3,14 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 
-static unsigned
-add_junk_target(struct binder *b, struct query *query, struct expr *expr)
+unsigned
+bind__add_target(struct binder *b, struct query *query, struct target target)
 {
     struct target *grown = arena_array(b->arena, struct target, query->target_count + 1);
     if (query->target_count > 0) {
         memcpy(grown, query->targets, query->target_count * sizeof(*grown));
     }
-    grown[query->target_count] =
-        (struct target){.expr = expr, .name = "?column?", .junk = true};
+    grown[query->target_count] = target;
     query->targets = grown;
     return query->target_count++;
 }
@@ -90,13 +89,13 @@ find_expression(struct binder *b, struct scope *scope, const struct ast_expr *as
             return STATUS_OK;
         }
     }
-    *target_no_out = add_junk_target(b, query, expr);
+    *target_no_out = bind__add_target(
+        b, query, (struct target){.expr = expr, .name = "?column?", .junk = true});
     return STATUS_OK;
 }
 
-/* json and point can be neither sorted nor grouped. */
-static enum status
-check_comparable(struct binder *b, const struct expr *expr, bool orders, int position)
+enum status
+bind__check_comparable(struct binder *b, const struct expr *expr, bool orders, int position)
 {
     const struct type *type = type_named(expr->type)->acts_as;
     if (type->operator_class != 0 || operator_func("=", type, type) != NULL) {
@@ -205,6 +204,7 @@ bind_distinct_on(struct binder *b, struct scope *scope, const struct ast_select 
         if (!found) {
             TRY(find_expression(b, scope, item, &targets[i]));
         }
+        TRY(bind__check_comparable(b, query->targets[targets[i]].expr, false, begin_of(item)));
         if (!is_distinct_on(query, targets[i])) {
             query->distinct_on[query->distinct_on_count++] = targets[i];
         }
@@ -240,13 +240,14 @@ bind__order_by(struct binder *b, struct scope *scope, const struct ast_select *a
                           "for SELECT DISTINCT, ORDER BY expressions must appear in select "
                           "list"));
         }
-        TRY(check_comparable(b, query->targets[target_no].expr, true, begin_of(sort->expr)));
+        TRY(bind__check_comparable(b, query->targets[target_no].expr, true,
+                                   begin_of(sort->expr)));
         add_sort_key(query, sort, target_no);
     }
     for (unsigned i = 0;
          query->distinct && ast->distinct_on.count == 0 && i < query->target_count; i++) {
-        TRY(check_comparable(b, query->targets[i].expr, false,
-                             query->targets[i].expr->position));
+        TRY(bind__check_comparable(b, query->targets[i].expr, false,
+                                   query->targets[i].expr->position));
     }
     return ast->distinct_on.count == 0 ? STATUS_OK : bind_distinct_on(b, scope, ast);
 }
@@ -293,6 +294,7 @@ names_input_column(const struct scope *scope, const struct ast_expr *ast)
 }
 
 struct aggregate_search {
+    const struct query *query;
     const struct expr *found; /* an aggregate or a call over a window */
 };
 
@@ -302,7 +304,8 @@ note_aggregate(void *arg, struct expr *expr, unsigned depth)
     struct aggregate_search *search = arg;
     bool is_one = expr->kind == EXPR_AGGREGATE || expr->kind == EXPR_GROUPING ||
                   expr->kind == EXPR_WINDOW;
-    if (is_one && depth == 0 && search->found == NULL) {
+    bool is_lifted = query_lifted_aggregate(search->query, expr, depth) != NULL;
+    if (((is_one && depth == 0) || is_lifted) && search->found == NULL) {
         search->found = expr;
     }
 }
@@ -310,7 +313,7 @@ note_aggregate(void *arg, struct expr *expr, unsigned depth)
 static enum status
 add_group(struct binder *b, struct query *query, unsigned target_no, unsigned *group_no_out)
 {
-    struct aggregate_search search = {0};
+    struct aggregate_search search = {.query = query};
     expr_walk(query->targets[target_no].expr, 0, note_aggregate, &search);
     if (search.found != NULL) {
         bool is_window = search.found->kind == EXPR_WINDOW;
@@ -349,7 +352,7 @@ bind__group(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     if (!found) {
         TRY(find_expression(b, scope, ast, &target_no));
     }
-    TRY(check_comparable(b, query->targets[target_no].expr, false, begin_of(ast)));
+    TRY(bind__check_comparable(b, query->targets[target_no].expr, false, begin_of(ast)));
     return add_group(b, query, target_no, group_no_out);
 }
 
@@ -383,6 +386,24 @@ is_grouped_column(const struct query *query, unsigned range_no, unsigned column_
     return is_grouped(query, &column);
 }
 
+/* Is the column a group of every grouping set? */
+static bool
+is_always_grouped(const struct query *query, unsigned range_no, unsigned column_no)
+{
+    for (unsigned i = 0; i < query->group_count; i++) {
+        const struct expr *group = query->targets[query->group_targets[i]].expr;
+        bool found = group->kind == EXPR_COLUMN && group->column.level == 0 &&
+                     group->column.range_no == range_no && group->column.column_no == column_no;
+        for (unsigned set = 0; found && set < query->grouping_set_count; set++) {
+            found = (query->grouping_sets[set] >> i & 1) != 0;
+        }
+        if (found) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* All columns of the primary key are grouped: the others depend on them. */
 static bool
 is_dependent(const struct query *query, unsigned range_no)
@@ -397,23 +418,11 @@ is_dependent(const struct query *query, unsigned range_no)
             continue;
         }
         for (unsigned k = 0; k < index->storage.column_count; k++) {
-            if (!is_grouped_column(query, range_no, index->storage.columns[k].column_no)) {
+            if (!is_always_grouped(query, range_no, index->storage.columns[k].column_no)) {
                 return false;
             }
         }
         return true;
-    }
-    return false;
-}
-
-/* Two texts of one sub-query are not seen to be the same. */
-static bool
-groups_by_subquery(const struct query *query)
-{
-    for (unsigned i = 0; i < query->group_count; i++) {
-        if (expr_has_query(query->targets[query->group_targets[i]].expr)) {
-            return true;
-        }
     }
     return false;
 }
@@ -432,11 +441,7 @@ check_column(struct group_check *check, const struct expr *expr, bool in_subquer
         return;
     }
     struct diag *diag = check->b->cx->diag;
-    if (in_subquery && groups_by_subquery(query)) {
-        check->status = diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                                  "writing a sub-query of GROUP BY again is not supported");
-        diag_hint(diag, "Group by the number of the column.");
-    } else if (in_subquery) {
+    if (in_subquery) {
         check->status = diag_fail(diag, STATUS_INVALID, SQLSTATE_GROUPING_ERROR,
                                   "subquery uses ungrouped column \"%s.%s\" from outer query",
                                   range->alias, range->columns[column_no].name);
@@ -450,11 +455,40 @@ check_column(struct group_check *check, const struct expr *expr, bool in_subquer
     check->status = bind__fail_at(check->b, expr->position, check->status);
 }
 
+static void check_expr(struct group_check *check, struct expr *expr);
+
 static void
 check_inner_column(void *arg, struct expr *expr, unsigned depth)
 {
-    if (expr->kind == EXPR_COLUMN && depth > 0 && expr->column.level == depth) {
+    struct group_check *check = arg;
+    struct expr *aggregate = query_lifted_aggregate(check->query, expr, depth);
+    if (aggregate != NULL) {
+        check_expr(check, aggregate);
+    } else if (expr->kind == EXPR_COLUMN && depth > 0 && expr->column.level == depth) {
         check_column(arg, expr, true);
+    }
+}
+
+static void
+note_column(void *arg, struct expr *expr, unsigned depth)
+{
+    struct expr **found = arg;
+    if (expr->kind == EXPR_COLUMN && expr->column.level == depth) {
+        *found = expr;
+    }
+}
+
+/* An argument before WITHIN GROUP is taken from a row of the group, where no grouping set has made it NULL. */
+static void
+check_direct_argument(struct group_check *check, struct expr *arg)
+{
+    struct expr *column = NULL;
+    check_expr(check, arg);
+    expr_walk(arg, 0, note_column, &column);
+    if (check->status == STATUS_OK && column != NULL && check->query->grouping_set_count > 0) {
+        check->status =
+            diag_fail(check->b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                      "a column before WITHIN GROUP is not supported with grouping sets");
     }
 }
 
@@ -476,8 +510,14 @@ check_grouping(struct group_check *check, const struct expr *expr)
 static void
 check_expr(struct group_check *check, struct expr *expr)
 {
-    if (expr == NULL || check->status != STATUS_OK || expr->kind == EXPR_AGGREGATE ||
-        is_grouped(check->query, expr)) {
+    if (expr == NULL || check->status != STATUS_OK || is_grouped(check->query, expr)) {
+        return;
+    }
+    if (expr->kind == EXPR_AGGREGATE) {
+        bool is_plain = expr->op.aggregate->kind == AGGREGATE_PLAIN;
+        for (unsigned i = 0; !is_plain && i < expr->arg_count - expr->op.order_count; i++) {
+            check_direct_argument(check, expr->args[i]);
+        }
         return;
     }
     if (expr->kind == EXPR_GROUPING) {
@@ -525,15 +565,6 @@ bind__check_groups(struct binder *b, const struct query *query)
 }
 
 /* ---- LIMIT ---- */
-
-static void
-note_column(void *arg, struct expr *expr, unsigned depth)
-{
-    struct expr **found = arg;
-    if (expr->kind == EXPR_COLUMN && expr->column.level == depth) {
-        *found = expr;
-    }
-}
 
 static enum status
 bind_limit_expr(struct binder *b, struct scope *scope, const struct ast_expr *ast,

@@ -1,8 +1,6 @@
 /* bind_select.c: SELECT, VALUES and set operations. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 
-#include <stdlib.h>
-
 struct query *
 bind__new_query(struct binder *b, enum query_kind kind)
 {
@@ -268,6 +266,9 @@ join_branches(struct binder *b, const struct ast_select *ast, struct query *quer
         query->targets[i].name = left->name;
         query->targets[i].expr = bind__null(b, type);
         query->targets[i].expr->typmod = typmod;
+        if (query->set_operation != SET_UNION_ALL) {
+            TRY(bind__check_comparable(b, query->targets[i].expr, false, left->expr->position));
+        }
         TRY(cast_branch(b, &query->left, i, type, what));
         TRY(cast_branch(b, &query->right, i, type, what));
     }
@@ -403,124 +404,6 @@ bind_core(struct binder *b, struct scope *scope, const struct ast_select *ast,
     return bind__check_groups(b, query);
 }
 
-static const char *
-lock_name(enum ast_row_lock row_lock)
-{
-    static const char *const names[] = {
-        [AST_LOCK_NONE] = "",
-        [AST_LOCK_KEY_SHARE] = "FOR KEY SHARE",
-        [AST_LOCK_SHARE] = "FOR SHARE",
-        [AST_LOCK_NO_KEY_UPDATE] = "FOR NO KEY UPDATE",
-        [AST_LOCK_UPDATE] = "FOR UPDATE",
-    };
-    return names[row_lock];
-}
-
-static enum status
-refuse_lock(struct binder *b, const struct ast_select *ast, const char *with_what)
-{
-    return diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                     "%s is not allowed with %s", lock_name(ast->row_lock), with_what);
-}
-
-/* A stored text names a range by its number. */
-static struct range *
-find_locked(const struct binder *b, struct query *query, const char *name)
-{
-    for (unsigned r = 0; r < query->range_count; r++) {
-        if (b->stored_query ? strtoul(name, NULL, 10) == r
-                            : strcmp(query->ranges[r].alias, name) == 0) {
-            return &query->ranges[r];
-        }
-    }
-    return NULL;
-}
-
-/* FOR UPDATE OF names: the other ranges are only read. */
-static enum status
-choose_locked(struct binder *b, const struct ast_select *ast, struct query *query)
-{
-    struct diag *diag = b->cx->diag;
-    const char *lock = lock_name(ast->row_lock);
-    for (unsigned r = 0; r < query->range_count; r++) {
-        query->ranges[r].is_unlocked = ast->lock_of.count > 0;
-    }
-    for (unsigned i = 0; i < ast->lock_of.count; i++) {
-        const struct ast_name *name = &ast->lock_of.items[i];
-        struct range *found = find_locked(b, query, name->name);
-        if (found == NULL) {
-            return bind__fail_at(
-                b, name->position,
-                diag_fail(diag, STATUS_INVALID, SQLSTATE_UNDEFINED_TABLE,
-                          "relation \"%s\" in %s clause not found in FROM clause", name->name,
-                          lock));
-        }
-        if (found->kind != RANGE_TABLE && found->kind != RANGE_SUBQUERY) {
-            return bind__fail_at(
-                b, name->position,
-                diag_fail(diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                          "%s cannot be applied to a %s", lock,
-                          found->kind == RANGE_FUNCTION ? "function" : "WITH query"));
-        }
-        found->is_unlocked = false;
-    }
-    for (unsigned r = 0; r < query->range_count; r++) {
-        const struct range *range = &query->ranges[r];
-        if (!range->is_unlocked && range->kind == RANGE_SUBQUERY) {
-            return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                             "%s of a sub-query is not supported", lock);
-        }
-        if (!range->is_unlocked && range->kind == RANGE_TABLE &&
-            range->table->kind == RELATION_MATERIALIZED) {
-            return diag_fail(diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
-                             "cannot lock rows in materialized view \"%s\"",
-                             range->table->name);
-        }
-    }
-    return STATUS_OK;
-}
-
-static enum status
-bind_locks(struct binder *b, const struct ast_select *ast, struct query *query)
-{
-    if (ast->row_lock == AST_LOCK_NONE) {
-        return STATUS_OK;
-    }
-    const char *with_what = query->set_operation != SET_NONE ? "UNION/INTERSECT/EXCEPT"
-                            : query->kind == QUERY_VALUES    ? "VALUES"
-                            : query->distinct                ? "DISTINCT clause"
-                            : query->group_count > 0         ? "GROUP BY clause"
-                            : query->having != NULL          ? "HAVING clause"
-                            : query->has_aggregates          ? "aggregate functions"
-                            : query->window_count > 0        ? "window functions"
-                            : query->has_set_calls
-                                ? "set-returning functions in the target list"
-                                : NULL;
-    if (with_what != NULL) {
-        return refuse_lock(b, ast, with_what);
-    }
-    TRY(choose_locked(b, ast, query));
-    static const enum row_lock_mode modes[] = {
-        [AST_LOCK_KEY_SHARE] = ROW_LOCK_KEY_SHARE,
-        [AST_LOCK_SHARE] = ROW_LOCK_SHARE,
-        [AST_LOCK_NO_KEY_UPDATE] = ROW_LOCK_NO_KEY_UPDATE,
-        [AST_LOCK_UPDATE] = ROW_LOCK_UPDATE,
-    };
-    query->lock_mode = modes[ast->row_lock];
-    query->lock_wait = ast->lock_wait == AST_LOCK_NOWAIT        ? LOCK_NOWAIT
-                       : ast->lock_wait == AST_LOCK_SKIP_LOCKED ? LOCK_SKIP_LOCKED
-                                                                : LOCK_WAIT;
-    static const char *const names[] = {
-        [AST_LOCK_KEY_SHARE] = "SELECT FOR KEY SHARE",
-        [AST_LOCK_SHARE] = "SELECT FOR SHARE",
-        [AST_LOCK_NO_KEY_UPDATE] = "SELECT FOR NO KEY UPDATE",
-        [AST_LOCK_UPDATE] = "SELECT FOR UPDATE",
-    };
-    b->effect_count++;
-    b->effect = b->effect != NULL ? b->effect : names[ast->row_lock];
-    return STATUS_OK;
-}
-
 enum status
 bind__select(struct binder *b, struct scope *parent, struct with_entry *with,
              const struct ast_select *ast, bool keep_unknown, struct query **query_out)
@@ -540,7 +423,7 @@ bind__select(struct binder *b, struct scope *parent, struct with_entry *with,
     } else {
         TRY(bind_core(b, &scope, ast, keep_unknown));
     }
-    TRY(bind_locks(b, ast, query));
+    TRY(bind__locks(b, ast, query));
     query->reads_only = effects == b->effect_count;
     query->effect = query->reads_only ? NULL : b->effect;
     *query_out = query;

@@ -80,23 +80,6 @@ bind_scalar_subquery(struct binder *b, const struct ast_expr *ast, struct query 
     return STATUS_OK;
 }
 
-/* Whether there is a row does not depend on what rows show, on their order or repetition: as in
- * PostgreSQL, EXISTS (SELECT 1 / 0 ..) does not fail. */
-static void
-forget_targets(struct query *query)
-{
-    if (query->kind != QUERY_SELECT || query->set_operation != SET_NONE ||
-        query->has_aggregates || query->has_set_calls || query->having != NULL ||
-        query->offset != NULL || query->lock_mode != 0) {
-        return;
-    }
-    query->idle_count = query->target_count;
-    query->target_count = 0;
-    query->group_count = 0;
-    query->sort_count = 0;
-    query->distinct = false;
-}
-
 static enum status
 bind_inner_query(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                  struct query **query_out)
@@ -119,14 +102,12 @@ bind_inner_query(struct binder *b, struct scope *scope, const struct ast_expr *a
 }
 
 /* ---- several columns ---- */
-/* SELECT .. FROM (query), with one target that the caller sets. The names of its range hide
- * none that a statement is likely to use. */
-static struct query *
-select_from(struct binder *b, struct query *query)
+/* The names of the range hide none that a statement is likely to use. */
+struct query *
+bind__select_from(struct binder *b, struct query *query)
 {
     struct query *outer = bind__wrap(b, query);
     outer->is_wrapper = false;
-    outer->target_count = 1;
     outer->ranges[0].alias = "*ROWS*";
     for (unsigned i = 0; i < outer->ranges[0].column_count; i++) {
         outer->ranges[0].columns[i].name = arena_printf(b->arena, "*%u", i + 1);
@@ -149,15 +130,16 @@ row_of_columns(struct binder *b, const struct range *range)
     return row;
 }
 
-/* SELECT (a, b) op (x, y) FROM (query), where `ast` has the row and the operator. */
+/* SELECT (a, b) op (x, y) FROM (query), where `ast` has the operator and the row, or one value. */
 static enum status
 compare_rows(struct binder *b, struct scope *scope, const struct ast_expr *ast,
-             const struct ast_expr *sublink, struct query **query_out)
+             struct query **query_io)
 {
-    TRY(bind_inner_query(b, scope, sublink, query_out));
-    TRY(check_width(b, *query_out, ast->args.items[0]->args.count, ast->position));
-    struct query *query = *query_out = select_from(b, *query_out);
-    struct ast_expr *rows[] = {ast->args.items[0], row_of_columns(b, &query->ranges[0])};
+    struct ast_expr *left = ast->args.items[0];
+    TRY(check_width(b, *query_io, left->kind == AST_ROW ? left->args.count : 1, ast->position));
+    struct query *query = *query_io = bind__select_from(b, *query_io);
+    struct ast_expr *right = row_of_columns(b, &query->ranges[0]);
+    struct ast_expr *rows[] = {left, left->kind == AST_ROW ? right : right->args.items[0]};
     const struct ast_expr comparison = {.kind = AST_OPERATOR,
                                         .position = ast->position,
                                         .op = {.schema = ast->op.schema, .name = ast->op.name},
@@ -168,7 +150,7 @@ compare_rows(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                           .clause = CLAUSE_TARGETS,
                           .names = bind__range_names(b, query, 0, NULL)};
     struct expr *expr = NULL;
-    TRY(bind__expr(b, &inner, &comparison, &expr));
+    TRY(bind__condition(b, &inner, &comparison, "ANY", &expr));
     if (query->has_aggregates || query->window_count > 0 || inner.set_call_count > 0 ||
         expr__is_volatile(expr)) {
         return fail(b, ast->position, SQLSTATE_FEATURE_NOT_SUPPORTED,
@@ -176,6 +158,7 @@ compare_rows(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                     "sub-query are not supported");
     }
     query->targets[0] = (struct target){.expr = expr, .name = "?column?"};
+    query->target_count = 1;
     query->compares_rows = true;
     return STATUS_OK;
 }
@@ -185,7 +168,8 @@ bind__row_with_query(struct binder *b, struct scope *scope, const struct ast_exp
                      struct expr **expr_out)
 {
     struct query *query = NULL;
-    TRY(compare_rows(b, scope, ast, ast->args.items[1], &query));
+    TRY(bind_inner_query(b, scope, ast->args.items[1], &query));
+    TRY(compare_rows(b, scope, ast, &query));
     return bind_scalar_subquery(b, ast, query, expr_out);
 }
 
@@ -221,44 +205,73 @@ bind__assigned_column(struct binder *b, struct scope *scope, const struct ast_ta
                     "volatile functions and row locks in SET (columns) = (sub-query) are not "
                     "supported");
     }
-    query = select_from(b, query);
+    query = bind__select_from(b, query);
     query->targets[0] = query->targets[ast->column_no];
+    query->target_count = 1;
     return bind_scalar_subquery(b, ast->expr, query, expr_out);
 }
 
 /* ---- ANY, ALL ---- */
-/* x op ANY (query) is x op ANY (ARRAY(query)). */
-static enum status
-bind_by_array(struct binder *b, struct scope *scope, const struct ast_expr *ast,
-              struct expr **expr_out)
-{
-    struct ast_expr array = {
-        .kind = AST_ARRAY_SUBQUERY, .position = ast->position, .op.subquery = ast->op.subquery};
-    struct ast_expr *args[] = {ast->args.items[0], &array};
-    struct ast_expr test = *ast;
-    test.kind = ast->kind == AST_ANY_SUBQUERY ? AST_ANY_ARRAY : AST_ALL_ARRAY;
-    test.args = (struct ast_expr_list){2, args};
-    return bind__expr(b, scope, &test, expr_out);
-}
-
-/* Of a row, ANY is "true IN (comparisons)" and ALL is "false NOT IN (comparisons)". */
+/* x op ANY (query) is x op ANY (ARRAY(query)). Of a row or an array, ANY is "true IN (comparisons)" and ALL is "false NOT IN (comparisons)". */
 static enum status
 bind_quantified(struct binder *b, struct scope *scope, const struct ast_expr *ast,
-                struct expr **expr_out)
+                struct query *query, struct expr **expr_out)
 {
     bool is_any = ast->kind == AST_ANY_SUBQUERY;
-    struct query *query = NULL;
-    struct expr *left = NULL;
-    if (ast->args.items[0]->kind == AST_ROW) {
-        TRY(compare_rows(b, scope, ast, ast, &query));
+    bool is_in = strcmp(ast->op.name, is_any ? "=" : "<>") == 0;
+    bool fits_array = bind__visible_count(query) == 1 &&
+                      query->targets[0].expr->type->array_type != TYPE_INVALID;
+    struct expr *left = NULL, *array = NULL;
+    if (ast->args.items[0]->kind == AST_ROW || (!is_in && !fits_array)) {
+        TRY(compare_rows(b, scope, ast, &query));
         return bind_in(b, ast, bind__bool(b, is_any), query, expr_out);
     }
-    if (strcmp(ast->op.name, is_any ? "=" : "<>") != 0) {
-        return bind_by_array(b, scope, ast, expr_out);
-    }
-    TRY(bind_inner_query(b, scope, ast, &query));
     TRY(bind__expr(b, scope, ast->args.items[0], &left));
-    return bind_in(b, ast, left, query, expr_out);
+    if (is_in) {
+        return bind_in(b, ast, left, query, expr_out);
+    }
+    const struct ast_expr as_array = {.kind = AST_ARRAY_SUBQUERY, .position = ast->position};
+    TRY(bind_scalar_subquery(b, &as_array, query, &array));
+    return bind__any_of_array(b, ast, left, array, expr_out);
+}
+
+/* ARRAY(query) of arrays has one more dimension, as array_agg() gives it. */
+static enum status
+bind_array_of_arrays(struct binder *b, const struct ast_expr *ast, struct query *inner,
+                     struct expr **expr_out)
+{
+    struct query *query = bind__select_from(b, inner);
+    TRY(bind__text_over(b, query, "coalesce(array_agg(\"*1\"), '{}')",
+                        &query->targets[0].expr));
+    const struct ast_expr scalar = {.kind = AST_SUBQUERY, .position = ast->position};
+    return bind_scalar_subquery(b, &scalar, query, expr_out);
+}
+
+enum status
+bind__text_over(struct binder *b, struct query *query, const char *text, struct expr **expr_out)
+{
+    struct parsed_script script;
+    struct scope scope = {.query = query,
+                          .clause = CLAUSE_TARGETS,
+                          .names = bind__range_names(b, query, 0, NULL)};
+    struct binder own = {.cx = b->cx, .arena = b->arena, .no_positions = true};
+    TRY(parse_script(arena_printf(b->arena, "SELECT %s", text), b->arena, &script,
+                     b->cx->diag));
+    if (script.statements[0]->kind == AST_UNSUPPORTED) {
+        *b->cx->diag = *script.statements[0]->unsupported;
+        return STATUS_UNSUPPORTED;
+    }
+    return bind__expr(&own, &scope, script.statements[0]->select.targets.items[0].expr,
+                      expr_out);
+}
+
+/* With GROUP BY or DISTINCT, a sub-query that is written twice has to be recognised. */
+static bool
+may_be_repeated(const struct scope *scope)
+{
+    return scope->select != NULL &&
+           (scope->select->group_by.count > 0 || scope->select->distinct) &&
+           (bind__may_aggregate(scope->clause) || scope->clause == CLAUSE_GROUP_BY);
 }
 
 enum status
@@ -266,15 +279,21 @@ bind__sublink(struct binder *b, struct scope *scope, const struct ast_expr *ast,
               struct expr **expr_out)
 {
     struct query *query = NULL;
-    if (ast->kind == AST_ANY_SUBQUERY || ast->kind == AST_ALL_SUBQUERY) {
-        return bind_quantified(b, scope, ast, expr_out);
-    }
     TRY(bind_inner_query(b, scope, ast, &query));
-    if (ast->kind != AST_EXISTS) {
-        return bind_scalar_subquery(b, ast, query, expr_out);
+    if (ast->kind == AST_ANY_SUBQUERY || ast->kind == AST_ALL_SUBQUERY) {
+        TRY(bind_quantified(b, scope, ast, query, expr_out));
+    } else if (ast->kind == AST_EXISTS) {
+        *expr_out = bind__new(b, EXPR_EXISTS, TYPE_BOOL, ast->position);
+        (*expr_out)->op.subquery = query;
+    } else if (ast->kind == AST_ARRAY_SUBQUERY && bind__visible_count(query) == 1 &&
+               query->targets[0].expr->type->category == 'A' &&
+               query->targets[0].expr->type->array_type == TYPE_INVALID) {
+        TRY(bind_array_of_arrays(b, ast, query, expr_out));
+    } else {
+        TRY(bind_scalar_subquery(b, ast, query, expr_out));
     }
-    *expr_out = bind__new(b, EXPR_EXISTS, TYPE_BOOL, ast->position);
-    (*expr_out)->op.subquery = query;
-    forget_targets(query);
-    return STATUS_OK;
+    struct expr *expr = *expr_out;
+    return expr_has_query(expr) && may_be_repeated(scope)
+               ? bind__subquery_text(b, scope, expr->op.subquery, &expr->op.subquery_text)
+               : STATUS_OK;
 }

@@ -295,10 +295,11 @@ bind__assign(struct binder *b, struct expr *expr, const struct column_def *colum
     }
     enum status status =
         diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
-                  "column \"%s\" is of type %s but expression is of type %s", column->name,
-                  bind__type_text(b, column->type), bind__type_text(b, expr->type));
+                  "column \"%s\" is of type %s but %sexpression is of type %s", column->name,
+                  bind__type_text(b, column->type), b->is_default ? "default " : "",
+                  bind__type_text(b, expr->type));
     diag_hint(b->cx->diag, "You will need to rewrite or cast the expression.");
-    return bind__fail_at(b, expr->position, status);
+    return b->is_default ? status : bind__fail_at(b, expr->position, status);
 }
 
 /* ---- type names ---- */
@@ -373,6 +374,10 @@ bind__type_name(struct binder *b, const struct ast_type_name *name,
     }
     const struct type *info = NULL;
     TRY(catalog_find_type(b->cx, name->schema, name->name, &info));
+    if (info == NULL && name->name[0] == '_') { /* _mood is mood[] */
+        TRY(catalog_find_type(b->cx, name->schema, name->name + 1, &info));
+        info = info != NULL ? info->array_type : NULL;
+    }
     bool is_spelling = info != NULL && strcmp(info->name, name->name) != 0; /* "integer" */
     if (info == NULL || is_spelling || name->is_setof) {
         return no_such_type(b, name);
@@ -386,21 +391,6 @@ bind__type_name(struct binder *b, const struct ast_type_name *name,
     }
     *type_out = name->is_array ? info->array_type : info;
     return *type_out == TYPE_INVALID ? no_such_type(b, name) : STATUS_OK;
-}
-
-enum status
-bind_check_collation(const char *schema, const char *name, struct diag *diag)
-{
-    static const char *const known[] = {"default", "C",      "POSIX",
-                                        "C.UTF-8", "C.utf8", "ucs_basic"};
-    bool is_ours = schema == NULL || strcmp(schema, "pg_catalog") == 0;
-    for (size_t i = 0; is_ours && i < ARRAY_SIZE(known); i++) {
-        if (strcmp(name, known[i]) == 0) {
-            return STATUS_OK;
-        }
-    }
-    return diag_fail(diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
-                     "collation \"%s\" for encoding \"UTF8\" does not exist", name);
 }
 
 enum status

@@ -26,6 +26,17 @@ expr_makes_row(const struct expr *expr)
 }
 
 struct expr *
+query_lifted_aggregate(const struct query *query, const struct expr *expr, unsigned depth)
+{
+    if (query == NULL || !query->has_aggregates || expr->kind != EXPR_COLUMN ||
+        expr->column.level != depth || expr->column.range_no >= query->range_count) {
+        return NULL;
+    }
+    const struct range *range = &query->ranges[expr->column.range_no];
+    return range->kind == RANGE_AGGREGATES ? range->calls[expr->column.column_no] : NULL;
+}
+
+struct expr *
 set_call_column(struct arena *arena, const struct expr *call, unsigned no)
 {
     const struct set_func *function = call->op.set_func;
@@ -114,11 +125,14 @@ op_equal(const struct expr *a, const struct expr *b)
     bool same_filter =
         a->op.filter == b->op.filter || (a->op.filter != NULL && b->op.filter != NULL &&
                                          expr_equal(a->op.filter, b->op.filter));
+    bool same_query = a->op.subquery == b->op.subquery ||
+                      (a->op.subquery_text != NULL && b->op.subquery_text != NULL &&
+                       strcmp(a->op.subquery_text, b->op.subquery_text) == 0);
     return same_filter && order_equal(a, b) && a->op.func == b->op.func &&
            a->op.aggregate == b->op.aggregate && a->op.window_no == b->op.window_no &&
            a->op.window_func == b->op.window_func && a->op.set_func == b->op.set_func &&
            a->op.set_column == b->op.set_column && a->op.negated == b->op.negated &&
-           a->op.distinct == b->op.distinct && a->op.subquery == b->op.subquery &&
+           a->op.distinct == b->op.distinct && same_query &&
            a->op.cast_explicit == b->op.cast_explicit;
 }
 

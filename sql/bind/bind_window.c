@@ -108,8 +108,11 @@ bind_range_edge(struct binder *b, struct window *window, struct frame_edge *edge
     }
     struct expr *key = window->order_by[0];
     int position = edge->offset->position;
+    if (key->type == TYPE_TIMETZ) { /* compared as moments of one day */
+        TRY(bind__operator(b, NULL, "+", bind__new(b, EXPR_CONST, TYPE_DATE, 0), key, 0, &key));
+    }
     const struct type *given = edge->offset->type, *as, *wanted;
-    if (!range_types(key->type, given, &as, &wanted)) {
+    if (!range_types(type_without_domain(key->type), given, &as, &wanted)) {
         return refuse_range(b, key->type, NULL, position);
     }
     struct expr *offset = NULL;
@@ -234,6 +237,8 @@ bind_keys(struct binder *b, struct scope *scope, const struct ast_window *ast,
         for (unsigned i = 0; i < ast->partition_count; i++) {
             TRY(bind__expr(b, scope, ast->partition_by[i], &window->partition[i]));
             TRY(bind__resolve_unknown(b, &window->partition[i]));
+            TRY(bind__check_comparable(b, window->partition[i], false,
+                                       window->partition[i]->position));
         }
         window->partition_count = ast->partition_count;
     }
@@ -246,6 +251,8 @@ bind_keys(struct binder *b, struct scope *scope, const struct ast_window *ast,
         const struct ast_sort *by = &ast->order_by.items[i];
         TRY(bind__expr(b, scope, by->expr, &window->order_by[i]));
         TRY(bind__resolve_unknown(b, &window->order_by[i]));
+        TRY(bind__check_comparable(b, window->order_by[i], true,
+                                   window->order_by[i]->position));
         window->directions[i] =
             (struct arg_order){.descending = by->descending, .nulls_first = by->nulls_first};
     }

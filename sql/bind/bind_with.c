@@ -278,6 +278,7 @@ bind_announced(struct binder *b, struct with_entry *later)
     }
     later->bound = arena_new(b->arena, struct with_entry);
     TRY(bind_with_query(b, home, later->cte, home->query->may_recurse, later->bound));
+    TRY(bind__search_and_cycle(b, later->cte, later->bound->with));
     later->bound->is_complete = true;
     home->query->with[home->query->with_count++] = later->bound->with;
     return STATUS_OK;

@@ -707,7 +707,8 @@ show__expr(struct shower *s, const struct expr *expr, bool implicit_too)
     case EXPR_ARRAY_SUBQUERY:
         return show_sublink(s, expr);
     default: /* parameters */
-        s->shown = false;
+        buf_printf(s->out, "$%u", expr->param_no);
+        s->shown &= s->takes_params && expr->kind == EXPR_PARAM;
         return STATUS_OK;
     }
 }

@@ -23,6 +23,7 @@ struct shower {
     const struct show_frame *frames; /* of a query; innermost first */
     struct buf *needs;               /* struct column_need; NULL: nobody asks */
     unsigned indent;
+    bool takes_params;
     bool shown;
 };
 

@@ -107,6 +107,10 @@ show__range_column(struct shower *s, const struct expr *expr)
     ASSERT(frame != NULL);
     unsigned range_no = expr->column.range_no, no = expr->column.column_no;
     const struct range *range = &frame->query->ranges[range_no];
+    if (range->kind == RANGE_AGGREGATES) {
+        return show__expr(s, expr_move(s->cx->arena, range->calls[no], (int)expr->column.level),
+                          true);
+    }
     if (s->form == EXPR_TEXT_STORED) {
         if (range->table != NULL) {
             note_need(s, range->table->id, no + 1);
@@ -309,7 +313,7 @@ static enum status
 show_targets(struct shower *s, const struct query *query, const struct place *place)
 {
     unsigned shown = 0;
-    for (unsigned i = 0; i < MAX(query->target_count, query->idle_count); i++) {
+    for (unsigned i = 0; i < query->target_count; i++) {
         const struct target *target = &query->targets[i];
         if (target->junk) {
             continue;
@@ -377,21 +381,16 @@ show_clause(struct shower *s, unsigned offset, const char *word, const struct ex
 static void
 show_locks(struct shower *s, const struct query *query)
 {
-    static const char *const words[] = {
-        [ROW_LOCK_KEY_SHARE] = "FOR KEY SHARE",
-        [ROW_LOCK_SHARE] = "FOR SHARE",
-        [ROW_LOCK_NO_KEY_UPDATE] = "FOR NO KEY UPDATE",
-        [ROW_LOCK_UPDATE] = "FOR UPDATE",
-    };
     static const char *const waits[] = {
         [LOCK_WAIT] = "", [LOCK_NOWAIT] = " NOWAIT", [LOCK_SKIP_LOCKED] = " SKIP LOCKED"};
     if (query->lock_mode == 0) {
         return;
     }
     const char *before = " OF ";
-    new_line(s, 1, words[query->lock_mode]);
+    new_line(s, 1, bind_lock_name(query->lock_mode));
     for (unsigned i = 0; i < query->range_count; i++) {
-        if (query->ranges[i].kind == RANGE_TABLE && !query->ranges[i].is_unlocked) {
+        enum range_kind kind = query->ranges[i].kind;
+        if ((kind == RANGE_TABLE || kind == RANGE_SUBQUERY) && !query->ranges[i].is_unlocked) {
             buf_append_text(s->out, before);
             catalog_quote_identifier(s->form == EXPR_TEXT_STORED
                                          ? arena_printf(s->cx->arena, "%u", i)
@@ -678,6 +677,29 @@ show__subquery(struct shower *s, const struct query *query)
     TRY(show_query(s, query, &place));
     buf_append_text(s->out, ")");
     return STATUS_OK;
+}
+
+enum status
+bind__subquery_text(struct binder *b, const struct scope *scope, const struct query *query,
+                    const char **text_out)
+{
+    struct buf text = BUF_EMPTY;
+    struct shower s = {.cx = b->cx,
+                       .out = &text,
+                       .form = EXPR_TEXT_STORED,
+                       .takes_params = true,
+                       .shown = true};
+    for (const struct show_frame **link = &s.frames; scope != NULL; scope = scope->parent) {
+        struct show_frame *frame = arena_new(b->arena, struct show_frame);
+        frame->query = scope->query;
+        name_ranges(&s, frame);
+        *link = frame;
+        link = &frame->outer;
+    }
+    enum status status = show__subquery(&s, query);
+    *text_out = s.shown ? arena_strndup(b->arena, text.data, text.size) : NULL;
+    buf_deinit(&text);
+    return status;
 }
 
 enum status

@@ -54,7 +54,8 @@ struct expr {
     enum expr_kind kind;
     const struct type *type;
     int32_t typmod;
-    int position; /* in the text, 1-based; 0: none */
+    int position;          /* in the text, 1-based; 0: none */
+    const char *collation; /* named by COLLATE, here or in an operand; NULL: none */
     union {
         struct value constant;
         unsigned param_no; /* from 1 */
@@ -85,6 +86,7 @@ struct expr {
             const struct set_func *set_func;
             unsigned set_column; /* SET_CALL: which column of its rows */
             struct query *subquery;
+            const char *subquery_text; /* tells equal sub-queries; NULL: not needed */
         } op;
     };
     unsigned arg_count;
@@ -123,14 +125,16 @@ struct window {
 };
 
 /* Something with columns in FROM. WORKING: the rows that the last round of a recursive WITH
- * query gave, seen inside of it. */
+ * query gave, seen inside of it. AGGREGATES is not in FROM: its `calls` are the aggregates of the query
+ * that were written in sub-queries, which read them as its columns. */
 enum range_kind {
     RANGE_TABLE,
     RANGE_SUBQUERY,
     RANGE_FUNCTION,
     RANGE_VALUES,
     RANGE_WITH,
-    RANGE_WORKING
+    RANGE_WORKING,
+    RANGE_AGGREGATES
 };
 
 struct range_column {
@@ -300,13 +304,13 @@ struct query {
     unsigned with_count;
     struct with_query **with;
     bool may_recurse; /* WITH RECURSIVE */
+    bool is_cursor;   /* its last rows may never be fetched */
     unsigned range_count;
     struct range *ranges;
     unsigned from_count; /* comma list: cross joined */
     struct from_item **from;
     struct expr *where;
     unsigned target_count;
-    unsigned idle_count; /* of an EXISTS: targets that are there to be shown, not computed */
     struct target *targets;
     bool has_aggregates;
     bool has_set_calls; /* in its targets: a row of FROM may become any number of rows */
@@ -368,5 +372,8 @@ bool expr_calls(const struct expr *expr, const char *name);
 bool expr_makes_row(const struct expr *expr);
 /* A SET_CALL of its own for column `no` of the rows that `call` gives. */
 struct expr *set_call_column(struct arena *arena, const struct expr *call, unsigned no);
-/* Do they mean the same, for one row? Sub-queries only if they are one and the same. */
+/* Do they mean the same, for one row? Sub-queries are compared by `subquery_text`. */
 bool expr_equal(const struct expr *a, const struct expr *b);
+/* The aggregate of `query` that `expr`, `depth` queries further in, stands for; or NULL. */
+struct expr *query_lifted_aggregate(const struct query *query, const struct expr *expr,
+                                    unsigned depth);

@@ -309,3 +309,28 @@ query_edit(const struct tree_copy *edit, struct query *query, unsigned depth)
     pass.arena = NULL;
     places_of_query(&pass, query, depth);
 }
+
+struct level_shift {
+    struct arena *arena;
+    int levels;
+};
+
+static struct expr *
+shift_level(void *arg, const struct expr *expr, unsigned depth)
+{
+    const struct level_shift *shift = arg;
+    if (expr->kind != EXPR_COLUMN || expr->column.level < depth) {
+        return NULL;
+    }
+    struct expr *column = arena_new(shift->arena, struct expr);
+    *column = *expr;
+    column->column.level += (unsigned)shift->levels;
+    return column;
+}
+
+struct expr *
+expr_move(struct arena *arena, const struct expr *expr, int levels)
+{
+    struct level_shift shift = {arena, levels};
+    return expr_copy(&(struct tree_copy){arena, shift_level, &shift}, expr, 0);
+}

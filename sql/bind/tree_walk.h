@@ -32,5 +32,7 @@ struct tree_copy {
 struct expr *expr_copy(const struct tree_copy *copy, const struct expr *expr, unsigned depth);
 struct query *query_copy(const struct tree_copy *copy, const struct query *query,
                          unsigned depth);
-/* The same in place: `query` is a copy that nobody else reads, NULL keeps what is there. */
+/* A copy for a place that is `levels` queries further in; below 0: further out. */
+struct expr *expr_move(struct arena *arena, const struct expr *expr, int levels);
+/* query_copy() in place: `query` is a copy that nobody else reads, NULL keeps what is there. */
 void query_edit(const struct tree_copy *edit, struct query *query, unsigned depth);

@@ -2,8 +2,7 @@
  * Functions say so themselves. Casts and operators are marked by their types here: what depends
  * on the time zone, on DateStyle or on names in the catalog is not immutable.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/bind/bind.h"
-#include "sql/bind/tree_walk.h"
+#include "sql/bind/bind_internal.h"
 
 static bool
 is_date_or_time(const struct type *type)
@@ -53,6 +52,16 @@ operator_is_immutable(const struct func *func)
     const struct type *left = func->args[0], *right = func->args[1];
     bool has_zone = left == TYPE_TIMESTAMPTZ || right == TYPE_TIMESTAMPTZ;
     return !has_zone || left == right || !is_date_or_time(left) || !is_date_or_time(right);
+}
+
+bool
+expr__needs_date_settings(const struct expr *expr)
+{
+    if (expr->kind == EXPR_CAST && expr->op.cast.method != CAST_DOMAIN) {
+        return (is_date_or_time(expr->type) || is_date_or_time(expr->args[0]->type)) &&
+               !cast_is_immutable(expr);
+    }
+    return expr->kind == EXPR_FUNC && !operator_is_immutable(expr->op.func);
 }
 
 static void

@@ -6,25 +6,6 @@
 
 #include <stdio.h>
 
-/* The binder speaks of an assignment; PostgreSQL has other words here, and no place. */
-static enum status
-reword_mismatch(struct sql_context *cx, const char *column, enum status status)
-{
-    const char *rest = strstr(cx->diag->message, " is of type ");
-    if (status == STATUS_OK || rest == NULL ||
-        strcmp(cx->diag->sqlstate, SQLSTATE_DATATYPE_MISMATCH) != 0) {
-        return status;
-    }
-    char types[DIAG_TEXT_MAX];
-    snprintf(types, sizeof(types), "%s", rest);
-    const char *but = strstr(types, " but ");
-    ASSERT(but != NULL);
-    snprintf(cx->diag->message, sizeof(cx->diag->message), "column \"%s\"%.*s but default %s",
-             column, (int)(but - types), types, but + strlen(" but "));
-    cx->diag->position = 0;
-    return status;
-}
-
 enum status
 ddl__store_default(struct sql_context *cx, const struct ast_expr *ast, struct new_column *out)
 {
@@ -32,7 +13,7 @@ ddl__store_default(struct sql_context *cx, const struct ast_expr *ast, struct ne
     out->default_sql = NULL;
     out->default_need_count = 0;
     /* whether it fits the column's length shows when it is used */
-    TRY(reword_mismatch(cx, out->name, bind_scalar(cx, ast, out->type, -1, &expr)));
+    TRY(bind_scalar(cx, ast, out->type, out->name, &expr));
     /* PostgreSQL keeps and shows DEFAULT NULL where it applies a length to it. */
     bool has_length = out->typmod >= 0 && out->type != TYPE_INTERVAL;
     if (expr->kind == EXPR_CONST && expr->constant.is_null && !has_length) {
@@ -53,7 +34,7 @@ ddl__generate_column(struct sql_context *cx, const struct ast_expr *ast,
     const struct column_def *column = &table->columns[no];
     struct expr *expr = NULL;
     struct stored_expr stored;
-    TRY(reword_mismatch(cx, column->name, bind_generated(cx, ast, table, column, &expr)));
+    TRY(bind_generated(cx, ast, table, column, &expr));
     TRY(stored_make(cx, expr, table, &stored));
     const struct new_column generated = {.default_sql = stored.text,
                                          .default_needs = stored.relations,
@@ -125,6 +106,7 @@ ddl__bind_columns(struct sql_session *session, const struct ast_column_def *colu
     int32_t typmod;
     TRY(ddl__check_column_name(cx, column->name));
     TRY(bind_type_name(cx, &column->type, &type, &typmod));
+    TRY(bind_check_collation_of(type, NULL, column->collation, cx->diag));
     const struct type *info = type;
     if (type_named(info)->category == 'P') {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,

@@ -35,6 +35,25 @@ is_busy(struct lock_rows_node *lock, const struct row_slots *slots)
                      "could not obtain lock on row in relation \"%s\"", slots->table->name);
 }
 
+static enum status
+drop_lost_partners(struct node *node, struct batch *newer)
+{
+    struct arena *arena = &node->scratch.arena;
+    for (unsigned i = 0; i < node->plan->lock.side_count; i++) {
+        const struct optional_side *side = &node->plan->lock.sides[i];
+        uint16_t kept;
+        unsigned count;
+        TRY(px__select(node->ex, side->on, newer, arena, &kept, &count));
+        for (unsigned slot = 0; count == 0 && slot < node->plan->column_count; slot++) {
+            if (side->has_slot[slot]) {
+                vector_set_constant(&newer->columns[slot], node->plan->types[slot],
+                                    &(struct value){.is_null = true}, arena);
+            }
+        }
+    }
+    return STATUS_OK;
+}
+
 /* Locks one range's row of row `row`; `*in` moves to the newest version if there is a newer. */
 static enum status
 lock_range(struct lock_rows_node *lock, const struct row_slots *slots, const struct batch **in,
@@ -60,6 +79,7 @@ lock_range(struct lock_rows_node *lock, const struct row_slots *slots, const str
     struct arena *arena = &node->scratch.arena;
     struct batch *newer = arena_new(arena, struct batch);
     TRY(row__newer(cx, *in, *row, slots, buf_slice(&lock->newest), arena, newer));
+    TRY(drop_lost_partners(node, newer));
     uint16_t kept;
     unsigned count = 1;
     if (node->plan->filter != NULL) {

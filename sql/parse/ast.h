@@ -270,6 +270,10 @@ struct ast_cte {
     struct ast_select *query;        /* NULL: `statement` */
     struct ast_statement *statement; /* INSERT, UPDATE, DELETE */
     enum ast_materialized materialized;
+    struct ast_name_list search_by, cycle_by; /* empty: no SEARCH, no CYCLE */
+    bool breadth_first;
+    const char *order_column, *mark_column, *path_column;
+    struct ast_expr *marks[2]; /* of a row that closes a cycle, and of the others */
     int position;
 };
 struct ast_cte_list {

@@ -295,6 +295,10 @@ parse__column_def(struct column_reader *cr, const PgQuery__ColumnDef *node)
     }
     TRY(parse__type(reader, node->type_name, &column->type));
     find_serial(column);
+    if (parse__text(reader, node->compression) != NULL &&
+        strcmp(node->compression, "default") != 0) {
+        return parse__unsupported(reader, "COMPRESSION", node->location);
+    }
     if (node->coll_clause != NULL) {
         size_t count = node->coll_clause->n_collname;
         column->collation = parse__string(reader, node->coll_clause->collname[count - 1]);

@@ -673,6 +673,7 @@ read_comment(struct reader *reader, const PgQuery__CommentStmt *node,
         {PG_QUERY__OBJECT_TYPE__OBJECT_TABCONSTRAINT, AST_COMMENT_CONSTRAINT, AST_OBJECT_TABLE},
         {PG_QUERY__OBJECT_TYPE__OBJECT_SCHEMA, AST_COMMENT_SCHEMA, AST_OBJECT_SCHEMA},
         {PG_QUERY__OBJECT_TYPE__OBJECT_TYPE, AST_COMMENT_TYPE, AST_OBJECT_OTHER},
+        {PG_QUERY__OBJECT_TYPE__OBJECT_DOMAIN, AST_COMMENT_TYPE, AST_OBJECT_OTHER},
     };
     size_t i = 0;
     while (i < ARRAY_SIZE(kinds) && kinds[i].type != node->objtype) {

@@ -193,6 +193,28 @@ materialized_of(PgQuery__CTEMaterialize materialized)
 }
 
 static enum status
+read_search_and_cycle(struct reader *reader, const PgQuery__CommonTableExpr *node,
+                      struct ast_cte *cte)
+{
+    const PgQuery__CTESearchClause *search = node->search_clause;
+    const PgQuery__CTECycleClause *cycle = node->cycle_clause;
+    if (search != NULL) {
+        cte->search_by =
+            parse__names(reader, search->n_search_col_list, search->search_col_list);
+        cte->breadth_first = search->search_breadth_first;
+        cte->order_column = parse__text(reader, search->search_seq_column);
+    }
+    if (cycle == NULL) {
+        return STATUS_OK;
+    }
+    cte->cycle_by = parse__names(reader, cycle->n_cycle_col_list, cycle->cycle_col_list);
+    cte->mark_column = parse__text(reader, cycle->cycle_mark_column);
+    cte->path_column = parse__text(reader, cycle->cycle_path_column);
+    TRY(parse__expr(reader, cycle->cycle_mark_value, &cte->marks[0]));
+    return parse__expr(reader, cycle->cycle_mark_default, &cte->marks[1]);
+}
+
+static enum status
 read_with(struct reader *reader, const PgQuery__WithClause *node, struct ast_cte_list *list_out)
 {
     if (node == NULL) {
@@ -204,10 +226,7 @@ read_with(struct reader *reader, const PgQuery__WithClause *node, struct ast_cte
     for (size_t i = 0; i < node->n_ctes; i++) {
         const PgQuery__CommonTableExpr *cte = node->ctes[i]->common_table_expr;
         struct ast_cte *item = &list_out->items[i];
-        if (cte->search_clause != NULL || cte->cycle_clause != NULL) {
-            return parse__unsupported(reader, cte->search_clause != NULL ? "SEARCH" : "CYCLE",
-                                      cte->location);
-        }
+        TRY(read_search_and_cycle(reader, cte, item));
         item->name = parse__text(reader, cte->ctename);
         item->position = parse__position(reader, cte->location);
         item->column_aliases = parse__names(reader, cte->n_aliascolnames, cte->aliascolnames);

@@ -80,29 +80,21 @@ plan__grouping(struct planner *pl, const struct expr *expr, const struct layout 
     }
 }
 
-/* The query numbers its groups, the operator its columns, in which equal groups are one.
+/* The groups of the query are the first columns of the operator.
  * Columns that only depend on groups belong to every set. */
 void
-plan__grouping_sets(struct planner *pl, const struct layout *layout, unsigned group_count,
-                    struct plan_node *node)
+plan__grouping_sets(struct planner *pl, unsigned group_count, struct plan_node *node)
 {
     const struct query *query = pl->query;
     if (query->grouping_set_count == 0) {
         return;
     }
-    uint64_t named = 0;
-    unsigned *slots = arena_array(pl->cx->arena, unsigned, MAX(query->group_count, 1U));
-    for (unsigned i = 0; i < query->group_count; i++) {
-        slots[i] = slot_of(layout, query->targets[query->group_targets[i]].expr);
-        named |= UINT64_C(1) << slots[i];
-    }
+    uint64_t named =
+        query->group_count >= 64 ? UINT64_MAX : (UINT64_C(1) << query->group_count) - 1;
     uint64_t all = group_count >= 64 ? UINT64_MAX : (UINT64_C(1) << group_count) - 1;
     uint64_t *sets = arena_array(pl->cx->arena, uint64_t, query->grouping_set_count);
     for (unsigned s = 0; s < query->grouping_set_count; s++) {
-        sets[s] = all & ~named;
-        for (unsigned i = 0; i < query->group_count; i++) {
-            sets[s] |= (query->grouping_sets[s] >> i & 1) << slots[i];
-        }
+        sets[s] = (all & ~named) | query->grouping_sets[s];
     }
     node->aggregate.set_count = query->grouping_set_count;
     node->aggregate.sets = sets;

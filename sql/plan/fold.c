@@ -24,7 +24,7 @@ static bool
 any_null(const struct px *px)
 {
     for (unsigned i = 0; i < px->arg_count; i++) {
-        if (px->args[i]->constant.is_null) {
+        if (px->args[i]->kind == EXPR_CONST && px->args[i]->constant.is_null) {
             return true;
         }
     }
@@ -130,7 +130,8 @@ plan__fold(struct sql_context *cx, struct px *px)
     bool is_func = px->kind == EXPR_FUNC;
     bool is_cast = px->kind == EXPR_CAST;
     const struct func *func = is_func ? px->func : is_cast ? px->cast.func : NULL;
-    if ((!is_func && !is_cast && px->kind != EXPR_ARRAY) || !all_constant(px) ||
+    bool is_null = is_func && func->strict && any_null(px) && !px->is_volatile;
+    if ((!is_func && !is_cast && px->kind != EXPR_ARRAY) || !(is_null || all_constant(px)) ||
         (is_func && func->run == NULL) ||
         (func != NULL && func->volatility != VOLATILITY_IMMUTABLE)) {
         return;

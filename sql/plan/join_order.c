@@ -10,7 +10,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/path.h"
 
-#define PARTS_SEARCHED 8U
+#define PARTS_SEARCHED 10U
 
 struct best {
     bool found;

@@ -1,5 +1,6 @@
 /* pace.c: volatile calls below a LIMIT get their rows one at a time, so that they run for no
  * row after the last one that is wanted: WHERE pg_try_advisory_lock(id) LIMIT 1 takes one lock.
+ * The same holds in EXISTS and in cursors.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/planner.h"
 
@@ -31,8 +32,8 @@ streams(const struct plan_node *node)
     }
 }
 
-static void
-pace(struct planner *pl, struct plan_node **link)
+void
+plan__pace(struct planner *pl, struct plan_node **link)
 {
     while (*link != NULL) {
         struct plan_node *node = *link;
@@ -42,7 +43,12 @@ pace(struct planner *pl, struct plan_node **link)
         } else if (node->kind == PLAN_PROJECT && has_volatile_target(node)) {
             node->left = plan__filter_above(pl, node->left, NULL);
         } else if (node->kind == PLAN_SET_OPERATION) {
-            pace(pl, &node->right);
+            plan__pace(pl, &node->right);
+        }
+        if (node->kind == PLAN_WITH_SCAN && !node->with.query->is_paced) {
+            struct plan_with *with = (struct plan_with *)node->with.query;
+            with->is_paced = true;
+            plan__pace(pl, &with->root);
         }
         if (!streams(node)) {
             return;
@@ -58,5 +64,5 @@ plan__pace_volatile(struct planner *pl, struct plan_node *limit)
     while ((*link)->kind == PLAN_PROJECT) { /* these learn the limit: exec__set_bound() */
         link = &(*link)->left;
     }
-    pace(pl, link);
+    plan__pace(pl, link);
 }

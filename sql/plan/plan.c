@@ -93,7 +93,7 @@ plan__note_ranges(struct planner *pl)
             diag_hint(pl->cx->diag, "Use the REFRESH MATERIALIZED VIEW command.");
             return STATUS_INVALID;
         }
-        bool locked = query->lock_mode != 0 && !range->is_tested && !range->is_unlocked;
+        bool locked = query__locks_range(query, range);
         pl->needs_id[i] = pl->needs_row[i] = locked || (changed && query->kind != QUERY_INSERT);
         plan__lock_table(pl, range->table->id,
                          changed  ? TABLE_LOCK_ROW_EXCLUSIVE
@@ -142,7 +142,9 @@ static enum status
 plan_input(struct planner *pl, struct rel *rel_out)
 {
     const struct query *query = pl->query;
-    if (query->from_count > 0) {
+    /* HAVING alone makes one group, whatever rows there are. */
+    bool reads_rows = query->having == NULL || query->has_aggregates || query->group_count > 0;
+    if (query->from_count > 0 && reads_rows) {
         bool orders = query->sort_count > 0 && gives_rows_as_they_come(query);
         pl->wants_order = orders ? ORDER_WELCOME : ORDER_ANY;
         pl->rows_wanted = rows_wanted(query);
@@ -153,7 +155,7 @@ plan_input(struct planner *pl, struct rel *rel_out)
     *rel_out = (struct rel){.node = plan__node(pl, PLAN_RESULT)};
     rel_out->node->rows = 1;
     plan__set_types(pl, rel_out->node, 0);
-    if (query->where != NULL) {
+    if (query->where != NULL && reads_rows) {
         return plan__scalar(pl, query->where, &rel_out->layout, &rel_out->node->filter);
     }
     return STATUS_OK;
@@ -168,21 +170,10 @@ struct group_parts {
     bool in_aggregate;
 };
 
-static bool
-layout_has(const struct layout *layout, const struct expr *expr)
-{
-    for (unsigned i = 0; i < layout->count; i++) {
-        if (expr_equal(layout->slots[i].expr, expr)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static void
 add_expr(struct group_parts *parts, const struct expr *expr)
 {
-    if (!layout_has(&parts->layout, expr)) {
+    if (layout__find_expr(&parts->layout, expr) < 0) {
         layout__add(parts->pl, &parts->layout,
                     (struct slot_ref){.range_no = RANGE_NO_EXPR, .expr = expr});
     }
@@ -194,7 +185,8 @@ static void
 visit_inner_column(void *arg, struct expr *expr, unsigned depth)
 {
     struct group_parts *parts = arg;
-    if (expr->kind == EXPR_COLUMN && expr->column.level == depth && depth > 0) {
+    if (expr->kind == EXPR_COLUMN && expr->column.level == depth && depth > 0 &&
+        query_lifted_aggregate(parts->pl->query, expr, depth) == NULL) {
         struct expr *column = arena_new(parts->pl->cx->arena, struct expr);
         *column = *expr;
         column->column.level = 0;
@@ -208,7 +200,7 @@ static void
 find_ungrouped(struct group_parts *parts, const struct expr *expr)
 {
     if (expr == NULL || expr->kind == EXPR_AGGREGATE || expr->kind == EXPR_GROUPING ||
-        layout_has(&parts->layout, expr)) {
+        layout__find_expr(&parts->layout, expr) >= 0) {
         return;
     }
     if (expr->kind == EXPR_COLUMN && expr->column.level == 0) {
@@ -281,7 +273,10 @@ plan_groups(struct planner *pl, struct rel *rel)
     }
     struct group_parts parts = {.pl = pl};
     for (unsigned i = 0; i < query->group_count; i++) {
-        add_expr(&parts, query->targets[query->group_targets[i]].expr);
+        /* equal groups stay apart: a grouping set may have only one of them */
+        const struct expr *group = query->targets[query->group_targets[i]].expr;
+        layout__add(pl, &parts.layout,
+                    (struct slot_ref){.range_no = RANGE_NO_EXPR, .expr = group});
     }
     if (query->group_count > 0) {
         for (unsigned i = 0; i < query->target_count; i++) {
@@ -293,18 +288,12 @@ plan_groups(struct planner *pl, struct rel *rel)
         }
     }
     parts.group_count = parts.layout.count;
-    for (unsigned i = 0; i < query->target_count; i++) {
-        expr_walk(query->targets[i].expr, 0, visit_aggregate, &parts);
-    }
-    expr_walk(query->having, 0, visit_aggregate, &parts);
-    for (unsigned i = 0; i < query->window_count; i++) {
-        window_walk(query->windows[i], 0, visit_aggregate, &parts);
-    }
+    query_walk(query, 0, visit_aggregate, &parts);
     struct plan_node *node = plan__node(pl, PLAN_AGGREGATE);
     node->left = rel->node;
     node->rows = query->group_count == 0 ? 1 : MAX(rel->node->rows / 10, 1);
     node->cost = rel->node->cost + rel->node->rows;
-    plan__grouping_sets(pl, &parts.layout, parts.group_count, node);
+    plan__grouping_sets(pl, parts.group_count, node);
     TRY(compile_groups(pl, &parts, &rel->layout, node));
     *rel = (struct rel){.node = node, .layout = parts.layout};
     if (query->having != NULL) {
@@ -375,28 +364,6 @@ sorts_first(const struct query *query)
         is_volatile = target->junk || !expr__is_volatile(target->expr);
     }
     return is_volatile;
-}
-
-/* Rows are locked before targets are computed, and only those that LIMIT asks for. */
-static enum status
-plan_row_locks(struct planner *pl, struct rel *rel)
-{
-    const struct query *query = pl->query;
-    TRY(sort_rows(pl, rel));
-    struct plan_node *node = rel->node = above(pl, PLAN_LOCK_ROWS, rel->node);
-    node->lock.mode = query->lock_mode;
-    node->lock.wait = query->lock_wait;
-    node->lock.ranges =
-        arena_array(pl->cx->arena, struct row_slots, MAX(query->range_count, 1U));
-    for (unsigned i = 0; i < query->range_count; i++) {
-        if (pl->needs_row[i]) {
-            TRY(plan__row_slots(pl, i, &rel->layout,
-                                &node->lock.ranges[node->lock.range_count++]));
-        }
-    }
-    const struct expr *conditions = query__conditions(pl->cx->arena, query);
-    return conditions == NULL ? STATUS_OK
-                              : plan__scalar(pl, conditions, &rel->layout, &node->filter);
 }
 
 static enum status
@@ -594,7 +561,9 @@ plan_select(struct planner *pl, struct plan_node **node_out)
     TRY(plan_groups(pl, &rel));
     TRY(plan__windows(pl, &rel));
     if (pl->query->lock_mode != 0) {
-        TRY(plan_row_locks(pl, &rel));
+        TRY(sort_rows(pl, &rel));
+        rel.node = above(pl, PLAN_LOCK_ROWS, rel.node);
+        TRY(plan__row_locks(pl, &rel));
     } else if (sorts_first(pl->query)) {
         TRY(sort_rows(pl, &rel));
     }
@@ -649,6 +618,9 @@ plan_query(struct sql_context *cx, const struct query *query, struct plan **plan
     struct plan *plan = arena_new(cx->arena, struct plan);
     struct planner pl = {.cx = cx, .plan = plan, .query = query, .runs_once = true};
     TRY(plan_any(&pl, &plan->root));
+    if (query->is_cursor) {
+        plan__pace(&pl, &plan->root);
+    }
     plan__load_late(cx, plan);
     *plan_out = plan;
     return STATUS_OK;

@@ -83,8 +83,15 @@ struct plan_with {
     unsigned *params;
     bool is_passed_on; /* one scan reads it, once: its rows are not kept */
     unsigned
-        round_of; /* work_no + 1 of the recursion it is in: void with each round; 0: none */
-    bool changes; /* it runs to its end, whatever is read of it */
+        round_of;  /* work_no + 1 of the recursion it is in: void with each round; 0: none */
+    bool changes;  /* it runs to its end, whatever is read of it */
+    bool is_paced; /* by pace.c */
+};
+
+/* The nullable side of an outer join below FOR UPDATE. Its slots become NULL when a newer version of a locked row does not meet `on`. */
+struct optional_side {
+    struct px *on;
+    bool *has_slot;
 };
 
 enum plan_kind {
@@ -326,6 +333,8 @@ struct plan_node {
             enum lock_wait wait;
             unsigned range_count;
             struct row_slots *ranges;
+            unsigned side_count;
+            struct optional_side *sides;
         } lock;
         struct {
             const struct table_def *table;

@@ -151,6 +151,7 @@ struct px *plan__and(struct planner *pl, struct px *a, struct px *b); /* either 
 void layout__add(struct planner *pl, struct layout *layout, struct slot_ref slot);
 /* -1: not there. */
 int layout__find(const struct layout *layout, unsigned range_no, unsigned column_no);
+int layout__find_expr(const struct layout *layout, const struct expr *expr);
 void outer_refs__add(struct planner *pl, struct outer_refs *refs, struct outer_ref ref);
 /* What an inner query reads further out becomes what `pl` reads of the queries around it; what
  * it reads of `pl`'s own ranges goes to `beside`, if given. Parameters keep their numbers. */
@@ -169,8 +170,7 @@ MUST_CHECK enum status plan__aggregate(struct planner *pl, const struct expr *ex
 /* GROUPING(..) over the groups of `layout`; and which groups each grouping set has. */
 void plan__grouping(struct planner *pl, const struct expr *expr, const struct layout *layout,
                     struct plan_aggregate *out);
-void plan__grouping_sets(struct planner *pl, const struct layout *layout, unsigned group_count,
-                         struct plan_node *node);
+void plan__grouping_sets(struct planner *pl, unsigned group_count, struct plan_node *node);
 
 /* ---- window.c ---- */
 /* The expressions of a window, which may be NULL. */
@@ -324,5 +324,12 @@ MUST_CHECK enum status plan__row_slots(struct planner *pl, unsigned range_no,
 MUST_CHECK enum status plan__domain(struct planner *pl, const struct domain_check *check,
                                     struct px *px);
 
+/* test_part.c: replaces an EXISTS by expr__exists_as_in() if that is cheaper. */
+MUST_CHECK enum status plan__choose_exists(struct planner *pl, const struct expr **exists_io);
+
+/* ---- row_locks.c: fills in rel->node, a PLAN_LOCK_ROWS ---- */
+MUST_CHECK enum status plan__row_locks(struct planner *pl, struct rel *rel);
+
 /* ---- pace.c ---- */
+void plan__pace(struct planner *pl, struct plan_node **root);
 void plan__pace_volatile(struct planner *pl, struct plan_node *limit);

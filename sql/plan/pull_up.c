@@ -49,7 +49,8 @@ is_movable(const struct query *outer, const struct query *inner)
 struct size {
     unsigned range_no;
     const struct query *inner;
-    unsigned uses, nodes;
+    unsigned nodes;
+    bool computes_inside; /* a sub-query would get an expression for a column */
 };
 
 static void
@@ -58,16 +59,22 @@ count_use(void *arg, struct expr *expr, unsigned depth)
     struct size *size = arg;
     if (expr->kind == EXPR_COLUMN && expr->column.level == depth &&
         expr->column.range_no == size->range_no && size->nodes <= NODES_ADDED_MAX) {
-        size->nodes += expr__node_count(size->inner->targets[expr->column.column_no].expr) - 1;
+        const struct expr *target = size->inner->targets[expr->column.column_no].expr;
+        size->nodes += expr__node_count(target) - 1;
+        size->computes_inside |= depth > 0 && target->kind != EXPR_COLUMN;
     }
 }
 
+/* May expressions take the places of the columns? Groups are recognised by their expressions. That fails inside a sub-query, and with grouping sets when two columns turn out to be the same expression, of which a set makes only one NULL. */
 static bool
-stays_small(const struct query *outer, unsigned range_no, const struct query *inner)
+takes_expressions(const struct query *outer, unsigned range_no, const struct query *inner)
 {
     struct size size = {.range_no = range_no, .inner = inner};
     query_walk(outer, 0, count_use, &size);
-    return size.nodes <= NODES_ADDED_MAX;
+    bool hides_groups =
+        outer->grouping_set_count > 0 || (outer->group_count > 0 && size.computes_inside);
+    return size.nodes <= NODES_ADDED_MAX &&
+           (!hides_groups || outer->ranges[range_no].is_tested);
 }
 
 static bool
@@ -175,24 +182,6 @@ renumber(void *arg, const struct expr *expr, unsigned depth)
     return column;
 }
 
-struct raise {
-    struct arena *arena;
-    unsigned by;
-};
-
-static struct expr *
-raise_level(void *arg, const struct expr *expr, unsigned depth)
-{
-    const struct raise *raise = arg;
-    if (expr->kind != EXPR_COLUMN || expr->column.level < depth) {
-        return NULL;
-    }
-    struct expr *column = arena_new(raise->arena, struct expr);
-    *column = *expr;
-    column->column.level += raise->by;
-    return column;
-}
-
 /* Of the query around: a column of the sub-query is the expression behind it. */
 static struct expr *
 put_in(void *arg, const struct expr *expr, unsigned depth)
@@ -202,9 +191,8 @@ put_in(void *arg, const struct expr *expr, unsigned depth)
         expr->column.range_no != move->range_no) {
         return NULL;
     }
-    struct raise raise = {move->arena, depth};
-    const struct tree_copy copy = {move->arena, raise_level, &raise};
-    return expr_copy(&copy, move->inner->targets[expr->column.column_no].expr, 0);
+    return expr_move(move->arena, move->inner->targets[expr->column.column_no].expr,
+                     (int)depth);
 }
 
 static void
@@ -251,13 +239,17 @@ pull_up(struct arena *arena, struct query *outer, unsigned range_no)
 {
     struct query *inner = outer->ranges[range_no].subquery;
     struct move move = {arena, range_no, outer->range_count, inner};
+    for (unsigned i = 0; i < inner->range_count; i++) {
+        inner->ranges[i].is_unlocked |= outer->ranges[range_no].is_unlocked;
+        inner->ranges[i].is_tested |= outer->ranges[range_no].is_tested;
+    }
     outer->ranges[range_no] = (struct range){.kind = RANGE_VALUES};
     query_edit(&(struct tree_copy){arena, renumber, &move}, inner, 0);
     query_edit(&(struct tree_copy){arena, put_in, &move}, outer, 0);
     struct place place;
     locate(outer, range_no, &place);
     *place.item = one_item(&move, inner);
-    *place.condition = expr__both(arena, *place.condition, inner->where);
+    *place.condition = expr__both(arena, inner->where, *place.condition);
     take_ranges(&move, outer, inner);
 }
 
@@ -277,7 +269,7 @@ query__pull_up_range(struct arena *arena, struct query *query, unsigned range_no
 {
     const struct range *range = &query->ranges[range_no];
     if (range->kind != RANGE_SUBQUERY || !is_movable(query, range->subquery) ||
-        !stays_small(query, range_no, range->subquery) ||
+        !takes_expressions(query, range_no, range->subquery) ||
         !has_place(query, range_no, range->subquery)) {
         return false;
     }
@@ -288,9 +280,6 @@ query__pull_up_range(struct arena *arena, struct query *query, unsigned range_no
 void
 query__pull_up(struct arena *arena, struct query *query)
 {
-    if (query->lock_mode != 0) {
-        return; /* FOR UPDATE would lock its tables, too */
-    }
     for (unsigned i = 0; i < query->range_count; i++) {
         while (query__pull_up_range(arena, query, i)) {
             continue; /* its first range may be a sub-query, too */

@@ -83,6 +83,7 @@ ask(void *arg, struct expr *expr, unsigned depth)
         question->refused = question->nodes_added > NODES_ADDED_MAX ||
                             (has_groups && !is_grouped_by(into, target_no)) ||
                             expr__has_query_inside(into->targets[target_no].expr) ||
+                            expr__is_volatile(into->targets[target_no].expr) ||
                             expr__has_set_call(into->targets[target_no].expr);
     }
 }
@@ -94,7 +95,7 @@ takes(const struct query *query, const struct expr *condition)
     bool has_groups = query->has_aggregates || query->having != NULL;
     struct question question = {.into = query};
     if (query->kind != QUERY_SELECT || query->limit != NULL || query->offset != NULL ||
-        query->lock_mode != 0 || query->window_count > 0 || query->grouping_set_count > 0 ||
+        query->window_count > 0 || query->grouping_set_count > 0 ||
         query->distinct_on_count > 0 || query->recursion != NULL ||
         (has_groups && query->group_count == 0)) {
         return false;
@@ -129,7 +130,7 @@ const struct query *
 query__push_down(struct arena *arena, const struct query *query, unsigned range_no,
                  const struct expr *condition)
 {
-    if (query__is_volatile(query) || expr__is_volatile(condition)) {
+    if (expr__is_volatile(condition)) {
         return NULL;
     }
     return push((struct descent){.arena = arena, .range_no = range_no, .levels = 1}, query,
@@ -158,15 +159,37 @@ null_of(struct arena *arena, const struct expr *expr)
     return null;
 }
 
+/* Then EXISTS needs neither targets, nor groups, nor an order. */
+static bool
+has_row_if_from_has(const struct query *query)
+{
+    return !query->has_aggregates && query->having == NULL && query->grouping_set_count == 0 &&
+           query->window_count == 0 && query->offset == NULL && query->lock_mode == 0;
+}
+
 const struct query *
 query__drop_targets(struct arena *arena, const struct query *query, const bool *wanted)
 {
-    if (query->kind != QUERY_SELECT || query->set_operation != SET_NONE || query->distinct ||
+    struct query *less = arena_new(arena, struct query);
+    *less = *query;
+    if (query->set_operation == SET_UNION_ALL && query->sort_count == 0 &&
+        query->recursion == NULL && wanted != NULL) {
+        less->left = (struct query *)query__drop_targets(arena, query->left, wanted);
+        less->right = (struct query *)query__drop_targets(arena, query->right, wanted);
+        return less;
+    }
+    if (query->kind != QUERY_SELECT || query->set_operation != SET_NONE ||
         query->has_set_calls) {
         return query;
     }
-    struct query *less = arena_new(arena, struct query);
-    *less = *query;
+    if (wanted == NULL && has_row_if_from_has(query)) {
+        less->distinct = less->with_ties = false;
+        less->target_count = less->group_count = less->sort_count = less->distinct_on_count = 0;
+        return less;
+    }
+    if (query->distinct) {
+        return query;
+    }
     less->targets = arena_array(arena, struct target, MAX(query->target_count, 1U));
     unsigned column_no = 0;
     for (unsigned i = 0; i < query->target_count; i++) {

@@ -48,6 +48,9 @@ conditions_of(struct arena *arena, const struct from_item *item)
     if (item->is_join && item->asked != NULL) {
         return expr__both(arena, conditions_of(arena, item->left), item->asked);
     }
+    if (item->is_join && (item->join == JOIN_LEFT || item->join == JOIN_RIGHT)) {
+        return conditions_of(arena, item->join == JOIN_LEFT ? item->left : item->right);
+    }
     if (!item->is_join || (item->join != JOIN_INNER && item->join != JOIN_CROSS)) {
         return NULL;
     }
@@ -103,6 +106,7 @@ place_with(struct query *query)
                 range->kind = RANGE_SUBQUERY;
                 range->subquery = with->query;
                 range->with = NULL;
+                range->is_unlocked = true;
                 with->use_count = 0;
             }
         }
@@ -152,6 +156,7 @@ rewrite(struct arena *arena, struct query *query)
         }
     }
     query__pull_up(arena, query);
+    query__pass_locks(query);
     query__join_row_tests(arena, query);
     query__reduce_outer_joins(query);
 }

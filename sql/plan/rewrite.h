@@ -19,7 +19,7 @@ const struct query *query__rewrite(struct arena *arena, const struct query *quer
 /* Sub-queries of FROM that only filter, join and compute become part of `query`, which is
  * changed. */
 void query__pull_up(struct arena *arena, struct query *query);
-/* One of them, whatever FOR UPDATE says; false: it stays what it is. */
+/* One of them; false: it stays what it is. */
 bool query__pull_up_range(struct arena *arena, struct query *query, unsigned range_no);
 
 /* ---- row_test.c ---- */
@@ -31,6 +31,8 @@ struct row_test {
 };
 struct row_test expr__row_test(const struct expr *expr);
 bool query__has_row_tests(const struct query *query); /* among the conditions of WHERE */
+/* EXISTS (.. WHERE x = outer.y) as (outer.y IN (SELECT x ..)) IS TRUE, whose query runs once. NULL if it reads the outer row in another way, or has sub-queries. */
+struct expr *expr__exists_as_in(struct arena *arena, const struct expr *exists);
 /* They become semi and anti joins of FROM. */
 void query__join_row_tests(struct arena *arena, struct query *query);
 
@@ -39,6 +41,12 @@ void query__join_row_tests(struct arena *arena, struct query *query);
 void query__reduce_outer_joins(struct query *query);
 /* Ranges of this query: if all columns of one of them are NULL, so is `expr`. */
 uint64_t expr__null_with(const struct expr *expr);
+
+/* ---- row_locks.c ---- */
+/* Does the query's FOR UPDATE apply to this range? */
+bool query__locks_range(const struct query *query, const struct range *range);
+/* Sub-queries of FROM that were not pulled up lock their rows themselves. */
+void query__pass_locks(struct query *query);
 
 /* ---- min_max.c ---- */
 /* min() and max() by an index, if all aggregates of the query are such. */

@@ -66,6 +66,7 @@ is_plain(const struct row_test *test)
     const struct query *query = test->query;
     bool is_cut =
         query->limit != NULL && (test->in != NULL || plan__constant_rows(query->limit) <= 0);
+    is_cut |= test->in != NULL && query->distinct_on_count > 0;
     return query->kind == QUERY_SELECT && query->set_operation == SET_NONE && !is_cut &&
            query->from_count > 0 && !query->has_aggregates && !query->has_set_calls &&
            query->having == NULL && query->offset == NULL && query->window_count == 0 &&
@@ -129,7 +130,7 @@ reduce_to_rows(const struct row_test *test)
         query->ranges[i].is_tested = true;
     }
     if (is_plain(test)) {
-        query->distinct = false;
+        query->distinct = query->with_ties = false;
         query->limit = NULL;
         query->distinct_on_count = query->sort_count = query->group_count = 0;
         query->target_count = test->in != NULL ? 1 : 0;
@@ -285,4 +286,67 @@ query__join_row_tests(struct arena *arena, struct query *query)
         join_all(arena, query);
         join_tests(&(struct site){arena, query, &query->from[0], &query->where});
     }
+}
+
+/* ---- an EXISTS that is no join: under OR, or in a target ---- */
+
+/* Puts true in the place of the first link among the conditions, and returns the link. */
+static struct expr *
+take_link(struct arena *arena, struct expr **condition)
+{
+    struct expr *expr = *condition;
+    if (expr->kind != EXPR_AND) {
+        *condition = operation(arena, EXPR_CONST, 0);
+        (*condition)->constant.b = true;
+        return expr;
+    }
+    unsigned i = 0;
+    while (!has_link(expr->args[i])) {
+        i++;
+    }
+    return take_link(arena, &expr->args[i]);
+}
+
+static void
+note_dependence(void *found, struct expr *expr, unsigned depth)
+{
+    *(bool *)found |=
+        expr_has_query(expr) || (expr->kind == EXPR_COLUMN && expr->column.level > depth);
+}
+
+struct expr *
+expr__exists_as_in(struct arena *arena, const struct expr *exists)
+{
+    struct row_test test = expr__row_test(exists);
+    if (!is_plain(&test) || test.query->range_count > RANGES_MAX ||
+        !has_link(test.query->where) || expr__is_volatile(exists)) {
+        return NULL;
+    }
+    struct expr *in = expr__duplicate(arena, exists);
+    struct query *query = test.query = in->op.subquery;
+    reduce_to_rows(&test);
+    const struct expr *link = take_link(arena, &query->where);
+    unsigned outer = is_of_one_side(link->args[0], true) ? 0 : 1;
+    query->target_count = 1;
+    query->targets = arena_new(arena, struct target);
+    query->targets[0] = (struct target){.expr = link->args[1 - outer], .name = "key"};
+    bool depends = expr__has_query_inside(link);
+    query_walk(query, 0, note_dependence, &depends);
+    const struct type *left = link->args[outer]->type, *right = query->targets[0].expr->type;
+    in->op.func = left == right ? link->op.func
+                  : type_is_integer(left) && type_is_integer(right)
+                      ? operator_func("=", left, right)
+                      : NULL;
+    if (depends || in->op.func == NULL) {
+        return NULL;
+    }
+    in->kind = EXPR_IN_SUBQUERY;
+    in->op.negated = false;
+    in->op.subquery_text = NULL;
+    in->arg_count = 1;
+    in->args = arena_new(arena, struct expr *);
+    in->args[0] = expr_move(arena, link->args[outer], -1);
+    struct expr *is_true = operation(arena, test.negated ? EXPR_IS_NOT_TRUE : EXPR_IS_TRUE, 1);
+    is_true->args[0] = in;
+    return is_true;
 }

@@ -36,12 +36,19 @@ layout__find(const struct layout *layout, unsigned range_no, unsigned column_no)
     return find_slot(layout, 0, range_no, column_no);
 }
 
-static int
-find_expr_slot(const struct layout *layout, const struct expr *expr)
+/* Of equal slots its own one comes first. Each aggregate over a volatile call is computed by itself. */
+int
+layout__find_expr(const struct layout *layout, const struct expr *expr)
 {
     for (unsigned i = 0; i < layout->count; i++) {
+        if (layout->slots[i].expr == expr) {
+            return (int)i;
+        }
+    }
+    for (unsigned i = 0; i < layout->count; i++) {
         if (layout->slots[i].range_no == RANGE_NO_EXPR &&
-            expr_equal(layout->slots[i].expr, expr)) {
+            expr_equal(layout->slots[i].expr, expr) &&
+            (expr->kind != EXPR_AGGREGATE || !expr__is_volatile(expr))) {
             return (int)i;
         }
     }
@@ -190,11 +197,15 @@ compile_subquery(struct planner *pl, const struct expr *expr, const struct layou
         query = query__drop_targets(pl->cx->arena, query, NULL);
     }
     TRY(plan__child(pl, query, false, &child, &subplan->root));
+    if (expr->kind == EXPR_EXISTS) {
+        plan__pace(pl, &subplan->root);
+    }
     subplan->no = pl->plan->subplan_count++;
     subplan->is_constant = child.outer.count == 0 && pl->round_of == 0;
     plan__inherit(pl, &child.outer, NULL);
     TRY(plan__param_sets(pl, &child.outer, layout, &subplan->set_count, &subplan->sets));
     px->subplan = subplan;
+    px->is_volatile = !subplan->is_constant && query__is_volatile(query);
     px->is_safe = false;
     return STATUS_OK;
 }
@@ -232,7 +243,8 @@ px__note_slots(struct arena *arena, struct px *px)
 static unsigned
 count_effects(const struct px *px)
 {
-    unsigned count = px->kind == EXPR_FUNC && px->func->has_effects;
+    unsigned count = (px->kind == EXPR_FUNC && px->func->has_effects) ||
+                     (px->subplan != NULL && px->is_volatile);
     for (unsigned i = 0; i < px->arg_count; i++) {
         count += count_effects(px->args[i]);
     }
@@ -334,7 +346,8 @@ plan__scalar(struct planner *pl, const struct expr *expr, const struct layout *l
              struct px **px_out)
 {
     *px_out = NULL;
-    int slot = find_expr_slot(layout, expr);
+    const struct expr *aggregate = query_lifted_aggregate(pl->query, expr, 0);
+    int slot = layout__find_expr(layout, aggregate != NULL ? aggregate : expr);
     if (slot >= 0) {
         *px_out = plan__slot(pl, (unsigned)slot, expr->type, expr->typmod);
         return STATUS_OK;
@@ -352,6 +365,7 @@ plan__scalar(struct planner *pl, const struct expr *expr, const struct layout *l
         return compile_column(pl, expr, layout, px_out);
     default:
         TRY(thread_check_stack(pl->cx->diag));
+        TRY(expr->kind == EXPR_EXISTS ? plan__choose_exists(pl, &expr) : STATUS_OK);
         return compile_operation(pl, expr, layout, px_out);
     }
 }

@@ -13,6 +13,8 @@
 #define RUN_COST 25.0 /* to start a sub-query, in rows of a sequential scan */
 #define LOOK_UP_COST 1.3
 #define KEEP_COST 1.5
+#define HASHED_ROWS_MAX 1e6 /* the values of an IN stay in memory */
+#define HASHED_ASKS_MIN 20.0
 
 static enum status
 price_asking(struct planner *pl, struct part_test *test)
@@ -116,5 +118,34 @@ plan__test(struct planner *pl, const struct from_item *item, const struct conjun
     TRY(price_asking(pl, test));
     make_distinct(pl, part, conds, test);
     part->test = test;
+    return STATUS_OK;
+}
+
+/* How often it will be asked is not known here. So the rows are hashed only if a few runs for single rows would cost as much, which is so when no index helps. */
+enum status
+plan__choose_exists(struct planner *pl, const struct expr **exists_io)
+{
+    bool has_many_rows = false;
+    for (unsigned i = 0; pl->query != NULL && i < pl->query->range_count; i++) {
+        has_many_rows |= pl->total_rows[i] >= HASHED_ASKS_MIN;
+    }
+    const struct expr *hashed = has_many_rows && pl->round_of == 0
+                                    ? expr__exists_as_in(pl->cx->arena, *exists_io)
+                                    : NULL;
+    struct part_test by_row = {.asked = *exists_io};
+    if (hashed == NULL) {
+        return STATUS_OK;
+    }
+    TRY(price_asking(pl, &by_row));
+    if (!by_row.can_ask) {
+        return STATUS_OK;
+    }
+    struct planner child;
+    struct plan_node *node;
+    TRY(plan__child(pl, hashed->args[0]->op.subquery, false, &child, &node));
+    if (child.outer.count == 0 && node->rows <= HASHED_ROWS_MAX &&
+        node->cost + node->rows * KEEP_COST < by_row.row_cost * HASHED_ASKS_MIN) {
+        *exists_io = hashed;
+    }
     return STATUS_OK;
 }

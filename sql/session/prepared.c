@@ -359,7 +359,7 @@ make_unit(struct sql_session *session, struct compiled *compiled, struct sql_pre
     enum status status =
         bind_query(&cx, statement__query(compiled->ast), &params, &unit->query);
     if (status == STATUS_OK && compiled->ast->kind == AST_DECLARE) {
-        bind_add_row_ids(&cx, unit->query);
+        bind_as_cursor(&cx, unit->query);
     }
     if (status == STATUS_OK) {
         status = plan_query(&cx, unit->query, &unit->plan);

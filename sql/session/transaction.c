@@ -533,7 +533,12 @@ session__set_modes(struct sql_session *session, const struct ast_transaction_mod
         return refuse_mode(diag,
                            "SET TRANSACTION [NOT] DEFERRABLE must be called before any query");
     }
-    return STATUS_OK;
+    const char *reported; /* as in PostgreSQL, the mode changes nothing below SERIALIZABLE */
+    return modes->deferrable == AST_CHOICE_DEFAULT
+               ? STATUS_OK
+               : settings_set(&session->settings, "transaction_deferrable",
+                              modes->deferrable == AST_CHOICE_YES ? "on" : "off", true, true,
+                              &reported, diag);
 }
 
 static void

@@ -55,6 +55,10 @@ set_defaults(struct sql_session *session, const struct ast_transaction_modes *mo
         TRY(apply_setting(session, "default_transaction_isolation",
                           repeatable ? "repeatable read" : "read committed", false, sink));
     }
+    if (modes->deferrable != AST_CHOICE_DEFAULT) {
+        TRY(apply_setting(session, "default_transaction_deferrable",
+                          modes->deferrable == AST_CHOICE_YES ? "on" : "off", false, sink));
+    }
     if (modes->read_only != AST_CHOICE_DEFAULT) {
         TRY(apply_setting(session, "default_transaction_read_only",
                           modes->read_only == AST_CHOICE_YES ? "on" : "off", false, sink));
@@ -280,7 +284,7 @@ utility__init_execute(struct sql_session *session, const struct ast_execute *exe
         struct expr *expr = NULL;
         types[i] = compiled->params.types[i];
         TRY(bind_renew_type(cx, &types[i]));
-        TRY(bind_scalar(cx, execute->args.items[i], types[i], -1, &expr));
+        TRY(bind_scalar(cx, execute->args.items[i], types[i], NULL, &expr));
         TRY(expr_evaluate(cx, expr, &values[i]));
     }
     run__init(run_out, session, prepared, compiled, cx->arena);

@@ -110,6 +110,10 @@ value_of(const struct settings *settings, size_t slot)
         return now->isolation != NULL
                    ? now->isolation
                    : value_of(settings, SETTING_DEFAULT_TRANSACTION_ISOLATION);
+    case SETTING_TRANSACTION_DEFERRABLE:
+        return value_of(settings, settings->slots[SETTING_TRANSACTION_DEFERRABLE].value != NULL
+                                      ? SETTING_TRANSACTION_DEFERRABLE
+                                      : SETTING_DEFAULT_TRANSACTION_DEFERRABLE);
     case SETTING_TRANSACTION_READ_ONLY:
         return now->read_only != NULL
                    ? now->read_only

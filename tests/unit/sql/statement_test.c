@@ -63,8 +63,9 @@ prepare__executed__runs_with_its_values(void **state)
         {"SELECT (random(), 1) IN (SELECT 1, 1)",
          "ERROR 0A000: aggregate, window and volatile functions in a row that is compared with "
          "a sub-query are not supported\n"},
-        {"SELECT (SELECT count(*) FILTER (WHERE x)) FROM (SELECT true AS x) t",
-         "ERROR 0A000: an aggregate over columns of an outer query only is not supported\n"},
+        {"SELECT (SELECT count(*) FILTER (WHERE (SELECT x))) FROM (SELECT true AS x) t",
+         "ERROR 0A000: an aggregate of an outer query is supported in SELECT and without "
+         "sub-queries only\n"},
         {"EXPLAIN (WAL) SELECT 1", "ERROR 0A000: EXPLAIN option \"wal\" is not "
                                    "supported\n"},
         {"DISCARD ALL", "DISCARD ALL\n"},

@@ -1,0 +1,67 @@
+/* bind_collate.c: COLLATE. All known collations order by code point, so they are only checked.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/bind_internal.h"
+
+enum status
+bind_check_collation(const char *schema, const char *name, struct diag *diag)
+{
+    static const char *const known[] = {"default", "C",      "POSIX",
+                                        "C.UTF-8", "C.utf8", "ucs_basic"};
+    bool is_ours = schema == NULL || strcmp(schema, "pg_catalog") == 0;
+    for (size_t i = 0; is_ours && i < ARRAY_SIZE(known); i++) {
+        if (strcmp(name, known[i]) == 0) {
+            return STATUS_OK;
+        }
+    }
+    return diag_fail(diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
+                     "collation \"%s\" for encoding \"UTF8\" does not exist", name);
+}
+
+enum status
+bind_check_collation_of(const struct type *type, const char *schema, const char *name,
+                        struct diag *diag)
+{
+    if (name == NULL) {
+        return STATUS_OK;
+    }
+    if (type_named(type)->category != 'S' && type_collation(type) == 0) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
+                         "collations are not supported by type %s", type->sql_name);
+    }
+    return bind_check_collation(schema, name, diag);
+}
+
+enum status
+bind__collate(struct binder *b, struct scope *scope, const struct ast_expr *ast,
+              struct expr **expr_out)
+{
+    TRY(bind__expr(b, scope, ast->args.items[0], expr_out));
+    TRY(bind__resolve_unknown(b, expr_out));
+    (*expr_out)->collation = ast->op.name;
+    enum status status =
+        bind_check_collation_of((*expr_out)->type, ast->op.schema, ast->op.name, b->cx->diag);
+    return status == STATUS_OK ? status : bind__fail_at(b, ast->position, status);
+}
+
+enum status
+bind__merge_collations(struct binder *b, struct expr *expr)
+{
+    const char *found = NULL;
+    if (expr->collation != NULL || expr->kind == EXPR_AGGREGATE || expr_makes_row(expr)) {
+        return STATUS_OK;
+    }
+    for (unsigned i = 0; i < expr->arg_count; i++) {
+        const struct expr *arg = expr->args[i];
+        if (arg->kind == EXPR_CAST && !arg->op.cast_explicit && arg->collation == NULL) {
+            arg = arg->args[0];
+        }
+        if (found != NULL && arg->collation != NULL && strcmp(found, arg->collation) != 0) {
+            return diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_COLLATION_MISMATCH,
+                             "collation mismatch between explicit collations \"%s\" and \"%s\"",
+                             found, arg->collation);
+        }
+        found = found != NULL ? found : arg->collation;
+    }
+    expr->collation = found != NULL && type_collation(expr->type) != 0 ? found : NULL;
+    return STATUS_OK;
+}

@@ -1,0 +1,19 @@
+-- SEARCH and CYCLE.
+CREATE TABLE part (id int PRIMARY KEY, kind int, name text);
+INSERT INTO part SELECT i, i % 3, 'p' || i FROM generate_series(1, 7) i;
+WITH RECURSIVE tree AS (SELECT id, name FROM part WHERE id = 1 UNION ALL SELECT p.id, p.name FROM part p JOIN tree ON p.id / 2 = tree.id)
+    SEARCH DEPTH FIRST BY id, name SET place SELECT * FROM tree ORDER BY place;
+CREATE VIEW ring AS WITH RECURSIVE walk (n) AS (VALUES (1), (2) UNION SELECT n % 3 + 1 FROM walk)
+    SEARCH BREADTH FIRST BY n SET place CYCLE n SET again TO 'yes' DEFAULT 'no' USING path SELECT n, place::text, again, path::text FROM walk;
+SELECT * FROM ring ORDER BY place;
+DROP VIEW ring;
+SELECT id, (WITH RECURSIVE walk (n) AS (SELECT kind UNION ALL SELECT (n + 1) % id FROM walk) CYCLE n SET again USING path
+    SELECT count(*) FROM walk WHERE NOT again) FROM part ORDER BY 1;
+\set VERBOSITY sqlstate
+WITH RECURSIVE w (n) AS (SELECT 1) CYCLE n SET c USING p TABLE w;
+WITH RECURSIVE w (n) AS (SELECT 1 UNION SELECT n FROM w) CYCLE m SET c USING p TABLE w;
+WITH RECURSIVE w (n) AS (SELECT 1 UNION SELECT n FROM w) CYCLE n, n SET c USING p TABLE w;
+WITH RECURSIVE w (n) AS (SELECT 1 UNION SELECT n FROM w) CYCLE n SET c USING c TABLE w;
+WITH RECURSIVE w (n) AS (SELECT 1 UNION SELECT n FROM w) CYCLE n SET c TO 1 DEFAULT true USING p TABLE w;
+WITH RECURSIVE w (n) AS (SELECT 1 UNION SELECT n FROM (TABLE w) x) CYCLE n SET c USING p TABLE w;
+DROP TABLE part;
