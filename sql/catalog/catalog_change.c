@@ -685,6 +685,9 @@ catalog_drop_index(struct sql_context *cx, const struct table_def *table,
     if (index->constraint != CONSTRAINT_NONE) {
         struct value keys[] = {value_oid(table->id.v), value_oid(0),
                                value_text(index->constraint_name)};
+        uint32_t constraint;
+        TRY(catalog_constraint_id(cx, table->id, index->constraint_name, &constraint));
+        TRY(catalog__drop_comments(cx, constraint));
         TRY(catalog__delete_where(cx, CONSTRAINT_TABLE_INDEX, keys, 3));
     }
     TRY(object_drop(cx->txn, index->id, cx->diag));

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/copy/copy.h"
 #include "sql/bind/relation_kinds.h"
+#include "sql/foreign_key/foreign_key.h"
 
 #include <stdio.h>
 
@@ -288,9 +289,13 @@ open_query(struct sql_session *session, const struct ast_statement *ast,
         struct query *query = NULL;
         struct plan *plan = NULL;
         TRY(run__plan_query(session, ast, &query, &plan));
-        if (query->kind != QUERY_SELECT && query->kind != QUERY_VALUES) {
+        if (query->table != NULL && query->returning_count == 0) {
             return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                             "COPY of a statement that changes rows is not supported");
+                             "COPY query must have a RETURNING clause");
+        }
+        if (!query->reads_only) {
+            TRY(session__forbid_read_only(session,
+                                          query->table != NULL ? ast->tag : query->effect));
         }
         *query_out = query;
         TRY(execution_open(cx, plan, execution_out));
@@ -326,7 +331,13 @@ copy__out(struct sql_session *session, const struct ast_copy *statement, struct 
     const struct query *query = NULL;
     struct execution *execution = NULL;
     TRY(open_query(session, ast, &query, &execution));
-    enum status status = send_all(&copy, query, execution, row_count_out);
+    const struct query returned = {.target_count = query->returning_count,
+                                   .targets = query->returning};
+    enum status status = session__check_changed_tables(session, cx, query);
+    if (status == STATUS_OK) {
+        status =
+            send_all(&copy, query->table != NULL ? &returned : query, execution, row_count_out);
+    }
     execution_close(execution);
     buf_deinit(&copy.field);
     buf_deinit(&copy.line);
@@ -346,6 +357,7 @@ statement__copy(struct sql_session *session, struct run *run, struct sql_sink *s
     }
     uint64_t rows = 0;
     TRY(copy__out(session, copy, sink, &rows));
+    TRY(foreign_keys__check(session, &result->diag));
     snprintf(result->tag, sizeof(result->tag), "COPY %llu", (unsigned long long)rows);
     return STATUS_OK;
 }

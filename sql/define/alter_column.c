@@ -7,6 +7,7 @@
 #include "sql/bind/stored.h"
 #include "sql/bind/stored_index.h"
 #include "sql/define/dependents.h"
+#include "sql/define/remarks.h"
 #include "sql/exec/rewrite.h"
 #include "sql/parse/parse.h"
 
@@ -103,6 +104,7 @@ struct type_change {
     struct expr *value;            /* out of the old row */
     bool keeps_values;             /* no row needs to be touched */
     struct new_column new_default; /* default_sql NULL: none */
+    struct ast_expr *generated;    /* the expression of a generated column; else NULL */
     const char **checks; /* texts, by constraint of the old definition; NULL: untouched */
     unsigned key_count;  /* foreign keys from and to the column */
     const struct constraint_def **keys;
@@ -198,6 +200,10 @@ convert_default(struct type_change *change, const char *stored_text)
     const char *text;
     TRY(show(change, stored_text, &text));
     TRY(parse_expression(text, cx->arena, &ast, cx->diag));
+    if (change->column.generated) {
+        change->generated = ast;
+        return STATUS_OK;
+    }
     *column = (struct new_column){.name = change->column.name,
                                   .type = change->column.type,
                                   .typmod = change->column.typmod};
@@ -372,6 +378,10 @@ check_new_type(struct type_change *change, const struct ast_alter_command *comma
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
                          "identity column type must be smallint, integer, or bigint");
     }
+    if (change->column.generated && command->expr != NULL) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,
+                         "cannot specify USING when altering type of generated column");
+    }
     TRY(bind_conversion(cx, command->expr, change->old, &change->column, &change->value));
     change->keeps_values = command->expr == NULL &&
                            keeps_values(&change->old->columns[change->no], &change->column);
@@ -407,10 +417,7 @@ refuse_generated(struct sql_context *cx, const struct table_def *table, unsigned
     unsigned reader;
     TRY(ddl__find_generated(cx, table, no, 0, &reader));
     if (reader == table->column_count) {
-        return table->columns[no].generated
-                   ? diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                               "another type of a generated column is not supported")
-                   : STATUS_OK;
+        return STATUS_OK;
     }
     diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
               "cannot alter type of a column used by a generated column");
@@ -419,39 +426,67 @@ refuse_generated(struct sql_context *cx, const struct table_def *table, unsigned
     return STATUS_INVALID;
 }
 
-enum status
-ddl__alter_type(struct sql_session *session, struct object_id table_id,
-                const struct ast_alter_command *command, struct sql_sink *sink)
+/* Leaves the indexes and constraints of the column dropped. */
+static enum status
+change_type(struct type_change *change, struct object_id table_id,
+            const struct ast_alter_command *command)
 {
+    struct sql_session *session = change->session;
     struct sql_context *cx = &session->cx;
-    struct type_change change = {.session = session};
-    TRY(ddl__find_column(session, table_id, command->name, &change.old, &change.no));
-    TRY(refuse_views(cx, change.old, change.no));
-    TRY(ddl__check_field_unused(cx, change.old, change.no));
-    TRY(refuse_generated(cx, change.old, change.no));
-    TRY(find_keys(&change));
-    TRY(check_new_type(&change, command));
-    TRY(take_away(&change));
-    bool not_null = change.column.not_null && command->expr != NULL;
+    TRY(ddl__find_column(session, table_id, command->name, &change->old, &change->no));
+    TRY(refuse_views(cx, change->old, change->no));
+    TRY(ddl__check_field_unused(cx, change->old, change->no));
+    TRY(refuse_generated(cx, change->old, change->no));
+    TRY(find_keys(change));
+    TRY(check_new_type(change, command));
+    TRY(take_away(change));
+    bool not_null = change->column.not_null && command->expr != NULL;
     if (not_null) { /* USING may give none: PostgreSQL's error is that of SET NOT NULL */
-        TRY(catalog_set_not_null(cx, table_id, change.no + 1, false));
+        TRY(catalog_set_not_null(cx, table_id, change->no + 1, false));
     }
-    TRY(rewrite_table(&change));
+    TRY(rewrite_table(change));
     if (not_null) {
-        TRY(ddl__set_not_null(session, table_id, change.no));
+        TRY(ddl__set_not_null(session, table_id, change->no));
     }
-    if (change.new_default.default_sql != NULL) {
+    if (change->new_default.default_sql != NULL || change->generated != NULL) {
         const struct table_def *table;
         TRY(catalog_table_by_id(cx, table_id, &table));
-        TRY(catalog_set_default(cx, table, change.no + 1, &change.new_default));
+        TRY(change->generated != NULL
+                ? ddl__generate_column(cx, change->generated, table, change->no)
+                : catalog_set_default(cx, table, change->no + 1, &change->new_default));
     }
-    if (change.column.identity != 0) { /* its sequence gets the range of the new type */
+    if (change->column.identity != 0) { /* its sequence gets the range of the new type */
         const struct ast_create_sequence options = {.has_type = true,
                                                     .type = command->column.type};
         const struct table_def *sequence;
-        TRY(ddl__identity_sequence(cx, table_id, change.no, &sequence));
+        TRY(ddl__identity_sequence(cx, table_id, change->no, &sequence));
         TRY(ddl__change_sequence(session, &options, sequence));
     }
-    TRY(restore_indexes(&change, sink));
-    return restore_constraints(&change, sink);
+    return STATUS_OK;
+}
+
+/* A constraint or index may be about several of the columns, so all of them change first. */
+enum status
+ddl__alter_types(struct sql_session *session, struct object_id table_id,
+                 const struct ast_alter_table *statement, struct sql_sink *sink)
+{
+    struct sql_context *cx = &session->cx;
+    struct type_change *changes =
+        arena_array(cx->arena, struct type_change, statement->command_count);
+    struct remark *remarks = NULL;
+    unsigned count = 0;
+    for (unsigned i = 0; i < statement->command_count; i++) {
+        if (statement->commands[i].kind == AST_ALTER_COLUMN_TYPE) {
+            TRY(count == 0 ? remarks_save(cx, table_id, &remarks) : STATUS_OK);
+            changes[count].session = session;
+            TRY(change_type(&changes[count++], table_id, &statement->commands[i]));
+        }
+    }
+    for (unsigned i = 0; i < count; i++) {
+        TRY(restore_indexes(&changes[i], sink));
+    }
+    for (unsigned i = 0; i < count; i++) {
+        TRY(restore_constraints(&changes[i], sink));
+    }
+    return count == 0 ? STATUS_OK : remarks_restore(cx, table_id, remarks);
 }

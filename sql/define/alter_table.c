@@ -376,8 +376,7 @@ static const struct {
     [AST_ALTER_DROP_IDENTITY] = {PASS_DROP, ddl__drop_identity, "r",
                                  "ALTER COLUMN ... DROP IDENTITY"},
     [AST_ALTER_DROP_COLUMN] = {PASS_DROP, ddl__drop_column, "r", "DROP COLUMN"},
-    [AST_ALTER_COLUMN_TYPE] = {PASS_TYPE, ddl__alter_type, "r",
-                               "ALTER COLUMN ... SET DATA TYPE"},
+    [AST_ALTER_COLUMN_TYPE] = {PASS_TYPE, NULL, "r", "ALTER COLUMN ... SET DATA TYPE"},
     [AST_ALTER_STATISTICS] = {PASS_COLUMN, ddl__set_statistics, "rm",
                               "ALTER COLUMN ... SET STATISTICS"},
     [AST_ALTER_STORAGE] = {PASS_COLUMN, ddl__set_storage, "rm", "ALTER COLUMN ... SET STORAGE"},
@@ -507,6 +506,10 @@ statement__alter_table(struct sql_session *session, struct run *run, struct sql_
         }
     }
     for (unsigned pass = 0; pass < PASS_COUNT; pass++) {
+        if (pass == PASS_TYPE) {
+            TRY(ddl__alter_types(session, relation.id, statement, sink));
+            continue;
+        }
         for (unsigned i = 0; i < statement->command_count; i++) {
             if (pass_of(&statement->commands[i]) == pass) {
                 TRY(run_command(session, &relation, &statement->commands[i], sink));

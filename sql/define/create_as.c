@@ -1,5 +1,6 @@
 /* create_as.c: CREATE TABLE .. AS, SELECT INTO: a table like a query's result, and its rows.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/foreign_key/foreign_key.h"
 #include "sql/session/nested.h"
 #include "sql/session/session_internal.h"
 #include "sql/settings/options.h"
@@ -51,11 +52,14 @@ fill(struct sql_session *session, struct run *run, struct object_id table_id,
     insert->insert.table =
         (struct ast_relation){.schema = table->schema_name, .name = table->name};
     insert->insert.source = source;
+    insert->insert.with = source->with; /* changes may stand only at the top level */
+    source->with = (struct ast_cte_list){0};
     if (ast->is_materialized) {
         TRY(catalog_set_populated(cx, table_id, true));
     }
     insert->insert.table.is_refreshed = ast->is_materialized;
-    return nested__run_tree(session, run->prepared, insert, row_count_out);
+    TRY(nested__run_tree(session, run->prepared, insert, row_count_out));
+    return foreign_keys__check(session, cx->diag);
 }
 
 enum status

@@ -142,9 +142,11 @@ statement__needs_primary(const struct ast_statement *statement)
         return ast_opens_block(&statement->transaction) &&
                statement->transaction.modes.read_only != AST_CHOICE_YES;
     case AST_COPY:
-        return statement->copy.from;
-    case AST_DECLARE:
-        return statement__needs_primary(statement->declare.query);
+        return statement->copy.from || (statement->copy.query != NULL &&
+                                        statement__needs_primary(statement->copy.query));
+    case AST_DECLARE: /* a later block, which runs on the primary, may fetch from a held cursor */
+        return statement->declare.with_hold ||
+               statement__needs_primary(statement->declare.query);
     case AST_EXPLAIN:
         return statement->explain.statement->kind == AST_EXECUTE ||
                statement__needs_primary(statement->explain.statement);

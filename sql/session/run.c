@@ -102,6 +102,19 @@ changes_rows(const struct query *query)
     return query->table != NULL;
 }
 
+enum status
+session__check_changed_tables(const struct sql_session *session, struct sql_context *cx,
+                              const struct query *query)
+{
+    for (unsigned i = 0; session->repeatable_read && i <= query->with_count; i++) {
+        const struct query *part = i < query->with_count ? query->with[i]->query : query;
+        if (changes_rows(part)) {
+            TRY(catalog_check_unchanged(cx, part->table));
+        }
+    }
+    return STATUS_OK;
+}
+
 /* execution_open() locks the tables and may wait for it; what others committed meanwhile may
  * have changed them, or their rows behind a LOCK TABLE: then plan and snapshot are taken anew,
  * as PostgreSQL takes both after locking. */
@@ -125,8 +138,9 @@ open_execution(struct sql_session *session, struct run *run, struct sql_result *
         TRY(open_or_restart(run));
         run->snapshot = txn_snapshot(session->txn);
         list_push_back(&session->open_runs, &run->link);
+        TRY(session__check_changed_tables(session, &run->cx, compiled->unit->query));
         if (session->repeatable_read && changes_rows(compiled->unit->query)) {
-            return catalog_check_unchanged(&run->cx, compiled->unit->query->table);
+            return STATUS_OK;
         }
         if (attempt == RESTARTS_MAX ||
             (!session__definitions_moved(session) && !txn_snapshot_outlived(session->txn))) {

@@ -391,6 +391,10 @@ MUST_CHECK enum status text_rows__send(struct text_rows *rows, const char *const
 MUST_CHECK enum status run__plan_query(struct sql_session *session,
                                        const struct ast_statement *statement,
                                        struct query **query_out, struct plan **plan_out);
+/* REPEATABLE READ: 40001 if the query or its WITH list changes a table whose definition is newer than the snapshot. */
+MUST_CHECK enum status session__check_changed_tables(const struct sql_session *session,
+                                                     struct sql_context *cx,
+                                                     const struct query *query);
 
 /* ---- utility.c ---- */
 /* Runs a statement that is no query and no transaction statement. */
@@ -581,9 +585,9 @@ MUST_CHECK enum status ddl__materialize(struct sql_context *cx, struct object_id
 MUST_CHECK enum status ddl__change_sequence(struct sql_session *session,
                                             const struct ast_create_sequence *ast,
                                             const struct table_def *sequence);
-MUST_CHECK enum status ddl__alter_type(struct sql_session *session, struct object_id table,
-                                       const struct ast_alter_command *command,
-                                       struct sql_sink *sink);
+MUST_CHECK enum status ddl__alter_types(struct sql_session *session, struct object_id table,
+                                        const struct ast_alter_table *statement,
+                                        struct sql_sink *sink);
 MUST_CHECK enum status ddl__drop_schemas(struct sql_session *session,
                                          const struct ast_drop *statement,
                                          struct sql_sink *sink);
