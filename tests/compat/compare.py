@@ -1,78 +1,103 @@
 #!/usr/bin/env python3
-"""compare.py [--types] [--seed N] [--count N] [--set "NAME = VALUE"] --ours PORT --theirs PORT: random queries
-(queries.py, or with --types type_queries.py) put to RustyDB and to PostgreSQL; prints each query whose rows or SQLSTATE differ. Status 1 if any does.
+"""compare.py [--kind NAME] [--rewrite] [--seed N] [--count N] [--set "NAME = VALUE"] --ours PORT --theirs PORT
+
+Puts random queries to RustyDB and to PostgreSQL, or with --rewrite two equivalent queries to RustyDB. It prints each
+query whose rows or SQLSTATE differ, unless accepted.py has a reason, and has status 1 if there is one.
 
 `run.sh` beside it starts both servers. The number before a query repeats it: --seed NUMBER --count 1.
 SPDX-License-Identifier: Apache-2.0
 """
 import argparse
+import collections
 import os
 import subprocess
 import sys
 
-import queries as joins
+import accepted
+import call_queries
+import column_queries
+import queries
+import rewriting
 import type_queries
+import volatile_queries
+import window_queries
 
+KINDS = {"joins": queries, "calls": call_queries, "columns": column_queries, "types": type_queries,
+         "volatile": volatile_queries, "windows": window_queries}
+MIX = ["joins"] * 6 + ["calls"] * 6 + ["columns"] * 4 + ["types"] * 2 + ["volatile", "windows"]
+SETTINGS = ["statement_timeout = '60s'", "jit = off", "TimeZone = 'Europe/Berlin'", "client_min_messages = error"]
 MARK = "---- "
-BATCH = 100
+BATCH = 500
 
 
 def play(port, text):
     """What psql shows, errors in their place."""
     env = dict(os.environ, PGOPTIONS="", PSQLRC="/dev/null", PGHOST="127.0.0.1", PGUSER="postgres", PGDATABASE="postgres")
     done = subprocess.run(["psql", "-X", "-q", "-A", "-t", "-p", str(port), "-v", "VERBOSITY=sqlstate", "-P", "null=~"],
-                          input=text, env=env, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+                          input=text, env=env, errors="backslashreplace", stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
     return done.stdout
 
 
-def answers(port, queries, settings):
-    text = "SET statement_timeout = '20s';\n" + "".join(f"SET {setting};\n" for setting in settings)
-    text += "".join(f"\\echo {MARK}{seed}\n{query};\n" for seed, query in queries)
-    out = {}
-    for part in play(port, text).split(MARK)[1:]:
-        seed, _, rows = part.partition("\n")
-        out[int(seed)] = sorted(rows.splitlines())
-    return out
+def answers(port, texts, settings):
+    """The sorted rows of each query."""
+    script = "".join(f"SET {setting};\n" for setting in SETTINGS + settings)
+    script += "".join(f"\\echo {MARK}\n{text};\n" for text in texts + [""])
+    parts = play(port, script).split(MARK.strip() + "\n")[1:]
+    if len(parts) <= len(texts):
+        sys.exit(f"port {port} does not answer any more: {texts[len(parts) - 1] if parts else ''}")
+    return [sorted(part.splitlines()) for part in parts[:-1]]
 
 
-def show(name, rows):
-    print(f"{name}: {len(rows)} rows: {'; '.join(rows[:6])}")
+def show(name, rows, others):
+    only = list((collections.Counter(rows) - collections.Counter(others)).elements())
+    print(f"{name}: {len(rows)} rows; only here: {'; '.join(only[:3])[:300]}")
+
+
+def prepare(args):
+    for port in (args.ours, args.theirs):
+        out = play(port, "".join(dict.fromkeys(kind.schema() for kind in KINDS.values())))
+        if "ERROR" in out:
+            sys.exit(f"port {port}: {out}")
+    call_queries.prepare(lambda query: play(args.ours, query).splitlines(), lambda query: play(args.theirs, query).splitlines())
+
+
+def compare(args, seeds, outcomes):
+    kinds = ["rewritten" if args.rewrite else args.kind or MIX[seed % len(MIX)] for seed in seeds]
+    pairs = [rewriting.pair(seed) if args.rewrite else [KINDS[kind].statement(seed)] * 2 for seed, kind in zip(seeds, kinds)]
+    ours = answers(args.ours, [pair[0] for pair in pairs], args.set)
+    theirs = answers(args.ours if args.rewrite else args.theirs, [pair[1] for pair in pairs], args.set)
+    for seed, kind, pair, a, b in zip(seeds, kinds, pairs, ours, theirs):
+        if a == b and accepted.sqlstate(a) != "57014":
+            outcomes["the same error" if accepted.sqlstate(a) else "the same rows" if a else "no rows in both"] += 1
+        elif reason := accepted.reason(kind, pair[0], a, b, lambda query: answers(args.theirs, [query], args.set)[0]):
+            outcomes[f"accepted: {reason}"] += 1
+        else:
+            outcomes["different"] += 1
+            print(f"{MARK}{seed}: {'; '.join(dict.fromkeys(pair))};")
+            show("ours", a, b)
+            show("oracle", b, a)
+    sys.stdout.flush()
 
 
 def main():
     args = argparse.ArgumentParser()
     args.add_argument("--seed", type=int, default=1)
     args.add_argument("--count", type=int, default=1000)
-    args.add_argument("--types", action="store_true")
+    args.add_argument("--kind", choices=KINDS, help="default: all of them in turn")
+    args.add_argument("--rewrite", action="store_true")
     args.add_argument("--set", action="append", default=[], help="in both, such as \"work_mem = '64kB'\"")
     args.add_argument("--ours", type=int, required=True)
     args.add_argument("--theirs", type=int, required=True)
     args = args.parse_args()
-    source = type_queries if args.types else joins
-    for port in (args.ours, args.theirs):
-        out = play(port, source.schema())
-        if "ERROR" in out:
-            sys.exit(f"port {port}: {out}")
-    different = slow = 0
-    for first in range(args.seed, args.seed + args.count, BATCH):
-        seeds = range(first, min(first + BATCH, args.seed + args.count))
-        queries = [(seed, source.Generator(seed).statement()) for seed in seeds]
-        ours, theirs = answers(args.ours, queries, args.set), answers(args.theirs, queries, args.set)
-        if not ours:
-            sys.exit("RustyDB does not answer any more")
-        for seed, query in queries:
-            a, b = ours.get(seed, ["no answer"]), theirs.get(seed, ["no answer"])
-            if any("57014" in row for row in a + b):
-                slow += 1
-                print(f"{MARK}{seed} ran out of time: {query}")
-            elif a != b:
-                different += 1
-                print(f"{MARK}{seed}: {query};")
-                show("ours", a)
-                show("PostgreSQL", b)
-        sys.stdout.flush()
-    print(f"{args.count} queries from seed {args.seed}: {different} differ, {slow} without an answer in time")
-    sys.exit(different > 0)
+    prepare(args)
+    outcomes = collections.Counter(different=0)
+    end = args.seed + args.count
+    for first in range(args.seed, end, BATCH):
+        compare(args, range(first, min(first + BATCH, end)), outcomes)
+    print(f"{args.count} queries from seed {args.seed}")
+    for outcome, count in outcomes.most_common():
+        print(f"{count:7} {outcome}")
+    sys.exit(outcomes["different"] > 0)
 
 
 if __name__ == "__main__":

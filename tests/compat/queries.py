@@ -35,12 +35,16 @@ CREATE INDEX q_five ON q (id) WHERE a = 5;
 CREATE INDEX r_or ON r (x) WHERE y = 1 OR t > 't2';
 CREATE INDEX r_sum ON r ((x + y), t) WHERE x > 2;
 CREATE UNIQUE INDEX s_some ON s (k) WHERE v IS NOT NULL;
-INSERT INTO p SELECT i, nullif(i % 7, 3), nullif(i % 5, 0), nullif('t' || i % 6, 't2') FROM generate_series(1, 60) i;
-INSERT INTO q SELECT i, nullif(i * 7 % 40, 5), i % 9, nullif('t' || i % 8, 't1') FROM generate_series(1, 90) i;
-INSERT INTO r SELECT nullif(i % 11, 4), nullif(i % 4, 2), nullif('t' || i % 5, 't3') FROM generate_series(1, 30) i;
+INSERT INTO p SELECT i, nullif(i % 7, 3), nullif(i % 5, 0), nullif('t' || i % 6, 't2') FROM generate_series(1, 30) i;
+INSERT INTO q SELECT i, nullif(i * 7 % 40, 5), i % 9, nullif('t' || i % 8, 't1') FROM generate_series(1, 45) i;
+INSERT INTO r SELECT nullif(i % 11, 4), nullif(i % 4, 2), nullif('t' || i % 5, 't3') FROM generate_series(1, 20) i;
 INSERT INTO s VALUES (1, 2), (2, 2), (3, NULL), (NULL, 4), (NULL, NULL), (9, 1);
-ANALYZE;
+ANALYZE p, q, r, s;
 """
+
+
+def all_columns(kinds):
+    return ", ".join(str(i + 1) for i in range(len(kinds)))
 
 
 class Source:
@@ -55,6 +59,7 @@ class Generator:
         self.rng = random.Random(seed)
         self.aliases = 0
         self.withs = []
+        self.outer = []  # the sources of the queries around the one being made
 
     def chance(self, percent):
         return self.rng.randrange(100) < percent
@@ -130,6 +135,8 @@ class Generator:
 
     def row_test(self, sources, depth):
         """EXISTS, IN, a scalar sub-query: mostly over a column of the outer row."""
+        if len(self.outer) < 2 and self.chance(40):
+            return self.query_test(sources)
         inner = self.table()
         beside = [inner] + (sources if self.chance(70) else [])
         where = f" WHERE {self.condition(beside, depth)}"
@@ -139,11 +146,23 @@ class Generator:
         pick = self.rng.randrange(4)
         table = f"{inner.table} {inner.alias}"
         if pick == 0 and outer:
-            return f"{outer} {self.rng.choice(['IN', 'NOT IN'])} (SELECT {own} FROM {table}{where})"
+            return f"{outer} {self.rng.choice(['IN', 'NOT IN'] * 2 + ['< ANY', '>= ALL'])} (SELECT {own} FROM {table}{where})"
         if pick == 1 and outer:
             call = self.rng.choice(["count(*)", f"max({own})", f"sum({own})", f"min({own})"])
             return f"{outer} {self.rng.choice(['=', '<', '>'])} (SELECT {call} FROM {table}{where})"
         return f"{self.rng.choice(['', '', 'NOT '])}EXISTS (SELECT 1 FROM {table}{where})"
+
+    def query_test(self, sources):
+        """The same with a query of any form, whose conditions may read the outer row."""
+        a, b = self.scalar(sources, "int", 0), self.scalar(sources, "int", 0)
+        form, width = self.rng.choice([
+            ("EXISTS ({})", 1), ("NOT EXISTS ({})", 2), (a + " IN ({})", 1), (a + " NOT IN ({})", 1), (f"({a}, {b}) IN ({{}})", 2),
+            (f"({a}, {b}) < ANY ({{}})", 2), (a + " = (SELECT min(c0) FROM ({}) m)", 1),
+            (a + " IN (WITH m AS MATERIALIZED ({}) SELECT c0 FROM m JOIN s ON k = c0)", 1)])
+        self.outer.append(sources)
+        text = self.query(self.rng.choice([0, 0, 1]), ["int"] * width)[0]
+        self.outer.pop()
+        return form.format(text)
 
     # ---- FROM ----
 
@@ -173,6 +192,8 @@ class Generator:
             return text, [source]
         left_count = self.rng.randrange(joins)
         left, left_sources = self.from_item(depth, left_count)
+        if self.chance(10):
+            return self.lateral_join(left, left_sources)
         right, right_sources = self.from_item(depth, joins - 1 - left_count)
         sources = left_sources + right_sources
         kind = self.rng.choice(["JOIN", "JOIN", "LEFT JOIN", "LEFT JOIN", "RIGHT JOIN", "FULL JOIN"])
@@ -182,12 +203,23 @@ class Generator:
             on += f" AND {self.condition(sources, 1)}"
         return f"({left} {kind} {right} ON {on})", sources
 
+    def lateral_join(self, left, sources):
+        inner, result = self.table(), Source(self.alias(), [("c0", "int")])
+        link = f"{self.column([inner], 'int')} = {self.scalar(sources, 'int')}"
+        query = f"SELECT {self.scalar([inner] + sources, 'int')} AS c0 FROM {inner.table} {inner.alias} WHERE {link}"
+        query += self.rng.choice(["", " ORDER BY 1 LIMIT 2", " GROUP BY 1", " UNION SELECT 1"])
+        return f"({left} {self.rng.choice(['', 'LEFT '])}JOIN LATERAL ({query}) {result.alias} ON true)", sources + [result]
+
     def from_list(self, depth):
+        if self.outer:  # it runs for each outer row, so it is kept small
+            text, source = self.leaf(depth)
+            link = f"{self.scalar([source], 'int', 0)} {self.rng.choice('==<')} {self.scalar(self.rng.choice(self.outer), 'int', 0)}"
+            return text, [source], [link] * self.chance(60)
         items, sources, links = [], [], []
         for _ in range(self.rng.choice([1, 1, 1, 2, 2, 3])):
             text, more = self.from_item(depth, self.rng.choice([0, 0, 0, 1, 1, 2]) if len(sources) < 3 else 0)
             a, b = self.column(sources, "int"), self.column(more, "int")
-            if a and b and self.chance(75):
+            if a and b and (len(sources + more) > 2 or self.chance(75)):
                 links.append(f"{a} = {b}")
             items.append(text)
             sources += more
@@ -202,6 +234,14 @@ class Generator:
     def plain(self, depth, kinds):
         text, sources, links = self.from_list(depth)
         targets = [f"{self.scalar(sources, kind)} AS c{i}" for i, kind in enumerate(kinds)]
+        key = self.column(sources, "int")
+        if key and self.chance(8):
+            rows = f"{', '.join(targets)} FROM {text}{self.where(sources, links)}"
+            return f"SELECT DISTINCT ON ({key}) {rows} ORDER BY {key}, {all_columns(kinds)}"
+        if key and kinds[0] == "int" and self.chance(10):
+            targets[0] = f"{self.rng.choice(['count(*) OVER (PARTITION', 'rank() OVER (ORDER'])} BY {key})::int AS c0"
+        elif kinds[0] == "int" and self.chance(4):
+            targets[0] = f"generate_series(1, {self.scalar(sources, 'int', 0)} % 3) AS c0"
         distinct = "DISTINCT " if self.chance(15) else ""
         return f"SELECT {distinct}{', '.join(targets)} FROM {text}{self.where(sources, links)}"
 
@@ -215,9 +255,15 @@ class Generator:
             else:
                 calls = ["max", "min"] if kind == "text" else ["max", "min", "count", "sum"]
                 call = f"{self.rng.choice(calls)}({self.scalar(sources, kind)})"
+                if self.chance(10):  # an aggregate of this query inside a sub-query
+                    call = f"(SELECT {call})"
                 targets.append(f"{call}{'::int' if kind == 'int' else ''} AS c{i}")
         by = f" GROUP BY {', '.join(groups)}" if groups else ""
+        if groups and all("." in targets[int(no) - 1] for no in groups) and self.chance(15):
+            by = f" GROUP BY ROLLUP ({', '.join(groups)})"
         having = f" HAVING count(*) > {self.rng.randrange(4)}" if self.chance(25) else ""
+        if groups and self.chance(10):
+            having = f" HAVING (SELECT {targets[int(groups[0]) - 1]}) IS NOT NULL"
         return f"SELECT {', '.join(targets)} FROM {text}{self.where(sources, links)}{by}{having}"
 
     def query(self, depth, kinds=None):
@@ -225,14 +271,15 @@ class Generator:
         kinds = kinds or [self.rng.choice(["int", "int", "text"]) for _ in range(self.rng.choice([1, 2, 3]))]
         pick = self.rng.randrange(100)
         if depth > 0 and pick < 15:
-            word = self.rng.choice(["UNION", "UNION ALL", "UNION ALL", "INTERSECT", "EXCEPT"])
+            word = self.rng.choice(["UNION", "UNION ALL", "UNION ALL", "INTERSECT", "EXCEPT", "INTERSECT ALL", "EXCEPT ALL"])
             text = f"({self.query(depth - 1, kinds)[0]}) {word} ({self.query(depth - 1, kinds)[0]})"
         elif pick < 40:
             text = self.grouped(depth, kinds)
         else:
             text = self.plain(depth, kinds)
-        if self.chance(12):
-            text += f" ORDER BY {', '.join(str(i + 1) for i in range(len(kinds)))} LIMIT {self.rng.randrange(1, 9)}"
+        if self.chance(12) and not text.startswith("SELECT DISTINCT ON"):
+            cut = self.rng.choice(["LIMIT {}", "LIMIT {}", "OFFSET {}", "FETCH FIRST {} ROWS WITH TIES"])
+            text += f" ORDER BY {all_columns(kinds)} {cut.format(self.rng.randrange(1, 9))}"
         return text, [(f"c{i}", kind) for i, kind in enumerate(kinds)]
 
     def with_list(self):
@@ -247,3 +294,11 @@ class Generator:
     def statement(self):
         head = self.with_list() if self.chance(20) else ""
         return head + self.query(self.rng.choice([0, 1, 1, 2]))[0]
+
+
+def statement(seed):
+    generator = Generator(seed)
+    query = generator.statement()
+    if generator.chance(5):  # a view keeps its query as text
+        return f"BEGIN; CREATE VIEW kept AS {query}; TABLE kept; ROLLBACK"
+    return query

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# run.sh [--types] [--seed N] [--count N] [--set "NAME = VALUE"]: random queries put to a RustyDB node and to a PostgreSQL 15, both of
+# run.sh [--kind NAME] [--rewrite] [--seed N] [--count N] [--set "NAME = VALUE"]: random queries put to a RustyDB node and to a PostgreSQL 15, both of
 # which it starts in a temporary directory and ends afterwards. Run as root, as sql/record.sh is.
-# Status 1 if an answer differs. Figures of a day's work: 1,000 queries take about a minute.
+# Status 1 if an answer differs.
 # SPDX-License-Identifier: Apache-2.0
 set -uo pipefail
 source "$(dirname "$0")/both.sh"
-OURS=15961 THEIRS=15998
+OURS=${OURS:-15961} THEIRS=${THEIRS:-15998}
 
 start_both -c TimeZone=UTC -c fsync=off
 python3 "$HERE/../compat/compare.py" --ours "$OURS" --theirs "$THEIRS" "$@"

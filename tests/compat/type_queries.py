@@ -95,3 +95,7 @@ class Generator:
             test = self.rng.choice(["=", "<", ">=", "<="])
             return f"SELECT id, {column} FROM v WHERE {column} {test} {self.rng.choice(LEAVES[column][1:])}"
         return f"SELECT string_agg(id::text, ',' ORDER BY {column} {self.rng.choice(['', 'DESC'])}, id) FROM v{where}"
+
+
+def statement(seed):
+    return Generator(seed).statement()

@@ -1,15 +1,11 @@
-#!/usr/bin/env python3
-"""random_windows.py SEED COUNT: random queries with windows, ordered aggregates and grouping sets.
+"""window_queries.py: random queries with windows, ordered aggregates and grouping sets.
 
-Prints SQL for psql. Run it against a PostgreSQL 15 and a node, and compare what both print:
-every query orders its rows, and each is announced by its number. Left out is what PostgreSQL
-leaves open: which of several equal rows a frame of ROWS has, and sums of floating point.
+Left out is what PostgreSQL leaves open: which of several equal rows a frame of ROWS has, and sums of floating point.
+SPDX-License-Identifier: Apache-2.0
 """
 import random
-import sys
 
-SETUP = """\\set VERBOSITY terse
-\\pset format unaligned
+SETUP = """
 DROP TABLE IF EXISTS rw;
 CREATE TABLE rw (id int PRIMARY KEY, g int, h text, n int, m numeric, d date, f float8);
 INSERT INTO rw SELECT i, nullif(i * 7 % 5, 0), nullif(chr(97 + i * 3 % 4), 'a'), nullif(i * 11 % 13, 3),
@@ -104,13 +100,10 @@ def sets(rng):
     return f"SELECT {one} FROM rw {kind} ALL SELECT {other} FROM rw WHERE id > {rng.randrange(60)} ORDER BY 1"
 
 
-def main():
-    rng = random.Random(int(sys.argv[1]))
-    print(SETUP)
-    for i in range(int(sys.argv[2])):
-        query = rng.choice([windows] * 5 + [groups] * 3 + [firsts, sets])(rng)
-        print(f"\\echo query {i}: {query!r}\n{query};".replace("\\echo query", "\\qecho query").replace("`", "'"))
-    print("DROP TABLE rw;")
+def schema():
+    return SETUP
 
 
-main()
+def statement(seed):
+    rng = random.Random(seed)
+    return rng.choice([windows] * 5 + [groups] * 3 + [firsts, sets])(rng)

@@ -1,0 +1,36 @@
+"""accepted.py: recognises the differences from PostgreSQL that README.md lists as accepted.
+SPDX-License-Identifier: Apache-2.0
+"""
+import re
+
+# Of single calls: a pattern of the query, of our SQLSTATE and of PostgreSQL's ("": rows), and the name.
+CALLS = [
+    (r' \*[<=>]+ |text"? @@ |"age"\(c_xid|"length"\(\S*bytea"?, ', "42883", ".*", "not built"),
+    (r'"(convert_from|convert_to|age|to_char|regexp_\w+)"\(', "0A000", ".*", "not built"),
+    (r'"make_interval"|money', "2200[38]", "", "an overflow that PostgreSQL misses"),
+    (r'"overlay"|"regexp_', "22...", "22...", "another of several errors"),
+    (r'"to_char"', "", "22P02", "TH without a number"),
+]
+
+
+def sqlstate(rows):
+    """The error of an answer, or an empty text."""
+    return next((row[-5:] for row in rows if row.startswith("ERROR:")), "")
+
+
+def reason(kind, query, ours, theirs, ask_postgres):
+    """The name of the accepted difference, or None. Two different sets of rows are never accepted."""
+    our_error, their_error = sqlstate(ours), sqlstate(theirs)
+    for pattern, our_pattern, their_pattern, name in CALLS if kind == "calls" else []:
+        if re.search(pattern, query) and re.fullmatch(our_pattern, our_error) and re.fullmatch(their_pattern, their_error):
+            return name
+    if our_error == "22023" and re.search('"timezone"|"date_trunc"', query) and any("infinity|" in row for row in theirs):
+        return "a wrong zone for an infinite time"
+    if kind == "types" and our_error.startswith("22") and not their_error and " IN (" in query:
+        return "a failing member of an IN list"
+    if kind == "types" and their_error.startswith("22"):
+        if our_error.startswith("22"):
+            return "another of several errors"
+        if not our_error and sqlstate(ask_postgres("EXPLAIN " + query)) == their_error:
+            return "a failing constant that no row needs"
+    return None
