@@ -148,10 +148,12 @@ statement_done(struct client *client)
         client->copies_out = false;
         wire_empty(&client->out, 'c');
     }
-    if (client->result.empty_query) {
+    if (client->script != NULL ? sql_script_count(client->script) == 0
+                               : client->result.empty_query) {
         wire_empty(&client->out, 'I');
     } else {
         wire_complete(&client->out, client->result.tag);
+        relay_note_tag(client, client->result.tag);
         client->rolled_back = strcmp(client->result.tag, "ROLLBACK") == 0;
     }
 }
@@ -269,12 +271,8 @@ simple_query(struct client *client, struct reader *body)
         return;
     }
     client_move(client, CLIENT_ON_QUERY);
-    client->script_left = sql_script_count(client->script);
-    if (client->script_left == 0) {
-        client->result.state = SQL_DONE;
-        wire_empty(&client->out, 'I');
-        script_ended(client);
-    }
+    client->script_left =
+        MAX(sql_script_count(client->script), 1u); /* an empty one runs, too */
 }
 
 static void
@@ -518,6 +516,10 @@ static void
 copy_message(struct client *client, char type, struct reader *body)
 {
     diag_clear(&client->result.diag);
+    if (type == 'd' && client->is_relayed && reader_left(body) == 0) {
+        wire_empty(&client->out, 'G'); /* the router asks whether the COPY goes on */
+        return;
+    }
     if (type == 'd') {
         sql_copy_data(client->session, slice_make(body->next, reader_left(body)),
                       &client->result);
@@ -609,6 +611,7 @@ client_step_message(struct client *client, const struct wire_message *message)
     } else if (client->state == CLIENT_SKIPPING && strchr("QF", type) != NULL && type != '\0') {
         return true; /* skipped like the messages of the extended protocol */
     } else if (type == 'Q') {
+        relay_note_message(client, message);
         simple_query(client, &body);
     } else if (type == 'F') {
         struct diag diag = {0};
@@ -618,9 +621,7 @@ client_step_message(struct client *client, const struct wire_message *message)
     } else if (strchr("PBDECH", type) != NULL && type != '\0') {
         if (client->state != CLIENT_SKIPPING) {
             extended(client, type, &body);
-        }
-        if (type == 'P' && client->state == CLIENT_IDLE) {
-            relay_note_parse(client, message);
+            relay_note_message(client, message);
         }
     } else {
         char what[64];

@@ -261,6 +261,8 @@ relay_delete(struct relay *relay)
     names_deinit(&relay->statements);
     relay_delete(relay->cancel_link);
     buf_deinit(&relay->batch);
+    buf_deinit(&relay->closes);
+    buf_deinit(&relay->sent_own);
     relay__forget_session(relay);
     buf_deinit(&relay->in);
     buf_deinit(&relay->out);
@@ -324,9 +326,8 @@ relay_hang_up(struct relay *relay)
     relay->idle_timeout_ns = 0;
     relay__move_there(relay, THERE_ON_HANG_UP);
     relay__untell(relay);
-    for (struct named *named = NULL; (named = names_next(&relay->statements, named)) != NULL;) {
-        CONTAINER_OF(named, struct relay_statement, named)->known_there = false;
-    }
+    relay__unsend_statements(relay);
+    relay->copy_unchecked = false;
 }
 
 /* The first whole message of `in`, taken out. What is taken leaves the buffer when it is as
@@ -500,7 +501,14 @@ skip_to_ready(struct relay *relay, struct diag *diag)
 static enum status
 prime(struct relay *relay, struct diag *diag)
 {
+    if (relay->closes.size > 0) {
+        wire_empty(&relay->closes, 'S');
+        relay_send(relay, buf_slice(&relay->closes));
+        buf_clear(&relay->closes);
+        TRY(skip_to_ready(relay, diag));
+    }
     for (const char *text; (text = relay__untold(relay)) != NULL;) {
+        relay__note_own_query(relay, true);
         send_query(relay, text);
         TRY(skip_to_ready(relay, diag)); /* failing, the link is given up */
     }

@@ -28,8 +28,8 @@ struct relay;
 
 /* Runner: is this message the router's business? False: it runs here. */
 bool relay_takes(struct client *client, const struct wire_message *message);
-/* Runner, before a message that relay_takes() left: a statement that it names and that only the
- * primary has parsed is parsed here. This node is the primary by now, or a block is lost. */
+/* Runner, before a message runs here: a statement that it names and that only the primary has
+ * parsed is parsed here. */
 void relay_parse_named(struct client *client, const struct wire_message *message);
 /* Runner: deals with a message that relay_takes() took. True: go on with the next. */
 bool relay_step(struct client *client, const struct wire_message *message);
@@ -42,8 +42,9 @@ int64_t relay_idle_timeout_ns(const struct client *client);
 bool relay_copies_in(const struct client *client);
 /* Runner, of what runs here: notes what the session must take along to a primary elsewhere. The
  * script has run to its end well; `failed`: in a block that was failed. */
-void relay_note_parse(struct client *client, const struct wire_message *message);
+void relay_note_message(struct client *client, const struct wire_message *message);
 void relay_note_script(struct client *client, bool failed);
+void relay_note_tag(struct client *client, const char *tag);
 void relay_note_bind(struct client *client, const char *prepared);
 /* Runner: the session's transaction is over, and with it what was noted in it counts, or not.
  */

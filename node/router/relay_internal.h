@@ -9,14 +9,16 @@
 #include "node/router/relay.h"
 #include "node/router/relay_state.h"
 
-/* A prepared statement by name: known to the session here, to the one there, or to neither yet.
- */
+#define SENT_AS_PLACEHOLDER UINT64_MAX
+
+/* A statement that the client has made with Parse: relay_statements.c. */
 struct relay_statement {
     struct named named;
     struct buf message; /* its whole Parse message */
     const char *text;   /* in `message` */
     bool classified, needs_primary, known_here, known_there;
     bool classified_strong; /* the session's reads were strong then */
+    uint64_t sent_in;       /* unit_no of its last Parse there; 0: the name is free there */
     char name[];
 };
 
@@ -25,6 +27,11 @@ struct relay {
 
     /* runner */
     struct names statements;
+    struct buf closes;         /* Close messages that the session there has yet to get */
+    struct buf sent_own;       /* a byte for each message of the unit there; 1: we added it */
+    uint64_t unit_no;          /* counts the units and parts sent */
+    bool parses_here;          /* the Parse that runs here is the router's own */
+    bool copy_unchecked;       /* COPY data was sent, and may have failed there */
     struct buf batch;          /* extended messages up to Sync or Flush */
     struct sql_text bound;     /* of the Bind that relay_there.c asks about */
     struct list notes;         /* SET statements and their like: relay_session.c */
@@ -103,21 +110,57 @@ void relay__move_here(struct relay *relay, enum relay_here_event event);
 bool relay__there_is(const struct relay *relay, uint32_t states);
 
 /* ---- relay_route.c ---- */
-struct relay_statement *relay__find_statement(struct relay *relay, const char *name);
-void relay__drop_statement(struct relay *relay, struct relay_statement *statement);
 /* `text` stands for `chars` from now on; NULL: for nothing. Returns `text`. */
 struct sql_text *relay__set_text(struct client *client, struct sql_text *text,
                                  const char *chars);
+
+/* ---- relay_unit.c ---- */
 /* The messages of a unit, one by one. */
 struct unit_reader {
     struct slice rest;
 };
 bool relay__next_message(struct unit_reader *reader, struct wire_message *message,
                          struct slice *whole);
-/* The prepared statement that a message names: Bind's second text, Describe's and Close's. */
+/* The prepared statement that a Parse, Bind, Describe or Close names; else NULL. */
 const char *relay__statement_named(const struct wire_message *message);
 /* It ends with a Flush, and goes on after it. */
 bool relay__is_part(struct slice unit);
+/* The SQL text of a Query or Parse; else NULL. */
+const char *relay__text_in(const struct wire_message *message);
+/* The messages of a unit that has not been noted yet, each with the statement that it names if
+ * all messages before it succeed. */
+struct unit_walk {
+    struct wire_message message;
+    struct slice whole;
+    const char *name, *text;         /* of the statement; NULL: none, or not known */
+    bool is_changed;                 /* the unit has parsed or closed the name before */
+    struct relay_statement *earlier; /* if not: what an earlier unit made, or NULL */
+
+    /* private */
+    struct relay *relay;
+    struct unit_reader reader;
+    struct list changes;
+    struct names changes_by_name;
+};
+void relay__walk_init(struct unit_walk *walk, struct relay *relay, struct slice unit);
+bool relay__walk_next(struct unit_walk *walk);
+void relay__walk_deinit(struct unit_walk *walk);
+
+/* ---- relay_statements.c ---- */
+/* NULL: there is none, or `name` is NULL. */
+struct relay_statement *relay__find_statement(struct relay *relay, const char *name);
+void relay__drop_statement(struct relay *relay, struct relay_statement *statement);
+/* Notes what a message that was not skipped has done to the client's statements. */
+void relay__note_message(struct relay *relay, const struct wire_message *message,
+                         bool ran_there, bool succeeded);
+/* The same for DEALLOCATE and DISCARD ALL. True: `part` needs no other note. */
+bool relay__note_deallocate(struct relay *relay, const struct sql_part *part, bool ran_there);
+/* A Query of the router has dropped the unnamed statement of one session. */
+void relay__note_own_query(struct relay *relay, bool ran_there);
+/* The session there is gone, and its statements with it. */
+void relay__unsend_statements(struct relay *relay);
+/* Sends a unit with the statements that the session there lacks, and fills relay->sent_own. */
+void relay__send_unit(struct relay *relay, struct slice unit);
 
 /* ---- relay_there.c ---- */
 /* One unit on the primary, whoever that is by then. False: it is to run here: this node is the
@@ -125,7 +168,9 @@ bool relay__is_part(struct slice unit);
 bool relay__run_there(struct client *client, struct slice unit);
 /* The next message of a COPY may be sent, now that there is room. False: it is lost. */
 bool relay__may_copy(struct client *client);
-/* CopyDone or CopyFail of a Query was sent: passes on what it says, to the Query's end. */
+/* Finds out whether the COPY has failed on the data sent so far, and passes the error on. */
+void relay__check_copy(struct client *client);
+/* CopyDone or CopyFail was sent: passes on the answers, to the end of the Query or Execute. */
 void relay__end_copy(struct client *client);
 
 /* ---- relay_doubt.c ---- */

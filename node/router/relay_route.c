@@ -26,43 +26,6 @@ relay__set_text(struct client *client, struct sql_text *text, const char *chars)
     return text;
 }
 
-/* ---- statements by name ---- */
-
-struct relay_statement *
-relay__find_statement(struct relay *relay, const char *name)
-{
-    struct named *named = names_find(&relay->statements, name);
-    return named == NULL ? NULL : CONTAINER_OF(named, struct relay_statement, named);
-}
-
-void
-relay__drop_statement(struct relay *relay, struct relay_statement *statement)
-{
-    names_remove(&relay->statements, &statement->named);
-    buf_deinit(&statement->message);
-    memory_free(statement);
-}
-
-static struct relay_statement *
-note_statement(struct client *client, struct slice whole, const char *name, const char *text)
-{
-    struct relay *relay = client->relay;
-    struct relay_statement *statement = relay__find_statement(relay, name);
-    if (statement != NULL && slice_equal(buf_slice(&statement->message), whole)) {
-        return statement; /* also when `whole` is that very message */
-    }
-    if (statement != NULL) {
-        relay__drop_statement(relay, statement);
-    }
-    statement = memory_zalloc_anyway(sizeof(*statement) + strlen(name) + 1);
-    memcpy(statement->name, name, strlen(name) + 1);
-    buf_append(&statement->message, whole.data, whole.size);
-    statement->text = (const char *)statement->message.data + (text - (const char *)whole.data);
-    statement->named.name = statement->name;
-    names_add(&relay->statements, &statement->named);
-    return statement;
-}
-
 static bool
 chars_need_primary(struct client *client, const char *chars)
 {
@@ -85,72 +48,32 @@ needs_primary(struct client *client, struct relay_statement *statement)
     return statement->needs_primary;
 }
 
-/* ---- a unit's messages ---- */
-
-bool
-relay__next_message(struct unit_reader *reader, struct wire_message *message,
-                    struct slice *whole)
+static bool
+message_needs_primary(struct client *client, const struct unit_walk *walk)
 {
-    size_t size = 0;
-    if (wire_read(reader->rest, false, message, &size, NULL) != STATUS_OK) {
-        return false;
+    char type = walk->message.type;
+    struct relay_statement *earlier = walk->earlier;
+    if (type == 'P' && walk->text != NULL) {
+        bool repeats = earlier != NULL && strcmp(earlier->text, walk->text) == 0;
+        return repeats ? needs_primary(client, earlier)
+                       : chars_need_primary(client, walk->text);
     }
-    *whole = slice_make(reader->rest.data, size);
-    reader->rest = slice_make(reader->rest.data + size, reader->rest.size - size);
-    return true;
+    if (earlier != NULL) {
+        return type != 'C' && needs_primary(client, earlier);
+    }
+    return type == 'B' && walk->name != NULL && walk->name[0] != '\0' && !walk->is_changed &&
+           sql_name_needs_primary(client->session, walk->name); /* made by PREPARE */
 }
 
-const char *
-relay__statement_named(const struct wire_message *message)
-{
-    struct reader body = reader_make(message->body);
-    if (message->type == 'B') {
-        const char *portal = read_cstring(&body);
-        return portal == NULL ? NULL : read_cstring(&body);
-    }
-    if (message->type == 'D' || message->type == 'C') {
-        return read_u8(&body) == 'S' ? read_cstring(&body) : NULL;
-    }
-    return NULL;
-}
-
-bool
-relay__is_part(struct slice unit)
-{
-    struct unit_reader reader = {unit};
-    struct wire_message message = {0};
-    struct slice whole;
-    while (relay__next_message(&reader, &message, &whole)) {
-    }
-    return message.type == 'H';
-}
-
-/* Notes the unit's Parse messages and says whether any of it needs the primary. */
 static bool
 unit_needs_primary(struct client *client, struct slice unit)
 {
     bool needs = false;
-    struct unit_reader reader = {unit};
-    struct wire_message message;
-    struct slice whole;
-    while (relay__next_message(&reader, &message, &whole)) {
-        if (message.type == 'P') {
-            struct reader body = reader_make(message.body);
-            const char *name = read_cstring(&body), *text = read_cstring(&body);
-            if (name != NULL && text != NULL) {
-                needs |= needs_primary(client, note_statement(client, whole, name, text));
-            }
-        } else {
-            const char *name = relay__statement_named(&message);
-            struct relay_statement *statement =
-                name == NULL ? NULL : relay__find_statement(client->relay, name);
-            if (statement != NULL) {
-                needs |= message.type != 'C' && needs_primary(client, statement);
-            } else if (name != NULL && name[0] != '\0' && message.type == 'B') {
-                needs |= sql_name_needs_primary(client->session, name); /* made by PREPARE */
-            }
-        }
+    struct unit_walk walk;
+    for (relay__walk_init(&walk, client->relay, unit); !needs && relay__walk_next(&walk);) {
+        needs = message_needs_primary(client, &walk);
     }
+    relay__walk_deinit(&walk);
     return needs;
 }
 
@@ -167,24 +90,6 @@ wait_for_what_was_seen(struct client *client, struct diag *diag)
                : node_wait_applied(node, index, &client->waiter,
                                    clock_monotonic_ns(node->env.clock) + RELAY_PATIENCE_NS,
                                    diag);
-}
-
-/* A statement parsed only there so far: parsed here now, its answer is nobody's. */
-static void
-parse_here(struct client *client, struct relay_statement *statement)
-{
-    struct wire_message message;
-    size_t size = 0;
-    if (statement->known_here || client->state != CLIENT_IDLE || relay_copies_in(client) ||
-        wire_read(buf_slice(&statement->message), false, &message, &size, NULL) != STATUS_OK) {
-        return;
-    }
-    size_t before = client->out.size;
-    UNUSED(client_step_message(client, &message));
-    statement->known_here = client->state == CLIENT_IDLE;
-    if (statement->known_here) {
-        client->out.size = before;
-    }
 }
 
 /* Bytes taken too early are the next of the input again. */
@@ -211,25 +116,8 @@ run_unit_here(struct client *client, struct slice unit)
     }
     while (relay__next_message(&reader, &message, &whole) &&
            !client_is(client, CLIENT_CLOSING)) {
-        struct reader body = reader_make(message.body);
-        const char *name =
-            message.type == 'P' ? read_cstring(&body) : relay__statement_named(&message);
-        struct relay_statement *statement =
-            name == NULL ? NULL : relay__find_statement(client->relay, name);
-        bool is_new = message.type == 'P' && statement != NULL && !statement->known_here &&
-                      !statement->known_there;
-        if (statement != NULL && message.type == 'P') {
-            statement->known_here = true;
-        } else if (statement != NULL && message.type == 'C') {
-            relay__drop_statement(client->relay, statement);
-        } else if (statement != NULL) {
-            parse_here(client, statement);
-        }
+        relay_parse_named(client, &message);
         UNUSED(client_step_message(client, &message));
-        if (is_new && client->state == CLIENT_SKIPPING) {
-            /* The statement was not made: its text would stay for good. */
-            relay__drop_statement(client->relay, statement);
-        }
         if (client_is(client, CLIENT_READING)) { /* it comes again, and the rest behind it */
             put_back(client, slice_make(whole.data, whole.size + reader.rest.size));
             return;
@@ -282,32 +170,10 @@ block_is_there(struct client *client)
     return relay != NULL && (relay->txn_status != SQL_TXN_IDLE || relay->keeps);
 }
 
-void
-relay_note_parse(struct client *client, const struct wire_message *message)
-{
-    struct reader body = reader_make(message->body);
-    const char *name = read_cstring(&body), *text = read_cstring(&body);
-    if (client->is_relayed || name == NULL || text == NULL) {
-        return;
-    }
-    if (name[0] == '\0') { /* it lives as long as its unit; one of an earlier unit is gone */
-        struct relay_statement *old =
-            client->relay == NULL ? NULL : relay__find_statement(client->relay, name);
-        if (old != NULL && old->text != text) { /* else parse_here() runs that very message */
-            relay__drop_statement(client->relay, old);
-        }
-        return;
-    }
-    UNUSED(relay_of(client));
-    struct slice whole = slice_make(message->body.data - 5, message->body.size + 5);
-    note_statement(client, whole, name, text)->known_here = true;
-}
-
 static const char *
 query_text(const struct wire_message *message)
 {
-    struct reader body = reader_make(message->body);
-    return message->type == 'Q' ? read_cstring(&body) : NULL;
+    return message->type == 'Q' ? relay__text_in(message) : NULL;
 }
 
 /* On a relayed session of a node that is not the primary (any more). */
@@ -331,17 +197,6 @@ query_goes_there(struct client *client)
            sql_text_needs_primary(&client->query);
 }
 
-void
-relay_parse_named(struct client *client, const struct wire_message *message)
-{
-    const char *name = client->relay == NULL ? NULL : relay__statement_named(message);
-    struct relay_statement *statement =
-        name == NULL ? NULL : relay__find_statement(client->relay, name);
-    if (statement != NULL && message->type != 'C') {
-        parse_here(client, statement);
-    }
-}
-
 bool
 relay_takes(struct client *client, const struct wire_message *message)
 {
@@ -356,10 +211,11 @@ relay_takes(struct client *client, const struct wire_message *message)
         return false;
     }
     if (type == 'd' || type == 'c' || type == 'f') {
-        return relay_copies_in(client);
+        /* The Execute of their COPY may still be in the batch. */
+        return relay_copies_in(client) || (there && client->relay->batch.size > 0);
     }
     if (relay_copies_in(client) && type != 'H' && type != 'S') {
-        return false; /* ends the connection */
+        return client->relay->copy_unchecked; /* else it ends the connection */
     }
     if (strchr("PBDECSH", type) != NULL) {
         return !block_is_here(client) || there;
@@ -441,22 +297,43 @@ end_block_before(struct client *client, struct buf *rest)
     return true;
 }
 
+/* What ran here of a unit only read, and is over: the rest may go there. */
+static void
+leave_part_here(struct client *client)
+{
+    struct diag *diag = &client->result.diag;
+    diag_clear(diag);
+    sql_sync(client->session, false, &client->sink, &client->result);
+    relay_block_ended(client, client->result.state != SQL_FAILED);
+    relay__move_here(client->relay, HERE_ON_LEAVE);
+}
+
 static bool
 run_query(struct client *client, const struct wire_message *message, struct slice whole)
 {
     struct diag diag = {0};
-    if (message->type == 'F' || query_goes_there(client)) {
-        UNUSED(relay_of(client));
-        if (!relay__run_there(client, whole)) {
-            return client_step_message(client, message);
-        }
-        return true;
+    bool follows_part = client->relay != NULL && client->relay->here == HERE_READ;
+    bool goes_there = message->type == 'F' ? !follows_part : query_goes_there(client);
+    if (follows_part && goes_there) {
+        leave_part_here(client);
+    } else if (follows_part) {
+        relay__move_here(client->relay, HERE_ON_LEAVE); /* the Query ends its transaction */
     }
-    if (wait_for_what_was_seen(client, &diag) != STATUS_OK) {
+    if (goes_there) {
+        UNUSED(relay_of(client));
+        if (relay__run_there(client, whole)) {
+            return true;
+        }
+    } else if (wait_for_what_was_seen(client, &diag) != STATUS_OK) {
         client_fail(client, "ERROR", &diag);
+        if (follows_part) {
+            sql_fail(client->session);
+            relay_block_ended(client, false);
+        }
         wire_ready(&client->out, sql_txn_status(client->session));
         return true;
     }
+    relay_parse_named(client, message);
     return client_step_message(client, message);
 }
 
@@ -502,15 +379,13 @@ static bool
 step_copy(struct client *client, const struct wire_message *message, struct slice whole)
 {
     struct relay *relay = client->relay;
-    if (!relay__may_copy(client)) {
-        return true;
+    bool is_data = message->type == 'd';
+    if ((is_data && message->body.size == 0) || !relay__may_copy(client)) {
+        return true; /* an empty CopyData has a meaning between nodes: relay__check_copy() */
     }
     relay_send(relay, whole);
-    if (message->type == 'd') {
-        return true;
-    }
-    relay__move_there(relay, THERE_ON_COPY_END);
-    if (relay->there == THERE_QUERY) { /* else its Sync is to come */
+    relay->copy_unchecked = is_data;
+    if (!is_data) {
         relay__end_copy(client);
     }
     return true;
@@ -527,26 +402,14 @@ skip_message(struct client *client, char type)
     }
 }
 
-/* What ran here of a unit only read, and is over: the rest may go there. */
-static void
-leave_part_here(struct client *client)
-{
-    struct diag *diag = &client->result.diag;
-    diag_clear(diag);
-    sql_sync(client->session, false, &client->sink, &client->result);
-    relay_block_ended(client, client->result.state != SQL_FAILED);
-    relay__move_here(client->relay, HERE_ON_LEAVE);
-}
-
 /* Where the messages up to a Sync or Flush go. */
 static void
 run_extended(struct client *client, struct slice unit)
 {
     struct relay *relay = client->relay;
     bool part = relay__is_part(unit);
-    bool needs =
-        client->state != CLIENT_SKIPPING && unit_needs_primary(client, unit); /* and notes it */
-    needs |= relay__there_is(relay, THERE_IN_PART) || block_is_there(client);
+    bool needs = relay__there_is(relay, THERE_IN_PART) || block_is_there(client) ||
+                 (client->state != CLIENT_SKIPPING && unit_needs_primary(client, unit));
     if (relay->there == THERE_PART_FAILED && part) {
         return; /* skipped there as well */
     }
@@ -558,6 +421,9 @@ run_extended(struct client *client, struct slice unit)
                                 : needs ? HERE_ON_WRITE_PART
                                         : HERE_ON_READ_PART);
         run_unit_here(client, unit);
+    }
+    if (relay->here == HERE_READ && block_is_here(client)) {
+        relay__move_here(relay, HERE_ON_LEAVE); /* the block keeps the rest here */
     }
 }
 
@@ -593,26 +459,31 @@ step_extended(struct client *client, const struct wire_message *message, struct 
     return true;
 }
 
-/* What came before a Query without a Sync of its own runs before it, and the Query is the next
- * of the input again; after an error it is skipped, as all up to that Sync. True: not now. */
+/* What a message means may depend on the outcome of those before it: a batch without a Sync,
+ * or COPY data. True: that outcome is known now, and the message is the next input again. */
 static bool
-waits_or_skips(struct client *client, struct slice query)
+settles_earlier(struct client *client, char type, struct slice whole)
 {
     struct relay *relay = client->relay;
-    if (relay == NULL) {
-        return false;
+    if (relay_copies_in(client) && relay->copy_unchecked && strchr("dcf", type) == NULL) {
+        put_back(client, whole);
+        relay__check_copy(client);
+        return true;
     }
-    if (relay->batch.size > 0) {
-        put_back(client, query);
+    if (relay != NULL && relay->batch.size > 0 && strchr("QFdcf", type) != NULL) {
+        put_back(client, whole);
         wire_empty(&relay->batch, 'H');
         run_batch(client);
         return true;
     }
-    bool skips = relay__there_is(relay, THERE_SKIPPING) || client->state == CLIENT_SKIPPING;
-    if (!skips && relay->here == HERE_READ) {
-        leave_part_here(client);
-    }
-    return skips;
+    return false;
+}
+
+/* After an error a Query is skipped, like everything up to the Sync. */
+static bool
+skips_query(const struct client *client)
+{
+    return relay__there_is(client->relay, THERE_SKIPPING) || client->state == CLIENT_SKIPPING;
 }
 
 bool
@@ -622,10 +493,13 @@ relay_step(struct client *client, const struct wire_message *message)
     if (client->is_relayed) {
         return step_relayed(client, message);
     }
+    if (settles_earlier(client, message->type, whole)) {
+        return true;
+    }
     switch (message->type) {
     case 'Q':
     case 'F':
-        return waits_or_skips(client, whole) || step_query(client, message, whole);
+        return skips_query(client) || step_query(client, message, whole);
     case 'd':
     case 'c':
     case 'f':

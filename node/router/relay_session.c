@@ -151,6 +151,7 @@ run_quietly(struct client *client, const char *text)
     struct sql_result result = {0};
     struct sql_script *script = NULL;
     struct diag diag = {0};
+    relay__note_own_query(client->relay, false);
     if (sql_script_open(client->session, text, &script, &diag) == STATUS_OK) {
         sql_script_run_next(script, &quiet, &result);
         sql_script_close(script);
@@ -224,7 +225,9 @@ note_part(void *arg, const struct sql_part *part)
     struct noting *noting = arg;
     if (part->own != SQL_OWN_NOT) {
         struct relay *relay = relay_of(noting->client);
-        list_push_back(&relay->block_notes, &note_new(part, noting->there)->link);
+        if (!relay__note_deallocate(relay, part, noting->there)) {
+            list_push_back(&relay->block_notes, &note_new(part, noting->there)->link);
+        }
     } else if (part->savepoint != SQL_SAVEPOINT_NOT) {
         if (has_block_notes(noting->client)) {
             note_savepoint(&noting->client->relay->block_notes, part);

@@ -37,7 +37,7 @@ enum relay_there_event {
     THERE_ON_QUERY,      /* exchange() */
     THERE_ON_PART,       /* exchange() */
     THERE_ON_SYNC,       /* exchange(), skip_message() */
-    THERE_ON_COPY_END,   /* step_copy() */
+    THERE_ON_COPY_END,   /* await_copy() */
     THERE_ON_READY,      /* take_answer(): ReadyForQuery */
     THERE_ON_COPY,       /* take_answer(): CopyInResponse */
     THERE_ON_PART_ERROR, /* count_answer(): ErrorResponse */
@@ -64,7 +64,7 @@ enum relay_here_event {
     HERE_ON_READ_PART,  /* run_extended() */
     HERE_ON_WRITE_PART, /* run_extended() */
     HERE_ON_SYNC,       /* run_extended() */
-    HERE_ON_LEAVE,      /* leave_part_here() */
+    HERE_ON_LEAVE,      /* leave_part_here(), run_extended(), run_query() */
     HERE_EVENTS,
 };
 

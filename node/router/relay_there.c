@@ -13,10 +13,12 @@
 #include "node/node_internal.h"
 #include "node/router/relay_internal.h"
 
+#include <limits.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 
+#define LAST_ANSWERS "123TnCIs" /* one of them ends each extended message that succeeds */
 #define PUSH_BYTES ((size_t)256 << 10) /* of answers, before they go on to the client */
 /* A lost primary is noticed within this time: by pings, or by is_given_up() of relay.c. */
 #define NOTICE_NS (STREAM_PING_NS + INT64_C(1000) * 1000 * 1000)
@@ -28,7 +30,10 @@ struct attempt {
     bool is_part;              /* its Sync is to come */
     bool goes_on;              /* a part of it was sent and answered before */
     size_t out_size;           /* of client->out, before the first answer */
-    unsigned hidden_parses;    /* ParseComplete of statements that we parsed there unasked */
+    struct slice own;          /* of relay->sent_own: the messages that are not answered yet */
+    unsigned succeeded;        /* how many of the client's extended messages have */
+    bool is_skipped;           /* an earlier part has failed */
+    bool checks_copy;          /* CopyInResponse only says that the COPY goes on */
     unsigned due;              /* of a part: answers still to come before it has ended */
     bool pushed;      /* answers are on their way to the client: not to be taken back */
     bool committed;   /* a COMMIT of it has ended well */
@@ -40,53 +45,49 @@ struct attempt {
 
 /* ---- what a unit says ---- */
 
-/* The text that a message runs: Query's own, Bind's by name; NULL: not known here, or none.
+/* The text that a message runs: Query's own, Bind's `bound`; NULL: not known here, or none.
  * It is lent until the next call. */
 static struct sql_text *
-text_of(struct client *client, const struct wire_message *message)
+text_of(struct client *client, const struct wire_message *message, const char *bound)
 {
     if (message->type == 'Q') {
         return client->query.chars == NULL ? NULL : &client->query;
     }
-    const char *name = message->type == 'B' ? relay__statement_named(message) : NULL;
-    struct relay_statement *statement =
-        name == NULL ? NULL : relay__find_statement(client->relay, name);
-    return statement == NULL ? NULL
-                             : relay__set_text(client, &client->relay->bound, statement->text);
+    return message->type != 'B' || bound == NULL
+               ? NULL
+               : relay__set_text(client, &client->relay->bound, bound);
 }
 
 /* Of all its statements: enum sql_says. */
 static unsigned
 unit_says(struct client *client, struct slice unit)
 {
-    struct unit_reader reader = {unit};
-    struct wire_message message;
-    struct slice whole;
+    struct unit_walk walk;
     unsigned said = 0, bound_count = 0, run_count = 0;
-    while (relay__next_message(&reader, &message, &whole)) {
-        if (message.type == 'B' || message.type == 'Q') {
-            struct sql_text *text = text_of(client, &message);
+    for (relay__walk_init(&walk, client->relay, unit); relay__walk_next(&walk);) {
+        if (walk.message.type == 'B' || walk.message.type == 'Q') {
+            struct sql_text *text = text_of(client, &walk.message, walk.text);
             said |= text == NULL ? (unsigned)SQL_SAYS_OTHER : sql_text_says(text);
         }
-        bound_count += message.type == 'B';
-        run_count += message.type == 'E';
+        bound_count += walk.message.type == 'B';
+        run_count += walk.message.type == 'E';
     }
+    relay__walk_deinit(&walk);
     return run_count > bound_count ? said | SQL_SAYS_OTHER : said; /* a portal of before */
 }
 
 static bool
 unit_only_reads(struct client *client, struct slice unit)
 {
-    struct unit_reader reader = {unit};
-    struct wire_message message;
-    struct slice whole;
+    struct unit_walk walk;
     bool reads = true;
-    while (relay__next_message(&reader, &message, &whole)) {
-        if (message.type == 'B' || message.type == 'Q') {
-            struct sql_text *text = text_of(client, &message);
+    for (relay__walk_init(&walk, client->relay, unit); relay__walk_next(&walk);) {
+        if (walk.message.type == 'B' || walk.message.type == 'Q') {
+            struct sql_text *text = text_of(client, &walk.message, walk.text);
             reads = reads && text != NULL && sql_text_only_reads(text);
         }
     }
+    relay__walk_deinit(&walk);
     return reads;
 }
 
@@ -214,7 +215,7 @@ count_answer(struct relay *relay, char type, struct attempt *attempt)
     if (type == 'E') {
         relay__move_there(relay, THERE_ON_PART_ERROR);
         attempt->due = 0;
-    } else if (strchr("123TnCIs", type) != NULL) {
+    } else if (strchr(LAST_ANSWERS, type) != NULL) {
         attempt->due--;
     }
     attempt->ended = attempt->due == 0;
@@ -241,14 +242,17 @@ keep_answer(struct relay *relay, const struct buf *message, struct attempt *atte
     if (type == 'S') {
         return take_parameter(relay, message);
     }
-    if (type == '1' && attempt->hidden_parses > 0) {
-        attempt->hidden_parses--;
-        return true;
+    bool is_own = attempt->own.size > 0 && attempt->own.data[0] != 0;
+    if (attempt->own.size > 0 && strchr(LAST_ANSWERS, type) != NULL) {
+        attempt->own = slice_make(attempt->own.data + 1, attempt->own.size - 1);
+        attempt->succeeded += !is_own;
+        return is_own;
     }
-    if (type == 'E' && (has_sqlstate(message, SQLSTATE_NOT_PRIMARY) ||
+    bool skips_query = is_own && relay->there == THERE_QUERY; /* as good as a refusal */
+    if (type == 'E' && (skips_query || has_sqlstate(message, SQLSTATE_NOT_PRIMARY) ||
                         has_sqlstate(message, SQLSTATE_ADMIN_SHUTDOWN))) {
         attempt->not_primary = true;
-        attempt->ended = attempt->due > 0; /* a part has no ReadyForQuery to wait for */
+        attempt->ended = skips_query || attempt->due > 0; /* no ReadyForQuery will come */
         return true;
     }
     return false;
@@ -280,6 +284,9 @@ take_answer(struct relay *relay, const struct buf *message, struct attempt *atte
     if (type == 'G') {
         relay__move_there(relay, THERE_ON_COPY);
         attempt->ended = true;
+        if (attempt->checks_copy) {
+            return;
+        }
     }
     buf_append(&relay->client->out, message->data, message->size);
 }
@@ -333,30 +340,6 @@ pass_answers(struct relay *relay, struct attempt *attempt, struct diag *diag)
 
 /* ---- to and fro ---- */
 
-/* Statements that the unit uses and the session there does not know go before it. */
-static void
-send_missing_statements(struct relay *relay, struct attempt *attempt)
-{
-    struct unit_reader reader = {attempt->unit};
-    struct wire_message message;
-    struct slice whole;
-    while (relay__next_message(&reader, &message, &whole)) {
-        struct reader body = reader_make(message.body);
-        const char *name =
-            message.type == 'P' ? read_cstring(&body) : relay__statement_named(&message);
-        struct relay_statement *statement =
-            name == NULL ? NULL : relay__find_statement(relay, name);
-        if (statement == NULL) {
-            continue;
-        }
-        if (message.type != 'P' && !statement->known_there) {
-            relay_send(relay, buf_slice(&statement->message));
-            attempt->hidden_parses++;
-        }
-        statement->known_there = true;
-    }
-}
-
 static enum status
 exchange(struct relay *relay, struct attempt *attempt, struct diag *diag)
 {
@@ -364,8 +347,8 @@ exchange(struct relay *relay, struct attempt *attempt, struct diag *diag)
     if (attempt->block == SQL_TXN_IDLE && !attempt->goes_on) {
         relay->gtid[0] = '\0';
     }
-    send_missing_statements(relay, attempt);
-    relay_send(relay, attempt->unit);
+    relay__send_unit(relay, attempt->unit);
+    attempt->own = buf_slice(&relay->sent_own);
     bool is_query = attempt->unit.data[0] == 'Q' || attempt->unit.data[0] == 'F';
     relay__move_there(relay, is_query           ? THERE_ON_QUERY
                              : attempt->is_part ? THERE_ON_PART
@@ -373,41 +356,48 @@ exchange(struct relay *relay, struct attempt *attempt, struct diag *diag)
     return pass_answers(relay, attempt, diag);
 }
 
+/* Notes the `succeeded` first messages of a unit and the next one, which has failed; the rest
+ * was skipped. `with_texts`: also what their SQL did to the session. */
 static void
-forget_closed(struct client *client, struct slice unit)
+note_messages(struct client *client, const struct attempt *attempt, unsigned succeeded,
+              bool with_texts)
 {
-    struct unit_reader reader = {unit};
+    struct relay *relay = client->relay;
+    struct unit_reader reader = {attempt->is_skipped ? slice_make("", 0) : attempt->unit};
     struct wire_message message;
     struct slice whole;
-    while (relay__next_message(&reader, &message, &whole)) {
-        const char *name = message.type == 'C' ? relay__statement_named(&message) : NULL;
-        struct relay_statement *statement =
-            name == NULL ? NULL : relay__find_statement(client->relay, name);
-        if (statement != NULL) {
-            sql_prepared_close(client->session, name);
-            relay__drop_statement(client->relay, statement);
+    for (unsigned i = 0; i <= succeeded && relay__next_message(&reader, &message, &whole);
+         i++) {
+        relay__note_message(relay, &message, true, i < succeeded);
+        struct relay_statement *named =
+            relay__find_statement(relay, relay__statement_named(&message));
+        struct sql_text *text = text_of(client, &message, named == NULL ? NULL : named->text);
+        /* A Bind counts if the message after it, its Execute, has not failed. */
+        if (with_texts && text != NULL && (!attempt->failed || i + 1 < succeeded)) {
+            relay_note_there(client, text, attempt->block == SQL_TXN_FAILED);
         }
     }
 }
 
-/* What a unit did there to the session itself, if it went well. */
+/* What a unit did there to the session itself. */
 static void
 note_unit(struct client *client, const struct attempt *attempt)
 {
-    struct unit_reader reader = {attempt->unit};
-    struct wire_message message;
-    struct slice whole;
-    while (!attempt->failed && relay__next_message(&reader, &message, &whole)) {
-        struct sql_text *text = text_of(client, &message);
-        if (text != NULL) {
-            relay_note_there(client, text, attempt->block == SQL_TXN_FAILED);
-        }
+    /* What ran between a COMMIT and an error is undone, but would be kept below. */
+    bool with_texts = !attempt->committed || !attempt->failed;
+    note_messages(client, attempt, attempt->succeeded, with_texts);
+    if (client->relay->txn_status == SQL_TXN_IDLE && client->relay->there == THERE_NOTHING) {
+        bool undone = attempt->failed || attempt->is_skipped || attempt->rolled_back;
+        relay_block_ended(client, attempt->committed || !undone);
     }
-    if (client->relay->txn_status == SQL_TXN_IDLE &&
-        !relay__there_is(client->relay, THERE_IN_PART)) {
-        relay_block_ended(client,
-                          attempt->committed || (!attempt->failed && !attempt->rolled_back));
-    }
+}
+
+/* The client relies on the answers that it gets, although the session there is gone. */
+static void
+note_lost_unit(struct client *client, const struct attempt *attempt, unsigned succeeded)
+{
+    note_messages(client, attempt, succeeded, false);
+    relay__unsend_statements(client->relay);
 }
 
 /* A unit that Flush ended has its ReadyForQuery after its Sync only, and what comes before is
@@ -491,9 +481,9 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
                      !unit_only_reads(client, attempt->unit));
     relay_hang_up(relay);
     bool one_commit = relay__has_one_commit(attempt->unit, attempt->block, said);
-    if (!attempt->pushed &&
-        (one_commit ||
-         !attempt->committed)) { /* the client must see which part was committed */
+    /* The client must see which part was committed. */
+    bool takes_back = !attempt->pushed && (one_commit || !attempt->committed);
+    if (takes_back) {
         client->out.size = attempt->out_size;
     }
     enum txn_outcome outcome = OUTCOME_UNKNOWN;
@@ -503,6 +493,7 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
         in_doubt = outcome != OUTCOME_ABORTED;
     }
     if (outcome == OUTCOME_COMMITTED && relay__answer_commit(client, attempt->unit, said)) {
+        note_lost_unit(client, attempt, UINT_MAX);
         return UNIT_TOLD;
     }
     if (attempt->block != SQL_TXN_IDLE && gives_up_block(attempt, said)) {
@@ -521,6 +512,7 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
             !refused && outcome != OUTCOME_ABORTED && !leaves_failed_block(attempt, said);
         describe_loss(relay, in_doubt, alone, diag);
     }
+    note_lost_unit(client, attempt, takes_back ? 0 : attempt->succeeded);
     tell_loss(client, attempt, said, diag);
     return UNIT_TOLD;
 }
@@ -555,6 +547,7 @@ try_unit(struct client *client, struct slice unit)
                               .block = (enum sql_txn_status)relay->txn_status,
                               .is_part = relay__is_part(unit),
                               .goes_on = relay__there_is(relay, THERE_IN_PART),
+                              .is_skipped = relay->there == THERE_PART_FAILED,
                               .out_size = client->out.size};
     enum status status = STATUS_OK;
     if (!attempt.goes_on) {
@@ -581,7 +574,6 @@ try_unit(struct client *client, struct slice unit)
         relay->copy_says = unit_says(client, unit);
     }
     note_unit(client, &attempt);
-    forget_closed(client, unit);
     return UNIT_TOLD;
 }
 
@@ -622,16 +614,52 @@ relay__may_copy(struct client *client)
     return status == STATUS_OK;
 }
 
-void
-relay__end_copy(struct client *client)
+static void
+send_empty(struct relay *relay, char type)
+{
+    const uint8_t message[] = {(uint8_t)type, 0, 0, 0, 4};
+    relay_send(relay, slice_make(message, sizeof(message)));
+}
+
+/* Reads the answer to a COPY at once: it decides whether the next messages are skipped. */
+static void
+await_copy(struct client *client, bool checks)
 {
     struct relay *relay = client->relay;
     struct diag diag = {0};
+    bool is_part = relay->there == THERE_PART_COPY;
     struct attempt attempt = {.block = (enum sql_txn_status)relay->txn_status,
+                              .is_part = is_part,
+                              .due = is_part ? 1 : 0,
                               .goes_on = true,
+                              .checks_copy = checks,
                               .out_size = client->out.size};
+    if (is_part) {
+        send_empty(relay, 'H');
+    }
+    relay__move_there(relay, THERE_ON_COPY_END);
     enum status status = pass_answers(relay, &attempt, &diag);
     if (status != STATUS_OK || attempt.not_primary) {
         UNUSED(judge(client, &attempt, relay->copy_says, status, &diag));
+    } else {
+        note_unit(client, &attempt);
     }
+}
+
+/* The primary answers a router's empty CopyData with CopyInResponse. If the COPY has failed, it
+ * ignores the message, and its error is the answer. */
+void
+relay__check_copy(struct client *client)
+{
+    client->relay->copy_unchecked = false;
+    if (relay__may_copy(client)) {
+        send_empty(client->relay, 'd');
+        await_copy(client, true);
+    }
+}
+
+void
+relay__end_copy(struct client *client)
+{
+    await_copy(client, false);
 }

@@ -469,8 +469,12 @@ prepared__remove_name(struct sql_session *session, struct named_prepared *named)
 void
 prepared__close_all(struct sql_session *session)
 {
-    for (struct named *named; (named = names_next(&session->names, NULL)) != NULL;) {
-        prepared__remove_name(session, CONTAINER_OF(named, struct named_prepared, named));
+    struct named *next = names_next(&session->names, NULL);
+    for (struct named *named; (named = next) != NULL;) {
+        next = names_next(&session->names, named);
+        if (named->name[0] != 0) { /* DEALLOCATE ALL spares the unnamed statement */
+            prepared__remove_name(session, CONTAINER_OF(named, struct named_prepared, named));
+        }
     }
 }
 

@@ -21,13 +21,13 @@ sql_text_open_script(struct sql_text *text, struct sql_script **script_out, stru
     struct sql_script *script = &session->script;
     ASSERT(!script->open);
     waiter_reset_cancel(session->waiter);
+    /* A simple query drops the unnamed statement, as PostgreSQL's does. */
+    sql_prepared_close(session, "");
     enum status status = prepared__of_text(text, diag);
     if (status != STATUS_OK) {
         session__fail(session);
         return status;
     }
-    /* A simple query drops the unnamed statement, as PostgreSQL's does. */
-    sql_prepared_close(session, "");
     *script = (struct sql_script){
         .session = session, .prepared = prepared__ref(text->parsed), .open = true};
     *script_out = script;
@@ -61,6 +61,7 @@ sql_script_run_next(struct sql_script *script, struct sql_sink *sink, struct sql
         result->state = SQL_DONE;
         result->tag[0] = 0;
         result->empty_query = true;
+        end_implicit(session, result); /* of Execute messages that had no Sync */
         return;
     }
     ASSERT(script->next_no < script->prepared->count);

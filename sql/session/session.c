@@ -124,6 +124,7 @@ sql_session_close(struct sql_session *session)
     advisory_release_session(session);
     portal__free_spare(session);
     prepared__close_all(session);
+    sql_prepared_close(session, "");
     prepared__drop_texts(session);
     foreign_keys__close(session);
     names_deinit(&session->names);

@@ -30,6 +30,8 @@ rolled back: CZ'
 for name in "$primary" "$standby"; do
     got=$(timeout 30 python3 "$ROOT/tests/cluster/flush_client.py" "$(port_of "$name")" 2>&1)
     equal "Flush at $name" "$want" "$got"
+    python3 "$ROOT/tests/cluster/conversations_client.py" "$(port_of "$name")" |
+        diff -U1 "$ROOT/tests/cluster/conversations.txt" - || fail "conversations at $name"
     equal "rows at $name" "1
 2" "$(must "$P" "DELETE FROM flushed RETURNING a")"
 done

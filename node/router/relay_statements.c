@@ -1,0 +1,354 @@
+/* relay_statements.c: the statements that a client has made with Parse, on either node.
+ *
+ * relay->statements holds what exists for the client. It changes only after a message has run.
+ * A session that lacks a statement parses it just before the message that uses it. A message
+ * that needs only the name (DEALLOCATE, a second Parse) gets an empty statement as a
+ * placeholder, because the real text may have become invalid.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/memory.h"
+#include "node/node_internal.h"
+#include "node/router/relay_internal.h"
+
+struct relay_statement *
+relay__find_statement(struct relay *relay, const char *name)
+{
+    struct named *named = name == NULL ? NULL : names_find(&relay->statements, name);
+    return named == NULL ? NULL : CONTAINER_OF(named, struct relay_statement, named);
+}
+
+void
+relay__drop_statement(struct relay *relay, struct relay_statement *statement)
+{
+    names_remove(&relay->statements, &statement->named);
+    buf_deinit(&statement->message);
+    memory_free(statement);
+}
+
+static void
+write_close(struct buf *out, const char *name)
+{
+    size_t start = wire_begin(out, 'C');
+    buf_append(out, "S", 1);
+    wire_cstring(out, name);
+    wire_end(out, start);
+}
+
+/* ---- noting what has run ---- */
+
+/* One session has dropped or replaced the statement: the other one's copy must go. The unnamed
+ * statement there is left to supply_statement(), which saves a round trip. */
+static void
+close_other_copy(struct relay *relay, struct relay_statement *statement, bool ran_there)
+{
+    if (ran_there) {
+        sql_prepared_close(relay->client->session, statement->name);
+    } else if (statement->sent_in != 0 && statement->name[0] != '\0') {
+        write_close(&relay->closes, statement->name);
+    }
+}
+
+static void
+forget(struct relay *relay, struct relay_statement *statement, bool ran_there)
+{
+    if (statement != NULL) {
+        close_other_copy(relay, statement, ran_there);
+        relay__drop_statement(relay, statement);
+    }
+}
+
+static void
+note_parse(struct relay *relay, const struct wire_message *message, bool ran_there)
+{
+    const char *name = relay__statement_named(message), *text = relay__text_in(message);
+    struct slice whole = slice_make(message->body.data - 5, message->body.size + 5);
+    struct relay_statement *statement = relay__find_statement(relay, name);
+    if (statement == NULL || !slice_equal(buf_slice(&statement->message), whole)) {
+        forget(relay, statement, ran_there);
+        statement = memory_zalloc_anyway(sizeof(*statement) + strlen(name) + 1);
+        memcpy(statement->name, name, strlen(name) + 1);
+        buf_append(&statement->message, whole.data, whole.size);
+        statement->text =
+            (const char *)statement->message.data + (text - (const char *)whole.data);
+        statement->named.name = statement->name;
+        names_add(&relay->statements, &statement->named);
+    }
+    close_other_copy(relay, statement, ran_there);
+    statement->known_here = !ran_there;
+    statement->known_there = ran_there;
+    statement->sent_in = ran_there ? relay->unit_no : 0;
+}
+
+void
+relay__note_message(struct relay *relay, const struct wire_message *message, bool ran_there,
+                    bool succeeded)
+{
+    char type = message->type;
+    const char *name = type == 'Q' ? "" : relay__statement_named(message);
+    if (name == NULL) {
+        return;
+    }
+    struct relay_statement *statement = relay__find_statement(relay, name);
+    if (type == 'B' || type == 'D') {
+        if (statement != NULL && ran_there && succeeded) {
+            statement->known_there = true;
+        }
+    } else if (type == 'P' && succeeded && relay__text_in(message) != NULL) {
+        note_parse(relay, message, ran_there);
+    } else if (succeeded || name[0] == '\0') { /* a failure drops the unnamed statement, too */
+        forget(relay, statement, ran_there);
+    }
+}
+
+void
+relay_note_message(struct client *client, const struct wire_message *message)
+{
+    char type = message->type;
+    if (client->is_relayed || (type != 'P' && type != 'C' && type != 'Q') ||
+        (client->relay != NULL && client->relay->parses_here)) {
+        return;
+    }
+    /* A primary does not pay for a copy of each unnamed statement. */
+    const char *name = relay__statement_named(message);
+    bool counts = client->state == CLIENT_IDLE && name != NULL &&
+                  (name[0] != '\0' || !node_is_primary(client->node));
+    if (counts || client->relay != NULL) {
+        relay__note_message(relay_of(client), message, false, counts);
+    }
+}
+
+static struct relay_statement *
+deallocated_by(struct relay *relay, const struct sql_part *part)
+{
+    if (part->own != SQL_OWN_PREPARED || !part->undoes || part->name.size == 0) {
+        return NULL;
+    }
+    struct buf name = BUF_EMPTY;
+    buf_append(&name, part->name.data, part->name.size);
+    buf_append(&name, "", 1);
+    struct relay_statement *statement = relay__find_statement(relay, (const char *)name.data);
+    buf_deinit(&name);
+    return statement;
+}
+
+static void
+forget_named(struct relay *relay, bool ran_there)
+{
+    struct named *next = names_next(&relay->statements, NULL);
+    for (struct named *named; (named = next) != NULL;) {
+        next = names_next(&relay->statements, named);
+        if (named->name[0] != '\0') {
+            forget(relay, CONTAINER_OF(named, struct relay_statement, named), ran_there);
+        }
+    }
+}
+
+void
+relay_note_tag(struct client *client, const char *tag)
+{
+    if (client->relay != NULL &&
+        (strcmp(tag, "DEALLOCATE ALL") == 0 || strcmp(tag, "DISCARD ALL") == 0)) {
+        forget_named(client->relay, false);
+    }
+}
+
+bool
+relay__note_deallocate(struct relay *relay, const struct sql_part *part, bool ran_there)
+{
+    bool of_all =
+        part->own == SQL_OWN_ALL || (part->own == SQL_OWN_PREPARED && part->name.size == 0);
+    if (of_all && ran_there) { /* here relay_note_tag() does it: a Bind is too early */
+        forget_named(relay, true);
+    }
+    struct relay_statement *statement = deallocated_by(relay, part);
+    bool found = statement != NULL;
+    forget(relay, statement, ran_there);
+    return found;
+}
+
+void
+relay__note_own_query(struct relay *relay, bool ran_there)
+{
+    struct relay_statement *unnamed = relay__find_statement(relay, "");
+    if (unnamed != NULL) {
+        unnamed->known_here &= ran_there;
+        unnamed->known_there &= !ran_there;
+    }
+}
+
+void
+relay__unsend_statements(struct relay *relay)
+{
+    for (struct named *named = NULL; (named = names_next(&relay->statements, named)) != NULL;) {
+        struct relay_statement *statement = CONTAINER_OF(named, struct relay_statement, named);
+        statement->known_there = false;
+        statement->sent_in = 0;
+    }
+    buf_clear(&relay->closes);
+}
+
+/* ---- supplying the session here ---- */
+
+/* Calls `each` for the statements of a Query or Parse that may contain a DEALLOCATE. */
+static void
+find_deallocates(struct relay *relay, const struct wire_message *message, sql_part_fn each,
+                 void *arg)
+{
+    const char *chars = relay->statements.count == 0 ? NULL : relay__text_in(message);
+    if (chars != NULL && strcasestr(chars, "deallocate") != NULL) {
+        struct sql_text text = {.session = relay->client->session, .chars = chars};
+        sql_text_each_part(&text, each, arg);
+        sql_text_deinit(&text);
+    }
+}
+
+/* sql_part_fn */
+static void
+before_deallocate_here(void *arg, const struct sql_part *part)
+{
+    struct relay *relay = arg;
+    struct relay_statement *statement = deallocated_by(relay, part);
+    if (statement != NULL && !statement->known_here) {
+        struct sql_session *session = relay->client->session;
+        struct diag diag = {0};
+        sql_prepared_close(session, statement->name);
+        STATUS_IGNORED(sql_prepare(session, statement->name, "", NULL, 0,
+                                   &diag)); /* DEALLOCATE fails then */
+    }
+}
+
+/* The client sees the answer only if it is an error. */
+static void
+parse_here(struct client *client, struct relay_statement *statement)
+{
+    const struct buf *whole = &statement->message;
+    struct wire_message message = {'P', slice_make(whole->data + 5, whole->size - 5)};
+    size_t before = client->out.size;
+    sql_prepared_close(client->session, statement->name);
+    client->relay->parses_here = true;
+    UNUSED(client_step_message(client, &message));
+    client->relay->parses_here = false;
+    statement->known_here = client->state == CLIENT_IDLE;
+    if (statement->known_here) {
+        client->out.size = before;
+    }
+}
+
+void
+relay_parse_named(struct client *client, const struct wire_message *message)
+{
+    struct relay *relay = client->relay;
+    if (relay == NULL || client->state != CLIENT_IDLE || relay_copies_in(client)) {
+        return;
+    }
+    find_deallocates(relay, message, before_deallocate_here, relay);
+    struct relay_statement *statement =
+        relay__find_statement(relay, relay__statement_named(message));
+    if (statement != NULL && !statement->known_here && message->type != 'C' &&
+        (message->type != 'P' || statement->name[0] != '\0')) {
+        parse_here(client, statement);
+    }
+}
+
+/* ---- supplying the session there ---- */
+
+struct sending {
+    struct relay *relay;
+    struct buf bytes;
+};
+
+static void
+count_message(struct sending *sending, bool is_own)
+{
+    uint8_t flag = is_own;
+    buf_append(&sending->relay->sent_own, &flag, 1);
+}
+
+static void
+add_close(struct sending *sending, const char *name)
+{
+    write_close(&sending->bytes, name);
+    count_message(sending, true);
+}
+
+static void
+add_placeholder(struct sending *sending, struct relay_statement *statement)
+{
+    if (statement == NULL || statement->known_there || statement->name[0] == '\0') {
+        return;
+    }
+    static const uint8_t no_text_no_types[3] = {0};
+    add_close(sending, statement->name);
+    size_t start = wire_begin(&sending->bytes, 'P');
+    wire_cstring(&sending->bytes, statement->name);
+    buf_append(&sending->bytes, no_text_no_types, sizeof(no_text_no_types));
+    wire_end(&sending->bytes, start);
+    count_message(sending, true);
+    statement->sent_in = SENT_AS_PLACEHOLDER;
+}
+
+/* sql_part_fn */
+static void
+before_deallocate_there(void *arg, const struct sql_part *part)
+{
+    struct sending *sending = arg;
+    add_placeholder(sending, deallocated_by(sending->relay, part));
+}
+
+/* Placeholders go before the unit, so that a DEALLOCATE ALL in the unit removes them. */
+static void
+add_placeholders(struct sending *sending, struct slice unit)
+{
+    struct relay *relay = sending->relay;
+    struct unit_reader reader = {unit};
+    struct wire_message message;
+    struct slice whole;
+    while (relay__next_message(&reader, &message, &whole)) {
+        find_deallocates(relay, &message, before_deallocate_there, sending);
+        if (message.type == 'P') {
+            add_placeholder(sending,
+                            relay__find_statement(relay, relay__statement_named(&message)));
+        }
+    }
+}
+
+/* Before a Bind or Describe of a name that the unit has not parsed or closed. */
+static void
+supply_statement(struct sending *sending, const char *name, struct relay_statement *statement)
+{
+    uint64_t unit_no = sending->relay->unit_no;
+    if (statement == NULL && name[0] == '\0') {
+        add_close(sending, name);
+    } else if (statement != NULL && !statement->known_there && statement->sent_in != unit_no) {
+        add_close(sending, name);
+        buf_append(&sending->bytes, statement->message.data, statement->message.size);
+        count_message(sending, true);
+        statement->sent_in = unit_no;
+    }
+}
+
+void
+relay__send_unit(struct relay *relay, struct slice unit)
+{
+    struct sending sending = {relay, BUF_EMPTY};
+    struct unit_walk walk;
+    const uint8_t *unsent = unit.data;
+    relay->unit_no++;
+    buf_clear(&relay->sent_own);
+    add_placeholders(&sending, unit);
+    for (relay__walk_init(&walk, relay, unit); relay__walk_next(&walk);) {
+        char type = walk.message.type;
+        if ((type == 'B' || type == 'D') && walk.name != NULL && !walk.is_changed) {
+            supply_statement(&sending, walk.name, walk.earlier);
+        }
+        if (sending.bytes.size > 0) {
+            relay_send(relay, slice_make(unsent, (size_t)(walk.whole.data - unsent)));
+            relay_send(relay, buf_slice(&sending.bytes));
+            buf_clear(&sending.bytes);
+            unsent = walk.whole.data;
+        }
+        count_message(&sending, false);
+    }
+    relay_send(relay, slice_make(unsent, (size_t)(unit.data + unit.size - unsent)));
+    relay__walk_deinit(&walk);
+    buf_deinit(&sending.bytes);
+}

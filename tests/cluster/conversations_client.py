@@ -1,0 +1,50 @@
+"""conversations_client.py PORT: holds the conversations of conversations.txt and prints that file with the answers it got.
+
+Run against PostgreSQL 15, it records the file anew.
+"""
+import pathlib
+import socket
+import sys
+
+from message_orders_client import message
+from protocol_client import Client, fields
+
+
+def encode(step):
+    """KIND[:STATEMENT] [TEXT]. KIND is a message type, or R for Bind and Execute. The portal is the unnamed one."""
+    head, _, text = step.encode().partition(b" ")
+    kind, name = head[:1], head[2:] + b"\0"
+    bodies = {b"P": name + text + bytes(3), b"B": b"\0" + name + bytes(6), b"E": bytes(5), b"C": b"S" + name, b"D": b"S" + name,
+              b"Q": text + b"\0", b"F": bytes(10), b"d": text and text + b"\n", b"f": b"\0"}
+    return b"".join(message(one, bodies.get(one, b"")) for one in ([b"B", b"E"] if kind == b"R" else [kind]))
+
+
+def word(kind, body):
+    if kind == "E":
+        return "E[%s]" % fields(body)["C"]
+    shown = {"D": body[6:], "C": body[:-1], "Z": body}.get(kind)
+    return kind if shown is None else "%s[%s]" % (kind, shown.decode())
+
+
+def converse(port, steps):
+    client, said = Client(port), []
+    with client.socket:
+        try:
+            client.socket.sendall(b"".join(map(encode, steps + ["X"])))
+            while True:
+                kind, body = client.message()
+                if kind not in "SN":
+                    said.append(word(kind, body))
+        except socket.timeout:
+            said.append("hangs")
+        except (EOFError, ConnectionError):
+            pass
+    return " ".join(said)
+
+
+if __name__ == "__main__":
+    for line in pathlib.Path(__file__).with_name("conversations.txt").read_text().splitlines():
+        if not line.startswith("<"):
+            print(line)
+        if line.startswith(">"):
+            print("<", converse(int(sys.argv[1]), line[2:].split(" | ")))
