@@ -94,7 +94,7 @@ collect_schema(struct sql_context *cx, const char *schema, struct buf *tasks)
                                "schema \"%s\" does not exist", schema);
 }
 
-/* The table of that name; NULL, with PostgreSQL's warning, for a sequence or an index. */
+/* The table of that name; NULL, with PostgreSQL's warning, for another kind of relation. */
 static enum status
 find_table(struct sql_session *session, const struct ast_relation *relation, const char *verb,
            struct sql_sink *sink, const struct table_def **table_out)
@@ -109,7 +109,7 @@ find_table(struct sql_session *session, const struct ast_relation *relation, con
         return catalog_get_table(cx, relation->schema, relation->name, table_out);
     }
     if (index != NULL || (*table_out)->kind == RELATION_SEQUENCE ||
-        (*table_out)->kind == RELATION_COMPOSITE) {
+        (*table_out)->kind == RELATION_COMPOSITE || (*table_out)->kind == RELATION_VIEW) {
         session__notice(session, sink, "WARNING", SQLSTATE_WARNING,
                         "skipping \"%s\" --- cannot %s non-tables or special system tables",
                         relation->name, verb);

@@ -24,3 +24,9 @@ SELECT pg_get_viewdef('mine');
 DROP VIEW mine, v;
 DROP TABLE t;
 DROP TYPE mood, code;
+
+-- Maintenance skips views.
+CREATE VIEW own AS SELECT 1;
+ANALYZE pg_user, own;
+VACUUM pg_settings, own;
+DROP VIEW own;
