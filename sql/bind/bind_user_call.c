@@ -60,6 +60,9 @@ make_candidate(struct binder *b, const struct user_function *function,
         taken |= 1U << no;
         one->places[i] = no;
         one->seen.func.args[i] = type_without_domain(function->func.args[no]);
+        if (args[i]->type == TYPE_RECORD && type_is_composite(one->seen.func.args[i])) {
+            one->seen.func.args[i] = TYPE_RECORD; /* make_call() converts the row */
+        }
         one->is_exact &= function->func.args[no] == args[i]->type;
     }
     one->seen.next = NULL;
@@ -124,6 +127,11 @@ bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *as
     }
     enum status status =
         func_resolve_among(&choices, types, ast->args.count, &match, b->cx->diag);
+    if (status != STATUS_OK && choices.with_builtins &&
+        strcmp(b->cx->diag->sqlstate, SQLSTATE_UNDEFINED_FUNCTION) == 0) {
+        diag_clear(b->cx->diag); /* it may still be a cast or a constructor */
+        return STATUS_OK;
+    }
     if (status != STATUS_OK) {
         return bind__fail_at(b, ast->position, status);
     }
@@ -146,15 +154,30 @@ bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *as
 const struct ast_expr *
 bind__named_parameter(struct binder *b, const struct ast_expr *column)
 {
+    const struct user_function *function = b->function;
+    if (function == NULL) {
+        return NULL;
+    }
+    /* [function.]parameter[.field] */
     unsigned count = column->column.name_count;
-    if (b->function == NULL || count > 2 ||
-        (count == 2 && strcmp(column->column.names[0], b->function->func.name) != 0)) {
+    unsigned at = count > 1 && strcmp(column->column.names[0], function->func.name) == 0;
+    unsigned no = parameter_no(function, column->column.names[at]);
+    if (no == function->func.arg_count || count > at + 2) {
         return NULL;
     }
     struct ast_expr *param = arena_new(b->arena, struct ast_expr);
     param->kind = AST_PARAM;
-    param->param_no = parameter_no(b->function, column->column.names[count - 1]) + 1;
-    return param->param_no <= b->function->func.arg_count ? param : NULL;
+    param->param_no = no + 1;
+    if (count == at + 1) {
+        return param;
+    }
+    struct ast_expr *field = arena_new(b->arena, struct ast_expr);
+    field->kind = AST_FIELD;
+    field->op.name = column->column.names[at + 1];
+    field->args.count = 1;
+    field->args.items = arena_new(b->arena, struct ast_expr *);
+    field->args.items[0] = param;
+    return type_is_composite(type_without_domain(function->func.args[no])) ? field : NULL;
 }
 
 static enum status

@@ -104,6 +104,20 @@ find_replaced(struct sql_session *session, bool may_replace, struct user_functio
     return check_replacement(cx, old, function);
 }
 
+static enum status
+check_body(struct sql_session *session, const struct user_function *function)
+{
+    struct arena arena;
+    arena_init(&arena);
+    arena.budget_bytes = session->settings.statement_memory_bytes;
+    struct sql_context cx = session->cx;
+    cx.arena = &arena;
+    struct query *ignored;
+    enum status status = function__bind(&cx, function, &ignored);
+    arena_deinit(&arena);
+    return status;
+}
+
 enum status
 statement__create_function(struct sql_session *session, struct run *run, struct sql_sink *sink,
                            struct sql_result *result)
@@ -128,9 +142,8 @@ statement__create_function(struct sql_session *session, struct run *run, struct 
     TRY(read_type(cx, &ast->result, &function.func.result));
     TRY(find_replaced(session, ast->or_replace, &function));
     TRY(catalog_put_function(cx, &function)); /* first, because the body may call it */
-    struct query *ignored;
     bool checks = strcmp(settings_get(&session->settings, "check_function_bodies"), "on") == 0;
-    return checks ? function__bind(cx, &function, &ignored) : STATUS_OK;
+    return checks ? check_body(session, &function) : STATUS_OK;
 }
 
 enum status

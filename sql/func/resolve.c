@@ -666,10 +666,9 @@ collect_user_funcs(const struct user_function *list, struct candidates *all)
                                       .arg_count = func->arg_count,
                                       .func = func};
         const struct candidate *same = find_exact(all, func->args, func->arg_count);
-        if (same == NULL) {
+        if (same == NULL || same >= all->list + builtin_count) {
             add_candidate(all, &one);
-        } else if (same < all->list + builtin_count &&
-                   (list->hides_builtin || (same->func != NULL && same->func->oid == 0))) {
+        } else if (list->hides_builtin || (same->func != NULL && same->func->oid == 0)) {
             all->list[same - all->list] = one;
         }
     }
@@ -701,7 +700,9 @@ func_resolve_among(const struct func_choices *choices, const struct type *const 
     }
     collect_user_funcs(choices->of_users, &all);
     const struct candidate *chosen = find_exact(&all, args, arg_count);
-    if (chosen == NULL) {
+    /* Functions of users can look alike to a call, so an exact one may have rivals. */
+    if (chosen == NULL ||
+        (chosen->func != NULL && chosen->func->oid >= CATALOG_OBJECT_ID_END)) {
         chosen = find_best(&all, args, arg_count);
     }
     enum status status = chosen == NULL

@@ -80,6 +80,19 @@ read_option(struct reader *reader, const PgQuery__DefElem *option,
 }
 
 static enum status
+check_repetition(struct reader *reader, PgQuery__Node *const *options, size_t no)
+{
+    const PgQuery__DefElem *option = options[no]->def_elem;
+    for (size_t i = 0; i < no; i++) {
+        if (strcmp(options[i]->def_elem->defname, option->defname) == 0) {
+            return diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+                             "conflicting or redundant options");
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
 check_language(struct reader *reader, const PgQuery__CreateFunctionStmt *node)
 {
     for (size_t i = 0; i < node->n_options; i++) {
@@ -115,6 +128,7 @@ parse__create_function(struct reader *reader, const PgQuery__CreateFunctionStmt 
     parse__last_names(reader, node->n_funcname, node->funcname, &create->signature.name);
     TRY(read_parameters(reader, node, &create->signature.parameters));
     for (size_t i = 0; i < node->n_options; i++) {
+        TRY(check_repetition(reader, node->options, i));
         TRY(read_option(reader, node->options[i]->def_elem, create));
     }
     if (node->return_type == NULL) {

@@ -41,6 +41,21 @@ function__bind(struct sql_context *cx, const struct user_function *function,
     return status;
 }
 
+/* The plans of all functions that a query calls are bounded together, like its own plan. */
+static enum status
+plan_body(struct sql_context *cx, struct planned_function *planned)
+{
+    size_t budget_before = cx->arena->budget_bytes;
+    struct query *query = NULL;
+    cx->arena->budget_bytes = cx->memory_limit_bytes;
+    enum status status = function__bind(cx, planned->function, &query);
+    if (status == STATUS_OK) {
+        status = plan_query(cx, query, &planned->plan);
+    }
+    cx->arena->budget_bytes = budget_before;
+    return status;
+}
+
 static enum status
 plan_call(struct func_call *call, uint32_t oid)
 {
@@ -49,10 +64,8 @@ plan_call(struct func_call *call, uint32_t oid)
     cx.params = NULL;
     cx.param_count = 0;
     struct planned_function *planned = arena_new(cx.arena, struct planned_function);
-    struct query *query = NULL;
     TRY(user_function_get(&cx, oid, &planned->function));
-    TRY(function__bind(&cx, planned->function, &query));
-    TRY(plan_query(&cx, query, &planned->plan));
+    TRY(plan_body(&cx, planned));
     if (plan_locks(planned->plan, cx.refilled)) { /* it would find the table empty */
         return diag_fail(cx.diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "a function that reads the table being rewritten is not supported");

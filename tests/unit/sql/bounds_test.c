@@ -4,6 +4,8 @@
 #include "sql/types/type.h"
 #include "tests/unit/sql/cases.h"
 
+#include <stdio.h>
+
 /* The elements of ARRAY(SELECT ..) count as the statement's memory. */
 static void
 array_of_query__more_than_statement_memory__is_refused(void **state)
@@ -149,6 +151,25 @@ time_zones__one_session_makes_up_many__others_have_theirs(void **state)
     expect_state(&f->b, "SET TimeZone = 'ABC3'", NULL);
 }
 
+/* Each view doubles the tree of the one before it. */
+static void
+function_body__more_than_statement_memory__is_refused(void **state)
+{
+    struct fixture *f = *state;
+    const char *create = "CREATE FUNCTION big() RETURNS int LANGUAGE sql AS 'TABLE v8'";
+    expect_state(&f->a, "CREATE VIEW v0 AS SELECT 1", NULL);
+    for (int i = 0; i < 8; i++) {
+        char text[100];
+        snprintf(text, sizeof(text), "CREATE VIEW v%d AS TABLE v%d UNION ALL TABLE v%d", i + 1,
+                 i, i);
+        expect_state(&f->a, text, NULL);
+    }
+    expect_state(&f->b, "SET rustydb.statement_memory = '1MB'", NULL);
+    expect_state(&f->b, create, "53200");
+    expect_state(&f->a, create, NULL);
+    expect_state(&f->b, "SELECT big()", "53200");
+}
+
 #define CASE(test) cmocka_unit_test_setup_teardown(test, fixture_open, fixture_close)
 
 int
@@ -157,6 +178,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         CASE(array_of_query__more_than_statement_memory__is_refused),
         cmocka_unit_test(value_make_room__beyond_one_gigabyte__is_refused),
+        CASE(function_body__more_than_statement_memory__is_refused),
         CASE(copy__line_without_end__is_refused),
         CASE(statement__grown_text__costs_only_itself),
         CASE(transaction__repeats_a_statement__is_refused_at_last),
