@@ -231,7 +231,7 @@ checkpoint_run(void *arg)
     while (next_turn(node, UPKEEP_CHECKPOINT, 2 * TURN_NS)) {
         if (atomic_exchange(&upkeep->bootstrap_wanted, false) &&
             !bootstrap(node, &upkeep->workers[UPKEEP_CHECKPOINT].waiter)) {
-            upkeep_want_bootstrap(node);
+            atomic_store(&upkeep->bootstrap_wanted, true); /* at the next turn */
         }
         if (checkpoint_is_due(node, last_ns)) {
             struct diag diag = {0}; /* it is logged, and storage latches what is damage */
