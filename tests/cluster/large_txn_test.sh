@@ -9,7 +9,7 @@ set_in() { # FILE: the settings above, by hand
     if ! grep -q '^\[wal\]' "$1"; then printf '\n[wal]\n' >>"$1"; fi
     sed -i 's/^\[wal\]$/[wal]\nmax_segment_mb = 8\nkeep_mb = 64\ncheckpoint_interval_ms = 600000/' "$1"
 }
-segments() { ls "$DIR/$1/data/wal" | wc -l; }
+log_mb() { du -sm "$DIR/$1/data/wal" | cut -f1; } # the first segment is larger than the others
 
 up 3
 cluster local down --dir "$DIR" >/dev/null || fail "local down"
@@ -33,8 +33,8 @@ for _ in 1 2 3 4; do # time for segments to go
     sleep 1
 done
 for name in $(node_names); do wait_for 30 took_two "$name"; done
-say "log segments while it runs: $(segments "$primary")"
-[ "$(segments "$primary")" -gt 12 ] || fail "parts of the transaction left the log"
+say "MiB of log while it runs: $(log_mb "$primary")"
+[ "$(log_mb "$primary")" -gt 115 ] || fail "parts of the transaction left the log"
 standby=$(node_names | grep -vx "$primary" | head -n 1)
 kill_node "$standby" # its newest root has the parts pending
 cluster local start "$standby" --dir "$DIR" >/dev/null || fail "local start"
@@ -44,7 +44,7 @@ wait_for 60 grep -q committed "$WORK/said"
 exec 7>&-
 expect_one_hash
 equal "rows on the standby" 120000 "$(must "$(port_of "$standby")" "INSERT INTO small VALUES (0); SELECT count(*) FROM big")"
-smaller() { [ "$(segments "$primary")" -le 12 ]; }
+smaller() { [ "$(log_mb "$primary")" -le 96 ]; }
 for other in $(all_ports); do must "$other" "CHECKPOINT"; done
 wait_for 20 smaller
 
