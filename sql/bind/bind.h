@@ -25,7 +25,8 @@ MUST_CHECK enum status bind_query(struct sql_context *cx, const struct ast_state
 /* For a cursor: rows of tables that are given out as they are carry their row ids, as hidden
  * targets behind all others, so that WHERE CURRENT OF finds them. */
 void bind_as_cursor(struct sql_context *cx, struct query *query);
-/* A default or similar: no columns, no parameters, cast to `type` by assignment. `default_of` names its column, or is NULL. */
+/* A default or similar: no columns, no parameters, cast to `type` by assignment. `default_of`
+ * names its column, or is NULL. */
 MUST_CHECK enum status bind_scalar(struct sql_context *cx, const struct ast_expr *ast,
                                    const struct type *type, const char *default_of,
                                    struct expr **expr_out);

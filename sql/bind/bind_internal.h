@@ -284,7 +284,8 @@ MUST_CHECK enum status bind__variadic_call(struct binder *b, const struct ast_ex
 /* bind_aggregate.c: `ast` calls by a name that aggregates have. */
 MUST_CHECK enum status bind__aggregate(struct binder *b, struct scope *scope,
                                        const struct ast_expr *ast, struct expr **expr_out);
-/* Gives an aggregate or GROUPING() to the innermost query whose columns it reads. If that is an outer one, *call_io becomes a column of its RANGE_AGGREGATES. */
+/* Gives an aggregate or GROUPING() to the innermost query whose columns it reads. If that is an
+ * outer one, *call_io becomes a column of its RANGE_AGGREGATES. */
 MUST_CHECK enum status bind__place_aggregate(struct binder *b, struct scope *scope,
                                              const struct ast_expr *ast, struct expr **call_io);
 /* May aggregates stand in this clause? */

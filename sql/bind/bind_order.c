@@ -478,7 +478,8 @@ note_column(void *arg, struct expr *expr, unsigned depth)
     }
 }
 
-/* An argument before WITHIN GROUP is taken from a row of the group, where no grouping set has made it NULL. */
+/* An argument before WITHIN GROUP is taken from a row of the group, where no grouping set has
+ * made it NULL. */
 static void
 check_direct_argument(struct group_check *check, struct expr *arg)
 {

@@ -130,7 +130,8 @@ row_of_columns(struct binder *b, const struct range *range)
     return row;
 }
 
-/* SELECT (a, b) op (x, y) FROM (query), where `ast` has the operator and the row, or one value. */
+/* SELECT (a, b) op (x, y) FROM (query), where `ast` has the operator and the row, or one
+ * value. */
 static enum status
 compare_rows(struct binder *b, struct scope *scope, const struct ast_expr *ast,
              struct query **query_io)
@@ -212,7 +213,8 @@ bind__assigned_column(struct binder *b, struct scope *scope, const struct ast_ta
 }
 
 /* ---- ANY, ALL ---- */
-/* x op ANY (query) is x op ANY (ARRAY(query)). Of a row or an array, ANY is "true IN (comparisons)" and ALL is "false NOT IN (comparisons)". */
+/* x op ANY (query) is x op ANY (ARRAY(query)). Of a row or an array, ANY is "true IN
+ * (comparisons)" and ALL is "false NOT IN (comparisons)". */
 static enum status
 bind_quantified(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                 struct query *query, struct expr **expr_out)

@@ -125,8 +125,8 @@ struct window {
 };
 
 /* Something with columns in FROM. WORKING: the rows that the last round of a recursive WITH
- * query gave, seen inside of it. AGGREGATES is not in FROM: its `calls` are the aggregates of the query
- * that were written in sub-queries, which read them as its columns. */
+ * query gave, seen inside of it. AGGREGATES is not in FROM: its `calls` are the aggregates of
+ * the query that were written in sub-queries, which read them as its columns. */
 enum range_kind {
     RANGE_TABLE,
     RANGE_SUBQUERY,

@@ -1,4 +1,5 @@
-/* remarks.h: comments and storage parameters of a table's indexes and constraints, kept while ALTER TABLE drops them and makes them again under the same names.
+/* remarks.h: comments and storage parameters of a table's indexes and constraints, kept while
+ * ALTER TABLE drops them and makes them again under the same names.
  * Owns: everything lies in cx->arena.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once

@@ -35,7 +35,8 @@ load_key(struct sql_context *cx, const struct table_def *table, struct column_va
     return stored_values_load(cx, table->id, key, count, cx->arena);
 }
 
-/* By their bytes: a change from 1.0 to 1.00 cascades, as in PostgreSQL. A value in another stored form counts as changed, which only costs a look-up. */
+/* By their bytes: a change from 1.0 to 1.00 cascades, as in PostgreSQL. A value in another
+ * stored form counts as changed, which only costs a look-up. */
 static bool
 same_key(unsigned count, const struct column_value *a, const struct column_value *b)
 {

@@ -43,7 +43,9 @@ check_visible(const struct sql_context *cx, const struct change_result *result)
                      "could not serialize access due to concurrent update");
 }
 
-/* Locks the row and brings its newest version into `existing`. *there_out false: it has gone, or has changed and may have another key now. In the latter case it becomes *locked_io, and counts when the key leads to it again. */
+/* Locks the row and brings its newest version into `existing`. *there_out false: it has gone,
+ * or has changed and may have another key now. In the latter case it becomes *locked_io, and
+ * counts when the key leads to it again. */
 static enum status
 lock_existing(struct upsert *upsert, struct sql_context *cx, const struct change_result *found,
               struct row_id *locked_io, bool *there_out)

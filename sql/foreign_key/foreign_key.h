@@ -35,5 +35,6 @@ MUST_CHECK enum status foreign_keys__check_idle(struct sql_session *session,
 void foreign_keys__rollback_to(struct sql_session *session, const struct savepoint *savepoint);
 void foreign_keys__forget(struct sql_session *session); /* the transaction is over */
 void foreign_keys__close(struct sql_session *session);
-/* The cast that makes a referring value compare as the key's index does: "::pg_catalog.bpchar", or "" if none is needed. */
+/* The cast that makes a referring value compare as the key's index does: "::pg_catalog.bpchar",
+ * or "" if none is needed. */
 const char *foreign_keys__cast(const struct type *child, const struct type *parent);

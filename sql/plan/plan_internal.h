@@ -88,7 +88,8 @@ struct plan_with {
     bool is_paced; /* by pace.c */
 };
 
-/* The nullable side of an outer join below FOR UPDATE. Its slots become NULL when a newer version of a locked row does not meet `on`. */
+/* The nullable side of an outer join below FOR UPDATE. Its slots become NULL when a newer
+ * version of a locked row does not meet `on`. */
 struct optional_side {
     struct px *on;
     bool *has_slot;

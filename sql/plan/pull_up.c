@@ -65,7 +65,9 @@ count_use(void *arg, struct expr *expr, unsigned depth)
     }
 }
 
-/* May expressions take the places of the columns? Groups are recognised by their expressions. That fails inside a sub-query, and with grouping sets when two columns turn out to be the same expression, of which a set makes only one NULL. */
+/* May expressions take the places of the columns? Groups are recognised by their expressions.
+ * That fails inside a sub-query, and with grouping sets when two columns turn out to be the
+ * same expression, of which a set makes only one NULL. */
 static bool
 takes_expressions(const struct query *outer, unsigned range_no, const struct query *inner)
 {

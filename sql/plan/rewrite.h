@@ -31,7 +31,8 @@ struct row_test {
 };
 struct row_test expr__row_test(const struct expr *expr);
 bool query__has_row_tests(const struct query *query); /* among the conditions of WHERE */
-/* EXISTS (.. WHERE x = outer.y) as (outer.y IN (SELECT x ..)) IS TRUE, whose query runs once. NULL if it reads the outer row in another way, or has sub-queries. */
+/* EXISTS (.. WHERE x = outer.y) as (outer.y IN (SELECT x ..)) IS TRUE, whose query runs once.
+ * NULL if it reads the outer row in another way, or has sub-queries. */
 struct expr *expr__exists_as_in(struct arena *arena, const struct expr *exists);
 /* They become semi and anti joins of FROM. */
 void query__join_row_tests(struct arena *arena, struct query *query);

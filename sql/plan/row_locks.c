@@ -1,5 +1,5 @@
-/* row_locks.c: FOR UPDATE: which ranges are locked, and what is asked again of a newer version of a row.
- * Rows are locked before targets are computed, and only those that LIMIT asks for.
+/* row_locks.c: FOR UPDATE: which ranges are locked, and what is asked again of a newer version
+ * of a row. Rows are locked before targets are computed, and only those that LIMIT asks for.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind.h"
 #include "sql/plan/planner.h"

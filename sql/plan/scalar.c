@@ -36,7 +36,8 @@ layout__find(const struct layout *layout, unsigned range_no, unsigned column_no)
     return find_slot(layout, 0, range_no, column_no);
 }
 
-/* Of equal slots its own one comes first. Each aggregate over a volatile call is computed by itself. */
+/* Of equal slots its own one comes first. Each aggregate over a volatile call is computed by
+ * itself. */
 int
 layout__find_expr(const struct layout *layout, const struct expr *expr)
 {

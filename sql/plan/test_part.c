@@ -121,7 +121,8 @@ plan__test(struct planner *pl, const struct from_item *item, const struct conjun
     return STATUS_OK;
 }
 
-/* How often it will be asked is not known here. So the rows are hashed only if a few runs for single rows would cost as much, which is so when no index helps. */
+/* How often it will be asked is not known here. So the rows are hashed only if a few runs for
+ * single rows would cost as much, which is so when no index helps. */
 enum status
 plan__choose_exists(struct planner *pl, const struct expr **exists_io)
 {

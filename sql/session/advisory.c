@@ -211,7 +211,8 @@ delete_hold(struct advisory_hold *hold)
 }
 
 /* ---- taking and releasing ---- */
-/* A wait for a row may close a cycle later, which storage cannot see. So the sleep ends from time to time, and the caller looks again. */
+/* A wait for a row may close a cycle later, which storage cannot see. So the sleep ends from
+ * time to time, and the caller looks again. */
 static enum status
 sleep_until(struct sql_context *cx, int64_t deadline_ns)
 {

@@ -144,7 +144,7 @@ statement__needs_primary(const struct ast_statement *statement)
     case AST_COPY:
         return statement->copy.from || (statement->copy.query != NULL &&
                                         statement__needs_primary(statement->copy.query));
-    case AST_DECLARE: /* a later block, which runs on the primary, may fetch from a held cursor */
+    case AST_DECLARE: /* a later block on the primary may fetch from a held cursor */
         return statement->declare.with_hold ||
                statement__needs_primary(statement->declare.query);
     case AST_EXPLAIN:

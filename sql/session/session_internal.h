@@ -391,7 +391,8 @@ MUST_CHECK enum status text_rows__send(struct text_rows *rows, const char *const
 MUST_CHECK enum status run__plan_query(struct sql_session *session,
                                        const struct ast_statement *statement,
                                        struct query **query_out, struct plan **plan_out);
-/* REPEATABLE READ: 40001 if the query or its WITH list changes a table whose definition is newer than the snapshot. */
+/* REPEATABLE READ: 40001 if the query or its WITH list changes a table whose definition is
+ * newer than the snapshot. */
 MUST_CHECK enum status session__check_changed_tables(const struct sql_session *session,
                                                      struct sql_context *cx,
                                                      const struct query *query);

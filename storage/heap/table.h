@@ -15,7 +15,8 @@
 #include "storage/heap/tuple.h"
 #include "storage/txn/locks.h"
 
-/* Storage flags of a column: its values are never compressed; they leave the row only if it would not fit into a page. */
+/* Storage flags of a column: its values are never compressed; they leave the row only if it
+ * would not fit into a page. */
 enum { COLUMN_NOT_PACKED = 1, COLUMN_STAYS_IN_ROW = 2 };
 
 /* ---- definitions: encoded in EFFECT_NEW_GENERATION and EFFECT_BUILD_INDEX ---- */

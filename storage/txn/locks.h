@@ -60,6 +60,8 @@ bool row_lock_held(struct txn *txn, struct object_id table, struct row_id row,
  * wrote the newest version. Cheap; inside the gate. */
 bool row_lock_conflicts(struct txn *txn, struct object_id table, struct row_id row,
                         enum row_lock_mode mode, bool own);
-/* For layers that keep locks of their own and look for deadlocks: if the transaction of `waiter` sleeps for a lock, calls `visit` with the waiter of each transaction that it waits for, directly or through others. All lock mutexes are held meanwhile. */
+/* For layers that keep locks of their own and look for deadlocks: if the transaction of
+ * `waiter` sleeps for a lock, calls `visit` with the waiter of each transaction that it waits
+ * for, directly or through others. All lock mutexes are held meanwhile. */
 void locks_visit_awaited(struct store *store, const struct waiter *waiter,
                          void (*visit)(void *arg, const struct waiter *awaited), void *arg);

@@ -3,6 +3,7 @@
 #include "base/clock.h"
 #include "base/codec.h"
 #include "base/crc.h"
+#include "base/fault.h"
 #include "base/rng.h"
 #include "base/vfs.h"
 #include "base/worker.h"
@@ -509,22 +510,25 @@ wal_reopen__cut_began_in_a_dropped_segment__begins_at_the_cut(void **state)
 }
 
 /* What an old segment held never shows in the segment that its file becomes.
- * Method: a log that keeps little goes through many files; the power goes at a random sync. */
+ * Method: a log that keeps little goes through many files; the power goes at each sync of a
+ * roll. */
 static void
 wal_reopen__recycled_segments__hold_only_new_entries(void **state)
 {
     UNUSED(state);
     unsigned recycled_count = 0;
-    for (uint64_t seed = 1; seed <= 24; seed++) {
+    for (uint64_t seed = 1; seed <= 16; seed++) {
         struct wal_fixture *f = fixture_new(seed);
         struct diag diag = {0};
         uint64_t durable = 0;
+        struct faults faults = {.chance[FAULT_LOG_SEGMENT_ENDS] = 1};
+        f->env.faults = &faults;
         sim_vfs_crash_at_sync(f->sim, 40 + seed);
         do {
             durable = f->last;
             recycled_count += wal__spare_is_ready(f->wal) && wal_first_index(f->wal) > 1;
             wal_retain(f->wal, durable, 0);
-            append(f, 1, 700000 + (unsigned)rng_below(&f->rng, 300000));
+            append(f, 1, (unsigned)rng_below(&f->rng, 20000));
         } while (wal_write_now(f->wal, &diag) == STATUS_OK);
         wal_close(f->wal);
         f->wal = NULL;
