@@ -48,7 +48,8 @@ for port in "$P" $((P + 1)); do
         timeout 30 psql -XAtq -v VERBOSITY=sqlstate -p "$port" >"$WORK/copy.log" 2>&1
     equal "a silent COPY at $port" "ERROR:  57014" "$(cat "$WORK/copy.log")"
 done
-ends "$P" "statement_timeout = '20ms'" 57014 "$timeout_text" "CREATE INDEX ON t (b)"
+# The keys are digests of 64 GB in all: no machine builds this index within the timeout.
+ends "$P" "statement_timeout = '100ms'" 57014 "$timeout_text" "CREATE INDEX ON t (md5(repeat(b, 20000)))"
 equal "rows" 100000 "$(must "$P" 'SELECT count(*) FROM t')"
 
 # Locks.
