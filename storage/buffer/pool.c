@@ -12,6 +12,7 @@
 
 #define CHAIN_STEPS_MAX                                                                        \
     64u /* of a look-up without lock, which a moving frame may lead astray */
+#define HUGE_PAGE_BYTES ((size_t)2 << 20)
 #define RING_MAX 256u
 
 /* ---- life ---- */
@@ -25,28 +26,35 @@ fits_memory(const struct pool *pool)
     return count <= 0 || size <= 0 || pool->memory_bytes / (size_t)size <= (size_t)count;
 }
 
+/* Pages, frames and buckets share one mapping of huge pages: a look-up touches each of them at
+ * a random place, and would miss the TLB each time. */
 static bool
 allocate(struct pool *pool, uint32_t frame_count, uint32_t bucket_count)
 {
+    size_t frames_offset = (size_t)frame_count * pool->page_size;
+    size_t buckets_offset = frames_offset + (size_t)frame_count * sizeof(*pool->frames);
+    size_t bytes = buckets_offset + (size_t)bucket_count * sizeof(*pool->buckets);
+    pool->memory_bytes = (bytes + HUGE_PAGE_BYTES - 1) / HUGE_PAGE_BYTES * HUGE_PAGE_BYTES;
+    if (!fits_memory(pool)) {
+        return false;
+    }
     void *memory = mmap(NULL, pool->memory_bytes, PROT_READ | PROT_WRITE,
                         MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
     if (memory == MAP_FAILED) {
         return false;
     }
-    pool->memory = memory;
     memory_prefer_huge_pages(memory, pool->memory_bytes);
-    pool->buckets = calloc(bucket_count, sizeof(*pool->buckets));
-    pool->frames = aligned_alloc(64, (size_t)frame_count * sizeof(struct page));
+    pool->memory = memory;
+    pool->frames = (void *)(pool->memory + frames_offset);
+    pool->buckets = (void *)(pool->memory + buckets_offset);
     pool->free_list = calloc(frame_count, sizeof(*pool->free_list));
     pool->ring = calloc(pool->ring_size, sizeof(*pool->ring));
-    return pool->buckets != NULL && pool->frames != NULL && pool->free_list != NULL &&
-           pool->ring != NULL;
+    return pool->free_list != NULL && pool->ring != NULL;
 }
 
 static void
 init_frames(struct pool *pool, struct pages *pages, uint32_t frame_count)
 {
-    memset(pool->frames, 0, (size_t)frame_count * sizeof(struct page));
     for (uint32_t i = 0; i < frame_count; i++) {
         struct page *page = &pool->frames[i];
         page->pages = pages;
@@ -63,10 +71,9 @@ pool_init(struct pool *pool, struct pages *pages, uint32_t frame_count, uint32_t
 {
     memset(pool, 0, sizeof(*pool));
     pool->page_size = page_size;
-    pool->memory_bytes = (size_t)frame_count * page_size;
     pool->ring_size = MAX(MIN(RING_MAX, frame_count / 8), 1u);
     uint32_t buckets = 64;
-    while (buckets < frame_count && buckets < 1u << 30) {
+    while (buckets / 2 < frame_count && buckets < 1u << 30) { /* short chains */
         buckets *= 2;
     }
     pool->bucket_mask = buckets - 1;
@@ -76,7 +83,7 @@ pool_init(struct pool *pool, struct pages *pages, uint32_t frame_count, uint32_t
     mutex_init(&pool->free_mu, LOCK_RANK_LEAF);
     mutex_init(&pool->wait_mu, LOCK_RANK_LEAF);
     cond_init(&pool->changed);
-    if (!fits_memory(pool) || !allocate(pool, frame_count, buckets)) {
+    if (!allocate(pool, frame_count, buckets)) {
         enum status status =
             diag_fail(diag, STATUS_LIMIT, SQLSTATE_OUT_OF_MEMORY,
                       "this machine has no memory for a buffer pool of %u pages (%zu MiB)",
@@ -94,8 +101,6 @@ pool_deinit(struct pool *pool)
     if (pool->memory != NULL) {
         munmap(pool->memory, pool->memory_bytes);
     }
-    free(pool->buckets);
-    free(pool->frames);
     free(pool->free_list);
     free(pool->ring);
     for (unsigned i = 0; i < POOL_PARTITIONS; i++) {
@@ -108,10 +113,12 @@ pool_deinit(struct pool *pool)
 
 /* ---- finding ---- */
 
+/* Runs of 1,024 pages get neighbouring buckets, so the buckets of an index fill few cache
+ * lines. */
 static uint32_t
 bucket_of(const struct pool *pool, uint64_t key)
 {
-    return (uint32_t)hash_word(key) & pool->bucket_mask;
+    return (uint32_t)(hash_word(key >> 10) + key) & pool->bucket_mask;
 }
 
 static struct mutex *
