@@ -5,6 +5,7 @@ project(rustydb VERSION 0.6.0 LANGUAGES C)
 
 option(RUSTYDB_WERROR "Treat warnings as errors" OFF)
 option(RUSTYDB_COVERAGE "Build with gcov instrumentation" OFF)
+option(RUSTYDB_LTO "Link the server with link-time optimization (gcc)" OFF)
 option(RUSTYDB_FUZZ "Build the libFuzzer programs (clang)" OFF)
 set(RUSTYDB_SANITIZE "" CACHE STRING "Sanitizers, as -fsanitize= takes them")
 
@@ -59,6 +60,12 @@ if(RUSTYDB_FUZZ) # what libFuzzer learns from: which code a text reaches
     endif()
     target_compile_options(rustydb_options INTERFACE -fsanitize=fuzzer-no-link)
     target_link_options(rustydb_options INTERFACE -fsanitize=fuzzer-no-link)
+endif()
+if(RUSTYDB_LTO AND CMAKE_C_COMPILER_ID STREQUAL "GNU")
+    # Objects also hold machine code, so that the many test programs link as fast as without it.
+    target_compile_options(rustydb_options INTERFACE -flto -ffat-lto-objects)
+    target_link_options(rustydb_options INTERFACE
+        $<IF:$<STREQUAL:$<TARGET_PROPERTY:NAME>,rusty-db-server>,-flto=auto,-fno-lto>)
 endif()
 if(RUSTYDB_COVERAGE)
     target_compile_options(rustydb_options INTERFACE --coverage)
