@@ -9,6 +9,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/busy_poll.h"
 #include "base/list.h"
 #include "base/status.h"
 #include "base/thread.h"
@@ -45,6 +46,7 @@ struct loop_ops {
 struct loop {
     const struct loop_ops *ops;
     _Atomic(bool) stopping; /* set by loop_stop(), never taken back */
+    struct busy_poll poll;  /* the owner may set its limit; a simulated loop never polls */
 };
 
 /* First member of each kind of timer. */

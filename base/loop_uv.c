@@ -16,6 +16,8 @@
 #include "base/lock.h"
 
 #include <errno.h>
+#include <poll.h>
+#include <sched.h>
 #include <stdlib.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
@@ -125,9 +127,6 @@ stop(struct loop *base)
 static bool
 may_sleep(struct uv_loop *loop)
 {
-    if (!list_empty(&loop->running)) {
-        return false;
-    }
     mutex_lock(&loop->mu);
     bool idle = list_empty(&loop->posted) && !atomic_load(&loop->base.stopping);
     loop->asleep = idle;
@@ -145,15 +144,54 @@ run_posted(struct uv_loop *loop)
     loop_run_calls(&loop->running);
 }
 
+static bool
+has_calls(struct uv_loop *loop)
+{
+    mutex_lock(&loop->mu);
+    bool posted = !list_empty(&loop->posted);
+    mutex_unlock(&loop->mu);
+    return posted || !list_empty(&loop->running);
+}
+
+/* Returns when a call or a socket is ready, or at the limit. Posts need no wake-up
+ * meanwhile. */
+static void
+poll_for_work(struct uv_loop *loop)
+{
+    struct pollfd sockets = {.fd = uv_backend_fd(&loop->uv), .events = POLLIN};
+    int64_t begin_ns = loop->now_ns;
+    int64_t end_ns = begin_ns;
+    while (end_ns - begin_ns < loop->base.poll.limit_ns && !has_calls(loop) &&
+           poll(&sockets, 1, 0) == 0) {
+        sched_yield();
+        end_ns = (int64_t)uv_hrtime();
+    }
+    busy_poll_polled(&loop->base.poll, begin_ns, end_ns);
+}
+
+static void
+wait_and_run_sockets(struct uv_loop *loop)
+{
+    int64_t begin_ns = loop->now_ns;
+    if (busy_poll_pays(&loop->base.poll, begin_ns) && uv_backend_timeout(&loop->uv) != 0) {
+        poll_for_work(loop);
+    }
+    uv_run(&loop->uv, may_sleep(loop) ? UV_RUN_ONCE : UV_RUN_NOWAIT);
+    loop->now_ns = (int64_t)uv_hrtime();
+    busy_poll_waited(&loop->base.poll, loop->now_ns - begin_ns);
+}
+
 static void
 run_once(struct loop *base, bool may_wait)
 {
     struct uv_loop *loop = of(base);
+    int64_t last_turn_ns = loop->now_ns;
     loop->now_ns = (int64_t)uv_hrtime();
-    bool sleep = may_wait && may_sleep(loop);
-    uv_run(&loop->uv, sleep ? UV_RUN_ONCE : UV_RUN_NOWAIT);
-    if (sleep) {
-        loop->now_ns = (int64_t)uv_hrtime();
+    busy_poll_worked(&loop->base.poll, loop->now_ns - last_turn_ns);
+    if (may_wait && !has_calls(loop)) {
+        wait_and_run_sockets(loop);
+    } else {
+        uv_run(&loop->uv, UV_RUN_NOWAIT);
     }
     run_posted(loop);
 }

@@ -321,6 +321,7 @@ lane_open(struct node *node, unsigned number, struct diag *diag)
     loop_call_init(&lane->stop_call, lane_stop, lane);
     hold_lane_init(lane);
     TRY(loops_create(node->env.loops, &lane->loop, diag));
+    lane->loop->poll.limit_ns = node->settings.server_busy_poll_us * 1000;
     client_limits_open(lane);
     return STATUS_OK;
 }
@@ -328,7 +329,8 @@ lane_open(struct node *node, unsigned number, struct diag *diag)
 enum status
 lanes_start(struct node *node, struct diag *diag)
 {
-    long cores = sysconf(_SC_NPROCESSORS_ONLN);
+    long set = node->settings.server_lanes;
+    long cores = set != 0 ? set : sysconf(_SC_NPROCESSORS_ONLN);
     long wanted = node->world != NULL ? (long)node->world->lane_count : cores;
     node->lane_count = (unsigned)MIN(MAX(wanted, 1), LANES_MAX);
     node->lanes = calloc(node->lane_count, sizeof(*node->lanes));

@@ -52,8 +52,8 @@ settings_parse__wrong_setting__refused(void **state)
          "The sections are clustering, instance, paths, server, storage, wal."},
         {"[server]\nworkers = 4", SQLSTATE_CONFIG_FILE_ERROR,
          "rustydb.toml, line 2: unknown key \"workers\" in [server]",
-         "[server] has the keys api_port, authentication_timeout_ms, client_memory_mb, "
-         "listen_host, listen_port, "
+         "[server] has the keys api_port, authentication_timeout_ms, busy_poll_us, "
+         "client_memory_mb, lanes, listen_host, listen_port, "
          "max_connections."},
         {"[server]\nlisten_port = 6000\napi_port = 6000", SQLSTATE_CONFIG_FILE_ERROR,
          "rustydb.toml: [server] listen_port and [server] api_port are both 6000", ""},
