@@ -75,7 +75,7 @@ endif()
 include(cmake/layers.cmake)
 include(cmake/third_party.cmake)
 
-layer(base LINK PkgConfig::UV PkgConfig::XXHASH Threads::Threads m)
+layer(base LINK PkgConfig::UV PkgConfig::CRYPTO PkgConfig::XXHASH Threads::Threads m)
 layer(proto LINK rustydb_base rustydb_messages)
 layer(storage/page LINK rustydb_base)
 layer(storage/buffer LINK rustydb_storage_page)

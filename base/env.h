@@ -13,6 +13,7 @@ struct loops;
 struct rng;
 struct logger;
 struct faults;
+struct cipher;
 
 struct env {
     struct vfs *vfs;
@@ -22,5 +23,6 @@ struct env {
     struct loops *loops;   /* NULL: the machine's */
     struct logger *log;    /* NULL: silent */
     struct faults *faults; /* NULL: none */
+    struct cipher *cipher; /* of the data directory; NULL: it is not encrypted */
     uint64_t seed;         /* for the rng of each component: mix it with a constant of yours */
 };

@@ -1,6 +1,7 @@
 /* main.c: rusty-db-server: one node as a process. SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/vfs.h"
+#include "node/data_key.h"
 #include "node/node.h"
 #include "node/secret.h"
 #include "node/seeds.h"
@@ -64,6 +65,9 @@ check_config(const char *home)
     enum status status = settings_load(vfs_system(), home, &arena, &settings, &diag);
     if (status == STATUS_OK) {
         status = seeds_read(&settings, founders, &founder_count, &diag);
+    }
+    if (status == STATUS_OK) {
+        status = data_key_check_settings(&settings, &diag);
     }
     if (status == STATUS_OK) {
         struct slice secret;

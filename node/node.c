@@ -9,6 +9,7 @@
 #include "base/net.h"
 #include "base/side_call.h"
 #include "base/thread.h"
+#include "node/data_key.h"
 #include "node/node_internal.h"
 #include "node/secret.h"
 #include "node/seeds.h"
@@ -146,6 +147,7 @@ static enum status
 open_store(struct node *node, struct diag *diag)
 {
     const struct settings *settings = &node->settings;
+    TRY(data_key_open(&node->env, settings, &node->env.cipher, diag));
     TRY(cluster_identity(&node->env, settings->paths_data_dir,
                          settings->clustering_cluster_name, settings->instance_name,
                          &node->identity, diag));
@@ -423,6 +425,7 @@ node_free(struct node *node)
     if (node->cluster != NULL) {
         cluster_close(node->cluster);
     }
+    cipher_delete(node->env.cipher);
     vfs_close(node->data_lock);
     if (node->clients_made) {
         clients_deinit(&node->clients);

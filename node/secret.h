@@ -1,10 +1,26 @@
-/* secret.h: what the members of a cluster know and nobody else: [clustering] secret_file.
+/* secret.h: secrets that the configuration names but does not contain.
+ *
+ * Promises: a secret has 16 to 1024 bytes, without blanks around them, and lies in the arena.
+ *           No message shows it.
+ * Thread:   any that may block.
+ * Fails:    F0000, with the name of the setting.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
 #include "node/settings.h"
 
-/* Its bytes, without blanks around them, in the arena; empty where no file is set. F0000 when
- * it cannot be read, others may read it, or it does not have 16 to 1024 bytes. */
+struct secret_source {
+    const char *setting; /* for messages */
+    const char *value;   /* a path or a shell command */
+};
+
+/* A file that others than its owner may read is refused. */
+MUST_CHECK enum status secret_from_file(struct secret_source source, struct arena *arena,
+                                        struct slice *secret_out, struct diag *diag);
+/* What the command prints. It runs in `dir` and must end with status 0 within 20 s. */
+MUST_CHECK enum status secret_from_command(struct secret_source source, const char *dir,
+                                           struct arena *arena, struct slice *secret_out,
+                                           struct diag *diag);
+/* What the members of a cluster share: [clustering] secret_file; empty where none is set. */
 MUST_CHECK enum status secret_read(const struct settings *settings, struct arena *arena,
                                    struct slice *secret_out, struct diag *diag);

@@ -24,11 +24,15 @@ static const struct key keys[] = {
 #define INTEGER(section, key, value, min, max)                                                 \
     {#section, #key,  TOML_INTEGER, offsetof(struct settings, section##_##key),                \
      NULL,     value, min,          max},
+#define BOOLEAN(section, key, value)                                                           \
+    {#section, #key, TOML_BOOLEAN, offsetof(struct settings, section##_##key), NULL, value,    \
+     0,        1},
 #define LIST(section, key)                                                                     \
     {#section, #key, TOML_STRINGS, offsetof(struct settings, section##_##key), NULL, 0, 0, 0},
 #include "node/settings.def"
 #undef TEXT
 #undef INTEGER
+#undef BOOLEAN
 #undef LIST
 };
 
@@ -41,6 +45,8 @@ set_defaults(struct settings *settings)
             memcpy(field, &keys[i].text, sizeof(keys[i].text));
         } else if (keys[i].kind == TOML_INTEGER) {
             memcpy(field, &keys[i].integer, sizeof(keys[i].integer));
+        } else if (keys[i].kind == TOML_BOOLEAN) {
+            *(bool *)field = keys[i].integer != 0;
         }
     }
 }
@@ -58,6 +64,9 @@ is_same(const struct key *key, const void *a, const void *b)
 {
     if (key->kind == TOML_INTEGER) {
         return *(const int64_t *)a == *(const int64_t *)b;
+    }
+    if (key->kind == TOML_BOOLEAN) {
+        return *(const bool *)a == *(const bool *)b;
     }
     if (key->kind == TOML_STRING) {
         return strcmp(*(const char *const *)a, *(const char *const *)b) == 0;
@@ -210,6 +219,8 @@ apply_value(struct settings *settings, const struct toml_value *value, const cha
                              (long long)key->min, (long long)key->max);
         }
         memcpy(field, &value->integer, sizeof(value->integer));
+    } else if (key->kind == TOML_BOOLEAN) {
+        *(bool *)field = value->integer != 0;
     } else if (key->kind == TOML_STRING) {
         memcpy(field, &value->string, sizeof(value->string));
     } else {
@@ -311,6 +322,10 @@ settings_parse(const char *home, const char *name, struct slice text, struct are
     if (settings_out->clustering_secret_file[0] != '\0') {
         settings_out->clustering_secret_file =
             below_home(home, settings_out->clustering_secret_file, arena);
+    }
+    if (settings_out->storage_encryption_key_file[0] != '\0') {
+        settings_out->storage_encryption_key_file =
+            below_home(home, settings_out->storage_encryption_key_file, arena);
     }
     return STATUS_OK;
 }

@@ -20,10 +20,12 @@ struct settings {
     const char *home;
 #define TEXT(section, key, value) const char *section##_##key;
 #define INTEGER(section, key, value, min, max) int64_t section##_##key;
+#define BOOLEAN(section, key, value) bool section##_##key;
 #define LIST(section, key) struct text_list section##_##key;
 #include "node/settings.def"
 #undef TEXT
 #undef INTEGER
+#undef BOOLEAN
 #undef LIST
 };
 

@@ -194,7 +194,7 @@ store_open(const struct store_options *options, struct store **store_out, struct
                                           .describe = describe_space,
                                           .arg = store};
     struct root_info root;
-    enum status status = temp_files_init(&store->temp_files, options->env->vfs, options->dir,
+    enum status status = temp_files_init(&store->temp_files, options->env, options->dir,
                                          &store->growth_refused, diag);
     if (status == STATUS_OK) {
         status = pages_open(&pages_options, &store->pages, &root, diag);

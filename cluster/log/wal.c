@@ -613,13 +613,14 @@ batch_no_at(struct vfs_file *file, uint64_t generation, uint64_t block, uint64_t
 
 /* Collects from one segment; the entries wanted may go on in the next. */
 static enum status
-collect_from(struct wal_segment *segment, uint64_t block, struct collect *c, struct diag *diag)
+collect_from(const struct wal *wal, struct wal_segment *segment, uint64_t block,
+             struct collect *c, struct diag *diag)
 {
     uint64_t size = 0, batch_no = 0;
     TRY(vfs_size(segment->file, &size, diag));
     TRY(batch_no_at(segment->file, segment->no, block, &batch_no, diag));
     struct wal_scan scan;
-    wal__scan_init(&scan, segment->file, segment->no, block, batch_no, size / WAL_BLOCK_BYTES);
+    wal__scan_init(&scan, wal, segment, block, batch_no, size / WAL_BLOCK_BYTES);
     enum status status = STATUS_OK;
     while (status == STATUS_OK && !collect_full(c)) {
         status = wal__scan_batch(&scan, diag);
@@ -662,7 +663,7 @@ read_disk(struct wal *wal, uint64_t index, struct collect *c, struct diag *diag)
     if (segment == NULL) {
         return STATUS_NOT_FOUND;
     }
-    enum status status = collect_from(segment, block, c, diag);
+    enum status status = collect_from(wal, segment, block, c, diag);
     wal__segment_unref(wal, segment);
     if (status == STATUS_OK && c->count == 0) {
         status = diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,

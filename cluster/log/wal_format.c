@@ -1,5 +1,6 @@
 /* wal_format.c: bytes of segments: header, blocks, records. See docs/format/log.md.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/cipher.h"
 #include "base/crc.h"
 #include "base/errors.h"
 #include "cluster/log/durable_file.h"
@@ -11,10 +12,11 @@
 #include <stdlib.h>
 
 #define SCAN_CHUNK_BYTES ((size_t)256 << 10)
-#define FORMAT_VERSION 2U
-#define FORMAT_OLDEST 2U
+#define FORMAT_VERSION 3U
+#define FORMAT_OLDEST 2U  /* still written without encryption */
 #define MIN_READER_AT 52U /* here in every format, as magic and checksum are */
-#define HEADER_PAST 64U   /* offset */
+#define KEY_ID_AT 56U
+#define HEADER_PAST 64U /* offset */
 #define MARK_NAME "log"
 #define MARK_MAGIC "RDBLOGM1"
 
@@ -60,15 +62,17 @@ wal_past_decode(struct slice bytes, struct wal_past *past_out, struct diag *diag
 static void
 header_encode(const struct wal_header *header, uint8_t block[WAL_BLOCK_BYTES])
 {
+    uint32_t format = header->key_id == 0 ? FORMAT_OLDEST : FORMAT_VERSION;
     memset(block, 0, WAL_BLOCK_BYTES);
     memcpy(block, WAL_MAGIC, 8);
-    put_u32(block + 8, FORMAT_VERSION);
+    put_u32(block + 8, format);
     put_u64(block + 16, header->segment_no);
     put_u64(block + 24, header->first_index);
     put_u64(block + 32, header->first_batch_no);
     put_u64(block + 40, header->segment_bytes);
     put_u32(block + 48, header->past.count);
-    put_u32(block + MIN_READER_AT, FORMAT_VERSION);
+    put_u32(block + MIN_READER_AT, format);
+    put_u32(block + KEY_ID_AT, header->key_id);
     struct buf past = BUF_EMPTY;
     wal_past_encode(&header->past, &past);
     if (past.size > 0) {
@@ -103,6 +107,7 @@ wal__header_read(struct vfs_file *file, struct wal_header *header_out, struct di
     header_out->first_index = get_u64(block + 24);
     header_out->first_batch_no = get_u64(block + 32);
     header_out->segment_bytes = get_u64(block + 40);
+    header_out->key_id = get_u32(block + KEY_ID_AT);
     size_t past_count = MIN(get_u32(block + 48), WAL_PAST_MAX);
     return wal_past_decode(slice_make(block + HEADER_PAST, past_count * 16), &header_out->past,
                            diag);
@@ -154,6 +159,7 @@ wal__segment_create(struct wal *wal, uint64_t first_index, const struct wal_past
                                 .first_index = first_index,
                                 .first_batch_no = wal->next_batch_no,
                                 .segment_bytes = wal->segment_bytes,
+                                .key_id = cipher_key_id(wal->env->cipher),
                                 .past = *past};
     uint8_t block[WAL_BLOCK_BYTES];
     header_encode(&header, block);
@@ -195,9 +201,10 @@ block_crc(const uint8_t *bytes, uint64_t block)
 }
 
 void
-wal__blocks_encode(struct buf *blocks, struct slice stream, uint64_t generation, uint64_t block,
-                   uint64_t batch_no)
+wal__blocks_encode(struct wal *wal, uint64_t generation)
 {
+    struct slice stream = buf_slice(&wal->stream);
+    struct buf *blocks = &wal->blocks;
     size_t count = (stream.size + WAL_BLOCK_PAYLOAD_BYTES - 1) / WAL_BLOCK_PAYLOAD_BYTES;
     ASSERT(count > 0);
     buf_clear(blocks);
@@ -208,12 +215,22 @@ wal__blocks_encode(struct buf *blocks, struct slice stream, uint64_t generation,
         unsigned flags = i == 0 ? (unsigned)WAL_BLOCK_FIRST : 0;
         flags |= i + 1 == count ? (unsigned)WAL_BLOCK_LAST : 0;
         put_u32(at + 4, (uint32_t)generation);
-        put_u32(at + 8, (uint32_t)batch_no);
+        put_u32(at + 8, (uint32_t)wal->next_batch_no);
         put_u16(at + 12, (uint16_t)used);
         put_u16(at + 14, (uint16_t)flags);
         memcpy(at + WAL_BLOCK_HEADER_BYTES, stream.data + done, used);
         memset(at + WAL_BLOCK_HEADER_BYTES + used, 0, WAL_BLOCK_PAYLOAD_BYTES - used);
-        put_u32(at, block_crc(at, block + i));
+    }
+    struct cipher_units payloads = {.area = generation,
+                                    .first = wal->next_block,
+                                    .data = blocks->data + WAL_BLOCK_HEADER_BYTES,
+                                    .size = WAL_BLOCK_PAYLOAD_BYTES,
+                                    .stride = WAL_BLOCK_BYTES,
+                                    .count = count};
+    cipher_encrypt(wal->env->cipher, &payloads);
+    for (size_t i = 0; i < count; i++) { /* a checksum of plain bytes would tell about them */
+        at = blocks->data + i * WAL_BLOCK_BYTES;
+        put_u32(at, block_crc(at, wal->next_block + i));
     }
 }
 
@@ -287,11 +304,12 @@ wal__record_decode(struct reader *reader, struct wal_record *record_out, struct 
 /* ---- scanning ---- */
 
 void
-wal__scan_init(struct wal_scan *scan, struct vfs_file *file, uint64_t generation,
+wal__scan_init(struct wal_scan *scan, const struct wal *wal, const struct wal_segment *segment,
                uint64_t block, uint64_t batch_no, uint64_t file_blocks)
 {
-    *scan = (struct wal_scan){.file = file,
-                              .generation = generation,
+    *scan = (struct wal_scan){.cipher = wal->env->cipher,
+                              .file = segment->file,
+                              .generation = segment->no,
                               .block = block,
                               .batch_no = batch_no,
                               .file_blocks = file_blocks};
@@ -329,6 +347,20 @@ block_at(struct wal_scan *scan, uint64_t block, const uint8_t **bytes_out, struc
     return STATUS_OK;
 }
 
+/* The padding behind a payload is encrypted with it. */
+static void
+append_payload(struct wal_scan *scan, uint64_t block, struct slice payload)
+{
+    struct cipher_units padded = {.area = scan->generation,
+                                  .first = block,
+                                  .data = buf_extend(&scan->stream, WAL_BLOCK_PAYLOAD_BYTES),
+                                  .size = WAL_BLOCK_PAYLOAD_BYTES,
+                                  .count = 1};
+    memcpy(padded.data, payload.data, padded.size);
+    cipher_decrypt(scan->cipher, &padded);
+    scan->stream.size -= padded.size - payload.size;
+}
+
 enum status
 wal__scan_batch(struct wal_scan *scan, struct diag *diag)
 {
@@ -346,7 +378,7 @@ wal__scan_batch(struct wal_scan *scan, struct diag *diag)
             ((view.flags & WAL_BLOCK_FIRST) != 0) != first) {
             return STATUS_NOT_FOUND;
         }
-        buf_append(&scan->stream, view.payload.data, view.payload.size);
+        append_payload(scan, block, view.payload);
         if ((view.flags & WAL_BLOCK_LAST) != 0) {
             scan->block = block + 1;
             scan->batch_no++;

@@ -110,20 +110,20 @@ MUST_CHECK enum status wal__mark_read(struct wal *wal, uint64_t *segment_no_out,
                                       struct diag *diag);
 struct wal_header {
     uint64_t segment_no, first_index, first_batch_no, segment_bytes;
+    uint32_t key_id;      /* 0: the blocks are not encrypted */
     struct wal_past past; /* before first_index */
 };
 /* STATUS_NOT_FOUND: not a header. */
 MUST_CHECK enum status wal__header_read(struct vfs_file *file, struct wal_header *header_out,
                                         struct diag *diag);
-/* Cuts the stream into blocks from `block` on. */
-void wal__blocks_encode(struct buf *blocks, struct slice stream, uint64_t generation,
-                        uint64_t block, uint64_t batch_no);
+/* Cuts wal->stream into wal->blocks: the next batch, at the next block of that segment. */
+void wal__blocks_encode(struct wal *wal, uint64_t generation);
 enum wal_block_state { WAL_BLOCK_GOOD, WAL_BLOCK_BLANK, WAL_BLOCK_OLD, WAL_BLOCK_BAD };
 struct wal_block_view {
     enum wal_block_state state;
     uint32_t batch_no; /* low bits */
     unsigned flags;
-    struct slice payload;
+    struct slice payload; /* as on disk: it may be encrypted */
 };
 void wal__block_decode(const uint8_t *bytes, uint64_t generation, uint64_t block,
                        struct wal_block_view *view_out);
@@ -134,6 +134,7 @@ MUST_CHECK enum status wal__record_decode(struct reader *reader, struct wal_reco
 
 /* Reads batches one after the other. */
 struct wal_scan {
+    const struct cipher *cipher;
     struct vfs_file *file;
     uint64_t generation, block, batch_no;
     uint64_t file_blocks;
@@ -142,8 +143,9 @@ struct wal_scan {
     uint8_t *chunk;
     struct buf stream; /* of the batch last read */
 };
-void wal__scan_init(struct wal_scan *scan, struct vfs_file *file, uint64_t generation,
-                    uint64_t block, uint64_t batch_no, uint64_t file_blocks);
+void wal__scan_init(struct wal_scan *scan, const struct wal *wal,
+                    const struct wal_segment *segment, uint64_t block, uint64_t batch_no,
+                    uint64_t file_blocks);
 void wal__scan_deinit(struct wal_scan *scan);
 /* STATUS_NOT_FOUND where no whole batch begins; scan->block stays there. */
 MUST_CHECK enum status wal__scan_batch(struct wal_scan *scan, struct diag *diag);

@@ -11,6 +11,7 @@
  * damage. Behind a torn tail the log goes on in a new segment: blocks of the write that failed
  * could otherwise mix with those of its repetition.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/cipher.h"
 #include "base/errors.h"
 #include "cluster/log/wal_internal.h"
 
@@ -62,6 +63,9 @@ open_segment(struct wal *wal, uint64_t no, struct wal_header *header_out,
     }
     if (status == STATUS_NOT_FOUND || (status == STATUS_OK && header_out->segment_no != no)) {
         status = damage(diag, no, "its header cannot be read");
+    }
+    if (status == STATUS_OK) {
+        status = cipher_check_key_id(wal->env->cipher, header_out->key_id, "the log", diag);
     }
     if (status != STATUS_OK) {
         vfs_close(file);
@@ -159,8 +163,7 @@ read_segment(struct wal *wal, struct wal_segment *segment, const struct wal_head
         return damage(diag, segment->no, "it is shorter than it was made");
     }
     struct wal_scan scan;
-    wal__scan_init(&scan, segment->file, segment->no, 1, header->first_batch_no,
-                   size / WAL_BLOCK_BYTES);
+    wal__scan_init(&scan, wal, segment, 1, header->first_batch_no, size / WAL_BLOCK_BYTES);
     enum status status =
         read_batches(wal, &scan, next != NULL ? next->first_batch_no : 0, diag);
     bool torn = true, clean = true;

@@ -108,8 +108,7 @@ write_group(struct wal *wal, const struct wal_group *group, uint64_t *block_out,
     }
     ASSERT(wal->next_block + count <= growing(wal)->size_bytes / WAL_BLOCK_BYTES);
     struct wal_segment *segment = growing(wal);
-    wal__blocks_encode(&wal->blocks, buf_slice(&wal->stream), segment->no, wal->next_block,
-                       wal->next_batch_no);
+    wal__blocks_encode(wal, segment->no);
     TRY(vfs_write(segment->file, wal->next_block * WAL_BLOCK_BYTES, wal->blocks.data,
                   wal->blocks.size, diag));
     *block_out = wal->next_block;

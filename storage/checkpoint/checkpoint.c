@@ -12,6 +12,7 @@
  * the current one, and the next checkpoint does it all. From the root on, and for any failure
  * of the disk, there is no way back: damage.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/cipher.h"
 #include "base/clock.h"
 #include "base/codec.h"
 #include "base/env.h"
@@ -237,6 +238,7 @@ prepare_root(struct pages *pages, struct cut *cut, struct root_record *record,
         .applied_term = cut->applied_term,
         .page_size = pages->page_size,
         .next_space_id = cut->next_space_id,
+        .key_id = cipher_key_id(pages->env->cipher),
         .directory_bytes = cut->directory.size,
         .meta_bytes = cut->meta.size,
     };

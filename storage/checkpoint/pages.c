@@ -1,5 +1,6 @@
 /* pages.c: opening, closing and observing; see storage/page/pages.h.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/cipher.h"
 #include "base/clock.h"
 #include "base/codec.h"
 #include "base/env.h"
@@ -67,7 +68,7 @@ new_pages(const struct pages_options *options)
     ASSERT(pages->dir != NULL);
     pages->page_size = options->page_size;
     pages->aside_max = MAX(options->pool_pages / 4, 1u);
-    slots_init(&pages->slots, options->env->vfs, pages->dir, options->page_size);
+    slots_init(&pages->slots, options->env, pages->dir, options->page_size);
     spaces_init(&pages->spaces, &pages->slots);
     owners_init(&pages->owners, &pages->slots);
     pages->directory.root.space = SPACE_DIRECTORY;
@@ -131,6 +132,7 @@ open_root(struct pages *pages, struct root_info *root_out, struct diag *diag)
     if (!root_out->found) {
         return STATUS_OK;
     }
+    TRY(cipher_check_key_id(pages->env->cipher, pages->record.key_id, "the checkpoint", diag));
     enum status status = read_root(pages, diag);
     if (status != STATUS_OK) {
         diag_while(diag, "reading the checkpoint of applied index %llu",

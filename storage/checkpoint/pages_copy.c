@@ -4,6 +4,7 @@
  * slots are the same on both sides, so that maps need no change.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/page/pages_copy.h"
+#include "base/cipher.h"
 #include "base/codec.h"
 #include "base/crc.h"
 #include "base/env.h"
@@ -24,6 +25,7 @@ pages_copy_record(struct pages *pages, uint64_t pin_id, struct buf *record_out,
 {
     struct root_record record;
     TRY(pins__record(pages, pin_id, &record, diag));
+    record.key_id = 0; /* pages travel decrypted: each node has a key of its own */
     buf_clear(record_out);
     root_record_encode(&record, buf_extend(record_out, ROOT_RECORD_BYTES));
     return STATUS_OK;
@@ -96,9 +98,10 @@ pages_copy_open(struct env *env, const char *dir, struct slice record,
     copy->env = env;
     copy->dir = strdup(dir);
     copy->record = decoded;
+    copy->record.key_id = cipher_key_id(env->cipher);
     copy->image = malloc(decoded.page_size);
     ASSERT(copy->dir != NULL && copy->image != NULL);
-    slots_init(&copy->slots, env->vfs, copy->dir, decoded.page_size);
+    slots_init(&copy->slots, env, copy->dir, decoded.page_size);
     root_walk_init(&copy->walk, &decoded);
     *copy_out = copy;
     return STATUS_OK;

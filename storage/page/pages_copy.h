@@ -1,4 +1,4 @@
-/* pages_copy.h: a checkpoint on its way to another node: pages as they lie on disk.
+/* pages_copy.h: a checkpoint on its way to another node: its pages, slot by slot.
  *
  * Promises: the copy is a directory that pages_open() takes for its own, with one root: that of
  *           the pin. Every page of it was verified. A copy that was broken off goes on where it

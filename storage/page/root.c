@@ -10,7 +10,8 @@
 #include <string.h>
 
 #define ROOT_MAGIC 0x54524452u /* "RDRT" */
-#define ROOT_FORMAT 4u
+#define ROOT_FORMAT 5u
+#define ROOT_FORMAT_PLAIN 4u /* the oldest that is read; still written without encryption */
 #define ROOT_BYTES ROOT_RECORD_BYTES
 #define BLOCK_BYTES 4096u /* from one record to the next */
 #define BLOCK_COUNT 4u
@@ -18,6 +19,7 @@
 #define WRITER_BYTES 16u
 #define REFS_AT 96u
 #define MIN_READER_AT 132u /* here in every format from 3 on */
+#define KEY_ID_AT 136u
 
 enum block_state { BLOCK_UNREADABLE, BLOCK_VOID, BLOCK_LIVE, BLOCK_FOREIGN };
 
@@ -31,9 +33,10 @@ struct block {
 static void
 encode(const struct root_record *record, enum block_state state, uint8_t *at)
 {
+    uint16_t format = record->key_id == 0 ? ROOT_FORMAT_PLAIN : ROOT_FORMAT;
     memset(at, 0, ROOT_BYTES);
     put_u32(at, ROOT_MAGIC);
-    put_u16(at + 4, ROOT_FORMAT);
+    put_u16(at + 4, format);
     put_u16(at + 6, (uint16_t)state);
     put_u64(at + 8, record->sequence);
     put_u64(at + 16, record->epoch);
@@ -47,7 +50,8 @@ encode(const struct root_record *record, enum block_state state, uint8_t *at)
     page_ref_put(at + REFS_AT, record->directory);
     page_ref_put(at + REFS_AT + PAGE_REF_BYTES, record->meta);
     page_ref_put(at + REFS_AT + 2 * PAGE_REF_BYTES, record->bitmap);
-    put_u16(at + MIN_READER_AT, ROOT_FORMAT);
+    put_u16(at + MIN_READER_AT, format);
+    put_u32(at + KEY_ID_AT, record->key_id);
     static_assert(sizeof(RUSTYDB_VERSION) <= WRITER_BYTES, "the version fits");
     memcpy(at + WRITER_AT, RUSTYDB_VERSION, sizeof(RUSTYDB_VERSION));
     put_u32(at + ROOT_BYTES - 4, crc32c(0, at, ROOT_BYTES - 4));
@@ -62,7 +66,7 @@ decode(const uint8_t *at)
         get_u32(at + ROOT_BYTES - 4) != crc32c(0, at, ROOT_BYTES - 4)) {
         return block;
     }
-    if (block.format < ROOT_FORMAT || get_u16(at + MIN_READER_AT) > ROOT_FORMAT) {
+    if (block.format < ROOT_FORMAT_PLAIN || get_u16(at + MIN_READER_AT) > ROOT_FORMAT) {
         block.state = BLOCK_FOREIGN;
         memcpy(block.writer, at + WRITER_AT, WRITER_BYTES - 1);
         return block;
@@ -78,6 +82,7 @@ decode(const uint8_t *at)
         .applied_term = get_u64(at + 32),
         .page_size = get_u32(at + 40),
         .next_space_id = get_u32(at + 44),
+        .key_id = get_u32(at + KEY_ID_AT),
         .directory_bytes = get_u64(at + 48),
         .meta_bytes = get_u64(at + 56),
         .bitmap_bytes = get_u64(at + 64),

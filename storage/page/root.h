@@ -26,6 +26,7 @@ struct root_record {
     uint64_t sequence, epoch;
     uint64_t applied_index, applied_term;
     uint32_t page_size, next_space_id;
+    uint32_t key_id; /* that the slots are encrypted with; 0: none */
     uint64_t directory_bytes, meta_bytes, bitmap_bytes; /* of byte strings, stored as pages */
     struct page_ref directory, meta, bitmap;            /* tops of their maps */
 };

@@ -1,5 +1,6 @@
 /* slots.c: see slots.h. SPDX-License-Identifier: Apache-2.0 */
 #include "storage/page/slots.h"
+#include "base/cipher.h"
 #include "base/codec.h"
 #include "base/errors.h"
 #include "base/wait.h"
@@ -17,10 +18,11 @@
 #define FREED_AT_ONCE 4096u         /* extents */
 
 void
-slots_init(struct slots *slots, struct vfs *vfs, const char *dir, uint32_t page_size)
+slots_init(struct slots *slots, const struct env *env, const char *dir, uint32_t page_size)
 {
     memset(slots, 0, sizeof(*slots));
-    slots->vfs = vfs;
+    slots->vfs = env->vfs;
+    slots->cipher = env->cipher;
     slots->dir = dir;
     slots->page_size = page_size;
     slots->segment_slots = (uint32_t)(SLOT_SEGMENT_BYTES / page_size);
@@ -316,12 +318,27 @@ offset_of(const struct slots *slots, uint32_t slot)
     return (uint64_t)(slot % slots->segment_slots) * slots->page_size;
 }
 
+static void
+decrypt(const struct slots *slots, uint32_t slot, void *data)
+{
+    struct cipher_units page = {.area = CIPHER_AREA_SLOTS,
+                                .first = slot,
+                                .data = data,
+                                .size = slots->page_size,
+                                .count = 1};
+    cipher_decrypt(slots->cipher, &page);
+}
+
 bool
 slots_read_cached(struct slots *slots, uint32_t slot, void *data)
 {
     struct vfs_file *file = NULL;
-    return open_segment(slots, slot / slots->segment_slots, 0, &file, NULL) == STATUS_OK &&
-           vfs_read_cached(file, offset_of(slots, slot), data, slots->page_size) == STATUS_OK;
+    if (open_segment(slots, slot / slots->segment_slots, 0, &file, NULL) != STATUS_OK ||
+        vfs_read_cached(file, offset_of(slots, slot), data, slots->page_size) != STATUS_OK) {
+        return false;
+    }
+    decrypt(slots, slot, data);
+    return true;
 }
 
 void
@@ -343,14 +360,15 @@ slots_read(struct slots *slots, uint32_t slot, void *data, struct diag *diag)
         return STATUS_CORRUPT; /* the diag names the file that is missing */
     }
     TRY(status);
-    uint64_t offset = offset_of(slots, slot);
     if (waiter_cares_about_io()) {
-        if (vfs_read_cached(file, offset, data, slots->page_size) == STATUS_OK) {
+        if (slots_read_cached(slots, slot, data)) {
             return STATUS_OK;
         }
         TRY(waiter_before_io(diag));
     }
-    return vfs_read(file, offset, data, slots->page_size, diag);
+    TRY(vfs_read(file, offset_of(slots, slot), data, slots->page_size, diag));
+    decrypt(slots, slot, data);
+    return STATUS_OK;
 }
 
 /* Otherwise the kernel collects gigabytes. The sync of a checkpoint would write them all at
@@ -365,6 +383,32 @@ note_written(struct slots *slots, struct slot_segment *segment, unsigned count)
     }
 }
 
+/* Encryption works on a copy, because the caller goes on using its pages. */
+static enum status
+write_run(const struct slots *slots, struct vfs_file *file, uint32_t slot,
+          const struct iovec *pages, unsigned count, struct diag *diag)
+{
+    if (slots->cipher == NULL) {
+        return vfs_write_parts(file, offset_of(slots, slot), pages, count, diag);
+    }
+    size_t size = slots->page_size;
+    struct cipher_units run = {.area = CIPHER_AREA_SLOTS,
+                               .first = slot,
+                               .data = malloc(count * size),
+                               .size = size,
+                               .stride = size,
+                               .count = count};
+    ASSERT(run.data != NULL);
+    for (unsigned i = 0; i < count; i++) {
+        ASSERT(pages[i].iov_len == size);
+        memcpy(run.data + i * size, pages[i].iov_base, size);
+    }
+    cipher_encrypt(slots->cipher, &run);
+    enum status status = vfs_write(file, offset_of(slots, slot), run.data, count * size, diag);
+    free(run.data);
+    return status;
+}
+
 enum status
 slots_write(struct slots *slots, uint32_t slot, const struct iovec *pages, unsigned count,
             struct diag *diag)
@@ -376,7 +420,7 @@ slots_write(struct slots *slots, uint32_t slot, const struct iovec *pages, unsig
     uint32_t segment = slot / slots->segment_slots;
     enum status status = open_segment(slots, segment, VFS_CREATE, &file, diag);
     if (status == STATUS_OK) {
-        status = vfs_write_parts(file, offset_of(slots, slot), pages, count, diag);
+        status = write_run(slots, file, slot, pages, count, diag);
         note_written(slots, &slots->segments[segment], count);
     }
     atomic_store(&slots->write_failed, status != STATUS_OK);

@@ -4,13 +4,14 @@
  * each other: each hint fills an extent of 64 slots before it asks for another. Free
  *           slots go back to the file system, but for a reserve.
  * Does not: know what lies in a slot or when it may be freed (spaces.h does).
- * Owns:     data/pages/slots.NNNN, 1 GiB each.  Borrows: vfs, dir.
+ * Owns:     data/pages/slots.NNNN, 1 GiB each.  Borrows: dir, and the vfs and cipher of env.
  * Thread:   any; slots_sync() and giving space back: the checkpoint only. `hint` is guarded by
  *           its owner.
  * Fails:    STATUS_IO, STATUS_CORRUPT (short file), STATUS_LIMIT (53100).
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/env.h"
 #include "base/lock.h"
 #include "base/slice.h"
 #include "base/vfs.h"
@@ -38,6 +39,7 @@ struct slot_segment {
 
 struct slots {
     struct vfs *vfs;
+    const struct cipher *cipher; /* callers see only plain pages */
     const char *dir;
     uint32_t page_size, segment_slots;
     struct slot_segment *segments; /* SLOT_SEGMENTS_MAX */
@@ -55,7 +57,8 @@ struct slots {
     uint32_t punch_from;  /* the same for giving space back, downwards */
 };
 
-void slots_init(struct slots *slots, struct vfs *vfs, const char *dir, uint32_t page_size);
+void slots_init(struct slots *slots, const struct env *env, const char *dir,
+                uint32_t page_size);
 void slots_deinit(struct slots *slots);
 
 /* `hint` is the owner's extent, 0 at first; it moves on when the extent is full. */

@@ -1,5 +1,6 @@
 /* temp_files.c: see temp_files.h. SPDX-License-Identifier: Apache-2.0 */
 #include "storage/temp/temp_files.h"
+#include "base/cipher.h"
 #include "base/errors.h"
 
 #include <inttypes.h>
@@ -7,6 +8,7 @@
 #include <stdlib.h>
 
 #define PATH_BYTES (TEMP_DIR_BYTES + 24) /* a file's name is a number */
+#define ENCRYPTED_AT_ONCE ((size_t)32 << 10)
 
 struct temp_file {
     struct temp_files *files;
@@ -14,6 +16,7 @@ struct temp_file {
     struct vfs_file *file;
     uint64_t no, bytes;
     unsigned ref_count;
+    struct key_stream key_stream; /* if files are encrypted */
 };
 
 static void
@@ -42,10 +45,11 @@ remove_leftover(void *arg, const char *name)
 }
 
 enum status
-temp_files_init(struct temp_files *files, struct vfs *vfs, const char *data_dir,
+temp_files_init(struct temp_files *files, const struct env *env, const char *data_dir,
                 const _Atomic(bool) *disk_is_low, struct diag *diag)
 {
-    files->vfs = vfs;
+    files->vfs = env->vfs;
+    files->encrypted = env->cipher != NULL;
     files->disk_is_low = disk_is_low;
     int length = snprintf(files->dir, sizeof(files->dir), "%s/temp", data_dir);
     if (length < 0 || (size_t)length >= sizeof(files->dir)) {
@@ -53,8 +57,8 @@ temp_files_init(struct temp_files *files, struct vfs *vfs, const char *data_dir,
                          "data directory's name is too long");
     }
     struct leftovers leftovers = {.files = files, .status = STATUS_OK, .diag = diag};
-    TRY(vfs_make_dir(vfs, files->dir, diag));
-    TRY(vfs_list(vfs, files->dir, remove_leftover, &leftovers, diag));
+    TRY(vfs_make_dir(files->vfs, files->dir, diag));
+    TRY(vfs_list(files->vfs, files->dir, remove_leftover, &leftovers, diag));
     return leftovers.status;
 }
 
@@ -90,6 +94,9 @@ temp_file_open(struct temp_files *files, struct temp_use *use, struct temp_file 
     if (status != STATUS_OK) {
         free(file);
         return settle(status, &local, diag);
+    }
+    if (files->encrypted) {
+        key_stream_init(&file->key_stream);
     }
     *file_out = file;
     return STATUS_OK;
@@ -135,14 +142,29 @@ check_room(const struct temp_file *file, size_t size, struct diag *diag)
     return STATUS_OK;
 }
 
+static enum status
+write_at_end(const struct temp_file *file, struct slice bytes, struct diag *diag)
+{
+    if (!file->files->encrypted) {
+        return vfs_write(file->file, file->bytes, bytes.data, bytes.size, diag);
+    }
+    uint8_t piece[ENCRYPTED_AT_ONCE];
+    for (size_t at = 0; at < bytes.size; at += sizeof(piece)) {
+        size_t size = MIN(bytes.size - at, sizeof(piece));
+        memcpy(piece, bytes.data + at, size);
+        key_stream_apply(&file->key_stream, file->bytes + at, piece, size);
+        TRY(vfs_write(file->file, file->bytes + at, piece, size, diag));
+    }
+    return STATUS_OK;
+}
+
 enum status
 temp_file_append(struct temp_file *file, struct slice bytes, uint64_t *at_out,
                  struct diag *diag)
 {
     struct diag local = {0};
     TRY(check_room(file, bytes.size, diag));
-    TRY(settle(vfs_write(file->file, file->bytes, bytes.data, bytes.size, &local), &local,
-               diag));
+    TRY(settle(write_at_end(file, bytes, &local), &local, diag));
     if (at_out != NULL) {
         *at_out = file->bytes;
     }
@@ -158,7 +180,11 @@ enum status
 temp_file_read(struct temp_file *file, uint64_t at, void *data, size_t size, struct diag *diag)
 {
     struct diag local = {0};
-    return settle(vfs_read(file->file, at, data, size, &local), &local, diag);
+    TRY(settle(vfs_read(file->file, at, data, size, &local), &local, diag));
+    if (file->files->encrypted) {
+        key_stream_apply(&file->key_stream, at, data, size);
+    }
+    return STATUS_OK;
 }
 
 uint64_t

@@ -10,6 +10,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/env.h"
 #include "base/slice.h"
 #include "base/vfs.h"
 
@@ -21,6 +22,7 @@
 /* Of one node. */
 struct temp_files {
     struct vfs *vfs;
+    bool encrypted;
     const _Atomic(bool) *disk_is_low; /* borrowed: files do not grow while it is set */
     char dir[TEMP_DIR_BYTES];
     _Atomic(uint64_t) made_count, written_bytes; /* since the start; the count names files */
@@ -34,7 +36,7 @@ struct temp_use {
 struct temp_file;
 
 /* Makes the directory if need be, and empties it. */
-MUST_CHECK enum status temp_files_init(struct temp_files *files, struct vfs *vfs,
+MUST_CHECK enum status temp_files_init(struct temp_files *files, const struct env *env,
                                        const char *data_dir, const _Atomic(bool) *disk_is_low,
                                        struct diag *diag);
 

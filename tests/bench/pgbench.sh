@@ -7,7 +7,7 @@
 # A system postgresql3 is PostgreSQL with two standbys (ANY 1); ratios are to the PostgreSQL named
 # last before a system: "postgresql one postgresql3 three" compares like with like. With --old BUILD,
 # the build folder of another commit, old_one and old_three are systems and rivals, too:
-# "old_one one old_three three" shows what has changed since.
+# "old_one one old_three three" shows what has changed since. `encrypted` is `one` with encryption at rest.
 #
 # All systems are loaded alike and have the same buffer pool; each commit is synced (PostgreSQL:
 # fsync and synchronous_commit on; three nodes: on a majority). They take turns within each round,
@@ -101,6 +101,7 @@ for system in $systems; do
     postgresql) start_postgresql "$PG_PORT"; port=$PG_PORT ;;
     postgresql3) start_postgresql3 "$PG3_PORT"; port=$PG3_PORT ;;
     one) PORT=$((base)) start_ours one 1; port=$P ;;
+    encrypted) PORT=$((base + 10)) start_ours encrypted 1; port=$P ;;
     three) PORT=$((base + 1)) start_ours three 3; port=$(port_of "$(primary_name)") ;;
     old_one) BIN=$old/bin PORT=$((base + 4)) start_ours old_one 1; port=$P ;;
     old_three) BIN=$old/bin PORT=$((base + 7)) start_ours old_three 3; port=$(port_of "$(primary_name)") ;;

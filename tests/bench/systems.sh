@@ -64,13 +64,19 @@ as_postgres() { (cd / && runuser -u postgres -- "$@"); }
 also_clean_up() {
     local pid home
     for home in "${PG_HOMES[@]}"; do as_postgres $PG/pg_ctl -D "$home/data" -m immediate stop >/dev/null 2>&1; done
-    for pid in ${PIDS_one:-} ${PIDS_three:-} ${PIDS_old_one:-} ${PIDS_old_three:-}; do kill -CONT "$pid" 2>/dev/null; done
+    for pid in ${PIDS_one:-} ${PIDS_three:-} ${PIDS_encrypted:-} ${PIDS_old_one:-} ${PIDS_old_three:-}; do kill -CONT "$pid" 2>/dev/null; done
     for dir in "$WORK"/*/; do
         [ ! -e "$dir/cluster.json" ] || cluster local down --dir "$dir" >/dev/null 2>&1
     done
 }
 
 # ---- RustyDB ----
+
+# encrypt_anew HOME: empties the stopped node; its configuration ends with [storage].
+encrypt_anew() {
+    rm -r "$1/data"
+    printf 'encryption_enabled = true\nencryption_key_command = "echo %064d"\n' "$SEED" >>"$1/conf/rustydb.toml"
+}
 
 # start_ours NAME NODES: as `local up` makes it, but for the size of the pool.
 start_ours() {
@@ -79,6 +85,7 @@ start_ours() {
     cluster local down --dir "$DIR" >/dev/null || fail "local down"
     for name in $(node_names); do
         printf '\n[storage]\nbuffer_pool_pages = %d\n' $((pool_mb * 256)) >>"$DIR/$name/conf/rustydb.toml"
+        [ "$1" != encrypted ] || encrypt_anew "$DIR/$name"
     done
     cluster local up --dir "$DIR" >/dev/null || fail "local up"
     printf -v "PIDS_$1" '%s' "$(for name in $(node_names); do node_pid "$name"; done | xargs)"

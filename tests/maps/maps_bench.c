@@ -136,7 +136,7 @@ make_files(struct vfs *vfs, const char *dir, uint32_t page_count)
     struct root_record before, record = {.sequence = 1, .epoch = 1, .page_size = PAGE_BYTES};
     bool found = false;
     check(vfs_make_dir(vfs, dir, &diag), "making the directory", &diag);
-    slots_init(&maker->slots, vfs, dir, PAGE_BYTES);
+    slots_init(&maker->slots, &(struct env){.vfs = vfs}, dir, PAGE_BYTES);
     struct map_root large = {.space = LARGE_SPACE, .page_count = page_count};
     large.top = put_map(maker, LARGE_SPACE, put_pages(maker, page_count), page_count, true);
     struct buf directory = BUF_EMPTY;

@@ -348,7 +348,7 @@ wal_open__end_is_gone__is_damage(void **state)
 static void
 ask_newer_segment(uint8_t *block)
 {
-    put_u32(block + 52, 3);
+    put_u32(block + 52, 99);
     put_u32(block + 12, crc32c(0, block + 16, WAL_BLOCK_BYTES - 16));
 }
 
@@ -370,7 +370,7 @@ wal_open__newer_format__asks_min_reader(void **state)
         size_t size;
         const char *message;
     } cases[] = {{"wal/0000000000000001.seg", ask_newer_segment, WAL_BLOCK_BYTES,
-                  "needs a reader of format 3"},
+                  "needs a reader of format 99"},
                  {"raft/log", ask_newer_mark, 8, "needs a reader of format 2"}};
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         struct wal_fixture *f = fixture_new(i);

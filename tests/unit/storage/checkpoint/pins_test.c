@@ -1,6 +1,7 @@
 /* pins_test.c: what a pinned root keeps, what its release gives back, and its way to another
  * node.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/cipher.h"
 #include "base/codec.h"
 #include "storage/buffer/pages_internal.h"
 #include "storage/page/pages_copy.h"
@@ -285,6 +286,39 @@ copy__broken_off__goes_on_and_is_the_root(void **state)
     fixture_check(f);
 }
 
+/* Each node encrypts with its own key. Method: copy, then open the copy with either key. */
+static void
+copy__between_keys__opens_with_its_own(void **state)
+{
+    static const uint8_t keys[][CIPHER_KEY_BYTES] = {{1}, {2}};
+    struct fixture *f = *state;
+    struct cipher *giver = cipher_new(keys[0]), *taker = cipher_new(keys[1]);
+    f->env.cipher = giver;
+    fixture_open(f, 64);
+    struct space_id space = fixture_space(f);
+    assert_int_equal(fixture_append(f, space, PAGE_COUNT, 1), STATUS_OK);
+    fixture_next_checkpoint(f);
+    f->env.cipher = taker;
+    struct pages_copy *copy = open_copy(f, pin(f, "copy", false).id);
+    assert_true(carry(f, copy, UINT32_MAX));
+    assert_int_equal(pages_copy_finish(copy, NULL), STATUS_OK);
+    pages_copy_close(copy);
+    pages_close(f->pages);
+    struct pages_options options = {
+        .env = &f->env, .dir = "/copy", .page_size = FIXTURE_PAGE_BYTES, .pool_pages = 64};
+    f->env.cipher = giver;
+    assert_int_equal(pages_open(&options, &f->pages, &f->root, NULL), STATUS_INVALID);
+    f->env.cipher = taker;
+    assert_int_equal(pages_open(&options, &f->pages, &f->root, NULL), STATUS_OK);
+    for (uint32_t no = 0; no < PAGE_COUNT; no++) {
+        assert_int_equal(fixture_read(f, space, no), 1 + no);
+    }
+    pages_close(f->pages);
+    f->pages = NULL;
+    cipher_delete(giver);
+    cipher_delete(taker);
+}
+
 /* A page that is not what was asked for is refused. Method: flip a bit of an answer. */
 static void
 copy__wrong_answer__is_refused(void **state)
@@ -315,6 +349,7 @@ main(void)
         TEST(pins__changes__are_the_pages_written_since),
         TEST(pins__reopened__are_all_there_or_damage),
         TEST(copy__broken_off__goes_on_and_is_the_root),
+        TEST(copy__between_keys__opens_with_its_own),
         TEST(copy__wrong_answer__is_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

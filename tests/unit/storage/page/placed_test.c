@@ -21,7 +21,7 @@ setup(void **state)
 {
     struct placed_fixture *f = calloc(1, sizeof(*f));
     f->sim = sim_vfs_new(1);
-    slots_init(&f->slots, sim_vfs_base(f->sim), "", 4096);
+    slots_init(&f->slots, &(struct env){.vfs = sim_vfs_base(f->sim)}, "", 4096);
     placed_init(&f->placed, &f->slots, 1);
     *state = f;
     return 0;

@@ -137,8 +137,8 @@ root__of_a_newer_format__names_the_version_it_takes(void **state)
     assert_int_equal(vfs_open(vfs, "d/root", VFS_READ | VFS_WRITE, &file, NULL), STATUS_OK);
     assert_int_equal(vfs_read(file, 0, image, sizeof(image), NULL), STATUS_OK);
     assert_string_equal((char *)image + 80, RUSTYDB_VERSION);
-    put_u16(image + 4, 5);
-    put_u16(image + 132, 5); /* the lowest format whose readers understand it */
+    put_u16(image + 4, 99);
+    put_u16(image + 132, 99); /* the lowest format whose readers understand it */
     memcpy(image + 80, "17.5.1", 7);
     put_u32(image + 508, crc32c(0, image, 508));
     assert_int_equal(vfs_write(file, 0, image, sizeof(image), NULL), STATUS_OK);

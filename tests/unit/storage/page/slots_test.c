@@ -22,7 +22,7 @@ setup(void **state)
 {
     struct slots_fixture *f = calloc(1, sizeof(*f));
     f->sim = sim_vfs_new(1);
-    slots_init(&f->slots, sim_vfs_base(f->sim), "", PAGE_BYTES);
+    slots_init(&f->slots, &(struct env){.vfs = sim_vfs_base(f->sim)}, "", PAGE_BYTES);
     *state = f;
     return 0;
 }
@@ -197,7 +197,7 @@ slots__written_and_synced__survive(void **state)
     slots_deinit(&f->slots);
     sim_vfs_power_off(f->sim);
     sim_vfs_power_on(f->sim);
-    slots_init(&f->slots, sim_vfs_base(f->sim), "", PAGE_BYTES);
+    slots_init(&f->slots, &(struct env){.vfs = sim_vfs_base(f->sim)}, "", PAGE_BYTES);
     for (uint32_t i = 0; i < 3; i++) {
         assert_true(slots_mark_used(&f->slots, first + i));
         assert_false(slots_mark_used(&f->slots, first + i));

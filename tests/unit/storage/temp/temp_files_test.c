@@ -32,7 +32,9 @@ temp_file__last_user_gone__file_gone(void **state)
     struct temp_file *shared, *left;
     uint64_t at;
     char read[5];
-    assert_int_equal(temp_files_init(&files, sim_vfs_base(sim), ".", NULL, NULL), STATUS_OK);
+    assert_int_equal(
+        temp_files_init(&files, &(struct env){.vfs = sim_vfs_base(sim)}, ".", NULL, NULL),
+        STATUS_OK);
     assert_int_equal(temp_file_open(&files, NULL, &shared, NULL), STATUS_OK);
     assert_int_equal(temp_file_open(&files, NULL, &left, NULL), STATUS_OK);
     assert_ptr_equal(temp_file_ref(shared), shared);
@@ -43,7 +45,9 @@ temp_file__last_user_gone__file_gone(void **state)
     assert_memory_equal(read, "other", 5);
     temp_file_unref(shared);
     assert_int_equal(files_there(sim), 1);
-    assert_int_equal(temp_files_init(&after, sim_vfs_base(sim), ".", NULL, NULL), STATUS_OK);
+    assert_int_equal(
+        temp_files_init(&after, &(struct env){.vfs = sim_vfs_base(sim)}, ".", NULL, NULL),
+        STATUS_OK);
     assert_int_equal(files_there(sim), 0);
     temp_file_unref(left);
     sim_vfs_delete(sim);
@@ -61,7 +65,9 @@ temp_file__no_room__refused_by_name(void **state)
     struct temp_use use = {.limit_bytes = 6};
     struct temp_file *first, *second;
     struct diag diag = {0};
-    assert_int_equal(temp_files_init(&files, sim_vfs_base(sim), ".", &is_low, NULL), STATUS_OK);
+    assert_int_equal(
+        temp_files_init(&files, &(struct env){.vfs = sim_vfs_base(sim)}, ".", &is_low, NULL),
+        STATUS_OK);
     assert_int_equal(temp_file_open(&files, &use, &first, NULL), STATUS_OK);
     assert_int_equal(temp_file_open(&files, &use, &second, NULL), STATUS_OK);
     assert_int_equal(temp_file_append(first, slice_from_text("five5"), NULL, NULL), STATUS_OK);
