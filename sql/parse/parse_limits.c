@@ -1,15 +1,15 @@
 /* parse_limits.c: see parse_limits.h.
  *
  * A lexer just good enough to skip strings, quoted names and comments as PostgreSQL's does. It
- * keeps, for each open parenthesis, bracket or CASE, how deep the tree below it may be:
+ * keeps a level for the statement and for each open parenthesis, bracket or CASE:
  *
- *   levels:   statement > ( > CASE > (        depth = sum over the open levels of
- *   each:     operators since the last          operators + joins + unions + 1
- *             comma, AND or OR; unions since
- *             the level opened
+ *   height of an item    (up to a comma, AND, OR)    operators + its tallest inner level
+ *   height of a branch   (up to a UNION)              joins + its tallest item
+ *   height of a level                                 1 + unions + its tallest branch
  *
- * AND, OR and commas make flat lists in the grammar, so that they start a new count; operators
- * and UNIONs lean to one side and nest.
+ * AND, OR, WHEN and commas make flat lists in the grammar. Operators, joins and UNIONs lean to
+ * the left, so they also add to what was closed before them: (1+1+1)+1+1 has four operators on
+ * one path.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/parse/parse_limits.h"
 
@@ -18,7 +18,7 @@
 #include <strings.h>
 
 #define TOKEN_STEPS 4
-#define SELECT_WEIGHT 8
+#define SELECT_WEIGHT 8U
 #define UNION_WEIGHT 2
 #define RESCANNED_BYTES_MAX ((size_t)4 << 20)
 
@@ -41,17 +41,18 @@ struct level {
     unsigned operators; /* until AND, OR or a comma */
     unsigned joins;     /* until UNION */
     unsigned unions;
-    unsigned betweens; /* whose AND is still to come */
+    unsigned tallest_inner, tallest_item, tallest_branch; /* heights of what has ended */
+    unsigned betweens;                                    /* whose AND is still to come */
     bool is_case;
 };
 
 struct limits_scan {
     const uint8_t *at, *end;
     struct diag *diag;
-    unsigned level_no, depth;
+    unsigned level_no;
     size_t rescanned_bytes; /* see skip_block_comment() */
     bool after_dot;         /* a word here is a name, or "1." stood before an operator */
-    struct level levels[PARSE_DEPTH_MAX + 2];
+    struct level levels[PARSE_DEPTH_MAX + 1];
 };
 
 static enum byte_class
@@ -121,61 +122,41 @@ too_deep(struct limits_scan *scan)
     return STATUS_LIMIT;
 }
 
-static enum status
-add_depth(struct limits_scan *scan, unsigned weight)
+static void
+end_item(struct level *level)
 {
-    scan->depth += weight;
-    return UNLIKELY(scan->depth > PARSE_DEPTH_MAX) ? too_deep(scan) : STATUS_OK;
+    level->tallest_item = MAX(level->tallest_item, level->operators + level->tallest_inner);
+    level->operators = level->tallest_inner = level->betweens = 0;
 }
 
-static enum status
-add_operator(struct limits_scan *scan)
+static void
+end_branch(struct level *level)
 {
-    scan->levels[scan->level_no].operators++;
-    return add_depth(scan, 1);
-}
-
-static enum status
-add_join(struct limits_scan *scan)
-{
-    scan->levels[scan->level_no].joins++;
-    return add_depth(scan, 1);
-}
-
-static enum status
-add_union(struct limits_scan *scan, unsigned weight)
-{
-    scan->levels[scan->level_no].unions += weight;
-    return add_depth(scan, weight);
+    end_item(level);
+    level->tallest_branch = MAX(level->tallest_branch, level->joins + level->tallest_item);
+    level->joins = level->tallest_item = 0;
 }
 
 static enum status
 open_level(struct limits_scan *scan, bool is_case)
 {
-    TRY(add_depth(scan, 1)); /* so level_no stays below the array's end */
-    scan->level_no++;
-    scan->levels[scan->level_no] = (struct level){.is_case = is_case};
+    if (scan->level_no == PARSE_DEPTH_MAX) {
+        return too_deep(scan);
+    }
+    scan->levels[++scan->level_no] = (struct level){.is_case = is_case};
     return STATUS_OK;
-}
-
-static void
-end_list_item(struct limits_scan *scan)
-{
-    struct level *level = &scan->levels[scan->level_no];
-    scan->depth -= level->operators;
-    level->operators = 0;
-    level->betweens = 0;
 }
 
 static void
 leave_level(struct limits_scan *scan)
 {
-    struct level *level = &scan->levels[scan->level_no];
-    scan->depth -= level->operators + level->joins + level->unions + 1;
-    scan->level_no--;
+    struct level *inner = &scan->levels[scan->level_no--], *outer = inner - 1;
+    end_branch(inner);
+    outer->tallest_inner = MAX(outer->tallest_inner, 1 + inner->unions + inner->tallest_branch);
 }
 
-/* `)` and `]` also end a CASE that was left open: the grammar will complain. */
+/* `)` and `]` also end a CASE that was left open: it was a label, or the grammar will
+ * complain. */
 static void
 close_bracket(struct limits_scan *scan)
 {
@@ -187,13 +168,17 @@ close_bracket(struct limits_scan *scan)
     }
 }
 
-static void
+static enum status
 end_statement(struct limits_scan *scan)
 {
-    scan->after_dot = false;
-    scan->level_no = 0;
-    scan->depth = 0;
-    scan->levels[0] = (struct level){0};
+    struct level *top = &scan->levels[0];
+    while (scan->level_no > 0) {
+        leave_level(scan);
+    }
+    end_branch(top);
+    unsigned height = top->unions + top->tallest_branch;
+    *top = (struct level){0};
+    return height > PARSE_DEPTH_MAX ? too_deep(scan) : STATUS_OK;
 }
 
 /* ---- words ---- */
@@ -225,7 +210,7 @@ static const struct word {
     {"similar", WORD_OPERATOR},  {"between", WORD_BETWEEN},
     {"collate", WORD_OPERATOR},  {"at", WORD_OPERATOR},
     {"operator", WORD_OPERATOR}, {"overlaps", WORD_OPERATOR},
-    {"explain", WORD_OPERATOR},
+    {"explain", WORD_OPERATOR},  {"when", WORD_OR},
 };
 
 /* After a dot nothing is taken off: t.and is a column. What counts is counted all the same, for
@@ -236,10 +221,12 @@ apply_word(struct limits_scan *scan, enum word_effect effect)
     struct level *level = &scan->levels[scan->level_no];
     switch (effect) {
     case WORD_OPERATOR:
-        return add_operator(scan);
+        level->operators++;
+        return STATUS_OK;
     case WORD_BETWEEN:
         level->betweens++;
-        return add_operator(scan);
+        level->operators++;
+        return STATUS_OK;
     case WORD_AND:
         if (level->betweens > 0) { /* x BETWEEN 1 AND NOT x BETWEEN 1 AND NOT .. nests */
             level->betweens -= !scan->after_dot;
@@ -248,7 +235,7 @@ apply_word(struct limits_scan *scan, enum word_effect effect)
         /* fall through */
     case WORD_OR:
         if (!scan->after_dot) {
-            end_list_item(scan);
+            end_item(level);
         }
         return STATUS_OK;
     case WORD_CASE:
@@ -259,18 +246,17 @@ apply_word(struct limits_scan *scan, enum word_effect effect)
         }
         return STATUS_OK;
     case WORD_SELECT:
-        return level->unions >= SELECT_WEIGHT
-                   ? STATUS_OK /* a branch of a UNION that is counted already */
-                   : add_union(scan, SELECT_WEIGHT);
+        level->unions = MAX(level->unions, SELECT_WEIGHT); /* once for all branches */
+        return STATUS_OK;
     case WORD_UNION:
         if (!scan->after_dot) {
-            end_list_item(scan);
-            scan->depth -= level->joins;
-            level->joins = 0;
+            end_branch(level);
         }
-        return add_union(scan, UNION_WEIGHT);
+        level->unions += UNION_WEIGHT;
+        return STATUS_OK;
     case WORD_JOIN: /* a JOIN b ON x AND y JOIN c ..: AND does not end it */
-        return add_join(scan);
+        level->joins++;
+        return STATUS_OK;
     }
     return STATUS_OK;
 }
@@ -320,6 +306,9 @@ skip_dollar(struct limits_scan *scan)
     const uint8_t *tag = scan->at++;
     const uint8_t *at = scan->at;
     if (at < scan->end && *at >= '0' && *at <= '9') {
+        while (scan->at < scan->end && *scan->at >= '0' && *scan->at <= '9') {
+            scan->at++;
+        }
         return;
     }
     while (at < scan->end && classify(*at) == BYTE_WORD) {
@@ -396,12 +385,33 @@ read_operator(struct limits_scan *scan)
     while (scan->at < scan->end && classify(*scan->at) == BYTE_OPERATOR &&
            !starts_with(scan, '-', '-') && !starts_with(scan, '/', '*')) {
         if (!is_long || *scan->at == '+' || *scan->at == '-') {
-            TRY(add_operator(scan));
+            scan->levels[scan->level_no].operators++;
         }
         is_long = true;
         scan->at++;
     }
     return STATUS_OK;
+}
+
+/* E'..' goes on, with its escapes, in a quoted part on a later line. (On the same line that
+ * part is a syntax error.) */
+static void
+skip_escape_string(struct limits_scan *scan)
+{
+    const uint8_t *string_end = scan->at;
+    while (scan->at < scan->end) {
+        if (*scan->at == '\'') {
+            skip_quoted(scan, '\'', true);
+            string_end = scan->at;
+        } else if (starts_with(scan, '-', '-')) {
+            skip_line_comment(scan);
+        } else if (classify(*scan->at) == BYTE_SPACE) {
+            scan->at++;
+        } else {
+            break;
+        }
+    }
+    scan->at = string_end;
 }
 
 static enum status
@@ -414,7 +424,7 @@ read_word(struct limits_scan *scan)
     }
     size_t size = (size_t)(scan->at - word);
     if (scan->at < scan->end && *scan->at == '\'' && size == 1 && (*word | 32) == 'e') {
-        skip_quoted(scan, '\'', true);
+        skip_escape_string(scan);
         return STATUS_OK;
     }
     return count_word(scan, word, size);
@@ -440,11 +450,11 @@ read_token(struct limits_scan *scan)
         close_bracket(scan);
         break;
     case BYTE_COMMA:
-        end_list_item(scan);
+        end_item(&scan->levels[scan->level_no]);
         break;
     case BYTE_SEMICOLON:
         if (scan->level_no == 0) { /* inside parentheses: CREATE RULE, or an error */
-            end_statement(scan);
+            TRY(end_statement(scan));
         }
         break;
     case BYTE_QUOTE:
@@ -458,7 +468,8 @@ read_token(struct limits_scan *scan)
         return STATUS_OK;
     case BYTE_COLON:
         scan->at++;
-        return starts_with(scan, ':', ':') ? STATUS_OK : add_operator(scan); /* once for "::" */
+        scan->levels[scan->level_no].operators += !starts_with(scan, ':', ':');
+        return STATUS_OK;
     case BYTE_OPERATOR:
         return read_operator(scan);
     case BYTE_WORD:
@@ -537,16 +548,24 @@ check_encoding(struct slice text, struct diag *diag)
     return STATUS_OK;
 }
 
+/* ---- a text ---- */
+
+/* Levels are cleared as they open. */
+static void
+scan_init(struct limits_scan *scan, struct slice text, struct diag *diag)
+{
+    memset(scan, 0, offsetof(struct limits_scan, levels) + sizeof(scan->levels[0]));
+    scan->at = text.data;
+    scan->end = text.data + text.size;
+    scan->diag = diag;
+}
+
 enum status
 parse_limits_check(struct slice text, size_t *token_count_out, struct diag *diag)
 {
     TRY(check_encoding(text, diag));
-    struct limits_scan scan; /* not cleared whole: levels are, as they open */
-    scan.at = text.data;
-    scan.end = text.data + text.size;
-    scan.diag = diag;
-    scan.rescanned_bytes = 0;
-    end_statement(&scan);
+    struct limits_scan scan;
+    scan_init(&scan, text, diag);
     size_t token_count = 0;
     while (scan.at < scan.end) {
         token_count += classify(*scan.at) != BYTE_SPACE;
@@ -556,5 +575,5 @@ parse_limits_check(struct slice text, size_t *token_count_out, struct diag *diag
     if (token_count_out != NULL) {
         *token_count_out = token_count;
     }
-    return STATUS_OK;
+    return end_statement(&scan);
 }

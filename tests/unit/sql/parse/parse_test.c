@@ -237,6 +237,7 @@ parse_script__deep_nesting__54001(void **state)
         {"select ", "exists(select ", "1"},
         {"explain ", "explain ", "select 1"},
         {"select $$ ( $$ /* ( */ + 'x' ", "- 'a''b'", ""},
+        {"select E'a' -- goes on\n'\\'', 1", "+1", ""},
         /* words that seem to end an operand, and do not */
         {"select 1", "+t.and", ""},
         {"select 1", "-t /* */ . or", ""},
@@ -256,6 +257,34 @@ parse_script__deep_nesting__54001(void **state)
         assert_string_equal(f->diag.sqlstate, SQLSTATE_STATEMENT_TOO_COMPLEX);
         assert_string_equal(f->diag.message, "stack depth limit exceeded");
         free(text);
+    }
+}
+
+/* A chain adds to the height of its first operand, though that one is closed already; the
+ * members of a list do not. Method: 100 levels with 100 units behind each. */
+static void
+parse_script__chains_behind_closed_levels__add_up(void **state)
+{
+    static const struct {
+        const char *head, *open, *middle, *unit, *close;
+        enum status status;
+    } cases[] = {
+        {"select ", "(", "1", "+1", ")", STATUS_LIMIT},
+        {"select ", "f(", "1", "+1", ", 2)", STATUS_LIMIT},
+        {"select ", "case when true then ", "1", "+1", " end", STATUS_LIMIT},
+        {"", "(", "select 1", " union select 1", ")", STATUS_LIMIT},
+        {"select from ", "(", "a", " cross join a", ")", STATUS_LIMIT},
+        {"select ", "f(", "1", ", 1+1", ")", STATUS_OK},
+        {"select ", "case when true then ", "1", " when a = 1 then 1", " end", STATUS_OK},
+    };
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        char *half = repeat(cases[i].head, cases[i].open, 100, cases[i].middle);
+        char *chain = repeat("", cases[i].unit, 100, cases[i].close);
+        char *text = repeat(half, chain, 100, "");
+        assert_int_equal(parse(*state, text), cases[i].status);
+        free(text);
+        free(chain);
+        free(half);
     }
 }
 
@@ -411,6 +440,8 @@ main(void)
         cmocka_unit_test_setup_teardown(
             parse_script__text_beyond_ascii__positions_in_characters, set_up, tear_down),
         cmocka_unit_test_setup_teardown(parse_script__deep_nesting__54001, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(parse_script__chains_behind_closed_levels__add_up,
+                                        set_up, tear_down),
         cmocka_unit_test_setup_teardown(parse_script__just_below_the_limit__parses, set_up,
                                         tear_down),
         cmocka_unit_test_setup_teardown(parse_script__long_flat_texts__parse, set_up,
