@@ -93,7 +93,7 @@ delete_named(struct func_call *call, const struct value *v, const struct array *
     while (json_next(&items, NULL, &key, &item)) {
         bool has_name = document.kind == JSON_OBJECT || item.kind == JSON_STRING;
         struct slice name = document.kind == JSON_OBJECT ? key
-                            : has_name                   ? json_string(&item, NULL)
+                            : has_name                   ? json_unquoted(&item, NULL)
                                                          : nothing;
         if (!has_name ||
             !(names == NULL ? slice_equal(name, v[1].bytes) : is_named(names, name))) {
@@ -445,7 +445,7 @@ strip_text(struct func_call *call, const struct json *json, struct buf *out)
 {
     TRY(thread_check_stack(call->diag));
     if (json->kind == JSON_STRING) {
-        json_append_string(json_string(json, call->arena), out);
+        json_append_string(json_unquoted(json, call->arena), out);
         return STATUS_OK;
     }
     if (json->kind < JSON_ARRAY) {

@@ -8,7 +8,7 @@ func__json_text(struct func_call *call, const struct json *json, struct value *o
 {
     *out = (struct value){.is_null = json->kind == JSON_NULL};
     if (json->kind == JSON_STRING) {
-        out->bytes = json_string(json, call->arena);
+        out->bytes = json_unquoted(json, call->arena);
     } else if (!json->is_binary) {
         out->bytes = json->raw;
     } else if (!out->is_null) {
@@ -264,12 +264,12 @@ exists(const struct json *document, struct slice name)
         return json_field(document, name, NULL, &found);
     }
     if (document->kind == JSON_STRING) {
-        return slice_equal(json_string(document, NULL), name);
+        return slice_equal(json_unquoted(document, NULL), name);
     }
     struct json_items items = json_items(document);
     struct slice key;
     while (document->kind == JSON_ARRAY && json_next(&items, NULL, &key, &found)) {
-        if (found.kind == JSON_STRING && slice_equal(json_string(&found, NULL), name)) {
+        if (found.kind == JSON_STRING && slice_equal(json_unquoted(&found, NULL), name)) {
             return true;
         }
     }

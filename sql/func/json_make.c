@@ -396,7 +396,7 @@ check_shapes(struct func_call *call, const struct array *names, const struct arr
                                      "%s", wrong);
 }
 
-DEFINE_ROWS_OF(json_object, call->arg_count)
+DEFINE_ROWS_OF(json_from_texts, call->arg_count)
 {
     struct array names = array_open(types[0], v[0].bytes), values = {0};
     bool has_values = call->arg_count == 2;

@@ -145,7 +145,7 @@ fill_value(struct func_call *call, const struct json *json, struct record_field 
     }
     struct value_source source = {.type = type, .typmod = field->typmod};
     if (json->kind == JSON_STRING && type != TYPE_JSON && type != TYPE_JSONB) {
-        source.text = json_string(json, call->arena);
+        source.text = json_unquoted(json, call->arena);
         return value_read(call->cx, &source, call->arena, &field->value, call->diag);
     }
     field->value = (struct value){.bytes = json->raw};

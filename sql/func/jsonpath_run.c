@@ -417,7 +417,7 @@ walk_double(struct run *run, const struct path_item *item, const struct json *va
         return refuse_method(run, SQLSTATE_NON_NUMERIC_JSON_ITEM, item,
                              "a string or numeric value");
     }
-    if (double_from_text(json_string(value, run->call->arena), &number, NULL) != STATUS_OK ||
+    if (double_from_text(json_unquoted(value, run->call->arena), &number, NULL) != STATUS_OK ||
         !isfinite(number)) {
         return fail(run, SQLSTATE_NON_NUMERIC_JSON_ITEM,
                     "string argument of jsonpath item method .double() is not a valid "
@@ -490,7 +490,8 @@ walk_datetime(struct run *run, const struct path_item *item, const struct json *
         return refuse_method(run, SQLSTATE_INVALID_JSON_DATETIME_ARGUMENT, item, "a string");
     }
     call.diag = run->throws ? call.diag : NULL;
-    enum status status = path__datetime(&call, json_string(value, call.arena), format, &moment);
+    enum status status =
+        path__datetime(&call, json_unquoted(value, call.arena), format, &moment);
     if (status == STATUS_OK) {
         return hand_on(run, item, &moment, found);
     }
@@ -648,8 +649,8 @@ compare(struct run *run, const struct path_item *item, const struct json *a,
     } else if (a->kind == JSON_NUMBER) {
         order = numeric_compare_bytes(json_number(a), json_number(b));
     } else if (a->kind == JSON_STRING) {
-        order =
-            slice_compare(json_string(a, run->call->arena), json_string(b, run->call->arena));
+        order = slice_compare(json_unquoted(a, run->call->arena),
+                              json_unquoted(b, run->call->arena));
     }
     switch (item->kind) {
     case PATH_EQUAL:
@@ -675,8 +676,8 @@ starts_with(struct run *run, const struct path_item *item, const struct json *a,
     if (!is_string(a) || !is_string(b)) {
         return IS_UNKNOWN;
     }
-    struct slice text = json_string(a, run->call->arena);
-    struct slice begin = json_string(b, run->call->arena);
+    struct slice text = json_unquoted(a, run->call->arena);
+    struct slice begin = json_unquoted(b, run->call->arena);
     return truth_of(text.size >= begin.size &&
                     (begin.size == 0 || memcmp(text.data, begin.data, begin.size) == 0));
 }
@@ -711,7 +712,8 @@ like_regex(struct run *run, const struct path_item *item, const struct json *a,
     run->status = regex__get(&call, item->text, &options, &regex);
     kept->state = call.state;
     if (run->status == STATUS_OK) {
-        run->status = regex__search(&call, regex, json_string(a, call.arena), 0, false, &found);
+        run->status =
+            regex__search(&call, regex, json_unquoted(a, call.arena), 0, false, &found);
     }
     return truth_of(found);
 }

@@ -143,7 +143,7 @@ next_in_text(struct json_items *items, struct arena *arena, struct slice *key, s
     }
     if (items->of.kind == JSON_OBJECT) {
         struct json name = open_text(items->at, items->end);
-        *key = json_string(&name, arena);
+        *key = json_unquoted(&name, arena);
         items->at = skip_space(name.raw.data + name.raw.size, items->end) + 1; /* the colon */
     }
     *out = open_text(items->at, items->end);
@@ -265,7 +265,7 @@ put_utf8(uint8_t *to, unsigned code)
 }
 
 struct slice
-json_string(const struct json *string, struct arena *arena)
+json_unquoted(const struct json *string, struct arena *arena)
 {
     const uint8_t *at = string->raw.data + 1;
     if (string->is_binary) {

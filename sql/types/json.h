@@ -50,7 +50,7 @@ bool json_field(const struct json *object, struct slice key, struct arena *arena
 bool json_element(const struct json *array, int64_t number, struct arena *arena,
                   struct json *value_out);
 /* The text that a STRING stands for. */
-struct slice json_string(const struct json *string, struct arena *arena);
+struct slice json_unquoted(const struct json *string, struct arena *arena);
 /* The numeric of a jsonb NUMBER. */
 struct slice json_number(const struct json *number);
 

@@ -227,7 +227,7 @@ json_append(const struct json *value, int indent, struct buf *out)
         buf_append_text(out, "true");
         return;
     case JSON_STRING:
-        json_append_string(json_string(value, NULL), out);
+        json_append_string(json_unquoted(value, NULL), out);
         return;
     case JSON_NUMBER:
         number = (struct value){.bytes = json_number(value)};
@@ -265,7 +265,7 @@ json_compare(const struct json *a, const struct json *b)
         return a->kind < b->kind ? -1 : 1;
     }
     if (a->kind == JSON_STRING) {
-        return slice_compare(json_string(a, NULL), json_string(b, NULL));
+        return slice_compare(json_unquoted(a, NULL), json_unquoted(b, NULL));
     }
     if (a->kind == JSON_NUMBER) {
         return numeric_compare_bytes(json_number(a), json_number(b));
@@ -281,7 +281,7 @@ uint64_t
 json_hash(const struct json *value)
 {
     if (value->kind == JSON_STRING) {
-        return hash64(json_string(value, NULL), 0);
+        return hash64(json_unquoted(value, NULL), 0);
     }
     if (value->kind == JSON_NUMBER) {
         return numeric_hash_bytes(json_number(value));

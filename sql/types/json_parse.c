@@ -296,7 +296,7 @@ make_scalar(struct parser *p, struct json_node **out)
     struct json string = {.kind = JSON_STRING, .raw = raw};
     switch (p->token) {
     case TOKEN_STRING:
-        *out = json_node_new(p->arena, JSON_STRING, json_string(&string, p->arena));
+        *out = json_node_new(p->arena, JSON_STRING, json_unquoted(&string, p->arena));
         return STATUS_OK;
     case TOKEN_NUMBER:
         TRY(value_from_text(TYPE_NUMERIC, -1, raw, p->arena, &number, p->diag));
@@ -327,7 +327,7 @@ read_item(struct parser *p, bool is_object, struct json_node *parent)
         struct json name = {
             .kind = JSON_STRING,
             .raw = slice_make(p->token_start, (size_t)(p->token_end - p->token_start))};
-        key = p->builds ? json_string(&name, p->arena) : key;
+        key = p->builds ? json_unquoted(&name, p->arena) : key;
         TRY(advance(p));
         if (p->token != (enum token)':') {
             return expected(p, "\":\"");
