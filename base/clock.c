@@ -1,6 +1,7 @@
 /* clock.c: see clock.h. SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
 
+#include <stdio.h>
 #include <time.h>
 
 static int64_t
@@ -26,4 +27,17 @@ clock_system(void)
 {
     static struct clock system = {system_monotonic_ns, system_wall_us}; /* stateless */
     return &system;
+}
+
+struct time_text
+clock_wall_text(struct clock *clock)
+{
+    struct time_text time;
+    struct tm utc;
+    int64_t now_us = clock_wall_us(clock);
+    time_t seconds = now_us / 1000000;
+    gmtime_r(&seconds, &utc);
+    size_t used = strftime(time.text, sizeof(time.text), "%Y-%m-%dT%H:%M:%S", &utc);
+    snprintf(time.text + used, sizeof(time.text) - used, ".%03dZ", (int)(now_us / 1000 % 1000));
+    return time;
 }

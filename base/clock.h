@@ -23,5 +23,11 @@ clock_wall_us(struct clock *clock)
     return clock->wall_us(clock);
 }
 
+/* The wall clock as logs show it: 2026-12-25T11:09:54.123Z. */
+struct time_text {
+    char text[40];
+};
+struct time_text clock_wall_text(struct clock *clock);
+
 /* The machine's clock; a constant, never freed. */
 struct clock *clock_system(void);

@@ -4,7 +4,6 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
 void
@@ -42,14 +41,9 @@ log_write(struct logger *logger, enum log_level level, const char *area, const c
         return;
     }
     char line[2048];
-    int64_t now_us = clock_wall_us(logger->clock);
-    time_t seconds = now_us / 1000000;
-    struct tm utc;
-    gmtime_r(&seconds, &utc);
-    size_t used = strftime(line, sizeof(line), "%Y-%m-%dT%H:%M:%S", &utc);
-    used += (size_t)snprintf(line + used, sizeof(line) - used,
-                             ".%03dZ %s %s %s: ", (int)(now_us / 1000 % 1000), names[level],
-                             logger->node, area);
+    size_t used = (size_t)snprintf(line, sizeof(line),
+                                   "%s %s %s %s: ", clock_wall_text(logger->clock).text,
+                                   names[level], logger->node, area);
     va_list args;
     va_start(args, format);
     int text = vsnprintf(line + used, sizeof(line) - used - 1, format, args);

@@ -6,6 +6,7 @@
 #include "cli/http.h"
 #include "cli/local.h"
 #include "cli/resync.h"
+#include "cli/verify_audit.h"
 
 #include <getopt.h>
 #include <jansson.h>
@@ -30,6 +31,7 @@ usage(FILE *to)
         "Usage: rusty-db-cluster --status [-o json]\n"
         "       rusty-db-cluster --switchover --from NODE --to NODE [--drain-timeout SECONDS]\n"
         "       rusty-db-cluster resync NODE ...  (resync --help)\n"
+        "       rusty-db-cluster verify-audit [--contains HASH] FILE...\n"
         "       rusty-db-cluster local VERB ...   (local --help)\n\n"
         "Each verb is also spelled without dashes. Where the cluster is:\n"
         "      --dir DIR             a local cluster's directory (default: $RUSTYDB_DIR)\n"
@@ -255,6 +257,9 @@ main(int argc, char **argv)
     }
     if (argc > 1 && (strcmp(argv[1], "resync") == 0 || strcmp(argv[1], "--resync") == 0)) {
         return resync_main(argc - 1, argv + 1);
+    }
+    if (argc > 1 && strcmp(argv[1], "verify-audit") == 0) {
+        return verify_audit_main(argc - 2, argv + 2);
     }
     int end = read_arguments(argc, argv, &arguments);
     if (end != 0) {

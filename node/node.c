@@ -307,6 +307,7 @@ open_parts(struct node *node, struct diag *diag)
     TRY(open_log(node, diag));
     TRY(lock_data(node, diag));
     TRY(write_pid(node, diag));
+    TRY(audit_open(&node->env, &node->settings, &node->audit, diag));
     open_client_memory(node);
     node->side_calls = node->world == NULL ? side_calls_new() : NULL;
     clients_init(&node->clients, connections_max(node), node->env.seed);
@@ -425,6 +426,7 @@ node_free(struct node *node)
     if (node->cluster != NULL) {
         cluster_close(node->cluster);
     }
+    audit_close(node->audit);
     cipher_delete(node->env.cipher);
     vfs_close(node->data_lock);
     if (node->clients_made) {

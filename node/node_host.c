@@ -149,6 +149,17 @@ server_version(void *host_arg)
     return "15.0 (RustyDB " RUSTYDB_VERSION ")";
 }
 
+static void
+audit_statement(void *host_arg, const struct audited_statement *statement)
+{
+    struct node *node = host_arg;
+    audit_write(node->audit, &(struct audit_event){.action = statement->tag,
+                                                   .status = statement->status,
+                                                   .user = statement->user,
+                                                   .detail = statement->text,
+                                                   .session_no = statement->session_no});
+}
+
 void
 node_host_init(struct node *node)
 {
@@ -161,5 +172,6 @@ node_host_init(struct node *node)
                                    .vacuum = vacuum,
                                    .txn_outcome = txn_outcome,
                                    .slow_statement = slow_log_write,
+                                   .audit = node->audit != NULL ? audit_statement : NULL,
                                    .server_version = server_version};
 }

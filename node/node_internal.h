@@ -8,6 +8,7 @@
 #include "base/vfs.h"
 #include "base/worker.h"
 #include "cluster/cluster.h"
+#include "node/audit.h"
 #include "node/client/clients.h"
 #include "node/hold.h"
 #include "node/lane.h"
@@ -49,6 +50,7 @@ struct node {
     const struct node_world *world; /* while it is opened; NULL: the machine's */
     struct env env;
     struct logger log;
+    struct audit *audit;        /* NULL: off */
     int log_fd, slow_fd;        /* -1: none */
     struct vfs_file *data_lock; /* the data directory */
     struct cluster_identity identity;

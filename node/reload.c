@@ -46,12 +46,16 @@ node_reload(struct node *node)
     STATUS_IGNORED(vfs_make_dir(node->env.vfs, node->settings.paths_logs_dir, NULL));
     open_again(node, LOG_NAME, node->log_fd);
     open_again(node, SLOW_LOG_NAME, node->slow_fd);
+    audit_reopen(node->audit);
     data_key_rewrap(&node->env, &node->settings);
     arena_init(&arena);
     if (settings_load(node->env.vfs, node->settings.home, &arena, &fresh, &diag) == STATUS_OK) {
+        audit_settings(node->audit, "reload", &fresh);
         log_info(&node->log, "node", "reloaded");
         settings_take(&node->settings, &fresh, note_stays, node);
     } else {
+        audit_write(node->audit,
+                    &(struct audit_event){.action = "reload", .status = diag.sqlstate});
         log_warning(&node->log, "node", "the configuration stays as it was: %s", diag.message);
     }
     arena_deinit(&arena);

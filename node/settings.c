@@ -97,6 +97,39 @@ settings_take(struct settings *settings, const struct settings *fresh, settings_
     }
 }
 
+static void
+describe_value(const struct key *key, const void *field, struct buf *text)
+{
+    if (key->kind == TOML_INTEGER) {
+        buf_printf(text, "%lld", (long long)*(const int64_t *)field);
+    } else if (key->kind == TOML_BOOLEAN) {
+        buf_append_text(text, *(const bool *)field ? "true" : "false");
+    } else if (key->kind == TOML_STRING) {
+        bool is_command = strstr(key->name, "_command") != NULL;
+        buf_append_text(text, is_command ? "..." : *(const char *const *)field);
+    } else {
+        const struct text_list *list = field;
+        for (unsigned i = 0; i < list->count; i++) {
+            buf_printf(text, "[%s]", list->texts[i]);
+        }
+    }
+}
+
+void
+settings_describe(const struct settings *settings, struct buf *text_out)
+{
+    struct settings defaults = {0};
+    set_defaults(&defaults);
+    for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
+        const void *field = (const char *)settings + keys[i].offset;
+        if (!is_same(&keys[i], field, (const char *)&defaults + keys[i].offset)) {
+            buf_printf(text_out, "%s.%s=", keys[i].section, keys[i].name);
+            describe_value(&keys[i], field, text_out);
+            buf_append_text(text_out, "; ");
+        }
+    }
+}
+
 /* Edits that turn a into b (Levenshtein), for names of at most 63 bytes. */
 static unsigned
 distance(const char *a, const char *b)

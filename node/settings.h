@@ -36,6 +36,9 @@ void settings_take(struct settings *settings, const struct settings *fresh,
                    settings_stays_fn stays, void *arg);
 /* Is this name or address of this machine only? */
 bool settings_is_loopback(const char *host);
+/* Appends "section.key=value; " for each key that is not at its default. Commands are
+ * withheld, because they may contain a token. */
+void settings_describe(const struct settings *settings, struct buf *text_out);
 /* Reads `home`/conf/rustydb.toml. */
 MUST_CHECK enum status settings_load(struct vfs *vfs, const char *home, struct arena *arena,
                                      struct settings *settings_out, struct diag *diag);

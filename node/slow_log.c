@@ -4,7 +4,6 @@
 #include "node/node_internal.h"
 
 #include <stdio.h>
-#include <time.h>
 #include <unistd.h>
 
 #define TEXT_BYTES_MAX 4096U /* of a statement */
@@ -38,19 +37,13 @@ slow_log_write(void *host_arg, const struct slow_statement *slow)
     if (node->slow_fd < 0) {
         return;
     }
-    int64_t now_us = clock_wall_us(node->env.clock);
-    time_t seconds = (time_t)(now_us / 1000000);
-    struct tm tm;
-    char time_text[32], head[512];
-    gmtime_r(&seconds, &tm);
-    strftime(time_text, sizeof(time_text), "%Y-%m-%dT%H:%M:%S", &tm);
-    int size =
-        snprintf(head, sizeof(head),
-                 "%s.%03dZ [SLOW QUERY] Query time: %.3f ms, session: %llu, user: %.64s, "
-                 "database: %.64s, result: %.96s, Query: ",
-                 time_text, (int)(now_us / 1000 % 1000), (double)slow->duration_ns / 1e6,
-                 (unsigned long long)slow->session_no, slow->user, slow->database,
-                 slow->tag[0] == '\0' ? "-" : slow->tag);
+    char head[512];
+    int size = snprintf(head, sizeof(head),
+                        "%s [SLOW QUERY] Query time: %.3f ms, session: %llu, user: %.64s, "
+                        "database: %.64s, result: %.96s, Query: ",
+                        clock_wall_text(node->env.clock).text, (double)slow->duration_ns / 1e6,
+                        (unsigned long long)slow->session_no, slow->user, slow->database,
+                        slow->tag[0] == '\0' ? "-" : slow->tag);
     struct buf line = BUF_EMPTY;
     buf_append(&line, head, MIN((size_t)size, sizeof(head) - 1));
     append_text(&line, slow->text);

@@ -240,6 +240,10 @@ switchover_run(struct node *node, const struct switchover_request *request, char
         snprintf(report_out, report_size, "switchover refused: %s", diag->message);
         log_warning(&node->log, "cluster", "%s", report_out);
     }
+    audit_write(node->audit,
+                &(struct audit_event){.action = "switchover",
+                                      .status = status == STATUS_OK ? "ok" : diag->sqlstate,
+                                      .detail = report_out});
     return status;
 }
 

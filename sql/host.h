@@ -27,6 +27,13 @@ struct slow_statement {
     int64_t duration_ns;
 };
 
+/* A statement that changes definitions, roles or privileges, or the end of its transaction. */
+struct audited_statement {
+    const char *user, *tag, *status;
+    const char *text; /* without string literals and comments; may be NULL */
+    uint64_t session_no;
+};
+
 struct sql_host {
     /* Proposes a submitted transaction's record (copied). `refused` is called, from the cluster
      * loop, only when it is certain that the log never gets it (not leader, full): sql then
@@ -53,5 +60,7 @@ struct sql_host {
                                enum txn_outcome *outcome_out, struct diag *diag);
     void (*slow_statement)(void *host_arg,
                            const struct slow_statement *slow); /* NULL is fine */
-    const char *(*server_version)(void *host_arg);             /* "15.0 (RustyDB 0.6.0)" */
+    /* NULL: nothing is audited. */
+    void (*audit)(void *host_arg, const struct audited_statement *statement);
+    const char *(*server_version)(void *host_arg); /* "15.0 (RustyDB 0.6.0)" */
 };

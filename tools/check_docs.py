@@ -11,7 +11,7 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 FOLDERS = ("base", "proto", "storage", "cluster", "sql", "node", "cli", "tests", "tools", "deploy", "docs")
 PLACE = re.compile(r"`((?:" + "|".join(FOLDERS) + r")/[\w./*-]+)`")
 LINK = re.compile(r"\]\(([^)#\s]+)(?:#[^)\s]*)?\)")
-KEY = re.compile(r'^(TEXT|INTEGER|LIST)\((\w+), (\w+)(?:, "([^"]*)"|, (\d+), (\d+), (\d+))?\)$', re.M)
+KEY = re.compile(r'^(TEXT|INTEGER|LIST|BOOLEAN)\((\w+), (\w+)(?:, "([^"]*)"|, (\d+), (\d+), (\d+)|, (true|false))?\)$', re.M)
 
 
 def documents():
@@ -38,7 +38,9 @@ def missing_places():
                 yield f"{document.relative_to(ROOT)}: there is no {place}"
 
 
-def expected_row(kind, section, key, text, default, low, high):
+def expected_row(kind, section, key, text, default, low, high, truth):
+    if kind == "BOOLEAN":
+        return f"| `[{section}] {key}` | {truth} |"
     if kind == "INTEGER":
         return f"| `[{section}] {key}` | {default} | {low} .. {high} |"
     return f"| `[{section}] {key}` | " + (f"`\"{text}\"` |" if kind == "TEXT" else "none |")

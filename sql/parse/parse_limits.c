@@ -17,6 +17,7 @@
 #include "base/wait.h"
 #include <strings.h>
 
+#define SHOWN_TOKEN_BYTES_MAX ((size_t)256)
 #define TOKEN_STEPS 4
 #define SELECT_WEIGHT 8U
 #define UNION_WEIGHT 2
@@ -576,4 +577,31 @@ parse_limits_check(struct slice text, size_t *token_count_out, struct diag *diag
         *token_count_out = token_count;
     }
     return end_statement(&scan);
+}
+
+void
+parse_redact(struct slice text, size_t size_max, struct buf *text_out)
+{
+    struct limits_scan scan;
+    struct diag unused = {0};
+    bool after_blank = false;
+    scan_init(&scan, text, &unused);
+    while (scan.at < scan.end && text_out->size < size_max) {
+        const uint8_t *token = scan.at;
+        bool is_blank = classify(*token) == BYTE_SPACE || starts_with(&scan, '-', '-') ||
+                        starts_with(&scan, '/', '*');
+        if (read_token(&scan) != STATUS_OK) {
+            return;
+        }
+        if (!is_blank) {
+            bool is_string = scan.at[-1] == '\'' || (*token == '$' && scan.at[-1] == '$');
+            struct slice shown =
+                is_string
+                    ? slice_from_text("'...'")
+                    : slice_make(token, MIN((size_t)(scan.at - token), SHOWN_TOKEN_BYTES_MAX));
+            buf_append_text(text_out, after_blank && text_out->size > 0 ? " " : "");
+            buf_append(text_out, shown.data, shown.size);
+        }
+        after_blank = is_blank;
+    }
 }

@@ -17,3 +17,7 @@
 /* *token_count_out: about how many tokens the grammar will see; NULL is fine. */
 MUST_CHECK enum status parse_limits_check(struct slice text, size_t *token_count_out,
                                           struct diag *diag);
+
+/* For logs: appends a text that has passed the check, with '...' for each string literal and
+ * one blank for each run of comments and white space. It stops at about `size_max` bytes. */
+void parse_redact(struct slice text, size_t size_max, struct buf *text_out);

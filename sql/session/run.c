@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/env.h"
 #include "sql/foreign_key/foreign_key.h"
+#include "sql/session/audited.h"
 #include "sql/session/session_internal.h"
 
 #include <stdio.h>
@@ -621,9 +622,11 @@ run__step(struct sql_session *session, struct run *run, uint64_t row_limit,
     }
     int64_t begin_ns = start_clock(session);
     struct sql_prepared *prepared = prepared__ref(run->prepared); /* DEALLOCATE, VACUUM */
+    const struct ast_statement *ast = run->compiled->ast;
     struct sql_sink *outer_sink = session->sink;
     session->sink = sink;
     step(session, run, row_limit, sink, result);
+    audited_statement(session, prepared, ast, result);
     session->sink = outer_sink;
     report_slow(session, prepared->text, begin_ns, result);
     prepared__unref(prepared);

@@ -206,6 +206,7 @@ struct sql_session {
     struct list open_runs;
     enum block block;
     bool snapshot_taken, repeatable_read;
+    bool is_audited;  /* the audit log waits for the end of this transaction */
     bool in_pipeline; /* an Execute has run in the implicit transaction, and no Sync came */
     bool snapshot_unconfirmed; /* it was taken without asking the voters, */
     uint64_t snapshot_term;    /* while this term admitted writers; 0: none did */

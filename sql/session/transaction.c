@@ -13,6 +13,7 @@
 #include "base/env.h"
 #include "sql/cursor/cursor.h"
 #include "sql/foreign_key/foreign_key.h"
+#include "sql/session/audited.h"
 #include "sql/session/session_internal.h"
 
 #include <stdio.h>
@@ -244,6 +245,7 @@ session__abort(struct sql_session *session, enum block block_after)
         txn_abort(session->txn);
     }
     settings_rollback(&session->settings, 0);
+    audited_transaction_end(session, "rolled back");
     forget_transaction(session, block_after);
 }
 
@@ -326,6 +328,7 @@ session__commit(struct sql_session *session, const char *tag, struct diag *diag)
             atomic_store(&session->temporary.used, false);
         }
         settings_commit(&session->settings);
+        audited_transaction_end(session, "committed");
         forget_transaction(session, BLOCK_NONE);
         return start_next_of_chain(session, diag);
     }
@@ -377,6 +380,7 @@ sql_commit_give_up(struct sql_session *session)
     }
     session->commit = NULL;
     session->doubt = gtid;
+    audited_transaction_end(session, SQLSTATE_TRANSACTION_RESOLUTION_UNKNOWN);
     return true;
 }
 
@@ -431,6 +435,8 @@ sql_commit_finish(struct sql_session *session, struct sql_sink *sink, struct sql
     } else {
         settings_rollback(&session->settings, 0);
     }
+    audited_transaction_end(session,
+                            result->state == SQL_DONE ? "committed" : result->diag.sqlstate);
     forget_transaction(session, BLOCK_NONE);
     if (result->state == SQL_DONE) {
         result->state = start_next_of_chain(session, &result->diag);

@@ -49,7 +49,7 @@ settings_parse__wrong_setting__refused(void **state)
          "The nearest known key is \"listen_port\" in [server]."},
         {"[maintenance]\nauto_vacuum = true", SQLSTATE_CONFIG_FILE_ERROR,
          "rustydb.toml, line 2: unknown key \"auto_vacuum\" in [maintenance]",
-         "The sections are clustering, instance, paths, server, storage, wal."},
+         "The sections are clustering, instance, logging, paths, server, storage, wal."},
         {"[server]\nworkers = 4", SQLSTATE_CONFIG_FILE_ERROR,
          "rustydb.toml, line 2: unknown key \"workers\" in [server]",
          "[server] has the keys api_port, authentication_timeout_ms, busy_poll_us, "

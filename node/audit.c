@@ -1,0 +1,169 @@
+/* audit.c: see audit.h. SPDX-License-Identifier: Apache-2.0 */
+#include "node/audit.h"
+#include "base/clock.h"
+#include "base/codec.h"
+#include "base/line_chain.h"
+#include "base/lock.h"
+#include "base/log.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <jansson.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+/* JSON takes up to six bytes for one, and all texts must fit CHAIN_LINE_BYTES_MAX. */
+#define NAME_BYTES_MAX ((size_t)256)
+#define DETAIL_BYTES_MAX ((size_t)128 << 10)
+
+struct audit {
+    const struct env *env;
+    const struct settings *settings;
+    struct mutex mu; /* guards all below */
+    int fd;
+    struct line_chain chain;
+    uint64_t lost_count; /* since the last whole line */
+};
+
+/* The old file stays in use if this fails. */
+static enum status
+open_file(struct audit *audit, struct diag *diag)
+{
+    char path[4096];
+    snprintf(path, sizeof(path), "%s/audit.log", audit->settings->paths_logs_dir);
+    int fd = open(path, O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0600), unused_fd = fd;
+    enum status status = STATUS_OK;
+    mutex_lock(&audit->mu);
+    if (fd >= 0 && line_chain_resume(&audit->chain, fd)) {
+        unused_fd = audit->fd;
+        audit->fd = fd;
+    } else {
+        status = diag_errno(diag, errno, "open \"%s\"", path);
+    }
+    mutex_unlock(&audit->mu);
+    if (unused_fd >= 0) {
+        close(unused_fd);
+    }
+    return status;
+}
+
+enum status
+audit_open(const struct env *env, const struct settings *settings, struct audit **audit_out,
+           struct diag *diag)
+{
+    *audit_out = NULL;
+    if (!settings->logging_audit_enabled) {
+        return STATUS_OK;
+    }
+    struct audit *audit = malloc(sizeof(*audit));
+    ASSERT(audit != NULL);
+    *audit = (struct audit){.env = env, .settings = settings, .fd = -1};
+    mutex_init(&audit->mu, LOCK_RANK_LEAF);
+    line_chain_init(&audit->chain);
+    enum status status = open_file(audit, diag);
+    if (status != STATUS_OK) {
+        audit_close(audit);
+        return status;
+    }
+    audit_settings(audit, "start", settings);
+    *audit_out = audit;
+    return STATUS_OK;
+}
+
+void
+audit_close(struct audit *audit)
+{
+    if (audit == NULL) {
+        return;
+    }
+    if (audit->fd >= 0) {
+        audit_write(audit, &(struct audit_event){.action = "stop", .status = "ok"});
+        close(audit->fd);
+    }
+    mutex_deinit(&audit->mu);
+    free(audit);
+}
+
+void
+audit_reopen(struct audit *audit)
+{
+    struct diag diag = {0};
+    if (audit != NULL && open_file(audit, &diag) != STATUS_OK) {
+        log_error(audit->env->log, "node", "the audit log stays in its old file: %s",
+                  diag.message);
+    }
+}
+
+/* A text that is not UTF-8, such as a user name from a stranger, loses what is not ASCII. */
+static void
+set_text(json_t *object, const char *name, const char *text, size_t size_max)
+{
+    if (text == NULL) {
+        return;
+    }
+    size_t size = strnlen(text, size_max);
+    if (text[size] != '\0') {
+        json_object_set_new(object, "truncated", json_true());
+    }
+    if (json_object_set_new(object, name, json_stringn(text, size)) != 0) {
+        struct buf ascii = BUF_EMPTY;
+        for (size_t i = 0; i < size; i++) {
+            buf_u8(&ascii, (uint8_t)text[i] < 0x80 ? (uint8_t)text[i] : '?');
+        }
+        json_object_set_new(object, name, json_stringn((const char *)ascii.data, size));
+        buf_deinit(&ascii);
+    }
+}
+
+static void
+set_number(json_t *object, const char *name, uint64_t number)
+{
+    if (number != 0) {
+        json_object_set_new(object, name, json_integer((json_int_t)number));
+    }
+}
+
+void
+audit_write(struct audit *audit, const struct audit_event *event)
+{
+    if (audit == NULL) {
+        return;
+    }
+    json_t *object = json_object();
+    set_text(object, "timestamp", clock_wall_text(audit->env->clock).text, NAME_BYTES_MAX);
+    set_text(object, "node", audit->settings->instance_name, NAME_BYTES_MAX);
+    set_text(object, "action", event->action, NAME_BYTES_MAX);
+    set_text(object, "status", event->status, NAME_BYTES_MAX);
+    set_text(object, "username", event->user, NAME_BYTES_MAX);
+    set_text(object, "address", event->address, NAME_BYTES_MAX);
+    set_number(object, "session", event->session_no);
+    set_text(object, "detail", event->detail, DETAIL_BYTES_MAX);
+
+    mutex_lock(&audit->mu);
+    set_number(object, "lost_before", audit->lost_count);
+    char *members = json_dumps(object, JSON_COMPACT | JSON_EMBED);
+    bool is_written = members != NULL &&
+                      line_chain_append(&audit->chain, audit->fd, slice_from_text(members));
+    audit->lost_count = is_written ? 0 : audit->lost_count + 1;
+    bool is_first_loss = audit->lost_count == 1;
+    mutex_unlock(&audit->mu);
+
+    free(members);
+    json_decref(object);
+    if (is_first_loss) {
+        log_error(audit->env->log, "node", "the audit log cannot be written: events are lost");
+    }
+}
+
+void
+audit_settings(struct audit *audit, const char *action, const struct settings *settings)
+{
+    struct buf text = BUF_EMPTY;
+    settings_describe(settings, &text);
+    buf_u8(&text, 0);
+    audit_write(audit, &(struct audit_event){.action = action,
+                                             .status = "ok",
+                                             .detail = (const char *)text.data});
+    buf_deinit(&text);
+}

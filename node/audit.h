@@ -1,0 +1,33 @@
+/* audit.h: logs/audit.log, the record of who did what to this node.
+ *
+ * Promises: an event is written before audit_write() returns, as one line of a hash chain.
+ *           Events that the disk did not take are counted in the next line that it takes.
+ * Does not: sync, or fail the caller's work; redact: callers pass no secrets.
+ * Thread:   any.
+ * See:      docs/ops/audit.md, base/line_chain.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "base/env.h"
+#include "node/settings.h"
+
+struct audit;
+
+/* Texts may be NULL and may hold any bytes. */
+struct audit_event {
+    const char *action, *status;
+    const char *user, *address, *detail;
+    uint64_t session_no; /* 0: none */
+};
+
+/* Borrows both. Gives NULL unless [logging] audit_enabled is set; the other functions take
+ * NULL and do nothing. */
+MUST_CHECK enum status audit_open(const struct env *env, const struct settings *settings,
+                                  struct audit **audit_out, struct diag *diag);
+void audit_close(struct audit *audit);
+/* Opens the file by its name again, after a rotation. */
+void audit_reopen(struct audit *audit);
+
+void audit_write(struct audit *audit, const struct audit_event *event);
+/* An event whose detail is the settings that differ from their defaults. */
+void audit_settings(struct audit *audit, const char *action, const struct settings *settings);

@@ -1,0 +1,16 @@
+/* audited.h: what a session reports to the audit log of its node.
+ *
+ * Promises: each statement that changes definitions, roles or privileges is reported with its
+ *           outcome. From the first one that succeeds, so are the transaction's savepoints and
+ *           its end. No string literal or comment is reported.
+ * Thread:   the session's.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/session/session_internal.h"
+
+/* `ast` has run; it is one of the statements of `prepared`. */
+void audited_statement(struct sql_session *session, const struct sql_prepared *prepared,
+                       const struct ast_statement *ast, const struct sql_result *result);
+/* `status`: "committed", "rolled back", or the SQLSTATE of a commit that failed. */
+void audited_transaction_end(struct sql_session *session, const char *status);

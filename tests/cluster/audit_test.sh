@@ -1,0 +1,49 @@
+#!/usr/bin/env bash
+# audit_test.sh: what the audit log records and withholds; its chain runs through a rotation, a cut line and a
+# kill, and shows tampering. Files of a node are its owner's alone.
+source "$(dirname "$0")/lib.sh"
+umask 022
+up 2
+restart_with n1 logging 'audit_enabled = true'
+primary_is n1 || cluster --switchover --from n2 --to n1 >/dev/null || fail "switchover"
+log=$DIR/n1/logs/audit.log
+verdict() { cluster verify-audit "$@" >"$WORK/verdict"; echo $?; }
+has() { wait_for 20 grep -q "$1" "$log"; }
+
+must "$(port_of n2)" "SELECT 'é'; CREATE TABLE \"it's\" (a text DEFAULT E'hush'
+ '\\' hush', /* hush */ b text DEFAULT \$x\$hush\$x\$)" >/dev/null
+psql -Xq -p "$(port_of n2)" >/dev/null 2>&1 <<'SQL'
+INSERT INTO "it's" VALUES ('hush');
+DROP TABLE nothing;
+BEGIN; SAVEPOINT s; DROP TABLE "it's"; ROLLBACK TO s; ROLLBACK;
+SQL
+equal "statements" "CREATE TABLE|ok|CREATE TABLE \"it's\" (a text DEFAULT '...', b text DEFAULT '...')
+transaction|committed|
+DROP TABLE|42P01|DROP TABLE nothing
+DROP TABLE|ok|DROP TABLE \"it's\"
+transaction|ok|ROLLBACK TO s
+transaction|rolled back|" "$(python3 -c '
+import json, sys
+for e in map(json.loads, sys.stdin):
+    if e.get("username") == "postgres" and e["action"] != "login":
+        print(e["action"], e["status"], e.get("detail", ""), sep="|")' <"$log")"
+
+mv "$log" "$log.1"
+sed -i '/^\[server\]/a authentication_timeout_ms = 50000' "$DIR/n1/conf/rustydb.toml"
+kill -HUP "$(node_pid n1)"
+has '"reload".*server.authentication_timeout_ms=50000'
+cluster --switchover --from n1 --to n2 >/dev/null || fail "switchover"
+has '"switchover","status":"ok"'
+kill_node n1
+truncate -s -10 "$log" # as a full disk leaves it
+up_again
+equal "files for others" "" "$(find "$DIR"/n?/{data,logs} -perm /077)"
+cluster local down --dir "$DIR" >/dev/null
+has '"stop"'
+equal "the whole chain" 0 "$(verdict "$log.1" "$log")"
+last=$(sed -n 's/.*ends with //p' "$WORK/verdict")
+equal "the last hash" "$last  -" "$(tail -n 1 "$log" | tr -d '\n' | sha256sum)"
+equal "with that hash" 0 "$(verdict --contains "$last" "$log")"
+for edit in 2d 2p s/nothing/Nothing/ '$d'; do
+    equal "after sed $edit" 1 "$(verdict --contains "$last" <(sed "$edit" "$log.1" "$log"))"
+done
