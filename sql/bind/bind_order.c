@@ -414,7 +414,7 @@ is_dependent(const struct query *query, unsigned range_no)
     }
     for (unsigned i = 0; i < range->table->index_count; i++) {
         const struct index_def *index = &range->table->indexes[i];
-        if (index->constraint != CONSTRAINT_PRIMARY) {
+        if (index->constraint != CONSTRAINT_PRIMARY || index->storage.deferrable) {
             continue;
         }
         for (unsigned k = 0; k < index->storage.column_count; k++) {

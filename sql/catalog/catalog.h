@@ -84,12 +84,18 @@ struct constraint_def {
     uint16_t *set_columns;
 };
 
+/* At most one index of a table has each mark. */
+enum index_mark { MARK_CLUSTERED, MARK_REPLICA_IDENTITY, MARK_COUNT };
+
 struct index_def {
     struct object_id id;
     const char *name;
     struct index_definition storage; /* what the storage layer knows of it */
     enum constraint_kind constraint;
     const char *constraint_name;
+    struct object_id constraint_id;
+    bool deferred; /* INITIALLY DEFERRED */
+    bool marks[MARK_COUNT];
     const struct operator_class *classes[INDEX_COLUMNS_MAX]; /* NULL in indexes of catalogs */
     /* What is computed, as sql/bind/stored_index.h keeps it; NULL: nothing. */
     const char *expressions; /* of the columns that are COLUMN_COMPUTED, in order */
@@ -98,6 +104,12 @@ struct index_def {
     unsigned include_count; /* INCLUDE (..): only shown, for a scan reads the row anyway */
     uint16_t includes[INDEX_COLUMNS_MAX]; /* columns, from 0 */
 };
+/* As it was declared. Only storage.unique promises that a statement never sees a key twice. */
+static inline bool
+index_is_unique(const struct index_def *index)
+{
+    return index->storage.unique || index->storage.deferrable;
+}
 static inline bool
 index_is_plain(const struct index_def *index) /* columns only, all rows */
 {
@@ -129,6 +141,9 @@ struct table_def {
     const char *view_query; /* views of users: as sql/bind/stored.h keeps queries; else NULL */
     char check_option;      /* of a view: 'l' LOCAL, 'c' CASCADED; 0: none */
     bool is_unpopulated;    /* a materialized view WITH NO DATA */
+    bool is_unlogged;       /* as declared; its changes go through the log all the same */
+    /* DISABLE TRIGGER ALL: changes of this table ignore foreign keys with ids up to this. */
+    uint32_t disabled_keys;
 };
 
 static inline bool

@@ -104,20 +104,70 @@ catalog_set_timing(struct sql_context *cx, const struct constraint_def *constrai
                               value_bool(constraint->deferred));
 }
 
-/* ---- options ---- */
-enum status
-catalog_options(struct sql_context *cx, struct object_id relation, char ***options_out,
-                unsigned *count_out)
+/* ---- properties of tables ---- */
+static enum status
+set_class(struct sql_context *cx, struct object_id id, unsigned column_no, struct value value)
 {
-    struct value key = value_oid(relation.v), option;
+    struct value key = value_oid(id.v);
+    return catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, column_no, value);
+}
+
+enum status
+catalog_mark_index(struct sql_context *cx, struct object_id index, enum index_mark mark,
+                   bool has)
+{
+    struct value key = value_oid(index.v);
+    return catalog__set_field(cx, INDEX_ID_INDEX, &key, 1,
+                              mark == MARK_CLUSTERED ? INDEX_CLUSTERED : INDEX_REPLICA_IDENTITY,
+                              value_bool(has));
+}
+
+enum status
+catalog_set_replica_identity(struct sql_context *cx, struct object_id table, char identity)
+{
+    return set_class(cx, table, CLASS_REPLICA_IDENTITY, value_char(identity));
+}
+
+enum status
+catalog_set_disabled_keys(struct sql_context *cx, struct object_id table, uint32_t last_id)
+{
+    return set_class(cx, table, CLASS_DISABLED_KEYS,
+                     (struct value){.is_null = last_id == 0, .u32 = last_id});
+}
+
+enum status
+catalog_set_unlogged(struct sql_context *cx, struct object_id relation, bool unlogged)
+{
+    struct buf ids = BUF_EMPTY;
+    buf_append(&ids, &relation, sizeof(relation));
+    enum status status =
+        catalog__collect_ids(cx, INDEX_TABLE_INDEX, relation, INDEX_RELID, 0, &ids);
+    if (status == STATUS_OK) {
+        status = catalog__collect_ids(cx, DEPEND_REFERENCE_INDEX, relation, DEPEND_OBJECT,
+                                      PG_CLASS_OID, &ids);
+    }
+    for (size_t i = 0; status == STATUS_OK && i < ids.size / sizeof(relation); i++) {
+        status = set_class(cx, catalog__id_at(&ids, i), CLASS_PERSISTENCE,
+                           value_char(unlogged ? 'u' : 'p'));
+    }
+    buf_deinit(&ids);
+    return status;
+}
+
+/* ---- options ---- */
+static enum status
+read_options(struct sql_context *cx, uint32_t index_id, const struct value *keys,
+             unsigned key_count, unsigned column_no, char ***options_out, unsigned *count_out)
+{
+    struct value option;
     struct catalog_scan scan;
     bool found = false;
     *options_out = NULL;
     *count_out = 0;
-    TRY(catalog__scan(cx, CLASS_OID_INDEX, &key, 1, &scan));
+    TRY(catalog__scan(cx, index_id, keys, key_count, &scan));
     enum status status = catalog__scan_next(cx, &scan, &found);
-    if (status == STATUS_OK && found && !scan.values[CLASS_OPTIONS].is_null) {
-        struct array array = array_open(TYPE_TEXT_ARRAY, scan.values[CLASS_OPTIONS].bytes);
+    if (status == STATUS_OK && found && !scan.values[column_no].is_null) {
+        struct array array = array_open(TYPE_TEXT_ARRAY, scan.values[column_no].bytes);
         *options_out = arena_array(cx->arena, char *, array.count + 1);
         while (array_next(&array, &option)) {
             (*options_out)[(*count_out)++] =
@@ -126,6 +176,31 @@ catalog_options(struct sql_context *cx, struct object_id relation, char ***optio
     }
     catalog__scan_close(&scan);
     return status;
+}
+
+enum status
+catalog_options(struct sql_context *cx, struct object_id relation, char ***options_out,
+                unsigned *count_out)
+{
+    struct value key = value_oid(relation.v);
+    return read_options(cx, CLASS_OID_INDEX, &key, 1, CLASS_OPTIONS, options_out, count_out);
+}
+
+enum status
+catalog_column_options(struct sql_context *cx, struct object_id table, unsigned attribute_no,
+                       char ***options_out, unsigned *count_out)
+{
+    struct value keys[] = {value_oid(table.v), value_i16((int)attribute_no)};
+    return read_options(cx, ATTRIBUTE_INDEX, keys, 2, ATTRIBUTE_OPTIONS, options_out,
+                        count_out);
+}
+
+enum status
+catalog_set_column_options(struct sql_context *cx, struct object_id table,
+                           unsigned attribute_no, const char *options)
+{
+    return set_attribute(cx, table, attribute_no, ATTRIBUTE_OPTIONS,
+                         value_array(cx->arena, TYPE_TEXT_ARRAY, options));
 }
 
 enum status

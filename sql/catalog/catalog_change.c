@@ -54,7 +54,7 @@ catalog__add_class_row(struct sql_context *cx, const struct class_row *c)
     v[CLASS_NATTS] = value_i16((int)c->column_count);
     v[CLASS_HAS_RULES] = value_bool(c->kind == RELATION_VIEW);
     v[CLASS_POPULATED] = value_bool(true);
-    v[25] = value_char(c->kind == RELATION_TABLE ? 'd' : 'n');
+    v[CLASS_REPLICA_IDENTITY] = value_char(c->kind == RELATION_TABLE ? 'd' : 'n');
     v[CLASS_OPTIONS] = value_array(cx->arena, TYPE_TEXT_ARRAY, c->options);
     return catalog__insert(cx, PG_CLASS_OID, row.values);
 }
@@ -353,9 +353,11 @@ catalog__add_index_row(struct sql_context *cx, const struct table_def *table,
     v[INDEX_TABLE] = value_oid(definition->table.v);
     v[INDEX_NATTS] = value_i16((int)(definition->column_count + index->include_count));
     v[INDEX_NKEYATTS] = value_i16((int)definition->column_count);
-    v[INDEX_UNIQUE_FLAG] = value_bool(definition->unique);
+    v[INDEX_UNIQUE_FLAG] = value_bool(definition->unique || definition->deferrable);
+    v[INDEX_NULLS_EQUAL] = value_bool(definition->nulls_not_distinct);
+    v[INDEX_IMMEDIATE] = value_bool(!definition->deferrable);
     v[INDEX_PRIMARY] = value_bool(index->constraint == CONSTRAINT_PRIMARY);
-    v[8] = v[10] = v[12] = v[13] = value_bool(true); /* immediate, valid, ready, live */
+    v[10] = v[12] = v[13] = value_bool(true); /* valid, ready, live */
     v[INDEX_KEY] = take_vector(cx->arena, TYPE_INT2VECTOR, &key);
     v[16] = take_vector(cx->arena, TYPE_OIDVECTOR, &collation);
     v[INDEX_CLASS] = take_vector(cx->arena, TYPE_OIDVECTOR, &class);
@@ -371,7 +373,8 @@ catalog__add_index_row(struct sql_context *cx, const struct table_def *table,
 
 static enum status
 add_constraint_row(struct sql_context *cx, const struct table_def *table, const char *name,
-                   enum constraint_kind kind, const struct index_definition *index)
+                   enum constraint_kind kind, const struct index_definition *index,
+                   bool deferred)
 {
     struct object_id id;
     TRY(catalog__part_id(cx, table->id, &id));
@@ -386,6 +389,8 @@ add_constraint_row(struct sql_context *cx, const struct table_def *table, const 
     v[CONSTRAINT_NAME] = value_text(name);
     v[CONSTRAINT_NAMESPACE] = value_oid(table->schema);
     v[CONSTRAINT_TYPE] = value_char((char)kind);
+    v[CONSTRAINT_DEFERRABLE] = value_bool(index->deferrable);
+    v[CONSTRAINT_DEFERRED] = value_bool(deferred);
     v[CONSTRAINT_VALIDATED] = value_bool(true);
     v[CONSTRAINT_RELID] = value_oid(table->id.v);
     v[CONSTRAINT_INDEX] = value_oid(index->index.v);
@@ -400,7 +405,7 @@ catalog_add_key(struct sql_context *cx, const struct table_def *table,
                 const struct index_def *index, const char *name, enum constraint_kind kind)
 {
     struct value key = value_oid(index->id.v);
-    TRY(add_constraint_row(cx, table, name, kind, &index->storage));
+    TRY(add_constraint_row(cx, table, name, kind, &index->storage, false));
     return catalog__set_field(cx, INDEX_ID_INDEX, &key, 1, INDEX_PRIMARY,
                               value_bool(kind == CONSTRAINT_PRIMARY));
 }
@@ -501,8 +506,11 @@ enum status
 catalog_add_index(struct sql_context *cx, const struct table_def *table,
                   const struct new_index *index, struct object_id *id_out)
 {
-    struct index_definition definition = {
-        .table = table->id, .unique = index->unique, .column_count = index->column_count};
+    struct index_definition definition = {.table = table->id,
+                                          .unique = index->unique && !index->deferrable,
+                                          .deferrable = index->deferrable,
+                                          .nulls_not_distinct = index->nulls_not_distinct,
+                                          .column_count = index->column_count};
     const struct operator_class *classes[INDEX_COLUMNS_MAX];
     memcpy(definition.columns, index->columns, sizeof(definition.columns));
     TRY(resolve_classes(cx, table, index, &definition, classes));
@@ -531,7 +539,8 @@ catalog_add_index(struct sql_context *cx, const struct table_def *table,
     TRY(add_index_attributes(cx, table, id, index, classes));
     TRY(catalog__add_index_row(cx, table, &definition, index));
     if (index->constraint != CONSTRAINT_NONE) {
-        TRY(add_constraint_row(cx, table, index->name, index->constraint, &definition));
+        TRY(add_constraint_row(cx, table, index->name, index->constraint, &definition,
+                               index->deferred));
     }
     txn_next_command(cx->txn);
     struct value key = value_oid(table->id.v);
@@ -543,7 +552,8 @@ catalog_add_index(struct sql_context *cx, const struct table_def *table,
                                value_oid(index_methods[index->method].oid)));
     }
     *id_out = definition.index;
-    return catalog__finish_change(cx);
+    return table->is_unlogged ? catalog_set_unlogged(cx, definition.index, true)
+                              : catalog__finish_change(cx);
 }
 
 struct sequence_row {

@@ -199,6 +199,23 @@ MUST_CHECK enum status catalog_set_statistics_target(struct sql_context *cx,
                                                      unsigned attribute_no, int32_t target);
 MUST_CHECK enum status catalog_set_storage(struct sql_context *cx, struct object_id table,
                                            unsigned attribute_no, char storage);
+/* As catalog_options() and catalog_set_options(), of a column. */
+MUST_CHECK enum status catalog_column_options(struct sql_context *cx, struct object_id table,
+                                              unsigned attribute_no, char ***options_out,
+                                              unsigned *count_out);
+MUST_CHECK enum status catalog_set_column_options(struct sql_context *cx,
+                                                  struct object_id table, unsigned attribute_no,
+                                                  const char *options);
+MUST_CHECK enum status catalog_mark_index(struct sql_context *cx, struct object_id index,
+                                          enum index_mark mark, bool has);
+MUST_CHECK enum status catalog_set_replica_identity(struct sql_context *cx,
+                                                    struct object_id table, char identity);
+/* See table_def.disabled_keys. */
+MUST_CHECK enum status catalog_set_disabled_keys(struct sql_context *cx, struct object_id table,
+                                                 uint32_t last_id);
+/* The indexes of a table and the sequences that it owns follow it. */
+MUST_CHECK enum status catalog_set_unlogged(struct sql_context *cx, struct object_id relation,
+                                            bool unlogged);
 /* Writes `deferrable` and `deferred` of the constraint. */
 MUST_CHECK enum status catalog_set_timing(struct sql_context *cx,
                                           const struct constraint_def *constraint);
@@ -254,7 +271,8 @@ struct index_program {
 struct new_index {
     const char *name;
     const char *options; /* for pg_class.reloptions; NULL: none */
-    bool unique;
+    bool unique, nulls_not_distinct;
+    bool deferrable, deferred;       /* of its constraint */
     enum constraint_kind constraint; /* PRIMARY, UNIQUE: a pg_constraint row of the same name */
     unsigned column_count;
     struct index_column columns[INDEX_COLUMNS_MAX]; /* kinds are filled in */

@@ -89,6 +89,8 @@ name_key(struct cached_table *table, const struct value *values)
         struct index_def *index = &table->def.indexes[i];
         if (index->id.v == values[CONSTRAINT_INDEX].u32) {
             index->constraint = (enum constraint_kind)values[CONSTRAINT_TYPE].b;
+            index->constraint_id.v = values[CONSTRAINT_OID].u32;
+            index->deferred = values[CONSTRAINT_DEFERRED].b != 0;
             index->constraint_name = keep_text(&table->arena, &values[CONSTRAINT_NAME]);
         }
     }

@@ -54,7 +54,9 @@ enum {
     CLASS_HAS_RULES = 19,
     CLASS_HAS_TRIGGERS = 20,
     CLASS_POPULATED = 24,
-    CLASS_OPTIONS = 31
+    CLASS_REPLICA_IDENTITY = 25,
+    CLASS_OPTIONS = 31,
+    CLASS_DISABLED_KEYS = 33
 };
 enum {
     ATTRIBUTE_RELID,
@@ -71,6 +73,7 @@ enum {
     ATTRIBUTE_IDENTITY = 16,
     ATTRIBUTE_GENERATED = 17,
     ATTRIBUTE_DROPPED = 18,
+    ATTRIBUTE_OPTIONS = 23,
     ATTRIBUTE_MISSING = 25
 };
 enum { /* of rustydb_type */
@@ -129,7 +132,11 @@ enum {
     INDEX_NATTS,
     INDEX_NKEYATTS,
     INDEX_UNIQUE_FLAG,
-    INDEX_PRIMARY = 6,
+    INDEX_NULLS_EQUAL,
+    INDEX_PRIMARY,
+    INDEX_IMMEDIATE = 8,
+    INDEX_CLUSTERED,
+    INDEX_REPLICA_IDENTITY = 14,
     INDEX_KEY = 15,
     INDEX_CLASS = 17,
     INDEX_OPTION = 18,
@@ -159,6 +166,9 @@ enum {
     DEPEND_REF_SUB,
     DEPEND_TYPE
 };
+
+/* " DEFERRABLE INITIALLY DEFERRED" */
+void catalog__append_timing(bool deferrable, bool deferred, struct buf *out);
 
 /* Indexes of catalog tables: fixed ids, made by the bootstrap. */
 struct builtin_index {

@@ -153,7 +153,11 @@ read_index_row(struct cached_table *table, const struct value *values, struct in
     index->id.v = values[INDEX_RELID].u32;
     index->storage.index = index->id;
     index->storage.table = table->def.id;
-    index->storage.unique = values[INDEX_UNIQUE_FLAG].b != 0;
+    index->storage.deferrable = values[INDEX_IMMEDIATE].b == 0;
+    index->storage.unique = values[INDEX_UNIQUE_FLAG].b != 0 && !index->storage.deferrable;
+    index->storage.nulls_not_distinct = values[INDEX_NULLS_EQUAL].b != 0;
+    index->marks[MARK_CLUSTERED] = values[INDEX_CLUSTERED].b != 0;
+    index->marks[MARK_REPLICA_IDENTITY] = values[INDEX_REPLICA_IDENTITY].b != 0;
     index->constraint = values[INDEX_PRIMARY].b != 0 ? CONSTRAINT_PRIMARY : CONSTRAINT_NONE;
     unsigned all = read_vector(TYPE_INT2VECTOR, &values[INDEX_KEY], keys, INDEX_COLUMNS_MAX);
     unsigned count = MIN(all, (unsigned)values[INDEX_NKEYATTS].i16);
@@ -333,6 +337,9 @@ table_from_class_row(const struct value *values)
     }
     def->columns = arena_array(&arena, struct column_def, def->column_count);
     def->is_unpopulated = values[CLASS_POPULATED].b == 0;
+    def->is_unlogged = values[CLASS_PERSISTENCE].b == 'u';
+    def->disabled_keys =
+        values[CLASS_DISABLED_KEYS].is_null ? 0 : values[CLASS_DISABLED_KEYS].u32;
     def->row_count = (double)values[CLASS_TUPLES].f32;
     table->arena = arena;
     return table;

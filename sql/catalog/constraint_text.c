@@ -52,6 +52,13 @@ append_foreign_key(struct sql_context *cx, const struct table_def *table,
     return STATUS_OK;
 }
 
+void
+catalog__append_timing(bool deferrable, bool deferred, struct buf *out)
+{
+    buf_append_text(out, deferrable ? " DEFERRABLE" : "");
+    buf_append_text(out, deferred ? " INITIALLY DEFERRED" : "");
+}
+
 enum status
 catalog_constraint_definition(struct sql_context *cx, const struct table_def *table,
                               const struct constraint_def *constraint, bool pretty,
@@ -65,8 +72,7 @@ catalog_constraint_definition(struct sql_context *cx, const struct table_def *ta
                                                    out));
         buf_append_text(out, constraint->no_inherit ? ") NO INHERIT" : ")");
     }
-    buf_append_text(out, constraint->deferrable ? " DEFERRABLE" : "");
-    buf_append_text(out, constraint->deferred ? " INITIALLY DEFERRED" : "");
+    catalog__append_timing(constraint->deferrable, constraint->deferred, out);
     buf_append_text(out, constraint->validated ? "" : " NOT VALID");
     return STATUS_OK;
 }

@@ -68,7 +68,7 @@ enum status
 catalog_index_definition(struct sql_context *cx, const struct table_def *table,
                          const struct index_def *index, bool pretty, struct buf *out)
 {
-    buf_append_text(out, index->storage.unique ? "CREATE UNIQUE INDEX " : "CREATE INDEX ");
+    buf_append_text(out, index_is_unique(index) ? "CREATE UNIQUE INDEX " : "CREATE INDEX ");
     catalog_quote_identifier(index->name, out);
     buf_append_text(out, " ON ");
     catalog_quote_identifier(table->schema_name, out);
@@ -86,6 +86,7 @@ catalog_index_definition(struct sql_context *cx, const struct table_def *table,
     }
     buf_append_text(out, ")");
     append_include(table, index, out);
+    buf_append_text(out, index->storage.nulls_not_distinct ? " NULLS NOT DISTINCT" : "");
     TRY(append_options(cx, index, out));
     if (index->condition != NULL) {
         buf_append_text(out, " WHERE ");
@@ -102,9 +103,11 @@ catalog_key_definition(const struct table_def *table, const struct index_def *in
     for (unsigned i = 0; i < index->storage.column_count; i++) {
         columns[i] = index->storage.columns[i].column_no; /* keys have no others */
     }
-    buf_append_text(out,
-                    index->constraint == CONSTRAINT_PRIMARY ? "PRIMARY KEY (" : "UNIQUE (");
+    buf_append_text(out, index->constraint == CONSTRAINT_PRIMARY ? "PRIMARY KEY ("
+                         : index->storage.nulls_not_distinct     ? "UNIQUE NULLS NOT DISTINCT ("
+                                                                 : "UNIQUE (");
     append_names(table, columns, index->storage.column_count, out);
     buf_append_text(out, ")");
     append_include(table, index, out);
+    catalog__append_timing(index->storage.deferrable, index->deferred, out);
 }

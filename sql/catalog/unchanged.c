@@ -50,6 +50,18 @@ knows_constraints(const struct constraint_def *seen, unsigned seen_count,
     return true;
 }
 
+/* Storage does not enforce a deferrable key that the writer does not know. */
+static bool
+knows_deferrable_keys(const struct table_def *seen, const struct table_def *now)
+{
+    for (unsigned i = 0; i < now->index_count; i++) {
+        if (now->indexes[i].storage.deferrable && !has_index(seen, now->indexes[i].id)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* `seen` may be ahead by what the transaction itself did, when it changed definitions. */
 static bool
 stands(const struct table_def *seen, const struct table_def *now, bool own_changes)
@@ -59,7 +71,8 @@ stands(const struct table_def *seen, const struct table_def *now, bool own_chang
          (seen->column_count != now->column_count || !same_indexes(seen, now)))) {
         return false;
     }
-    if (!knows_constraints(seen->constraints, seen->constraint_count, now->constraints,
+    if (!knows_deferrable_keys(seen, now) ||
+        !knows_constraints(seen->constraints, seen->constraint_count, now->constraints,
                            now->constraint_count) ||
         !knows_constraints(seen->references, seen->reference_count, now->references,
                            now->reference_count)) {
@@ -108,7 +121,10 @@ compare_with(struct sql_context *cx, struct sql_context *now_cx, const struct ta
                                        "relation \"%s\" does not exist", table->name);
     }
     TRY(status);
-    bool all_stand = stands(table, now, own_changes);
+    bool all_stand =
+        stands(table, now, own_changes) &&
+        (table->disabled_keys == now->disabled_keys ||
+         (own_changes && table_lock_held(cx->txn, table->id, TABLE_LOCK_ACCESS_EXCLUSIVE)));
     TRY(domains_stand(cx, now_cx, now, &all_stand));
     if (!all_stand) {
         status = diag_fail(now_cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,

@@ -48,7 +48,11 @@ add_table_constraints(void *arg, struct sql_context *cx, const struct table_def 
             bool is_primary = index->constraint == CONSTRAINT_PRIMARY;
             struct value *v = add_constraint(rows, cx, table, index->constraint_name,
                                              is_primary ? "PRIMARY KEY" : "UNIQUE");
-            v[10] = value_text(is_primary ? NULL : "YES");
+            v[7] = value_text(index->storage.deferrable ? "YES" : "NO");
+            v[8] = value_text(index->deferred ? "YES" : "NO");
+            v[10] = value_text(is_primary                          ? NULL
+                               : index->storage.nulls_not_distinct ? "NO"
+                                                                   : "YES");
         }
     }
     for (unsigned i = 0; i < table->constraint_count; i++) {

@@ -318,7 +318,10 @@ restore_indexes(struct type_change *change, struct sql_sink *sink)
         }
         struct new_index index = {.name = old->name,
                                   .include_count = old->include_count,
-                                  .unique = old->storage.unique,
+                                  .unique = index_is_unique(old),
+                                  .nulls_not_distinct = old->storage.nulls_not_distinct,
+                                  .deferrable = old->storage.deferrable,
+                                  .deferred = old->deferred,
                                   .constraint = old->constraint,
                                   .column_count = old->storage.column_count};
         index.method = index_method_of(old);

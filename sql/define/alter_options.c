@@ -20,15 +20,11 @@ has_option(const struct ast_option_list *list, const char *name)
 }
 
 /* The options that the command does not name stay; those that it sets come behind them. */
-enum status
-ddl__alter_options(struct sql_context *cx, struct object_id relation, enum relation_kind kind,
-                   const struct ast_alter_command *command)
+static enum status
+merge_options(struct sql_context *cx, char **old, unsigned old_count,
+              const struct ast_alter_command *command, struct ast_option_list *all_out)
 {
     const struct ast_option_list *named = &command->options;
-    char **old;
-    unsigned old_count;
-    const char *text;
-    TRY(catalog_options(cx, relation, &old, &old_count));
     struct ast_option_list all = {
         .items = arena_array(cx->arena, struct ast_option, old_count + named->count)};
     for (unsigned i = 0; i < old_count; i++) {
@@ -38,13 +34,46 @@ ddl__alter_options(struct sql_context *cx, struct object_id relation, enum relat
         }
     }
     for (unsigned i = 0; i < named->count; i++) {
-        if (command->kind == AST_ALTER_SET_OPTIONS) {
+        if (command->kind == AST_ALTER_SET_OPTIONS ||
+            command->kind == AST_ALTER_SET_COLUMN_OPTIONS) {
             all.items[all.count++] = named->items[i];
         } else if (named->items[i].value != NULL) {
             return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
                              "RESET must not include values for parameters");
         }
     }
+    *all_out = all;
+    return STATUS_OK;
+}
+
+enum status
+ddl__alter_column_options(struct sql_session *session, struct object_id relation,
+                          const struct ast_alter_command *command, struct sql_sink *sink)
+{
+    UNUSED(sink);
+    struct sql_context *cx = &session->cx;
+    const struct table_def *table;
+    struct ast_option_list all;
+    char **old;
+    unsigned no, old_count;
+    const char *text;
+    TRY(ddl__find_column(session, relation, command->name, &table, &no));
+    TRY(catalog_column_options(cx, relation, no + 1, &old, &old_count));
+    TRY(merge_options(cx, old, old_count, command, &all));
+    TRY(storage_options(cx, &all, OPTIONS_OF_COLUMN, &text));
+    return catalog_set_column_options(cx, relation, no + 1, text);
+}
+
+enum status
+ddl__alter_options(struct sql_context *cx, struct object_id relation, enum relation_kind kind,
+                   const struct ast_alter_command *command)
+{
+    struct ast_option_list all;
+    char **old;
+    unsigned old_count;
+    const char *text;
+    TRY(catalog_options(cx, relation, &old, &old_count));
+    TRY(merge_options(cx, old, old_count, command, &all));
     if (kind == RELATION_VIEW) {
         const struct table_def *view;
         struct query *query;

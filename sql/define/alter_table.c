@@ -126,7 +126,8 @@ add_filled_column(struct sql_session *session, const struct table_def *table,
     TRY(ddl__bind_columns(session, ast, &column));
     struct ast_column_def one = *ast;
     struct ast_create_table alone = {.column_count = 1, .columns = &one};
-    alone.table = (struct ast_relation){.schema = table->schema_name, .name = table->name};
+    alone.table = (struct ast_relation){
+        .schema = table->schema_name, .name = table->name, .is_unlogged = table->is_unlogged};
     TRY(ddl__add_serial_sequences(session, &alone, table->schema, &column, &sequence));
     bool not_null = column.not_null;
     column.not_null = false;
@@ -305,11 +306,13 @@ drop_not_null(struct sql_session *session, struct object_id table_id,
     for (unsigned i = 0; i < table->index_count; i++) {
         const struct index_def *index = &table->indexes[i];
         for (unsigned k = 0; k < index->storage.column_count; k++) {
-            if (index->constraint == CONSTRAINT_PRIMARY &&
+            bool is_primary = index->constraint == CONSTRAINT_PRIMARY;
+            if ((is_primary || index->marks[MARK_REPLICA_IDENTITY]) &&
                 index->storage.columns[k].column_no == no) {
-                return diag_fail(session->cx.diag, STATUS_INVALID,
-                                 SQLSTATE_INVALID_TABLE_DEFINITION,
-                                 "column \"%s\" is in a primary key", command->name);
+                return diag_fail(
+                    session->cx.diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,
+                    "column \"%s\" is in %s", command->name,
+                    is_primary ? "a primary key" : "index used as replica identity");
             }
         }
     }
@@ -347,6 +350,7 @@ enum pass {
     PASS_COLUMN,
     PASS_KEY,
     PASS_CONSTRAINT,
+    PASS_PROPERTY,
     PASS_COUNT
 };
 
@@ -380,6 +384,25 @@ static const struct {
     [AST_ALTER_STATISTICS] = {PASS_COLUMN, ddl__set_statistics, "rm",
                               "ALTER COLUMN ... SET STATISTICS"},
     [AST_ALTER_STORAGE] = {PASS_COLUMN, ddl__set_storage, "rm", "ALTER COLUMN ... SET STORAGE"},
+    [AST_ALTER_SET_COLUMN_OPTIONS] = {PASS_PROPERTY, ddl__alter_column_options, "rm",
+                                      "ALTER COLUMN ... SET"},
+    [AST_ALTER_RESET_COLUMN_OPTIONS] = {PASS_PROPERTY, ddl__alter_column_options, "rm",
+                                        "ALTER COLUMN ... RESET"},
+    [AST_ALTER_ENABLE_TRIGGER] = {PASS_PROPERTY, ddl__switch_user_triggers, "r",
+                                  "ENABLE TRIGGER"},
+    [AST_ALTER_DISABLE_TRIGGER] = {PASS_PROPERTY, ddl__switch_user_triggers, "r",
+                                   "DISABLE TRIGGER"},
+    [AST_ALTER_ENABLE_ALL_TRIGGERS] = {PASS_PROPERTY, ddl__switch_all_triggers, "r",
+                                       "ENABLE TRIGGER ALL"},
+    [AST_ALTER_DISABLE_ALL_TRIGGERS] = {PASS_PROPERTY, ddl__switch_all_triggers, "r",
+                                        "DISABLE TRIGGER ALL"},
+    [AST_ALTER_REPLICA_IDENTITY] = {PASS_PROPERTY, ddl__set_replica_identity, "rm",
+                                    "REPLICA IDENTITY"},
+    [AST_ALTER_CLUSTER_ON] = {PASS_PROPERTY, ddl__set_cluster, "rm", "CLUSTER ON"},
+    [AST_ALTER_WITHOUT_CLUSTER] = {PASS_PROPERTY, ddl__set_cluster, "rm",
+                                   "SET WITHOUT CLUSTER"},
+    [AST_ALTER_LOGGED] = {PASS_PROPERTY, ddl__set_logged, "rS", "SET LOGGED"},
+    [AST_ALTER_UNLOGGED] = {PASS_PROPERTY, ddl__set_logged, "rS", "SET UNLOGGED"},
     [AST_ALTER_SET_OPTIONS] = {PASS_COLUMN, NULL, "rmvi", "SET"},
     [AST_ALTER_RESET_OPTIONS] = {PASS_COLUMN, NULL, "rmvi", "RESET"},
     [AST_ALTER_TABLESPACE] = {PASS_COLUMN, NULL, "rmi", "SET TABLESPACE"},

@@ -74,6 +74,10 @@ statement__create_as(struct sql_session *session, struct run *run, struct sql_si
     uint32_t schema;
     bool taken = false;
     const char *options;
+    if (ast->is_materialized && ast->table.is_unlogged) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "materialized views cannot be unlogged");
+    }
     TRY(ddl__schema(session, &ast->table, &schema));
     TRY(temporary__check_on_commit(cx, schema, ast->on_commit));
     TRY(ddl__check_free_name(session, schema, ast->table.name, ast->if_not_exists, sink,
@@ -87,6 +91,7 @@ statement__create_as(struct sql_session *session, struct run *run, struct sql_si
     struct object_id table;
     uint64_t row_count = 0;
     TRY(catalog_add_table(cx, schema, ast->table.name, columns, count, options, &table));
+    TRY(ddl__note_unlogged(cx, &ast->table, table));
     temporary__note(session, table, ast->on_commit);
     TRY(table_lock(cx->txn, table, TABLE_LOCK_ACCESS_EXCLUSIVE, LOCK_WAIT, cx->diag));
     if (ast->is_materialized) {

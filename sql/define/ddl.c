@@ -208,6 +208,7 @@ ddl__add_serial_sequences(struct sql_session *session, const struct ast_create_t
         TRY(ddl__take_sequence_name(session, schema, ast->identity_options, &name));
         TRY(ddl__add_sequence(session, schema, name, type, ast->identity_options,
                               &sequences[i]));
+        TRY(ddl__note_unlogged(cx, &statement->table, sequences[i]));
         if (ast->identity != 0) {
             columns[i].identity = ast->identity;
             continue;
@@ -246,9 +247,11 @@ is_key(const struct ast_constraint *constraint)
 }
 
 static bool
-same_columns(const struct ast_constraint *a, const struct ast_constraint *b)
+same_key(const struct ast_constraint *a, const struct ast_constraint *b)
 {
-    bool same = is_key(a) && is_key(b) && a->columns.count == b->columns.count;
+    bool same = is_key(a) && is_key(b) && a->columns.count == b->columns.count &&
+                a->deferrable == b->deferrable && a->deferred == b->deferred &&
+                a->nulls_not_distinct == b->nulls_not_distinct;
     for (unsigned i = 0; same && i < a->columns.count; i++) {
         same = strcmp(a->columns.items[i].name, b->columns.items[i].name) == 0;
     }
@@ -264,7 +267,7 @@ is_redundant(const struct ast_create_table *statement, unsigned no)
         struct ast_constraint *other = &statement->constraints[i];
         bool before = other->kind == AST_CONSTRAINT_PRIMARY || i < no;
         if (i != no && before && statement->constraints[no].kind != AST_CONSTRAINT_PRIMARY &&
-            same_columns(other, &statement->constraints[no])) {
+            same_key(other, &statement->constraints[no])) {
             other->name = other->name != NULL ? other->name : statement->constraints[no].name;
             return true;
         }
@@ -333,6 +336,7 @@ statement__create_table(struct sql_session *session, struct run *run, struct sql
     struct object_id table;
     TRY(catalog_add_table(cx, schema, statement->table.name, columns, statement->column_count,
                           options, &table));
+    TRY(ddl__note_unlogged(cx, &statement->table, table));
     temporary__note(session, table, statement->on_commit);
     TRY(table_lock(cx->txn, table, TABLE_LOCK_ACCESS_EXCLUSIVE, LOCK_WAIT, cx->diag));
     for (unsigned i = 0; i < statement->column_count; i++) {

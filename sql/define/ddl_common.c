@@ -367,6 +367,7 @@ statement__create_sequence(struct sql_session *session, struct run *run, struct 
     }
     struct object_id id;
     TRY(ddl__add_sequence(session, schema, statement->sequence.name, type, statement, &id));
+    TRY(ddl__note_unlogged(cx, &statement->sequence, id));
     return statement->owned_by_table == NULL ? STATUS_OK
                                              : ddl__own_sequence(session, statement, id);
 }

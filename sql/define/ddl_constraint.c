@@ -331,6 +331,9 @@ add_key(struct sql_session *session, struct object_id table_id,
         .options = options,
         .name = constraint->name,
         .unique = true,
+        .nulls_not_distinct = constraint->nulls_not_distinct,
+        .deferrable = constraint->deferrable,
+        .deferred = constraint->deferred,
         .constraint = primary ? CONSTRAINT_PRIMARY : CONSTRAINT_UNIQUE,
     };
     TRY(constraint_columns(cx, table, constraint, &index));

@@ -37,6 +37,14 @@ take_columns(struct sql_context *cx, const struct table_def *table,
     return STATUS_OK;
 }
 
+static enum status
+refuse_deferrable(struct key_maker *m, const char *what)
+{
+    return diag_fail(
+        m->session->cx.diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot use a deferrable %s for referenced table \"%s\"", what, m->parent->name);
+}
+
 /* REFERENCES t: its primary key. */
 static enum status
 take_primary_key(struct key_maker *m, unsigned *count_out)
@@ -46,6 +54,9 @@ take_primary_key(struct key_maker *m, unsigned *count_out)
         const struct index_def *index = &m->parent->indexes[i];
         if (index->constraint != CONSTRAINT_PRIMARY) {
             continue;
+        }
+        if (index->storage.deferrable) {
+            return refuse_deferrable(m, "primary key");
         }
         *count_out = index->storage.column_count;
         m->key.index = index->id;
@@ -63,7 +74,7 @@ static bool
 has_columns(const struct index_def *index, const uint16_t *columns, unsigned count)
 {
     bool same =
-        index->storage.unique && index_is_plain(index) && index->storage.column_count == count;
+        index_is_unique(index) && index_is_plain(index) && index->storage.column_count == count;
     for (unsigned i = 0; same && i < count; i++) {
         unsigned k = 0;
         while (k < count && index->storage.columns[k].column_no + 1U != columns[i]) {
@@ -89,11 +100,18 @@ find_unique(struct key_maker *m, unsigned count)
             }
         }
     }
+    bool has_deferrable = false;
     for (unsigned i = 0; i < m->parent->index_count; i++) {
-        if (has_columns(&m->parent->indexes[i], columns, count)) {
-            m->key.index = m->parent->indexes[i].id;
+        const struct index_def *index = &m->parent->indexes[i];
+        bool fits = has_columns(index, columns, count);
+        if (fits && !index->storage.deferrable) {
+            m->key.index = index->id;
             return STATUS_OK;
         }
+        has_deferrable |= fits;
+    }
+    if (has_deferrable) {
+        return refuse_deferrable(m, "unique constraint");
     }
     return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_FOREIGN_KEY,
                      "there is no unique constraint matching given keys for referenced table "
@@ -333,16 +351,22 @@ find_parent(struct key_maker *m, struct object_id child)
                          "permission denied: \"%s\" is a system catalog", m->parent->name);
     }
     struct object_id parent = m->parent->id;
-    if (object_is_temporary(parent) != object_is_temporary(child)) {
-        const char *kind = object_is_temporary(child) ? "temporary" : "permanent";
-        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,
-                         "constraints on %s tables may reference only %s tables", kind, kind);
-    }
     if (parent.v != child.v) {
         TRY(ddl__lock(m->session, parent, TABLE_LOCK_SHARE_ROW_EXCLUSIVE));
     }
     TRY(catalog_table_by_id(cx, parent, &m->parent));
-    return catalog_table_by_id(cx, child, &m->child);
+    TRY(catalog_table_by_id(cx, child, &m->child));
+    bool is_unlogged = m->child->is_unlogged;
+    if (object_is_temporary(parent) == object_is_temporary(child) &&
+        (is_unlogged || !m->parent->is_unlogged)) {
+        return STATUS_OK;
+    }
+    const char *kind = object_is_temporary(child) ? "temporary"
+                       : is_unlogged              ? "unlogged"
+                                                  : "permanent";
+    return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,
+                     "constraints on %s tables may reference only %s%s tables", kind,
+                     is_unlogged ? "permanent or " : "", kind);
 }
 
 enum status

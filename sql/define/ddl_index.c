@@ -40,18 +40,11 @@ check_method(struct sql_context *cx, const struct ast_create_index *statement,
 static enum status
 refuse_index_features(struct sql_context *cx, const struct ast_create_index *statement)
 {
-    const char *what = NULL;
     TRY(ddl__check_tablespace(cx, statement->tablespace));
-    if (statement->nulls_not_distinct) {
-        what = "NULLS NOT DISTINCT indexes";
-    } else if (statement->concurrently) {
-        what = "CREATE INDEX CONCURRENTLY";
-    }
-    if (what == NULL) {
-        return STATUS_OK;
-    }
-    return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                     "%s: not supported", what);
+    return !statement->concurrently
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                           "CREATE INDEX CONCURRENTLY: not supported");
 }
 
 /* A column's second time counts: "a_a1". */
@@ -257,6 +250,8 @@ ddl__create_index(struct sql_session *session, const struct ast_create_index *st
     *m = (struct index_maker){.session = session, .statement = statement};
     m->index = (struct new_index){.name = statement->name,
                                   .unique = statement->unique,
+                                  .nulls_not_distinct =
+                                      statement->unique && statement->nulls_not_distinct,
                                   .column_count = statement->column_count};
     if (statement->method != NULL) {
         TRY(index_method_find(statement->method, &m->index.method, cx->diag));

@@ -59,6 +59,7 @@ ddl__add_identity(struct sql_session *session, struct object_id table_id,
                                 &name));
     TRY(ddl__add_sequence(session, table->schema, name, column->type,
                           command->column.identity_options, &sequence));
+    TRY(table->is_unlogged ? catalog_set_unlogged(cx, sequence, true) : STATUS_OK);
     TRY(catalog_own_sequence(cx, sequence, table_id, no + 1));
     return catalog_set_identity(cx, table_id, no + 1, command->column.identity);
 }

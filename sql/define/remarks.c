@@ -7,6 +7,7 @@ struct remark {
     const char *name;
     enum comment_class class_id;   /* a relation is an index */
     const char *comment, *options; /* NULL: none */
+    const bool *marks;             /* of an index; else NULL */
 };
 
 /* place_out->object is 0 if the table has no such index or constraint. */
@@ -47,7 +48,7 @@ save(struct sql_context *cx, struct object_id table, struct remark remark, struc
     enum status status = catalog_comment(cx, &place, &text, &found);
     remark.comment = found ? arena_strndup(cx->arena, text.data, text.size) : NULL;
     buf_deinit(&text);
-    if (found || count > 0) {
+    if (found || remark.marks != NULL) {
         remark.next = *list;
         *list = arena_new(cx->arena, struct remark);
         **list = remark;
@@ -69,6 +70,7 @@ remarks_save(struct sql_context *cx, struct object_id table, struct remark **lis
                                 .class_id = COMMENT_ON_CONSTRAINT};
         TRY(save(cx, table, remark, list_out));
         remark.class_id = COMMENT_ON_RELATION;
+        remark.marks = is_index ? def->indexes[i].marks : NULL;
         TRY(is_index ? save(cx, table, remark, list_out) : STATUS_OK);
     }
     return STATUS_OK;
@@ -81,6 +83,11 @@ remarks_restore(struct sql_context *cx, struct object_id table, const struct rem
         struct comment_place place;
         TRY(find_place(cx, table, list, &place));
         TRY(catalog_set_comment(cx, &place, list->comment));
+        for (enum index_mark mark = 0; list->marks != NULL && mark < MARK_COUNT; mark++) {
+            if (list->marks[mark]) {
+                TRY(catalog_mark_index(cx, (struct object_id){place.object}, mark, true));
+            }
+        }
         if (list->options != NULL) {
             TRY(catalog_set_options(cx, (struct object_id){place.object}, list->options));
         }

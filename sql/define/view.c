@@ -146,6 +146,10 @@ choose_schema(struct sql_session *session, const struct ast_relation *view,
               const struct buf *needs, struct sql_sink *sink, uint32_t *schema_out)
 {
     struct ast_relation name = *view;
+    if (name.is_unlogged) {
+        return diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+                         "views cannot be unlogged because they do not have storage");
+    }
     if (!name.is_temporary && name.schema == NULL && reads_temporary(needs)) {
         name.is_temporary = true;
         session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,

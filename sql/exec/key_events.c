@@ -1,6 +1,7 @@
 /* key_events.c: see key_events.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/key_events.h"
 #include "sql/catalog/stored_value.h"
+#include "sql/exec/exec_internal.h"
 
 /* The key's columns; returns how many are NULL. `columns` are attribute numbers. */
 static unsigned
@@ -100,6 +101,70 @@ note_removed(struct sql_context *cx, const struct table_def *table,
     return note(cx, &event);
 }
 
+static bool
+is_enforced(const struct table_def *table, const struct constraint_def *constraint)
+{
+    return constraint->kind == CONSTRAINT_FOREIGN && constraint->id.v > table->disabled_keys;
+}
+
+static bool
+keeps_key(const struct table_def *table, const struct index_definition *index, struct slice old,
+          struct slice tuple)
+{
+    struct column_value before[INDEX_COLUMNS_MAX], after[INDEX_COLUMNS_MAX];
+    uint16_t columns[INDEX_COLUMNS_MAX] = {0};
+    for (unsigned i = 0; i < index->column_count; i++) {
+        columns[i] = (uint16_t)(index->columns[i].column_no + 1);
+    }
+    (void)take_key(table, columns, index->column_count, old, before);
+    (void)take_key(table, columns, index->column_count, tuple, after);
+    return same_key(index->column_count, before, after);
+}
+
+/* A row that is alone with its key needs no event: a later writer will meet it. `old` is
+ * NULL for a new row. */
+static enum status
+note_repeated(struct sql_context *cx, const struct table_def *table, struct row_id row,
+              const struct slice *old, struct slice tuple)
+{
+    for (unsigned i = 0; cx->key_events != NULL && i < table->index_count; i++) {
+        const struct index_definition *index = &table->indexes[i].storage;
+        struct change_result result;
+        if (!index->deferrable || (old != NULL && keeps_key(table, index, *old, tuple))) {
+            continue;
+        }
+        enum status status =
+            table_check_key(cx->txn, index, row, tuple, false, &result, cx->diag);
+        if (result.conflicting.v != 0) {
+            const struct key_event event = {.constraint = table->indexes[i].constraint_id,
+                                            .table = table->id,
+                                            .kind = KEY_REPEATED,
+                                            .row = row};
+            diag_clear(cx->diag);
+            status = note(cx, &event);
+        }
+        TRY(status);
+    }
+    return STATUS_OK;
+}
+
+enum status
+key_events__check_unique(struct sql_context *cx, const struct table_def *table,
+                         const struct index_def *index, struct row_id row, struct slice tuple)
+{
+    struct change_result result;
+    enum status status =
+        table_check_key(cx->txn, &index->storage, row, tuple, true, &result, cx->diag);
+    if (status != STATUS_OK) {
+        struct row_writer writer;
+        row_writer__init(&writer, table, cx->arena);
+        row_writer__load(&writer, tuple);
+        status = row_writer__refused(&writer, cx, &result, status);
+        row_writer__deinit(&writer);
+    }
+    return status;
+}
+
 enum status
 key_events__inserted(struct sql_context *cx, const struct table_def *table, struct row_id row,
                      struct slice tuple)
@@ -107,7 +172,7 @@ key_events__inserted(struct sql_context *cx, const struct table_def *table, stru
     struct column_value key[INDEX_COLUMNS_MAX];
     for (unsigned i = 0; cx->key_events != NULL && i < table->constraint_count; i++) {
         const struct constraint_def *constraint = &table->constraints[i];
-        if (constraint->kind != CONSTRAINT_FOREIGN) {
+        if (!is_enforced(table, constraint)) {
             continue;
         }
         unsigned count = constraint->column_count;
@@ -116,7 +181,7 @@ key_events__inserted(struct sql_context *cx, const struct table_def *table, stru
             TRY(note_added(cx, constraint, row));
         }
     }
-    return STATUS_OK;
+    return note_repeated(cx, table, row, NULL, tuple);
 }
 
 enum status
@@ -125,7 +190,8 @@ key_events__deleted(struct sql_context *cx, const struct table_def *table, struc
     struct column_value key[INDEX_COLUMNS_MAX];
     for (unsigned i = 0; cx->key_events != NULL && i < table->reference_count; i++) {
         const struct constraint_def *constraint = &table->references[i];
-        if (take_key(table, constraint->referenced_columns, constraint->column_count, old,
+        if (is_enforced(table, constraint) &&
+            take_key(table, constraint->referenced_columns, constraint->column_count, old,
                      key) == 0) {
             TRY(load_key(cx, table, key, constraint->column_count));
             TRY(note_removed(cx, table, constraint, key, NULL));
@@ -142,6 +208,9 @@ key_events__updated(struct sql_context *cx, const struct table_def *table, struc
     /* Actions come first: in a table that refers to itself they may repair this very row. */
     for (unsigned i = 0; cx->key_events != NULL && i < table->reference_count; i++) {
         const struct constraint_def *constraint = &table->references[i];
+        if (!is_enforced(table, constraint)) {
+            continue;
+        }
         const uint16_t *columns = constraint->referenced_columns;
         unsigned count = constraint->column_count;
         unsigned nulls = take_key(table, columns, count, old, before);
@@ -155,7 +224,7 @@ key_events__updated(struct sql_context *cx, const struct table_def *table, struc
     for (unsigned i = 0; cx->key_events != NULL && i < table->constraint_count; i++) {
         const struct constraint_def *constraint = &table->constraints[i];
         unsigned count = constraint->column_count;
-        if (constraint->kind != CONSTRAINT_FOREIGN) {
+        if (!is_enforced(table, constraint)) {
             continue;
         }
         (void)take_key(table, constraint->columns, count, old, before);
@@ -164,6 +233,5 @@ key_events__updated(struct sql_context *cx, const struct table_def *table, struc
             TRY(note_added(cx, constraint, row));
         }
     }
-
-    return STATUS_OK;
+    return note_repeated(cx, table, row, &old, tuple);
 }

@@ -1,4 +1,4 @@
-/* key_events.h: changed rows whose foreign keys are still to be looked at.
+/* key_events.h: changed rows whose foreign keys or deferrable keys are still to be checked.
  *
  * Promises: who changes a row notes here which constraints are concerned; what it costs them is
  *           left to the end of the statement, or of the transaction, as in PostgreSQL
@@ -12,9 +12,10 @@
 #include "sql/catalog/catalog.h"
 
 enum key_event_kind {
-    KEY_ADDED,   /* a row refers to a key: is that there? */
-    KEY_DELETED, /* a key that may be referred to has gone */
-    KEY_CHANGED, /* or has become another one */
+    KEY_ADDED,    /* a row refers to a key: is that there? */
+    KEY_DELETED,  /* a key that may be referred to has gone */
+    KEY_CHANGED,  /* or has become another one */
+    KEY_REPEATED, /* another row may have the same deferrable unique key */
 };
 
 struct key_event {
@@ -22,7 +23,7 @@ struct key_event {
     uint32_t kind;
     uint32_t old_size, new_size; /* DELETED, CHANGED: of the key, before and after, as tuples */
     size_t keys_at;              /* in `keys`: the old one, then the new one */
-    struct row_id row;           /* ADDED */
+    struct row_id row;           /* ADDED, REPEATED */
     uint64_t done; /* deferred: savepoint + 1 in which it was dealt with; 0: not yet */
 };
 
@@ -41,3 +42,9 @@ MUST_CHECK enum status key_events__updated(struct sql_context *cx,
                                            struct slice old, struct slice tuple);
 MUST_CHECK enum status key_events__deleted(struct sql_context *cx,
                                            const struct table_def *table, struct slice old);
+
+/* Decides a KEY_REPEATED event: waits for other writers of the key, and fails with 23505. */
+MUST_CHECK enum status key_events__check_unique(struct sql_context *cx,
+                                                const struct table_def *table,
+                                                const struct index_def *index,
+                                                struct row_id row, struct slice tuple);

@@ -17,8 +17,9 @@
 struct looker {
     struct sql_session *session;
     struct key_tables t;
-    struct arena arena;       /* of one event */
-    struct buf row, last_key; /* the key found last of t.key, as a tuple; empty: none */
+    const struct index_def *unique; /* of a KEY_REPEATED event, in the table t.child */
+    struct arena arena;             /* of one event */
+    struct buf row, last_key;       /* the key found last of t.key, as a tuple; empty: none */
 };
 
 struct key_values {
@@ -284,6 +285,18 @@ check_removed(struct looker *l, const struct key_event *event)
     return action == KEY_SET_DEFAULT ? refuse_references(l, &old, false) : STATUS_OK;
 }
 
+/* ---- a deferrable unique key ---- */
+static enum status
+check_repeated(struct looker *l, const struct key_event *event)
+{
+    struct sql_context *cx = &l->session->cx;
+    bool found = false;
+    TRY(table_fetch(cx->txn, event->table, event->row, &l->row, &found, cx->diag));
+    return found ? key_events__check_unique(cx, l->t.child, l->unique, event->row,
+                                            buf_slice(&l->row))
+                 : STATUS_OK;
+}
+
 /* ---- events ---- */
 /* *found_out false: the constraint has been dropped. */
 static enum status
@@ -293,6 +306,14 @@ find_tables(struct looker *l, const struct key_event *event, bool *found_out)
     const struct table_def *changed;
     *found_out = false;
     TRY(catalog_table_by_id(cx, event->table, &changed));
+    for (unsigned i = 0; event->kind == KEY_REPEATED && i < changed->index_count; i++) {
+        if (changed->indexes[i].constraint_id.v == event->constraint.v) {
+            l->t.child = changed;
+            l->unique = &changed->indexes[i];
+            *found_out = true;
+            return STATUS_OK;
+        }
+    }
     const struct constraint_def *list =
         event->kind == KEY_ADDED ? changed->constraints : changed->references;
     unsigned count =
@@ -312,24 +333,34 @@ find_tables(struct looker *l, const struct key_event *event, bool *found_out)
     return STATUS_OK;
 }
 
-/* Actions are never put off, nor is RESTRICT. */
+/* SET CONSTRAINTS overrides what the constraint is initially. */
 static bool
-is_deferred(const struct looker *l, const struct key_event *event)
+is_set_deferred(const struct looker *l, struct object_id constraint, bool deferred)
 {
-    const struct constraint_def *key = l->t.key;
-    enum key_action action = event->kind == KEY_ADDED     ? KEY_NO_ACTION
-                             : event->kind == KEY_DELETED ? key->on_delete
-                                                          : key->on_update;
-    bool deferred = key->deferred;
     const struct buf *timing = &l->session->key_timing;
     for (size_t at = 0; at < timing->size; at += sizeof(struct key_timing)) {
         struct key_timing said;
         memcpy(&said, timing->data + at, sizeof(said));
-        if (said.constraint == 0 || said.constraint == key->id.v) {
+        if (said.constraint == 0 || said.constraint == constraint.v) {
             deferred = said.deferred;
         }
     }
-    return key->deferrable && action == KEY_NO_ACTION && deferred;
+    return deferred;
+}
+
+/* Actions are never put off, nor is RESTRICT. */
+static bool
+is_deferred(const struct looker *l, const struct key_event *event)
+{
+    if (event->kind == KEY_REPEATED) {
+        return is_set_deferred(l, event->constraint, l->unique->deferred);
+    }
+    const struct constraint_def *key = l->t.key;
+    enum key_action action = event->kind == KEY_ADDED     ? KEY_NO_ACTION
+                             : event->kind == KEY_DELETED ? key->on_delete
+                                                          : key->on_update;
+    return key->deferrable && action == KEY_NO_ACTION &&
+           is_set_deferred(l, key->id, key->deferred);
 }
 
 static enum status
@@ -338,7 +369,9 @@ look_at(struct looker *l, const struct key_event *event)
     arena_reset(&l->arena);
     l->session->cx.arena = &l->arena;
     TRY(txn_check(l->session->txn, l->session->cx.diag));
-    return event->kind == KEY_ADDED ? check_added(l, event) : check_removed(l, event);
+    return event->kind == KEY_ADDED      ? check_added(l, event)
+           : event->kind == KEY_REPEATED ? check_repeated(l, event)
+                                         : check_removed(l, event);
 }
 
 /* Those of the statement, and what their actions add. */

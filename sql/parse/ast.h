@@ -37,6 +37,7 @@ struct ast_relation {
     const char *name;
     bool only;
     bool is_temporary; /* CREATE TEMPORARY .. */
+    bool is_unlogged;  /* CREATE UNLOGGED .. */
     bool
         /* set by REFRESH alone: the materialized view may be changed, and an INSERT takes the
          * rows of its query */
@@ -419,7 +420,7 @@ struct ast_constraint {
     struct ast_expr *check;
     bool no_inherit;
     bool not_valid; /* NOT VALID: the rows there are are not looked at */
-    bool deferrable, deferred;
+    bool deferrable, deferred, nulls_not_distinct;
     struct { /* FOREIGN KEY */
         struct ast_relation table;
         struct ast_name_list columns;     /* empty: its primary key */
@@ -596,6 +597,17 @@ enum ast_alter_kind {
     AST_ALTER_RESET_OPTIONS,
     AST_ALTER_STATISTICS, /* `number` */
     AST_ALTER_STORAGE,    /* `word` */
+    AST_ALTER_SET_COLUMN_OPTIONS,
+    AST_ALTER_RESET_COLUMN_OPTIONS,
+    AST_ALTER_ENABLE_TRIGGER, /* `name`; NULL: USER */
+    AST_ALTER_DISABLE_TRIGGER,
+    AST_ALTER_ENABLE_ALL_TRIGGERS,
+    AST_ALTER_DISABLE_ALL_TRIGGERS,
+    AST_ALTER_REPLICA_IDENTITY, /* `number`: pg_class.relreplident; `name`: the index */
+    AST_ALTER_CLUSTER_ON,       /* `name` */
+    AST_ALTER_WITHOUT_CLUSTER,
+    AST_ALTER_LOGGED,
+    AST_ALTER_UNLOGGED,
     AST_ALTER_CONSTRAINT, /* `constraint` says whether it is deferrable and deferred */
     AST_ALTER_TABLESPACE, /* `name` */
 };

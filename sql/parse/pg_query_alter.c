@@ -5,13 +5,6 @@ static const char *
 alter_name(PgQuery__AlterTableType type)
 {
     switch (type) {
-    case PG_QUERY__ALTER_TABLE_TYPE__AT_SetLogged:
-    case PG_QUERY__ALTER_TABLE_TYPE__AT_SetUnLogged:
-        return "ALTER TABLE .. SET LOGGED or UNLOGGED";
-    case PG_QUERY__ALTER_TABLE_TYPE__AT_ClusterOn:
-        return "ALTER TABLE .. CLUSTER ON";
-    case PG_QUERY__ALTER_TABLE_TYPE__AT_ReplicaIdentity:
-        return "ALTER TABLE .. REPLICA IDENTITY";
     case PG_QUERY__ALTER_TABLE_TYPE__AT_AttachPartition:
         return "ALTER TABLE .. ATTACH PARTITION";
     case PG_QUERY__ALTER_TABLE_TYPE__AT_DetachPartition:
@@ -106,6 +99,19 @@ read_alter_kind(struct reader *reader, const PgQuery__AlterTableCmd *node,
         {PG_QUERY__ALTER_TABLE_TYPE__AT_ResetRelOptions, AST_ALTER_RESET_OPTIONS},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_SetStatistics, AST_ALTER_STATISTICS},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_SetStorage, AST_ALTER_STORAGE},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_SetOptions, AST_ALTER_SET_COLUMN_OPTIONS},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_ResetOptions, AST_ALTER_RESET_COLUMN_OPTIONS},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_EnableTrig, AST_ALTER_ENABLE_TRIGGER},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_EnableTrigUser, AST_ALTER_ENABLE_TRIGGER},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_DisableTrig, AST_ALTER_DISABLE_TRIGGER},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_DisableTrigUser, AST_ALTER_DISABLE_TRIGGER},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_EnableTrigAll, AST_ALTER_ENABLE_ALL_TRIGGERS},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_DisableTrigAll, AST_ALTER_DISABLE_ALL_TRIGGERS},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_ReplicaIdentity, AST_ALTER_REPLICA_IDENTITY},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_ClusterOn, AST_ALTER_CLUSTER_ON},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_DropCluster, AST_ALTER_WITHOUT_CLUSTER},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_SetLogged, AST_ALTER_LOGGED},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_SetUnLogged, AST_ALTER_UNLOGGED},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_AlterConstraint, AST_ALTER_CONSTRAINT},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_SetTableSpace, AST_ALTER_TABLESPACE},
     };
@@ -141,6 +147,12 @@ read_alter_command(struct reader *reader, const PgQuery__AlterTableCmd *node,
         return read_set_identity(reader, node->def->list, &command->column);
     case AST_ALTER_COLUMN_DEFAULT:
         return parse__expr(reader, node->def, &command->expr);
+    case AST_ALTER_REPLICA_IDENTITY:
+        command->number = node->def->replica_identity_stmt->identity_type[0];
+        command->name = parse__text(reader, node->def->replica_identity_stmt->name);
+        return STATUS_OK;
+    case AST_ALTER_SET_COLUMN_OPTIONS:
+    case AST_ALTER_RESET_COLUMN_OPTIONS:
     case AST_ALTER_SET_OPTIONS:
     case AST_ALTER_RESET_OPTIONS:
         return parse__options(reader, node->def->list->n_items, node->def->list->items,

@@ -20,12 +20,11 @@ read_key(struct reader *reader, const PgQuery__Constraint *node,
          struct ast_constraint *constraint)
 {
     bool is_primary = node->contype == PG_QUERY__CONSTR_TYPE__CONSTR_PRIMARY;
-    if (node->deferrable || node->initdeferred) {
-        return parse__unsupported(reader, "a DEFERRABLE constraint", node->location);
+    if (node->deferrable && node->indexname[0] != 0) {
+        return parse__unsupported(reader, "USING INDEX for a DEFERRABLE constraint",
+                                  node->location);
     }
-    if (node->nulls_not_distinct) {
-        return parse__unsupported(reader, "NULLS NOT DISTINCT", node->location);
-    }
+    constraint->nulls_not_distinct = node->nulls_not_distinct;
     constraint->kind = is_primary ? AST_CONSTRAINT_PRIMARY : AST_CONSTRAINT_UNIQUE;
     constraint->columns = parse__names(reader, node->n_keys, node->keys);
     constraint->include = parse__names(reader, node->n_including, node->including);
@@ -212,9 +211,7 @@ read_attribute(struct column_reader *cr, const PgQuery__Constraint *node)
         return misplaced(cr, node, "constraint declared ", "INITIALLY DEFERRED",
                          " must be DEFERRABLE");
     }
-    return last->deferrable && last->kind != AST_CONSTRAINT_FOREIGN
-               ? parse__unsupported(cr->reader, "a DEFERRABLE constraint", node->location)
-               : STATUS_OK;
+    return STATUS_OK;
 }
 
 /* A column has one of DEFAULT, IDENTITY and GENERATED. */

@@ -183,16 +183,6 @@ read_table_elements(struct reader *reader, const PgQuery__CreateStmt *node,
     return STATUS_OK;
 }
 
-/* The relation that is created. */
-static enum status
-read_created(struct reader *reader, const PgQuery__RangeVar *node, struct ast_relation *out)
-{
-    if (node->relpersistence[0] == 'u') {
-        return parse__unsupported(reader, "UNLOGGED", node->location);
-    }
-    return parse__relation(reader, node, out);
-}
-
 static enum ast_on_commit
 on_commit_of(PgQuery__OnCommitAction action)
 {
@@ -209,7 +199,7 @@ read_create_table(struct reader *reader, const PgQuery__CreateStmt *node,
                   struct ast_create_table *create)
 {
     TRY(refuse_table_features(reader, node));
-    TRY(read_created(reader, node->relation, &create->table));
+    TRY(parse__relation(reader, node->relation, &create->table));
     create->if_not_exists = node->if_not_exists;
     create->tablespace = parse__text(reader, node->tablespacename);
     create->on_commit = on_commit_of(node->oncommit);
@@ -590,7 +580,7 @@ static enum status
 read_create_sequence(struct reader *reader, const PgQuery__CreateSeqStmt *node,
                      struct ast_create_sequence *create)
 {
-    TRY(read_created(reader, node->sequence, &create->sequence));
+    TRY(parse__relation(reader, node->sequence, &create->sequence));
     create->if_not_exists = node->if_not_exists;
     return parse__sequence_options(reader, node->n_options, node->options, create);
 }
@@ -711,7 +701,7 @@ read_comment(struct reader *reader, const PgQuery__CommentStmt *node,
 static enum status
 read_into(struct reader *reader, const PgQuery__IntoClause *into, struct ast_create_as *create)
 {
-    TRY(read_created(reader, into->rel, &create->table));
+    TRY(parse__relation(reader, into->rel, &create->table));
     create->on_commit = on_commit_of(into->on_commit);
     create->columns = parse__names(reader, into->n_col_names, into->col_names);
     create->without_data = into->skip_data;
@@ -752,7 +742,7 @@ static enum status
 read_create_view(struct reader *reader, const PgQuery__ViewStmt *node,
                  struct ast_create_view *create)
 {
-    TRY(read_created(reader, node->view, &create->view));
+    TRY(parse__relation(reader, node->view, &create->view));
     create->or_replace = node->replace;
     create->columns = parse__names(reader, node->n_aliases, node->aliases);
     create->query = arena_new(reader->arena, struct ast_statement);

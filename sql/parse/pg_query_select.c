@@ -12,6 +12,7 @@ parse__relation(struct reader *reader, const PgQuery__RangeVar *node,
         .name = parse__text(reader, node->relname),
         .only = !node->inh,
         .is_temporary = node->relpersistence[0] == 't',
+        .is_unlogged = node->relpersistence[0] == 'u',
         .position = parse__position(reader, node->location),
     };
     if (node->alias != NULL) {

@@ -574,6 +574,12 @@ typedef enum status alter_command_fn(struct sql_session *session, struct object_
                                      const struct ast_alter_command *command,
                                      struct sql_sink *sink);
 alter_command_fn ddl__alter_constraint, ddl__set_statistics, ddl__set_storage;
+alter_command_fn ddl__alter_column_options, ddl__switch_user_triggers, ddl__switch_all_triggers;
+alter_command_fn ddl__set_replica_identity, ddl__set_cluster, ddl__set_logged;
+/* Marks a new relation as UNLOGGED if the statement has named it so. */
+MUST_CHECK enum status ddl__note_unlogged(struct sql_context *cx,
+                                          const struct ast_relation *name,
+                                          struct object_id relation);
 MUST_CHECK enum status ddl__alter_options(struct sql_context *cx, struct object_id relation,
                                           enum relation_kind kind,
                                           const struct ast_alter_command *command);

@@ -4,9 +4,11 @@
  * table with fewer rows than a sample is taken whole, and its figures are exact.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/statistics.h"
+#include "sql/catalog/catalog_change.h"
 #include "sql/catalog/statistics.h"
 #include "sql/func/func.h"
 
+#include <float.h>
 #include <math.h>
 #include <stdlib.h>
 
@@ -283,6 +285,24 @@ summarise(const struct sample *sample, struct column_sample *column, double rows
     find_correlation(column, out);
 }
 
+/* The column's option n_distinct replaces the estimate, unless it is 0. */
+static enum status
+override_distinct(struct sql_context *cx, struct object_id table, unsigned attribute_no,
+                  struct column_stats *stats)
+{
+    char **options;
+    unsigned count;
+    TRY(catalog_column_options(cx, table, attribute_no, &options, &count));
+    for (unsigned i = 0; i < count; i++) {
+        const char *name = strsep(&options[i], "=");
+        double value = strtod(options[i], NULL);
+        if (strcmp(name, "n_distinct") == 0 && value != 0) {
+            stats->distinct = MIN(value, (double)FLT_MAX);
+        }
+    }
+    return STATUS_OK;
+}
+
 /* ---- all ---- */
 static enum status
 write_columns(struct sql_context *cx, const struct table_def *table, struct sample *sample)
@@ -292,6 +312,7 @@ write_columns(struct sql_context *cx, const struct table_def *table, struct samp
         if (sample->columns[i].items != NULL) {
             summarise(sample, &sample->columns[i], (double)sample->seen, &sample->arena,
                       &stats);
+            TRY(override_distinct(cx, table->id, i + 1, &stats));
             TRY(catalog_set_statistics(cx, table, i + 1, &stats));
             TRY(txn_check(cx->txn, cx->diag));
         }

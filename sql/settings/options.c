@@ -2,6 +2,8 @@
 #include "sql/settings/options.h"
 #include "base/errors.h"
 
+#include <float.h>
+#include <math.h>
 #include <stdlib.h>
 #include <strings.h>
 
@@ -46,7 +48,7 @@ option_unsupported(struct sql_context *cx, const struct ast_option *option,
 enum parameter_type { PARAMETER_BOOL, PARAMETER_INT, PARAMETER_REAL };
 
 /* They only help PostgreSQL to lay out and vacuum a table, and change no answer: they are
- * checked, kept and shown. */
+ * checked, kept and shown. Only n_distinct has an effect: ANALYZE takes it. */
 static const struct parameter {
     const char *name;
     enum options_owner owner;
@@ -58,6 +60,8 @@ static const struct parameter {
     {"deduplicate_items", OPTIONS_OF_BTREE, PARAMETER_BOOL, 0, 0},
     {"fastupdate", OPTIONS_OF_GIN, PARAMETER_BOOL, 0, 0},
     {"gin_pending_list_limit", OPTIONS_OF_GIN, PARAMETER_INT, 64, INT32_MAX},
+    {"n_distinct", OPTIONS_OF_COLUMN, PARAMETER_REAL, -1, DBL_MAX},
+    {"n_distinct_inherited", OPTIONS_OF_COLUMN, PARAMETER_REAL, -1, DBL_MAX},
     {"autovacuum_enabled", OPTIONS_OF_TABLE, PARAMETER_BOOL, 0, 0},
     {"vacuum_truncate", OPTIONS_OF_TABLE, PARAMETER_BOOL, 0, 0},
     {"autovacuum_analyze_scale_factor", OPTIONS_OF_TABLE, PARAMETER_REAL, 0, 100},
@@ -84,7 +88,7 @@ check_parameter(struct sql_context *cx, const struct parameter *parameter, const
     double value =
         parameter->type == PARAMETER_INT ? (double)strtol(text, &end, 10) : strtod(text, &end);
     struct ast_option option = {.name = parameter->name, .value = text};
-    bool truth, good = end != text && *end == 0;
+    bool truth, good = end != text && *end == 0 && !isnan(value);
     if (parameter->type == PARAMETER_BOOL) {
         struct diag ignored = {0};
         struct sql_context quiet = *cx;

@@ -21,7 +21,7 @@ MUST_CHECK enum status option_unsupported(struct sql_context *cx,
                                           const struct ast_option *option,
                                           const char *statement);
 
-enum options_owner { OPTIONS_OF_TABLE, OPTIONS_OF_BTREE, OPTIONS_OF_GIN };
+enum options_owner { OPTIONS_OF_TABLE, OPTIONS_OF_BTREE, OPTIONS_OF_GIN, OPTIONS_OF_COLUMN };
 static inline enum options_owner
 options_of_index(enum index_method method)
 {

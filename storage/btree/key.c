@@ -298,7 +298,8 @@ key_from_tuple(struct buf *out, const struct index_definition *definition,
             const struct column_value *value =
                 no == COLUMN_COMPUTED ? &computed[next++] : &values[no];
             ASSERT(value->is_null || value->form == COLUMN_PLAIN); /* key_source.c */
-            *form_out = value->is_null ? KEY_HAS_NULL : *form_out;
+            *form_out =
+                value->is_null && !definition->nulls_not_distinct ? KEY_HAS_NULL : *form_out;
             key_encode_column(out, &definition->columns[i], value);
         }
     }

@@ -17,7 +17,7 @@ void key_encode_column(struct buf *out, const struct index_column *column,
 enum key_form {
     KEY_ABSENT, /* the index does not take the row: its condition is not true */
     KEY_WHOLE,
-    KEY_HAS_NULL, /* in some column: such a row never conflicts */
+    KEY_HAS_NULL, /* and NULLs are distinct: such a row never conflicts */
 };
 /* Columns of the table that must be read for a key: the first so many. */
 unsigned key_columns_needed(const struct index_definition *definition);

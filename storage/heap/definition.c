@@ -4,12 +4,13 @@
 #include "storage/heap/table.h"
 
 #define DEFINITION_VERSION 1
-#define TABLE_VERSION_FLAGS 3    /* has storage flags, too */
-#define TABLE_VERSION_MISSING 2  /* has values for rows that lack a column */
-#define INDEX_VERSION_COMPUTED 2 /* has a program */
-#define INDEX_VERSION_INVERTED 3 /* has terms, and a program that may be empty */
+#define TABLE_VERSION_FLAGS 3     /* has storage flags, too */
+#define TABLE_VERSION_MISSING 2   /* has values for rows that lack a column */
+#define INDEX_VERSION_COMPUTED 2  /* has a program */
+#define INDEX_VERSION_INVERTED 3  /* has terms, and a program that may be empty */
+#define INDEX_VERSION_KEY_FLAGS 4 /* as 2 with more flags; the program may be empty */
 
-enum { INDEX_UNIQUE = 1 };
+enum { INDEX_UNIQUE = 1, INDEX_DEFERRABLE = 2, INDEX_NULLS_NOT_DISTINCT = 4, INDEX_FLAGS = 7 };
 enum { COLUMN_DESCENDING = 1, COLUMN_NULLS_FIRST = 2, COLUMN_TERMS_SHIFT = 2 };
 
 /* Its version is also the lowest one whose readers understand a definition. */
@@ -114,11 +115,15 @@ void
 index_definition_encode(struct buf *out, const struct index_definition *definition)
 {
     ASSERT(definition->column_count <= INDEX_COLUMNS_MAX);
+    uint8_t flags = (definition->unique ? INDEX_UNIQUE : 0) |
+                    (definition->deferrable ? INDEX_DEFERRABLE : 0) |
+                    (definition->nulls_not_distinct ? INDEX_NULLS_NOT_DISTINCT : 0);
     uint8_t version = index_is_inverted(definition)  ? INDEX_VERSION_INVERTED
+                      : flags > INDEX_UNIQUE         ? INDEX_VERSION_KEY_FLAGS
                       : definition->program.size > 0 ? INDEX_VERSION_COMPUTED
                                                      : DEFINITION_VERSION;
     buf_u8(out, version);
-    buf_u8(out, definition->unique ? INDEX_UNIQUE : 0);
+    buf_u8(out, flags);
     buf_u32(out, definition->index.v);
     buf_u32(out, definition->table.v);
     buf_u8(out, (uint8_t)definition->column_count);
@@ -164,7 +169,7 @@ read_index_column(struct reader *reader, bool inverted, struct index_column *col
 }
 
 static bool
-read_program(struct reader *reader, struct index_definition *definition)
+read_program(struct reader *reader, unsigned version, struct index_definition *definition)
 {
     unsigned count = read_u8(reader);
     bool good = count <= INDEX_READS_MAX;
@@ -175,7 +180,7 @@ read_program(struct reader *reader, struct index_definition *definition)
     definition->read_count = good ? count : 0;
     definition->program = read_bytes(reader);
     return good &&
-           (definition->program.size > 0 || (index_is_inverted(definition) && count == 0));
+           (definition->program.size > 0 || (version > INDEX_VERSION_COMPUTED && count == 0));
 }
 
 static bool
@@ -196,20 +201,26 @@ index_definition_decode(struct slice bytes, struct index_definition *definition_
     memset(definition_out, 0, sizeof(*definition_out));
     struct reader reader = reader_make(bytes);
     unsigned version = read_u8(&reader);
-    TRY(check_version("index", version, INDEX_VERSION_INVERTED, diag));
+    TRY(check_version("index", version, INDEX_VERSION_KEY_FLAGS, diag));
     unsigned flags = read_u8(&reader);
     definition_out->unique = (flags & INDEX_UNIQUE) != 0;
+    definition_out->deferrable = (flags & INDEX_DEFERRABLE) != 0;
+    definition_out->nulls_not_distinct = (flags & INDEX_NULLS_NOT_DISTINCT) != 0;
     definition_out->index.v = read_u32(&reader);
     definition_out->table.v = read_u32(&reader);
     unsigned count = read_u8(&reader);
     bool inverted = version == INDEX_VERSION_INVERTED;
-    bool good = version >= DEFINITION_VERSION && flags <= (inverted ? 0U : INDEX_UNIQUE) &&
-                count > 0 && count <= INDEX_COLUMNS_MAX;
+    bool flags_fit = version == INDEX_VERSION_KEY_FLAGS
+                         ? flags > INDEX_UNIQUE && flags <= INDEX_FLAGS
+                         : flags <= (inverted ? 0U : INDEX_UNIQUE);
+    bool good =
+        version >= DEFINITION_VERSION && flags_fit && count > 0 && count <= INDEX_COLUMNS_MAX;
     for (unsigned i = 0; good && i < count; i++) {
         good = read_index_column(&reader, inverted, &definition_out->columns[i]);
     }
     definition_out->column_count = good ? count : 0;
-    good = good && (version == DEFINITION_VERSION || read_program(&reader, definition_out)) &&
+    good = good &&
+           (version == DEFINITION_VERSION || read_program(&reader, version, definition_out)) &&
            (definition_out->program.size > 0 || !has_computed(definition_out));
     if (!good || !reader_done(&reader)) {
         return diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,

@@ -95,7 +95,8 @@ check_merge(struct building *in, struct diag *diag)
 static enum status
 build_up(struct building *in, struct btree_build *tree, struct buf *last, struct diag *diag)
 {
-    bool unique = in->build->txn != NULL && in->build->index->index_def->unique;
+    const struct index_definition *definition = in->build->index->index_def;
+    bool unique = in->build->txn != NULL && (definition->unique || definition->deferrable);
     for (;;) {
         struct btree_entry entry;
         bool has_null;

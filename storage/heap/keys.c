@@ -233,12 +233,12 @@ check_row(struct unique_check *check, struct row_id other, struct warm *warm, st
     enum status status = judge_chain(check, &walk, &finding, diag);
     walk_end(&walk);
     key_source_forget(&check->source);
-    if (status == STATUS_OK && finding == FINDING_WAIT) {
+    if (status == STATUS_OK && finding == FINDING_WAIT && !check->writer->never_waits) {
         return MUST_WAIT;
     }
     check->wait_for.v = 0;
     TRY(status);
-    if (finding == FINDING_TAKEN) {
+    if (finding == FINDING_TAKEN || finding == FINDING_WAIT) {
         return conflict(check, other, diag);
     }
     return finding == FINDING_UNREAD ? MUST_WAIT : STATUS_OK;
@@ -298,11 +298,13 @@ static enum status
 settle_uniqueness(const struct key_writer *writer, const struct generation *index,
                   struct diag *diag)
 {
-    if (writer->txn == NULL || !index->index_def->unique) {
+    if (writer->txn == NULL || !(index->index_def->unique || index->index_def->deferrable)) {
         return STATUS_OK;
     }
     if (UNLIKELY(generation_index_state(index) == INDEX_BUILDING)) {
-        warm_release(writer->warm);
+        if (writer->warm != NULL) {
+            warm_release(writer->warm);
+        }
         TRY(index_wait_filled(writer->txn, index, diag));
     }
     if (UNLIKELY(generation_index_state(index) == INDEX_INVALID)) {
@@ -478,4 +480,26 @@ key_find(const struct key_writer *writer, struct generation *index, struct diag 
     scratch_deinit(&scratch);
     key_source_deinit(&check.source);
     return status;
+}
+
+enum status
+table_check_key(struct txn *txn, const struct index_definition *index, struct row_id row,
+                struct slice tuple, bool waits, struct change_result *result_out,
+                struct diag *diag)
+{
+    const struct table_view *view = objects_table_write(txn, index->table);
+    *result_out = (struct change_result){0};
+    for (unsigned i = 0; view != NULL && i < view->index_count; i++) {
+        if (view->indexes[i]->index_def->index.v == index->index.v) {
+            struct heap heap = heap_of(txn_store(txn), view->table);
+            const struct key_writer writer = {.heap = &heap,
+                                              .txn = txn,
+                                              .row = row,
+                                              .tuple = tuple,
+                                              .never_waits = !waits,
+                                              .result = result_out};
+            return key_find(&writer, view->indexes[i], diag);
+        }
+    }
+    return STATUS_OK; /* the index has been dropped */
 }

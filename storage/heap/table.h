@@ -57,6 +57,10 @@ struct index_column {
 struct index_definition {
     struct object_id index, table;
     bool unique;
+    /* In place of `unique`: the build refuses equal keys, but writers may add them and must
+     * call table_check_key(). */
+    bool deferrable;
+    bool nulls_not_distinct; /* keys with NULLs conflict like others */
     unsigned column_count;
     struct index_column columns[INDEX_COLUMNS_MAX];
     /* What is computed of a row: keys, and whether the row is in the index at all. Empty: every
@@ -240,3 +244,11 @@ struct object_size table_size(struct txn *txn, struct object_id table);
 /* Of what is committed. */
 MUST_CHECK enum status object_size(struct store *store, struct object_id object,
                                    struct object_size *size_out, struct diag *diag);
+
+/* Fails with 23505 if another row has the key that `row`, which this transaction has written as
+ * `tuple`, has in a deferrable index. With `waits` it waits for the transactions that decide
+ * this; without, their rows count as conflicts. Of two writers of one key, at least one is
+ * told. */
+MUST_CHECK enum status table_check_key(struct txn *txn, const struct index_definition *index,
+                                       struct row_id row, struct slice tuple, bool waits,
+                                       struct change_result *result_out, struct diag *diag);

@@ -164,6 +164,7 @@ struct key_writer {
     struct row_id row;
     struct slice tuple;
     bool is_update;               /* the row may have had this key before */
+    bool never_waits;             /* key_find(): an undecided conflict counts as one */
     struct change_result *result; /* 23505: who is in the way */
 };
 /* Inserts the row's entry; waits for writers whose fate decides a unique conflict. Outside the

@@ -1,0 +1,25 @@
+-- DISABLE TRIGGER ALL switches off what changes of one table do about its foreign keys.
+CREATE TABLE shelf (id int PRIMARY KEY);
+CREATE TABLE book (shelf int REFERENCES shelf ON DELETE CASCADE, spare int);
+INSERT INTO shelf VALUES (1), (2), (3);
+PREPARE put(int) AS INSERT INTO book VALUES ($1);
+ALTER TABLE book DISABLE TRIGGER USER;
+EXECUTE put(9);
+ALTER TABLE book DISABLE TRIGGER ALL;
+EXECUTE put(9);
+UPDATE book SET shelf = 8;
+INSERT INTO book VALUES (1), (2), (3);
+DELETE FROM shelf WHERE id = 1;
+ALTER TABLE shelf DISABLE TRIGGER ALL;
+DELETE FROM shelf WHERE id = 2;
+UPDATE shelf SET id = 4;
+SELECT * FROM book ORDER BY 1;
+ALTER TABLE book ADD FOREIGN KEY (spare) REFERENCES shelf;
+INSERT INTO book VALUES (7, 7);
+ALTER TABLE book ENABLE TRIGGER ALL;
+BEGIN;
+ALTER TABLE book DISABLE TRIGGER ALL;
+ROLLBACK;
+EXECUTE put(9);
+ALTER TABLE book ENABLE TRIGGER missing;
+DROP TABLE book, shelf;
