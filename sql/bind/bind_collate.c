@@ -1,4 +1,5 @@
-/* bind_collate.c: COLLATE. All known collations order by code point, so they are only checked.
+/* bind_collate.c: COLLATE. All known collations order by code point, but some know
+ * the case of ASCII letters only.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 
@@ -43,6 +44,44 @@ bind__collate(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     return status == STATUS_OK ? status : bind__fail_at(b, ast->position, status);
 }
 
+enum { LOWER_OID = 870, UPPER_OID = 871, TRANSLATE_OID = 878 };
+
+/* translate(text, 'abc..', 'ABC..'), or the reverse. Stored texts need no COLLATE then. */
+static struct expr *
+change_ascii_case(struct binder *b, struct expr *text, bool to_upper)
+{
+    static const char *const letters[] = {"abcdefghijklmnopqrstuvwxyz",
+                                          "ABCDEFGHIJKLMNOPQRSTUVWXYZ"};
+    struct expr *call = bind__new(b, EXPR_FUNC, TYPE_TEXT, text->position);
+    call->op.func = func_by_oid(TRANSLATE_OID);
+    call->arg_count = 3;
+    call->args = arena_array(b->arena, struct expr *, 3);
+    call->args[0] = text;
+    for (unsigned i = 0; i < 2; i++) {
+        call->args[i + 1] = bind__new(b, EXPR_CONST, TYPE_TEXT, 0);
+        call->args[i + 1]->constant.bytes = slice_from_text(letters[to_upper ? i : 1 - i]);
+    }
+    return call;
+}
+
+static void
+apply_collation(struct binder *b, const char *name, struct expr *call)
+{
+    const struct func *func = call->op.func;
+    if (strcmp(name, "C") != 0 && strcmp(name, "POSIX") != 0 &&
+        strcmp(name, "ucs_basic") != 0) {
+        return;
+    }
+    bool is_ilike = func == operator_func("~~*", TYPE_TEXT, TYPE_TEXT);
+    if (func == func_by_oid(LOWER_OID) || func == func_by_oid(UPPER_OID)) {
+        *call = *change_ascii_case(b, call->args[0], func->oid == UPPER_OID);
+    } else if (is_ilike || func == operator_func("!~~*", TYPE_TEXT, TYPE_TEXT)) {
+        call->op.func = operator_func(is_ilike ? "~~" : "!~~", TYPE_TEXT, TYPE_TEXT);
+        call->args[0] = change_ascii_case(b, call->args[0], false);
+        call->args[1] = change_ascii_case(b, call->args[1], false);
+    }
+}
+
 enum status
 bind__merge_collations(struct binder *b, struct expr *expr)
 {
@@ -61,6 +100,9 @@ bind__merge_collations(struct binder *b, struct expr *expr)
                              found, arg->collation);
         }
         found = found != NULL ? found : arg->collation;
+    }
+    if (found != NULL && expr->kind == EXPR_FUNC) {
+        apply_collation(b, found, expr);
     }
     expr->collation = found != NULL && type_collation(expr->type) != 0 ? found : NULL;
     return STATUS_OK;

@@ -282,13 +282,18 @@ bind_row_order(struct binder *b, struct scope *scope, const struct ast_expr *ast
     struct row_pair rows;
     const char strictly[2] = {ast->op.name[0], '\0'};
     unsigned copies;
-    TRY(begin_copies(b, 2, ast->position, &copies));
+    TRY(begin_copies(b, 3, ast->position, &copies));
     TRY(bind_row_pair(b, scope, ast->args.items[0], ast->args.items[1], ast->position, &rows));
     b->copies = copies;
     unsigned last = rows.count - 1;
     TRY(bind__operator(b, NULL, ast->op.name, rows.left[last], rows.right[last], ast->position,
                        expr_out));
     for (unsigned i = last; i-- > 0;) {
+        if (expr__is_volatile(rows.left[i]) || expr__is_volatile(rows.right[i])) {
+            TRY(bind__order_once(b, rows.left[i], rows.right[i], strictly[0] == '<',
+                                 ast->position, expr_out));
+            continue;
+        }
         struct expr *differs = NULL, *equal = NULL;
         TRY(bind__operator(b, NULL, strictly, rows.left[i], rows.right[i], ast->position,
                            &differs));

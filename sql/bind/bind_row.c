@@ -1,6 +1,7 @@
 /* bind_row.c: rows as values: ROW(a, b), and t or t.* where a value stands.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/tree_walk.h"
 #include "sql/types/array.h"
 #include <stdlib.h>
 
@@ -257,4 +258,34 @@ bind__stored_row(struct binder *b, struct scope *scope, const struct ast_expr *a
     return type_is_composite(first->type)
                ? restore_composite(b, first->type, or_null, &given, expr_out)
                : bind__make_row(b, or_null, given.names, given.count, given.exprs, 0, expr_out);
+}
+
+/* The volatile field becomes the operand of a CASE, which is computed once. */
+enum status
+bind__order_once(struct binder *b, struct expr *left, struct expr *right, bool is_less,
+                 int position, struct expr **expr_io)
+{
+    static const char *const operators[] = {"=", "<", ">"};
+    bool swaps = expr__is_volatile(right);
+    if (swaps && expr__is_volatile(left)) {
+        return bind__fail_at(b, position,
+                             diag_fail(b->cx->diag, STATUS_UNSUPPORTED,
+                                       SQLSTATE_FEATURE_NOT_SUPPORTED,
+                                       "volatile functions in the same field of both rows of a "
+                                       "comparison are not supported"));
+    }
+    struct expr *decide = bind__new(b, EXPR_CASE, TYPE_BOOL, position);
+    decide->op.has_operand = decide->op.orders_rows = true;
+    decide->arg_count = 7;
+    decide->args = arena_array(b->arena, struct expr *, decide->arg_count);
+    for (size_t i = 0; i < ARRAY_SIZE(operators); i++) {
+        TRY(bind__operator(b, NULL, operators[i], swaps ? right : left, swaps ? left : right,
+                           position, &decide->args[2 * i]));
+    }
+    decide->args[1] = *expr_io;
+    decide->args[3] = bind__bool(b, is_less != swaps);
+    decide->args[5] = bind__bool(b, is_less == swaps);
+    decide->args[6] = bind__null(b, TYPE_BOOL);
+    *expr_io = decide;
+    return STATUS_OK;
 }

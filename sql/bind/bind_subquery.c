@@ -130,6 +130,19 @@ row_of_columns(struct binder *b, const struct range *range)
     return row;
 }
 
+static bool
+has_star(const struct ast_expr *row)
+{
+    for (unsigned i = 0; i < row->args.count; i++) {
+        const struct ast_expr *item = row->args.items[i];
+        if (item->kind == AST_COLUMN ? item->column.star
+                                     : item->kind == AST_FIELD && item->op.star) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* SELECT (a, b) op (x, y) FROM (query), where `ast` has the operator and the row, or one
  * value. */
 static enum status
@@ -137,7 +150,10 @@ compare_rows(struct binder *b, struct scope *scope, const struct ast_expr *ast,
              struct query **query_io)
 {
     struct ast_expr *left = ast->args.items[0];
-    TRY(check_width(b, *query_io, left->kind == AST_ROW ? left->args.count : 1, ast->position));
+    if (left->kind != AST_ROW || !has_star(left)) { /* else the comparison counts the fields */
+        TRY(check_width(b, *query_io, left->kind == AST_ROW ? left->args.count : 1,
+                        ast->position));
+    }
     struct query *query = *query_io = bind__select_from(b, *query_io);
     struct ast_expr *right = row_of_columns(b, &query->ranges[0]);
     struct ast_expr *rows[] = {left, left->kind == AST_ROW ? right : right->args.items[0]};
@@ -196,10 +212,16 @@ bind__assigned_column(struct binder *b, struct scope *scope, const struct ast_ta
                       struct expr **expr_out)
 {
     struct query *query = NULL;
-    TRY(bind_inner_query(b, scope, ast->expr, &query));
-    if (bind__visible_count(query) != ast->column_count) {
+    struct expr *row = NULL;
+    TRY(ast->expr->kind == AST_ROW ? bind__row(b, scope, ast->expr, &row)
+                                   : bind_inner_query(b, scope, ast->expr, &query));
+    if ((row != NULL ? row->arg_count - 1 : bind__visible_count(query)) != ast->column_count) {
         return fail(b, ast->expr->position, SQLSTATE_SYNTAX_ERROR,
                     "number of columns does not match number of values");
+    }
+    if (row != NULL) {
+        *expr_out = row->op.untyped[ast->column_no];
+        return STATUS_OK;
     }
     if (ast->column_count > 1 && (query__is_volatile(query) || !query->reads_only)) {
         return fail(b, ast->expr->position, SQLSTATE_FEATURE_NOT_SUPPORTED,

@@ -684,7 +684,7 @@ show__expr(struct shower *s, const struct expr *expr, bool implicit_too)
     case EXPR_ANY_ARRAY:
         return show_any_array(s, expr);
     case EXPR_CASE:
-        return show_case(s, expr);
+        return expr->op.orders_rows ? show__row_order(s, expr) : show_case(s, expr);
     case EXPR_COALESCE:
         return show_listed(s, expr, "COALESCE(", ")");
     case EXPR_GREATEST:

@@ -55,3 +55,5 @@ MUST_CHECK enum status show__field(struct shower *s, const struct expr *field);
  * too. */
 MUST_CHECK enum status show__functions(struct shower *s, const struct range *range,
                                        const char *alias, bool *has_columns_out);
+/* Of a CASE that orders_rows. */
+MUST_CHECK enum status show__row_order(struct shower *s, const struct expr *order);

@@ -56,6 +56,22 @@ show__row(struct shower *s, const struct expr *row)
     return type_is_composite(row->type) ? show__type(s, row->type, -1) : STATUS_OK;
 }
 
+/* ROW(a, rest) > ROW(c, false), where `rest` compares the fields behind a and c. */
+enum status
+show__row_order(struct shower *s, const struct expr *order)
+{
+    struct expr *const *fields = order->args[0]->args;
+    bool is_less = order->args[3]->constant.b != 0;
+    buf_append_text(s->out, "(ROW(");
+    TRY(show__expr(s, fields[is_less ? 1 : 0], true));
+    buf_append_text(s->out, ", ");
+    TRY(show__expr(s, order->args[1], true));
+    buf_append_text(s->out, ") > ROW(");
+    TRY(show__expr(s, fields[is_less ? 0 : 1], true));
+    buf_append_text(s->out, ", false))");
+    return STATUS_OK;
+}
+
 enum status
 show__field(struct shower *s, const struct expr *field)
 {

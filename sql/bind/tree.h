@@ -74,7 +74,9 @@ struct expr {
             struct expr **untyped; /* FUNC: the fields of ROW(..) before literals became text */
             bool is_whole_row;     /* FUNC: a row of all columns of one range, t.* */
             bool has_operand;      /* CASE x WHEN: each condition is x = args[1] */
-            const char *words;     /* FUNC, CAST: CURRENT_DATE and its like; else NULL */
+            bool
+                orders_rows; /* CASE with operand: its conditions are =, < and > (bind_row.c) */
+            const char *words; /* FUNC, CAST: CURRENT_DATE and its like; else NULL */
             const struct type
                 *list_type;      /* IN_LIST: of the list before it was converted for `func` */
             struct expr *filter; /* aggregate: FILTER (WHERE ..); NULL: none */

@@ -16,7 +16,8 @@ struct index_scan_node {
     bool started, ended;
     struct buf low, high;
     bool has_low, has_high;
-    /* IN (..): keys in order, each once, behind one another in `low` */
+    /* IN (..): keys in order, each once; a restart frees them */
+    struct scratch key_room;
     struct slice *keys;
     unsigned key_count, next_key;
 };
@@ -45,6 +46,7 @@ index_scan_node_close(struct node *node)
     struct index_scan_node *scan = (struct index_scan_node *)node;
     buf_deinit(&scan->low);
     buf_deinit(&scan->high);
+    scratch__deinit(&scan->key_room);
 }
 
 static void
@@ -231,7 +233,8 @@ make_keys(struct index_scan_node *scan)
     unsigned count;
     const struct type *type;
     TRY(list_values(scan, &type, &values, &count));
-    struct arena *arena = &scan->node.ex->run_arena;
+    scratch__reset(&scan->key_room);
+    struct arena *arena = &scan->key_room.arena;
     scan->keys = arena_array(arena, struct slice, MAX(count, 1U));
     scan->key_count = scan->next_key = 0;
     for (unsigned i = 0; i < count; i++) {

@@ -390,14 +390,33 @@ parse__select(struct reader *reader, const PgQuery__SelectStmt *node,
     return STATUS_OK;
 }
 
+/* Only the binder can count the fields of ROW(t.*) and ROW((r).*). */
+static bool
+has_star(const PgQuery__RowExpr *row)
+{
+    for (size_t i = 0; i < row->n_args; i++) {
+        const PgQuery__Node *last = row->args[i];
+        if (last->node_case == PG_QUERY__NODE__NODE_COLUMN_REF) {
+            last = last->column_ref->fields[last->column_ref->n_fields - 1];
+        } else if (last->node_case == PG_QUERY__NODE__NODE_A_INDIRECTION) {
+            last = last->a_indirection->indirection[last->a_indirection->n_indirection - 1];
+        }
+        if (last->node_case == PG_QUERY__NODE__NODE_A_STAR) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* SET (a, b) = (1, 2): the element of the row for this column. */
 static enum status
 read_multi_assignment(struct reader *reader, const PgQuery__MultiAssignRef *node, int location,
                       struct ast_target *target)
 {
-    if (node->source->node_case != PG_QUERY__NODE__NODE_ROW_EXPR) {
+    bool is_row = node->source->node_case == PG_QUERY__NODE__NODE_ROW_EXPR;
+    if (!is_row || has_star(node->source->row_expr)) {
         TRY(parse__expr(reader, node->source, &target->expr));
-        if (target->expr->kind != AST_SUBQUERY) {
+        if (!is_row && target->expr->kind != AST_SUBQUERY) {
             diag_fail(reader->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                       "source for a multiple-column UPDATE item must be a sub-SELECT or ROW() "
                       "expression");
@@ -409,7 +428,9 @@ read_multi_assignment(struct reader *reader, const PgQuery__MultiAssignRef *node
         return target->place == NULL
                    ? STATUS_OK
                    : parse__unsupported(
-                         reader, "a part of a column in SET (columns) = (sub-query)", location);
+                         reader,
+                         "a part of a column in SET (columns) = (sub-query) or ROW(t.*)",
+                         location);
     }
     const PgQuery__RowExpr *row = node->source->row_expr;
     if ((int)row->n_args != node->ncolumns) {

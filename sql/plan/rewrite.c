@@ -156,6 +156,7 @@ rewrite(struct arena *arena, struct query *query)
         }
     }
     query__pull_up(arena, query);
+    query__test_whole_rows(arena, query);
     query__pass_locks(query);
     query__join_row_tests(arena, query);
     query__reduce_outer_joins(query);

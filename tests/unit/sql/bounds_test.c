@@ -170,6 +170,27 @@ function_body__more_than_statement_memory__is_refused(void **state)
     expect_state(&f->b, "SELECT big()", "53200");
 }
 
+/* Each outer row gives the scan 2 KB of keys: 40 MB, if they were all kept. */
+static void
+index_scan__list_for_each_outer_row__frees_its_keys(void **state)
+{
+    struct fixture *f = *state;
+    const char *query = "SELECT sum((SELECT count(*) FROM d WHERE k IN (repeat('x', 999) || g, "
+                        "repeat('y', 999) || g))) FROM generate_series(1, 20000) g";
+    expect_state(&f->a,
+                 "CREATE TABLE d (k text PRIMARY KEY); INSERT INTO d SELECT generate_series(1, "
+                 "2000); ANALYZE d",
+                 NULL);
+    static struct memory_budget budget; /* the session keeps memory that counts for it */
+    memory_budget_init(&budget, (size_t)16 << 20);
+    struct memory_account *account = memory_account_open(&budget);
+    UNUSED(memory_swap_account(account));
+    const char *answer = lab_run(&f->a, query);
+    UNUSED(memory_swap_account(NULL));
+    memory_account_close(account);
+    assert_string_equal(answer, "[sum]\n0\nSELECT 1\n");
+}
+
 #define CASE(test) cmocka_unit_test_setup_teardown(test, fixture_open, fixture_close)
 
 int
@@ -179,6 +200,7 @@ main(void)
         CASE(array_of_query__more_than_statement_memory__is_refused),
         cmocka_unit_test(value_make_room__beyond_one_gigabyte__is_refused),
         CASE(function_body__more_than_statement_memory__is_refused),
+        CASE(index_scan__list_for_each_outer_row__frees_its_keys),
         CASE(copy__line_without_end__is_refused),
         CASE(statement__grown_text__costs_only_itself),
         CASE(transaction__repeats_a_statement__is_refused_at_last),

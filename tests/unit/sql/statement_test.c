@@ -248,6 +248,29 @@ portal__suspended_while_others_run__keeps_its_snapshot(void **state)
     expect(&f->a, "SELECT * FROM t ORDER BY a", "[a|b]\n0|new\n3000|y\nSELECT 2\n");
 }
 
+/* The rows that are left are far more than the statement's memory. */
+static void
+portal__older_than_savepoint__survives_rollback(void **state)
+{
+    struct fixture *f = *state;
+    struct sql_session *s = f->a.session;
+    struct diag diag = {0};
+    expect_state(&f->a, "CREATE TABLE t AS SELECT generate_series(1, 3000) a", NULL);
+    expect_state(&f->a, "SET rustydb.statement_memory = '1MB'; BEGIN", NULL);
+    assert_int_equal(
+        sql_prepare(s, "q", "SELECT a, generate_series(1, 100000) b FROM t", NULL, 0, &diag),
+        STATUS_OK);
+    assert_int_equal(sql_bind(s, "p", "q", NULL, 0, &diag), STATUS_OK);
+    assert_string_equal(execute(&f->a, "p", 1), "[a|b]\n1|1\nsuspended\n");
+    expect_state(&f->a, "SAVEPOINT s; UPDATE t SET a = 0", NULL);
+    assert_int_equal(sql_bind(s, "young", "q", NULL, 0, &diag), STATUS_OK);
+    assert_string_equal(execute(&f->a, "p", 1), "1|2\nsuspended\n");
+    expect_state(&f->a, "TRUNCATE t", "55006");
+    expect_state(&f->a, "ROLLBACK TO s", NULL);
+    assert_string_equal(execute(&f->a, "p", 1), "1|3\nsuspended\n");
+    assert_non_null(strstr(execute(&f->a, "young", 1), "34000"));
+}
+
 /* Goal: a prepared statement survives changes of the tables that it reads, unless its result
  * changes; and its second run does not plan again. */
 static void
@@ -753,6 +776,7 @@ main(void)
         CASE(vacuum__in_and_out_of_blocks__counts_rows),
         CASE(portal__row_limits__suspend_and_go_on),
         CASE(portal__suspended_while_others_run__keeps_its_snapshot),
+        CASE(portal__older_than_savepoint__survives_rollback),
         CASE(prepared__definitions_change__is_planned_again),
         CASE(prepared__same_text_after_change__is_new),
         CASE(prepare__parameters_of_no_type__refused_by_parse),
