@@ -93,6 +93,9 @@ MUST_CHECK enum status sequence_set(struct txn *txn, struct object_id sequence, 
  * not wait for that and is not undone). Waits for those who have drawn from it. */
 MUST_CHECK enum status sequence_restart(struct txn *txn, struct object_id sequence,
                                         struct diag *diag);
+MUST_CHECK enum status sequence_describe(struct txn *txn, struct object_id sequence,
+                                         struct sequence_definition *definition_out,
+                                         struct diag *diag);
 /* last_value and is_called as PostgreSQL shows them. */
 MUST_CHECK enum status sequence_read(struct txn *txn, struct object_id sequence,
                                      int64_t *last_value_out, bool *is_called_out,

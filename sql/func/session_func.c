@@ -12,6 +12,7 @@
 
 #define SLEEP_SECONDS_MAX 1e9 /* 30 years: what nanoseconds hold */
 
+#include <inttypes.h>
 #include <stdio.h>
 
 static const struct func_session_hooks *
@@ -274,30 +275,43 @@ sequence_ready(struct func_call *call, const char *what)
     return STATUS_OK;
 }
 
-/* The store knows sequences by number: puts the name into its message. */
 static enum status
-name_sequence(struct func_call *call, uint32_t sequence, enum status status)
+refuse_by_name(struct func_call *call, const struct value *args, const char *name,
+               enum status status)
 {
-    struct value value = {.u32 = sequence};
-    struct buf name = BUF_EMPTY;
-    struct diag *diag = call->diag;
-    if (status == STATUS_OK) {
-        return STATUS_OK;
+    struct sequence_definition d;
+    if (status == STATUS_NOT_FOUND) {
+        return diag_fail(call->diag, status, SQLSTATE_WRONG_OBJECT_TYPE,
+                         "\"%s\" is not a sequence", name);
     }
-    bool has_bounds = strcmp(diag->sqlstate, SQLSTATE_SEQUENCE_GENERATOR_LIMIT_EXCEEDED) == 0 ||
-                      strcmp(diag->sqlstate, SQLSTATE_NUMERIC_VALUE_OUT_OF_RANGE) == 0;
-    char *after = has_bounds ? strrchr(diag->message, '(') : NULL; /* the bounds come last */
-    if (status == STATUS_NOT_FOUND &&
-        value_show(call->cx, TYPE_REGCLASS, &value, &name) == STATUS_OK) {
-        diag_clear(diag);
-        diag_fail(diag, status, SQLSTATE_WRONG_OBJECT_TYPE, "\"%.*s\" is not a sequence",
-                  (int)name.size, (const char *)name.data);
-    } else if (after != NULL &&
-               value_show(call->cx, TYPE_REGCLASS, &value, &name) == STATUS_OK) {
-        char rest[64];
-        snprintf(rest, sizeof(rest), "%s", after);
-        snprintf(after, sizeof(diag->message) - (size_t)(after - diag->message), "\"%.*s\" %s",
-                 (int)name.size, (const char *)name.data, rest);
+    TRY(sequence_describe(call->cx->txn, (struct object_id){args[0].u32}, &d, call->diag));
+    if (status == STATUS_LIMIT) {
+        bool up = d.increment > 0;
+        return diag_fail(call->diag, status, SQLSTATE_SEQUENCE_GENERATOR_LIMIT_EXCEEDED,
+                         "nextval: reached %s value of sequence \"%s\" (%" PRId64 ")",
+                         up ? "maximum" : "minimum", name, up ? d.max : d.min);
+    }
+    return diag_fail(call->diag, status, SQLSTATE_NUMERIC_VALUE_OUT_OF_RANGE,
+                     "setval: value %" PRId64 " is out of bounds for sequence \"%s\" (%" PRId64
+                     "..%" PRId64 ")",
+                     args[1].i64, name, d.min, d.max);
+}
+
+/* The store knows no names, so its refusals of nextval() and setval() are worded here. */
+static enum status
+name_sequence(struct func_call *call, const struct value *args, enum status status)
+{
+    if (status == STATUS_OK ||
+        (status != STATUS_NOT_FOUND &&
+         strcmp(call->diag->sqlstate, SQLSTATE_SEQUENCE_GENERATOR_LIMIT_EXCEEDED) != 0 &&
+         strcmp(call->diag->sqlstate, SQLSTATE_NUMERIC_VALUE_OUT_OF_RANGE) != 0)) {
+        return status;
+    }
+    struct buf name = BUF_EMPTY;
+    if (value_show(call->cx, TYPE_REGCLASS, &args[0], &name) == STATUS_OK) {
+        buf_u8(&name, 0);
+        diag_clear(call->diag);
+        status = refuse_by_name(call, args, (const char *)name.data, status);
     }
     buf_deinit(&name);
     return status;
@@ -307,8 +321,7 @@ DEFINE_ROWS(nextval, 1)
 {
     TRY(sequence_ready(call, "nextval() outside a transaction"));
     struct object_id sequence = {v[0].u32};
-    TRY(name_sequence(call, v[0].u32,
-                      sequence_next(call->cx->txn, sequence, &out->i64, call->diag)));
+    TRY(name_sequence(call, v, sequence_next(call->cx->txn, sequence, &out->i64, call->diag)));
     const struct func_session_hooks *hooks = hooks_of(call);
     if (hooks->sequence_note != NULL) {
         hooks->sequence_note(call->cx, v[0].u32, out->i64);
@@ -320,7 +333,7 @@ set_sequence(struct func_call *call, const struct value *v, bool is_called, stru
 {
     TRY(sequence_ready(call, "setval() outside a transaction"));
     struct object_id sequence = {v[0].u32};
-    TRY(name_sequence(call, v[0].u32,
+    TRY(name_sequence(call, v,
                       sequence_set(call->cx->txn, sequence, v[1].i64, is_called, call->diag)));
     const struct func_session_hooks *hooks = hooks_of(call);
     if (is_called && hooks->sequence_note != NULL) {

@@ -152,8 +152,7 @@ first_after(const struct sequence_state *state, int64_t *first_out, struct diag 
                 (up ? *first_out > d->max : *first_out < d->min);
     if (over && !d->cycle) {
         return diag_fail(diag, STATUS_LIMIT, SQLSTATE_SEQUENCE_GENERATOR_LIMIT_EXCEEDED,
-                         "nextval: reached %s value of sequence (%" PRId64 ")",
-                         up ? "maximum" : "minimum", up ? d->max : d->min);
+                         "the sequence has no more values");
     }
     if (over) {
         *first_out = up ? d->min : d->max;
@@ -399,9 +398,7 @@ sequence_set(struct txn *txn, struct object_id sequence, int64_t value, bool is_
     mutex_lock(&txn->store->sequences_mu);
     if (value < d->min || value > d->max) {
         status = diag_fail(diag, STATUS_INVALID, SQLSTATE_NUMERIC_VALUE_OUT_OF_RANGE,
-                           "setval: value %" PRId64 " is out of bounds for sequence (%" PRId64
-                           "..%" PRId64 ")",
-                           value, d->min, d->max);
+                           "the value is outside the bounds of the sequence");
     } else if (is_own(txn, g)) {
         state->value = value;
         state->called = is_called;
@@ -466,15 +463,25 @@ sequence_create(struct txn *txn, struct object_id sequence,
 }
 
 enum status
-sequence_restart(struct txn *txn, struct object_id sequence, struct diag *diag)
+sequence_describe(struct txn *txn, struct object_id sequence,
+                  struct sequence_definition *definition_out, struct diag *diag)
 {
-    TRY(table_lock(txn, sequence, TABLE_LOCK_ACCESS_EXCLUSIVE, LOCK_WAIT, diag));
+    *definition_out = (struct sequence_definition){0};
     struct generation *g = find(txn->store, txn, sequence);
     if (g == NULL) {
         return unknown_sequence(sequence, diag);
     }
-    struct sequence_definition definition = g->body->sequence->definition;
+    *definition_out = g->body->sequence->definition;
     generation_unpin(g);
+    return STATUS_OK;
+}
+
+enum status
+sequence_restart(struct txn *txn, struct object_id sequence, struct diag *diag)
+{
+    struct sequence_definition definition;
+    TRY(table_lock(txn, sequence, TABLE_LOCK_ACCESS_EXCLUSIVE, LOCK_WAIT, diag));
+    TRY(sequence_describe(txn, sequence, &definition, diag));
     return sequence_create(txn, sequence, &definition, diag);
 }
 
