@@ -48,8 +48,10 @@ struct node {
     struct node *older; /* all nodes of the execution */
     struct scratch scratch;
     struct batch out;
-    uint64_t bound; /* nobody will ask for more rows; ROWS_UNBOUNDED */
-    bool has_begun; /* since it was started; only kept while the run is measured */
+    uint64_t bound;  /* nobody will ask for more rows; ROWS_UNBOUNDED */
+    bool has_begun;  /* since it was started; only kept while the run is measured */
+    bool has_failed; /* at a row behind its last batch: the next call reports `failure` */
+    struct diag *failure;
 };
 
 struct subplan_state;
@@ -85,6 +87,15 @@ struct execution {
     uint64_t memory_used; /* by rows kept, of all operators */
 };
 
+/* ---- failing_row.c ---- */
+/* These apply the node's filter, or put its targets into node->out, in its scratch. If a row
+ * fails they may give the rows before it, at least one: the node must return those at once. */
+MUST_CHECK enum status exec__filter_rows(struct node *node, const struct batch *in,
+                                         uint16_t *rows_out, unsigned *count_out);
+MUST_CHECK enum status exec__project_rows(struct node *node, const struct batch *in,
+                                          unsigned row_count);
+MUST_CHECK enum status exec__report_failure(struct node *node);
+
 /* ---- exec.c ---- */
 MUST_CHECK enum status exec__open_node(struct execution *ex, const struct plan_node *plan,
                                        struct node **node_out);
@@ -92,7 +103,7 @@ static inline void
 exec__restart(struct node *node)
 {
     node->bound = ROWS_UNBOUNDED;
-    node->has_begun = false;
+    node->has_begun = node->has_failed = false;
     node->ops->restart(node);
 }
 /* The same, counted. */
@@ -102,6 +113,9 @@ exec__next(struct node *node, struct batch **batch_out)
 {
     *batch_out = NULL;
     TRY(thread_check_stack(node->ex->cx->diag));
+    if (UNLIKELY(node->has_failed)) {
+        return exec__report_failure(node);
+    }
     if (node->ex->counts != NULL) {
         return exec__next_measured(node, batch_out);
     }

@@ -59,7 +59,7 @@ select_rows(struct decoder *decoder, struct node *node, uint16_t *rows, unsigned
             TRY(load(decoder, node, &decoder->cells[i], decoder->cells[i].row));
         }
     }
-    TRY(px__select(node->ex, filter, out, &node->scratch.arena, rows, count_out));
+    TRY(exec__filter_rows(node, out, rows, count_out));
     for (unsigned i = 0; *count_out > 0 && i < out->column_count; i++) {
         vector_select(&out->columns[i], rows, *count_out);
     }

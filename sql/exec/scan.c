@@ -180,7 +180,7 @@ scan__filter_batch(struct node *node, bool *any_out)
     struct arena *arena = &node->scratch.arena;
     uint16_t *rows = arena_alloc(arena, out->row_count * sizeof(*rows));
     unsigned count;
-    TRY(px__select(node->ex, node->plan->filter, out, arena, rows, &count));
+    TRY(exec__filter_rows(node, out, rows, &count));
     if (count < out->row_count) {
         for (unsigned i = 0; count > 0 && i < out->column_count; i++) {
             vector_select(&out->columns[i], rows, count);

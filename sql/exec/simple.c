@@ -91,7 +91,7 @@ filter_next(struct node *node, struct batch **batch_out)
         struct arena *arena = &node->scratch.arena;
         uint16_t *rows = arena_alloc(arena, in->row_count * sizeof(*rows));
         unsigned count;
-        TRY(px__select(node->ex, node->plan->filter, in, arena, rows, &count));
+        TRY(exec__filter_rows(node, in, rows, &count));
         if (count == in->row_count) {
             *batch_out = in;
             return STATUS_OK;
@@ -134,15 +134,11 @@ project_next(struct node *node, struct batch **batch_out)
     if (in == NULL) {
         return STATUS_OK;
     }
-    struct batch wanted = *in;
-    wanted.row_count = (unsigned)MIN(in->row_count, node->bound - project->given);
-    project->given += wanted.row_count;
+    unsigned wanted = (unsigned)MIN(in->row_count, node->bound - project->given);
+    project->given += wanted;
     scratch__reset(&node->scratch);
-    node->out.row_count = wanted.row_count;
     *batch_out = &node->out;
-    return px__eval_all(node->ex, node->plan->project.targets, node->out.column_count,
-                        node->plan->project.by_row, &wanted, &node->scratch.arena,
-                        node->out.columns);
+    return exec__project_rows(node, in, wanted);
 }
 
 const struct node_ops exec__project_ops = {

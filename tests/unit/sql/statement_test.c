@@ -248,6 +248,17 @@ portal__suspended_while_others_run__keeps_its_snapshot(void **state)
     expect(&f->a, "SELECT * FROM t ORDER BY a", "[a|b]\n0|new\n3000|y\nSELECT 2\n");
 }
 
+/* PostgreSQL refuses this join, so no recorded case can show it. */
+static void
+full_join__without_equality__keeps_both_sides(void **state)
+{
+    struct fixture *f = *state;
+    expect(&f->a,
+           "SELECT coalesce(a, 0) a, coalesce(b, 0) b FROM generate_series(1, 2) a FULL JOIN "
+           "generate_series(1, 2) b ON a < b ORDER BY 1",
+           "[a|b]\n0|1\n1|2\n2|0\nSELECT 3\n");
+}
+
 /* The rows that are left are far more than the statement's memory. */
 static void
 portal__older_than_savepoint__survives_rollback(void **state)
@@ -776,6 +787,7 @@ main(void)
         CASE(vacuum__in_and_out_of_blocks__counts_rows),
         CASE(portal__row_limits__suspend_and_go_on),
         CASE(portal__suspended_while_others_run__keeps_its_snapshot),
+        CASE(full_join__without_equality__keeps_both_sides),
         CASE(portal__older_than_savepoint__survives_rollback),
         CASE(prepared__definitions_change__is_planned_again),
         CASE(prepared__same_text_after_change__is_new),
