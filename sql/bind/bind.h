@@ -70,7 +70,11 @@ MUST_CHECK enum status bind_renew_type(struct sql_context *cx, const struct type
 /* 42704 unless the collation has the order of C.UTF-8, the only one here. */
 MUST_CHECK enum status bind_check_collation(const char *schema, const char *name,
                                             struct diag *diag);
-/* The body of a function, as a query with at most one row and one column of the result's type;
+/* The DEFAULT of a function's parameter; 42804 if it cannot be assigned to `type`. */
+MUST_CHECK enum status bind_parameter_default(struct sql_context *cx,
+                                              const struct ast_expr *ast,
+                                              const struct type *type, struct expr **expr_out);
+/* The body of a function, as a query with one column of the result's type;
  * 42P13 if the body gives something else. */
 struct user_function;
 MUST_CHECK enum status bind_function_body(struct sql_context *cx,

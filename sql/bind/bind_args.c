@@ -31,8 +31,8 @@ default_of(struct binder *b, const char *text, int position)
     return expr;
 }
 
-static enum status
-check_names(struct binder *b, const struct ast_expr_list *args, bool *named_out)
+enum status
+bind__check_arg_names(struct binder *b, const struct ast_expr_list *args, bool *named_out)
 {
     *named_out = false;
     for (unsigned i = 0; i < args->count; i++) {
@@ -81,8 +81,8 @@ place_args(struct binder *b, const struct ast_expr *ast,
     return true;
 }
 
-static enum status
-no_such_function(struct binder *b, struct scope *scope, const struct ast_expr *ast)
+enum status
+bind__no_such_function(struct binder *b, struct scope *scope, const struct ast_expr *ast)
 {
     const char *list = "";
     for (unsigned i = 0; i < MIN(ast->args.count, FUNC_ARGS_MAX); i++) {
@@ -108,9 +108,9 @@ bind__order_args(struct binder *b, struct scope *scope, const struct ast_expr *a
     struct ast_expr_list placed;
     bool named;
     *out = ast;
-    TRY(check_names(b, &ast->args, &named));
+    TRY(bind__check_arg_names(b, &ast->args, &named));
     if (parameters == NULL || !place_args(b, ast, parameters, &placed)) {
-        return named ? no_such_function(b, scope, ast) : STATUS_OK;
+        return named ? bind__no_such_function(b, scope, ast) : STATUS_OK;
     }
     struct ast_expr *whole = arena_new(b->arena, struct ast_expr);
     *whole = *ast;

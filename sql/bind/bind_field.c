@@ -40,7 +40,9 @@ maker_of(const struct scope *scope, const struct expr *expr)
             return NULL;
         }
     }
-    return expr != NULL && expr_makes_row(expr) ? expr : NULL;
+    return expr != NULL && (expr_makes_row(expr) || expr_function_with_outputs(expr) != NULL)
+               ? expr
+               : NULL;
 }
 
 /* A row, and which fields it has. */
@@ -53,6 +55,12 @@ struct described_row {
 static enum status
 describe_made(struct binder *b, const struct expr *maker, struct described_row *out)
 {
+    const struct user_function *function = expr_function_with_outputs(maker);
+    if (function != NULL) {
+        out->count = function->output_count;
+        out->fields = function->outputs;
+        return STATUS_OK;
+    }
     struct type_field *fields = arena_array(b->arena, struct type_field, maker->arg_count);
     struct array names = array_open(TYPE_TEXT_ARRAY, maker->args[0]->constant.bytes);
     struct value name;

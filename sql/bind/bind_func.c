@@ -199,7 +199,7 @@ bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast
         return bind__stored_row(b, scope, ast, expr_out);
     }
     struct user_function *of_users = NULL;
-    if (ast->op.over == NULL && !ast->op.variadic) {
+    if (ast->op.over == NULL) {
         TRY(bind__user_functions(b, ast, &of_users));
     }
     if (of_users == NULL) {
@@ -218,7 +218,7 @@ bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast
                          : bind__args(b, scope, ast, args));
     struct expr *first = ast->args.count > 0 ? args[0] : NULL;
     struct func_match match;
-    if (ast->op.variadic) {
+    if (ast->op.variadic && cast == NULL) {
         TRY(bind__variadic_call(b, ast, args, &cast));
     }
     if (cast == NULL) {

@@ -150,6 +150,13 @@ struct binder {
     bool is_default;                      /* of a column: a wrong type has another message */
 };
 
+/* 42883, with the names and types of the arguments. */
+MUST_CHECK enum status bind__no_such_function(struct binder *b, struct scope *scope,
+                                              const struct ast_expr *ast);
+/* 42601 if a name is repeated, or a positional argument follows a named one. */
+MUST_CHECK enum status bind__check_arg_names(struct binder *b, const struct ast_expr_list *args,
+                                             bool *named_out);
+
 /* ---- bind_user_call.c: functions of users ---- */
 /* Those that the name of a call may mean. */
 MUST_CHECK enum status bind__user_functions(struct binder *b, const struct ast_expr *ast,

@@ -155,6 +155,10 @@ add_columns(struct binder *b, struct range *range, const struct expr *call, cons
 {
     const struct set_func *set = call->kind == EXPR_SET_CALL ? call->op.set_func : NULL;
     unsigned count = set != NULL ? set->column_count : 0;
+    const struct user_function *function = expr_function_with_outputs(call);
+    if (function != NULL && function->outputs[0].name[0] != '\0') {
+        name = function->outputs[0].name;
+    }
     for (unsigned i = 0; i < MAX(count, 1U); i++) {
         range->columns[range->column_count++] = (struct range_column){
             .name = count > 0 ? set->columns[i].name : name,
@@ -164,7 +168,21 @@ add_columns(struct binder *b, struct range *range, const struct expr *call, cons
     }
 }
 
-/* The composite type that a column definition list describes. It lives in the statement. */
+/* A composite type that lives in the statement. */
+static const struct type *
+nameless_row(struct binder *b, const struct type_field *fields, unsigned count)
+{
+    const struct type_description of = {.oid = TYPE_RECORD->oid,
+                                        .name = TYPE_RECORD->name,
+                                        .sql_name = TYPE_RECORD->sql_name,
+                                        .field_count = count,
+                                        .fields = fields};
+    struct type *types = arena_array(b->arena, struct type, 2);
+    type_make_composite(&of, &types[0], &types[1]);
+    return types;
+}
+
+/* The composite type that a column definition list describes. */
 static enum status
 define_row(struct binder *b, const struct ast_field_list *list, const struct type **type_out)
 {
@@ -190,14 +208,7 @@ define_row(struct binder *b, const struct ast_field_list *list, const struct typ
             }
         }
     }
-    const struct type_description of = {.oid = TYPE_RECORD->oid,
-                                        .name = TYPE_RECORD->name,
-                                        .sql_name = TYPE_RECORD->sql_name,
-                                        .field_count = list->count,
-                                        .fields = fields};
-    struct type *types = arena_array(b->arena, struct type, 2);
-    type_make_composite(&of, &types[0], &types[1]);
-    *type_out = types;
+    *type_out = nameless_row(b, fields, list->count);
     return STATUS_OK;
 }
 
@@ -235,7 +246,10 @@ find_row(struct binder *b, const struct ast_field_list *list, struct expr **call
          const struct type **row_out)
 {
     struct expr *call = *call_io;
-    bool has_columns = call->kind == EXPR_SET_CALL && call->op.set_func->column_count > 1;
+    const struct user_function *function = expr_function_with_outputs(call);
+    bool has_outputs = function != NULL && function->output_count > 1;
+    bool has_columns =
+        has_outputs || (call->kind == EXPR_SET_CALL && call->op.set_func->column_count > 1);
     bool needs_list = call->type == TYPE_RECORD && !has_columns;
     *row_out = type_is_composite(call->type) ? call->type : NULL;
     if (*row_out != NULL && list->count > 0 &&
@@ -254,6 +268,9 @@ find_row(struct binder *b, const struct ast_field_list *list, struct expr **call
                       : *row_out != NULL
                           ? "redundant for a function returning a named composite type"
                           : "only allowed for functions returning \"record\""));
+    }
+    if (has_outputs) {
+        *row_out = nameless_row(b, function->outputs, function->output_count);
     }
     if (!needs_list) {
         return STATUS_OK;

@@ -2,8 +2,10 @@
  *
  * A call becomes user_call_stable(oid, arguments) or user_call_volatile(..). The body is bound
  * when the call first runs (sql/session/function_call.c), so a function may call itself.
+ * The call of a set-returning function is the argument of user_function_rows.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/stored.h"
 
 #include <stdlib.h>
 
@@ -27,59 +29,126 @@ static unsigned
 parameter_no(const struct user_function *function, const char *name)
 {
     unsigned no = 0;
-    while (no < function->func.arg_count && strcmp(function->arg_names[no], name) != 0) {
+    while (no < function->func.arg_count && strcmp(function->inputs[no]->name, name) != 0) {
         no++;
     }
     return no;
 }
 
+const struct user_function *
+expr_function_with_outputs(const struct expr *expr)
+{
+    const struct user_call *call =
+        expr->kind == EXPR_FUNC || expr->kind == EXPR_SET_CALL ? expr->op.user_call : NULL;
+    return call != NULL && call->function->output_count > 0 ? call->function : NULL;
+}
+
 /* A function as one call sees it. */
 struct candidate {
+    struct candidate *next;
     struct user_function seen; /* parameters in the order of the call, without domains */
-    const struct func *declared;
-    unsigned places[FUNC_ARGS_DECLARED_MAX]; /* the parameter of each argument */
-    bool is_exact;                           /* also as to domains */
+    struct user_call call;
+    bool collects; /* the last arguments become the array of a VARIADIC parameter */
+    bool is_exact; /* also as to domains */
 };
+
+static const struct type *
+wanted_type(const struct candidate *one, unsigned arg_no)
+{
+    const struct user_call *call = &one->call;
+    return one->collects && arg_no + 1 >= call->count
+               ? call->function->variadic_element
+               : call->function->func.args[call->places[arg_no]];
+}
+
+/* False: a name does not fit, or a parameter without a default is left out. */
+static bool
+place_arguments(struct user_call *call, struct ast_expr *const *written)
+{
+    const struct user_function *function = call->function;
+    unsigned taken = 0,
+             required = (1U << (function->func.arg_count - function->default_count)) - 1;
+    for (unsigned i = 0; i < call->count; i++) {
+        bool is_named = written[i]->kind == AST_NAMED;
+        unsigned no = is_named ? parameter_no(function, written[i]->text) : i;
+        if (no == function->func.arg_count || (taken >> no & 1) != 0) {
+            return false;
+        }
+        taken |= 1U << no;
+        call->places[i] = no;
+        call->positional_count += !is_named;
+    }
+    return (taken & required) == required;
+}
 
 /* NULL: the number or the names of the arguments do not fit. */
 static struct candidate *
 make_candidate(struct binder *b, const struct user_function *function,
-               const struct ast_expr_list *written, struct expr *const *args)
+               const struct ast_expr *ast, struct expr *const *args)
 {
-    if (written->count != function->func.arg_count) {
+    unsigned count = ast->args.count, declared = function->func.arg_count;
+    /* A stored text always passes the array. */
+    bool expands = function->variadic_element != NULL && !ast->op.variadic && !b->no_positions;
+    bool has_names = count > 0 && ast->args.items[count - 1]->kind == AST_NAMED;
+    struct user_call call = {.function = function, .count = MIN(count, declared)};
+    if ((expands ? has_names : count > declared) || !place_arguments(&call, ast->args.items) ||
+        (ast->op.variadic && call.places[count - 1] != count - 1)) {
         return NULL;
     }
     struct candidate *one = arena_new(b->arena, struct candidate);
-    *one = (struct candidate){.seen = *function, .declared = &function->func, .is_exact = true};
-    for (unsigned i = 0, taken = 0; i < written->count; i++) {
-        const struct ast_expr *arg = written->items[i];
-        unsigned no = arg->kind == AST_NAMED ? parameter_no(function, arg->text) : i;
-        if (no == written->count || (taken >> no & 1) != 0) {
-            return NULL;
-        }
-        taken |= 1U << no;
-        one->places[i] = no;
-        one->seen.func.args[i] = type_without_domain(function->func.args[no]);
-        if (args[i]->type == TYPE_RECORD && type_is_composite(one->seen.func.args[i])) {
-            one->seen.func.args[i] = TYPE_RECORD; /* make_call() converts the row */
-        }
-        one->is_exact &= function->func.args[no] == args[i]->type;
-    }
+    *one = (struct candidate){.seen = *function,
+                              .call = call,
+                              .collects = expands && count >= declared,
+                              .is_exact = true};
     one->seen.next = NULL;
+    one->seen.func.arg_count = MIN(count, FUNC_ARGS_DECLARED_MAX); /* the last type repeats */
+    for (unsigned i = 0; i < one->seen.func.arg_count; i++) {
+        const struct type *type = type_without_domain(wanted_type(one, i));
+        bool is_row = args[i]->type == TYPE_RECORD && type_is_composite(type);
+        one->seen.func.args[i] = is_row ? TYPE_RECORD : type; /* pass_argument() converts it */
+    }
+    for (unsigned i = 0; i < count; i++) {
+        one->is_exact &= wanted_type(one, i) == args[i]->type;
+    }
     return one;
 }
 
-static const struct user_function *
-list_candidates(struct binder *b, const struct user_function *list,
-                const struct ast_expr_list *written, struct expr *const *args)
+/* Of candidates that want the same types, the earlier schema of the search path wins, and
+ * within a schema the one that collects no arguments. */
+static bool
+is_hidden(const struct candidate *one, const struct candidate *all)
 {
-    struct user_function *first = NULL, **end = &first;
-    for (; list != NULL; list = list->next) {
-        struct candidate *one = make_candidate(b, list, written, args);
-        if (one != NULL && one->is_exact) {
-            return &one->seen;
+    bool is_earlier = true;
+    for (const struct candidate *rival = all; rival != NULL; rival = rival->next) {
+        is_earlier &= rival != one;
+        bool wins = rival->seen.schema != one->seen.schema ? is_earlier
+                                                           : one->collects && !rival->collects;
+        for (unsigned i = 0; wins && i < one->seen.func.arg_count; i++) {
+            wins = wanted_type(rival, i) == wanted_type(one, i);
         }
-        if (one != NULL) {
+        if (wins) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static const struct user_function *
+list_candidates(struct binder *b, const struct user_function *list, const struct ast_expr *ast,
+                struct expr *const *args)
+{
+    struct candidate *all = NULL;
+    bool has_exact = false;
+    for (struct candidate **end = &all; list != NULL; list = list->next) {
+        *end = make_candidate(b, list, ast, args);
+        if (*end != NULL) {
+            has_exact |= (*end)->is_exact;
+            end = &(*end)->next;
+        }
+    }
+    struct user_function *first = NULL, **end = &first;
+    for (struct candidate *one = all; one != NULL; one = one->next) {
+        if (one->is_exact == has_exact && !is_hidden(one, all)) {
             *end = &one->seen;
             end = &one->seen.next;
         }
@@ -87,22 +156,58 @@ list_candidates(struct binder *b, const struct user_function *list,
     return first;
 }
 
+/* Gives the value of input parameter `no`. */
 static enum status
-make_call(struct binder *b, const struct candidate *chosen, struct expr **args, int position,
-          struct expr **expr_out)
+pass_argument(struct binder *b, const struct candidate *chosen, const struct ast_expr *ast,
+              struct expr **args, unsigned no, struct expr **expr_out)
 {
-    const struct func *func = chosen->declared;
+    const struct user_call *call = &chosen->call;
+    const struct user_parameter *parameter = call->function->inputs[no];
+    if (chosen->collects && no + 1 == call->count) {
+        *expr_out = bind__new(b, EXPR_ARRAY, parameter->type, ast->position);
+        (*expr_out)->arg_count = ast->args.count - no;
+        (*expr_out)->args = args + no;
+        for (unsigned i = no; i < ast->args.count; i++) {
+            TRY(bind__coerce(b, args[i], wanted_type(chosen, i), -1, CAST_IMPLICIT,
+                             ast->position, &args[i]));
+        }
+        return STATUS_OK;
+    }
+    for (unsigned i = 0; i < call->count; i++) {
+        if (call->places[i] == no) {
+            return bind__coerce(b, args[i], parameter->type, -1, CAST_IMPLICIT, ast->position,
+                                expr_out);
+        }
+    }
+    TRY(stored_bind(b->cx, parameter->default_sql, NULL, expr_out));
+    return bind__coerce(b, *expr_out, parameter->type, -1, CAST_ASSIGNMENT, ast->position,
+                        expr_out);
+}
+
+static enum status
+make_call(struct binder *b, struct scope *scope, const struct candidate *chosen,
+          const struct ast_expr *ast, struct expr **args, struct expr **expr_out)
+{
+    const struct func *func = &chosen->call.function->func;
     struct expr *all[FUNC_ARGS_DECLARED_MAX + 1] = {
-        bind__new(b, EXPR_CONST, TYPE_OID, position)};
+        bind__new(b, EXPR_CONST, TYPE_OID, ast->position)};
     all[0]->constant.u32 = func->oid;
-    for (unsigned i = 0; i < func->arg_count; i++) {
-        unsigned no = chosen->places[i];
-        TRY(bind__coerce(b, args[i], func->args[no], -1, CAST_IMPLICIT, position,
-                         &all[no + 1]));
+    for (unsigned no = 0; no < func->arg_count; no++) {
+        TRY(pass_argument(b, chosen, ast, args, no, &all[no + 1]));
     }
     *expr_out = bind__syntax_call(
         b, func->volatility == VOLATILITY_VOLATILE ? "user_call_volatile" : "user_call_stable",
-        func->result, func->arg_count + 1, all);
+        chosen->seen.returns_set ? TYPE_BYTEA : func->result, func->arg_count + 1, all);
+    (*expr_out)->op.user_call = &chosen->call;
+    if (chosen->seen.returns_set) {
+        const struct func_match match = {.set_func = &user_function_rows,
+                                         .result = func->result};
+        struct expr **rows = arena_new(b->arena, struct expr *);
+        *rows = *expr_out;
+        TRY(bind__set_call(b, scope, ast, &match, rows, expr_out));
+        (*expr_out)->arg_count = 1;
+        (*expr_out)->op.user_call = &chosen->call;
+    }
     return STATUS_OK;
 }
 
@@ -114,23 +219,25 @@ bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *as
     struct func_choices choices = {.name = ast->op.name,
                                    .with_builtins = ast->op.schema == NULL};
     struct func_match match;
+    bool has_names;
     *expr_out = NULL;
+    TRY(bind__check_arg_names(b, &ast->args, &has_names));
+    choices.with_builtins &= !has_names;
     for (unsigned i = 0; i < ast->args.count; i++) {
         const struct ast_expr *arg = ast->args.items[i];
         TRY(bind__expr(b, scope, arg->kind == AST_NAMED ? arg->args.items[0] : arg, &args[i]));
         types[i] = args[i]->type;
-        choices.with_builtins &= arg->kind != AST_NAMED;
     }
-    choices.of_users = list_candidates(b, list, &ast->args, args);
+    choices.of_users = list_candidates(b, list, ast, args);
     if (ast->op.schema != NULL) { /* for messages */
         choices.name = arena_printf(b->arena, "%s.%s", ast->op.schema, ast->op.name);
     }
     enum status status =
         func_resolve_among(&choices, types, ast->args.count, &match, b->cx->diag);
-    if (status != STATUS_OK && choices.with_builtins &&
+    if (status != STATUS_OK && (choices.with_builtins || has_names) &&
         strcmp(b->cx->diag->sqlstate, SQLSTATE_UNDEFINED_FUNCTION) == 0) {
         diag_clear(b->cx->diag); /* it may still be a cast or a constructor */
-        return STATUS_OK;
+        return has_names ? bind__no_such_function(b, scope, ast) : STATUS_OK;
     }
     if (status != STATUS_OK) {
         return bind__fail_at(b, ast->position, status);
@@ -145,11 +252,40 @@ bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *as
                          "user-defined functions in %s are not supported",
                          bind__clause_name(scope->clause));
     }
-    return make_call(b, CONTAINER_OF(match.func, const struct candidate, seen.func), args,
-                     ast->position, expr_out);
+    return make_call(b, scope, CONTAINER_OF(match.func, const struct candidate, seen.func), ast,
+                     args, expr_out);
 }
 
-/* ---- bodies ---- */
+/* ---- definitions ---- */
+
+/* Finds what would change the routing of a call, or need dependencies that functions do not
+ * have. */
+static void
+note_unsupported(void *arg, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    *(bool *)arg |=
+        expr->kind == EXPR_FUNC && (expr->op.func->has_effects || expr->op.user_call != NULL ||
+                                    expr_calls(expr, "record_field"));
+}
+
+enum status
+bind_parameter_default(struct sql_context *cx, const struct ast_expr *ast,
+                       const struct type *type, struct expr **expr_out)
+{
+    struct binder b = {.cx = cx, .arena = cx->arena};
+    struct scope scope = {.clause = CLAUSE_DEFAULT};
+    TRY(bind__expr(&b, &scope, ast, expr_out));
+    TRY(bind__require(&b, *expr_out, type, "DEFAULT", expr_out));
+    unsigned count;
+    bool is_unsupported = bind_named_relations(*expr_out, cx->arena, &count) != NULL;
+    expr_walk(*expr_out, 0, note_unsupported, &is_unsupported);
+    return !is_unsupported
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                           "a function whose default uses a relation, a field or a "
+                           "user-defined function is not supported");
+}
 
 const struct ast_expr *
 bind__named_parameter(struct binder *b, const struct ast_expr *column)
@@ -181,29 +317,73 @@ bind__named_parameter(struct binder *b, const struct ast_expr *column)
 }
 
 static enum status
-cast_result(struct binder *b, struct query *query)
+wrong_result(struct binder *b, const char *detail)
 {
-    const struct type *type = b->function->func.result;
-    const char *detail = "Final statement must return exactly one column.";
-    if (query->target_count == 1) {
-        struct expr **result = &query->targets[0].expr, *given = *result;
-        TRY(bind__try_coerce(b, given, type, -1, CAST_ASSIGNMENT, result));
-        if (*result != NULL) {
-            return STATUS_OK;
-        }
-        detail = arena_printf(b->arena, "Actual return type is %s.",
-                              bind__type_text(b, given->type));
-    }
-    if (type_is_composite(type)) {
-        return diag_fail(
-            b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-            "a composite result that is not one value of its type is not supported");
-    }
     diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION,
               "return type mismatch in function declared to return %s",
-              bind__type_text(b, type));
+              bind__type_text(b, b->function->func.result));
     diag_detail(b->cx->diag, "%s", detail);
     return STATUS_INVALID;
+}
+
+/* Replaces the columns of the query by one row with these fields. */
+static enum status
+make_result_row(struct binder *b, struct query *query, const struct type_field *fields,
+                unsigned count)
+{
+    const char **names = arena_array(b->arena, const char *, count);
+    struct expr **columns = arena_array(b->arena, struct expr *, count), *row;
+    for (unsigned i = 0; i < MIN(count, query->target_count); i++) {
+        struct expr *given = query->targets[i].expr;
+        names[i] = fields[i].name;
+        TRY(bind__try_coerce(b, given, fields[i].type, fields[i].typmod, CAST_ASSIGNMENT,
+                             &columns[i]));
+        if (columns[i] == NULL) {
+            return wrong_result(
+                b,
+                arena_printf(b->arena, "Final statement returns %s instead of %s at column %u.",
+                             bind__type_text(b, given->type),
+                             bind__type_text(b, fields[i].type), i + 1));
+        }
+    }
+    if (query->target_count != count) {
+        return wrong_result(b, query->target_count > count
+                                   ? "Final statement returns too many columns."
+                                   : "Final statement returns too few columns.");
+    }
+    TRY(bind__make_row(b, false, names, count, columns, 0, &row));
+    query->target_count = 1;
+    return bind__coerce(b, row, b->function->func.result, -1, CAST_ASSIGNMENT, 0,
+                        &query->targets[0].expr);
+}
+
+static enum status
+cast_result(struct binder *b, struct query *query)
+{
+    const struct user_function *function = b->function;
+    const struct type *type = function->func.result;
+    struct expr *lone = query->target_count == 1 ? query->targets[0].expr : NULL, *cast = NULL;
+    if (lone != NULL && type != TYPE_RECORD) {
+        TRY(bind__try_coerce(b, lone, type, -1, CAST_ASSIGNMENT, &cast));
+    }
+    if (cast != NULL) {
+        query->targets[0].expr = cast;
+        return STATUS_OK;
+    }
+    if (lone != NULL && type_is_row(type) && type_is_row(lone->type)) {
+        return diag_fail(
+            b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+            "a function result that is one row value of another type is not supported");
+    }
+    if (function->output_count > 1) {
+        return make_result_row(b, query, function->outputs, function->output_count);
+    }
+    if (type->field_count > 0 && type_is_composite(type)) {
+        return make_result_row(b, query, type->fields, type->field_count);
+    }
+    return wrong_result(b, lone == NULL ? "Final statement must return exactly one column."
+                                        : arena_printf(b->arena, "Actual return type is %s.",
+                                                       bind__type_text(b, lone->type)));
 }
 
 enum status
@@ -214,7 +394,9 @@ bind_function_body(struct sql_context *cx, const struct user_function *function,
     struct bind_params params = {func.arg_count, func.arg_count, func.args};
     struct binder b = {.cx = cx, .arena = cx->arena, .params = &params, .function = function};
     struct parsed_script frame;
-    TRY(parse_script("SELECT * FROM (SELECT) body LIMIT 1", cx->arena, &frame, cx->diag));
+    TRY(parse_script(function->returns_set ? "SELECT * FROM (SELECT) body"
+                                           : "SELECT * FROM (SELECT) body LIMIT 1",
+                     cx->arena, &frame, cx->diag));
     struct ast_select *select = &frame.statements[0]->select;
     select->from.items[0]->subquery = body;
     TRY(bind__select(&b, NULL, NULL, select, false, query_out));

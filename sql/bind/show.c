@@ -328,6 +328,9 @@ static enum status
 show_set_call(struct shower *s, const struct expr *expr)
 {
     const struct set_func *function = expr->op.set_func;
+    if (function == &user_function_rows) {
+        return show__expr(s, expr->args[0], true);
+    }
     bool is_column = function->column_count > 1 && expr->type != TYPE_RECORD;
     buf_append_text(s->out, is_column ? "(" : "");
     catalog_quote_identifier(function->func.name, s->out);
@@ -366,7 +369,24 @@ show_user_call(struct shower *s, const struct expr *expr)
         TRY(user_function_show(s->cx, function, false, s->out));
     }
     buf_append_text(s->out, "(");
-    TRY(show__list(s, expr->args + 1, expr->arg_count - 1));
+    const struct user_call *call = expr->op.user_call;
+    if (call == NULL) { /* EXPLAIN shows all arguments by position */
+        TRY(show__list(s, expr->args + 1, expr->arg_count - 1));
+    }
+    /* Defaults are left out, because they may be replaced. */
+    for (unsigned i = 0; call != NULL && i < call->count; i++) {
+        const struct user_parameter *parameter = call->function->inputs[call->places[i]];
+        bool is_variadic =
+            i + 1 == call->count && call->function->variadic_element != NULL &&
+            (parameter->mode == PARAMETER_VARIADIC || i >= call->positional_count);
+        buf_append_text(s->out, i == 0 ? "" : ", ");
+        buf_append_text(s->out, is_variadic ? "VARIADIC " : "");
+        if (i >= call->positional_count) {
+            catalog_quote_identifier(parameter->name, s->out);
+            buf_append_text(s->out, " => ");
+        }
+        TRY(show__list(s, &expr->args[call->places[i] + 1], 1));
+    }
     buf_append_text(s->out, ")");
     return STATUS_OK;
 }

@@ -119,12 +119,18 @@ pin_fields(struct shower *s, const struct type *row)
     buf_printf(s->out, " AS (\"%u\" \"$\".fields)", row->field_count);
 }
 
+static bool
+has_definition_list(const struct range *range, unsigned no)
+{
+    return type_oid(range->call_rows[no]) == TYPE_RECORD->oid &&
+           expr_function_with_outputs(range->calls[no]) == NULL;
+}
+
 enum status
 show__functions(struct shower *s, const struct range *range, const char *alias,
                 bool *has_columns_out)
 {
-    bool is_stored = s->form == EXPR_TEXT_STORED,
-         has_list = type_oid(range->call_rows[0]) == TYPE_RECORD->oid;
+    bool is_stored = s->form == EXPR_TEXT_STORED, has_list = has_definition_list(range, 0);
     bool rows_from = range->call_count > 1 || (has_list && range->with_ordinality) ||
                      (is_stored && range->call_rows[0] != NULL);
     buf_append_text(s->out, rows_from ? "ROWS FROM(" : "");
@@ -132,10 +138,10 @@ show__functions(struct shower *s, const struct range *range, const char *alias,
         const struct type *row = range->call_rows[i];
         buf_append_text(s->out, i > 0 ? ", " : "");
         TRY(show__expr(s, range->calls[i], true));
-        if (rows_from && row != NULL && row->oid == TYPE_RECORD->oid) {
+        if (rows_from && has_definition_list(range, i)) {
             buf_append_text(s->out, " AS ");
             TRY(show_definitions(s, row, NULL));
-        } else if (is_stored && row != NULL) {
+        } else if (is_stored && row != NULL && row->oid != TYPE_RECORD->oid) {
             pin_fields(s, row);
         }
     }

@@ -85,6 +85,7 @@ struct expr {
             struct arg_order *order;
             const struct window_func *window_func; /* WINDOW; or `aggregate` */
             unsigned window_no;                    /* in the query's list */
+            const struct user_call *user_call;     /* FUNC, SET_CALL; NULL: it is built in */
             const struct set_func *set_func;
             unsigned set_column; /* SET_CALL: which column of its rows */
             struct query *subquery;
@@ -94,6 +95,16 @@ struct expr {
     unsigned arg_count;
     struct expr **args;
 };
+
+/* How the call of a user's function was written. The values for a VARIADIC parameter count as
+ * one argument. */
+struct user_call {
+    const struct user_function *function;
+    unsigned count, positional_count;        /* the other arguments are named */
+    unsigned places[FUNC_ARGS_DECLARED_MAX]; /* the input parameter of each argument */
+};
+/* The user's function that `expr` calls, if that has output parameters; else NULL. */
+const struct user_function *expr_function_with_outputs(const struct expr *expr);
 
 /* ---- windows ---- */
 enum frame_mode { FRAME_RANGE, FRAME_ROWS, FRAME_GROUPS };

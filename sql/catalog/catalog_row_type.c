@@ -7,6 +7,7 @@
 #include "sql/catalog/catalog_internal.h"
 #include "sql/catalog/references.h"
 #include "sql/catalog/search_path.h"
+#include "sql/types/array.h"
 
 bool
 catalog__has_row_type(uint32_t id, enum relation_kind kind)
@@ -146,7 +147,22 @@ catalog_add_composite(struct sql_context *cx, uint32_t schema, const char *name,
     return catalog__finish_change(cx);
 }
 
-/* Does a column of a catalog table, an oid or a stored text, name the row type of `id` or its
+/* `value` is an oid or an array of oids. */
+static bool
+has_row_type_oid(const struct type *type, const struct value *value, uint32_t id)
+{
+    if (type == TYPE_OID) {
+        return (value->u32 & ~ROW_ARRAY_OID_BIT) == id;
+    }
+    struct array oids = array_open(type, value->bytes);
+    bool found = false;
+    for (struct value one; !found && array_next(&oids, &one);) {
+        found = has_row_type_oid(TYPE_OID, &one, id);
+    }
+    return found;
+}
+
+/* Does a column of a catalog table, of oids or stored texts, name the row type of `id` or its
  * array type? */
 static enum status
 find_mention(struct sql_context *cx, uint32_t catalog, unsigned column_no, uint32_t id,
@@ -158,13 +174,14 @@ find_mention(struct sql_context *cx, uint32_t catalog, unsigned column_no, uint3
     bool found = true;
     enum status status = STATUS_OK;
     TRY(catalog__scan_all(cx, catalog, &scan));
-    bool is_oid = scan.table->columns[column_no].type == TYPE_OID;
+    const struct type *type = scan.table->columns[column_no].type;
+    bool is_oid = type_named(type) == TYPE_OID;
     while (status == STATUS_OK && found && !*used_out) {
         const struct value *value = &scan.values[column_no];
         status = catalog__scan_next(cx, &scan, &found);
         for (size_t i = 0;
              status == STATUS_OK && found && !value->is_null && i < ARRAY_SIZE(names); i++) {
-            *used_out |= is_oid ? (value->u32 & ~ROW_ARRAY_OID_BIT) == id
+            *used_out |= is_oid ? has_row_type_oid(type, value, id)
                                 : memmem(value->bytes.data, value->bytes.size, names[i],
                                          strlen(names[i])) != NULL;
         }
@@ -180,9 +197,12 @@ catalog_used_row_type(struct sql_context *cx, const struct table_def *table,
     static const struct {
         uint32_t catalog;
         unsigned column_no;
-    } places[] = {{PG_ATTRIBUTE_OID, ATTRIBUTE_TYPE},        {RUSTYDB_TYPE_OID, USER_TYPE_BASE},
-                  {RUSTYDB_TYPE_OID, USER_TYPE_DEFAULT},     {PG_ATTRDEF_OID, ATTRDEF_TEXT},
-                  {PG_CONSTRAINT_OID, CONSTRAINT_CONDITION}, {PG_REWRITE_OID, REWRITE_ACTION}};
+    } places[] = {
+        {PG_ATTRIBUTE_OID, ATTRIBUTE_TYPE},         {RUSTYDB_TYPE_OID, USER_TYPE_BASE},
+        {RUSTYDB_TYPE_OID, USER_TYPE_DEFAULT},      {PG_ATTRDEF_OID, ATTRDEF_TEXT},
+        {PG_CONSTRAINT_OID, CONSTRAINT_CONDITION},  {PG_REWRITE_OID, REWRITE_ACTION},
+        {RUSTYDB_FUNCTION_OID, FUNCTION_RESULT},    {RUSTYDB_FUNCTION_OID, FUNCTION_ARG_TYPES},
+        {RUSTYDB_FUNCTION_OID, FUNCTION_ALL_TYPES}, {RUSTYDB_FUNCTION_OID, FUNCTION_DEFAULTS}};
     bool used = false;
     for (size_t i = 0;
          catalog__has_row_type(table->id.v, table->kind) && !used && i < ARRAY_SIZE(places);

@@ -10,6 +10,34 @@ copy_text(struct sql_context *cx, const struct value *value)
     return arena_strndup(cx->arena, value->bytes.data, value->bytes.size);
 }
 
+static struct array
+open_or_empty(const struct type *type, const struct value *value)
+{
+    return value->is_null ? (struct array){0} : array_open(type, value->bytes);
+}
+
+static enum status
+read_parameters(struct sql_context *cx, const struct value *v, struct user_function *out)
+{
+    unsigned column = v[FUNCTION_ALL_TYPES].is_null ? FUNCTION_ARG_TYPES : FUNCTION_ALL_TYPES;
+    struct array types = array_open(TYPE_OID_ARRAY, v[column].bytes);
+    struct array modes = open_or_empty(TYPE_CHAR_ARRAY, &v[FUNCTION_MODES]);
+    struct array names = open_or_empty(TYPE_TEXT_ARRAY, &v[FUNCTION_ARG_NAMES]);
+    struct array defaults = open_or_empty(TYPE_TEXT_ARRAY, &v[FUNCTION_DEFAULTS]);
+    struct user_parameter *all = arena_array(cx->arena, struct user_parameter, types.count + 1);
+    struct value one;
+    for (unsigned i = 0; array_next(&types, &one); i++) {
+        TRY(catalog__named_type(cx, one.u32, &all[i].type));
+        all[i].mode = array_next(&modes, &one) ? (enum parameter_mode)one.b : PARAMETER_IN;
+        all[i].name = array_next(&names, &one) ? copy_text(cx, &one) : "";
+        if (array_next(&defaults, &one) && !one.is_null) {
+            all[i].default_sql = copy_text(cx, &one);
+        }
+    }
+    user_function_set_parameters(out, all, types.count, cx->arena);
+    return STATUS_OK;
+}
+
 static enum status
 read_function(struct sql_context *cx, const struct value *v, struct user_function *out)
 {
@@ -21,15 +49,8 @@ read_function(struct sql_context *cx, const struct value *v, struct user_functio
     out->schema = v[FUNCTION_NAMESPACE].u32;
     out->parallel = (char)v[FUNCTION_PARALLEL].b;
     out->body = copy_text(cx, &v[FUNCTION_BODY]);
-    struct array types = array_open(TYPE_OID_ARRAY, v[FUNCTION_ARG_TYPES].bytes), names = {0};
-    if (!v[FUNCTION_ARG_NAMES].is_null) {
-        names = array_open(TYPE_TEXT_ARRAY, v[FUNCTION_ARG_NAMES].bytes);
-    }
-    for (struct value one; func->arg_count < FUNC_ARGS_DECLARED_MAX && array_next(&types, &one);
-         func->arg_count++) {
-        TRY(catalog__named_type(cx, one.u32, &func->args[func->arg_count]));
-        out->arg_names[func->arg_count] = array_next(&names, &one) ? copy_text(cx, &one) : "";
-    }
+    out->returns_set = !v[FUNCTION_RETURNS_SET].is_null && v[FUNCTION_RETURNS_SET].b;
+    TRY(read_parameters(cx, v, out));
     TRY(catalog__named_type(cx, v[FUNCTION_RESULT].u32, &func->result));
     return catalog__schema_name(cx, out->schema, cx->arena, &out->schema_name);
 }
@@ -127,18 +148,34 @@ catalog_find_functions(struct sql_context *cx, const struct function_search *sea
     return read_functions(cx, FUNCTION_NAME_INDEX, keys, 2, list_out);
 }
 
-struct value
-catalog_argument_names(struct arena *arena, const struct user_function *function)
+struct parameter_arrays
+catalog_parameter_arrays(struct arena *arena, const struct user_function *function)
 {
-    struct array_builder names;
-    bool any = false;
+    struct array_builder types, modes, names, defaults;
+    bool has_name = false, all_in = true;
+    array_begin(&types, TYPE_OID);
+    array_begin(&modes, TYPE_CHAR);
     array_begin(&names, TYPE_TEXT);
-    for (unsigned i = 0; i < function->func.arg_count; i++) {
-        struct value name = value_text(function->arg_names[i]);
+    array_begin(&defaults, TYPE_TEXT);
+    for (unsigned i = 0; i < function->parameter_count; i++) {
+        const struct user_parameter *one = &function->parameters[i];
+        struct value name = value_text(one->name), mode = value_char((char)one->mode);
+        struct value sql = one->default_sql != NULL ? value_text(one->default_sql)
+                                                    : (struct value){.is_null = true};
+        array_add(&types, &(struct value){.u32 = one->type->oid});
+        array_add(&modes, &mode);
         array_add(&names, &name);
-        any |= name.bytes.size > 0;
+        array_add(&defaults, &sql);
+        has_name |= name.bytes.size > 0;
+        all_in &= one->mode == PARAMETER_IN;
     }
-    return (struct value){.bytes = array_finish(&names, arena), .is_null = !any};
+    return (struct parameter_arrays){
+        .types = {.bytes = array_finish(&types, arena), .is_null = all_in},
+        .modes = {.bytes = array_finish(&modes, arena), .is_null = all_in},
+        .names = {.bytes = array_finish(&names, arena), .is_null = !has_name},
+        .defaults = {.bytes = array_finish(&defaults, arena),
+                     .is_null = function->default_count == 0},
+    };
 }
 
 enum status
@@ -153,22 +190,27 @@ catalog_put_function(struct sql_context *cx, struct user_function *function)
     for (unsigned i = 0; i < func->arg_count; i++) {
         array_add(&types, &(struct value){.u32 = func->args[i]->oid});
     }
+    const struct parameter_arrays arrays = catalog_parameter_arrays(cx->arena, function);
     const struct value row[] = {
         [FUNCTION_OID] = value_oid(id.v),
         [FUNCTION_NAME] = value_text(func->name),
         [FUNCTION_NAMESPACE] = value_oid(function->schema),
         [FUNCTION_ARG_TYPES] = {.bytes = array_finish(&types, cx->arena)},
-        [FUNCTION_ARG_NAMES] = catalog_argument_names(cx->arena, function),
+        [FUNCTION_ARG_NAMES] = arrays.names,
         [FUNCTION_RESULT] = value_oid(func->result->oid),
         [FUNCTION_LANGUAGE] = value_oid(LANGUAGE_SQL_OID),
         [FUNCTION_VOLATILITY] = value_char("isv"[func->volatility]),
         [FUNCTION_PARALLEL] = value_char(function->parallel),
         [FUNCTION_STRICT] = value_bool(func->strict),
         [FUNCTION_BODY] = value_text(function->body),
+        [FUNCTION_ALL_TYPES] = arrays.types,
+        [FUNCTION_MODES] = arrays.modes,
+        [FUNCTION_DEFAULTS] = arrays.defaults,
+        [FUNCTION_RETURNS_SET] = value_bool(function->returns_set),
     };
     TRY(catalog__insert(cx, RUSTYDB_FUNCTION_OID, row));
-    for (unsigned i = 0; i < func->arg_count; i++) {
-        TRY(references_hold_type(cx, func->args[i]));
+    for (unsigned i = 0; i < function->parameter_count; i++) {
+        TRY(references_hold_type(cx, function->parameters[i].type));
     }
     return catalog__finish_change(cx);
 }

@@ -12,5 +12,10 @@ MUST_CHECK enum status catalog_find_functions(struct sql_context *cx,
 MUST_CHECK enum status catalog_put_function(struct sql_context *cx,
                                             struct user_function *function);
 MUST_CHECK enum status catalog_drop_function(struct sql_context *cx, uint32_t oid);
-/* As a text[]; NULL if no parameter has a name. */
-struct value catalog_argument_names(struct arena *arena, const struct user_function *function);
+/* Arrays with an element for each parameter. As in pg_proc, `names` and `defaults` are NULL if
+ * no parameter has one, and `types` and `modes` if all are IN. */
+struct parameter_arrays {
+    struct value types, modes, names, defaults;
+};
+struct parameter_arrays catalog_parameter_arrays(struct arena *arena,
+                                                 const struct user_function *function);

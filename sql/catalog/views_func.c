@@ -97,10 +97,36 @@ add_io_functions(struct view_rows *rows)
     }
 }
 
+/* pg_proc.proargdefaults: a list of stored expressions. */
+static struct value
+default_list(struct arena *arena, const struct user_function *function)
+{
+    const char *text = NULL;
+    for (unsigned i = 0; i < function->func.arg_count; i++) {
+        const char *one = function->inputs[i]->default_sql;
+        text = text == NULL ? one : arena_printf(arena, "%s, %s", text, one);
+    }
+    return text != NULL ? value_text(text) : (struct value){.is_null = true};
+}
+
 static enum status
 add_user_functions(struct sql_context *cx, struct view_rows *rows)
 {
-    enum { NAMESPACE = 2, LANGUAGE = 4, COST = 5, PARALLEL = 15, ARG_NAMES = 22, SOURCE = 25 };
+    enum {
+        NAMESPACE = 2,
+        LANGUAGE = 4,
+        COST = 5,
+        ROWS = 6,
+        VARIADIC = 7,
+        RETURNS_SET = 13,
+        PARALLEL = 15,
+        DEFAULT_COUNT = 17,
+        ALL_TYPES = 20,
+        MODES = 21,
+        ARG_NAMES = 22,
+        DEFAULTS = 23,
+        SOURCE = 25
+    };
     struct user_function *one;
     TRY(catalog_find_functions(cx, &(struct function_search){0}, &one));
     for (; one != NULL; one = one->next) {
@@ -109,7 +135,15 @@ add_user_functions(struct sql_context *cx, struct view_rows *rows)
         v[LANGUAGE] = value_oid(LANGUAGE_SQL_OID);
         v[COST].f32 = 100;
         v[PARALLEL] = value_char(one->parallel);
-        v[ARG_NAMES] = catalog_argument_names(rows->arena, one);
+        v[ROWS].f32 = one->returns_set ? 1000 : 0;
+        v[VARIADIC] = value_oid(type_oid(one->variadic_element));
+        v[RETURNS_SET] = value_bool(one->returns_set);
+        v[DEFAULT_COUNT] = value_i16((int)one->default_count);
+        const struct parameter_arrays arrays = catalog_parameter_arrays(rows->arena, one);
+        v[ALL_TYPES] = arrays.types;
+        v[MODES] = arrays.modes;
+        v[ARG_NAMES] = arrays.names;
+        v[DEFAULTS] = default_list(rows->arena, one);
         v[SOURCE] = value_text(one->body);
     }
     return STATUS_OK;

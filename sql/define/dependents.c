@@ -465,22 +465,26 @@ dependents__add_callers(struct dependents *d, uint32_t function, const char *nee
     return catalog_each_table(cx, add_users_of_type, &names);
 }
 
-/* The functions that lie in `schema`, or take or give `type`. */
+/* The functions that lie in `schema`, or have the type in a parameter, a default or the
+ * result. */
 static enum status
-add_functions(struct dependents *d, uint32_t schema, const struct type *type, const char *needs)
+add_functions(const struct type_mentions *names, uint32_t schema)
 {
+    struct dependents *d = names->d;
+    const struct type *type = names->type;
     struct user_function *one;
     TRY(catalog_find_functions(&d->session->cx, &(struct function_search){0}, &one));
     for (; one != NULL; one = one->next) {
         bool goes = one->schema == schema || type_named(one->func.result) == type;
-        for (unsigned i = 0; i < one->func.arg_count; i++) {
-            goes |= type_named(one->func.args[i]) == type;
+        for (unsigned i = 0; type != NULL && i < one->parameter_count; i++) {
+            goes |= type_named(one->parameters[i].type) == type ||
+                    names_type(names, one->parameters[i].default_sql);
         }
         for (unsigned i = 0; goes && i < d->count; i++) {
             goes = d->items[i].function != one->func.oid;
         }
         if (goes) {
-            struct dependent going = {.needs = needs, .function = one->func.oid};
+            struct dependent going = {.needs = names->needs, .function = one->func.oid};
             TRY(dependents__function_name(&d->session->cx, one, &going.text));
             push(d, &going);
             TRY(dependents__add_callers(d, going.function, going.text));
@@ -507,7 +511,7 @@ add_type_of_schema(void *arg, const struct type *type, uint32_t schema)
 enum status
 dependents__add_types_of(struct dependents *d, uint32_t schema, const char *needs)
 {
-    TRY(add_functions(d, schema, NULL, needs));
+    TRY(add_functions(&(struct type_mentions){.d = d, .needs = needs}, schema));
     return catalog_each_type(&d->session->cx, add_type_of_schema,
                              &(struct schema_types){d, schema, needs});
 }
@@ -526,7 +530,7 @@ dependents__add_type(struct dependents *d, const struct type *type)
     if (type->base == NULL && type->multirange != NULL) {
         TRY(dependents__add_type(d, type->multirange));
     }
-    TRY(add_functions(d, 0, type, names.needs));
+    TRY(add_functions(&names, 0));
     TRY(catalog_each_type(cx, add_domain_of_type, &names));
     return catalog_each_table(cx, add_users_of_type, &names);
 }

@@ -1,5 +1,6 @@
 /* function.c: CREATE FUNCTION, DROP FUNCTION. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/function.h"
+#include "sql/bind/stored.h"
 #include "sql/define/dependents.h"
 #include "sql/session/function_call.h"
 
@@ -15,15 +16,8 @@ read_type(struct sql_context *cx, const struct ast_type_name *name,
           const struct type **type_out)
 {
     int32_t ignored;
-    const struct table_def *relation = NULL;
     TRY(bind_type_name(cx, name, type_out, &ignored));
     const struct type *named = type_named(*type_out);
-    if (type_is_of_relation(named)) {
-        TRY(catalog_table_by_id(cx, (struct object_id){named->oid}, &relation));
-    }
-    if (relation != NULL && relation->kind != RELATION_COMPOSITE) {
-        return unsupported(cx, "over the row type of a table or view");
-    }
     return named->category == 'P' || named == TYPE_UNKNOWN
                ? unsupported(cx,
                              arena_printf(cx->arena, "over pseudo-type %s", named->sql_name))
@@ -31,52 +25,156 @@ read_type(struct sql_context *cx, const struct ast_type_name *name,
 }
 
 static enum status
-read_signature(struct sql_context *cx, const struct ast_signature *ast,
-               struct user_function *out)
+invalid(struct sql_context *cx, const char *message)
 {
-    if (ast->parameters.count > FUNC_ARGS_DECLARED_MAX) {
-        return unsupported(cx, arena_printf(cx->arena, "with more than %d parameters",
-                                            FUNC_ARGS_DECLARED_MAX));
+    return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION, "%s",
+                     message);
+}
+
+static enum status
+read_default(struct sql_context *cx, const struct ast_expr *ast, struct user_parameter *out)
+{
+    struct expr *expr;
+    struct stored_expr stored;
+    if (!parameter_is_input(out->mode)) {
+        return invalid(cx, "only input parameters can have default values");
     }
-    out->func.name = ast->name.name;
-    out->func.arg_count = ast->parameters.count;
-    for (unsigned i = 0; i < ast->parameters.count; i++) {
-        const char *name = ast->parameters.items[i].name;
-        TRY(read_type(cx, &ast->parameters.items[i].type, &out->func.args[i]));
-        out->arg_names[i] = name != NULL ? name : "";
-        for (unsigned k = 0; name != NULL && k < i; k++) {
-            if (strcmp(out->arg_names[k], name) == 0) {
-                return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION,
-                                 "parameter name \"%s\" used more than once", name);
-            }
+    TRY(bind_parameter_default(cx, ast, out->type, &expr));
+    TRY(stored_make(cx, expr, NULL, &stored));
+    out->default_sql = stored.text;
+    return STATUS_OK;
+}
+
+/* Checks a parameter against those before it. */
+static enum status
+check_parameter(struct sql_context *cx, const struct user_parameter *first,
+                const struct user_parameter *one)
+{
+    if (one->mode == PARAMETER_VARIADIC &&
+        (!type_is_array(one->type) || one->type->element_type->array_type != one->type)) {
+        return invalid(cx, "VARIADIC parameter must be an array");
+    }
+    for (const struct user_parameter *before = first; before < one; before++) {
+        bool both_in = parameter_is_input(before->mode) && parameter_is_input(one->mode);
+        bool both_out = parameter_is_output(before->mode) && parameter_is_output(one->mode);
+        if (both_in && before->mode == PARAMETER_VARIADIC) {
+            return invalid(cx, "VARIADIC parameter must be the last input parameter");
+        }
+        if ((both_in || both_out) && one->name[0] != '\0' &&
+            strcmp(before->name, one->name) == 0) {
+            return invalid(cx,
+                           arena_printf(cx->arena, "parameter name \"%s\" used more than once",
+                                        one->name));
+        }
+        if (both_in && before->default_sql != NULL && one->default_sql == NULL) {
+            return invalid(
+                cx, "input parameters after one with a default value must also have defaults");
         }
     }
     return STATUS_OK;
 }
 
-/* What calls the function relies on the type of its result and the names of its parameters. */
+/* `modes` NULL: all parameters are IN. */
+static enum status
+read_signature(struct sql_context *cx, const struct ast_signature *ast, const char *modes,
+               struct user_function *out)
+{
+    unsigned count = ast->parameters.count, input_count = 0;
+    if (count > FUNC_ARGS_MAX) {
+        return unsupported(
+            cx, arena_printf(cx->arena, "with more than %d parameters", FUNC_ARGS_MAX));
+    }
+    struct user_parameter *all = arena_array(cx->arena, struct user_parameter, count + 1);
+    for (unsigned i = 0; i < count; i++) {
+        const struct ast_column_def *one = &ast->parameters.items[i];
+        all[i].name = one->name != NULL ? one->name : "";
+        all[i].mode = modes != NULL ? (enum parameter_mode)modes[i] : PARAMETER_IN;
+        TRY(read_type(cx, &one->type, &all[i].type));
+        TRY(one->default_expr == NULL ? STATUS_OK
+                                      : read_default(cx, one->default_expr, &all[i]));
+        TRY(check_parameter(cx, all, &all[i]));
+        input_count += parameter_is_input(all[i].mode);
+    }
+    if (input_count > FUNC_ARGS_DECLARED_MAX) {
+        return unsupported(cx, arena_printf(cx->arena, "with more than %d input parameters",
+                                            FUNC_ARGS_DECLARED_MAX));
+    }
+    out->func.name = ast->name.name;
+    user_function_set_parameters(out, all, count, cx->arena);
+    return STATUS_OK;
+}
+
+static enum status
+read_result(struct sql_context *cx, const struct ast_create_function *ast,
+            struct user_function *out)
+{
+    out->returns_set = ast->returns_set;
+    if (out->output_count == 0) {
+        return ast->result.name == NULL ? invalid(cx, "function result type must be specified")
+                                        : read_type(cx, &ast->result, &out->func.result);
+    }
+    out->func.result = out->output_count > 1 ? TYPE_RECORD : out->outputs[0].type;
+    const struct type *written = out->func.result;
+    int32_t ignored;
+    TRY(ast->result.name == NULL ? STATUS_OK
+                                 : bind_type_name(cx, &ast->result, &written, &ignored));
+    return written == out->func.result
+               ? STATUS_OK
+               : invalid(cx, arena_printf(
+                                 cx->arena,
+                                 "function result type must be %s because of OUT parameters",
+                                 out->func.result->sql_name));
+}
+
+static bool
+same_outputs(const struct user_function *a, const struct user_function *b)
+{
+    bool same = a->output_count == b->output_count;
+    for (unsigned i = 0; same && i < a->output_count; i++) {
+        same = a->outputs[i].type->oid == b->outputs[i].type->oid &&
+               strcmp(a->outputs[i].name, b->outputs[i].name) == 0;
+    }
+    return same;
+}
+
+/* Callers rely on the type of the result, the names of parameters, and that defaults exist. */
+static enum status
+compare_signatures(struct sql_context *cx, const struct user_function *old,
+                   const struct user_function *new)
+{
+    bool same_result =
+        old->func.result->oid == new->func.result->oid && old->returns_set == new->returns_set;
+    if (!same_result || (old->output_count > 1 && !same_outputs(old, new))) {
+        enum status status = invalid(cx, "cannot change return type of existing function");
+        if (same_result) {
+            diag_detail(cx->diag, "Row type defined by OUT parameters is different.");
+        }
+        return status;
+    }
+    for (unsigned i = 0; i < old->func.arg_count; i++) {
+        const char *name = old->inputs[i]->name;
+        if (name[0] != '\0' && strcmp(name, new->inputs[i]->name) != 0) {
+            return invalid(
+                cx,
+                arena_printf(cx->arena, "cannot change name of input parameter \"%s\"", name));
+        }
+    }
+    return new->default_count < old->default_count
+               ? invalid(cx, "cannot remove parameter defaults from existing function")
+               : STATUS_OK;
+}
+
 static enum status
 check_replacement(struct sql_context *cx, const struct user_function *old,
                   const struct user_function *new)
 {
-    const char *changed = old->func.result->oid != new->func.result->oid
-                              ? "return type of existing function"
-                              : NULL;
-    for (unsigned i = 0; changed == NULL && i < old->func.arg_count; i++) {
-        if (old->arg_names[i][0] != '\0' && strcmp(old->arg_names[i], new->arg_names[i]) != 0) {
-            changed =
-                arena_printf(cx->arena, "name of input parameter \"%s\"", old->arg_names[i]);
-        }
-    }
-    if (changed == NULL) {
-        return STATUS_OK;
-    }
     const char *name;
     TRY(dependents__function_name(cx, old, &name));
-    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION,
-              "cannot change %s", changed);
-    diag_hint(cx->diag, "Use DROP FUNCTION %s first.", name + strlen("function "));
-    return STATUS_INVALID;
+    enum status status = compare_signatures(cx, old, new);
+    if (status != STATUS_OK) {
+        diag_hint(cx->diag, "Use DROP FUNCTION %s first.", name + strlen("function "));
+    }
+    return status;
 }
 
 /* Gives `function` the oid of the function that it replaces, if there is one. */
@@ -138,8 +236,8 @@ statement__create_function(struct sql_session *session, struct run *run, struct 
         return unsupported(
             cx, "named like an aggregate, or like a built-in function with named parameters,");
     }
-    TRY(read_signature(cx, &ast->signature, &function));
-    TRY(read_type(cx, &ast->result, &function.func.result));
+    TRY(read_signature(cx, &ast->signature, ast->modes, &function));
+    TRY(read_result(cx, ast, &function));
     TRY(find_replaced(session, ast->or_replace, &function));
     TRY(catalog_put_function(cx, &function)); /* first, because the body may call it */
     bool checks = strcmp(settings_get(&session->settings, "check_function_bodies"), "on") == 0;
@@ -157,7 +255,7 @@ ddl__find_function(struct sql_context *cx, const struct ast_signature *ast, bool
         return STATUS_OK;
     }
     if (!ast->is_name_only) {
-        TRY(read_signature(cx, ast, &wanted));
+        TRY(read_signature(cx, ast, NULL, &wanted));
         *function_out = user_function_like(*function_out, &wanted.func);
         if (*function_out != NULL || missing_ok) {
             return STATUS_OK;

@@ -1,5 +1,6 @@
 /* proc_func.c: functions as text: arguments, results, definitions.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/func_catalog.h"
 #include "sql/func/func_internal.h"
 #include "sql/func/user_function.h"
 #include "sql/func/value_text.h"
@@ -27,6 +28,12 @@ find_proc(struct sql_context *cx, uint32_t oid, struct user_function **proc_out)
             memcpy(proc->func.args, one->args, sizeof(one->args));
         }
     }
+    struct user_parameter *parameters =
+        arena_array(cx->arena, struct user_parameter, proc->func.arg_count + 1);
+    for (unsigned i = 0; i < proc->func.arg_count; i++) {
+        parameters[i] = (struct user_parameter){"", proc->func.args[i], PARAMETER_IN, NULL};
+    }
+    user_function_set_parameters(proc, parameters, proc->func.arg_count, cx->arena);
     *proc_out = proc->func.name != NULL ? proc : NULL;
     return STATUS_OK;
 }
@@ -45,25 +52,61 @@ append_type(struct sql_context *cx, const struct type *type, struct buf *out)
     return type_show(cx, type, -1, out);
 }
 
+enum parameter_list { LIST_WITH_DEFAULTS, LIST_IDENTITY, LIST_TABLE };
+
 static enum status
-append_arguments(struct sql_context *cx, const struct user_function *proc, struct buf *out)
+append_parameters(struct sql_context *cx, const struct user_function *proc,
+                  enum parameter_list list, struct buf *out)
 {
-    for (unsigned i = 0; i < proc->func.arg_count; i++) {
-        const char *name = proc->arg_names[i];
-        buf_append_text(out, i == 0 ? "" : ", ");
-        if (name != NULL && name[0] != '\0') {
-            func__quote_identifier(slice_from_text(name), out);
+    for (unsigned i = 0, shown = 0; i < proc->parameter_count; i++) {
+        const struct user_parameter *one = &proc->parameters[i];
+        if ((one->mode == PARAMETER_TABLE) != (list == LIST_TABLE)) {
+            continue;
+        }
+        buf_append_text(out, shown++ == 0 ? "" : ", ");
+        buf_append_text(out, one->mode == PARAMETER_OUT        ? "OUT "
+                             : one->mode == PARAMETER_INOUT    ? "INOUT "
+                             : one->mode == PARAMETER_VARIADIC ? "VARIADIC "
+                                                               : "");
+        if (one->name[0] != '\0') {
+            func__quote_identifier(slice_from_text(one->name), out);
             buf_append_text(out, " ");
         }
-        TRY(append_type(cx, proc->func.args[i], out));
+        TRY(append_type(cx, one->type, out));
+        if (one->default_sql != NULL && list == LIST_WITH_DEFAULTS) {
+            buf_append_text(out, " DEFAULT ");
+            bool found;
+            TRY(cx->catalog_hooks->expression_text(cx, slice_from_text(one->default_sql), 0,
+                                                   false, out, &found));
+        }
     }
     return STATUS_OK;
 }
 
 static enum status
+append_arguments(struct sql_context *cx, const struct user_function *proc, struct buf *out)
+{
+    return append_parameters(cx, proc, LIST_WITH_DEFAULTS, out);
+}
+
+static enum status
+append_identity(struct sql_context *cx, const struct user_function *proc, struct buf *out)
+{
+    return append_parameters(cx, proc, LIST_IDENTITY, out);
+}
+
+static enum status
 append_result(struct sql_context *cx, const struct user_function *proc, struct buf *out)
 {
-    return append_type(cx, proc->func.result, out);
+    if (proc->output_count == 0 ||
+        proc->parameters[proc->parameter_count - 1].mode != PARAMETER_TABLE) {
+        buf_append_text(out, proc->returns_set ? "SETOF " : "");
+        return append_type(cx, proc->func.result, out);
+    }
+    buf_append_text(out, "TABLE(");
+    TRY(append_parameters(cx, proc, LIST_TABLE, out));
+    buf_append_text(out, ")");
+    return STATUS_OK;
 }
 
 /* In dollar quotes whose tag has more x than any such tag within the body. */
@@ -138,6 +181,11 @@ give_text(struct func_call *call, uint32_t oid, append_fn *append, struct value 
 DEFINE_ROWS(get_function_text, 1)
 {
     return give_text(call, v[0].u32, append_arguments, out);
+}
+
+DEFINE_ROWS(get_function_identity, 1)
+{
+    return give_text(call, v[0].u32, append_identity, out);
 }
 
 DEFINE_ROWS(get_function_result, 1)

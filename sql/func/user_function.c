@@ -4,6 +4,40 @@
 #include "sql/func/func_internal.h"
 #include "sql/func/func_session.h"
 #include "sql/func/value_text.h"
+#include "sql/types/array.h"
+
+void
+user_function_set_parameters(struct user_function *function, struct user_parameter *parameters,
+                             unsigned count, struct arena *arena)
+{
+    struct func *func = &function->func;
+    function->parameters = parameters;
+    function->parameter_count = count;
+    function->outputs = arena_array(arena, struct type_field, count + 1);
+    func->arg_count = 0;
+    for (const struct user_parameter *one = parameters; one < parameters + count; one++) {
+        if (parameter_is_input(one->mode) && func->arg_count < FUNC_ARGS_DECLARED_MAX) {
+            function->inputs[func->arg_count] = one;
+            func->args[func->arg_count++] = one->type;
+            function->default_count += one->default_sql != NULL;
+        }
+        if (parameter_is_output(one->mode)) {
+            unsigned no = function->output_count++;
+            function->outputs[no] = (struct type_field){.name = one->name,
+                                                        .type = one->type,
+                                                        .typmod = -1,
+                                                        .attribute_no = (uint16_t)(no + 1)};
+        }
+        if (one->mode == PARAMETER_VARIADIC) {
+            function->variadic_element = one->type->element_type;
+        }
+    }
+    for (unsigned i = 0; function->output_count > 1 && i < function->output_count; i++) {
+        if (function->outputs[i].name[0] == '\0') {
+            function->outputs[i].name = arena_printf(arena, "column%u", i + 1);
+        }
+    }
+}
 
 enum status
 user_functions_find(struct sql_context *cx, const struct function_search *search,
@@ -85,3 +119,29 @@ DEFINE_ROWS(user_call, call->arg_count)
     }
     return hooks->call_function(call, v[0].u32, v + 1, out);
 }
+
+static enum status
+next_rows(struct set_func_call *call, struct vector *result, unsigned *count_out)
+{
+    struct array *rows = call->state;
+    if (rows == NULL) {
+        const struct type list = {.element_type = result->type}; /* arrays have no array type */
+        call->state = rows = arena_new(call->call.state_arena, struct array);
+        *rows = array_open(&list, call->args[0].bytes);
+    }
+    struct value row;
+    (void)vector_nulls(result, BATCH_ROWS_MAX, call->call.arena);
+    for (*count_out = 0; *count_out < BATCH_ROWS_MAX && array_next(rows, &row); ++*count_out) {
+        vector_set(result, *count_out, &row);
+    }
+    return STATUS_OK;
+}
+
+const struct set_func user_function_rows = {
+    .func = {.name = "user_function_rows",
+             .result = TYPE_ANY,
+             .arg_count = 1,
+             .args = {TYPE_BYTEA},
+             .strict = true},
+    .next = next_rows,
+};

@@ -6,16 +6,59 @@
 
 #include "sql/func/func.h"
 
+enum parameter_mode { /* pg_proc.proargmodes */
+                      PARAMETER_IN = 'i',
+                      PARAMETER_OUT = 'o',
+                      PARAMETER_INOUT = 'b',
+                      PARAMETER_VARIADIC = 'v',
+                      PARAMETER_TABLE = 't',
+};
+
+struct user_parameter {
+    const char *name; /* "": none */
+    const struct type *type;
+    enum parameter_mode mode;
+    const char *default_sql; /* a stored expression; NULL: none */
+};
+
+static inline bool
+parameter_is_input(enum parameter_mode mode)
+{
+    return mode != PARAMETER_OUT && mode != PARAMETER_TABLE;
+}
+
+static inline bool
+parameter_is_output(enum parameter_mode mode)
+{
+    return mode != PARAMETER_IN && mode != PARAMETER_VARIADIC;
+}
+
 struct user_function {
     struct user_function *next; /* of the same look-up */
     struct func func;           /* without `run` */
     uint32_t schema;
     const char *schema_name;
-    const char *arg_names[FUNC_ARGS_DECLARED_MAX]; /* "": none */
+    unsigned parameter_count;
+    struct user_parameter *parameters; /* as declared */
+    /* user_function_set_parameters() derives these four lines, and the arguments of `func`. */
+    const struct user_parameter *inputs[FUNC_ARGS_DECLARED_MAX];
+    unsigned default_count, output_count;
+    struct type_field *outputs;          /* the name of a single one may be "" */
+    const struct type *variadic_element; /* NULL: the last input is not VARIADIC */
+    bool returns_set;
     const char *body;
     char parallel;      /* pg_proc.proparallel: kept and shown */
     bool hides_builtin; /* the search path has its schema before pg_catalog */
 };
+
+/* Once for each function. At most FUNC_ARGS_DECLARED_MAX parameters are inputs. */
+void user_function_set_parameters(struct user_function *function,
+                                  struct user_parameter *parameters, unsigned count,
+                                  struct arena *arena);
+
+/* The call of a set-returning function gives all of its rows as one bytea, which has the form
+ * of an array. This function takes that value apart. */
+extern const struct set_func user_function_rows;
 
 /* pg_proc.provolatile */
 static inline enum volatility

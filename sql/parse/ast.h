@@ -556,10 +556,11 @@ struct ast_signature {
 
 struct ast_create_function {
     struct ast_signature signature;
-    struct ast_type_name result;
+    char *modes;                 /* of each parameter, as pg_proc.proargmodes */
+    struct ast_type_name result; /* without a name: left out */
     const char *body;
     char volatility, parallel; /* the first letter of the word */
-    bool or_replace, strict;
+    bool or_replace, strict, returns_set;
 };
 
 /* ALTER .. OWNER TO of what is no relation. */

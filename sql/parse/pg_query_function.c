@@ -19,22 +19,35 @@ parse__signature(struct reader *reader, const PgQuery__ObjectWithArgs *node,
     return STATUS_OK;
 }
 
+static char
+mode_letter(PgQuery__FunctionParameterMode mode)
+{
+    switch (mode) {
+    case PG_QUERY__FUNCTION_PARAMETER_MODE__FUNC_PARAM_OUT:
+        return 'o';
+    case PG_QUERY__FUNCTION_PARAMETER_MODE__FUNC_PARAM_INOUT:
+        return 'b';
+    case PG_QUERY__FUNCTION_PARAMETER_MODE__FUNC_PARAM_VARIADIC:
+        return 'v';
+    case PG_QUERY__FUNCTION_PARAMETER_MODE__FUNC_PARAM_TABLE:
+        return 't';
+    default:
+        return 'i';
+    }
+}
+
 static enum status
 read_parameters(struct reader *reader, const PgQuery__CreateFunctionStmt *node,
-                struct ast_field_list *list)
+                struct ast_create_function *create)
 {
+    struct ast_field_list *list = &create->signature.parameters;
+    create->modes = arena_array(reader->arena, char, node->n_parameters + 1);
     list->count = (unsigned)node->n_parameters;
     list->items = arena_array(reader->arena, struct ast_column_def, list->count + 1);
     for (unsigned i = 0; i < list->count; i++) {
         const PgQuery__FunctionParameter *one = node->parameters[i]->function_parameter;
-        if (one->mode != PG_QUERY__FUNCTION_PARAMETER_MODE__FUNC_PARAM_IN &&
-            one->mode != PG_QUERY__FUNCTION_PARAMETER_MODE__FUNC_PARAM_DEFAULT) {
-            return parse__unsupported(reader,
-                                      "a function with OUT, TABLE or VARIADIC parameters", -1);
-        }
-        if (one->defexpr != NULL) {
-            return parse__unsupported(reader, "DEFAULT of a parameter", -1);
-        }
+        create->modes[i] = mode_letter(one->mode);
+        TRY(parse__expr(reader, one->defexpr, &list->items[i].default_expr));
         list->items[i].name = parse__text(reader, one->name);
         TRY(parse__type(reader, one->arg_type, &list->items[i].type));
     }
@@ -126,17 +139,15 @@ parse__create_function(struct reader *reader, const PgQuery__CreateFunctionStmt 
     *create = (struct ast_create_function){
         .or_replace = node->replace, .volatility = 'v', .parallel = 'u'};
     parse__last_names(reader, node->n_funcname, node->funcname, &create->signature.name);
-    TRY(read_parameters(reader, node, &create->signature.parameters));
+    TRY(read_parameters(reader, node, create));
     for (size_t i = 0; i < node->n_options; i++) {
         TRY(check_repetition(reader, node->options, i));
         TRY(read_option(reader, node->options[i]->def_elem, create));
     }
-    if (node->return_type == NULL) {
-        return invalid(reader, "function result type must be specified");
+    if (node->return_type != NULL) {
+        TRY(parse__type(reader, node->return_type, &create->result));
+        create->returns_set = create->result.is_setof;
+        create->result.is_setof = false;
     }
-    if (node->return_type->setof) {
-        return parse__unsupported(reader, "RETURNS SETOF", -1);
-    }
-    TRY(parse__type(reader, node->return_type, &create->result));
     return create->body != NULL ? STATUS_OK : invalid(reader, "no function body specified");
 }

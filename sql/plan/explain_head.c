@@ -1,6 +1,7 @@
 /* explain_head.c: what an operator is called, what it reads, and its figures. The text format
  * has them in one line, the others as properties.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/user_function.h"
 #include "sql/plan/explain_internal.h"
 
 struct operator_head {
@@ -101,8 +102,12 @@ name_object(const struct plan_node *node, bool verbose, struct operator_head *he
     } else if (node->kind == PLAN_FUNCTION_SCAN && node->sets.call_count == 1 &&
                node->sets.calls[0].function != NULL) {
         head->object_kind = "Function Name";
-        head->object = node->sets.calls[0].function->func.name;
-        head->schema = verbose ? "pg_catalog" : NULL;
+        const struct user_call *call = range->calls[0]->op.user_call;
+        head->object =
+            (call != NULL ? call->function->func : node->sets.calls[0].function->func).name;
+        head->schema = !verbose       ? NULL
+                       : call != NULL ? call->function->schema_name
+                                      : "pg_catalog";
     }
 }
 

@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/wait.h"
 #include "sql/bind/show.h"
+#include "sql/func/user_function.h"
 #include "sql/plan/explain_internal.h"
 
 #define TEXT_STEPS 64 /* of waiter_work(), for one piece of text */
@@ -140,6 +141,9 @@ set_call_output(struct explainer *e, const struct plan_node *node, unsigned colu
     }
     if (call->function == NULL) {
         return explain__scalar(e, call->scalar, row);
+    }
+    if (call->function == &user_function_rows) {
+        return explain__scalar(e, call->args[0], row);
     }
     return arena_printf(e->cx->arena, "%s(%s)", call->function->func.name,
                         call_text(e, "", call->args, call->arg_count, row));

@@ -1,6 +1,7 @@
 /* function_call.c: see function_call.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/function_call.h"
 #include "sql/session/session_internal.h"
+#include "sql/types/array.h"
 
 struct planned_function {
     struct user_function *function;
@@ -91,6 +92,44 @@ read_value(struct execution *execution, struct arena *arena, struct value *value
     return STATUS_OK;
 }
 
+static enum status
+add_rows(struct sql_context *cx, struct execution *execution, struct array_builder *rows)
+{
+    for (;;) {
+        struct batch *batch;
+        TRY(execution_next(execution, &batch));
+        if (batch == NULL) {
+            return STATUS_OK;
+        }
+        TRY(array_check_count((uint64_t)rows->count + batch->row_count, cx->diag));
+        for (unsigned i = 0; i < batch->row_count; i++) {
+            struct value row;
+            vector_get(&batch->columns[0], i, &row);
+            array_add(rows, &row);
+            if (rows->bytes.size > TUPLE_VALUE_MAX ||
+                (cx->memory_limit_bytes != 0 && rows->bytes.size > cx->memory_limit_bytes)) {
+                return sql_out_of_memory(cx);
+            }
+        }
+    }
+}
+
+/* Gives the argument of user_function_rows. */
+static enum status
+read_rows(struct func_call *call, struct execution *execution, const struct type *type,
+          struct value *rows_out)
+{
+    struct array_builder rows;
+    array_begin(&rows, type);
+    enum status status = add_rows(call->cx, execution, &rows);
+    if (status != STATUS_OK) {
+        array_abandon(&rows);
+        return status;
+    }
+    *rows_out = (struct value){.bytes = array_finish(&rows, call->arena)};
+    return STATUS_OK;
+}
+
 enum status
 function__call(struct func_call *call, uint32_t oid, const struct value *args,
                struct value *result_out)
@@ -114,7 +153,9 @@ function__call(struct func_call *call, uint32_t oid, const struct value *args,
     struct execution *execution;
     enum status status = execution_open(&cx, planned->plan, &execution);
     if (status == STATUS_OK) {
-        status = read_value(execution, call->arena, result_out);
+        status = planned->function->returns_set
+                     ? read_rows(call, execution, func->result, result_out)
+                     : read_value(execution, call->arena, result_out);
     }
     execution_close(execution);
     arena_deinit(&arena);
