@@ -62,12 +62,20 @@ input_for(const struct type *type)
     return own == NULL ? NULL : own->input;
 }
 
+/* A type may have a GIN class without having a B-tree class. */
+static bool
+accepts(const struct operator_class *class, const struct type *type)
+{
+    return class->input == input_for(type) ||
+           (class->method == METHOD_GIN && class->input == type_without_domain(type));
+}
+
 const struct operator_class *
 operator_class_default(enum index_method method, const struct type *type)
 {
-    const struct type *input = input_for(type);
     for (unsigned i = 0; i < ARRAY_SIZE(classes); i++) {
-        if (classes[i].method == method && classes[i].input == input && classes[i].is_default) {
+        if (classes[i].method == method && classes[i].is_default &&
+            accepts(&classes[i], type)) {
             return &classes[i];
         }
     }
@@ -122,6 +130,12 @@ report_mismatch(const struct operator_class *class, const struct type *type, str
                      type->sql_name);
 }
 
+bool
+type_sorts_as_key(const struct type *type)
+{
+    return !type_contains(type, TYPE_TSVECTOR->oid) && !type_contains(type, TYPE_TSQUERY->oid);
+}
+
 enum status
 operator_class_resolve(enum index_method method, const char *name, const struct type *type,
                        const struct operator_class **class_out, struct diag *diag)
@@ -129,10 +143,14 @@ operator_class_resolve(enum index_method method, const char *name, const struct 
     const struct operator_class *class =
         name == NULL ? operator_class_default(method, type) : class_named(method, name);
     *class_out = class;
+    if (method == METHOD_BTREE && !type_sorts_as_key(type)) {
+        return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "a B-tree index over tsvector or tsquery is not supported");
+    }
     if (class == NULL) {
         return report_missing(method, name, type, diag);
     }
-    if (class->input != input_for(type)) {
+    if (!accepts(class, type)) {
         return report_mismatch(class, type, diag);
     }
     const struct type *key = operator_class_key_type(class, type);

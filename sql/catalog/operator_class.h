@@ -54,3 +54,5 @@ const struct type *operator_class_key_type(const struct operator_class *class,
                                            const struct type *type);
 const struct type *operator_class_value_type(const struct operator_class *class,
                                              const struct type *key_type);
+/* False if B-tree keys of the type would have another order than its values. */
+bool type_sorts_as_key(const struct type *type);

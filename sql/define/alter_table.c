@@ -124,6 +124,8 @@ add_filled_column(struct sql_session *session, const struct table_def *table,
     unsigned column_no = table->column_count;
     struct new_column column;
     TRY(ddl__bind_columns(session, ast, &column));
+    TRY(type_sorts_as_key(column.type) ? STATUS_OK
+                                       : ddl__check_field_unindexed(&session->cx, table));
     struct ast_column_def one = *ast;
     struct ast_create_table alone = {.column_count = 1, .columns = &one};
     alone.table = (struct ast_relation){

@@ -25,6 +25,10 @@ find_subtype(struct sql_context *cx, const struct ast_type_name *name,
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "a range over a domain, a composite type or a range is not supported");
     }
+    if (!type_sorts_as_key(type)) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "a range over tsvector or tsquery is not supported");
+    }
     return operator_func("<", type, type) != NULL
                ? STATUS_OK
                : diag_fail(

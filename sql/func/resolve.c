@@ -624,10 +624,34 @@ collect_funcs(const char *name, unsigned arg_count, struct candidates *all)
     }
 }
 
+/* Functions of PostgreSQL's text search that are not built. */
+static bool
+is_text_search(const char *name)
+{
+    static const char *const names[] = {
+        "array_to_tsvector", "json_to_tsvector",  "jsonb_to_tsvector",
+        "numnode",           "phraseto_tsquery",  "plainto_tsquery",
+        "querytree",         "setweight",         "strip",
+        "to_tsquery",        "to_tsvector",       "ts_debug",
+        "ts_delete",         "ts_filter",         "ts_headline",
+        "ts_lexize",         "ts_parse",          "ts_rank",
+        "ts_rank_cd",        "ts_rewrite",        "ts_stat",
+        "tsquery_phrase",    "tsvector_to_array", "websearch_to_tsquery"};
+    bool found = false;
+    for (unsigned i = 0; i < ARRAY_SIZE(names); i++) {
+        found |= strcmp(name, names[i]) == 0;
+    }
+    return found;
+}
+
 static enum status
 report_func(const char *name, const struct type *const *args, unsigned arg_count,
             bool ambiguous, struct diag *diag)
 {
+    if (!ambiguous && is_text_search(name)) {
+        return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "text search function %s() is not supported", name);
+    }
     struct buf types = BUF_EMPTY;
     list_types(args, arg_count, &types);
     int size = (int)MIN(types.size, 300U);

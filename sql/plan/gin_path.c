@@ -22,6 +22,7 @@ static const struct gin_operator {
     {TERMS_PATHS_AND_NAMES, TERM_HAS_NAME, "?", "", TYPE_TEXT},
     {TERMS_PATHS_AND_NAMES, TERM_HAS_ANY_NAME, "?|", "", TYPE_TEXT_ARRAY},
     {TERMS_PATHS_AND_NAMES, TERM_HAS_ALL_NAMES, "?&", "", TYPE_TEXT_ARRAY},
+    {TERMS_WORDS, TERM_MATCHES, "@@", "@@", TYPE_TSQUERY},
 };
 
 struct match {

@@ -35,3 +35,11 @@ MUST_CHECK enum status type__receive_fixed(enum physical physical, struct slice 
 void type__put_big(struct buf *out, uint64_t value, unsigned size);
 /* 22023 "invalid type modifier" and its like */
 MUST_CHECK enum status type__bad_typmod(struct diag *diag, const char *message);
+
+/* ---- type_tsvector.c: shared with tsquery ---- */
+/* Takes quotes and escapes away in place. A word without quotes also ends at one of `stops`.
+ * NULL: the word is empty or has no end. */
+const char *type__read_word(struct arena *arena, char **at_io, const char *stops);
+void type__show_word(const uint8_t *at, struct buf *out);
+MUST_CHECK enum status type__send_words(const struct type *type, const struct value *value,
+                                        struct buf *out, struct diag *diag);

@@ -4,13 +4,14 @@
  * positions are sorted and unique, so equal values have equal bytes.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/hash.h"
 #include "base/wait.h"
 #include "sql/types/type_internal.h"
+#include "storage/heap/words.h"
 
 #include <ctype.h>
 #include <stdlib.h>
 
-#define WORD_BYTES_MAX 2046U
 #define MENTIONS_MAX (1U << 19)
 #define POSITIONS_MAX 256U /* of a word; later ones are left out */
 #define POSITION_BITS 14   /* the weight has the two bits above */
@@ -109,15 +110,15 @@ bad_text(const struct reading *r, const char *what)
                      what, (int)MIN(r->source.size, 200U), (const char *)r->source.data);
 }
 
-/* Takes quotes and escapes away in place. NULL: the word is empty or has no end. */
-static const char *
-read_word(struct arena *arena, char **at_io)
+const char *
+type__read_word(struct arena *arena, char **at_io, const char *stops)
 {
     char *begin = *at_io, *to = begin;
     bool quoted = *begin == '\'';
     char *at = begin + quoted;
     while (quoted ? at[0] != '\'' || at[1] == '\''
-                  : *at != '\0' && !isspace((uint8_t)*at) && (*at != ':' || at == begin)) {
+                  : strchr(stops, *at) == NULL && !isspace((uint8_t)*at) &&
+                        (*at != ':' || at == begin)) {
         at += *at == '\\' || (quoted && *at == '\'');
         if (*at == '\0') {
             return NULL;
@@ -157,7 +158,7 @@ tsvector_read(const struct styled_text *source, struct arena *arena, struct valu
     char *at = arena_strndup(arena, source->text.data, source->text.size);
     enum status status = type__check_utf8(source->text, diag);
     while (status == STATUS_OK && *(at += strspn(at, " \t\n\v\f\r")) != '\0') {
-        const char *word = read_word(arena, &at);
+        const char *word = type__read_word(arena, &at, "");
         status = word == NULL ? bad_text(&r, "syntax error")
                  : *at == ':' ? read_positions(&r, word, &at)
                               : add_mention(&r, (struct mention){.word = word});
@@ -172,6 +173,16 @@ take_u16(const uint8_t **at)
     return (unsigned)(*at)[-2] << 8 | (*at)[-1];
 }
 
+void
+type__show_word(const uint8_t *at, struct buf *out)
+{
+    buf_append_text(out, "'");
+    for (; *at != '\0'; at++) {
+        buf_printf(out, *at == '\'' || *at == '\\' ? "%c%c" : "%c", *at, *at);
+    }
+    buf_append_text(out, "'");
+}
+
 static void
 tsvector_show(const struct type *type, const struct value *value,
               const struct text_style *style, struct buf *out)
@@ -180,12 +191,8 @@ tsvector_show(const struct type *type, const struct value *value,
     UNUSED(style);
     const uint8_t *end = value->bytes.data + value->bytes.size;
     for (const uint8_t *at = value->bytes.data + 4; at < end;) {
-        buf_append_text(out, "'");
-        for (; *at != '\0'; at++) {
-            buf_printf(out, *at == '\'' || *at == '\\' ? "%c%c" : "%c", *at, *at);
-        }
-        buf_append_text(out, "'");
-        at++;
+        type__show_word(at, out);
+        at += strlen((const char *)at) + 1;
         for (unsigned i = 0, count = take_u16(&at); i < count; i++) {
             unsigned entry = take_u16(&at), weight = entry >> POSITION_BITS;
             buf_printf(out, "%c%u%.*s", i == 0 ? ':' : ',', entry & POSITION_MAX, weight > 0,
@@ -236,9 +243,9 @@ tsvector_receive(const struct type *type, int32_t typmod, struct slice bytes,
     return finish(&r, receive_words(&r), out);
 }
 
-static enum status
-tsvector_send(const struct type *type, const struct value *value, struct buf *out,
-              struct diag *diag)
+enum status
+type__send_words(const struct type *type, const struct value *value, struct buf *out,
+                 struct diag *diag)
 {
     UNUSED(type);
     UNUSED(diag);
@@ -246,7 +253,66 @@ tsvector_send(const struct type *type, const struct value *value, struct buf *ou
     return STATUS_OK;
 }
 
+/* ---- order ---- */
+
+/* The bytes that PostgreSQL needs for the value, which it sorts by first: four for each word,
+ * then the words, each with its aligned positions. */
+static size_t
+sorting_size(struct slice vector)
+{
+    size_t size = 0;
+    for (const uint8_t *at = vector.data + WORDS_HEADER_BYTES;
+         at < vector.data + vector.size;) {
+        struct vector_word word = vector_word_next(&at);
+        size += 4 + word.text.size;
+        size += word.positions.size == 0 ? 0 : size % 2 + 2 + word.positions.size;
+    }
+    return size;
+}
+
+/* Words with positions come first. Of equal words, more, later and heavier positions come
+ * first. */
+static int
+compare_words(struct vector_word a, struct vector_word b)
+{
+    int order = (b.positions.size > 0) - (a.positions.size > 0);
+    order = order != 0 ? order : slice_compare(a.text, b.text);
+    order = order != 0 ? order : (int)b.positions.size - (int)a.positions.size;
+    for (size_t i = 0; order == 0 && i < a.positions.size; i += 2) {
+        unsigned x = take_u16(&a.positions.data), y = take_u16(&b.positions.data);
+        order = (int)(y & POSITION_MAX) - (int)(x & POSITION_MAX);
+        order = order != 0 ? order : (int)y - (int)x;
+    }
+    return order;
+}
+
+static int
+tsvector_compare(const struct type *type, const struct value *a, const struct value *b)
+{
+    UNUSED(type);
+    size_t a_size = sorting_size(a->bytes), b_size = sorting_size(b->bytes);
+    if (a_size != b_size) {
+        return a_size < b_size ? -1 : 1;
+    }
+    const uint8_t *x = a->bytes.data + WORDS_HEADER_BYTES,
+                  *y = b->bytes.data + WORDS_HEADER_BYTES;
+    int order = memcmp(a->bytes.data, b->bytes.data, WORDS_HEADER_BYTES);
+    while (order == 0 && x < a->bytes.data + a->bytes.size) {
+        order = compare_words(vector_word_next(&x), vector_word_next(&y));
+    }
+    return order;
+}
+
+static uint64_t
+tsvector_hash(const struct type *type, const struct value *value)
+{
+    UNUSED(type);
+    return hash64(value->bytes, 0);
+}
+
 const struct type_ops type_tsvector_ops = {.read = tsvector_read,
                                            .show = tsvector_show,
                                            .receive = tsvector_receive,
-                                           .send = tsvector_send};
+                                           .send = type__send_words,
+                                           .compare = tsvector_compare,
+                                           .hash = tsvector_hash};

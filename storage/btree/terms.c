@@ -2,6 +2,7 @@
 #include "storage/btree/terms.h"
 #include "base/hash.h"
 #include "storage/btree/key_internal.h"
+#include "storage/heap/words.h"
 
 #define DEPTH_MAX 200U
 
@@ -118,6 +119,63 @@ add_json(struct extractor *x, struct reader *in, struct json_place place)
     }
 }
 
+/* ---- text search ---- */
+
+static void
+add_words(struct extractor *x, struct slice vector)
+{
+    const uint8_t *at = vector.data + WORDS_HEADER_BYTES;
+    while (!x->overflow && at < vector.data + vector.size) {
+        add_name(x, vector_word_next(&at).text);
+    }
+}
+
+/* Adds the words that every match has. */
+static void
+add_required_words(struct extractor *x, const uint8_t *at)
+{
+    const struct tsquery_node node = tsquery_next(&at);
+    if (node.kind == TSQUERY_AND) {
+        add_required_words(x, at);
+        add_required_words(x, tsquery_skip(at));
+    } else if (node.kind == TSQUERY_WORD && !node.is_prefix) {
+        add_name(x, node.word.text);
+    }
+}
+
+/* Adds words of which every match has one. Returns false, and adds nothing, if there are
+ * none. */
+static bool
+add_alternative_words(struct extractor *x, const uint8_t *at)
+{
+    const struct tsquery_node node = tsquery_next(&at);
+    size_t before = x->out->count;
+    if (node.kind == TSQUERY_AND) {
+        return add_alternative_words(x, at) || add_alternative_words(x, tsquery_skip(at));
+    }
+    if (node.kind == TSQUERY_WORD && !node.is_prefix) {
+        add_name(x, node.word.text);
+        return true;
+    }
+    if (node.kind == TSQUERY_OR && add_alternative_words(x, at) &&
+        add_alternative_words(x, tsquery_skip(at))) {
+        return true;
+    }
+    x->out->count = before;
+    return false;
+}
+
+/* Returns whether a row needs all of the terms. An empty query matches nothing. */
+static bool
+add_query_words(struct extractor *x, struct slice query)
+{
+    if (query.size == WORDS_HEADER_BYTES) {
+        return false;
+    }
+    add_required_words(x, query.data + WORDS_HEADER_BYTES);
+    return x->out->count > 0 || !add_alternative_words(x, query.data + WORDS_HEADER_BYTES);
+}
+
 /* ---- rows ---- */
 
 static void
@@ -129,6 +187,10 @@ add_value(struct extractor *x, enum term_kind kind, struct slice bytes)
         if (x->out->count == before) {
             add_no_element(x);
         }
+        return;
+    }
+    if (kind == TERMS_WORDS) {
+        add_words(x, bytes);
         return;
     }
     struct reader in = reader_make(bytes);
@@ -211,6 +273,8 @@ add_operand(struct extractor *x, const struct term_condition *condition, struct 
     case TERM_EQUALS:
         add_value(x, condition->kind, operand);
         return true;
+    case TERM_MATCHES:
+        return add_query_words(x, operand);
     case TERM_HAS_NAME:
         add_name(x, operand);
         return true;

@@ -28,6 +28,7 @@ enum term_test {
     TERM_HAS_NAME,     /* the operand is a text */
     TERM_HAS_ANY_NAME, /* this and the next: an array of texts */
     TERM_HAS_ALL_NAMES,
+    TERM_MATCHES, /* the operand is a tsquery */
 };
 
 struct term_condition {

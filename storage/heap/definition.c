@@ -9,6 +9,7 @@
 #define INDEX_VERSION_COMPUTED 2  /* has a program */
 #define INDEX_VERSION_INVERTED 3  /* has terms, and a program that may be empty */
 #define INDEX_VERSION_KEY_FLAGS 4 /* as 2 with more flags; the program may be empty */
+#define INDEX_VERSION_WORDS 5     /* as 3, with TERMS_WORDS */
 
 enum { INDEX_UNIQUE = 1, INDEX_DEFERRABLE = 2, INDEX_NULLS_NOT_DISTINCT = 4, INDEX_FLAGS = 7 };
 enum { COLUMN_DESCENDING = 1, COLUMN_NULLS_FIRST = 2, COLUMN_TERMS_SHIFT = 2 };
@@ -122,6 +123,9 @@ index_definition_encode(struct buf *out, const struct index_definition *definiti
                       : flags > INDEX_UNIQUE         ? INDEX_VERSION_KEY_FLAGS
                       : definition->program.size > 0 ? INDEX_VERSION_COMPUTED
                                                      : DEFINITION_VERSION;
+    for (unsigned i = 0; i < definition->column_count; i++) {
+        version = definition->columns[i].terms == TERMS_WORDS ? INDEX_VERSION_WORDS : version;
+    }
     buf_u8(out, version);
     buf_u8(out, flags);
     buf_u32(out, definition->index.v);
@@ -146,8 +150,20 @@ index_definition_encode(struct buf *out, const struct index_definition *definiti
 }
 
 static bool
-terms_fit(const struct index_column *column)
+has_terms(unsigned version)
 {
+    return version == INDEX_VERSION_INVERTED || version == INDEX_VERSION_WORDS;
+}
+
+static bool
+terms_fit(const struct index_column *column, unsigned version)
+{
+    if (!has_terms(version)) {
+        return column->terms == TERMS_NONE;
+    }
+    if (column->terms == TERMS_WORDS) {
+        return version >= INDEX_VERSION_WORDS && column->kind == COLUMN_BYTES;
+    }
     return column->terms == TERMS_ELEMENTS
                ? column->kind == COLUMN_ARRAY
                : column->kind == COLUMN_JSONB &&
@@ -155,7 +171,7 @@ terms_fit(const struct index_column *column)
 }
 
 static bool
-read_index_column(struct reader *reader, bool inverted, struct index_column *column)
+read_index_column(struct reader *reader, unsigned version, struct index_column *column)
 {
     column->column_no = read_u16(reader);
     unsigned kind = read_u8(reader);
@@ -164,7 +180,7 @@ read_index_column(struct reader *reader, bool inverted, struct index_column *col
     column->descending = (flags & COLUMN_DESCENDING) != 0;
     column->nulls_first = (flags & COLUMN_NULLS_FIRST) != 0;
     column->terms = (uint8_t)(flags >> COLUMN_TERMS_SHIFT);
-    return kind_known(kind) && (inverted ? terms_fit(column) : column->terms == TERMS_NONE) &&
+    return kind_known(kind) && terms_fit(column, version) &&
            (column->column_no < TUPLE_COLUMNS_MAX || column->column_no == COLUMN_COMPUTED);
 }
 
@@ -201,7 +217,7 @@ index_definition_decode(struct slice bytes, struct index_definition *definition_
     memset(definition_out, 0, sizeof(*definition_out));
     struct reader reader = reader_make(bytes);
     unsigned version = read_u8(&reader);
-    TRY(check_version("index", version, INDEX_VERSION_KEY_FLAGS, diag));
+    TRY(check_version("index", version, INDEX_VERSION_WORDS, diag));
     unsigned flags = read_u8(&reader);
     definition_out->unique = (flags & INDEX_UNIQUE) != 0;
     definition_out->deferrable = (flags & INDEX_DEFERRABLE) != 0;
@@ -209,14 +225,14 @@ index_definition_decode(struct slice bytes, struct index_definition *definition_
     definition_out->index.v = read_u32(&reader);
     definition_out->table.v = read_u32(&reader);
     unsigned count = read_u8(&reader);
-    bool inverted = version == INDEX_VERSION_INVERTED;
+    bool inverted = has_terms(version);
     bool flags_fit = version == INDEX_VERSION_KEY_FLAGS
                          ? flags > INDEX_UNIQUE && flags <= INDEX_FLAGS
                          : flags <= (inverted ? 0U : INDEX_UNIQUE);
     bool good =
         version >= DEFINITION_VERSION && flags_fit && count > 0 && count <= INDEX_COLUMNS_MAX;
     for (unsigned i = 0; good && i < count; i++) {
-        good = read_index_column(&reader, inverted, &definition_out->columns[i]);
+        good = read_index_column(&reader, version, &definition_out->columns[i]);
     }
     definition_out->column_count = good ? count : 0;
     good = good &&

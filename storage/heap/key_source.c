@@ -37,7 +37,7 @@ find_known(const struct key_source *source, struct row_id first)
     return known;
 }
 
-/* A program needs the whole text: it may be md5(). */
+/* A program needs the whole text: it may be md5(). Terms need the whole tsvector. */
 static size_t
 bytes_needed(enum column_kind kind, const struct column_value *value, bool whole)
 {
@@ -73,7 +73,7 @@ make_plain(struct key_source *source, const struct heap *heap, enum column_kind 
         plain.bytes = slice_make(bytes, size);
     } else {
         const struct known_value *known = find_known(source, long_value_of(value).first);
-        if (known == NULL) {
+        if (known == NULL || known->size < size) {
             want(source, value, size);
             return false;
         }
@@ -93,7 +93,7 @@ key_source__tuple(struct key_source *source, const struct heap *heap,
     unsigned count = MIN(tuple_column_count(*tuple), key_columns_needed(definition));
     bool all = true, changed = false;
     tuple_decode(*tuple, heap->definition->kinds, count, values);
-    bool whole = definition->program.size > 0;
+    bool whole = definition->program.size > 0 || index_is_inverted(definition);
     for (unsigned i = 0; i < index_source_count(definition); i++) {
         unsigned no = index_source(definition, i);
         if (no < count && !values[no].is_null && values[no].form != COLUMN_PLAIN) {

@@ -45,6 +45,7 @@ enum term_kind {
     TERMS_ELEMENTS = 1,        /* of an array */
     TERMS_PATHS = 2,           /* the scalars of a jsonb document, each with its path */
     TERMS_PATHS_AND_NAMES = 3, /* also its top-level names */
+    TERMS_WORDS = 4,           /* of a tsvector */
 };
 
 struct index_column {

@@ -96,6 +96,12 @@ definitions__not_built__0a000(void **state)
         {"CREATE FUNCTION f(a regclass = 'pg_class') RETURNS int LANGUAGE sql AS ''",
          "ERROR 0A000: a function whose default uses a relation, a field or a user-defined "
          "function is not supported\n"},
+        {"SELECT to_tsvector('a')",
+         "ERROR 0A000: text search function to_tsvector() is not supported\n"},
+        {"CREATE TABLE worded (a tsvector[] UNIQUE)",
+         "ERROR 0A000: a B-tree index over tsvector or tsquery is not supported\n"},
+        {"SELECT 'a <-> b'::tsquery",
+         "ERROR 0A000: the phrase operator of tsquery is not supported\n"},
         {"CREATE FUNCTION f() RETURNS void LANGUAGE sql AS ''",
          "ERROR 0A000: a function over pseudo-type void is not supported\n"},
         {"CREATE FUNCTION f() RETURNS int LANGUAGE sql AS 'SELECT lastval()'",

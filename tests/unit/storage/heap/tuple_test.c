@@ -164,6 +164,29 @@ definition__encoded__decodes(void **state)
     buf_deinit(&bytes);
 }
 
+/* Older readers must refuse an index of words by its format, and still read other indexes. */
+static void
+index_definition__words__needs_format_5(void **state)
+{
+    (void)state;
+    struct index_definition got,
+        index = {.column_count = 1,
+                 .columns = {{.kind = COLUMN_ARRAY, .terms = TERMS_ELEMENTS},
+                             {.kind = COLUMN_BYTES, .terms = TERMS_WORDS}}};
+    struct buf bytes = BUF_EMPTY;
+    index_definition_encode(&bytes, &index);
+    assert_int_equal(bytes.data[0], 3);
+    buf_clear(&bytes);
+    index.column_count = 2;
+    index_definition_encode(&bytes, &index);
+    assert_int_equal(bytes.data[0], 5);
+    assert_int_equal(index_definition_decode(buf_slice(&bytes), &got, NULL), STATUS_OK);
+    assert_int_equal(got.columns[1].terms, TERMS_WORDS);
+    bytes.data[0] = 3;
+    assert_int_equal(index_definition_decode(buf_slice(&bytes), &got, NULL), STATUS_CORRUPT);
+    buf_deinit(&bytes);
+}
+
 int
 main(void)
 {
@@ -172,6 +195,7 @@ main(void)
         cmocka_unit_test(tuple_check__damaged__never_reads_beyond),
         cmocka_unit_test(tuple_check__newer_format__asks_min_reader),
         cmocka_unit_test(definition__encoded__decodes),
+        cmocka_unit_test(index_definition__words__needs_format_5),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
