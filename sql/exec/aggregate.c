@@ -7,6 +7,9 @@
  * their keys, by hash. Once the groups in memory have been given out, a part of them is the
  * next input. So a state is never written; what one group alone keeps has to fit.
  *
+ * The states of array_agg() and its like would go on growing. Their further arguments are
+ * sorted by group instead, and fed to a few groups at a time, just before those are given out.
+ *
  * A group's states lie behind one another in one block; an aggregate is fed a batch at a time
  * with the states of each row's group.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -14,6 +17,8 @@
 #include "sql/exec/spill.h"
 
 #include <stdlib.h>
+
+#define LATE_SHARE 16 /* of work_mem, for the states of one batch of results */
 
 struct aggregate_node {
     struct node node;
@@ -23,6 +28,7 @@ struct aggregate_node {
     uint8_t **states; /* by group */
     uint32_t state_count, state_capacity, next_group;
     struct arena arena;     /* of states and what they keep */
+    struct scratch late;    /* what the states of one batch of results keep besides */
     struct kept_args *kept; /* by aggregate; empty where rows are fed as they come */
     bool is_full;           /* no new groups */
     struct row_split split; /* input columns and keys of rows that were put off */
@@ -60,8 +66,10 @@ aggregate_open(struct node *node)
     row_split__init(&agg->split, node->ex);
     row_split__set_side(&agg->split, 0, put_off, column_count + keys);
     for (unsigned i = 0; i < plan->aggregate.aggregate_count; i++) {
-        if (kept_args__are_needed(&plan->aggregate.aggregates[i])) {
-            kept_args__init(&agg->kept[i], node->ex, &plan->aggregate.aggregates[i]);
+        const struct plan_aggregate *one = &plan->aggregate.aggregates[i];
+        if (kept_args__are_needed(one) ||
+            (keys > 0 && one->aggregate != NULL && one->aggregate->grows)) {
+            kept_args__init(&agg->kept[i], node->ex, one);
         }
     }
     return STATUS_OK;
@@ -79,6 +87,7 @@ aggregate_close(struct node *node)
     row_split__reset(&agg->split);
     memory_free(agg->states);
     arena_deinit(&agg->arena);
+    scratch__deinit(&agg->late);
     scratch__deinit(&agg->input);
 }
 
@@ -98,6 +107,7 @@ forget_groups(struct aggregate_node *agg)
         }
     }
     arena_reset(&agg->arena);
+    scratch__reset(&agg->late);
 }
 
 static void
@@ -215,15 +225,23 @@ add_empty_groups(struct aggregate_node *agg)
 }
 
 /* Row i belongs to groups[i]. */
+static void **
+states_of(struct aggregate_node *agg, const struct plan_aggregate *one, const uint32_t *groups,
+          unsigned count)
+{
+    for (unsigned i = 0; i < count; i++) {
+        agg->batch_states[i] = agg->states[groups[i]] + one->state_offset;
+    }
+    return agg->batch_states;
+}
+
 static enum status
 update_states(struct aggregate_node *agg, unsigned no, const uint32_t *groups,
               const struct vector *args, unsigned count, struct arena *arena)
 {
     const struct plan_aggregate *one = &agg->node.plan->aggregate.aggregates[no];
     struct execution *ex = agg->node.ex;
-    for (unsigned i = 0; i < count; i++) {
-        agg->batch_states[i] = agg->states[groups[i]] + one->state_offset;
-    }
+    bool is_late = agg->kept[no].by_group && agg->kept[no].is_finished;
     struct func_call call = {.cx = ex->cx,
                              .arena = arena,
                              .diag = ex->cx->diag,
@@ -231,10 +249,11 @@ update_states(struct aggregate_node *agg, unsigned no, const uint32_t *groups,
                              .arg_count = one->arg_count - one->order_only_count,
                              .typmod = -1,
                              .state = ex->func_states[one->state_no],
-                             .state_arena = &agg->arena,
+                             .state_arena = is_late ? &agg->late.arena : &agg->arena,
                              .order = one->order};
-    enum status status = one->aggregate->update(&call, agg->batch_states, args, count);
-    ex->func_states[one->state_no] = call.state;
+    enum status status =
+        one->aggregate->update(&call, states_of(agg, one, groups, count), args, count);
+    ex->func_states[one->state_no] = is_late ? NULL : call.state;
     TRY(waiter_report_work(ex->cx->diag));
     return status;
 }
@@ -264,7 +283,10 @@ feed(struct aggregate_node *agg, unsigned no, const struct batch *in, struct are
                 ? px__eval(ex, one->args[a], in, arena, &args[a])
                 : px__eval_rows(ex, one->args[a], in, rows, count, arena, &args[a]));
     }
-    return agg->kept[no].plan != NULL
+    if (one->aggregate->preview != NULL) {
+        one->aggregate->preview(states_of(agg, one, groups, count), args, count);
+    }
+    return kept_args__are_needed(one) || (agg->is_full && agg->kept[no].plan != NULL)
                ? kept_args__add(&agg->kept[no], groups, args, count, arena)
                : update_states(agg, no, groups, args, count, arena);
 }
@@ -274,14 +296,15 @@ check_memory(struct aggregate_node *agg)
 {
     struct execution *ex = agg->node.ex;
     uint64_t limit = ex->cx->memory_limit_bytes;
-    if (limit == 0 || ex->memory_used + agg->arena.used_bytes <= limit) {
+    if (limit == 0 ||
+        ex->memory_used + agg->arena.used_bytes + agg->late.arena.used_bytes <= limit) {
         return STATUS_OK;
     }
     return sql_out_of_memory(ex->cx);
 }
 
 static enum status
-feed_kept(struct aggregate_node *agg, unsigned no)
+feed_kept(struct aggregate_node *agg, unsigned no, uint32_t last_group)
 {
     struct kept_args *kept = &agg->kept[no];
     for (unsigned count = 1; kept->plan != NULL && count > 0;) {
@@ -290,7 +313,7 @@ feed_kept(struct aggregate_node *agg, unsigned no)
         struct arena *arena = &agg->input.arena;
         struct vector *args = arena_array(arena, struct vector, kept->plan->arg_count + 1);
         TRY(txn_check(agg->node.ex->cx->txn, agg->node.ex->cx->diag));
-        TRY(kept_args__next(kept, groups, args, &count, arena));
+        TRY(kept_args__next(kept, last_group, groups, args, &count, arena));
         if (count > 0) {
             TRY(update_states(agg, no, groups, args, count, arena));
         }
@@ -347,7 +370,9 @@ static enum status
 finish_input(struct aggregate_node *agg)
 {
     for (unsigned i = 0; i < agg->node.plan->aggregate.aggregate_count; i++) {
-        TRY(feed_kept(agg, i));
+        if (!agg->kept[i].by_group) {
+            TRY(feed_kept(agg, i, UINT32_MAX));
+        }
     }
     return STATUS_OK;
 }
@@ -463,6 +488,30 @@ finish(struct aggregate_node *agg, unsigned no, unsigned count, struct vector *o
     return waiter_report_work(node->ex->cx->diag);
 }
 
+/* Completes the states of the next groups: at least one, and up to *count_io while their memory
+ * is small. A step ends with the group in which the first batch of kept rows ends. */
+static enum status
+complete_groups(struct aggregate_node *agg, unsigned *count_io)
+{
+    unsigned aggregate_count = agg->node.plan->aggregate.aggregate_count;
+    uint32_t wanted = agg->next_group + *count_io - 1, last;
+    scratch__reset(&agg->late);
+    do {
+        last = wanted;
+        for (unsigned i = 0; i < aggregate_count; i++) {
+            uint32_t group = last;
+            TRY(agg->kept[i].by_group ? kept_args__peek(&agg->kept[i], &group) : STATUS_OK);
+            last = MIN(last, group);
+        }
+        for (unsigned i = 0; i < aggregate_count; i++) {
+            TRY(feed_kept(agg, i, last));
+        }
+    } while (last < wanted &&
+             !spill__is_due(agg->node.ex, agg->late.arena.used_bytes * LATE_SHARE));
+    *count_io = last + 1 - agg->next_group;
+    return STATUS_OK;
+}
+
 static enum status
 give_groups(struct aggregate_node *agg)
 {
@@ -472,6 +521,7 @@ give_groups(struct aggregate_node *agg)
     unsigned count =
         (unsigned)MIN(agg->state_count - agg->next_group, (uint32_t)BATCH_ROWS_MAX);
     scratch__reset(&node->scratch);
+    TRY(complete_groups(agg, &count));
     for (unsigned i = 0; i < group_count; i++) {
         rows__window(&agg->groups, i, agg->next_group, &node->out.columns[i]);
         if (plan->filter != NULL) { /* a window must not be narrowed in place */

@@ -1,5 +1,6 @@
 /* kept_args.c: what an aggregate with DISTINCT or ORDER BY is fed with: its arguments are kept
  * until the last row has come, each once where DISTINCT says so, and given out in order.
+ * Arguments of an aggregate whose states grow are kept, too, once memory is full.
  *
  * A kept row is the number of its group, then the arguments. All groups lie in one list, sorted
  * by group first, so that memory is counted in one place and small groups cost little. DISTINCT
@@ -37,8 +38,8 @@ kept_args__init(struct kept_args *kept, struct execution *ex,
         keys[wanted + i] = (struct row_order_key){.column = 1 + i};
     }
     kept->plan = aggregate;
-    row_sorter__init(&kept->sorter, ex, types, count, keys,
-                     aggregate->order_count == 0 ? 0 : wanted);
+    kept->by_group = aggregate->order_count > 0 || aggregate->aggregate->grows;
+    row_sorter__init(&kept->sorter, ex, types, count, keys, kept->by_group ? wanted : 0);
     kept->sorter.run_key_count = aggregate->distinct ? wanted + aggregate->arg_count : wanted;
     kept->sorter.is_distinct = aggregate->distinct;
 }
@@ -48,7 +49,8 @@ kept_args__reset(struct kept_args *kept)
 {
     row_sorter__reset(&kept->sorter);
     row_hash__reset(&kept->hash);
-    kept->is_finished = false;
+    kept->is_finished = kept->is_exhausted = false;
+    kept->next = kept->count = 0;
 }
 
 void
@@ -56,6 +58,7 @@ kept_args__deinit(struct kept_args *kept)
 {
     row_sorter__deinit(&kept->sorter);
     row_hash__deinit(&kept->hash);
+    scratch__deinit(&kept->scratch);
 }
 
 enum status
@@ -85,20 +88,54 @@ kept_args__add(struct kept_args *kept, const uint32_t *groups, const struct vect
     return STATUS_OK;
 }
 
-enum status
-kept_args__next(struct kept_args *kept, uint32_t *groups, struct vector *args,
-                unsigned *count_out, struct arena *arena)
+static enum status
+refill(struct kept_args *kept)
 {
+    if (kept->next < kept->count || kept->is_exhausted) {
+        return STATUS_OK;
+    }
     if (!kept->is_finished) {
         kept->is_finished = true;
         TRY(row_sorter__finish(&kept->sorter));
     }
-    unsigned arg_count = kept->plan->arg_count;
-    struct vector *columns = arena_array(arena, struct vector, 1 + arg_count);
-    TRY(row_sorter__next(&kept->sorter, columns, count_out, arena));
-    for (unsigned i = 0; i < *count_out; i++) {
-        groups[i] = (uint32_t)VECTOR_AT(&columns[0], int64_t, i);
+    struct arena *arena = &kept->scratch.arena;
+    scratch__reset(&kept->scratch);
+    kept->columns = arena_array(arena, struct vector, 1 + kept->plan->arg_count);
+    kept->next = 0;
+    TRY(row_sorter__next(&kept->sorter, kept->columns, &kept->count, arena));
+    kept->is_exhausted = kept->count == 0;
+    return STATUS_OK;
+}
+
+static uint32_t
+group_at(const struct kept_args *kept, unsigned row)
+{
+    return (uint32_t)VECTOR_AT(&kept->columns[0], int64_t, row);
+}
+
+enum status
+kept_args__peek(struct kept_args *kept, uint32_t *group_out)
+{
+    TRY(refill(kept));
+    *group_out = kept->is_exhausted ? UINT32_MAX : group_at(kept, kept->count - 1);
+    return STATUS_OK;
+}
+
+enum status
+kept_args__next(struct kept_args *kept, uint32_t last_group, uint32_t *groups,
+                struct vector *args, unsigned *count_out, struct arena *arena)
+{
+    uint16_t rows[BATCH_ROWS_MAX];
+    unsigned count = 0;
+    TRY(refill(kept));
+    for (; kept->next < kept->count && group_at(kept, kept->next) <= last_group; kept->next++) {
+        groups[count] = group_at(kept, kept->next);
+        rows[count++] = (uint16_t)kept->next;
     }
-    memcpy(args, columns + 1, (arg_count - kept->plan->order_only_count) * sizeof(*args));
+    for (unsigned i = 0; count > 0 && i < kept->plan->arg_count - kept->plan->order_only_count;
+         i++) {
+        vector__gather(&args[i], &kept->columns[1 + i], rows, count, arena);
+    }
+    *count_out = count;
     return STATUS_OK;
 }

@@ -132,13 +132,18 @@ MUST_CHECK enum status row_split__next(struct row_split *split, struct row_part 
                                        bool *any_out);
 void row_part__deinit(struct row_part *part); /* zeros are fine */
 
-/* ---- kept_args.c: arguments of an aggregate with DISTINCT or ORDER BY ---- */
+/* ---- kept_args.c: arguments of an aggregate that is fed after the input has ended ---- */
 struct kept_args {
     const struct plan_aggregate *plan; /* NULL: nothing is kept */
     struct row_sorter sorter;          /* of: number of the group, arguments */
     struct row_hash hash;              /* DISTINCT: over the rows in memory */
-    bool is_finished;
+    bool by_group;                     /* rows come back in the order of their groups */
+    bool is_finished, is_exhausted;
+    struct scratch scratch; /* of the sorter's last batch */
+    struct vector *columns;
+    unsigned next, count; /* its rows that are not given out yet */
 };
+/* DISTINCT and ORDER BY need all arguments kept. */
 bool kept_args__are_needed(const struct plan_aggregate *aggregate);
 void kept_args__init(struct kept_args *kept, struct execution *ex,
                      const struct plan_aggregate *aggregate);
@@ -148,10 +153,12 @@ void kept_args__deinit(struct kept_args *kept);
 MUST_CHECK enum status kept_args__add(struct kept_args *kept, const uint32_t *groups,
                                       const struct vector *args, unsigned count,
                                       struct arena *arena);
-/* Once all are there: up to BATCH_ROWS_MAX of them in order; *count_out 0 at the end. */
-MUST_CHECK enum status kept_args__next(struct kept_args *kept, uint32_t *groups,
-                                       struct vector *args, unsigned *count_out,
-                                       struct arena *arena);
+/* Once all are there: the group in which the next batch ends; UINT32_MAX: no row is left. */
+MUST_CHECK enum status kept_args__peek(struct kept_args *kept, uint32_t *group_out);
+/* Up to BATCH_ROWS_MAX rows, of groups up to `last_group`; *count_out 0: there are no more. */
+MUST_CHECK enum status kept_args__next(struct kept_args *kept, uint32_t last_group,
+                                       uint32_t *groups, struct vector *args,
+                                       unsigned *count_out, struct arena *arena);
 
 /* ---- row_store.c: rows by their number; the older ones may lie in a file ---- */
 struct row_store {

@@ -78,6 +78,7 @@ struct window_call {
     /* an aggregate, fed with places fed_first .. fed_end */
     struct arena arena;
     void *state, *func_state;
+    void *leaving;          /* a state for the rows that leave the frame */
     bool is_fed, has_value; /* has_value: `value` is that of the rows fed */
     uint32_t fed_first, fed_end;
     struct value value;

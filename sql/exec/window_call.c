@@ -1,7 +1,8 @@
 /* window_call.c: what one call with OVER gives for a row.
  *
  * An aggregate keeps its state while the frame only grows at its end, as the default frame
- * does; when rows leave the frame, it starts again.
+ * does; rows that leave the frame are subtracted where that is exact. Otherwise the aggregate
+ * starts again.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/window.h"
 
@@ -42,6 +43,7 @@ start_state(struct window_call *call, uint32_t first)
     arena_reset(&call->arena);
     call->func_state = NULL;
     call->state = arena_zalloc(&call->arena, MAX(aggregate->state_size, 1U));
+    call->leaving = arena_alloc(&call->arena, MAX(aggregate->state_size, 1U));
     aggregate->init(call->state);
     call->fed_first = call->fed_end = first;
     call->is_fed = true;
@@ -75,7 +77,8 @@ pick_rows(const struct window_call *call, struct window_rows *in, uint32_t *plac
 }
 
 static enum status
-feed(struct window_call *call, struct window_rows *in, uint32_t first, uint32_t end)
+feed(struct window_call *call, struct window_rows *in, void *state, uint32_t first,
+     uint32_t end)
 {
     uint32_t numbers[BATCH_ROWS_MAX];
     void *states[BATCH_ROWS_MAX];
@@ -92,7 +95,7 @@ feed(struct window_call *call, struct window_rows *in, uint32_t first, uint32_t 
             rows__gather(rows, call->plan->args[i], numbers, count, &args[i], arena);
         }
         for (unsigned i = 0; i < count; i++) {
-            states[i] = call->state;
+            states[i] = state;
         }
         struct func_call update = call_of(call, arena);
         if (count > 0) {
@@ -115,6 +118,24 @@ check_memory(const struct window_call *call)
                : sql_out_of_memory(ex->cx);
 }
 
+/* Moves the start of the state's rows to `first`, if that is less work than to start again. */
+static enum status
+drop_rows(struct window_call *call, struct window_rows *in, uint32_t first)
+{
+    const struct aggregate *aggregate = call->plan->aggregate;
+    if (aggregate->subtract == NULL || !call->is_fed || first <= call->fed_first ||
+        first >= call->fed_end || first - call->fed_first > call->fed_end - first) {
+        return STATUS_OK;
+    }
+    memset(call->leaving, 0, aggregate->state_size);
+    aggregate->init(call->leaving);
+    TRY(feed(call, in, call->leaving, call->fed_first, first));
+    call->is_fed = aggregate->subtract(call->state, call->leaving);
+    call->fed_first = first;
+    call->has_value = false;
+    return STATUS_OK;
+}
+
 static enum status
 feed_frame(struct window_call *call, struct window_rows *in, const struct frame *frame)
 {
@@ -122,15 +143,16 @@ feed_frame(struct window_call *call, struct window_rows *in, const struct frame 
     if (in->plan->exclusion != EXCLUDE_NOTHING) {
         start_state(call, in->first);
         for (unsigned i = 0; i < frame->part_count; i++) {
-            TRY(feed(call, in, frame->parts[i].first, frame->parts[i].end));
+            TRY(feed(call, in, call->state, frame->parts[i].first, frame->parts[i].end));
         }
         return STATUS_OK;
     }
+    TRY(drop_rows(call, in, whole->first));
     if (!call->is_fed || call->fed_first != whole->first || call->fed_end > whole->end) {
         start_state(call, whole->first);
     }
     if (call->fed_end < whole->end) {
-        TRY(feed(call, in, call->fed_end, whole->end));
+        TRY(feed(call, in, call->state, call->fed_end, whole->end));
         call->fed_end = whole->end;
         call->has_value = false;
     }

@@ -39,17 +39,6 @@ func__keep_value(struct func_call *call, const struct vector *arg, unsigned row,
     return STATUS_OK;
 }
 
-enum status
-func__collect(struct func_call *call, struct collected_state *s, const struct vector *values,
-              unsigned row)
-{
-    s->type = values->type;
-    if (s->count == s->capacity) {
-        TRY(grow(call, s, false));
-    }
-    return func__keep_value(call, values, row, &s->values[s->count++]);
-}
-
 static enum status
 collect(UPDATE_PARAMETERS, bool has_keys)
 {

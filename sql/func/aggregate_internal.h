@@ -28,8 +28,6 @@ struct collected_state {
 /* A value in memory that the states keep. */
 MUST_CHECK enum status func__keep_value(struct func_call *call, const struct vector *arg,
                                         unsigned row, struct value *out);
-MUST_CHECK enum status func__collect(struct func_call *call, struct collected_state *s,
-                                     const struct vector *values, unsigned row);
 enum status collect_update(UPDATE_PARAMETERS);
 enum status collect_pairs_update(UPDATE_PARAMETERS);
 enum status array_agg_finish(FINISH_PARAMETERS);
@@ -45,17 +43,28 @@ enum status jsonb_object_agg_finish(FINISH_PARAMETERS);
 struct percentile_state {
     const struct type *fraction_type; /* double precision or an array of it; NULL: no row yet */
     struct value fraction;
-    struct collected_state values;
+    int64_t total, seen; /* values that are not NULL */
+    /* Only the values at the places that the fractions may need are kept. */
+    const struct type *type;
+    int64_t *places; /* ascending, from 0 */
+    struct value *values;
+    size_t place_count, found_count;
+};
+/* A value whose memory the next one uses again. */
+struct held_value {
+    struct value value;
+    struct kept bytes;
 };
 struct mode_state {
-    struct value value, best;
+    struct held_value last, best;
     int64_t count, best_count;
 };
 /* Where a row would stand among those that are there. */
 struct place_state {
     int64_t total, before, equal, distinct_before;
-    struct value *last; /* the row before */
+    struct held_value *last; /* the row before */
 };
+void percentile_preview(void **states, const struct vector *args, unsigned count);
 enum status percentile_update(UPDATE_PARAMETERS);
 enum status percentile_disc_finish(FINISH_PARAMETERS);
 enum status percentile_cont_finish(FINISH_PARAMETERS);

@@ -5,10 +5,73 @@
 #include "sql/types/array.h"
 
 #include <math.h>
+#include <stdlib.h>
+
+#define PLACES_A_FRACTION 3
 
 /* ---- percentiles ---- */
 
 /* args: the fraction, or an array of them, then the values. */
+void
+percentile_preview(void **states, const struct vector *args, unsigned count)
+{
+    for (unsigned i = 0; i < count; i++) {
+        ((struct percentile_state *)states[i])->total += !vector_is_null(&args[1], i);
+    }
+}
+
+/* Of the first value whose place among all is at least the fraction. */
+static double
+discrete_place(const struct percentile_state *s, double fraction)
+{
+    return fmax(ceil(fraction * (double)s->total) - 1, 0);
+}
+
+static double
+continuous_place(const struct percentile_state *s, double fraction)
+{
+    return fraction * (double)(s->total - 1);
+}
+
+/* A wrong fraction is reported at the end. */
+static void
+add_places(struct percentile_state *s, const struct value *fraction)
+{
+    if (!fraction->is_null && fraction->f64 >= 0 && fraction->f64 <= 1) {
+        s->places[s->place_count++] = (int64_t)discrete_place(s, fraction->f64);
+        s->places[s->place_count++] = (int64_t)floor(continuous_place(s, fraction->f64));
+        s->places[s->place_count++] = (int64_t)ceil(continuous_place(s, fraction->f64));
+    }
+}
+
+static int
+compare_places(const void *a, const void *b)
+{
+    int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
+    return (x > y) - (x < y);
+}
+
+static enum status
+choose_places(struct func_call *call, struct percentile_state *s)
+{
+    bool is_array = s->fraction_type != TYPE_FLOAT8 && !s->fraction.is_null;
+    struct array fractions =
+        is_array ? array_open(s->fraction_type, s->fraction.bytes) : (struct array){0};
+    size_t capacity = PLACES_A_FRACTION * MAX((size_t)fractions.count, (size_t)1);
+    TRY(func__check_room(call, call->state_arena,
+                         capacity * (sizeof(int64_t) + sizeof(struct value))));
+    s->places = arena_array(call->state_arena, int64_t, capacity);
+    s->values = arena_array(call->state_arena, struct value, capacity);
+    if (!is_array) {
+        add_places(s, &s->fraction);
+    }
+    for (struct value fraction; is_array && array_next(&fractions, &fraction);) {
+        add_places(s, &fraction);
+    }
+    qsort(s->places, s->place_count, sizeof(*s->places), compare_places);
+    return STATUS_OK;
+}
+
 enum status
 percentile_update(UPDATE_PARAMETERS)
 {
@@ -16,13 +79,29 @@ percentile_update(UPDATE_PARAMETERS)
         struct percentile_state *s = states[i];
         if (s->fraction_type == NULL) {
             s->fraction_type = args[0].type;
+            s->type = args[1].type;
             TRY(func__keep_value(call, &args[0], i, &s->fraction));
+            TRY(choose_places(call, s));
         }
-        if (!vector_is_null(&args[1], i)) {
-            TRY(func__collect(call, &s->values, &args[1], i));
+        if (vector_is_null(&args[1], i)) {
+            continue;
         }
+        while (s->found_count < s->place_count && s->places[s->found_count] == s->seen) {
+            TRY(func__keep_value(call, &args[1], i, &s->values[s->found_count++]));
+        }
+        s->seen++;
     }
     return STATUS_OK;
+}
+
+static const struct value *
+value_at(const struct percentile_state *s, double place)
+{
+    int64_t wanted = (int64_t)place;
+    const int64_t *found =
+        bsearch(&wanted, s->places, s->found_count, sizeof(wanted), compare_places);
+    ASSERT(found != NULL);
+    return &s->values[found - s->places];
 }
 
 static enum status
@@ -35,17 +114,15 @@ check_fraction(struct func_call *call, double fraction)
                      "percentile value %g is not between 0 and 1", fraction);
 }
 
-typedef enum status (*percentile_fn)(struct func_call *call, const struct collected_state *s,
+typedef enum status (*percentile_fn)(struct func_call *call, const struct percentile_state *s,
                                      double fraction, struct value *out);
 
-/* The first value whose place among all is at least the fraction. */
 static enum status
-discrete(struct func_call *call, const struct collected_state *s, double fraction,
+discrete(struct func_call *call, const struct percentile_state *s, double fraction,
          struct value *out)
 {
     UNUSED(call);
-    double place = ceil(fraction * s->count);
-    *out = s->values[place < 1 ? 0 : (uint32_t)place - 1];
+    *out = *value_at(s, discrete_place(s, fraction));
     return STATUS_OK;
 }
 
@@ -77,12 +154,11 @@ between_intervals(struct func_call *call, const struct value *lower, const struc
 }
 
 static enum status
-continuous(struct func_call *call, const struct collected_state *s, double fraction,
+continuous(struct func_call *call, const struct percentile_state *s, double fraction,
            struct value *out)
 {
-    double place = fraction * (s->count - 1);
-    uint32_t first = (uint32_t)floor(place), second = (uint32_t)ceil(place);
-    const struct value *lower = &s->values[first], *upper = &s->values[second];
+    double place = continuous_place(s, fraction), first = floor(place), second = ceil(place);
+    const struct value *lower = value_at(s, first), *upper = value_at(s, second);
     *out = *lower;
     if (first == second) {
         return STATUS_OK;
@@ -102,12 +178,12 @@ percentile_array(struct func_call *call, const struct percentile_state *s, perce
     struct array_shape shape = fractions.shape;
     struct array_builder builder;
     struct value fraction;
-    array_begin(&builder, s->values.type);
+    array_begin(&builder, s->type);
     while (array_next(&fractions, &fraction)) {
         struct value one = {.is_null = true};
         enum status status = fraction.is_null ? STATUS_OK : check_fraction(call, fraction.f64);
         if (status == STATUS_OK && !fraction.is_null) {
-            status = find(call, &s->values, fraction.f64, &one);
+            status = find(call, s, fraction.f64, &one);
         }
         if (status != STATUS_OK) {
             array_abandon(&builder);
@@ -133,11 +209,11 @@ percentile(struct func_call *call, const struct percentile_state *s, percentile_
     if (!is_array) {
         TRY(check_fraction(call, s->fraction.f64));
     }
-    if (s->values.count == 0) {
+    if (s->total == 0) {
         return STATUS_OK;
     }
     return is_array ? percentile_array(call, s, find, out)
-                    : find(call, &s->values, s->fraction.f64, out);
+                    : find(call, s, s->fraction.f64, out);
 }
 
 enum status
@@ -153,6 +229,20 @@ percentile_cont_finish(FINISH_PARAMETERS)
 
 /* ---- mode() ---- */
 
+static enum status
+hold(struct func_call *call, const struct type *type, const struct value *value,
+     struct held_value *held)
+{
+    held->value = *value;
+    if (!held->value.is_null && type->physical == PHYSICAL_BYTES) {
+        TRY(func__check_room(call, call->state_arena, held->value.bytes.size));
+        held->bytes.size = 0;
+        func__keep(&held->bytes, call->state_arena, held->value.bytes);
+        held->value.bytes = slice_make(held->bytes.data, held->bytes.size);
+    }
+    return STATUS_OK;
+}
+
 /* Equal values stand side by side. */
 enum status
 mode_update(UPDATE_PARAMETERS)
@@ -162,13 +252,13 @@ mode_update(UPDATE_PARAMETERS)
         struct mode_state *s = states[i];
         struct value value;
         vector_get(&args[0], i, &value);
-        if (s->count == 0 || value_compare(args[0].type, &value, &s->value) != 0) {
-            TRY(func__keep_value(call, &args[0], i, &s->value));
+        if (s->count == 0 || value_compare(args[0].type, &value, &s->last.value) != 0) {
+            TRY(hold(call, args[0].type, &value, &s->last));
             s->count = 0;
         }
         if (++s->count > s->best_count) {
             s->best_count = s->count;
-            s->best = s->value;
+            TRY(hold(call, args[0].type, &s->last.value, &s->best));
         }
     }
     return STATUS_OK;
@@ -178,7 +268,7 @@ mode_finish(FINISH_PARAMETERS)
 {
     UNUSED(call);
     const struct mode_state *s = state;
-    *out = s->best;
+    *out = s->best.value;
     out->is_null = s->best_count == 0;
     return STATUS_OK;
 }
@@ -205,6 +295,9 @@ place_update(UPDATE_PARAMETERS)
         struct place_state *s = states[i];
         bool is_new = s->total == 0;
         int sign = 0;
+        if (is_new) {
+            s->last = arena_array(call->state_arena, struct held_value, width);
+        }
         for (unsigned a = 0; a < width; a++) {
             const struct vector *column = &args[width + a];
             struct value here, wanted;
@@ -212,14 +305,9 @@ place_update(UPDATE_PARAMETERS)
             vector_get(&args[a], i, &wanted);
             sign = sign != 0 ? sign
                              : compare_in_order(column->type, &call->order[a], &here, &wanted);
-            is_new = is_new ||
-                     compare_in_order(column->type, &call->order[a], &here, &s->last[a]) != 0;
-        }
-        if (is_new) {
-            s->last = arena_array(call->state_arena, struct value, width);
-            for (unsigned a = 0; a < width; a++) {
-                TRY(func__keep_value(call, &args[width + a], i, &s->last[a]));
-            }
+            is_new = is_new || compare_in_order(column->type, &call->order[a], &here,
+                                                &s->last[a].value) != 0;
+            TRY(hold(call, column->type, &here, &s->last[a]));
         }
         s->total++;
         s->before += sign < 0;

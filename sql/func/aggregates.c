@@ -42,6 +42,7 @@ struct numeric_state {
     int64_t count; /* of finite ones */
     int64_t nan_count, infinity_count, minus_infinity_count;
     int scale; /* the largest seen */
+    int64_t count_at_scale;
     bool has_rest;
     struct kept rest; /* encoded numeric */
 };
@@ -294,7 +295,12 @@ accumulate(struct func_call *call, struct numeric_state *s, struct slice bytes)
         return STATUS_OK;
     }
     s->count++;
-    s->scale = MAX(s->scale, (int)get_u16(bytes.data + 1));
+    int scale = get_u16(bytes.data + 1);
+    if (scale > s->scale) {
+        s->scale = scale;
+        s->count_at_scale = 0;
+    }
+    s->count_at_scale += scale == s->scale;
     __int128 fixed;
     struct numeric n;
     if (LIKELY(fixed_of(bytes, &fixed))) {
@@ -567,6 +573,53 @@ string_agg_finish(FINISH_PARAMETERS)
     return STATUS_OK;
 }
 
+/* ---- rows that leave a window frame ---- */
+
+static bool
+count_subtract(void *state, const void *part)
+{
+    ((struct count_state *)state)->count -= ((const struct count_state *)part)->count;
+    return true;
+}
+
+static bool
+int_subtract(void *state, const void *part)
+{
+    struct int_state *s = state;
+    const struct int_state *gone = part;
+    s->sum -= gone->sum;
+    s->count -= gone->count;
+    return true;
+}
+
+/* The scale of the sum is unknown once the last value with the largest scale has left. */
+static bool
+numeric_sum_subtract(void *state, const void *part)
+{
+    struct numeric_state *s = state;
+    const struct numeric_state *gone = part;
+    s->count -= gone->count;
+    s->nan_count -= gone->nan_count;
+    s->infinity_count -= gone->infinity_count;
+    s->minus_infinity_count -= gone->minus_infinity_count;
+    s->count_at_scale -= gone->scale == s->scale ? gone->count_at_scale : 0;
+    return (s->count_at_scale > 0 || s->scale == 0) && !gone->has_rest &&
+           !__builtin_sub_overflow(s->fixed, gone->fixed, &s->fixed);
+}
+
+/* ---- the table ---- */
+
+/* What follows from the type of the state. */
+/* clang-format off */
+#define GROWS(state) \
+    _Generic(state, struct collected_state *: true, struct text_state *: true, default: false)
+#define PREVIEW(state) \
+    _Generic(state, struct percentile_state *: percentile_preview, default: NULL)
+#define SUBTRACT(state) \
+    _Generic(state, struct count_state *: count_subtract, struct int_state *: int_subtract, \
+             struct numeric_state *: numeric_sum_subtract, default: NULL)
+/* clang-format on */
+
 /* States begin as zeros; nothing more to do. */
 static void
 init_nothing(void *state)
@@ -585,6 +638,9 @@ init_nothing(void *state)
      .counts_nulls = nulls_,                                                                   \
      .state_size = sizeof(struct state_),                                                      \
      .init = init_nothing,                                                                     \
+     .grows = GROWS((struct state_ *)NULL),                                                    \
+     .preview = PREVIEW((struct state_ *)NULL),                                                \
+     .subtract = SUBTRACT((struct state_ *)NULL),                                              \
      .update = update_,                                                                        \
      .finish = finish_},
 #define AGGREGATE(...) AGGREGATE_OF(PLAIN, __VA_ARGS__)

@@ -97,6 +97,12 @@ struct aggregate {
     enum status (*update)(struct func_call *call, void **states, const struct vector *args,
                           unsigned count);
     enum status (*finish)(struct func_call *call, const void *state, struct value *value_out);
+    bool grows; /* the state keeps every value */
+    /* Sees all rows, unsorted, before `update` sees the first one. May be NULL. */
+    void (*preview)(void **states, const struct vector *args, unsigned count);
+    /* Takes out of `state` the rows that `part` was fed with. False: the result would not be
+     * exact, and `state` is of no more use. May be NULL. */
+    bool (*subtract)(void *state, const void *part);
 };
 
 /* A function that looks at the rows around: OVER (..). sql/exec computes them. */

@@ -29,3 +29,9 @@ for shape in "200 lpad((g * 7919::bigint)::text, 200)" "8 g * 7919::bigint % 214
     within_bounds "hash join, $bytes bytes a row" "$count" "SELECT count(*) FROM $rows a JOIN $rows b USING (k)"
     within_bounds "aggregate, $bytes bytes a row" "$count" "SELECT sum(n) FROM (SELECT count(*) AS n FROM $rows a GROUP BY k) s"
 done
+
+count=$(((10 * mib << 20) / 200))
+rows="(SELECT g, lpad(g::text, 200) AS k FROM generate_series(1, $count) g OFFSET 0)"
+within_bounds "states that grow" "$count" "SELECT sum(length(x)) / 200 FROM (SELECT string_agg(k, '') AS x FROM $rows a GROUP BY g % 2000) s"
+within_bounds "a percentile" "$count" "SELECT percentile_disc(1) WITHIN GROUP (ORDER BY k)::int FROM $rows a"
+within_bounds "mode" 1 "SELECT mode() WITHIN GROUP (ORDER BY k)::int FROM $rows a"
