@@ -98,7 +98,7 @@ layer(sql/catalog LINK rustydb_sql_types rustydb_sql_func)
 layer(sql/bind LINK rustydb_sql_parse rustydb_sql_catalog)
 layer(sql/plan LINK rustydb_sql_bind)
 layer(sql/exec LINK rustydb_sql_plan)
-layer(sql SUBFOLDERS session define foreign_key copy cursor settings LINK rustydb_sql_exec)
+layer(sql SUBFOLDERS session define foreign_key copy cursor settings roles LINK rustydb_sql_exec)
 layer(node SUBFOLDERS client router LINK rustydb_sql rustydb_cluster PkgConfig::MHD PkgConfig::JANSSON
       PkgConfig::SYSTEMD MAIN main.c)
 layer(cli LINK rustydb_proto PkgConfig::LIBPQ PkgConfig::JANSSON MAIN

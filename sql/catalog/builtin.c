@@ -95,6 +95,8 @@ static const struct builtin_index indexes[] = {
     {SEQUENCE_INDEX, PG_SEQUENCE_OID, "pg_sequence_seqrelid_index", true, 1, {SEQUENCE_RELID}},
     {AUTHID_NAME_INDEX, PG_AUTHID_OID, "pg_authid_rolname_index", false, 1, {1}},
     {AUTHID_OID_INDEX, PG_AUTHID_OID, "pg_authid_oid_index", true, 1, {0}},
+    {MEMBERS_OF_ROLE_INDEX, ROLE_MEMBER_OID, "rustydb_role_member_index", true, 2, {0, 1}},
+    {ROLES_OF_MEMBER_INDEX, ROLE_MEMBER_OID, "rustydb_member_role_index", false, 2, {1, 0}},
     {DATABASE_NAME_INDEX, PG_DATABASE_OID, "pg_database_datname_index", false, 1, {1}},
     {DATABASE_OID_INDEX, PG_DATABASE_OID, "pg_database_oid_index", true, 1, {0}},
     {DEPEND_OBJECT_INDEX,

@@ -3,7 +3,6 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/catalog_internal.h"
 
-#define ROLE_DATABASE_OWNER_OID 6171u
 /* Privileges as PostgreSQL's initdb grants them; GRANT itself is not built. */
 #define TEMPLATE_ACL "{=c/postgres,postgres=CTc/postgres}"
 #define SYSTEM_SCHEMA_ACL "{postgres=UC/postgres,=U/postgres}"

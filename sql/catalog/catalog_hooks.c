@@ -218,6 +218,21 @@ schema_name(struct sql_context *cx, uint32_t oid, struct buf *out, bool *found_o
 }
 
 static enum status
+role_is_superuser(struct sql_context *cx, struct slice name, bool *is_out)
+{
+    struct arena arena;
+    struct sql_context of_row = *cx;
+    struct role role;
+    arena_init(&arena);
+    of_row.arena = &arena;
+    enum status status =
+        catalog_require_role(&of_row, arena_strndup(&arena, name.data, name.size), &role);
+    *is_out = role.flags[ROLE_SUPERUSER];
+    arena_deinit(&arena);
+    return status;
+}
+
+static enum status
 role_name(struct sql_context *cx, uint32_t oid, struct buf *out, bool *found_out)
 {
     return name_by_oid(cx, AUTHID_OID_INDEX, oid, out, found_out);
@@ -591,6 +606,7 @@ catalog_func_hooks(void)
         .schema_name = schema_name,
         .schema_by_name = schema_by_name,
         .temporary_schema = own_temporary_schema,
+        .role_is_superuser = role_is_superuser,
         .role_name = role_name,
         .role_by_name = role_by_name,
         .database_name = database_name,

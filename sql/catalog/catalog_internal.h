@@ -7,6 +7,7 @@
 #include "base/lock.h"
 #include "sql/catalog/catalog_change.h"
 #include "sql/catalog/references.h"
+#include "sql/catalog/roles.h"
 #include "sql/catalog/temporary.h"
 #include "sql/host.h"
 
@@ -14,7 +15,7 @@
 
 #define CATALOG_BUCKETS 512u
 #define CATALOG_COLUMNS_MAX 40u
-#define OWNER_OID 10u /* the bootstrap role: owner of everything */
+#define OWNER_OID BOOTSTRAP_ROLE /* the owner of everything */
 
 #define PG_TYPE_OID 1247u
 #define PG_ATTRIBUTE_OID 1249u
@@ -149,8 +150,7 @@ enum {
 };
 enum { REWRITE_OID, REWRITE_NAME, REWRITE_RELATION, REWRITE_ACTION = 7 };
 enum { NAMESPACE_OID, NAMESPACE_NAME, NAMESPACE_DATABASE = 4 };
-enum { AUTHID_CAN_LOGIN = 6 };
-enum { DATABASE_ALLOWS = 6 };
+enum { DATABASE_ALLOWS = 6, DATABASE_CONNECTION_LIMIT };
 enum {
     SEQUENCE_RELID,
     SEQUENCE_TYPE,
@@ -201,6 +201,8 @@ const struct builtin_index *builtin_indexes(unsigned *count_out);
 #define SEQUENCE_INDEX 5002u
 #define AUTHID_NAME_INDEX 2676u
 #define AUTHID_OID_INDEX 2677u
+#define MEMBERS_OF_ROLE_INDEX 9031u
+#define ROLES_OF_MEMBER_INDEX 9032u
 #define DATABASE_NAME_INDEX 2671u
 #define DATABASE_OID_INDEX 2672u
 #define DEPEND_OBJECT_INDEX 2673u

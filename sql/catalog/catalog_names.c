@@ -4,32 +4,23 @@
 #include "sql/catalog/catalog_internal.h"
 #include "sql/catalog/search_path.h"
 
-/* The first column (an oid) of the row that the key finds, 0: none; and, with `flag_no`, the
- * boolean of that column. */
+#include <stdlib.h>
+
+/* The first column (an oid) of the row that the key finds, 0: none. */
 static enum status
-find_flagged(struct sql_context *cx, uint32_t index_id, const struct value *keys,
-             unsigned key_count, unsigned flag_no, uint32_t *oid_out, bool *flag_out)
+find_oid(struct sql_context *cx, uint32_t index_id, const struct value *keys,
+         unsigned key_count, uint32_t *oid_out)
 {
     *oid_out = 0;
-    *flag_out = false;
     struct catalog_scan scan;
     TRY(catalog__scan(cx, index_id, keys, key_count, &scan));
     bool found = false;
     enum status status = catalog__scan_next(cx, &scan, &found);
     if (status == STATUS_OK && found) {
         *oid_out = scan.values[0].u32;
-        *flag_out = flag_no != 0 && scan.values[flag_no].b != 0;
     }
     catalog__scan_close(&scan);
     return status;
-}
-
-static enum status
-find_oid(struct sql_context *cx, uint32_t index_id, const struct value *keys,
-         unsigned key_count, uint32_t *oid_out)
-{
-    bool ignored;
-    return find_flagged(cx, index_id, keys, key_count, 0, oid_out, &ignored);
 }
 
 /* Nearly every statement asks for it: a generation of the catalog looks it up once. */
@@ -75,25 +66,32 @@ catalog_role_id(struct sql_context *cx, const char *name, uint32_t *id_out)
 }
 
 enum status
-catalog_check_login(struct sql_context *cx, const char *role, const char *database)
+catalog_check_login(struct sql_context *cx, const char *name, const char *database,
+                    uint32_t *role_out)
 {
-    struct value key = value_text(role);
-    uint32_t id;
-    bool allowed;
-    TRY(find_flagged(cx, AUTHID_NAME_INDEX, &key, 1, AUTHID_CAN_LOGIN, &id, &allowed));
-    if (id == 0 || !allowed) {
-        return diag_fail(
-            cx->diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
-            id == 0 ? "role \"%s\" does not exist" : "role \"%s\" is not permitted to log in",
-            role);
+    struct role role;
+    TRY(catalog_role_by_name(cx, name, &role));
+    if (!role.flags[ROLE_LOGIN]) {
+        return diag_fail(cx->diag, STATUS_NOT_FOUND,
+                         SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
+                         role.id == 0 ? "role \"%s\" does not exist"
+                                      : "role \"%s\" is not permitted to log in",
+                         name);
     }
-    key = value_text(database);
-    TRY(find_flagged(cx, DATABASE_NAME_INDEX, &key, 1, DATABASE_ALLOWS, &id, &allowed));
-    if (id == 0) {
+    if (!role.flags[ROLE_SUPERUSER]) {
+        diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "a session of a role without SUPERUSER is not supported");
+        diag_detail(cx->diag, "Privileges on objects are not checked yet.");
+        return STATUS_UNSUPPORTED;
+    }
+    *role_out = role.id;
+    struct database_access access;
+    TRY(catalog_database_access(cx, database, &access));
+    if (!access.exists) {
         return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_CATALOG_NAME,
                          "database \"%s\" does not exist", database);
     }
-    if (!allowed) {
+    if (!access.allows_connections) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
                          "database \"%s\" is not currently accepting connections", database);
     }
@@ -221,6 +219,9 @@ catalog_each_table(struct sql_context *cx, catalog_each_fn each, void *arg)
         }
     }
     catalog__scan_close(&scan);
+    if (ids.size > 0) { /* the oldest first, wherever its row lies */
+        qsort(ids.data, ids.size / sizeof(uint32_t), sizeof(uint32_t), catalog__compare_ids);
+    }
     for (size_t at = 0; status == STATUS_OK && at < ids.size; at += sizeof(uint32_t)) {
         uint32_t id;
         memcpy(&id, ids.data + at, sizeof(id));

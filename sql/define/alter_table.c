@@ -13,7 +13,6 @@
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/session_internal.h"
 
-#define BOOTSTRAP_ROLE 10U
 /* Defaults of added columns are kept in the table's definition up to this size, all
  * together. */
 #define MISSING_BYTES_MAX 2000U

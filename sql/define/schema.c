@@ -50,6 +50,7 @@ statement__create_schema(struct sql_session *session, struct run *run, struct sq
     const struct ast_create_schema *ast = &run->compiled->ast->create_schema;
     struct sql_context *cx = &session->cx;
     uint32_t id = 0;
+    TRY(ddl__check_owner(cx, ast->owner));
     if (strncmp(ast->name, "pg_", 3) == 0) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_RESERVED_NAME,
                   "unacceptable schema name \"%s\"", ast->name);

@@ -460,7 +460,7 @@ DEFINE_ROWS(database_size, 1)
     return hooks->database_size(call->cx, &out->i64);
 }
 
-/* ---- privileges: roles own everything they can see until GRANT is built ---- */
+/* ---- privileges: only superusers have sessions, and they have all privileges ---- */
 
 DEFINE_ROWS(has_privilege_two, 2)
 {
@@ -475,4 +475,16 @@ DEFINE_ROWS(has_privilege_three, 3)
     UNUSED(v);
     out->b = 1;
     return STATUS_OK;
+}
+DEFINE_ROWS(role_has_privilege, 3)
+{
+    const struct func_catalog_hooks *hooks = hooks_of(call);
+    bool is_superuser = false;
+    if (hooks->role_is_superuser != NULL &&
+        !slice_equal(v[0].bytes, slice_from_text("public"))) {
+        TRY(hooks->role_is_superuser(call->cx, v[0].bytes, &is_superuser));
+    }
+    out->b = 1;
+    return is_superuser ? STATUS_OK
+                        : func__unsupported(call, "a privilege of a role without SUPERUSER");
 }

@@ -55,6 +55,8 @@ struct func_catalog_hooks {
     enum status (*role_name)(struct sql_context *cx, uint32_t oid, struct buf *out,
                              bool *found_out);
     enum status (*role_by_name)(struct sql_context *cx, struct slice name, uint32_t *oid_out);
+    /* 42704 if there is no such role. */
+    enum status (*role_is_superuser)(struct sql_context *cx, struct slice name, bool *is_out);
     enum status (*database_name)(struct sql_context *cx, uint32_t oid, struct buf *out,
                                  bool *found_out);
     enum status (*relation_is_visible)(struct sql_context *cx, uint32_t oid, bool *visible_out,

@@ -8,6 +8,7 @@
 #pragma once
 
 #include "base/status.h"
+#include "sql/parse/ast_role.h"
 #include <stdint.h>
 
 #define TARGETS_MAX 1664u /* as PostgreSQL's MaxTupleAttributeNumber */
@@ -713,6 +714,7 @@ struct ast_comment {
 
 struct ast_create_schema {
     const char *name;
+    const char *owner; /* NULL: the user */
     unsigned element_count;
     struct ast_statement *elements; /* what they create has the schema in its name */
     bool if_not_exists;
@@ -907,6 +909,9 @@ struct ast_statement {
         struct ast_alter_table alter_table;
         struct ast_rename rename;
         struct ast_set_owner set_owner;
+        struct ast_role role;
+        struct ast_drop_role drop_role;
+        struct ast_grant_role grant_role;
         struct ast_set_schema set_schema;
         struct ast_create_schema create_schema;
         struct ast_create_view create_view;

@@ -117,7 +117,6 @@ static const struct unsupported_statement {
     const char *name;
 } unsupported_statements[] = {
     {PG_QUERY__NODE__NODE_GRANT_STMT, "GRANT or REVOKE"},
-    {PG_QUERY__NODE__NODE_GRANT_ROLE_STMT, "GRANT or REVOKE of roles"},
     {PG_QUERY__NODE__NODE_ALTER_DEFAULT_PRIVILEGES_STMT, "ALTER DEFAULT PRIVILEGES"},
     {PG_QUERY__NODE__NODE_CLUSTER_STMT, "CLUSTER"},
     {PG_QUERY__NODE__NODE_DEFINE_STMT, "CREATE of this kind of object"},
@@ -132,10 +131,7 @@ static const struct unsupported_statement {
     {PG_QUERY__NODE__NODE_DROPDB_STMT, "DROP DATABASE"},
     {PG_QUERY__NODE__NODE_ALTER_SEQ_STMT, "ALTER SEQUENCE"},
     {PG_QUERY__NODE__NODE_CREATE_TRIG_STMT, "CREATE TRIGGER"},
-    {PG_QUERY__NODE__NODE_CREATE_ROLE_STMT, "CREATE ROLE"},
-    {PG_QUERY__NODE__NODE_ALTER_ROLE_STMT, "ALTER ROLE"},
     {PG_QUERY__NODE__NODE_ALTER_ROLE_SET_STMT, "ALTER ROLE .. SET"},
-    {PG_QUERY__NODE__NODE_DROP_ROLE_STMT, "DROP ROLE"},
     {PG_QUERY__NODE__NODE_REINDEX_STMT, "REINDEX"},
     {PG_QUERY__NODE__NODE_ALTER_DATABASE_STMT, "ALTER DATABASE"},
     {PG_QUERY__NODE__NODE_ALTER_DATABASE_SET_STMT, "ALTER DATABASE .. SET"},
@@ -166,9 +162,7 @@ read_set_owner(struct reader *reader, const PgQuery__AlterOwnerStmt *node,
                struct ast_statement *statement)
 {
     struct ast_set_owner *set = &statement->set_owner;
-    set->role = node->newowner->roletype == PG_QUERY__ROLE_SPEC_TYPE__ROLESPEC_PUBLIC
-                    ? "public"
-                    : parse__text(reader, node->newowner->rolename);
+    set->role = parse__role_name(reader, node->newowner);
     switch (node->object_type) {
     case PG_QUERY__OBJECT_TYPE__OBJECT_SCHEMA:
         statement->tag = "ALTER SCHEMA";
@@ -238,6 +232,9 @@ read_supported(struct reader *reader, const PgQuery__Node *node,
         break;
     }
     enum status status = parse__session(reader, node, statement);
+    if (status == STATUS_NOT_FOUND) {
+        status = parse__role_statement(reader, node, statement);
+    }
     if (status == STATUS_NOT_FOUND) {
         status = parse__definition(reader, node, statement);
     }
@@ -339,6 +336,7 @@ syntax_error(struct reader *reader, const PgQueryError *error)
         {"memory exhausted", SQLSTATE_PROGRAM_LIMIT_EXCEEDED},
         {"out of memory", SQLSTATE_OUT_OF_MEMORY},
         {"invalid Unicode", SQLSTATE_SYNTAX_ERROR},
+        {"role name \"", SQLSTATE_RESERVED_NAME},
         {"unsafe use of", SQLSTATE_INVALID_PARAMETER_VALUE},
         {"invalid byte sequence", SQLSTATE_CHARACTER_NOT_IN_REPERTOIRE},
         {"interval precision specified twice", SQLSTATE_SYNTAX_ERROR},

@@ -56,6 +56,12 @@ MUST_CHECK enum status parse__type(struct reader *reader, const PgQuery__TypeNam
 MUST_CHECK enum status parse__sort(struct reader *reader, size_t count, PgQuery__Node **nodes,
                                    struct ast_sort_list *list_out);
 
+/* pg_query_role.c */
+const char *parse__role_name(struct reader *reader, const PgQuery__RoleSpec *node);
+/* STATUS_NOT_FOUND: the statement is not about roles. */
+MUST_CHECK enum status parse__role_statement(struct reader *reader, const PgQuery__Node *node,
+                                             struct ast_statement *statement);
+
 /* pg_query_window.c */
 MUST_CHECK enum status parse__window(struct reader *reader, const PgQuery__WindowDef *node,
                                      struct ast_window *window_out);

@@ -620,6 +620,7 @@ read_create_schema(struct reader *reader, const PgQuery__CreateSchemaStmt *node,
 {
     create->if_not_exists = node->if_not_exists;
     create->name = parse__text(reader, node->schemaname);
+    create->owner = node->authrole == NULL ? NULL : parse__role_name(reader, node->authrole);
     if (create->name == NULL && node->authrole != NULL) {
         create->name = parse__text(reader, node->authrole->rolename);
     }

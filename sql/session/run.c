@@ -511,8 +511,21 @@ session__stop_clock(struct sql_session *session)
     session->waiter->limit_ns = WAIT_FOREVER;
 }
 
+/* The log gets the whole text for each statement, so any of them could show a password. */
+static const char *
+text_for_log(const struct sql_prepared *prepared)
+{
+    for (unsigned i = 0; i < prepared->count; i++) {
+        enum ast_statement_kind kind = prepared->statements[i].ast->kind;
+        if (kind == AST_CREATE_ROLE || kind == AST_ALTER_ROLE) {
+            return "(withheld: the text may contain a password)";
+        }
+    }
+    return prepared->owner != NULL ? text_for_log(prepared->owner) : prepared->text;
+}
+
 static void
-report_slow(struct sql_session *session, const char *text, int64_t begin_ns,
+report_slow(struct sql_session *session, const struct sql_prepared *prepared, int64_t begin_ns,
             const struct sql_result *result)
 {
     const struct sql_options *options = &session->engine->options;
@@ -524,7 +537,7 @@ report_slow(struct sql_session *session, const char *text, int64_t begin_ns,
     if (duration_ns >= limit_ns) {
         struct slow_statement slow = {.user = session->user,
                                       .database = session->database,
-                                      .text = text,
+                                      .text = text_for_log(prepared),
                                       .tag = result->tag,
                                       .session_no = session->session_no,
                                       .duration_ns = duration_ns};
@@ -628,7 +641,7 @@ run__step(struct sql_session *session, struct run *run, uint64_t row_limit,
     step(session, run, row_limit, sink, result);
     audited_statement(session, prepared, ast, result);
     session->sink = outer_sink;
-    report_slow(session, prepared->text, begin_ns, result);
+    report_slow(session, prepared, begin_ns, result);
     prepared__unref(prepared);
     if (result->state != SQL_COPY_IN) {
         session__stop_clock(session);

@@ -20,7 +20,8 @@ check_login(struct sql_session *session, struct diag *diag)
     session->cx.arena = &session->statement;
     enum status status = session__snapshot(session, diag);
     if (status == STATUS_OK) {
-        status = catalog_check_login(&session->cx, session->user, session->database);
+        status =
+            catalog_check_login(&session->cx, session->user, session->database, &session->role);
     }
     session__abort(session, BLOCK_NONE);
     return status;

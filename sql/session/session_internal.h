@@ -17,6 +17,7 @@
 #include "sql/bind/bind.h"
 #include "sql/catalog/catalog_change.h"
 #include "sql/catalog/references.h"
+#include "sql/catalog/roles.h"
 #include "sql/catalog/temporary.h"
 #include "sql/exec/exec.h"
 #include "sql/exec/key_events.h"
@@ -190,6 +191,7 @@ struct sql_session {
     struct sql_context cx;  /* template of each run's; its catalog is the session's reference */
     struct arena statement; /* of utility statements and scripts: reset at each */
     char *user, *database;
+    uint32_t role; /* the id of `user` */
     uint64_t session_no;
     struct waiter *waiter;
     void (*committed)(void *arg);

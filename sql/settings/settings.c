@@ -288,7 +288,7 @@ keep_shown(const struct settings *settings, size_t slot, const char *value, stru
         (value != NULL && setting_means_same(setting, value_of(settings, slot), value))) {
         return STATUS_OK;
     }
-    if (setting->context == 'f') {
+    if (setting->context != 'i') {
         return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "value \"%s\" of parameter \"%s\" is not supported", value,
                          setting->name);

@@ -1,0 +1,71 @@
+/* roles.h: the stored roles (pg_authid) and their memberships (rustydb_role_member).
+ *
+ * Does not: check names, rights or cycles; sql/roles does.
+ * Thread:   the session's. Texts lie in cx->arena.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/catalog/catalog.h"
+
+#define BOOTSTRAP_ROLE 10u
+#define ROLE_DATABASE_OWNER_OID 6171u
+#define ROLE_MEMBER_OID 9030u /* the table of memberships */
+
+/* In the order of the columns of pg_authid. */
+enum role_flag {
+    ROLE_SUPERUSER,
+    ROLE_INHERIT,
+    ROLE_CREATEROLE,
+    ROLE_CREATEDB,
+    ROLE_LOGIN,
+    ROLE_REPLICATION,
+    ROLE_BYPASSRLS,
+    ROLE_FLAG_COUNT
+};
+
+struct role {
+    uint32_t id; /* 0: there is no such role */
+    const char *name;
+    bool flags[ROLE_FLAG_COUNT];
+    int32_t connection_limit;
+    const char *verifier;     /* NULL: no password */
+    struct value valid_until; /* timestamptz */
+};
+
+struct role_member {
+    uint32_t role, member, grantor;
+    bool is_admin;
+};
+
+struct database_access {
+    bool exists, allows_connections;
+    int32_t connection_limit;
+};
+
+MUST_CHECK enum status catalog_role_by_name(struct sql_context *cx, const char *name,
+                                            struct role *role_out);
+MUST_CHECK enum status catalog_role_by_id(struct sql_context *cx, uint32_t id,
+                                          struct role *role_out);
+/* As catalog_role_by_name(); 42704 if there is no such role. */
+MUST_CHECK enum status catalog_require_role(struct sql_context *cx, const char *name,
+                                            struct role *role_out);
+/* Sets role->id. */
+MUST_CHECK enum status catalog_add_role(struct sql_context *cx, struct role *role);
+MUST_CHECK enum status catalog_update_role(struct sql_context *cx, const struct role *role);
+/* Also removes the memberships in both directions. */
+MUST_CHECK enum status catalog_drop_role(struct sql_context *cx, uint32_t id);
+
+/* Finds a direct membership; found_out->role is 0 if there is none. */
+MUST_CHECK enum status catalog_find_membership(struct sql_context *cx, uint32_t role,
+                                               uint32_t member, struct role_member *found_out);
+/* Adds or replaces a membership. */
+MUST_CHECK enum status catalog_set_membership(struct sql_context *cx,
+                                              const struct role_member *membership);
+MUST_CHECK enum status catalog_drop_membership(struct sql_context *cx, uint32_t role,
+                                               uint32_t member);
+/* Is `member` the role itself, or a direct or indirect member of it? */
+MUST_CHECK enum status catalog_is_member(struct sql_context *cx, uint32_t role, uint32_t member,
+                                         bool *is_member_out);
+
+MUST_CHECK enum status catalog_database_access(struct sql_context *cx, const char *name,
+                                               struct database_access *access_out);
