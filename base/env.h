@@ -13,6 +13,7 @@ struct loops;
 struct rng;
 struct logger;
 struct faults;
+struct tls;
 struct cipher;
 
 struct env {
@@ -25,4 +26,5 @@ struct env {
     struct faults *faults; /* NULL: none */
     struct cipher *cipher; /* of the data directory; NULL: it is not encrypted */
     uint64_t seed;         /* for the rng of each component: mix it with a constant of yours */
+    struct tls *tls;       /* NULL: connections are not encrypted */
 };

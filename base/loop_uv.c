@@ -63,6 +63,17 @@ loop_uv_add_pending(struct loop *loop, struct loop_uv_pending *pending)
     list_push_back(&of(loop)->pending, &pending->link);
 }
 
+void
+loop_uv_withdraw(struct loop *base, struct loop_call *call)
+{
+    struct uv_loop *loop = of(base);
+    if (atomic_exchange(&call->queued, false)) {
+        mutex_lock(&loop->mu);
+        list_remove(&call->link);
+        mutex_unlock(&loop->mu);
+    }
+}
+
 static void
 close_any(uv_handle_t *handle, void *arg)
 {

@@ -4,6 +4,7 @@
 #include "base/macros.h"
 #include "cli/connect.h"
 #include "cli/http.h"
+#include "cli/init.h"
 #include "cli/local.h"
 #include "cli/resync.h"
 #include "cli/verify_audit.h"
@@ -30,6 +31,7 @@ usage(FILE *to)
         to,
         "Usage: rusty-db-cluster --status [-o json]\n"
         "       rusty-db-cluster --switchover --from NODE --to NODE [--drain-timeout SECONDS]\n"
+        "       rusty-db-cluster init ...         (init --help)\n"
         "       rusty-db-cluster resync NODE ...  (resync --help)\n"
         "       rusty-db-cluster verify-audit [--contains HASH] FILE...\n"
         "       rusty-db-cluster local VERB ...   (local --help)\n\n"
@@ -257,6 +259,9 @@ main(int argc, char **argv)
     }
     if (argc > 1 && (strcmp(argv[1], "resync") == 0 || strcmp(argv[1], "--resync") == 0)) {
         return resync_main(argc - 1, argv + 1);
+    }
+    if (argc > 1 && (strcmp(argv[1], "init") == 0 || strcmp(argv[1], "--init") == 0)) {
+        return init_main(argc - 1, argv + 1);
     }
     if (argc > 1 && strcmp(argv[1], "verify-audit") == 0) {
         return verify_audit_main(argc - 2, argv + 2);

@@ -54,10 +54,9 @@ static PGconn *
 open_once(const char *host, const char *port, const char *user, const char *database)
 {
     const char *keys[] = {
-        "host",    "port",       "user", "dbname", "application_name", "connect_timeout",
-        "sslmode", "gssencmode", NULL};
-    const char *values[] = {host, port,      user,      database, "rusty-db-cli",
-                            "5",  "disable", "disable", NULL};
+        "host",       "port", "user", "dbname", "application_name", "connect_timeout",
+        "gssencmode", NULL};
+    const char *values[] = {host, port, user, database, "rusty-db-cli", "5", "disable", NULL};
     return PQconnectdbParams(keys, values, 0);
 }
 

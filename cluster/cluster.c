@@ -5,6 +5,7 @@
  * the transport's connections first, the loop (which ends connects under way), then the rest.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/tls.h"
 #include "base/vfs.h"
 #include "cluster/cluster_internal.h"
 
@@ -174,6 +175,23 @@ make_apply(struct cluster *cluster)
     cluster->apply = apply_new(&apply_options);
 }
 
+static enum status
+check_certificate(const struct cluster *cluster, struct diag *diag)
+{
+    const struct tls *tls = cluster->env->tls;
+    uint32_t id = membership_public_id(&cluster->membership);
+    if (tls == NULL || cluster->membership.cluster_id == 0 || tls_cluster_id(tls) == id) {
+        return STATUS_OK;
+    }
+    enum status status =
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
+                  "the certificate belongs to another cluster than the data directory");
+    diag_hint(diag,
+              "Make one with rusty-db-cluster init --cluster-id " TLS_CLUSTER_ID_FORMAT ".",
+              id);
+    return status;
+}
+
 enum status
 cluster_open(const struct cluster_options *options, struct cluster **cluster_out,
              struct diag *diag)
@@ -192,6 +210,9 @@ cluster_open(const struct cluster_options *options, struct cluster **cluster_out
     }
     if (status == STATUS_OK) {
         status = know_members(cluster, options, diag);
+    }
+    if (status == STATUS_OK) {
+        status = check_certificate(cluster, diag);
     }
     if (status == STATUS_OK) {
         status = loops_create(cluster->loops, &cluster->loop, diag);
@@ -437,6 +458,7 @@ cluster_state(struct cluster *cluster, struct cluster_state *state_out)
     uint64_t leading_term = apply_leading_term(cluster->apply);
     mutex_lock(&cluster->mu);
     state_out->term = cluster->shown.term;
+    state_out->cluster_id = cluster->shown.cluster_id;
     state_out->leader_id = cluster->shown.leader_id;
     state_out->commit_index = cluster->shown.commit_index;
     state_out->damaged = cluster->shown.damaged;

@@ -200,6 +200,7 @@ struct member_state {
 
 struct cluster_state {
     uint64_t id, term, leader_id; /* leader_id 0: unknown */
+    uint32_t cluster_id;          /* as certificates name it */
     bool leader;                  /* this node, and its TERM_START is applied */
     bool damaged;
     uint64_t last_index, durable_index, commit_index, applied_index, first_index;

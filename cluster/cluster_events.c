@@ -45,6 +45,7 @@ show(struct cluster *cluster)
 {
     mutex_lock(&cluster->mu);
     cluster->shown.term = core_term(cluster->core);
+    cluster->shown.cluster_id = membership_public_id(&cluster->membership);
     cluster->shown.leader_id = core_leader_id(cluster->core);
     cluster->shown.commit_index = core_commit_index(cluster->core);
     mutex_unlock(&cluster->mu);

@@ -153,6 +153,7 @@ struct cluster {
     struct {
         uint64_t term, leader_id, commit_index;
         bool damaged;
+        uint32_t cluster_id;
     } shown;
     struct member_state members[CLUSTER_MEMBERS_MAX];
     unsigned member_count;

@@ -15,6 +15,7 @@
  * Thread: the cluster loop, and whoever opens and starts before it turns.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/tls.h"
 #include "cluster/cluster_internal.h"
 
 #include <inttypes.h>
@@ -292,8 +293,12 @@ cluster__complete_founding(struct cluster *cluster, struct diag *diag)
 static enum status
 found(struct cluster *cluster, const struct members *members, struct diag *diag)
 {
-    cluster->membership = (struct membership){
-        .cluster_id = membership_cluster_id(members), .index = 1, .members = *members};
+    uint64_t id = membership_cluster_id(members);
+    if (cluster->env->tls != NULL) { /* see membership_public_id() */
+        id = (uint64_t)tls_cluster_id(cluster->env->tls) << 32 | (uint32_t)id | 1;
+    }
+    cluster->membership =
+        (struct membership){.cluster_id = id, .index = 1, .members = *members};
     TRY(membership_write(cluster->env->vfs, cluster->raft_dir, &cluster->membership, diag));
     transport_set_cluster(cluster->transport, cluster->membership.cluster_id);
     log_info(cluster->env->log, "cluster", "the cluster is founded members=%u", members->count);

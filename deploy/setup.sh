@@ -186,7 +186,8 @@ main() {
     '') ;;
     --tests)
         packages+=(libcmocka-dev postgresql-15 postgresql-contrib clang-14
-            clang-format-14 clang-tidy-14 cppcheck libclang-rt-14-dev strace ccache python3 procps)
+            clang-format-14 clang-tidy-14 cppcheck libclang-rt-14-dev strace ccache python3 procps
+            openssl)
         ;;
     *) die "usage: setup.sh [--tests]" ;;
     esac

@@ -1,6 +1,7 @@
 /* main.c: rusty-db-server: one node as a process. SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/vfs.h"
+#include "node/certificate.h"
 #include "node/data_key.h"
 #include "node/node.h"
 #include "node/secret.h"
@@ -72,6 +73,11 @@ check_config(const char *home)
     if (status == STATUS_OK) {
         struct slice secret;
         status = secret_read(&settings, &arena, &secret, &diag);
+    }
+    if (status == STATUS_OK) {
+        struct tls *tls = NULL;
+        status = certificate_open(&settings, &tls, &diag);
+        tls_close(tls);
     }
     if (status == STATUS_OK) {
         printf("%s/conf/rustydb.toml: ok\n", home);

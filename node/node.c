@@ -9,6 +9,7 @@
 #include "base/net.h"
 #include "base/side_call.h"
 #include "base/thread.h"
+#include "node/certificate.h"
 #include "node/data_key.h"
 #include "node/node_internal.h"
 #include "node/secret.h"
@@ -213,7 +214,7 @@ open_cluster(struct node *node, struct diag *diag)
     struct slice secret;
     TRY(seeds_read(settings, founders, &founder_count, diag));
     TRY(secret_read(settings, &node->arena, &secret, diag));
-    if (secret.size == 0 && founder_count > 1) {
+    if (secret.size == 0 && founder_count > 1 && node->env.tls == NULL) {
         log_warning(&node->log, "node",
                     "no [clustering] secret_file is set: whoever can reach the peer ports of "
                     "this machine can speak as a member");
@@ -303,6 +304,7 @@ open_client_memory(struct node *node)
 static enum status
 open_parts(struct node *node, struct diag *diag)
 {
+    TRY(certificate_open(&node->settings, &node->env.tls, diag));
     TRY(make_directories(node, diag));
     TRY(open_log(node, diag));
     TRY(lock_data(node, diag));
@@ -426,6 +428,7 @@ node_free(struct node *node)
     if (node->cluster != NULL) {
         cluster_close(node->cluster);
     }
+    tls_close(node->env.tls);
     audit_close(node->audit);
     cipher_delete(node->env.cipher);
     vfs_close(node->data_lock);

@@ -1,6 +1,7 @@
 /* node_views.c: views of the cluster: the same rows on every node, NULL where this one cannot
  * know.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/tls.h"
 #include "node/node_internal.h"
 
 #include <inttypes.h>
@@ -144,6 +145,8 @@ static const struct host_view_column cluster_nodes_columns[] = {
     {"log_position", TYPE_INT8},
     {"applied_position", TYPE_INT8},
     {"api_port", TYPE_INT8},
+    {"host", TYPE_TEXT},
+    {"cluster_id", TYPE_TEXT},
 };
 
 static void
@@ -169,6 +172,8 @@ fill_cluster_node(struct row *row, const struct view_of_member *view,
     put_int8(row, (int64_t)state->log_index);
     put_int8(row, (int64_t)state->applied_index);
     put_int8(row, state->member.api_port);
+    put_text(row, state->member.host);
+    put_text(row, arena_printf(row->arena, TLS_CLUSTER_ID_FORMAT, cluster->cluster_id));
 }
 
 static enum status

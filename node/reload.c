@@ -1,5 +1,6 @@
 /* reload.c: logs and configuration of a running server, read or opened again (SIGHUP).
  * SPDX-License-Identifier: Apache-2.0 */
+#include "node/certificate.h"
 #include "node/data_key.h"
 #include "node/node_internal.h"
 
@@ -46,6 +47,7 @@ node_reload(struct node *node)
     STATUS_IGNORED(vfs_make_dir(node->env.vfs, node->settings.paths_logs_dir, NULL));
     open_again(node, LOG_NAME, node->log_fd);
     open_again(node, SLOW_LOG_NAME, node->slow_fd);
+    certificate_reload(node);
     audit_reopen(node->audit);
     data_key_rewrap(&node->env, &node->settings);
     arena_init(&arena);

@@ -41,7 +41,7 @@ read_seed(const char *seed, struct member *member, struct diag *diag)
                       "[clustering] seeds: \"%s\" is beyond loopback, which needs "
                       "authentication and TLS",
                       seed);
-        diag_hint(diag, "Neither exists yet. All members listen on 127.0.0.1.");
+        diag_hint(diag, "REST has neither yet. All members listen on 127.0.0.1.");
         return status;
     }
     return STATUS_OK;

@@ -300,6 +300,21 @@ check_ports(const struct settings *settings, const char *name, struct diag *diag
     return STATUS_OK;
 }
 
+static enum status
+check_tls(const struct settings *settings, const char *name, struct diag *diag)
+{
+    if (strcmp(settings->tls_min_version, "1.2") != 0 &&
+        strcmp(settings->tls_min_version, "1.3") != 0) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
+                         "%s: [tls] min_version must be \"1.2\" or \"1.3\"", name);
+    }
+    if (settings->tls_require_client_cert && !settings->tls_enabled) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
+                         "%s: [tls] require_client_cert needs enabled = true", name);
+    }
+    return STATUS_OK;
+}
+
 /* What no single key can say. */
 static enum status
 check_whole(const struct settings *settings, const char *name, struct diag *diag)
@@ -309,7 +324,7 @@ check_whole(const struct settings *settings, const char *name, struct diag *diag
                                        "%s: [server] listen_host = \"%s\" is beyond loopback, "
                                        "which needs authentication and TLS",
                                        name, settings->server_listen_host);
-        diag_hint(diag, "Neither exists yet. Listen on 127.0.0.1.");
+        diag_hint(diag, "REST has neither yet. Listen on 127.0.0.1.");
         return status;
     }
     if (settings->clustering_heartbeat_ms * 3 > settings->clustering_election_timeout_ms) {
@@ -329,6 +344,7 @@ check_whole(const struct settings *settings, const char *name, struct diag *diag
             "%s: [instance] name must be 1 to 63 bytes without blanks and = : , / quotes",
             name);
     }
+    TRY(check_tls(settings, name, diag));
     return check_ports(settings, name, diag);
 }
 
@@ -352,6 +368,10 @@ settings_parse(const char *home, const char *name, struct slice text, struct are
     settings_out->paths_data_dir = below_home(home, settings_out->paths_data_dir, arena);
     settings_out->paths_logs_dir = below_home(home, settings_out->paths_logs_dir, arena);
     settings_out->paths_run_dir = below_home(home, settings_out->paths_run_dir, arena);
+    const char *conf = below_home(home, "conf", arena);
+    settings_out->tls_ca_path = below_home(conf, settings_out->tls_ca_path, arena);
+    settings_out->tls_cert_path = below_home(conf, settings_out->tls_cert_path, arena);
+    settings_out->tls_key_path = below_home(conf, settings_out->tls_key_path, arena);
     if (settings_out->clustering_secret_file[0] != '\0') {
         settings_out->clustering_secret_file =
             below_home(home, settings_out->clustering_secret_file, arena);

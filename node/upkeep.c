@@ -3,6 +3,7 @@
  * watches the disk, silent members and free memory, which must not wait for any of those.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "node/certificate.h"
 #include "node/node_internal.h"
 
 #include <malloc.h>
@@ -219,6 +220,7 @@ watch_run(void *arg)
         leave_failing_disk(node);
         relayed_look(node, &silent);
         give_memory_back(&kept);
+        certificate_watch(node);
     }
 }
 

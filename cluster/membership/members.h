@@ -51,6 +51,13 @@ struct membership {
     uint64_t index;      /* of the log entry with the newest agreed list */
     struct members members;
 };
+/* Operators and certificates name a cluster by the upper half of its id. The lower half tells
+ * apart clusters that were founded with the same certificates. */
+static inline uint32_t
+membership_public_id(const struct membership *membership)
+{
+    return (uint32_t)(membership->cluster_id >> 32);
+}
 uint64_t membership_cluster_id(const struct members *founders);               /* never 0 */
 void membership_encode(const struct membership *membership, struct buf *out); /* appends */
 MUST_CHECK enum status membership_decode(struct slice bytes, struct membership *membership_out,

@@ -3,6 +3,7 @@
 #include "cluster/resync/line.h"
 #include "base/clock.h"
 #include "base/errors.h"
+#include "base/tls.h"
 
 #define NS_PER_MS 1000000
 #define READ_BYTES ((size_t)256 << 10)
@@ -237,6 +238,10 @@ line_call(struct line *line, const struct line_target *target, const struct peer
     if (line->stream == NULL) {
         *diag = line->refusal;
         return diag->status != STATUS_OK ? diag->status : STATUS_IO;
+    }
+    if (line->env->tls != NULL) {
+        line_take(line, tls_wrap(line->env->tls, line->stream,
+                                 &(struct tls_start){.callee = target->name}));
     }
     return say_hello(line, target, self, secret, diag);
 }

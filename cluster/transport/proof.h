@@ -3,9 +3,9 @@
  * Promises: a proof holds for one connection only, in one direction, between these two names:
  *           it covers a number that either side has made up for it. No secret is an empty
  *           one; members of different secrets do not believe each other.
- * Does not: hide or protect what is said afterwards; TLS will.
+ * Does not: hide or protect what is said afterwards; TLS does.
  * Thread:   pure functions.
- * See:      docs/protocol/peer.md. The only place that knows OpenSSL.
+ * See:      docs/protocol/peer.md.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 

@@ -7,6 +7,7 @@
  * A member pings with each heartbeat, so that silence means a dead link or a member that hangs.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/log.h"
+#include "base/tls.h"
 #include "cluster/transport/transport_internal.h"
 
 #include <stdlib.h>
@@ -104,11 +105,11 @@ may_complain(struct transport *transport)
 
 /* A few bytes on a connection that has nothing else to say: they fit, or it is broken. */
 static bool
-answer(struct caller *caller, const uint8_t *bytes, size_t size)
+answer(struct caller *caller, const uint8_t *bytes, size_t size, struct diag *diag)
 {
     for (size_t sent = 0; sent < size;) {
         size_t count = 0;
-        if (stream_write(caller->stream, bytes + sent, size - sent, &count, NULL) !=
+        if (stream_write(caller->stream, bytes + sent, size - sent, &count, diag) !=
             STATUS_OK) {
             return false;
         }
@@ -153,6 +154,10 @@ caller_hello(struct caller *caller, const struct peer_message *message)
     const struct peer_hello *hello = &message->hello;
     const char *why = objection(transport, hello);
     struct proof_talk talk;
+    if (why == NULL && tls_encrypts(caller->stream) &&
+        !tls_peer_is_member(caller->stream, hello->node_name)) {
+        why = "it has not shown the certificate of this member";
+    }
     if (why == NULL && !knows_secret(caller, message, &talk)) {
         why = "it does not know the secret of the cluster";
     }
@@ -167,7 +172,7 @@ caller_hello(struct caller *caller, const struct peer_message *message)
     uint8_t proof[PROOF_BYTES];
     proof_make(&talk, PROOF_LISTENER, proof);
     if ((!hello->fetches && !replace_leftover(transport, caller, hello->node_id)) ||
-        !answer(caller, proof, PROOF_BYTES)) {
+        !answer(caller, proof, PROOF_BYTES, NULL)) {
         return false; /* not logged: it tries again at once */
     }
     if (hello->fetches) {
@@ -230,10 +235,27 @@ caller_drain(struct caller *caller)
 }
 
 static void
+send_challenge(struct caller *caller)
+{
+    struct diag diag = {0};
+    stream_watch(caller->stream, STREAM_READABLE);
+    if (answer(caller, caller->challenge, PROOF_BYTES, &diag)) {
+        return;
+    }
+    if (tls_encrypts(caller->stream) && may_complain(caller->transport)) {
+        log_warning(caller->transport->options.env->log, "cluster", "%s", diag.message);
+    }
+    transport__caller_close(caller);
+}
+
+static void
 caller_ready(void *arg, struct stream *stream, unsigned ready)
 {
-    UNUSED(ready);
     struct caller *caller = arg;
+    if ((ready & STREAM_WRITABLE) != 0 && tls_encrypts(stream)) {
+        send_challenge(caller);
+        return;
+    }
     bool good = true;
     caller->busy = true;
     while (good) {
@@ -266,7 +288,7 @@ transport__caller_look(struct caller *caller)
 {
     static const uint8_t sign_of_life = 0;
     bool silent = ++caller->silent_looks > SILENT_LOOKS_MAX;
-    if (silent || (caller->id != 0 && !answer(caller, &sign_of_life, 1))) {
+    if (silent || (caller->id != 0 && !answer(caller, &sign_of_life, 1, NULL))) {
         transport__caller_close(caller);
     }
 }
@@ -295,6 +317,7 @@ transport__accepted(void *arg, struct stream *stream)
 {
     struct transport *transport = arg;
     make_room(transport);
+    stream = tls_wrap(transport->options.env->tls, stream, &(struct tls_start){0});
     struct caller *caller = calloc(1, sizeof(*caller));
     ASSERT(caller != NULL);
     caller->transport = transport;
@@ -302,8 +325,9 @@ transport__accepted(void *arg, struct stream *stream)
     transport__number(transport, caller->challenge);
     list_push_back(&transport->callers, &caller->link);
     stream_attach(stream, transport->options.loop, caller_ready, caller);
-    stream_watch(stream, STREAM_READABLE);
-    if (!answer(caller, caller->challenge, PROOF_BYTES)) {
-        transport__caller_close(caller);
+    if (tls_encrypts(stream)) {
+        stream_watch(stream, STREAM_WRITABLE); /* which it is when the handshake has ended */
+    } else {
+        send_challenge(caller);
     }
 }

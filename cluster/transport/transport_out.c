@@ -10,6 +10,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/fault.h"
 #include "base/log.h"
+#include "base/tls.h"
 #include "cluster/transport/transport_internal.h"
 
 #include <stdlib.h>
@@ -72,6 +73,9 @@ peer_flush(struct peer *peer)
         enum status status = stream_write(peer->stream, peer->queue.data + peer->sent,
                                           peer->queue.size - peer->sent, &count, NULL);
         if (status == STATUS_AGAIN) {
+            if (tls_encrypts(peer->stream)) {
+                peer->empty_append = SIZE_MAX; /* it may be encrypted already, and must stay */
+            }
             stream_watch(peer->stream, STREAM_READABLE | STREAM_WRITABLE);
             return;
         }
@@ -183,6 +187,8 @@ peer_connected(void *arg, struct stream *stream, const struct diag *diag)
     }
     peer->silent_looks = 0;
     peer->state = PEER_CALLING;
+    stream = tls_wrap(transport->options.env->tls, stream,
+                      &(struct tls_start){.callee = peer->member.name});
     peer->stream = stream;
     peer->answer_size = 0;
     stream_attach(stream, transport->options.loop, peer_ready, peer);

@@ -174,6 +174,9 @@ after_run(struct client *client)
     if (!client_is(client, CLIENT_WAITING)) {
         send_out(client); /* else one write for all, with what is awaited */
     }
+    if (UNLIKELY(client->wants_tls)) {
+        client_tls_start(client, client_ready);
+    }
     bool closing =
         client->disconnected || client_is(client, CLIENT_CLOSING) || client->out_broken;
     if (closing && !client_in_work(client)) {
@@ -450,7 +453,7 @@ client_accept(void *arg, struct stream *stream)
     client->lane = &node->lanes[node->next_lane++ % node->lane_count];
     list_init(&client->link);
     list_init(&client->ready_link);
-    mutex_init(&client->mu, LOCK_RANK_MAILBOX);
+    mutex_init(&client->mu, LOCK_RANK_CONNECTION);
     waiter_init(&client->waiter);
     arena_init(&client->message_arena);
     client->waiter.about_to_block = before_blocking;

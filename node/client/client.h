@@ -65,6 +65,7 @@ struct client {
     struct buf in;           /* lane reads into it, and only while not busy */
     size_t in_used;          /* of `in`: taken in this run */
     bool has_more;           /* it may go on as soon as there is room for answers */
+    bool wants_tls;          /* the lane answers its SSLRequest after this run */
     struct buf out;
     struct sql_session *session;
     struct sql_text query; /* of the Query that the router has at hand; else no chars */
@@ -157,6 +158,15 @@ void client_terminate(void *arg);
 int64_t client_patience_end(const struct client *client);
 /* The voters answered node_ask_read(); any thread. */
 void client_read_answered(struct client *client, bool admitted);
+
+/* ---- client_tls.c ---- */
+/* Runner: an SSLRequest has come, and the node has TLS. */
+void client_tls_request(struct client *client);
+/* Lane, after the run that set `wants_tls`: replaces the stream. */
+void client_tls_start(struct client *client, stream_ready_fn on_ready);
+/* Runner: does [tls] allow this session? `router_id` is 0 unless relayed. Fails: 28000. */
+MUST_CHECK enum status client_tls_check(const struct client *client, const char *user,
+                                        uint64_t router_id, struct diag *diag);
 
 /* ---- client_limits.c ---- */
 /* waiter.breathe: runner. */

@@ -1,6 +1,7 @@
 /* client_startup.c: from the first bytes of a connection to its session.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/tls.h"
 #include "node/client/client.h"
 #include "node/node_internal.h"
 
@@ -297,6 +298,7 @@ start_session(struct client *client, uint32_t code, struct slice body, struct di
     struct startup startup = {0};
     TRY(read_parameters(body, &startup, diag));
     negotiate(client, code);
+    TRY(client_tls_check(client, startup.user, startup.router_id, diag));
     return open_session(client, &startup, diag);
 }
 
@@ -305,8 +307,12 @@ startup_packet(struct client *client, struct slice body)
 {
     struct reader reader = reader_make(body);
     uint32_t code = read_be32(&reader);
-    if (code == WIRE_SSL || code == WIRE_GSSENC) {
-        buf_u8(&client->out, 'N');
+    if ((code == WIRE_SSL || code == WIRE_GSSENC) && !tls_encrypts(client->stream)) {
+        if (code == WIRE_SSL && client->node->env.tls != NULL) {
+            client_tls_request(client);
+        } else {
+            buf_u8(&client->out, 'N');
+        }
         return;
     }
     if (code == WIRE_CANCEL) {

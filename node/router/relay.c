@@ -5,6 +5,7 @@
  * `out`.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/tls.h"
 #include "node/node_internal.h"
 #include "node/router/relay_internal.h"
 
@@ -136,6 +137,19 @@ relay_stream_ready(void *arg, struct stream *stream, unsigned ready)
     }
 }
 
+/* If the node has TLS, the router asks for it as any client does. Takes stream. */
+static struct stream *
+with_tls(const struct relay *relay, struct stream *stream)
+{
+    uint8_t request[8];
+    put_be32(request, sizeof(request));
+    put_be32(request + 4, WIRE_SSL);
+    struct tls_start start = {.callee = relay->callee.name,
+                              .greeting = slice_make(request, sizeof(request)),
+                              .consent = 'S'};
+    return tls_wrap(relay->client->node->env.tls, stream, &start);
+}
+
 /* net_connect_fn. */
 static void
 relay_connected(void *arg, struct stream *stream, const struct diag *diag)
@@ -162,6 +176,7 @@ relay_connected(void *arg, struct stream *stream, const struct diag *diag)
         report_link(relay, LINK_ON_FAILURE);
         return;
     }
+    stream = with_tls(relay, stream);
     relay->stream = stream;
     stream_attach(stream, relay->client->lane->loop, relay_stream_ready, relay);
     stream_ping(stream);
@@ -180,8 +195,9 @@ relay_connect(void *arg)
     mutex_lock(&relay->mu);
     relay->connect_pending = true;
     mutex_unlock(&relay->mu);
-    enum status status = net_connect(client->node->env.net, client->lane->loop, relay->host,
-                                     relay->port, relay_connected, relay, NULL);
+    enum status status =
+        net_connect(client->node->env.net, client->lane->loop, relay->callee.host,
+                    relay->callee.sql_port, relay_connected, relay, NULL);
     if (status != STATUS_OK) {
         mutex_lock(&relay->mu);
         relay->connect_pending = false;
@@ -214,7 +230,7 @@ relay_new(struct client *client)
     names_init(&relay->statements);
     list_init(&relay->notes);
     list_init(&relay->block_notes);
-    mutex_init(&relay->mu, LOCK_RANK_MAILBOX);
+    mutex_init(&relay->mu, LOCK_RANK_CONNECTION);
     loop_call_init(&relay->connect_call, relay_connect, relay);
     loop_call_init(&relay->write_call, relay_write, relay);
     loop_call_init(&relay->read_call, relay_read, relay);
@@ -517,11 +533,10 @@ prime(struct relay *relay, struct diag *diag)
 
 /* Afterwards the link is up or broken, unless the wait failed. */
 static enum status
-connect_to(struct relay *relay, const char *host, uint16_t port, struct diag *diag)
+connect_to(struct relay *relay, const struct member *callee, struct diag *diag)
 {
     mutex_lock(&relay->mu);
-    snprintf(relay->host, sizeof(relay->host), "%s", host);
-    relay->port = port;
+    relay->callee = *callee;
     relay__move_link(relay, LINK_ON_CONNECT);
     mutex_unlock(&relay->mu);
     waiter_arm(&relay->client->waiter);
@@ -552,7 +567,7 @@ try_link(struct relay *relay, struct diag *diag)
     }
     relay->primary_id = state.leader_id;
     send_startup(relay);
-    TRY(connect_to(relay, primary->member.host, primary->member.sql_port, diag));
+    TRY(connect_to(relay, &primary->member, diag));
     TRY(skip_to_ready(relay, diag));
     return prime(relay, diag);
 }
@@ -566,8 +581,7 @@ relay_send_cancel(struct relay *relay)
     struct relay *link = relay->cancel_link;
     link->primary_id = relay->primary_id;
     link->attempt_end_ns = now(relay) + CANCEL_NS;
-    bool sent =
-        connect_to(link, relay->host, relay->port, NULL) == STATUS_OK && relay_is_up(link);
+    bool sent = connect_to(link, &relay->callee, NULL) == STATUS_OK && relay_is_up(link);
     if (sent) {
         struct buf packet = BUF_EMPTY;
         buf_be32(&packet, 8 + sizeof(relay->cancel_key));

@@ -5,6 +5,7 @@
 #include "base/list.h"
 #include "base/names.h"
 #include "base/net.h"
+#include "cluster/cluster.h"
 #include "node/client/client.h"
 #include "node/router/relay.h"
 #include "node/router/relay_state.h"
@@ -63,8 +64,7 @@ struct relay {
     struct mutex mu;
     enum relay_link link_state;
     bool connect_pending; /* net_connect's callback is to come */
-    char host[64];
-    uint16_t port;
+    struct member callee;
     struct buf in, out;
     size_t in_used;    /* of `in`: taken out */
     bool in_full;      /* the rest of the answers stays in the kernel for now */

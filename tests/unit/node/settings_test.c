@@ -49,7 +49,7 @@ settings_parse__wrong_setting__refused(void **state)
          "The nearest known key is \"listen_port\" in [server]."},
         {"[maintenance]\nauto_vacuum = true", SQLSTATE_CONFIG_FILE_ERROR,
          "rustydb.toml, line 2: unknown key \"auto_vacuum\" in [maintenance]",
-         "The sections are clustering, instance, logging, paths, server, storage, wal."},
+         "The sections are clustering, instance, logging, paths, server, storage, tls, wal."},
         {"[server]\nworkers = 4", SQLSTATE_CONFIG_FILE_ERROR,
          "rustydb.toml, line 2: unknown key \"workers\" in [server]",
          "[server] has the keys api_port, authentication_timeout_ms, busy_poll_us, "
@@ -69,7 +69,7 @@ settings_parse__wrong_setting__refused(void **state)
         {"[server]\nlisten_host = \"0.0.0.0\"", SQLSTATE_FEATURE_NOT_SUPPORTED,
          "rustydb.toml: [server] listen_host = \"0.0.0.0\" is beyond loopback, which needs "
          "authentication and TLS",
-         "Neither exists yet. Listen on 127.0.0.1."},
+         "REST has neither yet. Listen on 127.0.0.1."},
     };
     struct arena arena;
     struct settings settings;

@@ -1,0 +1,246 @@
+/* tls.c: loading and checking certificates; see tls.h. SPDX-License-Identifier: Apache-2.0 */
+#include "base/errors.h"
+#include "base/tls_internal.h"
+
+#include <errno.h>
+#include <openssl/err.h>
+#include <openssl/x509v3.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+
+#define CIPHERS_1_2 "ECDHE+AESGCM:ECDHE+CHACHA20"
+
+const char *
+tls__take_reason(void)
+{
+    unsigned long code = ERR_peek_error();
+    const char *reason =
+        ERR_SYSTEM_ERROR(code) ? strerror(ERR_GET_REASON(code)) : ERR_reason_error_string(code);
+    ERR_clear_error();
+    return code != 0 && reason != NULL ? reason : "the connection has ended";
+}
+
+/* The subject has the field exactly once, with this value. Sizes are compared, because a value
+ * may contain a zero byte. */
+static bool
+subject_has(const X509 *certificate, int field, const char *wanted)
+{
+    const X509_NAME *subject = X509_get_subject_name(certificate);
+    int index = X509_NAME_get_index_by_NID(subject, field, -1);
+    if (index < 0 || X509_NAME_get_index_by_NID(subject, field, index) >= 0) {
+        return false;
+    }
+    unsigned char *text = NULL;
+    int size = ASN1_STRING_to_UTF8(
+        &text, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, index)));
+    bool same =
+        size > 0 && (size_t)size == strlen(wanted) && memcmp(text, wanted, (size_t)size) == 0;
+    OPENSSL_free(text);
+    return same;
+}
+
+bool
+tls_parse_cluster_id(const char *text, uint32_t *id_out)
+{
+    *id_out = (uint32_t)strtoul(text, NULL, 16);
+    return strspn(text, "0123456789abcdef") == TLS_CLUSTER_ID_DIGITS &&
+           text[TLS_CLUSTER_ID_DIGITS] == '\0';
+}
+
+uint32_t
+tls_cluster_id(const struct tls *tls)
+{
+    return tls->cluster_id;
+}
+
+static bool
+read_cluster_id(const X509 *certificate, uint32_t *id_out)
+{
+    char text[TLS_CLUSTER_ID_DIGITS + 2];
+    return X509_NAME_get_text_by_NID(X509_get_subject_name(certificate), NID_serialNumber, text,
+                                     sizeof(text)) == TLS_CLUSTER_ID_DIGITS &&
+           tls_parse_cluster_id(text, id_out);
+}
+
+bool
+tls__names_member(const struct tls *tls, const X509 *certificate, const char *node_name)
+{
+    uint32_t cluster_id = 0;
+    return certificate != NULL && read_cluster_id(certificate, &cluster_id) &&
+           cluster_id == tls->cluster_id &&
+           subject_has(certificate, NID_organizationName, tls->options.cluster_name) &&
+           subject_has(certificate, NID_organizationalUnitName, TLS_MEMBER_UNIT) &&
+           subject_has(certificate, NID_commonName, node_name);
+}
+
+bool
+tls__names_user(const X509 *certificate, const char *user)
+{
+    return certificate != NULL &&
+           !subject_has(certificate, NID_organizationalUnitName, TLS_MEMBER_UNIT) &&
+           subject_has(certificate, NID_commonName, user);
+}
+
+static enum status
+refuse(const char *path, const char *why, struct diag *diag)
+{
+    return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
+                     "could not use \"%s\" for TLS: %s", path, why);
+}
+
+static enum status
+read_files(SSL_CTX *context, const struct tls_options *options, struct diag *diag)
+{
+    struct stat key;
+    if (stat(options->key_path, &key) != 0) {
+        return refuse(options->key_path, strerror(errno), diag);
+    }
+    if ((key.st_mode & 077) != 0) {
+        enum status status =
+            refuse(options->key_path, "it may be read by others than its owner", diag);
+        diag_hint(diag, "chmod 600 %s", options->key_path);
+        return status;
+    }
+    if (SSL_CTX_use_certificate_chain_file(context, options->cert_path) != 1) {
+        return refuse(options->cert_path, tls__take_reason(), diag);
+    }
+    /* Without a pass phrase OpenSSL would ask the terminal for that of an encrypted key. */
+    SSL_CTX_set_default_passwd_cb_userdata(context, "");
+    if (SSL_CTX_use_PrivateKey_file(context, options->key_path, SSL_FILETYPE_PEM) != 1 ||
+        SSL_CTX_check_private_key(context) != 1) {
+        return refuse(options->key_path, tls__take_reason(), diag);
+    }
+    if (SSL_CTX_load_verify_file(context, options->ca_path) != 1) {
+        return refuse(options->ca_path, tls__take_reason(), diag);
+    }
+    return STATUS_OK;
+}
+
+/* Verifies our own chain as the other end will. Returns the objection, or NULL. */
+static const char *
+verify_own(SSL_CTX *context, int purpose, int64_t *expiry_s_out)
+{
+    STACK_OF(X509) *chain = NULL;
+    X509_STORE_CTX *check = X509_STORE_CTX_new();
+    ASSERT(check != NULL);
+    (void)SSL_CTX_get0_chain_certs(context, &chain);
+    bool valid = X509_STORE_CTX_init(check, SSL_CTX_get_cert_store(context),
+                                     SSL_CTX_get0_certificate(context), chain) == 1 &&
+                 X509_STORE_CTX_set_purpose(check, purpose) == 1 &&
+                 X509_verify_cert(check) == 1;
+    const char *why =
+        valid ? NULL : X509_verify_cert_error_string(X509_STORE_CTX_get_error(check));
+    *expiry_s_out = INT64_MAX;
+    chain = X509_STORE_CTX_get0_chain(check);
+    for (int i = 0; valid && i < sk_X509_num(chain); i++) {
+        struct tm end;
+        if (ASN1_TIME_to_tm(X509_get0_notAfter(sk_X509_value(chain, i)), &end) == 1) {
+            int64_t end_s = timegm(&end);
+            *expiry_s_out = MIN(*expiry_s_out, end_s);
+        }
+    }
+    X509_STORE_CTX_free(check);
+    return why;
+}
+
+static enum status
+load(struct tls *tls, SSL_CTX *context, int64_t *expiry_s_out, struct diag *diag)
+{
+    const struct tls_options *options = &tls->options;
+    TRY(read_files(context, options, diag));
+    if (tls->context == NULL) { /* a missing id fails the next check */
+        (void)read_cluster_id(SSL_CTX_get0_certificate(context), &tls->cluster_id);
+    }
+    if (!tls__names_member(tls, SSL_CTX_get0_certificate(context), options->node_name)) {
+        enum status status =
+            refuse(options->cert_path, "it is not the certificate of this node", diag);
+        diag_hint(diag,
+                  "Its subject must be /O=%s/OU=" TLS_MEMBER_UNIT
+                  "/CN=%s/serialNumber=<cluster id>.",
+                  options->cluster_name, options->node_name);
+        return status;
+    }
+    const char *why = verify_own(context, X509_PURPOSE_SSL_SERVER, expiry_s_out);
+    why = why != NULL ? why : verify_own(context, X509_PURPOSE_SSL_CLIENT, expiry_s_out);
+    return why == NULL ? STATUS_OK : refuse(options->cert_path, why, diag);
+}
+
+/* Sessions are not resumed, so that every connection has its certificate checked. Read-ahead
+ * takes the header and the body of a record with one system call. */
+static SSL_CTX *
+context_new(bool only_1_3)
+{
+    SSL_CTX *context = SSL_CTX_new(TLS_method());
+    ASSERT(context != NULL);
+    ASSERT(SSL_CTX_set_min_proto_version(context, only_1_3 ? TLS1_3_VERSION : TLS1_2_VERSION) ==
+           1);
+    ASSERT(SSL_CTX_set_cipher_list(context, CIPHERS_1_2) == 1);
+    SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_TICKET);
+    SSL_CTX_set_num_tickets(context, 0);
+    SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
+    SSL_CTX_set_mode(context, SSL_MODE_ENABLE_PARTIAL_WRITE |
+                                  SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER |
+                                  SSL_MODE_RELEASE_BUFFERS);
+    SSL_CTX_set_read_ahead(context, 1);
+    return context;
+}
+
+enum status
+tls_reload(struct tls *tls, struct diag *diag)
+{
+    int64_t expiry_s = 0;
+    ERR_clear_error();
+    SSL_CTX *context = context_new(tls->options.only_1_3);
+    enum status status = load(tls, context, &expiry_s, diag);
+    if (status != STATUS_OK) {
+        SSL_CTX_free(context);
+        return status;
+    }
+    mutex_lock(&tls->mu);
+    SSL_CTX *former = tls->context;
+    tls->context = context;
+    tls->expiry_s = expiry_s;
+    mutex_unlock(&tls->mu);
+    SSL_CTX_free(former);
+    return STATUS_OK;
+}
+
+int64_t
+tls_expiry_s(struct tls *tls)
+{
+    mutex_lock(&tls->mu);
+    int64_t expiry_s = tls->expiry_s;
+    mutex_unlock(&tls->mu);
+    return expiry_s;
+}
+
+enum status
+tls_open(const struct tls_options *options, struct tls **tls_out, struct diag *diag)
+{
+    *tls_out = NULL;
+    struct tls *tls = calloc(1, sizeof(*tls));
+    ASSERT(tls != NULL);
+    tls->options = *options;
+    tls->bio_method = tls__bio_method_new();
+    mutex_init(&tls->mu, LOCK_RANK_LEAF);
+    enum status status = tls_reload(tls, diag);
+    if (status != STATUS_OK) {
+        tls_close(tls);
+        return status;
+    }
+    *tls_out = tls;
+    return STATUS_OK;
+}
+
+void
+tls_close(struct tls *tls)
+{
+    if (tls != NULL) {
+        SSL_CTX_free(tls->context);
+        BIO_meth_free(tls->bio_method);
+        mutex_deinit(&tls->mu);
+        free(tls);
+    }
+}

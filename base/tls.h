@@ -1,0 +1,60 @@
+/* tls.h: a node's certificate, key and authority, and streams that are encrypted with them.
+ *
+ * Promises: a TLS stream passes no byte to or from its owner before the handshake has
+ *           succeeded. Until then reads and writes answer STATUS_AGAIN, and nothing is reported
+ *           as ready. A failed handshake is STATUS_IO from the next read or write.
+ *           The certificate of a member has the subject O=<cluster>, OU=node, CN=<node>,
+ *           serialNumber=<cluster id>.
+ * Does not: time out. The owner's deadline for the first message also covers the handshake.
+ * Owns:     a TLS stream owns the stream below it, and keeps the certificate it began with.
+ * Thread:   struct tls any; a stream that of its loop, which is not a simulated one.
+ * See:      docs/ops/security.md, docs/adr/0051-tls-as-a-stream.md.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "base/net.h"
+
+#define TLS_MEMBER_UNIT "node"
+#define TLS_CLUSTER_ID_DIGITS 8
+#define TLS_CLUSTER_ID_FORMAT "%08x"
+
+struct tls;
+
+/* The texts must outlive the struct tls, which must outlive its streams. */
+struct tls_options {
+    const char *cert_path, *key_path, *ca_path; /* PEM */
+    const char *cluster_name, *node_name;       /* which the certificate must name */
+    bool only_1_3;                              /* else TLS 1.2 is accepted, too */
+};
+
+/* Fails with F0000 unless the files give a certificate that other members would accept. */
+MUST_CHECK enum status tls_open(const struct tls_options *options, struct tls **tls_out,
+                                struct diag *diag);
+void tls_close(struct tls *tls); /* takes tls; NULL is fine */
+/* Reads the files again, for new streams. A failure changes nothing. */
+MUST_CHECK enum status tls_reload(struct tls *tls, struct diag *diag);
+/* The cluster id that the node's certificate names. A reload cannot change it. */
+uint32_t tls_cluster_id(const struct tls *tls);
+/* False: the text is not in TLS_CLUSTER_ID_FORMAT. */
+bool tls_parse_cluster_id(const char *text, uint32_t *id_out);
+/* When the first certificate of the node's chain expires, in seconds since 1970. */
+int64_t tls_expiry_s(struct tls *tls);
+
+/* Which side of the handshake a stream takes, and what precedes the handshake in plain text. */
+struct tls_start {
+    const char *callee;    /* the member that we have called; NULL: we were called */
+    struct slice greeting; /* a few bytes that we send first */
+    uint8_t consent;       /* the byte that the other end must answer; 0: none */
+};
+
+/* Takes `plain`; gives a stream that is not attached. If `tls` is NULL, it gives `plain` back.
+ * After STATUS_AGAIN the next write must begin with the same bytes, at any address.
+ * A caller need not show a certificate: the two functions below say who it is. */
+struct stream *tls_wrap(struct tls *tls, struct stream *plain, const struct tls_start *start);
+
+/* These take any kind of stream; once bytes have been read from it, on any thread. */
+bool tls_encrypts(const struct stream *stream);
+/* Has the other end shown the certificate of this member of our cluster? */
+bool tls_peer_is_member(struct stream *stream, const char *node_name);
+/* Has the other end shown a certificate with this common name that is not a member's? */
+bool tls_peer_is_user(struct stream *stream, const char *user);

@@ -1,0 +1,429 @@
+/* tls_stream.c: a stream that encrypts another one; see tls.h.
+ *
+ *   tls_wrap --> [CONSENT] --read_consent--> [HANDSHAKE] --shake_hands--> [OPEN]
+ *                    `---------------------------`------------------------> [FAILED]
+ *
+ * The socket does not report bytes that OpenSSL has read ahead. A posted call, the reminder,
+ * reports them instead, so that an owner may stop reading before STATUS_AGAIN, as with TCP.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/errors.h"
+#include "base/loop_uv.h"
+#include "base/tls_internal.h"
+
+#include <openssl/err.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* Of the socket, in one call of OpenSSL: endless key updates must not occupy the loop. */
+#define READS_MAX 4U
+
+enum tls_phase { TLS_CONSENT, TLS_HANDSHAKE, TLS_OPEN, TLS_FAILED };
+
+struct tls_stream {
+    struct stream base;
+    struct stream *plain;
+    const struct tls *tls;
+    SSL *ssl;
+    const X509 *peer; /* verified; set once, by the handshake; NULL: none */
+    enum tls_phase phase;
+    const char *failure; /* why it is TLS_FAILED */
+    char *callee;        /* NULL: we were called */
+    uint8_t consent;
+    unsigned handshake_needs; /* enum stream_ready */
+    unsigned reads_left;
+    bool has_input;    /* a read may give something although the socket is silent */
+    bool at_end;       /* of `plain` */
+    bool says_goodbye; /* close_notify is still due */
+
+    struct loop *loop; /* NULL: not attached */
+    struct loop_call reminder;
+    unsigned watched;
+    stream_ready_fn on_ready;
+    void *arg;
+};
+
+static struct tls_stream *
+of(struct stream *base)
+{
+    return CONTAINER_OF(base, struct tls_stream, base);
+}
+
+/* ---- below OpenSSL ---- */
+
+static int
+bio_read(BIO *bio, char *data, size_t size, size_t *size_out)
+{
+    struct tls_stream *stream = BIO_get_data(bio);
+    enum status status = STATUS_AGAIN;
+    *size_out = 0;
+    if (stream->reads_left > 0) {
+        stream->reads_left--;
+        status = stream_read(stream->plain, data, size, size_out, NULL);
+    }
+    stream->at_end = status == STATUS_NOT_FOUND;
+    BIO_clear_retry_flags(bio);
+    if (status == STATUS_AGAIN) {
+        BIO_set_retry_read(bio);
+    }
+    return status == STATUS_OK ? 1 : -1;
+}
+
+static int
+bio_write(BIO *bio, const char *data, size_t size, size_t *size_out)
+{
+    struct tls_stream *stream = BIO_get_data(bio);
+    enum status status = stream_write(stream->plain, data, size, size_out, NULL);
+    BIO_clear_retry_flags(bio);
+    if (status == STATUS_AGAIN) {
+        BIO_set_retry_write(bio);
+    }
+    return status == STATUS_OK ? 1 : -1;
+}
+
+static long
+bio_control(BIO *bio, int command, long number, void *pointer)
+{
+    UNUSED(bio);
+    UNUSED(number);
+    UNUSED(pointer);
+    return command == BIO_CTRL_FLUSH;
+}
+
+BIO_METHOD *
+tls__bio_method_new(void)
+{
+    BIO_METHOD *method = BIO_meth_new(BIO_TYPE_SOURCE_SINK, "stream");
+    ASSERT(method != NULL);
+    BIO_meth_set_read_ex(method, bio_read);
+    BIO_meth_set_write_ex(method, bio_write);
+    BIO_meth_set_ctrl(method, bio_control);
+    return method;
+}
+
+/* SSL_get_error() needs an error queue that was empty before the call. */
+static void
+begin_call(struct tls_stream *stream)
+{
+    ERR_clear_error();
+    stream->reads_left = READS_MAX;
+}
+
+/* ---- the handshake ---- */
+
+static void
+fail(struct tls_stream *stream, const char *why)
+{
+    stream->phase = TLS_FAILED;
+    stream->failure = why;
+    stream->says_goodbye = false;
+}
+
+/* OpenSSL calls this for each certificate of the other end's chain; depth 0 is its own. */
+static int
+check_callee(int valid, X509_STORE_CTX *check)
+{
+    const SSL *ssl = X509_STORE_CTX_get_ex_data(check, SSL_get_ex_data_X509_STORE_CTX_idx());
+    const struct tls_stream *stream = BIO_get_data(SSL_get_rbio(ssl));
+    if (valid == 1 && X509_STORE_CTX_get_error_depth(check) == 0 &&
+        !tls__names_member(stream->tls, X509_STORE_CTX_get0_cert(check), stream->callee)) {
+        X509_STORE_CTX_set_error(check, X509_V_ERR_HOSTNAME_MISMATCH);
+        return 0;
+    }
+    return valid;
+}
+
+static void
+read_consent(struct tls_stream *stream)
+{
+    uint8_t answer = 0;
+    size_t size = 0;
+    enum status status = stream_read(stream->plain, &answer, 1, &size, NULL);
+    if (status == STATUS_OK && answer == stream->consent) {
+        stream->phase = TLS_HANDSHAKE;
+    } else if (status != STATUS_AGAIN) {
+        fail(stream, "the other end does not offer it");
+    }
+}
+
+static void
+shake_hands(struct tls_stream *stream)
+{
+    begin_call(stream);
+    int outcome = SSL_get_error(stream->ssl, SSL_do_handshake(stream->ssl));
+    if (outcome == SSL_ERROR_NONE) {
+        stream->phase = TLS_OPEN;
+        stream->says_goodbye = true;
+        stream->peer = SSL_get0_peer_certificate(stream->ssl);
+        stream->has_input = SSL_has_pending(stream->ssl) == 1;
+    } else if (outcome == SSL_ERROR_WANT_READ) {
+        stream->handshake_needs = STREAM_READABLE;
+    } else if (outcome == SSL_ERROR_WANT_WRITE) {
+        stream->handshake_needs = STREAM_WRITABLE;
+    } else {
+        const char *reason = tls__take_reason();
+        long verdict = SSL_get_verify_result(stream->ssl);
+        fail(stream, verdict == X509_V_OK ? reason : X509_verify_cert_error_string(verdict));
+    }
+}
+
+/* ---- readiness ---- */
+
+/* What the owner must be told and the socket will not report. */
+static unsigned
+ready_here(const struct tls_stream *stream)
+{
+    if (stream->phase == TLS_FAILED) {
+        return stream->watched;
+    }
+    return stream->has_input ? stream->watched & STREAM_READABLE : 0;
+}
+
+static void
+remind(void *arg)
+{
+    struct tls_stream *stream = arg;
+    if (ready_here(stream) != 0) {
+        stream->on_ready(stream->arg, &stream->base, ready_here(stream));
+    }
+}
+
+static void
+update_watch(struct tls_stream *stream)
+{
+    if (stream->loop == NULL) {
+        return;
+    }
+    stream_watch(stream->plain,
+                 stream->phase < TLS_OPEN ? stream->handshake_needs : stream->watched);
+    if (ready_here(stream) != 0) {
+        loop_post(stream->loop, &stream->reminder);
+    }
+}
+
+/* stream_ready_fn of the stream below. */
+static void
+plain_ready(void *arg, struct stream *plain, unsigned ready)
+{
+    struct tls_stream *stream = arg;
+    UNUSED(plain);
+    if (stream->phase >= TLS_OPEN) {
+        stream->on_ready(stream->arg, &stream->base, ready); /* may close the stream */
+        return;
+    }
+    if (stream->phase == TLS_CONSENT) {
+        read_consent(stream);
+    }
+    if (stream->phase == TLS_HANDSHAKE) {
+        shake_hands(stream);
+    }
+    update_watch(stream);
+}
+
+static void
+secure_watch(struct stream *base, unsigned wanted)
+{
+    of(base)->watched = wanted;
+    update_watch(of(base));
+}
+
+static void
+secure_attach(struct stream *base, struct loop *loop, stream_ready_fn on_ready, void *arg)
+{
+    struct tls_stream *stream = of(base);
+    if (stream->loop != NULL) {
+        loop_uv_withdraw(stream->loop, &stream->reminder);
+    }
+    stream->loop = loop;
+    stream->watched = 0;
+    stream->on_ready = on_ready;
+    stream->arg = arg;
+    stream_attach(stream->plain, loop, plain_ready, stream);
+    update_watch(stream);
+}
+
+/* ---- bytes ---- */
+
+static enum status
+report(const struct tls_stream *stream, const char *why, struct diag *diag)
+{
+    return diag_fail(diag, STATUS_IO, SQLSTATE_CONNECTION_FAILURE, "TLS with %s failed: %s",
+                     stream_peer_name(stream->plain), why);
+}
+
+static enum status
+check_open(const struct tls_stream *stream, struct diag *diag)
+{
+    if (stream->phase == TLS_FAILED) {
+        return report(stream, stream->failure, diag);
+    }
+    return stream->phase == TLS_OPEN ? STATUS_OK : STATUS_AGAIN;
+}
+
+/* An end without close_notify counts as an end: our protocols detect truncated messages. */
+static enum status
+secure_read(struct stream *base, void *data, size_t size, size_t *size_out, struct diag *diag)
+{
+    struct tls_stream *stream = of(base);
+    TRY(check_open(stream, diag));
+    int outcome;
+    do {
+        size_t got = 0;
+        begin_call(stream);
+        int rc = SSL_read_ex(stream->ssl, (char *)data + *size_out, size - *size_out, &got);
+        outcome = SSL_get_error(stream->ssl, rc);
+        *size_out += rc == 1 ? got : 0;
+        stream->has_input = rc == 1 && SSL_has_pending(stream->ssl) == 1;
+    } while (stream->has_input && *size_out < size);
+    bool ended = outcome == SSL_ERROR_ZERO_RETURN || stream->at_end;
+    if (ended) {
+        stream->has_input = *size_out > 0; /* the next read reports the end */
+    } else if (outcome != SSL_ERROR_NONE && outcome != SSL_ERROR_WANT_READ) {
+        fail(stream, tls__take_reason());
+    }
+    update_watch(stream);
+    if (*size_out > 0) {
+        return STATUS_OK;
+    }
+    TRY(check_open(stream, diag));
+    return ended ? STATUS_NOT_FOUND : STATUS_AGAIN;
+}
+
+/* A failed write leaves the stream open for reading what the other end said before it left. */
+static enum status
+secure_write(struct stream *base, const void *data, size_t size, size_t *size_out,
+             struct diag *diag)
+{
+    struct tls_stream *stream = of(base);
+    TRY(check_open(stream, diag));
+    begin_call(stream);
+    int outcome = SSL_get_error(stream->ssl, SSL_write_ex(stream->ssl, data, size, size_out));
+    if (outcome == SSL_ERROR_NONE) {
+        return STATUS_OK;
+    }
+    *size_out = 0;
+    if (outcome == SSL_ERROR_WANT_WRITE) {
+        return STATUS_AGAIN;
+    }
+    stream->says_goodbye = false;
+    return report(stream, tls__take_reason(), diag);
+}
+
+/* ---- life ---- */
+
+static void
+say_goodbye(struct tls_stream *stream)
+{
+    if (stream->says_goodbye && !stream->at_end) {
+        (void)SSL_shutdown(stream->ssl); /* a full socket ends without close_notify */
+        ERR_clear_error();
+    }
+    stream->says_goodbye = false;
+}
+
+static void
+secure_finish(struct stream *base)
+{
+    say_goodbye(of(base));
+    stream_finish(of(base)->plain);
+}
+
+static void
+secure_close(struct stream *base)
+{
+    struct tls_stream *stream = of(base);
+    say_goodbye(stream);
+    secure_attach(base, NULL, NULL, NULL);
+    SSL_free(stream->ssl);
+    stream_close(stream->plain);
+    free(stream->callee);
+    free(stream);
+}
+
+static const char *
+secure_peer_name(struct stream *base)
+{
+    return stream_peer_name(of(base)->plain);
+}
+
+static void
+secure_ping(struct stream *base)
+{
+    stream_ping(of(base)->plain);
+}
+
+static const struct stream_ops secure_ops = {secure_read,      secure_write,  secure_watch,
+                                             secure_attach,    secure_finish, secure_close,
+                                             secure_peer_name, secure_ping};
+
+static SSL *
+connection_new(struct tls *tls, struct tls_stream *stream)
+{
+    mutex_lock(&tls->mu);
+    SSL *ssl = SSL_new(tls->context);
+    mutex_unlock(&tls->mu);
+    BIO *bio = BIO_new(tls->bio_method);
+    ASSERT(ssl != NULL);
+    ASSERT(bio != NULL);
+    BIO_set_data(bio, stream);
+    BIO_set_init(bio, 1);
+    SSL_set_bio(ssl, bio, bio);
+    if (stream->callee != NULL) {
+        SSL_set_verify(ssl, SSL_VERIFY_PEER, check_callee);
+        SSL_set_connect_state(ssl);
+    } else {
+        SSL_set_verify(ssl, SSL_VERIFY_PEER, NULL);
+        SSL_set_accept_state(ssl);
+    }
+    return ssl;
+}
+
+struct stream *
+tls_wrap(struct tls *tls, struct stream *plain, const struct tls_start *start)
+{
+    if (tls == NULL) {
+        return plain;
+    }
+    struct tls_stream *stream = calloc(1, sizeof(*stream));
+    ASSERT(stream != NULL);
+    stream->base.ops = &secure_ops;
+    stream->plain = plain;
+    stream->tls = tls;
+    loop_call_init(&stream->reminder, remind, stream);
+    stream->consent = start->consent;
+    stream->phase = start->consent != 0 ? TLS_CONSENT : TLS_HANDSHAKE;
+    stream->handshake_needs =
+        start->callee != NULL && start->consent == 0 ? STREAM_WRITABLE : STREAM_READABLE;
+    if (start->callee != NULL) {
+        stream->callee = strdup(start->callee);
+        ASSERT(stream->callee != NULL);
+    }
+    stream->ssl = connection_new(tls, stream);
+    stream_attach(plain, NULL, NULL, NULL);
+    size_t sent = 0;
+    if (start->greeting.size > 0 &&
+        (stream_write(plain, start->greeting.data, start->greeting.size, &sent, NULL) !=
+             STATUS_OK ||
+         sent < start->greeting.size)) {
+        fail(stream, "the connection takes no bytes");
+    }
+    return &stream->base;
+}
+
+bool
+tls_encrypts(const struct stream *stream)
+{
+    return stream->ops == &secure_ops;
+}
+
+bool
+tls_peer_is_member(struct stream *stream, const char *node_name)
+{
+    return tls_encrypts(stream) &&
+           tls__names_member(of(stream)->tls, of(stream)->peer, node_name);
+}
+
+bool
+tls_peer_is_user(struct stream *stream, const char *user)
+{
+    return tls_encrypts(stream) && tls__names_user(of(stream)->peer, user);
+}

@@ -1,0 +1,25 @@
+/* authority.h: the certificate authority of a cluster, kept in a directory.
+ *
+ * Promises: an existing authority is never replaced. Files are readable by their owner only.
+ * Fails:    false; the reason is on standard error.
+ * See:      docs/ops/security.md.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct authority {
+    const char *dir, *cluster_name;
+    uint32_t cluster_id;
+    int days; /* for which the certificates of nodes and users are valid */
+};
+
+/* Is there a key or a certificate of it? */
+bool authority_exists(const struct authority *authority);
+bool authority_create(const struct authority *authority);
+/* Sets `cluster_id` to `given`; with NULL to that of the last run, or to a random one. */
+bool authority_choose_id(struct authority *authority, const char *given);
+/* Writes a new key, its certificate and that of the authority to `dir`/node-NAME. `hosts` are
+ * names and addresses, separated by commas; with NULL it is a user's, in `dir`/user-NAME. */
+bool authority_issue(const struct authority *authority, const char *name, const char *hosts);

@@ -1,0 +1,107 @@
+/* init.c: see init.h. SPDX-License-Identifier: Apache-2.0 */
+#include "cli/init.h"
+#include "cli/authority.h"
+
+#include <getopt.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define HOLDERS_MAX 64
+#define DAYS_MAX 3650
+
+struct init_request {
+    struct authority authority;
+    const char *cluster_id; /* NULL: not given */
+    unsigned count;
+    const char *names[HOLDERS_MAX];
+    const char *hosts[HOLDERS_MAX]; /* NULL: a user */
+};
+
+static int
+usage(FILE *to)
+{
+    fprintf(
+        to,
+        "Usage: rusty-db-cluster init --out DIR --cluster-name NAME [OPTION]...\n\n"
+        "Makes a certificate authority and a certificate for the user postgres in DIR,\n"
+        "unless it has an authority. Then makes or renews these certificates:\n"
+        "      --node NAME=HOST[,HOST]...  of a node that clients call by these names\n"
+        "      --user NAME                 of a user\n"
+        "      --days N                    valid for so long (365)\n"
+        "      --cluster-id ID             of a cluster that was founded without this DIR\n");
+    return to == stdout ? 0 : 2;
+}
+
+static bool
+add_holder(struct init_request *request, const char *name, const char *hosts)
+{
+    if (request->count == HOLDERS_MAX || name[0] == '\0' || strchr(name, '/') != NULL) {
+        return false;
+    }
+    request->names[request->count] = name;
+    request->hosts[request->count++] = hosts;
+    return true;
+}
+
+static bool
+take_option(struct init_request *request, int option, char *value)
+{
+    switch (option) {
+    case 'o':
+        request->authority.dir = value;
+        return value[0] != '\0';
+    case 'c':
+        request->authority.cluster_name = value;
+        return true;
+    case 'i':
+        request->cluster_id = value;
+        return true;
+    case 'u':
+        return add_holder(request, value, NULL);
+    case 'n': {
+        const char *name = strsep(&value, "=");
+        return value != NULL && value[0] != '\0' && add_holder(request, name, value);
+    }
+    case 'd': {
+        char *end = NULL;
+        long days = strtol(value, &end, 10);
+        request->authority.days = (int)days;
+        return *end == '\0' && days >= 1 && days <= DAYS_MAX;
+    }
+    default:
+        return false;
+    }
+}
+
+int
+init_main(int argc, char **argv)
+{
+    static const struct option options[] = {{"out", required_argument, NULL, 'o'},
+                                            {"cluster-name", required_argument, NULL, 'c'},
+                                            {"cluster-id", required_argument, NULL, 'i'},
+                                            {"node", required_argument, NULL, 'n'},
+                                            {"user", required_argument, NULL, 'u'},
+                                            {"days", required_argument, NULL, 'd'},
+                                            {"help", no_argument, NULL, 'H'},
+                                            {NULL, 0, NULL, 0}};
+    struct init_request request = {.authority.days = 365};
+    const struct authority *authority = &request.authority;
+    for (int option; (option = getopt_long(argc, argv, "", options, NULL)) != -1;) {
+        if (!take_option(&request, option, optarg)) {
+            return usage(option == 'H' ? stdout : stderr);
+        }
+    }
+    if (optind < argc || authority->dir == NULL || authority->cluster_name == NULL) {
+        return usage(stderr);
+    }
+    if (!authority_choose_id(&request.authority, request.cluster_id)) {
+        return 1;
+    }
+    bool good = authority_exists(authority) ||
+                (authority_create(authority) && authority_issue(authority, "postgres", NULL));
+    for (unsigned i = 0; good && i < request.count; i++) {
+        good = authority_issue(authority, request.names[i], request.hosts[i]);
+    }
+    return good ? 0 : 1;
+}

@@ -1,0 +1,16 @@
+/* certificate.h: the node's certificate as [tls] configures it: loading, renewal, expiry.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "base/tls.h"
+#include "node/settings.h"
+
+struct node;
+
+/* Gives NULL if TLS is not enabled. The result borrows the texts of the settings. */
+MUST_CHECK enum status certificate_open(const struct settings *settings, struct tls **tls_out,
+                                        struct diag *diag);
+/* Reads the files again and logs the outcome. */
+void certificate_reload(struct node *node);
+/* Upkeep thread: warns daily during the last 30 days of the certificate, and afterwards. */
+void certificate_watch(struct node *node);

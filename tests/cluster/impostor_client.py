@@ -1,0 +1,38 @@
+"""impostor_client.py PEER_PORT OWN CERTIFICATE...: listens in the place of n1 with its certificate OWN and records the
+hello of n2. Then says that hello to n3 without a certificate, and with each of the others."""
+import socket
+import ssl
+import sys
+
+PORT, OWN = int(sys.argv[1]), sys.argv[2]
+socket.setdefaulttimeout(60)
+
+
+def context(side, folder):
+    made = ssl.SSLContext(side)
+    made.check_hostname = False
+    made.verify_mode = ssl.CERT_REQUIRED
+    made.load_verify_locations(f"{OWN}/ca.crt")
+    if folder:
+        made.load_cert_chain(f"{folder}/server.crt", f"{folder}/server.key")
+    return made
+
+
+hello = b""
+with socket.create_server(("127.0.0.1", PORT)) as listener:
+    while not hello:
+        try:
+            with context(ssl.PROTOCOL_TLS_SERVER, OWN).wrap_socket(listener.accept()[0], server_side=True) as link:
+                if (("commonName", "n2"),) in link.getpeercert()["subject"]:
+                    link.sendall(bytes(32))
+                    hello = link.recv(4096)
+        except (ssl.SSLError, ConnectionError):
+            pass  # the caller gave up, and calls again
+
+for folder in [None] + sys.argv[3:]:
+    link = context(ssl.PROTOCOL_TLS_CLIENT, folder).wrap_socket(socket.create_connection(("127.0.0.1", PORT + 2)))
+    try:
+        link.sendall(hello)
+        assert len(link.makefile("rb").read()) <= 32
+    except (ssl.SSLError, ConnectionError):
+        pass  # the log of n3 says why

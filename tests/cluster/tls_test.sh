@@ -1,0 +1,117 @@
+#!/usr/bin/env bash
+# tls_test.sh: three nodes with TLS and client certificates serve, relay, cancel, switch over and take
+# back an emptied node. Wrong certificates are turned away, and SIGHUP renews a node's own.
+source "$(dirname "$0")/lib.sh"
+up 3
+id=$(must "$P" "SELECT DISTINCT cluster_id FROM v_cluster_nodes")
+cluster local down --dir "$DIR" >/dev/null || fail "local down"
+CA=$WORK/ca
+# issue DIRECTORY ARGUMENTS...
+issue() { cluster init --cluster-name rustydb-cluster --cluster-id "$id" --out "$@" >/dev/null || fail "init $*"; }
+secrets() { echo "$DIR/$1/conf/secrets/tls"; }
+# give NODE DIRECTORY
+give() { mkdir -p "$(secrets "$1")" && cp "$2"/server.* "$CA/ca.crt" "$(secrets "$1")"; }
+logged() { wait_for 30 grep -q "$2" "$DIR/$1/logs/rustydb.log"; }
+# refused WORDS COMMAND...
+refused() {
+    local words=$1
+    shift
+    ! "$@" >"$WORK/said" 2>&1 && grep -qE "$words" "$WORK/said" || fail "$*: $(cat "$WORK/said")"
+}
+# as CERTIFICATE: logs in as postgres with it.
+as() { PGSSLCERT=$1.crt PGSSLKEY=$1.key sql "$P" "SELECT 1"; }
+
+for name in $(node_names); do
+    issue "$CA" --node "$name=localhost,127.0.0.1,::1"
+    give "$name" "$CA/node-$name"
+    printf '[tls]\nenabled = true\nrequire_client_cert = true\n' >>"$DIR/$name/conf/rustydb.toml"
+done
+equal "files that others may read" "" "$(find "$CA" -perm /077)"
+admin=$CA/user-postgres
+export PGSSLMODE=verify-full PGSSLROOTCERT=$CA/ca.crt PGSSLCERT=$admin/postgresql.crt PGSSLKEY=$admin/postgresql.key
+up_again
+wait_for 30 all_healthy
+
+say "clients"
+issue "$CA" --user alice --node postgres=localhost
+issue "$WORK/foreign" --node n1=localhost
+PGSSLMODE=disable refused "only connections with TLS" sql "$P" "SELECT 1"
+for certificate in "$WORK/none" "$CA/user-alice/postgresql" "$CA/node-postgres/server"; do
+    refused "certificate authentication failed" as "$certificate"
+done
+refused "SSL|closed" as "$WORK/foreign/user-postgres/postgresql"
+python3 "$ROOT/tests/cluster/tls_client.py" "$P" "$admin" || fail "tls_client.py"
+
+say "relayed sessions"
+primary=$(primary_name)
+replica=$(node_names | grep -vx "$primary" | head -n 1)
+port=$(port_of "$replica")
+must "$port" "CREATE TABLE t (words text)"
+seq -f '%0500.0f' 10000 >"$WORK/rows"
+must "$port" "COPY t FROM STDIN" <"$WORK/rows"
+must "$port" "BEGIN; SELECT * FROM t ORDER BY 1; COMMIT" | cmp - "$WORK/rows" || fail "rows differ"
+psql -X -p "$port" -c BEGIN -c "SELECT pg_advisory_xact_lock(1), pg_sleep(100)" >"$WORK/cancelled" 2>&1 &
+sleeper=$!
+HELPERS+=($sleeper)
+sleeps() { [ "$(sql "$(port_of "$primary")" "SELECT pg_try_advisory_xact_lock(1)")" = f ]; }
+wait_for 30 sleeps
+kill -INT $sleeper
+wait_for 30 grep -q "canceling statement" "$WORK/cancelled"
+
+say "switchover, kill -9, an emptied node"
+cluster --switchover --from "$primary" --to "$replica" --dir "$DIR" || fail "switchover"
+kill_node "$replica"
+wait_for 30 a_primary_that_is_not "$replica"
+rm -r "$DIR/$replica/data"
+up_again
+wait_for 30 all_healthy
+expect_one_hash
+
+say "renewal"
+served() { openssl s_client -starttls postgres -connect "127.0.0.1:$P" </dev/null 2>/dev/null | openssl x509; }
+open_session 1 "$P"
+expect 1 "RESET ALL" "RESET"
+issue "$CA" --node n1=127.0.0.1 --days 10
+give n1 "$CA/node-n1"
+kill -HUP "$(node_pid n1)"
+logged n1 "expires soon"
+expect 1 "RESET ALL" "RESET"
+close_session 1
+give n1 "$CA/node-n2"
+kill -HUP "$(node_pid n1)"
+logged n1 "the certificate stays as it was"
+equal "the certificate" "$(cat "$CA/node-n1/server.crt")" "$(served)"
+
+say "certificates of another node, cluster or authority"
+check() { "$BIN/rusty-db-server" --home "$DIR/n1" --check-config; }
+refused "not the certificate of this node" check
+issue "$CA" --cluster-name other --node n1=localhost
+give n1 "$CA/node-n1"
+refused "not the certificate of this node" check
+give n1 "$WORK/foreign/node-n1"
+refused "issuer" check
+chmod 644 "$(secrets n1)/server.key"
+refused "may be read by others" check
+kill_node n1
+issue "$CA" --cluster-id 0123abcd --node n1=localhost
+chmod 600 "$(secrets n1)/server.key"
+give n1 "$CA/node-n1"
+refused "init --cluster-id $id" timeout 30 "$BIN/rusty-db-server" --home "$DIR/n1"
+for impostor in "$CA/node-n2" "$CA/node-n1" "$WORK/foreign/node-n1"; do
+    openssl s_server -www -accept "127.0.0.1:$((P + 2000))" -cert "$impostor/server.crt" -key "$impostor/server.key" \
+        >"$WORK/impostor" 2>&1 &
+    server=$!
+    HELPERS+=($server)
+    wait_for 30 grep -qE "alert (bad certificate|unknown ca)" "$WORK/impostor"
+    kill $server
+    wait $server
+    rm "$WORK/impostor"
+done
+issue "$CA" --node n1=localhost
+issue "$CA" --cluster-id 0123abcd --node n2=localhost
+issue "$WORK/foreign" --node n2=localhost
+python3 "$ROOT/tests/cluster/impostor_client.py" $((P + 2000)) "$CA"/node-{n1,n1,n2} "$WORK/foreign/node-n2" ||
+    fail "impostor_client.py"
+equal "callers without a certificate, of another node, of another cluster" 3 \
+    "$(grep -c "has not shown the certificate" "$DIR/n3/logs/rustydb.log")"
+logged n3 "TLS with .* failed: .*\(issuer\|self-signed\|signature\)"
