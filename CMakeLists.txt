@@ -25,6 +25,7 @@ pkg_check_modules(LZ4 REQUIRED IMPORTED_TARGET liblz4)
 pkg_check_modules(PCRE2 REQUIRED IMPORTED_TARGET libpcre2-8)
 pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson)
 pkg_check_modules(MHD REQUIRED IMPORTED_TARGET libmicrohttpd)
+pkg_check_modules(GNUTLS REQUIRED IMPORTED_TARGET gnutls)
 pkg_check_modules(CRYPTO REQUIRED IMPORTED_TARGET libcrypto)
 pkg_check_modules(SSL REQUIRED IMPORTED_TARGET openssl>=3)
 pkg_check_modules(SYSTEMD REQUIRED IMPORTED_TARGET libsystemd)
@@ -100,8 +101,8 @@ layer(sql/bind LINK rustydb_sql_parse rustydb_sql_catalog)
 layer(sql/plan LINK rustydb_sql_bind)
 layer(sql/exec LINK rustydb_sql_plan)
 layer(sql SUBFOLDERS session define foreign_key copy cursor settings roles LINK rustydb_sql_exec)
-layer(node SUBFOLDERS client router LINK rustydb_sql rustydb_cluster PkgConfig::MHD PkgConfig::JANSSON
-      PkgConfig::SYSTEMD MAIN main.c)
+layer(node SUBFOLDERS auth client rest router LINK rustydb_sql rustydb_cluster PkgConfig::MHD PkgConfig::JANSSON
+      PkgConfig::GNUTLS PkgConfig::SYSTEMD MAIN main.c)
 layer(cli LINK rustydb_proto PkgConfig::LIBPQ PkgConfig::JANSSON MAIN
       cli_main.c cluster_main.c)
 

@@ -9,6 +9,7 @@
  *
  * Thread: that of the loop.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/address.h"
 #include "base/errors.h"
 #include "base/loop_uv.h"
 #include "base/net.h"
@@ -62,21 +63,20 @@ of(struct stream *base)
     return CONTAINER_OF(base, struct tcp_stream, base);
 }
 
+static uint16_t
+port_of(const struct sockaddr_storage *address)
+{
+    return ntohs(address->ss_family == AF_INET6
+                     ? ((const struct sockaddr_in6 *)address)->sin6_port
+                     : ((const struct sockaddr_in *)address)->sin_port);
+}
+
 static void
 name_address(const struct sockaddr_storage *address, char *name)
 {
-    char host[INET6_ADDRSTRLEN] = "?";
-    uint16_t port = 0;
-    if (address->ss_family == AF_INET) {
-        const struct sockaddr_in *in = (const struct sockaddr_in *)address;
-        inet_ntop(AF_INET, &in->sin_addr, host, sizeof(host));
-        port = ntohs(in->sin_port);
-    } else if (address->ss_family == AF_INET6) {
-        const struct sockaddr_in6 *in6 = (const struct sockaddr_in6 *)address;
-        inet_ntop(AF_INET6, &in6->sin6_addr, host, sizeof(host));
-        port = ntohs(in6->sin6_port);
-    }
-    snprintf(name, PEER_NAME_MAX, "%s:%u", host, port);
+    char host[INET6_ADDRSTRLEN];
+    address_format(address_of_socket((const struct sockaddr *)address), host);
+    snprintf(name, PEER_NAME_MAX, "%s:%u", host, port_of(address));
 }
 
 static enum status
@@ -347,8 +347,7 @@ tcp_listener_port(struct listener *base)
     if (getsockname(listener->fd, (struct sockaddr *)&address, &size) != 0) {
         return 0;
     }
-    return address.ss_family == AF_INET6 ? ntohs(((struct sockaddr_in6 *)&address)->sin6_port)
-                                         : ntohs(((struct sockaddr_in *)&address)->sin_port);
+    return port_of(&address);
 }
 
 static struct addrinfo
@@ -360,15 +359,19 @@ hints_of(int flags)
 
 /* A bound, listening socket, or -1 and errno. */
 static int
-listening_socket(const struct addrinfo *address)
+listening_socket(const struct sockaddr_storage *address)
 {
-    int fd = socket(address->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    int on = 1;
+    int fd = socket(address->ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    int on = 1, off = 0;
     if (fd < 0) {
         return -1;
     }
+    if (address->ss_family == AF_INET6) { /* "::" takes IPv4 as well */
+        (void)setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof(off));
+    }
     if (setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on)) != 0 ||
-        bind(fd, address->ai_addr, address->ai_addrlen) != 0 || listen(fd, NET_BACKLOG) != 0) {
+        bind(fd, (const struct sockaddr *)address, sizeof(*address)) != 0 ||
+        listen(fd, NET_BACKLOG) != 0) {
         int error_no = errno;
         close(fd);
         errno = error_no;
@@ -381,19 +384,12 @@ static enum status
 tcp_listen(struct net *net, struct loop *loop, const char *host, uint16_t port,
            net_accept_fn on_accept, void *arg, struct listener **out, struct diag *diag)
 {
-    char service[8];
-    snprintf(service, sizeof(service), "%u", port);
-    struct addrinfo hints = hints_of(AI_PASSIVE), *found = NULL;
-    bool any = host == NULL || host[0] == '\0' || strcmp(host, "*") == 0;
+    struct sockaddr_storage address;
+    bool any = host == NULL || host[0] == '\0';
     /* Start-up only, so that a slow name service does no harm. */
-    int rc = getaddrinfo(any ? "0.0.0.0" : host, service, &hints, &found);
-    if (rc != 0) {
-        return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
-                         "cannot find the address of \"%s\": %s", host, gai_strerror(rc));
-    }
-    int fd = listening_socket(found);
+    TRY(address_for_listening(any ? "*" : host, port, &address, diag));
+    int fd = listening_socket(&address);
     int error_no = errno;
-    freeaddrinfo(found);
     if (fd < 0 && error_no == EADDRINUSE) {
         return diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_IN_USE,
                          "port %u of \"%s\" is in use", port, any ? "*" : host);

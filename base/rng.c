@@ -23,10 +23,16 @@ rng_seed(struct rng *rng, uint64_t seed)
 }
 
 void
+rng_system_bytes(void *bytes_out, size_t size)
+{
+    ASSERT(getrandom(bytes_out, size, 0) == (ssize_t)size);
+}
+
+void
 rng_seed_from_system(struct rng *rng)
 {
     uint64_t seed;
-    ASSERT(getrandom(&seed, sizeof(seed), 0) == sizeof(seed));
+    rng_system_bytes(&seed, sizeof(seed));
     rng_seed(rng, seed);
 }
 

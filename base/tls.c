@@ -118,18 +118,16 @@ read_files(SSL_CTX *context, const struct tls_options *options, struct diag *dia
     return STATUS_OK;
 }
 
-/* Verifies our own chain as the other end will. Returns the objection, or NULL. */
+/* Verifies a certificate as a handshake does. Returns the objection, or NULL. */
 static const char *
-verify_own(SSL_CTX *context, int purpose, int64_t *expiry_s_out)
+verify(SSL_CTX *context, X509 *certificate, STACK_OF(X509) * chain, int purpose,
+       int64_t *expiry_s_out)
 {
-    STACK_OF(X509) *chain = NULL;
     X509_STORE_CTX *check = X509_STORE_CTX_new();
     ASSERT(check != NULL);
-    (void)SSL_CTX_get0_chain_certs(context, &chain);
-    bool valid = X509_STORE_CTX_init(check, SSL_CTX_get_cert_store(context),
-                                     SSL_CTX_get0_certificate(context), chain) == 1 &&
-                 X509_STORE_CTX_set_purpose(check, purpose) == 1 &&
-                 X509_verify_cert(check) == 1;
+    bool valid =
+        X509_STORE_CTX_init(check, SSL_CTX_get_cert_store(context), certificate, chain) == 1 &&
+        X509_STORE_CTX_set_purpose(check, purpose) == 1 && X509_verify_cert(check) == 1;
     const char *why =
         valid ? NULL : X509_verify_cert_error_string(X509_STORE_CTX_get_error(check));
     *expiry_s_out = INT64_MAX;
@@ -143,6 +141,37 @@ verify_own(SSL_CTX *context, int purpose, int64_t *expiry_s_out)
     }
     X509_STORE_CTX_free(check);
     return why;
+}
+
+static const char *
+verify_own(SSL_CTX *context, int purpose, int64_t *expiry_s_out)
+{
+    STACK_OF(X509) *chain = NULL;
+    (void)SSL_CTX_get0_chain_certs(context, &chain);
+    return verify(context, SSL_CTX_get0_certificate(context), chain, purpose, expiry_s_out);
+}
+
+bool
+tls_chain_is_user(struct tls *tls, const struct slice *chain, unsigned count, const char *user)
+{
+    STACK_OF(X509) *parsed = sk_X509_new_null();
+    bool valid = parsed != NULL && count > 0;
+    for (unsigned i = 0; valid && i < count; i++) {
+        const uint8_t *bytes = chain[i].data;
+        X509 *certificate = d2i_X509(NULL, &bytes, (long)chain[i].size);
+        valid = certificate != NULL && sk_X509_push(parsed, certificate) > 0;
+    }
+    mutex_lock(&tls->mu);
+    SSL_CTX *context = tls->context;
+    SSL_CTX_up_ref(context);
+    mutex_unlock(&tls->mu);
+    int64_t expiry_s = 0;
+    valid = valid && tls__names_user(sk_X509_value(parsed, 0), user) &&
+            verify(context, sk_X509_value(parsed, 0), parsed, X509_PURPOSE_SSL_CLIENT,
+                   &expiry_s) == NULL;
+    SSL_CTX_free(context);
+    sk_X509_pop_free(parsed, X509_free);
+    return valid;
 }
 
 static enum status

@@ -17,6 +17,7 @@
 #define TLS_MEMBER_UNIT "node"
 #define TLS_CLUSTER_ID_DIGITS 8
 #define TLS_CLUSTER_ID_FORMAT "%08x"
+#define TLS_BINDING_BYTES_MAX 64
 
 struct tls;
 
@@ -37,6 +38,10 @@ MUST_CHECK enum status tls_reload(struct tls *tls, struct diag *diag);
 uint32_t tls_cluster_id(const struct tls *tls);
 /* False: the text is not in TLS_CLUSTER_ID_FORMAT. */
 bool tls_parse_cluster_id(const char *text, uint32_t *id_out);
+/* For a handshake of another library: is this chain (DER, the peer's own first) a valid
+ * certificate of the user? */
+bool tls_chain_is_user(struct tls *tls, const struct slice *chain, unsigned count,
+                       const char *user);
 /* When the first certificate of the node's chain expires, in seconds since 1970. */
 int64_t tls_expiry_s(struct tls *tls);
 
@@ -58,3 +63,5 @@ bool tls_encrypts(const struct stream *stream);
 bool tls_peer_is_member(struct stream *stream, const char *node_name);
 /* Has the other end shown a certificate with this common name that is not a member's? */
 bool tls_peer_is_user(struct stream *stream, const char *user);
+/* The digest of our certificate (tls-server-end-point, RFC 5929). Returns its size; 0: none. */
+size_t tls_channel_binding(struct stream *stream, uint8_t digest_out[TLS_BINDING_BYTES_MAX]);

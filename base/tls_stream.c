@@ -25,6 +25,7 @@ struct tls_stream {
     const struct tls *tls;
     SSL *ssl;
     const X509 *peer; /* verified; set once, by the handshake; NULL: none */
+    X509 *own;        /* set with `peer` */
     enum tls_phase phase;
     const char *failure; /* why it is TLS_FAILED */
     char *callee;        /* NULL: we were called */
@@ -153,6 +154,7 @@ shake_hands(struct tls_stream *stream)
     if (outcome == SSL_ERROR_NONE) {
         stream->phase = TLS_OPEN;
         stream->says_goodbye = true;
+        stream->own = SSL_get_certificate(stream->ssl);
         stream->peer = SSL_get0_peer_certificate(stream->ssl);
         stream->has_input = SSL_has_pending(stream->ssl) == 1;
     } else if (outcome == SSL_ERROR_WANT_READ) {
@@ -426,4 +428,19 @@ bool
 tls_peer_is_user(struct stream *stream, const char *user)
 {
     return tls_encrypts(stream) && tls__names_user(of(stream)->peer, user);
+}
+
+size_t
+tls_channel_binding(struct stream *stream, uint8_t digest_out[TLS_BINDING_BYTES_MAX])
+{
+    int kind = NID_undef;
+    unsigned size = 0;
+    if (!tls_encrypts(stream) ||
+        X509_get_signature_info(of(stream)->own, &kind, NULL, NULL, NULL) != 1) {
+        return 0;
+    }
+    const EVP_MD *digest =
+        EVP_get_digestbynid(kind == NID_md5 || kind == NID_sha1 ? NID_sha256 : kind);
+    return digest != NULL && X509_digest(of(stream)->own, digest, digest_out, &size) == 1 ? size
+                                                                                          : 0;
 }

@@ -31,6 +31,8 @@ usage(FILE *to)
             "  -o, --output FORMAT table or json (table)\n"
             "  -t, --tuples-only   rows without header and count\n"
             "      --version, --help\n\n"
+            "PGHOST, PGPORT, PGUSER, PGDATABASE, PGPASSWORD, ~/.pgpass and the PGSSL\n"
+            "variables count as for psql.\n"
             "Exit status: 0 all statements ran, 1 a statement failed, 2 wrong usage,\n"
             "4 no connection. Write v$name in single quotes, or v_name: in double quotes the\n"
             "shell expands it.\n");

@@ -38,6 +38,7 @@ usage(FILE *to)
         "Each verb is also spelled without dashes. Where the cluster is:\n"
         "      --dir DIR             a local cluster's directory (default: $RUSTYDB_DIR)\n"
         "  -h, --host H, -p, --port P  any of its nodes (127.0.0.1, 5432)\n"
+        "  -U, --user NAME           (postgres); password and certificates as for psql\n"
         "      --version, --help\n");
     return to == stdout ? 0 : 2;
 }
@@ -73,7 +74,7 @@ read_arguments(int argc, char **argv, struct arguments *arguments)
                                             {NULL, 0, NULL, 0}};
     connect_options_init(&arguments->connect);
     arguments->drain_seconds = 5;
-    for (int option; (option = getopt_long(argc, argv, "o:h:p:", options, NULL)) != -1;) {
+    for (int option; (option = getopt_long(argc, argv, "o:h:p:U:", options, NULL)) != -1;) {
         char *end = NULL;
         switch (option) {
         case 'S':
@@ -236,8 +237,14 @@ switchover(PGconn *connection, const struct arguments *arguments)
     json_t *request = json_pack("{s:s, s:s, s:f}", "from", arguments->from, "to", arguments->to,
                                 "drain_seconds", arguments->drain_seconds);
     char *text = json_dumps(request, 0);
-    int http = http_post(port, "/api/v1/cluster/switchover", text,
-                         (int)arguments->drain_seconds + ANSWER_SECONDS_MAX, &answer);
+    struct http_request post = {.port = port,
+                                .patience_s =
+                                    (int)arguments->drain_seconds + ANSWER_SECONDS_MAX,
+                                .path = "/api/v1/cluster/switchover",
+                                .json = text};
+    PGconn *there = connect_member(connection, primary, &arguments->connect);
+    int http = http_post(there, &post, &answer);
+    PQfinish(there);
     free(text);
     json_decref(request);
     json_t *reply = json_loads(answer == NULL ? "" : answer, 0, NULL);

@@ -1,8 +1,10 @@
 /* connect.c: see connect.h. SPDX-License-Identifier: Apache-2.0 */
 #include "cli/connect.h"
+#include "base/macros.h"
 #include "cli/local.h"
 
 #include <arpa/inet.h>
+#include <netdb.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,13 +12,19 @@
 
 #define RETRY_US 100000
 
+static const char *
+from_environment(const char *name, const char *otherwise)
+{
+    const char *value = getenv(name);
+    return value != NULL && value[0] != '\0' ? value : otherwise;
+}
+
 void
 connect_options_init(struct connect_options *options)
 {
-    const char *dir = getenv("RUSTYDB_DIR");
-    *options = (struct connect_options){.dir = dir != NULL && dir[0] != '\0' ? dir : NULL,
-                                        .user = "postgres",
-                                        .database = "postgres"};
+    *options = (struct connect_options){.dir = from_environment("RUSTYDB_DIR", NULL),
+                                        .user = from_environment("PGUSER", "postgres"),
+                                        .database = from_environment("PGDATABASE", "postgres")};
 }
 
 bool
@@ -51,24 +59,48 @@ connect_option(struct connect_options *options, int option, const char *value)
 }
 
 static PGconn *
-open_once(const char *host, const char *port, const char *user, const char *database)
+open_once(const char *host, const char *port, const struct connect_options *options)
 {
     const char *keys[] = {
-        "host",       "port", "user", "dbname", "application_name", "connect_timeout",
-        "gssencmode", NULL};
-    const char *values[] = {host, port, user, database, "rusty-db-cli", "5", "disable", NULL};
+        "host",       "port",    "user", "dbname", "application_name", "connect_timeout",
+        "gssencmode", "sslmode", NULL};
+    const char *values[] = {host,
+                            port,
+                            options->user,
+                            options->database,
+                            "rusty-db-cli",
+                            "5",
+                            "disable",
+                            options->sslmode,
+                            NULL};
     return PQconnectdbParams(keys, values, 0);
 }
 
 PGconn *
 connect_try(const char *host, const char *port)
 {
-    PGconn *connection = open_once(host, port, "postgres", "postgres");
+    struct connect_options probe = {
+        .user = "postgres", .database = "postgres", .sslmode = "prefer"};
+    PGconn *connection = open_once(host, port, &probe);
     if (PQstatus(connection) == CONNECTION_OK) {
         return connection;
     }
     PQfinish(connection);
     return NULL;
+}
+
+bool
+connect_is_served(const char *port, const struct connect_options *options)
+{
+    static const char *const refusals[] = {"password", "certificate", "pg_hba.conf",
+                                           "role \"",  "database \"", "support SSL"};
+    PGconn *connection = open_once("127.0.0.1", port, options);
+    bool served = PQstatus(connection) == CONNECTION_OK;
+    for (size_t i = 0; i < ARRAY_SIZE(refusals) && !served; i++) { /* libpq gives no SQLSTATE */
+        served = strstr(PQerrorMessage(connection), refusals[i]) != NULL;
+    }
+    PQfinish(connection);
+    return served;
 }
 
 /* Not up yet (refused, 57P03) is worth waiting for; a wrong user or database is not. */
@@ -84,7 +116,7 @@ static PGconn *
 open_patiently(const char *host, const char *port, const struct connect_options *options)
 {
     for (int waited_ms = 0;; waited_ms += RETRY_US / 1000) {
-        PGconn *connection = open_once(host, port, options->user, options->database);
+        PGconn *connection = open_once(host, port, options);
         if (PQstatus(connection) == CONNECTION_OK) {
             return connection;
         }
@@ -106,25 +138,60 @@ is_address(const char *host)
            inet_pton(AF_INET, host, address) == 1 || inet_pton(AF_INET6, host, address) == 1;
 }
 
-/* The SQL port of the node `name`, asked of the server at `port`. */
-static bool
-ask_for_node(const char *name, const char *port, char port_out[8])
+/* A row with the host and the SQL port of the node `name`; NULL: it is not known. */
+static PGresult *
+ask_for_node(PGconn *connection, const char *name)
 {
-    PGconn *connection = connect_try("127.0.0.1", port);
-    if (connection == NULL) {
-        return false;
-    }
-    const char *values[] = {name};
-    PGresult *result =
-        PQexecParams(connection, "SELECT sql_port FROM v_cluster_nodes WHERE node_name = $1", 1,
-                     NULL, values, NULL, NULL, 0);
-    bool found = PQresultStatus(result) == PGRES_TUPLES_OK && PQntuples(result) == 1;
-    if (found) {
-        snprintf(port_out, 8, "%s", PQgetvalue(result, 0, 0));
+    PGresult *result = PQexecParams(
+        connection, "SELECT host, sql_port FROM v_cluster_nodes WHERE node_name = $1", 1, NULL,
+        &name, NULL, NULL, 0);
+    if (PQresultStatus(result) == PGRES_TUPLES_OK && PQntuples(result) == 1) {
+        return result;
     }
     PQclear(result);
-    PQfinish(connection);
-    return found;
+    return NULL;
+}
+
+/* Takes `node`, of ask_for_node(). */
+static PGconn *
+open_node(PGresult *node, const struct connect_options *options)
+{
+    PGconn *connection =
+        open_patiently(PQgetvalue(node, 0, 0), PQgetvalue(node, 0, 1), options);
+    PQclear(node);
+    return connection;
+}
+
+PGconn *
+connect_member(PGconn *known, const char *name, const struct connect_options *options)
+{
+    PGresult *node = ask_for_node(known, name);
+    if (node == NULL) {
+        fprintf(stderr, "the address of node \"%s\" is not known\n", name);
+        return NULL;
+    }
+    return open_node(node, options);
+}
+
+/* --host is the name of a node or of a machine. The server on this machine is asked for nodes
+ * only if no machine has the name: it must not get a password that is meant for another one. */
+static PGconn *
+open_named(const char *port, const struct connect_options *options)
+{
+    char node_port[8];
+    struct addrinfo *found = NULL;
+    if (options->dir != NULL && local_node_port(options->dir, options->host, node_port)) {
+        return open_patiently("127.0.0.1", node_port, options);
+    }
+    if (getaddrinfo(options->host, NULL, NULL, &found) == 0) {
+        freeaddrinfo(found);
+        return open_patiently(options->host, port, options);
+    }
+    PGconn *nearby = open_once("127.0.0.1", port, options);
+    PGresult *node = ask_for_node(nearby, options->host);
+    PQfinish(nearby);
+    return node != NULL ? open_node(node, options)
+                        : open_patiently(options->host, port, options);
 }
 
 /* The local cluster of --dir, and no other server: a directory that is not the one meant must
@@ -137,7 +204,7 @@ open_local(const struct connect_options *options)
         fprintf(stderr, "there is no local cluster in \"%s\"\n", options->dir);
         return NULL;
     }
-    for (int waited_ms = 0; !local_any_port(options->dir, port); waited_ms += RETRY_US / 1000) {
+    for (int waited_ms = 0; !local_any_port(options, port); waited_ms += RETRY_US / 1000) {
         if (waited_ms >= CONNECT_PATIENCE_MS) {
             fprintf(stderr, "no node of the local cluster in \"%s\" answers\n", options->dir);
             return NULL;
@@ -150,17 +217,15 @@ open_local(const struct connect_options *options)
 PGconn *
 connect_open(const struct connect_options *options)
 {
-    const char *port = options->port == NULL ? "5432" : options->port;
-    char node_port[8];
+    const char *port =
+        options->port == NULL ? from_environment("PGPORT", "5432") : options->port;
     if (options->host != NULL && !is_address(options->host)) {
-        bool found =
-            (options->dir != NULL && local_node_port(options->dir, options->host, node_port)) ||
-            ask_for_node(options->host, port, node_port);
-        return found ? open_patiently("127.0.0.1", node_port, options)
-                     : open_patiently(options->host, port, options);
+        return open_named(port, options);
     }
     if (options->host == NULL && options->port == NULL && options->dir != NULL) {
         return open_local(options);
     }
-    return open_patiently(options->host == NULL ? "127.0.0.1" : options->host, port, options);
+    return open_patiently(options->host == NULL ? from_environment("PGHOST", "127.0.0.1")
+                                                : options->host,
+                          port, options);
 }

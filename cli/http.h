@@ -1,6 +1,17 @@
-/* http.h: one POST to a node's REST port. SPDX-License-Identifier: Apache-2.0 */
+/* http.h: one POST to a node's REST port, with the credentials of a SQL connection to it.
+ *
+ * Promises: address, role, password and client certificate are those that libpq used. If the
+ *           connection has TLS, nothing is sent unless REST shows the same certificate.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/* Sends `json` to http://127.0.0.1:PORT/PATH; the body of the answer in *body_out (free() it),
- * the HTTP status as result; 0 when the node does not answer within `patience_s`. */
-int http_post(int port, const char *path, const char *json, int patience_s, char **body_out);
+#include <libpq-fe.h>
+
+struct http_request {
+    int port, patience_s;
+    const char *path, *json;
+};
+
+/* The body of the answer in *body_out (free() it), the HTTP status as result; 0 when the node
+ * does not answer in time, or `session` is NULL. */
+int http_post(PGconn *session, const struct http_request *request, char **body_out);

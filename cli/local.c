@@ -102,10 +102,10 @@ local_node_port(const char *dir, const char *name, char port_out[8])
 }
 
 bool
-local_any_port(const char *dir, char port_out[8])
+local_any_port(const struct connect_options *options, char port_out[8])
 {
     struct local_cluster cluster;
-    if (!local_read(dir, &cluster)) {
+    if (!local_read(options->dir, &cluster)) {
         return false;
     }
     for (unsigned i = 0; i < cluster.node_count; i++) {
@@ -113,9 +113,7 @@ local_any_port(const char *dir, char port_out[8])
             continue;
         }
         snprintf(port_out, 8, "%d", cluster.nodes[i].sql_port);
-        PGconn *connection = connect_try("127.0.0.1", port_out);
-        if (connection != NULL) {
-            PQfinish(connection);
+        if (connect_is_served(port_out, options)) {
             return true;
         }
     }

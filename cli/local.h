@@ -7,6 +7,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "cli/connect.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 
@@ -30,6 +32,6 @@ bool local_exists(const char *dir); /* there is a DIR/cluster.json, readable or 
 /* SQL port of the node `name`, as text. */
 bool local_node_port(const char *dir, const char *name, char port_out[8]);
 /* SQL port of the first node that answers. */
-bool local_any_port(const char *dir, char port_out[8]);
+bool local_any_port(const struct connect_options *options, char port_out[8]);
 /* `rusty-db-cluster local ...`; argv[0] is the verb. Returns the exit status. */
 int local_main(int argc, char **argv);

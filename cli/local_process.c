@@ -235,13 +235,19 @@ local_wait_gone(const struct local_cluster *cluster, const struct local_node *no
     return true;
 }
 
+static PGconn *
+connect_to(const struct local_node *node)
+{
+    char port[8];
+    snprintf(port, sizeof(port), "%d", node->sql_port);
+    return connect_try("127.0.0.1", port);
+}
+
 /* What the node says to a text, for PQclear(); NULL: it cannot be reached. */
 static PGresult *
 ask(const struct local_node *node, const char *text)
 {
-    char port[8];
-    snprintf(port, sizeof(port), "%d", node->sql_port);
-    PGconn *connection = connect_try("127.0.0.1", port);
+    PGconn *connection = connect_to(node);
     if (connection == NULL) {
         return NULL;
     }
@@ -354,8 +360,13 @@ ask_to_move(const struct local_node *from, const struct local_node *to)
 {
     char request[256], *answer = NULL;
     snprintf(request, sizeof(request), "{\"from\":\"%s\",\"to\":\"%s\"}", from->name, to->name);
-    (void)http_post(from->rest_port, "/api/v1/cluster/switchover", request, MOVE_MS_MAX / 1000,
-                    &answer);
+    struct http_request post = {.port = from->rest_port,
+                                .patience_s = MOVE_MS_MAX / 1000,
+                                .path = "/api/v1/cluster/switchover",
+                                .json = request};
+    PGconn *connection = connect_to(from);
+    (void)http_post(connection, &post, &answer);
+    PQfinish(connection);
     free(answer); /* who leads afterwards is what counts */
 }
 

@@ -181,13 +181,13 @@ main() {
     local packages=(gcc libc6-dev binutils cmake ninja-build pkg-config protobuf-c-compiler
         libuv1-dev libprotobuf-c-dev libpg-query-dev libmicrohttpd-dev libxxhash-dev
         liblz4-dev libpcre2-dev libjansson-dev libpq-dev libssl-dev libsystemd-dev
-        postgresql-client-15 tzdata)
+        libgnutls28-dev postgresql-client-15 tzdata)
     case "${1:-}" in
     '') ;;
     --tests)
         packages+=(libcmocka-dev postgresql-15 postgresql-contrib clang-14
             clang-format-14 clang-tidy-14 cppcheck libclang-rt-14-dev strace ccache python3 procps
-            openssl)
+            openssl curl iproute2)
         ;;
     *) die "usage: setup.sh [--tests]" ;;
     esac

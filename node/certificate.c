@@ -1,6 +1,7 @@
 /* certificate.c: see certificate.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/certificate.h"
 #include "node/node_internal.h"
+#include "node/rest/rest.h"
 
 #define DAY_S INT64_C(86400)
 #define WARNING_DAYS 30
@@ -25,7 +26,8 @@ certificate_reload(struct node *node)
     if (node->env.tls == NULL) {
         return;
     }
-    if (tls_reload(node->env.tls, &diag) == STATUS_OK) {
+    if (tls_reload(node->env.tls, &diag) == STATUS_OK &&
+        rest_reload(node, &diag) == STATUS_OK) {
         log_info(&node->log, "node", "the certificate was read again");
     } else {
         log_warning(&node->log, "node", "the certificate stays as it was: %s", diag.message);

@@ -1,6 +1,7 @@
 /* main.c: rusty-db-server: one node as a process. SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/vfs.h"
+#include "node/auth/rules.h"
 #include "node/certificate.h"
 #include "node/data_key.h"
 #include "node/node.h"
@@ -78,6 +79,11 @@ check_config(const char *home)
         struct tls *tls = NULL;
         status = certificate_open(&settings, &tls, &diag);
         tls_close(tls);
+    }
+    if (status == STATUS_OK) {
+        struct auth_rules *rules = NULL;
+        status = auth_rules_load(&settings, settings.auth_rules, &rules, &diag);
+        auth_rules_unref(rules);
     }
     if (status == STATUS_OK) {
         printf("%s/conf/rustydb.toml: ok\n", home);

@@ -12,6 +12,7 @@
 #include "node/certificate.h"
 #include "node/data_key.h"
 #include "node/node_internal.h"
+#include "node/rest/rest.h"
 #include "node/secret.h"
 #include "node/seeds.h"
 #include "sql/exec/key_program.h"
@@ -211,10 +212,9 @@ open_cluster(struct node *node, struct diag *diag)
     const struct settings *settings = &node->settings;
     struct member founders[CLUSTER_MEMBERS_MAX];
     unsigned founder_count = 0;
-    struct slice secret;
     TRY(seeds_read(settings, founders, &founder_count, diag));
-    TRY(secret_read(settings, &node->arena, &secret, diag));
-    if (secret.size == 0 && founder_count > 1 && node->env.tls == NULL) {
+    TRY(secret_read(settings, &node->arena, &node->secret, diag));
+    if (node->secret.size == 0 && founder_count > 1 && node->env.tls == NULL) {
         log_warning(&node->log, "node",
                     "no [clustering] secret_file is set: whoever can reach the peer ports of "
                     "this machine can speak as a member");
@@ -225,7 +225,7 @@ open_cluster(struct node *node, struct diag *diag)
         .cluster_name = settings->clustering_cluster_name,
         .node_name = settings->instance_name,
         .version = RUSTYDB_VERSION,
-        .secret = secret,
+        .secret = node->secret,
         .listen_host = settings->server_listen_host,
         .peer_port = (uint16_t)settings->clustering_listen_port,
         .sql_port = (uint16_t)settings->server_listen_port,
@@ -305,14 +305,21 @@ static enum status
 open_parts(struct node *node, struct diag *diag)
 {
     TRY(certificate_open(&node->settings, &node->env.tls, diag));
+    TRY(logins_open(node, diag));
     TRY(make_directories(node, diag));
     TRY(open_log(node, diag));
     TRY(lock_data(node, diag));
     TRY(write_pid(node, diag));
+    if (node->settings.server_insecure) {
+        log_warning(&node->log, "node",
+                    "[server] insecure is set: other machines may be served without TLS or "
+                    "authentication");
+    }
     TRY(audit_open(&node->env, &node->settings, &node->audit, diag));
     open_client_memory(node);
     node->side_calls = node->world == NULL ? side_calls_new() : NULL;
-    clients_init(&node->clients, connections_max(node), node->env.seed);
+    clients_init(&node->clients, connections_max(node),
+                 node->world != NULL ? node->env.seed | 1 : 0);
     node->clients_made = true;
     TRY(open_store(node, diag));
     TRY(open_cluster(node, diag));
@@ -350,6 +357,7 @@ node_init(struct node *node, const struct node_world *world)
     arena_init(&node->arena);
     logger_init(&node->log, node->env.clock, "", STDERR_FILENO);
     applied_waits_init(&node->applied_waits);
+    logins_init(&node->logins);
     state_hashes_init(&node->state_hashes);
     mutex_init(&node->lead_mu, LOCK_RANK_NODE);
     mutex_init(&node->stop_mu, LOCK_RANK_LEAF);
@@ -435,6 +443,7 @@ node_free(struct node *node)
     if (node->clients_made) {
         clients_deinit(&node->clients);
     }
+    logins_deinit(&node->logins);
     state_hashes_deinit(&node->state_hashes);
     applied_waits_deinit(&node->applied_waits);
     if (node->cluster_runs) { /* else the log may be another server's */

@@ -9,6 +9,7 @@
 #include "base/worker.h"
 #include "cluster/cluster.h"
 #include "node/audit.h"
+#include "node/auth/login.h"
 #include "node/client/clients.h"
 #include "node/hold.h"
 #include "node/lane.h"
@@ -59,6 +60,8 @@ struct node {
     struct sql_engine *engine;
     struct sql_host host;
     struct clients clients;
+    struct logins logins;
+    struct slice secret;                /* of the cluster; may be empty */
     struct memory_budget client_memory; /* theirs, together */
     struct side_calls *side_calls;      /* NULL in a simulation */
     struct lane *lanes;
@@ -150,6 +153,7 @@ void relayed_look(struct node *node, struct silent_members *last);
 struct switchover_request {
     char from[NODE_NAME_MAX], to[NODE_NAME_MAX];
     double drain_seconds;
+    const char *user; /* who asks; NULL: the node itself */
 };
 /* Hands the primary role over; blocks. `report_out` (of `report_size`) gets a sentence in any
  * case. Thread: HTTP. */
@@ -159,10 +163,6 @@ MUST_CHECK enum status switchover_run(struct node *node,
 /* Hands it to the member that is best placed, if this node is the primary and there is one
  * without trouble of its own. A few seconds at most; what fails is logged. */
 void switchover_away(struct node *node, const char *reason);
-
-/* ---- rest.c ---- */
-MUST_CHECK enum status rest_start(struct node *node, struct diag *diag);
-void rest_stop(struct node *node);
 
 /* ---- reload.c ---- */
 #define LOG_NAME "rustydb.log"

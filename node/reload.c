@@ -51,7 +51,8 @@ node_reload(struct node *node)
     audit_reopen(node->audit);
     data_key_rewrap(&node->env, &node->settings);
     arena_init(&arena);
-    if (settings_load(node->env.vfs, node->settings.home, &arena, &fresh, &diag) == STATUS_OK) {
+    if (settings_load(node->env.vfs, node->settings.home, &arena, &fresh, &diag) == STATUS_OK &&
+        logins_set_rules(node, fresh.auth_rules, &diag) == STATUS_OK) {
         audit_settings(node->audit, "reload", &fresh);
         log_info(&node->log, "node", "reloaded");
         settings_take(&node->settings, &fresh, note_stays, node);

@@ -28,22 +28,14 @@ read_seed(const char *seed, struct member *member, struct diag *diag)
         return refuse(seed, "is not name=host:port", diag);
     }
     memcpy(member->name, seed, (size_t)(equals - seed));
-    memcpy(member->host, equals + 1, (size_t)(colon - equals - 1));
+    size_t bracket = equals[1] == '[' && colon[-1] == ']'; /* around an IPv6 address */
+    memcpy(member->host, equals + 1 + bracket, (size_t)(colon - equals - 1) - 2 * bracket);
     char *end = NULL;
     long port = strtol(colon + 1, &end, 10);
     if (*end != '\0' || end == colon + 1 || port < 1 || port > 65535) {
         return refuse(seed, "has no port between 1 and 65535", diag);
     }
     member->peer_port = (uint16_t)port;
-    if (!settings_is_loopback(member->host)) {
-        enum status status =
-            diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                      "[clustering] seeds: \"%s\" is beyond loopback, which needs "
-                      "authentication and TLS",
-                      seed);
-        diag_hint(diag, "REST has neither yet. All members listen on 127.0.0.1.");
-        return status;
-    }
     return STATUS_OK;
 }
 
@@ -66,7 +58,7 @@ check_seed(const struct settings *settings, const char *seed, const struct membe
         member->peer_port != settings->clustering_listen_port) {
         return refuse(seed, "is this instance, whose [clustering] listen_port differs", diag);
     }
-    return STATUS_OK;
+    return settings_check_host(settings, member->host, "[clustering] seeds", diag);
 }
 
 static void

@@ -7,6 +7,6 @@
 
 /* All founders, this node among them (it need not be listed when it is the only one).
  * `founders_out` has room for CLUSTER_MEMBERS_MAX. F0000 for seeds that cannot
- * be, 0A000 for one beyond loopback. */
+ * be. */
 MUST_CHECK enum status seeds_read(const struct settings *settings, struct member *founders_out,
                                   unsigned *count_out, struct diag *diag);

@@ -1,10 +1,10 @@
 /* settings.c: see settings.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/settings.h"
+#include "base/address.h"
 #include "base/errors.h"
 #include "base/toml.h"
 #include "base/vfs.h"
 
-#include <arpa/inet.h>
 #include <stddef.h>
 #include <stdio.h>
 
@@ -86,8 +86,8 @@ settings_take(struct settings *settings, const struct settings *fresh, settings_
     for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
         void *field = (char *)settings + keys[i].offset;
         const void *wanted = (const char *)fresh + keys[i].offset;
-        if (is_same(&keys[i], field, wanted)) {
-            continue;
+        if (is_same(&keys[i], field, wanted) || field == &settings->auth_rules) {
+            continue; /* logins_set_rules() takes the rules */
         }
         if (may_change(&keys[i])) { /* integers, which other threads read meanwhile */
             __atomic_store_n((int64_t *)field, *(const int64_t *)wanted, __ATOMIC_RELAXED);
@@ -272,10 +272,29 @@ below_home(const char *home, const char *path, struct arena *arena)
 bool
 settings_is_loopback(const char *host)
 {
-    struct in_addr address;
-    bool is_number = inet_pton(AF_INET, host, &address) == 1;
-    return (is_number && ntohl(address.s_addr) >> 24 == IN_LOOPBACKNET) ||
-           strcmp(host, "localhost") == 0 || strcmp(host, "::1") == 0;
+    struct address address;
+    return address_parse(host, &address) ? address_is_loopback(address)
+                                         : strcmp(host, "localhost") == 0;
+}
+
+bool
+settings_guards_network(const struct settings *settings)
+{
+    return !settings->server_insecure && !settings_is_loopback(settings->server_listen_host);
+}
+
+enum status
+settings_check_host(const struct settings *settings, const char *host, const char *what,
+                    struct diag *diag)
+{
+    if (settings->tls_enabled || settings->server_insecure || settings_is_loopback(host)) {
+        return STATUS_OK;
+    }
+    UNUSED(diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
+                     "%s: \"%s\" is beyond loopback, which needs authentication and TLS", what,
+                     host));
+    diag_hint(diag, "Set [tls] enabled and [auth] rules, or [server] insecure = true.");
+    return STATUS_INVALID;
 }
 
 /* All three listen on one host. */
@@ -319,13 +338,13 @@ check_tls(const struct settings *settings, const char *name, struct diag *diag)
 static enum status
 check_whole(const struct settings *settings, const char *name, struct diag *diag)
 {
-    if (!settings_is_loopback(settings->server_listen_host)) {
-        enum status status = diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                                       "%s: [server] listen_host = \"%s\" is beyond loopback, "
-                                       "which needs authentication and TLS",
-                                       name, settings->server_listen_host);
-        diag_hint(diag, "REST has neither yet. Listen on 127.0.0.1.");
-        return status;
+    TRY(settings_check_host(settings, settings->server_listen_host, "[server] listen_host",
+                            diag));
+    if (settings->server_superuser_reserved_connections >= settings->server_max_connections) {
+        return diag_fail(
+            diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
+            "%s: [server] superuser_reserved_connections must be less than max_connections",
+            name);
     }
     if (settings->clustering_heartbeat_ms * 3 > settings->clustering_election_timeout_ms) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,

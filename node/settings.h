@@ -36,6 +36,11 @@ void settings_take(struct settings *settings, const struct settings *fresh,
                    settings_stays_fn stays, void *arg);
 /* Is this name or address of this machine only? */
 bool settings_is_loopback(const char *host);
+/* Does the node listen beyond loopback, and is not `insecure`? */
+bool settings_guards_network(const struct settings *settings);
+/* F0000 if a host beyond loopback would be used without TLS. `what` names it in the message. */
+MUST_CHECK enum status settings_check_host(const struct settings *settings, const char *host,
+                                           const char *what, struct diag *diag);
 /* Appends "section.key=value; " for each key that is not at its default. Commands are
  * withheld, because they may contain a token. */
 void settings_describe(const struct settings *settings, struct buf *text_out);

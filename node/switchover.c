@@ -243,6 +243,7 @@ switchover_run(struct node *node, const struct switchover_request *request, char
     audit_write(node->audit,
                 &(struct audit_event){.action = "switchover",
                                       .status = status == STATUS_OK ? "ok" : diag->sqlstate,
+                                      .user = request->user,
                                       .detail = report_out});
     return status;
 }

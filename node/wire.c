@@ -26,6 +26,18 @@ wire_read(struct slice bytes, bool startup, struct wire_message *message_out, si
     return STATUS_OK;
 }
 
+const char *
+wire_report_field(struct slice body, char field)
+{
+    struct reader reader = reader_make(body);
+    for (const char *text; (text = read_cstring(&reader)) != NULL;) {
+        if (text[0] == field) {
+            return text + 1;
+        }
+    }
+    return "";
+}
+
 size_t
 wire_begin(struct buf *out, char type)
 {
@@ -57,6 +69,15 @@ wire_authentication_ok(struct buf *out)
 {
     size_t start = wire_begin(out, 'R');
     buf_be32(out, 0);
+    wire_end(out, start);
+}
+
+void
+wire_authentication(struct buf *out, enum wire_authentication kind, struct slice data)
+{
+    size_t start = wire_begin(out, 'R');
+    buf_be32(out, kind);
+    buf_append(out, data.data, data.size);
     wire_end(out, start);
 }
 

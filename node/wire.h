@@ -21,6 +21,13 @@ enum wire_startup_code {
     WIRE_GSSENC = 80877104,
 };
 
+enum wire_authentication {
+    WIRE_AUTH_SASL = 10,
+    WIRE_AUTH_SASL_CONTINUE = 11,
+    WIRE_AUTH_SASL_FINAL = 12,
+    WIRE_AUTH_ROUTER = 0x52444231, /* ours: docs/protocol/sql-wire.md */
+};
+
 /* ---- reading ---- */
 struct wire_message {
     char type; /* 0 for a start-up packet */
@@ -31,6 +38,8 @@ struct wire_message {
 MUST_CHECK enum status wire_read(struct slice bytes, bool startup,
                                  struct wire_message *message_out, size_t *size_out,
                                  struct diag *diag);
+/* A field of the body of an ErrorResponse; "" if it has none. */
+const char *wire_report_field(struct slice body, char field);
 
 /* ---- writing ---- */
 /* Opens a message; wire_end() fills in its length. */
@@ -40,6 +49,7 @@ void wire_cstring(struct buf *out, const char *text);
 void wire_empty(struct buf *out, char type); /* a message without a body */
 
 void wire_authentication_ok(struct buf *out);
+void wire_authentication(struct buf *out, enum wire_authentication kind, struct slice data);
 void wire_parameter(struct buf *out, const char *name, const char *value);
 void wire_key_data(struct buf *out, uint32_t pid, uint32_t secret);
 void wire_ready(struct buf *out, enum sql_txn_status status);

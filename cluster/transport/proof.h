@@ -13,7 +13,7 @@
 
 #define PROOF_BYTES 32U /* of a proof, and of a number that is made up */
 
-enum proof_side { PROOF_CALLER = 'c', PROOF_LISTENER = 'l' };
+enum proof_side { PROOF_CALLER = 'c', PROOF_LISTENER = 'l', PROOF_ROUTER = 'r' };
 
 struct proof_talk {
     struct slice secret;

@@ -8,6 +8,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/client/client.h"
 #include "base/errors.h"
+#include "node/client/client_login.h"
 #include "node/farewell.h"
 #include "node/node_internal.h"
 #include "node/router/relay.h"
@@ -518,6 +519,7 @@ void
 client_delete(struct client *client)
 {
     ASSERT(!client_in_work(client));
+    client_login_abandon(client);
     clients_remove(&client->node->clients, client);
     hold_leave(client);
     relay_close(client->relay);

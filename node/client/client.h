@@ -67,6 +67,7 @@ struct client {
     bool has_more;           /* it may go on as soon as there is room for answers */
     bool wants_tls;          /* the lane answers its SSLRequest after this run */
     struct buf out;
+    struct client_login *login; /* from its start-up packet to its session; else NULL */
     struct sql_session *session;
     struct sql_text query; /* of the Query that the router has at hand; else no chars */
     struct sql_script *script;
@@ -93,8 +94,9 @@ struct client {
     struct arena message_arena; /* what one message needs while it is read */
     uint32_t pid, secret;
     char user[64], database[64];
-    bool is_active;                /* counted by hold.h: in a transaction or a statement */
-    bool is_relayed;               /* the other end is a replica's router */
+    uint32_t role_id; /* that logged in; fixed, as `database` is, once it has a place */
+    bool is_active;   /* counted by hold.h: in a transaction or a statement */
+    bool is_relayed;  /* the other end is a replica's router */
     char gtid_told[GTID_TEXT_MAX]; /* to it, last; "": none */
     int64_t idle_timeout_told_ns;  /* to it: idle_in_transaction_session_timeout */
     bool keeps_told;               /* to it: sql_session_keeps() */
@@ -164,9 +166,6 @@ void client_read_answered(struct client *client, bool admitted);
 void client_tls_request(struct client *client);
 /* Lane, after the run that set `wants_tls`: replaces the stream. */
 void client_tls_start(struct client *client, stream_ready_fn on_ready);
-/* Runner: does [tls] allow this session? `router_id` is 0 unless relayed. Fails: 28000. */
-MUST_CHECK enum status client_tls_check(const struct client *client, const char *user,
-                                        uint64_t router_id, struct diag *diag);
 
 /* ---- client_limits.c ---- */
 /* waiter.breathe: runner. */

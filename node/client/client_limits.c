@@ -8,7 +8,7 @@
  * the client gets 08007 and its session goes on.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
-#include "node/client/client.h"
+#include "node/client/client_login.h"
 #include "node/node_internal.h"
 #include "node/router/relay.h"
 
@@ -108,6 +108,8 @@ look_at(struct client *client, int64_t now_ns)
                        clients_crowded(&client->node->clients);
         if (crowded || now_ns >= client->deadline_ns) {
             client_delete(client);
+        } else if (client->login != NULL && client->login->is_delayed) {
+            lane_make_ready(client->lane, client);
         }
         return;
     }

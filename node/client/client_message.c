@@ -409,7 +409,7 @@ bind_params(struct client *client, struct reader *body, const char *portal,
 }
 
 static enum status
-bind(struct client *client, struct reader *body, struct diag *diag)
+bind_portal(struct client *client, struct reader *body, struct diag *diag)
 {
     const char *portal = read_cstring(body), *prepared = read_cstring(body);
     if (portal == NULL || prepared == NULL) {
@@ -560,7 +560,7 @@ extended(struct client *client, char type, struct reader *body)
         status = parse(client, body, diag);
         break;
     case 'B':
-        status = bind(client, body, diag);
+        status = bind_portal(client, body, diag);
         break;
     case 'D':
         status = describe(client, body, diag);

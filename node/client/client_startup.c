@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/tls.h"
-#include "node/client/client.h"
+#include "node/client/client_login.h"
 #include "node/node_internal.h"
 
 #include <stdio.h>
@@ -15,6 +15,7 @@
 struct startup {
     const char *user, *database, *replication;
     uint64_t router_id; /* of the node whose router this is; 0: a client of ours */
+    uint32_t role_id;   /* with router_id: as which the client logged in there */
     unsigned option_count;
     struct {
         const char *name, *value;
@@ -64,7 +65,9 @@ read_parameters(struct slice body, struct startup *startup, struct diag *diag)
         } else if (strcmp(name, "database") == 0) {
             startup->database = value;
         } else if (strcmp(name, "rustydb.relay") == 0) {
-            startup->router_id = strtoull(value, NULL, 10);
+            char *end = NULL;
+            startup->router_id = strtoull(value, &end, 10);
+            startup->role_id = (uint32_t)strtoul(end, NULL, 10);
         } else if (strcmp(name, "replication") == 0) {
             startup->replication = value;
         } else if (strncmp(name, "_pq_.", 5) != 0) {
@@ -159,21 +162,31 @@ is_operators(const struct startup *startup)
     return is;
 }
 
-static bool
-take_place(struct client *client, const struct startup *startup)
+static enum status
+take_place(struct client *client, const struct startup *startup, struct diag *diag)
 {
-    struct node *node = client->node;
-    unsigned most = (unsigned)node->settings.server_max_connections;
+    const struct settings *settings = &client->node->settings;
+    const struct sql_login *role = &client->login->attempt.role;
+    struct admission admission = {.place = PLACE_PROGRAM,
+                                  .count_max = (unsigned)settings->server_max_connections,
+                                  .role_count_max = -1,
+                                  .database_count_max = -1};
     if (startup->router_id != 0) {
-        return clients_admit(&node->clients, client, PLACE_ROUTER,
-                             most * (CLUSTER_MEMBERS_MAX - 1));
+        admission.place = PLACE_ROUTER;
+        admission.count_max *= CLUSTER_MEMBERS_MAX - 1;
+    } else if (role->is_superuser) {
+        admission.count_max += is_operators(startup) ? OPERATORS_PLACES : 0;
+    } else if (role->can_login && role->database_exists) { /* else sql_session_open() fails */
+        admission.reserved_count = (unsigned)settings->server_superuser_reserved_connections;
+        admission.role_count_max = role->role_connection_limit;
+        admission.database_count_max = role->database_connection_limit;
     }
-    return clients_admit(&node->clients, client, PLACE_PROGRAM,
-                         most + (is_operators(startup) ? OPERATORS_PLACES : 0));
+    client->role_id = role->role_id;
+    return clients_admit(&client->node->clients, client, &admission, diag);
 }
 
 static enum status
-check_admission(struct client *client, const struct startup *startup, struct diag *diag)
+check_serving(const struct client *client, struct diag *diag)
 {
     struct node *node = client->node;
     if (atomic_load(&client->lane->stopping)) {
@@ -190,10 +203,7 @@ check_admission(struct client *client, const struct startup *startup, struct dia
                           "each with the data directory that it had.");
         return STATUS_AGAIN;
     }
-    return take_place(client, startup)
-               ? STATUS_OK
-               : diag_fail(diag, STATUS_LIMIT, SQLSTATE_TOO_MANY_CONNECTIONS,
-                           "sorry, too many clients already");
+    return STATUS_OK;
 }
 
 static void
@@ -248,9 +258,10 @@ own_end(const struct settings *settings)
 static enum status
 open_session(struct client *client, const struct startup *startup, struct diag *diag)
 {
-    TRY(check_admission(client, startup, diag));
-    struct sql_session_options options = {.user = startup->user,
-                                          .database = startup->database,
+    TRY(check_serving(client, diag));
+    TRY(take_place(client, startup, diag));
+    struct sql_session_options options = {.user = client->user,
+                                          .database = client->database,
                                           .waiter = &client->waiter,
                                           .committed = client_committed,
                                           .submitting = client_submitting,
@@ -265,8 +276,6 @@ open_session(struct client *client, const struct startup *startup, struct diag *
     for (unsigned i = 0; i < startup->option_count; i++) {
         TRY(apply_option(client, startup->options[i].name, startup->options[i].value, diag));
     }
-    snprintf(client->user, sizeof(client->user), "%s", startup->user);
-    snprintf(client->database, sizeof(client->database), "%s", startup->database);
     wire_authentication_ok(&client->out);
     send_parameters(client);
     wire_key_data(&client->out, client->pid, client->secret);
@@ -288,18 +297,42 @@ negotiate(struct client *client, uint32_t code)
 }
 
 static enum status
-start_session(struct client *client, uint32_t code, struct slice body, struct diag *diag)
+begin_login(struct client *client, uint32_t code, struct slice body, struct diag *diag)
 {
     if (code >> 16 != 3) {
         return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "unsupported frontend protocol %u.%u: server supports 3.0 to 3.0",
                          code >> 16, code & 0xffff);
     }
-    struct startup startup = {0};
-    TRY(read_parameters(body, &startup, diag));
+    struct arena *arena = &client->login->arena;
+    struct startup *startup = arena_new(arena, struct startup);
+    client->login->startup = startup;
+    TRY(read_parameters(arena_copy(arena, body), startup, diag));
     negotiate(client, code);
-    TRY(client_tls_check(client, startup.user, startup.router_id, diag));
-    return open_session(client, &startup, diag);
+    /* Long names are cut once, here, so that rules and catalogs see the same ones. */
+    snprintf(client->user, sizeof(client->user), "%s", startup->user);
+    snprintf(client->database, sizeof(client->database), "%s", startup->database);
+    struct sql_end peer = end_named(stream_peer_name(client->stream));
+    client_login_describe(client, peer.host, startup->router_id != 0);
+    TRY(check_serving(client, diag));
+    return startup->router_id != 0 ? client_login_begin_relayed(client, startup->role_id, diag)
+                                   : client_login_begin(client, diag);
+}
+
+/* After each step of a login, which ended with `status`. */
+static void
+advance_login(struct client *client, enum status status, struct diag *diag)
+{
+    if (status == STATUS_OK && client->login->phase != LOGIN_PROVEN) {
+        return;
+    }
+    if (status == STATUS_OK &&
+        open_session(client, client->login->startup, diag) == STATUS_OK) {
+        client_login_end(client, NULL);
+        return;
+    }
+    client_login_end(client, diag);
+    client_fail(client, "FATAL", diag);
 }
 
 static void
@@ -323,9 +356,8 @@ startup_packet(struct client *client, struct slice body)
     }
     struct diag diag = {0};
     struct slice rest = slice_make(reader.next, reader_left(&reader));
-    if (start_session(client, code, rest, &diag) != STATUS_OK) {
-        client_fail(client, "FATAL", &diag);
-    }
+    client_login_new(client);
+    advance_login(client, begin_login(client, code, rest, &diag), &diag);
 }
 
 bool
@@ -333,6 +365,11 @@ client_step_startup(struct client *client)
 {
     struct wire_message message;
     struct diag diag = {0};
+    if (client->login != NULL) {
+        size_t used = client->in_used;
+        advance_login(client, client_login_step(client, &diag), &diag);
+        return client->in_used > used;
+    }
     size_t size = 0;
     struct slice bytes =
         slice_make(client->in.data + client->in_used, client->in.size - client->in_used);

@@ -1,5 +1,6 @@
 /* clients.c: see clients.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/client/clients.h"
+#include "base/errors.h"
 #include "cluster/cluster.h"
 #include "node/client/client.h"
 
@@ -13,6 +14,7 @@ clients_init(struct clients *clients, unsigned count_max, uint64_t seed)
 {
     mutex_init(&clients->mu, LOCK_RANK_NODE);
     rng_seed(&clients->rng, seed ^ 0x636c69656e747321ULL);
+    clients->is_seeded = seed != 0;
     clients->slot_count = count_max;
     clients->count = 0;
     memset(clients->place_count, 0, sizeof(clients->place_count));
@@ -84,7 +86,11 @@ clients_add(struct clients *clients, struct client *client)
     clients->slots[slot] = client;
     clients->count++;
     clients->place_count[client->place]++;
-    client->secret = (uint32_t)rng_next(&clients->rng);
+    if (clients->is_seeded) {
+        client->secret = (uint32_t)rng_next(&clients->rng);
+    } else {
+        rng_system_bytes(&client->secret, sizeof(client->secret));
+    }
     mutex_unlock(&clients->mu);
 }
 
@@ -109,19 +115,55 @@ clients_count(struct clients *clients)
     return count;
 }
 
-bool
-clients_admit(struct clients *clients, struct client *client, enum client_place place,
-              unsigned count_max)
+/* Under mu. */
+static enum status
+check_limits(const struct clients *clients, const struct client *client,
+             const struct admission *admission, struct diag *diag)
+{
+    const char *sqlstate = SQLSTATE_TOO_MANY_CONNECTIONS;
+    unsigned count = clients->place_count[admission->place];
+    if (count + admission->reserved_count >= admission->count_max) {
+        return diag_fail(diag, STATUS_LIMIT, sqlstate,
+                         count >= admission->count_max
+                             ? "sorry, too many clients already"
+                             : "remaining connection slots are reserved for non-replication "
+                               "superuser connections");
+    }
+    if (admission->role_count_max < 0 && admission->database_count_max < 0) {
+        return STATUS_OK;
+    }
+    int32_t of_role = 0, of_database = 0;
+    for (unsigned i = 0; i < clients->slot_count; i++) {
+        const struct client *other = clients->slots[i];
+        if (other != NULL && other->place == admission->place) {
+            of_role += other->role_id == client->role_id;
+            of_database += strcmp(other->database, client->database) == 0;
+        }
+    }
+    if (admission->role_count_max >= 0 && of_role >= admission->role_count_max) {
+        return diag_fail(diag, STATUS_LIMIT, sqlstate, "too many connections for role \"%s\"",
+                         client->user);
+    }
+    if (admission->database_count_max >= 0 && of_database >= admission->database_count_max) {
+        return diag_fail(diag, STATUS_LIMIT, sqlstate,
+                         "too many connections for database \"%s\"", client->database);
+    }
+    return STATUS_OK;
+}
+
+enum status
+clients_admit(struct clients *clients, struct client *client, const struct admission *admission,
+              struct diag *diag)
 {
     mutex_lock(&clients->mu);
-    bool room = clients->place_count[place] < count_max;
-    if (room) {
+    enum status status = check_limits(clients, client, admission, diag);
+    if (status == STATUS_OK) {
         clients->place_count[client->place]--;
-        clients->place_count[place]++;
-        client->place = place;
+        clients->place_count[admission->place]++;
+        client->place = admission->place;
     }
     mutex_unlock(&clients->mu);
-    return room;
+    return status;
 }
 
 bool

@@ -6,6 +6,7 @@
 
 #include "base/lock.h"
 #include "base/rng.h"
+#include "base/status.h"
 
 struct client;
 
@@ -18,6 +19,7 @@ enum client_place {
 };
 
 struct clients {
+    bool is_seeded;
     struct mutex mu;
     struct rng rng;        /* guarded by mu, as all below */
     struct client **slots; /* NULL: free */
@@ -27,7 +29,7 @@ struct clients {
     uint32_t number;                     /* of the newest connection */
 };
 
-/* Room for `count_max` connections. */
+/* Room for `count_max` connections. Secrets come from `seed`; if it is 0, from the system. */
 void clients_init(struct clients *clients, unsigned count_max, uint64_t seed);
 void clients_deinit(struct clients *clients);
 /* Before the first client: the node's place among the members, which makes pids of theirs
@@ -39,9 +41,14 @@ void clients_remove(struct clients *clients, struct client *client);
 unsigned clients_count(struct clients *clients);
 /* Ends the sessions that serve clients of that node; how many they are. */
 unsigned clients_end_of(struct clients *clients, uint64_t router_id);
-/* The client has said who it is: it gets a place of that kind, unless `count_max` have one. */
-bool clients_admit(struct clients *clients, struct client *client, enum client_place place,
-                   unsigned count_max);
+struct admission {
+    enum client_place place;
+    unsigned count_max, reserved_count; /* of such places; the client must leave the latter */
+    int32_t role_count_max, database_count_max; /* -1: no limit */
+};
+/* The client has proven who it is, and gets a place within these limits. Fails: 53300. */
+MUST_CHECK enum status clients_admit(struct clients *clients, struct client *client,
+                                     const struct admission *admission, struct diag *diag);
 /* Many have not said who they are: they get less time for it. */
 bool clients_crowded(struct clients *clients);
 /* Who comes now cannot be added. */

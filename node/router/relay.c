@@ -6,6 +6,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/tls.h"
+#include "cluster/transport/proof.h"
 #include "node/node_internal.h"
 #include "node/router/relay_internal.h"
 
@@ -465,7 +466,7 @@ send_startup(struct relay *relay)
 {
     struct client *client = relay->client;
     struct buf packet = BUF_EMPTY;
-    char id[24];
+    char id[40];
     buf_be32(&packet, 0);
     buf_be32(&packet, WIRE_PROTOCOL_3);
     wire_cstring(&packet, "user");
@@ -473,7 +474,8 @@ send_startup(struct relay *relay)
     wire_cstring(&packet, "database");
     wire_cstring(&packet, client->database);
     wire_cstring(&packet, "rustydb.relay");
-    snprintf(id, sizeof(id), "%llu", (unsigned long long)client->node->identity.id);
+    snprintf(id, sizeof(id), "%llu %u", (unsigned long long)client->node->identity.id,
+             client->role_id);
     wire_cstring(&packet, id);
     sql_each_startup_setting(client->session, startup_setting, &packet);
     buf_u8(&packet, 0);
@@ -493,6 +495,41 @@ send_query(struct relay *relay, const char *text)
     buf_deinit(&message);
 }
 
+static void
+send_proof(struct relay *relay, const uint8_t *challenge)
+{
+    struct client *client = relay->client;
+    struct proof_talk talk = {
+        .secret = client->node->secret, .caller = client->user, .listener = relay->callee.name};
+    uint8_t message[HEADER_BYTES + PROOF_BYTES] = {'p'};
+    put_be32(message + 1, sizeof(message) - 1);
+    memcpy(talk.challenge, challenge, PROOF_BYTES);
+    proof_make(&talk, PROOF_ROUTER, message + HEADER_BYTES);
+    relay_send(relay, slice_make(message, sizeof(message)));
+}
+
+/* STATUS_INVALID: the primary refuses the role, and another attempt would not help. */
+static enum status
+note_login_message(struct relay *relay, const struct buf *message, struct diag *diag)
+{
+    char type = (char)message->data[0];
+    struct slice body = slice_make(message->data + HEADER_BYTES, message->size - HEADER_BYTES);
+    if (type == 'K' && body.size == sizeof(relay->cancel_key)) {
+        memcpy(relay->cancel_key, body.data, body.size);
+    } else if (type == 'R' && body.size == 4 + PROOF_BYTES &&
+               get_be32(body.data) == WIRE_AUTH_ROUTER) {
+        send_proof(relay, body.data + 4);
+    } else if (type == 'E' && strcmp(wire_report_field(body, 'S'), "FATAL") == 0) {
+        const char *sqlstate = wire_report_field(body, 'C');
+        if (strcmp(sqlstate, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION) == 0 ||
+            strcmp(sqlstate, SQLSTATE_INSUFFICIENT_PRIVILEGE) == 0) {
+            return diag_fail(diag, STATUS_INVALID, sqlstate, "%s",
+                             wire_report_field(body, 'M'));
+        }
+    }
+    return STATUS_OK;
+}
+
 /* Reads up to ReadyForQuery; STATUS_IO also when the other side answered FATAL. */
 static enum status
 skip_to_ready(struct relay *relay, struct diag *diag)
@@ -501,9 +538,8 @@ skip_to_ready(struct relay *relay, struct diag *diag)
     enum status status = STATUS_OK;
     do {
         status = relay_receive(relay, RELAY_WAIT_LINK, &message, diag);
-        if (message.size == HEADER_BYTES + sizeof(relay->cancel_key) &&
-            message.data[0] == 'K') {
-            memcpy(relay->cancel_key, message.data + HEADER_BYTES, sizeof(relay->cancel_key));
+        if (status == STATUS_OK) {
+            status = note_login_message(relay, &message, diag);
         }
     } while (status == STATUS_OK && message.data[0] != 'Z');
     if (status == STATUS_OK && message.size > 5) {
@@ -666,6 +702,9 @@ relay_ready_link(struct relay *relay, int64_t deadline_ns, struct diag *diag)
         }
         if (status == STATUS_CANCELLED) {
             return patience_ended(relay, status, diag);
+        }
+        if (status == STATUS_INVALID) {
+            return diag_fail(diag, status, reason.sqlstate, "%s", reason.message);
         }
         TRY(relay_rest(relay, deadline_ns, diag));
     }

@@ -195,17 +195,8 @@ take_parameter(struct relay *relay, const struct buf *message)
 static bool
 has_sqlstate(const struct buf *message, const char *sqlstate)
 {
-    struct reader body = reader_make(slice_make(message->data + 5, message->size - 5));
-    for (;;) {
-        uint8_t field = read_u8(&body);
-        const char *text = field == 0 ? NULL : read_cstring(&body);
-        if (text == NULL) {
-            return false;
-        }
-        if (field == 'C') {
-            return strcmp(text, sqlstate) == 0;
-        }
-    }
+    struct slice body = slice_make(message->data + 5, message->size - 5);
+    return strcmp(wire_report_field(body, 'C'), sqlstate) == 0;
 }
 
 /* Each message of a part has one last answer. An error answers all that are left. */

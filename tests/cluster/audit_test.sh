@@ -25,7 +25,7 @@ transaction|ok|ROLLBACK TO s
 transaction|rolled back|" "$(python3 -c '
 import json, sys
 for e in map(json.loads, sys.stdin):
-    if e.get("username") == "postgres" and e["action"] != "login":
+    if e.get("username") == "postgres" and e["action"] not in ("login", "switchover"):
         print(e["action"], e["status"], e.get("detail", ""), sep="|")' <"$log")"
 
 mv "$log" "$log.1"
@@ -33,7 +33,7 @@ sed -i '/^\[server\]/a authentication_timeout_ms = 50000' "$DIR/n1/conf/rustydb.
 kill -HUP "$(node_pid n1)"
 has '"reload".*server.authentication_timeout_ms=50000'
 cluster --switchover --from n1 --to n2 >/dev/null || fail "switchover"
-has '"switchover","status":"ok"'
+has '"switchover","status":"ok","username":"postgres"'
 kill_node n1
 truncate -s -10 "$log" # as a full disk leaves it
 up_again

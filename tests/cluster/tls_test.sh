@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # tls_test.sh: three nodes with TLS and client certificates serve, relay, cancel, switch over and take
 # back an emptied node. Wrong certificates are turned away, and SIGHUP renews a node's own.
-source "$(dirname "$0")/lib.sh"
+source "$(dirname "$0")/access_lib.sh"
 up 3
 id=$(must "$P" "SELECT DISTINCT cluster_id FROM v_cluster_nodes")
 cluster local down --dir "$DIR" >/dev/null || fail "local down"
@@ -11,13 +11,6 @@ issue() { cluster init --cluster-name rustydb-cluster --cluster-id "$id" --out "
 secrets() { echo "$DIR/$1/conf/secrets/tls"; }
 # give NODE DIRECTORY
 give() { mkdir -p "$(secrets "$1")" && cp "$2"/server.* "$CA/ca.crt" "$(secrets "$1")"; }
-logged() { wait_for 30 grep -q "$2" "$DIR/$1/logs/rustydb.log"; }
-# refused WORDS COMMAND...
-refused() {
-    local words=$1
-    shift
-    ! "$@" >"$WORK/said" 2>&1 && grep -qE "$words" "$WORK/said" || fail "$*: $(cat "$WORK/said")"
-}
 # as CERTIFICATE: logs in as postgres with it.
 as() { PGSSLCERT=$1.crt PGSSLKEY=$1.key sql "$P" "SELECT 1"; }
 
@@ -35,12 +28,24 @@ wait_for 30 all_healthy
 say "clients"
 issue "$CA" --user alice --node postgres=localhost
 issue "$WORK/foreign" --node n1=localhost
-PGSSLMODE=disable refused "only connections with TLS" sql "$P" "SELECT 1"
+PGSSLMODE=disable refused "no encryption" sql "$P" "SELECT 1"
 for certificate in "$WORK/none" "$CA/user-alice/postgresql" "$CA/node-postgres/server"; do
     refused "certificate authentication failed" as "$certificate"
 done
 refused "SSL|closed" as "$WORK/foreign/user-postgres/postgresql"
 python3 "$ROOT/tests/cluster/tls_client.py" "$P" "$admin" || fail "tls_client.py"
+
+say "REST"
+rest=https://127.0.0.1:$((P + 1000))
+export CURL_CA_BUNDLE=$CA/ca.crt
+post_as() { post "$rest" --cert "$1.crt" --key "$1.key" "${@:2}"; }
+equal "health" 200 "$(http "$rest/api/v1/health")"
+equal "without TLS" 000 "$(http "${rest/https/http}/api/v1/health")"
+equal "without a certificate" 401 "$(post "$rest")"
+equal "the administrator" "400 400" "$(post_as "$admin/postgresql") $(post_as "$admin/postgresql" --tls-max 1.2)"
+for certificate in "$CA/user-alice/postgresql" "$CA/node-postgres/server" "$WORK/foreign/user-postgres/postgresql"; do
+    equal "$certificate" 401 "$(post_as "$certificate")"
+done
 
 say "relayed sessions"
 primary=$(primary_name)
@@ -68,7 +73,7 @@ wait_for 30 all_healthy
 expect_one_hash
 
 say "renewal"
-served() { openssl s_client -starttls postgres -connect "127.0.0.1:$P" </dev/null 2>/dev/null | openssl x509; }
+served() { openssl s_client -connect "127.0.0.1:$1" "${@:2}" </dev/null 2>/dev/null | openssl x509; }
 open_session 1 "$P"
 expect 1 "RESET ALL" "RESET"
 issue "$CA" --node n1=127.0.0.1 --days 10
@@ -80,7 +85,8 @@ close_session 1
 give n1 "$CA/node-n2"
 kill -HUP "$(node_pid n1)"
 logged n1 "the certificate stays as it was"
-equal "the certificate" "$(cat "$CA/node-n1/server.crt")" "$(served)"
+equal "the certificate" "$(cat "$CA/node-n1/server.crt")" "$(served "$P" -starttls postgres)"
+equal "that of REST" "$(cat "$CA/node-n1/server.crt")" "$(served $((P + 1000)))"
 
 say "certificates of another node, cluster or authority"
 check() { "$BIN/rusty-db-server" --home "$DIR/n1" --check-config; }

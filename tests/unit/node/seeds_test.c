@@ -66,8 +66,8 @@ seeds_read__wrong_list__refused(void **state)
          "[clustering] seeds: \"n1=127.0.0.1:7009\" is this instance, whose [clustering] "
          "listen_port differs"},
         {CONFIG "seeds = [\"n1=127.0.0.1:7001\", \"n2=10.0.0.2:7001\"]",
-         SQLSTATE_FEATURE_NOT_SUPPORTED,
-         "[clustering] seeds: \"n2=10.0.0.2:7001\" is beyond loopback, which needs "
+         SQLSTATE_CONFIG_FILE_ERROR,
+         "[clustering] seeds: \"10.0.0.2\" is beyond loopback, which needs "
          "authentication and TLS"},
     };
     struct member founders[CLUSTER_MEMBERS_MAX];

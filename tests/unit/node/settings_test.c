@@ -49,12 +49,13 @@ settings_parse__wrong_setting__refused(void **state)
          "The nearest known key is \"listen_port\" in [server]."},
         {"[maintenance]\nauto_vacuum = true", SQLSTATE_CONFIG_FILE_ERROR,
          "rustydb.toml, line 2: unknown key \"auto_vacuum\" in [maintenance]",
-         "The sections are clustering, instance, logging, paths, server, storage, tls, wal."},
+         "The sections are auth, clustering, instance, logging, paths, server, storage, tls, "
+         "wal."},
         {"[server]\nworkers = 4", SQLSTATE_CONFIG_FILE_ERROR,
          "rustydb.toml, line 2: unknown key \"workers\" in [server]",
-         "[server] has the keys api_port, authentication_timeout_ms, busy_poll_us, "
-         "client_memory_mb, lanes, listen_host, listen_port, "
-         "max_connections."},
+         "[server] has the keys api_port, api_requests_per_second, authentication_timeout_ms, "
+         "busy_poll_us, client_memory_mb, insecure, lanes, listen_host, listen_port, "
+         "max_connections, superuser_reserved_connections."},
         {"[server]\nlisten_port = 6000\napi_port = 6000", SQLSTATE_CONFIG_FILE_ERROR,
          "rustydb.toml: [server] listen_port and [server] api_port are both 6000", ""},
         {"[server]\nlisten_port = 6000\n[clustering]\nlisten_port = 6000",
@@ -66,10 +67,10 @@ settings_parse__wrong_setting__refused(void **state)
          "rustydb.toml, line 2: [server] listen_port = 70000 is outside 1 .. 65535", ""},
         {"[storage]\npage_size = 5000", SQLSTATE_CONFIG_FILE_ERROR,
          "rustydb.toml: [storage] page_size must be a power of 2", ""},
-        {"[server]\nlisten_host = \"0.0.0.0\"", SQLSTATE_FEATURE_NOT_SUPPORTED,
-         "rustydb.toml: [server] listen_host = \"0.0.0.0\" is beyond loopback, which needs "
-         "authentication and TLS",
-         "REST has neither yet. Listen on 127.0.0.1."},
+        {"[server]\nlisten_host = \"0.0.0.0\"", SQLSTATE_CONFIG_FILE_ERROR,
+         "[server] listen_host: \"0.0.0.0\" is beyond loopback, which needs authentication and "
+         "TLS",
+         "Set [tls] enabled and [auth] rules, or [server] insecure = true."},
     };
     struct arena arena;
     struct settings settings;

@@ -3,14 +3,15 @@
  * Somebody is always answered: a switchover occupies one of two threads, a second one is
  * refused; and who comes when many connections are open takes the place of the oldest one.
  *
- * No password is asked for, so that a web page must not reach what changes something: a POST
- * says application/json, which browsers do not send to strangers unasked, has no Origin, and
- * names this machine as its Host.
+ * A POST needs a superuser. Rules may trust this machine, and a browser may hold credentials,
+ * so a web page must not be able to send one: a POST says application/json, which browsers do
+ * not send to strangers unasked, and has no Origin. On loopback without TLS its Host must be
+ * this machine.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "node/rest/rest.h"
 #include "base/errors.h"
-#include "node/node_internal.h"
+#include "node/rest/rest_internal.h"
 
-#include <arpa/inet.h>
 #include <jansson.h>
 #include <microhttpd.h>
 #include <stdio.h>
@@ -25,15 +26,18 @@
 struct visitor {
     struct list link;
     int fd;
-    bool stays; /* guarded by mu: a switchover runs for it */
+    struct rest_certificate *certificate; /* NULL without TLS */
+    bool stays;                           /* guarded by mu: a switchover runs for it */
 };
 
 struct rest {
     struct node *node;
     struct MHD_Daemon *daemon;
+    struct throttle requests;
     struct mutex mu;
-    struct list visitors;   /* guarded by mu; oldest first */
-    unsigned visitor_count; /* guarded by mu */
+    struct rest_certificate *certificate; /* guarded by mu; NULL without TLS */
+    struct list visitors;                 /* guarded by mu; oldest first */
+    unsigned visitor_count;               /* guarded by mu */
 };
 
 /* ---- connections ---- */
@@ -67,6 +71,10 @@ note_visitor(void *arg, struct MHD_Connection *connection, void **context,
         ASSERT(visitor != NULL);
         visitor->fd =
             MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
+        visitor->certificate = rest->certificate;
+        if (visitor->certificate != NULL) {
+            rest__certificate_use(visitor->certificate, connection);
+        }
         list_push_back(&rest->visitors, &visitor->link);
         if (++rest->visitor_count > VISITORS_MAX) {
             turn_out_oldest(rest);
@@ -74,6 +82,7 @@ note_visitor(void *arg, struct MHD_Connection *connection, void **context,
     } else {
         list_remove(&visitor->link);
         rest->visitor_count--;
+        rest__certificate_unref(visitor->certificate);
         free(visitor);
     }
     mutex_unlock(&rest->mu);
@@ -87,6 +96,8 @@ stay(struct rest *rest, struct MHD_Connection *connection)
     mutex_lock(&rest->mu);
     visitor->stays = true;
     mutex_unlock(&rest->mu);
+    MHD_set_connection_option(connection, MHD_CONNECTION_OPTION_TIMEOUT,
+                              2U * DRAIN_SECONDS_MAX);
 }
 
 /* ---- answers ---- */
@@ -100,8 +111,22 @@ answer(struct MHD_Connection *connection, unsigned code, const char *json)
         return MHD_NO;
     }
     MHD_add_response_header(response, "Content-Type", "application/json");
+    if (code == MHD_HTTP_UNAUTHORIZED) {
+        MHD_add_response_header(response, "WWW-Authenticate", "Basic realm=\"RustyDB\"");
+    }
     enum MHD_Result result = MHD_queue_response(connection, code, response);
     MHD_destroy_response(response);
+    return result;
+}
+
+static enum MHD_Result
+answer_message(struct MHD_Connection *connection, unsigned code, const char *message)
+{
+    json_t *json = json_pack("{s:s}", "message", message); /* NULL unless it is UTF-8 */
+    char *text = json_dumps(json, 0);
+    enum MHD_Result result = answer(connection, code, text != NULL ? text : "{}");
+    free(text);
+    json_decref(json);
     return result;
 }
 
@@ -173,19 +198,22 @@ is_own_name(const char *host)
 }
 
 static bool
-is_from_a_page(struct MHD_Connection *connection)
+is_from_a_page(const struct settings *settings, struct MHD_Connection *connection)
 {
+    bool checks_host =
+        !settings->tls_enabled && settings_is_loopback(settings->server_listen_host);
     const char *type = MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Content-Type");
     return type == NULL || strncasecmp(type, "application/json", 16) != 0 ||
            MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Origin") != NULL ||
-           !is_own_name(MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Host"));
+           (checks_host &&
+            !is_own_name(MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Host")));
 }
 
 static enum MHD_Result
 answer_switchover(struct node *node, struct MHD_Connection *connection,
-                  const struct upload *upload)
+                  const struct upload *upload, const char *user)
 {
-    struct switchover_request request = {.drain_seconds = 5};
+    struct switchover_request request = {.drain_seconds = 5, .user = user};
     struct diag diag = {0};
     char report[512];
     if (!read_switchover(upload, &request)) {
@@ -195,13 +223,8 @@ answer_switchover(struct node *node, struct MHD_Connection *connection,
     }
     stay(node->rest, connection);
     enum status status = switchover_run(node, &request, report, sizeof(report), &diag);
-    json_t *json = json_pack("{s:s}", "message", report);
-    char *text = json_dumps(json, 0);
-    enum MHD_Result result =
-        answer(connection, status == STATUS_OK ? MHD_HTTP_OK : MHD_HTTP_CONFLICT, text);
-    free(text);
-    json_decref(json);
-    return result;
+    return answer_message(connection, status == STATUS_OK ? MHD_HTTP_OK : MHD_HTTP_CONFLICT,
+                          report);
 }
 
 static enum MHD_Result
@@ -210,6 +233,12 @@ handle_post(struct node *node, struct MHD_Connection *connection, const char *ur
 {
     struct upload *upload = *state;
     if (upload == NULL) {
+        const char *length =
+            MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Content-Length");
+        if (length != NULL && strtoull(length, NULL, 10) > UPLOAD_BYTES_MAX) {
+            return answer_message(connection, MHD_HTTP_CONTENT_TOO_LARGE,
+                                  "the body is too large");
+        }
         *state = calloc(1, sizeof(*upload));
         return *state == NULL ? MHD_NO : MHD_YES;
     }
@@ -222,14 +251,20 @@ handle_post(struct node *node, struct MHD_Connection *connection, const char *ur
         *byte_count = 0;
         return MHD_YES;
     }
-    if (is_from_a_page(connection)) {
+    if (is_from_a_page(&node->settings, connection)) {
         return answer(
             connection, MHD_HTTP_FORBIDDEN,
             "{\"message\":\"a POST needs Content-Type: application/json, no Origin, and a "
             "Host that is this machine\"}\n");
     }
+    struct diag diag = {0};
+    char user[DIAG_NAME_MAX];
+    unsigned code = rest__admit_superuser(node, connection, user, &diag);
+    if (code != MHD_HTTP_OK) {
+        return answer_message(connection, code, diag.message);
+    }
     if (strcmp(url, "/api/v1/cluster/switchover") == 0) {
-        return answer_switchover(node, connection, upload);
+        return answer_switchover(node, connection, upload, user);
     }
     return answer(connection, MHD_HTTP_NOT_FOUND, "{\"message\":\"no such resource\"}\n");
 }
@@ -245,12 +280,28 @@ request_ended(void *arg, struct MHD_Connection *connection, void **state,
     *state = NULL;
 }
 
+/* False: the address has used up its rate. */
+static bool
+count_request(struct rest *rest, struct MHD_Connection *connection)
+{
+    struct throttle_source source = {.address = rest__address(connection)};
+    int64_t now_ns = clock_monotonic_ns(rest->node->env.clock);
+    bool allowed = throttle_allows(&rest->requests, source, now_ns);
+    if (allowed) {
+        throttle_count(&rest->requests, source, now_ns);
+    }
+    return allowed;
+}
+
 static enum MHD_Result
 handle(void *arg, struct MHD_Connection *connection, const char *url, const char *method,
        const char *version, const char *upload, size_t *upload_size, void **state)
 {
     struct node *node = ((struct rest *)arg)->node;
     UNUSED(version);
+    if (*state == NULL && !count_request(arg, connection)) {
+        return answer_message(connection, MHD_HTTP_TOO_MANY_REQUESTS, "too many requests");
+    }
     if (strcmp(method, "POST") == 0) {
         return handle_post(node, connection, url, upload, upload_size, state);
     }
@@ -268,38 +319,67 @@ handle(void *arg, struct MHD_Connection *connection, const char *url, const char
 }
 
 enum status
+rest_reload(struct node *node, struct diag *diag)
+{
+    struct rest *rest = node->rest;
+    struct rest_certificate *fresh = NULL;
+    if (rest == NULL || node->env.tls == NULL) {
+        return STATUS_OK;
+    }
+    TRY(rest__certificate_load(&node->settings, &fresh, diag));
+    mutex_lock(&rest->mu);
+    struct rest_certificate *former = rest->certificate;
+    rest->certificate = fresh;
+    mutex_unlock(&rest->mu);
+    rest__certificate_unref(former);
+    return STATUS_OK;
+}
+
+static enum status
+start_daemon(struct rest *rest, struct diag *diag)
+{
+    const struct settings *settings = &rest->node->settings;
+    uint16_t port = (uint16_t)settings->server_api_port;
+    struct sockaddr_storage at;
+    TRY(address_for_listening(settings->server_listen_host, port, &at, diag));
+    TRY(rest_reload(rest->node, diag));
+    unsigned flags = MHD_USE_INTERNAL_POLLING_THREAD | MHD_USE_EPOLL |
+                     (at.ss_family == AF_INET6 ? MHD_USE_DUAL_STACK : 0);
+    struct MHD_OptionItem tls_options[REST_TLS_OPTIONS] = {{.option = MHD_OPTION_END}};
+    if (settings->tls_enabled) {
+        flags |= MHD_USE_TLS;
+        rest__tls_options(settings, tls_options);
+    }
+    unsigned silence_s = (unsigned)(settings->server_authentication_timeout_ms / 1000);
+    rest->daemon = MHD_start_daemon(
+        flags, port, NULL, NULL, handle, rest, MHD_OPTION_SOCK_ADDR, (struct sockaddr *)&at,
+        MHD_OPTION_ARRAY, tls_options, MHD_OPTION_CONNECTION_LIMIT, 4 * VISITORS_MAX,
+        MHD_OPTION_CONNECTION_TIMEOUT, silence_s, MHD_OPTION_THREAD_POOL_SIZE, 2u,
+        MHD_OPTION_NOTIFY_CONNECTION, note_visitor, rest, MHD_OPTION_NOTIFY_COMPLETED,
+        request_ended, NULL, MHD_OPTION_END);
+    return rest->daemon != NULL ? STATUS_OK
+                                : diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_IN_USE,
+                                            "could not listen for HTTP on %s:%u",
+                                            settings->server_listen_host, port);
+}
+
+enum status
 rest_start(struct node *node, struct diag *diag)
 {
-    const char *host = node->settings.server_listen_host;
-    uint16_t port = htons((uint16_t)node->settings.server_api_port);
-    struct sockaddr_in at = {.sin_family = AF_INET, .sin_port = port};
-    struct sockaddr_in6 at6 = {.sin6_family = AF_INET6, .sin6_port = port};
-    bool is_6 = inet_pton(AF_INET6, host, &at6.sin6_addr) == 1;
-    if (!is_6 && inet_pton(AF_INET, strcmp(host, "localhost") == 0 ? "127.0.0.1" : host,
-                           &at.sin_addr) != 1) {
-        return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
-                         "[server] listen_host = \"%s\" is not an address", host);
-    }
     struct rest *rest = calloc(1, sizeof(*rest));
     ASSERT(rest != NULL);
     rest->node = node;
+    rest->requests.burst = node->settings.server_api_requests_per_second;
+    rest->requests.interval_ns = 1000000000 / rest->requests.burst;
+    rest->requests.seed = node->env.seed;
     mutex_init(&rest->mu, LOCK_RANK_LEAF);
     list_init(&rest->visitors);
     node->rest = rest;
-    rest->daemon = MHD_start_daemon(
-        MHD_USE_INTERNAL_POLLING_THREAD | MHD_USE_EPOLL | (is_6 ? MHD_USE_IPv6 : 0),
-        (uint16_t)node->settings.server_api_port, NULL, NULL, handle, rest,
-        MHD_OPTION_SOCK_ADDR, is_6 ? (struct sockaddr *)&at6 : (struct sockaddr *)&at,
-        MHD_OPTION_CONNECTION_LIMIT, 4 * VISITORS_MAX, MHD_OPTION_CONNECTION_TIMEOUT, 60u,
-        MHD_OPTION_THREAD_POOL_SIZE, 2u, MHD_OPTION_NOTIFY_CONNECTION, note_visitor, rest,
-        MHD_OPTION_NOTIFY_COMPLETED, request_ended, NULL, MHD_OPTION_END);
-    if (rest->daemon == NULL) {
+    enum status status = start_daemon(rest, diag);
+    if (status != STATUS_OK) {
         rest_stop(node);
-        return diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_IN_USE,
-                         "could not listen for HTTP on %s:%lld", host,
-                         (long long)node->settings.server_api_port);
     }
-    return STATUS_OK;
+    return status;
 }
 
 void
@@ -309,6 +389,7 @@ rest_stop(struct node *node)
         if (node->rest->daemon != NULL) {
             MHD_stop_daemon(node->rest->daemon);
         }
+        rest__certificate_unref(node->rest->certificate);
         mutex_deinit(&node->rest->mu);
         free(node->rest);
         node->rest = NULL;

@@ -1,0 +1,89 @@
+/* address.c: see address.h. SPDX-License-Identifier: Apache-2.0 */
+#include "base/address.h"
+#include "base/errors.h"
+
+#include <arpa/inet.h>
+#include <netdb.h>
+#include <stdio.h>
+#include <string.h>
+
+#define V4_AT (ADDRESS_V4_PREFIX_BITS / 8)
+
+static const struct address v4_prefix = {.ip.s6_addr = {[10] = 0xff, [11] = 0xff}};
+
+bool
+address_parse(const char *text, struct address *address_out)
+{
+    *address_out = v4_prefix;
+    return inet_pton(AF_INET, text, address_out->ip.s6_addr + V4_AT) == 1 ||
+           inet_pton(AF_INET6, text, &address_out->ip) == 1;
+}
+
+struct address
+address_of_socket(const struct sockaddr *socket)
+{
+    struct address address = v4_prefix;
+    const char *bytes = (const char *)socket;
+    if (socket->sa_family == AF_INET6) {
+        memcpy(&address.ip, bytes + offsetof(struct sockaddr_in6, sin6_addr),
+               sizeof(address.ip));
+    } else {
+        memcpy(address.ip.s6_addr + V4_AT, bytes + offsetof(struct sockaddr_in, sin_addr),
+               sizeof(struct in_addr));
+    }
+    return address;
+}
+
+void
+address_format(struct address address, char text_out[INET6_ADDRSTRLEN])
+{
+    bool is_v4 = address_is_v4(address);
+    inet_ntop(is_v4 ? AF_INET : AF_INET6, address.ip.s6_addr + (is_v4 ? V4_AT : 0), text_out,
+              INET6_ADDRSTRLEN);
+}
+
+bool
+address_is_v4(struct address address)
+{
+    return IN6_IS_ADDR_V4MAPPED(&address.ip);
+}
+
+bool
+address_is_loopback(struct address address)
+{
+    return address_is_v4(address) ? address.ip.s6_addr[V4_AT] == IN_LOOPBACKNET
+                                  : IN6_IS_ADDR_LOOPBACK(&address.ip);
+}
+
+struct address
+address_prefix(struct address address, unsigned bits)
+{
+    for (unsigned bit = bits; bit < ADDRESS_BITS; bit++) {
+        address.ip.s6_addr[bit / 8] &= (uint8_t) ~(0x80U >> bit % 8);
+    }
+    return address;
+}
+
+bool
+address_equal(struct address a, struct address b)
+{
+    return IN6_ARE_ADDR_EQUAL(&a.ip, &b.ip);
+}
+
+enum status
+address_for_listening(const char *host, uint16_t port, struct sockaddr_storage *socket_out,
+                      struct diag *diag)
+{
+    char service[8];
+    snprintf(service, sizeof(service), "%u", port);
+    struct addrinfo hints = {.ai_socktype = SOCK_STREAM}, *found = NULL;
+    int rc = getaddrinfo(strcmp(host, "*") == 0 ? "0.0.0.0" : host, service, &hints, &found);
+    *socket_out = (struct sockaddr_storage){0};
+    if (rc != 0) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
+                         "cannot find the address of \"%s\": %s", host, gai_strerror(rc));
+    }
+    memcpy(socket_out, found->ai_addr, found->ai_addrlen);
+    freeaddrinfo(found);
+    return STATUS_OK;
+}

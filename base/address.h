@@ -1,0 +1,30 @@
+/* address.h: IP addresses and networks as values. IPv4 is kept in IPv6's mapped form.
+ * Thread: any.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "base/status.h"
+
+#include <netinet/in.h>
+
+#define ADDRESS_BITS 128U
+#define ADDRESS_V4_PREFIX_BITS 96U /* before a mapped IPv4 address */
+
+struct address {
+    struct in6_addr ip;
+};
+
+/* False: the text is not a numeric address. */
+bool address_parse(const char *text, struct address *address_out);
+struct address address_of_socket(const struct sockaddr *socket);
+void address_format(struct address address, char text_out[INET6_ADDRSTRLEN]);
+bool address_is_v4(struct address address);
+bool address_is_loopback(struct address address);
+/* Clears all but the first `bits` bits. */
+struct address address_prefix(struct address address, unsigned bits);
+bool address_equal(struct address a, struct address b);
+
+/* The first address of a name; "*" is 0.0.0.0. It waits for the name service. Fails: F0000. */
+MUST_CHECK enum status address_for_listening(const char *host, uint16_t port,
+                                             struct sockaddr_storage *socket_out,
+                                             struct diag *diag);

@@ -1,0 +1,296 @@
+/* login.c: see login.h. SPDX-License-Identifier: Apache-2.0 */
+#include "node/auth/login.h"
+#include "base/errors.h"
+#include "node/auth/scram.h"
+#include "node/node_internal.h"
+
+#include <stdio.h>
+
+#define FREE_FAILURES 5
+/* Failures count for an address and one of so many groups of role names. A program with a stale
+ * password rarely delays others on its machine, and trying many roles gains little. */
+#define ROLE_GROUPS 16U
+
+/* ---- of the node ---- */
+
+void
+logins_init(struct logins *logins)
+{
+    mutex_init(&logins->mu, LOCK_RANK_LEAF);
+}
+
+void
+logins_deinit(struct logins *logins)
+{
+    auth_rules_unref(logins->rules);
+    mutex_deinit(&logins->mu);
+}
+
+enum status
+logins_open(struct node *node, struct diag *diag)
+{
+    struct throttle *guesses = &node->logins.guesses;
+    guesses->interval_ns = node->settings.auth_failure_delay_ms * 1000000;
+    guesses->burst = FREE_FAILURES;
+    guesses->seed = node->env.seed;
+    return logins_set_rules(node, node->settings.auth_rules, diag);
+}
+
+enum status
+logins_set_rules(struct node *node, struct text_list lines, struct diag *diag)
+{
+    struct auth_rules *fresh = NULL;
+    TRY(auth_rules_load(&node->settings, lines, &fresh, diag));
+    mutex_lock(&node->logins.mu);
+    struct auth_rules *former = node->logins.rules;
+    node->logins.rules = fresh;
+    mutex_unlock(&node->logins.mu);
+    auth_rules_unref(former);
+    return STATUS_OK;
+}
+
+static struct auth_rules *
+ref_rules(struct logins *logins)
+{
+    mutex_lock(&logins->mu);
+    struct auth_rules *rules = logins->rules;
+    atomic_fetch_add(&rules->references, 1);
+    mutex_unlock(&logins->mu);
+    return rules;
+}
+
+bool
+logins_have_rules(struct logins *logins)
+{
+    mutex_lock(&logins->mu);
+    bool is_default = logins->rules->is_default;
+    mutex_unlock(&logins->mu);
+    return !is_default;
+}
+
+/* ---- which rule ---- */
+
+/* `subject` is the login's user or database. */
+static enum status
+match_names(const struct login *login, const struct auth_name *name, const char *subject,
+            bool *matches_out, struct diag *diag)
+{
+    for (*matches_out = false; name != NULL && !*matches_out; name = name->next) {
+        switch (name->kind) {
+        case AUTH_NAME_ALL:
+            *matches_out = true;
+            break;
+        case AUTH_NAME_EXACT:
+            *matches_out = strcmp(subject, name->text) == 0;
+            break;
+        case AUTH_NAME_SAME_USER:
+            *matches_out = strcmp(subject, login->user) == 0;
+            break;
+        case AUTH_NAME_GROUP:
+        case AUTH_NAME_SAME_ROLE:
+            TRY(sql_login_is_member(login->node->engine, login->waiter, login->user,
+                                    name->kind == AUTH_NAME_GROUP ? name->text : subject,
+                                    matches_out, diag));
+            break;
+        case AUTH_NAME_REPLICATION:
+            break;
+        }
+    }
+    return STATUS_OK;
+}
+
+/* Drivers look for these words of PostgreSQL's. */
+static enum status
+refuse(const struct login *login, const char *words, struct diag *diag)
+{
+    char host[INET6_ADDRSTRLEN];
+    address_format(login->address, host);
+    UNUSED(diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
+                     "%s for host \"%s\", user \"%s\", database \"%s\", %s encryption", words,
+                     host, login->user, login->database, login->encrypted ? "SSL" : "no"));
+    diag_hint(diag, "RustyDB has these entries as [auth] rules in rustydb.toml.");
+    return STATUS_INVALID;
+}
+
+static enum status
+apply_rule(struct login *login, const struct auth_rule *rule, struct diag *diag)
+{
+    if (rule->method == AUTH_REJECT) {
+        return refuse(login, "pg_hba.conf rejects connection", diag);
+    }
+    if (rule->needs_certificate && !login->has_certificate) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
+                         "certificate authentication failed for user \"%s\"", login->user);
+    }
+    login->method = rule->method;
+    return STATUS_OK;
+}
+
+static enum status
+apply_rules(struct login *login, const struct auth_rules *rules, struct diag *diag)
+{
+    for (unsigned i = 0; i < rules->count; i++) {
+        const struct auth_rule *rule = &rules->list[i];
+        bool matches = auth_rule_covers(rule, login->address, login->encrypted);
+        if (matches) {
+            TRY(match_names(login, rule->databases, login->database, &matches, diag));
+        }
+        if (matches) {
+            TRY(match_names(login, rule->roles, login->user, &matches, diag));
+        }
+        if (matches) {
+            return apply_rule(login, rule, diag);
+        }
+    }
+    return refuse(login, "no pg_hba.conf entry", diag);
+}
+
+enum status
+login_find_role(struct login *login, struct diag *diag)
+{
+    return sql_login_find(login->node->engine, login->waiter, login->user, login->database,
+                          &login->role, diag);
+}
+
+enum status
+login_begin(struct login *login, struct diag *diag)
+{
+    if (!login->encrypted && !address_is_loopback(login->address) &&
+        settings_guards_network(&login->node->settings)) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
+                         "a connection from another machine needs TLS");
+    }
+    struct auth_rules *rules = ref_rules(&login->node->logins);
+    enum status status = apply_rules(login, rules, diag);
+    auth_rules_unref(rules);
+    return status == STATUS_OK ? login_find_role(login, diag) : status;
+}
+
+/* ---- passwords ---- */
+
+/* The key is unknown to strangers, and the same on all members and after a restart. */
+static struct verifier
+decoy_of(const struct login *login)
+{
+    struct node *node = login->node;
+    if (node->secret.size > 0) {
+        return scram_decoy(node->secret, login->user);
+    }
+    struct cluster_state state;
+    uint64_t key = 0;
+    cluster_state(node->cluster, &state);
+    for (unsigned i = 0; i < state.member_count; i++) {
+        key += state.members[i].member.id;
+    }
+    return scram_decoy(slice_make(&key, sizeof(key)), login->user);
+}
+
+struct verifier
+login_verifier(const struct login *login)
+{
+    struct verifier real, decoy = decoy_of(login); /* always, to take the same time */
+    return verifier_parse(login->role.verifier, &real) ? real : decoy;
+}
+
+static struct throttle_source
+source_of(const struct login *login)
+{
+    return (struct throttle_source){
+        login->address, (unsigned)(hash64(slice_from_text(login->user), 0) % ROLE_GROUPS)};
+}
+
+bool
+login_may_guess(const struct login *login)
+{
+    struct node *node = login->node;
+    return throttle_allows(&node->logins.guesses, source_of(login),
+                           clock_monotonic_ns(node->env.clock));
+}
+
+void
+login_count_failure(const struct login *login)
+{
+    struct node *node = login->node;
+    throttle_count(&node->logins.guesses, source_of(login),
+                   clock_monotonic_ns(node->env.clock));
+}
+
+enum status
+login_judge_password(struct login *login, bool matches, struct diag *diag)
+{
+    const struct sql_login *role = &login->role;
+    if (matches) { /* the client may have taken a minute to answer */
+        struct sql_login before = *role;
+        TRY(login_find_role(login, diag));
+        matches = strcmp(role->verifier, before.verifier) == 0;
+    }
+    login->hidden_reason = !role->role_exists          ? "the role does not exist"
+                           : role->verifier[0] == '\0' ? "the role has no password"
+                           : role->password_expired    ? "the password has expired"
+                           : !matches                  ? "the password is wrong"
+                                                       : NULL;
+    if (login->hidden_reason == NULL) {
+        return STATUS_OK;
+    }
+    login_count_failure(login);
+    return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PASSWORD,
+                     "password authentication failed for user \"%s\"", login->user);
+}
+
+/* ---- outcomes ---- */
+
+/* A client's text must not be able to end its field or its line. */
+static const char *
+printable(const char *text, char *out, size_t size)
+{
+    snprintf(out, size, "%s", text);
+    for (char *at = out; *at != '\0'; at++) {
+        *at = *at == '"'                                           ? '\''
+              : (uint8_t)*at < ' ' || *at == '\x7f' || *at == '\\' ? '?'
+                                                                   : *at;
+    }
+    return out;
+}
+
+/* The audit log has all outcomes, the server's log only refused credentials. A node that is not
+ * ready or is full has not judged them, and psql leaves before it prompts for a password. */
+static bool
+is_worth_a_line(const struct diag *failure)
+{
+    return failure != NULL && failure->status != STATUS_AGAIN &&
+           failure->status != STATUS_LIMIT && failure->status != STATUS_CANCELLED;
+}
+
+static void
+log_failure(const struct login *login, const char *host, const char *sqlstate, const char *why)
+{
+    char user[DIAG_NAME_MAX], database[DIAG_NAME_MAX], reason[DIAG_TEXT_MAX];
+    log_warning(&login->node->log, "node",
+                "login failed service=%s address=%s user=\"%s\" database=\"%s\" sqlstate=%s "
+                "reason=\"%s\"",
+                login->service, host, printable(login->user, user, sizeof(user)),
+                printable(login->database, database, sizeof(database)), sqlstate,
+                printable(why, reason, sizeof(reason)));
+}
+
+void
+login_record(const struct login *login, const struct diag *failure)
+{
+    char host[INET6_ADDRSTRLEN], detail[DIAG_TEXT_MAX + 2 * DIAG_NAME_MAX];
+    const char *status = failure == NULL ? "ok" : failure->sqlstate;
+    const char *why = failure == NULL                ? "admitted"
+                      : login->hidden_reason != NULL ? login->hidden_reason
+                                                     : failure->message;
+    address_format(login->address, host);
+    snprintf(detail, sizeof(detail), "%s %s TLS, database \"%s\": %s", login->service,
+             login->encrypted ? "with" : "without", login->database, why);
+    audit_write(login->node->audit, &(struct audit_event){.action = "login",
+                                                          .status = status,
+                                                          .user = login->user,
+                                                          .address = host,
+                                                          .detail = detail,
+                                                          .session_no = login->session_no});
+    if (is_worth_a_line(failure)) {
+        log_failure(login, host, status, why);
+    }
+}

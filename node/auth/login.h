@@ -1,0 +1,65 @@
+/* login.h: who may log in, and how; the same for SQL and REST.
+ *
+ *   login_begin --trust------------------------------------------------------> login_record
+ *               --password--> login_may_guess --> login_judge_password ------^
+ *
+ * Promises: an unknown role, a missing or expired password and a wrong one look alike to the
+ *           client. Every attempt that has named a user ends in one call of login_record().
+ * Thread:   any that may block.
+ * See:      docs/ops/security.md, docs/adr/0052-logins.md.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "base/lock.h"
+#include "node/auth/rules.h"
+#include "node/auth/throttle.h"
+#include "sql/login.h"
+
+struct node;
+
+/* Of a node. */
+struct logins {
+    struct mutex mu;
+    struct auth_rules *rules; /* guarded by mu */
+    struct throttle guesses;
+};
+
+/* One attempt. */
+struct login {
+    /* set by the caller */
+    struct node *node;
+    struct waiter *waiter;
+    const char *service; /* "sql", "relay" or "rest" */
+    const char *user, *database;
+    struct address address;
+    uint64_t session_no;             /* 0: none */
+    bool encrypted, has_certificate; /* a valid one of `user` */
+    /* found out here */
+    enum auth_method method;
+    struct sql_login role;
+    const char *hidden_reason; /* of a failure: for the log, not for the client; or NULL */
+};
+
+void logins_init(struct logins *logins);
+void logins_deinit(struct logins *logins);
+MUST_CHECK enum status logins_open(struct node *node, struct diag *diag);
+/* Replaces the rules for new attempts. A failure changes nothing. */
+MUST_CHECK enum status logins_set_rules(struct node *node, struct text_list lines,
+                                        struct diag *diag);
+/* Are [auth] rules configured? */
+bool logins_have_rules(struct logins *logins);
+
+/* Sets `role`. */
+MUST_CHECK enum status login_find_role(struct login *login, struct diag *diag);
+/* Applies the first rule that matches, and sets `method` and `role`. Fails: 28000, 57P03. */
+MUST_CHECK enum status login_begin(struct login *login, struct diag *diag);
+/* What the password is checked against: the role's verifier, or a decoy. */
+struct verifier login_verifier(const struct login *login);
+/* False: there were too many failures, and no password may be checked now. */
+bool login_may_guess(const struct login *login);
+void login_count_failure(const struct login *login);
+/* `matches`: the client knows the password of login_verifier(). Fails: 28P01. */
+MUST_CHECK enum status login_judge_password(struct login *login, bool matches,
+                                            struct diag *diag);
+/* The outcome; `failure` is NULL if the client is in. */
+void login_record(const struct login *login, const struct diag *failure);

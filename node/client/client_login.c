@@ -1,0 +1,193 @@
+/* client_login.c: see client_login.h. SPDX-License-Identifier: Apache-2.0 */
+#include "node/client/client_login.h"
+#include "base/errors.h"
+#include "base/tls.h"
+#include "node/node_internal.h"
+
+void
+client_login_new(struct client *client)
+{
+    client->login = memory_zalloc_anyway(sizeof(*client->login));
+    arena_init(&client->login->arena);
+}
+
+void
+client_login_end(struct client *client, const struct diag *failure)
+{
+    if (client->login->attempt.user != NULL) {
+        login_record(&client->login->attempt, failure);
+    }
+    arena_deinit(&client->login->arena);
+    memory_free(client->login);
+    client->login = NULL;
+}
+
+void
+client_login_abandon(struct client *client)
+{
+    if (client->login != NULL) {
+        struct diag diag = {0};
+        bool is_delayed = client->login->is_delayed;
+        UNUSED(diag_fail(&diag, is_delayed ? STATUS_TIMEOUT : STATUS_CANCELLED,
+                         SQLSTATE_CONNECTION_FAILURE, "the connection ended during %s",
+                         is_delayed ? "the delay after failed logins" : "authentication"));
+        client_login_end(client, &diag);
+    }
+}
+
+void
+client_login_describe(struct client *client, const char *host, bool is_router)
+{
+    struct login *attempt = &client->login->attempt;
+    *attempt =
+        (struct login){.node = client->node,
+                       .waiter = &client->waiter,
+                       .service = is_router ? "relay" : "sql",
+                       .user = client->user,
+                       .database = client->database,
+                       .session_no = client->pid,
+                       .encrypted = tls_encrypts(client->stream),
+                       .has_certificate = tls_peer_is_user(client->stream, client->user)};
+    (void)address_parse(host, &attempt->address); /* a simulated host counts as 0.0.0.0 */
+}
+
+/* ---- passwords ---- */
+
+enum status
+client_login_begin(struct client *client, struct diag *diag)
+{
+    static const char plain[] = SCRAM_NAME "\0", both[] = SCRAM_PLUS_NAME "\0" SCRAM_NAME "\0";
+    struct client_login *login = client->login;
+    TRY(login_begin(&login->attempt, diag));
+    if (login->attempt.method == AUTH_TRUST) {
+        login->phase = LOGIN_PROVEN;
+        return STATUS_OK;
+    }
+    uint8_t *binding = arena_alloc(&login->arena, TLS_BINDING_BYTES_MAX);
+    size_t size = tls_channel_binding(client->stream, binding);
+    login->scram = (struct scram){.arena = &login->arena,
+                                  .verifier = login_verifier(&login->attempt),
+                                  .binding = slice_make(binding, size)};
+    rng_system_bytes(login->scram.random, sizeof(login->scram.random));
+    wire_authentication(&client->out, WIRE_AUTH_SASL,
+                        size > 0 ? slice_make(both, sizeof(both))
+                                 : slice_make(plain, sizeof(plain)));
+    login->phase = LOGIN_SCRAM_FIRST;
+    return STATUS_OK;
+}
+
+static enum status
+take_first(struct client *client, struct slice body, struct diag *diag)
+{
+    struct reader reader = reader_make(body);
+    const char *mechanism = read_cstring(&reader), *answer = NULL;
+    uint32_t size = read_be32(&reader);
+    if (mechanism == NULL || reader.failed || size != reader_left(&reader)) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_PROTOCOL_VIOLATION,
+                         "invalid message format");
+    }
+    TRY(scram_first(&client->login->scram, mechanism, slice_make(reader.next, size), &answer,
+                    diag));
+    wire_authentication(&client->out, WIRE_AUTH_SASL_CONTINUE, slice_from_text(answer));
+    client->login->phase = LOGIN_SCRAM_FINAL;
+    return STATUS_OK;
+}
+
+static enum status
+take_final(struct client *client, struct slice body, struct diag *diag)
+{
+    const char *answer = NULL;
+    TRY(scram_final(&client->login->scram, body, &answer, diag));
+    TRY(login_judge_password(&client->login->attempt, answer != NULL, diag));
+    ASSERT(answer != NULL);
+    wire_authentication(&client->out, WIRE_AUTH_SASL_FINAL, slice_from_text(answer));
+    client->login->phase = LOGIN_PROVEN;
+    return STATUS_OK;
+}
+
+/* ---- routers ---- */
+
+static bool
+has_member_certificate(const struct client *client)
+{
+    struct cluster_state state;
+    bool has = false;
+    cluster_state(client->node->cluster, &state);
+    for (unsigned i = 0; i < state.member_count && !has; i++) {
+        has = tls_peer_is_member(client->stream, state.members[i].member.name);
+    }
+    return has;
+}
+
+static enum status
+judge_router(struct client_login *login, bool is_member, struct diag *diag)
+{
+    if (!is_member) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
+                         "only a member of the cluster may relay a session");
+    }
+    TRY(login_find_role(&login->attempt, diag));
+    if (login->relayed_role_id != 0 && login->relayed_role_id != login->attempt.role.role_id) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
+                         "role \"%s\" was dropped or renamed after the login",
+                         login->attempt.user);
+    }
+    login->phase = LOGIN_PROVEN;
+    return STATUS_OK;
+}
+
+enum status
+client_login_begin_relayed(struct client *client, uint32_t role_id, struct diag *diag)
+{
+    struct node *node = client->node;
+    struct client_login *login = client->login;
+    login->relayed_role_id = role_id;
+    if (node->env.tls != NULL) {
+        return judge_router(login, has_member_certificate(client), diag);
+    }
+    if (!logins_have_rules(&node->logins)) {
+        return judge_router(login, true, diag); /* anybody may log in as any role */
+    }
+    login->talk = (struct proof_talk){.secret = node->secret,
+                                      .caller = client->user,
+                                      .listener = node->settings.instance_name};
+    rng_system_bytes(login->talk.challenge, PROOF_BYTES);
+    wire_authentication(&client->out, WIRE_AUTH_ROUTER,
+                        slice_make(login->talk.challenge, PROOF_BYTES));
+    login->phase = LOGIN_ROUTER_PROOF;
+    return STATUS_OK;
+}
+
+/* ---- messages ---- */
+
+enum status
+client_login_step(struct client *client, struct diag *diag)
+{
+    struct client_login *login = client->login;
+    struct slice bytes =
+        slice_make(client->in.data + client->in_used, client->in.size - client->in_used);
+    if (bytes.size > 0 && bytes.data[0] != 'p') {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_PROTOCOL_VIOLATION,
+                         "expected SASL response, got message type %d", bytes.data[0]);
+    }
+    if (bytes.size > 4 && get_be32(bytes.data + 1) > WIRE_STARTUP_BYTES_MAX) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_PROTOCOL_VIOLATION,
+                         "invalid message length");
+    }
+    struct wire_message message;
+    size_t size = 0;
+    enum status status = wire_read(bytes, false, &message, &size, diag);
+    if (status != STATUS_OK) {
+        return status == STATUS_AGAIN ? STATUS_OK : status;
+    }
+    login->is_delayed = login->phase == LOGIN_SCRAM_FINAL && !login_may_guess(&login->attempt);
+    if (login->is_delayed) {
+        return STATUS_OK;
+    }
+    client->in_used += size;
+    if (login->phase == LOGIN_ROUTER_PROOF) {
+        return judge_router(login, proof_holds(&login->talk, PROOF_ROUTER, message.body), diag);
+    }
+    return login->phase == LOGIN_SCRAM_FIRST ? take_first(client, message.body, diag)
+                                             : take_final(client, message.body, diag);
+}

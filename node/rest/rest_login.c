@@ -1,0 +1,92 @@
+/* rest_login.c: a request logs in by the rules of SQL, with HTTP's Basic scheme.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/errors.h"
+#include "base/wait.h"
+#include "node/rest/rest_internal.h"
+
+#include <stdio.h>
+
+#define DEFAULT_USER "postgres"
+#define RULES_DATABASE "postgres"
+
+struct address
+rest__address(struct MHD_Connection *connection)
+{
+    return address_of_socket(
+        MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CLIENT_ADDRESS)->client_addr);
+}
+
+static unsigned
+check_password(struct login *login, const char *password, struct diag *diag)
+{
+    if (password == NULL) {
+        UNUSED(diag_fail(diag, STATUS_CANCELLED, SQLSTATE_INVALID_PASSWORD,
+                         "a password is needed"));
+        return MHD_HTTP_UNAUTHORIZED;
+    }
+    if (!login_may_guess(login)) { /* waiting would occupy one of two threads */
+        UNUSED(
+            diag_fail(diag, STATUS_LIMIT, SQLSTATE_INVALID_PASSWORD, "too many failed logins"));
+        return MHD_HTTP_TOO_MANY_REQUESTS;
+    }
+    struct verifier verifier = login_verifier(login);
+    return login_judge_password(login, verifier_matches(&verifier, password), diag) == STATUS_OK
+               ? MHD_HTTP_OK
+               : MHD_HTTP_UNAUTHORIZED;
+}
+
+static unsigned
+judge(struct login *login, const char *password, struct diag *diag)
+{
+    if (!node_has_caught_up(login->node)) { /* it would go by former passwords */
+        UNUSED(diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
+                         "the database system is starting up"));
+        return MHD_HTTP_SERVICE_UNAVAILABLE;
+    }
+    enum status status = login_begin(login, diag);
+    if (status != STATUS_OK) {
+        return status == STATUS_INVALID ? MHD_HTTP_FORBIDDEN : MHD_HTTP_SERVICE_UNAVAILABLE;
+    }
+    unsigned code =
+        login->method == AUTH_TRUST ? MHD_HTTP_OK : check_password(login, password, diag);
+    if (code != MHD_HTTP_OK || (login->role.can_login && login->role.is_superuser)) {
+        return code;
+    }
+    if (login->method == AUTH_PASSWORD) {
+        login_count_failure(
+            login); /* a role can give itself a verifier that is slow to check */
+    }
+    UNUSED(diag_fail(diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
+                     "must be a superuser that may log in"));
+    return MHD_HTTP_FORBIDDEN;
+}
+
+unsigned
+rest__admit_superuser(struct node *node, struct MHD_Connection *connection,
+                      char user_out[DIAG_NAME_MAX], struct diag *diag)
+{
+    char *password = NULL;
+    char *named = MHD_basic_auth_get_username_password(connection, &password);
+    snprintf(user_out, DIAG_NAME_MAX, "%s", named != NULL ? named : DEFAULT_USER);
+    struct waiter waiter;
+    waiter_init(&waiter);
+    struct tls *tls = node->env.tls;
+    struct login login = {
+        .node = node,
+        .waiter = &waiter,
+        .service = "rest",
+        .user = user_out,
+        .database = RULES_DATABASE,
+        .address = rest__address(connection),
+        .encrypted = tls != NULL,
+        .has_certificate = tls != NULL && rest__has_certificate_of(tls, connection, user_out)};
+    unsigned code = judge(&login, password, diag);
+    if (code == MHD_HTTP_FORBIDDEN && named == NULL) {
+        code = MHD_HTTP_UNAUTHORIZED; /* the client may come back as another role */
+    }
+    login_record(&login, code == MHD_HTTP_OK ? NULL : diag);
+    waiter_deinit(&waiter);
+    MHD_free(named);
+    MHD_free(password);
+    return code;
+}

@@ -1,0 +1,116 @@
+/* rest_tls.c: the node's certificate for GnuTLS, which libmicrohttpd uses.
+ *
+ * The daemon has no certificate. Each connection gets the current one before its handshake, so
+ * a renewal needs no restart. base/tls.h judges the certificates of clients, as for SQL.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/errors.h"
+#include "base/tls.h"
+#include "node/rest/rest_internal.h"
+
+#include <gnutls/abstract.h>
+#include <stdlib.h>
+
+#define CHAIN_MAX 8U
+#define PRIORITIES_1_3                                                                         \
+    "NORMAL:-KX-ALL:+ECDHE-ECDSA:+ECDHE-RSA:-MAC-ALL:+AEAD:-VERS-ALL:+VERS-TLS1.3"
+
+struct rest_certificate {
+    _Atomic(unsigned) references;
+    gnutls_certificate_credentials_t credentials;
+};
+
+enum status
+rest__certificate_load(const struct settings *settings,
+                       struct rest_certificate **certificate_out, struct diag *diag)
+{
+    struct rest_certificate *certificate = calloc(1, sizeof(*certificate));
+    *certificate_out = NULL;
+    ASSERT(certificate != NULL);
+    ASSERT(gnutls_certificate_allocate_credentials(&certificate->credentials) == 0);
+    atomic_init(&certificate->references, 1);
+    int rc =
+        gnutls_certificate_set_x509_key_file(certificate->credentials, settings->tls_cert_path,
+                                             settings->tls_key_path, GNUTLS_X509_FMT_PEM);
+    if (rc >= 0) { /* tells clients which of their certificates to show */
+        rc = gnutls_certificate_set_x509_trust_file(certificate->credentials,
+                                                    settings->tls_ca_path, GNUTLS_X509_FMT_PEM);
+    }
+    if (rc < 0) {
+        rest__certificate_unref(certificate);
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
+                         "could not use \"%s\" for REST: %s", settings->tls_cert_path,
+                         gnutls_strerror(rc));
+    }
+    *certificate_out = certificate;
+    return STATUS_OK;
+}
+
+void
+rest__certificate_unref(struct rest_certificate *certificate)
+{
+    if (certificate != NULL && atomic_fetch_sub(&certificate->references, 1) == 1) {
+        gnutls_certificate_free_credentials(certificate->credentials);
+        free(certificate);
+    }
+}
+
+static gnutls_session_t
+session_of(struct MHD_Connection *connection)
+{
+    return MHD_get_connection_info(connection, MHD_CONNECTION_INFO_GNUTLS_SESSION)->tls_session;
+}
+
+void
+rest__certificate_use(struct rest_certificate *certificate, struct MHD_Connection *connection)
+{
+    gnutls_session_t session = session_of(connection);
+    atomic_fetch_add(&certificate->references, 1);
+    /* If this fails, the handshake does. */
+    (void)gnutls_credentials_set(session, GNUTLS_CRD_CERTIFICATE, certificate->credentials);
+    gnutls_certificate_server_set_request(session, GNUTLS_CERT_REQUEST);
+}
+
+/* The daemon does not start without a source of certificates. */
+static int
+no_certificate(gnutls_session_t session, const gnutls_datum_t *issuers, int issuer_count,
+               const gnutls_pk_algorithm_t *algorithms, int algorithm_count,
+               gnutls_pcert_st **chain_out, unsigned *count_out, gnutls_privkey_t *key_out)
+{
+    UNUSED(session);
+    UNUSED(issuers);
+    UNUSED(issuer_count);
+    UNUSED(algorithms);
+    UNUSED(algorithm_count);
+    *chain_out = NULL;
+    *count_out = 0;
+    *key_out = NULL;
+    return -1;
+}
+
+void
+rest__tls_options(const struct settings *settings,
+                  struct MHD_OptionItem options_out[REST_TLS_OPTIONS])
+{
+    bool only_1_3 = strcmp(settings->tls_min_version, "1.3") == 0;
+    options_out[0] =
+        (struct MHD_OptionItem){MHD_OPTION_HTTPS_PRIORITIES, 0,
+                                only_1_3 ? PRIORITIES_1_3 : PRIORITIES_1_3 ":+VERS-TLS1.2"};
+    options_out[1] =
+        (struct MHD_OptionItem){MHD_OPTION_HTTPS_CERT_CALLBACK, 0, (void *)no_certificate};
+    options_out[2] = (struct MHD_OptionItem){MHD_OPTION_END, 0, NULL};
+}
+
+bool
+rest__has_certificate_of(struct tls *tls, struct MHD_Connection *connection, const char *user)
+{
+    unsigned count = 0;
+    struct slice chain[CHAIN_MAX];
+    const gnutls_datum_t *shown = gnutls_certificate_get_peers(session_of(connection), &count);
+    if (shown == NULL || count == 0 || count > CHAIN_MAX) {
+        return false;
+    }
+    for (unsigned i = 0; i < count; i++) {
+        chain[i] = slice_make(shown[i].data, shown[i].size);
+    }
+    return tls_chain_is_user(tls, chain, count, user);
+}

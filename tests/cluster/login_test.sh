@@ -1,0 +1,69 @@
+#!/usr/bin/env bash
+# login_test.sh: passwords and [auth] rules without TLS, for SQL, relayed sessions, REST and the tools.
+# Failed logins are recorded and slowed down.
+source "$(dirname "$0")/access_lib.sh"
+up 2
+printf '[logging]\naudit_enabled = true\n' | tee -a "$DIR"/n?/conf/rustydb.toml >/dev/null
+restart_with n1 auth 'failure_delay_ms = 200'
+restart_with n2 auth 'failure_delay_ms = 600000'
+must "$P" "CREATE TABLE t (who text); CREATE ROLE staff; CREATE ROLE bare LOGIN; ALTER ROLE postgres PASSWORD 'top';
+    CREATE ROLE ann LOGIN SUPERUSER PASSWORD 'apple' IN ROLE staff; CREATE ROLE bob LOGIN PASSWORD 'bean';
+    CREATE ROLE old LOGIN PASSWORD 'o' VALID UNTIL '2001-01-01'; CREATE ROLE shut SUPERUSER PASSWORD 's'"
+wait_for 30 sql $((P + 1)) "TABLE t"
+replica=$(port_of "$(node_names | grep -vx "$(primary_name)")")
+# as USER PASSWORD [TEXT [PORT]]
+as() { PGUSER=$1 PGPASSWORD=$2 sql "${4:-$P}" "${3:-SELECT current_user}"; }
+
+say "rules"
+rules n1 'host all bob,\"all\" all reject' 'host sameuser,samerole all all reject' 'host all all 10.0.0.0/8 trust' \
+    'host postgres +staff localhost trust'
+equal "a member of the group" ann "$(as ann -)"
+refused "rejects connection" as bob bean
+PGDATABASE=ann refused "rejects connection" as ann -
+PGDATABASE=staff refused "rejects connection" as ann -
+PGDATABASE=template1 refused "no pg_hba.conf entry" as ann -
+rules n1 'host all all all trust' 'host all all all ident'
+refused "rejects connection" as bob bean
+
+say "passwords"
+for name in n1 n2; do rules $name 'host all all all scram-sha-256'; done
+equal "a relayed session" ann "$(as ann apple "INSERT INTO t VALUES (current_user) RETURNING who" "$replica")"
+for user in ann bare old nobody; do
+    refused "password authentication failed for user \"$user\"\$" as $user o
+done
+logged n1 'login failed service=sql address=127.0.0.1 user="old" .*the password has expired'
+refused "not permitted to log in" as shut s
+for mode in plain guess; do
+    python3 "$ROOT/tests/cluster/login_client.py" 127.0.0.1 "$P" $mode || fail "login_client.py $mode"
+done
+! grep -q '^forged' "$DIR/n1/logs/rustydb.log" || fail "a client wrote a line of the log"
+
+say "REST"
+rest=http://127.0.0.1:$((P + 1001))
+equal "health" 200 "$(http "$rest/api/v1/health")"
+equal "without a password" 401 "$(post "$rest")"
+for case in ann:apple=400 bob:bean=403 shut:s=403 old:o=401 bare:=401 $'\xff:x=401'; do
+    equal "$case" "${case#*=}" "$(post "$rest" -u "${case%=*}")"
+done
+guesses() { for word in 1 2 3 4 5 apple; do post "$rest" --interface 127.0.0.9 -u "ann:$word" && echo; done; }
+equal "guesses" "401 401 401 401 401 429" "$(guesses | xargs)"
+equal "another address" 400 "$(post "$rest" -u ann:apple)"
+equal "a long body" 413 "$(post "$rest" -d "$(seq 2000)")"
+
+say "tools"
+refused "no password supplied" "$BIN/rusty-db-cli" -c "SELECT 1"
+(umask 077 && printf '*:*:*:%s\n' postgres:top ann:apple >"$PGPASSFILE")
+equal "the user" ann "$(RUSTYDB_DIR='' PGPORT=$P PGUSER=ann "$BIN/rusty-db-cli" -t -c "SELECT current_user" | xargs)"
+
+say "a session does not become the role that takes its name"
+PGUSER=ann open_session 1 "$replica"
+expect 1 "RESET ALL" "RESET"
+must "$P" "ALTER ROLE ann RENAME TO anna; CREATE ROLE ann LOGIN SUPERUSER"
+expect 1 "DELETE FROM t" "ERROR:  28000"
+close_session 1
+
+say "the audit log"
+for event in 'ok","username":"ann".*127.0.0.1.*"'{sql,relay,rest} '28P01","username":"old".*"'{sql,rest}'.*expired' 08006; do
+    grep -q "\"login\",\"status\":\"$event" "$DIR"/n?/logs/audit.log || fail "no event $event"
+done
+! grep apple "$DIR"/n?/logs/{audit,rustydb}.log || fail "a password in a log"

@@ -1,0 +1,109 @@
+#!/usr/bin/env bash
+# network_test.sh: three nodes in three network namespaces, known by an IPv4 address, an IPv6 address and a host name,
+# with TLS on every socket and a password for every client. The quickstart's tour, a switchover, kill -9 and the return
+# of an emptied node work, and a packet capture shows no plain text. It is skipped where namespaces are refused.
+PATH=$PATH:/usr/sbin
+if [ -z "${OWN_NETWORK:-}" ]; then
+    apart=(unshare --map-root-user --net --mount)
+    "${apart[@]}" sh -ec 'ip link add type veth; ip link add type bridge; ip address add fd77::9 dev lo; mount -t tmpfs run /run' ||
+        { echo "network_test: SKIPPED: no network namespaces with IPv6 here"; exit 0; }
+    OWN_NETWORK=1 exec "${apart[@]}" bash "$0"
+fi
+source "$(dirname "$0")/access_lib.sh"
+declare -A HOST=([n1]=10.77.0.1 [n2]=fd77::2 [n3]=third.test) LISTEN=([n1]='*' [n2]=:: [n3]=third.test)
+CA=$WORK/ca
+printf '127.0.0.1 localhost\n10.77.0.3 third.test\n' >"$WORK/hosts"
+mount --bind "$WORK/hosts" /etc/hosts && mount -t tmpfs run /run || fail "mount"
+# addresses DEVICE NUMBER: commands for ip.
+addresses() {
+    printf '%s\n' "link set lo up" "address add 10.77.0.$2/24 dev $1" "address add fd77::$2/64 dev $1 nodad" "link set $1 up"
+}
+ip link add name hub address 02:00:00:00:00:09 type bridge && addresses hub 9 | ip -batch - || fail "the bridge"
+python3 "$ROOT/tests/cluster/capture.py" "$WORK/packets" &
+HELPERS+=($!)
+disown
+wait_for 30 test -e "$WORK/packets"
+
+start() {
+    ip netns exec "$1" "$BIN/rusty-db-server" --home "$DIR/$1" >>"$DIR/$1/logs/server.out" 2>&1 &
+    HELPERS+=($!)
+    disown
+}
+for name in n1 n2 n3; do
+    ip netns add $name && ip link add name to-$name up master hub type veth peer name eth0 netns $name &&
+        addresses eth0 ${name#n} | ip -n $name -batch - || fail "the network of $name"
+    cluster init --out "$CA" --cluster-name far --node "$name=${HOST[$name]},10.77.0.${name#n}" >/dev/null || fail "init"
+    mkdir -p "$DIR/$name"/{conf/secrets,logs}
+    cp -r "$CA/node-$name" "$DIR/$name/conf/secrets/tls"
+    cat >"$DIR/$name/conf/rustydb.toml" <<TOML
+[instance]
+name = "$name"
+[server]
+listen_host = "${LISTEN[$name]}"
+[clustering]
+cluster_name = "far"
+seeds = ["n1=10.77.0.1:7432", "n2=[fd77::2]:7432", "n3=third.test:7432"]
+[wal]
+keep_mb = 64
+max_segment_mb = 8
+[tls]
+enabled = true
+[auth]
+rules = ["hostssl all postgres all cert", "host all all 10.77.0.0/24 scram-sha-256", "host all all fd77::/64 md5"]
+TOML
+    start $name
+done
+
+# at NODE TEXT; says NODE TEXT ANSWER
+at() { PGHOST=${HOST[$1]} sql 5432 "$2"; }
+says() { [ "$(at "$1" "$2")" = "$3" ]; }
+whole() {
+    local name
+    for name in n1 n2 n3; do
+        says $name "SELECT count(*) FROM v_cluster_nodes WHERE status = 'healthy' AND membership = 'voter'" 3 || return
+    done
+}
+export PGSSLMODE=verify-full PGSSLROOTCERT=$CA/ca.crt SSL_CERT_FILE=$CA/ca.crt CURL_CA_BUNDLE=$CA/ca.crt
+PGSSLCERT=$CA/user-postgres/postgresql.crt PGSSLKEY=$CA/user-postgres/postgresql.key \
+    wait_for 60 at n1 "CREATE ROLE ann LOGIN SUPERUSER PASSWORD 'apple'"
+export PGUSER=ann PGPASSWORD=apple PGCHANNELBINDING=require RUSTYDB_DIR=''
+wait_for 30 whole
+equal "the id" "$(cat "$CA/cluster-id")" "$(at n2 "SELECT DISTINCT cluster_id FROM v_cluster_nodes")"
+
+say "logins"
+PGPASSWORD=pear refused "password authentication failed" at n2 "SELECT 1"
+logged n2 "login failed service=sql address=fd77::9"
+equal "IPv4 at a listener for both" 10.77.0.9 "$(PGHOST=10.77.0.2 sql 5432 "SELECT host(inet_client_addr())")"
+python3 "$ROOT/tests/cluster/login_client.py" third.test 5432 tls || fail "login_client.py"
+rules n1 'hostssl all all all trust'
+logged n1 "stays as it was.*beyond loopback"
+
+say "the tour, with each node as the primary"
+at n1 "CREATE TABLE greeting (words text)" || fail "CREATE TABLE"
+for name in n1 n2 n3; do
+    from=$(at $name "SELECT node_name FROM v_cluster_nodes WHERE role = 'primary'")
+    [ "$from" = $name ] || cluster --switchover --from "$from" --to $name --host third.test || fail "switchover to $name"
+    wait_for 30 says n3 "SELECT node_name FROM v_cluster_nodes WHERE role = 'primary'" $name
+    for through in n1 n2 n3; do
+        says $through "INSERT INTO greeting VALUES ('confidential') RETURNING *" confidential || fail "a write at $through"
+    done
+done
+cluster --status --host fd77::2 >/dev/null || fail "status"
+equal "REST" "200 401" "$(http https://third.test:8080/primary) $(post 'https://[fd77::2]:8080')"
+
+say "kill -9; the node returns empty, and needs a checkpoint"
+kill_node n3
+wait_for 30 at n1 "CREATE TABLE much (filler text)"
+at n1 "INSERT INTO much SELECT repeat('x', 1000) FROM generate_series(1, 80000)" && at n1 "DROP TABLE much" || fail "much log"
+rm -r "$DIR/n3/data"
+start n3
+wait_for 60 whole
+logged n3 "took the place of what this data directory had"
+equal "rows" 9 "$(at n3 "SELECT count(*) FROM greeting")"
+wait_for 30 says n3 "SELECT count(state_hash), count(DISTINCT state_hash) FROM v_state_hash" "3|1"
+
+say "the capture"
+shows_plain_text() { LC_ALL=C grep -qaF -e confidential -e greeting -e postgres -e xxxxxxxx -e HTTP/1.1 -e SCRAM-SHA "$WORK/packets"; }
+! shows_plain_text || fail "plain text on the network"
+capture_works() { PGSSLMODE=disable refused "needs TLS" at n1 "SELECT 1" && shows_plain_text; }
+wait_for 30 capture_works

@@ -1,0 +1,130 @@
+/* auth_test.c: rules.h and throttle.h of node/auth. SPDX-License-Identifier: Apache-2.0 */
+#include "node/auth/rules.h"
+#include "node/auth/throttle.h"
+#include "tests/lib/unit.h"
+
+static const struct settings exposed = {.server_listen_host = "::", .tls_enabled = true};
+
+static struct address
+at(const char *text)
+{
+    struct address address;
+    assert_true(address_parse(text, &address));
+    return address;
+}
+
+/* NULL for `line`: no rules. */
+static bool
+loads(const struct settings *settings, const char *line)
+{
+    struct auth_rules *rules = NULL;
+    enum status status =
+        auth_rules_load(settings, (struct text_list){line != NULL, &line}, &rules, NULL);
+    auth_rules_unref(rules);
+    return status == STATUS_OK;
+}
+
+static void
+rules_load__not_understood__refused(void **state)
+{
+    UNUSED(state);
+    static const char *const lines[] = {"",
+                                        "local all all md5",
+                                        "host all",
+                                        "host all all all",
+                                        "host all all all ldap",
+                                        "host all all all md5 map=x",
+                                        "host all all all cert",
+                                        "host all @file all md5",
+                                        "host all \"a all md5",
+                                        "host all \"a\"all md5",
+                                        "host all a,,b all md5",
+                                        "host all + all md5",
+                                        "host all all 10.0.0.0 md5",
+                                        "host all all 10.0.0.0/ md5",
+                                        "host all all 10.0.0.0/33 md5",
+                                        "host all all 10.0.0.0/-1 md5",
+                                        "host all all ::/129 md5",
+                                        "host all all 10.1 md5",
+                                        "host all all all/8 md5",
+                                        "host all all 10.0.0.0 255.0.255.0 md5",
+                                        "host all all samenet md5"};
+    for (size_t i = 0; i < ARRAY_SIZE(lines); i++) {
+        assert_false(loads(&exposed, lines[i]));
+    }
+}
+
+static void
+rules_load__trust_beyond_loopback__needs_insecure(void **state)
+{
+    UNUSED(state);
+    static const char *const lines[] = {NULL, "host all all all trust",
+                                        "host all all 127.0.0.1/7 trust",
+                                        "host all all ::1/127 trust"};
+    struct settings insecure = exposed,
+                    plain = {.server_listen_host = "::1", .clustering_secret_file = ""};
+    insecure.server_insecure = true;
+    for (size_t i = 0; i < ARRAY_SIZE(lines); i++) {
+        assert_false(loads(&exposed, lines[i]));
+        assert_true(loads(&insecure, lines[i]));
+    }
+    assert_true(loads(&exposed, "host all all 127.0.0.1/8 trust"));
+    assert_true(loads(&exposed, "hostssl all all all cert"));
+    assert_true(loads(&plain, NULL));
+    assert_false(loads(&plain, "host all all all md5"));
+}
+
+static void
+rule_covers__networks__by_prefix_and_family(void **state)
+{
+    UNUSED(state);
+    struct cover_case {
+        const char *line, *inside, *outside;
+    } cases[] = {
+        {"hostssl all all 10.1.2.3/23 md5", "10.1.3.255", "10.1.4.0"},
+        {"hostssl all all 10.1.0.0 255.255.128.0 md5", "::ffff:10.1.127.1", "10.1.128.1"},
+        {"hostssl all all 0.0.0.0/0 md5", "8.8.8.8", "::1"},
+        {"hostssl all all ::/0 md5", "::1", "8.8.8.8"},
+        {"hostssl all all fd00::/9 md5", "fd7f::1", "fd80::1"},
+        {"hostssl all all localhost md5", "127.0.0.1", "127.0.0.2"}};
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        struct auth_rules *rules = NULL;
+        assert_int_equal(
+            auth_rules_load(&exposed, (struct text_list){1, &cases[i].line}, &rules, NULL),
+            STATUS_OK);
+        assert_true(auth_rule_covers(rules->list, at(cases[i].inside), true));
+        assert_false(auth_rule_covers(rules->list, at(cases[i].inside), false));
+        assert_false(auth_rule_covers(rules->list, at(cases[i].outside), true));
+        auth_rules_unref(rules);
+    }
+}
+
+static void
+throttle__burst_is_used__one_for_each_interval(void **state)
+{
+    UNUSED(state);
+    struct throttle throttle = {.interval_ns = 10, .burst = 3};
+    struct throttle_source source = {at("fd00::1"), 0};
+    unsigned count = 0;
+    for (int64_t now_ns = 1000; now_ns <= 1100; now_ns++) {
+        for (; throttle_allows(&throttle, source, now_ns); count++) {
+            throttle_count(&throttle, source, now_ns);
+        }
+    }
+    assert_int_equal(count, 3 + 10);
+    assert_false(throttle_allows(&throttle, (struct throttle_source){at("fd00::2"), 0}, 1100));
+    assert_true(throttle_allows(&throttle, (struct throttle_source){at("fd01::1"), 0}, 1100));
+    assert_true(throttle_allows(&throttle, (struct throttle_source){source.address, 1}, 1100));
+}
+
+int
+main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(rules_load__not_understood__refused),
+        cmocka_unit_test(rules_load__trust_beyond_loopback__needs_insecure),
+        cmocka_unit_test(rule_covers__networks__by_prefix_and_family),
+        cmocka_unit_test(throttle__burst_is_used__one_for_each_interval),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
