@@ -66,6 +66,7 @@ void
 memory_budget_init(struct memory_budget *budget, size_t limit_bytes)
 {
     budget->limit_bytes = limit_bytes;
+    budget->account_limit_bytes = 0;
     atomic_init(&budget->used_bytes, 0);
 }
 
@@ -112,7 +113,8 @@ count(struct memory_account *account, size_t size)
         return true;
     }
     size_t used = atomic_fetch_add(&budget->used_bytes, added) + added;
-    return used <= budget->limit_bytes - reserve_for_smaller(budget, before + size);
+    return used <= budget->limit_bytes - reserve_for_smaller(budget, before + size) &&
+           (budget->account_limit_bytes == 0 || before + size <= budget->account_limit_bytes);
 }
 
 static bool
@@ -332,8 +334,16 @@ enum status
 memory_report(struct diag *diag)
 {
     enum status status = diag_fail(diag, STATUS_LIMIT, SQLSTATE_OUT_OF_MEMORY, "out of memory");
-    if (current != NULL) {
-        atomic_store(&current->refused, false);
+    if (current == NULL) {
+        return status;
+    }
+    atomic_store(&current->refused, false);
+    if (current->budget->account_limit_bytes != 0) {
+        diag_detail(
+            diag, "A session may use %zu MiB, and all clients of this node together %zu MiB.",
+            current->budget->account_limit_bytes >> 20, current->budget->limit_bytes >> 20);
+        diag_hint(diag, "See session_memory_mb and client_memory_mb of [server].");
+    } else {
         diag_detail(diag, "All clients of this node together may use %zu MiB.",
                     current->budget->limit_bytes >> 20);
         diag_hint(diag, "Try again when others need less, send or keep less at a time, or "

@@ -25,6 +25,7 @@
 
 struct memory_budget {
     size_t limit_bytes;
+    size_t account_limit_bytes; /* of each account; 0, as at first: none */
     _Atomic(size_t) used_bytes; /* in whole blocks of each account */
 };
 

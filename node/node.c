@@ -292,6 +292,7 @@ open_client_memory(struct node *node)
     size_t limit = set == 0 ? memory_budget_default() : set;
     size_t wanted = (size_t)settings->server_max_connections * SESSION_BYTES;
     memory_budget_init(&node->client_memory, limit);
+    node->client_memory.account_limit_bytes = (size_t)settings->server_session_memory_mb << 20;
     if (limit < wanted) {
         log_warning(
             &node->log, "node",

@@ -21,13 +21,17 @@ post() { http "$1/api/v1/cluster/switchover" -H 'Content-Type: application/json'
 
 reloads() { grep -cE 'reloaded|configuration stays' "$DIR/$1/logs/rustydb.log"; }
 has_reloaded() { [ "$(reloads "$1")" -gt "$2" ]; }
+reload() {
+    local before
+    before=$(reloads "$1")
+    kill -HUP "$(node_pid "$1")"
+    wait_for 30 has_reloaded "$1" "$before"
+}
 
 # rules NODE RULE...: replaces the rules of a running node. [auth] must be its last section.
 rules() {
-    local file=$DIR/$1/conf/rustydb.toml before
-    before=$(reloads "$1")
+    local file=$DIR/$1/conf/rustydb.toml
     sed -i '/^rules = /d' "$file"
     echo "rules = [$(printf '"%s", ' "${@:2}")]" >>"$file"
-    kill -HUP "$(node_pid "$1")"
-    wait_for 30 has_reloaded "$1" "$before"
+    reload "$1"
 }

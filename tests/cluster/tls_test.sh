@@ -88,6 +88,13 @@ logged n1 "the certificate stays as it was"
 equal "the certificate" "$(cat "$CA/node-n1/server.crt")" "$(served "$P" -starttls postgres)"
 equal "that of REST" "$(cat "$CA/node-n1/server.crt")" "$(served $((P + 1000)))"
 
+say "a handshake that does not go on"
+sed -i '/^\[server\]/a authentication_timeout_ms = 1000' "$DIR/n1/conf/rustydb.toml"
+reload n1
+exec 3<>"/dev/tcp/127.0.0.1/$P" 4<>"/dev/tcp/127.0.0.1/$((P + 2000))"
+printf '\0\0\0\10\4\322\26\57' >&3 # SSLRequest
+timeout 30 cat <&3 >/dev/null && timeout 30 cat <&4 || fail "the connection stays"
+
 say "certificates of another node, cluster or authority"
 check() { "$BIN/rusty-db-server" --home "$DIR/n1" --check-config; }
 refused "not the certificate of this node" check

@@ -1,0 +1,21 @@
+#!/usr/bin/env bash
+# admission_test.sh: what one client may take: connections, the superusers' reserve, memory, REST requests.
+source "$(dirname "$0")/access_lib.sh"
+up 1
+must "$P" "CREATE ROLE ann LOGIN CONNECTION LIMIT 0; CREATE ROLE boss LOGIN SUPERUSER CONNECTION LIMIT 0"
+PGUSER=ann refused 'too many connections for role "ann"' sql "$P" "SELECT 1"
+
+restart_with n1 server 'max_connections = 10' 'superuser_reserved_connections = 9' 'session_memory_mb = 16' \
+    'api_requests_per_second = 1'
+open_session 1 "$P"
+expect 1 "SET rustydb.statement_memory = '1GB'" "SET"
+PGUSER=ann refused "reserved for" "$BIN/rusty-db-cli" -p "$P" -c "SELECT 1"
+PGUSER=boss answers "$P" || fail "a superuser is refused"
+
+expect 1 "SELECT length(repeat('x', 20000000))" "ERROR:  53200: out of memory; DETAIL:  A session may use 16 MiB"
+expect 1 "SELECT length(repeat('x', 2000000))" "length; 2000000"
+close_session 1
+
+health=http://127.0.0.1:$((P + 1000))/api/v1/health
+[[ $(http "$health?[1-20]") == *429* ]] || fail "twenty requests at once were served"
+equal "another address" 200 "$(http "$health" --interface 127.0.0.9)"
