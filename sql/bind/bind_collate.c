@@ -2,17 +2,14 @@
  * the case of ASCII letters only.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/types/collation.h"
 
 enum status
 bind_check_collation(const char *schema, const char *name, struct diag *diag)
 {
-    static const char *const known[] = {"default", "C",      "POSIX",
-                                        "C.UTF-8", "C.utf8", "ucs_basic"};
-    bool is_ours = schema == NULL || strcmp(schema, "pg_catalog") == 0;
-    for (size_t i = 0; is_ours && i < ARRAY_SIZE(known); i++) {
-        if (strcmp(name, known[i]) == 0) {
-            return STATUS_OK;
-        }
+    if ((schema == NULL || strcmp(schema, "pg_catalog") == 0) &&
+        collation_by_name(name) != NULL) {
+        return STATUS_OK;
     }
     return diag_fail(diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
                      "collation \"%s\" for encoding \"UTF8\" does not exist", name);

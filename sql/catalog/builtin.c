@@ -189,6 +189,10 @@ attach_indexes(struct arena *arena, struct table_def *table)
         index->storage.index = index->id;
         index->storage.table = table->id;
         index->storage.unique = !repeats(indexes[i].id);
+        if (index->storage.unique) {
+            index->constraint = indexes[i].primary ? CONSTRAINT_PRIMARY : CONSTRAINT_UNIQUE;
+            index->constraint_name = index->name;
+        }
         index->storage.column_count = indexes[i].column_count;
         for (unsigned c = 0; c < indexes[i].column_count; c++) {
             uint16_t no = indexes[i].columns[c];

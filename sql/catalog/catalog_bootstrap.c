@@ -69,6 +69,7 @@ catalog_bootstrap(struct sql_context *cx)
     for (unsigned i = 0; i < catalogs->builtin_count; i++) {
         TRY(catalog__describe_builtin(cx, &catalogs->builtins[i]));
     }
+    TRY(catalog__describe_keys(cx, &(unsigned){0}));
     TRY(add_namespace(cx, SCHEMA_PG_CATALOG, "pg_catalog", OWNER_OID, SYSTEM_SCHEMA_ACL,
                       DATABASE_SHARED_OID));
     TRY(add_namespace(cx, SCHEMA_PUBLIC, "public", ROLE_DATABASE_OWNER_OID, PUBLIC_SCHEMA_ACL,

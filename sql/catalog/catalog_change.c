@@ -54,7 +54,8 @@ catalog__add_class_row(struct sql_context *cx, const struct class_row *c)
     v[CLASS_NATTS] = value_i16((int)c->column_count);
     v[CLASS_HAS_RULES] = value_bool(c->kind == RELATION_VIEW);
     v[CLASS_POPULATED] = value_bool(true);
-    v[CLASS_REPLICA_IDENTITY] = value_char(c->kind == RELATION_TABLE ? 'd' : 'n');
+    v[CLASS_REPLICA_IDENTITY] =
+        value_char(c->kind == RELATION_TABLE && c->id >= CATALOG_OBJECT_ID_END ? 'd' : 'n');
     v[CLASS_OPTIONS] = value_array(cx->arena, TYPE_TEXT_ARRAY, c->options);
     return catalog__insert(cx, PG_CLASS_OID, row.values);
 }
@@ -376,8 +377,8 @@ add_constraint_row(struct sql_context *cx, const struct table_def *table, const 
                    enum constraint_kind kind, const struct index_definition *index,
                    bool deferred)
 {
-    struct object_id id;
-    TRY(catalog__part_id(cx, table->id, &id));
+    struct object_id id = index->index; /* the key of a catalog has the id of its index */
+    TRY(id.v < CATALOG_OBJECT_ID_END ? STATUS_OK : catalog__part_id(cx, table->id, &id));
     uint16_t numbers[INDEX_COLUMNS_MAX];
     for (unsigned i = 0; i < index->column_count; i++) {
         numbers[i] = (uint16_t)(index->columns[i].column_no + 1);

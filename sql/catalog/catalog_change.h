@@ -406,10 +406,17 @@ catalog_each_type(struct sql_context *cx,
 /* Appends an identifier, quoted when it must be. */
 void catalog_quote_identifier(const char *name, struct buf *out);
 
+/* The oids of COLLATION and SUBTYPE_DIFF; 0: not given. */
+struct range_options {
+    uint32_t collation, difference;
+};
+MUST_CHECK enum status catalog_range_options(struct sql_context *cx, uint32_t type,
+                                             struct range_options *options_out);
 struct new_range {
     uint32_t schema, multirange_schema;
     const char *name, *multirange_name;
     const struct type *subtype;
+    struct range_options options;
 };
 MUST_CHECK enum status catalog_add_range(struct sql_context *cx, const struct new_range *range);
 /* Gives an enum, a range or a domain another name or schema. */

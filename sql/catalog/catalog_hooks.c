@@ -466,8 +466,13 @@ view_definition(struct sql_context *cx, uint32_t oid, bool pretty, struct buf *o
     const char *schema, *name;
     *found_out = false;
     TRY(catalog_relation_name(cx, oid, &schema, &name));
-    if (name == NULL || oid < CATALOG_OBJECT_ID_END) {
+    if (name == NULL) {
         return STATUS_OK;
+    }
+    if (oid < CATALOG_OBJECT_ID_END) {
+        view = catalog__builtin_by_id(cx->catalog->catalogs, oid);
+        *found_out = view != NULL && view->system_query != NULL;
+        return *found_out ? cx->catalog->catalogs->show_view(cx, view, pretty, out) : STATUS_OK;
     }
     const struct index_def *index;
     TRY(catalog_index_by_id(cx, oid, &view, &index));

@@ -86,9 +86,10 @@ enum { /* of rustydb_type */
        USER_TYPE_TYPMOD,
        USER_TYPE_NOT_NULL,
        USER_TYPE_DEFAULT,
-       USER_TYPE_SUBTYPE,   /* of a range; of a multirange its range; else NULL */
-       USER_TYPE_MULTIRANGE /* of a range; else NULL */
-
+       USER_TYPE_SUBTYPE,    /* of a range; of a multirange its range; else NULL */
+       USER_TYPE_MULTIRANGE, /* of a range; else NULL */
+       USER_TYPE_RANGE_COLLATION,
+       USER_TYPE_RANGE_DIFFERENCE
 };
 enum {
     FUNCTION_OID,
@@ -183,6 +184,8 @@ struct builtin_index {
     uint16_t columns[3]; /* from 0 */
 };
 const struct builtin_index *builtin_indexes(unsigned *count_out);
+/* Adds the missing rows of pg_constraint about these indexes, and counts them. */
+MUST_CHECK enum status catalog__describe_keys(struct sql_context *cx, unsigned *changed_io);
 /* Ids of the indexes that look-ups use. */
 #define CLASS_OID_INDEX 2662u
 #define CLASS_NAME_INDEX 2663u

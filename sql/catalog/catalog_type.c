@@ -66,6 +66,7 @@ load_labels(struct sql_context *cx, uint32_t type, struct enum_labels *out)
 struct type_row {
     struct type_description of;
     uint32_t base, subtype, multirange;
+    struct range_options options;
 };
 
 static enum status
@@ -87,9 +88,23 @@ read_row(struct sql_context *cx, uint32_t index, const struct value *keys, unsig
         out->base = v[USER_TYPE_BASE].u32;
         out->subtype = v[USER_TYPE_SUBTYPE].is_null ? 0 : v[USER_TYPE_SUBTYPE].u32;
         out->multirange = v[USER_TYPE_MULTIRANGE].is_null ? 0 : v[USER_TYPE_MULTIRANGE].u32;
+        if (!v[USER_TYPE_RANGE_COLLATION].is_null) {
+            out->options = (struct range_options){v[USER_TYPE_RANGE_COLLATION].u32,
+                                                  v[USER_TYPE_RANGE_DIFFERENCE].u32};
+        }
     }
     catalog__scan_close(&scan);
     return status;
+}
+
+enum status
+catalog_range_options(struct sql_context *cx, uint32_t type, struct range_options *options_out)
+{
+    const struct value key = value_oid(type);
+    struct type_row row;
+    TRY(read_row(cx, TYPE_OID_INDEX, &key, 1, &row));
+    *options_out = row.options;
+    return STATUS_OK;
 }
 
 /* The first row that the key finds; *type_out NULL: none. */
@@ -327,6 +342,8 @@ catalog_add_range(struct sql_context *cx, const struct new_range *range)
     TRY(begin_type(cx, range->multirange_schema, range->multirange_name, &multi));
     one.values[USER_TYPE_SUBTYPE] = value_oid(range->subtype->oid);
     one.values[USER_TYPE_MULTIRANGE] = multi.values[USER_TYPE_OID];
+    one.values[USER_TYPE_RANGE_COLLATION] = value_oid(range->options.collation);
+    one.values[USER_TYPE_RANGE_DIFFERENCE] = value_oid(range->options.difference);
     multi.values[USER_TYPE_SUBTYPE] = one.values[USER_TYPE_OID];
     TRY(catalog__insert(cx, RUSTYDB_TYPE_OID, one.values));
     TRY(catalog__insert(cx, RUSTYDB_TYPE_OID, multi.values));

@@ -35,6 +35,25 @@ describe_column(struct sql_context *cx, uint32_t relation, unsigned no,
     return catalog__add_attribute_row(cx, relation, no, &copy);
 }
 
+/* Writes the constraint of a unique index, unless it is there. */
+static enum status
+describe_key(struct sql_context *cx, const struct table_def *table,
+             const struct index_def *index, unsigned *changed_io)
+{
+    struct value key = value_oid(index->id.v);
+    struct catalog_scan scan;
+    bool found = false;
+    txn_next_command(cx->txn);
+    TRY(catalog__scan(cx, CONSTRAINT_ID_INDEX, &key, 1, &scan));
+    enum status status = catalog__scan_next(cx, &scan, &found);
+    catalog__scan_close(&scan);
+    if (status != STATUS_OK || found || index->constraint == CONSTRAINT_NONE) {
+        return status;
+    }
+    (*changed_io)++;
+    return catalog_add_key(cx, table, index, index->name, index->constraint);
+}
+
 static enum status
 describe_index(struct sql_context *cx, const struct table_def *table,
                const struct index_def *index)
@@ -175,6 +194,19 @@ upgrade_relation(struct sql_context *cx, const struct table_def *table, unsigned
 }
 
 enum status
+catalog__describe_keys(struct sql_context *cx, unsigned *changed_io)
+{
+    const struct catalogs *catalogs = cx->catalog->catalogs;
+    for (unsigned i = 0; i < catalogs->builtin_count; i++) {
+        const struct table_def *table = &catalogs->builtins[i];
+        for (unsigned k = 0; k < table->index_count; k++) {
+            TRY(describe_key(cx, table, &table->indexes[k], changed_io));
+        }
+    }
+    return STATUS_OK;
+}
+
+enum status
 catalog_upgrade(struct sql_context *cx, unsigned *changed_out)
 {
     const struct catalogs *catalogs = cx->catalog->catalogs;
@@ -182,6 +214,7 @@ catalog_upgrade(struct sql_context *cx, unsigned *changed_out)
     for (unsigned i = 0; i < catalogs->builtin_count; i++) {
         TRY(upgrade_relation(cx, &catalogs->builtins[i], changed_out));
     }
+    TRY(catalog__describe_keys(cx, changed_out));
     txn_next_command(cx->txn);
     return STATUS_OK;
 }

@@ -73,7 +73,6 @@ static const char *const missing[] = {
     "pg_stats_ext_exprs",
     "pg_subscription_rel",
     "pg_timezone_abbrevs",
-    "pg_timezone_names",
 };
 
 static int

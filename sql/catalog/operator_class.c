@@ -3,8 +3,8 @@
 #include "sql/func/func.h"
 
 const struct access_method index_methods[METHOD_COUNT] = {
-    [METHOD_BTREE] = {403, "btree"},
-    [METHOD_GIN] = {2742, "gin"},
+    [METHOD_BTREE] = {403, "btree", 330},
+    [METHOD_GIN] = {2742, "gin", 333},
 };
 
 static const struct operator_class classes[] = {

@@ -12,6 +12,7 @@ enum index_method { METHOD_BTREE, METHOD_GIN, METHOD_COUNT };
 struct access_method {
     uint32_t oid;
     const char *name;
+    uint32_t handler; /* a function of pg_proc */
 };
 extern const struct access_method index_methods[METHOD_COUNT];
 

@@ -4,7 +4,7 @@
 #include "sql/catalog/catalog_internal.h"
 #include "sql/func/descriptions.h"
 #include "sql/func/func.h"
-#include "sql/func/type_io.h"
+#include "sql/types/collation.h"
 #include "sql/types/span.h"
 
 #define OWNER_NAME "postgres"
@@ -146,18 +146,22 @@ view_types(const struct table_def *table, struct sql_context *cx, struct value *
 }
 
 static enum status
-add_range(void *rows, const struct type *type, uint32_t schema)
+add_range(void *arg, const struct type *type, uint32_t schema)
 {
+    const struct user_types *all = arg;
     UNUSED(schema);
     if (type->base == NULL && type_is_range(type)) {
         const struct type *subtype = type->element_type;
-        struct value *v = view_rows_add(rows);
+        struct range_options options;
+        TRY(catalog_range_options(all->cx, type->oid, &options));
+        struct value *v = view_rows_add(all->rows);
         v[0] = value_oid(type->oid);
         v[1] = value_oid(subtype->oid);
         v[2] = value_oid(type_oid(type_multirange(type)));
-        v[3] = value_oid(type_collation(subtype));
+        v[3] = value_oid(options.collation != 0 ? options.collation : type_collation(subtype));
         v[4] = value_oid(subtype->operator_class);
-        v[5] = v[6] = value_oid(0); /* their functions cannot be called */
+        v[5] = value_oid(0); /* the functions of built-in ranges cannot be called */
+        v[6] = value_oid(options.difference);
     }
     return STATUS_OK;
 }
@@ -171,9 +175,9 @@ view_ranges(const struct table_def *table, struct sql_context *cx, struct value 
     unsigned count;
     const struct type *const *types = type_table(&count);
     for (unsigned i = 0; i < count; i++) {
-        TRY(add_range(&rows, types[i], SCHEMA_PG_CATALOG));
+        TRY(add_range(&(struct user_types){&rows, cx}, types[i], SCHEMA_PG_CATALOG));
     }
-    TRY(catalog_each_type(cx, add_range, &rows));
+    TRY(catalog_each_type(cx, add_range, &(struct user_types){&rows, cx}));
     return view_rows_give(&rows, values_out, row_count_out);
 }
 
@@ -266,23 +270,18 @@ view_collations(const struct table_def *table, struct sql_context *cx,
 {
     struct view_rows rows;
     view_rows_init(&rows, table, cx);
-    static const struct {
-        uint32_t id;
-        const char *name;
-        char provider;
-    } collations[] = {{100, "default", 'd'}, {950, "C", 'c'}, {951, "POSIX", 'c'}};
-    for (unsigned i = 0; i < ARRAY_SIZE(collations); i++) {
+    unsigned count;
+    const struct collation *collations = collation_table(&count);
+    for (unsigned i = 0; i < count; i++) {
         struct value *v = view_rows_add(&rows);
-        v[0] = value_oid(collations[i].id);
+        v[0] = value_oid(collations[i].oid);
         v[1] = value_text(collations[i].name);
         v[2] = value_oid(SCHEMA_PG_CATALOG);
         v[3] = value_oid(OWNER_OID);
-        v[4] = value_char(collations[i].provider);
+        v[4] = value_char(collations[i].locale == NULL ? 'd' : 'c');
         v[5] = value_bool(true);
-        v[6] = value_i32(-1);
-        if (collations[i].provider == 'c') {
-            v[7] = v[8] = value_text(collations[i].name);
-        }
+        v[6] = value_i32(collations[i].encoding);
+        v[7] = v[8] = value_text(collations[i].locale);
     }
     return view_rows_give(&rows, values_out, row_count_out);
 }

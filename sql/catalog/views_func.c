@@ -4,8 +4,8 @@
 #include "sql/catalog/catalog_internal.h"
 #include "sql/catalog/functions.h"
 #include "sql/catalog/views.h"
+#include "sql/func/builtin_proc.h"
 #include "sql/func/func.h"
-#include "sql/func/type_io.h"
 
 #define LANGUAGE_INTERNAL 12
 #define CASTS_OID 10035u /* casts are numbered from here, in the order of casts.def */
@@ -21,7 +21,7 @@ argument_types(struct arena *arena, const struct type *const *args, unsigned cou
 }
 
 static struct value *
-add_proc(struct view_rows *rows, const struct func *func, char kind)
+add_proc(struct view_rows *rows, const struct func *func, char kind, bool returns_set)
 {
     struct value *v = view_rows_add(rows);
     for (unsigned c = 0; c < 19; c++) {
@@ -33,8 +33,10 @@ add_proc(struct view_rows *rows, const struct func *func, char kind)
     v[3] = value_oid(OWNER_OID);
     v[4] = value_oid(LANGUAGE_INTERNAL);
     v[5].f32 = 1;
+    v[6].f32 = returns_set ? 1000 : 0;
     v[9] = value_char(kind);
     v[12] = value_bool(func->strict);
+    v[13] = value_bool(returns_set);
     v[14] = value_char("isv"[func->volatility]);
     v[15] = value_char('s');
     v[16] = value_i16((int)func->arg_count);
@@ -45,55 +47,19 @@ add_proc(struct view_rows *rows, const struct func *func, char kind)
     return v;
 }
 
-/* What operators and casts call, unless it is a function by its own name, too. */
-static bool
-is_listed(const struct view_rows *rows, uint32_t oid)
-{
-    for (unsigned i = 0; i < rows->count; i++) {
-        if (rows->values[(size_t)i * rows->column_count].u32 == oid) {
-            return true;
-        }
-    }
-    return false;
-}
+struct builtin_rows {
+    struct view_rows *rows;
+    bool *is_listed; /* by oid */
+};
 
 static void
-add_hidden_procs(struct view_rows *rows)
+add_builtin(void *arg, const struct builtin_proc *proc)
 {
-    unsigned count;
-    const struct operator_entry *operators = operator_table(&count);
-    for (unsigned i = 0; i < count; i++) {
-        if (!is_listed(rows, operators[i].func.oid)) {
-            add_proc(rows, &operators[i].func, 'f');
-        }
-    }
-    const struct cast_entry *casts = cast_table(&count);
-    for (unsigned i = 0; i < count; i++) {
-        if (casts[i].method == CAST_FUNC && !is_listed(rows, casts[i].func.oid)) {
-            add_proc(rows, &casts[i].func, 'f');
-        }
-    }
-}
-
-static void
-add_io_functions(struct view_rows *rows)
-{
-    unsigned count;
-    const struct io_function *functions = io_function_table(&count);
-    for (unsigned i = 0; i < count; i++) {
-        unsigned arg_count = 1;
-        for (const char *at = functions[i].arguments; *at != 0; at++) {
-            arg_count += *at == ' ';
-        }
-        const struct func func = {.oid = functions[i].oid,
-                                  .name = functions[i].name,
-                                  .result = type_by_oid(functions[i].result),
-                                  .strict = functions[i].strict,
-                                  .arg_count = arg_count};
-        if (!is_listed(rows, func.oid)) {
-            add_proc(rows, &func, 'f')[19] =
-                value_array(rows->arena, TYPE_OIDVECTOR, functions[i].arguments);
-        }
+    struct builtin_rows *all = arg;
+    ASSERT(proc->func.oid < CATALOG_OBJECT_ID_END);
+    if (!all->is_listed[proc->func.oid]) {
+        all->is_listed[proc->func.oid] = true;
+        add_proc(all->rows, &proc->func, proc->kind, proc->returns_set);
     }
 }
 
@@ -116,9 +82,7 @@ add_user_functions(struct sql_context *cx, struct view_rows *rows)
         NAMESPACE = 2,
         LANGUAGE = 4,
         COST = 5,
-        ROWS = 6,
         VARIADIC = 7,
-        RETURNS_SET = 13,
         PARALLEL = 15,
         DEFAULT_COUNT = 17,
         ALL_TYPES = 20,
@@ -130,14 +94,12 @@ add_user_functions(struct sql_context *cx, struct view_rows *rows)
     struct user_function *one;
     TRY(catalog_find_functions(cx, &(struct function_search){0}, &one));
     for (; one != NULL; one = one->next) {
-        struct value *v = add_proc(rows, &one->func, 'f');
+        struct value *v = add_proc(rows, &one->func, 'f', one->returns_set);
         v[NAMESPACE] = value_oid(one->schema);
         v[LANGUAGE] = value_oid(LANGUAGE_SQL_OID);
         v[COST].f32 = 100;
         v[PARALLEL] = value_char(one->parallel);
-        v[ROWS].f32 = one->returns_set ? 1000 : 0;
         v[VARIADIC] = value_oid(type_oid(one->variadic_element));
-        v[RETURNS_SET] = value_bool(one->returns_set);
         v[DEFAULT_COUNT] = value_i16((int)one->default_count);
         const struct parameter_arrays arrays = catalog_parameter_arrays(rows->arena, one);
         v[ALL_TYPES] = arrays.types;
@@ -155,35 +117,9 @@ view_functions(const struct table_def *table, struct sql_context *cx, struct val
 {
     struct view_rows rows;
     view_rows_init(&rows, table, cx);
-    unsigned count;
-    const struct func *funcs = func_table(&count);
-    for (unsigned i = 0; i < count; i++) {
-        bool is_again = i > 0 && funcs[i].oid == funcs[i - 1].oid; /* for more arguments */
-        if (funcs[i].oid != 0 && !is_again) {
-            add_proc(&rows, &funcs[i], 'f');
-        }
-    }
-    const struct aggregate *aggregates = aggregate_table(&count);
-    for (unsigned i = 0; i < count; i++) {
-        const struct aggregate *aggregate = &aggregates[i];
-        struct func func = {.oid = aggregate->oid,
-                            .name = aggregate->name,
-                            .result = aggregate->result,
-                            .arg_count = aggregate->arg_count};
-        memcpy(func.args, aggregate->args, sizeof(aggregate->args));
-        add_proc(&rows, &func, 'a');
-    }
-    const struct window_func *windows = window_func_table(&count);
-    for (unsigned i = 0; i < count; i++) {
-        struct func func = {.oid = windows[i].oid,
-                            .name = windows[i].name,
-                            .result = windows[i].result,
-                            .arg_count = windows[i].arg_count};
-        memcpy(func.args, windows[i].args, sizeof(windows[i].args));
-        add_proc(&rows, &func, 'w');
-    }
-    add_hidden_procs(&rows);
-    add_io_functions(&rows);
+    struct builtin_rows builtins = {&rows,
+                                    arena_array(rows.arena, bool, CATALOG_OBJECT_ID_END)};
+    builtin_procs_each(add_builtin, &builtins);
     TRY(add_user_functions(cx, &rows));
     return view_rows_give(&rows, values_out, row_count_out);
 }

@@ -9,7 +9,7 @@ add_method(struct view_rows *rows, const struct access_method *method, char type
     struct value *v = view_rows_add(rows);
     v[0] = value_oid(method->oid);
     v[1] = value_text(method->name);
-    v[2] = value_oid(0);
+    v[2] = value_oid(method->handler);
     v[3] = value_char(type);
 }
 
@@ -19,7 +19,7 @@ view_access_methods(const struct table_def *table, struct sql_context *cx,
 {
     struct view_rows rows;
     view_rows_init(&rows, table, cx);
-    add_method(&rows, &(struct access_method){2, "heap"}, 't');
+    add_method(&rows, &(struct access_method){2, "heap", 3}, 't');
     for (unsigned i = 0; i < METHOD_COUNT; i++) {
         add_method(&rows, &index_methods[i], 'i');
     }

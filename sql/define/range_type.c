@@ -2,7 +2,9 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include <string.h>
 
+#include "sql/catalog/functions.h"
 #include "sql/session/session_internal.h"
+#include "sql/types/collation.h"
 #include "sql/types/name_list.h"
 #include "sql/types/utf8.h"
 
@@ -37,31 +39,53 @@ find_subtype(struct sql_context *cx, const struct ast_type_name *name,
                      type->sql_name);
 }
 
-/* Neither option changes an answer: there is one order of texts, and differences only guide
- * GiST. */
 static enum status
-check_options(struct sql_context *cx, const struct ast_create_range *ast,
-              const struct type *subtype)
+find_difference(struct sql_context *cx, const struct ast_create_range *ast,
+                const struct type *subtype, uint32_t *oid_out)
 {
-    const struct type *pair[] = {subtype, subtype};
+    const struct function_search search = {.schema = ast->difference.schema,
+                                           .name = ast->difference.name};
+    const struct func wanted = {.arg_count = 2, .args = {subtype, subtype}};
+    struct user_function *of_users;
     struct func_match match;
-    if (ast->collation.name != NULL && type_collation(subtype) == 0) {
-        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
-                         "range collation specified but subtype does not support collation");
+    TRY(catalog_find_functions(cx, &search, &of_users));
+    if (user_function_like(of_users, &wanted) != NULL) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "a user-defined function as SUBTYPE_DIFF is not supported");
     }
-    if (ast->collation.name != NULL) {
-        TRY(bind_check_collation(ast->collation.schema, ast->collation.name, cx->diag));
+    if (func_resolve(search.name, wanted.args, 2, &match, &(struct diag){0}) != STATUS_OK ||
+        match.func == NULL || match.func->args[0] != subtype ||
+        match.func->args[1] != subtype) {
+        enum status status = func_is_missing(search.name, wanted.args, 2, cx->diag);
+        cx->diag->hint[0] = '\0'; /* casts do not help here */
+        return status;
     }
-    if (ast->difference.name == NULL) {
-        return STATUS_OK;
-    }
-    TRY(func_resolve(ast->difference.name, pair, 2, &match, cx->diag));
+    *oid_out = match.func->oid;
     return match.result == TYPE_FLOAT8
                ? STATUS_OK
                : diag_fail(
                      cx->diag, STATUS_INVALID, SQLSTATE_INVALID_OBJECT_DEFINITION,
                      "range subtype diff function %s(%s, %s) must return type double precision",
-                     ast->difference.name, subtype->sql_name, subtype->sql_name);
+                     search.name, subtype->sql_name, subtype->sql_name);
+}
+
+/* The options are kept for pg_range. Neither changes an answer: there is one order of texts,
+ * and differences only guide GiST. */
+static enum status
+read_options(struct sql_context *cx, const struct ast_create_range *ast,
+             struct new_range *range)
+{
+    if (ast->collation.name != NULL && type_collation(range->subtype) == 0) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                         "range collation specified but subtype does not support collation");
+    }
+    if (ast->collation.name != NULL) {
+        TRY(bind_check_collation(ast->collation.schema, ast->collation.name, cx->diag));
+        range->options.collation = collation_by_name(ast->collation.name)->oid;
+    }
+    return ast->difference.name == NULL
+               ? STATUS_OK
+               : find_difference(cx, ast, range->subtype, &range->options.difference);
 }
 
 /* timerange gives timemultirange, and span gives span_multirange. */
@@ -93,7 +117,7 @@ statement__create_range(struct sql_session *session, struct run *run, struct sql
     TRY(ddl__schema(session, &ast->name, &range.schema));
     TRY(ddl__check_free_type(cx, range.schema, range.name));
     TRY(find_subtype(cx, &ast->subtype, &range.subtype));
-    TRY(check_options(cx, ast, range.subtype));
+    TRY(read_options(cx, ast, &range));
     TRY(ddl__schema(session, &multirange, &range.multirange_schema));
     TRY(ddl__check_free_type(cx, range.multirange_schema, range.multirange_name));
     return catalog_add_range(cx, &range);

@@ -1,7 +1,9 @@
 /* proc_func.c: functions as text: arguments, results, definitions.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/builtin_proc.h"
 #include "sql/func/func_catalog.h"
 #include "sql/func/func_internal.h"
+#include "sql/func/proc_name.h"
 #include "sql/func/user_function.h"
 #include "sql/func/value_text.h"
 
@@ -13,44 +15,29 @@ find_proc(struct sql_context *cx, uint32_t oid, struct user_function **proc_out)
     if (oid >= CATALOG_OBJECT_ID_END) {
         return user_functions_find(cx, &(struct function_search){.oid = oid}, proc_out);
     }
+    struct builtin_proc builtin;
+    *proc_out = NULL;
+    if (!builtin_proc_find(oid, &builtin)) {
+        return STATUS_OK;
+    }
     struct user_function *proc = arena_new(cx->arena, struct user_function);
-    const struct func *func = oid == 0 ? NULL : func_by_oid(oid);
-    if (func != NULL) {
-        *proc = (struct user_function){
-            .func = *func, .schema_name = "pg_catalog", .body = func->name, .parallel = 's'};
-    }
-    unsigned count;
-    const struct aggregate *aggregates = aggregate_table(&count);
-    for (const struct aggregate *one = aggregates; one < aggregates + count; one++) {
-        if (one->oid == oid) {
-            proc->func = (struct func){
-                .name = one->name, .result = one->result, .arg_count = one->arg_count};
-            memcpy(proc->func.args, one->args, sizeof(one->args));
-        }
-    }
+    *proc = (struct user_function){.func = builtin.func,
+                                   .schema_name = "pg_catalog",
+                                   .body = builtin.kind == 'a' ? NULL : builtin.func.name,
+                                   .returns_set = builtin.returns_set,
+                                   .parallel = 's'};
     struct user_parameter *parameters =
         arena_array(cx->arena, struct user_parameter, proc->func.arg_count + 1);
     for (unsigned i = 0; i < proc->func.arg_count; i++) {
         parameters[i] = (struct user_parameter){"", proc->func.args[i], PARAMETER_IN, NULL};
     }
     user_function_set_parameters(proc, parameters, proc->func.arg_count, cx->arena);
-    *proc_out = proc->func.name != NULL ? proc : NULL;
+    *proc_out = proc;
     return STATUS_OK;
 }
 
 typedef enum status append_fn(struct sql_context *cx, const struct user_function *proc,
                               struct buf *out);
-
-static enum status
-append_type(struct sql_context *cx, const struct type *type, struct buf *out)
-{
-    if (type == TYPE_BPCHAR ||
-        type == TYPE_BIT) { /* a parameter has no length, whatever its type is called */
-        buf_append_text(out, type->sql_name);
-        return STATUS_OK;
-    }
-    return type_show(cx, type, -1, out);
-}
 
 enum parameter_list { LIST_WITH_DEFAULTS, LIST_IDENTITY, LIST_TABLE };
 
@@ -72,7 +59,7 @@ append_parameters(struct sql_context *cx, const struct user_function *proc,
             func__quote_identifier(slice_from_text(one->name), out);
             buf_append_text(out, " ");
         }
-        TRY(append_type(cx, one->type, out));
+        TRY(proc_type_show(cx, one->type, out));
         if (one->default_sql != NULL && list == LIST_WITH_DEFAULTS) {
             buf_append_text(out, " DEFAULT ");
             bool found;
@@ -101,7 +88,7 @@ append_result(struct sql_context *cx, const struct user_function *proc, struct b
     if (proc->output_count == 0 ||
         proc->parameters[proc->parameter_count - 1].mode != PARAMETER_TABLE) {
         buf_append_text(out, proc->returns_set ? "SETOF " : "");
-        return append_type(cx, proc->func.result, out);
+        return proc_type_show(cx, proc->func.result, out);
     }
     buf_append_text(out, "TABLE(");
     TRY(append_parameters(cx, proc, LIST_TABLE, out));

@@ -1,112 +1,20 @@
-/* proc_name.c: see proc_name.h. Functions are in five tables; here they look alike.
- * SPDX-License-Identifier: Apache-2.0 */
+/* proc_name.c: see proc_name.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/proc_name.h"
 #include "base/errors.h"
+#include "sql/func/builtin_proc.h"
 #include "sql/func/func_catalog.h"
-#include "sql/func/type_io.h"
 #include "sql/func/user_function.h"
 #include "sql/func/value_text.h"
 #include "sql/types/number_text.h"
-
-#include <stdlib.h>
-
-/* One function, whichever table it is in. */
-struct proc {
-    uint32_t oid;
-    const char *name;
-    unsigned arg_count;
-    uint32_t args[FUNC_ARGS_DECLARED_MAX];
-};
-typedef bool (*proc_visit)(void *arg, const struct proc *proc); /* true: enough */
-
-static struct proc
-proc_of(uint32_t oid, const char *name, const struct type *const *args, unsigned arg_count)
-{
-    struct proc proc = {oid, name, arg_count, {0}};
-    for (unsigned i = 0; i < arg_count; i++) {
-        proc.args[i] = type_oid(args[i]);
-    }
-    return proc;
-}
-
-static struct proc
-proc_of_io(const struct io_function *function)
-{
-    struct proc proc = {.oid = function->oid, .name = function->name};
-    char *end = NULL;
-    for (const char *at = function->arguments; *at != '\0'; at = end) {
-        proc.args[proc.arg_count++] = (uint32_t)strtoul(at, &end, 10);
-    }
-    return proc;
-}
-
-#define VISIT(...)                                                                             \
-    do {                                                                                       \
-        const struct proc proc = __VA_ARGS__;                                                  \
-        if (proc.oid != 0 && visit(arg, &proc)) {                                              \
-            return;                                                                            \
-        }                                                                                      \
-    } while (false)
-
-static void
-each_proc(proc_visit visit, void *arg)
-{
-    unsigned count;
-    const struct func *funcs = func_table(&count);
-    for (unsigned i = 0; i < count; i++) {
-        VISIT(proc_of(funcs[i].oid, funcs[i].name, funcs[i].args, funcs[i].arg_count));
-    }
-    const struct io_function *io = io_function_table(&count);
-    for (unsigned i = 0; i < count; i++) {
-        VISIT(proc_of_io(&io[i]));
-    }
-    const struct aggregate *sums = aggregate_table(&count);
-    for (unsigned i = 0; i < count; i++) {
-        VISIT(proc_of(sums[i].oid, sums[i].name, sums[i].args, sums[i].arg_count));
-    }
-    const struct operator_entry *operators = operator_table(&count);
-    for (unsigned i = 0; i < count; i++) {
-        const struct func *func = &operators[i].func;
-        VISIT(proc_of(func->oid, func->name, func->args, func->arg_count));
-    }
-    const struct cast_entry *casts = cast_table(&count);
-    for (unsigned i = 0; i < count; i++) {
-        if (casts[i].method == CAST_FUNC) {
-            const struct func *func = &casts[i].func;
-            VISIT(proc_of(func->oid, func->name, func->args, func->arg_count));
-        }
-    }
-}
-
-/* ---- types that only PostgreSQL's own functions take ---- */
-
-static const struct {
-    uint32_t oid;
-    const char *name;
-} inner_types[] = {{2275, "cstring"}, {2281, "internal"}};
-
-static enum status
-show_type(struct sql_context *cx, uint32_t oid, struct buf *out)
-{
-    for (unsigned i = 0; i < ARRAY_SIZE(inner_types); i++) {
-        if (inner_types[i].oid == oid) {
-            buf_append_text(out, inner_types[i].name);
-            return STATUS_OK;
-        }
-    }
-    return value_show(cx, TYPE_REGTYPE, &(struct value){.u32 = oid}, out);
-}
 
 static enum status
 read_type(struct sql_context *cx, struct slice text, struct arena *arena, uint32_t *oid_out,
           struct diag *diag)
 {
     struct value value = {0};
-    for (unsigned i = 0; i < ARRAY_SIZE(inner_types); i++) {
-        if (slice_equal(slice_from_text(inner_types[i].name), text)) {
-            *oid_out = inner_types[i].oid;
-            return STATUS_OK;
-        }
+    *oid_out = type_oid(signature_type_by_name(text));
+    if (*oid_out != 0) {
+        return STATUS_OK;
     }
     const struct value_source source = {TYPE_REGTYPE, -1, text};
     enum status status = value_read(cx, &source, arena, &value, diag);
@@ -116,24 +24,22 @@ read_type(struct sql_context *cx, struct slice text, struct arena *arena, uint32
 
 /* ---- by number ---- */
 
-static bool
-has_oid(void *arg, const struct proc *proc)
+enum status
+proc_type_show(struct sql_context *cx, const struct type *type, struct buf *out)
 {
-    struct proc *wanted = arg;
-    if (proc->oid != wanted->oid) {
-        return false;
+    if (type->oid < CATALOG_OBJECT_ID_END) {
+        buf_append_text(out, type->sql_name);
+        return STATUS_OK;
     }
-    *wanted = *proc;
-    return true;
+    return type_show(cx, type, -1, out);
 }
 
 enum status
 proc_name_show(struct sql_context *cx, uint32_t oid, bool with_args, struct buf *out,
                bool *found_out)
 {
-    struct proc proc = {.oid = oid};
-    each_proc(has_oid, &proc);
-    *found_out = proc.name != NULL;
+    struct builtin_proc proc;
+    *found_out = builtin_proc_find(oid, &proc);
     if (!*found_out) {
         struct user_function *function = NULL;
         TRY(oid == 0
@@ -142,12 +48,12 @@ proc_name_show(struct sql_context *cx, uint32_t oid, bool with_args, struct buf 
         *found_out = function != NULL;
         return function == NULL ? STATUS_OK : user_function_show(cx, function, with_args, out);
     }
-    buf_append_text(out, proc.name);
-    for (unsigned i = 0; with_args && i < proc.arg_count; i++) {
+    buf_append_text(out, proc.func.name);
+    for (unsigned i = 0; with_args && i < proc.func.arg_count; i++) {
         buf_append_text(out, i == 0 ? "(" : ",");
-        TRY(show_type(cx, proc.args[i], out));
+        TRY(proc_type_show(cx, proc.func.args[i], out));
     }
-    buf_append_text(out, !with_args ? "" : proc.arg_count == 0 ? "()" : ")");
+    buf_append_text(out, !with_args ? "" : proc.func.arg_count == 0 ? "()" : ")");
     return STATUS_OK;
 }
 
@@ -161,17 +67,22 @@ struct search {
     uint32_t oid; /* found; 0: none */
 };
 
-static bool
-is_wanted(void *arg, const struct proc *proc)
+static void
+consider(struct search *search, const struct func *func)
 {
-    struct search *search = arg;
-    bool fits =
-        slice_equal(slice_from_text(proc->name), search->name) &&
-        (!search->by_args || (proc->arg_count == search->arg_count &&
-                              memcmp(proc->args, search->args, sizeof(search->args)) == 0));
-    search->is_ambiguous |= fits && search->oid != 0 && search->oid != proc->oid;
-    search->oid = fits ? proc->oid : search->oid;
-    return search->is_ambiguous;
+    bool fits = slice_equal(slice_from_text(func->name), search->name) &&
+                (!search->by_args || func->arg_count == search->arg_count);
+    for (unsigned i = 0; fits && i < search->arg_count; i++) {
+        fits = func->args[i]->oid == search->args[i];
+    }
+    search->is_ambiguous |= fits && search->oid != 0 && search->oid != func->oid;
+    search->oid = fits ? func->oid : search->oid;
+}
+
+static void
+consider_builtin(void *search, const struct builtin_proc *proc)
+{
+    consider(search, &proc->func);
 }
 
 static enum status
@@ -185,10 +96,9 @@ search_user_functions(struct sql_context *cx, struct slice name, struct search *
     }
     for (; one != NULL; one = one->next) {
         const struct func *func = &one->func;
-        const struct proc proc = proc_of(func->oid, func->name, func->args, func->arg_count);
         search->name = slice_from_text(func->name);
         if (!search->by_args || search->oid == 0 || one->hides_builtin) {
-            (void)is_wanted(search, &proc);
+            consider(search, func);
         }
     }
     return STATUS_OK;
@@ -214,7 +124,7 @@ enum status
 proc_by_name(struct sql_context *cx, struct slice name, uint32_t *oid_out, struct diag *diag)
 {
     struct search search = {.name = without_schema(name)};
-    each_proc(is_wanted, &search);
+    builtin_procs_each(consider_builtin, &search);
     TRY(search_user_functions(cx, name, &search));
     *oid_out = search.oid;
     if (search.is_ambiguous) {
@@ -250,7 +160,7 @@ proc_by_signature(struct sql_context *cx, struct slice text, struct arena *arena
         TRY(read_type(cx, type, arena, &search.args[search.arg_count++], diag));
         at = comma + 1;
     }
-    each_proc(is_wanted, &search);
+    builtin_procs_each(consider_builtin, &search);
     TRY(search_user_functions(cx, name, &search));
     *oid_out = search.oid;
     return search.oid != 0 ? STATUS_OK : no_function(text, diag);

@@ -16,3 +16,6 @@ MUST_CHECK enum status proc_by_name(struct sql_context *cx, struct slice name,
 MUST_CHECK enum status proc_by_signature(struct sql_context *cx, struct slice text,
                                          struct arena *arena, uint32_t *oid_out,
                                          struct diag *diag);
+/* The type of a parameter or result, which has no length. */
+MUST_CHECK enum status proc_type_show(struct sql_context *cx, const struct type *type,
+                                      struct buf *out);

@@ -294,7 +294,10 @@ parse__column_def(struct column_reader *cr, const PgQuery__ColumnDef *node)
     find_serial(column);
     if (parse__text(reader, node->compression) != NULL &&
         strcmp(node->compression, "default") != 0) {
-        return parse__unsupported(reader, "COMPRESSION", node->location);
+        return strcmp(node->compression, "pglz") == 0 || strcmp(node->compression, "lz4") == 0
+                   ? parse__unsupported(reader, "COMPRESSION", node->location)
+                   : diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                               "invalid compression method \"%s\"", node->compression);
     }
     if (node->coll_clause != NULL) {
         size_t count = node->coll_clause->n_collname;

@@ -9,6 +9,7 @@
 #include <strings.h>
 
 #define ZONES_MAX 4096u /* the tz data has 600 */
+#define BUCKET_COUNT 64u
 #define FILE_BYTES_MAX ((size_t)1 << 20)
 #define DAY_S INT64_C(86400)
 #define EPOCH_S (EPOCH_DAYS * DAY_S)
@@ -20,7 +21,7 @@ struct zones {
     struct zones *shared; /* has the zones of files; NULL: these have them */
     struct mutex mu;      /* rank LEAF; below it: the rest */
     struct arena arena;
-    struct zone *first;
+    struct zone *buckets[BUCKET_COUNT];
     unsigned count;
 };
 
@@ -281,10 +282,21 @@ load_by_rule(struct zones *zones, const char *name, struct zone *zone, struct di
     return zone->has_rule ? STATUS_OK : STATUS_NOT_FOUND;
 }
 
+/* The same for names that differ in case. */
+static unsigned
+bucket_of(const char *name)
+{
+    unsigned hash = 0;
+    for (; *name != 0; name++) {
+        hash = hash * 31 + ((uint8_t)*name | 0x20U);
+    }
+    return hash % BUCKET_COUNT;
+}
+
 static struct zone *
 find_loaded(const struct zones *zones, const char *name)
 {
-    struct zone *zone = zones->first;
+    struct zone *zone = zones->buckets[bucket_of(name)];
     while (zone != NULL && strcasecmp(zone->name, name) != 0) {
         zone = zone->next;
     }
@@ -308,8 +320,8 @@ find_or_load(struct zones *zones, const char *name, load_fn load, const struct z
         if (status != STATUS_OK) {
             arena_rewind(&zones->arena, mark);
         } else {
-            zone->next = zones->first;
-            zones->first = zone;
+            zone->next = zones->buckets[bucket_of(name)];
+            zones->buckets[bucket_of(name)] = zone;
             zones->count++;
         }
     }
@@ -339,6 +351,53 @@ zones_find(struct zones *zones, const char *name, const struct zone **zone_out,
                                       load_by_file, zone_out, diag);
     return status == STATUS_NOT_FOUND ? find_or_load(zones, name, load_by_rule, zone_out, diag)
                                       : status;
+}
+
+struct zone_walk {
+    struct zones *zones;
+    zone_visit *visit;
+    void *arg;
+};
+
+/* vfs_name_fn */
+static void
+collect_name(void *names, const char *name)
+{
+    if (name[0] != '.') {
+        buf_append(names, name, strlen(name) + 1);
+    }
+}
+
+/* `name` is a zone or a folder of zones. The bound on names also ends a cycle of links. */
+static void
+walk_zones(const struct zone_walk *walk, const char *name)
+{
+    char path[512];
+    struct buf names = BUF_EMPTY;
+    const struct zone *zone;
+    snprintf(path, sizeof(path), "%s/%s", walk->zones->directory, name);
+    if (vfs_list(walk->zones->vfs, path, collect_name, &names, NULL) != STATUS_OK &&
+        find_or_load(walk->zones, name, load_by_file, &zone, &(struct diag){0}) == STATUS_OK) {
+        walk->visit(walk->arg, zone);
+    }
+    for (size_t at = 0; at < names.size; at += strlen((char *)names.data + at) + 1) {
+        int size = snprintf(path, sizeof(path), "%s%s%s", name, *name == 0 ? "" : "/",
+                            (char *)names.data + at);
+        if (size < (int)ZONE_NAME_MAX &&
+            strcmp(path, "right") != 0) { /* those count leap seconds */
+            walk_zones(walk, path);
+        }
+    }
+    buf_deinit(&names);
+}
+
+void
+zones_each(struct zones *zones, zone_visit *visit, void *arg)
+{
+    if (zones != NULL) {
+        walk_zones(
+            &(struct zone_walk){zones->shared != NULL ? zones->shared : zones, visit, arg}, "");
+    }
 }
 
 struct zones *

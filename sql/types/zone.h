@@ -34,6 +34,9 @@ void zones_close(struct zones *zones); /* NULL is fine */
 /* By name without case; `zones` NULL: there is only UTC. */
 MUST_CHECK enum status zones_find(struct zones *zones, const char *name,
                                   const struct zone **zone_out, struct diag *diag);
+/* Visits each zone of the tz data that zones_find() accepts. */
+typedef void zone_visit(void *arg, const struct zone *zone);
+void zones_each(struct zones *zones, zone_visit *visit, void *arg);
 /* The name of a zone of a fixed offset: "<+02>-02", which zones_find() knows. */
 void zone_name_of_offset(int offset_seconds, char out[ZONE_NAME_MAX]);
 /* As it is written in the tz data: "Europe/Berlin". */

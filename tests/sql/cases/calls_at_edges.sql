@@ -36,3 +36,6 @@ SELECT obj_description('age'::regtype, 'pg_type'), count(*) OVER (ORDER BY 1::ag
 SELECT array_agg(1::age), pg_typeof(array_agg(1::age)), 1 = ANY (array_agg(1::age)), array_agg(1::age) || 2;
 DROP DOMAIN age;
 SELECT numrange(1, 2) + numrange(1.0, 2.0), numrange(1, 2) * numrange(1.0, 2.0), date '400000-01-01' IN (timestamp '2020-01-01', '2021-01-01');
+-- A back reference to a group that took no part; a pattern beyond the bounds of any library.
+SELECT 'q' ~ '(z)?\1', 'q' ~ '(z)|\1q', 'q' ~ '(z?)\1q';
+SELECT 'q' ~ '((((ab){200}){200}){200})';

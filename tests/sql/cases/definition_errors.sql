@@ -125,3 +125,4 @@ CREATE TABLE c (a int PRIMARY KEY UNIQUE);
 \d c
 DROP TABLE c;
 DROP TABLE IF EXISTS c, wx, w, t, t2;
+CREATE TABLE packed (a text COMPRESSION zip);

@@ -1,0 +1,22 @@
+/* builtin_proc.h: the built-in functions of all kinds as one list, for pg_proc and regproc.
+ *
+ * Promises: the list includes functions that catalogs name and that cannot be called
+ * (type_io.def).
+ * Thread:   constant tables.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/func/func.h"
+
+struct builtin_proc {
+    struct func func;
+    char kind; /* pg_proc.prokind */
+    bool returns_set;
+};
+
+/* A function may be visited more than once; its first visit has the declared signature. */
+typedef void builtin_proc_visit(void *arg, const struct builtin_proc *proc);
+void builtin_procs_each(builtin_proc_visit *visit, void *arg);
+bool builtin_proc_find(uint32_t oid, struct builtin_proc *proc_out);
+/* A type that has no values and only occurs in signatures, such as cstring; else NULL. */
+const struct type *signature_type_by_name(struct slice name);

@@ -1,0 +1,15 @@
+/* collation.h: the collations. All of them sort by code points.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include <stdint.h>
+
+struct collation {
+    uint32_t oid;
+    int encoding; /* -1: any */
+    const char *name;
+    const char *locale; /* NULL: that of the database */
+};
+
+const struct collation *collation_table(unsigned *count_out);
+const struct collation *collation_by_name(const char *name); /* NULL: none */
