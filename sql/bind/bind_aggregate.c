@@ -216,6 +216,18 @@ match_pairs(struct binder *b, const struct ast_expr *ast, struct expr **args)
     return STATUS_OK;
 }
 
+static bool
+is_hypothetical(const char *name)
+{
+    unsigned count;
+    for (const struct aggregate *one = aggregate_table(&count); count > 0; count--, one++) {
+        if (one->kind == AGGREGATE_HYPOTHETICAL && strcmp(one->name, name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static enum status
 bind_filter(struct binder *b, struct scope *scope, const struct ast_expr *ast,
             struct expr **filter_out)
@@ -263,6 +275,7 @@ bind__aggregate(struct binder *b, struct scope *scope, const struct ast_expr *as
     if (ast->op.within_group) {
         memcpy(args + arg_count, keys, key_count * sizeof(*keys));
         arg_count += key_count;
+        TRY(is_hypothetical(ast->op.name) ? match_pairs(b, ast, args) : STATUS_OK);
     }
     const struct type *given = arg_count > 0 ? args[0]->type : TYPE_INVALID;
     struct func_match match;
@@ -273,9 +286,6 @@ bind__aggregate(struct binder *b, struct scope *scope, const struct ast_expr *as
         TRY(bind__check_comparable(b, args[i], false, args[i]->position));
     }
     TRY(check_form(b, ast, match.aggregate->kind));
-    if (match.aggregate->kind == AGGREGATE_HYPOTHETICAL) {
-        TRY(match_pairs(b, ast, args));
-    }
     if (given != TYPE_INVALID && given->base != NULL && given->array_type != TYPE_INVALID &&
         match.aggregate->args[0] == TYPE_ANYNONARRAY) {
         match.result = given->array_type; /* array_agg() of a domain */

@@ -235,6 +235,25 @@ bind__query_at(const struct scope *scope, unsigned level)
     return scope->query;
 }
 
+/* t.f is f(t.*) if t has no such column. */
+static enum status
+call_on_row(struct binder *b, struct scope *scope, const struct ast_expr *ast,
+            struct expr **expr_out)
+{
+    struct ast_expr row = *ast, *args[] = {&row};
+    const char *name = row.column.names[--row.column.name_count];
+    const struct ast_expr call = {
+        .kind = AST_FUNC, .position = ast->position, .op = {.name = name}, .args = {1, args}};
+    row.column.star = true;
+    enum status status = bind__function(b, scope, &call, expr_out);
+    if (status != STATUS_INVALID && status != STATUS_NOT_FOUND &&
+        status != STATUS_UNSUPPORTED) {
+        return status;
+    }
+    diag_clear(b->cx->diag);
+    return no_such_column(b, row.column.names[row.column.name_count - 1], name, ast->position);
+}
+
 static enum status
 qualified_column(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                  struct expr **expr_out)
@@ -260,7 +279,7 @@ qualified_column(struct binder *b, struct scope *scope, const struct ast_expr *a
         return bind_tableoid(b, query, table, level, ast->position, expr_out);
     }
     if (found == NULL) {
-        return no_such_column(b, alias, name, ast->position);
+        return call_on_row(b, scope, ast, expr_out);
     }
     *expr_out = use_column(b, found, level, ast->position);
     return STATUS_OK;

@@ -96,8 +96,18 @@ is_strict_in(const struct expr *expr, const struct expr *value)
             return true;
         }
     }
-    return (expr->kind == EXPR_IN_LIST || expr->kind == EXPR_ANY_ARRAY) && !expr->op.negated &&
-           is_strict_in(expr->args[0], value);
+    return expr->kind == EXPR_IN_LIST && is_strict_in(expr->args[0], value);
+}
+
+/* Is `condition` false or NULL whenever `value` is NULL? ANY of an empty array is false. */
+static bool
+rejects_null(const struct expr *condition, const struct expr *value)
+{
+    if (condition->kind == EXPR_IS_TRUE) {
+        return rejects_null(condition->args[0], value);
+    }
+    bool is_any = condition->kind == EXPR_ANY_ARRAY && !condition->op.negated;
+    return is_strict_in(is_any ? condition->args[0] : condition, value);
 }
 
 /* ---- all ---- */
@@ -147,8 +157,7 @@ implied_by_one(const struct expr *wanted, const struct expr *given)
     }
     switch (wanted->kind) {
     case EXPR_IS_NOT_NULL:
-        return is_strict_in(given, wanted->args[0]) ||
-               (given->kind == EXPR_IS_TRUE && is_strict_in(given->args[0], wanted->args[0]));
+        return rejects_null(given, wanted->args[0]);
     case EXPR_IS_TRUE:
         return expr_equal(wanted->args[0], given);
     case EXPR_IN_LIST:

@@ -83,6 +83,7 @@ struct window_call {
     uint32_t fed_first, fed_end;
     struct value value;
     struct scratch feed;
+    uint32_t null_count; /* ntile(): first rows of the partition whose argument is NULL */
 };
 void window_call__begin_partition(struct window_call *call);
 /* Of the row in hand; it lives in `arena` or in the rows. */

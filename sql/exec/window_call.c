@@ -10,6 +10,7 @@ void
 window_call__begin_partition(struct window_call *call)
 {
     call->is_fed = call->has_value = false;
+    call->null_count = 0;
 }
 
 void
@@ -187,18 +188,19 @@ refuse(const struct window_call *call, const char *sqlstate, const char *name)
 
 /* The first rows go to the first buckets, which are one larger where it does not come out. */
 static enum status
-ntile(const struct window_call *call, struct window_rows *in, struct value *value_out)
+ntile(struct window_call *call, struct window_rows *in, struct value *value_out)
 {
     struct value buckets;
-    window_rows__value(in, call->plan->args[0], in->first, &buckets);
+    window_rows__value(in, call->plan->args[0], in->first + call->null_count, &buckets);
     *value_out = buckets;
     if (buckets.is_null) {
+        call->null_count++;
         return STATUS_OK;
     }
     if (buckets.i32 <= 0) {
         return refuse(call, SQLSTATE_INVALID_ARGUMENT_FOR_NTILE, "ntile");
     }
-    uint32_t count = in->end - in->first, at = in->place - in->first;
+    uint32_t count = in->end - in->first, at = in->place - in->first - call->null_count;
     uint32_t size = count / (uint32_t)buckets.i32, larger = count % (uint32_t)buckets.i32;
     uint32_t in_larger = larger * (size + 1);
     value_out->i32 =

@@ -170,7 +170,7 @@ float_sum_update(UPDATE_PARAMETERS)
         double x =
             single ? (double)VECTOR_AT(&args[0], float, i) : VECTOR_AT(&args[0], double, i);
         double before = s->sum;
-        s->sum += x;
+        s->sum = s->count == 0 ? x : before + x; /* the first one may be -0 */
         s->count++;
         if (__builtin_isinf(s->sum) && !__builtin_isinf(before) && !__builtin_isinf(x)) {
             return float_overflow(call);
@@ -195,7 +195,7 @@ float_avg_finish(FINISH_PARAMETERS)
     const struct float_state *s = state;
     *out = (struct value){.is_null = s->count == 0};
     if (s->count != 0) {
-        out->f64 = s->sum / (double)s->count;
+        out->f64 = (0.0 + s->sum) / (double)s->count;
     }
     return STATUS_OK;
 }
@@ -207,7 +207,8 @@ float4_sum_update(UPDATE_PARAMETERS)
     EACH_VALUE(i)
     {
         struct float_state *s = states[i];
-        float x = VECTOR_AT(&args[0], float, i), before = (float)s->sum, sum = before + x;
+        float x = VECTOR_AT(&args[0], float, i), before = (float)s->sum,
+              sum = s->count == 0 ? x : before + x;
         s->sum = (double)sum;
         s->count++;
         if (__builtin_isinf(sum) && !__builtin_isinf(before) && !__builtin_isinf(x)) {

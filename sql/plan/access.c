@@ -113,7 +113,8 @@ matches_any(const struct expr *expr, unsigned range_no, const struct index_key *
     if (expr->kind == EXPR_ANY_ARRAY) {
         const struct type *info = expr->args[1]->type;
         return info != NULL && types_fit(key->type, info->element_type) &&
-               (expr__mask(expr->args[1]) & ~outer_mask) == 0;
+               (expr__mask(expr->args[1]) & ~outer_mask) == 0 &&
+               !expr__is_volatile(expr->args[1]);
     }
     for (unsigned i = 1; i < expr->arg_count; i++) {
         if (!value_usable(expr->args[i], key, outer_mask)) {

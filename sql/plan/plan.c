@@ -414,6 +414,47 @@ distinct_on(struct planner *pl, struct plan_node *input, const unsigned *place)
     return node;
 }
 
+/* With ORDER BY, set-returning targets that are no sort keys are expanded after DISTINCT ON. */
+static bool
+is_distinct_before_sets(const struct query *query)
+{
+    bool is_before = query->has_set_calls && query->distinct_on_count > 0 &&
+                     query->sort_count > query->implied_sort_count;
+    for (unsigned i = 0; is_before && i < query->sort_count; i++) {
+        is_before = !expr__has_set_call(query->targets[query->sort_keys[i].target_no].expr);
+    }
+    return is_before;
+}
+
+/* DISTINCT ON before the targets are computed. The sort keys become further columns. */
+static enum status
+distinct_rows(struct planner *pl, struct rel *rel)
+{
+    const struct query *query = pl->query;
+    const struct layout input = rel->layout;
+    unsigned *place = arena_array(pl->cx->arena, unsigned, query->target_count);
+    struct plan_node *node = above(pl, PLAN_PROJECT, rel->node);
+    plan__set_types(pl, node, input.count + query->sort_count);
+    node->project.targets = arena_array(pl->cx->arena, struct px *, node->column_count);
+    for (unsigned i = 0; i < input.count; i++) {
+        node->types[i] = rel->node->types[i];
+        node->project.targets[i] = plan__slot(pl, i, node->types[i], -1);
+    }
+    for (unsigned i = input.count; i < node->column_count; i++) {
+        unsigned target_no = query->sort_keys[i - input.count].target_no;
+        const struct expr *key = query->targets[target_no].expr;
+        place[target_no] = i;
+        node->types[i] = key->type;
+        TRY(plan__scalar(pl, key, &input, &node->project.targets[i]));
+        layout__add(pl, &rel->layout,
+                    (struct slot_ref){.range_no = RANGE_NO_EXPR, .expr = key});
+    }
+    rel->node = node;
+    TRY(sort_rows(pl, rel));
+    rel->node = distinct_on(pl, rel->node, place);
+    return STATUS_OK;
+}
+
 static enum status plan_limit(struct planner *pl, struct plan_node **node,
                               const unsigned *place);
 
@@ -435,7 +476,7 @@ plan_targets(struct planner *pl, const struct rel *rel, struct plan_node **node_
     }
     unsigned result_count = count;
     bool sorts = query->sort_count > 0 && !rel->ordered;
-    for (unsigned i = 0; sorts && i < query->sort_count; i++) {
+    for (unsigned i = 0; (sorts || query->with_ties) && i < query->sort_count; i++) {
         unsigned target_no = query->sort_keys[i].target_no;
         if (place[target_no] == UINT32_MAX) {
             place[target_no] = count;
@@ -454,7 +495,7 @@ plan_targets(struct planner *pl, const struct rel *rel, struct plan_node **node_
             (*node_out)->sort.keys[i].px = plan__slot(pl, slot, (*node_out)->types[slot], -1);
         }
     }
-    if (query->distinct_on_count > 0) {
+    if (query->distinct_on_count > 0 && !is_distinct_before_sets(query)) {
         *node_out = distinct_on(pl, *node_out, place);
     }
     TRY(plan_limit(pl, node_out, place));
@@ -564,6 +605,8 @@ plan_select(struct planner *pl, struct plan_node **node_out)
         TRY(sort_rows(pl, &rel));
         rel.node = above(pl, PLAN_LOCK_ROWS, rel.node);
         TRY(plan__row_locks(pl, &rel));
+    } else if (is_distinct_before_sets(pl->query)) {
+        TRY(distinct_rows(pl, &rel));
     } else if (sorts_first(pl->query)) {
         TRY(sort_rows(pl, &rel));
     }

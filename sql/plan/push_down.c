@@ -97,6 +97,7 @@ takes(const struct query *query, const struct expr *condition)
     if (query->kind != QUERY_SELECT || query->limit != NULL || query->offset != NULL ||
         query->window_count > 0 || query->grouping_set_count > 0 ||
         query->distinct_on_count > 0 || query->recursion != NULL ||
+        query->set_operation == SET_EXCEPT || query->set_operation == SET_EXCEPT_ALL ||
         (has_groups && query->group_count == 0)) {
         return false;
     }

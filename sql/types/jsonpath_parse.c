@@ -267,7 +267,8 @@ advance(struct parser *p)
         p->token = TOKEN_NUMBER;
         return read_number(p);
     }
-    if (c == '$' && (next == '"' || (next != 0 && !is_special(next) && !is_space(next)))) {
+    if (c == '$' &&
+        (next == '"' || (next != 0 && next != '\\' && !is_special(next) && !is_space(next)))) {
         p->token = TOKEN_VARIABLE;
         p->at++;
         return read_text(p, next == '"');
@@ -647,10 +648,10 @@ parse_pattern(struct parser *p, struct path_item *item)
 static enum status
 parse_comparison(struct parser *p, struct path_item **out)
 {
-    static const struct sign signs[] = {{"==", PATH_EQUAL},     {"=", PATH_EQUAL},
-                                        {"!=", PATH_NOT_EQUAL}, {"<", PATH_LESS},
-                                        {"<>", PATH_NOT_EQUAL}, {"<=", PATH_LESS_EQUAL},
-                                        {">", PATH_GREATER},    {">=", PATH_GREATER_EQUAL}};
+    static const struct sign signs[] = {{"==", PATH_EQUAL},        {"!=", PATH_NOT_EQUAL},
+                                        {"<", PATH_LESS},          {"<>", PATH_NOT_EQUAL},
+                                        {"<=", PATH_LESS_EQUAL},   {">", PATH_GREATER},
+                                        {">=", PATH_GREATER_EQUAL}};
     TRY(parse_sum(p, out));
     const struct sign *sign = find_sign(p, signs, ARRAY_SIZE(signs));
     bool starts = is_word(p, "starts"), like = is_word(p, "like_regex");

@@ -117,7 +117,8 @@ receive_shape(const struct type *type, struct reader *reader, struct array_shape
                              "array lower bound is too large: %d", shape->lower[i]);
         }
     }
-    return array_check_count(*count_out, diag);
+    return reader->failed ? type__short_binary(slice_make("", 1), diag)
+                          : array_check_count(*count_out, diag);
 }
 
 static enum status

@@ -39,3 +39,20 @@ SELECT numrange(1, 2) + numrange(1.0, 2.0), numrange(1, 2) * numrange(1.0, 2.0),
 -- A back reference to a group that took no part; a pattern beyond the bounds of any library.
 SELECT 'q' ~ '(z)?\1', 'q' ~ '(z)|\1q', 'q' ~ '(z?)\1q';
 SELECT 'q' ~ '((((ab){200}){200}){200})';
+-- The name of a type reads a literal; it does not choose among conversion functions.
+SELECT date('2023-05-01 00:10+03'), "timestamp"('2023-05-01 07:15'), length(text('q  ')), "numeric"('7.10'), bool('yes');
+SELECT int4('1.5');
+SELECT rank(NULL) WITHIN GROUP (ORDER BY n), rank('2') WITHIN GROUP (ORDER BY n) FROM generate_series(1, 3) n;
+SELECT n, ntile(nullif(n, 1)) OVER (ORDER BY n) FROM generate_series(1, 5) n;
+SELECT sum('-0'::float8), sum('-0'::float4), avg('-0'::float8);
+SELECT q.to_jsonb FROM (SELECT 1 AS a) q;
+SELECT q.text FROM (SELECT 1 AS a) q;
+\set VERBOSITY sqlstate
+SELECT '$.n = 2'::jsonpath;
+SELECT '$\n'::jsonpath;
+-- A binary array that ends before its dimension.
+CREATE TABLE lists (a int[]);
+\copy (SELECT '\x000000010000000000000017'::bytea) TO PROGRAM 'cat >"$SCRATCH"' (FORMAT binary)
+\copy lists FROM PROGRAM 'cat "$SCRATCH"' (FORMAT binary)
+DROP TABLE lists;
+\set VERBOSITY default
