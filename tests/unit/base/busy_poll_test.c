@@ -1,5 +1,6 @@
 /* busy_poll_test.c: base/busy_poll.h. SPDX-License-Identifier: Apache-2.0 */
 #include "base/busy_poll.h"
+#include "base/macros.h"
 #include "tests/lib/unit.h"
 
 #define US ((int64_t)1000)
