@@ -87,7 +87,8 @@ find_stack_floor(void)
         (void)pthread_attr_getstack(&attributes, &lowest, &size);
         pthread_attr_destroy(&attributes);
     }
-    return (uintptr_t)lowest + STACK_RESERVE_BYTES;
+    /* A thread that was not started here may have a small stack. */
+    return (uintptr_t)lowest + size - MIN(STACK_CHECKED_BYTES, size - size / 8);
 }
 
 enum status
@@ -99,6 +100,12 @@ thread_check_stack(struct diag *diag)
     if (LIKELY((uintptr_t)__builtin_frame_address(0) > stack_floor)) {
         return STATUS_OK;
     }
+    return thread_too_deep(diag);
+}
+
+enum status
+thread_too_deep(struct diag *diag)
+{
     (void)diag_fail(diag, STATUS_LIMIT, SQLSTATE_STATEMENT_TOO_COMPLEX,
                     "stack depth limit exceeded");
     diag_hint(diag, "Write the statement with less nesting, or as several statements.");

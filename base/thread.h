@@ -19,9 +19,11 @@ enum thread_role {
     THREAD_HTTP,
 };
 
-/* What libpg_query needs within its bounds on nesting. */
-#define THREAD_STACK_BYTES ((size_t)8 << 20)
-#define STACK_RESERVE_BYTES ((size_t)1 << 20)
+/* Recursion that calls thread_check_stack() may use STACK_CHECKED_BYTES. The rest of a stack is
+ * for recursion that has a constant bound instead, which may begin at the deepest checked
+ * level: libpg_query reads the body of a view or function there. */
+#define THREAD_STACK_BYTES ((size_t)32 << 20)
+#define STACK_CHECKED_BYTES ((size_t)7 << 20)
 
 struct thread {
     pthread_t native;
@@ -41,9 +43,10 @@ void thread_join(struct thread *thread);
 void thread_assert(enum thread_role role);
 /* The calling thread does another one's work from here on; returns the role it had. */
 enum thread_role thread_take_role(enum thread_role role);
-/* For recursion over what users write, at each level: 54001 when the stack is nearly used up.
- * STACK_RESERVE_BYTES stay for what the level calls and does not check. */
+/* For recursion over what users write, at each level: 54001 beyond STACK_CHECKED_BYTES. */
 MUST_CHECK enum status thread_check_stack(struct diag *diag);
+/* The same error, for callers that count their levels. */
+MUST_CHECK enum status thread_too_deep(struct diag *diag);
 void thread_sleep_us(int64_t delay_us);
 /* What the calling thread has had since its start: time on a processor, and time in which it
  * was ready and had none. Zero where that is not known, and in a simulation. */

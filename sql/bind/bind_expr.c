@@ -246,15 +246,14 @@ bind_row_equality(struct binder *b, struct scope *scope, const struct ast_expr *
 {
     struct row_pair rows;
     TRY(bind_row_pair(b, scope, left, right, position, &rows));
-    *expr_out = NULL;
+    struct logic_list all = {.kind = negated ? EXPR_OR : EXPR_AND};
     for (unsigned i = 0; i < rows.count; i++) {
         struct expr *equal = NULL;
         TRY(bind__operator(b, NULL, negated ? "<>" : "=", rows.left[i], rows.right[i], position,
                            &equal));
-        *expr_out = *expr_out == NULL
-                        ? equal
-                        : new_logic(b, negated ? EXPR_OR : EXPR_AND, *expr_out, equal);
+        logic_list_add(&all, b->arena, equal);
     }
+    *expr_out = all.expr;
     return STATUS_OK;
 }
 
@@ -298,6 +297,7 @@ bind_row_order(struct binder *b, struct scope *scope, const struct ast_expr *ast
         TRY(bind__operator(b, NULL, strictly, rows.left[i], rows.right[i], ast->position,
                            &differs));
         TRY(bind__operator(b, NULL, "=", rows.left[i], rows.right[i], ast->position, &equal));
+        TRY(bind__repeat(b, equal, 1));
         struct expr *decide = bind__new(b, EXPR_CASE, TYPE_BOOL, equal->position);
         decide->arg_count = 3;
         decide->args = arena_array(b->arena, struct expr *, 3);
@@ -469,12 +469,13 @@ bind_distinct(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     if (first->kind == AST_ROW && second->kind == AST_ROW) {
         struct row_pair rows;
         TRY(bind_row_pair(b, scope, first, second, ast->position, &rows));
-        TRY(new_distinct(b, rows.left[0], rows.right[0], ast->position, expr_out));
-        for (unsigned i = 1; i < rows.count; i++) {
+        struct logic_list any = {.kind = EXPR_OR};
+        for (unsigned i = 0; i < rows.count; i++) {
             struct expr *one = NULL;
             TRY(new_distinct(b, rows.left[i], rows.right[i], ast->position, &one));
-            *expr_out = new_logic(b, EXPR_OR, *expr_out, one);
+            logic_list_add(&any, b->arena, one);
         }
+        *expr_out = any.expr;
     } else {
         TRY(bind__expr(b, scope, first, &left));
         TRY(bind__expr(b, scope, second, &right));
@@ -507,6 +508,7 @@ bind_between(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     TRY(begin_copies(b, ast->op.symmetric ? 4 : 2, ast->position, &copies));
     for (unsigned i = 0; i < 3; i++) {
         TRY(bind__expr(b, scope, ast->args.items[i], &args[i]));
+        TRY(i == 0 || ast->op.symmetric ? bind__repeat(b, args[i], 1) : STATUS_OK);
     }
     b->copies = copies;
     TRY(bind_between_pair(b, args[0], args[1], args[2], ast, expr_out));
@@ -526,6 +528,7 @@ in_as_comparisons(struct binder *b, struct expr **args, unsigned count,
 {
     bool negated = ast->op.negated;
     struct expr *all = bind__new(b, negated ? EXPR_AND : EXPR_OR, TYPE_BOOL, ast->position);
+    TRY(bind__repeat(b, args[0], count - 2));
     all->arg_count = count - 1;
     all->args = arena_array(b->arena, struct expr *, count - 1);
     for (unsigned i = 1; i < count; i++) {
@@ -541,7 +544,7 @@ bind_in_rows(struct binder *b, struct scope *scope, const struct ast_expr *ast,
              struct expr **expr_out)
 {
     bool negated = ast->op.negated;
-    *expr_out = NULL;
+    struct logic_list any = {.kind = negated ? EXPR_AND : EXPR_OR};
     unsigned copies;
     TRY(begin_copies(b, ast->args.count, ast->position, &copies));
     for (unsigned i = 1; i < ast->args.count; i++) {
@@ -551,10 +554,9 @@ bind_in_rows(struct binder *b, struct scope *scope, const struct ast_expr *ast,
         }
         TRY(bind_row_equality(b, scope, ast->args.items[0], ast->args.items[i], ast->position,
                               negated, &one));
-        *expr_out = *expr_out == NULL
-                        ? one
-                        : new_logic(b, negated ? EXPR_AND : EXPR_OR, *expr_out, one);
+        logic_list_add(&any, b->arena, one);
     }
+    *expr_out = any.expr;
     b->copies = copies;
     return STATUS_OK;
 }
@@ -700,6 +702,7 @@ bind_case(struct binder *b, struct scope *scope, const struct ast_expr *ast,
         TRY(bind__expr(b, scope, ast->args.items[2 * i + 1], &results[i + 1]));
     }
     b->copies = copies;
+    TRY(bind__repeat(b, operand, when_count - 1));
     results[0] = bind__null(b, TYPE_UNKNOWN);
     if (ast->case_of.has_else) {
         TRY(bind__expr(b, scope, ast->args.items[when_count * 2], &results[0]));
@@ -886,13 +889,7 @@ bind__expr(struct binder *b, struct scope *scope, const struct ast_expr *ast,
            struct expr **expr_out)
 {
     *expr_out = NULL;
-    TRY(thread_check_stack(b->cx->diag));
-    if (UNLIKELY(waiter_work(EXPR_STEPS))) {
-        return waiter_report_work(b->cx->diag);
-    }
-    if (UNLIKELY(arena_is_spent(b->arena))) {
-        return sql_out_of_memory(b->cx);
-    }
+    TRY(bind__proceed(b, EXPR_STEPS));
     switch (ast->kind) {
     case AST_NULL:
     case AST_BOOLEAN:
@@ -924,7 +921,9 @@ bind__expr(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     default:
         ASSERT((size_t)ast->kind < ARRAY_SIZE(forms));
         ASSERT(forms[ast->kind] != NULL);
-        TRY(forms[ast->kind](b, scope, ast, expr_out));
-        return bind__merge_collations(b, *expr_out);
+        b->depth++;
+        enum status status = forms[ast->kind](b, scope, ast, expr_out);
+        b->depth--;
+        return status == STATUS_OK ? bind__merge_collations(b, *expr_out) : status;
     }
 }

@@ -364,21 +364,13 @@ merge_column(struct binder *b, enum ast_join_kind kind, struct expr *left, struc
 }
 
 static enum status
-add_using_condition(struct binder *b, struct expr *left, struct expr *right, struct expr **on)
+add_using_condition(struct binder *b, struct expr *left, struct expr *right,
+                    struct logic_list *on)
 {
     struct expr *equal = NULL;
     TRY(bind__operator(b, NULL, "=", bind__copy(b, left, 0), bind__copy(b, right, 0), 0,
                        &equal));
-    if (*on == NULL) {
-        *on = equal;
-        return STATUS_OK;
-    }
-    struct expr *both = bind__new(b, EXPR_AND, TYPE_BOOL, 0);
-    both->arg_count = 2;
-    both->args = arena_array(b->arena, struct expr *, 2);
-    both->args[0] = *on;
-    both->args[1] = equal;
-    *on = both;
+    logic_list_add(on, b->arena, equal);
     return STATUS_OK;
 }
 
@@ -399,6 +391,7 @@ join_using(struct binder *b, const struct ast_from *ast, const struct ast_name_l
            const struct joined *left, const struct joined *right, struct joined *out)
 {
     struct name_space *names = bind__join_names(b, left->names, right->names);
+    struct logic_list on = {.kind = EXPR_AND};
     unsigned at = 0;
     for (unsigned i = 0; i < columns->count; i++) {
         const char *name = columns->items[i].name;
@@ -409,7 +402,8 @@ join_using(struct binder *b, const struct ast_from *ast, const struct ast_name_l
         }
         TRY(find_using_column(b, left->names, name, "left", &from_left));
         TRY(find_using_column(b, right->names, name, "right", &from_right));
-        TRY(add_using_condition(b, from_left->expr, from_right->expr, &out->item->on));
+        TRY(add_using_condition(b, from_left->expr, from_right->expr, &on));
+        TRY(bind__proceed(b, names->column_count));
         names->columns[at].name = name;
         TRY(merge_column(b, ast->join.kind, from_left->expr, from_right->expr,
                          &names->columns[at++].expr));
@@ -423,6 +417,7 @@ join_using(struct binder *b, const struct ast_from *ast, const struct ast_name_l
         }
     }
     names->column_count = at;
+    out->item->on = on.expr;
     out->names = names;
     return STATUS_OK;
 }
@@ -621,9 +616,9 @@ bind_item(struct binder *b, struct scope *scope, const struct ast_from *ast, str
 {
     unsigned range_no = 0;
     const char *schema = NULL;
+    TRY(bind__proceed(b, (uint64_t)EXPR_STEPS * scope->query->range_count));
     switch (ast->kind) {
     case AST_FROM_JOIN:
-        TRY(thread_check_stack(b->cx->diag));
         return bind_join(b, scope, ast, out);
     case AST_FROM_SUBQUERY:
         TRY(bind_from_subquery(b, scope, ast, &range_no));

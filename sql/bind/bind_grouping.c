@@ -6,6 +6,7 @@
 #include "sql/bind/bind_internal.h"
 
 #define GROUPING_SETS_MAX 4096U
+#define TOO_MANY_SETS "too many grouping sets present (maximum 4096)"
 #define CUBE_ARGS_MAX 12U
 #define GROUPS_IN_SETS_MAX 64U
 
@@ -63,6 +64,7 @@ combine_args(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                              diag_fail(b->cx->diag, STATUS_LIMIT, SQLSTATE_TOO_MANY_COLUMNS,
                                        "CUBE is limited to %u elements", CUBE_ARGS_MAX));
     }
+    TRY(count < GROUPING_SETS_MAX ? STATUS_OK : too_complex(b, ast->position, TOO_MANY_SETS));
     uint64_t *args = arena_array(b->arena, uint64_t, count);
     for (unsigned i = 0; i < count; i++) {
         TRY(plain_set(b, scope, ast->args.items[i], &written->items[i], &args[i]));
@@ -82,7 +84,7 @@ static enum status
 append_sets(struct binder *b, struct set_list *list, const struct set_list *more, int position)
 {
     if (list->count + more->count > GROUPING_SETS_MAX) {
-        return too_complex(b, position, "too many grouping sets present (maximum 4096)");
+        return too_complex(b, position, TOO_MANY_SETS);
     }
     uint64_t *grown = arena_array(b->arena, uint64_t, list->count + more->count);
     if (list->count > 0) {
@@ -98,7 +100,7 @@ static enum status
 sets_of(struct binder *b, struct scope *scope, const struct ast_expr *ast,
         struct grouping *written, struct set_list *list_out)
 {
-    TRY(thread_check_stack(b->cx->diag));
+    TRY(bind__proceed(b, GROUPING_SETS_MAX));
     *list_out = (struct set_list){0};
     if (is_set_item(ast)) {
         written->kind = ast->kind == AST_ROLLUP ? GROUPING_ROLLUP
@@ -128,7 +130,7 @@ static enum status
 multiply(struct binder *b, struct set_list *list, const struct set_list *by, int position)
 {
     if ((uint64_t)list->count * by->count > GROUPING_SETS_MAX) {
-        return too_complex(b, position, "too many grouping sets present (maximum 4096)");
+        return too_complex(b, position, TOO_MANY_SETS);
     }
     uint64_t *product = arena_array(b->arena, uint64_t, list->count * by->count);
     for (unsigned i = 0; i < list->count * by->count; i++) {

@@ -140,6 +140,8 @@ struct binder {
     struct bound_table *tables;  /* those of users that were found by name */
     struct recursion *recursion; /* for the next query that is bound, a UNION */
     unsigned query_count, copies;
+    unsigned depth;                      /* of the expression that is being bound */
+    uint64_t repeated_nodes;             /* see bind__repeat() */
     unsigned effect_count;               /* changes, locks, functions with effects */
     const char *effect;                  /* the first: "nextval()", "SELECT FOR UPDATE" */
     bool no_positions;                   /* the text is not the client's: a column's default */
@@ -255,6 +257,13 @@ MUST_CHECK enum status bind__condition(struct binder *b, struct scope *scope,
                                        const struct ast_expr *ast, const char *what,
                                        struct expr **expr_out);
 /* AND, NOT, IS NULL and their like; `second` NULL: it has one operand. */
+/* Checks depth, cancel and memory; `steps` as for waiter_work(). */
+MUST_CHECK enum status bind__proceed(struct binder *b, uint64_t steps);
+/* `expr` is going to stand in more places of the tree; 54001 if that makes it too large. */
+MUST_CHECK enum status bind__repeat(struct binder *b, const struct expr *expr,
+                                    unsigned more_times);
+/* The same for a window, which shares keys with its base window and with its frame. */
+MUST_CHECK enum status bind__repeat_window(struct binder *b, const struct window *window);
 struct expr *bind__logic(struct binder *b, enum expr_kind kind, struct expr *first,
                          struct expr *second);
 /* An operator over bound operands; `left` NULL: prefix. */

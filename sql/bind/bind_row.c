@@ -64,7 +64,7 @@ bind__row(struct binder *b, struct scope *scope, const struct ast_expr *ast,
           struct expr **expr_out)
 {
     struct fields fields = {0};
-    for (unsigned i = 0; i < ast->args.count; i++) {
+    for (unsigned i = 0; i < ast->args.count && fields.count <= TARGETS_MAX; i++) {
         const struct ast_expr *item = ast->args.items[i];
         struct expr *expr = NULL;
         if (item->kind == AST_FIELD && item->op.star) {
@@ -86,6 +86,10 @@ bind__row(struct binder *b, struct scope *scope, const struct ast_expr *ast,
         for (unsigned c = 0; c < count; c++) {
             add_field(b, &fields, bind__copy(b, columns[c].expr, level));
         }
+    }
+    if (fields.count > TARGETS_MAX) {
+        return diag_fail(b->cx->diag, STATUS_LIMIT, SQLSTATE_TOO_MANY_COLUMNS,
+                         "ROW expressions can have at most %u entries", TARGETS_MAX);
     }
     const char **names = arena_array(b->arena, const char *, fields.count + 1);
     for (unsigned i = 0; i < fields.count; i++) {

@@ -102,7 +102,7 @@ bind__targets(struct binder *b, struct scope *scope, const struct ast_target_lis
               struct target **targets_out, unsigned *count_out)
 {
     struct target_builder builder = {0};
-    for (unsigned i = 0; i < list->count; i++) {
+    for (unsigned i = 0; i < list->count && builder.count <= TARGETS_MAX; i++) {
         const struct ast_target *ast = &list->items[i];
         if (ast->expr->kind == AST_COLUMN && ast->expr->column.star) {
             TRY(add_star(b, scope, ast->expr, &builder));

@@ -50,6 +50,32 @@ set_call_column(struct arena *arena, const struct expr *call, unsigned no)
     return column;
 }
 
+void
+logic_list_add(struct logic_list *list, struct arena *arena, struct expr *operand)
+{
+    if (operand == NULL) {
+        return;
+    }
+    unsigned no = list->count++;
+    if (no == 0) {
+        list->expr = operand;
+        return;
+    }
+    if ((no & (no - 1)) == 0) { /* the capacity doubles at each power of two */
+        struct expr *grown = arena_new(arena, struct expr);
+        *grown = (struct expr){.kind = list->kind,
+                               .type = TYPE_BOOL,
+                               .typmod = -1,
+                               .position = list->expr->position,
+                               .args = arena_array(arena, struct expr *, 2 * no)};
+        memcpy(grown->args, no == 1 ? &list->expr : list->expr->args,
+               no * sizeof(*grown->args));
+        list->expr = grown;
+    }
+    list->expr->args[list->count - 1] = operand;
+    list->expr->arg_count = list->count;
+}
+
 /* ---- relations named ---- */
 struct named_relations {
     struct object_id *ids;

@@ -336,6 +336,7 @@ bind__named_windows(struct binder *b, struct scope *scope)
         }
         struct window *window;
         TRY(bind_window(b, scope, ast, &window));
+        TRY(bind__repeat_window(b, window));
         window->name = ast->name;
         add_window(b, scope->query, window);
     }
@@ -353,11 +354,16 @@ window_of(struct binder *b, struct scope *scope, const struct ast_window *ast,
     }
     struct window *window;
     TRY(bind_window(b, scope, ast, &window));
+    TRY(bind__repeat_window(b, window));
     for (unsigned i = 0; i < scope->query->window_count; i++) {
         if (windows_equal(scope->query->windows[i], window)) {
             *window_no_out = i;
             return STATUS_OK;
         }
+    }
+    if (scope->query->window_count >= TARGETS_MAX) {
+        return diag_fail(b->cx->diag, STATUS_LIMIT, SQLSTATE_TOO_MANY_COLUMNS,
+                         "a query can have at most %u windows", TARGETS_MAX);
     }
     *window_no_out = scope->query->window_count;
     add_window(b, scope->query, window);

@@ -106,6 +106,16 @@ struct user_call {
 /* The user's function that `expr` calls, if that has output parameters; else NULL. */
 const struct user_function *expr_function_with_outputs(const struct expr *expr);
 
+/* An AND or OR that grows by one operand at a time. It stays flat: a chain of pairs would be as
+ * deep as the list is long. */
+struct logic_list {
+    enum expr_kind kind;
+    unsigned count;
+    struct expr *expr; /* NULL without operands; a single operand stands for itself */
+};
+/* NULL adds nothing. */
+void logic_list_add(struct logic_list *list, struct arena *arena, struct expr *operand);
+
 /* ---- windows ---- */
 enum frame_mode { FRAME_RANGE, FRAME_ROWS, FRAME_GROUPS };
 enum frame_bound {

@@ -218,6 +218,7 @@ catalog__check_key_type(struct sql_context *cx, const struct type *type)
 {
     const struct table_def *relation;
     type = type_named(type);
+    TRY(thread_check_stack(cx->diag));
     TRY(txn_check(cx->txn, cx->diag));
     if (!type_is_of_relation(type)) {
         return type->base == NULL ? STATUS_OK : catalog__check_key_type(cx, type->base);

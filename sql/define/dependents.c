@@ -159,6 +159,7 @@ walk_views(struct dependents *d, struct object_id relation, unsigned attribute_n
     struct sql_context *cx = &d->session->cx;
     struct buf views = BUF_EMPTY;
     TRY(thread_check_stack(cx->diag));
+    TRY(txn_check(cx->txn, cx->diag));
     enum status status = catalog_view_users(cx, relation, attribute_no, &views);
     for (size_t i = views.size / sizeof(struct object_id); status == STATUS_OK && i > 0; i--) {
         struct object_id id;
@@ -433,6 +434,7 @@ add_domain_of_type(void *arg, const struct type *type, uint32_t schema)
 {
     const struct type_mentions *names = arg;
     UNUSED(schema);
+    TRY(txn_check(names->d->session->cx.txn, names->d->session->cx.diag));
     const struct type *inner =
         type->base == NULL && type->multirange != NULL ? type->element_type : type->base;
     if (inner != NULL && type_named(inner) == names->type) {
@@ -543,6 +545,7 @@ add_row_users(struct dependents *d, const struct table_def *table, unsigned colu
     struct sql_context *cx = &d->session->cx;
     const struct type *type;
     TRY(thread_check_stack(cx->diag));
+    TRY(txn_check(cx->txn, cx->diag));
     TRY(catalog_used_row_type(cx, table, &type));
     if (type == NULL || column_no == ANY_COLUMN) {
         return type == NULL ? STATUS_OK : dependents__add_type(d, type);
@@ -672,6 +675,7 @@ drop(const struct dependents *d, const struct dependent *one)
     if (one->function != 0) {
         return STATUS_OK; /* see drop_all() */
     }
+    TRY(txn_check(cx->txn, cx->diag));
     TRY(catalog_relation_name(cx, one->table.v, &schema, &name));
     if (name == NULL) {
         return STATUS_OK; /* it went with an earlier dependent */

@@ -176,6 +176,10 @@ statement__create_domain(struct sql_session *session, struct run *run, struct sq
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
                          "\"%s\" is not a valid base type for a domain", domain.type->sql_name);
     }
+    if (domain.type->depth >= TYPE_DEPTH_MAX) {
+        return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_STATEMENT_TOO_COMPLEX,
+                         "types are nested more than %u levels deep", TYPE_DEPTH_MAX);
+    }
     TRY(store_default(cx, statement->default_expr, &domain));
     TRY(catalog_add_domain(cx, schema, &domain, &oid));
     for (unsigned i = 0; i < statement->check_count; i++) {

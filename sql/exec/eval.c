@@ -261,8 +261,9 @@ px__eval_rows(struct execution *ex, const struct px *px, const struct batch *in,
         return px__eval(ex, px, in, arena, out);
     }
     struct batch part;
-    batch__gather(&part, in, rows, count, px->slots == NULL ? rows : px->slots, px->slot_count,
-                  arena);
+    static const unsigned no_slots[1];
+    batch__gather(&part, in, rows, count, px->slots == NULL ? no_slots : px->slots,
+                  px->slot_count, arena);
     return px__eval(ex, px, &part, arena, out);
 }
 

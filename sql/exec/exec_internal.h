@@ -153,7 +153,7 @@ struct value value__copy(const struct type *type, const struct value *value,
 struct vector vector__borrow(const struct type *type, struct value *value);
 /* All columns of `in` at `rows`; those not in `slots` stay empty. slots NULL: all. */
 void batch__gather(struct batch *out, const struct batch *in, const uint16_t *rows,
-                   unsigned count, const uint16_t *slots, unsigned slot_count,
+                   unsigned count, const unsigned *slots, unsigned slot_count,
                    struct arena *arena);
 /* Copies the bytes that rows from `first` on borrow into `arena`; gives their number. */
 size_t batch__own_bytes(struct batch *batch, unsigned first, struct arena *arena);

@@ -302,8 +302,8 @@ read_px(struct reading *r, unsigned depth)
         px->no = read_u16(&r->in);
         r->failed = r->failed || px->no >= r->parts->read_count;
         px->slot_count = 1;
-        px->slots = arena_array(r->arena, uint16_t, 1);
-        px->slots[0] = (uint16_t)px->no;
+        px->slots = arena_array(r->arena, unsigned, 1);
+        px->slots[0] = px->no;
     } else {
         read_operation(r, px, depth);
     }

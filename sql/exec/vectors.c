@@ -184,7 +184,7 @@ vector__borrow(const struct type *type, struct value *value)
 
 void
 batch__gather(struct batch *out, const struct batch *in, const uint16_t *rows, unsigned count,
-              const uint16_t *slots, unsigned slot_count, struct arena *arena)
+              const unsigned *slots, unsigned slot_count, struct arena *arena)
 {
     out->row_count = count;
     out->column_count = in->column_count;

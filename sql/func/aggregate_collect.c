@@ -236,7 +236,7 @@ finish_jsonb(struct func_call *call, const struct collected_state *s, bool is_ob
         TRY(func__check_room(call, call->arena, 0));
     }
     out->bytes = json_encode(whole, call->arena);
-    return STATUS_OK;
+    return json_check_depth(out->bytes, call->diag);
 }
 enum status
 jsonb_agg_finish(FINISH_PARAMETERS)

@@ -39,6 +39,7 @@ static enum status
 give(struct func_call *call, const struct json_node *node, struct value *out)
 {
     out->bytes = json_encode(node, call->arena);
+    TRY(json_check_depth(out->bytes, call->diag));
     return func__check_room(call, call->arena, 0);
 }
 

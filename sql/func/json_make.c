@@ -246,7 +246,7 @@ DEFINE_ROWS_OF(to_jsonb, 1)
     struct json_node *node = NULL;
     TRY(func__json_node(call, types[0], &v[0], &node));
     out->bytes = json_encode(node, call->arena);
-    return STATUS_OK;
+    return json_check_depth(out->bytes, call->diag);
 }
 
 /* ---- json_build_object(), json_build_array() ---- */
@@ -336,7 +336,7 @@ DEFINE_ROWS_OF(jsonb_build_object, call->arg_count)
         json_node_add(object, key, value);
     }
     out->bytes = json_encode(object, call->arena);
-    return STATUS_OK;
+    return json_check_depth(out->bytes, call->diag);
 }
 DEFINE_ROWS_OF(jsonb_build_array, call->arg_count)
 {
@@ -347,7 +347,7 @@ DEFINE_ROWS_OF(jsonb_build_array, call->arg_count)
         json_node_add(array, slice_make(NULL, 0), value);
     }
     out->bytes = json_encode(array, call->arena);
-    return STATUS_OK;
+    return json_check_depth(out->bytes, call->diag);
 }
 
 /* ---- json_object(): names and values are texts ---- */

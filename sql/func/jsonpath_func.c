@@ -117,6 +117,7 @@ DEFINE_ROWS(jsonb_path_query_array, call->arg_count)
         json_node_add(array, slice_make("", 0), json_node_of(call->arena, &found.items[i]));
     }
     out->bytes = json_encode(array, call->arena);
+    TRY(json_check_depth(out->bytes, call->diag));
     return func__row_done(call, ROW_STEPS);
 }
 

@@ -6,7 +6,7 @@
  *           of its own (AST_UNSUPPORTED) that answers 0A000 when it is run.
  * Does not: look at names or types (sql/bind).
  * Owns:     the tree lies in `arena`, whose budget it keeps to (53200).
- * Thread:   any with an 8 MiB stack.
+ * Thread:   any with a stack of THREAD_STACK_BYTES.
  * See:      ast.h for the tree; README.md for who may include pg_query.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once

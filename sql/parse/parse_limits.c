@@ -52,7 +52,7 @@ struct limits_scan {
     struct diag *diag;
     unsigned level_no;
     size_t rescanned_bytes; /* see skip_block_comment() */
-    bool after_dot;         /* a word here is a name, or "1." stood before an operator */
+    bool after_dot;         /* a word here is a name */
     struct level levels[PARSE_DEPTH_MAX + 1];
 };
 
@@ -156,15 +156,20 @@ leave_level(struct limits_scan *scan)
     outer->tallest_inner = MAX(outer->tallest_inner, 1 + inner->unions + inner->tallest_branch);
 }
 
-/* `)` and `]` also end a CASE that was left open: it was a label, or the grammar will
- * complain. */
-static void
-close_bracket(struct limits_scan *scan)
+/* A CASE that is open at `)`, `]` or UNION was a label, or the grammar will complain. */
+static struct level *
+leave_cases(struct limits_scan *scan)
 {
     while (scan->level_no > 0 && scan->levels[scan->level_no].is_case) {
         leave_level(scan);
     }
-    if (scan->level_no > 0) {
+    return &scan->levels[scan->level_no];
+}
+
+static void
+close_bracket(struct limits_scan *scan)
+{
+    if (leave_cases(scan) != scan->levels) {
         leave_level(scan);
     }
 }
@@ -214,8 +219,6 @@ static const struct word {
     {"explain", WORD_OPERATOR},  {"when", WORD_OR},
 };
 
-/* After a dot nothing is taken off: t.and is a column. What counts is counted all the same, for
- * "1. IS NULL" has a dot, too. */
 static enum status
 apply_word(struct limits_scan *scan, enum word_effect effect)
 {
@@ -230,19 +233,17 @@ apply_word(struct limits_scan *scan, enum word_effect effect)
         return STATUS_OK;
     case WORD_AND:
         if (level->betweens > 0) { /* x BETWEEN 1 AND NOT x BETWEEN 1 AND NOT .. nests */
-            level->betweens -= !scan->after_dot;
+            level->betweens--;
             return STATUS_OK;
         }
         /* fall through */
     case WORD_OR:
-        if (!scan->after_dot) {
-            end_item(level);
-        }
+        end_item(level);
         return STATUS_OK;
     case WORD_CASE:
-        return scan->after_dot ? STATUS_OK : open_level(scan, true);
+        return open_level(scan, true);
     case WORD_END:
-        if (level->is_case && !scan->after_dot) {
+        if (level->is_case) {
             leave_level(scan);
         }
         return STATUS_OK;
@@ -250,9 +251,8 @@ apply_word(struct limits_scan *scan, enum word_effect effect)
         level->unions = MAX(level->unions, SELECT_WEIGHT); /* once for all branches */
         return STATUS_OK;
     case WORD_UNION:
-        if (!scan->after_dot) {
-            end_branch(level);
-        }
+        level = leave_cases(scan);
+        end_branch(level);
         level->unions += UNION_WEIGHT;
         return STATUS_OK;
     case WORD_JOIN: /* a JOIN b ON x AND y JOIN c ..: AND does not end it */
@@ -265,7 +265,7 @@ apply_word(struct limits_scan *scan, enum word_effect effect)
 static enum status
 count_word(struct limits_scan *scan, const uint8_t *word, size_t size)
 {
-    if (size < 2 || size > 9) {
+    if (scan->after_dot || size < 2 || size > 9) {
         return STATUS_OK;
     }
     for (size_t i = 0; i < ARRAY_SIZE(words); i++) {
@@ -427,6 +427,9 @@ read_word(struct limits_scan *scan)
     if (scan->at < scan->end && *scan->at == '\'' && size == 1 && (*word | 32) == 'e') {
         skip_escape_string(scan);
         return STATUS_OK;
+    }
+    if (scan->at < scan->end && *scan->at == '.' && *word >= '0' && *word <= '9') {
+        scan->at++; /* the dot of "1. END" is part of the number */
     }
     return count_word(scan, word, size);
 }

@@ -10,8 +10,9 @@
 #include "base/slice.h"
 #include "base/status.h"
 
-/* Levels of a tree: an operator counts one, a parenthesis one, a nested SELECT eight. Frames of
- * libpg_query, of our binder and executor must fit 8 MiB at this depth, sanitizers included. */
+/* Levels of a tree: an operator counts one, a parenthesis one, a nested SELECT eight. A level
+ * such as f(1 ORDER BY a OR b AND ..) takes up to 10 KiB of stack in libpg_query. All of them
+ * must fit beyond STACK_CHECKED_BYTES (base/thread.h). */
 #define PARSE_DEPTH_MAX 1200
 
 /* *token_count_out: about how many tokens the grammar will see; NULL is fine. */

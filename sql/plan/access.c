@@ -663,7 +663,9 @@ subquery_leaf(struct planner *pl, unsigned range_no, struct conjuncts *conjuncts
     struct conjuncts outside = {0};
     for (unsigned i = 0; i < conjuncts->count; i++) {
         const struct expr *expr = conjuncts->list[i].expr;
-        const struct query *with = query__push_down(pl->cx->arena, query, range_no, expr);
+        const struct query *with = i < PUSHED_CONDITIONS_MAX
+                                       ? query__push_down(pl->cx->arena, query, range_no, expr)
+                                       : NULL;
         query = with != NULL ? with : query;
         conjuncts__add(pl, &outside, with != NULL ? NULL : expr);
     }

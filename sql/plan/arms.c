@@ -21,11 +21,11 @@ part_of_arm(struct planner *pl, struct expr *arm, uint64_t range)
     if (is_of_range(arm, range)) {
         return arm;
     }
-    struct expr *all = NULL;
+    struct logic_list all = {.kind = EXPR_AND};
     for (unsigned i = 0; arm->kind == EXPR_AND && i < arm->arg_count; i++) {
-        all = expr__both(pl->cx->arena, all, part_of_arm(pl, arm->args[i], range));
+        logic_list_add(&all, pl->cx->arena, part_of_arm(pl, arm->args[i], range));
     }
-    return all;
+    return all.expr;
 }
 
 static struct expr *

@@ -3,6 +3,9 @@
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
+#define PLAN_NODES_MAX 30000 /* bounds the depth for passes that do not check the stack */
+#define QUERY_STEPS 10000    /* of waiter_work(), for planning one query */
+
 struct plan_node *
 plan__node(struct planner *pl, enum plan_kind kind)
 {
@@ -168,12 +171,16 @@ struct group_parts {
     struct layout layout; /* of the aggregate's result: group expressions, then aggregates */
     unsigned group_count;
     bool in_aggregate;
+    enum status status;
 };
 
 static void
 add_expr(struct group_parts *parts, const struct expr *expr)
 {
-    if (layout__find_expr(&parts->layout, expr) < 0) {
+    if (parts->status == STATUS_OK) {
+        parts->status = plan__proceed(parts->pl, parts->layout.count);
+    }
+    if (parts->status == STATUS_OK && layout__find_expr(&parts->layout, expr) < 0) {
         layout__add(parts->pl, &parts->layout,
                     (struct slot_ref){.range_no = RANGE_NO_EXPR, .expr = expr});
     }
@@ -289,6 +296,7 @@ plan_groups(struct planner *pl, struct rel *rel)
     }
     parts.group_count = parts.layout.count;
     query_walk(query, 0, visit_aggregate, &parts);
+    TRY(parts.status);
     struct plan_node *node = plan__node(pl, PLAN_AGGREGATE);
     node->left = rel->node;
     node->rows = query->group_count == 0 ? 1 : MAX(rel->node->rows / 10, 1);
@@ -539,10 +547,18 @@ plan_limit(struct planner *pl, struct plan_node **node, const unsigned *place)
 static enum status plan_any(struct planner *pl, struct plan_node **node_out);
 
 enum status
+plan__proceed(struct planner *pl, uint64_t steps)
+{
+    TRY(thread_check_stack(pl->cx->diag));
+    TRY(waiter_progress(steps, pl->cx->diag));
+    return arena_is_spent(pl->cx->arena) ? sql_out_of_memory(pl->cx) : STATUS_OK;
+}
+
+enum status
 plan__child(struct planner *pl, const struct query *query, bool runs_once,
             struct planner *child_out, struct plan_node **node_out)
 {
-    TRY(thread_check_stack(pl->cx->diag));
+    TRY(plan__proceed(pl, QUERY_STEPS));
     *child_out = (struct planner){
         .cx = pl->cx,
         .plan = pl->plan,
@@ -646,6 +662,10 @@ plan_any(struct planner *pl, struct plan_node **node_out)
     TRY(plan__note_ranges(pl));
     TRY(plan_by_kind(pl, node_out));
     TRY(plan__changes(pl));
+    if (pl->plan->node_count > PLAN_NODES_MAX) {
+        return diag_fail(pl->cx->diag, STATUS_LIMIT, SQLSTATE_STATEMENT_TOO_COMPLEX,
+                         "a plan may have at most %d operators", PLAN_NODES_MAX);
+    }
     for (unsigned i = 0; i < with_count; i++) {
         if (pl->with[i].plan != NULL) {
             pl->with[i].plan->owner = *node_out;

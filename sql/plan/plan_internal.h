@@ -45,7 +45,7 @@ struct px {
     unsigned arg_count;
     struct px **args;
     unsigned slot_count; /* slots that it reads, each once */
-    uint16_t *slots;
+    unsigned *slots;
 };
 
 /* What CAST_DOMAIN asks of values; the conditions read slot 0. */

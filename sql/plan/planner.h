@@ -210,6 +210,8 @@ struct plan_node *plan__filter_above(struct planner *pl, struct plan_node *input
 MUST_CHECK enum status plan__child(struct planner *pl, const struct query *query,
                                    bool runs_once, struct planner *child_out,
                                    struct plan_node **node_out);
+/* Checks stack, cancel and memory; `steps` as for waiter_work(). */
+MUST_CHECK enum status plan__proceed(struct planner *pl, uint64_t steps);
 void plan__lock_table(struct planner *pl, struct object_id table, enum table_lock_mode mode);
 
 /* ---- prefix.c ---- */

@@ -49,7 +49,7 @@ is_movable(const struct query *outer, const struct query *inner)
 struct size {
     unsigned range_no;
     const struct query *inner;
-    unsigned nodes;
+    unsigned nodes, operation_count;
     bool computes_inside; /* a sub-query would get an expression for a column */
 };
 
@@ -57,6 +57,7 @@ static void
 count_use(void *arg, struct expr *expr, unsigned depth)
 {
     struct size *size = arg;
+    size->operation_count += expr->arg_count > 0;
     if (expr->kind == EXPR_COLUMN && expr->column.level == depth &&
         expr->column.range_no == size->range_no && size->nodes <= NODES_ADDED_MAX) {
         const struct expr *target = size->inner->targets[expr->column.column_no].expr;
@@ -75,7 +76,7 @@ takes_expressions(const struct query *outer, unsigned range_no, const struct que
     query_walk(outer, 0, count_use, &size);
     bool hides_groups =
         outer->grouping_set_count > 0 || (outer->group_count > 0 && size.computes_inside);
-    return size.nodes <= NODES_ADDED_MAX &&
+    return rewrite__may_grow(size.operation_count, size.nodes) &&
            (!hides_groups || outer->ranges[range_no].is_tested);
 }
 

@@ -64,7 +64,7 @@ is_grouped_by(const struct query *query, unsigned target_no)
 
 struct question {
     const struct query *into;
-    unsigned nodes_added;
+    unsigned nodes_added, operation_count;
     bool refused;
 };
 
@@ -73,6 +73,7 @@ ask(void *arg, struct expr *expr, unsigned depth)
 {
     struct question *question = arg;
     const struct query *into = question->into;
+    question->operation_count += expr->arg_count > 0;
     if (question->refused || depth > 0 || expr_has_query(expr)) {
         question->refused = true;
     } else if (expr->kind == EXPR_COLUMN && expr->column.level == 0 &&
@@ -102,7 +103,8 @@ takes(const struct query *query, const struct expr *condition)
         return false;
     }
     expr_walk(condition, 0, ask, &question);
-    return !question.refused;
+    return !question.refused &&
+           rewrite__may_grow(question.operation_count, question.nodes_added);
 }
 
 static const struct query *

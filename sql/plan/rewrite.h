@@ -66,6 +66,15 @@ const struct query *query__drop_targets(struct arena *arena, const struct query 
 /* An expression that takes the place of a column which is named twice doubles at each level of
  * sub-queries. So a rewrite is left out if it would make more nodes than this. */
 #define NODES_ADDED_MAX 2000
+/* Rewrites add up over the levels, so these two bound the depth of their result. A tree with
+ * more operations than this gets no further ones; each pushed condition adds an AND. */
+#define GROWING_OPERATIONS_MAX 10000
+#define PUSHED_CONDITIONS_MAX 1000
+static inline bool
+rewrite__may_grow(unsigned operation_count, unsigned nodes_added)
+{
+    return nodes_added <= (operation_count <= GROWING_OPERATIONS_MAX ? NODES_ADDED_MAX : 0);
+}
 unsigned expr__node_count(const struct expr *expr);
 struct expr *expr__duplicate(struct arena *arena, const struct expr *expr);
 struct expr *expr__both(struct arena *arena, struct expr *a, struct expr *b); /* a AND b */

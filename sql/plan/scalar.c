@@ -74,8 +74,8 @@ plan__slot(struct planner *pl, unsigned slot, const struct type *type, int32_t t
     struct px *px = new_px(pl, EXPR_COLUMN, type, typmod);
     px->no = slot;
     px->slot_count = 1;
-    px->slots = arena_array(pl->cx->arena, uint16_t, 1);
-    px->slots[0] = (uint16_t)slot;
+    px->slots = arena_array(pl->cx->arena, unsigned, 1);
+    px->slots[0] = slot;
     return px;
 }
 
@@ -221,7 +221,7 @@ px__note_slots(struct arena *arena, struct px *px)
     for (unsigned i = 0; px->subplan != NULL && i < px->subplan->set_count; i++) {
         most += px->subplan->sets[i].px->slot_count;
     }
-    px->slots = arena_array(arena, uint16_t, MAX(most, 1U));
+    px->slots = arena_array(arena, unsigned, MAX(most, 1U));
     unsigned part_count = px->arg_count + (px->subplan != NULL ? px->subplan->set_count : 0);
     for (unsigned i = 0; i < part_count; i++) {
         const struct px *part =
@@ -347,6 +347,7 @@ plan__scalar(struct planner *pl, const struct expr *expr, const struct layout *l
              struct px **px_out)
 {
     *px_out = NULL;
+    TRY(plan__proceed(pl, layout->count + 1));
     const struct expr *aggregate = query_lifted_aggregate(pl->query, expr, 0);
     int slot = layout__find_expr(layout, aggregate != NULL ? aggregate : expr);
     if (slot >= 0) {
@@ -365,7 +366,6 @@ plan__scalar(struct planner *pl, const struct expr *expr, const struct layout *l
     case EXPR_COLUMN:
         return compile_column(pl, expr, layout, px_out);
     default:
-        TRY(thread_check_stack(pl->cx->diag));
         TRY(expr->kind == EXPR_EXISTS ? plan__choose_exists(pl, &expr) : STATUS_OK);
         return compile_operation(pl, expr, layout, px_out);
     }

@@ -26,15 +26,18 @@ struct window_parts {
     unsigned window_no;
     unsigned call_count, capacity;
     const struct expr **calls; /* over this window, each once */
+    enum status status;
 };
 
 static void
 note_call(void *arg, struct expr *expr, unsigned depth)
 {
     struct window_parts *parts = arg;
-    if (expr->kind != EXPR_WINDOW || depth != 0 || expr->op.window_no != parts->window_no) {
+    if (expr->kind != EXPR_WINDOW || depth != 0 || expr->op.window_no != parts->window_no ||
+        parts->status != STATUS_OK) {
         return;
     }
+    parts->status = plan__proceed(parts->pl, parts->call_count);
     for (unsigned i = 0; i < parts->call_count; i++) {
         if (expr_equal(parts->calls[i], expr)) {
             return;
@@ -187,6 +190,7 @@ plan__windows(struct planner *pl, struct rel *rel)
         for (unsigned t = 0; t < query->target_count; t++) {
             expr_walk(query->targets[t].expr, 0, note_call, &parts);
         }
+        TRY(parts.status);
         if (parts.call_count > 0) {
             ASSERT(rel->layout.count == rel->node->column_count);
             TRY(plan_window(&parts, rel));

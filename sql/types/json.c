@@ -1,6 +1,7 @@
 /* json.c: reading documents, texts and jsonb alike. See json.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/types/json.h"
+#include "base/thread.h"
 
 #define CONTAINER_HEADER 9 /* kind, count, size */
 
@@ -293,4 +294,28 @@ json_unquoted(const struct json *string, struct arena *arena)
         }
     }
     return slice_make(text, (size_t)(to - text));
+}
+
+/* Each level takes a header, so only large containers are opened. */
+static bool
+is_deeper_than(const struct json *value, size_t levels)
+{
+    if (value->kind < JSON_ARRAY || value->raw.size <= levels * CONTAINER_HEADER) {
+        return false;
+    }
+    struct json_items items = json_items(value);
+    struct slice key;
+    struct json item;
+    bool is_deeper = levels == 0;
+    while (!is_deeper && json_next(&items, NULL, &key, &item)) {
+        is_deeper = is_deeper_than(&item, levels - 1);
+    }
+    return is_deeper;
+}
+
+enum status
+json_check_depth(struct slice document, struct diag *diag)
+{
+    struct json value = json_open(true, document);
+    return is_deeper_than(&value, JSON_DEPTH_MAX) ? thread_too_deep(diag) : STATUS_OK;
 }

@@ -12,6 +12,9 @@
 
 #include "sql/types/type.h"
 
+/* Containers inside each other. No jsonb is deeper, so its readers do not check the stack. */
+#define JSON_DEPTH_MAX 6000
+
 enum json_kind { /* in PostgreSQL's order; stored */
                  JSON_NULL,
                  JSON_STRING,
@@ -75,6 +78,8 @@ struct json_node *json_node_of(struct arena *arena, const struct json *value); /
 void json_node_add(struct json_node *parent, struct slice key, struct json_node *child);
 /* The jsonb; of doubled keys the last counts. */
 struct slice json_encode(const struct json_node *node, struct arena *arena);
+/* For a jsonb into which others were put: 54001 beyond JSON_DEPTH_MAX. */
+MUST_CHECK enum status json_check_depth(struct slice document, struct diag *diag);
 
 /* Checks a text; with `node_out` also makes the document. 22P02 with PostgreSQL's detail. */
 MUST_CHECK enum status json_parse(struct slice text, struct arena *arena,

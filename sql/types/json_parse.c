@@ -9,7 +9,6 @@
 #include <ctype.h>
 #include <stdio.h>
 
-#define DEPTH_MAX 6000 /* what is nested deeper is refused, as where PostgreSQL's stack ends */
 #define CONTEXT_MAX 50
 #define TOKEN_STEPS 4
 
@@ -346,7 +345,7 @@ read_container(struct parser *p, struct json_node **out)
 {
     bool is_object = p->token == (enum token)'{';
     enum token last = (enum token)(is_object ? '}' : ']');
-    if (++p->depth > DEPTH_MAX) {
+    if (++p->depth > JSON_DEPTH_MAX) {
         return diag_fail(p->diag, STATUS_LIMIT, SQLSTATE_STATEMENT_TOO_COMPLEX,
                          "stack depth limit exceeded");
     }

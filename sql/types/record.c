@@ -132,9 +132,9 @@ enum status
 record_finish(struct record_builder *builder, enum status status, struct arena *arena,
               struct slice *bytes_out, struct diag *diag)
 {
-    if (status == STATUS_OK && builder->depth >= RECORD_DEPTH_MAX) {
+    if (status == STATUS_OK && MAX(builder->depth + 1, builder->type->depth) > TYPE_DEPTH_MAX) {
         status = diag_fail(diag, STATUS_LIMIT, SQLSTATE_STATEMENT_TOO_COMPLEX,
-                           "records are nested more than %d levels deep", RECORD_DEPTH_MAX);
+                           "records are nested more than %u levels deep", TYPE_DEPTH_MAX);
     }
     if (!type_is_composite(builder->type)) {
         put_u32(builder->bytes.data, builder->count);

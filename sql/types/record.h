@@ -12,8 +12,6 @@
 #include "sql/types/array.h"
 #include "sql/types/type.h"
 
-#define RECORD_DEPTH_MAX 100
-
 struct record_field {
     struct slice name;
     const struct type *type;
@@ -41,7 +39,7 @@ struct record_builder {
 void record_begin(struct record_builder *builder, const struct type *type);
 void record_add(struct record_builder *builder, const struct record_field *field);
 /* Frees what the builder has. A `status` other than OK is returned as it is; 54001 beyond
- * RECORD_DEPTH_MAX. */
+ * TYPE_DEPTH_MAX. */
 MUST_CHECK enum status record_finish(struct record_builder *builder, enum status status,
                                      struct arena *arena, struct slice *bytes_out,
                                      struct diag *diag);

@@ -141,6 +141,10 @@ struct type_field {
     uint16_t attribute_no; /* from 1; dropped fields leave gaps */
 };
 
+/* No value has a deeper type, so recursion over values does not check the stack. A composite
+ * type itself may get deeper when one of its members is altered. */
+#define TYPE_DEPTH_MAX 100U
+
 struct type {
     uint32_t oid;         /* PostgreSQL's: goes over the wire and into catalogs */
     const char *name;     /* pg_type.typname: "int4" */
@@ -165,6 +169,7 @@ struct type {
     const struct type_field *fields;
     const struct type *multirange; /* of a user's range type */
     bool has_domain_field;         /* a field is a domain or contains one */
+    unsigned depth; /* domains and composite types inside each other, this one included */
 };
 
 /* TYPE_INT4, TYPE_INT4_ARRAY ...: arrays of one object, so that the name is a pointer. */

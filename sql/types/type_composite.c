@@ -1,6 +1,7 @@
 /* type_composite.c: composite types: rows whose fields the type describes.
  * SPDX-License-Identifier: Apache-2.0 */
 
+#include "base/thread.h"
 #include "base/wait.h"
 #include "sql/types/type_internal.h"
 
@@ -19,7 +20,9 @@ type_make_composite(const struct type_description *of, struct type *type, struct
     type->array_type = array;
     type->field_count = of->field_count;
     type->fields = of->fields;
+    type->depth = 1;
     for (unsigned i = 0; i < of->field_count; i++) {
+        type->depth = MAX(type->depth, of->fields[i].type->depth + 1);
         type->has_domain_field |= type_contains_domain(of->fields[i].type);
     }
     type__make_array(of, type, array);
@@ -39,8 +42,8 @@ type_contains(const struct type *type, uint32_t oid)
     while (type->oid != oid && type->base != NULL) {
         type = type_named(type->base);
     }
-    bool found =
-        type->oid == oid || waiter_work(type->field_count); /* yes makes callers refuse */
+    bool found = type->oid == oid || waiter_work(type->field_count) ||
+                 thread_check_stack(NULL) != STATUS_OK; /* yes makes callers refuse */
     for (unsigned i = 0; i < type->field_count && !found; i++) {
         found = type_contains(type->fields[i].type, oid);
     }

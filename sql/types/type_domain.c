@@ -20,6 +20,7 @@ type_make_domain(const struct type_description *of, struct type *type, struct ty
     type->io[0] = DOMAIN_IN;
     type->io[2] = DOMAIN_RECEIVE;
     type->base = of->base;
+    type->depth++;
     type->base_typmod = of->base_typmod;
     type__make_array(of, type, array);
 }

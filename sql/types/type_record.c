@@ -1,6 +1,7 @@
 /* type_record.c: rows as values; see record.h. SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/hash.h"
+#include "base/thread.h"
 #include "base/wait.h"
 #include "sql/types/number_text.h"
 #include "sql/types/record.h"
@@ -91,7 +92,7 @@ static enum status
 check_composite(const struct type *type, struct diag *diag)
 {
     return type_is_composite(type)
-               ? STATUS_OK
+               ? thread_check_stack(diag)
                : diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                            "input of anonymous composite types is not implemented");
 }

@@ -274,6 +274,8 @@ parse_script__chains_behind_closed_levels__add_up(void **state)
         {"select ", "case when true then ", "1", "+1", " end", STATUS_LIMIT},
         {"", "(", "select 1", " union select 1", ")", STATUS_LIMIT},
         {"select from ", "(", "a", " cross join a", ")", STATUS_LIMIT},
+        {"select ", "(", "1", "+1", ") + case when a then 1. end", STATUS_LIMIT},
+        {"", "", "select 1", " union select 1", " as end, 1 as case", STATUS_LIMIT},
         {"select ", "f(", "1", ", 1+1", ")", STATUS_OK},
         {"select ", "case when true then ", "1", " when a = 1 then 1", " end", STATUS_OK},
     };
