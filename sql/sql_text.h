@@ -17,6 +17,11 @@ struct sql_text {
 };
 void sql_text_deinit(struct sql_text *text);
 
+/* Around work that precedes a statement's run, such as parsing: statement_timeout applies to
+ * it. The start forgets an earlier cancel; a later one stays in the session's waiter. */
+void sql_start_clock(struct sql_session *session);
+void sql_stop_clock(struct sql_session *session);
+
 /* Must it run on the primary? Write, lock, effects, a block not READ ONLY, or a strong read. */
 bool sql_text_needs_primary(struct sql_text *text);
 /* All of it only reads: nothing of it can be lost, or be done twice. */

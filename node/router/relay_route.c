@@ -83,6 +83,9 @@ static enum status
 wait_for_what_was_seen(struct client *client, struct diag *diag)
 {
     struct node *node = client->node;
+    if (waiter_cancelled(&client->waiter)) { /* while the router parsed a long text */
+        return waiter_report_cancel(&client->waiter, diag);
+    }
     uint64_t index = atomic_load(&node->seen_index);
     bool reads_nothing = sql_txn_status(client->session) == SQL_TXN_FAILED;
     return reads_nothing || index <= store_applied_index(node->store)
@@ -313,7 +316,9 @@ run_query(struct client *client, const struct wire_message *message, struct slic
 {
     struct diag diag = {0};
     bool follows_part = client->relay != NULL && client->relay->here == HERE_READ;
+    sql_start_clock(client->session);
     bool goes_there = message->type == 'F' ? !follows_part : query_goes_there(client);
+    sql_stop_clock(client->session);
     if (follows_part && goes_there) {
         leave_part_here(client);
     } else if (follows_part) {
@@ -326,7 +331,9 @@ run_query(struct client *client, const struct wire_message *message, struct slic
         }
     } else if (wait_for_what_was_seen(client, &diag) != STATUS_OK) {
         client_fail(client, "ERROR", &diag);
-        if (follows_part) {
+        if (block_is_here(client)) {
+            sql_fail(client->session);
+        } else if (follows_part) {
             sql_fail(client->session);
             relay_block_ended(client, false);
         }
@@ -408,8 +415,10 @@ run_extended(struct client *client, struct slice unit)
 {
     struct relay *relay = client->relay;
     bool part = relay__is_part(unit);
+    sql_start_clock(client->session);
     bool needs = relay__there_is(relay, THERE_IN_PART) || block_is_there(client) ||
                  (client->state != CLIENT_SKIPPING && unit_needs_primary(client, unit));
+    sql_stop_clock(client->session);
     if (relay->there == THERE_PART_FAILED && part) {
         return; /* skipped there as well */
     }

@@ -218,10 +218,10 @@ cursor__run_portal(struct sql_session *session, struct portal *portal, uint64_t 
         .count = row_limit == 0 ? INT64_MAX : (int64_t)row_limit,
     };
     uint64_t count = 0;
-    session__start_clock(session);
+    sql_start_clock(session);
     bool fetched = run__start_fetch(session, result) == STATUS_OK &&
                    fetch(session, portal, &forward, sink, result, &count) == STATUS_OK;
-    session__stop_clock(session);
+    sql_stop_clock(session);
     if (!fetched) {
         result->state = SQL_FAILED;
         session__fail(session);

@@ -259,9 +259,9 @@ enum status
 sql_bind(struct sql_session *session, const char *portal_name, const char *prepared_name,
          const struct sql_param *params, unsigned param_count, struct diag *diag)
 {
-    session__start_clock(session);
+    sql_start_clock(session);
     enum status status = bind(session, portal_name, prepared_name, params, param_count, diag);
-    session__stop_clock(session);
+    sql_stop_clock(session);
     return status;
 }
 

@@ -610,9 +610,9 @@ enum status
 sql_prepare(struct sql_session *session, const char *name, const char *text,
             const uint32_t *param_types, unsigned param_count, struct diag *diag)
 {
-    session__start_clock(session);
+    sql_start_clock(session);
     enum status status = prepare(session, name, text, param_types, param_count, diag);
-    session__stop_clock(session);
+    sql_stop_clock(session);
     return status;
 }
 

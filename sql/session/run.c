@@ -499,14 +499,14 @@ start_clock(struct sql_session *session)
 }
 
 void
-session__start_clock(struct sql_session *session)
+sql_start_clock(struct sql_session *session)
 {
     waiter_reset_cancel(session->waiter);
     (void)start_clock(session);
 }
 
 void
-session__stop_clock(struct sql_session *session)
+sql_stop_clock(struct sql_session *session)
 {
     session->waiter->limit_ns = WAIT_FOREVER;
 }
@@ -644,7 +644,7 @@ run__step(struct sql_session *session, struct run *run, uint64_t row_limit,
     report_slow(session, prepared, begin_ns, result);
     prepared__unref(prepared);
     if (result->state != SQL_COPY_IN) {
-        session__stop_clock(session);
+        sql_stop_clock(session);
     }
 }
 

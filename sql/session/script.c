@@ -20,10 +20,11 @@ sql_text_open_script(struct sql_text *text, struct sql_script **script_out, stru
     struct sql_session *session = text->session;
     struct sql_script *script = &session->script;
     ASSERT(!script->open);
-    waiter_reset_cancel(session->waiter);
+    sql_start_clock(session);
     /* A simple query drops the unnamed statement, as PostgreSQL's does. */
     sql_prepared_close(session, "");
     enum status status = prepared__of_text(text, diag);
+    sql_stop_clock(session);
     if (status != STATUS_OK) {
         session__fail(session);
         return status;

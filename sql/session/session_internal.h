@@ -344,10 +344,6 @@ struct plan_unit *plan_unit__ref(struct plan_unit *unit);
 void plan_unit__unref(struct plan_unit *unit);
 
 /* ---- run.c ---- */
-/* Parse and Bind compute, too: statement_timeout counts from here, a cancel from before is
- * void. session__stop_clock() ends that. */
-void session__start_clock(struct sql_session *session);
-void session__stop_clock(struct sql_session *session);
 /* Starts or goes on; `row_limit` 0: all. Fills state and tag. Does not end transactions, but
  * for COMMIT and its like. After SQL_FAILED the transaction has been dealt with. */
 bool run__reads_for_client(const struct ast_statement *ast);

@@ -9,3 +9,11 @@ python3 "$ROOT/tests/cluster/cancel_client.py" "$P" >"$WORK/said" 2>&1 || fail "
 cat "$WORK/said"
 late=$(awk -v most="${1:-1000}" '$1 > most || $3 != "57014"' "$WORK/said")
 [ -z "$late" ] || fail "ended late, or before the cancel: $late"
+
+# The syntax error at the end of this text shows only if the parser does not obey the timeout.
+cluster local down --dir "$DIR" >/dev/null && rm -r "$DIR"
+up 2
+{ echo "SET statement_timeout = 1; SELECT 1 IN ("; seq -s, 100000; echo ") FROM FROM;"; } >"$WORK/long.sql"
+for port in $(all_ports); do
+    equal "a long text at $port" "ERROR:  57014" "$(psql -Xq -v VERBOSITY=sqlstate -p "$port" <"$WORK/long.sql" 2>&1)"
+done
