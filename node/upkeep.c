@@ -12,6 +12,8 @@
 #include <unistd.h>
 
 #define TURN_NS ((int64_t)1000 * 1000 * 1000)
+#define BUSY_TURN_NS (TURN_NS / 10)
+#define BUSY_PAGES 1024        /* written during a turn */
 #define AWAY_NS (10 * TURN_NS) /* between two tries to hand the primary's role over */
 #define CHECKPOINT_RETRY_MS 900
 #define VACUUM_TABLES_MAX 16
@@ -166,6 +168,19 @@ next_turn(struct node *node, enum upkeep_duty duty, int64_t wait_ns)
     return goes_on;
 }
 
+/* Evicted pages lie on disk twice until a checkpoint, and old versions until a vacuum. Writers
+ * can add hundreds of megabytes of both in a second, so turns are short while many pages are
+ * written. *writes_io is the count at the last call. */
+static int64_t
+turn_by_writes(struct node *node, uint64_t *writes_io)
+{
+    struct pages_stats stats;
+    pages_stats(store_pages(node->store), &stats);
+    bool is_busy = stats.writes - *writes_io >= BUSY_PAGES;
+    *writes_io = stats.writes;
+    return is_busy ? BUSY_TURN_NS : TURN_NS;
+}
+
 /* 0: unknown. */
 static uint64_t
 resident_bytes(void)
@@ -230,7 +245,8 @@ checkpoint_run(void *arg)
     struct node *node = arg;
     struct upkeep *upkeep = &node->upkeep;
     int64_t last_ns = clock_monotonic_ns(node->env.clock);
-    while (next_turn(node, UPKEEP_CHECKPOINT, 2 * TURN_NS)) {
+    uint64_t writes = 0;
+    while (next_turn(node, UPKEEP_CHECKPOINT, turn_by_writes(node, &writes))) {
         if (atomic_exchange(&upkeep->bootstrap_wanted, false) &&
             !bootstrap(node, &upkeep->workers[UPKEEP_CHECKPOINT].waiter)) {
             atomic_store(&upkeep->bootstrap_wanted, true); /* at the next turn */
@@ -247,10 +263,11 @@ static void
 vacuum_run(void *arg)
 {
     struct node *node = arg;
+    uint64_t writes = 0;
     do {
         store_free_dropped(node->store);
         vacuum_where_due(node, &node->upkeep.workers[UPKEEP_VACUUM].waiter);
-    } while (next_turn(node, UPKEEP_VACUUM, TURN_NS));
+    } while (next_turn(node, UPKEEP_VACUUM, turn_by_writes(node, &writes)));
 }
 
 void
