@@ -33,7 +33,7 @@ for name in "$primary" "$standby"; do
     python3 "$ROOT/tests/cluster/conversations_client.py" "$(port_of "$name")" |
         diff -U1 "$ROOT/tests/cluster/conversations.txt" - || fail "conversations at $name"
     equal "rows at $name" "1
-2" "$(must "$P" "DELETE FROM flushed RETURNING a")"
+2" "$(must "$P" "DELETE FROM flushed RETURNING a" | sort)"
 done
 
 # A statement that was refused is not kept: 160 MB of them take no room. (A sanitizer keeps what was freed.)
