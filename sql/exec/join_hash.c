@@ -113,7 +113,10 @@ keep_right(struct hash_join_node *join, bool *full_out)
             return sql_out_of_memory(ex->cx);
         }
     }
-    *full_out = spill__is_due(ex, join->rows.accounted);
+    /* The columns keep room for a batch in any case, so smaller parts would not free it. */
+    bool is_small = join->rows.count < BATCH_ROWS_MAX;
+    *full_out =
+        spill__is_due(ex, is_small ? join->rows.bytes.used_bytes : join->rows.accounted);
     return STATUS_OK;
 }
 
