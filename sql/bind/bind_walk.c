@@ -145,6 +145,15 @@ order_equal(const struct expr *a, const struct expr *b)
     return true;
 }
 
+/* An explicit cast differs from an implicit one only in cutting a value to a length. The stored
+ * text of an index on lower(varchar_column) spells out a cast that queries leave implicit. */
+static bool
+may_cut(const struct expr *expr)
+{
+    return expr->op.cast_explicit &&
+           (expr->typmod >= 0 || type_named(expr->type)->base != NULL);
+}
+
 static bool
 op_equal(const struct expr *a, const struct expr *b)
 {
@@ -158,8 +167,7 @@ op_equal(const struct expr *a, const struct expr *b)
            a->op.aggregate == b->op.aggregate && a->op.window_no == b->op.window_no &&
            a->op.window_func == b->op.window_func && a->op.set_func == b->op.set_func &&
            a->op.set_column == b->op.set_column && a->op.negated == b->op.negated &&
-           a->op.distinct == b->op.distinct && same_query &&
-           a->op.cast_explicit == b->op.cast_explicit;
+           a->op.distinct == b->op.distinct && same_query && may_cut(a) == may_cut(b);
 }
 
 bool
