@@ -78,7 +78,6 @@ exec__set_bound(struct node *node, uint64_t rows)
         exec__set_bound(node->left, rows);
         return;
     case PLAN_SEQ_SCAN:
-    case PLAN_INDEX_SCAN:
         if (node->plan->filter != NULL) {
             node->bound = ROWS_UNBOUNDED; /* rows scanned are more than rows given */
         }

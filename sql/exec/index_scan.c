@@ -2,6 +2,7 @@
  * row is the short path of every prepared statement: no allocation once it has run.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/scan.h"
+#include "sql/types/cross_type.h"
 
 #include <stdlib.h>
 
@@ -15,8 +16,7 @@ struct index_scan_node {
     unsigned view_capacity, view_count, next_view;
     bool started, ended;
     struct buf low, high;
-    bool has_low, has_high;
-    /* IN (..): keys in order, each once; a restart frees them */
+    /* IN (..): keys of that column in order, each once; a restart frees them */
     struct scratch key_room;
     struct slice *keys;
     unsigned key_count, next_key;
@@ -57,20 +57,7 @@ index_scan_node_restart(struct node *node)
     scan->view_count = scan->next_view = 0;
 }
 
-/* Where a value lies against what the column's type can hold. */
-enum fit { FIT_BELOW = -1, FIT_INSIDE = 0, FIT_ABOVE = 1 };
-
-static enum fit
-fit_integer(const struct type *column, const struct type *type, struct value *value)
-{
-    int64_t number = value_integer(type, value), low, high;
-    type_integer_range(column, &low, &high);
-    if (number < low || number > high) {
-        return number < low ? FIT_BELOW : FIT_ABOVE;
-    }
-    *value = value_of_integer(column, number);
-    return FIT_INSIDE;
-}
+static const struct value null_value = {.is_null = true};
 
 static const struct type *
 key_type(const struct index_scan_node *scan, unsigned no)
@@ -79,106 +66,119 @@ key_type(const struct index_scan_node *scan, unsigned no)
     return index_key_type(plan->scan.table, plan->scan.index, no);
 }
 
-static enum fit
-encode_column(const struct index_scan_node *scan, unsigned no, const struct type *type,
-              struct value value, struct buf *out)
+static void
+encode_column(const struct index_scan_node *scan, unsigned no, const struct value *value,
+              struct buf *out)
 {
-    const struct index_definition *index = &scan->node.plan->scan.index->storage;
-    const struct type *column = key_type(scan, no);
-    if (type != column && type_is_integer(type)) {
-        enum fit fit = fit_integer(column, type, &value);
-        if (fit != FIT_INSIDE) {
-            return fit;
-        }
-    }
     uint8_t fixed[16];
     struct column_value stored;
-    value_to_column(column, &value, fixed, &stored);
+    value_to_column(key_type(scan, no), value, fixed, &stored);
     struct index_definition one; /* a key is its columns' keys behind one another */
     one.column_count = 1;
-    one.columns[0] = index->columns[no];
+    one.columns[0] = scan->node.plan->scan.index->storage.columns[no];
     index_key_encode(out, &one, &stored, 1);
-    return FIT_INSIDE;
 }
 
-/* *empty_out: no row can match. */
+static struct value_place
+place_in_column(const struct index_scan_node *scan, unsigned no, const struct type *type,
+                const struct value *value)
+{
+    return cross_type_place(type, value, key_type(scan, no), plan_zone(scan->node.ex->cx));
+}
+
+/* Appends to scan->low. False: no value of the column equals `value`. */
+static bool
+encode_exact(struct index_scan_node *scan, unsigned no, const struct type *type,
+             const struct value *value)
+{
+    if (value->is_null || type == key_type(scan, no)) {
+        encode_column(scan, no, value, &scan->low);
+        return !value->is_null;
+    }
+    struct value_place place = place_in_column(scan, no, type, value);
+    encode_column(scan, no, &place.low, &scan->low);
+    return place.is_exact;
+}
+
+/* Takes the next key of the list, if there is a list. *empty_out: no row can match. */
 static enum status
 encode_equal(struct index_scan_node *scan, bool *empty_out)
 {
     const struct index_bounds *bounds = scan->node.plan->scan.bounds;
     *empty_out = false;
-    for (unsigned i = 0; i < bounds->equal_count; i++) {
-        struct value value;
-        TRY(px__value(scan->node.ex, bounds->equal[i], &scan->node.scratch.arena, &value));
-        if (value.is_null ||
-            encode_column(scan, i, bounds->equal[i]->type, value, &scan->low) != FIT_INSIDE) {
-            *empty_out = true;
-            return STATUS_OK;
+    for (unsigned i = 0; i < bounds->equal_count && !*empty_out; i++) {
+        if ((int)i == bounds->list_no) {
+            unsigned no = scan->next_key++;
+            struct slice key = scan->keys[bounds->backward ? scan->key_count - 1 - no : no];
+            buf_append(&scan->low, key.data, key.size);
+        } else if (bounds->equal[i] == NULL) {
+            encode_column(scan, i, &null_value, &scan->low);
+        } else {
+            struct value value;
+            TRY(px__value(scan->node.ex, bounds->equal[i], &scan->node.scratch.arena, &value));
+            *empty_out = !encode_exact(scan, i, bounds->equal[i]->type, &value);
         }
     }
     return STATUS_OK;
 }
 
-/* One side of the range; `end` is the key so far. A value outside of the column's type bounds
- * either nothing or everything. */
+/* Appends to `end`, which is scan->low or scan->high. The key stops at a value that its column
+ * cannot hold exactly. An open side stops before the NULLs. */
 static enum status
-encode_side(struct index_scan_node *scan, const struct px *px, bool is_low, struct buf *end,
-            bool *bounded_out, bool *empty_out)
+encode_end(struct index_scan_node *scan, struct buf *end, bool *inclusive_out, bool *empty_io)
 {
-    *bounded_out = false;
-    if (px == NULL) {
-        return STATUS_OK;
+    const struct plan_node *plan = scan->node.plan;
+    unsigned first = plan->scan.bounds->equal_count;
+    const struct index_column *column = &plan->scan.index->storage.columns[first];
+    bool is_start = end == &scan->low, is_low = is_start != column->descending;
+    const struct index_side *side = is_low ? &plan->scan.bounds->low : &plan->scan.bounds->high;
+    *inclusive_out = side->count > 0 ? side->inclusive : is_start != column->nulls_first;
+    if (side->count == 0 && !*inclusive_out) {
+        encode_column(scan, first, &null_value, end);
     }
-    struct value value;
-    TRY(px__value(scan->node.ex, px, &scan->node.scratch.arena, &value));
-    if (value.is_null) {
-        *empty_out = true;
-        return STATUS_OK;
+    for (unsigned i = 0; i < side->count; i++) {
+        struct value value;
+        TRY(px__value(scan->node.ex, side->values[i], &scan->node.scratch.arena, &value));
+        if (value.is_null) { /* (a, b) >= (1, NULL) is true only if a > 1 */
+            *empty_io |= i == 0;
+            *inclusive_out = false;
+            break;
+        }
+        struct value_place place =
+            place_in_column(scan, first + i, side->values[i]->type, &value);
+        encode_column(scan, first + i, is_low ? &place.low : &place.high, end);
+        if (!place.is_exact) {
+            *inclusive_out = true;
+            break;
+        }
     }
-    unsigned no = scan->node.plan->scan.bounds->equal_count;
-    enum fit fit = encode_column(scan, no, px->type, value, end);
-    *bounded_out = fit == FIT_INSIDE;
-    *empty_out = *empty_out || fit == (is_low ? FIT_ABOVE : FIT_BELOW);
     return STATUS_OK;
+}
+
+static struct slice
+end_of_range(const struct buf *key)
+{
+    return key->size > 0 ? buf_slice(key) : (struct slice){0};
 }
 
 static enum status
 make_range(struct index_scan_node *scan, struct index_range *range, bool *empty_out)
 {
-    const struct plan_node *plan = scan->node.plan;
-    const struct index_bounds *bounds = plan->scan.bounds;
+    const struct index_bounds *bounds = scan->node.plan->scan.bounds;
     *range = (struct index_range){
         .low_inclusive = true, .high_inclusive = true, .backward = bounds->backward};
     buf_clear(&scan->low);
     TRY(encode_equal(scan, empty_out));
-    if (*empty_out || (bounds->low == NULL && bounds->high == NULL)) {
-        if (bounds->equal_count > 0) {
-            range->low = range->high = buf_slice(&scan->low);
-        }
+    if (*empty_out || (bounds->low.count == 0 && bounds->high.count == 0)) {
+        range->low = range->high = end_of_range(&scan->low);
         return STATUS_OK;
     }
     buf_clear(&scan->high);
     buf_append(&scan->high, scan->low.data, scan->low.size);
-    bool swapped = plan->scan.index->storage.columns[bounds->equal_count].descending;
-    bool low_bounded, high_bounded;
-    TRY(encode_side(scan, bounds->low, true, swapped ? &scan->high : &scan->low, &low_bounded,
-                    empty_out));
-    TRY(encode_side(scan, bounds->high, false, swapped ? &scan->low : &scan->high,
-                    &high_bounded, empty_out));
-    bool first_bounded = swapped ? high_bounded : low_bounded;
-    bool last_bounded = swapped ? low_bounded : high_bounded;
-    if (first_bounded) {
-        range->low_inclusive = swapped ? bounds->high_inclusive : bounds->low_inclusive;
-    }
-    if (last_bounded) {
-        range->high_inclusive = swapped ? bounds->low_inclusive : bounds->high_inclusive;
-    }
-    if (first_bounded || bounds->equal_count > 0) {
-        range->low = buf_slice(&scan->low);
-    }
-    if (last_bounded || bounds->equal_count > 0) {
-        range->high = buf_slice(&scan->high);
-    }
+    TRY(encode_end(scan, &scan->low, &range->low_inclusive, empty_out));
+    TRY(encode_end(scan, &scan->high, &range->high_inclusive, empty_out));
+    range->low = end_of_range(&scan->low);
+    range->high = end_of_range(&scan->high);
     return STATUS_OK;
 }
 
@@ -207,7 +207,8 @@ list_values(struct index_scan_node *scan, const struct type **type_out,
 {
     struct execution *ex = scan->node.ex;
     struct arena *arena = &scan->node.scratch.arena;
-    const struct px *any = scan->node.plan->scan.bounds->any;
+    const struct index_bounds *bounds = scan->node.plan->scan.bounds;
+    const struct px *any = bounds->equal[bounds->list_no];
     *type_out = any->args[1]->type;
     *count_out = 0;
     if (any->kind == EXPR_IN_LIST) {
@@ -230,7 +231,7 @@ static enum status
 make_keys(struct index_scan_node *scan)
 {
     struct value *values = NULL;
-    unsigned count;
+    unsigned count, column_no = (unsigned)scan->node.plan->scan.bounds->list_no;
     const struct type *type;
     TRY(list_values(scan, &type, &values, &count));
     scratch__reset(&scan->key_room);
@@ -239,8 +240,7 @@ make_keys(struct index_scan_node *scan)
     scan->key_count = scan->next_key = 0;
     for (unsigned i = 0; i < count; i++) {
         buf_clear(&scan->low);
-        if (!values[i].is_null &&
-            encode_column(scan, 0, type, values[i], &scan->low) == FIT_INSIDE) {
+        if (encode_exact(scan, column_no, type, &values[i])) {
             scan->keys[scan->key_count++] = arena_copy(arena, buf_slice(&scan->low));
         }
     }
@@ -255,37 +255,29 @@ make_keys(struct index_scan_node *scan)
     return STATUS_OK;
 }
 
+/* ---- rows ---- */
+
+/* A range that is empty for one key of a list is empty for all. */
 static enum status
-next_key(struct index_scan_node *scan)
+next_range(struct index_scan_node *scan)
 {
-    if (scan->next_key == scan->key_count) {
+    if (scan->node.plan->scan.bounds->list_no >= 0 && scan->next_key == scan->key_count) {
         scan->ended = true;
         return STATUS_OK;
     }
-    struct slice key = scan->keys[scan->next_key++];
-    struct index_range range = {
-        .low = key, .high = key, .low_inclusive = true, .high_inclusive = true};
-    return seek(scan, &range);
+    struct index_range range;
+    TRY(make_range(scan, &range, &scan->ended));
+    return scan->ended ? STATUS_OK : seek(scan, &range);
 }
-
-/* ---- rows ---- */
 
 static enum status
 start(struct index_scan_node *scan)
 {
     scan->started = true;
-    if (scan->node.plan->scan.bounds->any != NULL) {
+    if (scan->node.plan->scan.bounds->list_no >= 0) {
         TRY(make_keys(scan));
-        return next_key(scan);
     }
-    struct index_range range;
-    bool empty;
-    TRY(make_range(scan, &range, &empty));
-    if (empty) {
-        scan->ended = true;
-        return STATUS_OK;
-    }
-    return seek(scan, &range);
+    return next_range(scan);
 }
 
 /* Rows of the index to `views`; *any_out false: the next key's turn, or the end. */
@@ -295,6 +287,9 @@ fetch_views(struct index_scan_node *scan, bool *any_out)
     struct node *node = &scan->node;
     const struct index_bounds *bounds = node->plan->scan.bounds;
     unsigned capacity = (unsigned)MIN(scan->view_capacity, MAX(node->bound, 1));
+    if (node->plan->filter != NULL) { /* if it drops these rows, the next fetch takes more */
+        node->bound = (uint64_t)capacity * 4;
+    }
     scan->next_view = 0;
     TRY(index_scan_next(scan->scan, scan->views, capacity, &scan->view_count,
                         node->ex->cx->diag));
@@ -303,8 +298,8 @@ fetch_views(struct index_scan_node *scan, bool *any_out)
         scan->ended = bounds->is_single; /* there is no second row */
         return STATUS_OK;
     }
-    if (bounds->any != NULL) {
-        return next_key(scan);
+    if (bounds->list_no >= 0) {
+        return next_range(scan);
     }
     scan->ended = true;
     return STATUS_OK;

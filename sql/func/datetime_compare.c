@@ -4,22 +4,12 @@
  * them, so that comparing never fails.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/func_internal.h"
+#include "sql/types/cross_type.h"
 
-static int64_t
-start_of(int32_t date)
-{
-    return date == DATE_INFINITY         ? TIMESTAMP_INFINITY
-           : date == DATE_MINUS_INFINITY ? TIMESTAMP_MINUS_INFINITY
-           : date >= TIMESTAMP_END / DAY_US
-               ? TIMESTAMP_END /* after the last timestamp, before infinity */
-               : date * DAY_US;
-}
 static int64_t
 in_zone(const struct func_call *call, int64_t local)
 {
-    return timestamp_is_finite(local) && local < TIMESTAMP_END
-               ? zone_from_local(func__zone(call), local)
-               : local;
+    return moment_of_local(func__zone(call), local);
 }
 
 /* The six operators between two types whose moments are given by LEFT and RIGHT. */
@@ -37,10 +27,10 @@ in_zone(const struct func_call *call, int64_t local)
     COMPARE_MOMENT(pair##_gt, LEFT, RIGHT, >)                                                  \
     COMPARE_MOMENT(pair##_ge, LEFT, RIGHT, >=)                                                 \
     COMPARE_MOMENT(pair##_ne, LEFT, RIGHT, !=)
-COMPARE_MOMENTS(date_timestamp, start_of(v[0].i32), v[1].i64)
-COMPARE_MOMENTS(timestamp_date, v[0].i64, start_of(v[1].i32))
-COMPARE_MOMENTS(date_timestamptz, in_zone(call, start_of(v[0].i32)), v[1].i64)
-COMPARE_MOMENTS(timestamptz_date, v[0].i64, in_zone(call, start_of(v[1].i32)))
+COMPARE_MOMENTS(date_timestamp, moment_of_date(v[0].i32), v[1].i64)
+COMPARE_MOMENTS(timestamp_date, v[0].i64, moment_of_date(v[1].i32))
+COMPARE_MOMENTS(date_timestamptz, in_zone(call, moment_of_date(v[0].i32)), v[1].i64)
+COMPARE_MOMENTS(timestamptz_date, v[0].i64, in_zone(call, moment_of_date(v[1].i32)))
 COMPARE_MOMENTS(timestamp_timestamptz, in_zone(call, v[0].i64), v[1].i64)
 COMPARE_MOMENTS(timestamptz_timestamp, v[0].i64, in_zone(call, v[1].i64))
 

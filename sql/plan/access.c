@@ -10,7 +10,9 @@
 #include <limits.h>
 
 #define ROWS_UNKNOWN 1000.0
-#define RANGE_BOTH 0.05 /* between two bounds, where nothing is known */
+#define RANGE_BOTH 0.05    /* between two bounds, where nothing is known */
+#define RANGE_OF_ROW 0.005 /* the same if the outer row of a loop gives both */
+#define FLAG_UNKNOWN 0.5   /* IS NULL or a boolean, without statistics */
 
 static double
 table_rows(struct planner *pl, const struct table_def *table)
@@ -26,157 +28,32 @@ table_rows(struct planner *pl, const struct table_def *table)
     return ROWS_UNKNOWN;
 }
 
-/* Equality and order of the two types are those of the index's keys. */
-static bool
-types_fit(const struct type *column, const struct type *value)
-{
-    bool same_bytes = type_compares_bytes(column) && type_compares_bytes(value);
-    return column == value || (type_is_integer(column) && type_is_integer(value)) ||
-           (same_bytes && (column->acts_as == value->acts_as ||
-                           (type_is_text(column) && type_is_text(value))));
-}
-
-struct bound_match {
-    char operator; /* '=', '<' or '>'; 0: none */
-    bool inclusive;
-    const struct expr *value;
-};
-
-static bool
-value_usable(const struct expr *value, const struct index_key *key, uint64_t outer_mask)
-{
-    return (expr__mask(value) & ~outer_mask) == 0 && types_fit(key->type, value->type) &&
-           !expr__is_volatile(value);
-}
-
-/* name LIKE 'abc%' bounds the key on both sides: `side` says which one is asked for. */
-static struct bound_match
-match_prefix(struct planner *pl, const struct expr *expr, unsigned range_no,
-             const struct index_key *key, char side)
-{
-    struct prefix_range range;
-    bool fits = side != '=' && expr->kind == EXPR_FUNC && expr->arg_count == 2 &&
-                type_is_text(key->type) && key->type != TYPE_BPCHAR &&
-                plan__find_key(expr->args[0], range_no, key) != NULL &&
-                plan__prefix_range(pl, expr, &range);
-    return fits ? (struct bound_match){.operator= side,
-                                       .inclusive = side == '>',
-                                       .value = side == '>' ? range.low : range.high}
-                : (struct bound_match){0};
-}
-
-/* Does the condition bound the key by something known before the scan? */
-static struct bound_match
-match_bound(const struct expr *expr, unsigned range_no, const struct index_key *key,
-            uint64_t outer_mask)
-{
-    struct bound_match match = {0};
-    if (expr->kind != EXPR_FUNC || expr->arg_count != 2) {
-        return match;
-    }
-    const char *name = func_operator_name(expr->op.func);
-    if (name == NULL || strcmp(name, "<>") == 0) {
-        return match;
-    }
-    bool flipped = false;
-    if (plan__find_key(expr->args[0], range_no, key) != NULL) {
-        match.value = expr->args[1];
-    } else if (plan__find_key(expr->args[1], range_no, key) != NULL) {
-        match.value = expr->args[0];
-        flipped = true;
-    } else {
-        return match;
-    }
-    if (!value_usable(match.value, key, outer_mask)) {
-        return match;
-    }
-    match.operator= name[0];
-    match.inclusive = name[1] == '=';
-    if (flipped && name[0] != '=') {
-        match.operator= name[0] == '<' ? '>' : '<';
-    }
-    return match;
-}
-
-static bool
-matches_any(const struct expr *expr, unsigned range_no, const struct index_key *key,
-            uint64_t outer_mask)
-{
-    bool kind = expr->kind == EXPR_IN_LIST || expr->kind == EXPR_ANY_ARRAY;
-    if (!kind || expr->op.negated || plan__find_key(expr->args[0], range_no, key) == NULL) {
-        return false;
-    }
-    const char *name = func_operator_name(expr->op.func);
-    if (name == NULL || strcmp(name, "=") != 0) {
-        return false;
-    }
-    if (expr->kind == EXPR_ANY_ARRAY) {
-        const struct type *info = expr->args[1]->type;
-        return info != NULL && types_fit(key->type, info->element_type) &&
-               (expr__mask(expr->args[1]) & ~outer_mask) == 0 &&
-               !expr__is_volatile(expr->args[1]);
-    }
-    for (unsigned i = 1; i < expr->arg_count; i++) {
-        if (!value_usable(expr->args[i], key, outer_mask)) {
-            return false;
-        }
-    }
-    return true;
-}
-
 /* One way to scan: conditions by their number in the list, -1 none. */
 struct scan_path {
     const struct index_def *index;
     const struct index_keys *keys; /* of it */
     unsigned equal_count;
     int equal[INDEX_COLUMNS_MAX];
-    int any, low, high;
+    int list_no; /* the column whose condition in `equal` is a list; -1: none */
+    int low, high;
     bool single, ordered, backward;
-    bool is_gin; /* it searches a GIN index, and has no bounds */
-    double rows, cost;
+    bool is_gin;   /* it searches a GIN index, and has no bounds */
+    bool has_null; /* a condition in `equal` is IS NULL */
+    double look_ups, rows, cost;
 };
 
-/* How condition `no` bounds the key on that side: '=', '<' or '>'; operator 0: not at all. */
-static struct bound_match
-match_condition(const struct scan_request *request, unsigned no, const struct index_key *key,
-                char side)
+static bool
+is_fixed(const struct scan_path *path, unsigned column_no)
 {
-    const struct expr *expr = request->conjuncts[no].expr;
-    struct bound_match match = match_bound(expr, request->range_no, key, request->outer_mask);
-    if (match.operator== 0) {
-        match = match_prefix(request->pl, expr, request->range_no, key, side);
-    }
-    return match.operator== side ? match : (struct bound_match){0};
-}
-
-static int
-find_condition(const struct scan_request *request, const struct index_key *key, char operator)
-{
-    for (unsigned i = 0; i < request->count; i++) {
-        if (match_condition(request, i, key, operator).operator!= 0) {
-            return (int)i;
-        }
-    }
-    return -1;
-}
-
-static int
-find_any(const struct scan_request *request, const struct index_key *key)
-{
-    for (unsigned i = 0; i < request->count; i++) {
-        if (matches_any(request->conjuncts[i].expr, request->range_no, key,
-                        request->outer_mask)) {
-            return (int)i;
-        }
-    }
-    return -1;
+    return column_no < path->equal_count && (int)column_no != path->list_no;
 }
 
 static bool
 has_one_value(const struct scan_path *path, unsigned range_no, const struct expr *expr)
 {
     for (unsigned i = 0; i < path->equal_count; i++) {
-        if (plan__find_key(expr, range_no, &path->keys->columns[i]) == expr) {
+        if (is_fixed(path, i) &&
+            plan__find_key(expr, range_no, &path->keys->columns[i]) == expr) {
             return true;
         }
     }
@@ -189,9 +66,9 @@ serves_order(const struct scan_request *request, struct scan_path *path)
 {
     const struct query *query = request->pl->query;
     const struct index_definition *index = &path->index->storage;
-    unsigned next = path->equal_count;
+    unsigned next = 0;
     bool decided = false;
-    if (request->pl->wants_order == ORDER_ANY || path->any >= 0) {
+    if (request->pl->wants_order == ORDER_ANY) {
         return false;
     }
     for (unsigned i = 0; i < query->sort_count; i++) {
@@ -199,6 +76,9 @@ serves_order(const struct scan_request *request, struct scan_path *path)
         const struct expr *expr = query->targets[key->target_no].expr;
         if (has_one_value(path, request->range_no, expr)) {
             continue;
+        }
+        while (is_fixed(path, next)) {
+            next++;
         }
         if (next == index->column_count ||
             plan__find_key(expr, request->range_no, &path->keys->columns[next]) != expr) {
@@ -225,6 +105,12 @@ share_of(const struct scan_request *request, int condition)
                          : plan__selectivity(request->pl, request->conjuncts[condition].expr);
 }
 
+static bool
+reads_outer(const struct scan_request *request, int condition)
+{
+    return condition >= 0 && (request->conjuncts[condition].mask & request->outer_mask) != 0;
+}
+
 /* What is above one bound and below the other is in both: the rest is counted once. */
 static double
 range_share(const struct scan_request *request, int low, int high)
@@ -233,49 +119,117 @@ range_share(const struct scan_request *request, int low, int high)
     if (low < 0 || high < 0) {
         return above * below;
     }
-    if (low == high) { /* LIKE is both */
+    if (low == high) { /* LIKE and "=" are both */
         return above;
     }
+    if (reads_outer(request, low) && reads_outer(request, high)) {
+        return RANGE_OF_ROW;
+    }
     return above + below > 1 ? above + below - 1 : RANGE_BOTH;
+}
+
+/* "deleted_at IS NULL" and "active" are as often true of all rows as of few. Without statistics
+ * their index must not displace another one. */
+static double
+equal_share(const struct scan_request *request, int condition, const struct index_key *key)
+{
+    bool is_flag = request->conjuncts[condition].expr->kind != EXPR_FUNC;
+    bool has_stats = key->expr == NULL && request->table->columns[key->column_no].stats != NULL;
+    return is_flag && !has_stats ? FLAG_UNKNOWN : share_of(request, condition);
+}
+
+/* Gives the next column of the path one value, if a condition does. */
+static bool
+take_equal(const struct scan_request *request, struct scan_path *path)
+{
+    const struct index_key *key = &path->keys->columns[path->equal_count];
+    for (unsigned i = 0; i < request->count; i++) {
+        const struct expr *value;
+        if (key_match__equal(request, request->conjuncts[i].expr, key, &value)) {
+            path->equal[path->equal_count++] = (int)i;
+            path->rows *= equal_share(request, (int)i, key);
+            path->has_null |= value == NULL;
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The same with a list of values. Each run of the scan looks all of them up, which does not pay
+ * in a loop whose earlier columns leave fewer rows than that. */
+static bool
+take_list(const struct scan_request *request, struct scan_path *path)
+{
+    const struct index_key *key = &path->keys->columns[path->equal_count];
+    bool is_repeated = request->outer_mask != 0 || !request->pl->runs_once;
+    for (unsigned i = 0; path->list_no < 0 && i < request->count; i++) {
+        const struct expr *expr = request->conjuncts[i].expr;
+        if (key_match__list(request, expr, key) &&
+            (path->equal_count == 0 || !is_repeated || plan__list_length(expr) < path->rows)) {
+            path->list_no = (int)path->equal_count;
+            path->equal[path->equal_count++] = (int)i;
+            path->rows *= share_of(request, (int)i);
+            path->look_ups = MAX(plan__list_length(expr), 1);
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The condition that leaves the fewest rows on one side; in a loop, one on the outer row. */
+static int
+find_side(const struct scan_request *request, const struct scan_path *path, char side)
+{
+    int best = -1;
+    double best_share = 0;
+    for (int i = 0; i < (int)request->count; i++) {
+        struct key_side found;
+        if (!key_match__side(request, request->conjuncts[i].expr, path->keys, path->equal_count,
+                             side, &found)) {
+            continue;
+        }
+        double share = reads_outer(request, i) ? 0 : share_of(request, i);
+        if (best < 0 || share < best_share || (share <= best_share && found.count > 1)) {
+            best = i;
+            best_share = share;
+        }
+    }
+    return best;
 }
 
 static struct scan_path
 index_path(const struct scan_request *request, const struct index_keys *keys)
 {
-    struct scan_path path = {
-        .index = keys->index, .keys = keys, .any = -1, .low = -1, .high = -1};
+    struct scan_path path = {.index = keys->index,
+                             .keys = keys,
+                             .list_no = -1,
+                             .low = -1,
+                             .high = -1,
+                             .look_ups = 1};
     const struct index_definition *storage = &keys->index->storage;
     if (index_is_inverted(storage)) {
         path.is_gin = gin_path__estimate(request, keys, &path.rows, &path.cost);
         return path;
     }
-    double rows = request->table_rows;
+    path.rows = request->table_rows;
     if (keys->condition != NULL) {
-        rows *= plan__selectivity(request->pl, keys->condition);
+        path.rows *= plan__selectivity(request->pl, keys->condition);
     }
-    for (unsigned i = 0; i < storage->column_count; i++) {
-        int found = find_condition(request, &keys->columns[i], '=');
-        if (found < 0) {
+    while (path.equal_count < storage->column_count) {
+        if (!take_equal(request, &path) && !take_list(request, &path)) {
+            path.low = find_side(request, &path, '>');
+            path.high = find_side(request, &path, '<');
+            path.rows *= range_share(request, path.low, path.high);
             break;
         }
-        path.equal[path.equal_count++] = found;
-        rows *= share_of(request, found);
     }
-    path.single = storage->unique && path.equal_count == storage->column_count;
-    if (path.equal_count == 0) {
-        path.any = find_any(request, &keys->columns[0]);
-        rows *= share_of(request, path.any);
-    }
-    if (path.equal_count < storage->column_count && path.any < 0) {
-        const struct index_key *next = &keys->columns[path.equal_count];
-        path.low = find_condition(request, next, '>');
-        path.high = find_condition(request, next, '<');
-        rows *= range_share(request, path.low, path.high);
-    }
-    path.rows = path.single ? 1 : MAX(rows, 1);
+    bool is_unique =
+        storage->unique && path.equal_count == storage->column_count && !path.has_null;
+    path.single = is_unique && path.list_no < 0;
+    path.rows = MAX(is_unique ? MIN(path.rows, path.look_ups) : path.rows, 1);
     path.cost = path.single ? 0.5 : LOOK_UP_COST + path.rows * FETCH_COST;
     if (request->outer_mask != 0) { /* against a hash join, which touches each row twice */
-        path.cost = LOOP_LOOK_UP_COST + path.rows * FETCH_COST;
+        path.cost = LOOP_LOOK_UP_COST * path.look_ups + path.rows * FETCH_COST;
     }
     path.cost += (path.rows - 1) *
                  plan__scatter_cost(request->table, request->table_rows, &keys->columns[0]);
@@ -303,7 +257,7 @@ static struct scan_path
 best_path(const struct scan_request *request)
 {
     const struct planner *pl = request->pl;
-    struct scan_path best = {.any = -1, .low = -1, .high = -1, .rows = request->table_rows};
+    struct scan_path best = {.low = -1, .high = -1, .rows = request->table_rows};
     best.cost = best.rows + sort_cost(pl, best.rows);
     for (unsigned i = 0; i < request->table->index_count; i++) {
         const struct index_keys *keys = plan__index_keys(request->pl, request->range_no, i);
@@ -311,8 +265,7 @@ best_path(const struct scan_request *request)
             continue;
         }
         struct scan_path path = index_path(request, keys);
-        bool bounded = path.equal_count > 0 || path.any >= 0 || path.low >= 0 ||
-                       path.high >= 0 || path.is_gin ||
+        bool bounded = path.equal_count > 0 || path.low >= 0 || path.high >= 0 || path.is_gin ||
                        (keys->condition != NULL && !index_is_inverted(&keys->index->storage));
         if ((!bounded && !path.ordered) || !is_usable(pl, path.index)) {
             continue;
@@ -335,20 +288,25 @@ best_path(const struct scan_request *request)
     return best;
 }
 
-/* One side of the bounds; `condition` < 0: there is none. */
+static const struct layout no_columns = {0};
+
 static enum status
-bound_scalar(const struct scan_request *request, int condition, const struct index_key *key,
-             char side, struct px **px_out, bool *inclusive_out)
+make_side(const struct scan_request *request, const struct scan_path *path, char side,
+          struct index_side *out)
 {
-    static const struct layout none = {0};
-    *px_out = NULL;
-    *inclusive_out = false;
-    if (condition < 0) {
+    int condition = side == '>' ? path->low : path->high;
+    struct key_side found;
+    if (condition < 0 || !key_match__side(request, request->conjuncts[condition].expr,
+                                          path->keys, path->equal_count, side, &found)) {
         return STATUS_OK;
     }
-    struct bound_match match = match_condition(request, (unsigned)condition, key, side);
-    *inclusive_out = match.inclusive;
-    return plan__scalar(request->pl, match.value, &none, px_out);
+    out->count = found.count;
+    out->inclusive = found.inclusive;
+    out->values = arena_array(request->pl->cx->arena, struct px *, found.count);
+    for (unsigned i = 0; i < found.count; i++) {
+        TRY(plan__scalar(request->pl, found.values[i], &no_columns, &out->values[i]));
+    }
+    return STATUS_OK;
 }
 
 static enum status
@@ -373,22 +331,18 @@ make_bounds(const struct scan_request *request, const struct scan_path *path, bo
     bounds->equal_count = path->equal_count;
     bounds->backward = path->ordered && path->backward;
     bounds->is_single = path->single;
+    bounds->list_no = path->list_no;
     for (unsigned i = 0; i < path->equal_count; i++) {
-        bool ignored;
-        TRY(bound_scalar(request, path->equal[i], &keys[i], '=', &bounds->equal[i], &ignored));
+        const struct expr *expr = request->conjuncts[path->equal[i]].expr, *value;
+        if ((int)i == path->list_no) {
+            TRY(any_scalar(request, path->equal[i], &keys[i], &bounds->equal[i]));
+        } else if (key_match__equal(request, expr, &keys[i], &value) && value != NULL) {
+            TRY(plan__scalar(request->pl, value, &no_columns, &bounds->equal[i]));
+        }
         taken[path->equal[i]] = true;
     }
-    if (path->any >= 0) {
-        TRY(any_scalar(request, path->any, &keys[0], &bounds->any));
-        taken[path->any] = true;
-    }
-    if (path->low >= 0 || path->high >= 0) {
-        const struct index_key *next = &keys[path->equal_count];
-        TRY(bound_scalar(request, path->low, next, '>', &bounds->low, &bounds->low_inclusive));
-        TRY(bound_scalar(request, path->high, next, '<', &bounds->high,
-                         &bounds->high_inclusive));
-    }
-    return STATUS_OK; /* ranges stay in the filter: an open side lets NULLs in */
+    TRY(make_side(request, path, '>', &bounds->low));
+    return make_side(request, path, '<', &bounds->high);
 }
 
 static void
@@ -421,10 +375,11 @@ scan_columns(struct planner *pl, unsigned range_no, struct plan_node *node,
     }
 }
 
-/* Conditions on this range alone that no bound takes. */
+/* Conditions on this range alone that no bound takes. The range of `path` is counted in
+ * *rows already. */
 static enum status
-scan_filter(const struct scan_request *request, const bool *taken, const struct layout *layout,
-            double *rows, struct px **filter_out)
+scan_filter(const struct scan_request *request, const struct scan_path *path, const bool *taken,
+            const struct layout *layout, double *rows, struct px **filter_out)
 {
     const struct expr **exprs =
         arena_array(request->pl->cx->arena, const struct expr *, MAX(request->count, 1U));
@@ -433,7 +388,8 @@ scan_filter(const struct scan_request *request, const bool *taken, const struct 
         uint64_t own = UINT64_C(1) << request->range_no;
         if (!taken[i] && (request->conjuncts[i].mask & ~own) == 0) {
             exprs[count++] = request->conjuncts[i].expr;
-            *rows = MAX(*rows * plan__selectivity(request->pl, exprs[count - 1]), 1);
+            bool is_counted = (int)i == path->low || (int)i == path->high;
+            *rows = is_counted ? *rows : MAX(*rows * share_of(request, (int)i), 1);
         }
     }
     struct outer_refs *loop = request->pl->loop;
@@ -461,8 +417,9 @@ plan__scan_table(struct planner *pl, unsigned range_no, const struct conjunct *c
     memset(taken, 0, count * sizeof(*taken));
     pl->total_rows[range_no] = request.table_rows;
     const char *cursor = range_no == 0 ? pl->query->current_of : NULL;
-    struct scan_path path = cursor != NULL ? (struct scan_path){.any = -1, .rows = 1, .cost = 1}
-                                           : best_path(&request);
+    struct scan_path path =
+        cursor != NULL ? (struct scan_path){.low = -1, .high = -1, .rows = 1, .cost = 1}
+                       : best_path(&request);
     *index_used_out = path.index != NULL;
     struct plan_node *node = plan__node(pl, range->table->view_rows != NULL ? PLAN_VIEW_SCAN
                                             : cursor != NULL                ? PLAN_CURSOR_ROW
@@ -497,7 +454,7 @@ plan__scan_table(struct planner *pl, unsigned range_no, const struct conjunct *c
         rel_out->depends = outer_mask;
     }
     struct px *filter = NULL;
-    TRY(scan_filter(&request, taken, &rel_out->layout, &node->rows, &filter));
+    TRY(scan_filter(&request, &path, taken, &rel_out->layout, &node->rows, &filter));
     if (!path.is_gin) {
         node->filter = filter;
     } else if (filter != NULL) { /* it must not see rows that fail the recheck */
@@ -524,12 +481,6 @@ all_conditions(struct planner *pl, const struct rel *right, const struct conjunc
     return all;
 }
 
-static bool
-reads_outer(const struct scan_request *request, int condition)
-{
-    return condition >= 0 && (request->conjuncts[condition].mask & request->outer_mask) != 0;
-}
-
 bool
 plan__look_up_cost(struct planner *pl, const struct rel *right, const struct conjunct *conds,
                    unsigned count, uint64_t outer_mask, double *cost_out)
@@ -551,8 +502,8 @@ plan__look_up_cost(struct planner *pl, const struct rel *right, const struct con
     pl->wants_order = ORDER_ANY;
     struct scan_path path = best_path(&request);
     pl->wants_order = order;
-    bool uses_outer = path.is_gin || reads_outer(&request, path.any) ||
-                      reads_outer(&request, path.low) || reads_outer(&request, path.high);
+    bool uses_outer =
+        path.is_gin || reads_outer(&request, path.low) || reads_outer(&request, path.high);
     for (unsigned i = 0; i < path.equal_count; i++) {
         uses_outer = uses_outer || reads_outer(&request, path.equal[i]);
     }
@@ -624,7 +575,6 @@ plain_columns(struct planner *pl, unsigned range_no, struct plan_node *node,
 static enum status
 values_leaf(struct planner *pl, unsigned range_no, struct rel *rel)
 {
-    static const struct layout none = {0};
     const struct range *range = &pl->query->ranges[range_no];
     struct plan_node *node = rel->node = plan__node(pl, PLAN_VALUES_SCAN);
     node->range = range;
@@ -634,7 +584,7 @@ values_leaf(struct planner *pl, unsigned range_no, struct rel *rel)
         node->values.rows[r] =
             arena_array(pl->cx->arena, struct px *, MAX(range->column_count, 1U));
         for (unsigned c = 0; c < range->column_count; c++) {
-            TRY(plan__scalar(pl, range->rows[r][c], &none, &node->values.rows[r][c]));
+            TRY(plan__scalar(pl, range->rows[r][c], &no_columns, &node->values.rows[r][c]));
         }
     }
     node->rows = range->row_count;

@@ -1,4 +1,4 @@
-/* access.h: what the ways to scan a table share (access.c, gin_path.c).
+/* access.h: what the ways to scan a table share (access.c, key_match.c, gin_path.c).
  * Thread: one.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
@@ -19,6 +19,23 @@ struct scan_request {
     uint64_t outer_mask;
     double table_rows;
 };
+
+/* ---- key_match.c: all values are known before the scan starts ---- */
+/* Is the condition true for exactly one value of the key? *value_out NULL: it is IS NULL. */
+bool key_match__equal(const struct scan_request *request, const struct expr *expr,
+                      const struct index_key *key, const struct expr **value_out);
+/* Is it "key IN (..)" or "key = ANY (..)"? */
+bool key_match__list(const struct scan_request *request, const struct expr *expr,
+                     const struct index_key *key);
+struct key_side {
+    unsigned count;
+    const struct expr *values[INDEX_COLUMNS_MAX];
+    bool inclusive;
+};
+/* Does it bound the columns from `first` on from below (side '>') or from above ('<')? */
+bool key_match__side(const struct scan_request *request, const struct expr *expr,
+                     const struct index_keys *keys, unsigned first, char side,
+                     struct key_side *out);
 
 /* ---- gin_path.c ---- */
 /* False: the GIN index answers none of the conditions; in a loop, none on the outer row. */

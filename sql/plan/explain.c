@@ -83,9 +83,10 @@ add_subplans_of_node(struct children *children, const struct plan_node *node)
     case PLAN_INDEX_SCAN:
         add_subplans_of_list(children, node->scan.bounds->equal, node->scan.bounds->equal_count,
                              &row);
-        add_subplans(children, node->scan.bounds->low, &row);
-        add_subplans(children, node->scan.bounds->high, &row);
-        add_subplans(children, node->scan.bounds->any, &row);
+        add_subplans_of_list(children, node->scan.bounds->low.values,
+                             node->scan.bounds->low.count, &row);
+        add_subplans_of_list(children, node->scan.bounds->high.values,
+                             node->scan.bounds->high.count, &row);
         break;
     case PLAN_PROJECT:
         add_subplans_of_list(children, node->project.targets, node->column_count, &row);

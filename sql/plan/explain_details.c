@@ -83,30 +83,44 @@ index_key(struct explainer *e, const struct plan_node *node, unsigned no)
     return key;
 }
 
+static const char *
+row_text(struct explainer *e, const struct text_list *fields)
+{
+    const char *text = explain__join(e, fields->items, fields->count, ", ");
+    return fields->count == 1 ? text : arena_printf(e->cx->arena, "ROW(%s)", text);
+}
+
+static void
+add_index_side(struct explainer *e, struct text_list *list, const struct plan_node *node,
+               const struct index_side *side, const char *sign)
+{
+    struct text_list keys = {0}, values = {0};
+    for (unsigned i = 0; i < side->count; i++) {
+        add_text(e, &keys, index_key(e, node, node->scan.bounds->equal_count + i));
+        add_text(e, &values, explain__scalar(e, side->values[i], &(struct explain_row){0}));
+    }
+    if (side->count > 0) {
+        add_comparison(e, list, row_text(e, &keys), sign, row_text(e, &values));
+    }
+}
+
 static void
 write_index_bounds(struct explainer *e, const struct plan_node *node, struct text_list *list)
 {
-    static const struct explain_row none = {0};
     const struct index_bounds *bounds = node->scan.bounds;
-    if (bounds->any != NULL) {
-        add_text(e, list,
-                 explain__scalar(e, bounds->any,
-                                 &(struct explain_row){.rest = index_key(e, node, 0)}));
+    for (unsigned i = 0; i < bounds->equal_count; i++) {
+        const char *key = index_key(e, node, i);
+        const struct explain_row row = {.rest = key};
+        if (bounds->equal[i] == NULL) {
+            add_comparison(e, list, key, "IS", "NULL");
+        } else if ((int)i == bounds->list_no) {
+            add_text(e, list, explain__scalar(e, bounds->equal[i], &row));
+        } else {
+            add_comparison(e, list, key, "=", explain__scalar(e, bounds->equal[i], &row));
+        }
     }
-    for (unsigned i = bounds->any != NULL; i < bounds->equal_count; i++) {
-        add_comparison(e, list, index_key(e, node, i), "=",
-                       explain__scalar(e, bounds->equal[i], &none));
-    }
-    if (bounds->low != NULL) {
-        add_comparison(e, list, index_key(e, node, bounds->equal_count),
-                       bounds->low_inclusive ? ">=" : ">",
-                       explain__scalar(e, bounds->low, &none));
-    }
-    if (bounds->high != NULL) {
-        add_comparison(e, list, index_key(e, node, bounds->equal_count),
-                       bounds->high_inclusive ? "<=" : "<",
-                       explain__scalar(e, bounds->high, &none));
-    }
+    add_index_side(e, list, node, &bounds->low, bounds->low.inclusive ? ">=" : ">");
+    add_index_side(e, list, node, &bounds->high, bounds->high.inclusive ? "<=" : "<");
     write_conditions(e, "Index Cond", list);
 }
 

@@ -149,3 +149,62 @@ plan__fold(struct sql_context *cx, struct px *px)
     px->arg_count = 0;
     px->is_safe = true;
 }
+
+/* ---- for estimates ---- */
+
+#define PRESENT_ARGS_MAX 3
+#define PRESENT_DEPTH_MAX 6
+
+/* Estimates are made often, so only calls that are cheap and read no table are computed. */
+static bool
+is_cheap_call(const struct expr *expr)
+{
+    bool is_time = expr->type->category == 'D' || expr->type->category == 'T';
+    if (expr->kind == EXPR_CAST) {
+        return is_time || (expr->type->category == 'N' && expr->args[0]->type->category == 'N');
+    }
+    return expr->kind == EXPR_FUNC && is_time && expr->op.user_call == NULL &&
+           expr->op.func->volatility != VOLATILITY_VOLATILE &&
+           expr->arg_count <= PRESENT_ARGS_MAX;
+}
+
+static bool
+compute_present(struct sql_context *cx, const struct expr *expr, unsigned depth,
+                struct arena *work, struct value *value_out)
+{
+    if (expr->kind == EXPR_CONST) {
+        *value_out = expr->constant;
+        return !value_out->is_null;
+    }
+    if (depth == PRESENT_DEPTH_MAX || !is_cheap_call(expr)) {
+        return false;
+    }
+    struct px constants[PRESENT_ARGS_MAX], *args[PRESENT_ARGS_MAX] = {0};
+    for (unsigned i = 0; i < expr->arg_count; i++) {
+        constants[i] = (struct px){.kind = EXPR_CONST, .type = expr->args[i]->type};
+        args[i] = &constants[i];
+        if (!compute_present(cx, expr->args[i], depth + 1, work, &constants[i].constant)) {
+            return false;
+        }
+    }
+    struct px call = {
+        .kind = expr->kind,
+        .type = expr->type,
+        .typmod = expr->typmod,
+        .func = expr->op.func,
+        .cast = expr->op.cast,
+        .arg_count = expr->arg_count,
+        .args = args,
+    };
+    return compute(cx, &call, work, value_out) == STATUS_OK && !value_out->is_null;
+}
+
+bool
+plan__present_value(struct sql_context *cx, const struct expr *expr, struct value *value_out)
+{
+    struct arena work;
+    arena_init(&work);
+    bool is_known = compute_present(cx, expr, 0, &work, value_out);
+    arena_deinit(&work);
+    return is_known;
+}

@@ -12,6 +12,7 @@
 #include "base/errors.h"
 #include "base/thread.h"
 #include "sql/plan/plan.h"
+#include "sql/types/text_style.h"
 #include "storage/btree/terms.h"
 
 #define RANGES_MAX 64 /* in one FROM: sets of ranges are words */
@@ -132,13 +133,20 @@ struct scan_column {
     bool late; /* long values are given out as references: struct plan_late */
 };
 
-/* The bounds of an index scan: equality on the first columns, then a range of the next one. */
+/* One side of a range: values for the columns behind the equal ones, compared as a row. */
+struct index_side {
+    unsigned count; /* 0: the side is open */
+    struct px **values;
+    bool inclusive;
+};
+
+/* The bounds of an index scan: equality on the first columns, then a range. The scan may give
+ * rows beyond the range, so the conditions of the range are in its filter, too. */
 struct index_bounds {
     unsigned equal_count;
-    struct px *equal[INDEX_COLUMNS_MAX];
-    struct px *low, *high; /* of column `equal_count`; NULL: none */
-    bool low_inclusive, high_inclusive;
-    struct px *any; /* equal[0] is one of a list (EXPR_IN_LIST, EXPR_ANY_ARRAY); else NULL */
+    struct px *equal[INDEX_COLUMNS_MAX]; /* NULL: IS NULL */
+    int list_no; /* this one of them is a whole IN or = ANY condition; -1: none */
+    struct index_side low, high;
     bool backward;
     bool is_single; /* all columns of a unique index: at most one row */
 };
@@ -359,6 +367,13 @@ static inline bool
 plan_node_changes(const struct plan_node *node)
 {
     return node->kind >= PLAN_INSERT;
+}
+
+/* The time zone in which values of two types are compared (sql/types/cross_type.h). */
+static inline const struct zone *
+plan_zone(const struct sql_context *cx)
+{
+    return cx->style != NULL ? cx->style->zone : NULL;
 }
 
 struct plan_lock {

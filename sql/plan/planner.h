@@ -123,6 +123,10 @@ uint64_t expr__outer_mask(const struct expr *expr); /* ranges of the query aroun
 uint64_t query__mask(const struct query *query);    /* ranges of the query around it */
 bool expr__has_query_inside(const struct expr *expr);
 bool expr__has_set_call(const struct expr *expr);
+/* Is it CASE WHEN a = c THEN .. ELSE a < c END, the bound form of (a, ..) < (c, ..)? Or ">". */
+bool expr__is_row_order(const struct expr *expr);
+/* Reads x, NOT x, x IS TRUE and x IS FALSE as "x = *constant_out", and returns x. */
+const struct expr *expr__truth_test(const struct expr *expr, const struct expr **constant_out);
 
 void conjuncts__add(struct planner *pl, struct conjuncts *list, const struct expr *expr);
 /* `inside`: as of a conjunct. */
@@ -197,6 +201,10 @@ MUST_CHECK enum status plan__function_scan(struct planner *pl, const struct rang
 /* ---- fold.c ---- */
 /* Constants in, a constant out, where that cannot fail. */
 void plan__fold(struct sql_context *cx, struct px *px);
+/* The present value of a constant, of a cast number or of a time such as now() - '1 day'. It is
+ * for estimates only. False: it is unknown or NULL. */
+bool plan__present_value(struct sql_context *cx, const struct expr *expr,
+                         struct value *value_out);
 
 /* ---- plan.c ---- */
 /* What the query being planned reads of its ranges, and the locks it needs: comes first. */
@@ -224,6 +232,8 @@ bool plan__prefix_range(struct planner *pl, const struct expr *expr, struct pref
 /* ---- selectivity.c ---- */
 /* The part of the rows, above 0 and up to 1. */
 double plan__selectivity(struct planner *pl, const struct expr *expr);
+/* How many values an IN list or the array of an ANY has; a guess for an unknown array. */
+double plan__list_length(const struct expr *expr);
 /* What a row that an index finds costs more because it is not on the page of the row before. */
 double plan__scatter_cost(const struct table_def *table, double table_rows,
                           const struct index_key *first);

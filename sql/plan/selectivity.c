@@ -3,11 +3,14 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/statistics.h"
 #include "sql/plan/planner.h"
+#include "sql/types/array.h"
+#include "sql/types/cross_type.h"
 
 #define EQUAL_SELECTIVITY 0.005
 #define RANGE_SELECTIVITY 0.33
 #define OTHER_SELECTIVITY 0.33
 #define PREFIX_SELECTIVITY 0.02
+#define ARRAY_LENGTH_UNKNOWN 5
 #define SMALLEST 1e-7
 #define SCATTER_COST 15.0   /* in rows of a sequential scan: measured, see ADR 0041 */
 #define CACHED_ROWS 50000.0 /* of a table fit into the processor's caches */
@@ -69,22 +72,19 @@ plan__scatter_cost(const struct table_def *table, double table_rows,
 /* ---- column and value ---- */
 /* The constant as a value of the column's type; false: it is none. */
 static bool
-constant_of(const struct type *type, const struct expr *expr, struct value *out)
+constant_of(const struct planner *pl, const struct type *type, const struct expr *expr,
+            struct value *out)
 {
     while (expr->kind == EXPR_CAST && expr->op.cast.method == CAST_RELABEL) {
         expr = expr->args[0];
     }
-    if (expr->kind != EXPR_CONST || expr->constant.is_null) {
+    bool fits = cross_type_common(type, expr->type) != NULL ||
+                (type_is_text(type) && type_is_text(expr->type));
+    if (!fits || !plan__present_value(pl->cx, expr, out)) {
         return false;
     }
-    if (type_is_integer(type) && type_is_integer(expr->type)) {
-        int64_t number = value_integer(expr->type, &expr->constant), low, high;
-        type_integer_range(type, &low, &high);
-        *out = value_of_integer(type, MIN(MAX(number, low), high));
-        return true;
-    }
-    *out = expr->constant;
-    return expr->type == type || (type_is_text(type) && type_is_text(expr->type));
+    *out = cross_type_place(expr->type, out, type, plan_zone(pl->cx)).low;
+    return true;
 }
 
 static double
@@ -97,7 +97,7 @@ equal_share(const struct planner *pl, const struct expr *column, const struct ex
         return EQUAL_SELECTIVITY;
     }
     const struct type *type = column_type(pl, column);
-    if (!constant_of(type, value, &constant)) {
+    if (!constant_of(pl, type, value, &constant)) {
         return clamp((1 - stats->null_share) / distinct);
     }
     for (unsigned i = 0; i < stats->common_count; i++) {
@@ -153,7 +153,7 @@ range_share(const struct planner *pl, const struct expr *column, const struct ex
     const struct column_stats *stats = plan__column_stats(pl, column);
     struct value constant;
     if (stats == NULL || stats->distinct == 0 ||
-        !constant_of(column_type(pl, column), value, &constant)) {
+        !constant_of(pl, column_type(pl, column), value, &constant)) {
         return RANGE_SELECTIVITY;
     }
     const struct type *type = column_type(pl, column);
@@ -168,7 +168,8 @@ range_share(const struct planner *pl, const struct expr *column, const struct ex
         double below = part_below(stats, type, &constant);
         fits += (1 - stats->null_share - common) * (is_below ? below : 1 - below);
     }
-    return clamp(fits);
+    /* The statistics do not know the rows that came after ANALYZE, which now() asks for. */
+    return clamp(value->kind == EXPR_FUNC ? MAX(fits, EQUAL_SELECTIVITY) : fits);
 }
 
 static double
@@ -215,6 +216,41 @@ list_share(const struct planner *pl, const struct expr *expr)
     return clamp(expr->op.negated ? 1 - share : share);
 }
 
+double
+plan__list_length(const struct expr *expr)
+{
+    const struct expr *array = expr->args[1];
+    if (expr->kind == EXPR_IN_LIST) {
+        return expr->arg_count - 1;
+    }
+    if (array->kind == EXPR_CONST && !array->constant.is_null) {
+        return array_open(array->type, array->constant.bytes).count;
+    }
+    return array->kind == EXPR_ARRAY ? array->arg_count : ARRAY_LENGTH_UNKNOWN;
+}
+
+static double
+any_share(const struct planner *pl, const struct expr *expr)
+{
+    const char *name = func_operator_name(expr->op.func);
+    if (expr->op.negated || name == NULL || name[0] != '=') {
+        return OTHER_SELECTIVITY;
+    }
+    double one = equal_share(pl, expr->args[0], expr->args[1]);
+    return clamp(MIN(one * plan__list_length(expr), OTHER_SELECTIVITY));
+}
+
+static double
+truth_share(struct planner *pl, const struct expr *expr)
+{
+    const struct expr *constant, *tested = expr__truth_test(expr, &constant);
+    if (plan__column_stats(pl, tested) != NULL) {
+        return equal_share(pl, tested, constant);
+    }
+    return expr->kind == EXPR_NOT ? clamp(1 - plan__selectivity(pl, tested))
+                                  : OTHER_SELECTIVITY;
+}
+
 static double
 null_share(const struct planner *pl, const struct expr *expr)
 {
@@ -236,8 +272,11 @@ plan__selectivity(struct planner *pl, const struct expr *expr)
             share *= expr->kind == EXPR_AND ? one : 1 - one;
         }
         return clamp(expr->kind == EXPR_AND ? share : 1 - share);
-    case EXPR_NOT:
-        return clamp(1 - plan__selectivity(pl, expr->args[0]));
+    case EXPR_CASE:
+        return expr__is_row_order(expr) ? plan__selectivity(pl, expr->args[2])
+                                        : OTHER_SELECTIVITY;
+    case EXPR_ANY_ARRAY:
+        return any_share(pl, expr);
     case EXPR_IS_NULL:
     case EXPR_IS_NOT_NULL:
         return null_share(pl, expr);
@@ -247,6 +286,6 @@ plan__selectivity(struct planner *pl, const struct expr *expr)
         name = expr->arg_count == 2 ? func_comparison_name(expr->op.func) : NULL;
         return name == NULL ? prefix_share(pl, expr) : comparison_share(pl, expr, name);
     default:
-        return OTHER_SELECTIVITY;
+        return truth_share(pl, expr);
     }
 }

@@ -66,6 +66,36 @@ expr__has_set_call(const struct expr *expr)
     return found;
 }
 
+static bool
+has_sign(const struct expr *expr, const char *sign)
+{
+    const char *name = expr->kind == EXPR_FUNC ? func_operator_name(expr->op.func) : NULL;
+    return name != NULL && strcmp(name, sign) == 0;
+}
+
+bool
+expr__is_row_order(const struct expr *expr)
+{
+    if (expr->kind != EXPR_CASE || expr->arg_count != 3) {
+        return false;
+    }
+    const struct expr *equal = expr->args[0], *differs = expr->args[2];
+    return has_sign(equal, "=") && (has_sign(differs, "<") || has_sign(differs, ">")) &&
+           expr_equal(equal->args[0], differs->args[0]) &&
+           expr_equal(equal->args[1], differs->args[1]);
+}
+
+const struct expr *
+expr__truth_test(const struct expr *expr, const struct expr **constant_out)
+{
+    static const struct expr truths[] = {
+        {.kind = EXPR_CONST, .type = TYPE_BOOL, .typmod = -1, .constant = {.b = true}},
+        {.kind = EXPR_CONST, .type = TYPE_BOOL, .typmod = -1, .constant = {.b = false}}};
+    bool wants_false = expr->kind == EXPR_NOT || expr->kind == EXPR_IS_FALSE;
+    *constant_out = &truths[wants_false];
+    return wants_false || expr->kind == EXPR_IS_TRUE ? expr->args[0] : expr;
+}
+
 /* Is it "column = value", with the "=" and the column of `first`? */
 static bool
 names_value_of(const struct expr *first, const struct expr *expr)
@@ -81,8 +111,7 @@ static const struct expr *
 or_as_list(struct planner *pl, const struct expr *expr)
 {
     const struct expr *first = expr->args[0];
-    const char *name = first->kind == EXPR_FUNC ? func_operator_name(first->op.func) : NULL;
-    bool fits = name != NULL && strcmp(name, "=") == 0;
+    bool fits = has_sign(first, "=");
     for (unsigned i = 0; fits && i < expr->arg_count; i++) {
         fits = names_value_of(first, expr->args[i]);
     }

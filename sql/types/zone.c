@@ -161,6 +161,34 @@ zone_from_local(const struct zone *zone, int64_t local)
     return local - (is_before ? change.before : change.after)->offset * SECOND_US;
 }
 
+/* With offsets up to `offset_max`, only local times that near to the moment can mean it, and
+ * zone_from_local() looks from these a day back and one offset ahead. */
+static struct zone_offsets
+offsets_in_reach(const struct zone *zone, int64_t seconds, int64_t offset_max)
+{
+    int64_t reach = 2 * offset_max + DAY_S;
+    int64_t end = MIN(seconds + reach, seconds_of(TIMESTAMP_END) + (int64_t)ZONE_OFFSET_MAX);
+    struct change change = next_change(zone, seconds - reach);
+    struct zone_offsets found = {change.before->offset, change.before->offset};
+    for (; change.at <= end; change = next_change(zone, change.at)) {
+        found.least_seconds = MIN(found.least_seconds, change.after->offset);
+        found.greatest_seconds = MAX(found.greatest_seconds, change.after->offset);
+    }
+    return found;
+}
+
+struct zone_offsets
+zone_offsets_near(const struct zone *zone, int64_t timestamp)
+{
+    if (zone == NULL) {
+        return (struct zone_offsets){0};
+    }
+    int64_t seconds = seconds_of(timestamp);
+    struct zone_offsets wide =
+        offsets_in_reach(zone, seconds, (int64_t)ZONE_OFFSET_MAX + DAY_S);
+    return offsets_in_reach(zone, seconds, MAX(-wide.least_seconds, wide.greatest_seconds));
+}
+
 /* ---- names ---- */
 const char *
 zone_name(const struct zone *zone)

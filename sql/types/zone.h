@@ -47,6 +47,12 @@ const char *zone_name(const struct zone *zone);
 struct zone_moment zone_at(const struct zone *zone, int64_t timestamp);
 int64_t zone_to_local(const struct zone *zone, int64_t timestamp);
 int64_t zone_from_local(const struct zone *zone, int64_t local);
+/* The offsets that zone_from_local() uses for local times around a finite moment. They differ
+ * only within a few days of a change of the clocks. */
+struct zone_offsets {
+    int least_seconds, greatest_seconds;
+};
+struct zone_offsets zone_offsets_near(const struct zone *zone, int64_t timestamp);
 
 bool zone_is_fixed(const struct zone *zone); /* it has had one offset only */
 

@@ -1,0 +1,129 @@
+/* key_match.c: what one condition says about the columns of a B-tree index.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/plan/access.h"
+#include "sql/types/cross_type.h"
+
+/* Equality and order of the two types are those of the index's keys. */
+static bool
+types_fit(const struct type *column, const struct type *value)
+{
+    return cross_type_common(column, value) != NULL ||
+           (type_compares_bytes(column) && type_compares_bytes(value) &&
+            column->acts_as == value->acts_as);
+}
+
+static bool
+is_known_before(const struct scan_request *request, const struct expr *value)
+{
+    return (expr__mask(value) & ~request->outer_mask) == 0 && !expr__is_volatile(value);
+}
+
+static bool
+is_key(const struct scan_request *request, const struct expr *expr, const struct index_key *key)
+{
+    return plan__find_key(expr, request->range_no, key) != NULL;
+}
+
+/* "key sign value" */
+struct key_comparison {
+    char sign; /* '=', '<' or '>'; 0: the condition is none */
+    bool inclusive;
+    const struct expr *value;
+};
+
+static struct key_comparison
+read_comparison(const struct scan_request *request, const struct expr *expr,
+                const struct index_key *key)
+{
+    bool is_binary = expr->kind == EXPR_FUNC && expr->arg_count == 2;
+    const char *name = is_binary ? func_operator_name(expr->op.func) : NULL;
+    for (unsigned i = 0; name != NULL && i < 2; i++) {
+        const struct expr *value = expr->args[1 - i];
+        if (is_key(request, expr->args[i], key) && types_fit(key->type, value->type) &&
+            is_known_before(request, value)) {
+            struct key_comparison found = {name[0], name[0] == '=' || name[1] == '=', value};
+            if (i == 1 && name[0] != '=') {
+                found.sign = name[0] == '<' ? '>' : '<';
+            }
+            return found;
+        }
+    }
+    return (struct key_comparison){0};
+}
+
+bool
+key_match__equal(const struct scan_request *request, const struct expr *expr,
+                 const struct index_key *key, const struct expr **value_out)
+{
+    struct key_comparison comparison = read_comparison(request, expr, key);
+    *value_out = comparison.value;
+    if (comparison.sign != 0) {
+        return comparison.sign == '=' &&
+               !cross_type_is_ambiguous(key->type, comparison.value->type);
+    }
+    if (expr->kind == EXPR_IS_NULL) {
+        return is_key(request, expr->args[0], key);
+    }
+    return key->type == TYPE_BOOL && is_key(request, expr__truth_test(expr, value_out), key);
+}
+
+bool
+key_match__list(const struct scan_request *request, const struct expr *expr,
+                const struct index_key *key)
+{
+    bool is_list = expr->kind == EXPR_IN_LIST || expr->kind == EXPR_ANY_ARRAY;
+    if (!is_list || expr->op.negated || !is_key(request, expr->args[0], key)) {
+        return false;
+    }
+    const char *name = func_operator_name(expr->op.func);
+    bool fits = name != NULL && strcmp(name, "=") == 0;
+    for (unsigned i = 1; fits && i < expr->arg_count; i++) {
+        const struct type *type = expr->args[i]->type;
+        type = expr->kind == EXPR_ANY_ARRAY ? type->element_type : type;
+        fits = types_fit(key->type, type) && !cross_type_is_ambiguous(key->type, type) &&
+               is_known_before(request, expr->args[i]);
+    }
+    return fits;
+}
+
+/* "=" and name LIKE 'abc%' bound the key on both sides. */
+static struct key_comparison
+read_side(const struct scan_request *request, const struct expr *expr,
+          const struct index_key *key, char side)
+{
+    struct key_comparison comparison = read_comparison(request, expr, key);
+    if (comparison.sign == side || comparison.sign == '=') {
+        return comparison;
+    }
+    struct prefix_range range;
+    bool is_prefix = expr->kind == EXPR_FUNC && expr->arg_count == 2 &&
+                     type_is_text(key->type) && key->type != TYPE_BPCHAR &&
+                     is_key(request, expr->args[0], key) &&
+                     plan__prefix_range(request->pl, expr, &range);
+    return is_prefix ? (struct key_comparison){side, side == '>',
+                                               side == '>' ? range.low : range.high}
+                     : (struct key_comparison){0};
+}
+
+/* A row comparison gives as many values as its fields follow the index in one direction: with
+ * an index on (a, c), (a, b) > (1, 2) gives a >= 1. */
+bool
+key_match__side(const struct scan_request *request, const struct expr *expr,
+                const struct index_keys *keys, unsigned first, char side, struct key_side *out)
+{
+    const struct index_definition *index = &keys->index->storage;
+    out->count = 0;
+    for (unsigned no = first; expr != NULL && no < index->column_count; no++) {
+        bool is_row = expr__is_row_order(expr);
+        struct key_comparison comparison =
+            read_side(request, is_row ? expr->args[2] : expr, &keys->columns[no], side);
+        if (comparison.sign == 0 ||
+            index->columns[no].descending != index->columns[first].descending) {
+            break;
+        }
+        out->values[out->count++] = comparison.value;
+        out->inclusive = is_row || comparison.inclusive;
+        expr = is_row ? expr->args[1] : NULL;
+    }
+    return out->count > 0;
+}
