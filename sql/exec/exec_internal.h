@@ -157,8 +157,9 @@ void batch__gather(struct batch *out, const struct batch *in, const uint16_t *ro
                    struct arena *arena);
 /* Copies the bytes that rows from `first` on borrow into `arena`; gives their number. */
 size_t batch__own_bytes(struct batch *batch, unsigned first, struct arena *arena);
-/* Integers of any width as int8. */
-void vector__widen(struct vector *vector, unsigned count, struct arena *arena);
+/* Converts to `common`, which cross_type_common() gave for the vector's type and another. */
+void vector__to_common(const struct execution *ex, struct vector *vector,
+                       const struct type *common, unsigned count, struct arena *arena);
 void vector__hash_all(const struct vector *vectors, unsigned column_count, unsigned row_count,
                       uint64_t *hashes_out);
 

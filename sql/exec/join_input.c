@@ -1,21 +1,22 @@
 /* join_input.c: see join_input.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/join_input.h"
+#include "sql/types/cross_type.h"
 
 #include <stdlib.h>
 
 enum side { LEFT, RIGHT };
 
-static bool
-widens(const struct plan_node *plan, unsigned key)
+static const struct type *
+key_type(const struct plan_node *plan, unsigned key)
 {
-    return type_is_integer(plan->join.left_keys[key]->type);
+    return cross_type_common(plan->join.left_keys[key]->type, plan->join.right_keys[key]->type);
 }
 
 void
 join_input__key_types(const struct plan_node *plan, const struct type **types_out)
 {
     for (unsigned i = 0; i < plan->join.key_count; i++) {
-        types_out[i] = widens(plan, i) ? TYPE_INT8 : plan->join.right_keys[i]->type;
+        types_out[i] = key_type(plan, i);
     }
 }
 
@@ -30,8 +31,7 @@ join_input__init(struct join_input *input, struct node *node,
         arena_array(arena, const struct type *, left_count + key_count + 1);
     memcpy(left_types, plan->left->types, left_count * sizeof(*left_types));
     for (unsigned i = 0; i < key_count; i++) {
-        left_types[left_count + i] =
-            widens(plan, i) ? TYPE_INT8 : plan->join.left_keys[i]->type;
+        left_types[left_count + i] = key_type(plan, i);
     }
     input->node = node;
     input->left_count = left_count;
@@ -90,9 +90,8 @@ read_node(struct join_input *input, struct node *from, unsigned column_count,
     memcpy(out->columns, batch->columns, column_count * sizeof(*out->columns));
     for (unsigned i = 0; i < plan->join.key_count; i++) {
         TRY(px__eval(input->node->ex, keys[i], batch, &scratch->arena, &out->keys[i]));
-        if (widens(plan, i)) {
-            vector__widen(&out->keys[i], batch->row_count, &scratch->arena);
-        }
+        vector__to_common(input->node->ex, &out->keys[i], key_type(plan, i), batch->row_count,
+                          &scratch->arena);
     }
     vector__hash_all(out->keys, plan->join.key_count, batch->row_count, out->hashes);
     out->row_count = batch->row_count;

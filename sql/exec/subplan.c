@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/exec_internal.h"
 #include "sql/types/array.h"
+#include "sql/types/cross_type.h"
 
 struct subplan_state {
     struct node *root;
@@ -11,9 +12,10 @@ struct subplan_state {
     struct arena arena; /* of kept answers */
     struct value answer;
     bool found;       /* EXISTS */
-    struct rows rows; /* IN: the column, for a hash look-up */
+    struct rows rows; /* IN: the distinct rows, for a hash look-up */
     struct row_hash hash;
-    bool has_null, has_rows;
+    uint32_t *with_null; /* numbers of the rows that have a NULL; in `arena` */
+    uint32_t with_null_count;
 };
 
 void
@@ -179,78 +181,133 @@ eval_plain(struct execution *ex, const struct px *px, struct subplan_state *stat
 
 /* ---- IN ---- */
 
-/* One look-up a row needs one order of values on both sides. */
-static bool
-may_hash(const struct px *px)
+/* The type in which a field is hashed; NULL: there is none. */
+static const struct type *
+key_type(const struct px *px, unsigned no)
 {
-    const struct type *left = px->args[0]->type, *right = px->subplan->root->types[0];
-    return left == right || (type_is_integer(left) && type_is_integer(right));
+    return cross_type_common(px->args[no]->type, px->subplan->root->types[no]);
+}
+
+static struct hashed_keys
+hash_fields(struct execution *ex, const struct px *px, const struct vector *fields,
+            unsigned row_count, struct arena *arena)
+{
+    struct vector *keys = arena_array(arena, struct vector, px->arg_count);
+    for (unsigned i = 0; i < px->arg_count; i++) {
+        keys[i] = fields[i];
+        vector__to_common(ex, &keys[i], key_type(px, i), row_count, arena);
+    }
+    return hashed_keys__make(keys, px->arg_count, row_count,
+                             arena_array(arena, uint64_t, MAX(row_count, 1U)));
+}
+
+static bool
+is_kept_null(const struct rows *rows, unsigned column, uint32_t number)
+{
+    return rows->columns[column].nulls != NULL && rows->columns[column].nulls[number];
+}
+
+/* Returns how many rows have a NULL; `numbers_out` may be NULL. */
+static uint32_t
+list_rows_with_null(const struct rows *rows, uint32_t *numbers_out)
+{
+    uint32_t count = 0;
+    for (uint32_t number = 0; number < rows->count; number++) {
+        bool has_null = false;
+        for (unsigned c = 0; c < rows->column_count; c++) {
+            has_null |= is_kept_null(rows, c, number);
+        }
+        if (has_null && numbers_out != NULL) {
+            numbers_out[count] = number;
+        }
+        count += has_null;
+    }
+    return count;
 }
 
 static enum status
-keep_column(struct execution *ex, const struct px *px, struct subplan_state *state)
+keep_rows(struct execution *ex, const struct px *px, struct subplan_state *state)
 {
-    const struct type *type = px->subplan->root->types[0];
-    type = type_is_integer(type) ? TYPE_INT8 : type;
     if (state->rows.ex == NULL) {
-        rows__init(&state->rows, ex, &type, 1);
+        const struct type **types = arena_array(&ex->arena, const struct type *, px->arg_count);
+        for (unsigned i = 0; i < px->arg_count; i++) {
+            types[i] = key_type(px, i);
+        }
+        rows__init(&state->rows, ex, types, px->arg_count);
     }
     rows__reset(&state->rows);
     row_hash__reset(&state->hash);
-    state->has_null = state->has_rows = false;
     exec__restart(state->root);
     for (;;) {
         struct batch *batch;
-        uint64_t hashes[BATCH_ROWS_MAX];
+        arena_reset(&state->arena);
         TRY(exec__next(state->root, &batch));
         if (batch == NULL) {
             break;
         }
         TRY(txn_check(ex->cx->txn, ex->cx->diag));
-        struct vector column = batch->columns[0];
-        state->has_rows = true;
-        if (type == TYPE_INT8) {
-            vector__widen(&column, batch->row_count, &state->root->scratch.arena);
-        }
-        for (unsigned i = 0; i < batch->row_count; i++) {
-            state->has_null |= vector_is_null(&column, i);
-        }
         uint32_t numbers[BATCH_ROWS_MAX];
-        struct hashed_keys keys = hashed_keys__make(&column, 1, batch->row_count, hashes);
+        struct hashed_keys keys =
+            hash_fields(ex, px, batch->columns, batch->row_count, &state->arena);
         TRY(row_hash__find_or_add(&state->hash, &state->rows, &keys, numbers, NULL));
+    }
+    state->with_null_count = list_rows_with_null(&state->rows, NULL);
+    if (state->with_null_count > 0) {
+        state->with_null = arena_array(&state->arena, uint32_t, state->with_null_count);
+        list_rows_with_null(&state->rows, state->with_null);
     }
     state->ran = true;
     return STATUS_OK;
 }
 
+/* Is a kept row equal to row `row` of `fields` wherever neither is NULL? `has_null`: that row
+ * has a NULL itself; else only kept rows with one are candidates. */
+static bool
+may_equal_some(const struct subplan_state *state, const struct vector *fields, unsigned row,
+               bool has_null)
+{
+    const struct rows *rows = &state->rows;
+    uint32_t count = has_null ? rows->count : state->with_null_count;
+    bool fits = false;
+    for (uint32_t i = 0; i < count && !fits && !waiter_work(1); i++) {
+        uint32_t number = has_null ? i : state->with_null[i];
+        fits = true;
+        for (unsigned c = 0; fits && c < rows->column_count; c++) {
+            fits = vector_is_null(&fields[c], row) || is_kept_null(rows, c, number) ||
+                   rows__equal(rows, number, c, &fields[c], 1, row);
+        }
+    }
+    return fits;
+}
+
+/* The arguments are the fields of a row (expr__in_by_fields()), or one value. */
 static enum status
 eval_in_hashed(struct execution *ex, const struct px *px, struct subplan_state *state,
                const struct batch *in, struct arena *arena, struct vector *out)
 {
     if (!state->ran) {
-        TRY(keep_column(ex, px, state));
+        TRY(keep_rows(ex, px, state));
     }
-    struct vector left;
-    uint64_t hashes[BATCH_ROWS_MAX];
-    TRY(px__eval(ex, px->args[0], in, arena, &left));
-    if (type_is_integer(left.type)) {
-        vector__widen(&left, in->row_count, arena);
-    }
+    struct vector *fields = arena_array(arena, struct vector, px->arg_count);
+    TRY(px__eval_all(ex, px->args, px->arg_count, false, in, arena, fields));
     uint32_t numbers[BATCH_ROWS_MAX];
-    struct hashed_keys keys = hashed_keys__make(&left, 1, in->row_count, hashes);
+    struct hashed_keys keys = hash_fields(ex, px, fields, in->row_count, arena);
     row_hash__find(&state->hash, &state->rows, &keys, numbers);
     vector_init(out, TYPE_BOOL, in->row_count, arena);
     for (unsigned i = 0; i < in->row_count; i++) {
         struct value value = {.b = px->negated};
-        bool is_null = vector_is_null(&left, i);
-        if (!is_null && numbers[i] != ROW_NONE) {
+        bool has_null = false;
+        for (unsigned c = 0; c < px->arg_count; c++) {
+            has_null |= vector_is_null(&fields[c], i);
+        }
+        if (!has_null && numbers[i] != ROW_NONE) {
             value.b = !px->negated;
         } else {
-            value.is_null = state->has_null || (is_null && state->has_rows);
+            value.is_null = may_equal_some(state, keys.columns, i, has_null);
         }
         vector__set_any(out, i, &value, in->row_count, arena);
     }
-    return STATUS_OK;
+    return waiter_report_work(ex->cx->diag);
 }
 
 /* Is `left` (one row) among the rows that the query gives? */
@@ -311,7 +368,7 @@ px__eval_subplan(struct execution *ex, const struct px *px, const struct batch *
     if (px->kind != EXPR_IN_SUBQUERY) {
         return eval_plain(ex, px, state, in, arena, out);
     }
-    return px->subplan->is_constant && may_hash(px)
+    return px->subplan->is_constant && key_type(px, 0) != NULL
                ? eval_in_hashed(ex, px, state, in, arena, out)
                : eval_in_searched(ex, px, state, in, arena, out);
 }

@@ -1,6 +1,7 @@
 /* vectors.c: moving values between vectors. SPDX-License-Identifier: Apache-2.0 */
 #include "base/hash.h"
 #include "sql/exec/exec_internal.h"
+#include "sql/types/cross_type.h"
 
 void
 scratch__reset(struct scratch *scratch)
@@ -225,8 +226,9 @@ batch__own_bytes(struct batch *batch, unsigned first, struct arena *arena)
     return total;
 }
 
-void
-vector__widen(struct vector *vector, unsigned count, struct arena *arena)
+/* Integers of any width as int8. */
+static void
+widen(struct vector *vector, unsigned count, struct arena *arena)
 {
     if (vector->type == TYPE_INT8) {
         return;
@@ -282,5 +284,28 @@ vector__hash_all(const struct vector *vectors, unsigned column_count, unsigned r
         for (unsigned i = 0; i < row_count; i++) {
             hashes_out[i] = hash_word(hashes_out[i] + word_at(&vector, i, size, generic));
         }
+    }
+}
+
+void
+vector__to_common(const struct execution *ex, struct vector *vector, const struct type *common,
+                  unsigned count, struct arena *arena)
+{
+    if (common == TYPE_INT8) {
+        widen(vector, count, arena);
+        return;
+    }
+    if (vector->type == common || common->physical == PHYSICAL_BYTES) {
+        return;
+    }
+    const struct vector from = *vector;
+    vector_init(vector, common, count, arena);
+    for (unsigned i = 0; i < count; i++) {
+        struct value value;
+        vector_get(&from, i, &value);
+        if (!value.is_null) {
+            value = cross_type_place(from.type, &value, common, plan_zone(ex->cx)).low;
+        }
+        vector__set_any(vector, i, &value, count, arena);
     }
 }

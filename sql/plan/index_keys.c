@@ -6,6 +6,7 @@
 #include "sql/bind/stored_index.h"
 #include "sql/bind/tree_walk.h"
 #include "sql/plan/planner.h"
+#include "sql/plan/rewrite.h"
 
 struct moved {
     struct arena *arena;
@@ -49,7 +50,7 @@ load_computed(struct planner *pl, unsigned range_no, const struct index_def *ind
         }
     }
     if (exprs.condition != NULL) {
-        keys->condition = expr_copy(&copy, exprs.condition, 0);
+        keys->condition = expr__factor(pl->cx->arena, expr_copy(&copy, exprs.condition, 0));
     }
     return true;
 }

@@ -290,7 +290,7 @@ plan_outer(struct planner *pl, const struct from_item *item, struct conjuncts *c
     struct from_item *right = item->join == JOIN_RIGHT ? item->left : item->right;
     bool full = item->join == JOIN_FULL;
     struct conjuncts on = {0}, left_conds = {0}, right_conds = {0};
-    conjuncts__add(pl, &on, item->on);
+    conjuncts__add(pl, &on, expr__factor(pl->cx->arena, item->on));
     if (!full) {
         move_conditions(pl, conds, from__mask(left), &left_conds);
         move_conditions(pl, &on, from__mask(right), &right_conds);
@@ -338,13 +338,13 @@ flatten(struct planner *pl, struct from_item *item, struct parts *parts,
     if (item->is_join && (item->join == JOIN_INNER || item->join == JOIN_CROSS)) {
         flatten(pl, item->left, parts, conds);
         flatten(pl, item->right, parts, conds);
-        conjuncts__add(pl, conds, item->on);
+        conjuncts__add(pl, conds, expr__factor(pl->cx->arena, item->on));
         return;
     }
     if (item->is_join && item->asked != NULL) {
         flatten(pl, item->left, parts, conds);
         add_part(parts, item->right, item);
-        conjuncts__add_inside(pl, conds, item->on,
+        conjuncts__add_inside(pl, conds, expr__factor(pl->cx->arena, item->on),
                               item->join == JOIN_ANTI ? from__mask(item->right) : 0);
         return;
     }
@@ -452,6 +452,6 @@ plan__from(struct planner *pl, struct rel *rel_out)
     if (query->table != NULL && (mask & 1) == 0) { /* the table changed need not be in FROM */
         items[count++] = arena_new(pl->cx->arena, struct from_item);
     }
-    conjuncts__add(pl, &conds, query->where);
+    conjuncts__add(pl, &conds, expr__factor(pl->cx->arena, query->where));
     return plan_group(pl, items, count, &conds, rel_out);
 }

@@ -1,6 +1,7 @@
 /* join_cost.c: what joins cost, in rows of a sequential scan.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/path.h"
+#include "sql/types/cross_type.h"
 
 #define HASH_BUILD_COST 1.5
 #define HASH_PROBE_COST 1.2
@@ -25,7 +26,7 @@ path__of_rel(const struct rel *rel)
 bool
 plan__types_hash(const struct type *a, const struct type *b)
 {
-    return a == b || (type_is_integer(a) && type_is_integer(b));
+    return cross_type_common(a, b) != NULL;
 }
 
 bool
@@ -141,6 +142,14 @@ price_hash(const struct join_sides *sides, struct path *path)
     path->ordered = false; /* beyond its memory it joins in parts */
 }
 
+/* ANY compares each pair of rows once for each element. */
+static double
+pair_cost(const struct join_sides *sides)
+{
+    bool is_any = sides->count > 0 && sides->conds[0].expr->kind == EXPR_ANY_ARRAY;
+    return PAIR_COST * (is_any ? MAX(plan__list_length(sides->conds[0].expr), 1) : 1);
+}
+
 static void
 price_loop(const struct join_sides *sides, bool depends, struct path *path)
 {
@@ -148,7 +157,7 @@ price_loop(const struct join_sides *sides, bool depends, struct path *path)
     double again = depends ? sides->right->node->cost : 0;
     path->start = left->start + sides->right->node->cost;
     path->cost = left->cost + sides->right->node->cost + left->rows * again +
-                 left->rows * sides->right->node->rows * PAIR_COST;
+                 left->rows * sides->right->node->rows * pair_cost(sides);
     path->ordered = left->ordered;
 }
 

@@ -338,6 +338,9 @@ MUST_CHECK enum status plan__domain(struct planner *pl, const struct domain_chec
 
 /* test_part.c: replaces an EXISTS by expr__exists_as_in() if that is cheaper. */
 MUST_CHECK enum status plan__choose_exists(struct planner *pl, const struct expr **exists_io);
+/* test_part.c: compiles expr__in_by_fields(). *px_out NULL: its rows cannot be hashed. */
+MUST_CHECK enum status plan__hash_row_in(struct planner *pl, const struct expr *in,
+                                         const struct layout *layout, struct px **px_out);
 
 /* ---- row_locks.c: fills in rel->node, a PLAN_LOCK_ROWS ---- */
 MUST_CHECK enum status plan__row_locks(struct planner *pl, struct rel *rel);

@@ -17,6 +17,34 @@ expr__both(struct arena *arena, struct expr *a, struct expr *b)
     return both;
 }
 
+/* Only counts them while flat->args is NULL. */
+static void
+add_operands(struct expr *flat, const struct expr *expr)
+{
+    if (expr->kind == flat->kind) {
+        for (unsigned i = 0; i < expr->arg_count; i++) {
+            add_operands(flat, expr->args[i]);
+        }
+        return;
+    }
+    if (flat->args != NULL) {
+        flat->args[flat->arg_count] = (struct expr *)expr;
+    }
+    flat->arg_count++;
+}
+
+struct expr *
+expr__flatten(struct arena *arena, const struct expr *expr, enum expr_kind kind)
+{
+    struct expr *flat = arena_new(arena, struct expr);
+    *flat = (struct expr){.kind = kind, .type = TYPE_BOOL, .typmod = -1};
+    add_operands(flat, expr);
+    flat->args = arena_array(arena, struct expr *, flat->arg_count);
+    flat->arg_count = 0;
+    add_operands(flat, expr);
+    return flat;
+}
+
 bool
 query__is_flat(const struct query *query)
 {

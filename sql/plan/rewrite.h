@@ -37,6 +37,15 @@ struct expr *expr__exists_as_in(struct arena *arena, const struct expr *exists);
 /* They become semi and anti joins of FROM. */
 void query__join_row_tests(struct arena *arena, struct query *query);
 
+/* (a, b) IN (SELECT x, y ..) is bound as true IN (SELECT a = x AND b = y ..), which runs for
+ * each row. This gives an IN with the arguments a, b and the columns x, y, which the executor
+ * takes only if the query reads no outer row. NULL: `in` has another form. */
+struct expr *expr__in_by_fields(struct arena *arena, const struct expr *in);
+
+/* ---- common_terms.c ---- */
+/* The condition (or NULL) with the terms that all arms of an OR share in front of that OR. */
+const struct expr *expr__factor(struct arena *arena, const struct expr *expr);
+
 /* ---- outer_join.c ---- */
 /* Outer joins whose additional rows WHERE drops become inner ones. Changes FROM. */
 void query__reduce_outer_joins(struct query *query);
@@ -78,6 +87,8 @@ rewrite__may_grow(unsigned operation_count, unsigned nodes_added)
 unsigned expr__node_count(const struct expr *expr);
 struct expr *expr__duplicate(struct arena *arena, const struct expr *expr);
 struct expr *expr__both(struct arena *arena, struct expr *a, struct expr *b); /* a AND b */
+/* A new AND or OR (`kind`) of one or more operands, none of which is of that kind. */
+struct expr *expr__flatten(struct arena *arena, const struct expr *expr, enum expr_kind kind);
 /* Is a row of FROM that passes WHERE a row of the result, and the other way round? */
 bool query__is_flat(const struct query *query);
 /* Does its FROM read rows of the query around it? A join with that query has no place for

@@ -333,10 +333,7 @@ expr__exists_as_in(struct arena *arena, const struct expr *exists)
     bool depends = expr__has_query_inside(link);
     query_walk(query, 0, note_dependence, &depends);
     const struct type *left = link->args[outer]->type, *right = query->targets[0].expr->type;
-    in->op.func = left == right ? link->op.func
-                  : type_is_integer(left) && type_is_integer(right)
-                      ? operator_func("=", left, right)
-                      : NULL;
+    in->op.func = left == right ? link->op.func : operator_func("=", left, right);
     if (depends || in->op.func == NULL) {
         return NULL;
     }
@@ -349,4 +346,46 @@ expr__exists_as_in(struct arena *arena, const struct expr *exists)
     struct expr *is_true = operation(arena, test.negated ? EXPR_IS_NOT_TRUE : EXPR_IS_TRUE, 1);
     is_true->args[0] = in;
     return is_true;
+}
+
+/* ---- an IN of a row that is no join ---- */
+
+static bool
+compares_fields(const struct expr *expr)
+{
+    if (expr->kind != EXPR_AND) {
+        return plan__is_hashable(expr) && expr__mask(expr->args[0]) == 0 &&
+               !expr__has_query_inside(expr) && !expr__is_volatile(expr);
+    }
+    bool all = true;
+    for (unsigned i = 0; all && i < expr->arg_count; i++) {
+        all = compares_fields(expr->args[i]);
+    }
+    return all;
+}
+
+struct expr *
+expr__in_by_fields(struct arena *arena, const struct expr *in)
+{
+    const struct expr *sought = in->args[0];
+    struct query *query = in->op.subquery;
+    bool seeks_true = sought->kind == EXPR_CONST && sought->type == TYPE_BOOL &&
+                      !sought->constant.is_null && sought->constant.b;
+    if (!seeks_true || !query__is_flat(query) || query->target_count != 1 ||
+        query->sort_count > 0 || query->range_count != 1 ||
+        !compares_fields(query->targets[0].expr)) {
+        return NULL;
+    }
+    struct expr *copy = expr__duplicate(arena, in);
+    query = copy->op.subquery;
+    const struct expr *all = expr__flatten(arena, query->targets[0].expr, EXPR_AND);
+    copy->op.subquery_text = NULL;
+    copy->arg_count = query->target_count = all->arg_count;
+    copy->args = arena_array(arena, struct expr *, all->arg_count);
+    query->targets = arena_array(arena, struct target, all->arg_count);
+    for (unsigned i = 0; i < all->arg_count; i++) {
+        copy->args[i] = expr_move(arena, all->args[i]->args[0], -1);
+        query->targets[i] = (struct target){.expr = all->args[i]->args[1], .name = "key"};
+    }
+    return copy;
 }

@@ -367,7 +367,9 @@ plan__scalar(struct planner *pl, const struct expr *expr, const struct layout *l
         return compile_column(pl, expr, layout, px_out);
     default:
         TRY(expr->kind == EXPR_EXISTS ? plan__choose_exists(pl, &expr) : STATUS_OK);
-        return compile_operation(pl, expr, layout, px_out);
+        TRY(expr->kind == EXPR_IN_SUBQUERY ? plan__hash_row_in(pl, expr, layout, px_out)
+                                           : STATUS_OK);
+        return *px_out != NULL ? STATUS_OK : compile_operation(pl, expr, layout, px_out);
     }
 }
 

@@ -7,6 +7,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/path.h"
 #include "sql/plan/rewrite.h"
+#include "sql/types/cross_type.h"
 
 /* Sub-queries inside each other are planned twice at each level: 2^n times but for this. */
 #define TESTED_MAX 64
@@ -51,7 +52,8 @@ linked_columns(struct planner *pl, const struct rel *part, const struct conjunct
             return false;
         }
         const struct expr *column = cond->expr->args[flipped ? 0 : 1];
-        if (column->kind != EXPR_COLUMN) {
+        const struct expr *other = cond->expr->args[flipped ? 1 : 0];
+        if (column->kind != EXPR_COLUMN || cross_type_is_ambiguous(column->type, other->type)) {
             return false;
         }
         if (layout__find(columns, column->column.range_no, column->column.column_no) < 0) {
@@ -147,6 +149,26 @@ plan__choose_exists(struct planner *pl, const struct expr **exists_io)
     if (child.outer.count == 0 && node->rows <= HASHED_ROWS_MAX &&
         node->cost + node->rows * KEEP_COST < by_row.row_cost * HASHED_ASKS_MIN) {
         *exists_io = hashed;
+    }
+    return STATUS_OK;
+}
+
+enum status
+plan__hash_row_in(struct planner *pl, const struct expr *in, const struct layout *layout,
+                  struct px **px_out)
+{
+    *px_out = NULL;
+    const struct expr *by_fields =
+        pl->plan->tested_count < TESTED_MAX ? expr__in_by_fields(pl->cx->arena, in) : NULL;
+    if (by_fields == NULL) {
+        return STATUS_OK;
+    }
+    struct px *px;
+    pl->plan->tested_count++;
+    TRY(plan__scalar(pl, by_fields, layout, &px));
+    if (px->subplan != NULL && px->subplan->is_constant &&
+        px->subplan->root->rows <= HASHED_ROWS_MAX) {
+        *px_out = px;
     }
     return STATUS_OK;
 }
