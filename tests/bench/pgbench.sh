@@ -2,7 +2,7 @@
 # pgbench.sh: RustyDB on one node and on three beside PostgreSQL 15, on this machine, in one run.
 #
 #   --scale N (20)  --seconds S (20)  --runs R (3)  --clients "1 8 32"  --tests "select tpcb"
-#   --mode prepared  --systems "postgresql one three"  --pool-mb M (512)  --record
+#   --mode prepared  --systems "postgresql one three"  --pool-mb M (512)  --tls  --record
 #
 # A system postgresql3 is PostgreSQL with two standbys (ANY 1); ratios are to the PostgreSQL named
 # last before a system: "postgresql one postgresql3 three" compares like with like. With --old BUILD,
@@ -20,7 +20,7 @@ source "$(dirname "$0")/scoreboard.sh"
 source "$(dirname "$0")/systems.sh"
 
 scale=20 seconds=20 runs=3 clients="1 8 32" tests="select tpcb" mode=prepared pool_mb=512
-systems="postgresql one three" record= old=
+systems="postgresql one three" record= old= tls=
 while [ $# -gt 0 ]; do
     case $1 in
     --scale) scale=$2 ;;
@@ -32,6 +32,7 @@ while [ $# -gt 0 ]; do
     --systems) systems=$2 ;;
     --pool-mb) pool_mb=$2 ;;
     --old) old=$(realpath "$2") ;;
+    --tls) tls=yes; shift; continue ;;
     --record) record=yes; shift; continue ;;
     *) sed -n '2,20p' "$0" >&2; exit 2 ;;
     esac
@@ -48,7 +49,7 @@ measure() {
     timeout 60 pgbench -n -b $script -M "$mode" -c "$count" -j 1 -T 1 --max-tries=10 -p "$port" >/dev/null 2>&1 # warm
     sleep 0.3
     before=$(ticks_of "$system")
-    timeout $((seconds + 60)) pgbench -n -b $script -M "$mode" -c "$count" -j 1 -T "$seconds" --max-tries=10 \
+    PGSSLMODE=$([ -n "$tls" ] && echo require || echo prefer) timeout $((seconds + 60)) pgbench -n -b $script -M "$mode" -c "$count" -j 1 -T "$seconds" --max-tries=10 \
         -p "$port" >"$log" 2>&1 || { cat "$log" >&2; fail "$system: pgbench $test with $count clients"; }
     sleep 0.3
     after=$(ticks_of "$system")
@@ -86,7 +87,7 @@ report() {
                 spread=$(awk '{ print $1 }' "$file" | sort -g | paste -sd/)
                 table='pgbench, one node'
                 [ $system = one ] || table='pgbench, three nodes'
-                add_row "$table" "| $(date +%F) | $commit | $here | $test, $mode, scale $scale, ${seconds} s | $count | $tps tps ($spread), $cpu us CPU each | ${rival[$base]}: $base_tps tps ($(awk '{ print $1 }' "$WORK/figures.$test.$count.$base" 2>/dev/null | sort -g | paste -sd/)), $base_cpu us | ${ratio}x, CPU ${cpu_ratio}x | pool $pool_mb MB each, all nodes and pgbench on this machine |"
+                add_row "$table" "| $(date +%F) | $commit | $here | $test, $mode${tls:+, TLS}, scale $scale, ${seconds} s | $count | $tps tps ($spread), $cpu us CPU each | ${rival[$base]}: $base_tps tps ($(awk '{ print $1 }' "$WORK/figures.$test.$count.$base" 2>/dev/null | sort -g | paste -sd/)), $base_cpu us | ${ratio}x, CPU ${cpu_ratio}x | pool $pool_mb MB each, all nodes and pgbench on this machine |"
             done
         done
     done

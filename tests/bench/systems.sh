@@ -6,6 +6,12 @@ readonly PG=/usr/lib/postgresql/15/bin
 readonly TICKS=$(getconf CLK_TCK)
 PG_HOMES=()
 
+# certify NODE CLUSTER_ID FOLDER: a certificate of the same kind for every system, if the bench sets $tls.
+certify() {
+    cluster init --out "$WORK/ca.$system" --cluster-name rustydb-cluster --cluster-id "$2" --node "$1=127.0.0.1" >/dev/null || fail init
+    mkdir -p "$3" && cp "$WORK/ca.$system/node-$1"/* "$3"
+}
+
 # ---- PostgreSQL ----
 
 # pg_start HOME PORT: a PostgreSQL of ours; its postmaster joins POSTMASTERS_$system.
@@ -33,6 +39,11 @@ max_wal_size = 4GB
 checkpoint_timeout = 60s
 timezone = UTC
 CONF
+    if [ -n "${tls:-}" ]; then
+        certify postgresql 1 "$home/data"
+        chown -R postgres "$home/data"
+        echo 'ssl = on' >>"$home/data/postgresql.conf"
+    fi
     pg_start "$home" "$1"
 }
 
@@ -82,10 +93,16 @@ encrypt_anew() {
 start_ours() {
     DIR=$WORK/$1
     up "$2"
+    local id
+    [ -z "${tls:-}" ] || id=$(must "$P" "SELECT DISTINCT cluster_id FROM v_cluster_nodes")
     cluster local down --dir "$DIR" >/dev/null || fail "local down"
     for name in $(node_names); do
         printf '\n[storage]\nbuffer_pool_pages = %d\n' $((pool_mb * 256)) >>"$DIR/$name/conf/rustydb.toml"
         [ "$1" != encrypted ] || encrypt_anew "$DIR/$name"
+        if [ -n "${tls:-}" ]; then
+            certify "$name" "$id" "$DIR/$name/conf/secrets/tls"
+            printf '[tls]\nenabled = true\n' >>"$DIR/$name/conf/rustydb.toml"
+        fi
     done
     cluster local up --dir "$DIR" >/dev/null || fail "local up"
     printf -v "PIDS_$1" '%s' "$(for name in $(node_names); do node_pid "$name"; done | xargs)"
