@@ -141,7 +141,6 @@ bind_check(struct sql_context *cx, const struct ast_expr *ast, const struct tabl
 struct generated_check {
     const struct table_def *table;
     const struct expr *wrong; /* a column that is generated, too */
-    bool is_volatile;         /* or may differ from session to session */
 };
 
 static void
@@ -152,9 +151,6 @@ check_generated(void *arg, struct expr *expr, unsigned depth)
         check->table->columns[expr->column.column_no].generated) {
         check->wrong = expr;
     }
-    check->is_volatile |= expr__needs_date_settings(expr);
-    check->is_volatile |=
-        expr->kind == EXPR_FUNC && expr->op.func->volatility != VOLATILITY_IMMUTABLE;
 }
 
 enum status
@@ -176,7 +172,7 @@ bind_generated(struct sql_context *cx, const struct ast_expr *ast,
         diag_position(cx->diag, check.wrong->position);
         return STATUS_INVALID;
     }
-    if (check.is_volatile) {
+    if (!expr_is_immutable(*expr_out)) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_OBJECT_DEFINITION,
                          "generation expression is not immutable");
     }

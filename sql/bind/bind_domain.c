@@ -34,8 +34,10 @@ bind__to_domain(struct binder *b, struct expr *expr, const struct type *type,
                 enum cast_context context, struct expr **expr_out)
 {
     const struct type *domain = type_named(type);
+    /* The elements of an array literal are not cut to the domain's length. */
+    bool is_read = domain != type && expr->type == TYPE_UNKNOWN;
     TRY(bind__try_coerce(b, expr, type_without_domain(type), type_base_typmod(domain, -1),
-                         context, expr_out));
+                         is_read ? CAST_ASSIGNMENT : context, expr_out));
     if (*expr_out == NULL) {
         return STATUS_OK;
     }

@@ -523,9 +523,6 @@ MUST_CHECK enum status bind__check_comparable(struct binder *b, const struct exp
 /* 42803 for columns neither grouped nor aggregated. */
 MUST_CHECK enum status bind__check_groups(struct binder *b, const struct query *query);
 
-/* volatility.c: is this node a cast or operator that TimeZone or DateStyle changes? */
-bool expr__needs_date_settings(const struct expr *expr);
-
 /* ---- bind_walk.c ---- */
 /* Targets that are in the result. */
 unsigned bind__visible_count(const struct query *query);

@@ -99,6 +99,21 @@ refuse_range(struct binder *b, const struct type *key, const struct type *offset
     return bind__fail_at(b, position, status);
 }
 
+/* A time of day ignores the days and months of an offset: step - date_trunc('day', step). */
+static enum status
+drop_days(struct binder *b, struct expr **step_io)
+{
+    enum { INTERVAL_TRUNC_OID = 1218 };
+    struct expr *days = bind__new(b, EXPR_FUNC, TYPE_INTERVAL, 0);
+    days->op.func = func_by_oid(INTERVAL_TRUNC_OID);
+    days->arg_count = 2;
+    days->args = arena_array(b->arena, struct expr *, 2);
+    days->args[0] = bind__new(b, EXPR_CONST, TYPE_TEXT, 0);
+    days->args[0]->constant.bytes = slice_from_text("day");
+    days->args[1] = *step_io;
+    return bind__operator(b, NULL, "-", *step_io, days, 0, step_io);
+}
+
 /* PRECEDING is towards smaller keys, with DESC towards larger ones. */
 static enum status
 bind_range_edge(struct binder *b, struct window *window, struct frame_edge *edge)
@@ -108,7 +123,8 @@ bind_range_edge(struct binder *b, struct window *window, struct frame_edge *edge
     }
     struct expr *key = window->order_by[0];
     int position = edge->offset->position;
-    if (key->type == TYPE_TIMETZ) { /* compared as moments of one day */
+    const struct type *sorted = type_without_domain(key->type);
+    if (sorted == TYPE_TIMETZ) { /* compared as moments of one day */
         TRY(bind__operator(b, NULL, "+", bind__new(b, EXPR_CONST, TYPE_DATE, 0), key, 0, &key));
     }
     const struct type *given = edge->offset->type, *as, *wanted;
@@ -130,6 +146,7 @@ bind_range_edge(struct binder *b, struct window *window, struct frame_edge *edge
     struct expr *step = offset;
     TRY(bind__coerce(b, offset, as == TYPE_NUMERIC || as == TYPE_INT8 ? as : wanted, -1,
                      CAST_IMPLICIT, position, &step));
+    TRY(sorted == TYPE_TIME || sorted == TYPE_TIMETZ ? drop_days(b, &step) : STATUS_OK);
     return bind__operator(b, NULL, is_down ? "-" : "+", window->range_key, step, position,
                           &edge->limit);
 }

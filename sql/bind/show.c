@@ -264,6 +264,7 @@ static const struct sql_form {
     {"timezone", "(", {" AT TIME ZONE "}, ")", {1, 0}},
     {"position", "POSITION((", {") IN ("}, "))", {1, 0}},
     {"substring", "SUBSTRING(", {" FROM ", " FOR "}, ")", {0, 1, 2}},
+    {"overlaps", "((", {", ", ") OVERLAPS (", ", "}, "))", {0, 1, 2, 3}},
     {"overlay", "OVERLAY(", {" PLACING ", " FROM ", " FOR "}, ")", {0, 1, 2, 3}},
     {"btrim", "TRIM(BOTH ", {" FROM "}, ")", {1, 0}},
     {"ltrim", "TRIM(LEADING ", {" FROM "}, ")", {1, 0}},
@@ -391,6 +392,20 @@ show_user_call(struct shower *s, const struct expr *expr)
     return STATUS_OK;
 }
 
+/* With its schema if the search path finds a user's function first. */
+static enum status
+show_builtin_name(struct shower *s, const struct func *func)
+{
+    struct user_function *rival = NULL;
+    if (s->form != EXPR_TEXT_STORED) {
+        TRY(user_functions_find(s->cx, &(struct function_search){.name = func->name}, &rival));
+    }
+    rival = user_function_like(rival, func);
+    buf_append_text(s->out, rival != NULL && rival->hides_builtin ? "pg_catalog." : "");
+    catalog_quote_identifier(func->name, s->out);
+    return STATUS_OK;
+}
+
 static enum status
 show_call(struct shower *s, const struct expr *expr)
 {
@@ -428,7 +443,7 @@ show_call(struct shower *s, const struct expr *expr)
     if (expr_calls(expr, "range_of_user") || expr_calls(expr, "multirange_of_user")) {
         TRY(show__type(s, expr->type, -1));
     } else {
-        catalog_quote_identifier(expr->op.func->name, s->out);
+        TRY(show_builtin_name(s, expr->op.func));
     }
     buf_append_text(s->out, "(");
     TRY(show__list(s, expr->args, expr->arg_count));

@@ -108,6 +108,9 @@ looks_like_call(const struct expr *expr)
 {
     switch (expr->kind) {
     case EXPR_FUNC:
+        if (expr->op.func->oid == 0) { /* the others stand for subscripts, fields and rows */
+            return expr_calls(expr, "variadic_call");
+        }
         return func_operator_sign(expr->op.func) == NULL;
     case EXPR_COALESCE:
     case EXPR_GREATEST:

@@ -15,53 +15,49 @@ is_date_or_time(const struct type *type)
 static bool
 text_is_fixed(const struct type *type, bool is_read)
 {
-    if (type->ops->names != NAMES_NONE || type->labels != NULL || type->element_type != NULL ||
-        type->category == 'P' || type_is_composite(type)) {
+    type = type_without_domain(type);
+    if (type->ops->names != NAMES_NONE || type->labels != NULL || type->category == 'A' ||
+        type->category == 'R' || type->category == 'P' || type_is_composite(type)) {
         return false;
     }
-    if (is_read) {
-        return !is_date_or_time(type);
-    }
-    return type != TYPE_DATE && type != TYPE_TIMESTAMP && type != TYPE_TIMESTAMPTZ;
+    return !is_date_or_time(type) || (!is_read && (type == TYPE_TIME || type == TYPE_TIMETZ));
 }
 
 static bool
-cast_is_immutable(const struct expr *expr)
+cast_is_immutable(const struct type *from, const struct type *to, struct cast cast)
 {
-    const struct type *from = expr->args[0]->type, *to = expr->type;
-    switch (expr->op.cast.method) {
-    case CAST_RELABEL:
-        return true;
-    case CAST_TEXT:
+    from = type_without_domain(from);
+    to = type_without_domain(to);
+    if (cast.method == CAST_TEXT && from->category == 'A' && type_is_array(to)) {
+        return cast_is_immutable(from->element_type, to->element_type,
+                                 cast_find(from->element_type,
+                                           type_without_domain(to->element_type),
+                                           CAST_EXPLICIT));
+    }
+    if (cast.method == CAST_TEXT) {
         return text_is_fixed(from, false) && text_is_fixed(to, true);
-    case CAST_FUNC:
-        return expr->op.cast.func->volatility == VOLATILITY_IMMUTABLE &&
-               (from == to || (from != TYPE_TIMESTAMPTZ && to != TYPE_TIMESTAMPTZ));
-    default:
-        return false;
     }
+    return cast.method != CAST_FUNC ||
+           (cast.func->volatility == VOLATILITY_IMMUTABLE &&
+            (from == to || (from != TYPE_TIMESTAMPTZ && to != TYPE_TIMESTAMPTZ)));
 }
 
-/* timestamptz with another kind of date, or moved by an interval of days: by the time zone. */
+/* timestamptz with another kind of date, or moved by an interval of days: by the time zone.
+ * "||" of a text and another type writes that as a text. */
 static bool
-operator_is_immutable(const struct func *func)
+operator_is_immutable(const struct expr *expr)
 {
+    const struct func *func = expr->op.func;
     if (func_operator_sign(func) == NULL || func->arg_count != 2) {
         return true;
     }
     const struct type *left = func->args[0], *right = func->args[1];
+    if (left == TYPE_ANYNONARRAY || right == TYPE_ANYNONARRAY) {
+        return text_is_fixed(expr->args[0]->type, false) &&
+               text_is_fixed(expr->args[1]->type, false);
+    }
     bool has_zone = left == TYPE_TIMESTAMPTZ || right == TYPE_TIMESTAMPTZ;
     return !has_zone || left == right || !is_date_or_time(left) || !is_date_or_time(right);
-}
-
-bool
-expr__needs_date_settings(const struct expr *expr)
-{
-    if (expr->kind == EXPR_CAST && expr->op.cast.method != CAST_DOMAIN) {
-        return (is_date_or_time(expr->type) || is_date_or_time(expr->args[0]->type)) &&
-               !cast_is_immutable(expr);
-    }
-    return expr->kind == EXPR_FUNC && !operator_is_immutable(expr->op.func);
 }
 
 static void
@@ -72,10 +68,11 @@ visit(void *arg, struct expr *expr, unsigned depth)
     if (expr_has_query(expr) || expr->kind == EXPR_PARAM) {
         *is_immutable = false;
     } else if (expr->kind == EXPR_CAST) {
-        *is_immutable = *is_immutable && cast_is_immutable(expr);
-    } else if (expr->kind == EXPR_FUNC && expr->op.func != NULL) {
+        *is_immutable =
+            *is_immutable && cast_is_immutable(expr->args[0]->type, expr->type, expr->op.cast);
+    } else if (expr->kind != EXPR_CONST && expr->kind != EXPR_COLUMN && expr->op.func != NULL) {
         *is_immutable = *is_immutable && expr->op.func->volatility == VOLATILITY_IMMUTABLE &&
-                        operator_is_immutable(expr->op.func);
+                        operator_is_immutable(expr);
     }
 }
 

@@ -7,6 +7,8 @@
 #include <stdlib.h>
 
 #define ORDER_SCALE 4294967296.0 /* a sort order is a short binary fraction: exact */
+#define RUN_BITS 4               /* see order_between() */
+#define RUN_PARTS 64
 #define LABEL_SIZE_MAX 63U
 
 /* ---- rows ---- */
@@ -350,6 +352,32 @@ catalog_add_range(struct sql_context *cx, const struct new_range *range)
     return catalog__finish_change(cx);
 }
 
+/* The binary digits behind the point. Of two neighbours, the later one mostly has more. */
+static int
+fraction_bits(double order)
+{
+    return 32 - __builtin_ctzll((uint64_t)value_of_order((float)order) | (uint64_t)ORDER_SCALE);
+}
+
+/* Rows store the order of their label, so labels cannot be renumbered. A gap is halved, unless
+ * labels keep being added beside one of its ends: then most of it is left for further ones.
+ * False: there is no room. */
+static bool
+order_between(double below, double above, float *order_out)
+{
+    int lean = fraction_bits(below) - fraction_bits(above);
+    for (int parts = abs(lean) >= RUN_BITS ? RUN_PARTS : 2; parts >= 2; parts /= 2) {
+        double step = (above - below) / parts;
+        double order = (double)value_of_order((float)(lean > 0 ? below + step : above - step)) /
+                       ORDER_SCALE;
+        if (below < order && order < above) {
+            *order_out = (float)order;
+            return true;
+        }
+    }
+    return false;
+}
+
 enum status
 catalog_add_enum_label(struct sql_context *cx, const struct type *type, unsigned place,
                        const char *label)
@@ -359,8 +387,8 @@ catalog_add_enum_label(struct sql_context *cx, const struct type *type, unsigned
     double above =
         place == labels->count ? below + 2 : (double)labels->items[place].value / ORDER_SCALE;
     below = place == 0 ? above - 2 : below;
-    float order = (float)((below + above) / 2);
-    if ((double)order <= below || (double)order >= above) {
+    float order;
+    if (!order_between(below, above, &order)) {
         return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_PROGRAM_LIMIT_EXCEEDED,
                          "there is no room between the labels of enum %s", type->sql_name);
     }

@@ -25,6 +25,10 @@ static const struct type some_enum = {.name = "enum",
 static bool
 write_type(const struct type *type, struct buf *out)
 {
+    type = type_without_domain(type);
+    if (type != NULL && type_is_array(type) && type->element_type->labels != NULL) {
+        type = TYPE_INT8_ARRAY; /* it has the same bytes and order */
+    }
     bool is_built_in = type != NULL && type_by_oid(type->oid) == type;
     bool is_enum = type != NULL && !is_built_in && type->labels != NULL;
     buf_u8(out, is_built_in ? TYPE_BUILT_IN : is_enum ? TYPE_ENUM_HERE : TYPE_NONE_HERE);

@@ -315,7 +315,7 @@ walk_down(struct run *run, const struct path_item *item, const struct json *valu
     if (run->status != STATUS_OK) {
         return PATH_FAILED;
     }
-    if (level >= item->first || (only_leaves && !is_container)) {
+    if (level >= item->first || (only_leaves && !is_container && level > 0)) {
         bool forgives = run->forgives;
         run->forgives = true;
         one = hand_on(run, item, value, found);

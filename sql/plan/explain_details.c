@@ -166,12 +166,9 @@ write_keys(struct explainer *e, const struct plan_node *node, bool qualified)
     for (unsigned i = 0; node->kind == PLAN_AGGREGATE && i < node->aggregate.group_count; i++) {
         add_text(e, &keys, explain__output(e, node, i, qualified));
     }
-    if (node->kind == PLAN_DISTINCT) {
-        bool by_all = node->distinct.key_count == 0;
-        for (unsigned i = 0; i < (by_all ? node->column_count : node->distinct.key_count);
-             i++) {
-            add_text(e, &keys,
-                     explain__output(e, node, by_all ? i : node->distinct.keys[i], qualified));
+    if (node->kind == PLAN_DISTINCT && node->distinct.key_count == 0) {
+        for (unsigned i = 0; i < node->column_count; i++) {
+            add_text(e, &keys, explain__output(e, node, i, qualified));
         }
     }
     explain_list(e->out, node->kind == PLAN_SORT ? "Sort Key" : "Group Key", keys.items,

@@ -61,6 +61,8 @@ name_operator(struct arena *arena, const struct plan_node *node, struct operator
                 arena_printf(arena, "%s %s Join",
                              node->kind == PLAN_HASH_JOIN ? "Hash" : head->type, head->join);
         }
+    } else if (node->kind == PLAN_DISTINCT && node->distinct.key_count > 0) {
+        head->title = head->type = "Unique";
     } else if (node->kind == PLAN_AGGREGATE || node->kind == PLAN_DISTINCT) {
         bool is_mixed = node->kind == PLAN_AGGREGATE && node->aggregate.set_count > 0;
         bool is_hashed = node->kind == PLAN_DISTINCT || node->aggregate.group_count > 0;

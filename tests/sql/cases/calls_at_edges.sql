@@ -56,3 +56,6 @@ CREATE TABLE lists (a int[]);
 \copy lists FROM PROGRAM 'cat "$SCRATCH"' (FORMAT binary)
 DROP TABLE lists;
 \set VERBOSITY default
+SELECT jsonb_path_query_array('1', '$.**{last}'), jsonb_path_query_array('[1]', '$.**{last}');
+SELECT t, count(*) OVER (ORDER BY t RANGE '1 day 1 hour' PRECEDING), count(*) OVER (ORDER BY t::timetz RANGE '1 month' PRECEDING),
+    count(*) OVER (ORDER BY t RANGE '25 hours' PRECEDING) FROM unnest('{01:00,02:00,09:00}'::time[]) t ORDER BY t;

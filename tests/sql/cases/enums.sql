@@ -45,3 +45,14 @@ DROP TYPE mood;
 DROP TYPE mood;
 DROP TYPE IF EXISTS mood;
 SELECT 'ok'::mood;
+-- Many labels at one place, also beside the order 0.
+CREATE TYPE crowd AS ENUM ('middle', 'last');
+ALTER TYPE crowd ADD VALUE 'first' BEFORE 'middle';
+\set ECHO none
+\set QUIET on
+SELECT format('ALTER TYPE crowd ADD VALUE %L BEFORE %L', 'b' || g, 'last'), format('ALTER TYPE crowd ADD VALUE %L AFTER %L', 'a' || g, 'first') FROM generate_series(1, 100) g \gexec
+\set QUIET off
+\set ECHO all
+ALTER TYPE crowd RENAME VALUE 'a99' TO 'renamed';
+SELECT count(DISTINCT c), md5(string_agg(c::text, '' ORDER BY c)) FROM unnest(enum_range(NULL::crowd)) c;
+DROP TYPE crowd;

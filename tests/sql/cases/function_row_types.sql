@@ -4,7 +4,7 @@ INSERT INTO pets VALUES (1, 0, 'Rex'), (2, 0, 'Tom');
 CREATE FUNCTION pets_from(int) RETURNS SETOF pets LANGUAGE sql AS 'SELECT * FROM pets WHERE id >= $1 ORDER BY id';
 CREATE FUNCTION pet(int) RETURNS pets LANGUAGE sql AS 'SELECT p FROM pets p WHERE id = $1';
 CREATE FUNCTION label(p pets) RETURNS text LANGUAGE sql AS 'SELECT p.id || p.name';
-SELECT *, label(p), pet(id + 1) FROM pets_from(1) p;
+SELECT *, label(p), p.label, pet(id + 1) FROM pets_from(1) p;
 PREPARE labels AS SELECT label(pet(1)), pet(2)::text;
 EXECUTE labels;
 ALTER TABLE pets DROP gone, ADD legs int;

@@ -14,5 +14,6 @@ SELECT DISTINCT ON (bin) generate_series(1, 3) FROM parts ORDER BY bin FETCH FIR
 SELECT DISTINCT ON (bin) bin, generate_series(1, 3) g FROM parts WHERE id < 3 ORDER BY bin, g DESC;
 SELECT DISTINCT ON (count(*)) count(*), unnest(ARRAY[bin, 9]) FROM parts GROUP BY bin ORDER BY 1, bin;
 SELECT id FROM parts ORDER BY -id FETCH FIRST 1 ROW WITH TIES FOR UPDATE;
+EXPLAIN (COSTS OFF) SELECT DISTINCT ON (bin) id FROM parts ORDER BY bin, id;
 DROP TABLE parts;
 DROP SEQUENCE turns;
