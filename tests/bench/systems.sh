@@ -8,7 +8,7 @@ PG_HOMES=()
 
 # certify NODE CLUSTER_ID FOLDER: a certificate of the same kind for every system, if the bench sets $tls.
 certify() {
-    cluster init --out "$WORK/ca.$system" --cluster-name rustydb-cluster --cluster-id "$2" --node "$1=127.0.0.1" >/dev/null || fail init
+    cluster init --out "$WORK/ca.$system" --cluster-name rustydb-cluster ${2:+--cluster-id "$2"} --node "$1=127.0.0.1" >/dev/null || fail init
     mkdir -p "$3" && cp "$WORK/ca.$system/node-$1"/* "$3"
 }
 
@@ -40,7 +40,7 @@ checkpoint_timeout = 60s
 timezone = UTC
 CONF
     if [ -n "${tls:-}" ]; then
-        certify postgresql 1 "$home/data"
+        certify postgresql "" "$home/data"
         chown -R postgres "$home/data"
         echo 'ssl = on' >>"$home/data/postgresql.conf"
     fi
