@@ -70,6 +70,13 @@ logins_have_rules(struct logins *logins)
 
 /* ---- which rule ---- */
 
+/* template1 is another name of the same tables, and must not lead around a rule. */
+static const char *
+content_of(const char *database)
+{
+    return strcmp(database, "template1") == 0 ? "postgres" : database;
+}
+
 /* `subject` is the login's user or database. */
 static enum status
 match_names(const struct login *login, const struct auth_name *name, const char *subject,
@@ -81,7 +88,9 @@ match_names(const struct login *login, const struct auth_name *name, const char 
             *matches_out = true;
             break;
         case AUTH_NAME_EXACT:
-            *matches_out = strcmp(subject, name->text) == 0;
+            *matches_out = subject == login->database
+                               ? strcmp(content_of(subject), content_of(name->text)) == 0
+                               : strcmp(subject, name->text) == 0;
             break;
         case AUTH_NAME_SAME_USER:
             *matches_out = strcmp(subject, login->user) == 0;
