@@ -271,14 +271,29 @@ static const struct sql_form {
     {"rtrim", "TRIM(TRAILING ", {" FROM "}, ")", {1, 0}},
 };
 
+/* The field of EXTRACT may be any string. Only a word may go without quotes. */
+static void
+append_field(struct buf *out, struct slice field)
+{
+    bool is_word = field.size > 0;
+    for (size_t i = 0; i < field.size; i++) {
+        is_word =
+            is_word && ((field.data[i] >= 'a' && field.data[i] <= 'z') || field.data[i] == '_');
+    }
+    if (is_word) {
+        buf_append(out, field.data, field.size);
+    } else {
+        append_literal(out, field);
+    }
+}
+
 static enum status
 show_sql_form(struct shower *s, const struct expr *expr)
 {
     const char *name = expr->op.func->name;
     if (strcmp(name, "extract") == 0 && expr->args[0]->kind == EXPR_CONST) {
         buf_append_text(s->out, "EXTRACT(");
-        buf_append(s->out, expr->args[0]->constant.bytes.data,
-                   expr->args[0]->constant.bytes.size);
+        append_field(s->out, expr->args[0]->constant.bytes);
         buf_append_text(s->out, " FROM ");
         TRY(show__expr(s, expr->args[1], false));
         buf_append_text(s->out, ")");

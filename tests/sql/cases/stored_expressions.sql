@@ -72,3 +72,7 @@ SELECT adnum, pg_get_expr(adbin, adrelid), pg_get_expr(adbin, adrelid, true) FRO
 SELECT column_name, column_default FROM information_schema.columns WHERE table_name = 'd' ORDER BY ordinal_position;
 \d d
 DROP TABLE d;
+-- The field of EXTRACT stays one string in the stored text.
+CREATE VIEW odd_field AS SELECT extract('day FROM current_date) * 0 + extract(year' FROM date '2020-01-02') AS a;
+SELECT * FROM odd_field;
+DROP VIEW odd_field;
