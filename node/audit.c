@@ -103,9 +103,6 @@ set_text(json_t *object, const char *name, const char *text, size_t size_max)
         return;
     }
     size_t size = strnlen(text, size_max);
-    if (text[size] != '\0') {
-        json_object_set_new(object, "truncated", json_true());
-    }
     if (json_object_set_new(object, name, json_stringn(text, size)) != 0) {
         struct buf ascii = BUF_EMPTY;
         for (size_t i = 0; i < size; i++) {
@@ -124,12 +121,10 @@ set_number(json_t *object, const char *name, uint64_t number)
     }
 }
 
-void
-audit_write(struct audit *audit, const struct audit_event *event)
+/* Writes `detail_size` bytes of the event's detail. */
+static void
+write_line(struct audit *audit, const struct audit_event *event, size_t detail_size)
 {
-    if (audit == NULL) {
-        return;
-    }
     json_t *object = json_object();
     set_text(object, "timestamp", clock_wall_text(audit->env->clock).text, NAME_BYTES_MAX);
     set_text(object, "node", audit->settings->instance_name, NAME_BYTES_MAX);
@@ -138,7 +133,10 @@ audit_write(struct audit *audit, const struct audit_event *event)
     set_text(object, "username", event->user, NAME_BYTES_MAX);
     set_text(object, "address", event->address, NAME_BYTES_MAX);
     set_number(object, "session", event->session_no);
-    set_text(object, "detail", event->detail, DETAIL_BYTES_MAX);
+    set_text(object, "detail", event->detail, detail_size);
+    if (event->detail != NULL && event->detail[detail_size] != '\0') {
+        json_object_set_new(object, "continues", json_true());
+    }
 
     mutex_lock(&audit->mu);
     set_number(object, "lost_before", audit->lost_count);
@@ -153,6 +151,24 @@ audit_write(struct audit *audit, const struct audit_event *event)
     json_decref(object);
     if (is_first_loss) {
         log_error(audit->env->log, "node", "the audit log cannot be written: events are lost");
+    }
+}
+
+/* A long detail takes several lines: cutting it off would let padding hide what matters. */
+void
+audit_write(struct audit *audit, const struct audit_event *event)
+{
+    struct audit_event rest = *event;
+    while (audit != NULL) {
+        size_t size = rest.detail == NULL ? 0 : strnlen(rest.detail, DETAIL_BYTES_MAX);
+        while (size > DETAIL_BYTES_MAX - 4 && (rest.detail[size] & 0xc0) == 0x80) {
+            size--; /* to the start of a character */
+        }
+        write_line(audit, &rest, size);
+        if (size == 0 || rest.detail[size] == '\0') {
+            return;
+        }
+        rest.detail += size;
     }
 }
 

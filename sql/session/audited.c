@@ -2,8 +2,6 @@
 #include "sql/session/audited.h"
 #include "sql/parse/parse_limits.h"
 
-#define TEXT_BYTES_MAX ((size_t)256 << 10) /* more than a line of the log takes */
-
 static void
 report(const struct sql_session *session, struct audited_statement statement)
 {
@@ -32,7 +30,7 @@ audited_statement(struct sql_session *session, const struct sql_prepared *prepar
     bool failed = result->state == SQL_FAILED;
     struct buf text = BUF_EMPTY;
     const char *script = prepared->owner != NULL ? prepared->owner->text : prepared->text;
-    parse_redact(slice_make(script + ast->text_offset, ast->text_size), TEXT_BYTES_MAX, &text);
+    parse_redact(slice_make(script + ast->text_offset, ast->text_size), SIZE_MAX, &text);
     buf_u8(&text, 0);
     report(session, (struct audited_statement){
                         .tag = ast->kind == AST_TRANSACTION ? "transaction" : ast->tag,

@@ -28,6 +28,9 @@ for e in map(json.loads, sys.stdin):
     if e.get("username") == "postgres" and e["action"] not in ("login", "switchover"):
         print(e["action"], e["status"], e.get("detail", ""), sep="|")' <"$log")"
 
+printf 'DROP TABLE %s behind_padding' "$(seq -f 'a_name_that_takes_up_room_%g,' 5000)" | psql -Xq -p "$P" 2>/dev/null
+has behind_padding
+
 mv "$log" "$log.1"
 sed -i '/^\[server\]/a authentication_timeout_ms = 50000' "$DIR/n1/conf/rustydb.toml"
 kill -HUP "$(node_pid n1)"
