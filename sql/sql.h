@@ -204,6 +204,11 @@ void sql_enter_failed_block(struct sql_session *session);
 /* ---- for the router of a replica: routing.c ---- */
 /* Has it what outlasts a transaction and lives only in this very session: cursors WITH HOLD? */
 bool sql_session_keeps(struct sql_session *session);
+/* A text does not show what its calls of set_config() set. Between transactions, this calls
+ * `each` (NULL is fine) for those settings with a statement that gives another session their
+ * present value, and forgets them. */
+void sql_each_configured(struct sql_session *session, void (*each)(void *arg, const char *text),
+                         void *arg);
 /* A read must see all that was acknowledged to anybody before it began: so it was set, or a
  * primary has served the session, whose default it is, and which may be none any more. */
 bool sql_reads_strong(struct sql_session *session);

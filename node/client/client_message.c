@@ -32,6 +32,7 @@ ready_for_query(struct client *client, bool failed)
     client->at_unit_end = true;
     if (sql_txn_status(client->session) == SQL_TXN_IDLE) {
         relay_block_ended(client, !failed && !client->rolled_back);
+        relay_pass_configured(client);
     }
     waiter_reset_cancel(&client->waiter); /* a cancel that came too late hits nothing */
     client->waiter.limit_ns = WAIT_FOREVER;

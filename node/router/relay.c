@@ -231,6 +231,7 @@ relay_new(struct client *client)
     names_init(&relay->statements);
     list_init(&relay->notes);
     list_init(&relay->block_notes);
+    list_init(&relay->configured);
     mutex_init(&relay->mu, LOCK_RANK_CONNECTION);
     loop_call_init(&relay->connect_call, relay_connect, relay);
     loop_call_init(&relay->write_call, relay_write, relay);

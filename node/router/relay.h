@@ -44,6 +44,9 @@ bool relay_copies_in(const struct client *client);
  * script has run to its end well; `failed`: in a block that was failed. */
 void relay_note_message(struct client *client, const struct wire_message *message);
 void relay_note_script(struct client *client, bool failed);
+/* Between transactions: passes on what set_config() has set here, to the router of a relayed
+ * session or else to a later session on the primary. */
+void relay_pass_configured(struct client *client);
 void relay_note_tag(struct client *client, const char *tag);
 void relay_note_bind(struct client *client, const char *prepared);
 /* Runner: the session's transaction is over, and with it what was noted in it counts, or not.

@@ -36,7 +36,8 @@ struct relay {
     struct buf batch;          /* extended messages up to Sync or Flush */
     struct sql_text bound;     /* of the Bind that relay_there.c asks about */
     struct list notes;         /* SET statements and their like: relay_session.c */
-    struct list block_notes;   /* the same, of the transaction under way */
+    struct list configured;    /* notes of what set_config() left there: after block_notes */
+    struct list block_notes;   /* notes of the transaction under way */
     char gtid[GTID_TEXT_MAX];  /* of the transaction there; "": it has written nothing */
     enum relay_there there;    /* changed by relay__move_there() alone */
     enum relay_here here;      /* changed by relay__move_here() alone */
@@ -187,6 +188,9 @@ bool relay__answer_commit(struct client *client, struct slice unit, unsigned sai
 bool relay_is_session_text(struct client *client, const char *text);
 /* A text that ran there, to its end; `failed`: in a block that was failed. */
 void relay_note_there(struct client *client, struct sql_text *text, bool failed);
+/* Keeps a statement of rustydb.configured until relay__apply_configured(). */
+void relay__note_configured(struct client *client, const char *text);
+void relay__apply_configured(struct client *client);
 /* The next text that the session there is to run before any other, which counts as told then;
  * NULL: it knows all. The text is lent until the next note. */
 const char *relay__untold(struct relay *relay);

@@ -121,6 +121,7 @@ void
 relay__forget_session(struct relay *relay)
 {
     forget_notes(&relay->block_notes);
+    forget_notes(&relay->configured);
     forget_notes(&relay->notes);
 }
 
@@ -156,6 +157,7 @@ run_quietly(struct client *client, const char *text)
         sql_script_run_next(script, &quiet, &result);
         sql_script_close(script);
     }
+    sql_each_configured(client->session, NULL, NULL); /* the session there has it */
 }
 
 void
@@ -296,4 +298,63 @@ relay_is_session_text(struct client *client, const char *text)
     bool is = may_be_noted(text) && sql_text_is_of_session(&parsed);
     sql_text_deinit(&parsed);
     return is;
+}
+
+/* ---- what set_config() has set ---- */
+
+/* sql_part_fn */
+static void
+note_configured_part(void *arg, const struct sql_part *part)
+{
+    struct noting *noting = arg;
+    struct relay *relay = relay_of(noting->client);
+    struct relay_note *note = note_new(part, noting->there);
+    if (noting->there) {
+        list_push_back(&relay->configured, &note->link);
+    } else {
+        keep(relay, note);
+    }
+}
+
+static void
+note_configured(struct client *client, const char *text, bool there)
+{
+    struct noting noting = {client, there, false};
+    struct sql_text parsed = {.session = client->session, .chars = text};
+    sql_text_each_part(&parsed, note_configured_part, &noting);
+    sql_text_deinit(&parsed);
+}
+
+void
+relay__note_configured(struct client *client, const char *text)
+{
+    note_configured(client, text, true);
+}
+
+void
+relay__apply_configured(struct client *client)
+{
+    LIST_EACH(link, &client->relay->configured)
+    {
+        struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
+        run_quietly(client, note->text);
+        keep(client->relay, note);
+    }
+}
+
+static void
+pass_configured(void *arg, const char *text)
+{
+    struct client *client = arg;
+    if (client->is_relayed) {
+        wire_parameter(&client->out, "rustydb.configured", text);
+    } else {
+        note_configured(client, text, false);
+    }
+}
+
+void
+relay_pass_configured(struct client *client)
+{
+    sql_each_configured(client->session, pass_configured, client);
 }

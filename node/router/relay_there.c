@@ -184,6 +184,8 @@ take_parameter(struct relay *relay, const struct buf *message)
         snprintf(relay->gtid, sizeof(relay->gtid), "%s", value);
     } else if (message_is(message, "rustydb.keeps")) {
         relay->keeps = strcmp(value, "on") == 0;
+    } else if (message_is(message, "rustydb.configured")) {
+        relay__note_configured(relay->client, value);
     } else if (message_is(message, "rustydb.idle_timeout_ns")) {
         relay->idle_timeout_ns = strtoll(value, NULL, 10);
     } else {
@@ -380,6 +382,7 @@ note_unit(struct client *client, const struct attempt *attempt)
     if (client->relay->txn_status == SQL_TXN_IDLE && client->relay->there == THERE_NOTHING) {
         bool undone = attempt->failed || attempt->is_skipped || attempt->rolled_back;
         relay_block_ended(client, attempt->committed || !undone);
+        relay__apply_configured(client);
     }
 }
 

@@ -288,7 +288,7 @@ func__quote_identifier(struct slice name, struct buf *out)
 }
 
 void
-func__quote_literal(struct slice text, struct buf *out)
+func_quote_literal(struct slice text, struct buf *out)
 {
     bool escapes = text.size > 0 && memchr(text.data, '\\', text.size) != NULL;
     buf_append_text(out, escapes ? "E'" : "'");
@@ -313,13 +313,13 @@ DEFINE_ROWS(quote_ident, 1)
 }
 DEFINE_ROWS(quote_literal, 1)
 {
-    out->bytes = quoted(call, v[0].bytes, func__quote_literal);
+    out->bytes = quoted(call, v[0].bytes, func_quote_literal);
     return STATUS_OK;
 }
 DEFINE_ROWS(quote_nullable, 1)
 {
     out->bytes =
-        v[0].is_null ? func__text(call, "NULL") : quoted(call, v[0].bytes, func__quote_literal);
+        v[0].is_null ? func__text(call, "NULL") : quoted(call, v[0].bytes, func_quote_literal);
     return STATUS_OK;
 }
 
@@ -426,7 +426,7 @@ format_one(struct func_call *call, const struct format_spec *spec, const struct 
     } else if (is_null) {
         buf_append_text(&shown, "NULL");
     } else {
-        func__quote_literal(buf_slice(&raw), &shown);
+        func_quote_literal(buf_slice(&raw), &shown);
     }
     size_t length = utf8_length(buf_slice(&shown));
     size_t padding = (size_t)spec->width > length ? (size_t)spec->width - length : 0;

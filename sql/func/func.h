@@ -229,3 +229,6 @@ const char *func_operator_name(const struct func *func);
 const char *func_comparison_name(const struct func *func);
 /* The sign of the operator that a function is ("+", "||"), else NULL. */
 const char *func_operator_sign(const struct func *func);
+
+/* Appends the text as a string literal, as quote_literal() does. */
+void func_quote_literal(struct slice text, struct buf *out);

@@ -228,7 +228,6 @@ MUST_CHECK enum status func__append_value(struct func_call *call, const struct v
                                           unsigned row, struct buf *out);
 /* Appends an identifier, quoted if it must be; a literal, quoted. */
 void func__quote_identifier(struct slice name, struct buf *out);
-void func__quote_literal(struct slice text, struct buf *out);
 
 /* Three-way comparison of doubles as PostgreSQL orders them: NaN above all, equal to itself. */
 static inline int

@@ -258,3 +258,40 @@ sql_text_is_of_session(struct sql_text *text)
     sql_text_each_part(text, count_part, &counts);
     return counts.all > 0 && counts.own == counts.all;
 }
+
+/* ---- set_config() ---- */
+
+void
+session__note_configured(struct sql_session *session, const char *name)
+{
+    const char *names = (const char *)session->configured.data;
+    for (size_t at = 0; at < session->configured.size; at += strlen(names + at) + 1) {
+        if (strcasecmp(names + at, name) == 0) {
+            return;
+        }
+    }
+    buf_append(&session->configured, name, strlen(name) + 1);
+}
+
+void
+sql_each_configured(struct sql_session *session, void (*each)(void *arg, const char *text),
+                    void *arg)
+{
+    const char *names = (const char *)session->configured.data;
+    for (size_t at = 0; each != NULL && at < session->configured.size;
+         at += strlen(names + at) + 1) {
+        const char *value = sql_setting(session, names + at);
+        struct buf text = BUF_EMPTY;
+        if (value == NULL) {
+            continue;
+        }
+        buf_append_text(&text, "SELECT pg_catalog.set_config(");
+        func_quote_literal(slice_from_text(names + at), &text);
+        buf_append_text(&text, ", ");
+        func_quote_literal(slice_from_text(value), &text);
+        buf_append(&text, ", false)", sizeof(", false)"));
+        each(arg, (const char *)text.data);
+        buf_deinit(&text);
+    }
+    buf_clear(&session->configured);
+}

@@ -134,6 +134,7 @@ sql_session_close(struct sql_session *session)
     references_withdraw(session->engine->catalogs, &session->temporary);
     temporary_close(&session->temporary, session->cx.store);
     buf_deinit(&session->on_commit);
+    buf_deinit(&session->configured);
     zones_close(session->settings.facts.zones);
     settings_deinit(&session->settings);
     arena_deinit(&session->statement);
@@ -298,9 +299,14 @@ hook_set_setting(struct sql_context *cx, const char *name, const char *value, bo
     if (value != NULL) {
         TRY(session__set_mode_by_name(cx, name, value, &is_mode));
     }
-    return is_mode ? STATUS_OK
-                   : settings_set(&cx->session->settings, name, value, is_local, true,
-                                  &reported, cx->diag);
+    if (is_mode) {
+        return STATUS_OK;
+    }
+    TRY(settings_set(&cx->session->settings, name, value, is_local, true, &reported, cx->diag));
+    if (!is_local) {
+        session__note_configured(cx->session, name);
+    }
+    return STATUS_OK;
 }
 
 /* The mutex keeps the session, and so its connection, from going away meanwhile. */

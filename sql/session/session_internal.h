@@ -208,7 +208,8 @@ struct sql_session {
     struct list open_runs;
     enum block block;
     bool snapshot_taken, repeatable_read;
-    bool is_audited;  /* the audit log waits for the end of this transaction */
+    struct buf configured; /* names that set_config() has set, each with a zero byte */
+    bool is_audited;       /* the audit log waits for the end of this transaction */
     bool in_pipeline; /* an Execute has run in the implicit transaction, and no Sync came */
     bool snapshot_unconfirmed; /* it was taken without asking the voters, */
     uint64_t snapshot_term;    /* while this term admitted writers; 0: none did */
@@ -338,6 +339,8 @@ bool statement__is_query(const struct ast_statement *statement);
 /* The statement itself, or the one that EXPLAIN shows; NULL: it has no plan. */
 const struct ast_statement *statement__query(const struct ast_statement *statement);
 bool statement__needs_primary(const struct ast_statement *statement);
+/* For sql_each_configured(). */
+void session__note_configured(struct sql_session *session, const char *name);
 /* SELECT set_config('name', 'value', false) and no more is a SET: the name; else NULL. */
 const char *statement__config_set(const struct ast_statement *statement);
 struct plan_unit *plan_unit__ref(struct plan_unit *unit);
