@@ -253,14 +253,15 @@ static enum status
 open_engine(struct node *node, struct diag *diag)
 {
     node_host_init(node);
-    struct sql_options options = {.store = node->store,
-                                  .host = &node->host,
-                                  .host_arg = node,
-                                  .env = &node->env,
-                                  .cluster_name = node->settings.clustering_cluster_name,
-                                  .node_name = node->settings.instance_name,
-                                  .max_connections =
-                                      (unsigned)node->settings.server_max_connections};
+    struct sql_options options = {
+        .store = node->store,
+        .host = &node->host,
+        .host_arg = node,
+        .env = &node->env,
+        .cluster_name = node->settings.clustering_cluster_name,
+        .node_name = node->settings.instance_name,
+        .reserved_connections = (unsigned)node->settings.server_superuser_reserved_connections,
+        .max_connections = (unsigned)node->settings.server_max_connections};
     return sql_engine_open(&options, &node->engine, diag);
 }
 

@@ -25,7 +25,7 @@ struct sql_options {
     void *host_arg;
     struct env *env;
     const char *cluster_name, *node_name;
-    unsigned max_connections; /* to be shown */
+    unsigned max_connections, reserved_connections; /* to be shown */
 };
 
 MUST_CHECK enum status sql_engine_open(const struct sql_options *options,

@@ -343,11 +343,12 @@ start_daemon(struct rest *rest, struct diag *diag)
     struct sockaddr_storage at;
     TRY(address_for_listening(settings->server_listen_host, port, &at, diag));
     TRY(rest_reload(rest->node, diag));
-    unsigned flags = MHD_USE_INTERNAL_POLLING_THREAD | MHD_USE_EPOLL |
+    /* With epoll, libmicrohttpd 0.9.75 spins while a client holds its handshake up. */
+    unsigned flags = MHD_USE_INTERNAL_POLLING_THREAD |
+                     (settings->tls_enabled ? MHD_USE_TLS | MHD_USE_POLL : MHD_USE_EPOLL) |
                      (at.ss_family == AF_INET6 ? MHD_USE_DUAL_STACK : 0);
     struct MHD_OptionItem tls_options[REST_TLS_OPTIONS] = {{.option = MHD_OPTION_END}};
     if (settings->tls_enabled) {
-        flags |= MHD_USE_TLS;
         rest__tls_options(settings, tls_options);
     }
     unsigned silence_s = (unsigned)(settings->server_authentication_timeout_ms / 1000);

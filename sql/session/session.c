@@ -93,6 +93,8 @@ sql_session_open(struct sql_engine *engine, const struct sql_session_options *op
         .user = session->user,
         .max_connections = engine->options.max_connections,
         .port = options->server.port,
+        .reserved_connections = engine->options.reserved_connections,
+        .has_tls = engine->options.env->tls != NULL,
         .zones = zones_open_own(engine->zones),
     };
     settings_init(&session->settings, &facts);

@@ -102,6 +102,10 @@ value_of(const struct settings *settings, size_t slot)
         return facts->user;
     case SETTING_MAX_CONNECTIONS:
         return settings->max_connections;
+    case SETTING_SUPERUSER_RESERVED_CONNECTIONS:
+        return settings->reserved_connections;
+    case SETTING_SSL:
+        return facts->has_tls ? "on" : "off";
     case SETTING_PORT:
         return settings->port;
     case SETTING_IN_HOT_STANDBY:
@@ -226,6 +230,8 @@ settings_init(struct settings *settings, const struct settings_facts *facts)
     }
     show_fact(settings->max_connections, facts->max_connections,
               setting_table[SETTING_MAX_CONNECTIONS].value);
+    show_fact(settings->reserved_connections, facts->reserved_connections,
+              setting_table[SETTING_SUPERUSER_RESERVED_CONNECTIONS].value);
     show_fact(settings->port, facts->port, setting_table[SETTING_PORT].value);
     settings->style.zones = facts->zones;
     settings->slot_capacity = SETTING_COUNT;

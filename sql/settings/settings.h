@@ -32,7 +32,8 @@ struct setting_undo {
 struct settings_facts {
     const char *server_version, *cluster_name;
     const char *user;
-    int64_t max_connections, port; /* 0: the setting's default */
+    int64_t max_connections, reserved_connections, port; /* 0: the setting's default */
+    bool has_tls;
     struct zones *zones;
 };
 
@@ -50,7 +51,7 @@ struct settings {
     size_t slot_count, slot_capacity;
     struct settings_facts facts;
     struct settings_now now;
-    char max_connections[24], port[24]; /* facts as texts */
+    char max_connections[24], reserved_connections[24], port[24]; /* facts as texts */
     struct setting_undo *undo;
     size_t undo_count, undo_capacity;
     /* Counts changes of what the meaning of a statement's text depends on: search_path and the

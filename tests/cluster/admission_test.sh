@@ -10,7 +10,7 @@ restart_with n1 server 'max_connections = 10' 'superuser_reserved_connections = 
 open_session 1 "$P"
 expect 1 "SET rustydb.statement_memory = '1GB'" "SET"
 PGUSER=ann refused "reserved for" "$BIN/rusty-db-cli" -p "$P" -c "SELECT 1"
-PGUSER=boss answers "$P" || fail "a superuser is refused"
+equal "the reserve" 9 "$(PGUSER=boss must "$P" "SHOW superuser_reserved_connections")"
 
 expect 1 "SELECT length(repeat('x', 20000000))" "ERROR:  53200: out of memory; DETAIL:  A session may use 16 MiB"
 expect 1 "SELECT length(repeat('x', 2000000))" "length; 2000000"

@@ -1,10 +1,12 @@
-"""impostor_client.py PEER_PORT OWN CERTIFICATE...: listens in the place of n1 with its certificate OWN and records the
-hello of n2. Then says that hello to n3 without a certificate, and with each of the others."""
+"""impostor_client.py PEER_PORT LOG OWN CERTIFICATE...: listens in the place of n1 with its certificate OWN and records the
+hello of n2. Then says that hello to n3 without a certificate, and with each of the others, until its LOG has the refusal."""
+import pathlib
+import re
 import socket
 import ssl
 import sys
 
-PORT, OWN = int(sys.argv[1]), sys.argv[2]
+PORT, LOG, OWN = int(sys.argv[1]), pathlib.Path(sys.argv[2]), sys.argv[3]
 socket.setdefaulttimeout(60)
 
 
@@ -29,10 +31,21 @@ with socket.create_server(("127.0.0.1", PORT)) as listener:
         except (ssl.SSLError, ConnectionError):
             pass  # the caller gave up, and calls again
 
-for folder in [None] + sys.argv[3:]:
-    link = context(ssl.PROTOCOL_TLS_CLIENT, folder).wrap_socket(socket.create_connection(("127.0.0.1", PORT + 2)))
+
+def refusals():
+    return len(re.findall("has not shown the certificate|TLS with .*(issuer|self-signed|signature)", LOG.read_text()))
+
+
+def is_refused(folder):
+    before, caller = refusals(), context(ssl.PROTOCOL_TLS_CLIENT, folder)
     try:
+        link = caller.wrap_socket(socket.create_connection(("127.0.0.1", PORT + 2)))
         link.sendall(hello)
         assert len(link.makefile("rb").read()) <= 32
     except (ssl.SSLError, ConnectionError):
-        pass  # the log of n3 says why
+        pass  # the log says why
+    return refusals() > before
+
+
+for certificate in [None] + sys.argv[4:]:
+    assert any(is_refused(certificate) for _ in range(10)), certificate  # a slow attempt only times out

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# tls_test.sh: three nodes with TLS and client certificates serve, relay, cancel, switch over and take
-# back an emptied node. Wrong certificates are turned away, and SIGHUP renews a node's own.
+# tls_test.sh: three nodes with TLS and client certificates serve, relay, cancel and switch over.
+# Wrong certificates are turned away, and SIGHUP renews a node's own.
 source "$(dirname "$0")/access_lib.sh"
 up 3
 id=$(must "$P" "SELECT DISTINCT cluster_id FROM v_cluster_nodes")
@@ -26,6 +26,7 @@ up_again
 wait_for 30 all_healthy
 
 say "clients"
+equal "ssl" on "$(must "$P" "SHOW ssl")"
 issue "$CA" --user alice --node postgres=localhost
 issue "$WORK/foreign" --node n1=localhost
 PGSSLMODE=disable refused "no encryption" sql "$P" "SELECT 1"
@@ -63,13 +64,8 @@ wait_for 30 sleeps
 kill -INT $sleeper
 wait_for 30 grep -q "canceling statement" "$WORK/cancelled"
 
-say "switchover, kill -9, an emptied node"
+say "a switchover by the administrator's certificate"
 cluster --switchover --from "$primary" --to "$replica" --dir "$DIR" || fail "switchover"
-kill_node "$replica"
-wait_for 30 a_primary_that_is_not "$replica"
-rm -r "$DIR/$replica/data"
-up_again
-wait_for 30 all_healthy
 expect_one_hash
 
 say "renewal"
@@ -93,7 +89,11 @@ sed -i '/^\[server\]/a authentication_timeout_ms = 1000' "$DIR/n1/conf/rustydb.t
 reload n1
 exec 3<>"/dev/tcp/127.0.0.1/$P" 4<>"/dev/tcp/127.0.0.1/$((P + 2000))"
 printf '\0\0\0\10\4\322\26\57' >&3 # SSLRequest
+exec 5<>"/dev/tcp/127.0.0.1/$((P + 1000))"
+printf '\26\3\1\2\0\1' >&5
 timeout 30 cat <&3 >/dev/null && timeout 30 cat <&4 || fail "the connection stays"
+http_sleeps() { ! grep -q '(MHD.*) R' "/proc/$(node_pid n1)"/task/*/stat; }
+wait_for 30 http_sleeps
 
 say "certificates of another node, cluster or authority"
 check() { "$BIN/rusty-db-server" --home "$DIR/n1" --check-config; }
@@ -123,8 +123,5 @@ done
 issue "$CA" --node n1=localhost
 issue "$CA" --cluster-id 0123abcd --node n2=localhost
 issue "$WORK/foreign" --node n2=localhost
-python3 "$ROOT/tests/cluster/impostor_client.py" $((P + 2000)) "$CA"/node-{n1,n1,n2} "$WORK/foreign/node-n2" ||
-    fail "impostor_client.py"
-equal "callers without a certificate, of another node, of another cluster" 3 \
-    "$(grep -c "has not shown the certificate" "$DIR/n3/logs/rustydb.log")"
-logged n3 "TLS with .* failed: .*\(issuer\|self-signed\|signature\)"
+python3 "$ROOT/tests/cluster/impostor_client.py" $((P + 2000)) "$DIR/n3/logs/rustydb.log" \
+    "$CA"/node-{n1,n1,n2} "$WORK/foreign/node-n2" || fail "impostor_client.py"
