@@ -92,6 +92,21 @@ bind_query(struct sql_context *cx, const struct ast_statement *statement,
 }
 
 enum status
+bind_locked_query(struct sql_context *cx, const struct ast_statement *statement,
+                  struct query **query_out)
+{
+    struct binder b = {.cx = cx, .arena = cx->arena};
+    enum status status = bind_statement(&b, statement, query_out);
+    if (status != STATUS_OK) {
+        return wait_for_definitions(&b, status);
+    }
+    for (const struct bound_table *table = b.tables; table != NULL; table = table->next) {
+        TRY(table_lock(cx->txn, table->id, TABLE_LOCK_ACCESS_SHARE, LOCK_WAIT, cx->diag));
+    }
+    return STATUS_OK;
+}
+
+enum status
 bind_scalar(struct sql_context *cx, const struct ast_expr *ast, const struct type *type,
             const char *default_of, struct expr **expr_out)
 {

@@ -22,6 +22,10 @@ struct bind_params {
  * the definition of a table that it names: the caller looks whether to bind again. */
 MUST_CHECK enum status bind_query(struct sql_context *cx, const struct ast_statement *statement,
                                   struct bind_params *params, struct query **query_out);
+/* The same without parameters. It then locks the relations that it found, and may wait. */
+MUST_CHECK enum status bind_locked_query(struct sql_context *cx,
+                                         const struct ast_statement *statement,
+                                         struct query **query_out);
 /* For a cursor: rows of tables that are given out as they are carry their row ids, as hidden
  * targets behind all others, so that WHERE CURRENT OF finds them. */
 void bind_as_cursor(struct sql_context *cx, struct query *query);

@@ -534,13 +534,6 @@ MUST_CHECK enum status bind__conflict(struct binder *b, struct scope *scope,
                                       const struct name_space *names);
 
 /* ---- bind_view_change.c ---- */
-struct changed_view {
-    const struct table_def *def;
-    const struct query *query;
-    const struct changed_view *below; /* the view that it reads; NULL: it reads the table */
-    const struct table_def *table;
-    struct expr **columns, *where; /* over the table, as range 0 */
-};
 /* The table or view that the change names. */
 static inline const struct table_def *
 bind__named_relation(const struct query *change)

@@ -278,6 +278,14 @@ struct assignment {     /* UPDATE SET, one a changed column */
     struct expr *expr;
 };
 
+struct changed_view {
+    const struct table_def *def;
+    const struct query *query;
+    const struct changed_view *below; /* the view that it reads; NULL: it reads the table */
+    const struct table_def *table;
+    struct expr **columns, *where; /* over the table, as range 0 */
+};
+
 /* Over range 0, a new row: a generated column (`constraint` NULL) gets the value of the
  * expression; all of those come first. Then a CHECK constraint has to be met. */
 struct row_check {

@@ -108,6 +108,15 @@ domains_stand(struct sql_context *cx, struct sql_context *now_cx, const struct t
     return STATUS_OK;
 }
 
+/* Those that only ACCESS EXCLUSIVE may change. */
+static bool
+same_properties(const struct table_def *a, const struct table_def *b)
+{
+    return a->disabled_keys == b->disabled_keys && a->schema == b->schema &&
+           same_text(a->name, b->name) && same_text(a->view_query, b->view_query) &&
+           a->check_option == b->check_option;
+}
+
 static enum status
 compare_with(struct sql_context *cx, struct sql_context *now_cx, const struct table_def *table,
              bool own_changes)
@@ -123,7 +132,7 @@ compare_with(struct sql_context *cx, struct sql_context *now_cx, const struct ta
     TRY(status);
     bool all_stand =
         stands(table, now, own_changes) &&
-        (table->disabled_keys == now->disabled_keys ||
+        (same_properties(table, now) ||
          (own_changes && table_lock_held(cx->txn, table->id, TABLE_LOCK_ACCESS_EXCLUSIVE)));
     TRY(domains_stand(cx, now_cx, now, &all_stand));
     if (!all_stand) {

@@ -6,6 +6,7 @@
 #include "sql/bind/relation_kinds.h"
 #include "sql/copy/copy.h"
 #include "sql/foreign_key/foreign_key.h"
+#include "sql/session/locked_names.h"
 #include "sql/types/utf8.h"
 
 #include <stdio.h>
@@ -87,6 +88,11 @@ copy__start_in(struct sql_session *session, struct run *run, const struct ast_co
     TRY(check_target(cx, table));
     if (table->kind == RELATION_TABLE) {
         TRY(ddl__lock(session, table->id, TABLE_LOCK_ROW_EXCLUSIVE));
+        bool moved;
+        TRY(ddl__name_moved(cx, &statement->table, table->id, &moved));
+        if (moved) {
+            return copy__start_in(session, run, statement, sink);
+        }
         TRY(catalog_get_table(cx, statement->table.schema, statement->table.name, &table));
         TRY(check_target(cx, table));
     }

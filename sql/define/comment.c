@@ -1,5 +1,6 @@
 /* comment.c: COMMENT ON. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/relation_kinds.h"
+#include "sql/session/locked_names.h"
 #include "sql/session/session_internal.h"
 
 static enum status
@@ -34,6 +35,11 @@ find_in_relation(struct sql_session *session, const struct ast_comment *ast,
         TRY(relation_check_kind(cx, table->name, table->kind, ast->object));
     }
     TRY(ddl__lock(session, table->id, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE));
+    bool moved;
+    TRY(ddl__name_moved(cx, &ast->relation, table->id, &moved));
+    if (moved) {
+        return find_in_relation(session, ast, place);
+    }
     TRY(catalog_table_by_id(cx, table->id, &table));
     if (ast->kind == AST_COMMENT_CONSTRAINT) {
         return find_constraint(cx, ast, table, place);

@@ -1,6 +1,7 @@
 /* create_as.c: CREATE TABLE .. AS, SELECT INTO: a table like a query's result, and its rows.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/foreign_key/foreign_key.h"
+#include "sql/session/locked_names.h"
 #include "sql/session/nested.h"
 #include "sql/session/session_internal.h"
 #include "sql/settings/options.h"
@@ -85,7 +86,7 @@ statement__create_as(struct sql_session *session, struct run *run, struct sql_si
     if (taken) {
         return STATUS_OK;
     }
-    TRY(bind_query(cx, ast->query, NULL, &query));
+    TRY(ddl__bind_source(session, ast->query, &query));
     TRY(columns_of(cx, ast, query, &columns, &count));
     TRY(storage_options(cx, &ast->options, OPTIONS_OF_TABLE, &options));
     struct object_id table;

@@ -1,6 +1,7 @@
 /* ddl.c: CREATE TABLE, TRUNCATE. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored.h"
 #include "sql/foreign_key/foreign_key.h"
+#include "sql/session/locked_names.h"
 #include "sql/session/session_internal.h"
 #include "sql/settings/options.h"
 
@@ -458,6 +459,11 @@ statement__truncate(struct sql_session *session, struct run *run, struct sql_sin
         TRY(ddl__find_table(session, relation, "TRUNCATE", &table));
         if (!is_emptied(&emptied, table->id)) {
             TRY(lock_emptied(&emptied, table->id));
+            bool moved;
+            TRY(ddl__name_moved(cx, relation, table->id, &moved));
+            if (moved) {
+                return statement__truncate(session, run, sink, result);
+            }
         }
         TRY(ddl__find_table(session, relation, "TRUNCATE", &table));
         TRY(ddl__check_idle(session, table, "TRUNCATE"));

@@ -4,6 +4,7 @@
 #include "sql/define/dependents.h"
 #include "sql/define/function.h"
 #include "sql/foreign_key/foreign_key.h"
+#include "sql/session/locked_names.h"
 #include "sql/session/session_internal.h"
 
 /* "table "t" does not exist", or a notice with IF EXISTS. */
@@ -141,6 +142,11 @@ find_relation(struct sql_session *session, const struct ast_drop *statement,
                          "permission denied: \"%s\" is a system catalog", table->name);
     }
     TRY(ddl__lock(session, table->id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    bool moved;
+    TRY(ddl__name_moved(cx, relation, table->id, &moved));
+    if (moved) {
+        return find_relation(session, statement, relation, sink, table_out);
+    }
     TRY(catalog_find_table(cx, relation->schema, relation->name, table_out));
     return *table_out != NULL ? STATUS_OK : report_missing(session, statement, relation, sink);
 }

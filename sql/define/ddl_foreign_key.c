@@ -2,6 +2,7 @@
  * at.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/foreign_key/foreign_key.h"
+#include "sql/session/locked_names.h"
 #include "sql/session/nested.h"
 #include "sql/session/session_internal.h"
 
@@ -353,6 +354,11 @@ find_parent(struct key_maker *m, struct object_id child)
     struct object_id parent = m->parent->id;
     if (parent.v != child.v) {
         TRY(ddl__lock(m->session, parent, TABLE_LOCK_SHARE_ROW_EXCLUSIVE));
+        bool moved;
+        TRY(ddl__name_moved(cx, name, parent, &moved));
+        if (moved) {
+            return find_parent(m, child);
+        }
     }
     TRY(catalog_table_by_id(cx, parent, &m->parent));
     TRY(catalog_table_by_id(cx, child, &m->child));

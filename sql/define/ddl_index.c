@@ -2,6 +2,7 @@
 #include "sql/bind/bind.h"
 #include "sql/bind/stored_index.h"
 #include "sql/exec/key_program.h"
+#include "sql/session/locked_names.h"
 #include "sql/session/session_internal.h"
 #include "sql/settings/options.h"
 
@@ -262,6 +263,11 @@ ddl__create_index(struct sql_session *session, const struct ast_create_index *st
     TRY(ddl__check_key_size(cx, statement->column_count + statement->include.count));
     TRY(ddl__find_table(session, &statement->table, "CREATE INDEX", &m->table));
     TRY(ddl__lock(session, m->table->id, TABLE_LOCK_SHARE));
+    bool moved;
+    TRY(ddl__name_moved(cx, &statement->table, m->table->id, &moved));
+    if (moved) {
+        return ddl__create_index(session, statement, sink);
+    }
     TRY(ddl__find_table(session, &statement->table, "CREATE INDEX", &m->table));
     m->exprs.exprs = arena_array(cx->arena, struct expr *, statement->column_count);
     for (unsigned i = 0; i < statement->column_count; i++) {

@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored.h"
 #include "sql/parse/parse.h"
+#include "sql/session/locked_names.h"
 #include "sql/session/session_internal.h"
 
 struct copier {
@@ -142,7 +143,13 @@ find_source(struct sql_session *session, const struct ast_like *like,
         diag_position(cx->diag, like->table.position);
         return status;
     }
-    return table_lock(cx->txn, (*from_out)->id, TABLE_LOCK_ACCESS_SHARE, LOCK_WAIT, cx->diag);
+    TRY(ddl__lock(session, (*from_out)->id, TABLE_LOCK_ACCESS_SHARE));
+    bool moved;
+    TRY(ddl__name_moved(cx, &like->table, (*from_out)->id, &moved));
+    if (moved) {
+        return find_source(session, like, from_out);
+    }
+    return catalog_table_by_id(cx, (*from_out)->id, from_out);
 }
 
 static enum status

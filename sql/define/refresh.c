@@ -2,6 +2,7 @@
  * makes the new ones. CONCURRENTLY deletes the rows instead of truncating the table, so that
  * readers go on meanwhile.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/locked_names.h"
 #include "sql/session/nested.h"
 #include "sql/session/session_internal.h"
 
@@ -48,6 +49,11 @@ statement__refresh(struct sql_session *session, struct run *run, struct sql_sink
     }
     TRY(ddl__lock(session, view->id,
                   ast->concurrently ? TABLE_LOCK_EXCLUSIVE : TABLE_LOCK_ACCESS_EXCLUSIVE));
+    bool moved;
+    TRY(ddl__name_moved(cx, &ast->view, view->id, &moved));
+    if (moved) {
+        return statement__refresh(session, run, sink, result);
+    }
     TRY(catalog_table_by_id(cx, view->id, &view));
     TRY(ddl__check_idle(session, view, "REFRESH MATERIALIZED VIEW"));
     const struct ast_relation name = {

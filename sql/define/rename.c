@@ -1,6 +1,7 @@
 /* rename.c: ALTER .. RENAME. Nothing else changes: definitions know numbers, not names.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/relation_kinds.h"
+#include "sql/session/locked_names.h"
 #include "sql/session/session_internal.h"
 
 enum status
@@ -138,6 +139,11 @@ statement__rename(struct sql_session *session, struct run *run, struct sql_sink 
         return catalog_get_table(cx, ast->relation.schema, ast->relation.name, &table);
     }
     TRY(ddl__lock(session, table->id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    bool moved;
+    TRY(ddl__name_moved(cx, &ast->relation, table->id, &moved));
+    if (moved) {
+        return statement__rename(session, run, sink, result);
+    }
     if (ast->kind == AST_RENAME_RELATION) {
         return rename_relation(session, ast);
     }

@@ -1,5 +1,6 @@
 /* set_schema.c: ALTER .. SET SCHEMA of tables, views and sequences.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/locked_names.h"
 #include "sql/session/session_internal.h"
 
 struct move {
@@ -68,6 +69,11 @@ statement__set_schema(struct sql_session *session, struct run *run, struct sql_s
     }
     TRY(catalog_get_table(cx, name->schema, name->name, &move.table));
     TRY(ddl__lock(session, move.table->id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    bool moved;
+    TRY(ddl__name_moved(cx, name, move.table->id, &moved));
+    if (moved) {
+        return statement__set_schema(session, run, sink, result);
+    }
     TRY(catalog_get_table(cx, name->schema, name->name, &move.table));
     TRY(ddl__check_idle(session, move.table, "ALTER TABLE"));
     if (move.table->kind == RELATION_SEQUENCE) {

@@ -2,6 +2,7 @@
  * so neither a rename nor another search_path changes what it shows.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored.h"
+#include "sql/session/locked_names.h"
 #include "sql/session/session_internal.h"
 #include "sql/settings/options.h"
 
@@ -183,7 +184,7 @@ statement__create_view(struct sql_session *session, struct run *run, struct sql_
     struct new_view view = {.name = ast->view.name};
     struct query *query = NULL;
     struct buf needs = BUF_EMPTY;
-    TRY(bind_query(cx, ast->query, NULL, &query));
+    TRY(ddl__bind_source(session, ast->query, &query));
     TRY(refuse_changes(cx, query));
     TRY(view_options(cx, &ast->options, &view.options));
     TRY(ddl__check_view_options(cx, query, view.options));

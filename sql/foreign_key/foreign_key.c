@@ -20,6 +20,7 @@ struct looker {
     const struct index_def *unique; /* of a KEY_REPEATED event, in the table t.child */
     struct arena arena;             /* of one event */
     struct buf row, last_key;       /* the key found last of t.key, as a tuple; empty: none */
+    struct buf unchanged;           /* ids of the children that check_child() has passed */
 };
 
 struct key_values {
@@ -348,6 +349,14 @@ is_set_deferred(const struct looker *l, struct object_id constraint, bool deferr
     return deferred;
 }
 
+static enum key_action
+action_of(const struct constraint_def *key, const struct key_event *event)
+{
+    return event->kind == KEY_ADDED     ? KEY_NO_ACTION
+           : event->kind == KEY_DELETED ? key->on_delete
+                                        : key->on_update;
+}
+
 /* Actions are never put off, nor is RESTRICT. */
 static bool
 is_deferred(const struct looker *l, const struct key_event *event)
@@ -356,11 +365,48 @@ is_deferred(const struct looker *l, const struct key_event *event)
         return is_set_deferred(l, event->constraint, l->unique->deferred);
     }
     const struct constraint_def *key = l->t.key;
-    enum key_action action = event->kind == KEY_ADDED     ? KEY_NO_ACTION
-                             : event->kind == KEY_DELETED ? key->on_delete
-                                                          : key->on_update;
-    return key->deferrable && action == KEY_NO_ACTION &&
+    return key->deferrable && action_of(key, event) == KEY_NO_ACTION &&
            is_set_deferred(l, key->id, key->deferred);
+}
+
+/* REPEATABLE READ reads the newest rows of the child by the definition in its snapshot. */
+static enum status
+check_child(struct looker *l, bool *found_out)
+{
+    struct sql_context *cx = &l->session->cx;
+    for (size_t at = 0; at < l->unchanged.size; at += sizeof(uint32_t)) {
+        if (get_u32(l->unchanged.data + at) == l->t.child->id.v) {
+            return STATUS_OK;
+        }
+    }
+    enum status status = catalog_check_unchanged(cx, l->t.child);
+    if (status == STATUS_NOT_FOUND) {
+        diag_clear(cx->diag);
+        *found_out = false;
+        return STATUS_OK;
+    }
+    buf_u32(&l->unchanged, l->t.child->id.v);
+    return status;
+}
+
+/* The key's statements name the other table and its columns. It is locked by its id before they
+ * are written: after a wait, a name may belong to another table. */
+static enum status
+lock_other_table(struct looker *l, const struct key_event *event, bool *found_out)
+{
+    struct sql_session *session = l->session;
+    enum key_action action = action_of(l->t.key, event);
+    bool reads = action == KEY_NO_ACTION || action == KEY_RESTRICT;
+    TRY(table_lock(session->txn, event->kind == KEY_ADDED ? l->t.parent->id : l->t.child->id,
+                   reads ? TABLE_LOCK_ROW_SHARE : TABLE_LOCK_ROW_EXCLUSIVE, LOCK_WAIT,
+                   session->cx.diag));
+    *found_out = true;
+    if (session__definitions_moved(session)) {
+        TRY(session__snapshot(session, session->cx.diag));
+        return find_tables(l, event, found_out);
+    }
+    return session->repeatable_read && event->kind != KEY_ADDED ? check_child(l, found_out)
+                                                                : STATUS_OK;
 }
 
 static enum status
@@ -369,9 +415,15 @@ look_at(struct looker *l, const struct key_event *event)
     arena_reset(&l->arena);
     l->session->cx.arena = &l->arena;
     TRY(txn_check(l->session->txn, l->session->cx.diag));
-    return event->kind == KEY_ADDED      ? check_added(l, event)
-           : event->kind == KEY_REPEATED ? check_repeated(l, event)
-                                         : check_removed(l, event);
+    TRY(table_check_current(l->session->txn, event->table, l->session->cx.diag));
+    if (event->kind == KEY_REPEATED) {
+        return check_repeated(l, event);
+    }
+    bool found;
+    TRY(lock_other_table(l, event, &found));
+    return !found                     ? STATUS_OK
+           : event->kind == KEY_ADDED ? check_added(l, event)
+                                      : check_removed(l, event);
 }
 
 /* Those of the statement, and what their actions add. */
@@ -468,6 +520,7 @@ run_looker(struct sql_session *session, struct diag *diag,
     cx->arena = outer_arena;
     cx->diag = outer_diag;
     buf_deinit(&looker.row);
+    buf_deinit(&looker.unchanged);
     buf_deinit(&looker.last_key);
     arena_deinit(&looker.arena);
     return status;

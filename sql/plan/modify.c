@@ -232,6 +232,9 @@ plan__modify(struct planner *pl, struct plan_node **node_out)
     node->modify.table = query->table;
     node->range = &query->ranges[0];
     *node_out = node;
+    for (const struct changed_view *view = query->view; view != NULL; view = view->below) {
+        plan__lock_table(pl, view->def->id, TABLE_LOCK_ROW_EXCLUSIVE);
+    }
     plan__lock_table(pl, query->table->id, TABLE_LOCK_ROW_EXCLUSIVE);
     TRY(plan_checks(pl, node));
     return query->kind == QUERY_INSERT ? plan_insert(pl, node) : plan_over_found_rows(pl, node);

@@ -112,6 +112,9 @@ session__check_changed_tables(const struct sql_session *session, struct sql_cont
         if (changes_rows(part)) {
             TRY(catalog_check_unchanged(cx, part->table));
         }
+        for (const struct changed_view *view = part->view; view != NULL; view = view->below) {
+            TRY(catalog_check_unchanged(cx, view->def));
+        }
     }
     return STATUS_OK;
 }

@@ -1,6 +1,7 @@
 /* utility.c: statements that are neither queries nor transaction control.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
+#include "sql/session/locked_names.h"
 #include "sql/session/session_internal.h"
 #include "sql/settings/options.h"
 
@@ -403,6 +404,13 @@ statement__lock(struct sql_session *session, struct run *run, struct sql_sink *s
                              "could not obtain lock on relation \"%s\"", table->name);
         }
         TRY(status);
+        struct object_id locked = table->id;
+        TRY(session__snapshot(session, cx->diag));
+        bool moved;
+        TRY(ddl__name_moved(cx, relation, locked, &moved));
+        if (moved) {
+            return statement__lock(session, run, sink, result);
+        }
     }
     if (is_first) { /* REPEATABLE READ: what comes next sees the tables as they were locked */
         session__forget_snapshot(session);

@@ -253,3 +253,8 @@ MUST_CHECK enum status object_size(struct store *store, struct object_id object,
 MUST_CHECK enum status table_check_key(struct txn *txn, const struct index_definition *index,
                                        struct row_id row, struct slice tuple, bool waits,
                                        struct change_result *result_out, struct diag *diag);
+
+/* 40001 if a REPEATABLE READ snapshot shows rows that TRUNCATE or a rewrite has replaced since.
+ * Such a snapshot does not show the rows that its transaction inserts, either. */
+MUST_CHECK enum status table_check_current(struct txn *txn, struct object_id table,
+                                           struct diag *diag);

@@ -639,11 +639,26 @@ lock_first(struct change *change, struct change_result *result, bool *done_out,
     return STATUS_OK;
 }
 
+enum status
+table_check_current(struct txn *txn, struct object_id table, struct diag *diag)
+{
+    if (txn->isolation == ISOLATION_READ_COMMITTED) {
+        return STATUS_OK;
+    }
+    const struct table_view *view = objects_table_read(txn, table);
+    const struct body *seen = view == NULL ? NULL : view->table->body;
+    view = objects_table_write(txn, table);
+    return seen != NULL && (view == NULL || view->table->body != seen)
+               ? serialization_failure(diag, "update")
+               : STATUS_OK;
+}
+
 static enum status
 run(struct change *change, struct object_id table, struct row_id row, struct buf *newest_out,
     struct change_result *result, struct diag *diag)
 {
     *result = (struct change_result){.outcome = ROW_DONE, .row = row};
+    TRY(table_check_current(change->txn, table, diag));
     change->view = change->kind == CHANGE_LOCK ? objects_table_read(change->txn, table)
                                                : objects_table_write(change->txn, table);
     if (change->view == NULL) {

@@ -1,0 +1,31 @@
+/* locked_names.c: see locked_names.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/locked_names.h"
+#include "base/thread.h"
+
+enum status
+ddl__name_moved(struct sql_context *cx, const struct ast_relation *name,
+                struct object_id locked, bool *moved_out)
+{
+    const struct table_def *table;
+    const struct index_def *index;
+    TRY(ddl__find_relation(cx, name, &table, &index));
+    *moved_out = table == NULL || table->id.v != locked.v;
+    return thread_check_stack(cx->diag); /* callers start over by recursion */
+}
+
+enum status
+ddl__bind_source(struct sql_session *session, const struct ast_statement *source,
+                 struct query **query_out)
+{
+    struct sql_context *cx = &session->cx;
+    for (unsigned attempt = 0;; attempt++) {
+        enum status status = bind_locked_query(cx, source, query_out);
+        bool is_final =
+            status != STATUS_OK && status != STATUS_INVALID && status != STATUS_NOT_FOUND;
+        if (is_final || attempt == RESTARTS_MAX || !session__definitions_moved(session)) {
+            return status;
+        }
+        diag_clear(cx->diag);
+        TRY(session__snapshot(session, cx->diag));
+    }
+}

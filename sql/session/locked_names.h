@@ -1,0 +1,18 @@
+/* locked_names.h: names that keep their meaning until the transaction ends.
+ *
+ * Promises: a statement that waits for a lock looks its names up again, because the holder may
+ *           have changed the relation or given its name to another one.
+ * Thread:   the session's.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/session/session_internal.h"
+
+/* To be asked after locking: does the name no longer lead to that relation or an index of it?
+ * The caller then starts over, so that all of its checks apply to the new one. */
+MUST_CHECK enum status ddl__name_moved(struct sql_context *cx, const struct ast_relation *name,
+                                       struct object_id locked, bool *moved_out);
+/* Binds the query that a table or view is made from. */
+MUST_CHECK enum status ddl__bind_source(struct sql_session *session,
+                                        const struct ast_statement *source,
+                                        struct query **query_out);
