@@ -440,7 +440,8 @@ common_names(struct binder *b, const struct name_space *left, const struct name_
 static enum status
 check_aliases(struct binder *b, const struct name_space *left, const struct name_space *right)
 {
-    for (unsigned i = 0; i < left->table_count; i++) {
+    /* A stored query goes by numbers, and has lost the aliases of its joins. */
+    for (unsigned i = 0; !b->stored_query && i < left->table_count; i++) {
         for (unsigned j = 0; j < right->table_count; j++) {
             const struct visible_table *one = &left->tables[i], *other = &right->tables[j];
             /* s1.t and s2.t may stand beside each other, unless they are called by alias. */

@@ -237,10 +237,26 @@ restore_composite(struct binder *b, const struct type *type, bool or_null,
     return make_composite(b, type, or_null, fields, 0, expr_out);
 }
 
+/* The row that a CHECK is about, with the columns that its table has now. */
+static enum status
+checked_row(struct binder *b, struct expr **expr_out)
+{
+    const struct table_def *table = b->stored_over;
+    struct query *query = bind__new_query(b, QUERY_SELECT);
+    unsigned range_no;
+    TRY(bind__table_range(b, query, &(struct ast_relation){0}, table, &range_no));
+    return row_of_table(b, &(struct scope){.query = query},
+                        bind__range_names(b, query, range_no, NULL)->tables, 0, 0, expr_out);
+}
+
 enum status
 bind__stored_row(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                  struct expr **expr_out)
 {
+    if (ast->args.count == 0) {
+        return b->stored_over != NULL ? checked_row(b, expr_out)
+                                      : bind__make_row(b, false, NULL, 0, NULL, 0, expr_out);
+    }
     struct expr *first;
     TRY(bind__expr(b, scope, ast->args.items[0], &first));
     if (first->kind == EXPR_COLUMN) {

@@ -72,6 +72,10 @@ constant_text(struct shower *s, const struct expr *expr, struct buf *text)
         buf_printf(text, "%u", expr->constant.u32);
         return STATUS_OK;
     }
+    if (s->form == EXPR_TEXT_STORED && !is_by_number(s, expr->type) &&
+        type_is_array(expr->type) && type_is_named(expr->type->element_type)) {
+        return value_show(s->cx, TYPE_OID_ARRAY, &expr->constant, text);
+    }
     if (is_by_number(s, expr->type)) {
         uint8_t scratch[16];
         struct column_value column;
@@ -266,6 +270,7 @@ static const struct sql_form {
     {"substring", "SUBSTRING(", {" FROM ", " FOR "}, ")", {0, 1, 2}},
     {"overlaps", "((", {", ", ") OVERLAPS (", ", "}, "))", {0, 1, 2, 3}},
     {"overlay", "OVERLAY(", {" PLACING ", " FROM ", " FOR "}, ")", {0, 1, 2, 3}},
+    {"overlaps", "((", {", ", ") OVERLAPS (", ", "}, "))", {0, 1, 2, 3}},
     {"btrim", "TRIM(BOTH ", {" FROM "}, ")", {1, 0}},
     {"ltrim", "TRIM(LEADING ", {" FROM "}, ")", {1, 0}},
     {"rtrim", "TRIM(TRAILING ", {" FROM "}, ")", {1, 0}},
@@ -547,11 +552,12 @@ show_element(struct shower *s, const struct expr *element, const struct type *ty
     return STATUS_OK;
 }
 
-/* PostgreSQL makes an array of the list; what is stored stays a list. */
+/* PostgreSQL makes an array of the list. What is stored stays a list, and so do arrays. */
 static enum status
 show_in_list(struct shower *s, const struct expr *expr)
 {
-    bool is_array = s->form != EXPR_TEXT_STORED, negated = expr->op.negated;
+    bool is_array = s->form != EXPR_TEXT_STORED && !type_is_array(expr->op.list_type);
+    bool negated = expr->op.negated;
     const struct type *type = expr->op.list_type, *wanted = expr->op.func->args[1];
     bool converts = is_array && wanted != type && wanted->category != 'P';
     open_form(s);
@@ -583,6 +589,9 @@ show_any_array(struct shower *s, const struct expr *expr)
     TRY(show_inside(s, expr->args[0], true, expr));
     buf_printf(s->out, " %s %s (", sign == NULL ? "" : sign, expr->op.negated ? "ALL" : "ANY");
     TRY(show_inside(s, expr->args[1], true, expr));
+    if (expr->args[1]->kind == EXPR_SUBQUERY) { /* else it would be read as ANY (query) */
+        TRY(append_type(s, expr->args[1]->type, -1));
+    }
     buf_append_text(s->out, ")");
     close_form(s);
     return STATUS_OK;

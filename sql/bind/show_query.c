@@ -66,6 +66,31 @@ name_ranges(struct shower *s, struct show_frame *frame)
     }
 }
 
+static unsigned
+count_named(const struct range_column *columns, unsigned count, const char *name)
+{
+    unsigned found = 0;
+    for (unsigned i = 0; i < count; i++) {
+        found += strcmp(columns[i].name, name) == 0;
+    }
+    return found;
+}
+
+/* Later columns of one name become "a_1", "a_2". Stored texts go by numbers. */
+static const char *
+column_name(const struct shower *s, const struct range *range, unsigned no)
+{
+    const char *name = range->columns[no].name;
+    unsigned before = s->form == EXPR_TEXT_STORED ? 0 : count_named(range->columns, no, name);
+    for (unsigned suffix = before; before > 0; suffix += range->column_count) {
+        const char *other = arena_printf(s->cx->arena, "%s_%u", name, suffix);
+        if (count_named(range->columns, range->column_count, other) == 0) {
+            return other;
+        }
+    }
+    return name;
+}
+
 /* A wrapper is not in the text, so it is no level there. */
 static unsigned
 level_in_text(const struct shower *s, const struct show_frame *to)
@@ -120,7 +145,7 @@ show__range_column(struct shower *s, const struct expr *expr)
     }
     catalog_quote_identifier(frame->names[range_no], s->out);
     buf_append_text(s->out, ".");
-    catalog_quote_identifier(range->columns[no].name, s->out);
+    catalog_quote_identifier(column_name(s, range, no), s->out);
     return STATUS_OK;
 }
 
@@ -164,20 +189,27 @@ given_name(const struct range *range, unsigned no)
     }
 }
 
+static bool
+renames_columns(const struct shower *s, const struct range *range)
+{
+    bool differ = false;
+    for (unsigned i = 0; i < range->column_count; i++) {
+        differ |= strcmp(column_name(s, range, i), given_name(range, i)) != 0;
+    }
+    return differ;
+}
+
 static void
 show_column_names(struct shower *s, const struct range *range)
 {
-    bool differ = false;
+    bool differ = renames_columns(s, range);
     unsigned count = range->column_count;
-    for (unsigned i = 0; i < count; i++) {
-        differ |= strcmp(range->columns[i].name, given_name(range, i)) != 0;
-    }
     bool shown = false;
     for (unsigned i = 0; differ && i < count; i++) {
         bool dropped = range->kind == RANGE_TABLE && range->table->columns[i].dropped;
         if (!dropped || s->form == EXPR_TEXT_STORED) {
             buf_append_text(s->out, shown ? ", " : "(");
-            catalog_quote_identifier(range->columns[i].name, s->out);
+            catalog_quote_identifier(column_name(s, range, i), s->out);
             shown = true;
         }
     }
@@ -205,7 +237,8 @@ show_alias(struct shower *s, const struct range *range, const char *name,
            const char *plain_name)
 {
     bool is_given = plain_name[0] == '\0' || range->table == NULL;
-    if (strcmp(name, plain_name) != 0 && (s->form != EXPR_TEXT_STORED || is_given)) {
+    if ((strcmp(name, plain_name) != 0 && (s->form != EXPR_TEXT_STORED || is_given)) ||
+        renames_columns(s, range)) {
         buf_append_text(s->out, " ");
         catalog_quote_identifier(s->form == EXPR_TEXT_STORED ? range->alias : name, s->out);
     }
@@ -306,7 +339,7 @@ name_by_itself(const struct shower *s, const struct expr *expr)
     for (unsigned i = 0; i < expr->column.level; i++) {
         frame = frame->outer;
     }
-    return frame->query->ranges[expr->column.range_no].columns[expr->column.column_no].name;
+    return column_name(s, &frame->query->ranges[expr->column.range_no], expr->column.column_no);
 }
 
 static enum status
@@ -551,11 +584,20 @@ show_core(struct shower *s, const struct query *query, const struct place *place
 }
 
 /* ---- set operations ---- */
+static const struct query *
+unwrapped(const struct query *query)
+{
+    while (query->is_wrapper) {
+        query = query->ranges[0].subquery;
+    }
+    return query;
+}
+
 /* What stands for itself: with an order, a limit or a WITH of its own. */
 static bool
 is_apart(const struct query *query)
 {
-    query = query->is_wrapper ? query->ranges[0].subquery : query;
+    query = unwrapped(query);
     return query->with_count > 0 || written_sort_count(query) > 0 || query->limit != NULL ||
            query->offset != NULL || query->lock_mode != 0;
 }
@@ -594,9 +636,9 @@ show_set_operation(struct shower *s, const struct query *query, const struct pla
         s->shown = false;
         return STATUS_OK;
     }
-    enum set_operation left = query->left->set_operation;
+    enum set_operation left = unwrapped(query->left)->set_operation;
     bool left_nested = left != SET_NONE && left != operation;
-    bool right_nested = query->right->set_operation != SET_NONE;
+    bool right_nested = unwrapped(query->right)->set_operation != SET_NONE;
     struct place right_place = {.names = place->names};
     TRY(show_branch(s, query->left, left_nested, place));
     if (left_nested && !is_apart(query->left)) {

@@ -3,6 +3,7 @@
  * Stored texts survive changes of a composite type, because they name fields by number:
  *   "$".row_make(NULL::type, "1" => a, "3" => b)   ROW(a, b)::type; a `record` has names
  *   "$".row_make(first column of t)                t.*
+ *   "$".row_make()                                 t.* in a CHECK of t
  *   ((r)::type)."$3"                               (r).name
  * SPDX-License-Identifier: Apache-2.0 */
 
@@ -36,6 +37,13 @@ show__row(struct shower *s, const struct expr *row)
 {
     const struct show_frame *frame = s->frames;
     bool is_whole = row->op.is_whole_row && frame != NULL && row->args[1]->kind == EXPR_COLUMN;
+    if (frame == NULL && s->table != NULL && expr_is_row_of(row, s->table)) {
+        if (s->form != EXPR_TEXT_STORED) {
+            catalog_quote_identifier(s->table->name, s->out);
+        }
+        buf_append_text(s->out, s->form == EXPR_TEXT_STORED ? "\"$\".row_make()" : ".*");
+        return STATUS_OK;
+    }
     if (s->form == EXPR_TEXT_STORED) {
         buf_printf(s->out, "\"$\".%s(", row->op.func->name);
         TRY(is_whole ? show__expr(s, row->args[1], false) : show_stored_row(s, row));

@@ -19,6 +19,14 @@ note_column(void *arg, struct expr *expr, unsigned depth)
     stored->attributes[stored->column_count++] = attribute;
 }
 
+/* expr_replace_fn. A whole row depends on none of its columns; its list of names stands in. */
+static struct expr *
+without_whole_row(void *table, const struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    return expr_is_row_of(expr, table) ? expr->args[0] : NULL;
+}
+
 enum status
 stored_make(struct sql_context *cx, struct expr *expr, const struct table_def *table,
             struct stored_expr *out)
@@ -26,7 +34,8 @@ stored_make(struct sql_context *cx, struct expr *expr, const struct table_def *t
     *out = (struct stored_expr){0};
     if (table != NULL) {
         out->attributes = arena_array(cx->arena, uint16_t, MAX(table->column_count, 1U));
-        expr_walk(expr, 0, note_column, out);
+        const struct tree_copy copy = {cx->arena, without_whole_row, (void *)table};
+        expr_walk(expr_copy(&copy, expr, 0), 0, note_column, out);
     }
     out->relations = bind_named_relations(expr, cx->arena, &out->relation_count);
     struct sql_context stored = sql_context_of_stored_text(cx);

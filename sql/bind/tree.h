@@ -408,3 +408,10 @@ bool expr_equal(const struct expr *a, const struct expr *b);
 /* The aggregate of `query` that `expr`, `depth` queries further in, stands for; or NULL. */
 struct expr *query_lifted_aggregate(const struct query *query, const struct expr *expr,
                                     unsigned depth);
+
+/* Is it t.* with the row type of `table`? */
+static inline bool
+expr_is_row_of(const struct expr *expr, const struct table_def *table)
+{
+    return expr->kind == EXPR_FUNC && expr->op.is_whole_row && expr->type->oid == table->id.v;
+}
