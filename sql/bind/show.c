@@ -88,6 +88,22 @@ constant_text(struct shower *s, const struct expr *expr, struct buf *text)
     return value_show(s->cx, expr->type, &expr->constant, text);
 }
 
+/* Dependencies on types and functions are found in stored texts, here by a comment. */
+static void
+mention_named(struct shower *s, const struct expr *constant)
+{
+    enum type_names names = constant->type->ops->names;
+    uint32_t oid = names == NAMES_NONE ? 0 : constant->constant.u32;
+    if (s->form != EXPR_TEXT_STORED || oid < CATALOG_OBJECT_ID_END) {
+        return;
+    }
+    if (names == NAMES_TYPE) {
+        buf_printf(s->out, "/* ::" STORED_TYPE_FORMAT " */", oid);
+    } else if (names == NAMES_FUNCTION || names == NAMES_SIGNATURE) {
+        buf_printf(s->out, "/* " STORED_FUNCTION_FORMAT " */", oid);
+    }
+}
+
 /* `label`: the type that it is marked with, where its text does not tell; TYPE_INVALID:
  * none. */
 static enum status
@@ -104,6 +120,7 @@ show_constant(struct shower *s, const struct expr *expr, const struct type *labe
         buf_append_text(s->out, expr->constant.b != 0 ? "true" : "false");
         return STATUS_OK;
     }
+    mention_named(s, expr);
     struct buf text = BUF_EMPTY;
     enum status status = constant_text(s, expr, &text);
     bool is_plain = reads_as_number(expr->type, buf_slice(&text));

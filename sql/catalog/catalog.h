@@ -46,6 +46,7 @@ struct column_def {
     int32_t statistics_target; /* SET STATISTICS; -1: the default */
     const struct column_stats *stats; /* NULL: ANALYZE has not looked at it */
     struct slice missing; /* its stored bytes in rows that are older than it; data NULL: NULL */
+    struct object_id identity_sequence; /* 0: it is no identity column */
 };
 
 enum constraint_kind { /* pg_constraint.contype */

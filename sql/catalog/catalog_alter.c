@@ -143,8 +143,7 @@ catalog_set_unlogged(struct sql_context *cx, struct object_id relation, bool unl
     enum status status =
         catalog__collect_ids(cx, INDEX_TABLE_INDEX, relation, INDEX_RELID, 0, &ids);
     if (status == STATUS_OK) {
-        status = catalog__collect_ids(cx, DEPEND_REFERENCE_INDEX, relation, DEPEND_OBJECT,
-                                      PG_CLASS_OID, &ids);
+        status = catalog_owned_sequences(cx, relation, &ids);
     }
     for (size_t i = 0; status == STATUS_OK && i < ids.size / sizeof(relation); i++) {
         status = set_class(cx, catalog__id_at(&ids, i), CLASS_PERSISTENCE,

@@ -646,8 +646,7 @@ catalog__drop_owned_sequences(struct sql_context *cx, struct object_id table,
                               unsigned attribute_no)
 {
     struct buf ids = BUF_EMPTY;
-    enum status status = catalog__collect_ids(cx, DEPEND_REFERENCE_INDEX, table, DEPEND_OBJECT,
-                                              PG_CLASS_OID, &ids);
+    enum status status = catalog_owned_sequences(cx, table, &ids);
     for (size_t i = 0; status == STATUS_OK && i < ids.size / sizeof(struct object_id); i++) {
         struct object_id owner;
         unsigned no = 0;

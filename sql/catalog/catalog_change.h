@@ -297,7 +297,11 @@ MUST_CHECK enum status catalog_add_sequence(struct sql_context *cx, uint32_t sch
                                             struct object_id *id_out);
 /* The sequence goes when the column's table goes (serial, OWNED BY). */
 MUST_CHECK enum status catalog_own_sequence(struct sql_context *cx, struct object_id sequence,
-                                            struct object_id table, unsigned attribute_no);
+                                            struct object_id table, unsigned attribute_no,
+                                            bool is_identity);
+/* Appends a struct object_id for each. */
+MUST_CHECK enum status catalog_owned_sequences(struct sql_context *cx, struct object_id table,
+                                               struct buf *ids);
 MUST_CHECK enum status catalog_disown_sequence(struct sql_context *cx,
                                                struct object_id sequence);
 /* What pg_sequence says of it. */

@@ -18,13 +18,13 @@ catalog__add_dependency(struct sql_context *cx, const struct dependency *d)
 
 enum status
 catalog_own_sequence(struct sql_context *cx, struct object_id sequence, struct object_id table,
-                     unsigned attribute_no)
+                     unsigned attribute_no, bool is_identity)
 {
     struct dependency owned = {.class_id = PG_CLASS_OID,
                                .object = sequence.v,
                                .relation = table,
                                .attribute_no = attribute_no,
-                               .type = 'a'};
+                               .type = is_identity ? 'i' : 'a'};
     TRY(catalog__add_dependency(cx, &owned));
     return catalog__finish_change(cx);
 }
@@ -54,6 +54,13 @@ catalog_sequence_owner(struct sql_context *cx, struct object_id sequence,
     }
     catalog__scan_close(&scan);
     return status;
+}
+
+enum status
+catalog_owned_sequences(struct sql_context *cx, struct object_id table, struct buf *ids)
+{
+    return catalog__collect_ids(cx, DEPEND_REFERENCE_INDEX, table, DEPEND_OBJECT, PG_CLASS_OID,
+                                ids);
 }
 
 enum status
@@ -113,8 +120,7 @@ catalog_default_users(struct sql_context *cx, struct object_id relation, struct 
 {
     struct buf relations = BUF_EMPTY, defaults = BUF_EMPTY;
     buf_append(&relations, &relation, sizeof(relation));
-    enum status status = catalog__collect_ids(cx, DEPEND_REFERENCE_INDEX, relation,
-                                              DEPEND_OBJECT, PG_CLASS_OID, &relations);
+    enum status status = catalog_owned_sequences(cx, relation, &relations);
     size_t count = relations.size / sizeof(relation);
     for (size_t i = 0; status == STATUS_OK && i < count; i++) {
         buf_clear(&defaults);

@@ -114,7 +114,8 @@ load_defaults(struct sql_context *cx, struct cached_table *table)
     return status;
 }
 
-/* An identity column takes its values from the sequence that it owns. */
+/* An identity column takes its values from the sequence that it owns with deptype 'i'. Earlier
+ * versions wrote 'a': then it is the newest one. */
 static enum status
 load_identity(struct sql_context *cx, struct cached_table *table, struct column_def *column)
 {
@@ -128,6 +129,10 @@ load_identity(struct sql_context *cx, struct cached_table *table, struct column_
         if (status == STATUS_OK && found && scan.values[DEPEND_CLASS].u32 == PG_CLASS_OID) {
             column->default_sql = arena_printf(&table->arena, "nextval('%u'::regclass)",
                                                scan.values[DEPEND_OBJECT].u32);
+            column->identity_sequence.v = scan.values[DEPEND_OBJECT].u32;
+            if (scan.values[DEPEND_TYPE].b == 'i') {
+                break;
+            }
         }
     }
     catalog__scan_close(&scan);

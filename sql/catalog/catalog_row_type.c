@@ -202,7 +202,8 @@ catalog_used_row_type(struct sql_context *cx, const struct table_def *table,
         {RUSTYDB_TYPE_OID, USER_TYPE_DEFAULT},      {PG_ATTRDEF_OID, ATTRDEF_TEXT},
         {PG_CONSTRAINT_OID, CONSTRAINT_CONDITION},  {PG_REWRITE_OID, REWRITE_ACTION},
         {RUSTYDB_FUNCTION_OID, FUNCTION_RESULT},    {RUSTYDB_FUNCTION_OID, FUNCTION_ARG_TYPES},
-        {RUSTYDB_FUNCTION_OID, FUNCTION_ALL_TYPES}, {RUSTYDB_FUNCTION_OID, FUNCTION_DEFAULTS}};
+        {RUSTYDB_FUNCTION_OID, FUNCTION_ALL_TYPES}, {RUSTYDB_FUNCTION_OID, FUNCTION_DEFAULTS},
+        {PG_INDEX_OID, INDEX_EXPRESSIONS},          {PG_INDEX_OID, INDEX_CONDITION}};
     bool used = false;
     for (size_t i = 0;
          catalog__has_row_type(table->id.v, table->kind) && !used && i < ARRAY_SIZE(places);

@@ -82,6 +82,11 @@ ddl__drop_column(struct sql_session *session, struct object_id table_id,
     struct dependents dependents = {.session = session, .cascade = command->cascade};
     TRY(ddl__check_field_unindexed(cx, table));
     TRY(dependents__add_column(&dependents, table, no));
+    for (unsigned i = 0; i < table->index_count; i++) {
+        bool goes;
+        TRY(index_has(cx, table, &table->indexes[i], no, &goes));
+        TRY(goes ? dependents__add_index(&dependents, table, &table->indexes[i]) : STATUS_OK);
+    }
     TRY(dependents__release(&dependents, dependents__column_name(cx, table, no), sink));
     TRY(catalog_table_by_id(cx, table_id, &table));
     for (unsigned i = 0; i < table->constraint_count; i++) {
@@ -172,7 +177,13 @@ find_keys(struct type_change *change)
     }
     for (unsigned i = 0; i < table->reference_count; i++) {
         const struct constraint_def *key = &table->references[i];
-        if (has_column(key->referenced_columns, key->column_count, change->no)) {
+        bool loses_index = has_column(key->referenced_columns, key->column_count, change->no);
+        for (unsigned k = 0; !loses_index && k < table->index_count; k++) {
+            if (table->indexes[k].id.v == key->index.v) {
+                TRY(index_has(cx, table, &table->indexes[k], change->no, &loses_index));
+            }
+        }
+        if (loses_index) {
             add_key(change, key);
         }
     }
@@ -491,5 +502,5 @@ ddl__alter_types(struct sql_session *session, struct object_id table_id,
     for (unsigned i = 0; i < count; i++) {
         TRY(restore_constraints(&changes[i], sink));
     }
-    return count == 0 ? STATUS_OK : remarks_restore(cx, table_id, remarks);
+    return count == 0 ? STATUS_OK : remarks_restore(cx, remarks);
 }

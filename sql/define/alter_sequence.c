@@ -14,7 +14,7 @@ change_owner(struct sql_session *session, const struct ast_create_sequence *ast,
     TRY(catalog_sequence_owner(cx, sequence->id, &owner, &attribute_no));
     if (owner.v != 0) {
         TRY(catalog_table_by_id(cx, owner, &table));
-        if (table->columns[attribute_no - 1].identity != 0) {
+        if (table->columns[attribute_no - 1].identity_sequence.v == sequence->id.v) {
             diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
                       "cannot change ownership of identity sequence");
             diag_detail(cx->diag, "Sequence \"%s\" is linked to table \"%s\".", sequence->name,

@@ -98,7 +98,8 @@ add_new_column(struct sql_session *session, const struct table_def *table,
         status = catalog_add_column(cx, table, column);
     }
     if (status == STATUS_OK && sequence.v != 0) {
-        status = catalog_own_sequence(cx, sequence, table_id, attribute_no);
+        status =
+            catalog_own_sequence(cx, sequence, table_id, attribute_no, column->identity != 0);
     }
     if (status == STATUS_OK && generated != NULL) {
         status = catalog_table_by_id(cx, table_id, &table);

@@ -342,7 +342,7 @@ statement__create_table(struct sql_session *session, struct run *run, struct sql
     TRY(table_lock(cx->txn, table, TABLE_LOCK_ACCESS_EXCLUSIVE, LOCK_WAIT, cx->diag));
     for (unsigned i = 0; i < statement->column_count; i++) {
         if (sequences[i].v != 0) {
-            TRY(catalog_own_sequence(cx, sequences[i], table, i + 1));
+            TRY(catalog_own_sequence(cx, sequences[i], table, i + 1, columns[i].identity != 0));
         }
     }
     for (unsigned i = 0; i < statement->column_count; i++) {

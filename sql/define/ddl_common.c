@@ -337,7 +337,7 @@ ddl__own_sequence(struct sql_session *session, const struct ast_create_sequence 
     for (unsigned i = 0; i < table->column_count; i++) {
         if (!table->columns[i].dropped &&
             strcmp(table->columns[i].name, statement->owned_by_column) == 0) {
-            return catalog_own_sequence(cx, sequence, table->id, i + 1);
+            return catalog_own_sequence(cx, sequence, table->id, i + 1, false);
         }
     }
     return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_COLUMN,

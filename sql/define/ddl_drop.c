@@ -164,7 +164,7 @@ check_not_identity(struct sql_context *cx, const struct table_def *sequence)
     }
     TRY(catalog_table_by_id(cx, owner, &table));
     const struct column_def *column = &table->columns[no - 1];
-    if (column->identity == 0) {
+    if (column->identity_sequence.v != sequence->id.v) {
         return STATUS_OK;
     }
     diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,

@@ -114,6 +114,11 @@ add_reference(struct dependents *d, const struct constraint_def *key, const char
         .table = key->table,
         .constraint = key->name,
     };
+    for (unsigned i = 0; i < d->count; i++) {
+        if (d->items[i].table.v == key->table.v && strcmp(d->items[i].text, one.text) == 0) {
+            return STATUS_OK;
+        }
+    }
     add(d, &one);
     return STATUS_OK;
 }
@@ -198,6 +203,40 @@ turn_around(struct dependent *items, unsigned count)
     }
 }
 
+static enum status add_domain_users(struct dependents *d, const struct table_def *sequence);
+
+/* `column_no`: only if that column owns the sequence. */
+static enum status
+add_sequence_users(struct dependents *d, struct object_id id, unsigned column_no)
+{
+    struct sql_context *cx = &d->session->cx;
+    const struct table_def *sequence;
+    struct object_id owner;
+    unsigned attribute_no;
+    TRY(catalog_sequence_owner(cx, id, &owner, &attribute_no));
+    if (column_no != ANY_COLUMN && attribute_no != column_no + 1) {
+        return STATUS_OK;
+    }
+    TRY(ddl__lock(d->session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(catalog_table_by_id(cx, id, &sequence));
+    return dependents__add_views(d, &sequence, 1);
+}
+
+/* Views and domains that need a sequence which goes with the table or its column. */
+static enum status
+add_users_of_owned(struct dependents *d, const struct table_def *table, unsigned column_no)
+{
+    struct buf ids = BUF_EMPTY;
+    struct object_id id;
+    enum status status = catalog_owned_sequences(&d->session->cx, table->id, &ids);
+    for (size_t at = 0; status == STATUS_OK && at < ids.size; at += sizeof(id)) {
+        memcpy(&id, ids.data + at, sizeof(id));
+        status = add_sequence_users(d, id, column_no);
+    }
+    buf_deinit(&ids);
+    return status;
+}
+
 enum status
 dependents__add_views(struct dependents *d, const struct table_def *const *relations,
                       unsigned count)
@@ -209,6 +248,12 @@ dependents__add_views(struct dependents *d, const struct table_def *const *relat
     turn_around(d->items + first, d->count - first);
     for (unsigned i = 0; i < count; i++) {
         TRY(add_row_users(d, relations[i], ANY_COLUMN, NULL));
+        TRY(relations[i]->kind == RELATION_SEQUENCE
+                ? add_domain_users(d, relations[i])
+                : add_users_of_owned(d, relations[i], ANY_COLUMN));
+        for (unsigned k = 0; k < relations[i]->index_count; k++) {
+            TRY(dependents__add_index(d, relations[i], &relations[i]->indexes[k]));
+        }
     }
     return STATUS_OK;
 }
@@ -278,7 +323,7 @@ dependents__add_column(struct dependents *d, const struct table_def *table, unsi
             }
         }
     }
-    return STATUS_OK;
+    return add_users_of_owned(d, table, no);
 }
 
 /* ---- types ---- */
@@ -314,8 +359,7 @@ dependents__type_name(struct sql_context *cx, const struct type *type)
 }
 
 static void
-add_columns_of_type(const struct type_mentions *names, const struct table_def *table,
-                    const char *name)
+add_columns_of_type(const struct type_mentions *names, const struct table_def *table)
 {
     struct arena *arena = names->d->session->cx.arena;
     for (unsigned n = 0; n < 2 * table->column_count; n++) { /* arrays first, as PostgreSQL */
@@ -339,8 +383,8 @@ add_columns_of_type(const struct type_mentions *names, const struct table_def *t
             add(names->d, &one);
         } else if (names_type(names, column->default_sql)) {
             one.attribute_no = i + 1;
-            one.text = arena_printf(arena, "default value for column %s of table %s",
-                                    column->name, name);
+            one.text = arena_printf(arena, "default value for %s",
+                                    dependents__column_name(&names->d->session->cx, table, i));
             add(names->d, &one);
         }
     }
@@ -363,10 +407,12 @@ add_users_of_type(void *arg, struct sql_context *cx, const struct table_def *tab
             TRY(walk_views(names->d, table->id, 0, one.text));
             push(names->d, &one);
             TRY(add_row_users(names->d, table, ANY_COLUMN, NULL));
+        } else if (!is_known(names->d, table->id)) {
+            add_columns_of_type(names, table); /* their defaults */
         }
         return STATUS_OK;
     }
-    add_columns_of_type(names, table, name);
+    add_columns_of_type(names, table);
     for (unsigned i = 0; i < table->constraint_count; i++) {
         if (names_type(names, table->constraints[i].condition)) {
             one.constraint = table->constraints[i].name;
@@ -442,6 +488,16 @@ add_domain_of_type(void *arg, const struct type *type, uint32_t schema)
     }
     return type->base == NULL || type == names->type ? STATUS_OK
                                                      : add_domain_expressions(names, type);
+}
+
+static enum status
+add_domain_users(struct dependents *d, const struct table_def *sequence)
+{
+    struct sql_context *cx = &d->session->cx;
+    const char *text = arena_printf(cx->arena, "'%u'::regclass", sequence->id.v);
+    struct type_mentions names = {
+        .d = d, .needs = with_kind(cx, sequence), .numbers = {text, text}};
+    return catalog_each_type(cx, add_domain_of_type, &names);
 }
 
 enum status
@@ -716,8 +772,11 @@ drop_all(const struct dependents *d)
         TRY(d->items[i].is_of_domain ? drop_of_domain(d, &d->items[i]) : STATUS_OK);
     }
     for (unsigned i = 0; i < d->count; i++) {
-        TRY(d->items[i].type != 0 || d->items[i].is_of_domain ? STATUS_OK
-                                                              : drop(d, &d->items[i]));
+        const struct dependent *one = &d->items[i];
+        TRY(one->type != 0 || one->is_of_domain || one->is_relation ? STATUS_OK : drop(d, one));
+    }
+    for (unsigned i = 0; i < d->count; i++) { /* the others may have named their row types */
+        TRY(d->items[i].is_relation ? drop(d, &d->items[i]) : STATUS_OK);
     }
     for (unsigned i = 0; i < d->count; i++) {
         uint32_t function = d->items[i].function;

@@ -38,7 +38,8 @@ struct dependents {
 const char *dependents__name(struct sql_context *cx, const struct table_def *table);
 MUST_CHECK enum status dependents__add_relation(struct dependents *d,
                                                 const struct table_def *table);
-/* Views that read one of them, and views over these. */
+/* Views that read one of them, views over these, and what needs their row types, indexes or
+ * sequences. */
 MUST_CHECK enum status dependents__add_views(struct dependents *d,
                                              const struct table_def *const *relations,
                                              unsigned count);

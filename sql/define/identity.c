@@ -1,5 +1,6 @@
 /* identity.c: ALTER COLUMN .. ADD GENERATED, SET GENERATED, DROP IDENTITY.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/define/dependents.h"
 #include "sql/session/session_internal.h"
 
 static enum status
@@ -60,37 +61,17 @@ ddl__add_identity(struct sql_session *session, struct object_id table_id,
     TRY(ddl__add_sequence(session, table->schema, name, column->type,
                           command->column.identity_options, &sequence));
     TRY(table->is_unlogged ? catalog_set_unlogged(cx, sequence, true) : STATUS_OK);
-    TRY(catalog_own_sequence(cx, sequence, table_id, no + 1));
+    TRY(catalog_own_sequence(cx, sequence, table_id, no + 1, true));
     return catalog_set_identity(cx, table_id, no + 1, command->column.identity);
-}
-
-struct owned {
-    struct object_id table, sequence;
-    unsigned attribute_no;
-};
-
-static enum status
-find_owned(void *arg, struct sql_context *cx, const struct table_def *sequence)
-{
-    struct owned *owned = arg;
-    struct object_id owner = {0};
-    unsigned attribute_no = 0;
-    if (sequence->kind == RELATION_SEQUENCE) {
-        TRY(catalog_sequence_owner(cx, sequence->id, &owner, &attribute_no));
-    }
-    if (owner.v != 0 && owner.v == owned->table.v && attribute_no == owned->attribute_no) {
-        owned->sequence = sequence->id;
-    }
-    return STATUS_OK;
 }
 
 enum status
 ddl__identity_sequence(struct sql_context *cx, struct object_id table, unsigned no,
                        const struct table_def **sequence_out)
 {
-    struct owned owned = {.table = table, .attribute_no = no + 1};
-    TRY(catalog_each_table(cx, find_owned, &owned));
-    return catalog_table_by_id(cx, owned.sequence, sequence_out);
+    const struct table_def *def;
+    TRY(catalog_table_by_id(cx, table, &def));
+    return catalog_table_by_id(cx, def->columns[no].identity_sequence, sequence_out);
 }
 
 enum status
@@ -132,6 +113,12 @@ ddl__drop_identity(struct sql_session *session, struct object_id table_id,
         return refuse(cx, table, no, "is not an identity column");
     }
     TRY(ddl__identity_sequence(cx, table_id, no, &sequence));
+    struct dependents dependents = {.session = session};
+    TRY(dependents__add_relation(&dependents, sequence));
+    TRY(dependents__add_views(&dependents, &sequence, 1));
+    TRY(dependents__release(
+        &dependents, arena_printf(cx->arena, "sequence %s", dependents__name(cx, sequence)),
+        sink));
     TRY(catalog_drop_relation(cx, sequence));
     return catalog_set_identity(cx, table_id, no + 1, 0);
 }

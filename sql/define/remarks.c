@@ -4,6 +4,7 @@
 
 struct remark {
     struct remark *next;
+    struct object_id table;
     const char *name;
     enum comment_class class_id;   /* a relation is an index */
     const char *comment, *options; /* NULL: none */
@@ -49,6 +50,7 @@ save(struct sql_context *cx, struct object_id table, struct remark remark, struc
     remark.comment = found ? arena_strndup(cx->arena, text.data, text.size) : NULL;
     buf_deinit(&text);
     if (found || remark.marks != NULL) {
+        remark.table = table;
         remark.next = *list;
         *list = arena_new(cx->arena, struct remark);
         **list = remark;
@@ -73,15 +75,23 @@ remarks_save(struct sql_context *cx, struct object_id table, struct remark **lis
         remark.marks = is_index ? def->indexes[i].marks : NULL;
         TRY(is_index ? save(cx, table, remark, list_out) : STATUS_OK);
     }
+    for (unsigned i = 0; i < def->reference_count; i++) {
+        const struct remark remark = {.name = arena_strdup(cx->arena, def->references[i].name),
+                                      .class_id = COMMENT_ON_CONSTRAINT};
+        TRY(save(cx, def->references[i].table, remark, list_out));
+    }
     return STATUS_OK;
 }
 
 enum status
-remarks_restore(struct sql_context *cx, struct object_id table, const struct remark *list)
+remarks_restore(struct sql_context *cx, const struct remark *list)
 {
     for (; list != NULL; list = list->next) {
         struct comment_place place;
-        TRY(find_place(cx, table, list, &place));
+        TRY(find_place(cx, list->table, list, &place));
+        if (place.object == 0) {
+            continue; /* a key of another table went while its lock was awaited */
+        }
         TRY(catalog_set_comment(cx, &place, list->comment));
         for (enum index_mark mark = 0; list->marks != NULL && mark < MARK_COUNT; mark++) {
             if (list->marks[mark]) {

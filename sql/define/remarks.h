@@ -10,5 +10,4 @@ struct remark;
 
 MUST_CHECK enum status remarks_save(struct sql_context *cx, struct object_id table,
                                     struct remark **list_out);
-MUST_CHECK enum status remarks_restore(struct sql_context *cx, struct object_id table,
-                                       const struct remark *list);
+MUST_CHECK enum status remarks_restore(struct sql_context *cx, const struct remark *list);
