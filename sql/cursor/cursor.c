@@ -287,6 +287,7 @@ cursors__hold(struct sql_session *session, struct diag *diag)
         if (cursor != NULL && cursor->with_hold && !cursor->is_held) {
             TRY(hold(session, portal, diag));
             portal->savepoint = 0;
+            portal->awaits_commit = session->holds_uncommitted = true;
         }
     }
     return STATUS_OK;

@@ -27,6 +27,7 @@ portal__close(struct sql_session *session, struct portal *portal)
     portal->bytes = 0;
     cursor__delete(portal->cursor);
     portal->cursor = NULL;
+    portal->awaits_commit = false;
     run__close(&portal->run);
     if (session->spare_portal == NULL && portal->named.name[0] == 0) {
         arena_reset(&portal->arena); /* the unnamed one comes again at once */
@@ -62,6 +63,23 @@ void
 portal__close_all(struct sql_session *session)
 {
     close_those(session, 0, false);
+}
+
+void
+portal__settle_held(struct sql_session *session, bool committed)
+{
+    struct named *next =
+        session->holds_uncommitted ? names_next(&session->portals, NULL) : NULL;
+    session->holds_uncommitted = false;
+    while (next != NULL) {
+        struct portal *portal = CONTAINER_OF(next, struct portal, named);
+        next = names_next(&session->portals, next);
+        if (portal->awaits_commit && !committed) {
+            portal__close(session, portal);
+        } else {
+            portal->awaits_commit = false;
+        }
+    }
 }
 
 void

@@ -123,6 +123,7 @@ struct cursor; /* sql/cursor/cursor.h */
 struct portal {
     struct named named;    /* its name is owned */
     uint64_t savepoint;    /* within which it was opened; 0: none */
+    bool awaits_commit;    /* WITH HOLD, of the transaction that is ending */
     struct cursor *cursor; /* of DECLARE; NULL: a portal of the protocol */
     size_t bytes;          /* in session->named_bytes */
     struct arena arena;
@@ -240,6 +241,7 @@ struct sql_session {
     unsigned text_count;
     struct names names; /* named_prepared; the unnamed one, too */
     struct names portals;
+    bool holds_uncommitted;      /* some portal awaits_commit */
     size_t named_bytes;          /* that both take */
     struct portal *spare_portal; /* the unnamed one, between two uses */
     struct sql_script script;
@@ -661,6 +663,8 @@ void script__copy_done(struct sql_session *session, struct sql_result *result);
 /* At the end of a transaction: all but cursors WITH HOLD of earlier ones. */
 void portal__close_all(struct sql_session *session);
 void portal__close_held(struct sql_session *session);
+/* Cursors WITH HOLD outlive their transaction only if it has committed. */
+void portal__settle_held(struct sql_session *session, bool committed);
 bool portal__any_held(struct sql_session *session);
 /* Those that were opened within the savepoint. */
 void portal__close_since(struct sql_session *session, uint64_t savepoint);

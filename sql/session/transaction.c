@@ -241,6 +241,7 @@ void
 session__abort(struct sql_session *session, enum block block_after)
 {
     portal__close_all(session);
+    portal__settle_held(session, false);
     if (session->txn != NULL) {
         txn_abort(session->txn);
     }
@@ -327,6 +328,7 @@ session__commit(struct sql_session *session, const char *tag, struct diag *diag)
         if (session->temporary.discarded) {
             atomic_store(&session->temporary.used, false);
         }
+        portal__settle_held(session, true);
         settings_commit(&session->settings);
         audited_transaction_end(session, "committed");
         forget_transaction(session, BLOCK_NONE);
@@ -430,6 +432,7 @@ sql_commit_finish(struct sql_session *session, struct sql_sink *sink, struct sql
     } else {
         finish_known(session, commit, result);
     }
+    portal__settle_held(session, result->state == SQL_DONE);
     if (result->state == SQL_DONE) {
         settings_commit(&session->settings);
     } else {

@@ -1,0 +1,10 @@
+-- A cursor WITH HOLD goes with a COMMIT that fails; older ones stay.
+CREATE TABLE once (a int UNIQUE INITIALLY DEFERRED);
+DECLARE older CURSOR WITH HOLD FOR SELECT 1;
+BEGIN;
+INSERT INTO once VALUES (1), (1);
+DECLARE newer CURSOR WITH HOLD FOR TABLE once;
+COMMIT;
+FETCH newer;
+FETCH older;
+DROP TABLE once;
