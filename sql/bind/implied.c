@@ -81,6 +81,27 @@ comparison_implied(const struct expr *wanted, const struct expr *given)
            range_covers(&w, &g, order);
 }
 
+/* The x of `x`, `NOT x`, `x = true` or `x <> true`, and the value that it must have. */
+static const struct expr *
+read_truth(const struct expr *expr, bool *value_out)
+{
+    struct comparison c;
+    if (read_comparison(expr, &c) && c.constant->type == TYPE_BOOL &&
+        (c.sign == '=' || c.sign == '!')) {
+        *value_out = (c.constant->constant.b != 0) == (c.sign == '=');
+        return c.value;
+    }
+    *value_out = expr->kind != EXPR_NOT;
+    return *value_out ? expr : expr->args[0];
+}
+
+static bool
+is_same_condition(const struct expr *a, const struct expr *b)
+{
+    bool of_a, of_b;
+    return expr_equal(read_truth(a, &of_a), read_truth(b, &of_b)) && of_a == of_b;
+}
+
 /* ---- x IS NOT NULL ---- */
 /* Is `expr` NULL whenever `value` is? */
 static bool
@@ -149,7 +170,7 @@ is_in_list(const struct expr *list, const struct expr *given)
 static bool
 implied_by_one(const struct expr *wanted, const struct expr *given)
 {
-    if (expr_equal(wanted, given) || comparison_implied(wanted, given)) {
+    if (is_same_condition(wanted, given) || comparison_implied(wanted, given)) {
         return true;
     }
     if (given->kind == EXPR_IN_LIST && !given->op.negated && implied_by_list(wanted, given)) {

@@ -172,10 +172,10 @@ check_types(struct key_maker *m)
         const struct column_def *child = &m->child->columns[m->key.columns[i] - 1];
         const struct column_def *parent = &m->parent->columns[m->key.referenced_columns[i] - 1];
         TRY(child->generated ? refuse_setting_actions(m) : STATUS_OK);
-        if (child->type == parent->type ||
-            (family_of(child->type) != 0 &&
-             family_of(child->type) == family_of(parent->type)) ||
-            cast_find(child->type, parent->type, CAST_IMPLICIT).method != CAST_NONE) {
+        const struct type *from = type_without_domain(child->type),
+                          *to = type_without_domain(parent->type);
+        if (from == to || (family_of(from) != 0 && family_of(from) == family_of(to)) ||
+            cast_find(from, to, CAST_IMPLICIT).method != CAST_NONE) {
             continue;
         }
         struct buf types = BUF_EMPTY;
