@@ -48,6 +48,7 @@ struct sql_context {
     uint64_t work_bytes;           /* of one operator, before it uses files; 0: it never does */
     struct temp_use *temp_use;     /* what its session has in files */
     struct temporary *temporary;   /* its temporary objects: sql/catalog/temporary.h; or NULL */
+    struct object_id off_path;     /* a new table that must not hide its source; 0: none */
     struct object_id refilled;     /* a table whose rows the statement writes anew; 0: none */
     struct key_events *key_events; /* sql/exec/key_events.h; NULL: foreign keys do not count */
 };
@@ -74,4 +75,13 @@ sql_out_of_memory(struct sql_context *cx)
                 (unsigned long long)(cx->memory_limit_bytes >> 20));
     diag_hint(cx->diag, "Raise rustydb.statement_memory, or let the statement keep less.");
     return status;
+}
+
+/* For a text that the session parses again: names go by its path, and no digit is lost. */
+static inline struct sql_context
+sql_context_of_reread_text(const struct sql_context *cx)
+{
+    struct sql_context exact = *cx;
+    exact.style = NULL;
+    return exact;
 }

@@ -329,6 +329,9 @@ catalog_find_table(struct sql_context *cx, const char *schema, const char *name,
     TRY(search_path_first(cx, &walk));
     while (walk.schema != 0 && *table_out == NULL) {
         TRY(find_in_schema(cx, walk.schema, walk.name, name, table_out));
+        if (*table_out != NULL && (*table_out)->id.v == cx->off_path.v) {
+            *table_out = NULL;
+        }
         TRY(search_path_next(cx, &walk));
     }
     return STATUS_OK;

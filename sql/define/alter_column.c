@@ -193,7 +193,7 @@ find_keys(struct type_change *change)
 static enum status
 show(struct type_change *change, const char *stored_text, const char **text_out)
 {
-    struct sql_context stored = sql_context_of_stored_text(&change->session->cx);
+    struct sql_context stored = sql_context_of_reread_text(&change->session->cx);
     struct buf text = BUF_EMPTY;
     enum status status = stored_show(&stored, change->old, stored_text, false, &text);
     *text_out = arena_strndup(change->session->cx.arena, text.data, text.size);
@@ -299,7 +299,8 @@ restore_computed(struct type_change *change, const struct index_def *old, struct
     struct sql_context *cx = &change->session->cx;
     struct buf text = BUF_EMPTY;
     struct parsed_script script = {0};
-    enum status status = catalog_index_definition(cx, change->old, old, false, &text);
+    struct sql_context exact = sql_context_of_reread_text(cx);
+    enum status status = catalog_index_definition(&exact, change->old, old, false, &text);
     if (status == STATUS_OK) {
         status = parse_script(arena_strndup(cx->arena, text.data, text.size), cx->arena,
                               &script, cx->diag);

@@ -59,7 +59,10 @@ fill(struct sql_session *session, struct run *run, struct object_id table_id,
         TRY(catalog_set_populated(cx, table_id, true));
     }
     insert->insert.table.is_refreshed = ast->is_materialized;
-    TRY(nested__run_tree(session, run->prepared, insert, row_count_out));
+    cx->off_path = table_id;
+    enum status status = nested__run_tree(session, run->prepared, insert, row_count_out);
+    cx->off_path.v = 0;
+    TRY(status);
     return foreign_keys__check(session, cx->diag);
 }
 

@@ -1,6 +1,6 @@
 /* like.c: CREATE TABLE (LIKE t INCLUDING ..).
  *
- * What is copied is written out as SQL, with all names in full, and read again as if it stood
+ * What is copied is written out as SQL and read again as if it stood
  * in the statement: so a copy is made, checked and named as anything else is.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored.h"
@@ -10,7 +10,7 @@
 
 struct copier {
     struct sql_session *session;
-    struct sql_context full; /* texts name schemas */
+    struct sql_context full; /* writes texts that the session reads back unchanged */
     const struct ast_like *like;
     const struct table_def *from;
     struct buf text;
@@ -44,36 +44,16 @@ write_identity(struct copier *copier, unsigned no)
     return STATUS_OK;
 }
 
-/* Types are written without their schema: the name has to mean the same type here. */
-static enum status
-check_type(struct copier *copier, const struct type *type)
-{
-    struct sql_context *cx = &copier->session->cx;
-    const struct type *found = type;
-    if (type->labels != NULL) {
-        TRY(catalog_find_type(cx, NULL, type->name, &found));
-    }
-    return found == type
-               ? STATUS_OK
-               : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                           "LIKE with a column of type %s, which search_path does not find, is "
-                           "not supported",
-                           type->sql_name);
-}
-
 static enum status
 write_column(struct copier *copier, unsigned no)
 {
     const struct column_def *column = &copier->from->columns[no];
-    const struct type *of =
-        column->type->element_type != NULL ? column->type->element_type : column->type;
     struct buf *text = &copier->text;
     bool computed = column->generated ? copier->like->generated : copier->like->defaults;
-    TRY(check_type(copier, of));
     begin_item(copier);
     catalog_quote_identifier(column->name, text);
     buf_append_text(text, " ");
-    type_format(column->type, column->typmod, text);
+    TRY(type_show(&copier->full, column->type, column->typmod, text));
     if (column->default_sql != NULL && computed && column->identity == 0) {
         buf_append_text(text, column->generated ? " GENERATED ALWAYS AS (" : " DEFAULT (");
         TRY(stored_show(&copier->full, copier->from, column->default_sql, false, text));
@@ -157,7 +137,7 @@ copy_elements(struct sql_session *session, const struct ast_like *like,
               const struct ast_create_table **copy_out)
 {
     struct copier copier = {.session = session,
-                            .full = sql_context_of_stored_text(&session->cx),
+                            .full = sql_context_of_reread_text(&session->cx),
                             .like = like,
                             .text = BUF_EMPTY};
     const struct ast_statement *statement = NULL;
@@ -214,7 +194,7 @@ copy_index(struct sql_session *session, const struct table_def *from,
            const struct index_def *index, const struct ast_relation *to, struct sql_sink *sink)
 {
     struct copier copier = {.session = session,
-                            .full = sql_context_of_stored_text(&session->cx),
+                            .full = sql_context_of_reread_text(&session->cx),
                             .text = BUF_EMPTY};
     const struct ast_statement *statement = NULL;
     enum status status =
@@ -257,11 +237,16 @@ ddl__finish_likes(struct sql_session *session, const struct ast_create_table *st
 {
     for (unsigned i = 0; i < statement->like_count; i++) {
         const struct ast_like *like = &statement->likes[i];
-        const struct table_def *from;
-        TRY(find_source(session, like, &from));
+        const struct table_def *from, *made;
+        session->cx.off_path = table;
+        enum status status = find_source(session, like, &from);
+        session->cx.off_path.v = 0;
+        TRY(status);
+        TRY(catalog_table_by_id(&session->cx, table, &made));
+        const struct ast_relation to = {.schema = made->schema_name, .name = made->name};
         for (unsigned k = 0; like->indexes && k < from->index_count; k++) {
             if (from->indexes[k].constraint == CONSTRAINT_NONE) {
-                TRY(copy_index(session, from, &from->indexes[k], &statement->table, sink));
+                TRY(copy_index(session, from, &from->indexes[k], &to, sink));
             }
         }
         if (like->comments) {
