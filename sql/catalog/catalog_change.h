@@ -84,6 +84,9 @@ struct csn catalog_csn(const struct catalog *catalog);
 uint64_t catalog_number(const struct catalog *catalog); /* as catalog_version() */
 /* After a change (or a rollback to a savepoint): definitions are read anew. */
 void catalog_touch(struct sql_context *cx);
+/* Between statements: frees the definitions that changes have superseded, unless a plan has a
+ * reference to them. NULL is fine. */
+void catalog_release_previous(struct catalog *catalog);
 /* In REPEATABLE READ, before rows or indexes of `table` are written, with a lock on it: 40001
  * if others changed its columns or indexes after the transaction's snapshot, 42P01 if they
  * dropped it. A load while no definition at all was changed. */

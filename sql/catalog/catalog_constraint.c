@@ -73,12 +73,12 @@ read_row(struct arena *arena, const struct value *v, struct constraint_def *out)
 static struct constraint_def *
 add_constraint(struct arena *arena, struct constraint_def **list, unsigned *count)
 {
-    struct constraint_def *grown = arena_array(arena, struct constraint_def, *count + 1);
-    if (*count > 0) {
-        memcpy(grown, *list, *count * sizeof(*grown));
+    if ((*count & (*count - 1)) == 0) { /* its capacity is a power of two */
+        struct constraint_def *grown =
+            arena_array(arena, struct constraint_def, MAX(2 * *count, 1U));
+        *list = *count == 0 ? grown : memcpy(grown, *list, *count * sizeof(*grown));
     }
-    *list = grown;
-    return &grown[(*count)++];
+    return &(*list)[(*count)++];
 }
 
 /* The constraint of an index is told with it. */

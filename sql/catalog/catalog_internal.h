@@ -232,6 +232,7 @@ struct catalog {
     uint64_t version;
     struct csn csn;           /* shared ones: the catalog CSN it holds for */
     bool is_private;          /* of one transaction; not in catalogs->current */
+    bool has_changes;         /* private: the transaction has changed definitions */
     struct catalog *previous; /* private: what the transaction used before it; a reference */
     /* Where a session with temporary objects has all other definitions; a reference. NULL: they
      * are here. */

@@ -128,6 +128,7 @@ load_type(struct sql_context *cx, uint32_t index, const struct value *keys, unsi
         return STATUS_OK;
     }
     TRY(thread_check_stack(cx->diag)); /* a domain may be made of a domain */
+    TRY(txn_check(cx->txn, cx->diag));
     TRY(catalog_type_by_oid(cx, row.base != 0 ? row.base : row.subtype, &inner));
     if (inner == NULL) {
         return STATUS_OK; /* DROP .. CASCADE is about to take this type, too */

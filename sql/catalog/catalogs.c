@@ -121,6 +121,7 @@ catalogs_private(struct catalogs *catalogs, struct catalog *previous)
     struct catalog *catalog = catalog_new(catalogs);
     catalog->is_private = true;
     catalog->previous = previous;
+    catalog->has_changes = previous != NULL;
     return catalog;
 }
 
@@ -193,6 +194,15 @@ void
 catalog_touch(struct sql_context *cx)
 {
     cx->catalog = catalogs_private(cx->catalog->catalogs, cx->catalog);
+}
+
+void
+catalog_release_previous(struct catalog *catalog)
+{
+    if (catalog != NULL && catalog->is_private) {
+        catalog_unref(catalog->previous);
+        catalog->previous = NULL;
+    }
 }
 
 void

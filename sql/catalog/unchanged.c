@@ -157,7 +157,7 @@ catalog_check_unchanged(struct sql_context *cx, const struct table_def *table)
     TRY(txn_begin(cx->store, &options, &now.txn, cx->diag));
     txn_take_snapshot(now.txn); /* the table is locked: what changed it is visible by now */
     now.catalog = catalogs_private(cx->catalog->catalogs, NULL);
-    enum status status = compare_with(cx, &now, table, cx->catalog->previous != NULL);
+    enum status status = compare_with(cx, &now, table, cx->catalog->has_changes);
     catalog_unref(now.catalog);
     txn_end_read_only(now.txn);
     return status;

@@ -596,6 +596,9 @@ step(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
             status = run_query(session, run, row_limit, sink, result);
         } else {
             run->started = true;
+            if (!session->old_catalogs.keep) {
+                catalog_release_previous(session->cx.catalog);
+            }
             session__keep_catalogs(session);
             utility__run(session, run, sink, result);
             session__drop_catalogs(session);
