@@ -83,7 +83,9 @@ write_elements(struct copier *copier)
             buf_append_text(&copier->text, "CONSTRAINT ");
             catalog_quote_identifier(constraint->name, &copier->text);
             buf_append_text(&copier->text, " ");
-            TRY(catalog_constraint_definition(&copier->full, from, constraint, false,
+            struct constraint_def copy = *constraint;
+            copy.validated = true; /* the new table is empty */
+            TRY(catalog_constraint_definition(&copier->full, from, &copy, false,
                                               &copier->text));
         }
     }

@@ -392,6 +392,10 @@ statement__lock(struct sql_session *session, struct run *run, struct sql_sink *s
         const struct ast_relation *relation = &lock->tables.items[i];
         const struct table_def *table;
         TRY(catalog_get_table(cx, relation->schema, relation->name, &table));
+        if (table->kind == RELATION_VIEW) {
+            return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                             "LOCK of a view is not supported");
+        }
         if (table->kind != RELATION_TABLE) {
             return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                              "\"%s\" is not a table", table->name);
