@@ -254,16 +254,21 @@ catalog_each_type(struct sql_context *cx,
     while (status == STATUS_OK && found) {
         status = catalog__scan_next(cx, &scan, &found);
         if (status == STATUS_OK && found) {
-            buf_u32(&rows, scan.values[USER_TYPE_OID].u32);
-            buf_u32(&rows, scan.values[USER_TYPE_NAMESPACE].u32);
+            const uint32_t ids[] = {scan.values[USER_TYPE_OID].u32,
+                                    scan.values[USER_TYPE_NAMESPACE].u32};
+            buf_append(&rows, ids, sizeof(ids));
         }
     }
     catalog__scan_close(&scan);
-    for (size_t at = 0; status == STATUS_OK && at < rows.size; at += 8) {
+    size_t count = rows.size / (2 * sizeof(uint32_t));
+    if (count > 1) { /* the order of rows depends on what vacuum has freed */
+        qsort(rows.data, count, 2 * sizeof(uint32_t), catalog__compare_ids);
+    }
+    for (size_t i = 0; status == STATUS_OK && i < count; i++) {
         const struct type *type = NULL;
-        status = catalog_type_by_oid(cx, get_u32(rows.data + at), &type);
+        status = catalog_type_by_oid(cx, catalog__id_at(&rows, 2 * i).v, &type);
         if (status == STATUS_OK && type != NULL) {
-            status = visit(arg, type, get_u32(rows.data + at + 4));
+            status = visit(arg, type, catalog__id_at(&rows, 2 * i + 1).v);
         }
     }
     buf_deinit(&rows);
