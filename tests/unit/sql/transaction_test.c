@@ -2,6 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "tests/unit/sql/cases.h"
 
+#include <stdio.h>
+
 #define TABLE "CREATE TABLE t (id int PRIMARY KEY, n int)"
 #define FAILED                                                                                 \
     "ERROR 25P02: current transaction is aborted, commands ignored until end of transaction "  \
@@ -348,11 +350,63 @@ script__several_statements__are_a_block(void **state)
     EXPECT_ALL(&f->a, cases);
 }
 
+/* PostgreSQL goes by the newest definitions instead, so no recorded case can show these. */
+static void
+repeatable_read__relation_replaced_since__is_refused(void **state)
+{
+    static const struct {
+        const char *change, *write;
+    } cases[] = {
+        {"TRUNCATE p, c", "INSERT INTO c VALUES (1)"},
+        {"TRUNCATE p, c", "SELECT FROM p FOR UPDATE"},
+        {"TRUNCATE p, c; INSERT INTO p VALUES (5, 5)", "UPDATE p SET b = 0"},
+        {"ALTER TABLE p ALTER b TYPE bigint; DELETE FROM p", "INSERT INTO c VALUES (1)"},
+        {"ALTER TABLE c ALTER a TYPE bigint", "DELETE FROM p"},
+        {"ALTER TABLE c RENAME TO old", "INSERT INTO c VALUES (1)"},
+        {"ALTER VIEW v SET (check_option = local)", "INSERT INTO v VALUES (1)"},
+        {"CREATE OR REPLACE VIEW v AS TABLE c", "DELETE FROM v"},
+    };
+    struct fixture *f = *state;
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        expect_state(&f->a,
+                     "CREATE TABLE p (a int PRIMARY KEY, b int); INSERT INTO p VALUES (1, 1);"
+                     "CREATE TABLE c (a int REFERENCES p);"
+                     "CREATE VIEW v AS SELECT a FROM c WHERE a > 1",
+                     NULL);
+        expect_state(&f->b, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", NULL);
+        expect_state(&f->a, cases[i].change, NULL);
+        expect_state(&f->b, cases[i].write, "40001");
+        expect_state(&f->b, "ROLLBACK; DROP TABLE IF EXISTS p, c, old CASCADE", NULL);
+    }
+}
+
+/* Each new table gives `hub` another definition, with one more foreign key. */
+static void
+transaction__many_definitions__frees_the_superseded(void **state)
+{
+    struct fixture *f = *state;
+    expect_state(&f->a, "BEGIN; CREATE TABLE hub (a int PRIMARY KEY)", NULL);
+    static struct memory_budget budget; /* the session keeps memory that counts for it */
+    memory_budget_init(&budget, (size_t)16 << 20);
+    struct memory_account *account = memory_account_open(&budget);
+    UNUSED(memory_swap_account(account));
+    for (unsigned i = 0; i < 200; i++) {
+        char text[64];
+        snprintf(text, sizeof(text), "CREATE TABLE t%u (a int REFERENCES hub)", i);
+        expect_state(&f->a, text, NULL);
+    }
+    UNUSED(memory_swap_account(NULL));
+    assert_in_range(atomic_load(&budget.used_bytes), 0, 16 << 20);
+    memory_account_close(account);
+}
+
 int
 main(void)
 {
 #define CASE(name) cmocka_unit_test_setup_teardown(name, fixture_open, fixture_close)
     const struct CMUnitTest tests[] = {
+        CASE(transaction__many_definitions__frees_the_superseded),
+        CASE(repeatable_read__relation_replaced_since__is_refused),
         CASE(block__statements__move_it_as_in_postgresql),
         CASE(script__several_statements__are_a_block),
         CASE(savepoint__rolled_back__restores),
