@@ -158,7 +158,7 @@ definition__encoded__decodes(void **state)
     bytes.data[0] = 3; /* inverted, but its columns have no terms */
     assert_int_equal(index_definition_decode(buf_slice(&bytes), &got_index, NULL),
                      STATUS_CORRUPT);
-    bytes.data[0] = 5;
+    bytes.data[0] = 6;
     assert_int_equal(index_definition_decode(buf_slice(&bytes), &got_index, NULL),
                      STATUS_UNSUPPORTED);
     buf_deinit(&bytes);
