@@ -5,6 +5,7 @@
 
 #include <arpa/inet.h>
 #include <netinet/in.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -20,16 +21,21 @@ http_post__server_hangs__gives_up(void **state)
     int fd = socket(AF_INET, SOCK_STREAM, 0);
     assert_true(fd >= 0);
     assert_int_equal(bind(fd, (struct sockaddr *)&at, sizeof(at)), 0);
-    assert_int_equal(listen(fd, 1), 0);
+    assert_int_equal(listen(fd, 4), 0);
     assert_int_equal(getsockname(fd, (struct sockaddr *)&at, &size), 0);
-    char *body = NULL;
-    alarm(20); /* ends a test that waits for ever */
-    assert_int_equal(http_post(ntohs(at.sin_port), "/", "{}", 1, &body), 0);
+    char *body = NULL, target[64];
+    struct http_request request = {
+        .port = ntohs(at.sin_port), .patience_s = 1, .path = "/", .json = "{}"};
+    snprintf(target, sizeof(target), "hostaddr=127.0.0.1 port=%d user=postgres", request.port);
+    PGconn *session = PQconnectStart(target); /* it only has to name the address */
+    alarm(20);                                /* ends a test that waits for ever */
+    assert_int_equal(http_post(session, &request, &body), 0);
     alarm(0);
     assert_null(body);
     close(fd);
-    assert_int_equal(http_post(ntohs(at.sin_port), "/", "{}", 1, &body), 0); /* refused */
+    assert_int_equal(http_post(session, &request, &body), 0); /* refused */
     assert_null(body);
+    PQfinish(session);
 }
 
 int
