@@ -361,7 +361,7 @@ repeatable_read__relation_replaced_since__is_refused(void **state)
         {"TRUNCATE p, c", "SELECT FROM p FOR UPDATE"},
         {"TRUNCATE p, c; INSERT INTO p VALUES (5, 5)", "UPDATE p SET b = 0"},
         {"ALTER TABLE p ALTER b TYPE bigint; DELETE FROM p", "INSERT INTO c VALUES (1)"},
-        {"ALTER TABLE c ALTER a TYPE bigint", "DELETE FROM p"},
+        {"DROP VIEW v; ALTER TABLE c ALTER a TYPE bigint", "DELETE FROM p"},
         {"ALTER TABLE c RENAME TO old", "INSERT INTO c VALUES (1)"},
         {"ALTER VIEW v SET (check_option = local)", "INSERT INTO v VALUES (1)"},
         {"CREATE OR REPLACE VIEW v AS TABLE c", "DELETE FROM v"},
