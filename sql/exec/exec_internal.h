@@ -155,6 +155,8 @@ struct vector vector__borrow(const struct type *type, struct value *value);
 void batch__gather(struct batch *out, const struct batch *in, const uint16_t *rows,
                    unsigned count, const unsigned *slots, unsigned slot_count,
                    struct arena *arena);
+/* The sum of the lengths of the values of variable length. */
+size_t vectors__bytes(const struct vector *vectors, unsigned vector_count, unsigned row_count);
 /* Copies the bytes that rows from `first` on borrow into `arena`; gives their number. */
 size_t batch__own_bytes(struct batch *batch, unsigned first, struct arena *arena);
 /* Converts to `common`, which cross_type_common() gave for the vector's type and another. */

@@ -188,15 +188,29 @@ pending_bytes(const struct rows *rows)
     return rows->count * row_bytes + text_bytes;
 }
 
-enum status
-row_run__add(struct row_run *run, const struct vector *vectors, unsigned count)
+static enum status
+note_added(struct row_run *run, unsigned count)
 {
-    struct rows *pending = &run->pending;
-    TRY(rows__append(pending, vectors, count));
+    const struct rows *pending = &run->pending;
     run->row_count += count;
     return pending_bytes(pending) >= block_bytes(run->ex) || pending->count >= BATCH_ROWS_MAX
                ? write_pending(run)
                : STATUS_OK;
+}
+
+/* A batch of wide rows becomes several blocks. */
+enum status
+row_run__add(struct row_run *run, const struct vector *vectors, unsigned count)
+{
+    if (vectors__bytes(vectors, run->pending.column_count, count) <= 2 * BLOCK_BYTES_MAX) {
+        TRY(rows__append(&run->pending, vectors, count));
+        return note_added(run, count);
+    }
+    for (unsigned i = 0; i < count; i++) {
+        TRY(rows__append_row(&run->pending, vectors, i));
+        TRY(note_added(run, 1));
+    }
+    return STATUS_OK;
 }
 
 enum status

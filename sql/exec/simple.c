@@ -109,16 +109,64 @@ const struct node_ops exec__filter_ops = {
 
 /* ---- PROJECT ---- */
 
+#define SLICE_ROWS_FIRST 16U
+
 struct project_node {
     struct node node;
-    uint64_t given; /* rows, since it was started */
+    uint64_t given;         /* rows, since it was started */
+    const struct batch *in; /* a batch whose rows from `next` on are still to do, or NULL */
+    unsigned next, slice_rows;
 };
 
 static void
 project_restart(struct node *node)
 {
-    ((struct project_node *)node)->given = 0;
+    struct project_node *project = (struct project_node *)node;
+    project->given = 0;
+    project->in = NULL;
     exec__restart(node->left);
+}
+
+static bool
+may_compute_long_values(const struct node *node)
+{
+    for (unsigned i = 0; i < node->out.column_count; i++) {
+        const struct px *target = node->plan->project.targets[i];
+        if (target->kind != EXPR_COLUMN && target->kind != EXPR_CONST &&
+            target->type->physical == PHYSICAL_BYTES) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* 1,024 values of repeat(a, 1000) may be many times work_mem. Such targets are computed for
+ * slices of the input; the bytes of each slice decide the length of the next. */
+static enum status
+project_slice(struct project_node *project)
+{
+    struct node *node = &project->node;
+    struct batch slice = *project->in;
+    unsigned count = MIN(slice.row_count - project->next, project->slice_rows);
+    count = (unsigned)MIN(count, node->bound - project->given);
+    if (count < slice.row_count) {
+        uint16_t rows[BATCH_ROWS_MAX];
+        for (unsigned i = 0; i < count; i++) {
+            rows[i] = (uint16_t)(project->next + i);
+        }
+        batch__gather(&slice, project->in, rows, count, NULL, 0, &node->scratch.arena);
+    }
+    project->given += count;
+    project->next += count;
+    if (project->next == project->in->row_count) {
+        project->in = NULL;
+    }
+    TRY(exec__project_rows(node, &slice, count));
+    size_t fitting =
+        count * LONG_BYTES_MAX /
+        (vectors__bytes(node->out.columns, node->out.column_count, node->out.row_count) + 1);
+    project->slice_rows = (unsigned)MIN(fitting + 1, (size_t)BATCH_ROWS_MAX);
+    return STATUS_OK;
 }
 
 /* Not for rows that nobody asks for: they would move sequences, and may fail. */
@@ -126,18 +174,29 @@ static enum status
 project_next(struct node *node, struct batch **batch_out)
 {
     struct project_node *project = (struct project_node *)node;
-    struct batch *in;
+    struct batch *in = NULL;
     if (project->given >= node->bound) {
         return STATUS_OK;
     }
-    TRY(exec__next(node->left, &in));
+    if (project->in == NULL) {
+        TRY(exec__next(node->left, &in));
+        if (in == NULL) {
+            return STATUS_OK;
+        }
+    }
+    scratch__reset(&node->scratch);
+    *batch_out = &node->out;
     if (in == NULL) {
-        return STATUS_OK;
+        return project_slice(project);
+    }
+    if (in->row_count > SLICE_ROWS_FIRST && may_compute_long_values(node)) {
+        project->in = in;
+        project->next = 0;
+        project->slice_rows = project->slice_rows == 0 ? SLICE_ROWS_FIRST : project->slice_rows;
+        return project_slice(project);
     }
     unsigned wanted = (unsigned)MIN(in->row_count, node->bound - project->given);
     project->given += wanted;
-    scratch__reset(&node->scratch);
-    *batch_out = &node->out;
     return exec__project_rows(node, in, wanted);
 }
 

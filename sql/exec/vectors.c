@@ -309,3 +309,20 @@ vector__to_common(const struct execution *ex, struct vector *vector, const struc
         vector__set_any(vector, i, &value, count, arena);
     }
 }
+
+size_t
+vectors__bytes(const struct vector *vectors, unsigned vector_count, unsigned row_count)
+{
+    size_t bytes = 0;
+    for (unsigned v = 0; v < vector_count && row_count > 0; v++) {
+        if (vectors[v].type->physical != PHYSICAL_BYTES) {
+            continue;
+        }
+        for (unsigned i = 0; i < row_count; i++) {
+            if (!vector_is_null(&vectors[v], i)) {
+                bytes += VECTOR_AT(&vectors[v], struct slice, i).size & ~SLICE_LATE;
+            }
+        }
+    }
+    return bytes;
+}
