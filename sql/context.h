@@ -19,8 +19,25 @@ struct catalog;
 struct sql_host;
 struct key_events;
 struct temporary;
+struct access_cache;
 struct func_session_hooks; /* sql/func/func_session.h */
 struct func_catalog_hooks; /* sql/func/func_catalog.h */
+
+/* The first role. It is always a superuser and keeps its name. */
+#define BOOTSTRAP_ROLE 10u
+#define BOOTSTRAP_ROLE_NAME "postgres"
+
+struct session_roles {
+    uint32_t session, current; /* by SET SESSION AUTHORIZATION, and by SET ROLE */
+};
+
+/* Overrides the session's current role for a part of a statement. */
+struct acting {
+    uint32_t role; /* 0: no override */
+    /* The tables of a constraint, in a query that the server wrote to enforce it; else 0.
+     * Privileges and policies do not apply to them, except in functions that it calls. */
+    uint32_t exempt[2];
+};
 
 struct sql_context {
     struct sql_engine *engine;
@@ -41,10 +58,13 @@ struct sql_context {
     const struct value *params; /* $1 .. ; values of a bound portal */
     const struct type *const *param_types;
     unsigned param_count;
-    const char *user, *database;
-    const char *const *search_path; /* the setting, as it is now; NULL: "public" */
-    const struct text_style *style; /* as it is now; NULL: that of stored texts */
-    uint64_t memory_limit_bytes;    /* of one query; 0: none */
+    const char *database;
+    const struct session_roles *roles; /* as they are now; NULL: the engine's own work */
+    struct acting acting;
+    struct access_cache *access_cache; /* sql/catalog/access.h; or NULL */
+    const char *const *search_path;    /* the setting, as it is now; NULL: "public" */
+    const struct text_style *style;    /* as it is now; NULL: that of stored texts */
+    uint64_t memory_limit_bytes;       /* of one query; 0: none */
     uint64_t work_bytes;           /* of one operator, before it uses files; 0: it never does */
     struct temp_use *temp_use;     /* what its session has in files */
     struct temporary *temporary;   /* its temporary objects: sql/catalog/temporary.h; or NULL */
@@ -52,6 +72,21 @@ struct sql_context {
     struct object_id refilled;     /* a table whose rows the statement writes anew; 0: none */
     struct key_events *key_events; /* sql/exec/key_events.h; NULL: foreign keys do not count */
 };
+
+/* The role whose privileges count: current_user. */
+static inline uint32_t
+sql_role(const struct sql_context *cx)
+{
+    return cx->acting.role != 0 ? cx->acting.role
+           : cx->roles != NULL  ? cx->roles->current
+                                : BOOTSTRAP_ROLE;
+}
+
+static inline uint32_t
+sql_session_role(const struct sql_context *cx)
+{
+    return cx->roles != NULL ? cx->roles->session : BOOTSTRAP_ROLE;
+}
 
 /* For texts that are stored, such as the default of a column: they must mean the same in every
  * session, so the session's settings have no say in how they are written and read. */

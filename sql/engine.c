@@ -144,7 +144,6 @@ sql_engine_bootstrap(struct sql_engine *engine, struct waiter *waiter, struct di
         .txn = txn,
         .arena = &arena,
         .diag = diag,
-        .user = "postgres",
         .database = "postgres",
     };
     unsigned changed = 1;

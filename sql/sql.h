@@ -209,6 +209,11 @@ bool sql_session_keeps(struct sql_session *session);
  * present value, and forgets them. */
 void sql_each_configured(struct sql_session *session, void (*each)(void *arg, const char *text),
                          void *arg);
+/* Counts the changes of the session's roles; 0: it has those of its login. */
+uint64_t sql_role_changes(const struct sql_session *session);
+/* Writes the statements that give the same roles to another session of the same login. */
+#define SQL_ROLE_TEXT_MAX 320u
+void sql_role_statements(const struct sql_session *session, char text_out[SQL_ROLE_TEXT_MAX]);
 /* A read must see all that was acknowledged to anybody before it began: so it was set, or a
  * primary has served the session, whose default it is, and which may be none any more. */
 bool sql_reads_strong(struct sql_session *session);
@@ -230,6 +235,7 @@ unsigned sql_script_says(const struct sql_script *script);
 enum sql_own {
     SQL_OWN_NOT,
     SQL_OWN_SETTING,  /* SET, RESET */
+    SQL_OWN_ROLE,     /* SET ROLE, SET SESSION AUTHORIZATION: RESET ALL leaves them */
     SQL_OWN_PREPARED, /* PREPARE, DEALLOCATE */
     SQL_OWN_ALL       /* DISCARD ALL */
 };

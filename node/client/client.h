@@ -99,8 +99,9 @@ struct client {
     bool is_relayed;  /* the other end is a replica's router */
     char gtid_told[GTID_TEXT_MAX]; /* to it, last; "": none */
     int64_t idle_timeout_told_ns;  /* to it: idle_in_transaction_session_timeout */
-    bool keeps_told;               /* to it: sql_session_keeps() */
-    _Atomic(uint64_t) router_id;   /* whose; any thread reads it */
+    uint64_t role_changes_told;
+    bool keeps_told;             /* to it: sql_session_keeps() */
+    _Atomic(uint64_t) router_id; /* whose; any thread reads it */
     struct relay *relay; /* to the primary, when this node is a replica; NULL: none yet */
 
     /* guarded by mu */

@@ -527,6 +527,9 @@ note_login_message(struct relay *relay, const struct buf *message, struct diag *
             return diag_fail(diag, STATUS_INVALID, sqlstate, "%s",
                              wire_report_field(body, 'M'));
         }
+    } else if (type == 'E') {
+        snprintf(relay->own_error, sizeof(relay->own_error), "%s",
+                 wire_report_field(body, 'C'));
     }
     return STATUS_OK;
 }
@@ -550,6 +553,26 @@ skip_to_ready(struct relay *relay, struct diag *diag)
     return status;
 }
 
+/* Nothing may run there under another role. 42501: the primary refuses the session's. */
+static enum status
+tell_roles(struct relay *relay, struct diag *diag)
+{
+    const char *text = relay__untold_roles(relay);
+    if (text == NULL) {
+        return STATUS_OK;
+    }
+    relay->own_error[0] = '\0';
+    relay__note_own_query(relay, true);
+    send_query(relay, text);
+    TRY(skip_to_ready(relay, diag));
+    if (strcmp(relay->own_error, SQLSTATE_INSUFFICIENT_PRIVILEGE) == 0 ||
+        strcmp(relay->own_error, SQLSTATE_INVALID_PARAMETER_VALUE) == 0) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
+                         "permission denied to set the session's role on the primary");
+    }
+    return relay->own_error[0] == '\0' ? STATUS_OK : STATUS_IO;
+}
+
 /* Settings that were SET here since. */
 static enum status
 prime(struct relay *relay, struct diag *diag)
@@ -565,7 +588,7 @@ prime(struct relay *relay, struct diag *diag)
         send_query(relay, text);
         TRY(skip_to_ready(relay, diag)); /* failing, the link is given up */
     }
-    return STATUS_OK;
+    return tell_roles(relay, diag);
 }
 
 /* Afterwards the link is up or broken, unless the wait failed. */

@@ -28,20 +28,23 @@ struct relay {
 
     /* runner */
     struct names statements;
-    struct buf closes;         /* Close messages that the session there has yet to get */
-    struct buf sent_own;       /* a byte for each message of the unit there; 1: we added it */
-    uint64_t unit_no;          /* counts the units and parts sent */
-    bool parses_here;          /* the Parse that runs here is the router's own */
-    bool copy_unchecked;       /* COPY data was sent, and may have failed there */
-    struct buf batch;          /* extended messages up to Sync or Flush */
-    struct sql_text bound;     /* of the Bind that relay_there.c asks about */
-    struct list notes;         /* SET statements and their like: relay_session.c */
-    struct list configured;    /* notes of what set_config() left there: after block_notes */
-    struct list block_notes;   /* notes of the transaction under way */
-    char gtid[GTID_TEXT_MAX];  /* of the transaction there; "": it has written nothing */
-    enum relay_there there;    /* changed by relay__move_there() alone */
-    enum relay_here here;      /* changed by relay__move_here() alone */
-    char txn_status;           /* of the session there: I, T or E */
+    struct buf closes;        /* Close messages that the session there has yet to get */
+    struct buf sent_own;      /* a byte for each message of the unit there; 1: we added it */
+    uint64_t unit_no;         /* counts the units and parts sent */
+    bool parses_here;         /* the Parse that runs here is the router's own */
+    bool copy_unchecked;      /* COPY data was sent, and may have failed there */
+    struct buf batch;         /* extended messages up to Sync or Flush */
+    struct sql_text bound;    /* of the Bind that relay_there.c asks about */
+    struct list notes;        /* SET statements and their like: relay_session.c */
+    struct list configured;   /* notes of what set_config() left there: after block_notes */
+    struct list block_notes;  /* notes of the transaction under way */
+    char gtid[GTID_TEXT_MAX]; /* of the transaction there; "": it has written nothing */
+    enum relay_there there;   /* changed by relay__move_there() alone */
+    enum relay_here here;     /* changed by relay__move_here() alone */
+    char txn_status;          /* of the session there: I, T or E */
+    char roles[SQL_ROLE_TEXT_MAX]; /* sql_role_statements() of it; "": not known */
+    char own_error[6];         /* the SQLSTATE of the last error that the client does not see */
+    bool lacks_role;           /* the session here could not take the role that is set there */
     bool keeps;                /* it has what lives only there: everything goes there */
     bool lost_kept;            /* that is gone: the client's session ends, too */
     unsigned copy_says;        /* of the unit that the COPY is of: enum sql_says */
@@ -194,6 +197,11 @@ void relay__apply_configured(struct client *client);
 /* The next text that the session there is to run before any other, which counts as told then;
  * NULL: it knows all. The text is lent until the next note. */
 const char *relay__untold(struct relay *relay);
+/* Notes miss set_config() and texts that fail after a COMMIT, which must not happen to a role.
+ * So both sessions compare their roles between transactions. The first function gives the
+ * statements that the session there needs, or NULL; the second follows that session. */
+const char *relay__untold_roles(struct relay *relay);
+void relay__adopt_roles(struct relay *relay);
 /* The session there is gone, and its block. */
 void relay__untell(struct relay *relay);
 void relay__forget_session(struct relay *relay);

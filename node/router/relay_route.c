@@ -539,6 +539,13 @@ relay_tell_position(struct client *client)
         client->idle_timeout_told_ns = idle_ns;
         tell_number(client, "rustydb.idle_timeout_ns", (uint64_t)idle_ns);
     }
+    if (sql_role_changes(client->session) != client->role_changes_told &&
+        !block_is_here(client)) {
+        char roles[SQL_ROLE_TEXT_MAX];
+        client->role_changes_told = sql_role_changes(client->session);
+        sql_role_statements(client->session, roles);
+        wire_parameter(&client->out, "rustydb.roles", roles);
+    }
     bool keeps = sql_session_keeps(client->session);
     if (keeps != client->keeps_told) {
         client->keeps_told = keeps;

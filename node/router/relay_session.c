@@ -97,6 +97,7 @@ relay__untold(struct relay *relay)
         struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
         if (!note->told) {
             note->told = true;
+            relay->roles[0] = '\0'; /* the statement may change them */
             return note->text;
         }
     }
@@ -106,6 +107,7 @@ relay__untold(struct relay *relay)
 void
 relay__untell(struct relay *relay)
 {
+    relay->roles[0] = '\0';
     forget_notes(&relay->block_notes);
     LIST_EACH(link, &relay->notes)
     {
@@ -144,20 +146,50 @@ no_rows(struct sql_sink *sink, const struct batch *batch, struct diag *diag)
     return STATUS_OK;
 }
 
-/* The client has its answer already. */
-static void
+/* The client has its answer already. False: it failed here. */
+static bool
 run_quietly(struct client *client, const char *text)
 {
     struct sql_sink quiet = {.columns = no_columns, .rows = no_rows};
-    struct sql_result result = {0};
+    struct sql_result result = {.state = SQL_FAILED};
     struct sql_script *script = NULL;
     struct diag diag = {0};
     relay__note_own_query(client->relay, false);
     if (sql_script_open(client->session, text, &script, &diag) == STATUS_OK) {
-        sql_script_run_next(script, &quiet, &result);
+        unsigned left = sql_script_count(script);
+        do {
+            sql_script_run_next(script, &quiet, &result);
+        } while (left-- > 1 && result.state == SQL_DONE);
         sql_script_close(script);
     }
     sql_each_configured(client->session, NULL, NULL); /* the session there has it */
+    return result.state != SQL_FAILED;
+}
+
+const char *
+relay__untold_roles(struct relay *relay)
+{
+    char roles[SQL_ROLE_TEXT_MAX];
+    if (sql_role_changes(relay->client->session) == 0 || relay->lacks_role ||
+        relay->txn_status != SQL_TXN_IDLE) {
+        return NULL;
+    }
+    sql_role_statements(relay->client->session, roles);
+    return strcmp(roles, relay->roles) == 0 ? NULL : memcpy(relay->roles, roles, sizeof(roles));
+}
+
+void
+relay__adopt_roles(struct relay *relay)
+{
+    char roles[SQL_ROLE_TEXT_MAX];
+    if (relay->roles[0] == '\0' || relay->lacks_role) {
+        return;
+    }
+    sql_role_statements(relay->client->session, roles);
+    /* This node may not know the role yet. Nothing must run here under the former one. */
+    if (strcmp(roles, relay->roles) != 0 && !run_quietly(relay->client, relay->roles)) {
+        relay->keeps = relay->lacks_role = true;
+    }
 }
 
 void
@@ -178,7 +210,7 @@ relay_block_ended(struct client *client, bool committed)
             continue;
         }
         if (note->ran_there) {
-            run_quietly(client, note->text);
+            UNUSED(run_quietly(client, note->text));
             note->ran_there = false;
         }
         keep(relay, note);

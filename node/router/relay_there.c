@@ -182,8 +182,10 @@ take_parameter(struct relay *relay, const struct buf *message)
         note_position(relay->client->node, strtoull(value, NULL, 10));
     } else if (message_is(message, "rustydb.gtid")) {
         snprintf(relay->gtid, sizeof(relay->gtid), "%s", value);
+    } else if (message_is(message, "rustydb.roles")) {
+        snprintf(relay->roles, sizeof(relay->roles), "%s", value);
     } else if (message_is(message, "rustydb.keeps")) {
-        relay->keeps = strcmp(value, "on") == 0;
+        relay->keeps = relay->lacks_role || strcmp(value, "on") == 0;
     } else if (message_is(message, "rustydb.configured")) {
         relay__note_configured(relay->client, value);
     } else if (message_is(message, "rustydb.idle_timeout_ns")) {
@@ -383,6 +385,7 @@ note_unit(struct client *client, const struct attempt *attempt)
         bool undone = attempt->failed || attempt->is_skipped || attempt->rolled_back;
         relay_block_ended(client, attempt->committed || !undone);
         relay__apply_configured(client);
+        relay__adopt_roles(client->relay);
     }
 }
 

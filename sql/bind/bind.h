@@ -26,6 +26,13 @@ MUST_CHECK enum status bind_query(struct sql_context *cx, const struct ast_state
 MUST_CHECK enum status bind_locked_query(struct sql_context *cx,
                                          const struct ast_statement *statement,
                                          struct query **query_out);
+/* Checks the current role's privileges and adds its policies, which the planner insists on. A
+ * missing privilege is no failure here, because PREPARE succeeds without it: it becomes
+ * query->refusal. */
+MUST_CHECK enum status query_authorize(struct sql_context *cx, struct query *query);
+/* policies_apply(), and 42501 if they do while row_security is off. */
+MUST_CHECK enum status row_security_applies(struct sql_context *cx, uint32_t role,
+                                            const struct table_def *table, bool *applies_out);
 /* For a cursor: rows of tables that are given out as they are carry their row ids, as hidden
  * targets behind all others, so that WHERE CURRENT OF finds them. */
 void bind_as_cursor(struct sql_context *cx, struct query *query);

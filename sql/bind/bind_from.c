@@ -275,6 +275,7 @@ bind__view(struct binder *b, struct scope *parent, const struct table_def *view,
     b->stored_query = !is_system;
     b->stored_over = NULL;
     b->views = &open;
+    b->view_owner = is_system ? BOOTSTRAP_ROLE : view->security_invoker ? 0 : view->owner;
     enum status status =
         bind__select(b, parent, NULL, &script.statements[0]->select, false, query_out);
     if (status == STATUS_OK && is_system) {
@@ -286,6 +287,7 @@ bind__view(struct binder *b, struct scope *parent, const struct table_def *view,
     b->stored_query = outer.stored_query;
     b->stored_over = outer.stored_over;
     b->views = outer.views;
+    b->view_owner = outer.view_owner;
     return status;
 }
 

@@ -57,6 +57,7 @@ enum clause {
 struct visible_column {
     const char *name;
     struct expr *expr; /* at level 0; copied when used */
+    bool *is_read;     /* set when a column of a changed view is used; else NULL */
 };
 
 struct visible_table {
@@ -148,6 +149,7 @@ struct binder {
     const struct table_def *stored_over; /* $n is this table's column n: stored.h */
     bool stored_query; /* of a view: names are numbers, as query_show() writes */
     const struct open_view *views;
+    uint32_t view_owner;                  /* for struct query */
     const struct user_function *function; /* whose body this is; else NULL */
     bool is_default;                      /* of a column: a wrong type has another message */
 };
@@ -441,6 +443,9 @@ MUST_CHECK enum status bind__table_range(struct binder *b, struct query *query,
 /* The query of a view, or of what is to be one. */
 MUST_CHECK enum status bind__view(struct binder *b, struct scope *parent,
                                   const struct table_def *view, struct query **query_out);
+/* A stored condition of a policy, as a query. Its tables are read as `role`. */
+MUST_CHECK enum status bind__policy(struct binder *b, const char *text, uint32_t role,
+                                    struct query **query_out);
 /* The columns of a query, as those of a range. */
 void bind__describe(struct binder *b, const struct query *subquery, struct range *range);
 /* FROM t AS a (x, y): the first columns get new names. */
@@ -543,6 +548,11 @@ bind__named_relation(const struct query *change)
 /* Sets change->view; 55000 if the view is not simple enough. */
 MUST_CHECK enum status bind__open_changed_view(struct binder *b, struct query *change,
                                                const struct table_def *view);
+/* Makes an expression over range 0 one over another range. */
+void bind__move_to_range(struct expr *expr, unsigned range_no);
+/* Appends a check of new rows. */
+void bind__add_check(struct binder *b, struct query *change, struct constraint_def constraint,
+                     struct expr *condition);
 /* The columns of the named relation, over a range of the changed table. */
 struct name_space *bind__changed_names(struct binder *b, const struct query *change,
                                        unsigned range_no);

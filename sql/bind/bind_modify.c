@@ -438,8 +438,8 @@ bind__merge_insert(struct binder *b, struct scope *scope, const struct ast_inser
     action->assignments = arena_array(b->arena, struct assignment, table->column_count + 1);
     for (unsigned i = 0; i < table->column_count; i++) {
         if (insert.defaults[i] != NULL) {
-            action->assignments[action->assignment_count++] =
-                (struct assignment){.column_no = i, .expr = insert.defaults[i]};
+            action->assignments[action->assignment_count++] = (struct assignment){
+                .column_no = i, .expr = insert.defaults[i], .is_implied = values[i] == NULL};
         }
     }
     return STATUS_OK;
@@ -505,7 +505,7 @@ bind_assignment(struct binder *b, struct scope *scope, const struct ast_target_l
         TRY(bind__assign(b, expr, column, &expr));
     }
     struct assignment *to = before != NULL ? before : &assignments[(*count)++];
-    *to = (struct assignment){column_no, ast->place != NULL, expr};
+    *to = (struct assignment){column_no, ast->place != NULL, expr, false};
     return STATUS_OK;
 }
 

@@ -67,9 +67,20 @@ ambiguous(struct binder *b, const char *name, int position)
                                    "column reference \"%s\" is ambiguous", name));
 }
 
+static void
+note_read(const struct visible_column *columns, unsigned count)
+{
+    for (unsigned i = 0; i < count; i++) {
+        if (columns[i].is_read != NULL) {
+            *columns[i].is_read = true;
+        }
+    }
+}
+
 static struct expr *
 use_column(struct binder *b, const struct visible_column *column, unsigned level, int position)
 {
+    note_read(column, 1);
     struct expr *expr = bind__copy(b, column->expr, level);
     expr->position = b->no_positions ? 0 : position;
     return expr;
@@ -409,6 +420,7 @@ bind__star(struct binder *b, struct scope *scope, const struct ast_expr *ast,
         }
         *columns_out = scope->names->columns;
         *count_out = scope->names->column_count;
+        note_read(*columns_out, *count_out);
         return STATUS_OK;
     }
     const char *schema = name_count >= 2 ? ast->column.names[name_count - 2] : NULL;
@@ -417,5 +429,6 @@ bind__star(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                      level_out));
     *columns_out = table->columns;
     *count_out = table->column_count;
+    note_read(*columns_out, *count_out);
     return STATUS_OK;
 }

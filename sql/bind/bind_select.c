@@ -6,6 +6,7 @@ bind__new_query(struct binder *b, enum query_kind kind)
 {
     struct query *query = arena_new(b->arena, struct query);
     query->kind = kind;
+    query->view_owner = b->view_owner;
     return query;
 }
 

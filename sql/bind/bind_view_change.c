@@ -4,6 +4,7 @@
  * for expressions over that range, and the conditions of the views join WHERE and the checks of
  * new rows. The planner sees a change of a table.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/barrier.h"
 #include "sql/bind/bind_internal.h"
 
 /* Of a column with those of lower views put in. This bounds its depth for walks of the tree. */
@@ -106,6 +107,7 @@ resolve(struct binder *b, enum query_kind kind, const struct table_def *def,
     struct changed_view *view = arena_new(b->arena, struct changed_view);
     *view = (struct changed_view){.def = def, .query = query};
     *view_out = view;
+    view->is_read = arena_array(b->arena, bool, def->column_count + 1);
     TRY(check_updatable(b, kind, def, query));
     const struct range *from = &query->ranges[0];
     view->table = from->table;
@@ -147,6 +149,25 @@ move_to_range(void *arg, struct expr *expr, unsigned depth)
     }
 }
 
+void
+bind__move_to_range(struct expr *expr, unsigned range_no)
+{
+    expr_walk(expr, 0, move_to_range, &range_no);
+}
+
+void
+bind__add_check(struct binder *b, struct query *change, struct constraint_def constraint,
+                struct expr *condition)
+{
+    struct constraint_def *kept = arena_new(b->arena, struct constraint_def);
+    struct row_check *checks = arena_array(b->arena, struct row_check, change->check_count + 1);
+    *kept = constraint;
+    memcpy(checks, change->checks, change->check_count * sizeof(*checks));
+    checks[change->check_count++] =
+        (struct row_check){.constraint = kept, .condition = condition};
+    change->checks = checks;
+}
+
 struct name_space *
 bind__changed_names(struct binder *b, const struct query *change, unsigned range_no)
 {
@@ -164,8 +185,9 @@ bind__changed_names(struct binder *b, const struct query *change, unsigned range
         arena_array(b->arena, struct visible_column, named->column_count + 1);
     for (unsigned i = 0; i < named->column_count; i++) {
         names->columns[i].name = named->columns[i].name;
+        names->columns[i].is_read = &change->view->is_read[i];
         names->columns[i].expr = bind__copy(b, change->view->columns[i], 0);
-        expr_walk(names->columns[i].expr, 0, move_to_range, &range_no);
+        bind__move_to_range(names->columns[i].expr, range_no);
     }
     return names;
 }
@@ -211,6 +233,10 @@ add_conditions(struct binder *b, struct query *change, const struct changed_view
                bool is_cascaded)
 {
     char option = view->def->check_option;
+    for (const struct changed_view *at = view; view->def->security_barrier && at != NULL;
+         at = at->below) {
+        change->where = expr_behind_barrier(b->arena, at->where, change->where);
+    }
     if (view->where != NULL && change->kind != QUERY_INSERT) {
         struct expr *where = bind__copy(b, view->where, 0);
         change->where =
@@ -220,14 +246,10 @@ add_conditions(struct binder *b, struct query *change, const struct changed_view
         add_conditions(b, change, view->below, is_cascaded || option == 'c');
     }
     if (view->where != NULL && change->kind != QUERY_DELETE && (is_cascaded || option != 0)) {
-        struct constraint_def *constraint = arena_new(b->arena, struct constraint_def);
-        struct row_check *checks =
-            arena_array(b->arena, struct row_check, change->check_count + 1);
-        *constraint = (struct constraint_def){.kind = CONSTRAINT_VIEW, .name = view->def->name};
-        memcpy(checks, change->checks, change->check_count * sizeof(*checks));
-        checks[change->check_count++] =
-            (struct row_check){.constraint = constraint, .condition = view->where};
-        change->checks = checks;
+        bind__add_check(
+            b, change,
+            (struct constraint_def){.kind = CONSTRAINT_VIEW, .name = view->def->name},
+            view->where);
     }
 }
 

@@ -32,3 +32,6 @@ MUST_CHECK enum status expr_show(struct sql_context *cx, const struct expr *expr
 MUST_CHECK enum status query_show(struct sql_context *cx, const struct query *query,
                                   enum expr_text form, const char *const *names,
                                   struct buf *needs, struct buf *out, bool *shown_out);
+/* Only the WHERE of a query over one table. */
+MUST_CHECK enum status query_show_condition(struct sql_context *cx, const struct query *query,
+                                            enum expr_text form, struct buf *out);

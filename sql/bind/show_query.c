@@ -143,8 +143,10 @@ show__range_column(struct shower *s, const struct expr *expr)
         buf_printf(s->out, "\"$%u.%u.%u\"", level_in_text(s, frame), range_no, no);
         return STATUS_OK;
     }
-    catalog_quote_identifier(frame->names[range_no], s->out);
-    buf_append_text(s->out, ".");
+    if (s->table == NULL || s->frames->outer != NULL) { /* not at the top of a policy */
+        catalog_quote_identifier(frame->names[range_no], s->out);
+        buf_append_text(s->out, ".");
+    }
     catalog_quote_identifier(column_name(s, range, no), s->out);
     return STATUS_OK;
 }
@@ -753,4 +755,16 @@ query_show(struct sql_context *cx, const struct query *query, enum expr_text for
     TRY(show_query(&shower, query, &place));
     *shown_out = shower.shown;
     return STATUS_OK;
+}
+
+enum status
+query_show_condition(struct sql_context *cx, const struct query *query, enum expr_text form,
+                     struct buf *out)
+{
+    struct shower s = {
+        .cx = cx, .out = out, .form = form, .table = query->ranges[0].table, .shown = true};
+    struct show_frame frame = {.query = query};
+    name_ranges(&s, &frame);
+    s.frames = &frame;
+    return show__expr(&s, query->where, false);
 }

@@ -2,6 +2,7 @@
 #include "sql/bind/stored.h"
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/show.h"
+#include "sql/catalog/policy.h"
 
 static void
 note_column(void *arg, struct expr *expr, unsigned depth)
@@ -96,13 +97,50 @@ stored_bind_default(struct sql_context *cx, const struct column_def *column,
     } else {
         TRY(stored_bind(cx, text, NULL, expr_out));
     }
+    if (column->identity != 0 && (*expr_out)->kind == EXPR_FUNC) {
+        (*expr_out)->op.func = func_behind_syntax("next_identity");
+    }
     return bind__assign(&b, *expr_out, column, expr_out);
+}
+
+enum status
+bind__policy(struct binder *b, const char *text, uint32_t role, struct query **query_out)
+{
+    const struct table_def view = {.name = "policy", .view_query = text, .owner = role};
+    return bind__view(b, NULL, &view, query_out);
+}
+
+enum status
+stored_bind_policy(struct sql_context *cx, const char *text, struct query **query_out)
+{
+    return bind__policy(&(struct binder){.cx = cx, .arena = cx->arena}, text, 0, query_out);
+}
+
+/* pg_get_expr() takes any text, and only one of the catalog may be bound as a stored query. */
+static bool
+is_of_policy(const struct table_def *table, const char *text)
+{
+    for (const struct policy_def *policy = table->policies; policy != NULL;
+         policy = policy->next) {
+        for (unsigned i = 0; i < POLICY_CLAUSE_COUNT; i++) {
+            if (policy->conditions[i] != NULL && strcmp(policy->conditions[i], text) == 0) {
+                return true;
+            }
+        }
+    }
+    return false;
 }
 
 enum status
 stored_show(struct sql_context *cx, const struct table_def *table, const char *text,
             bool pretty, struct buf *out)
 {
+    if (table != NULL && is_of_policy(table, text)) {
+        struct query *query;
+        TRY(stored_bind_policy(cx, text, &query));
+        return query_show_condition(cx, query, pretty ? EXPR_TEXT_PRETTY : EXPR_TEXT_PLAIN,
+                                    out);
+    }
     struct expr **exprs;
     unsigned count;
     bool shown = false;

@@ -45,6 +45,8 @@ MUST_CHECK enum status stored_make_query(struct sql_context *cx, const struct qu
                                          const char **text_out, struct buf *needs);
 MUST_CHECK enum status stored_bind_view(struct sql_context *cx, const struct table_def *view,
                                         struct query **query_out);
+MUST_CHECK enum status stored_bind_policy(struct sql_context *cx, const char *text,
+                                          struct query **query_out);
 MUST_CHECK enum status stored_show_view(struct sql_context *cx, const struct table_def *view,
                                         bool pretty, struct buf *out);
 /* Values that do not come by the binder (COPY) may be none of their domains: appends what looks

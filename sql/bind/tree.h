@@ -194,6 +194,7 @@ struct range {
     struct range_column *columns;  /* for a table: all its attributes in order, dropped too */
     const struct table_def *table; /* TABLE; SUBQUERY: the view that it is, or NULL */
     struct query *subquery;        /* SUBQUERY; `lateral` may see earlier ranges (level 1) */
+    struct expr *policy; /* TABLE: only rows that fit exist for the query; NULL: all */
     bool lateral;
     bool has_alias; /* TABLE: `alias` was written */
     bool by_key;    /* TABLE: columns are read beside GROUP BY, as its primary key is grouped */
@@ -276,6 +277,7 @@ struct assignment {     /* UPDATE SET, one a changed column */
     unsigned column_no; /* from 0 */
     bool is_part;       /* SET a[1] = .. */
     struct expr *expr;
+    bool is_implied; /* a default that the INSERT of a MERGE does not name */
 };
 
 struct changed_view {
@@ -284,6 +286,7 @@ struct changed_view {
     const struct changed_view *below; /* the view that it reads; NULL: it reads the table */
     const struct table_def *table;
     struct expr **columns, *where; /* over the table, as range 0 */
+    bool *is_read;                 /* by column: the statement uses its value */
 };
 
 /* Over range 0, a new row: a generated column (`constraint` NULL) gets the value of the
@@ -334,8 +337,12 @@ struct query {
     const struct with_query *recursion; /* the recursive WITH query whose UNION this is */
     unsigned with_count;
     struct with_query **with;
-    bool may_recurse; /* WITH RECURSIVE */
-    bool is_cursor;   /* its last rows may never be fetched */
+    bool may_recurse;    /* WITH RECURSIVE */
+    bool is_cursor;      /* its last rows may never be fetched */
+    uint32_t view_owner; /* whose privileges count for its tables; 0: the current role's */
+    bool is_authorized;  /* query_authorize() has seen it */
+    const struct diag
+        *refusal; /* of the whole statement: why the role may not run it; or NULL */
     unsigned range_count;
     struct range *ranges;
     unsigned from_count; /* comma list: cross joined */

@@ -14,6 +14,10 @@ struct pass {
             void *arg;
         } walk;
         struct {
+            query_visit_fn visit;
+            void *arg;
+        } children;
+        struct {
             const struct tree_copy *how;
             struct copied_with *with;
         } copy;
@@ -101,6 +105,7 @@ places_of_range(struct pass *pass, struct range *range, unsigned depth)
         pass->query(pass, &range->subquery, depth + 1);
     }
     range->with = copied(pass, range->with);
+    pass->expr(pass, &range->policy, depth);
     exprs_at(pass, &range->calls, range->call_count, depth);
     OWN(pass, range->rows, range->row_count);
     for (unsigned i = 0; i < range->row_count; i++) {
@@ -247,6 +252,37 @@ window_walk(const struct window *window, unsigned depth, expr_visit_fn visit, vo
 {
     struct pass pass = {.expr = walk_expr, .query = walk_query, .walk = {visit, arg}};
     places_of_window(&pass, (struct window *)window, depth);
+}
+
+static void
+search_expr(struct pass *pass, struct expr **place, unsigned depth)
+{
+    if (*place != NULL) {
+        places_of_expr(pass, *place, depth);
+    }
+}
+
+static void
+visit_child(struct pass *pass, struct query **place, unsigned depth)
+{
+    UNUSED(depth);
+    if (*place != NULL) {
+        pass->children.visit(pass->children.arg, *place);
+    }
+}
+
+void
+query_each_child(struct query *query, query_visit_fn visit, void *arg)
+{
+    struct pass pass = {.expr = search_expr, .query = visit_child, .children = {visit, arg}};
+    places_of_query(&pass, query, 0);
+}
+
+void
+expr_each_query(struct expr *expr, query_visit_fn visit, void *arg)
+{
+    struct pass pass = {.expr = search_expr, .query = visit_child, .children = {visit, arg}};
+    search_expr(&pass, &expr, 0);
 }
 
 /* ---- a copy ---- */

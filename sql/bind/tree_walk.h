@@ -17,6 +17,11 @@ void expr_walk(const struct expr *expr, unsigned depth, expr_visit_fn visit, voi
 void query_walk(const struct query *query, unsigned depth, expr_visit_fn visit, void *arg);
 void window_walk(const struct window *window, unsigned depth, expr_visit_fn visit, void *arg);
 
+/* Visits the queries directly inside, and does not enter them. */
+typedef void (*query_visit_fn)(void *arg, struct query *query);
+void query_each_child(struct query *query, query_visit_fn visit, void *arg);
+void expr_each_query(struct expr *expr, query_visit_fn visit, void *arg);
+
 bool expr_has_query(const struct expr *expr); /* itself: EXISTS (..), IN (SELECT ..) .. */
 /* Is a volatile function called anywhere inside? */
 bool expr__is_volatile(const struct expr *expr);

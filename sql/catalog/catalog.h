@@ -39,7 +39,7 @@ struct column_def {
     const struct type *type;
     int32_t typmod;
     uint16_t attribute_no; /* from 1, as pg_attribute.attnum */
-    bool not_null, dropped;
+    bool not_null, dropped, has_acl;
     bool generated;            /* always computed: `default_sql` over the row */
     char identity;             /* 'a' GENERATED ALWAYS AS IDENTITY, 'd' BY DEFAULT; 0: none */
     const char *default_sql;   /* as sql/bind/stored.h keeps expressions; NULL: none */
@@ -56,6 +56,9 @@ enum constraint_kind { /* pg_constraint.contype */
                        CONSTRAINT_CHECK = 'c',
                        CONSTRAINT_FOREIGN = 'f',
                        CONSTRAINT_VIEW = 'v', /* never stored: WITH CHECK OPTION */
+                       CONSTRAINT_INSERT_POLICY =
+                           'a', /* never stored: row level security on new rows */
+                       CONSTRAINT_UPDATE_POLICY = 'w',
 };
 
 /* What happens to rows that refer to a key that goes (pg_constraint.confdeltype). */
@@ -122,6 +125,7 @@ struct table_def {
     const char *name;
     uint32_t schema;
     const char *schema_name;
+    uint32_t owner; /* 0 for a built-in relation */
     enum relation_kind kind;
     unsigned column_count; /* dropped ones too */
     struct column_def *columns;
@@ -131,6 +135,8 @@ struct table_def {
     struct constraint_def *constraints;
     unsigned reference_count; /* foreign keys of any table that refer to this one, by id */
     struct constraint_def *references;
+    bool row_security, forces_row_security;
+    struct policy_def *policies;     /* sql/catalog/policy.h; a list, by name */
     struct table_definition storage; /* kinds of the columns */
     double row_count;                /* of the last ANALYZE; -1: never */
     /* Views only: makes all rows (host views, pg_catalog views without a table). */
@@ -141,8 +147,9 @@ struct table_def {
     const char *system_query;
     const char *view_query; /* views of users: as sql/bind/stored.h keeps queries; else NULL */
     char check_option;      /* of a view: 'l' LOCAL, 'c' CASCADED; 0: none */
-    bool is_unpopulated;    /* a materialized view WITH NO DATA */
-    bool is_unlogged;       /* as declared; its changes go through the log all the same */
+    bool security_barrier, security_invoker; /* of a view */
+    bool is_unpopulated;                     /* a materialized view WITH NO DATA */
+    bool is_unlogged; /* as declared; its changes go through the log all the same */
     /* DISABLE TRIGGER ALL: changes of this table ignore foreign keys with ids up to this. */
     uint32_t disabled_keys;
 };

@@ -270,6 +270,7 @@ catalog_drop_schema(struct sql_context *cx, uint32_t schema)
     struct value key = value_oid(schema);
     TRY(catalog__delete_where(cx, NAMESPACE_OID_INDEX, &key, 1));
     TRY(catalog__drop_comments(cx, schema));
+    TRY(catalog__delete_where(cx, DEFAULT_ACL_KEY_INDEX, &key, 1));
     return catalog__finish_change(cx);
 }
 
@@ -287,6 +288,7 @@ edit_dropped(struct value *values, const void *arg)
     values[ATTRIBUTE_IDENTITY] = value_char(0);
     values[ATTRIBUTE_GENERATED] = value_char(0);
     values[ATTRIBUTE_DROPPED] = value_bool(true);
+    values[ATTRIBUTE_ACL].is_null = true;
 }
 
 enum status

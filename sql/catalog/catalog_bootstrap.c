@@ -3,11 +3,6 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/catalog_internal.h"
 
-/* Privileges as PostgreSQL's initdb grants them; GRANT itself is not built. */
-#define TEMPLATE_ACL "{=c/postgres,postgres=CTc/postgres}"
-#define SYSTEM_SCHEMA_ACL "{postgres=UC/postgres,=U/postgres}"
-#define PUBLIC_SCHEMA_ACL "{pg_database_owner=UC/pg_database_owner,=U/pg_database_owner}"
-
 static enum status
 add_namespace(struct sql_context *cx, uint32_t id, const char *name, uint32_t owner,
               const char *acl, uint32_t database)
@@ -59,6 +54,45 @@ add_role(struct sql_context *cx, uint32_t id, const char *name, bool is_superuse
 }
 
 enum status
+catalog__add_predefined_roles(struct sql_context *cx, unsigned *changed_io)
+{
+    enum { MONITOR = 3373 };
+    static const struct {
+        uint32_t id;
+        const char *name;
+        uint32_t member;
+    } roles[] = {
+        {ROLE_DATABASE_OWNER_OID, "pg_database_owner", 0},
+        {ROLE_READ_ALL_DATA_OID, "pg_read_all_data", 0},
+        {ROLE_WRITE_ALL_DATA_OID, "pg_write_all_data", 0},
+        {ROLE_SIGNAL_BACKEND_OID, "pg_signal_backend", 0},
+        {ROLE_CHECKPOINT_OID, "pg_checkpoint", 0},
+        /* What these may read is open to every role so far. */
+        {MONITOR, "pg_monitor", 0},
+        {3374, "pg_read_all_settings", MONITOR},
+        {3375, "pg_read_all_stats", MONITOR},
+        {3377, "pg_stat_scan_tables", MONITOR},
+        /* No statement reaches the server's files or programs, but dumps may name these. */
+        {4569, "pg_read_server_files", 0},
+        {4570, "pg_write_server_files", 0},
+        {4571, "pg_execute_server_program", 0},
+    };
+    for (unsigned i = 0; i < ARRAY_SIZE(roles); i++) {
+        uint32_t id;
+        const struct value membership[] = {value_oid(roles[i].id), value_oid(roles[i].member),
+                                           value_oid(OWNER_OID), value_bool(false)};
+        TRY(catalog_role_id(cx, roles[i].name, &id));
+        if (id == 0) {
+            TRY(add_role(cx, roles[i].id, roles[i].name, false));
+            TRY(roles[i].member == 0 ? STATUS_OK
+                                     : catalog__insert(cx, ROLE_MEMBER_OID, membership));
+            (*changed_io)++;
+        }
+    }
+    return STATUS_OK;
+}
+
+enum status
 catalog_bootstrap(struct sql_context *cx)
 {
     const struct catalogs *catalogs = cx->catalog->catalogs;
@@ -76,8 +110,9 @@ catalog_bootstrap(struct sql_context *cx)
                       DATABASE_POSTGRES_OID));
     TRY(add_namespace(cx, SCHEMA_INFORMATION, "information_schema", OWNER_OID,
                       SYSTEM_SCHEMA_ACL, DATABASE_SHARED_OID));
-    TRY(add_role(cx, OWNER_OID, "postgres", true));
-    TRY(add_role(cx, ROLE_DATABASE_OWNER_OID, "pg_database_owner", false));
+    TRY(add_role(cx, OWNER_OID, BOOTSTRAP_ROLE_NAME, true));
+    unsigned added = 0;
+    TRY(catalog__add_predefined_roles(cx, &added));
     TRY(add_database(cx, 1, "template1", true, true));
     TRY(add_database(cx, 4, "template0", true, false));
     TRY(add_database(cx, DATABASE_POSTGRES_OID, "postgres", false, true));

@@ -23,7 +23,8 @@ catalog_add_schema(struct sql_context *cx, const char *name)
     catalog__row_init(cx->catalog->catalogs, &row, PG_NAMESPACE_OID);
     row.values[NAMESPACE_OID] = value_oid(id.v);
     row.values[NAMESPACE_NAME] = value_text(name);
-    row.values[2] = value_oid(OWNER_OID);
+    row.values[NAMESPACE_OWNER] = value_oid(sql_role(cx));
+    TRY(catalog__new_acl(cx, ACL_SCHEMA, 0, &row.values[NAMESPACE_ACL]));
     row.values[NAMESPACE_DATABASE] = value_oid(DATABASE_POSTGRES_OID);
     TRY(catalog__insert(cx, PG_NAMESPACE_OID, row.values));
     return catalog__finish_change(cx);
@@ -41,7 +42,13 @@ catalog__add_class_row(struct sql_context *cx, const struct class_row *c)
     if (catalog__has_row_type(c->id, c->kind)) {
         v[CLASS_TYPE] = value_oid(c->id);
     }
-    v[5] = value_oid(OWNER_OID);
+    v[CLASS_OWNER] = value_oid(sql_role(cx));
+    if (c->kind == RELATION_COMPOSITE) {
+        TRY(catalog__add_securable(cx, ACL_TYPE, c->id, c->schema));
+    } else if (c->kind != RELATION_INDEX && c->id >= CATALOG_OBJECT_ID_END) {
+        TRY(catalog__new_acl(cx, c->kind == RELATION_SEQUENCE ? ACL_SEQUENCE : ACL_RELATION,
+                             c->schema, &v[CLASS_ACL]));
+    }
     v[CLASS_METHOD] = value_oid(c->kind == RELATION_TABLE   ? 2u
                                 : c->kind == RELATION_INDEX ? index_methods[METHOD_BTREE].oid
                                                             : 0u);
@@ -447,7 +454,8 @@ describe_duplicate(struct sql_context *cx, const struct table_def *table,
         struct column_value *columns = arena_array(cx->arena, struct column_value, count);
         table_decode_row(&table->storage, buf_slice(&tuple), count, columns);
         cx->catalog->catalogs->show_key(cx, table, index, columns, &text);
-        diag_detail(cx->diag, "%.*s is duplicated.", (int)text.size, (const char *)text.data);
+        diag_detail(cx->diag, text.size == 0 ? "Duplicate keys exist." : "%.*s is duplicated.",
+                    (int)text.size, (const char *)text.data);
     }
     buf_deinit(&tuple);
     buf_deinit(&text);
@@ -553,6 +561,8 @@ catalog_add_index(struct sql_context *cx, const struct table_def *table,
                                value_oid(index_methods[index->method].oid)));
     }
     *id_out = definition.index;
+    txn_next_command(cx->txn);
+    TRY(securable_set_owner(cx, (struct object_ref){ACL_RELATION, id_out->v, 0}, table->owner));
     return table->is_unlogged ? catalog_set_unlogged(cx, definition.index, true)
                               : catalog__finish_change(cx);
 }
@@ -621,6 +631,7 @@ catalog__delete_relation_rows(struct sql_context *cx, uint32_t id)
     TRY(catalog__delete_where(cx, ATTRIBUTE_INDEX, &key, 1));
     TRY(catalog__delete_where(cx, STATISTIC_INDEX, &key, 1));
     TRY(catalog__drop_comments(cx, id));
+    TRY(catalog__drop_securable(cx, id));
     return catalog__delete_where(cx, DEPEND_OBJECT_INDEX, &key, 1);
 }
 
@@ -662,6 +673,10 @@ catalog__drop_owned_sequences(struct sql_context *cx, struct object_id table,
 enum status
 catalog_drop_relation(struct sql_context *cx, const struct table_def *table)
 {
+    for (const struct policy_def *policy = table->policies; policy != NULL;
+         policy = policy->next) {
+        TRY(catalog_drop_policy(cx, policy->id));
+    }
     TRY(references_check_others(cx, table->id.v, 0, table->name));
     if (table->kind == RELATION_SEQUENCE) {
         TRY(drop_sequence(cx, table->id));

@@ -16,6 +16,7 @@
 
 struct catalogs;
 struct func_catalog_hooks;
+struct role;
 
 /* Rows of a view being made, in the statement's arena. */
 struct view_rows {
@@ -111,9 +112,9 @@ MUST_CHECK enum status catalog_name_taken(struct sql_context *cx, uint32_t schem
 MUST_CHECK enum status catalog_role_id(struct sql_context *cx, const char *name,
                                        uint32_t *id_out); /* 0: none */
 /* 28000: no such role, or it may not log in; 3D000: no such database; 55000: it takes none;
- * 0A000: the role is no superuser. */
+ * 42501: the role lacks CONNECT. */
 MUST_CHECK enum status catalog_check_login(struct sql_context *cx, const char *name,
-                                           const char *database, uint32_t *role_out);
+                                           const char *database, struct role *role_out);
 /* Name of any relation, index or not, in cx->arena; NULL: none. */
 MUST_CHECK enum status catalog_relation_name(struct sql_context *cx, uint32_t id,
                                              const char **schema_out, const char **name_out);
@@ -364,8 +365,10 @@ MUST_CHECK enum status catalog_constraint_definition(struct sql_context *cx,
 enum comment_class { /* the catalog that the object is in, as pg_description.classoid */
                      COMMENT_ON_TYPE = 1247,
                      COMMENT_ON_RELATION = 1259,
+                     COMMENT_ON_ROLE = 1260,
                      COMMENT_ON_CONSTRAINT = 2606,
                      COMMENT_ON_SCHEMA = 2615,
+                     COMMENT_ON_POLICY = 3256,
 };
 struct comment_place {
     uint32_t object, class_id;

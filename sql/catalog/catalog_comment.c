@@ -52,7 +52,7 @@ catalog_comment(struct sql_context *cx, const struct comment_place *place, struc
 }
 
 enum status
-catalog__add_comment_rows(struct sql_context *cx, struct view_rows *rows)
+catalog__add_comment_rows(struct sql_context *cx, bool of_shared, struct view_rows *rows)
 {
     struct catalog_scan scan;
     TRY(catalog__scan_all(cx, RUSTYDB_COMMENT_OID, &scan));
@@ -60,10 +60,12 @@ catalog__add_comment_rows(struct sql_context *cx, struct view_rows *rows)
     enum status status = STATUS_OK;
     while (status == STATUS_OK && found) {
         status = catalog__scan_next(cx, &scan, &found);
-        if (status == STATUS_OK && found) {
+        if (status == STATUS_OK && found &&
+            (scan.values[1].u32 == COMMENT_ON_ROLE) == of_shared) {
             struct value *v = view_rows_add(rows);
             memcpy(v, scan.values, 3 * sizeof(*v));
-            v[3] = (struct value){.bytes = arena_copy(cx->arena, scan.values[3].bytes)};
+            v[rows->column_count - 1] =
+                (struct value){.bytes = arena_copy(cx->arena, scan.values[3].bytes)};
         }
     }
     catalog__scan_close(&scan);

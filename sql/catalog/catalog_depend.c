@@ -26,6 +26,10 @@ catalog_own_sequence(struct sql_context *cx, struct object_id sequence, struct o
                                .attribute_no = attribute_no,
                                .type = is_identity ? 'i' : 'a'};
     TRY(catalog__add_dependency(cx, &owned));
+    struct securable of_table;
+    TRY(securable_load(cx, (struct object_ref){ACL_RELATION, table.v, 0}, &of_table));
+    TRY(securable_set_owner(cx, (struct object_ref){ACL_SEQUENCE, sequence.v, 0},
+                            of_table.owner));
     return catalog__finish_change(cx);
 }
 

@@ -218,21 +218,6 @@ schema_name(struct sql_context *cx, uint32_t oid, struct buf *out, bool *found_o
 }
 
 static enum status
-role_is_superuser(struct sql_context *cx, struct slice name, bool *is_out)
-{
-    struct arena arena;
-    struct sql_context of_row = *cx;
-    struct role role;
-    arena_init(&arena);
-    of_row.arena = &arena;
-    enum status status =
-        catalog_require_role(&of_row, arena_strndup(&arena, name.data, name.size), &role);
-    *is_out = role.flags[ROLE_SUPERUSER];
-    arena_deinit(&arena);
-    return status;
-}
-
-static enum status
 role_name(struct sql_context *cx, uint32_t oid, struct buf *out, bool *found_out)
 {
     return name_by_oid(cx, AUTHID_OID_INDEX, oid, out, found_out);
@@ -440,6 +425,47 @@ constraint_definition(struct sql_context *cx, uint32_t oid, bool pretty, struct 
 }
 
 static enum status
+find_stored_text(struct sql_context *cx, struct slice text, bool *found_out)
+{
+    static const struct {
+        uint32_t table;
+        unsigned no;
+    } places[] = {{PG_ATTRDEF_OID, ATTRDEF_TEXT},
+                  {RUSTYDB_POLICY_OID, POLICY_ROW_USING},
+                  {RUSTYDB_POLICY_OID, POLICY_ROW_CHECK},
+                  {RUSTYDB_TYPE_OID, USER_TYPE_DEFAULT},
+                  {PG_CONSTRAINT_OID, CONSTRAINT_CONDITION},
+                  {PG_INDEX_OID, INDEX_EXPRESSIONS},
+                  {PG_INDEX_OID, INDEX_CONDITION}};
+    enum status status = STATUS_OK;
+    *found_out = false;
+    for (unsigned i = 0; status == STATUS_OK && !*found_out && i < ARRAY_SIZE(places); i++) {
+        struct catalog_scan scan;
+        const struct value *value = &scan.values[places[i].no];
+        TRY(catalog__scan_all(cx, places[i].table, &scan));
+        do {
+            status = catalog__scan_next(cx, &scan, found_out);
+        } while (*found_out && (value->is_null || !slice_equal(value->bytes, text)));
+        catalog__scan_close(&scan);
+    }
+    return status;
+}
+
+/* A stored text can hold the raw bytes of a value, which nothing validates; it needs a quoted
+ * name for that. So only a superuser may have such a text shown that is not from a catalog. */
+static enum status
+check_genuine(struct sql_context *cx, struct slice text)
+{
+    bool is_trusted = text.size == 0 || memchr(text.data, '"', text.size) == NULL;
+    TRY(is_trusted ? STATUS_OK
+                   : access_has_attribute(cx, sql_role(cx), ROLE_SUPERUSER, &is_trusted));
+    TRY(is_trusted ? STATUS_OK : find_stored_text(cx, text, &is_trusted));
+    return is_trusted
+               ? STATUS_OK
+               : access_deny(cx, "argument to pg_get_expr() must come from system catalogs");
+}
+
+static enum status
 expression_text(struct sql_context *cx, struct slice stored, uint32_t oid, bool pretty,
                 struct buf *out, bool *found_out)
 {
@@ -454,6 +480,7 @@ expression_text(struct sql_context *cx, struct slice stored, uint32_t oid, bool 
         TRY(catalog_table_by_id(cx, (struct object_id){oid}, &table));
     }
     *found_out = true;
+    TRY(check_genuine(cx, stored));
     return cx->catalog->catalogs->show_expression(
         cx, table, arena_strndup(cx->arena, stored.data, stored.size), pretty, out);
 }
@@ -611,7 +638,10 @@ catalog_func_hooks(void)
         .schema_name = schema_name,
         .schema_by_name = schema_by_name,
         .temporary_schema = own_temporary_schema,
-        .role_is_superuser = role_is_superuser,
+        .role_id = catalog_role_id,
+        .has_privilege = catalog__has_privilege,
+        .require = access_require,
+        .row_security_active = catalog__row_security_active,
         .role_name = role_name,
         .role_by_name = role_by_name,
         .database_name = database_name,

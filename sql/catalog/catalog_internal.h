@@ -5,9 +5,10 @@
 
 #include "base/errors.h"
 #include "base/lock.h"
+#include "sql/catalog/access.h"
 #include "sql/catalog/catalog_change.h"
+#include "sql/catalog/policy.h"
 #include "sql/catalog/references.h"
-#include "sql/catalog/roles.h"
 #include "sql/catalog/temporary.h"
 #include "sql/host.h"
 
@@ -15,26 +16,34 @@
 
 #define CATALOG_BUCKETS 512u
 #define CATALOG_COLUMNS_MAX 40u
-#define OWNER_OID BOOTSTRAP_ROLE /* the owner of everything */
+#define OWNER_OID BOOTSTRAP_ROLE /* the owner of built-in objects */
+
+/* Privileges as PostgreSQL's initdb grants them. */
+#define TEMPLATE_ACL "{=c/postgres,postgres=CTc/postgres}"
+#define SYSTEM_SCHEMA_ACL "{postgres=UC/postgres,=U/postgres}"
+#define PUBLIC_SCHEMA_ACL "{pg_database_owner=UC/pg_database_owner,=U/pg_database_owner}"
 
 #define PG_TYPE_OID 1247u
 #define PG_ATTRIBUTE_OID 1249u
 #define PG_CLASS_OID 1259u
 #define PG_AUTHID_OID 1260u
+#define PG_SHADOW_OID 12060u
+#define RUSTYDB_ACL_OID 9033u
+#define DEFAULT_ACL_OID 9035u
+#define RUSTYDB_POLICY_OID 9038u
+#define ROLE_SETTING_OID 9041u
 #define PG_DATABASE_OID 1262u
 #define PG_ATTRDEF_OID 2604u
 #define PG_CONSTRAINT_OID 2606u
 #define PG_DEPEND_OID 2608u
 #define PG_INDEX_OID 2610u
 #define PG_NAMESPACE_OID 2615u
-#define DATABASE_POSTGRES_OID 5u /* as PostgreSQL's */
-#define DATABASE_SHARED_OID 0u   /* of schemas that every database has in common */
+#define DATABASE_SHARED_OID 0u /* of schemas that every database has in common */
 #define PG_SEQUENCE_OID 2224u
 #define PG_STATISTIC_OID 2619u
 #define PG_REWRITE_OID 2618u
 #define PG_ENUM_OID 3501u
 #define RUSTYDB_FUNCTION_OID 9010u
-#define LANGUAGE_SQL_OID 14u
 #define RUSTYDB_COMMENT_OID 9005u
 #define RUSTYDB_TYPE_OID 9001u /* types of users; pg_type is a view of all */
 
@@ -44,6 +53,7 @@ enum {
     CLASS_NAME,
     CLASS_NAMESPACE,
     CLASS_TYPE,
+    CLASS_OWNER = 5,
     CLASS_METHOD = 6,
     CLASS_PAGES = 9,
     CLASS_TUPLES = 10,
@@ -54,8 +64,11 @@ enum {
     CLASS_CHECKS = 18,
     CLASS_HAS_RULES = 19,
     CLASS_HAS_TRIGGERS = 20,
+    CLASS_ROW_SECURITY = 22,
+    CLASS_FORCES_ROW_SECURITY = 23,
     CLASS_POPULATED = 24,
     CLASS_REPLICA_IDENTITY = 25,
+    CLASS_ACL = 30,
     CLASS_OPTIONS = 31,
     CLASS_DISABLED_KEYS = 33
 };
@@ -74,6 +87,7 @@ enum {
     ATTRIBUTE_IDENTITY = 16,
     ATTRIBUTE_GENERATED = 17,
     ATTRIBUTE_DROPPED = 18,
+    ATTRIBUTE_ACL = 22,
     ATTRIBUTE_OPTIONS = 23,
     ATTRIBUTE_MISSING = 25
 };
@@ -106,7 +120,9 @@ enum {
     FUNCTION_ALL_TYPES,
     FUNCTION_MODES,
     FUNCTION_DEFAULTS,
-    FUNCTION_RETURNS_SET
+    FUNCTION_RETURNS_SET,
+    FUNCTION_DEFINER,
+    FUNCTION_SEARCH_PATH
 };
 enum { ENUM_OID, ENUM_TYPE, ENUM_ORDER, ENUM_LABEL };
 enum { ATTRDEF_OID, ATTRDEF_RELID, ATTRDEF_NUM, ATTRDEF_TEXT };
@@ -150,8 +166,20 @@ enum {
     INDEX_CONDITION
 };
 enum { REWRITE_OID, REWRITE_NAME, REWRITE_RELATION, REWRITE_ACTION = 7 };
-enum { NAMESPACE_OID, NAMESPACE_NAME, NAMESPACE_DATABASE = 4 };
-enum { DATABASE_ALLOWS = 6, DATABASE_CONNECTION_LIMIT };
+enum { NAMESPACE_OID, NAMESPACE_NAME, NAMESPACE_OWNER, NAMESPACE_ACL, NAMESPACE_DATABASE };
+enum { DATABASE_OWNER = 2, DATABASE_ALLOWS = 6, DATABASE_CONNECTION_LIMIT, DATABASE_ACL = 15 };
+enum {
+    POLICY_ROW_OID,
+    POLICY_ROW_NAME,
+    POLICY_ROW_TABLE,
+    POLICY_ROW_COMMAND,
+    POLICY_ROW_PERMISSIVE,
+    POLICY_ROW_ROLES,
+    POLICY_ROW_USING,
+    POLICY_ROW_CHECK
+};
+enum { ACL_ROW_KIND = 1, ACL_ROW_OWNER, ACL_ROW_ITEMS };
+enum { DEFAULT_ACL_ROLE = 1, DEFAULT_ACL_SCHEMA, DEFAULT_ACL_KIND, DEFAULT_ACL_ITEMS };
 enum {
     SEQUENCE_RELID,
     SEQUENCE_TYPE,
@@ -206,6 +234,12 @@ MUST_CHECK enum status catalog__describe_keys(struct sql_context *cx, unsigned *
 #define AUTHID_OID_INDEX 2677u
 #define MEMBERS_OF_ROLE_INDEX 9031u
 #define ROLES_OF_MEMBER_INDEX 9032u
+#define ACL_INDEX 9034u
+#define DEFAULT_ACL_OID_INDEX 9036u
+#define DEFAULT_ACL_KEY_INDEX 9037u
+#define POLICY_OID_INDEX 9039u
+#define POLICY_TABLE_INDEX 9040u
+#define ROLE_SETTING_INDEX 9042u
 #define DATABASE_NAME_INDEX 2671u
 #define DATABASE_OID_INDEX 2672u
 #define DEPEND_OBJECT_INDEX 2673u
@@ -337,6 +371,13 @@ MUST_CHECK enum status catalog__scan_all(struct sql_context *cx, uint32_t table_
 MUST_CHECK enum status catalog__scan_next(struct sql_context *cx, struct catalog_scan *scan,
                                           bool *found_out);
 void catalog__scan_close(struct catalog_scan *scan);
+/* The first row that the key finds, in cx->arena; NULL: none. */
+MUST_CHECK enum status catalog__read_row(struct sql_context *cx, uint32_t index_id,
+                                         const struct value *keys, unsigned key_count,
+                                         struct value **row_out);
+/* A newer catalog table is missing until a primary of this version has added it. */
+MUST_CHECK enum status catalog__has_table(struct sql_context *cx, uint32_t table_id,
+                                          bool *has_out);
 MUST_CHECK enum status catalog__insert(struct sql_context *cx, uint32_t table_id,
                                        const struct value *values);
 MUST_CHECK enum status catalog__update(struct sql_context *cx, uint32_t table_id,
@@ -436,6 +477,43 @@ MUST_CHECK enum status catalog__add_index_row(struct sql_context *cx,
 /* With its columns and what it depends on. */
 MUST_CHECK enum status catalog__delete_relation_rows(struct sql_context *cx, uint32_t id);
 
+/* ---- owners and privileges ---- */
+/* Languages and tablespaces. The list ends with id 0. */
+extern const struct fixed_object {
+    enum acl_kind kind;
+    uint32_t id;
+    const char *name;
+} catalog__fixed_objects[];
+/* An ACL as it is stored. Locks its roles. */
+MUST_CHECK enum status catalog__acl_value(struct sql_context *cx, const struct acl *acl,
+                                          struct value *value_out);
+/* The same for a new object of the current role. */
+MUST_CHECK enum status catalog__new_acl(struct sql_context *cx, enum acl_kind kind,
+                                        uint32_t schema, struct value *value_out);
+/* These three are for objects whose owner and ACL lie in rustydb_acl. */
+MUST_CHECK enum status catalog__add_securable(struct sql_context *cx, enum acl_kind kind,
+                                              uint32_t id, uint32_t schema);
+MUST_CHECK enum status catalog__drop_securable(struct sql_context *cx, uint32_t id);
+MUST_CHECK enum status catalog__show_securable(struct sql_context *cx, struct object_ref ref,
+                                               struct value *owner_out, struct value *acl_out);
+/* catalog_schema_id() for looking a name up in the schema: 42501 without USAGE. */
+MUST_CHECK enum status catalog__usable_schema(struct sql_context *cx, const char *name,
+                                              uint32_t *id_out);
+/* catalog_each_table() for information_schema: only relations on which the current role has one
+ * of `rights`. */
+MUST_CHECK enum status catalog__each_accessible(struct sql_context *cx, uint32_t rights,
+                                                catalog_each_fn each, void *arg);
+MUST_CHECK enum status catalog__add_predefined_roles(struct sql_context *cx,
+                                                     unsigned *changed_io);
+MUST_CHECK enum status catalog__load_policies(struct sql_context *cx,
+                                              struct cached_table *table);
+MUST_CHECK enum status catalog__row_security_active(struct sql_context *cx, uint32_t relation,
+                                                    bool *active_out);
+struct privilege_inquiry;
+MUST_CHECK enum status catalog__has_privilege(struct sql_context *cx,
+                                              const struct privilege_inquiry *inquiry,
+                                              struct value *answer_out);
+
 /* ---- temporary.c ---- */
 const struct temporary_copy *temporary__find(const struct sql_context *cx,
                                              struct object_id table);
@@ -464,7 +542,7 @@ MUST_CHECK enum status catalog__load_statistics(struct sql_context *cx,
 uint8_t catalog__storage_flags(const struct type *type, char storage);
 
 /* ---- comments (catalog_comment.c) ---- */
-MUST_CHECK enum status catalog__add_comment_rows(struct sql_context *cx,
+MUST_CHECK enum status catalog__add_comment_rows(struct sql_context *cx, bool of_shared,
                                                  struct view_rows *rows);
 MUST_CHECK enum status catalog__drop_comments(struct sql_context *cx, uint32_t object);
 
@@ -473,6 +551,13 @@ MUST_CHECK enum status catalog__column_is_updatable(struct sql_context *cx, uint
                                                     unsigned attribute_no, bool *updatable_out);
 
 /* ---- views of users (catalog_view.c) ---- */
+/* Records what a rule or policy reads. `needs`: struct column_need. */
+MUST_CHECK enum status catalog__add_needs(struct sql_context *cx, uint32_t class_id,
+                                          uint32_t object, const struct buf *needs);
+/* Appends the sorted ids of the rules or policies that read it; an id may repeat. */
+MUST_CHECK enum status catalog__readers_of(struct sql_context *cx, uint32_t class_id,
+                                           struct object_id relation, unsigned attribute_no,
+                                           struct buf *rules);
 MUST_CHECK enum status catalog__load_view(struct sql_context *cx, struct cached_table *table);
 MUST_CHECK enum status catalog__drop_view(struct sql_context *cx, struct object_id view);
 

@@ -64,6 +64,7 @@ load_columns(struct sql_context *cx, struct cached_table *table)
         column->not_null = scan.values[ATTRIBUTE_NOT_NULL].b != 0;
         column->identity = (char)scan.values[ATTRIBUTE_IDENTITY].b;
         column->generated = scan.values[ATTRIBUTE_GENERATED].b != 0;
+        column->has_acl = !scan.values[ATTRIBUTE_ACL].is_null;
         column->dropped = scan.values[ATTRIBUTE_DROPPED].b != 0;
         column->missing = catalog__read_missing(&table->arena, scan.values);
         if (column->dropped) {
@@ -313,6 +314,9 @@ load_rest(struct sql_context *cx, struct cached_table *table, struct cached_tabl
     if (status == STATUS_OK && relation_stores_rows(&table->def)) {
         status = catalog__load_statistics(cx, table);
     }
+    if (status == STATUS_OK && table->def.kind == RELATION_TABLE) {
+        status = catalog__load_policies(cx, table);
+    }
     if (status == STATUS_OK &&
         (table->def.kind == RELATION_VIEW || table->def.kind == RELATION_MATERIALIZED)) {
         status = catalog__load_view(cx, table);
@@ -335,6 +339,9 @@ table_from_class_row(const struct value *values)
     def->id.v = values[CLASS_OID].u32;
     def->name = keep_text(&arena, &values[CLASS_NAME]);
     def->schema = values[CLASS_NAMESPACE].u32;
+    def->owner = values[CLASS_OWNER].u32;
+    def->row_security = values[CLASS_ROW_SECURITY].b != 0;
+    def->forces_row_security = values[CLASS_FORCES_ROW_SECURITY].b != 0;
     def->kind = (enum relation_kind)values[CLASS_KIND].b;
     def->column_count = (unsigned)MAX(values[CLASS_NATTS].i16, 0);
     if (def->column_count > TUPLE_COLUMNS_MAX) {

@@ -59,15 +59,42 @@ catalog_schema_id(struct sql_context *cx, const char *name, uint32_t *id_out)
 }
 
 enum status
+catalog__usable_schema(struct sql_context *cx, const char *name, uint32_t *id_out)
+{
+    TRY(catalog_schema_id(cx, name, id_out));
+    return *id_out == 0 || cx->acting.exempt[0] != 0
+               ? STATUS_OK
+               : access_require(cx, ACL_SCHEMA, *id_out, RIGHT_USAGE);
+}
+
+enum status
 catalog_role_id(struct sql_context *cx, const char *name, uint32_t *id_out)
 {
     struct value key = value_text(name);
     return find_oid(cx, AUTHID_NAME_INDEX, &key, 1, id_out);
 }
 
+/* A session in a template sees the tables of `postgres`, so it needs CONNECT on both. */
+static enum status
+check_connect(struct sql_context *cx, uint32_t role, const char *database)
+{
+    struct object_ref named = {.kind = ACL_DATABASE},
+                      shared = {ACL_DATABASE, DATABASE_POSTGRES_OID, 0};
+    uint32_t on_named, on_shared;
+    TRY(securable_find(cx, ACL_DATABASE, database, &named.id));
+    TRY(access_rights(cx, role, named, &on_named));
+    TRY(access_rights(cx, role, shared, &on_shared));
+    if ((on_named & on_shared & RIGHT_CONNECT) != 0) {
+        return STATUS_OK;
+    }
+    access_deny(cx, "permission denied for database \"%s\"", database);
+    diag_detail(cx->diag, "User does not have CONNECT privilege.");
+    return STATUS_INVALID;
+}
+
 enum status
 catalog_check_login(struct sql_context *cx, const char *name, const char *database,
-                    uint32_t *role_out)
+                    struct role *role_out)
 {
     struct role role;
     TRY(catalog_role_by_name(cx, name, &role));
@@ -78,13 +105,7 @@ catalog_check_login(struct sql_context *cx, const char *name, const char *databa
                                       : "role \"%s\" is not permitted to log in",
                          name);
     }
-    if (!role.flags[ROLE_SUPERUSER]) {
-        diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                  "a session of a role without SUPERUSER is not supported");
-        diag_detail(cx->diag, "Privileges on objects are not checked yet.");
-        return STATUS_UNSUPPORTED;
-    }
-    *role_out = role.id;
+    *role_out = role;
     struct database_access access;
     TRY(catalog_database_access(cx, database, &access));
     if (!access.exists) {
@@ -95,7 +116,7 @@ catalog_check_login(struct sql_context *cx, const char *name, const char *databa
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
                          "database \"%s\" is not currently accepting connections", database);
     }
-    return STATUS_OK;
+    return check_connect(cx, role.id, database);
 }
 
 enum status
@@ -115,7 +136,7 @@ find_class(struct sql_context *cx, const char *schema, const char *name, uint32_
     struct value keys[] = {value_text(name), value_oid(0)};
     *oid_out = 0;
     if (schema != NULL) {
-        TRY(catalog_schema_id(cx, schema, &keys[1].u32));
+        TRY(catalog__usable_schema(cx, schema, &keys[1].u32));
         return find_oid(cx, CLASS_NAME_INDEX, keys, 2, oid_out);
     }
     struct search_path_walk walk;
@@ -233,4 +254,27 @@ catalog_each_table(struct sql_context *cx, catalog_each_fn each, void *arg)
     }
     buf_deinit(&ids);
     return status;
+}
+
+struct access_filter {
+    uint32_t rights;
+    catalog_each_fn each;
+    void *arg;
+};
+
+static enum status
+visit_accessible(void *arg, struct sql_context *cx, const struct table_def *table)
+{
+    const struct access_filter *filter = arg;
+    uint32_t rights;
+    TRY(access_any_column(cx, sql_role(cx), table, &rights));
+    return (rights & filter->rights) == 0 ? STATUS_OK : filter->each(filter->arg, cx, table);
+}
+
+enum status
+catalog__each_accessible(struct sql_context *cx, uint32_t rights, catalog_each_fn each,
+                         void *arg)
+{
+    return catalog_each_table(cx, visit_accessible,
+                              &(struct access_filter){rights | RIGHT_OWNER, each, arg});
 }

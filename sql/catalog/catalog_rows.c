@@ -157,6 +157,40 @@ catalog__scan_close(struct catalog_scan *scan)
     scan->heap = scan->copy_heap = NULL;
 }
 
+enum status
+catalog__read_row(struct sql_context *cx, uint32_t index_id, const struct value *keys,
+                  unsigned key_count, struct value **row_out)
+{
+    struct catalog_scan scan;
+    bool found;
+    *row_out = NULL;
+    TRY(catalog__scan(cx, index_id, keys, key_count, &scan));
+    enum status status = catalog__scan_next(cx, &scan, &found);
+    if (found) {
+        struct value *row = *row_out =
+            arena_array(cx->arena, struct value, scan.table->column_count);
+        for (unsigned i = 0; i < scan.table->column_count; i++) {
+            row[i] = scan.values[i];
+            if (!row[i].is_null && scan.table->columns[i].type->physical == PHYSICAL_BYTES) {
+                row[i].bytes = arena_copy(cx->arena, row[i].bytes);
+            }
+        }
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
+enum status
+catalog__has_table(struct sql_context *cx, uint32_t table_id, bool *has_out)
+{
+    struct value key = value_oid(table_id);
+    struct catalog_scan scan;
+    TRY(catalog__scan(cx, CLASS_OID_INDEX, &key, 1, &scan));
+    enum status status = catalog__scan_next(cx, &scan, has_out);
+    catalog__scan_close(&scan);
+    return status;
+}
+
 static void
 encode_row(const struct table_def *table, const struct value *values, struct buf *out)
 {

@@ -198,7 +198,7 @@ catalog_find_type(struct sql_context *cx, const char *schema, const char *name,
     }
     if (schema != NULL) {
         uint32_t id;
-        TRY(catalog_schema_id(cx, schema, &id));
+        TRY(catalog__usable_schema(cx, schema, &id));
         return id == 0 ? STATUS_OK : load_named(cx, name, id, type_out);
     }
     struct search_path_walk walk;
@@ -320,6 +320,7 @@ catalog_add_enum(struct sql_context *cx, uint32_t schema, const char *name, unsi
 {
     struct catalog_row row;
     TRY(begin_type(cx, schema, name, &row));
+    TRY(catalog__add_securable(cx, ACL_TYPE, row.values[USER_TYPE_OID].u32, schema));
     TRY(catalog__insert(cx, RUSTYDB_TYPE_OID, row.values));
     for (unsigned i = 0; i < count; i++) {
         TRY(add_label(cx, row.values[USER_TYPE_OID].u32, (float)(i + 1), labels[i]));
@@ -338,6 +339,7 @@ catalog_add_domain(struct sql_context *cx, uint32_t schema, const struct new_col
     row.values[USER_TYPE_NOT_NULL] = value_bool(domain->not_null);
     row.values[USER_TYPE_DEFAULT] = value_text(domain->default_sql);
     *oid_out = row.values[USER_TYPE_OID].u32;
+    TRY(catalog__add_securable(cx, ACL_TYPE, row.values[USER_TYPE_OID].u32, schema));
     TRY(catalog__insert(cx, RUSTYDB_TYPE_OID, row.values));
     return catalog__finish_change(cx);
 }
@@ -353,6 +355,7 @@ catalog_add_range(struct sql_context *cx, const struct new_range *range)
     one.values[USER_TYPE_RANGE_COLLATION] = value_oid(range->options.collation);
     one.values[USER_TYPE_RANGE_DIFFERENCE] = value_oid(range->options.difference);
     multi.values[USER_TYPE_SUBTYPE] = one.values[USER_TYPE_OID];
+    TRY(catalog__add_securable(cx, ACL_TYPE, one.values[USER_TYPE_OID].u32, range->schema));
     TRY(catalog__insert(cx, RUSTYDB_TYPE_OID, one.values));
     TRY(catalog__insert(cx, RUSTYDB_TYPE_OID, multi.values));
     return catalog__finish_change(cx);
@@ -437,6 +440,7 @@ catalog_drop_type(struct sql_context *cx, const struct type *type)
     TRY(catalog__delete_where(cx, ENUM_TYPE_INDEX, &key, 1));
     TRY(catalog__drop_domain_constraints(cx, type->oid));
     TRY(catalog__drop_comments(cx, type->oid));
+    TRY(catalog__drop_securable(cx, type->oid));
     return catalog__finish_change(cx);
 }
 

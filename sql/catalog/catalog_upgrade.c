@@ -216,5 +216,5 @@ catalog_upgrade(struct sql_context *cx, unsigned *changed_out)
     }
     TRY(catalog__describe_keys(cx, changed_out));
     txn_next_command(cx->txn);
-    return STATUS_OK;
+    return catalog__add_predefined_roles(cx, changed_out);
 }

@@ -41,8 +41,15 @@ catalog__load_view(struct sql_context *cx, struct cached_table *table)
     unsigned count;
     TRY(catalog_options(cx, table->def.id, &options, &count));
     for (unsigned i = 0; i < count; i++) {
-        if (strcmp(strsep(&options[i], "="), "check_option") == 0) {
+        const char *name = strsep(&options[i], "=");
+        struct value on = {0};
+        if (strcmp(name, "check_option") == 0) {
             table->def.check_option = strcasecmp(options[i], "local") == 0 ? 'l' : 'c';
+        } else if (table->def.kind == RELATION_VIEW) {
+            TRY(value_from_text(TYPE_BOOL, -1, slice_from_text(options[i]), cx->arena, &on,
+                                cx->diag));
+            table->def.security_barrier |= on.b && strcmp(name, "security_barrier") == 0;
+            table->def.security_invoker |= on.b && strcmp(name, "security_invoker") == 0;
         }
     }
     return read_rule(cx, table->def.id, &table->arena, &rule, &table->def.view_query);
@@ -61,10 +68,9 @@ view_of_rule(struct sql_context *cx, struct object_id rule, struct object_id *vi
     return status;
 }
 
-/* The rules that need it, each once, in the order of their making. */
-static enum status
-rules_over(struct sql_context *cx, struct object_id relation, unsigned attribute_no,
-           struct buf *rules)
+enum status
+catalog__readers_of(struct sql_context *cx, uint32_t class_id, struct object_id relation,
+                    unsigned attribute_no, struct buf *rules)
 {
     struct value keys[] = {value_oid(relation.v), value_i32((int32_t)attribute_no)};
     struct catalog_scan scan;
@@ -73,7 +79,7 @@ rules_over(struct sql_context *cx, struct object_id relation, unsigned attribute
     enum status status = STATUS_OK;
     while (status == STATUS_OK && found) {
         status = catalog__scan_next(cx, &scan, &found);
-        if (status == STATUS_OK && found && scan.values[DEPEND_CLASS].u32 == PG_REWRITE_OID &&
+        if (status == STATUS_OK && found && scan.values[DEPEND_CLASS].u32 == class_id &&
             scan.values[DEPEND_TYPE].b == 'n') {
             struct object_id rule = {scan.values[DEPEND_OBJECT].u32};
             buf_append(rules, &rule, sizeof(rule));
@@ -92,7 +98,8 @@ catalog_view_users(struct sql_context *cx, struct object_id relation, unsigned a
                    struct buf *views)
 {
     struct buf rules = BUF_EMPTY;
-    enum status status = rules_over(cx, relation, attribute_no, &rules);
+    enum status status =
+        catalog__readers_of(cx, PG_REWRITE_OID, relation, attribute_no, &rules);
     for (size_t i = 0; status == STATUS_OK && i < rules.size / sizeof(struct object_id); i++) {
         struct object_id view;
         if (i > 0 && catalog__id_at(&rules, i).v == catalog__id_at(&rules, i - 1).v) {
@@ -118,8 +125,9 @@ compare_needs(const void *a, const void *b)
 }
 
 /* A need of columns says enough of their relation. */
-static enum status
-add_needs(struct sql_context *cx, uint32_t rule, const struct buf *needs)
+enum status
+catalog__add_needs(struct sql_context *cx, uint32_t class_id, uint32_t object,
+                   const struct buf *needs)
 {
     size_t count = needs->size / sizeof(struct column_need);
     struct column_need *all = arena_array(cx->arena, struct column_need, count + 1);
@@ -131,8 +139,8 @@ add_needs(struct sql_context *cx, uint32_t rule, const struct buf *needs)
         bool said =
             i + 1 < count && all[i + 1].relation.v == all[i].relation.v &&
             (all[i].attribute_no == 0 || all[i + 1].attribute_no == all[i].attribute_no);
-        struct dependency d = {.class_id = PG_REWRITE_OID,
-                               .object = rule,
+        struct dependency d = {.class_id = class_id,
+                               .object = object,
                                .relation = all[i].relation,
                                .attribute_no = all[i].attribute_no,
                                .type = 'n'};
@@ -165,7 +173,7 @@ add_rule(struct sql_context *cx, struct object_id view, struct object_id id,
     struct dependency owned = {
         .class_id = PG_REWRITE_OID, .object = id.v, .relation = view, .type = 'i'};
     TRY(catalog__add_dependency(cx, &owned));
-    return add_needs(cx, id.v, new_view->needs);
+    return catalog__add_needs(cx, PG_REWRITE_OID, id.v, new_view->needs);
 }
 
 static enum status

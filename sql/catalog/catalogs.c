@@ -331,7 +331,7 @@ catalog_find_table(struct sql_context *cx, const char *schema, const char *name,
     *table_out = NULL;
     if (schema != NULL) {
         uint32_t schema_id = 0;
-        TRY(catalog_schema_id(cx, schema, &schema_id));
+        TRY(catalog__usable_schema(cx, schema, &schema_id));
         return schema_id == 0 ? STATUS_OK
                               : find_in_schema(cx, schema_id, schema, name, table_out);
     }

@@ -46,6 +46,9 @@ read_function(struct sql_context *cx, const struct value *v, struct user_functio
     func->name = copy_text(cx, &v[FUNCTION_NAME]);
     func->strict = v[FUNCTION_STRICT].b;
     func->volatility = volatility_of_letter((char)v[FUNCTION_VOLATILITY].b);
+    out->security_definer = !v[FUNCTION_DEFINER].is_null && v[FUNCTION_DEFINER].b;
+    out->search_path =
+        v[FUNCTION_SEARCH_PATH].is_null ? NULL : copy_text(cx, &v[FUNCTION_SEARCH_PATH]);
     out->schema = v[FUNCTION_NAMESPACE].u32;
     out->parallel = (char)v[FUNCTION_PARALLEL].b;
     out->body = copy_text(cx, &v[FUNCTION_BODY]);
@@ -144,7 +147,7 @@ catalog_find_functions(struct sql_context *cx, const struct function_search *sea
         return find_along_path(cx, search->name, list_out);
     }
     struct value keys[2] = {value_text(search->name)};
-    TRY(catalog_schema_id(cx, search->schema, &keys[1].u32));
+    TRY(catalog__usable_schema(cx, search->schema, &keys[1].u32));
     return read_functions(cx, FUNCTION_NAME_INDEX, keys, 2, list_out);
 }
 
@@ -178,12 +181,22 @@ catalog_parameter_arrays(struct arena *arena, const struct user_function *functi
     };
 }
 
+static enum status
+delete_row(struct sql_context *cx, uint32_t oid)
+{
+    struct value key = value_oid(oid);
+    TRY(catalog__delete_where(cx, FUNCTION_OID_INDEX, &key, 1));
+    return catalog__finish_change(cx);
+}
+
 enum status
 catalog_put_function(struct sql_context *cx, struct user_function *function)
 {
     struct func *func = &function->func;
     struct object_id id = {func->oid};
-    TRY(id.v == 0 ? object_id_next(cx->txn, &id, cx->diag) : catalog_drop_function(cx, id.v));
+    TRY(id.v == 0 ? object_id_next(cx->txn, &id, cx->diag) : delete_row(cx, id.v));
+    TRY(func->oid == 0 ? catalog__add_securable(cx, ACL_FUNCTION, id.v, function->schema)
+                       : STATUS_OK);
     func->oid = id.v;
     struct array_builder types;
     array_begin(&types, TYPE_OID);
@@ -202,6 +215,8 @@ catalog_put_function(struct sql_context *cx, struct user_function *function)
         [FUNCTION_VOLATILITY] = value_char("isv"[func->volatility]),
         [FUNCTION_PARALLEL] = value_char(function->parallel),
         [FUNCTION_STRICT] = value_bool(func->strict),
+        [FUNCTION_DEFINER] = value_bool(function->security_definer),
+        [FUNCTION_SEARCH_PATH] = value_text(function->search_path),
         [FUNCTION_BODY] = value_text(function->body),
         [FUNCTION_ALL_TYPES] = arrays.types,
         [FUNCTION_MODES] = arrays.modes,
@@ -218,7 +233,6 @@ catalog_put_function(struct sql_context *cx, struct user_function *function)
 enum status
 catalog_drop_function(struct sql_context *cx, uint32_t oid)
 {
-    struct value key = value_oid(oid);
-    TRY(catalog__delete_where(cx, FUNCTION_OID_INDEX, &key, 1));
-    return catalog__finish_change(cx);
+    TRY(catalog__drop_securable(cx, oid));
+    return delete_row(cx, oid);
 }

@@ -17,7 +17,6 @@ static const char *const missing[] = {
     "pg_ident_file_mappings",
     "pg_largeobject",
     "pg_locks",
-    "pg_policies",
     "pg_prepared_statements",
     "pg_prepared_xacts",
     "pg_publication_tables",

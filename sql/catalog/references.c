@@ -19,6 +19,7 @@ static const struct reference_column {
     unsigned no;
     const struct object_kind *kind;
 } columns[] = {
+    {DEFAULT_ACL_OID, DEFAULT_ACL_SCHEMA, &schema_kind},
     {PG_ATTRIBUTE_OID, ATTRIBUTE_TYPE, &type_kind},
     {PG_CLASS_OID, CLASS_NAMESPACE, &schema_kind},
     {PG_CONSTRAINT_OID, CONSTRAINT_DOMAIN, &type_kind},

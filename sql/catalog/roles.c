@@ -3,6 +3,7 @@
 #include "sql/catalog/roles.h"
 
 #include "sql/catalog/catalog_internal.h"
+#include "storage/txn/snapshot.h"
 
 enum {
     AUTHID_OID,
@@ -65,6 +66,44 @@ catalog_require_role(struct sql_context *cx, const char *name, struct role *role
                                          "role \"%s\" does not exist", name);
 }
 
+enum status
+catalog_named_role(struct sql_context *cx, const char *name, struct role *role_out)
+{
+    if (name != NULL && name[0] != '\0') {
+        return catalog_require_role(cx, name, role_out);
+    }
+    uint32_t id = name == NULL ? sql_role(cx) : sql_session_role(cx);
+    TRY(catalog_role_by_id(cx, id, role_out));
+    return role_out->id != 0 ? STATUS_OK
+                             : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
+                                         "invalid role OID: %u", id);
+}
+
+enum status
+catalog_hold_role(struct sql_context *cx, uint32_t id)
+{
+    if (id < CATALOG_OBJECT_ID_END) {
+        return STATUS_OK;
+    }
+    struct role seen, now;
+    struct snapshot own = txn_snapshot(cx->txn);
+    TRY(table_lock(cx->txn, (struct object_id){id}, TABLE_LOCK_ACCESS_SHARE, LOCK_WAIT,
+                   cx->diag));
+    TRY(catalog_role_by_id(cx, id, &seen));
+    txn_look_through(cx->txn, txn_newest_snapshot(cx->txn));
+    enum status status = catalog_role_by_id(cx, id, &now);
+    txn_look_through(cx->txn, own);
+    TRY(status);
+    if (seen.name == NULL || now.name == NULL) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
+                         "role %u was concurrently dropped", id);
+    }
+    return strcmp(seen.name, now.name) == 0
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
+                           "role %u was concurrently renamed", id);
+}
+
 /* catalog_edit_fn */
 static void
 fill_row(struct value *v, const void *arg)
@@ -107,11 +146,13 @@ catalog_drop_role(struct sql_context *cx, uint32_t id)
     struct value key = value_oid(id);
     TRY(catalog__delete_where(cx, MEMBERS_OF_ROLE_INDEX, &key, 1));
     TRY(catalog__delete_where(cx, ROLES_OF_MEMBER_INDEX, &key, 1));
+    TRY(catalog__delete_where(cx, ROLE_SETTING_INDEX, &key, 1));
+    TRY(catalog__drop_comments(cx, id));
     TRY(catalog__delete_where(cx, AUTHID_OID_INDEX, &key, 1));
     return catalog__finish_change(cx);
 }
 
-/* ---- memberships: no cached definition depends on them ---- */
+/* ---- memberships ---- */
 enum status
 catalog_find_membership(struct sql_context *cx, uint32_t role, uint32_t member,
                         struct role_member *found_out)
@@ -135,8 +176,7 @@ catalog_drop_membership(struct sql_context *cx, uint32_t role, uint32_t member)
 {
     struct value keys[] = {value_oid(role), value_oid(member)};
     TRY(catalog__delete_where(cx, MEMBERS_OF_ROLE_INDEX, keys, 2));
-    txn_next_command(cx->txn);
-    return STATUS_OK;
+    return catalog__finish_change(cx);
 }
 
 enum status
@@ -146,42 +186,78 @@ catalog_set_membership(struct sql_context *cx, const struct role_member *members
     struct value values[] = {value_oid(membership->role), value_oid(membership->member),
                              value_oid(membership->grantor), value_bool(membership->is_admin)};
     TRY(catalog__insert(cx, ROLE_MEMBER_OID, values));
-    txn_next_command(cx->txn);
-    return STATUS_OK;
+    return catalog__finish_change(cx);
 }
 
-static bool
-contains(const struct buf *ids, uint32_t id)
+bool
+role_set_has(const struct role_set *set, uint32_t role)
 {
-    for (size_t i = 0; i < ids->size / sizeof(id); i++) {
-        if (catalog__id_at(ids, i).v == id) {
+    for (unsigned i = 0; i < set->count; i++) {
+        if (set->ids[i] == role) {
             return true;
         }
     }
     return false;
 }
 
+static void
+add_to_set(struct arena *arena, struct role_set *set, uint32_t role)
+{
+    if (role_set_has(set, role)) {
+        return;
+    }
+    if (set->count == set->capacity) {
+        set->capacity = 2 * set->count + 8;
+        uint32_t *grown = arena_array(arena, uint32_t, set->capacity);
+        set->ids = set->count == 0 ? grown : memcpy(grown, set->ids, set->count * sizeof(role));
+    }
+    set->ids[set->count++] = role;
+}
+
+static enum status
+add_direct_roles(struct sql_context *cx, uint32_t member, struct role_set *set)
+{
+    struct buf direct = BUF_EMPTY;
+    enum status status = catalog__collect_ids(
+        cx, ROLES_OF_MEMBER_INDEX, (struct object_id){member}, MEMBER_ROLE, 0, &direct);
+    for (size_t i = 0; status == STATUS_OK && i < direct.size / sizeof(member); i++) {
+        add_to_set(cx->arena, set, catalog__id_at(&direct, i).v);
+        status = txn_check(cx->txn, cx->diag);
+    }
+    buf_deinit(&direct);
+    return status;
+}
+
+enum status
+catalog_roles_of(struct sql_context *cx, uint32_t member, bool inherited,
+                 struct role_set *set_out)
+{
+    struct value key = value_oid(DATABASE_POSTGRES_OID), *database;
+    bool has_members;
+    *set_out = (struct role_set){0};
+    add_to_set(cx->arena, set_out, member);
+    TRY(catalog__has_table(cx, ROLE_MEMBER_OID, &has_members));
+    TRY(catalog__read_row(cx, DATABASE_OID_INDEX, &key, 1, &database));
+    for (unsigned i = 0; has_members && i < set_out->count; i++) {
+        struct role role;
+        TRY(catalog_role_by_id(cx, set_out->ids[i], &role));
+        if (inherited && !role.flags[ROLE_INHERIT]) {
+            continue;
+        }
+        TRY(add_direct_roles(cx, role.id, set_out));
+        if (database != NULL && database[DATABASE_OWNER].u32 == role.id) {
+            add_to_set(cx->arena, set_out, ROLE_DATABASE_OWNER_OID);
+        }
+    }
+    return STATUS_OK;
+}
+
 enum status
 catalog_is_member(struct sql_context *cx, uint32_t role, uint32_t member, bool *is_member_out)
 {
-    struct buf reached = BUF_EMPTY, direct = BUF_EMPTY;
-    enum status status = STATUS_OK;
-    buf_append(&reached, &member, sizeof(member));
-    for (size_t i = 0; status == STATUS_OK && i < reached.size / sizeof(member); i++) {
-        direct.size = 0;
-        status = catalog__collect_ids(cx, ROLES_OF_MEMBER_INDEX, catalog__id_at(&reached, i),
-                                      MEMBER_ROLE, 0, &direct);
-        for (size_t k = 0; status == STATUS_OK && k < direct.size / sizeof(member); k++) {
-            status = txn_check(cx->txn, cx->diag);
-            uint32_t id = catalog__id_at(&direct, k).v;
-            if (!contains(&reached, id)) {
-                buf_append(&reached, &id, sizeof(id));
-            }
-        }
-    }
-    *is_member_out = status == STATUS_OK && contains(&reached, role);
-    buf_deinit(&reached);
-    buf_deinit(&direct);
+    struct role_set roles;
+    enum status status = catalog_roles_of(cx, member, false, &roles);
+    *is_member_out = status == STATUS_OK && role_set_has(&roles, role);
     return status;
 }
 
@@ -200,4 +276,41 @@ catalog_database_access(struct sql_context *cx, const char *name,
     }
     catalog__scan_close(&scan);
     return status;
+}
+
+enum status
+catalog_role_settings(struct sql_context *cx, uint32_t role, uint32_t database,
+                      struct role_setting **list_out)
+{
+    const struct value keys[] = {value_oid(role), value_oid(database)};
+    struct catalog_scan scan;
+    bool found;
+    enum status status;
+    *list_out = NULL;
+    TRY(catalog__has_table(cx, ROLE_SETTING_OID, &found));
+    if (!found) {
+        return STATUS_OK;
+    }
+    TRY(catalog__scan(cx, ROLE_SETTING_INDEX, keys, 2, &scan));
+    while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+        struct role_setting *setting = arena_new(cx->arena, struct role_setting);
+        *setting =
+            (struct role_setting){*list_out, role, database, copy_text(cx, &scan.values[2]),
+                                  copy_text(cx, &scan.values[3])};
+        *list_out = setting;
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
+enum status
+catalog_put_role_setting(struct sql_context *cx, const struct role_setting *setting)
+{
+    const struct value row[] = {value_oid(setting->role), value_oid(setting->database),
+                                value_text(setting->name), value_text(setting->value)};
+    TRY(catalog_hold_role(cx, setting->role));
+    TRY(catalog__delete_where(cx, ROLE_SETTING_INDEX, row, 3));
+    txn_next_command(cx->txn);
+    TRY(setting->value == NULL ? STATUS_OK : catalog__insert(cx, ROLE_SETTING_OID, row));
+    return catalog__finish_change(cx);
 }

@@ -7,7 +7,10 @@
 
 #include "sql/catalog/catalog.h"
 
-#define BOOTSTRAP_ROLE 10u
+#define ROLE_SIGNAL_BACKEND_OID 4200u
+#define ROLE_CHECKPOINT_OID 4544u
+#define ROLE_READ_ALL_DATA_OID 6181u
+#define ROLE_WRITE_ALL_DATA_OID 6182u
 #define ROLE_DATABASE_OWNER_OID 6171u
 #define ROLE_MEMBER_OID 9030u /* the table of memberships */
 
@@ -37,6 +40,11 @@ struct role_member {
     bool is_admin;
 };
 
+struct role_set {
+    unsigned count, capacity;
+    uint32_t *ids;
+};
+
 struct database_access {
     bool exists, allows_connections;
     int32_t connection_limit;
@@ -49,6 +57,12 @@ MUST_CHECK enum status catalog_role_by_id(struct sql_context *cx, uint32_t id,
 /* As catalog_role_by_name(); 42704 if there is no such role. */
 MUST_CHECK enum status catalog_require_role(struct sql_context *cx, const char *name,
                                             struct role *role_out);
+/* The same for a name in a statement: NULL is CURRENT_USER, and "" is SESSION_USER. */
+MUST_CHECK enum status catalog_named_role(struct sql_context *cx, const char *name,
+                                          struct role *role_out);
+/* Keeps others from dropping or renaming the role; fails if they have done so since the
+ * snapshot. */
+MUST_CHECK enum status catalog_hold_role(struct sql_context *cx, uint32_t id);
 /* Sets role->id. */
 MUST_CHECK enum status catalog_add_role(struct sql_context *cx, struct role *role);
 MUST_CHECK enum status catalog_update_role(struct sql_context *cx, const struct role *role);
@@ -63,9 +77,26 @@ MUST_CHECK enum status catalog_set_membership(struct sql_context *cx,
                                               const struct role_member *membership);
 MUST_CHECK enum status catalog_drop_membership(struct sql_context *cx, uint32_t role,
                                                uint32_t member);
+/* `member` and the roles that it is a direct or indirect member of, the nearest first.
+ * `inherited`: only those whose privileges it inherits. */
+MUST_CHECK enum status catalog_roles_of(struct sql_context *cx, uint32_t member, bool inherited,
+                                        struct role_set *set_out);
+bool role_set_has(const struct role_set *set, uint32_t role);
 /* Is `member` the role itself, or a direct or indirect member of it? */
 MUST_CHECK enum status catalog_is_member(struct sql_context *cx, uint32_t role, uint32_t member,
                                          bool *is_member_out);
 
 MUST_CHECK enum status catalog_database_access(struct sql_context *cx, const char *name,
                                                struct database_access *access_out);
+
+/* What ALTER ROLE .. SET has stored. Role or database 0: for all. */
+struct role_setting {
+    struct role_setting *next;
+    uint32_t role, database;
+    const char *name, *value;
+};
+MUST_CHECK enum status catalog_role_settings(struct sql_context *cx, uint32_t role,
+                                             uint32_t database, struct role_setting **list_out);
+/* A value that is NULL removes it. */
+MUST_CHECK enum status catalog_put_role_setting(struct sql_context *cx,
+                                                const struct role_setting *setting);

@@ -1,5 +1,6 @@
 /* search_path.c: see search_path.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/search_path.h"
+#include "sql/catalog/access.h"
 #include "sql/catalog/catalog_change.h"
 #include "sql/catalog/temporary.h"
 #include "sql/types/name_list.h"
@@ -29,6 +30,33 @@ names(const char *path, const char *schema)
     return false;
 }
 
+static enum status
+put_user_name(struct sql_context *cx, struct search_path_walk *walk)
+{
+    struct role role = {.name = BOOTSTRAP_ROLE_NAME};
+    struct arena_mark mark = arena_mark(cx->arena);
+    TRY(sql_role(cx) == BOOTSTRAP_ROLE ? STATUS_OK
+                                       : catalog_role_by_id(cx, sql_role(cx), &role));
+    snprintf(walk->name, sizeof(walk->name), "%s", role.name != NULL ? role.name : "");
+    arena_rewind(cx->arena, mark);
+    return STATUS_OK;
+}
+
+/* A schema without USAGE is skipped like one that does not exist. */
+static enum status
+find_usable(struct sql_context *cx, struct search_path_walk *walk)
+{
+    uint32_t rights = RIGHT_USAGE;
+    TRY(strcmp(walk->name, "$user") == 0 ? put_user_name(cx, walk) : STATUS_OK);
+    TRY(catalog_schema_id(cx, walk->name, &walk->schema));
+    if (walk->schema != 0 && walk->schema != SCHEMA_PG_CATALOG) {
+        TRY(access_rights(cx, sql_role(cx), (struct object_ref){ACL_SCHEMA, walk->schema, 0},
+                          &rights));
+    }
+    walk->schema = (rights & RIGHT_USAGE) != 0 ? walk->schema : 0;
+    return STATUS_OK;
+}
+
 enum status
 search_path_next(struct sql_context *cx, struct search_path_walk *walk)
 {
@@ -41,10 +69,7 @@ search_path_next(struct sql_context *cx, struct search_path_walk *walk)
     }
     walk->schema = 0;
     while (walk->schema == 0 && *walk->rest != 0 && name_list_next(&walk->rest, walk->name)) {
-        if (strcmp(walk->name, "$user") == 0 && cx->user != NULL) {
-            snprintf(walk->name, sizeof(walk->name), "%s", cx->user);
-        }
-        TRY(catalog_schema_id(cx, walk->name, &walk->schema));
+        TRY(find_usable(cx, walk));
         TRY(waiter_progress(LOOKUP_STEPS, cx->diag));
     }
     return STATUS_OK;

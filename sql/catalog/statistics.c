@@ -208,7 +208,7 @@ add_stats_row(struct view_rows *rows, struct sql_context *cx, const struct value
     TRY(catalog_table_by_id(cx, (struct object_id){from[STATISTIC_RELID].u32}, &table));
     int no = from[STATISTIC_NUM].i16;
     if (table == NULL || no < 1 || (unsigned)no > table->column_count ||
-        table->columns[no - 1].dropped) {
+        table->columns[no - 1].dropped || !access_may_show(cx, table, (unsigned)no)) {
         return STATUS_OK;
     }
     struct value *v = view_rows_add(rows);

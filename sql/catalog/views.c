@@ -7,8 +7,6 @@
 #include "sql/types/collation.h"
 #include "sql/types/span.h"
 
-#define OWNER_NAME "postgres"
-
 void
 view_rows_init(struct view_rows *rows, const struct table_def *table, struct sql_context *cx)
 {
@@ -126,7 +124,15 @@ add_user_type(void *arg, const struct type *type, uint32_t schema)
             TRY(show_default(types->cx, domain, &v[30]));
         }
     }
-    return add_type(types->rows, type->array_type, schema);
+    TRY(add_type(types->rows, type->array_type, schema));
+    enum { OWNER = 3, ACL = 31 };
+    unsigned width = types->rows->column_count;
+    struct value *both = &types->rows->values[(size_t)(types->rows->count - 2) * width];
+    TRY(catalog__show_securable(types->cx,
+                                (struct object_ref){ACL_TYPE, type_securable_id(type), 0},
+                                &both[OWNER], &both[ACL]));
+    both[width + OWNER] = both[OWNER];
+    return STATUS_OK;
 }
 
 enum status
@@ -207,9 +213,7 @@ describe_objects(const struct table_def *table, struct sql_context *cx, bool of_
             }
         }
     }
-    if (!of_shared) {
-        TRY(catalog__add_comment_rows(cx, &rows));
-    }
+    TRY(catalog__add_comment_rows(cx, of_shared, &rows));
     return view_rows_give(&rows, values_out, row_count_out);
 }
 
@@ -233,12 +237,14 @@ view_tablespaces(const struct table_def *table, struct sql_context *cx,
 {
     struct view_rows rows;
     view_rows_init(&rows, table, cx);
-    static const char *const names[] = {"pg_default", "pg_global"};
-    for (unsigned i = 0; i < ARRAY_SIZE(names); i++) {
-        struct value *v = view_rows_add(&rows);
-        v[0] = value_oid(1663 + i);
-        v[1] = value_text(names[i]);
-        v[2] = value_oid(OWNER_OID);
+    for (const struct fixed_object *one = catalog__fixed_objects; one->id != 0; one++) {
+        if (one->kind == ACL_TABLESPACE) {
+            struct value *v = view_rows_add(&rows);
+            v[0] = value_oid(one->id);
+            v[1] = value_text(one->name);
+            TRY(catalog__show_securable(cx, (struct object_ref){one->kind, one->id, 0}, &v[2],
+                                        &v[3]));
+        }
     }
     return view_rows_give(&rows, values_out, row_count_out);
 }
@@ -249,17 +255,16 @@ view_languages(const struct table_def *table, struct sql_context *cx, struct val
 {
     struct view_rows rows;
     view_rows_init(&rows, table, cx);
-    static const struct {
-        uint32_t id;
-        const char *name;
-    } languages[] = {{12, "internal"}, {LANGUAGE_SQL_OID, "sql"}};
-    for (unsigned i = 0; i < ARRAY_SIZE(languages); i++) {
-        struct value *v = view_rows_add(&rows);
-        v[0] = value_oid(languages[i].id);
-        v[1] = value_text(languages[i].name);
-        v[2] = value_oid(OWNER_OID);
-        v[3] = v[4] = value_bool(false);
-        v[5] = v[6] = v[7] = value_oid(0);
+    for (const struct fixed_object *one = catalog__fixed_objects; one->id != 0; one++) {
+        if (one->kind == ACL_LANGUAGE) {
+            struct value *v = view_rows_add(&rows);
+            v[0] = value_oid(one->id);
+            v[1] = value_text(one->name);
+            TRY(catalog__show_securable(cx, (struct object_ref){one->kind, one->id, 0}, &v[2],
+                                        &v[8]));
+            v[3] = v[4] = value_bool(false);
+            v[5] = v[6] = v[7] = value_oid(0);
+        }
     }
     return view_rows_give(&rows, values_out, row_count_out);
 }
@@ -329,7 +334,12 @@ add_sequence_row(void *arg, struct sql_context *cx, const struct table_def *def)
     struct value *v = view_rows_add(rows);
     v[0] = value_text(def->schema_name);
     v[1] = value_text(def->name);
-    v[2] = value_text(OWNER_NAME);
+    struct role owner;
+    uint32_t rights;
+    TRY(catalog_role_by_id(cx, def->owner, &owner));
+    TRY(access_rights(cx, sql_role(cx), (struct object_ref){ACL_SEQUENCE, def->id.v, 0},
+                      &rights));
+    v[2] = value_text(owner.name);
     v[3] = value_oid(type_oid(type));
     v[4] = value_i64(definition.start);
     v[5] = value_i64(definition.min);
@@ -337,7 +347,7 @@ add_sequence_row(void *arg, struct sql_context *cx, const struct table_def *def)
     v[7] = value_i64(definition.increment);
     v[8] = value_bool(definition.cycle);
     v[9] = value_i64(definition.cache);
-    if (is_called) {
+    if (is_called && (rights & (RIGHT_SELECT | RIGHT_USAGE)) != 0) {
         v[10] = value_i64(last);
     }
     return STATUS_OK;
@@ -382,7 +392,9 @@ static enum status
 add_information_table(void *arg, struct sql_context *cx, const struct table_def *def)
 {
     struct view_rows *rows = arg;
-    if (def->kind != RELATION_TABLE && def->kind != RELATION_VIEW) {
+    uint32_t rights;
+    TRY(access_any_column(cx, sql_role(cx), def, &rights));
+    if (rights == 0 || (def->kind != RELATION_TABLE && def->kind != RELATION_VIEW)) {
         return STATUS_OK;
     }
     bool is_table = def->kind == RELATION_TABLE;
@@ -436,7 +448,9 @@ add_information_view(void *arg, struct sql_context *cx, const struct table_def *
     for (unsigned i = 7; i < 10; i++) { /* is_trigger_updatable .. is_trigger_insertable_into */
         v[i] = value_text("NO");
     }
-    return view_text(cx, def, &v[3]);
+    bool owns;
+    TRY(access_is_member(cx, sql_role(cx), MEMBERSHIP_INHERITED, def->owner, &owns));
+    return owns ? view_text(cx, def, &v[3]) : STATUS_OK;
 }
 
 enum status
@@ -445,7 +459,7 @@ view_information_views(const struct table_def *table, struct sql_context *cx,
 {
     struct view_rows rows;
     view_rows_init(&rows, table, cx);
-    TRY(catalog_each_table(cx, add_information_view, &rows));
+    TRY(catalog__each_accessible(cx, ALL_PRIVILEGES, add_information_view, &rows));
     return view_rows_give(&rows, values_out, row_count_out);
 }
 

@@ -14,12 +14,12 @@ set_name(struct sql_context *cx, struct value *v, const struct table_def *table,
 }
 
 static enum status
-make_view(const struct table_def *view, struct sql_context *cx, catalog_each_fn add,
-          struct value **values_out, unsigned *row_count_out)
+make_view(const struct table_def *view, struct sql_context *cx, uint32_t rights,
+          catalog_each_fn add, struct value **values_out, unsigned *row_count_out)
 {
     struct view_rows rows;
     view_rows_init(&rows, view, cx);
-    TRY(catalog_each_table(cx, add, &rows));
+    TRY(catalog__each_accessible(cx, rights, add, &rows));
     return view_rows_give(&rows, values_out, row_count_out);
 }
 
@@ -78,7 +78,8 @@ enum status
 view_table_constraints(const struct table_def *table, struct sql_context *cx,
                        struct value **values_out, unsigned *row_count_out)
 {
-    return make_view(table, cx, add_table_constraints, values_out, row_count_out);
+    return make_view(table, cx, ALL_PRIVILEGES & ~RIGHT_SELECT, add_table_constraints,
+                     values_out, row_count_out);
 }
 
 /* ---- key_column_usage ---- */
@@ -149,7 +150,7 @@ enum status
 view_key_column_usage(const struct table_def *table, struct sql_context *cx,
                       struct value **values_out, unsigned *row_count_out)
 {
-    return make_view(table, cx, add_key_columns, values_out, row_count_out);
+    return make_view(table, cx, ALL_PRIVILEGES, add_key_columns, values_out, row_count_out);
 }
 
 /* ---- constraint_column_usage ---- */
@@ -196,7 +197,7 @@ enum status
 view_constraint_column_usage(const struct table_def *table, struct sql_context *cx,
                              struct value **values_out, unsigned *row_count_out)
 {
-    return make_view(table, cx, add_used_columns, values_out, row_count_out);
+    return make_view(table, cx, RIGHT_OWNER, add_used_columns, values_out, row_count_out);
 }
 
 /* ---- referential_constraints ---- */
@@ -239,5 +240,6 @@ enum status
 view_referential_constraints(const struct table_def *table, struct sql_context *cx,
                              struct value **values_out, unsigned *row_count_out)
 {
-    return make_view(table, cx, add_references, values_out, row_count_out);
+    return make_view(table, cx, ALL_PRIVILEGES & ~RIGHT_SELECT, add_references, values_out,
+                     row_count_out);
 }

@@ -6,8 +6,8 @@
 #include "sql/catalog/views.h"
 #include "sql/func/builtin_proc.h"
 #include "sql/func/func.h"
+#include "sql/types/array.h"
 
-#define LANGUAGE_INTERNAL 12
 #define CASTS_OID 10035u /* casts are numbered from here, in the order of casts.def */
 
 static const char *
@@ -31,7 +31,7 @@ add_proc(struct view_rows *rows, const struct func *func, char kind, bool return
     v[1] = value_text(func->name);
     v[2] = value_oid(SCHEMA_PG_CATALOG);
     v[3] = value_oid(OWNER_OID);
-    v[4] = value_oid(LANGUAGE_INTERNAL);
+    v[4] = value_oid(LANGUAGE_INTERNAL_OID);
     v[5].f32 = 1;
     v[6].f32 = returns_set ? 1000 : 0;
     v[9] = value_char(kind);
@@ -80,22 +80,37 @@ add_user_functions(struct sql_context *cx, struct view_rows *rows)
 {
     enum {
         NAMESPACE = 2,
+        OWNER = 3,
         LANGUAGE = 4,
         COST = 5,
         VARIADIC = 7,
+        DEFINER = 10,
         PARALLEL = 15,
         DEFAULT_COUNT = 17,
         ALL_TYPES = 20,
         MODES = 21,
         ARG_NAMES = 22,
         DEFAULTS = 23,
-        SOURCE = 25
+        SOURCE = 25,
+        CONFIG = 28,
+        ACL = 29
     };
     struct user_function *one;
     TRY(catalog_find_functions(cx, &(struct function_search){0}, &one));
     for (; one != NULL; one = one->next) {
         struct value *v = add_proc(rows, &one->func, 'f', one->returns_set);
         v[NAMESPACE] = value_oid(one->schema);
+        if (one->search_path != NULL) {
+            struct value item =
+                value_text(arena_printf(cx->arena, "search_path=%s", one->search_path));
+            struct array_builder config;
+            array_begin(&config, TYPE_TEXT);
+            array_add(&config, &item);
+            v[CONFIG] = (struct value){.bytes = array_finish(&config, cx->arena)};
+        }
+        v[DEFINER] = value_bool(one->security_definer);
+        TRY(catalog__show_securable(cx, (struct object_ref){ACL_FUNCTION, one->func.oid, 0},
+                                    &v[OWNER], &v[ACL]));
         v[LANGUAGE] = value_oid(LANGUAGE_SQL_OID);
         v[COST].f32 = 100;
         v[PARALLEL] = value_char(one->parallel);

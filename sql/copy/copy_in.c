@@ -76,6 +76,29 @@ mark_columns(const struct copy_in *copy, const struct copy_columns *named, bool 
     }
 }
 
+/* With no columns, INSERT on any column will do. */
+static enum status
+check_privileges(struct sql_context *cx, const struct table_def *table, const unsigned *columns,
+                 unsigned count)
+{
+    uint32_t rights;
+    for (unsigned i = 0; i < count; i++) {
+        TRY(access_require_column(cx, table, columns[i] + 1, RIGHT_INSERT));
+    }
+    bool has_policies;
+    TRY(row_security_applies(cx, sql_role(cx), table, &has_policies));
+    if (has_policies) {
+        diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "COPY FROM not supported with row-level security");
+        diag_hint(cx->diag, "Use INSERT statements instead.");
+        return STATUS_UNSUPPORTED;
+    }
+    TRY(access_any_column(cx, sql_role(cx), table, &rights));
+    return (rights & RIGHT_INSERT) != 0
+               ? STATUS_OK
+               : access_require(cx, ACL_RELATION, table->id.v, RIGHT_INSERT);
+}
+
 enum status
 copy__start_in(struct sql_session *session, struct run *run, const struct ast_copy *statement,
                struct sql_sink *sink)
@@ -98,6 +121,7 @@ copy__start_in(struct sql_session *session, struct run *run, const struct ast_co
     }
     unsigned *columns, count;
     TRY(copy__columns(cx, table, &statement->columns, &columns, &count));
+    TRY(check_privileges(cx, table, columns, count));
     TRY(copy__check_forced(cx, table, columns, count, &options.force_not_null,
                            "FORCE_NOT_NULL"));
     TRY(copy__check_forced(cx, table, columns, count, &options.force_null, "FORCE_NULL"));

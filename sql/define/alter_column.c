@@ -403,6 +403,22 @@ check_new_type(struct type_change *change, const struct ast_alter_command *comma
     return STATUS_OK;
 }
 
+static enum status
+refuse_policies(struct sql_context *cx, const struct table_def *table, unsigned no)
+{
+    struct policy_def *policy;
+    const char *name;
+    TRY(catalog_policies_over(cx, table->id, no + 1, &policy));
+    if (policy == NULL) {
+        return STATUS_OK;
+    }
+    TRY(dependents__policy_name(cx, policy, &name));
+    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "cannot alter type of a column used in a policy definition");
+    diag_detail(cx->diag, "%s depends on column \"%s\"", name, table->columns[no].name);
+    return STATUS_UNSUPPORTED;
+}
+
 /* The columns of a view have the types that they had when it was made. */
 static enum status
 refuse_views(struct sql_context *cx, const struct table_def *table, unsigned no)
@@ -450,6 +466,7 @@ change_type(struct type_change *change, struct object_id table_id,
     struct sql_context *cx = &session->cx;
     TRY(ddl__find_column(session, table_id, command->name, &change->old, &change->no));
     TRY(refuse_views(cx, change->old, change->no));
+    TRY(refuse_policies(cx, change->old, change->no));
     TRY(ddl__check_field_unused(cx, change->old, change->no));
     TRY(refuse_generated(cx, change->old, change->no));
     TRY(find_keys(change));

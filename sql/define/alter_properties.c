@@ -42,6 +42,11 @@ ddl__switch_all_triggers(struct sql_session *session, struct object_id relation,
     TRY(catalog_table_by_id(cx, relation, &table));
     uint32_t own = last_foreign_key(table->constraints, table->constraint_count);
     uint32_t others = last_foreign_key(table->references, table->reference_count);
+    if (MAX(own, others) != 0) {
+        TRY(access_require_attribute(
+            cx, ROLE_SUPERUSER,
+            "permission denied: foreign keys are enforced by system triggers"));
+    }
     uint32_t last = command->kind == AST_ALTER_DISABLE_ALL_TRIGGERS ? MAX(own, others) : 0;
     return last == table->disabled_keys ? STATUS_OK
                                         : catalog_set_disabled_keys(cx, relation, last);

@@ -78,7 +78,7 @@ statement__alter_sequence(struct sql_session *session, struct run *run, struct s
                         "relation \"%s\" does not exist, skipping", ast->sequence.name);
         return STATUS_OK;
     }
-    TRY(catalog_get_table(cx, ast->sequence.schema, ast->sequence.name, &sequence));
+    TRY(ddl__get_owned(cx, &ast->sequence, &sequence));
     if (sequence->kind != RELATION_SEQUENCE) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "\"%s\" is not a sequence", sequence->name);

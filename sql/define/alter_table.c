@@ -323,24 +323,55 @@ drop_not_null(struct sql_session *session, struct object_id table_id,
                : STATUS_OK;
 }
 
-/* ---- OWNER TO ---- */
-/* All objects belong to the role that the cluster began with: a dump may say so. */
-enum status
-ddl__check_owner(struct sql_context *cx, const char *name)
+static enum status
+change_owner(struct sql_session *session, struct object_id id,
+             const struct ast_alter_command *command, struct sql_sink *sink)
 {
-    uint32_t role = 0;
-    if (name == NULL) {
-        return STATUS_OK; /* CURRENT_USER */
+    struct sql_context *cx = &session->cx;
+    const struct table_def *relation;
+    const struct index_def *index;
+    struct role role;
+    struct object_id linked;
+    unsigned no;
+    TRY(catalog_named_role(cx, command->name, &role));
+    TRY(catalog_index_by_id(cx, id.v, &relation, &index));
+    TRY(index != NULL ? STATUS_OK : catalog_table_by_id(cx, id, &relation));
+    if (relation->owner == role.id) {
+        return STATUS_OK;
     }
-    TRY(catalog_role_id(cx, name, &role));
-    if (role == 0) {
-        return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
-                         "role \"%s\" does not exist", name);
+    if (index != NULL) {
+        session__notice(session, sink, "WARNING", SQLSTATE_WRONG_OBJECT_TYPE,
+                        "cannot change owner of index \"%s\"", index->name);
+        return STATUS_OK;
     }
-    return role == BOOTSTRAP_ROLE
-               ? STATUS_OK
-               : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                           "an owner other than the first role is not supported");
+    TRY(catalog_sequence_owner(cx, id, &linked, &no));
+    if (relation->kind == RELATION_SEQUENCE && linked.v != 0) {
+        const struct table_def *table;
+        TRY(catalog_table_by_id(cx, linked, &table));
+        diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "cannot change owner of sequence \"%s\"", relation->name);
+        diag_detail(cx->diag, "Sequence \"%s\" is linked to table \"%s\".", relation->name,
+                    table->name);
+        return STATUS_UNSUPPORTED;
+    }
+    return ddl__change_owner(cx, (struct object_ref){ACL_RELATION, id.v, 0}, relation->schema,
+                             command->name);
+}
+
+static enum status
+set_row_security(struct sql_session *session, struct object_id id,
+                 const struct ast_alter_command *command, struct sql_sink *sink)
+{
+    UNUSED(sink);
+    const struct table_def *table;
+    enum ast_alter_kind kind = command->kind;
+    TRY(catalog_table_by_id(&session->cx, id, &table));
+    return catalog_set_row_security(&session->cx, id,
+                                    table->row_security ? kind != AST_ALTER_DISABLE_POLICIES
+                                                        : kind == AST_ALTER_ENABLE_POLICIES,
+                                    table->forces_row_security
+                                        ? kind != AST_ALTER_NO_FORCE_POLICIES
+                                        : kind == AST_ALTER_FORCE_POLICIES);
 }
 
 /* ---- all ---- */
@@ -405,10 +436,15 @@ static const struct {
                                    "SET WITHOUT CLUSTER"},
     [AST_ALTER_LOGGED] = {PASS_PROPERTY, ddl__set_logged, "rS", "SET LOGGED"},
     [AST_ALTER_UNLOGGED] = {PASS_PROPERTY, ddl__set_logged, "rS", "SET UNLOGGED"},
+    [AST_ALTER_ENABLE_POLICIES] = {PASS_COLUMN, set_row_security, "r", "ENABLE ROW SECURITY"},
+    [AST_ALTER_DISABLE_POLICIES] = {PASS_COLUMN, set_row_security, "r", "DISABLE ROW SECURITY"},
+    [AST_ALTER_FORCE_POLICIES] = {PASS_COLUMN, set_row_security, "r", "FORCE ROW SECURITY"},
+    [AST_ALTER_NO_FORCE_POLICIES] = {PASS_COLUMN, set_row_security, "r",
+                                     "NO FORCE ROW SECURITY"},
     [AST_ALTER_SET_OPTIONS] = {PASS_COLUMN, NULL, "rmvi", "SET"},
     [AST_ALTER_RESET_OPTIONS] = {PASS_COLUMN, NULL, "rmvi", "RESET"},
     [AST_ALTER_TABLESPACE] = {PASS_COLUMN, NULL, "rmi", "SET TABLESPACE"},
-    [AST_ALTER_OWNER] = {PASS_COLUMN, NULL, "rmviS", "OWNER TO"},
+    [AST_ALTER_OWNER] = {PASS_COLUMN, change_owner, "rmviS", "OWNER TO"},
 };
 
 /* A default goes before the column's type changes, and comes after it. */
@@ -497,8 +533,6 @@ run_command(struct sql_session *session, const struct altered_relation *relation
         return ddl__alter_options(&session->cx, relation->id, relation->kind, command);
     case AST_ALTER_TABLESPACE:
         return ddl__check_tablespace(&session->cx, command->name);
-    case AST_ALTER_OWNER:
-        return ddl__check_owner(&session->cx, command->name);
     default:
         return commands[command->kind].run(session, relation->id, command, sink);
     }

@@ -16,6 +16,18 @@ find_constraint(struct sql_context *cx, const struct ast_comment *ast,
 }
 
 static enum status
+find_role(struct sql_context *cx, const char *name, struct comment_place *place)
+{
+    struct role role;
+    TRY(catalog_require_role(cx, name, &role));
+    TRY(role.flags[ROLE_SUPERUSER]
+            ? access_require_attribute(cx, ROLE_SUPERUSER, "must be superuser")
+            : access_require_attribute(cx, ROLE_CREATEROLE, "must have CREATEROLE privilege"));
+    *place = (struct comment_place){role.id, COMMENT_ON_ROLE, 0};
+    return catalog_hold_role(cx, role.id);
+}
+
+static enum status
 find_in_relation(struct sql_session *session, const struct ast_comment *ast,
                  struct comment_place *place)
 {
@@ -27,10 +39,11 @@ find_in_relation(struct sql_session *session, const struct ast_comment *ast,
         TRY(catalog_find_index(cx, ast->relation.schema, ast->relation.name, &table, &index));
     }
     if (index != NULL) {
+        TRY(access_require(cx, ACL_RELATION, index->id.v, RIGHT_OWNER));
         place->object = index->id.v;
         return STATUS_OK;
     }
-    TRY(catalog_get_table(cx, ast->relation.schema, ast->relation.name, &table));
+    TRY(ddl__get_owned(cx, &ast->relation, &table));
     if (ast->kind == AST_COMMENT_RELATION) {
         TRY(relation_check_kind(cx, table->name, table->kind, ast->object));
     }
@@ -43,6 +56,14 @@ find_in_relation(struct sql_session *session, const struct ast_comment *ast,
     TRY(catalog_table_by_id(cx, table->id, &table));
     if (ast->kind == AST_COMMENT_CONSTRAINT) {
         return find_constraint(cx, ast, table, place);
+    }
+    if (ast->kind == AST_COMMENT_POLICY) {
+        const struct policy_def *policy = policy_by_name(table, ast->name);
+        if (policy == NULL) {
+            return policy_refuse_name(cx, ast->name, table);
+        }
+        *place = (struct comment_place){policy->id.v, COMMENT_ON_POLICY, 0};
+        return STATUS_OK;
     }
     place->object = table->id.v;
     if (ast->kind == AST_COMMENT_COLUMN) {
@@ -60,18 +81,17 @@ find_place(struct sql_session *session, const struct ast_comment *ast,
     struct sql_context *cx = &session->cx;
     const struct type *type;
     switch (ast->kind) {
+    case AST_COMMENT_ROLE:
+        return find_role(cx, ast->name, place);
     case AST_COMMENT_SCHEMA:
         place->class_id = COMMENT_ON_SCHEMA;
-        TRY(catalog_schema_id(cx, ast->name, &place->object));
-        return place->object != 0
-                   ? STATUS_OK
-                   : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_SCHEMA_NAME,
-                               "schema \"%s\" does not exist", ast->name);
+        TRY(securable_find(cx, ACL_SCHEMA, ast->name, &place->object));
+        return access_require(cx, ACL_SCHEMA, place->object, RIGHT_OWNER);
     case AST_COMMENT_TYPE:
         place->class_id = COMMENT_ON_TYPE;
         TRY(catalog_find_type(cx, ast->relation.schema, ast->relation.name, &type));
         place->object = type == NULL ? 0 : type->oid;
-        return type != NULL ? STATUS_OK
+        return type != NULL ? access_require_type(cx, type, RIGHT_OWNER)
                             : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
                                         "type \"%s\" does not exist", ast->relation.name);
     default:

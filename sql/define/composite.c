@@ -168,7 +168,7 @@ statement__alter_composite(struct sql_session *session, struct run *run, struct 
     const struct ast_alter_table *ast = &run->compiled->ast->alter_table;
     struct sql_context *cx = &session->cx;
     const struct table_def *relation;
-    TRY(catalog_get_table(cx, ast->table.schema, ast->table.name, &relation));
+    TRY(ddl__get_owned(cx, &ast->table, &relation));
     if (relation->kind != RELATION_COMPOSITE) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "\"%s\" is not a composite type", relation->name);

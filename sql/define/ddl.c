@@ -83,6 +83,7 @@ ddl__check_column_name(struct sql_context *cx, const char *name)
 enum status
 ddl__check_new_column(struct sql_context *cx, const struct new_column *columns, unsigned no)
 {
+    TRY(access_require_type(cx, columns[no].type, RIGHT_USAGE));
     const struct new_column *column = &columns[no];
     if (type_named(column->type)->category == 'P') {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,
@@ -107,6 +108,7 @@ ddl__bind_columns(struct sql_session *session, const struct ast_column_def *colu
     int32_t typmod;
     TRY(ddl__check_column_name(cx, column->name));
     TRY(bind_type_name(cx, &column->type, &type, &typmod));
+    TRY(access_require_type(cx, type, RIGHT_USAGE));
     TRY(bind_check_collation_of(type, NULL, column->collation, cx->diag));
     const struct type *info = type;
     if (type_named(info)->category == 'P') {
@@ -370,6 +372,7 @@ restart_sequence(void *arg, struct sql_context *cx, const struct table_def *sequ
     if (owner.v != table->v) {
         return STATUS_OK;
     }
+    TRY(access_require(cx, ACL_RELATION, sequence->id.v, RIGHT_OWNER));
     return sequence_restart(cx->txn, sequence->id, cx->diag);
 }
 
@@ -403,6 +406,7 @@ lock_emptied(struct emptied *emptied, struct object_id table)
     }
     grown[emptied->count++] = table;
     emptied->tables = grown;
+    TRY(access_require(&emptied->session->cx, ACL_RELATION, table.v, RIGHT_TRUNCATE));
     return ddl__lock(emptied->session, table, TABLE_LOCK_ACCESS_EXCLUSIVE);
 }
 

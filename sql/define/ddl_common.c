@@ -9,6 +9,23 @@
 
 #define NAME_BYTES_MAX 63u /* PostgreSQL's NAMEDATALEN - 1 */
 
+static enum status
+check_creation(struct sql_context *cx, uint32_t schema, int position)
+{
+    uint32_t rights;
+    TRY(access_rights(cx, sql_role(cx),
+                      (struct object_ref){ACL_DATABASE, DATABASE_POSTGRES_OID, 0}, &rights));
+    enum status status =
+        schema_is_temporary(schema) && (rights & RIGHT_TEMPORARY) == 0
+            ? access_deny(cx, "permission denied to create temporary tables in database \"%s\"",
+                          cx->database)
+            : access_require(cx, ACL_SCHEMA, schema, RIGHT_CREATE);
+    if (status != STATUS_OK) {
+        diag_position(cx->diag, position);
+    }
+    return status;
+}
+
 enum status
 ddl__schema(struct sql_session *session, const struct ast_relation *relation,
             uint32_t *schema_out)
@@ -17,7 +34,7 @@ ddl__schema(struct sql_session *session, const struct ast_relation *relation,
     const char *schema = relation->schema;
     if (relation->is_temporary && schema == NULL) {
         *schema_out = temporary_schema(cx);
-        return STATUS_OK;
+        return check_creation(cx, *schema_out, relation->position);
     }
     TRY(schema == NULL ? search_path_creation(cx, schema_out)
                        : catalog_schema_id(cx, schema, schema_out));
@@ -35,6 +52,7 @@ ddl__schema(struct sql_session *session, const struct ast_relation *relation,
         diag_position(cx->diag, relation->position);
         return STATUS_INVALID;
     }
+    TRY(check_creation(cx, *schema_out, relation->position));
     if (*schema_out != SCHEMA_PUBLIC && *schema_out < CATALOG_OBJECT_ID_END) {
         struct value id = {.u32 = *schema_out};
         struct buf name = BUF_EMPTY;
@@ -47,6 +65,14 @@ ddl__schema(struct sql_session *session, const struct ast_relation *relation,
         return STATUS_INVALID;
     }
     return STATUS_OK;
+}
+
+enum status
+ddl__get_owned(struct sql_context *cx, const struct ast_relation *name,
+               const struct table_def **table_out)
+{
+    TRY(catalog_get_table(cx, name->schema, name->name, table_out));
+    return access_require(cx, ACL_RELATION, (*table_out)->id.v, RIGHT_OWNER);
 }
 
 enum status
@@ -104,6 +130,8 @@ ddl__find_table(struct sql_session *session, const struct ast_relation *relation
                          "\"%s\" is an index", index->name);
     }
     TRY(catalog_get_table(cx, relation->schema, relation->name, table_out));
+    TRY(access_require(cx, ACL_RELATION, (*table_out)->id.v,
+                       strcmp(verb, "TRUNCATE") == 0 ? RIGHT_TRUNCATE : RIGHT_OWNER));
     if ((*table_out)->id.v < CATALOG_OBJECT_ID_END) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
                          "permission denied: \"%s\" is a system catalog", (*table_out)->name);
@@ -330,6 +358,10 @@ ddl__own_sequence(struct sql_session *session, const struct ast_create_sequence 
     TRY(relation_refuse_composite(table, cx->diag));
     const struct table_def *owned;
     TRY(catalog_table_by_id(cx, sequence, &owned));
+    if (table->owner != 0 && owned->owner != table->owner) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+                         "sequence must have same owner as table it is linked to");
+    }
     if (owned->schema != table->schema) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
                          "sequence must be in same schema as table it is linked to");

@@ -148,7 +148,8 @@ check_rows(struct sql_session *session, const struct table_def *table, const cha
     enum status status = stored_show(&stored, table, condition, false, &text);
     buf_append_text(&text, ") IS FALSE LIMIT 1");
     struct nested_statement statement = {.text = arena_strndup(cx->arena, text.data, text.size),
-                                         .newest = true};
+                                         .newest = true,
+                                         .acting.exempt = {table->id.v}};
     buf_deinit(&text);
     uint64_t count = 0;
     TRY(status);

@@ -66,11 +66,13 @@ drop_index(struct sql_session *session, const struct ast_drop *statement,
         }
         return wrong_kind(session, relation->name, AST_OBJECT_INDEX, table->kind);
     }
+    TRY(access_require_drop(cx, ACL_RELATION, index->id.v, table->schema));
     TRY(ddl__lock(session, table->id, TABLE_LOCK_ACCESS_EXCLUSIVE));
     TRY(catalog_find_index(cx, relation->schema, relation->name, &table, &index));
     if (index == NULL) {
         return report_missing(session, statement, relation, sink);
     }
+    TRY(access_require_drop(cx, ACL_RELATION, index->id.v, table->schema));
     if (table->id.v < CATALOG_OBJECT_ID_END) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
                          "permission denied: \"%s\" is a system catalog", index->name);
@@ -141,6 +143,7 @@ find_relation(struct sql_session *session, const struct ast_drop *statement,
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
                          "permission denied: \"%s\" is a system catalog", table->name);
     }
+    TRY(access_require_drop(cx, ACL_RELATION, table->id.v, table->schema));
     TRY(ddl__lock(session, table->id, TABLE_LOCK_ACCESS_EXCLUSIVE));
     bool moved;
     TRY(ddl__name_moved(cx, relation, table->id, &moved));
@@ -148,7 +151,9 @@ find_relation(struct sql_session *session, const struct ast_drop *statement,
         return find_relation(session, statement, relation, sink, table_out);
     }
     TRY(catalog_find_table(cx, relation->schema, relation->name, table_out));
-    return *table_out != NULL ? STATUS_OK : report_missing(session, statement, relation, sink);
+    return *table_out != NULL
+               ? access_require_drop(cx, ACL_RELATION, (*table_out)->id.v, (*table_out)->schema)
+               : report_missing(session, statement, relation, sink);
 }
 
 /* The sequence of an identity column is a part of it. */
@@ -210,8 +215,8 @@ drop_relations(struct sql_session *session, const struct ast_drop *statement,
 }
 
 /* ---- kinds that are not built ---- */
-static bool
-is_function(const char *name)
+bool
+ddl__is_builtin_function(const char *name)
 {
     unsigned count = 0;
     const struct func *funcs = func_table(&count);
@@ -237,7 +242,7 @@ other_exists(struct sql_context *cx, const struct ast_drop_kind *kind,
         *exists_out = type_by_name(name->name) != NULL;
         return STATUS_OK;
     case AST_DROP_FUNCTION:
-        *exists_out = is_function(name->name);
+        *exists_out = ddl__is_builtin_function(name->name);
         return STATUS_OK;
     case AST_DROP_RELATION:
         TRY(catalog_find_table(cx, name->schema, name->name, &table));

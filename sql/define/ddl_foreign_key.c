@@ -304,9 +304,13 @@ report_orphan(struct orphan *orphan, const struct table_def *parent)
         buf_printf(&names, "%s%s", i == 0 ? "" : ", ",
                    orphan->child->columns[key->columns[i] - 1].name);
     }
-    diag_detail(diag, "Key (%.*s)=(%.*s) is not present in table \"%s\".", (int)names.size,
-                (const char *)names.data, (int)orphan->values.size,
-                (const char *)orphan->values.data, parent->name);
+    if (access_may_show(orphan->cx, orphan->child, 0)) {
+        diag_detail(diag, "Key (%.*s)=(%.*s) is not present in table \"%s\".", (int)names.size,
+                    (const char *)names.data, (int)orphan->values.size,
+                    (const char *)orphan->values.data, parent->name);
+    } else {
+        diag_detail(diag, "Key is not present in table \"%s\".", parent->name);
+    }
     buf_deinit(&names);
     catalog_name_table(diag, orphan->child);
     snprintf(diag->constraint_name, sizeof(diag->constraint_name), "%s", key->name);
@@ -324,7 +328,8 @@ ddl__check_references(struct sql_session *session, const struct constraint_def *
     struct buf text = BUF_EMPTY;
     write_query(orphan.child, parent, key, &text);
     struct nested_statement statement = {.text = arena_strndup(cx->arena, text.data, text.size),
-                                         .newest = true};
+                                         .newest = true,
+                                         .acting.exempt = {key->table.v, key->referenced.v}};
     buf_deinit(&text);
     struct nested_reader reader = {.rows = take_orphan, .arg = &orphan};
     uint64_t count = 0;
@@ -411,6 +416,9 @@ ddl__add_foreign_key(struct sql_session *session, struct object_id table,
     TRY(take_columns(cx, m.child, &ast->columns, &m.key.columns));
     TRY(take_set_columns(&m));
     TRY(find_referenced(&m));
+    for (unsigned i = 0; i < m.key.column_count; i++) {
+        TRY(access_require_column(cx, m.parent, m.key.referenced_columns[i], RIGHT_REFERENCES));
+    }
     TRY(choose_name(&m));
     TRY(check_types(&m));
     bool has_rows = false;

@@ -262,6 +262,7 @@ ddl__create_index(struct sql_session *session, const struct ast_create_index *st
                         &m->index.options));
     TRY(ddl__check_key_size(cx, statement->column_count + statement->include.count));
     TRY(ddl__find_table(session, &statement->table, "CREATE INDEX", &m->table));
+    TRY(access_require(&session->cx, ACL_SCHEMA, m->table->schema, RIGHT_CREATE));
     TRY(ddl__lock(session, m->table->id, TABLE_LOCK_SHARE));
     bool moved;
     TRY(ddl__name_moved(cx, &statement->table, m->table->id, &moved));

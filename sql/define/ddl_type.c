@@ -22,7 +22,7 @@ ddl__find_type(struct sql_context *cx, const struct ast_relation *name,
                const struct type **type_out)
 {
     TRY(catalog_find_type(cx, name->schema, name->name, type_out));
-    return *type_out != NULL ? STATUS_OK
+    return *type_out != NULL ? access_require_type(cx, *type_out, RIGHT_OWNER)
                              : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
                                          "type \"%s%s%s\" does not exist",
                                          name->schema != NULL ? name->schema : "",
@@ -129,6 +129,12 @@ ddl__lock_type(struct sql_session *session, const struct ast_relation *name,
     for (const struct type *locked = NULL;;
          locked = *type_out) { /* the name may be another type's by then */
         TRY(catalog_find_type(&session->cx, name->schema, name->name, type_out));
+        if (*type_out != NULL) {
+            uint32_t schema;
+            TRY(catalog_type_schema(&session->cx, *type_out, &schema));
+            TRY(access_require_drop(&session->cx, ACL_TYPE, type_securable_id(*type_out),
+                                    schema));
+        }
         if (*type_out == NULL || *type_out == locked ||
             (*type_out)->oid < CATALOG_OBJECT_ID_END) {
             return STATUS_OK;

@@ -142,6 +142,16 @@ dependents__column_name(struct sql_context *cx, const struct table_def *table, u
                         with_kind(cx, table));
 }
 
+static void
+turn_around(struct dependent *items, unsigned count)
+{
+    for (unsigned i = 0; i < count / 2; i++) {
+        struct dependent one = items[i];
+        items[i] = items[count - 1 - i];
+        items[count - 1 - i] = one;
+    }
+}
+
 static bool
 is_known(const struct dependents *d, struct object_id relation)
 {
@@ -155,8 +165,32 @@ is_known(const struct dependents *d, struct object_id relation)
     return known;
 }
 
-/* Views that read a relation or need an index, each after those that read it in turn, the
- * newest first: PostgreSQL's walk, which is shown backwards. */
+enum status
+dependents__policy_name(struct sql_context *cx, const struct policy_def *policy,
+                        const char **name_out)
+{
+    const struct table_def *table;
+    TRY(catalog_table_by_id(cx, policy->table, &table));
+    *name_out = arena_printf(cx->arena, "policy %s on %s", policy->name, with_kind(cx, table));
+    return STATUS_OK;
+}
+
+static enum status
+add_policy(struct dependents *d, const struct policy_def *policy, const char *needs)
+{
+    struct dependent one = {.needs = needs, .table = policy->table, .policy = policy->id};
+    for (unsigned i = 0; i < d->count; i++) {
+        if (d->items[i].policy.v == policy->id.v) {
+            return STATUS_OK;
+        }
+    }
+    TRY(dependents__policy_name(&d->session->cx, policy, &one.text));
+    add(d, &one);
+    return STATUS_OK;
+}
+
+/* Policies and views that read a relation or need an index, each after those that read it in
+ * turn, the newest first: PostgreSQL's walk, which is shown backwards. */
 static enum status
 walk_views(struct dependents *d, struct object_id relation, unsigned attribute_no,
            const char *needs)
@@ -165,6 +199,13 @@ walk_views(struct dependents *d, struct object_id relation, unsigned attribute_n
     struct buf views = BUF_EMPTY;
     TRY(thread_check_stack(cx->diag));
     TRY(txn_check(cx->txn, cx->diag));
+    struct policy_def *policy;
+    unsigned first = d->count;
+    TRY(catalog_policies_over(cx, relation, attribute_no, &policy));
+    for (; policy != NULL; policy = policy->next) {
+        TRY(add_policy(d, policy, needs));
+    }
+    turn_around(d->items + first, d->count - first);
     enum status status = catalog_view_users(cx, relation, attribute_no, &views);
     for (size_t i = views.size / sizeof(struct object_id); status == STATUS_OK && i > 0; i--) {
         struct object_id id;
@@ -191,16 +232,6 @@ walk_views(struct dependents *d, struct object_id relation, unsigned attribute_n
     }
     buf_deinit(&views);
     return status;
-}
-
-static void
-turn_around(struct dependent *items, unsigned count)
-{
-    for (unsigned i = 0; i < count / 2; i++) {
-        struct dependent one = items[i];
-        items[i] = items[count - 1 - i];
-        items[count - 1 - i] = one;
-    }
 }
 
 static enum status add_domain_users(struct dependents *d, const struct table_def *sequence);
@@ -413,6 +444,13 @@ add_users_of_type(void *arg, struct sql_context *cx, const struct table_def *tab
         return STATUS_OK;
     }
     add_columns_of_type(names, table);
+    for (const struct policy_def *policy = table->policies; policy != NULL;
+         policy = policy->next) {
+        if (names_type(names, policy->conditions[POLICY_USING]) ||
+            names_type(names, policy->conditions[POLICY_WITH_CHECK])) {
+            TRY(add_policy(names->d, policy, names->needs));
+        }
+    }
     for (unsigned i = 0; i < table->constraint_count; i++) {
         if (names_type(names, table->constraints[i].condition)) {
             one.constraint = table->constraints[i].name;
@@ -738,6 +776,9 @@ drop(const struct dependents *d, const struct dependent *one)
     }
     TRY(ddl__lock(d->session, one->table, TABLE_LOCK_ACCESS_EXCLUSIVE));
     TRY(catalog_table_by_id(cx, one->table, &table));
+    if (one->policy.v != 0) {
+        return catalog_drop_policy(cx, one->policy);
+    }
     if (one->column != NULL) {
         const struct ast_alter_command command = {.name = one->column, .cascade = true};
         return ddl__column_no(table, one->column) == table->column_count
@@ -797,6 +838,61 @@ dependents__release(struct dependents *d, const char *what, struct sql_sink *sin
     }
     if (sink != NULL) {
         tell(d, sink);
+    }
+    return drop_all(d);
+}
+
+static enum status
+add_dependents_of(struct dependents *d, struct dependent one)
+{
+    struct sql_context *cx = &d->session->cx;
+    const struct table_def *table;
+    const struct type *type;
+    if (one.function != 0) {
+        return dependents__add_callers(d, one.function, one.text);
+    }
+    if (one.type != 0) {
+        TRY(catalog_type_by_oid(cx, one.type, &type));
+        return dependents__add_type(d, type);
+    }
+    TRY(catalog_table_by_id(cx, one.table, &table));
+    TRY(dependents__add_relation(d, table));
+    return dependents__add_views(d, &table, 1);
+}
+
+enum status
+dependents__drop_together(struct dependents *d, const struct securable_list *list,
+                          struct sql_sink *sink)
+{
+    struct sql_context *cx = &d->session->cx;
+    d->going = arena_array(cx->arena, struct object_id, list->count + 1);
+    for (size_t i = list->count; i > 0; i--) {
+        const struct securable *object = &list->items[i - 1];
+        struct object_ref ref = object->ref;
+        struct dependent one = {
+            .table = {ref.id},
+            .function = ref.kind == ACL_FUNCTION ? ref.id : 0,
+            .type = ref.kind == ACL_TYPE || object->relation_kind == RELATION_COMPOSITE ? ref.id
+                                                                                        : 0,
+            .is_relation = object->relation_kind != 0};
+        if (ref.kind != ACL_SCHEMA) {
+            TRY(securable_describe(cx, object, &one.text));
+            push(d, &one);
+            d->going[d->going_count++] = one.table;
+        }
+    }
+    for (unsigned i = 0; i < d->going_count; i++) {
+        TRY(add_dependents_of(d, d->items[i]));
+    }
+    if (d->count > d->going_count) {
+        struct dependents others = *d;
+        others.items += d->going_count;
+        others.count -= d->going_count;
+        if (!d->cascade) {
+            return refuse(&others, d->going_count == 1 ? d->items[0].text : NULL);
+        }
+        tell(&others, sink);
+        turn_around(d->items, d->count); /* the others go first */
     }
     return drop_all(d);
 }

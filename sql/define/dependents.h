@@ -17,12 +17,13 @@ struct dependent {
     struct object_id table; /* whose default or constraint it is */
     unsigned attribute_no;  /* of a default; 0: a constraint */
     const char *constraint;
-    bool is_of_domain;      /* `table` is a domain, and this is its constraint */
-    bool is_relation;       /* `table` itself */
-    const char *column;     /* a column; else NULL */
-    uint32_t type;          /* else 0 */
-    uint32_t function;      /* else 0 */
-    struct object_id index; /* else 0 */
+    bool is_of_domain;       /* `table` is a domain, and this is its constraint */
+    bool is_relation;        /* `table` itself */
+    const char *column;      /* a column; else NULL */
+    uint32_t type;           /* else 0 */
+    uint32_t function;       /* else 0 */
+    struct object_id policy; /* else 0 */
+    struct object_id index;  /* else 0 */
 };
 
 struct dependents {
@@ -61,6 +62,10 @@ MUST_CHECK enum status dependents__add_member(struct dependents *d,
 /* Locks a function, and adds the defaults, CHECKs and views that call it. */
 MUST_CHECK enum status dependents__add_callers(struct dependents *d, uint32_t function,
                                                const char *needs);
+/* "policy p on table t" */
+MUST_CHECK enum status dependents__policy_name(struct sql_context *cx,
+                                               const struct policy_def *policy,
+                                               const char **name_out);
 /* "function f(integer)" */
 MUST_CHECK enum status dependents__function_name(struct sql_context *cx,
                                                  const struct user_function *function,
@@ -71,3 +76,8 @@ MUST_CHECK enum status dependents__add_types_of(struct dependents *d, uint32_t s
 /* `what` is dropped: "table p"; NULL: several things. */
 MUST_CHECK enum status dependents__release(struct dependents *d, const char *what,
                                            struct sql_sink *sink);
+/* Drops the relations, types and functions of the list, which are locked. They may depend on
+ * each other. */
+MUST_CHECK enum status dependents__drop_together(struct dependents *d,
+                                                 const struct securable_list *list,
+                                                 struct sql_sink *sink);

@@ -54,7 +54,8 @@ check_column(const struct domain_use *use, const struct table_def *table, unsign
     struct buf text = BUF_EMPTY;
     enum status status = write_query(cx, table, no, use->condition, &text);
     struct nested_statement statement = {.text = arena_strndup(cx->arena, text.data, text.size),
-                                         .newest = true};
+                                         .newest = true,
+                                         .acting.exempt = {table->id.v}};
     buf_deinit(&text);
     uint64_t count = 0;
     TRY(status);
@@ -181,6 +182,7 @@ statement__create_domain(struct sql_session *session, struct run *run, struct sq
                          "types are nested more than %u levels deep", TYPE_DEPTH_MAX);
     }
     TRY(store_default(cx, statement->default_expr, &domain));
+    TRY(access_require_type(cx, domain.type, RIGHT_USAGE));
     TRY(catalog_add_domain(cx, schema, &domain, &oid));
     for (unsigned i = 0; i < statement->check_count; i++) {
         const struct type *type;

@@ -198,6 +198,7 @@ find_replaced(struct sql_session *session, bool may_replace, struct user_functio
                          old->func.name);
     }
     function->func.oid = old->func.oid;
+    TRY(access_require(cx, ACL_FUNCTION, old->func.oid, RIGHT_OWNER));
     TRY(ddl__lock_object(session, old->func.oid, TABLE_LOCK_EXCLUSIVE));
     return check_replacement(cx, old, function);
 }
@@ -216,6 +217,16 @@ check_body(struct sql_session *session, const struct user_function *function)
     return status;
 }
 
+static enum status
+check_usage(struct sql_context *cx, const struct func *func)
+{
+    TRY(access_require(cx, ACL_LANGUAGE, LANGUAGE_SQL_OID, RIGHT_USAGE));
+    for (unsigned i = 0; i < func->arg_count; i++) {
+        TRY(access_require_type(cx, func->args[i], RIGHT_USAGE));
+    }
+    return access_require_type(cx, func->result, RIGHT_USAGE);
+}
+
 enum status
 statement__create_function(struct sql_session *session, struct run *run, struct sql_sink *sink,
                            struct sql_result *result)
@@ -226,6 +237,9 @@ statement__create_function(struct sql_session *session, struct run *run, struct 
     struct sql_context *cx = &session->cx;
     struct user_function function = {.body = ast->body, .parallel = ast->parallel};
     function.func.strict = ast->strict;
+    function.security_definer = ast->security_definer;
+    function.search_path =
+        ast->search_path == NULL ? NULL : utility__set_text(cx->arena, ast->search_path);
     function.func.volatility = volatility_of_letter(ast->volatility);
     TRY(ddl__schema(session, &ast->signature.name, &function.schema));
     if (schema_is_temporary(function.schema)) {
@@ -238,6 +252,7 @@ statement__create_function(struct sql_session *session, struct run *run, struct 
     }
     TRY(read_signature(cx, &ast->signature, ast->modes, &function));
     TRY(read_result(cx, ast, &function));
+    TRY(check_usage(cx, &function.func));
     TRY(find_replaced(session, ast->or_replace, &function));
     TRY(catalog_put_function(cx, &function)); /* first, because the body may call it */
     bool checks = strcmp(settings_get(&session->settings, "check_function_bodies"), "on") == 0;
@@ -290,6 +305,7 @@ ddl__drop_function(struct sql_session *session, const struct ast_drop *statement
     if (function == NULL) {
         return STATUS_OK;
     }
+    TRY(access_require_drop(cx, ACL_FUNCTION, function->func.oid, function->schema));
     struct dependents dependents = {.session = session, .cascade = statement->cascade};
     TRY(dependents__function_name(cx, function, &name));
     TRY(dependents__add_callers(&dependents, function->func.oid, name));

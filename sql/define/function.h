@@ -14,3 +14,4 @@ MUST_CHECK enum status ddl__find_function(struct sql_context *cx,
 MUST_CHECK enum status ddl__drop_function(struct sql_session *session,
                                           const struct ast_drop *statement, unsigned no,
                                           struct sql_sink *sink, bool *found_out);
+bool ddl__is_builtin_function(const char *name);

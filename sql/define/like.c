@@ -116,6 +116,11 @@ find_source(struct sql_session *session, const struct ast_like *like,
 {
     struct sql_context *cx = &session->cx;
     enum status status = catalog_get_table(cx, like->table.schema, like->table.name, from_out);
+    if (status == STATUS_OK) {
+        bool is_type = (*from_out)->kind == RELATION_COMPOSITE;
+        TRY(access_require(cx, is_type ? ACL_TYPE : ACL_RELATION, (*from_out)->id.v,
+                           is_type ? RIGHT_USAGE : RIGHT_SELECT));
+    }
     if (status == STATUS_OK && !relation_stores_rows(*from_out) &&
         (*from_out)->kind != RELATION_VIEW && (*from_out)->kind != RELATION_COMPOSITE) {
         status = diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,

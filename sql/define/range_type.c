@@ -18,6 +18,7 @@ find_subtype(struct sql_context *cx, const struct ast_type_name *name,
                          "type attribute \"subtype\" is required");
     }
     TRY(bind_type_name(cx, name, type_out, &typmod));
+    TRY(access_require_type(cx, *type_out, RIGHT_USAGE));
     const struct type *type = *type_out, *named = type_named(type);
     if (type->column_kind == 0) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,

@@ -42,7 +42,7 @@ statement__refresh(struct sql_session *session, struct run *run, struct sql_sink
     struct sql_context *cx = &session->cx;
     const struct table_def *view;
     uint64_t count;
-    TRY(catalog_get_table(cx, ast->view.schema, ast->view.name, &view));
+    TRY(ddl__get_owned(cx, &ast->view, &view));
     if (view->kind != RELATION_MATERIALIZED) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "\"%s\" is not a materialized view", view->name);
@@ -68,8 +68,11 @@ statement__refresh(struct sql_session *session, struct run *run, struct sql_sink
     }
     const struct ast_statement fill = {.kind = AST_INSERT, .insert.table = name};
     cx->refilled = view->id;
+    struct acting before = cx->acting;
+    cx->acting.role = view->owner;
     enum status status =
         ast->without_data ? STATUS_OK : nested__run_tree(session, run->prepared, &fill, &count);
     cx->refilled.v = 0;
+    cx->acting = before;
     return status;
 }

@@ -10,9 +10,14 @@ ddl__find_relation(struct sql_context *cx, const struct ast_relation *name,
 {
     *index_out = NULL;
     TRY(catalog_find_table(cx, name->schema, name->name, table_out));
-    return *table_out != NULL
+    if (*table_out == NULL) {
+        TRY(catalog_find_index(cx, name->schema, name->name, table_out, index_out));
+    }
+    return *table_out == NULL
                ? STATUS_OK
-               : catalog_find_index(cx, name->schema, name->name, table_out, index_out);
+               : access_require(cx, ACL_RELATION,
+                                *index_out != NULL ? (*index_out)->id.v : (*table_out)->id.v,
+                                RIGHT_OWNER);
 }
 
 static enum status
@@ -43,6 +48,7 @@ rename_relation(struct sql_session *session, const struct ast_rename *ast)
                          "relation \"%s\" does not exist", ast->relation.name);
     }
     TRY(check_kind(cx, ast, table, index));
+    TRY(access_require(cx, ACL_SCHEMA, table->schema, RIGHT_CREATE));
     TRY(ddl__check_free_name(session, table->schema, ast->new_name, false, NULL, &taken));
     if (index != NULL && index->constraint_name != NULL) {
         TRY(catalog_rename_constraint(cx, table->id, index->constraint_name, ast->new_name));
@@ -110,6 +116,8 @@ rename_schema(struct sql_context *cx, const struct ast_rename *ast)
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_SCHEMA,
                          "schema \"%s\" already exists", ast->new_name);
     }
+    TRY(access_require(cx, ACL_SCHEMA, id, RIGHT_OWNER));
+    TRY(access_require(cx, ACL_DATABASE, DATABASE_POSTGRES_OID, RIGHT_CREATE));
     if (id < CATALOG_OBJECT_ID_END) {
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "another name for the schema \"%s\" is not supported", ast->name);

@@ -50,24 +50,34 @@ statement__create_schema(struct sql_session *session, struct run *run, struct sq
     const struct ast_create_schema *ast = &run->compiled->ast->create_schema;
     struct sql_context *cx = &session->cx;
     uint32_t id = 0;
-    TRY(ddl__check_owner(cx, ast->owner));
-    if (strncmp(ast->name, "pg_", 3) == 0) {
+    struct role owner;
+    TRY(catalog_named_role(cx, ast->owner, &owner));
+    TRY(access_require(cx, ACL_DATABASE, DATABASE_POSTGRES_OID, RIGHT_CREATE));
+    TRY(access_require_member(cx, &owner));
+    const char *name = ast->name != NULL ? ast->name : owner.name;
+    if (strncmp(name, "pg_", 3) == 0) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_RESERVED_NAME,
-                  "unacceptable schema name \"%s\"", ast->name);
+                  "unacceptable schema name \"%s\"", name);
         diag_detail(cx->diag, "The prefix \"pg_\" is reserved for system schemas.");
         return STATUS_INVALID;
     }
-    TRY(catalog_schema_id(cx, ast->name, &id));
+    TRY(catalog_schema_id(cx, name, &id));
     if (id == 0) {
-        TRY(catalog_add_schema(cx, ast->name));
-        return create_elements(session, run, sink, result);
+        struct acting before = cx->acting;
+        cx->acting.role = owner.id;
+        enum status status = catalog_add_schema(cx, name);
+        if (status == STATUS_OK && ast->element_count > 0) {
+            status = create_elements(session, run, sink, result);
+        }
+        cx->acting = before;
+        return status;
     }
     if (!ast->if_not_exists) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_SCHEMA,
-                         "schema \"%s\" already exists", ast->name);
+                         "schema \"%s\" already exists", name);
     }
     session__notice(session, sink, "NOTICE", SQLSTATE_DUPLICATE_SCHEMA,
-                    "schema \"%s\" already exists, skipping", ast->name);
+                    "schema \"%s\" already exists, skipping", name);
     return STATUS_OK;
 }
 
@@ -131,6 +141,8 @@ lock_schema(struct sql_session *session, const char *name, uint32_t *id_out)
     for (uint32_t locked = 0;; locked = *id_out) {
         TRY(catalog_schema_id(&session->cx, name, id_out));
         *id_out = schema_is_temporary(*id_out) ? 0 : *id_out;
+        TRY(*id_out == 0 ? STATUS_OK
+                         : access_require(&session->cx, ACL_SCHEMA, *id_out, RIGHT_OWNER));
         if (*id_out < CATALOG_OBJECT_ID_END || *id_out == locked) {
             return STATUS_OK;
         }

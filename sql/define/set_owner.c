@@ -1,7 +1,68 @@
-/* set_owner.c: ALTER SCHEMA, TYPE, DOMAIN and FUNCTION .. OWNER TO, which a dump has for each
- * such object. One role owns all objects, so the statement only checks object and role.
+/* set_owner.c: ALTER .. OWNER TO.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/function.h"
+
+/* A role can give an object only to a role that it may become, and that could have created
+ * it. */
+static enum status
+check_handover(struct sql_context *cx, struct object_ref ref, uint32_t schema,
+               const struct role *owner)
+{
+    const struct object_ref place = {ACL_SCHEMA, schema, 0};
+    uint32_t rights;
+    TRY(access_require(cx, ref.kind, ref.id, RIGHT_OWNER));
+    TRY(access_require_member(cx, owner));
+    if (ref.kind == ACL_DATABASE) {
+        return access_require_attribute(cx, ROLE_CREATEDB,
+                                        "permission denied to change owner of database");
+    }
+    if (ref.kind == ACL_SCHEMA) {
+        return access_require(cx, ACL_DATABASE, DATABASE_POSTGRES_OID, RIGHT_CREATE);
+    }
+    TRY(access_rights(cx, owner->id, place, &rights));
+    return (rights & RIGHT_CREATE) != 0 ? STATUS_OK : access_refuse(cx, place, RIGHT_CREATE);
+}
+
+enum status
+ddl__change_owner(struct sql_context *cx, struct object_ref ref, uint32_t schema,
+                  const char *role)
+{
+    struct role owner;
+    struct securable object;
+    bool is_superuser;
+    TRY(catalog_named_role(cx, role, &owner));
+    TRY(securable_load(cx, ref, &object));
+    if (object.owner == owner.id) {
+        return STATUS_OK;
+    }
+    TRY(access_has_attribute(cx, sql_role(cx), ROLE_SUPERUSER, &is_superuser));
+    TRY(is_superuser ? STATUS_OK : check_handover(cx, ref, schema, &owner));
+    if (ref.id < CATALOG_OBJECT_ID_END && ref.kind != ACL_DATABASE && ref.id != SCHEMA_PUBLIC) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "another owner for a built-in object is not supported");
+    }
+    return securable_set_owner(cx, ref, owner.id);
+}
+
+static enum status
+change_type_owner(struct sql_session *session, const struct ast_set_owner *ast)
+{
+    struct sql_context *cx = &session->cx;
+    const struct type *type;
+    struct securable object;
+    uint32_t schema;
+    TRY(ddl__lock_type(session, &ast->object.name, TABLE_LOCK_EXCLUSIVE, &type));
+    TRY(ddl__find_type(cx, &ast->object.name, &type));
+    TRY(catalog_type_schema(cx, type, &schema));
+    TRY(securable_load(cx, (struct object_ref){ACL_TYPE, type_securable_id(type), 0}, &object));
+    if (object.relation_kind != 0 && object.relation_kind != RELATION_COMPOSITE) {
+        diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                  "%s is a table's row type", type->sql_name);
+        diag_hint(cx->diag, "Use ALTER TABLE instead.");
+        return STATUS_INVALID;
+    }
+    return ddl__change_owner(cx, object.ref, schema, ast->role);
+}
 
 enum status
 statement__set_owner(struct sql_session *session, struct run *run, struct sql_sink *sink,
@@ -11,18 +72,16 @@ statement__set_owner(struct sql_session *session, struct run *run, struct sql_si
     UNUSED(result);
     const struct ast_set_owner *ast = &run->compiled->ast->set_owner;
     struct sql_context *cx = &session->cx;
-    TRY(ddl__check_owner(cx, ast->role));
     if (ast->kind == AST_OWNED_FUNCTION) {
         struct user_function *function;
-        return ddl__find_function(cx, &ast->object, false, &function);
+        TRY(ddl__find_function(cx, &ast->object, false, &function));
+        return ddl__change_owner(cx, (struct object_ref){ACL_FUNCTION, function->func.oid, 0},
+                                 function->schema, ast->role);
     }
     if (ast->kind == AST_OWNED_TYPE) {
-        const struct type *type;
-        return ddl__find_type(cx, &ast->object.name, &type);
+        return change_type_owner(session, ast);
     }
-    uint32_t schema;
-    TRY(catalog_schema_id(cx, ast->object.name.name, &schema));
-    return schema != 0 ? STATUS_OK
-                       : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_SCHEMA_NAME,
-                                   "schema \"%s\" does not exist", ast->object.name.name);
+    struct object_ref ref = {.kind = ast->kind == AST_OWNED_SCHEMA ? ACL_SCHEMA : ACL_DATABASE};
+    TRY(securable_find(cx, ref.kind, ast->object.name.name, &ref.id));
+    return ddl__change_owner(cx, ref, 0, ast->role);
 }

@@ -67,14 +67,14 @@ statement__set_schema(struct sql_session *session, struct run *run, struct sql_s
                         "relation \"%s\" does not exist, skipping", name->name);
         return STATUS_OK;
     }
-    TRY(catalog_get_table(cx, name->schema, name->name, &move.table));
+    TRY(ddl__get_owned(cx, name, &move.table));
     TRY(ddl__lock(session, move.table->id, TABLE_LOCK_ACCESS_EXCLUSIVE));
     bool moved;
     TRY(ddl__name_moved(cx, name, move.table->id, &moved));
     if (moved) {
         return statement__set_schema(session, run, sink, result);
     }
-    TRY(catalog_get_table(cx, name->schema, name->name, &move.table));
+    TRY(ddl__get_owned(cx, name, &move.table));
     TRY(ddl__check_idle(session, move.table, "ALTER TABLE"));
     if (move.table->kind == RELATION_SEQUENCE) {
         TRY(check_not_owned(cx, move.table));

@@ -113,8 +113,11 @@ find_replaced(struct sql_session *session, const struct ast_create_view *ast, ui
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "\"%s\" is not a view", name);
     }
+    TRY(access_require(cx, ACL_RELATION, (*old_out)->id.v, RIGHT_OWNER));
     TRY(ddl__lock(session, (*old_out)->id, TABLE_LOCK_ACCESS_EXCLUSIVE));
-    return catalog_find_table_in(cx, schema, name, old_out);
+    TRY(catalog_find_table_in(cx, schema, name, old_out));
+    return *old_out == NULL ? STATUS_OK
+                            : access_require(cx, ACL_RELATION, (*old_out)->id.v, RIGHT_OWNER);
 }
 
 static enum status

@@ -122,6 +122,7 @@ execution_open(struct sql_context *cx, const struct plan *plan,
                struct execution **execution_out)
 {
     *execution_out = NULL;
+    TRY(plan_check_allowed(plan, cx->diag));
     struct execution *ex = execution__make(cx, plan);
     enum status status = lock_tables(ex);
     if (status == STATUS_OK) {

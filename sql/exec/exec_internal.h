@@ -338,6 +338,7 @@ struct row_checks {
 };
 struct row_writer {
     const struct table_def *table;
+    bool updates;                /* its rows replace others */
     struct column_value *values; /* by column_no */
     struct buf tuple;
     struct row_checks checks;

@@ -1,6 +1,7 @@
 /* key_text.c: see key_text.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/key_text.h"
 #include "sql/bind/stored_index.h"
+#include "sql/catalog/access.h"
 #include "sql/catalog/catalog_change.h"
 #include "sql/catalog/stored_value.h"
 #include "sql/exec/key_program.h"
@@ -62,6 +63,12 @@ index_key_text(struct sql_context *cx, const struct table_def *table,
                const struct index_def *index, const struct column_value *values,
                struct buf *out)
 {
+    for (unsigned i = 0; i < index->storage.column_count; i++) {
+        unsigned no = index->storage.columns[i].column_no;
+        if (!access_may_show(cx, table, no == COLUMN_COMPUTED ? 0 : no + 1)) {
+            return;
+        }
+    }
     struct column_value computed[INDEX_COLUMNS_MAX];
     struct buf bytes = BUF_EMPTY;
     struct diag ignored;

@@ -1,5 +1,6 @@
 /* write.c: rows to tuples, and the errors of PostgreSQL when one is refused.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/access.h"
 #include "sql/catalog/catalog_change.h"
 #include "sql/catalog/stored_value.h"
 #include "sql/exec/exec_internal.h"
@@ -125,11 +126,12 @@ describe_row(const struct row_writer *writer, struct sql_context *cx)
 {
     struct diag *diag = cx->diag;
     const struct table_def *table = writer->table;
-    struct buf row = BUF_EMPTY;
+    struct buf row = BUF_EMPTY, names = BUF_EMPTY;
     for (unsigned i = 0; i < table->column_count; i++) {
-        if (table->columns[i].dropped) {
+        if (table->columns[i].dropped || !access_may_show(cx, table, i + 1)) {
             continue;
         }
+        buf_printf(&names, "%s%s", names.size > 0 ? ", " : "", table->columns[i].name);
         buf_append_text(&row, row.size > 0 ? ", " : "");
         size_t begin = row.size;
         append_value(writer, cx, i, &row);
@@ -141,7 +143,14 @@ describe_row(const struct row_writer *writer, struct sql_context *cx)
             buf_append_text(&row, "...");
         }
     }
-    diag_detail(diag, "Failing row contains (%.*s).", (int)row.size, (const char *)row.data);
+    if (access_may_show(cx, table, 0)) {
+        diag_detail(diag, "Failing row contains (%.*s).", (int)row.size,
+                    (const char *)row.data);
+    } else if (names.size > 0) {
+        diag_detail(diag, "Failing row contains (%.*s) = (%.*s).", (int)names.size,
+                    (const char *)names.data, (int)row.size, (const char *)row.data);
+    }
+    buf_deinit(&names);
     buf_deinit(&row);
     if (diag != NULL) {
         catalog_name_table(diag, table);
@@ -269,12 +278,28 @@ row_writer__check_views(struct row_writer *writer, struct sql_context *cx)
     return STATUS_OK;
 }
 
+/* The condition of a policy reports a violation itself. */
+static enum status
+run_policies(struct row_writer *writer, struct sql_context *cx, unsigned first)
+{
+    enum constraint_kind kind =
+        writer->updates ? CONSTRAINT_UPDATE_POLICY : CONSTRAINT_INSERT_POLICY;
+    for (unsigned i = first; i < writer->checks.count; i++) {
+        const struct plan_check *check = &writer->checks.checks[i];
+        struct vector ignored;
+        TRY(check->constraint->kind == kind ? eval_check(writer, cx, check->condition, &ignored)
+                                            : STATUS_OK);
+    }
+    return STATUS_OK;
+}
+
 /* NULL is no violation. */
 static enum status
 run_checks(struct row_writer *writer, struct sql_context *cx, unsigned first)
 {
     const struct row_checks *checks = &writer->checks;
-    for (unsigned i = first; i < checks->count && !is_of_view(&checks->checks[i]); i++) {
+    for (unsigned i = first;
+         i < checks->count && checks->checks[i].constraint->kind == CONSTRAINT_CHECK; i++) {
         struct vector result;
         TRY(eval_check(writer, cx, checks->checks[i].condition, &result));
         if (!vector_is_null(&result, 0) && VECTOR_AT(&result, uint8_t, 0) == 0) {
@@ -310,6 +335,7 @@ row_writer__encode(struct row_writer *writer, struct sql_context *cx, struct sli
     unsigned first_check = 0;
     if (writer->checks.count > 0) {
         TRY(generate_columns(writer, cx, &first_check));
+        TRY(run_policies(writer, cx, first_check));
     }
     for (unsigned i = 0; i < table->column_count; i++) {
         if (UNLIKELY(writer->values[i].is_null && table->columns[i].not_null &&
@@ -365,7 +391,9 @@ row_writer__refused(const struct row_writer *writer, struct sql_context *cx,
     diag_clear(cx->diag);
     status = diag_fail(cx->diag, STATUS_CONFLICT, SQLSTATE_UNIQUE_VIOLATION,
                        "duplicate key value violates unique constraint \"%s\"", name);
-    diag_detail(cx->diag, "%.*s already exists.", (int)key.size, (const char *)key.data);
+    if (key.size > 0) {
+        diag_detail(cx->diag, "%.*s already exists.", (int)key.size, (const char *)key.data);
+    }
     catalog_name_table(cx->diag, writer->table);
     snprintf(cx->diag->constraint_name, sizeof(cx->diag->constraint_name), "%s", name);
     buf_deinit(&key);

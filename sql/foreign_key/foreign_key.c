@@ -68,10 +68,12 @@ run_statement(struct looker *l, enum key_text kind, const struct key_values *val
     struct sql_session *session = l->session;
     struct sql_prepared *prepared = NULL;
     TRY(find_statement(l, kind, values, &prepared));
-    struct nested_statement statement = {.param_count = values->count,
-                                         .param_types = values->types,
-                                         .params = values->values,
-                                         .newest = kind != KEY_TEXT_FIND_PARENT};
+    struct nested_statement statement = {
+        .param_count = values->count,
+        .param_types = values->types,
+        .params = values->values,
+        .newest = kind != KEY_TEXT_FIND_PARENT,
+        .acting = {l->t.child->owner, {l->t.child->id.v, l->t.parent->id.v}}};
     prepared__ref(prepared); /* its place may be taken meanwhile */
     enum status status = nested__run_prepared(session, prepared, &statement, NULL, count_out);
     if (kind >= KEY_TEXT_CASCADE_DELETE) {
@@ -86,9 +88,16 @@ run_statement(struct looker *l, enum key_text kind, const struct key_values *val
 
 /* ---- violations ---- */
 static void
-describe_key(const struct table_def *table, const uint16_t *columns,
-             const struct key_values *values, unsigned count, struct buf *out)
+describe_key(const struct sql_context *cx, const struct table_def *table,
+             const uint16_t *columns, const struct key_values *values, unsigned count,
+             struct buf *out)
 {
+    for (unsigned i = 0; i < count; i++) {
+        if (!access_may_show(cx, table, columns[i])) {
+            buf_append_text(out, "Key");
+            return;
+        }
+    }
     buf_append_text(out, "Key (");
     for (unsigned i = 0; i < count; i++) {
         buf_printf(out, "%s%s", i == 0 ? "" : ", ", table->columns[columns[i] - 1].name);
@@ -127,7 +136,8 @@ no_parent(struct looker *l, const struct key_values *values)
         return name_constraint(l, status);
     }
     struct buf text = BUF_EMPTY;
-    describe_key(l->t.child, l->t.key->columns, values, l->t.key->column_count, &text);
+    describe_key(&l->session->cx, l->t.child, l->t.key->columns, values, l->t.key->column_count,
+                 &text);
     diag_detail(diag, "%.*s is not present in table \"%s\".", (int)text.size,
                 (const char *)text.data, l->t.parent->name);
     buf_deinit(&text);
@@ -143,7 +153,8 @@ still_referenced(struct looker *l, const struct key_values *old)
                                    "constraint \"%s\" on table \"%s\"",
                                    l->t.parent->name, l->t.key->name, l->t.child->name);
     struct buf text = BUF_EMPTY;
-    describe_key(l->t.parent, l->t.key->referenced_columns, old, l->t.key->column_count, &text);
+    describe_key(&l->session->cx, l->t.parent, l->t.key->referenced_columns, old,
+                 l->t.key->column_count, &text);
     diag_detail(diag, "%.*s is still referenced from table \"%s\".", (int)text.size,
                 (const char *)text.data, l->t.child->name);
     buf_deinit(&text);

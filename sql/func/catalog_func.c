@@ -291,7 +291,8 @@ describe(struct func_call *call, uint32_t object, struct slice class_name, bool 
         const char *name;
         uint32_t id;
     } classes[] = {{"pg_database", 1262}, {"pg_namespace", 2615}, {"pg_proc", 1255},
-                   {"pg_class", 1259},    {"pg_type", 1247},      {"pg_constraint", 2606}};
+                   {"pg_class", 1259},    {"pg_type", 1247},      {"pg_constraint", 2606},
+                   {"pg_authid", 1260},   {"pg_policy", 3256}};
     uint32_t class_id = 0;
     for (unsigned i = 0; i < ARRAY_SIZE(classes); i++) {
         if (slice_equal(class_name, slice_from_text(classes[i].name))) {
@@ -300,7 +301,7 @@ describe(struct func_call *call, uint32_t object, struct slice class_name, bool 
     }
     out->is_null = true;
     const struct func_catalog_hooks *hooks = hooks_of(call);
-    if (class_id != 0 && !shared && hooks->comment != NULL) {
+    if (class_id != 0 && hooks->comment != NULL) {
         struct buf text = BUF_EMPTY;
         bool found = false;
         TRY(hooks->comment(call->cx, object, class_id, 0, &text, &found));
@@ -458,33 +459,4 @@ DEFINE_ROWS(database_size, 1)
         return func__unsupported(call, "the size of a database");
     }
     return hooks->database_size(call->cx, &out->i64);
-}
-
-/* ---- privileges: only superusers have sessions, and they have all privileges ---- */
-
-DEFINE_ROWS(has_privilege_two, 2)
-{
-    UNUSED(call);
-    UNUSED(v);
-    out->b = 1;
-    return STATUS_OK;
-}
-DEFINE_ROWS(has_privilege_three, 3)
-{
-    UNUSED(call);
-    UNUSED(v);
-    out->b = 1;
-    return STATUS_OK;
-}
-DEFINE_ROWS(role_has_privilege, 3)
-{
-    const struct func_catalog_hooks *hooks = hooks_of(call);
-    bool is_superuser = false;
-    if (hooks->role_is_superuser != NULL &&
-        !slice_equal(v[0].bytes, slice_from_text("public"))) {
-        TRY(hooks->role_is_superuser(call->cx, v[0].bytes, &is_superuser));
-    }
-    out->b = 1;
-    return is_superuser ? STATUS_OK
-                        : func__unsupported(call, "a privilege of a role without SUPERUSER");
 }

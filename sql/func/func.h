@@ -12,7 +12,7 @@
 
 #define FUNC_ARGS_MAX 100        /* of a call */
 #define FUNC_ARGS_DECLARED_MAX 8 /* in the tables */
-#define SET_FUNC_COLUMNS_MAX 3
+#define SET_FUNC_COLUMNS_MAX 4
 
 struct sql_context; /* sql/context.h: session, transaction, settings, clock */
 
@@ -211,6 +211,8 @@ struct cast_entry {
     enum cast_method method;
     struct func func; /* of CAST_FUNC */
 };
+/* May only superusers call it? */
+bool func_is_restricted(const struct func *func);
 /* A function behind syntax, which has the oid 0. It must exist. */
 const struct func *func_behind_syntax(const char *name);
 const struct func *func_by_oid(uint32_t oid); /* of functions.def; NULL: none */

@@ -8,6 +8,7 @@
 #pragma once
 
 #include "sql/context.h"
+#include "sql/func/acl.h"
 
 struct array_builder;   /* sql/types/array.h */
 struct function_search; /* sql/func/user_function.h */
@@ -19,6 +20,19 @@ enum size_part {
     SIZE_INDEXES = 4,
     SIZE_TABLE = SIZE_MAIN | SIZE_AUXILIARY,
     SIZE_TOTAL = SIZE_TABLE | SIZE_INDEXES,
+};
+
+struct name_or_number {
+    const char *name; /* NULL: the number counts */
+    uint32_t number;
+};
+
+/* The arguments of has_table_privilege() and its like. */
+struct privilege_inquiry {
+    enum acl_kind kind;
+    bool of_any_column;
+    struct name_or_number role, object, column;
+    const char *privileges;
 };
 
 struct func_catalog_hooks {
@@ -55,8 +69,16 @@ struct func_catalog_hooks {
     enum status (*role_name)(struct sql_context *cx, uint32_t oid, struct buf *out,
                              bool *found_out);
     enum status (*role_by_name)(struct sql_context *cx, struct slice name, uint32_t *oid_out);
-    /* 42704 if there is no such role. */
-    enum status (*role_is_superuser)(struct sql_context *cx, struct slice name, bool *is_out);
+    /* By the exact name; 0: there is no such role. */
+    enum status (*role_id)(struct sql_context *cx, const char *name, uint32_t *id_out);
+    enum status (*has_privilege)(struct sql_context *cx,
+                                 const struct privilege_inquiry *inquiry,
+                                 struct value *answer_out);
+    enum status (*row_security_active)(struct sql_context *cx, uint32_t relation,
+                                       bool *active_out);
+    /* 42501 unless the current role has one of the rights. */
+    enum status (*require)(struct sql_context *cx, enum acl_kind kind, uint32_t id,
+                           uint32_t rights);
     enum status (*database_name)(struct sql_context *cx, uint32_t oid, struct buf *out,
                                  bool *found_out);
     enum status (*relation_is_visible)(struct sql_context *cx, uint32_t oid, bool *visible_out,

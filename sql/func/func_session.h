@@ -36,7 +36,8 @@ struct func_session_hooks {
                                bool is_local);
     bool (*in_recovery)(struct sql_context *cx); /* pg_is_in_recovery(): this is no primary */
     /* pg_cancel_backend(), pg_terminate_backend(): is there such a session, and was it told? */
-    bool (*interrupt)(struct sql_context *cx, uint64_t session_no, bool terminates);
+    enum status (*interrupt)(struct sql_context *cx, uint64_t session_no, bool terminates,
+                             bool *found_out);
     /* pg_sleep(): without the lane, until a cancel (57014). */
     enum status (*sleep)(struct sql_context *cx, int64_t duration_ns);
     /* *done_out: the lock was taken, or released. */

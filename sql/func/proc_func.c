@@ -6,6 +6,7 @@
 #include "sql/func/proc_name.h"
 #include "sql/func/user_function.h"
 #include "sql/func/value_text.h"
+#include "sql/types/name_list.h"
 
 /* Describes any function or aggregate of pg_proc in the form of a user's function. An aggregate
  * has no body. *proc_out NULL: there is none. */
@@ -112,6 +113,20 @@ append_body(const char *body, struct buf *out)
     }
 }
 
+static void
+append_search_path(const char *path, struct buf *out)
+{
+    char name[NAME_TEXT_MAX];
+    for (const char *lead = " SET search_path TO '";
+         *path != '\0' && name_list_next(&path, name); lead = "', '") {
+        buf_append_text(out, lead);
+        for (const char *at = name; *at != '\0'; at++) {
+            buf_printf(out, "%c%s", *at, *at == '\'' ? "'" : "");
+        }
+    }
+    buf_append_text(out, "'\n");
+}
+
 static enum status
 append_definition(struct sql_context *cx, const struct user_function *proc, struct buf *out)
 {
@@ -136,7 +151,12 @@ append_definition(struct sql_context *cx, const struct user_function *proc, stru
                : proc->parallel == 'r' ? " PARALLEL RESTRICTED"
                                        : "",
                proc->func.strict ? " STRICT" : "");
-    buf_append_text(out, out->size > before ? "\nAS " : "AS ");
+    buf_append_text(out, proc->security_definer ? " SECURITY DEFINER" : "");
+    buf_append_text(out, out->size > before ? "\n" : "");
+    if (proc->search_path != NULL) {
+        append_search_path(proc->search_path, out);
+    }
+    buf_append_text(out, "AS ");
     append_body(proc->body, out);
     return STATUS_OK;
 }

@@ -45,13 +45,40 @@ version(FUNC_PARAMETERS)
     fill_text(call, text, count, result);
     return STATUS_OK;
 }
+
+static enum status
+fill_role(struct func_call *call, uint32_t role, unsigned count, struct vector *result)
+{
+    struct sql_context *cx = call->cx;
+    if (role == BOOTSTRAP_ROLE) {
+        fill_text(call, BOOTSTRAP_ROLE_NAME, count, result);
+        return STATUS_OK;
+    }
+    struct buf name = BUF_EMPTY;
+    bool found = false;
+    enum status status = cx->catalog_hooks->role_name(cx, role, &name, &found);
+    fill_text(call, arena_strndup(call->arena, name.data, name.size), count, result);
+    buf_deinit(&name);
+    return status != STATUS_OK || found
+               ? status
+               : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
+                           "invalid role OID: %u", role);
+}
+
 enum status
 current_user_name(FUNC_PARAMETERS)
 {
     UNUSED(args);
-    fill_text(call, call->cx->user != NULL ? call->cx->user : "", count, result);
-    return STATUS_OK;
+    return fill_role(call, sql_role(call->cx), count, result);
 }
+
+enum status
+session_user_name(FUNC_PARAMETERS)
+{
+    UNUSED(args);
+    return fill_role(call, sql_session_role(call->cx), count, result);
+}
+
 enum status
 current_database(FUNC_PARAMETERS)
 {
@@ -134,7 +161,9 @@ interrupt_backend(struct func_call *call, int32_t pid, bool terminates, struct v
     if (hooks->interrupt == NULL) {
         return func__unsupported(call, "to interrupt a session");
     }
-    out->b = pid > 0 && hooks->interrupt(call->cx, (uint64_t)pid, terminates);
+    bool found = false;
+    TRY(hooks->interrupt(call->cx, (uint64_t)pid, terminates, &found));
+    out->b = found;
     return STATUS_OK;
 }
 DEFINE_ROWS(cancel_backend, 1)
@@ -317,7 +346,17 @@ name_sequence(struct func_call *call, const struct value *args, enum status stat
     return status;
 }
 
-DEFINE_ROWS(nextval, 1)
+static enum status
+require_of_sequence(struct func_call *call, uint32_t sequence, uint32_t rights)
+{
+    struct sql_context *cx = call->cx;
+    return sql_role(cx) == BOOTSTRAP_ROLE
+               ? STATUS_OK
+               : cx->catalog_hooks->require(cx, ACL_SEQUENCE, sequence, rights);
+}
+
+/* An identity column needs no privilege on its sequence. */
+DEFINE_ROWS(next_identity, 1)
 {
     TRY(sequence_ready(call, "nextval() outside a transaction"));
     struct object_id sequence = {v[0].u32};
@@ -328,10 +367,16 @@ DEFINE_ROWS(nextval, 1)
     }
     return STATUS_OK;
 }
+DEFINE_ROWS(nextval, 1)
+{
+    TRY(require_of_sequence(call, v[0].u32, RIGHT_USAGE | RIGHT_UPDATE));
+    return next_identity_row(call, v, out);
+}
 static enum status
 set_sequence(struct func_call *call, const struct value *v, bool is_called, struct value *out)
 {
     TRY(sequence_ready(call, "setval() outside a transaction"));
+    TRY(require_of_sequence(call, v[0].u32, RIGHT_UPDATE));
     struct object_id sequence = {v[0].u32};
     TRY(name_sequence(call, v,
                       sequence_set(call->cx->txn, sequence, v[1].i64, is_called, call->diag)));
@@ -356,6 +401,7 @@ DEFINE_ROWS(currval, 1)
     if (hooks->sequence_current == NULL) {
         return func__unsupported(call, "currval()");
     }
+    TRY(require_of_sequence(call, v[0].u32, RIGHT_USAGE | RIGHT_SELECT));
     if (!hooks->sequence_current(call->cx, v[0].u32, &out->i64)) {
         const struct func_catalog_hooks *catalog = call->cx->catalog_hooks;
         struct buf name = BUF_EMPTY;
@@ -397,6 +443,7 @@ lastval(FUNC_PARAMETERS)
         return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
                          "lastval is not yet defined in this session");
     }
+    TRY(require_of_sequence(call, sequence, RIGHT_USAGE | RIGHT_SELECT));
     for (unsigned i = 0; i < count; i++) {
         ((int64_t *)result->data)[i] = value;
     }
@@ -406,6 +453,7 @@ DEFINE_ROWS(sequence_last_value, 1)
 {
     bool is_called = false;
     TRY(sequence_ready(call, "pg_sequence_last_value() outside a transaction"));
+    TRY(require_of_sequence(call, v[0].u32, RIGHT_USAGE | RIGHT_SELECT));
     TRY(sequence_read(call->cx->txn, (struct object_id){v[0].u32}, &out->i64, &is_called,
                       call->diag));
     out->is_null = !is_called;

@@ -16,3 +16,5 @@ enum status regexp_matches(SET_PARAMETERS);
 enum status regexp_split_to_table(SET_PARAMETERS);
 
 enum status string_to_table(SET_PARAMETERS);
+MUST_CHECK enum status acl_explode(struct set_func_call *call, struct vector *result,
+                                   unsigned *count_out);

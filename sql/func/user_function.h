@@ -47,8 +47,10 @@ struct user_function {
     const struct type *variadic_element; /* NULL: the last input is not VARIADIC */
     bool returns_set;
     const char *body;
-    char parallel;      /* pg_proc.proparallel: kept and shown */
-    bool hides_builtin; /* the search path has its schema before pg_catalog */
+    char parallel; /* pg_proc.proparallel: kept and shown */
+    bool security_definer;
+    const char *search_path; /* NULL: the caller's */
+    bool hides_builtin;      /* the search path has its schema before pg_catalog */
 };
 
 /* Once for each function. At most FUNC_ARGS_DECLARED_MAX parameters are inputs. */

@@ -561,12 +561,18 @@ struct ast_create_function {
     struct ast_type_name result; /* without a name: left out */
     const char *body;
     char volatility, parallel; /* the first letter of the word */
-    bool or_replace, strict, returns_set;
+    bool or_replace, strict, returns_set, security_definer;
+    struct ast_set *search_path; /* NULL: none is set */
 };
 
 /* ALTER .. OWNER TO of what is no relation. */
 struct ast_set_owner {
-    enum ast_owned { AST_OWNED_SCHEMA, AST_OWNED_TYPE, AST_OWNED_FUNCTION } kind;
+    enum ast_owned {
+        AST_OWNED_SCHEMA,
+        AST_OWNED_DATABASE,
+        AST_OWNED_TYPE,
+        AST_OWNED_FUNCTION
+    } kind;
     struct ast_signature object;
     const char *role; /* NULL: the user's own */
 };
@@ -595,6 +601,10 @@ enum ast_alter_kind {
     AST_ALTER_DROP_IDENTITY,
     AST_ALTER_COLUMN_TYPE, /* `column` holds the type, `expr` what USING says */
     AST_ALTER_OWNER,       /* `name`: the role; NULL: the user's own */
+    AST_ALTER_ENABLE_POLICIES,
+    AST_ALTER_DISABLE_POLICIES,
+    AST_ALTER_FORCE_POLICIES,
+    AST_ALTER_NO_FORCE_POLICIES,
     AST_ALTER_SET_OPTIONS,
     AST_ALTER_RESET_OPTIONS,
     AST_ALTER_STATISTICS, /* `number` */
@@ -702,6 +712,8 @@ enum ast_comment_kind {
     AST_COMMENT_COLUMN,
     AST_COMMENT_CONSTRAINT,
     AST_COMMENT_SCHEMA,
+    AST_COMMENT_ROLE,
+    AST_COMMENT_POLICY,
     AST_COMMENT_TYPE
 };
 struct ast_comment {
@@ -873,10 +885,11 @@ enum ast_statement_kind {
 };
 
 enum statement_flags {
-    STATEMENT_QUERY = 1,    /* is bound and planned */
-    STATEMENT_SNAPSHOT = 2, /* reads rows or definitions */
-    STATEMENT_WRITES = 4,   /* has no place in a read-only transaction */
-    STATEMENT_PRIMARY = 8,  /* runs on the primary, whatever it says; else its text tells */
+    STATEMENT_QUERY = 1,     /* is bound and planned */
+    STATEMENT_SNAPSHOT = 2,  /* reads rows or definitions */
+    STATEMENT_WRITES = 4,    /* has no place in a read-only transaction */
+    STATEMENT_PRIMARY = 8,   /* runs on the primary, whatever it says; else its text tells */
+    STATEMENT_ANY_ROLE = 16, /* checks privileges itself, or needs none; else superusers only */
 };
 struct statement_kind {
     const char *tag;
@@ -910,8 +923,12 @@ struct ast_statement {
         struct ast_rename rename;
         struct ast_set_owner set_owner;
         struct ast_role role;
+        struct ast_role_setting role_setting;
         struct ast_drop_role drop_role;
         struct ast_grant_role grant_role;
+        struct ast_grant grant;
+        struct ast_policy policy;
+        struct ast_owned_by owned_by;
         struct ast_set_schema set_schema;
         struct ast_create_schema create_schema;
         struct ast_create_view create_view;

@@ -1,5 +1,5 @@
 /* ast_role.h: the trees of statements about roles. A role name that is NULL stands for
- * CURRENT_USER, CURRENT_ROLE or SESSION_USER; PUBLIC is "public".
+ * CURRENT_USER or CURRENT_ROLE, and "" for SESSION_USER; PUBLIC is "public".
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -28,6 +28,14 @@ struct ast_role {
     struct ast_role_option *options;
 };
 
+/* ALTER ROLE .. SET and ALTER DATABASE .. SET */
+struct ast_role_setting {
+    bool has_role;
+    const char *role;
+    const char *database; /* NULL: all */
+    struct ast_set *set;
+};
+
 struct ast_drop_role {
     struct ast_role_list roles;
     bool if_exists;
@@ -38,4 +46,42 @@ struct ast_grant_role {
     struct ast_role_list roles, members;
     const char *grantor;
     bool revokes, admin_option;
+};
+
+struct ast_privilege {
+    const char *name; /* NULL: ALL */
+    struct ast_name_list *columns;
+};
+
+/* GRANT and REVOKE of privileges, and ALTER DEFAULT PRIVILEGES */
+struct ast_grant {
+    char kind;       /* as the letters of acldefault() */
+    bool of_domains; /* ON DOMAIN */
+    unsigned object_count;
+    struct ast_signature *objects; /* only functions have parameters */
+    struct ast_name_list *schemas; /* IN SCHEMA; or NULL */
+    struct ast_role_list creators; /* FOR ROLE */
+    unsigned privilege_count;      /* 0: ALL */
+    struct ast_privilege *privileges;
+    struct ast_role_list grantees;
+    const char *grantor;
+    bool revokes, grant_option, cascade;
+};
+
+/* REASSIGN OWNED and DROP OWNED */
+struct ast_owned_by {
+    struct ast_role_list roles;
+    const char *new_owner;
+    bool cascade;
+};
+
+/* CREATE, ALTER and DROP POLICY */
+struct ast_policy {
+    struct ast_relation *table;
+    const char *name;
+    const char *new_name; /* RENAME TO */
+    char command;         /* as pg_policy.polcmd */
+    bool is_permissive, if_exists;
+    struct ast_role_list roles;     /* empty: they stay */
+    struct ast_expr *conditions[2]; /* USING and WITH CHECK; NULL: not given */
 };

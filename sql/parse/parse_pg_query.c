@@ -116,8 +116,6 @@ static const struct unsupported_statement {
     PgQuery__Node__NodeCase node_case;
     const char *name;
 } unsupported_statements[] = {
-    {PG_QUERY__NODE__NODE_GRANT_STMT, "GRANT or REVOKE"},
-    {PG_QUERY__NODE__NODE_ALTER_DEFAULT_PRIVILEGES_STMT, "ALTER DEFAULT PRIVILEGES"},
     {PG_QUERY__NODE__NODE_CLUSTER_STMT, "CLUSTER"},
     {PG_QUERY__NODE__NODE_DEFINE_STMT, "CREATE of this kind of object"},
     {PG_QUERY__NODE__NODE_ALTER_FUNCTION_STMT, "ALTER FUNCTION"},
@@ -131,15 +129,12 @@ static const struct unsupported_statement {
     {PG_QUERY__NODE__NODE_DROPDB_STMT, "DROP DATABASE"},
     {PG_QUERY__NODE__NODE_ALTER_SEQ_STMT, "ALTER SEQUENCE"},
     {PG_QUERY__NODE__NODE_CREATE_TRIG_STMT, "CREATE TRIGGER"},
-    {PG_QUERY__NODE__NODE_ALTER_ROLE_SET_STMT, "ALTER ROLE .. SET"},
     {PG_QUERY__NODE__NODE_REINDEX_STMT, "REINDEX"},
     {PG_QUERY__NODE__NODE_ALTER_DATABASE_STMT, "ALTER DATABASE"},
-    {PG_QUERY__NODE__NODE_ALTER_DATABASE_SET_STMT, "ALTER DATABASE .. SET"},
     {PG_QUERY__NODE__NODE_CREATE_TABLE_SPACE_STMT, "CREATE TABLESPACE"},
     {PG_QUERY__NODE__NODE_DROP_TABLE_SPACE_STMT, "DROP TABLESPACE"},
     {PG_QUERY__NODE__NODE_CREATE_EXTENSION_STMT, "CREATE EXTENSION"},
     {PG_QUERY__NODE__NODE_ALTER_SYSTEM_STMT, "ALTER SYSTEM"},
-    {PG_QUERY__NODE__NODE_CREATE_POLICY_STMT, "CREATE POLICY"},
     {PG_QUERY__NODE__NODE_CREATE_PUBLICATION_STMT, "CREATE PUBLICATION"},
     {PG_QUERY__NODE__NODE_CREATE_SUBSCRIPTION_STMT, "CREATE SUBSCRIPTION"},
     {PG_QUERY__NODE__NODE_CREATE_STATS_STMT, "CREATE STATISTICS"},
@@ -164,6 +159,11 @@ read_set_owner(struct reader *reader, const PgQuery__AlterOwnerStmt *node,
     struct ast_set_owner *set = &statement->set_owner;
     set->role = parse__role_name(reader, node->newowner);
     switch (node->object_type) {
+    case PG_QUERY__OBJECT_TYPE__OBJECT_DATABASE:
+        statement->tag = "ALTER DATABASE";
+        set->kind = AST_OWNED_DATABASE;
+        set->object.name.name = parse__string(reader, node->object);
+        return STATUS_OK;
     case PG_QUERY__OBJECT_TYPE__OBJECT_SCHEMA:
         statement->tag = "ALTER SCHEMA";
         set->kind = AST_OWNED_SCHEMA;
@@ -234,6 +234,9 @@ read_supported(struct reader *reader, const PgQuery__Node *node,
     enum status status = parse__session(reader, node, statement);
     if (status == STATUS_NOT_FOUND) {
         status = parse__role_statement(reader, node, statement);
+    }
+    if (status == STATUS_NOT_FOUND) {
+        status = parse__policy_statement(reader, node, statement);
     }
     if (status == STATUS_NOT_FOUND) {
         status = parse__definition(reader, node, statement);
@@ -337,6 +340,9 @@ syntax_error(struct reader *reader, const PgQueryError *error)
         {"out of memory", SQLSTATE_OUT_OF_MEMORY},
         {"invalid Unicode", SQLSTATE_SYNTAX_ERROR},
         {"role name \"", SQLSTATE_RESERVED_NAME},
+        {"CURRENT_ROLE cannot be used", SQLSTATE_RESERVED_NAME},
+        {"CURRENT_USER cannot be used", SQLSTATE_RESERVED_NAME},
+        {"SESSION_USER cannot be used", SQLSTATE_RESERVED_NAME},
         {"unsafe use of", SQLSTATE_INVALID_PARAMETER_VALUE},
         {"invalid byte sequence", SQLSTATE_CHARACTER_NOT_IN_REPERTOIRE},
         {"interval precision specified twice", SQLSTATE_SYNTAX_ERROR},

@@ -58,9 +58,19 @@ MUST_CHECK enum status parse__sort(struct reader *reader, size_t count, PgQuery_
 
 /* pg_query_role.c */
 const char *parse__role_name(struct reader *reader, const PgQuery__RoleSpec *node);
+struct ast_role_list parse__roles(struct reader *reader, size_t count, PgQuery__Node **nodes);
 /* STATUS_NOT_FOUND: the statement is not about roles. */
 MUST_CHECK enum status parse__role_statement(struct reader *reader, const PgQuery__Node *node,
                                              struct ast_statement *statement);
+
+/* pg_query_grant.c; STATUS_NOT_FOUND: the statement is not about privileges. */
+MUST_CHECK enum status parse__privilege_statement(struct reader *reader,
+                                                  const PgQuery__Node *node,
+                                                  struct ast_statement *statement);
+
+/* pg_query_policy.c; STATUS_NOT_FOUND: the statement is not about a policy. */
+MUST_CHECK enum status parse__policy_statement(struct reader *reader, const PgQuery__Node *node,
+                                               struct ast_statement *statement);
 
 /* pg_query_window.c */
 MUST_CHECK enum status parse__window(struct reader *reader, const PgQuery__WindowDef *node,
@@ -137,6 +147,8 @@ MUST_CHECK enum status parse__rename(struct reader *reader, const PgQuery__Renam
                                      struct ast_statement *statement);
 
 /* pg_query_session.c: transactions, settings, COPY, upkeep, prepared statements. */
+MUST_CHECK enum status parse__set(struct reader *reader, const PgQuery__VariableSetStmt *node,
+                                  struct ast_set *set);
 MUST_CHECK enum status parse__session(struct reader *reader, const PgQuery__Node *node,
                                       struct ast_statement *statement);
 

@@ -95,6 +95,10 @@ read_alter_kind(struct reader *reader, const PgQuery__AlterTableCmd *node,
         {PG_QUERY__ALTER_TABLE_TYPE__AT_DropColumn, AST_ALTER_DROP_COLUMN},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_AlterColumnType, AST_ALTER_COLUMN_TYPE},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_ChangeOwner, AST_ALTER_OWNER},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_EnableRowSecurity, AST_ALTER_ENABLE_POLICIES},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_DisableRowSecurity, AST_ALTER_DISABLE_POLICIES},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_ForceRowSecurity, AST_ALTER_FORCE_POLICIES},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_NoForceRowSecurity, AST_ALTER_NO_FORCE_POLICIES},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_SetRelOptions, AST_ALTER_SET_OPTIONS},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_ResetRelOptions, AST_ALTER_RESET_OPTIONS},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_SetStatistics, AST_ALTER_STATISTICS},
@@ -171,7 +175,7 @@ read_alter_command(struct reader *reader, const PgQuery__AlterTableCmd *node,
         command->constraint.deferred = node->def->constraint->initdeferred;
         return STATUS_OK;
     case AST_ALTER_OWNER:
-        command->name = parse__text(reader, node->newowner->rolename);
+        command->name = parse__role_name(reader, node->newowner);
         return STATUS_OK;
     default:
         return STATUS_OK;

@@ -319,7 +319,6 @@ other_kind(PgQuery__ObjectType type)
         KIND(ROUTINE, "routine", FUNCTION),
         KIND(TRIGGER, "trigger", OF_TABLE),
         KIND(RULE, "rule", OF_TABLE),
-        KIND(POLICY, "policy", OF_TABLE),
         KIND(COLLATION, "collation", IN_SCHEMA),
         KIND(EXTENSION, "extension", NAME),
         KIND(PUBLICATION, "publication", NAME),
@@ -624,8 +623,9 @@ read_create_schema(struct reader *reader, const PgQuery__CreateSchemaStmt *node,
     if (create->name == NULL && node->authrole != NULL) {
         create->name = parse__text(reader, node->authrole->rolename);
     }
-    if (create->name == NULL) {
-        return parse__unsupported(reader, "a schema named after the current user", -1);
+    if (create->name == NULL && node->n_schema_elts > 0) {
+        return parse__unsupported(reader, "an element of a schema named after the current user",
+                                  -1);
     }
     create->element_count = (unsigned)node->n_schema_elts;
     create->elements = arena_array(reader->arena, struct ast_statement, node->n_schema_elts);
@@ -663,6 +663,8 @@ read_comment(struct reader *reader, const PgQuery__CommentStmt *node,
         {PG_QUERY__OBJECT_TYPE__OBJECT_COLUMN, AST_COMMENT_COLUMN, AST_OBJECT_TABLE},
         {PG_QUERY__OBJECT_TYPE__OBJECT_TABCONSTRAINT, AST_COMMENT_CONSTRAINT, AST_OBJECT_TABLE},
         {PG_QUERY__OBJECT_TYPE__OBJECT_SCHEMA, AST_COMMENT_SCHEMA, AST_OBJECT_SCHEMA},
+        {PG_QUERY__OBJECT_TYPE__OBJECT_ROLE, AST_COMMENT_ROLE, AST_OBJECT_OTHER},
+        {PG_QUERY__OBJECT_TYPE__OBJECT_POLICY, AST_COMMENT_POLICY, AST_OBJECT_TABLE},
         {PG_QUERY__OBJECT_TYPE__OBJECT_TYPE, AST_COMMENT_TYPE, AST_OBJECT_OTHER},
         {PG_QUERY__OBJECT_TYPE__OBJECT_DOMAIN, AST_COMMENT_TYPE, AST_OBJECT_OTHER},
     };
@@ -676,7 +678,7 @@ read_comment(struct reader *reader, const PgQuery__CommentStmt *node,
     comment->kind = kinds[i].kind;
     comment->object = kinds[i].object;
     comment->text = parse__text(reader, node->comment);
-    if (comment->kind == AST_COMMENT_SCHEMA) {
+    if (comment->kind == AST_COMMENT_SCHEMA || comment->kind == AST_COMMENT_ROLE) {
         comment->name = parse__string(reader, node->object);
         return STATUS_OK;
     }

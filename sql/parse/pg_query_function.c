@@ -83,8 +83,13 @@ read_option(struct reader *reader, const PgQuery__DefElem *option,
                              "parameter \"parallel\" must be SAFE, RESTRICTED, or UNSAFE");
         }
         create->parallel = word[0];
-    } else if (strcmp(name, "language") != 0 &&
-               (strcmp(name, "security") != 0 || option->arg->boolean->boolval)) {
+    } else if (strcmp(name, "set") == 0 && option->arg->variable_set_stmt->n_args > 0 &&
+               strcmp(option->arg->variable_set_stmt->name, "search_path") == 0) {
+        create->search_path = arena_new(reader->arena, struct ast_set);
+        return parse__set(reader, option->arg->variable_set_stmt, create->search_path);
+    } else if (strcmp(name, "security") == 0) {
+        create->security_definer = option->arg->boolean->boolval;
+    } else if (strcmp(name, "language") != 0) {
         return parse__unsupported(reader,
                                   arena_printf(reader->arena, "function option \"%s\"", name),
                                   option->location);

@@ -5,13 +5,14 @@
 const char *
 parse__role_name(struct reader *reader, const PgQuery__RoleSpec *node)
 {
-    return node->roletype == PG_QUERY__ROLE_SPEC_TYPE__ROLESPEC_PUBLIC
-               ? "public"
+    return node->roletype == PG_QUERY__ROLE_SPEC_TYPE__ROLESPEC_PUBLIC ? "public"
+           : node->roletype == PG_QUERY__ROLE_SPEC_TYPE__ROLESPEC_SESSION_USER
+               ? ""
                : parse__text(reader, node->rolename);
 }
 
-static struct ast_role_list
-read_roles(struct reader *reader, size_t count, PgQuery__Node **nodes)
+struct ast_role_list
+parse__roles(struct reader *reader, size_t count, PgQuery__Node **nodes)
 {
     struct ast_role_list list = {(unsigned)count,
                                  arena_array(reader->arena, const char *, count)};
@@ -45,7 +46,7 @@ read_options(struct reader *reader, size_t count, PgQuery__Node **nodes, struct 
             break;
         case PG_QUERY__NODE__NODE_LIST:
             option->roles =
-                read_roles(reader, node->arg->list->n_items, node->arg->list->items);
+                parse__roles(reader, node->arg->list->n_items, node->arg->list->items);
             break;
         default: /* PASSWORD NULL */
             break;
@@ -66,13 +67,27 @@ read_grant(struct reader *reader, const PgQuery__GrantRoleStmt *node,
     statement->kind = AST_GRANT_ROLE;
     statement->tag = node->is_grant ? NULL : "REVOKE ROLE";
     statement->grant_role = (struct ast_grant_role){
-        .roles = read_roles(reader, node->n_granted_roles, node->granted_roles),
-        .members = read_roles(reader, node->n_grantee_roles, node->grantee_roles),
+        .roles = parse__roles(reader, node->n_granted_roles, node->granted_roles),
+        .members = parse__roles(reader, node->n_grantee_roles, node->grantee_roles),
         .grantor = node->grantor == NULL ? NULL : parse__role_name(reader, node->grantor),
         .revokes = !node->is_grant,
         .admin_option = node->admin_opt,
     };
     return STATUS_OK;
+}
+
+static enum status
+read_setting(struct reader *reader, const PgQuery__AlterRoleSetStmt *node,
+             struct ast_statement *statement)
+{
+    statement->kind = AST_ROLE_SETTING;
+    statement->role_setting = (struct ast_role_setting){
+        .has_role = node->role != NULL,
+        .role = node->role == NULL ? NULL : parse__role_name(reader, node->role),
+        .database = parse__text(reader, node->database),
+        .set = arena_new(reader->arena, struct ast_set),
+    };
+    return parse__set(reader, node->setstmt, statement->role_setting.set);
 }
 
 enum status
@@ -96,6 +111,15 @@ parse__role_statement(struct reader *reader, const PgQuery__Node *node,
         read_options(reader, node->alter_role_stmt->n_options, node->alter_role_stmt->options,
                      role);
         return STATUS_OK;
+    case PG_QUERY__NODE__NODE_ALTER_ROLE_SET_STMT:
+        return read_setting(reader, node->alter_role_set_stmt, statement);
+    case PG_QUERY__NODE__NODE_ALTER_DATABASE_SET_STMT:
+        statement->tag = "ALTER DATABASE";
+        return read_setting(
+            reader,
+            &(PgQuery__AlterRoleSetStmt){.database = node->alter_database_set_stmt->dbname,
+                                         .setstmt = node->alter_database_set_stmt->setstmt},
+            statement);
     case PG_QUERY__NODE__NODE_RENAME_STMT:
         if (node->rename_stmt->rename_type != PG_QUERY__OBJECT_TYPE__OBJECT_ROLE) {
             return STATUS_NOT_FOUND;
@@ -108,11 +132,11 @@ parse__role_statement(struct reader *reader, const PgQuery__Node *node,
         statement->kind = AST_DROP_ROLE;
         statement->drop_role.if_exists = node->drop_role_stmt->missing_ok;
         statement->drop_role.roles =
-            read_roles(reader, node->drop_role_stmt->n_roles, node->drop_role_stmt->roles);
+            parse__roles(reader, node->drop_role_stmt->n_roles, node->drop_role_stmt->roles);
         return STATUS_OK;
     case PG_QUERY__NODE__NODE_GRANT_ROLE_STMT:
         return read_grant(reader, node->grant_role_stmt, statement);
     default:
-        return STATUS_NOT_FOUND;
+        return parse__privilege_statement(reader, node, statement);
     }
 }

@@ -154,8 +154,8 @@ setting_name(struct reader *reader, const char *name)
     return copy;
 }
 
-static enum status
-read_set(struct reader *reader, const PgQuery__VariableSetStmt *node, struct ast_set *set)
+enum status
+parse__set(struct reader *reader, const PgQuery__VariableSetStmt *node, struct ast_set *set)
 {
     set->name = setting_name(reader, node->name);
     set->local = node->is_local;
@@ -389,7 +389,7 @@ parse__session(struct reader *reader, const PgQuery__Node *node,
         return read_transaction(reader, node->transaction_stmt, &statement->transaction);
     case PG_QUERY__NODE__NODE_VARIABLE_SET_STMT:
         statement->kind = AST_SET;
-        TRY(read_set(reader, node->variable_set_stmt, &statement->set));
+        TRY(parse__set(reader, node->variable_set_stmt, &statement->set));
         statement->tag =
             statement->set.kind == AST_SET_RESET || statement->set.kind == AST_SET_RESET_ALL
                 ? "RESET"

@@ -5,6 +5,7 @@
 #define SNAPSHOT STATEMENT_SNAPSHOT
 #define WRITES STATEMENT_WRITES
 #define PRIMARY STATEMENT_PRIMARY
+#define ANY_ROLE STATEMENT_ANY_ROLE
 
 const struct statement_kind *
 statement_kind(enum ast_statement_kind kind)

@@ -4,6 +4,7 @@
  * old and dead versions are not counted.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/access.h"
+#include "sql/bind/barrier.h"
 #include "sql/catalog/temporary.h"
 #include "sql/plan/rewrite.h"
 
@@ -478,6 +479,11 @@ all_conditions(struct planner *pl, const struct rel *right, const struct conjunc
     if (count > 0) {
         memcpy(all + own, conds, count * sizeof(*all));
     }
+    for (unsigned i = own; i < own + count; i++) {
+        all[i].expr =
+            expr_behind_barrier(pl->cx->arena, pl->query->ranges[right->range_no].policy,
+                                (struct expr *)all[i].expr);
+    }
     return all;
 }
 
@@ -613,9 +619,10 @@ subquery_leaf(struct planner *pl, unsigned range_no, struct conjuncts *conjuncts
     struct conjuncts outside = {0};
     for (unsigned i = 0; i < conjuncts->count; i++) {
         const struct expr *expr = conjuncts->list[i].expr;
-        const struct query *with = i < PUSHED_CONDITIONS_MAX
-                                       ? query__push_down(pl->cx->arena, query, range_no, expr)
-                                       : NULL;
+        const struct query *with =
+            i < PUSHED_CONDITIONS_MAX && (!range_is_barrier(range) || expr_is_leakproof(expr))
+                ? query__push_down(pl->cx->arena, query, range_no, expr)
+                : NULL;
         query = with != NULL ? with : query;
         conjuncts__add(pl, &outside, with != NULL ? NULL : expr);
     }
@@ -673,11 +680,31 @@ range__depends(const struct range *range)
     return mask;
 }
 
+/* The policy comes first, and conditions that could leak run only on rows that fit it. */
+static void
+add_policy(struct planner *pl, const struct range *range, struct conjuncts *conjuncts)
+{
+    struct arena *arena = pl->cx->arena;
+    struct expr all = {.kind = EXPR_AND,
+                       .arg_count = conjuncts->count,
+                       .args = arena_array(arena, struct expr *, conjuncts->count + 1)};
+    for (unsigned i = 0; i < conjuncts->count; i++) {
+        all.args[i] = (struct expr *)conjuncts->list[i].expr;
+    }
+    *conjuncts = (struct conjuncts){0};
+    conjuncts__add(pl, conjuncts, range->policy);
+    conjuncts__add(pl, conjuncts,
+                   all.arg_count == 0 ? NULL : expr_behind_barrier(arena, range->policy, &all));
+}
+
 enum status
 plan__leaf(struct planner *pl, unsigned range_no, struct conjuncts *conjuncts,
            struct rel *rel_out)
 {
     const struct range *range = &pl->query->ranges[range_no];
+    if (range->policy != NULL) {
+        add_policy(pl, range, conjuncts);
+    }
     if (range->kind == RANGE_TABLE) {
         bool *taken = arena_array(pl->cx->arena, bool, MAX(conjuncts->count, 1U));
         bool index_used;

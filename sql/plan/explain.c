@@ -217,6 +217,7 @@ enum status
 plan_explain(struct sql_context *cx, const struct plan *plan,
              const struct explain_options *options, struct explain_output *out)
 {
+    TRY(plan_check_allowed(plan, cx->diag));
     struct explainer e = {
         .cx = cx,
         .plan = plan,

@@ -1,5 +1,6 @@
 /* modify.c: INSERT, UPDATE and DELETE as the topmost operator over the rows they change.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/barrier.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
@@ -201,8 +202,9 @@ plan_over_found_rows(struct planner *pl, struct plan_node *node)
     node->rows = rel.node->rows;
     node->cost = rel.node->cost + rel.node->rows;
     TRY(plan__row_slots(pl, 0, &rel.layout, &node->modify.slots));
-    const struct expr *conditions =
+    struct expr *conditions =
         query->kind == QUERY_MERGE ? query->merge_on : query__conditions(pl->cx->arena, query);
+    conditions = expr_guarded(pl->cx->arena, query->ranges[0].policy, conditions);
     if (conditions != NULL) { /* asked again of a newer version */
         TRY(plan__scalar(pl, conditions, &rel.layout, &node->filter));
     }

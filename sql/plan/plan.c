@@ -680,6 +680,12 @@ plan_query(struct sql_context *cx, const struct query *query, struct plan **plan
     *plan_out = NULL;
     struct plan *plan = arena_new(cx->arena, struct plan);
     struct planner pl = {.cx = cx, .plan = plan, .query = query, .runs_once = true};
+    ASSERT(query->is_authorized || cx->roles == NULL);
+    if (query->refusal != NULL) {
+        plan->refusal = query->refusal;
+        *plan_out = plan;
+        return STATUS_OK;
+    }
     TRY(plan_any(&pl, &plan->root));
     if (query->is_cursor) {
         plan__pace(&pl, &plan->root);
@@ -687,4 +693,14 @@ plan_query(struct sql_context *cx, const struct query *query, struct plan **plan
     plan__load_late(cx, plan);
     *plan_out = plan;
     return STATUS_OK;
+}
+
+enum status
+plan_check_allowed(const struct plan *plan, struct diag *diag)
+{
+    if (plan->refusal == NULL) {
+        return STATUS_OK;
+    }
+    *diag = *plan->refusal;
+    return diag->status;
 }

@@ -17,6 +17,9 @@ struct plan; /* nodes: plan_internal.h, shared by sql/plan and sql/exec */
 MUST_CHECK enum status plan_query(struct sql_context *cx, const struct query *query,
                                   struct plan **plan_out);
 
+/* 42501 if the role that it was made for may not run or see it. */
+MUST_CHECK enum status plan_check_allowed(const struct plan *plan, struct diag *diag);
+
 /* Does it lock, and so read or change, this table? */
 bool plan_locks(const struct plan *plan, struct object_id table);
 

@@ -391,6 +391,7 @@ struct plan_late {
 };
 
 struct plan {
+    const struct diag *refusal; /* of query_authorize(); then there are no operators */
     struct plan_node *root;
     unsigned late_count;
     struct plan_late *late;

@@ -9,6 +9,7 @@
  * Where an outer join may leave the sub-query out, its columns are NULL in such rows: that
  * holds for what is computed only if it is NULL together with the columns below.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/barrier.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
@@ -271,7 +272,8 @@ bool
 query__pull_up_range(struct arena *arena, struct query *query, unsigned range_no)
 {
     const struct range *range = &query->ranges[range_no];
-    if (range->kind != RANGE_SUBQUERY || !is_movable(query, range->subquery) ||
+    if (range->kind != RANGE_SUBQUERY || range_is_barrier(range) ||
+        !is_movable(query, range->subquery) ||
         !takes_expressions(query, range_no, range->subquery) ||
         !has_place(query, range_no, range->subquery)) {
         return false;

@@ -1,6 +1,7 @@
 /* row_locks.c: FOR UPDATE: which ranges are locked, and what is asked again of a newer version
  * of a row. Rows are locked before targets are computed, and only those that LIMIT asks for.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/barrier.h"
 #include "sql/bind/bind.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
@@ -85,13 +86,15 @@ plan__row_locks(struct planner *pl, struct rel *rel)
     for (unsigned i = 0; i < query->from_count; i++) {
         TRY(note_outer_joins(pl, query->from[i], rel));
     }
+    struct expr *conditions = query__conditions(arena, query);
     for (unsigned i = 0; i < query->range_count; i++) {
         if (pl->needs_row[i]) {
+            conditions = expr_guarded(arena, query->ranges[i].policy, conditions);
             TRY(plan__row_slots(pl, i, &rel->layout,
                                 &node->lock.ranges[node->lock.range_count++]));
         }
     }
-    const struct expr *conditions = query__conditions(arena, query);
+
     return conditions == NULL ? STATUS_OK
                               : plan__scalar(pl, conditions, &rel->layout, &node->filter);
 }

@@ -1,5 +1,6 @@
 /* scalar.c: bound expressions to scalars over slots (plan_internal.h).
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/func_catalog.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
@@ -346,6 +347,11 @@ enum status
 plan__scalar(struct planner *pl, const struct expr *expr, const struct layout *layout,
              struct px **px_out)
 {
+    if (expr->kind == EXPR_FUNC && sql_role(pl->cx) != BOOTSTRAP_ROLE &&
+        func_is_restricted(expr->op.func)) {
+        TRY(pl->cx->catalog_hooks->require(pl->cx, ACL_FUNCTION, expr->op.func->oid,
+                                           RIGHT_EXECUTE));
+    }
     *px_out = NULL;
     TRY(plan__proceed(pl, layout->count + 1));
     const struct expr *aggregate = query_lifted_aggregate(pl->query, expr, 0);

@@ -3,6 +3,8 @@
 #include "sql/roles/roles_internal.h"
 #include "sql/roles/verifier.h"
 
+#include <stdlib.h>
+
 #define MD5_DIGITS 32u
 
 static const char *const flag_options[ROLE_FLAG_COUNT] = {
@@ -32,7 +34,12 @@ unsupported_password(const char *text)
         return "an MD5 password";
     }
     if (strncmp(text, VERIFIER_PREFIX, strlen(VERIFIER_PREFIX)) == 0) {
-        return "a malformed or oversized SCRAM verifier";
+        /* A malformed verifier is a plain password, as in PostgreSQL. */
+        const char *parameters = text + strlen(VERIFIER_PREFIX);
+        if (strtoul(parameters, NULL, 10) > VERIFIER_ITERATIONS_MAX ||
+            strcspn(parameters, "$") > VERIFIER_SALT_BYTES_MAX) {
+            return "a SCRAM verifier with so many iterations or so long a salt";
+        }
     }
     for (; *text != '\0'; text++) {
         if ((uint8_t)*text >= 0x80) {

@@ -53,6 +53,25 @@ remove_member(struct sql_session *session, const struct member_change *c, struct
     return catalog_set_membership(&session->cx, &kept);
 }
 
+static enum status
+check_admin(struct sql_context *cx, const struct member_change *c)
+{
+    bool creates_roles, is_admin;
+    if (c->role.flags[ROLE_SUPERUSER]) {
+        return access_require_attribute(cx, ROLE_SUPERUSER,
+                                        "must be superuser to alter superusers");
+    }
+    TRY(access_has_attribute(cx, sql_role(cx), ROLE_CREATEROLE, &creates_roles));
+    TRY(access_is_member(cx, sql_role(cx), MEMBERSHIP_ADMIN, c->role.id, &is_admin));
+    if (!creates_roles && !is_admin) {
+        return access_deny(cx, "must have admin option on role \"%s\"", c->role.name);
+    }
+    return c->grantor.id == sql_role(cx)
+               ? STATUS_OK
+               : access_require_attribute(cx, ROLE_SUPERUSER,
+                                          "must be superuser to set grantor");
+}
+
 enum status
 roles__change_members(struct sql_session *session, const struct ast_grant_role *change,
                       struct sql_sink *sink)
@@ -60,12 +79,13 @@ roles__change_members(struct sql_session *session, const struct ast_grant_role *
     struct sql_context *cx = &session->cx;
     struct member_change c = {.admin_option = change->admin_option};
     struct role *members = arena_array(cx->arena, struct role, change->members.count);
-    TRY(roles__find(session, change->grantor, &c.grantor));
+    TRY(catalog_named_role(cx, change->grantor, &c.grantor));
     for (unsigned k = 0; k < change->members.count; k++) {
-        TRY(roles__find(session, change->members.names[k], &members[k]));
+        TRY(catalog_named_role(cx, change->members.names[k], &members[k]));
     }
     for (unsigned i = 0; i < change->roles.count; i++) {
-        TRY(roles__find(session, change->roles.names[i], &c.role));
+        TRY(catalog_named_role(cx, change->roles.names[i], &c.role));
+        TRY(check_admin(cx, &c));
         for (unsigned k = 0; k < change->members.count; k++) {
             TRY(txn_check(cx->txn, cx->diag));
             c.member = members[k];

@@ -3,11 +3,23 @@
 #include "sql/roles/roles_internal.h"
 
 enum status
-roles__find(struct sql_session *session, const char *name, struct role *role_out)
+roles__find_all(struct sql_context *cx, const struct ast_role_list *list, bool takes_public,
+                struct role_set *set_out)
 {
-    struct sql_context *cx = &session->cx;
-    return name == NULL ? catalog_role_by_id(cx, session->role, role_out)
-                        : catalog_require_role(cx, name, role_out);
+    *set_out =
+        (struct role_set){0, list->count, arena_array(cx->arena, uint32_t, list->count + 1)};
+    for (unsigned i = 0; i < list->count; i++) {
+        struct role role = {.id = ROLE_PUBLIC};
+        const char *name = list->names[i];
+        TRY(txn_check(cx->txn, cx->diag));
+        if (!takes_public || name == NULL || strcmp(name, "public") != 0) {
+            TRY(catalog_named_role(cx, name, &role));
+        }
+        if (!role_set_has(set_out, role.id)) {
+            set_out->ids[set_out->count++] = role.id;
+        }
+    }
+    return STATUS_OK;
 }
 
 enum status
@@ -16,12 +28,6 @@ roles__lock(struct sql_session *session)
     struct sql_context *cx = &session->cx;
     struct role role;
     TRY(ddl__lock_object(session, ROLE_MEMBER_OID, TABLE_LOCK_SHARE_ROW_EXCLUSIVE));
-    /* The session's role may have been demoted or dropped since the login. */
-    TRY(roles__find(session, NULL, &role));
-    if (!role.flags[ROLE_SUPERUSER]) {
-        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
-                         "permission denied");
-    }
     /* Every change rewrites this row, so a REPEATABLE READ transaction fails here if its
      * snapshot lacks a change. */
     TRY(catalog_role_by_id(cx, BOOTSTRAP_ROLE, &role));
@@ -57,6 +63,42 @@ check_new_name(struct sql_context *cx, const char *name)
     return id == 0 ? STATUS_OK
                    : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
                                "role \"%s\" already exists", name);
+}
+
+static enum status
+check_create(struct sql_context *cx, const struct role *role)
+{
+    const char *what = role->flags[ROLE_SUPERUSER]     ? "superusers"
+                       : role->flags[ROLE_REPLICATION] ? "replication users"
+                       : role->flags[ROLE_BYPASSRLS]   ? "bypassrls users"
+                                                       : NULL;
+    return what == NULL ? access_require_attribute(cx, ROLE_CREATEROLE,
+                                                   "permission denied to create role")
+                        : access_require_attribute(
+                              cx, ROLE_SUPERUSER,
+                              arena_printf(cx->arena, "must be superuser to create %s", what));
+}
+
+/* Any role may change its own password. Memberships have their own check. */
+static enum status
+check_alter(struct sql_context *cx, const struct ast_role *ast, const struct role *role)
+{
+    const char *what =
+        role->flags[ROLE_SUPERUSER] || roles__option(ast, "superuser") != NULL
+            ? "alter superuser roles or change superuser"
+        : role->flags[ROLE_REPLICATION] || roles__option(ast, "isreplication") != NULL
+            ? "alter replication roles or change replication"
+        : roles__option(ast, "bypassrls") != NULL ? "change bypassrls"
+                                                  : NULL;
+    if (what != NULL) {
+        return access_require_attribute(
+            cx, ROLE_SUPERUSER,
+            arena_printf(cx->arena, "must be superuser to %s attribute", what));
+    }
+    bool is_own_password = role->id == sql_role(cx) && ast->option_count == 1 &&
+                           roles__option(ast, "password") != NULL;
+    return is_own_password ? STATUS_OK
+                           : access_require_attribute(cx, ROLE_CREATEROLE, "permission denied");
 }
 
 /* IN ROLE, ADMIN and ROLE, and ALTER GROUP's ADD USER and DROP USER. */
@@ -95,6 +137,7 @@ statement__create_role(struct sql_session *session, struct run *run, struct sql_
                         .connection_limit = -1,
                         .valid_until.is_null = true};
     TRY(roles__read_attributes(session, ast, sink, &role));
+    TRY(check_create(&session->cx, &role));
     TRY(roles__lock(session));
     TRY(check_new_name(&session->cx, ast->name));
     TRY(catalog_add_role(&session->cx, &role));
@@ -110,8 +153,12 @@ statement__alter_role(struct sql_session *session, struct run *run, struct sql_s
     struct sql_context *cx = &session->cx;
     struct role role;
     TRY(check_unreserved(cx, ast->name, "Cannot alter reserved roles."));
-    TRY(roles__lock(session));
-    TRY(roles__find(session, ast->name, &role));
+    /* A role that can only change its own password must not hold up all other changes. */
+    bool manages_roles;
+    TRY(access_has_attribute(cx, sql_role(cx), ROLE_CREATEROLE, &manages_roles));
+    TRY(manages_roles ? roles__lock(session) : STATUS_OK);
+    TRY(catalog_named_role(cx, ast->name, &role));
+    TRY(check_alter(cx, ast, &role));
     TRY(roles__read_attributes(session, ast, sink, &role));
     /* There is no single-user mode in which a cluster without a superuser could be repaired. */
     if (role.id == BOOTSTRAP_ROLE && !(role.flags[ROLE_SUPERUSER] && role.flags[ROLE_LOGIN])) {
@@ -132,16 +179,31 @@ statement__rename_role(struct sql_session *session, struct run *run, struct sql_
     struct sql_context *cx = &session->cx;
     struct role role;
     TRY(roles__lock(session));
-    TRY(roles__find(session, ast->name, &role));
-    if (role.id == session->role || role.id == BOOTSTRAP_ROLE) {
+    TRY(catalog_named_role(cx, ast->name, &role));
+    const char *fixed = role.id == sql_session_role(cx) ? "session user"
+                        : role.id == sql_role(cx)       ? "current user"
+                        : role.id == BOOTSTRAP_ROLE     ? "the first role"
+                                                        : NULL;
+    if (fixed != NULL) {
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "%s cannot be renamed",
-                         role.id == session->role ? "session user" : "the first role");
+                         "%s cannot be renamed", fixed);
     }
     TRY(check_unreserved(cx, role.name, RESERVED_PREFIX_DETAIL));
     TRY(check_new_name(cx, ast->new_name));
+    TRY(role.flags[ROLE_SUPERUSER]
+            ? access_require_attribute(cx, ROLE_SUPERUSER,
+                                       "must be superuser to rename superusers")
+            : access_require_attribute(cx, ROLE_CREATEROLE,
+                                       "permission denied to rename role"));
+    /* ACLs hold names: they are read under the old one and written under the new one. */
+    struct securable_list objects;
+    TRY(roles__lock_objects(session, role.id, &objects));
     role.name = ast->new_name;
-    return catalog_update_role(cx, &role);
+    TRY(catalog_update_role(cx, &role));
+    for (size_t i = 0; i < objects.count; i++) {
+        TRY(objects.items[i].has_acl ? securable_store(cx, &objects.items[i]) : STATUS_OK);
+    }
+    return STATUS_OK;
 }
 
 static enum status
@@ -149,7 +211,7 @@ drop_role(struct sql_session *session, const char *name, bool if_exists, struct 
 {
     struct sql_context *cx = &session->cx;
     struct role role;
-    if (name == NULL || strcmp(name, "public") == 0) {
+    if (name == NULL || name[0] == '\0' || strcmp(name, "public") == 0) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
                          "cannot use special role specifier in DROP ROLE");
     }
@@ -160,15 +222,21 @@ drop_role(struct sql_session *session, const char *name, bool if_exists, struct 
                         "role \"%s\" does not exist, skipping", name);
         return STATUS_OK;
     }
-    if (role.id == session->role) {
+    if (role.id == sql_role(cx) || role.id == sql_session_role(cx)) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_IN_USE,
-                         "current user cannot be dropped");
+                         "%s user cannot be dropped",
+                         role.id == sql_role(cx) ? "current" : "session");
+    }
+    if (role.flags[ROLE_SUPERUSER]) {
+        TRY(access_require_attribute(cx, ROLE_SUPERUSER,
+                                     "must be superuser to drop superusers"));
     }
     if (role.id < CATALOG_OBJECT_ID_END) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
                          "cannot drop role %s because it is required by the database system",
                          name);
     }
+    TRY(roles__check_unused(session, &role));
     return catalog_drop_role(cx, role.id);
 }
 
@@ -178,6 +246,8 @@ statement__drop_role(struct sql_session *session, struct run *run, struct sql_si
 {
     UNUSED(result);
     const struct ast_drop_role *ast = &run->compiled->ast->drop_role;
+    TRY(access_require_attribute(&session->cx, ROLE_CREATEROLE,
+                                 "permission denied to drop role"));
     TRY(roles__lock(session));
     for (unsigned i = 0; i < ast->roles.count; i++) {
         TRY(txn_check(session->txn, session->cx.diag));

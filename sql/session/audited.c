@@ -16,6 +16,9 @@ is_audited(const struct sql_session *session, const struct ast_statement *ast)
     if (ast->kind == AST_TRANSACTION) {
         return session->is_audited;
     }
+    if (ast->kind == AST_SET) {
+        return ast->set.name != NULL && settings_role_id(ast->set.name) != SETTING_COUNT;
+    }
     return (statement_kind(ast->kind)->flags & STATEMENT_WRITES) != 0 &&
            ast->kind != AST_ANALYZE;
 }

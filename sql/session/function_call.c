@@ -6,7 +6,14 @@
 struct planned_function {
     struct user_function *function;
     struct plan *plan;
+    struct acting acting;
 };
+
+static void
+use_search_path(struct sql_context *cx, const struct user_function *function)
+{
+    cx->search_path = function->search_path != NULL ? &function->search_path : cx->search_path;
+}
 
 static enum status
 bind_body(struct sql_context *cx, const struct user_function *function,
@@ -34,6 +41,7 @@ enum status
 function__bind(struct sql_context *cx, const struct user_function *function,
                struct query **query_out)
 {
+    use_search_path(cx, function);
     enum status status = bind_body(cx, function, query_out);
     if (status != STATUS_OK) {
         cx->diag->position = 0; /* it is not a place in the client's text */
@@ -51,10 +59,26 @@ plan_body(struct sql_context *cx, struct planned_function *planned)
     cx->arena->budget_bytes = cx->memory_limit_bytes;
     enum status status = function__bind(cx, planned->function, &query);
     if (status == STATUS_OK) {
+        status = query_authorize(cx, query);
+    }
+    if (status == STATUS_OK) {
         status = plan_query(cx, query, &planned->plan);
     }
     cx->arena->budget_bytes = budget_before;
     return status;
+}
+
+static enum status
+choose_role(struct sql_context *cx, const struct user_function *function)
+{
+    struct securable object;
+    cx->acting = (struct acting){.role = cx->acting.role};
+    if (function->security_definer) {
+        TRY(securable_load(cx, (struct object_ref){ACL_FUNCTION, function->func.oid, 0},
+                           &object));
+        cx->acting.role = object.owner;
+    }
+    return STATUS_OK;
 }
 
 static enum status
@@ -66,6 +90,9 @@ plan_call(struct func_call *call, uint32_t oid)
     cx.param_count = 0;
     struct planned_function *planned = arena_new(cx.arena, struct planned_function);
     TRY(user_function_get(&cx, oid, &planned->function));
+    TRY(access_require(&cx, ACL_FUNCTION, oid, RIGHT_EXECUTE));
+    TRY(choose_role(&cx, planned->function));
+    planned->acting = cx.acting;
     TRY(plan_body(&cx, planned));
     if (plan_locks(planned->plan, cx.refilled)) { /* it would find the table empty */
         return diag_fail(cx.diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
@@ -148,6 +175,8 @@ function__call(struct func_call *call, uint32_t oid, const struct value *args,
     struct sql_context cx = *call->cx;
     cx.arena = &arena;
     cx.params = args;
+    cx.acting = planned->acting;
+    use_search_path(&cx, planned->function);
     cx.param_types = func->args;
     cx.param_count = func->arg_count;
     struct execution *execution;

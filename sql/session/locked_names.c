@@ -7,8 +7,10 @@ ddl__name_moved(struct sql_context *cx, const struct ast_relation *name,
                 struct object_id locked, bool *moved_out)
 {
     const struct table_def *table;
-    const struct index_def *index;
-    TRY(ddl__find_relation(cx, name, &table, &index));
+    const struct index_def *index = NULL;
+    TRY(catalog_find_table(cx, name->schema, name->name, &table)); /* of any owner */
+    TRY(table != NULL ? STATUS_OK
+                      : catalog_find_index(cx, name->schema, name->name, &table, &index));
     *moved_out = table == NULL || table->id.v != locked.v;
     return thread_check_stack(cx->diag); /* callers start over by recursion */
 }

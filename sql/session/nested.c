@@ -40,6 +40,9 @@ nested__run_prepared(struct sql_session *session, struct sql_prepared *prepared,
     *count_out = 0;
     arena_init(&arena);
     cx->arena = &arena;
+    struct acting outer = cx->acting;
+    cx->acting = statement->acting;
+    cx->acting.role = cx->acting.role != 0 ? cx->acting.role : outer.role;
     run__init(&run, session, prepared, &prepared->statements[0], &arena);
     run.cx.params = statement->params;
     run.cx.param_types = statement->param_types;
@@ -50,6 +53,7 @@ nested__run_prepared(struct sql_session *session, struct sql_prepared *prepared,
         *count_out = sink.row_count;
     }
     cx->arena = outer_arena;
+    cx->acting = outer;
     arena_deinit(&arena);
     return status;
 }

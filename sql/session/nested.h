@@ -18,6 +18,7 @@ struct nested_statement {
     unsigned param_count;
     const struct type *const *param_types;
     const struct value *params;
+    struct acting acting; /* role 0: the one that acts already */
     bool newest; /* in REPEATABLE READ, too, it sees what is committed now (txn/snapshot.h) */
 };
 

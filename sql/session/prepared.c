@@ -53,6 +53,13 @@ prepared__unref(struct sql_prepared *prepared)
     prepared__unref(owner);
 }
 
+static bool
+is_for_role(const struct plan_unit *unit, const struct sql_context *cx)
+{
+    return unit->acting.role == sql_role(cx) &&
+           memcmp(unit->acting.exempt, cx->acting.exempt, sizeof(cx->acting.exempt)) == 0;
+}
+
 /* Was it planned for the definitions of `catalog`, for the indexes that can be read now, and
  * for the settings that give a text its meaning? */
 static bool
@@ -60,6 +67,7 @@ unit_stands(const struct sql_session *session, const struct plan_unit *unit,
             const struct catalog *catalog)
 {
     return catalog_number(unit->catalog) == catalog_number(catalog) &&
+           is_for_role(unit, &session->cx) &&
            unit->index_changes == store_index_changes(session->cx.store) &&
            unit->meaning_changes == session->settings.meaning_changes;
 }
@@ -125,6 +133,7 @@ is_current(const struct sql_session *session, const struct sql_prepared *prepare
                                                                  catalog_number(own)
                                             : catalog_csn(unit->catalog).v == newest);
         current &= unit == NULL || unit->meaning_changes == session->settings.meaning_changes;
+        current &= unit == NULL || is_for_role(unit, &session->cx);
         if (!current || (unit != NULL && unit->now_was_read)) {
             return false;
         }
@@ -344,6 +353,8 @@ make_unit(struct sql_session *session, struct compiled *compiled, struct sql_pre
     unit->catalog = catalog_ref(session->cx.catalog);
     unit->index_changes = store_index_changes(session->cx.store); /* before it looks at them */
     unit->meaning_changes = session->settings.meaning_changes;
+    unit->acting = session->cx.acting;
+    unit->acting.role = sql_role(&session->cx);
     struct sql_context cx = session->cx;
     cx.arena = &unit->arena;
     cx.memory_limit_bytes = arena.budget_bytes;
@@ -360,6 +371,9 @@ make_unit(struct sql_session *session, struct compiled *compiled, struct sql_pre
         bind_query(&cx, statement__query(compiled->ast), &params, &unit->query);
     if (status == STATUS_OK && compiled->ast->kind == AST_DECLARE) {
         bind_as_cursor(&cx, unit->query);
+    }
+    if (status == STATUS_OK) {
+        status = query_authorize(&cx, unit->query);
     }
     if (status == STATUS_OK) {
         status = plan_query(&cx, unit->query, &unit->plan);

@@ -3,6 +3,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/session_internal.h"
 
+#include <stdio.h>
+
 bool
 sql_prepared_needs_primary(const struct sql_prepared *prepared)
 {
@@ -24,6 +26,24 @@ sql_session_keeps(struct sql_session *session)
 {
     return portal__any_held(session) || temporary_used(&session->cx) ||
            !list_empty(&session->advisory.of_session);
+}
+
+uint64_t
+sql_role_changes(const struct sql_session *session)
+{
+    return session->settings.role_changes;
+}
+
+void
+sql_role_statements(const struct sql_session *session, char text_out[SQL_ROLE_TEXT_MAX])
+{
+    struct buf text = BUF_EMPTY;
+    buf_append_text(&text, "SET SESSION AUTHORIZATION ");
+    catalog_quote_identifier(settings_get(&session->settings, "session_authorization"), &text);
+    buf_append_text(&text, "; SET ROLE ");
+    catalog_quote_identifier(settings_get(&session->settings, "role"), &text);
+    snprintf(text_out, SQL_ROLE_TEXT_MAX, "%.*s", (int)text.size, (const char *)text.data);
+    buf_deinit(&text);
 }
 
 /* Read by a session whose reads are strong: only the primary can find out what is newest. */
@@ -178,6 +198,10 @@ tell_own(const struct ast_statement *ast, struct sql_part *part)
         break;
     default:
         return;
+    }
+    if (part->own == SQL_OWN_SETTING && settings_role_id(name) != SETTING_COUNT) {
+        part->own = SQL_OWN_ROLE;
+        name = settings_role_id(name) == SETTING_ROLE ? "role" : ""; /* "" replaces both */
     }
     part->name = slice_from_text(name);
 }

@@ -667,6 +667,7 @@ run__plan_query(struct sql_session *session, const struct ast_statement *stateme
         status = bind_query(cx, statement, NULL, query_out);
     }
     TRY(status);
+    TRY(query_authorize(cx, *query_out));
     return plan_query(cx, *query_out, plan_out);
 }
 

@@ -11,20 +11,35 @@
 
 #include <stdlib.h>
 
-/* The role and the database, looked up in a transaction of their own. */
+/* Before the first statement, the catalogs are read in a transaction of their own. */
 static enum status
-check_login(struct sql_session *session, struct diag *diag)
+begin_startup(struct sql_session *session, struct diag *diag)
 {
     TRY(session__begin(session, BLOCK_IMPLICIT, diag));
     session->cx.diag = diag;
     session->cx.arena = &session->statement;
-    enum status status = session__snapshot(session, diag);
-    if (status == STATUS_OK) {
-        status =
-            catalog_check_login(&session->cx, session->user, session->database, &session->role);
-    }
+    return session__snapshot(session, diag);
+}
+
+static enum status
+end_startup(struct sql_session *session, enum status status)
+{
     session__abort(session, BLOCK_NONE);
     return status;
+}
+
+static enum status
+log_in(struct sql_session *session, struct diag *diag)
+{
+    struct role role;
+    TRY(begin_startup(session, diag));
+    TRY(catalog_check_login(&session->cx, session->user, session->database, &role));
+    mutex_lock(&session->engine->sessions_mu);
+    session->login_role = role.id;
+    mutex_unlock(&session->engine->sessions_mu);
+    TRY(settings_set_role(&session->settings, SETTING_SESSION_AUTHORIZATION, &role,
+                          SCOPE_STARTUP, diag));
+    return session__apply_role_settings(session);
 }
 
 static void
@@ -43,7 +58,8 @@ fill_context(struct sql_session *session)
         .rng = &session->rng,
         .key_events = &session->key_events,
         .temporary = &session->temporary,
-        .user = session->user,
+        .roles = &session->settings.roles,
+        .access_cache = &session->access_cache,
         .database = session->database,
         .search_path = &session->settings.search_path,
         .style = &session->settings.style,
@@ -90,7 +106,6 @@ sql_session_open(struct sql_engine *engine, const struct sql_session_options *op
                               ? "15.0"
                               : host->server_version(engine->options.host_arg),
         .cluster_name = engine->options.cluster_name,
-        .user = session->user,
         .max_connections = engine->options.max_connections,
         .port = options->server.port,
         .reserved_connections = engine->options.reserved_connections,
@@ -102,7 +117,7 @@ sql_session_open(struct sql_engine *engine, const struct sql_session_options *op
     mutex_lock(&engine->sessions_mu);
     list_push_back(&engine->sessions, &session->link);
     mutex_unlock(&engine->sessions_mu);
-    enum status status = check_login(session, diag);
+    enum status status = end_startup(session, log_in(session, diag));
     if (status != STATUS_OK) {
         sql_session_close(session);
         return status;
@@ -204,7 +219,19 @@ sql_setting(struct sql_session *session, const char *name)
 enum status
 sql_set(struct sql_session *session, const char *name, const char *value, struct diag *diag)
 {
-    return settings_set_startup(&session->settings, name, value, diag);
+    const char *reported;
+    if (settings_role_id(name) == SETTING_SESSION_AUTHORIZATION) {
+        return STATUS_OK; /* the login overrides it, as in PostgreSQL */
+    }
+    if (!session__guards_setting(name)) {
+        return settings_set_startup(&session->settings, name, value, diag);
+    }
+    if (strcmp(settings_get(&session->settings, name), value) == 0) {
+        return STATUS_OK; /* a router repeats what ALTER ROLE .. SET has given */
+    }
+    TRY(begin_startup(session, diag));
+    return end_startup(session,
+                       session__set(&session->cx, name, value, SCOPE_STARTUP, &reported));
 }
 
 void
@@ -304,8 +331,8 @@ hook_set_setting(struct sql_context *cx, const char *name, const char *value, bo
     if (is_mode) {
         return STATUS_OK;
     }
-    TRY(settings_set(&cx->session->settings, name, value, is_local, true, &reported, cx->diag));
-    if (!is_local) {
+    TRY(session__set(cx, name, value, is_local ? SCOPE_LOCAL : SCOPE_SESSION, &reported));
+    if (!is_local && settings_role_id(name) == SETTING_COUNT) { /* see sql_role_statements() */
         session__note_configured(cx->session, name);
     }
     return STATUS_OK;
@@ -327,21 +354,57 @@ interrupt(struct sql_session *session, bool terminates)
     return true;
 }
 
-static bool
-hook_interrupt(struct sql_context *cx, uint64_t session_no, bool terminates)
+/* The caller holds sessions_mu. A session that has not logged in yet is not found. */
+static struct sql_session *
+find_session(struct sql_engine *engine, uint64_t session_no)
 {
-    struct sql_engine *engine = cx->engine;
-    bool found = false;
-    mutex_lock(&engine->sessions_mu);
     LIST_EACH(it, &engine->sessions)
     {
         struct sql_session *session = LIST_ITEM(it, struct sql_session, link);
-        if (session->session_no == session_no) {
-            found = interrupt(session, terminates);
+        if (session->session_no == session_no && session->login_role != 0) {
+            return session;
         }
     }
+    return NULL;
+}
+
+static enum status
+check_interrupt(struct sql_context *cx, uint32_t role, bool terminates)
+{
+    bool is_superuser, inherits, signals;
+    TRY(access_has_attribute(cx, role, ROLE_SUPERUSER, &is_superuser));
+    if (is_superuser) {
+        return access_require_attribute(
+            cx, ROLE_SUPERUSER,
+            terminates ? "must be a superuser to terminate superuser process"
+                       : "must be a superuser to cancel superuser query");
+    }
+    TRY(access_is_member(cx, sql_role(cx), MEMBERSHIP_INHERITED, role, &inherits));
+    TRY(access_is_member(cx, sql_role(cx), MEMBERSHIP_INHERITED, ROLE_SIGNAL_BACKEND_OID,
+                         &signals));
+    return inherits || signals
+               ? STATUS_OK
+               : access_deny(
+                     cx, "must be a member of the role whose %s or member of pg_signal_backend",
+                     terminates ? "process is being terminated" : "query is being canceled");
+}
+
+static enum status
+hook_interrupt(struct sql_context *cx, uint64_t session_no, bool terminates, bool *found_out)
+{
+    struct sql_engine *engine = cx->engine;
+    mutex_lock(&engine->sessions_mu);
+    struct sql_session *session = find_session(engine, session_no);
+    uint32_t role = session != NULL ? session->login_role : 0;
     mutex_unlock(&engine->sessions_mu);
-    return found;
+    TRY(role == 0 ? STATUS_OK
+                  : check_interrupt(cx, role, terminates)); /* it may wait for pages */
+    mutex_lock(&engine->sessions_mu);
+    session = find_session(engine, session_no);
+    *found_out =
+        session != NULL && session->login_role == role && interrupt(session, terminates);
+    mutex_unlock(&engine->sessions_mu);
+    return STATUS_OK;
 }
 
 void

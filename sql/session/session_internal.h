@@ -15,9 +15,10 @@
 #include "base/list.h"
 #include "base/names.h"
 #include "sql/bind/bind.h"
+#include "sql/catalog/access.h"
 #include "sql/catalog/catalog_change.h"
+#include "sql/catalog/policy.h"
 #include "sql/catalog/references.h"
-#include "sql/catalog/roles.h"
 #include "sql/catalog/temporary.h"
 #include "sql/exec/exec.h"
 #include "sql/exec/key_events.h"
@@ -57,6 +58,7 @@ struct plan_unit {
     struct catalog *catalog;  /* reference: definitions that the plan borrows */
     uint64_t index_changes;   /* store_index_changes() when it was planned */
     uint64_t meaning_changes; /* settings.meaning_changes when it was planned */
+    struct acting acting;     /* the role that it was planned for */
     struct query *query;
     struct plan *plan;
     struct execution *idle; /* of an earlier run, for the next */
@@ -192,7 +194,7 @@ struct sql_session {
     struct sql_context cx;  /* template of each run's; its catalog is the session's reference */
     struct arena statement; /* of utility statements and scripts: reset at each */
     char *user, *database;
-    uint32_t role; /* the id of `user` */
+    uint32_t login_role; /* the id of `user` */
     uint64_t session_no;
     struct waiter *waiter;
     void (*committed)(void *arg);
@@ -236,6 +238,7 @@ struct sql_session {
     struct key_events key_events;
     struct buf key_timing; /* of SET CONSTRAINTS: struct key_timing, the newest counts */
     struct key_statement key_statements[KEY_STATEMENTS];
+    struct access_cache access_cache;
 
     struct list texts; /* sql_prepared by text, newest first */
     unsigned text_count;
@@ -257,6 +260,22 @@ struct sql_session {
 /* With what changes by itself brought up to date. */
 const struct settings *session__settings(struct sql_session *session);
 bool session__in_recovery(struct sql_context *cx); /* this node is a replica */
+
+/* ---- identity.c ---- */
+/* Lets a statement that takes no snapshot look at the catalogs. The flag is for
+ * session__end_lookup(). */
+MUST_CHECK enum status session__begin_lookup(struct sql_session *session, bool *is_first_out);
+void session__end_lookup(struct sql_session *session, bool is_first);
+/* Does a change of this setting depend on privileges? Then session__set() needs a snapshot. */
+bool session__guards_setting(const char *name);
+/* 40001 if the current role has lost an attribute or a membership since the snapshot. */
+MUST_CHECK enum status session__check_role_stands(struct sql_context *cx);
+bool session__is_superuser_setting(const char *name);
+/* At the login: what ALTER ROLE .. SET has stored becomes the defaults. */
+MUST_CHECK enum status session__apply_role_settings(struct sql_session *session);
+/* settings_set() with the checks of privileges. `value` NULL: the default. */
+MUST_CHECK enum status session__set(struct sql_context *cx, const char *name, const char *value,
+                                    enum setting_scope scope, const char **reported_out);
 
 /* ---- transaction.c ---- */
 MUST_CHECK enum status session__begin(struct sql_session *session, enum block block,
@@ -410,6 +429,8 @@ void utility__run(struct sql_session *session, struct run *run, struct sql_sink 
 MUST_CHECK enum status utility__init_execute(struct sql_session *session,
                                              const struct ast_execute *execute,
                                              struct run *run_out);
+/* The values of a SET as the text of the setting. */
+const char *utility__set_text(struct arena *arena, const struct ast_set *set);
 const struct type *explain__result_type(const struct ast_explain *explain);
 /* Columns of SHOW, EXPLAIN and EXECUTE. */
 MUST_CHECK enum status utility__describe(struct sql_session *session,
@@ -496,8 +517,13 @@ MUST_CHECK enum status ddl__check_field_unindexed(struct sql_context *cx,
                                                   const struct table_def *relation);
 MUST_CHECK enum status ddl__check_free_type(struct sql_context *cx, uint32_t schema,
                                             const char *name);
-/* May the role (NULL: the user) own objects? */
-MUST_CHECK enum status ddl__check_owner(struct sql_context *cx, const char *name);
+/* OWNER TO of an object in `schema` (0: in none). `role` is as in ast_role.h. */
+MUST_CHECK enum status ddl__change_owner(struct sql_context *cx, struct object_ref ref,
+                                         uint32_t schema, const char *role);
+/* catalog_get_table() of a relation that the current role owns. ddl__find_table(),
+ * ddl__find_relation() and ddl__find_type() require that, too. */
+MUST_CHECK enum status ddl__get_owned(struct sql_context *cx, const struct ast_relation *name,
+                                      const struct table_def **table_out);
 /* The type, or 42704. */
 MUST_CHECK enum status ddl__find_type(struct sql_context *cx, const struct ast_relation *name,
                                       const struct type **type_out);

@@ -63,7 +63,28 @@ analyze_table(const struct analyzing *a, const struct task *task)
                               (int32_t)MIN(pages, (uint64_t)INT32_MAX));
 }
 
+/* The owners of the table and of the database may. Others get a warning. */
+static enum status
+may_maintain(struct sql_context *cx, const struct table_def *table, const char *verb,
+             bool *may_out)
+{
+    uint32_t on_table, on_database;
+    TRY(access_rights(cx, sql_role(cx), (struct object_ref){ACL_RELATION, table->id.v, 0},
+                      &on_table));
+    TRY(access_rights(cx, sql_role(cx),
+                      (struct object_ref){ACL_DATABASE, DATABASE_POSTGRES_OID, 0},
+                      &on_database));
+    *may_out = ((on_table | on_database) & RIGHT_OWNER) != 0;
+    if (!*may_out) {
+        session__notice(cx->session, cx->session->sink, "WARNING", SQLSTATE_WARNING,
+                        "skipping \"%s\" --- only %s or database owner can %s it", table->name,
+                        table->id.v < CATALOG_OBJECT_ID_END ? "superuser" : "table", verb);
+    }
+    return STATUS_OK;
+}
+
 struct collecting {
+    const char *verb;
     struct buf *tasks;
     const char *schema; /* NULL: any */
 };
@@ -71,10 +92,13 @@ struct collecting {
 static enum status
 collect_task(void *arg, struct sql_context *cx, const struct table_def *table)
 {
-    UNUSED(cx);
+    bool may = false;
     const struct collecting *collecting = arg;
     if (relation_stores_rows(table) &&
         (collecting->schema == NULL || strcmp(collecting->schema, table->schema_name) == 0)) {
+        TRY(may_maintain(cx, table, collecting->verb, &may));
+    }
+    if (may) {
         const struct task task = {.table = table->id};
         buf_append(collecting->tasks, &task, sizeof(task));
     }
@@ -82,9 +106,9 @@ collect_task(void *arg, struct sql_context *cx, const struct table_def *table)
 }
 
 static enum status
-collect_schema(struct sql_context *cx, const char *schema, struct buf *tasks)
+collect_schema(struct sql_context *cx, const char *schema, const char *verb, struct buf *tasks)
 {
-    struct collecting collecting = {.tasks = tasks, .schema = schema};
+    struct collecting collecting = {.tasks = tasks, .verb = verb, .schema = schema};
     uint32_t id = 1;
     if (schema != NULL) {
         TRY(catalog_schema_id(cx, schema, &id));
@@ -125,14 +149,16 @@ collect_tables(struct sql_session *session, const struct ast_vacuum *vacuum, con
 {
     struct sql_context *cx = &session->cx;
     if (vacuum->table_count == 0) {
-        return collect_schema(cx, vacuum->schema, tasks);
+        return collect_schema(cx, vacuum->schema, verb, tasks);
     }
     for (unsigned i = 0; i < vacuum->table_count; i++) {
         const struct ast_relation *relation = &vacuum->tables[i].table;
         const struct table_def *table;
         const struct ast_name_list *columns = &vacuum->tables[i].columns;
         TRY(find_table(session, relation, verb, sink, &table));
-        if (table == NULL) {
+        bool may = false;
+        TRY(table == NULL ? STATUS_OK : may_maintain(cx, table, verb, &may));
+        if (!may) {
             continue;
         }
         struct task task = {.table = table->id};

@@ -14,8 +14,14 @@ apply_setting(struct sql_session *session, const char *name, const char *value, 
               struct sql_sink *sink)
 {
     const char *reported = NULL;
-    TRY(settings_set(&session->settings, name, value, is_local, true, &reported,
-                     session->cx.diag));
+    bool is_first = false;
+    TRY(session__guards_setting(name) ? session__begin_lookup(session, &is_first) : STATUS_OK);
+    TRY(session__set(&session->cx, name, value, is_local ? SCOPE_LOCAL : SCOPE_SESSION,
+                     &reported));
+    session__end_lookup(session, is_first);
+    if (settings_role_id(name) != SETTING_COUNT && sink->parameter != NULL) {
+        sink->parameter(sink, "is_superuser", sql_setting(session, "is_superuser"));
+    }
     txn_set_lock_timeout(session->txn, session->settings.lock_timeout_ns);
     if (reported != NULL && sink->parameter != NULL) {
         sink->parameter(sink, reported, sql_setting(session, reported));
@@ -25,8 +31,8 @@ apply_setting(struct sql_session *session, const char *name, const char *value, 
 
 /* SET x TO a, b: one text. Names of schemas are quoted: SET search_path = '' names one schema
  * with an empty name, which does not exist. */
-static const char *
-join_values(struct arena *arena, const struct ast_set *set)
+const char *
+utility__set_text(struct arena *arena, const struct ast_set *set)
 {
     bool quotes = strcasecmp(set->name, "search_path") == 0;
     struct buf text = BUF_EMPTY;
@@ -166,7 +172,7 @@ statement__set(struct sql_session *session, struct run *run, struct sql_sink *si
     switch (set->kind) {
     case AST_SET_VALUE:
         TRY(check_one_value(&session->cx, set));
-        return apply_setting(session, set->name, join_values(session->cx.arena, set),
+        return apply_setting(session, set->name, utility__set_text(session->cx.arena, set),
                              set->local, sink);
     case AST_SET_DEFAULT:
     case AST_SET_RESET:
@@ -340,6 +346,8 @@ statement__discard(struct sql_session *session, struct run *run, struct sql_sink
     switch (target) {
     case AST_DISCARD_ALL:
         TRY(session__forbid_block(session, "DISCARD ALL", session->cx.diag));
+        TRY(settings_set_role(&session->settings, SETTING_SESSION_AUTHORIZATION, NULL,
+                              SCOPE_SESSION, session->cx.diag));
         settings_reset_all(&session->settings, true);
         prepared__close_all(session);
         portal__close_held(session);
@@ -374,6 +382,15 @@ statement__unlisten(struct sql_session *session, struct run *run, struct sql_sin
 }
 
 /* ---- LOCK ---- */
+static uint32_t
+rights_for_lock(int mode)
+{
+    return mode == TABLE_LOCK_ACCESS_SHARE
+               ? RIGHT_SELECT
+               : RIGHT_UPDATE | RIGHT_DELETE | RIGHT_TRUNCATE |
+                     (mode == TABLE_LOCK_ROW_EXCLUSIVE ? RIGHT_INSERT : 0);
+}
+
 enum status
 statement__lock(struct sql_session *session, struct run *run, struct sql_sink *sink,
                 struct sql_result *result)
@@ -400,6 +417,7 @@ statement__lock(struct sql_session *session, struct run *run, struct sql_sink *s
             return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                              "\"%s\" is not a table", table->name);
         }
+        TRY(access_require(cx, ACL_RELATION, table->id.v, rights_for_lock(lock->mode)));
         enum status status = table_lock(cx->txn, table->id, (enum table_lock_mode)lock->mode,
                                         lock->nowait ? LOCK_NOWAIT : LOCK_WAIT, cx->diag);
         if (status == STATUS_CONFLICT && lock->nowait) {
@@ -430,7 +448,15 @@ statement__checkpoint(struct sql_session *session, struct run *run, struct sql_s
     UNUSED(run);
     UNUSED(sink);
     UNUSED(result);
-    const struct sql_context *cx = &session->cx;
+    struct sql_context *cx = &session->cx;
+    bool is_first, may;
+    TRY(session__begin_lookup(session, &is_first));
+    TRY(access_is_member(cx, sql_role(cx), MEMBERSHIP_INHERITED, ROLE_CHECKPOINT_OID, &may));
+    session__end_lookup(session, is_first);
+    if (!may) {
+        return access_deny(
+            cx, "must be superuser or have privileges of pg_checkpoint to do CHECKPOINT");
+    }
     return cx->host->checkpoint(cx->host_arg, session->waiter, cx->diag);
 }
 
@@ -459,6 +485,18 @@ run_function(enum ast_statement_kind kind)
     return functions[kind];
 }
 
+static enum status
+require_superuser(struct sql_session *session, const char *tag)
+{
+    struct sql_context *cx = &session->cx;
+    bool is_first;
+    TRY(session__begin_lookup(session, &is_first));
+    TRY(access_require_attribute(
+        cx, ROLE_SUPERUSER, arena_printf(cx->arena, "must be superuser to execute %s", tag)));
+    session__end_lookup(session, is_first);
+    return STATUS_OK;
+}
+
 void
 utility__run(struct sql_session *session, struct run *run, struct sql_sink *sink,
              struct sql_result *result)
@@ -469,6 +507,12 @@ utility__run(struct sql_session *session, struct run *run, struct sql_sink *sink
     enum status status = STATUS_OK;
     if ((statement_kind(ast->kind)->flags & STATEMENT_WRITES) != 0) {
         status = session__forbid_read_only(session, ast->tag);
+        if (status == STATUS_OK && session->repeatable_read) {
+            status = session__check_role_stands(&session->cx);
+        }
+    }
+    if (status == STATUS_OK && (statement_kind(ast->kind)->flags & STATEMENT_ANY_ROLE) == 0) {
+        status = require_superuser(session, ast->tag);
     }
     bool may_end_run = ast->kind == AST_VACUUM; /* it may free `run` */
     if (status == STATUS_OK) {

@@ -85,9 +85,39 @@ set_value(const struct settings *settings, size_t slot)
     return it->value != NULL ? it->value : it->startup;
 }
 
+static bool
+holds_role(size_t slot)
+{
+    return slot == SETTING_ROLE || slot == SETTING_SESSION_AUTHORIZATION;
+}
+
+/* Such a slot holds "16400s:name": the role's id, 's' for a superuser, and its name. */
+static struct role
+role_in(const char *value)
+{
+    struct role role = {.name = "none"};
+    if (value != NULL) {
+        char *end;
+        role.id = (uint32_t)strtoul(value, &end, 10);
+        role.flags[ROLE_SUPERUSER] = *end == 's';
+        role.name = end + 2;
+    }
+    return role;
+}
+
+static struct role
+current_role(const struct settings *settings)
+{
+    struct role role = role_in(set_value(settings, SETTING_ROLE));
+    return role.id != 0 ? role : role_in(set_value(settings, SETTING_SESSION_AUTHORIZATION));
+}
+
 static const char *
 value_of(const struct settings *settings, size_t slot)
 {
+    if (holds_role(slot)) {
+        return role_in(set_value(settings, slot)).name;
+    }
     if (settings->slots[slot].value != NULL) {
         return settings->slots[slot].value;
     }
@@ -98,8 +128,8 @@ value_of(const struct settings *settings, size_t slot)
         return facts->server_version;
     case SETTING_CLUSTER_NAME:
         return facts->cluster_name;
-    case SETTING_SESSION_AUTHORIZATION:
-        return facts->user;
+    case SETTING_IS_SUPERUSER:
+        return current_role(settings).flags[ROLE_SUPERUSER] ? "on" : "off";
     case SETTING_MAX_CONNECTIONS:
         return settings->max_connections;
     case SETTING_SUPERUSER_RESERVED_CONNECTIONS:
@@ -195,6 +225,9 @@ note_change(struct settings *settings)
     settings->work_bytes = (uint64_t)number_of(settings, SETTING_WORK_MEM) << 10;
     int64_t temp_kib = (int64_t)number_of(settings, SETTING_TEMP_FILE_LIMIT);
     settings->temp_limit_bytes = temp_kib < 0 ? 0 : MAX((uint64_t)temp_kib << 10, 1U);
+    settings->roles =
+        (struct session_roles){role_in(set_value(settings, SETTING_SESSION_AUTHORIZATION)).id,
+                               current_role(settings).id};
     settings->search_path = value_of(settings, SETTING_SEARCH_PATH);
     note_style(settings);
 }
@@ -205,8 +238,9 @@ replace_value(struct settings *settings, size_t slot, char *value)
 {
     bool has_meaning = slot == SETTING_SEARCH_PATH || slot == SETTING_TIMEZONE ||
                        slot == SETTING_DATESTYLE || slot == SETTING_INTERVALSTYLE ||
-                       slot == SETTING_BYTEA_OUTPUT;
+                       slot == SETTING_BYTEA_OUTPUT || slot == SETTING_ROW_SECURITY;
     settings->meaning_changes += has_meaning;
+    settings->role_changes += holds_role(slot) && value != settings->slots[slot].value;
     memory_free(settings->slots[slot].value);
     settings->slots[slot].value = value;
 }
@@ -350,11 +384,55 @@ settings_set_startup(struct settings *settings, const char *name, const char *va
     return STATUS_OK;
 }
 
+static const char *
+startup_value(const struct settings *settings, size_t slot)
+{
+    const char *value = settings->slots[slot].startup;
+    return holds_role(slot) ? role_in(value).name : value;
+}
+
+enum setting_id
+settings_role_id(const char *name)
+{
+    return strcasecmp(name, "role") == 0                    ? SETTING_ROLE
+           : strcasecmp(name, "session_authorization") == 0 ? SETTING_SESSION_AUTHORIZATION
+                                                            : SETTING_COUNT;
+}
+
+enum status
+settings_set_role(struct settings *settings, enum setting_id id, const struct role *role,
+                  enum setting_scope scope, struct diag *diag)
+{
+    char text[SETTING_VALUE_MAX], *value = NULL;
+    if (settings->undo_count >= UNDO_COUNT_FREE && !memory_has_room(MEMORY_TINY_BYTES)) {
+        return memory_report(diag);
+    }
+    if (id == SETTING_SESSION_AUTHORIZATION && scope != SCOPE_STARTUP) {
+        TRY(settings_set_role(settings, SETTING_ROLE,
+                              role == NULL ? NULL : &(struct role){.name = "none"}, scope,
+                              diag));
+    }
+    if (role != NULL) {
+        snprintf(text, sizeof(text), "%u%c:%s", role->id,
+                 role->flags[ROLE_SUPERUSER] ? 's' : '-', role->name);
+        value = memory_strdup_anyway(text);
+    }
+    if (scope == SCOPE_STARTUP) {
+        memory_free(settings->slots[id].startup);
+        settings->slots[id].startup = value;
+    } else {
+        push_undo(settings, id, scope == SCOPE_LOCAL);
+        replace_value(settings, id, value);
+    }
+    note_change(settings);
+    return STATUS_OK;
+}
+
 void
 settings_reset_all(struct settings *settings, bool in_transaction)
 {
     for (size_t i = 0; i < settings->slot_count; i++) {
-        if (settings->slots[i].value != NULL) {
+        if (settings->slots[i].value != NULL && !holds_role(i)) {
             if (in_transaction) {
                 push_undo(settings, i, false);
             }
@@ -424,8 +502,8 @@ settings_each_startup(const struct settings *settings,
                       void (*each)(void *arg, const char *name, const char *value), void *arg)
 {
     for (size_t i = 0; i < settings->slot_count; i++) {
-        if (settings->slots[i].startup != NULL) {
-            each(arg, name_of(settings, i), settings->slots[i].startup);
+        if (settings->slots[i].startup != NULL && i != SETTING_SESSION_AUTHORIZATION) {
+            each(arg, name_of(settings, i), startup_value(settings, i));
         }
     }
 }
@@ -465,8 +543,9 @@ settings_view(const struct settings *settings, struct view_rows *rows)
         v[7] = text_value(types[setting->type]);
         v[8] = text_value(slot->value == NULL ? "default" : "session");
         v[12] = text_value(setting->value);
-        v[13] = text_value(slot->startup != NULL ? arena_strdup(rows->arena, slot->startup)
-                                                 : setting->value);
+        v[13] = text_value(slot->startup != NULL
+                               ? arena_strdup(rows->arena, startup_value(settings, i))
+                               : setting->value);
         v[16] = (struct value){.b = 0};
     }
 }

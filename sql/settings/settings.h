@@ -12,6 +12,7 @@
 #pragma once
 
 #include "sql/catalog/catalog_change.h"
+#include "sql/catalog/roles.h"
 #include "sql/settings/settings_value.h"
 
 /* A value of the session. The first SETTING_COUNT are those of settings.def, in its order;
@@ -31,7 +32,6 @@ struct setting_undo {
 /* What the settings that are only shown are taken from; texts are borrowed. */
 struct settings_facts {
     const char *server_version, *cluster_name;
-    const char *user;
     int64_t max_connections, reserved_connections, port; /* 0: the setting's default */
     bool has_tls;
     struct zones *zones;
@@ -57,7 +57,9 @@ struct settings {
     /* Counts changes of what the meaning of a statement's text depends on: search_path and the
      * style of texts. A plan made before such a change is made anew. */
     uint64_t meaning_changes;
+    uint64_t role_changes;
     /* read on every statement */
+    struct session_roles roles;
     const char *search_path; /* borrowed from its slot */
     struct text_style style;
     bool read_only, repeatable_read;
@@ -80,6 +82,14 @@ MUST_CHECK enum status settings_set(struct settings *settings, const char *name,
 /* A start-up packet's: RESET goes back to it. */
 MUST_CHECK enum status settings_set_startup(struct settings *settings, const char *name,
                                             const char *value, struct diag *diag);
+/* SETTING_ROLE or SETTING_SESSION_AUTHORIZATION; SETTING_COUNT for any other name. */
+enum setting_id settings_role_id(const char *name);
+enum setting_scope { SCOPE_SESSION, SCOPE_LOCAL, SCOPE_STARTUP };
+/* Only this changes those two settings. `role` NULL: the default; id 0: NONE. */
+MUST_CHECK enum status settings_set_role(struct settings *settings, enum setting_id id,
+                                         const struct role *role, enum setting_scope scope,
+                                         struct diag *diag);
+/* Leaves the roles as they are. */
 void settings_reset_all(struct settings *settings, bool in_transaction);
 size_t settings_mark(const struct settings *settings);
 void settings_rollback(struct settings *settings, size_t mark);

@@ -22,7 +22,8 @@ fetch_source() {
         apt-get "${options[@]}" update -qq && apt-get "${options[@]}" source -qq --download-only postgresql-15
     ) >"$WORK/log" 2>&1 || { cat "$WORK/log" >&2; exit 2; }
     mkdir -p "$CACHE/postgresql"
-    tar -C "$CACHE/postgresql" --strip-components=1 -xf "$apt"/postgresql-15_*.orig.tar.* --wildcards '*/src/test/regress/*'
+    tar -C "$CACHE/postgresql" --strip-components=1 -xf "$apt"/postgresql-15_*.orig.tar.* --wildcards '*/src/test/regress/*' '*/unsafe_tests/sql/rolenames.sql'
+    mv "$SUITE/../modules/unsafe_tests/sql/rolenames.sql" "$SUITE/sql" # not in the schedule; it runs when it is named
 }
 
 debian_uri() {

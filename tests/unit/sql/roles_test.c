@@ -36,7 +36,7 @@ expect(struct lab_session *session, const char *text, const char *part)
 }
 
 static void
-login__plain_role__is_described_and_gets_no_session(void **state)
+login__plain_role__is_described_and_needs_connect(void **state)
 {
     (void)state;
     struct lab lab;
@@ -46,6 +46,7 @@ login__plain_role__is_described_and_gets_no_session(void **state)
     expect(&s, "CREATE USER ann PASSWORD 'oar' CONNECTION LIMIT 2 VALID UNTIL '1960-01-01'",
            "CREATE ROLE");
     expect(&s, "CREATE ROLE crew ROLE ann; CREATE ROLE fleet ROLE crew", "CREATE ROLE");
+    expect(&s, "REVOKE CONNECT ON DATABASE postgres FROM PUBLIC", "REVOKE");
     lab.is_replica = true;
     struct diag diag = {0};
     struct sql_login login;
@@ -68,8 +69,10 @@ login__plain_role__is_described_and_gets_no_session(void **state)
     struct sql_session_options options = {
         .user = "ann", .database = "postgres", .waiter = &s.waiter};
     struct sql_session *session;
-    assert_int_equal(sql_session_open(lab.engine, &options, &session, &diag),
-                     STATUS_UNSUPPORTED);
+    assert_int_equal(sql_session_open(lab.engine, &options, &session, &diag), STATUS_INVALID);
+    options.database = "template1";
+    assert_int_equal(sql_session_open(lab.engine, &options, &session, &diag), STATUS_INVALID);
+    assert_string_equal(diag.sqlstate, "42501");
     lab_disconnect(&s);
     lab_close(&lab);
 }
@@ -88,13 +91,24 @@ roles__stale_snapshot_or_missing_feature__is_refused(void **state)
     expect(&a, "GRANT x TO y", "GRANT ROLE");
     expect(&b, "GRANT y TO x", "40001");
     expect(&b, "ROLLBACK", "ROLLBACK");
-    expect(&a, "SET ROLE x", "0A000");
-    expect(&a, "SET SESSION AUTHORIZATION x", "0A000");
     expect(&a, "ALTER ROLE postgres NOLOGIN", "0A000");
     expect(&a, "ALTER ROLE x PASSWORD 'caf\xc3\xa9'", "0A000");
     expect(&a, "ALTER ROLE x PASSWORD 'md50123456789abcdef0123456789abcdef'", "0A000");
-    expect(&a, "CREATE SCHEMA AUTHORIZATION x", "0A000");
-    expect(&a, "SELECT has_table_privilege('x', 'pg_authid', 'SELECT')", "0A000");
+    expect(&a, "REVOKE ALL ON FUNCTION pg_sleep FROM PUBLIC", "0A000");
+    expect(&a, "REVOKE ALL ON TYPE int4 FROM PUBLIC", "0A000");
+    expect(&a, "GRANT SET ON PARAMETER work_mem TO x", "0A000");
+    expect(&a, "CREATE TABLE t (a int UNIQUE REFERENCES t (a)); ALTER TABLE t OWNER TO x",
+           "ALTER TABLE");
+    expect(&a, "SET ROLE x; ALTER TABLE t DISABLE TRIGGER ALL", "42501");
+    expect(&a, "SET ROLE x; SELECT pg_get_expr('''00''::\"$\".\"1007\"', 0)", "42501");
+    expect(&b, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", "SELECT 1");
+    expect(&a, "ALTER ROLE y RENAME TO z", "ALTER ROLE");
+    expect(&b, "GRANT SELECT ON t TO y", "40001");
+    expect(&b, "ROLLBACK", "ROLLBACK");
+    expect(&b, "ALTER ROLE z SUPERUSER; SET ROLE z", "SET");
+    expect(&b, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", "SELECT 1");
+    expect(&a, "ALTER ROLE z NOSUPERUSER", "ALTER ROLE");
+    expect(&b, "GRANT SELECT ON pg_authid TO z", "40001");
     lab_disconnect(&a);
     lab_disconnect(&b);
     lab_close(&lab);
@@ -105,7 +119,7 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(verifier__example_of_rfc_7677__matches_only_when_whole),
-        cmocka_unit_test(login__plain_role__is_described_and_gets_no_session),
+        cmocka_unit_test(login__plain_role__is_described_and_needs_connect),
         cmocka_unit_test(roles__stale_snapshot_or_missing_feature__is_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -68,8 +68,7 @@ func__recorded_cases__same_as_postgresql(void **state)
     arena_init(&arena);
     struct rng rng;
     rng_seed(&rng, 1);
-    struct sql_context cx = {
-        .arena = &arena, .rng = &rng, .user = "postgres", .database = "postgres"};
+    struct sql_context cx = {.arena = &arena, .rng = &rng, .database = "postgres"};
     unsigned failed = 0;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         failed += !case_holds(&cases[i], &cx);
@@ -172,7 +171,7 @@ func__extreme_arguments__answer_or_fail(void **state)
     unsigned count = 0;
     arena_init(&arena);
     rng_seed(&rng, 5);
-    struct sql_context cx = {.arena = &arena, .rng = &rng, .user = "u", .database = "d"};
+    struct sql_context cx = {.arena = &arena, .rng = &rng, .database = "d"};
     const struct func *funcs = func_table(&count);
     for (unsigned i = 0; i < count; i++) {
         bool callable = funcs[i].volatility != VOLATILITY_VOLATILE && funcs[i].oid != 0;

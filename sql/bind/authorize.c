@@ -1,0 +1,278 @@
+/* authorize.c: the privileges that a bound statement needs on its tables, views and columns.
+ *
+ * Each query is checked for the owner of the view that it comes from. Functions and sequences
+ * are checked when they are called.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/authorize.h"
+
+/* The privileges that a query needs on one relation. */
+struct relation_need {
+    const struct table_def *table;
+    uint32_t role, rights;
+    uint32_t *columns; /* which of `rights` each column needs */
+    unsigned range_no;
+};
+
+static uint32_t
+role_of(const struct authorizer *a, const struct query *query)
+{
+    return query->view_owner != 0 ? query->view_owner : sql_role(a->cx);
+}
+
+static struct relation_need
+new_need(struct authorizer *a, const struct query *query, const struct table_def *table)
+{
+    return (struct relation_need){
+        .table = table,
+        .role = role_of(a, query),
+        .columns = arena_array(a->cx->arena, uint32_t, table->column_count + 1)};
+}
+
+static void
+need_column(struct relation_need *need, unsigned no, uint32_t rights)
+{
+    if (no < need->table->column_count) {
+        need->rights |= rights;
+        need->columns[no] |= rights;
+    }
+}
+
+/* expr_visit_fn */
+static void
+note_read(void *arg, struct expr *expr, unsigned depth)
+{
+    struct relation_need *need = arg;
+    if (expr->kind == EXPR_COLUMN && expr->column.level == depth &&
+        expr->column.range_no == need->range_no) {
+        need_column(need, expr->column.column_no, RIGHT_SELECT);
+    }
+}
+
+/* A privilege that no column needs in particular, as in count(*), may be held on any column. */
+static enum status
+check_need(struct authorizer *a, const struct relation_need *need)
+{
+    struct sql_context *cx = a->cx;
+    const struct object_ref ref = {ACL_RELATION, need->table->id.v, 0};
+    uint32_t held;
+    TRY(access_rights(cx, need->role, ref, &held));
+    if ((need->rights & ~held) == 0) {
+        return STATUS_OK;
+    }
+    TRY(access_any_column(cx, need->role, need->table, &held));
+    uint32_t missing = need->rights & ~held;
+    for (unsigned i = 0; missing == 0 && i < need->table->column_count; i++) {
+        if (need->columns[i] != 0) {
+            TRY(access_rights(cx, need->role, (struct object_ref){ACL_COLUMN, ref.id, i + 1},
+                              &held));
+            missing = need->columns[i] & need->rights & ~held;
+        }
+    }
+    if (missing != 0 && a->refused.id == 0) {
+        a->refused = ref;
+    }
+    return STATUS_OK;
+}
+
+/* ---- the relation that is changed ---- */
+
+/* Passes the columns that a change writes from a view to the relation below it. */
+static struct relation_need
+need_below(struct authorizer *a, const struct changed_view *view,
+           const struct relation_need *above)
+{
+    struct relation_need below = new_need(a, view->query, view->query->ranges[0].table);
+    query_walk(view->query, 0, note_read, &below);
+    for (unsigned i = 0; i < view->def->column_count; i++) {
+        const struct expr *target = view->query->targets[i].expr;
+        if (target->kind == EXPR_COLUMN) {
+            need_column(&below, target->column.column_no, above->columns[i]);
+        }
+    }
+    below.rights = above->rights;
+    return below;
+}
+
+/* `no` is a column of the table. Of a view, each column that stands for it is needed. */
+static void
+need_table_column(struct relation_need *need, const struct query *change, unsigned no,
+                  uint32_t right)
+{
+    if (change->view == NULL) {
+        need_column(need, no, right);
+        return;
+    }
+    for (unsigned i = 0; i < need->table->column_count; i++) {
+        const struct expr *column = change->view->columns[i];
+        if (column->kind == EXPR_COLUMN && column->column.column_no == no) {
+            need_column(need, i, right);
+        }
+    }
+}
+
+static void
+need_action(struct relation_need *need, const struct query *change,
+            const struct merge_action *action)
+{
+    uint32_t right = action->kind == QUERY_INSERT   ? RIGHT_INSERT
+                     : action->kind == QUERY_UPDATE ? RIGHT_UPDATE
+                     : action->kind == QUERY_DELETE ? RIGHT_DELETE
+                     : action->kind == QUERY_SELECT ? RIGHT_SELECT
+                                                    : 0;
+    need->rights |= right;
+    for (unsigned i = 0; i < action->assignment_count; i++) {
+        const struct assignment *one = &action->assignments[i];
+        if (!one->is_implied) {
+            need_table_column(need, change, one->column_no, right);
+        }
+    }
+}
+
+/* A conflict tells whether a key exists, so naming the key is reading it. */
+static void
+need_conflict(struct relation_need *need, const struct query *change)
+{
+    const struct conflict_clause *clause = change->conflict;
+    for (unsigned i = 0; i < change->table->index_count; i++) {
+        const struct index_def *index = &change->table->indexes[i];
+        bool is_arbiter = false;
+        for (unsigned k = 0; k < clause->arbiter_count; k++) {
+            is_arbiter |= clause->arbiters[k].v == index->id.v;
+        }
+        for (unsigned k = 0; is_arbiter && k < index->storage.column_count; k++) {
+            need->rights |= RIGHT_SELECT;
+            need_table_column(need, change, index->storage.columns[k].column_no, RIGHT_SELECT);
+        }
+    }
+    if (clause->updates) {
+        need_action(need, change,
+                    &(struct merge_action){.kind = QUERY_UPDATE,
+                                           .assignment_count = clause->assignment_count,
+                                           .assignments = clause->assignments});
+    }
+}
+
+/* Gives what is needed on the table below all views. */
+static enum status
+check_change(struct authorizer *a, const struct query *change, struct relation_need *need)
+{
+    *need = new_need(a, change, bind__named_relation(change));
+    need_action(need, change,
+                &(struct merge_action){.kind = change->kind,
+                                       .assignment_count = change->assignment_count,
+                                       .assignments = change->assignments});
+    for (unsigned i = 0; i < change->action_count; i++) {
+        need_action(need, change, &change->actions[i]);
+    }
+    for (unsigned i = 0; i < change->insert_column_count; i++) {
+        need_table_column(need, change, change->insert_columns[i], RIGHT_INSERT);
+    }
+    if (change->conflict != NULL) {
+        need_conflict(need, change);
+    }
+    if (change->view == NULL) {
+        query_walk(change, 0, note_read, need);
+    }
+    if (change->view == NULL && change->conflict != NULL) {
+        need->range_no = 1; /* EXCLUDED */
+        query_walk(change, 0, note_read, need);
+    }
+    for (unsigned i = 0; change->view != NULL && i < need->table->column_count; i++) {
+        need_column(need, i, change->view->is_read[i] ? RIGHT_SELECT : 0);
+    }
+    for (const struct changed_view *view = change->view; view != NULL; view = view->below) {
+        TRY(check_need(a, need));
+        *need = need_below(a, view, need);
+    }
+    return change->table->kind == RELATION_MATERIALIZED ? STATUS_OK : check_need(a, need);
+}
+
+/* ---- the walk ---- */
+
+static enum status authorize(struct authorizer *a, struct query *query, bool is_locked);
+
+void
+bind__authorize_child(void *arg, struct query *query)
+{
+    struct authorizer *a = arg;
+    if (a->status == STATUS_OK) {
+        a->status = authorize(a, query, false);
+    }
+}
+
+static enum status
+authorize_range(struct authorizer *a, struct query *query, unsigned no, bool is_locked)
+{
+    const struct range *range = &query->ranges[no];
+    struct relation_need need;
+    bool is_changed = no == 0 && query->table != NULL;
+    const uint32_t *exempt = a->cx->acting.exempt;
+    if (range->table != NULL && exempt[0] != 0) { /* its text must still name the same tables */
+        return range->table->id.v == exempt[0] || range->table->id.v == exempt[1]
+                   ? STATUS_OK
+                   : diag_fail(a->cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
+                               "relation \"%s\" was concurrently replaced", range->table->name);
+    }
+    if (range->table == NULL || (role_of(a, query) == BOOTSTRAP_ROLE && query->view == NULL)) {
+        return STATUS_OK;
+    }
+
+    if (is_changed) {
+        TRY(check_change(a, query, &need));
+    } else {
+        need = new_need(a, query, range->table);
+        need.range_no = no;
+        need.rights = RIGHT_SELECT | (is_locked ? RIGHT_UPDATE : 0);
+        query_walk(query, 0, note_read, &need);
+        TRY(check_need(a, &need));
+    }
+    TRY(bind__add_policies(a, query, no, need.role, need.rights));
+    return waiter_progress(EXPR_STEPS, a->cx->diag);
+}
+
+/* `is_locked`: FOR UPDATE of an outer query reaches this one. */
+static enum status
+authorize(struct authorizer *a, struct query *query, bool is_locked)
+{
+    if (query->is_authorized) {
+        return STATUS_OK; /* an expression can stand in several places */
+    }
+    query->is_authorized = true;
+    TRY(thread_check_stack(a->cx->diag));
+    unsigned count =
+        query->kind == QUERY_INSERT ? 1 : query->range_count; /* without EXCLUDED */
+    for (unsigned i = 0; i < count; i++) {
+        const struct range *range = &query->ranges[i];
+        bool locks = is_locked || (query->lock_mode != 0 && !range->is_unlocked);
+        TRY(authorize_range(a, query, i, locks));
+        TRY(range->kind == RANGE_SUBQUERY ? authorize(a, range->subquery, locks) : STATUS_OK);
+    }
+    query_each_child(query, bind__authorize_child, a);
+    for (unsigned i = 0; i < query->check_count; i++) {
+        expr_each_query(query->checks[i].condition, bind__authorize_child, a);
+    }
+    return a->status;
+}
+
+enum status
+query_authorize(struct sql_context *cx, struct query *query)
+{
+    struct authorizer a = {.cx = cx, .binder = {.cx = cx, .arena = cx->arena}};
+    enum status status = authorize(&a, query, false);
+    if (status == STATUS_OK && a.refused.id != 0) {
+        status = access_refuse(cx, a.refused, ALL_PRIVILEGES);
+    }
+    if (query->reads_only && a.binder.effect_count > 0) {
+        query->reads_only = false;
+        query->effect = a.binder.effect;
+    }
+    if (status == STATUS_OK ||
+        strcmp(cx->diag->sqlstate, SQLSTATE_INSUFFICIENT_PRIVILEGE) != 0) {
+        return status;
+    }
+    struct diag *refusal = arena_new(cx->arena, struct diag);
+    *refusal = *cx->diag;
+    diag_clear(cx->diag);
+    query->refusal = refusal;
+    return STATUS_OK;
+}

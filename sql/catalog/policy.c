@@ -1,0 +1,195 @@
+/* policy.c: see policy.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/catalog_internal.h"
+#include "sql/types/array.h"
+
+#define PG_POLICY_OID 3256u /* the view, which dependencies name */
+
+const struct policy_def *
+policy_by_name(const struct table_def *table, const char *name)
+{
+    const struct policy_def *policy = table->policies;
+    while (policy != NULL && strcmp(policy->name, name) != 0) {
+        policy = policy->next;
+    }
+    return policy;
+}
+
+enum status
+policy_refuse_name(struct sql_context *cx, const char *name, const struct table_def *table)
+{
+    bool exists = policy_by_name(table, name) != NULL;
+    return diag_fail(cx->diag, STATUS_INVALID,
+                     exists ? SQLSTATE_DUPLICATE_OBJECT : SQLSTATE_UNDEFINED_OBJECT,
+                     "policy \"%s\" for table \"%s\" %s", name, table->name,
+                     exists ? "already exists" : "does not exist");
+}
+
+enum status
+policies_apply(struct sql_context *cx, uint32_t role, const struct table_def *table,
+               bool *apply_out)
+{
+    bool is_exempt = !table->row_security;
+    *apply_out = true;
+    TRY(is_exempt ? STATUS_OK : access_has_attribute(cx, role, ROLE_BYPASSRLS, &is_exempt));
+    if (!is_exempt && !table->forces_row_security) {
+        TRY(access_is_member(cx, role, MEMBERSHIP_INHERITED, table->owner, &is_exempt));
+    }
+    *apply_out = !is_exempt;
+    return STATUS_OK;
+}
+
+enum status
+catalog__row_security_active(struct sql_context *cx, uint32_t relation, bool *active_out)
+{
+    struct value key = value_oid(relation), *row;
+    const struct table_def *table;
+    *active_out = false;
+    TRY(catalog__read_row(cx, CLASS_OID_INDEX, &key, 1, &row));
+    if (row == NULL || !row[CLASS_ROW_SECURITY].b) {
+        return STATUS_OK;
+    }
+    TRY(catalog_table_by_id(cx, (struct object_id){relation}, &table));
+    return policies_apply(cx, sql_role(cx), table, active_out);
+}
+
+static struct policy_def *
+read_policy(struct arena *arena, const struct value *v)
+{
+    struct policy_def *policy = arena_new(arena, struct policy_def);
+    struct array roles = array_open(TYPE_OID_ARRAY, v[POLICY_ROW_ROLES].bytes);
+    *policy = (struct policy_def){
+        .id = {v[POLICY_ROW_OID].u32},
+        .table = {v[POLICY_ROW_TABLE].u32},
+        .name =
+            arena_strndup(arena, v[POLICY_ROW_NAME].bytes.data, v[POLICY_ROW_NAME].bytes.size),
+        .command = v[POLICY_ROW_COMMAND].b,
+        .is_permissive = v[POLICY_ROW_PERMISSIVE].b,
+        .roles.ids = arena_array(arena, uint32_t, roles.count + 1),
+    };
+    for (struct value role; array_next(&roles, &role);) {
+        policy->roles.ids[policy->roles.count++] = role.u32;
+    }
+    for (unsigned i = 0; i < POLICY_CLAUSE_COUNT; i++) {
+        const struct value *text = &v[POLICY_ROW_USING + i];
+        policy->conditions[i] =
+            text->is_null ? NULL : arena_strndup(arena, text->bytes.data, text->bytes.size);
+    }
+    return policy;
+}
+
+/* `key` 0: all. */
+static enum status
+read_policies(struct sql_context *cx, uint32_t index, uint32_t key, struct arena *arena,
+              struct policy_def **list_out)
+{
+    struct catalog_scan scan;
+    bool found;
+    enum status status;
+    *list_out = NULL;
+    TRY(catalog__scan(cx, index, &(struct value){.u32 = key}, key != 0, &scan));
+    while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+        *list_out = read_policy(arena, scan.values);
+        list_out = &(*list_out)->next;
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
+enum status
+catalog__load_policies(struct sql_context *cx, struct cached_table *table)
+{
+    bool exists;
+    TRY(catalog__has_table(cx, RUSTYDB_POLICY_OID, &exists));
+    return exists ? read_policies(cx, POLICY_TABLE_INDEX, table->def.id.v, &table->arena,
+                                  &table->def.policies)
+                  : STATUS_OK;
+}
+
+enum status
+catalog_policies_of_role(struct sql_context *cx, uint32_t role, struct policy_def **list_out)
+{
+    TRY(read_policies(cx, POLICY_OID_INDEX, 0, cx->arena, list_out));
+    while (*list_out != NULL) {
+        if (role_set_has(&(*list_out)->roles, role)) {
+            list_out = &(*list_out)->next;
+        } else {
+            *list_out = (*list_out)->next;
+        }
+    }
+    return STATUS_OK;
+}
+
+enum status
+catalog_policies_over(struct sql_context *cx, struct object_id relation, unsigned attribute_no,
+                      struct policy_def **list_out)
+{
+    struct buf ids = BUF_EMPTY;
+    uint32_t last = 0;
+    *list_out = NULL;
+    enum status status = catalog__readers_of(cx, PG_POLICY_OID, relation, attribute_no, &ids);
+    for (size_t i = 0; status == STATUS_OK && i < ids.size / sizeof(struct object_id); i++) {
+        if (catalog__id_at(&ids, i).v != last) {
+            last = catalog__id_at(&ids, i).v;
+            status = read_policies(cx, POLICY_OID_INDEX, last, cx->arena, list_out);
+            list_out = *list_out != NULL ? &(*list_out)->next : list_out;
+        }
+    }
+    buf_deinit(&ids);
+    return status;
+}
+
+static enum status
+delete_rows(struct sql_context *cx, struct object_id id, bool with_needs)
+{
+    struct value key = value_oid(id.v);
+    TRY(catalog__delete_where(cx, POLICY_OID_INDEX, &key, 1));
+    TRY(with_needs ? catalog__delete_where(cx, DEPEND_OBJECT_INDEX, &key, 1) : STATUS_OK);
+    return catalog__finish_change(cx);
+}
+
+enum status
+catalog_drop_policy(struct sql_context *cx, struct object_id id)
+{
+    TRY(catalog__drop_comments(cx, id.v));
+    return delete_rows(cx, id, true);
+}
+
+enum status
+catalog_put_policy(struct sql_context *cx, const struct policy_def *policy,
+                   const struct buf *needs)
+{
+    struct object_id id = policy->id;
+    struct array_builder roles;
+    TRY(id.v == 0 ? catalog__part_id(cx, policy->table, &id)
+                  : delete_rows(cx, id, needs != NULL));
+    for (unsigned i = 0; i < policy->roles.count; i++) {
+        TRY(catalog_hold_role(cx, policy->roles.ids[i]));
+    }
+    array_begin(&roles, TYPE_OID);
+    for (unsigned i = 0; i < policy->roles.count; i++) {
+        array_add(&roles, &(struct value){.u32 = policy->roles.ids[i]});
+    }
+    const struct value row[] = {value_oid(id.v),
+                                value_text(policy->name),
+                                value_oid(policy->table.v),
+                                value_char((char)policy->command),
+                                value_bool(policy->is_permissive),
+                                {.bytes = array_finish(&roles, cx->arena)},
+                                value_text(policy->conditions[POLICY_USING]),
+                                value_text(policy->conditions[POLICY_WITH_CHECK])};
+    TRY(catalog__insert(cx, RUSTYDB_POLICY_OID, row));
+    TRY(needs == NULL ? STATUS_OK : catalog__add_needs(cx, PG_POLICY_OID, id.v, needs));
+    return catalog__finish_change(cx);
+}
+
+enum status
+catalog_set_row_security(struct sql_context *cx, struct object_id table, bool enabled,
+                         bool forced)
+{
+    struct value key = value_oid(table.v);
+    TRY(catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, CLASS_ROW_SECURITY,
+                           value_bool(enabled)));
+    return catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, CLASS_FORCES_ROW_SECURITY,
+                              value_bool(forced));
+}

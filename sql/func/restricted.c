@@ -1,0 +1,50 @@
+/* restricted.c: which built-in functions only superusers may call. A function that acts on the
+ * server is volatile, so a new one is restricted until it is listed here.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/func.h"
+
+/* These are harmless, or check privileges themselves. */
+static const char *const for_any_role[] = {"clock_timestamp",
+                                           "currval",
+                                           "gen_random_uuid",
+                                           "lastval",
+                                           "nextval",
+                                           "pg_advisory_lock",
+                                           "pg_advisory_lock_shared",
+                                           "pg_advisory_unlock",
+                                           "pg_advisory_unlock_all",
+                                           "pg_advisory_unlock_shared",
+                                           "pg_advisory_xact_lock",
+                                           "pg_advisory_xact_lock_shared",
+                                           "pg_cancel_backend",
+                                           "pg_current_wal_lsn",
+                                           "pg_database_size",
+                                           "pg_indexes_size",
+                                           "pg_is_in_recovery",
+                                           "pg_last_wal_replay_lsn",
+                                           "pg_relation_size",
+                                           "pg_sequence_last_value",
+                                           "pg_sleep",
+                                           "pg_table_size",
+                                           "pg_terminate_backend",
+                                           "pg_total_relation_size",
+                                           "pg_try_advisory_lock",
+                                           "pg_try_advisory_lock_shared",
+                                           "pg_try_advisory_xact_lock",
+                                           "pg_try_advisory_xact_lock_shared",
+                                           "random",
+                                           "rustydb_current_gtid",
+                                           "rustydb_transaction_status",
+                                           "set_config",
+                                           "setseed",
+                                           "setval"};
+
+bool
+func_is_restricted(const struct func *func)
+{
+    bool restricted = func->volatility == VOLATILITY_VOLATILE && func->oid != 0;
+    for (unsigned i = 0; restricted && i < ARRAY_SIZE(for_any_role); i++) {
+        restricted = strcmp(func->name, for_any_role[i]) != 0;
+    }
+    return restricted;
+}

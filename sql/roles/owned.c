@@ -1,0 +1,243 @@
+/* owned.c: the objects that name a role: REASSIGN OWNED, DROP OWNED, and what keeps a role from
+ * being dropped.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/define/dependents.h"
+#include "sql/roles/roles_internal.h"
+
+enum status
+roles__lock_objects(struct sql_session *session, uint32_t role, struct securable_list *list_out)
+{
+    struct sql_context *cx = &session->cx;
+    *list_out = (struct securable_list){0};
+    TRY(ddl__lock_object(session, role, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    if (session->repeatable_read &&
+        store_catalog_csn(cx->store) > txn_snapshot_csn(cx->txn).v) {
+        return diag_fail(
+            cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
+            "could not serialize access due to a concurrent change of definitions");
+    }
+    return securables_of_role(cx, role, list_out);
+}
+
+/* Columns and the row type of a relation are owned through it. */
+static bool
+is_owned(const struct securable *object, uint32_t role)
+{
+    bool is_part = object->ref.kind == ACL_COLUMN ||
+                   (object->ref.kind == ACL_TYPE && object->relation_kind != 0);
+    return object->owner == role && !is_part;
+}
+
+enum status
+roles__check_unused(struct sql_session *session, const struct role *role)
+{
+    struct sql_context *cx = &session->cx;
+    struct securable_list list;
+    const char *lines = "", *text;
+    TRY(roles__lock_objects(session, role->id, &list));
+    for (size_t i = 0; i < list.count && strlen(lines) < DIAG_TEXT_MAX; i++) {
+        const struct securable *object = &list.items[i];
+        if (object->owner != role->id || is_owned(object, role->id)) {
+            TRY(securable_describe(cx, object, &text));
+            lines =
+                arena_printf(cx->arena, "%s\n%s %s", lines,
+                             object->owner == role->id ? "owner of" : "privileges for", text);
+        }
+    }
+    struct policy_def *policy;
+    TRY(catalog_policies_of_role(cx, role->id, &policy));
+    for (; policy != NULL && strlen(lines) < DIAG_TEXT_MAX; policy = policy->next) {
+        TRY(dependents__policy_name(cx, policy, &text));
+        lines = arena_printf(cx->arena, "%s\ntarget of %s", lines, text);
+    }
+    if (lines[0] == '\0') {
+        return STATUS_OK;
+    }
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
+              "role \"%s\" cannot be dropped because some objects depend on it", role->name);
+    diag_detail(cx->diag, "%s", lines + 1);
+    return STATUS_INVALID;
+}
+
+static enum status
+require_privileges_of(struct sql_context *cx, uint32_t role, const char *verb)
+{
+    bool has;
+    TRY(access_is_member(cx, sql_role(cx), MEMBERSHIP_INHERITED, role, &has));
+    return has ? STATUS_OK : access_deny(cx, "permission denied to %s objects", verb);
+}
+
+static enum status
+find_roles(struct sql_context *cx, const struct ast_role_list *names, bool drops,
+           struct role_set *roles_out)
+{
+    TRY(roles__find_all(cx, names, false, roles_out));
+    for (unsigned i = 0; i < roles_out->count; i++) {
+        struct role role;
+        TRY(catalog_role_by_id(cx, roles_out->ids[i], &role));
+        TRY(require_privileges_of(cx, role.id, drops ? "drop" : "reassign"));
+        if (role.id < CATALOG_OBJECT_ID_END) {
+            return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
+                             "cannot %s objects owned by role %s because they are required by "
+                             "the database system",
+                             drops ? "drop" : "reassign ownership of", role.name);
+        }
+    }
+    return STATUS_OK;
+}
+
+/* Locks a listed object and reads it again. Its owner becomes 0 if it has been dropped. */
+static enum status
+lock_listed(struct sql_session *session, struct securable *object)
+{
+    const char *name;
+    TRY(ddl__lock_object(session, object->ref.id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(securable_load(&session->cx, object->ref, object));
+    TRY(securable_name(&session->cx, object->ref, &name));
+    object->owner = name == NULL ? 0 : object->owner;
+    return STATUS_OK;
+}
+
+/* ---- REASSIGN OWNED ---- */
+
+static enum status
+reassign(struct sql_context *cx, const struct securable *object, const char *owner)
+{
+    uint32_t schema = 0, id = object->ref.id;
+    if (object->relation_kind != 0) {
+        const struct table_def *table;
+        TRY(catalog_table_by_id(cx, (struct object_id){id}, &table));
+        schema = table->schema;
+    } else if (object->ref.kind == ACL_FUNCTION) {
+        struct user_function *function;
+        TRY(user_function_get(cx, id, &function));
+        schema = function->schema;
+    } else if (object->ref.kind == ACL_TYPE) {
+        const struct type *type;
+        TRY(catalog_type_by_oid(cx, id, &type));
+        TRY(catalog_type_schema(cx, type, &schema));
+    }
+    return object->ref.kind == ACL_DEFAULTS ? STATUS_OK
+                                            : ddl__change_owner(cx, object->ref, schema, owner);
+}
+
+enum status
+statement__reassign_owned(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                          struct sql_result *result)
+{
+    UNUSED(sink);
+    UNUSED(result);
+    const struct ast_owned_by *ast = &run->compiled->ast->owned_by;
+    struct sql_context *cx = &session->cx;
+    struct role_set roles;
+    struct role owner;
+    TRY(find_roles(cx, &ast->roles, false, &roles));
+    TRY(catalog_named_role(cx, ast->new_owner, &owner));
+    TRY(require_privileges_of(cx, owner.id, "reassign"));
+    for (unsigned i = 0; i < roles.count; i++) {
+        struct securable_list list;
+        TRY(roles__lock_objects(session, roles.ids[i], &list));
+        for (size_t k = 0; k < list.count; k++) {
+            struct securable *object = &list.items[k];
+            TRY(is_owned(object, roles.ids[i]) ? lock_listed(session, object) : STATUS_OK);
+            TRY(is_owned(object, roles.ids[i]) ? reassign(cx, object, ast->new_owner)
+                                               : STATUS_OK);
+        }
+    }
+    return STATUS_OK;
+}
+
+/* ---- DROP OWNED ---- */
+
+/* Revokes what the current role can revoke. The owner and superusers revoke for every
+ * grantor. */
+static enum status
+revoke_all(struct sql_context *cx, struct object_ref ref, uint32_t role)
+{
+    struct securable object;
+    struct acl before = {0};
+    struct acl_change change = {.grantees = {.count = 1, .ids = &role},
+                                .privileges = ALL_PRIVILEGES,
+                                .revokes = true,
+                                .cascade = true};
+    TRY(securable_load(cx, ref, &object));
+    TRY(roles__choose_grantor(cx, &object, &change));
+    if (change.privileges == 0) {
+        return STATUS_OK;
+    }
+    if (change.grantor == object.owner) {
+        acl_add_all(cx->arena, &before, &object.acl);
+    }
+    TRY(roles__change_acl(cx, &change, &object));
+    for (unsigned i = 0; i < before.count; i++) {
+        struct acl_item *item = &before.items[i];
+        if (item->grantee == role || item->grantor == role) {
+            change.grantor = item->grantor;
+            change.grantees.ids = &item->grantee;
+            TRY(roles__change_acl(cx, &change, &object));
+        }
+    }
+    return ref.kind == ACL_DEFAULTS ? default_acl_replace(cx, ref.id, object.acl)
+                                    : securable_store(cx, &object);
+}
+
+/* Revokes the role's privileges, and appends a struct securable for each object to drop. */
+static enum status
+collect_owned(struct sql_session *session, uint32_t role, struct buf *owned)
+{
+    struct sql_context *cx = &session->cx;
+    struct securable_list list;
+    TRY(roles__lock_objects(session, role, &list));
+    TRY(roles__leave_policies(cx, role));
+    for (size_t i = 0; i < list.count; i++) {
+        TRY(list.items[i].owner == role ? STATUS_OK : revoke_all(cx, list.items[i].ref, role));
+    }
+    for (size_t i = 0; i < list.count; i++) {
+        struct securable *object = &list.items[i];
+        TRY(is_owned(object, role) ? lock_listed(session, object) : STATUS_OK);
+        if (is_owned(object, role) && object->ref.kind == ACL_DEFAULTS) {
+            TRY(default_acl_drop(cx, object->ref.id));
+        } else if (is_owned(object, role) && object->ref.kind != ACL_DATABASE) {
+            buf_append(owned, object, sizeof(*object));
+        }
+    }
+    return STATUS_OK;
+}
+
+/* Schemas go last, when they hold only objects of others. */
+static enum status
+drop_objects(struct sql_session *session, const struct securable_list *list, bool cascade,
+             struct sql_sink *sink)
+{
+    struct dependents dependents = {.session = session, .cascade = cascade};
+    TRY(dependents__drop_together(&dependents, list, sink));
+    for (size_t i = 0; i < list->count; i++) {
+        struct ast_relation name = {0};
+        const struct ast_drop drop = {.names = {.count = 1, .items = &name},
+                                      .cascade = cascade};
+        TRY(list->items[i].ref.kind == ACL_SCHEMA
+                ? securable_name(&session->cx, list->items[i].ref, &name.name)
+                : STATUS_OK);
+        TRY(name.name == NULL ? STATUS_OK : ddl__drop_schemas(session, &drop, sink));
+    }
+    return STATUS_OK;
+}
+
+enum status
+statement__drop_owned(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                      struct sql_result *result)
+{
+    UNUSED(result);
+    const struct ast_owned_by *ast = &run->compiled->ast->owned_by;
+    struct role_set roles;
+    struct buf owned = BUF_EMPTY;
+    enum status status = find_roles(&session->cx, &ast->roles, true, &roles);
+    for (unsigned i = 0; status == STATUS_OK && i < roles.count; i++) {
+        status = collect_owned(session, roles.ids[i], &owned);
+    }
+    const struct securable_list list = {owned.size / sizeof(struct securable),
+                                        (struct securable *)(void *)owned.data};
+    status = status == STATUS_OK ? drop_objects(session, &list, ast->cascade, sink) : status;
+    buf_deinit(&owned);
+    return status;
+}

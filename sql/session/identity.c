@@ -1,0 +1,165 @@
+/* identity.c: SET ROLE, SET SESSION AUTHORIZATION, and settings that need privileges.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/session_internal.h"
+
+#include <strings.h>
+
+enum status
+session__begin_lookup(struct sql_session *session, bool *is_first_out)
+{
+    *is_first_out = !session->snapshot_taken;
+    return session__snapshot(session, session->cx.diag);
+}
+
+void
+session__end_lookup(struct sql_session *session, bool is_first)
+{
+    if (is_first) {
+        session__forget_snapshot(session);
+    }
+}
+
+bool
+session__is_superuser_setting(const char *name)
+{
+    return strcasecmp(name, "log_min_duration_statement") == 0 ||
+           strcasecmp(name, "session_replication_role") == 0 ||
+           strcasecmp(name, "temp_file_limit") == 0;
+}
+
+bool
+session__guards_setting(const char *name)
+{
+    return settings_role_id(name) != SETTING_COUNT || session__is_superuser_setting(name);
+}
+
+static enum status
+find_assumed(struct sql_context *cx, enum setting_id id, const char *name,
+             struct role *role_out)
+{
+    uint32_t login = cx->session->login_role;
+    bool may;
+    struct sql_context entitled = *cx;
+    entitled.acting.role = id == SETTING_ROLE ? sql_session_role(cx) : login;
+    TRY(cx->session->repeatable_read ? session__check_role_stands(&entitled) : STATUS_OK);
+    TRY(catalog_role_by_name(cx, name, role_out));
+    if (role_out->id == 0) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                         "role \"%s\" does not exist", name);
+    }
+    if (id == SETTING_ROLE) {
+        TRY(access_is_member(cx, sql_session_role(cx), MEMBERSHIP_ANY, role_out->id, &may));
+        return may ? STATUS_OK : access_deny(cx, "permission denied to set role \"%s\"", name);
+    }
+    TRY(access_has_attribute(cx, login, ROLE_SUPERUSER, &may));
+    return may || role_out->id == login
+               ? STATUS_OK
+               : access_deny(cx, "permission denied to set session authorization \"%s\"", name);
+}
+
+static enum status
+set_role(struct sql_context *cx, enum setting_id id, const char *name, enum setting_scope scope)
+{
+    struct role role = {.name = "none"};
+    if (cx->acting.role != 0) {
+        return access_deny(cx, "cannot set parameter \"%s\" within security-definer function",
+                           setting_table[id].name);
+    }
+    if (name != NULL && (id != SETTING_ROLE || strcmp(name, role.name) != 0)) {
+        TRY(find_assumed(cx, id, name, &role));
+    }
+    return settings_set_role(&cx->session->settings, id, name == NULL ? NULL : &role, scope,
+                             cx->diag);
+}
+
+enum status
+session__set(struct sql_context *cx, const char *name, const char *value,
+             enum setting_scope scope, const char **reported_out)
+{
+    struct settings *settings = &cx->session->settings;
+    enum setting_id id = settings_role_id(name);
+    bool may = true;
+    if (id != SETTING_COUNT) {
+        *reported_out = setting_table[id].report ? setting_table[id].name : NULL;
+        return set_role(cx, id, value, scope);
+    }
+    TRY(session__is_superuser_setting(name)
+            ? access_has_attribute(cx, sql_role(cx), ROLE_SUPERUSER, &may)
+            : STATUS_OK);
+    if (!may) {
+        return access_deny(cx, "permission denied to set parameter \"%s\"", name);
+    }
+    /* Code of another role must not prepare a trap, such as a search_path, for the session. */
+    if (cx->acting.role != 0 && cx->acting.role != cx->roles->current) {
+        return access_deny(
+            cx, "cannot set parameter \"%s\" within security-restricted operation", name);
+    }
+    return scope == SCOPE_STARTUP ? settings_set_startup(settings, name, value, cx->diag)
+                                  : settings_set(settings, name, value, scope == SCOPE_LOCAL,
+                                                 true, reported_out, cx->diag);
+}
+
+/* A stored value that is not valid any more must not lock the role out. */
+static void
+apply_stored(struct sql_context *cx, const struct role_setting *setting)
+{
+    struct diag ignored;
+    struct sql_context quiet = *cx;
+    enum setting_id id = settings_role_id(setting->name);
+    diag_clear(&ignored);
+    quiet.diag = &ignored;
+    if (id == SETTING_ROLE) {
+        STATUS_IGNORED(set_role(&quiet, id, setting->value, SCOPE_STARTUP));
+    } else if (id == SETTING_COUNT) {
+        STATUS_IGNORED(settings_set_startup(&cx->session->settings, setting->name,
+                                            setting->value, &ignored));
+    }
+}
+
+enum status
+session__apply_role_settings(struct sql_session *session)
+{
+    struct sql_context *cx = &session->cx;
+    uint32_t role = session->login_role, database;
+    TRY(securable_find(cx, ACL_DATABASE, session->database, &database));
+    const uint32_t keys[][2] = {{0, 0}, {0, database}, {role, 0}, {role, database}};
+    for (unsigned i = 0; i < ARRAY_SIZE(keys); i++) { /* a later one wins */
+        struct role_setting *one;
+        TRY(catalog_role_settings(cx, keys[i][0], keys[i][1], &one));
+        for (; one != NULL; one = one->next) {
+            apply_stored(cx, one);
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
+read_standing(struct sql_context *cx, struct role *role_out, struct role_set *roles_out)
+{
+    TRY(catalog_role_by_id(cx, sql_role(cx), role_out));
+    return catalog_roles_of(cx, sql_role(cx), false, roles_out);
+}
+
+enum status
+session__check_role_stands(struct sql_context *cx)
+{
+    struct role seen = {0}, now = {0};
+    struct role_set seen_roles = {0}, now_roles = {0};
+    struct snapshot own = txn_snapshot(cx->txn);
+    bool stands = true;
+    TRY(read_standing(cx, &seen, &seen_roles));
+    txn_look_through(cx->txn, txn_newest_snapshot(cx->txn));
+    enum status status = read_standing(cx, &now, &now_roles);
+    txn_look_through(cx->txn, own);
+    TRY(status);
+    for (unsigned i = 0; i < ROLE_FLAG_COUNT; i++) {
+        stands &= now.flags[i] || !seen.flags[i];
+    }
+    for (unsigned i = 0; i < seen_roles.count; i++) {
+        stands &= role_set_has(&now_roles, seen_roles.ids[i]);
+    }
+    return stands
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
+                           "could not serialize access due to a concurrent change of the role");
+}

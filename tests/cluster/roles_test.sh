@@ -1,0 +1,36 @@
+#!/usr/bin/env bash
+# roles_test.sh: the role of a session holds on a replica, on the primary that it relays to, and after a switchover.
+source "$(dirname "$0")/lib.sh"
+
+play() { timeout 60 psql -XAtq -v VERBOSITY=sqlstate -p "$@" 2>&1 | xargs; }
+here="SELECT current_user"
+there="INSERT INTO visits VALUES (current_user) RETURNING who"
+
+up 3
+for port in $(all_ports); do
+    [ "$(play "$port" -c "SELECT pg_is_in_recovery()")" = f ] || replica=$port
+done
+equal "set-up" 0 "$(play "$replica" -c "CREATE USER ann; CREATE ROLE crew ROLE ann; ALTER ROLE ann SET temp_file_limit = '1GB';
+    CREATE TABLE visits (who name); CREATE TABLE secret (); GRANT ALL ON visits TO PUBLIC" -c "SELECT count(*) FROM visits")"
+
+equal "a login" "ann ann ERROR: 42501 ERROR: 42501" "$(play "$replica" -U ann -d postgres -c "$here" -c "$there" -c "TABLE secret" -c "DELETE FROM secret")"
+equal "an option" "crew crew" "$(PGOPTIONS=--role=crew play "$replica" -c "$here" -c "$there")"
+equal "RESET ALL" "crew crew" "$(play "$replica" -c "SET ROLE crew" -c "RESET ALL" -c "$here" -c "$there")"
+equal "RESET SESSION AUTHORIZATION" postgres "$(play "$replica" -c "SET ROLE crew" -c "RESET SESSION AUTHORIZATION" -c "$there")"
+equal "a new role in a block" "fresh fresh" "$(play "$replica" -c BEGIN -c "CREATE ROLE fresh" -c "SET ROLE fresh" -c COMMIT -c "$here" -c "$there")"
+equal "a computed role" "crew crew" "$(play "$replica" -c "SELECT set_config('role', 'cr' || 'ew', false)" -c "$here")"
+equal "an error after the COMMIT" "ERROR: 22012 crew crew" "$(play "$replica" -c "BEGIN; SET ROLE crew; COMMIT; SELECT 1/0" -c "$here" -c "$there")"
+equal "an error after a local COMMIT" "ERROR: 22012 crew crew" "$(play "$replica" -c "BEGIN READ ONLY; SET ROLE crew; COMMIT; SELECT 1/0" -c "$here" -c "$there")"
+
+for port in $(all_ports); do
+    from=$(primary_name)
+    to=$(node_names | grep -vx "$from" | head -n 1)
+    equal "a switchover, seen through $port" "crew crew crew ann" "$(play "$port" -c "SET SESSION AUTHORIZATION ann" -c "SET ROLE crew" -c "$there" \
+        -c "\\! $BIN/rusty-db-cluster --switchover --from $from --to $to --dir $DIR >/dev/null" -c "$here" -c "$there" -c "RESET ROLE" -c "$there")"
+done
+
+for port in $(all_ports); do
+    [ "$(play "$port" -c "SELECT pg_is_in_recovery()")" = f ] || replica=$port
+done
+equal "a role that was revoked meanwhile" "ERROR: 42501 ann" "$(play "$replica" -U ann -d postgres -c "SET ROLE crew" \
+    -c "\\! psql -Xq -p $replica -c 'REVOKE crew FROM ann'" -c "$there" -c "RESET ROLE" -c "$there")"

@@ -1,0 +1,124 @@
+-- Grant options, default privileges, owners, and roles that objects name.
+CREATE ROLE ann;
+CREATE ROLE bob;
+CREATE ROLE "c ""y";
+CREATE SCHEMA yard AUTHORIZATION ann;
+GRANT ALL ON SCHEMA yard TO PUBLIC;
+SET search_path = yard;
+SET ROLE ann;
+CREATE TABLE t (a serial PRIMARY KEY, b int);
+GRANT SELECT, UPDATE (b) ON t TO bob WITH GRANT OPTION;
+GRANT SELECT ON t TO PUBLIC WITH GRANT OPTION;
+GRANT USAGE ON t TO bob;
+GRANT EXECUTE ON t TO bob;
+GRANT flying ON t TO bob;
+GRANT DELETE (a) ON t TO bob;
+GRANT SELECT (z) ON t TO bob;
+GRANT SELECT ON t TO nobody;
+GRANT SELECT ON SEQUENCE t TO bob;
+GRANT INSERT, USAGE ON t_a_seq TO bob;
+SET ROLE "c ""y";
+GRANT SELECT ON t TO bob;
+SET ROLE bob;
+GRANT SELECT, INSERT ON t TO "c ""y" WITH GRANT OPTION;
+GRANT DELETE ON t TO "c ""y";
+SET ROLE "c ""y";
+GRANT SELECT ON t TO bob WITH GRANT OPTION;
+\dp
+RESET ROLE;
+ALTER ROLE "c ""y" RENAME TO cy;
+SELECT grantor::regrole, grantee::regrole, privilege_type, is_grantable FROM pg_class, aclexplode(relacl) WHERE oid = 't'::regclass;
+SELECT grantor, privilege_type, is_grantable FROM information_schema.role_table_grants WHERE grantee = 'cy';
+SELECT makeaclitem('cy'::regrole, 10, 'usage', true);
+DROP ROLE bob;
+REVOKE SELECT ON t FROM bob;
+REVOKE GRANT OPTION FOR SELECT ON t FROM bob CASCADE;
+ALTER TABLE t OWNER TO cy;
+ALTER SEQUENCE t_a_seq OWNER TO bob;
+CREATE INDEX ON t (b);
+ALTER TABLE t ADD c serial;
+\dp
+SELECT relname, relowner::regrole FROM pg_class WHERE relnamespace = 'yard'::regnamespace ORDER BY 1;
+REVOKE ALL ON ALL TABLES IN SCHEMA yard FROM bob;
+REVOKE ALL ON ALL SEQUENCES IN SCHEMA yard FROM bob;
+-- default privileges
+SET ROLE ann;
+ALTER DEFAULT PRIVILEGES FOR ROLE bob GRANT SELECT ON TABLES TO ann;
+ALTER DEFAULT PRIVILEGES IN SCHEMA yard GRANT INSERT ON TABLES TO bob;
+ALTER DEFAULT PRIVILEGES GRANT USAGE ON SEQUENCES TO bob;
+ALTER DEFAULT PRIVILEGES REVOKE ALL ON FUNCTIONS FROM PUBLIC;
+ALTER DEFAULT PRIVILEGES REVOKE ALL ON TYPES FROM PUBLIC;
+\ddp
+CREATE TYPE mood AS ENUM ('ok');
+CREATE DOMAIN small AS int;
+CREATE TYPE pair AS (a int);
+CREATE TABLE u (a serial PRIMARY KEY, m mood);
+CREATE VIEW v AS TABLE u;
+CREATE MATERIALIZED VIEW m AS SELECT current_user AS who;
+CREATE FUNCTION f(mood) RETURNS int LANGUAGE sql AS 'SELECT 1';
+CREATE OR REPLACE FUNCTION f(mood) RETURNS int LANGUAGE sql AS 'SELECT 2';
+\dp u*
+SELECT proowner::regrole, proacl FROM pg_proc WHERE pronamespace = 'yard'::regnamespace;
+SELECT typname, typowner::regrole, typacl FROM pg_type WHERE typnamespace = 'yard'::regnamespace ORDER BY 1;
+ALTER TABLE u OWNER TO bob;
+-- only owners change definitions
+SET ROLE bob;
+ALTER TABLE u ADD x int;
+ALTER TABLE u RENAME TO w;
+ALTER TABLE u RENAME a TO w;
+ALTER TABLE u SET SCHEMA public;
+ALTER TABLE u OWNER TO bob;
+ALTER INDEX u_pkey RENAME TO w;
+CREATE INDEX ON u (a);
+DROP INDEX u_pkey;
+DROP TABLE u;
+DROP VIEW v;
+CREATE OR REPLACE VIEW v AS SELECT 1;
+REFRESH MATERIALIZED VIEW m;
+ALTER SEQUENCE u_a_seq RESTART;
+CREATE SEQUENCE s OWNED BY u.a;
+COMMENT ON TABLE u IS '';
+COMMENT ON INDEX u_pkey IS '';
+COMMENT ON TYPE mood IS '';
+COMMENT ON SCHEMA yard IS '';
+ALTER TYPE mood ADD VALUE 'no';
+ALTER TYPE mood RENAME TO w;
+ALTER TYPE mood OWNER TO bob;
+ALTER DOMAIN small SET NOT NULL;
+DROP TYPE mood;
+DROP TYPE pair;
+DROP FUNCTION f;
+ALTER FUNCTION f OWNER TO bob;
+ALTER SCHEMA yard RENAME TO w;
+ALTER SCHEMA yard OWNER TO bob;
+DROP SCHEMA yard;
+ALTER DATABASE postgres OWNER TO bob;
+CREATE SCHEMA w;
+CREATE TABLE w (m mood[]);
+CREATE DOMAIN w AS mood;
+CREATE TABLE w (a int REFERENCES u);
+CREATE TABLE public.w ();
+ANALYZE u;
+VACUUM u;
+CHECKPOINT;
+DROP OWNED BY ann;
+REASSIGN OWNED BY ann TO bob;
+RESET ROLE;
+REFRESH MATERIALIZED VIEW m;
+TABLE m;
+-- changes by a superuser keep owners and privileges
+GRANT UPDATE (a) ON v TO cy;
+CREATE OR REPLACE VIEW v AS SELECT *, 1 AS one FROM u;
+GRANT SELECT (b, c) ON t TO bob;
+ALTER TABLE t ALTER b TYPE text, DROP c;
+CREATE OR REPLACE FUNCTION f(mood) RETURNS int LANGUAGE sql AS 'SELECT 3';
+SELECT proowner::regrole, proacl FROM pg_proc WHERE pronamespace = 'yard'::regnamespace;
+\dp
+\dtvi
+DROP ROLE ann;
+DROP OWNED BY bob;
+\ddp
+REASSIGN OWNED BY ann TO bob;
+DROP OWNED BY ann;
+DROP OWNED BY bob, cy;
+DROP ROLE ann, bob, cy;
