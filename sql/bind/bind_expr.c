@@ -753,6 +753,7 @@ bind_nullif(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     TRY(bind__operator_of(b, "=", &left, &right, ast->position, &func));
     *expr_out = new_logic(b, EXPR_NULLIF, left, right);
     (*expr_out)->type = left->type;
+    (*expr_out)->typmod = left->typmod;
     (*expr_out)->op.func = func;
     return STATUS_OK;
 }
@@ -810,6 +811,7 @@ bind__array(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                          &common));
         element = nested ? common->element_type : common;
         expr->type = nested ? common : common->array_type;
+        expr->typmod = bind__common_typmod(expr->arg_count, expr->args);
     }
     *expr_out = expr;
     return expr->type != TYPE_INVALID ? STATUS_OK : no_array_type(b, element, ast->position);

@@ -87,6 +87,7 @@ bind_subscripts(struct binder *b, struct scope *scope, const struct ast_expr *as
                                   value == NULL && !is_slice ? type->element_type
                                                              : type->element_type->array_type,
                                   count, args);
+    (*expr_out)->typmod = value == NULL ? array->typmod : -1;
     return STATUS_OK;
 }
 

@@ -49,6 +49,8 @@ MUST_CHECK enum status show__range_column(struct shower *s, const struct expr *e
 
 MUST_CHECK enum status show__type(struct shower *s, const struct type *type, int32_t typmod);
 /* show_row.c */
+/* An item of a select list, of VALUES or of ROW(), where a bare t.* would be expanded. */
+MUST_CHECK enum status show__item(struct shower *s, const struct expr *expr, bool implicit_too);
 MUST_CHECK enum status show__row(struct shower *s, const struct expr *row);
 MUST_CHECK enum status show__field(struct shower *s, const struct expr *field);
 /* Functions in FROM, with their alias. *has_columns_out: the names of the columns are written,

@@ -362,12 +362,7 @@ show_targets(struct shower *s, const struct query *query, const struct place *pl
         const char *name = place->names != NULL ? place->names[shown] : target->name;
         const char *own = name_by_itself(s, target->expr);
         own = own != NULL ? own : place->names_matter ? "" : "?column?";
-        TRY(show__expr(s, target->expr, true));
-        if (s->form != EXPR_TEXT_STORED && expr_makes_row(target->expr) &&
-            target->expr->op.is_whole_row) {
-            buf_append_text(s->out, "::"); /* a bare t.* would be expanded */
-            TRY(show__type(s, target->expr->type, -1));
-        }
+        TRY(show__item(s, target->expr, true));
         if (strcmp(name, own) != 0) {
             buf_append_text(s->out, " AS ");
             catalog_quote_identifier(name, s->out);
@@ -378,12 +373,16 @@ show_targets(struct shower *s, const struct query *query, const struct place *pl
 }
 
 /* Of GROUP BY, DISTINCT ON and ORDER BY. A number means the column whatever it is; an
- * expression reads better. */
+ * expression reads better, but means the first of equal targets, which grouping sets tell
+ * apart. */
 static enum status
 show_target_again(struct shower *s, const struct query *query, unsigned target_no)
 {
     const struct target *target = &query->targets[target_no];
     bool by_number = query->set_operation != SET_NONE || s->form == EXPR_TEXT_STORED;
+    for (unsigned i = 0; query->grouping_set_count > 0 && !by_number && i < target_no; i++) {
+        by_number = expr_equal(query->targets[i].expr, target->expr);
+    }
     if (by_number && !target->junk) {
         buf_printf(s->out, "%u", target_no + 1);
         return STATUS_OK;
@@ -477,7 +476,7 @@ show_values(struct shower *s, const struct range *range)
         buf_append_text(s->out, r == 0 ? "(" : ", (");
         for (unsigned c = 0; c < range->column_count; c++) {
             buf_append_text(s->out, c == 0 ? "" : ",");
-            TRY(show__expr(s, range->rows[r][c], false));
+            TRY(show__item(s, range->rows[r][c], false));
         }
         buf_append_text(s->out, ")");
     }

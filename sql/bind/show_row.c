@@ -33,6 +33,55 @@ show_stored_row(struct shower *s, const struct expr *row)
 }
 
 enum status
+show__item(struct shower *s, const struct expr *expr, bool implicit_too)
+{
+    TRY(show__expr(s, expr, implicit_too));
+    if (s->form == EXPR_TEXT_STORED || !expr_makes_row(expr) || !expr->op.is_whole_row) {
+        return STATUS_OK;
+    }
+    buf_append_text(s->out, "::");
+    return show__type(s, expr->type, -1);
+}
+
+/* ROW() calls its fields f1, f2 and so on. */
+static bool
+has_own_names(struct arena *arena, const struct expr *row)
+{
+    struct array names = array_open(TYPE_TEXT_ARRAY, row->args[0]->constant.bytes);
+    struct value name;
+    for (unsigned no = 1; array_next(&names, &name); no++) {
+        if (!slice_equal(name.bytes, slice_from_text(arena_printf(arena, "f%u", no)))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A record with named fields is the result of a function like jsonb_each(), or the row of a
+ * join. The alias of a join is not kept, so a sub-query gives the fields their names. */
+static enum status
+show_named_record(struct shower *s, const struct expr *row)
+{
+    if (row->args[1]->kind == EXPR_SET_CALL) {
+        struct expr call = *row->args[1];
+        call.type = TYPE_RECORD;
+        return show__expr(s, &call, true);
+    }
+    struct array names = array_open(TYPE_TEXT_ARRAY, row->args[0]->constant.bytes);
+    struct value name;
+    for (unsigned no = 1; array_next(&names, &name); no++) {
+        buf_append_text(s->out, no == 1 ? "( SELECT joined.*::record FROM ( SELECT " : ", ");
+        TRY(show__item(s, row->args[no], true));
+        buf_append_text(s->out, " AS ");
+        catalog_quote_identifier(arena_strndup(s->cx->arena, name.bytes.data, name.bytes.size),
+                                 s->out);
+    }
+    buf_printf(s->out, ") joined%s)",
+               expr_calls(row, "row_of_join") ? " WHERE NOT joined.* IS NULL" : "");
+    return STATUS_OK;
+}
+
+enum status
 show__row(struct shower *s, const struct expr *row)
 {
     const struct show_frame *frame = s->frames;
@@ -58,8 +107,14 @@ show__row(struct shower *s, const struct expr *row)
         buf_append_text(s->out, ".*");
         return STATUS_OK;
     }
+    if (frame != NULL && !type_is_composite(row->type) && has_own_names(s->cx->arena, row)) {
+        return show_named_record(s, row);
+    }
     buf_append_text(s->out, "ROW(");
-    TRY(show__list(s, row->args + 1, row->arg_count - 1));
+    for (unsigned i = 1; i < row->arg_count; i++) {
+        buf_append_text(s->out, i == 1 ? "" : ", ");
+        TRY(show__item(s, row->args[i], true));
+    }
     buf_append_text(s->out, type_is_composite(row->type) ? ")::" : ")");
     return type_is_composite(row->type) ? show__type(s, row->type, -1) : STATUS_OK;
 }

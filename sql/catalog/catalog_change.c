@@ -191,6 +191,7 @@ catalog__edit_row(struct sql_context *cx, uint32_t index_id, const struct value 
         return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_INTERNAL_ERROR,
                          "cache lookup failed for relation %u", keys[0].u32);
     }
+    memcpy(scan.values, values, scan.table->column_count * sizeof(*values)); /* off the page */
     edit(values, arg);
     TRY(references_hold(cx, table_id, values, scan.values));
     return catalog__update(cx, table_id, row, values);

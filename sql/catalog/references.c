@@ -117,6 +117,46 @@ hold(struct sql_context *cx, const struct object_kind *kind, struct reference re
     return now == seen ? STATUS_OK : report_concurrent_change(cx);
 }
 
+static bool
+takes_type_name(uint32_t table, const struct value *values)
+{
+    return table == RUSTYDB_TYPE_OID ||
+           (table == PG_CLASS_OID && values[CLASS_KIND].b != RELATION_INDEX &&
+            values[CLASS_KIND].b != RELATION_SEQUENCE);
+}
+
+/* Row types and other types share their names, but lie in two catalog tables, which no unique
+ * index spans. A new name is looked for in the newest rows of the other table. */
+static enum status
+check_type_name(struct sql_context *cx, bool of_relation, const struct value *values,
+                const struct value *before)
+{
+    int name = of_relation ? (int)CLASS_NAME : (int)USER_TYPE_NAME;
+    int schema = of_relation ? (int)CLASS_NAMESPACE : (int)USER_TYPE_NAMESPACE;
+    if (values[0].u32 < CATALOG_OBJECT_ID_END ||
+        (before != NULL && before[schema].u32 == values[schema].u32 &&
+         slice_equal(before[name].bytes, values[name].bytes))) {
+        return STATUS_OK;
+    }
+    const struct value keys[] = {values[name], values[schema]};
+    struct snapshot own = txn_snapshot(cx->txn);
+    struct catalog_scan scan;
+    bool found = false;
+    txn_look_through(cx->txn, txn_newest_snapshot(cx->txn));
+    enum status status =
+        catalog__scan(cx, of_relation ? TYPE_NAME_INDEX : CLASS_NAME_INDEX, keys, 2, &scan);
+    if (status == STATUS_OK) {
+        status = catalog__scan_next(cx, &scan, &found);
+        found = status == STATUS_OK && found && takes_type_name(scan.table->id.v, scan.values);
+        catalog__scan_close(&scan);
+    }
+    txn_look_through(cx->txn, own);
+    return !found ? status
+                  : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
+                              "type \"%.*s\" already exists", (int)keys[0].bytes.size,
+                              (const char *)keys[0].bytes.data);
+}
+
 enum status
 references_hold(struct sql_context *cx, uint32_t table, const struct value *values,
                 const struct value *before)
@@ -136,7 +176,9 @@ references_hold(struct sql_context *cx, uint32_t table, const struct value *valu
             cx->temporary->may_refer = true;
         }
     }
-    return STATUS_OK;
+    return takes_type_name(table, values)
+               ? check_type_name(cx, table == PG_CLASS_OID, values, before)
+               : STATUS_OK;
 }
 
 enum status

@@ -118,6 +118,7 @@ copy__start_in(struct sql_session *session, struct run *run, const struct ast_co
         }
         TRY(catalog_get_table(cx, statement->table.schema, statement->table.name, &table));
         TRY(check_target(cx, table));
+        TRY(table_check_current(cx->txn, table->id, cx->diag));
     }
     unsigned *columns, count;
     TRY(copy__columns(cx, table, &statement->columns, &columns, &count));

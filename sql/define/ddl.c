@@ -242,21 +242,26 @@ mark_primary_columns(const struct ast_create_table *statement, struct new_column
     }
 }
 
+/* The keys that LIKE copies have no position in the statement, and are never merged. */
 static bool
-is_key(const struct ast_constraint *constraint)
+is_written_key(const struct ast_constraint *constraint)
 {
-    return constraint->kind == AST_CONSTRAINT_PRIMARY ||
-           constraint->kind == AST_CONSTRAINT_UNIQUE;
+    return constraint->position != 0 && (constraint->kind == AST_CONSTRAINT_PRIMARY ||
+                                         constraint->kind == AST_CONSTRAINT_UNIQUE);
 }
 
 static bool
 same_key(const struct ast_constraint *a, const struct ast_constraint *b)
 {
-    bool same = is_key(a) && is_key(b) && a->columns.count == b->columns.count &&
+    bool same = is_written_key(a) && is_written_key(b) &&
+                a->include.count == b->include.count && a->columns.count == b->columns.count &&
                 a->deferrable == b->deferrable && a->deferred == b->deferred &&
                 a->nulls_not_distinct == b->nulls_not_distinct;
     for (unsigned i = 0; same && i < a->columns.count; i++) {
         same = strcmp(a->columns.items[i].name, b->columns.items[i].name) == 0;
+    }
+    for (unsigned i = 0; same && i < a->include.count; i++) {
+        same = strcmp(a->include.items[i].name, b->include.items[i].name) == 0;
     }
     return same;
 }

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/search_path.h"
 #include "sql/foreign_key/foreign_key.h"
+#include "sql/session/locked_names.h"
 #include "sql/session/session_internal.h"
 #include "sql/settings/options.h"
 
@@ -354,7 +355,17 @@ ddl__own_sequence(struct sql_session *session, const struct ast_create_sequence 
 {
     struct sql_context *cx = &session->cx;
     const struct table_def *table;
-    TRY(catalog_get_table(cx, statement->owned_by_schema, statement->owned_by_table, &table));
+    const struct ast_relation name = {.schema = statement->owned_by_schema,
+                                      .name = statement->owned_by_table};
+    struct object_id id;
+    bool moved;
+    do {
+        TRY(catalog_get_table(cx, name.schema, name.name, &table));
+        id = table->id;
+        TRY(ddl__lock(session, id, TABLE_LOCK_ACCESS_SHARE));
+        TRY(ddl__name_moved(cx, &name, id, &moved));
+    } while (moved);
+    TRY(catalog_table_by_id(cx, id, &table));
     TRY(relation_refuse_composite(table, cx->diag));
     const struct table_def *owned;
     TRY(catalog_table_by_id(cx, sequence, &owned));

@@ -245,6 +245,11 @@ index_fault(struct arena *arena, const struct index_def *index)
                 arena, "index \"%s\" column number %u does not have default sorting behavior",
                 index->name, i + 1);
         }
+        for (unsigned k = 0; k < i; k++) { /* a dump with UNIQUE (c, c) would not restore */
+            if (index->storage.columns[k].column_no == column->column_no) {
+                return arena_printf(arena, "index \"%s\" contains a column twice", index->name);
+            }
+        }
     }
     return NULL;
 }

@@ -2,6 +2,7 @@
 #include "sql/define/dependents.h"
 #include "base/thread.h"
 #include "sql/bind/relation_kinds.h"
+#include "sql/catalog/check_mentions.h"
 
 #include <limits.h>
 
@@ -234,7 +235,7 @@ walk_views(struct dependents *d, struct object_id relation, unsigned attribute_n
     return status;
 }
 
-static enum status add_domain_users(struct dependents *d, const struct table_def *sequence);
+static enum status add_constant_users(struct dependents *d, const struct table_def *relation);
 
 /* `column_no`: only if that column owns the sequence. */
 static enum status
@@ -279,9 +280,8 @@ dependents__add_views(struct dependents *d, const struct table_def *const *relat
     turn_around(d->items + first, d->count - first);
     for (unsigned i = 0; i < count; i++) {
         TRY(add_row_users(d, relations[i], ANY_COLUMN, NULL));
-        TRY(relations[i]->kind == RELATION_SEQUENCE
-                ? add_domain_users(d, relations[i])
-                : add_users_of_owned(d, relations[i], ANY_COLUMN));
+        TRY(add_constant_users(d, relations[i]));
+        TRY(add_users_of_owned(d, relations[i], ANY_COLUMN));
         for (unsigned k = 0; k < relations[i]->index_count; k++) {
             TRY(dependents__add_index(d, relations[i], &relations[i]->indexes[k]));
         }
@@ -422,10 +422,25 @@ add_columns_of_type(const struct type_mentions *names, const struct table_def *t
 }
 
 static enum status
+add_checks(void *arg, struct sql_context *cx, const struct table_def *table)
+{
+    const struct type_mentions *names = arg;
+    struct dependent one = {.needs = names->needs, .table = table->id};
+    for (unsigned i = 0; i < table->constraint_count; i++) {
+        if (names_type(names, table->constraints[i].condition)) {
+            one.constraint = table->constraints[i].name;
+            one.text = arena_printf(cx->arena, "constraint %s on table %s", one.constraint,
+                                    dependents__name(cx, table));
+            add(names->d, &one);
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
 add_users_of_type(void *arg, struct sql_context *cx, const struct table_def *table)
 {
     const struct type_mentions *names = arg;
-    const char *name = dependents__name(cx, table);
     struct dependent one = {.needs = names->needs, .table = table->id};
     if (table->view_query != NULL) {
         bool uses = names_type(names, table->view_query);
@@ -451,14 +466,7 @@ add_users_of_type(void *arg, struct sql_context *cx, const struct table_def *tab
             TRY(add_policy(names->d, policy, names->needs));
         }
     }
-    for (unsigned i = 0; i < table->constraint_count; i++) {
-        if (names_type(names, table->constraints[i].condition)) {
-            one.constraint = table->constraints[i].name;
-            one.text =
-                arena_printf(cx->arena, "constraint %s on table %s", one.constraint, name);
-            add(names->d, &one);
-        }
-    }
+    TRY(add_checks(arg, cx, table));
     for (unsigned i = 0; i < table->index_count; i++) {
         const struct index_def *index = &table->indexes[i];
         if (names_type(names, index->expressions) || names_type(names, index->condition)) {
@@ -528,14 +536,18 @@ add_domain_of_type(void *arg, const struct type *type, uint32_t schema)
                                                      : add_domain_expressions(names, type);
 }
 
+/* CHECKs that name the relation in a constant, and domains that name a sequence. */
 static enum status
-add_domain_users(struct dependents *d, const struct table_def *sequence)
+add_constant_users(struct dependents *d, const struct table_def *relation)
 {
     struct sql_context *cx = &d->session->cx;
-    const char *text = arena_printf(cx->arena, "'%u'::regclass", sequence->id.v);
+    const char *text = arena_printf(cx->arena, "'%u'::regclass", relation->id.v);
     struct type_mentions names = {
-        .d = d, .needs = with_kind(cx, sequence), .numbers = {text, text}};
-    return catalog_each_type(cx, add_domain_of_type, &names);
+        .d = d, .needs = with_kind(cx, relation), .numbers = {text, text}};
+    TRY(check_mentions_each(cx, text, add_checks, &names));
+    return relation->kind == RELATION_SEQUENCE
+               ? catalog_each_type(cx, add_domain_of_type, &names)
+               : STATUS_OK;
 }
 
 enum status
@@ -607,9 +619,13 @@ add_type_of_schema(void *arg, const struct type *type, uint32_t schema)
 enum status
 dependents__add_types_of(struct dependents *d, uint32_t schema, const char *needs)
 {
-    TRY(add_functions(&(struct type_mentions){.d = d, .needs = needs}, schema));
-    return catalog_each_type(&d->session->cx, add_type_of_schema,
-                             &(struct schema_types){d, schema, needs});
+    struct sql_context *cx = &d->session->cx;
+    const char *text = arena_printf(cx->arena, "'%u'::regnamespace", schema);
+    struct type_mentions names = {.d = d, .needs = needs, .numbers = {text, text}};
+    TRY(add_functions(&names, schema));
+    TRY(catalog_each_type(cx, add_type_of_schema, &(struct schema_types){d, schema, needs}));
+    TRY(catalog_each_type(cx, add_domain_of_type, &names));
+    return catalog_each_table(cx, add_users_of_type, &names);
 }
 
 enum status

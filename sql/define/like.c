@@ -180,8 +180,8 @@ ddl__add_likes(struct sql_session *session, const struct ast_create_table *state
                 all_out->columns[all_out->column_count++] = copies[like]->columns[c];
             }
             for (unsigned c = 0; c < copies[like]->constraint_count; c++) {
-                all_out->constraints[all_out->constraint_count++] =
-                    copies[like]->constraints[c];
+                all_out->constraints[all_out->constraint_count] = copies[like]->constraints[c];
+                all_out->constraints[all_out->constraint_count++].position = 0;
             }
         }
         if (i < statement->column_count) {

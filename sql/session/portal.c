@@ -6,6 +6,7 @@
 #include "sql/func/func_session.h"
 #include "sql/session/session_internal.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -353,9 +354,10 @@ sql_portal_describe(struct sql_session *session, const char *portal_name,
 static void
 run_again(struct sql_session *session, const struct portal *portal, struct sql_result *result)
 {
-    if (portal->run.compiled->ast->kind == AST_SELECT) {
+    bool is_show = portal->run.compiled->ast->kind == AST_SHOW;
+    if (is_show || portal->run.compiled->ast->kind == AST_SELECT) {
         result->state = SQL_DONE;
-        memcpy(result->tag, "SELECT 0", sizeof("SELECT 0"));
+        snprintf(result->tag, sizeof(result->tag), "%s", is_show ? "SHOW" : "SELECT 0");
         return;
     }
     result->state = SQL_FAILED;

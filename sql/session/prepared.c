@@ -669,7 +669,8 @@ sql_prepared_describe(struct sql_prepared *prepared, const struct type *const **
     if (compiled->column_count > 0) {
         *columns_out = compiled->columns;
         *column_count_out = compiled->column_count;
-    } else if (compiled->unit != NULL && compiled->unit->has_result) {
+    } else if (compiled->unit != NULL && compiled->unit->has_result &&
+               compiled->ast->kind != AST_DECLARE) {
         *columns_out = compiled->unit->columns;
         *column_count_out = compiled->unit->column_count;
     }

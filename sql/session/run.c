@@ -111,6 +111,7 @@ session__check_changed_tables(const struct sql_session *session, struct sql_cont
         const struct query *part = i < query->with_count ? query->with[i]->query : query;
         if (changes_rows(part)) {
             TRY(catalog_check_unchanged(cx, part->table));
+            TRY(table_check_current(cx->txn, part->table->id, cx->diag));
         }
         for (const struct changed_view *view = part->view; view != NULL; view = view->below) {
             TRY(catalog_check_unchanged(cx, view->def));

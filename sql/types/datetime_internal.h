@@ -75,7 +75,8 @@ const struct datetime_word *datetime__word(const char *text); /* NULL: none */
 /* ".25" up to the end of the text, or nothing at all. */
 bool datetime__fraction(const char *text, double *out);
 /* hh:mm[:ss[.f]] or mm:ss.f; with `of_minutes` also mm:ss. Hours have no bound. */
-enum datetime_fault datetime__clock(const char *text, bool of_minutes, int64_t *time_out);
+enum datetime_fault datetime__clock(const char *text, int sign, bool of_minutes,
+                                    int64_t *time_out);
 /* +hh[:mm[:ss]] or +hhmm, as seconds east. */
 enum datetime_fault datetime__offset(const char *text, int *seconds_out);
 

@@ -226,7 +226,7 @@ take_clock(struct decoder *d, const char *text)
 {
     int64_t time = 0;
     require(d, d->label == 0 || d->label == PARTS_TIME);
-    fail(d, datetime__clock(text, false, &time));
+    fail(d, datetime__clock(text, 1, false, &time));
     fail(d, time > DAY_US ? DATETIME_FIELD : DATETIME_OK);
     give(d, PARTS_TIME);
     d->out->time_us = time;

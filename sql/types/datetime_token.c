@@ -211,7 +211,7 @@ datetime__fraction(const char *text, double *out)
 }
 
 enum datetime_fault
-datetime__clock(const char *text, bool of_minutes, int64_t *time_out)
+datetime__clock(const char *text, int sign, bool of_minutes, int64_t *time_out)
 {
     char *end;
     double fraction;
@@ -232,8 +232,9 @@ datetime__clock(const char *text, bool of_minutes, int64_t *time_out)
     }
     bool fits = minute >= 0 && minute < 60 && second >= 0 && second <= 60 &&
                 !__builtin_add_overflow(
-                    (__int128)hour * HOUR_US,
-                    minute * MINUTE_US + second * SECOND_US + llrint(fraction * 1e6), time_out);
+                    (__int128)hour * HOUR_US * sign,
+                    (minute * MINUTE_US + second * SECOND_US + llrint(fraction * 1e6)) * sign,
+                    time_out);
     return fits ? DATETIME_OK : DATETIME_FIELD;
 }
 

@@ -204,9 +204,9 @@ take_clock(struct sums *sums, const char *text, int sign, unsigned fields)
 {
     int64_t time;
     enum datetime_fault fault =
-        datetime__clock(text, fields == (INTERVAL_MINUTE | INTERVAL_SECOND), &time);
+        datetime__clock(text, sign, fields == (INTERVAL_MINUTE | INTERVAL_SECOND), &time);
     sums->too_large |= fault == DATETIME_FIELD;
-    sums->microseconds = fault == DATETIME_OK ? sign * time : 0;
+    sums->microseconds = fault == DATETIME_OK ? time : 0;
     return fault == DATETIME_OK && note_units(sums, CLOCK_UNITS);
 }
 

@@ -256,6 +256,15 @@ restart__catalogs_and_rows__are_there(void **state)
     expect(&f->a, "DROP TABLE t, u, w", "DROP TABLE\n");
 }
 
+/* PostgreSQL accepts this key, and then cannot restore its dump. */
+static void
+key_using_index__column_twice__refused(void **state)
+{
+    struct fixture *f = *state;
+    expect_state(&f->a, "CREATE TABLE t (c int); CREATE UNIQUE INDEX i ON t (c, c)", NULL);
+    expect_state(&f->a, "ALTER TABLE t ADD UNIQUE USING INDEX i", "42809");
+}
+
 int
 main(void)
 {
@@ -265,6 +274,7 @@ main(void)
         CASE(definitions__not_built__0a000),
         CASE(serial__column__owns_its_sequence),
         CASE(drop__held_by_many_defaults__refused),
+        CASE(key_using_index__column_twice__refused),
         CASE(alter_table__rows_there__are_checked),
         CASE(definitions__in_a_transaction__are_its_own),
         CASE(restart__catalogs_and_rows__are_there),

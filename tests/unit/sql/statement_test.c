@@ -393,6 +393,8 @@ describe__results__told_from_none(void **state)
                  {"insert", "INSERT INTO t VALUES (1)", false, 0},
                  {"returning", "INSERT INTO t VALUES (1) RETURNING a", true, 1},
                  {"begin", "BEGIN", false, 0},
+                 {"declare", "DECLARE c CURSOR FOR SELECT 1", false, 0},
+                 {"show", "SHOW work_mem", true, 1},
                  {"execute", "EXECUTE p", true, 1}};
     struct fixture *f = *state;
     struct sql_session *s = f->a.session;
@@ -409,6 +411,8 @@ describe__results__told_from_none(void **state)
         assert_int_equal(columns != NULL, cases[i].has_result);
         assert_int_equal(count, cases[i].count);
     }
+    UNUSED(execute(&f->a, "show", 0));
+    assert_string_equal(execute(&f->a, "show", 0), "SHOW\n");
     sync(&f->a, "");
     expect(&f->a, "DEALLOCATE p", "DEALLOCATE\n");
     expect(&f->a, "PREPARE p AS SELECT 1, 2", "PREPARE\n");

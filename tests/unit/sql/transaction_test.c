@@ -358,6 +358,8 @@ repeatable_read__relation_replaced_since__is_refused(void **state)
         const char *change, *write;
     } cases[] = {
         {"TRUNCATE p, c", "INSERT INTO c VALUES (1)"},
+        {"TRUNCATE p, c", "INSERT INTO p VALUES (2, 2)"},
+        {"TRUNCATE p, c", "COPY p FROM STDIN"},
         {"TRUNCATE p, c", "SELECT FROM p FOR UPDATE"},
         {"TRUNCATE p, c; INSERT INTO p VALUES (5, 5)", "UPDATE p SET b = 0"},
         {"ALTER TABLE p ALTER b TYPE bigint; DELETE FROM p", "INSERT INTO c VALUES (1)"},
@@ -378,6 +380,9 @@ repeatable_read__relation_replaced_since__is_refused(void **state)
         expect_state(&f->b, cases[i].write, "40001");
         expect_state(&f->b, "ROLLBACK; DROP TABLE IF EXISTS p, c, old CASCADE", NULL);
     }
+    expect_state(&f->b, "CREATE TABLE own (a int)", NULL);
+    expect_state(&f->b, "BEGIN ISOLATION LEVEL REPEATABLE READ; TRUNCATE own", NULL);
+    expect_state(&f->b, "INSERT INTO own VALUES (1); COMMIT", NULL);
 }
 
 /* Each new table gives `hub` another definition, with one more foreign key. */
