@@ -451,14 +451,13 @@ find_stored_text(struct sql_context *cx, struct slice text, bool *found_out)
     return status;
 }
 
-/* A stored text can hold the raw bytes of a value, which nothing validates; it needs a quoted
- * name for that. So only a superuser may have such a text shown that is not from a catalog. */
+/* A stored text can hold the raw bytes of a value, which nothing validates. It needs a name that
+ * begins with "$ for that, or the same as U&"..". Such a text must be from a catalog. */
 static enum status
 check_genuine(struct sql_context *cx, struct slice text)
 {
-    bool is_trusted = text.size == 0 || memchr(text.data, '"', text.size) == NULL;
-    TRY(is_trusted ? STATUS_OK
-                   : access_has_attribute(cx, sql_role(cx), ROLE_SUPERUSER, &is_trusted));
+    bool is_trusted = text.size == 0 || (memmem(text.data, text.size, "\"$", 2) == NULL &&
+                                         memmem(text.data, text.size, "&\"", 2) == NULL);
     TRY(is_trusted ? STATUS_OK : find_stored_text(cx, text, &is_trusted));
     return is_trusted
                ? STATUS_OK

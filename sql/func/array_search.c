@@ -110,7 +110,7 @@ DEFINE_ROWS_OF(array_position, call->arg_count)
     struct array array = array_open(types[0], v[0].bytes);
     TRY(refuse_dimensions(call, &array, "searching for elements in"));
     bool has_start = call->arg_count == 3;
-    if (has_start && v[2].is_null) {
+    if (has_start && v[2].is_null && array.count > 0) {
         return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_NULL_VALUE_NOT_ALLOWED,
                          "initial position must not be null");
     }

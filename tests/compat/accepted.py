@@ -10,6 +10,8 @@ CALLS = [
     (r'"make_interval"|money', "2200[38]", "", "an overflow that PostgreSQL misses"),
     (r'"overlay"|"regexp_', "22...", "22...", "another of several errors"),
     (r'"to_char"', "", "22P02", "TH without a number"),
+    (r'"acldefault"', "22023", "XX000", "an internal error of PostgreSQL"),
+    (r"\"timezone\"\('(\d+|-?\d+\.\d+)'", "22023", "", "a bare number as a time zone"),
 ]
 
 

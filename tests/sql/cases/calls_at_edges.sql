@@ -59,3 +59,4 @@ DROP TABLE lists;
 SELECT jsonb_path_query_array('1', '$.**{last}'), jsonb_path_query_array('[1]', '$.**{last}');
 SELECT t, count(*) OVER (ORDER BY t RANGE '1 day 1 hour' PRECEDING), count(*) OVER (ORDER BY t::timetz RANGE '1 month' PRECEDING),
     count(*) OVER (ORDER BY t RANGE '25 hours' PRECEDING) FROM unnest('{01:00,02:00,09:00}'::time[]) t ORDER BY t;
+SELECT array_position('{}'::int[], 1, NULL);

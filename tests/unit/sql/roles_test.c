@@ -100,6 +100,7 @@ roles__stale_snapshot_or_missing_feature__is_refused(void **state)
     expect(&a, "CREATE TABLE t (a int UNIQUE REFERENCES t (a)); ALTER TABLE t OWNER TO x",
            "ALTER TABLE");
     expect(&a, "SET ROLE x; ALTER TABLE t DISABLE TRIGGER ALL", "42501");
+    expect(&a, "SELECT pg_get_expr('\"$\".row_make()', 1259)", "42501");
     expect(&a, "SET ROLE x; SELECT pg_get_expr('''00''::\"$\".\"1007\"', 0)", "42501");
     expect(&b, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", "SELECT 1");
     expect(&a, "ALTER ROLE y RENAME TO z", "ALTER ROLE");
