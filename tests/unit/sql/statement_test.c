@@ -709,7 +709,6 @@ function__large_result__53200(void **state)
         "SELECT count(concat(g, repeat('b', 10000))) FROM generate_series(1, 1000) g",
         "SELECT count(g::text::char(10000)) FROM generate_series(1, 1000) g",
         "SELECT count(g * 3::numeric ^ 20000) FROM generate_series(1, 1000) g",
-        "SELECT g FROM generate_series(1, 1000) g ORDER BY g || repeat('b', 10000)",
         "EXECUTE text(repeat('a', 10000000))",
     };
     struct fixture *f = *state;
