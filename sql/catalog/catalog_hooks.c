@@ -451,8 +451,8 @@ find_stored_text(struct sql_context *cx, struct slice text, bool *found_out)
     return status;
 }
 
-/* A stored text can hold the raw bytes of a value, which nothing validates. It needs a name that
- * begins with "$ for that, or the same as U&"..". Such a text must be from a catalog. */
+/* A stored text can hold the raw bytes of a value, which nothing validates. That takes a
+ * name that begins with "$, or the same as U&"..". Such a text must be from a catalog. */
 static enum status
 check_genuine(struct sql_context *cx, struct slice text)
 {
