@@ -123,7 +123,7 @@ void node_ask_read(struct node *node, struct client *client);
  * show its own past. Any thread. */
 bool node_has_caught_up(struct node *node);
 
-/* ---- node_views.c ---- */
+/* ---- views/ ---- */
 const struct host_view *node_views(void *host_arg, unsigned *count_out);
 /* "healthy", "degraded" or "unhealthy", as v$cluster_nodes shows this node. */
 const char *node_own_health(struct node *node);

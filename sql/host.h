@@ -5,19 +5,22 @@
 
 #include "sql/context.h"
 
-/* A view whose rows node knows (v$cluster_nodes ...). Also visible as v_name. */
-struct host_view_column {
-    const char *name;
-    const struct type *type;
+/* The host's clock counts from 1970, and SQL's timestamps from 2000. */
+#define EPOCH_2000_US INT64_C(946684800000000)
+
+struct view_writer; /* sql/catalog/view_writer.h */
+
+/* A view that node defines, either by a function or by a query. */
+struct view_definition {
+    const char *columns; /* "node_name text, lag_seconds float8" */
+    enum status (*rows)(void *host_arg, struct view_writer *out);
+    bool for_monitors; /* `rows` is refused to roles without pg_read_all_stats */
+    const char *query; /* as in sql/catalog/system_views.def */
 };
 struct host_view {
     uint32_t id; /* in pg_class, never changed: even, 15000 to 15999; v_name has the next */
-    const char *name; /* "v$cluster_nodes" */
-    unsigned column_count;
-    const struct host_view_column *columns;
-    /* All rows, at once: row_count * column_count values in row order, in cx->arena. */
-    enum status (*rows)(void *host_arg, struct sql_context *cx, struct value **values_out,
-                        unsigned *row_count_out);
+    const char *name; /* "v$cluster_nodes", which is also visible as v_cluster_nodes */
+    const struct view_definition *definition;
 };
 
 /* A statement that ran for log_min_duration_statement or longer. */

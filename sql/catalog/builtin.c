@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/hash.h"
 #include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/view_writer.h"
 #include "sql/catalog/views.h"
 
 struct builtin {
@@ -210,14 +211,6 @@ attach_indexes(struct arena *arena, struct table_def *table)
     }
 }
 
-static enum status
-host_view_rows(const struct table_def *table, struct sql_context *cx, struct value **values_out,
-               unsigned *row_count_out)
-{
-    const struct host_view *view = table->view_arg;
-    return view->rows(cx->host_arg, cx, values_out, row_count_out);
-}
-
 static void
 build_host_view(struct arena *arena, const struct host_view *view, const char *name,
                 uint32_t id, struct table_def *table)
@@ -227,17 +220,11 @@ build_host_view(struct arena *arena, const struct host_view *view, const char *n
     table->schema = SCHEMA_PG_CATALOG;
     table->schema_name = "pg_catalog";
     table->kind = RELATION_VIEW;
-    table->view_rows = host_view_rows;
-    table->view_arg = view;
+    table->system_query = view->definition->query;
+    table->view_rows = table->system_query != NULL ? view_nothing : view_of_host;
+    table->view_arg = view->definition;
     table->row_count = -1;
-    table->column_count = view->column_count;
-    table->columns = arena_array(arena, struct column_def, view->column_count);
-    for (unsigned i = 0; i < view->column_count; i++) {
-        table->columns[i] = (struct column_def){.name = view->columns[i].name,
-                                                .type = view->columns[i].type,
-                                                .typmod = -1,
-                                                .attribute_no = (uint16_t)(i + 1)};
-    }
+    parse_columns(arena, view->definition->columns, table);
 }
 
 static unsigned

@@ -67,10 +67,9 @@ catalog__add_predefined_roles(struct sql_context *cx, unsigned *changed_io)
         {ROLE_WRITE_ALL_DATA_OID, "pg_write_all_data", 0},
         {ROLE_SIGNAL_BACKEND_OID, "pg_signal_backend", 0},
         {ROLE_CHECKPOINT_OID, "pg_checkpoint", 0},
-        /* What these may read is open to every role so far. */
         {MONITOR, "pg_monitor", 0},
         {3374, "pg_read_all_settings", MONITOR},
-        {3375, "pg_read_all_stats", MONITOR},
+        {ROLE_READ_ALL_STATS_OID, "pg_read_all_stats", MONITOR},
         {3377, "pg_stat_scan_tables", MONITOR},
         /* No statement reaches the server's files or programs, but dumps may name these. */
         {4569, "pg_read_server_files", 0},

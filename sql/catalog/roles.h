@@ -7,6 +7,7 @@
 
 #include "sql/catalog/catalog.h"
 
+#define ROLE_READ_ALL_STATS_OID 3375u
 #define ROLE_SIGNAL_BACKEND_OID 4200u
 #define ROLE_CHECKPOINT_OID 4544u
 #define ROLE_READ_ALL_DATA_OID 6181u

@@ -34,7 +34,6 @@
 
 #define TEXT_CACHE_MAX 32u         /* statements of a session kept by their text */
 #define TEXT_CACHE_BYTES_MAX 4096u /* longer texts are not kept */
-#define EPOCH_2000_US INT64_C(946684800000000)
 #define RESTARTS_MAX 16u /* of a statement whose tables changed while it waited for a lock */
 
 struct sql_engine {

@@ -1,6 +1,7 @@
 /* lab.c: see lab.h. SPDX-License-Identifier: Apache-2.0 */
 #include "tests/unit/sql/lab.h"
 #include "proto/entry.h"
+#include "sql/catalog/view_writer.h"
 #include "sql/exec/key_program.h"
 
 #include <stdio.h>
@@ -192,24 +193,19 @@ is_primary(void *arg)
 }
 
 static enum status
-node_rows(void *arg, struct sql_context *cx, struct value **values_out, unsigned *row_count_out)
+node_rows(void *arg, struct view_writer *out)
 {
     UNUSED(arg);
-    struct value *values = arena_array(cx->arena, struct value, 2);
-    values[0].bytes = slice_from_text("n1");
-    values[1].i64 = 7;
-    *values_out = values;
-    *row_count_out = 1;
+    view_put_text(out, "n1");
+    view_put_int(out, 7);
     return STATUS_OK;
 }
 
 static enum status
-no_rows(void *arg, struct sql_context *cx, struct value **values_out, unsigned *row_count_out)
+no_rows(void *arg, struct view_writer *out)
 {
     UNUSED(arg);
-    UNUSED(cx);
-    *values_out = NULL;
-    *row_count_out = 0;
+    UNUSED(out);
     return STATUS_OK;
 }
 
@@ -217,11 +213,13 @@ static const struct host_view *
 views(void *arg, unsigned *count_out)
 {
     struct lab *lab = arg;
-    static const struct host_view_column columns[] = {
-        {"node_name", TYPE_TEXT}, {"weight", TYPE_INT8}, {"added_later", TYPE_BOOL}};
-    static const struct host_view first[] = {{15000, "v$nodes", 2, columns, node_rows}};
-    static const struct host_view later[] = {{15000, "v$nodes", 3, columns, no_rows},
-                                             {15002, "v$later", 1, columns, no_rows}};
+    static const struct view_definition definitions[] = {
+        {.columns = "node_name text, weight int8", .rows = node_rows},
+        {.columns = "node_name text, weight int8, added_later bool", .rows = no_rows},
+        {.columns = "node_name text", .rows = no_rows}};
+    static const struct host_view first[] = {{15000, "v$nodes", &definitions[0]}};
+    static const struct host_view later[] = {{15000, "v$nodes", &definitions[1]},
+                                             {15002, "v$later", &definitions[2]}};
     *count_out = lab->later ? ARRAY_SIZE(later) : ARRAY_SIZE(first);
     return lab->later ? later : first;
 }

@@ -1,0 +1,192 @@
+/* members.c: views of the cluster: the same rows on every node, NULL where this one cannot
+ * know.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/tls.h"
+#include "node/views/views.h"
+
+#include <inttypes.h>
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define UNHEARD_NS ((int64_t)2 * 1000000000) /* a member silent for so long is unhealthy */
+#define LAGGING_SECONDS 10.0                 /* one that is so far behind is degraded */
+
+/* What can be said of a member's health and lag from here. */
+struct view_of_member {
+    const struct member_state *state;
+    bool primary, heard, lag_known;
+    double lag_seconds; /* for how long it has not applied what was agreed */
+};
+
+static struct view_of_member
+look_at(struct node *node, const struct cluster_state *cluster, unsigned member_no)
+{
+    const struct member_state *state = &cluster->members[member_no];
+    int64_t now_ns = clock_monotonic_ns(node->env.clock), silent_ns = now_ns - state->heard_ns;
+    struct view_of_member view = {.state = state};
+    view.primary = cluster->leader_id != 0 && state->member.id == cluster->leader_id;
+    view.heard = state->self || (state->connected && silent_ns < UNHEARD_NS);
+    view.lag_seconds = (double)member_behind_ns(cluster, state, now_ns) / 1e9;
+    view.lag_known = state->due_ns != 0;
+    return view;
+}
+
+static const char *
+health(const struct view_of_member *view, const struct cluster_state *cluster)
+{
+    if (!view->heard || view->state->expelled || (view->state->self && cluster->damaged)) {
+        return "unhealthy";
+    }
+    bool lags = view->lag_seconds > LAGGING_SECONDS;
+    bool hampered = (view->state->trouble & (TROUBLE_DISK | TROUBLE_APPLY)) != 0;
+    return lags || hampered || cluster->leader_id == 0 ? "degraded" : "healthy";
+}
+
+const char *
+node_own_health(struct node *node)
+{
+    struct cluster_state cluster;
+    cluster_state(node->cluster, &cluster);
+    for (unsigned i = 0; i < cluster.member_count; i++) {
+        if (cluster.members[i].self) {
+            struct view_of_member view = look_at(node, &cluster, i);
+            return health(&view, &cluster);
+        }
+    }
+    return "degraded"; /* no member yet */
+}
+
+static int
+by_name(const void *a, const void *b)
+{
+    const struct member_state *left = a, *right = b;
+    return strcmp(left->member.name, right->member.name);
+}
+
+static enum status
+member_rows(struct node *node, struct view_writer *out, bool standbys_only,
+            void (*fill)(struct view_writer *out, const struct view_of_member *view,
+                         const struct cluster_state *cluster))
+{
+    struct cluster_state *cluster = arena_new(out->cx->arena, struct cluster_state);
+    cluster_state(node->cluster, cluster);
+    qsort(cluster->members, cluster->member_count, sizeof(cluster->members[0]), by_name);
+    for (unsigned i = 0; i < cluster->member_count; i++) {
+        struct view_of_member view = look_at(node, cluster, i);
+        if (standbys_only && view.primary) {
+            continue;
+        }
+        fill(out, &view, cluster);
+    }
+    return STATUS_OK;
+}
+
+/* ---- v$cluster_nodes ---- */
+
+static void
+fill_cluster_node(struct view_writer *out, const struct view_of_member *view,
+                  const struct cluster_state *cluster)
+{
+    char id[24];
+    const struct member_state *state = view->state;
+    snprintf(id, sizeof(id), "%" PRIu64, state->member.id);
+    view_put_text(out, state->member.name);
+    view_put_text(out, state->version[0] == '\0' ? NULL : state->version);
+    view_put_text(out, health(view, cluster));
+    view_put_text(out, id);
+    view_put_text(out, view->primary ? "primary" : "standby");
+    view_put_time(out, state->last_heard_us);
+    view_put_float(out, view->lag_known ? view->lag_seconds : NAN);
+    view_put_text(out, state->member.voter ? "voter" : "learner");
+    view_put_int(out, state->member.sql_port);
+    view_put_count(out, state->log_index);
+    view_put_count(out, state->applied_index);
+    view_put_int(out, state->member.api_port);
+    view_put_text(out, state->member.host);
+    view_put_text(out,
+                  arena_printf(out->cx->arena, TLS_CLUSTER_ID_FORMAT, cluster->cluster_id));
+}
+
+static enum status
+cluster_nodes_rows(void *node, struct view_writer *out)
+{
+    return member_rows(node, out, false, fill_cluster_node);
+}
+
+const struct view_definition cluster_nodes_view = {
+    .columns =
+        "node_name text, version text, status text, node_id text, role text, last_heartbeat "
+        "timestamptz, replication_lag_seconds float8, membership text, sql_port int8, "
+        "log_position int8, applied_position int8, api_port int8, host text, cluster_id text",
+    .rows = cluster_nodes_rows,
+};
+
+/* ---- v$replication_status, v$replication_lag ---- */
+
+/* Bytes behind are known only where nothing is behind: the log is counted in entries. */
+static void
+put_lag_bytes(struct view_writer *out, const struct view_of_member *view,
+              const struct cluster_state *cluster)
+{
+    if (view->heard && view->state->log_index >= cluster->commit_index) {
+        view_put_int(out, 0);
+    } else {
+        view_put_null(out);
+    }
+}
+
+static void
+fill_replication_status(struct view_writer *out, const struct view_of_member *view,
+                        const struct cluster_state *cluster)
+{
+    bool lags = view->lag_seconds > LAGGING_SECONDS;
+    view_put_text(out, view->state->member.name);
+    view_put_float(out, view->lag_known ? view->lag_seconds : NAN);
+    view_put_text(out, view->state->expelled ? "failed"
+                       : !view->heard        ? "disconnected"
+                       : lags                ? "lagging"
+                                             : "streaming");
+    put_lag_bytes(out, view, cluster);
+    view_put_time(out, view->state->last_heard_us);
+    view_put_time(out, view->state->applied_commit_time_us);
+    /* What is acknowledged is on a majority: losing this node loses nothing. */
+    view_put_float(out, 0);
+}
+
+static enum status
+replication_status_rows(void *node, struct view_writer *out)
+{
+    return member_rows(node, out, true, fill_replication_status);
+}
+
+const struct view_definition replication_status_view = {
+    .columns =
+        "standby_name text, lag_seconds float8, status text, lag_bytes int8, last_receive_time "
+        "timestamptz, last_replay_time timestamptz, estimated_data_loss_mb float8",
+    .rows = replication_status_rows,
+};
+
+static void
+fill_replication_lag(struct view_writer *out, const struct view_of_member *view,
+                     const struct cluster_state *cluster)
+{
+    view_put_text(out, view->state->member.name);
+    view_put_float(out, view->lag_known ? view->lag_seconds : NAN);
+    put_lag_bytes(out, view, cluster);
+    view_put_time(out, view->state->last_heard_us);
+    view_put_time(out, view->state->applied_commit_time_us);
+}
+
+static enum status
+replication_lag_rows(void *node, struct view_writer *out)
+{
+    return member_rows(node, out, true, fill_replication_lag);
+}
+
+const struct view_definition replication_lag_view = {
+    .columns = "standby_name text, lag_seconds float8, lag_bytes int8, last_wal_receive_time "
+               "timestamptz, last_wal_replay_time timestamptz",
+    .rows = replication_lag_rows,
+};

@@ -1,0 +1,102 @@
+/* view_writer.c: see view_writer.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/view_writer.h"
+
+#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/views.h"
+
+#include <math.h>
+
+static const struct type *
+next_type(const struct view_writer *out)
+{
+    return out->table->columns[out->column_no].type;
+}
+
+void
+view_put(struct view_writer *out, struct value value)
+{
+    if (out->column_no == 0) {
+        out->row = view_rows_add(&out->rows);
+    }
+    out->row[out->column_no] = value;
+    out->column_no = (out->column_no + 1) % out->table->column_count;
+}
+
+void
+view_put_null(struct view_writer *out)
+{
+    view_put(out, (struct value){.is_null = true});
+}
+
+void
+view_put_bool(struct view_writer *out, bool value)
+{
+    ASSERT(next_type(out) == TYPE_BOOL);
+    view_put(out, value_bool(value));
+}
+
+void
+view_put_int(struct view_writer *out, int64_t value)
+{
+    const struct type *type = next_type(out);
+    ASSERT(type == TYPE_INT8 || type == TYPE_INT4 || type == TYPE_INT2 || type == TYPE_OID);
+    view_put(out, type == TYPE_INT8   ? value_i64(value)
+                  : type == TYPE_INT4 ? value_i32((int32_t)value)
+                  : type == TYPE_INT2 ? value_i16((int)value)
+                                      : value_oid((uint32_t)value));
+}
+
+void
+view_put_count(struct view_writer *out, uint64_t value)
+{
+    view_put_int(out, (int64_t)value);
+}
+
+void
+view_put_float(struct view_writer *out, double value)
+{
+    ASSERT(next_type(out) == TYPE_FLOAT8);
+    view_put(out, (struct value){.is_null = isnan(value), .f64 = value});
+}
+
+void
+view_put_text(struct view_writer *out, const char *text)
+{
+    ASSERT(next_type(out)->category == 'S');
+    view_put(out, value_text(text == NULL ? NULL : arena_strdup(out->cx->arena, text)));
+}
+
+void
+view_put_time(struct view_writer *out, int64_t wall_us)
+{
+    ASSERT(next_type(out) == TYPE_TIMESTAMPTZ);
+    view_put(out, (struct value){.is_null = wall_us == 0, .i64 = wall_us - EPOCH_2000_US});
+}
+
+static enum status
+require_monitor(struct sql_context *cx, const char *view)
+{
+    bool may;
+    TRY(access_is_member(cx, sql_role(cx), MEMBERSHIP_INHERITED, ROLE_READ_ALL_STATS_OID,
+                         &may));
+    if (may) {
+        return STATUS_OK;
+    }
+    enum status status = access_deny(cx, "permission denied for view %s", view);
+    diag_hint(cx->diag, "Grant pg_monitor or pg_read_all_stats to the role.");
+    return status;
+}
+
+enum status
+view_of_host(const struct table_def *table, struct sql_context *cx, struct value **values_out,
+             unsigned *row_count_out)
+{
+    const struct view_definition *view = table->view_arg;
+    struct view_writer out = {.cx = cx, .table = table};
+    TRY(view->for_monitors ? require_monitor(cx, table->name) : STATUS_OK);
+    view_rows_init(&out.rows, table, cx);
+    TRY(view->rows(cx->host_arg, &out));
+    ASSERT(out.column_no == 0);
+    return view_rows_give(&out.rows, values_out, row_count_out);
+}
