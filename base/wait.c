@@ -199,6 +199,14 @@ waiter_work(uint64_t steps)
     return waiter_check(current);
 }
 
+void
+waiter_check_soon(void)
+{
+    if (current != NULL) {
+        current->steps = WAITER_STEPS_UNCHECKED;
+    }
+}
+
 enum status
 waiter_report_work(struct diag *diag)
 {

@@ -85,6 +85,8 @@ MUST_CHECK enum status waiter_before_io(struct diag *diag);
  * that can be held in memory: the caller of SQL functions looks at waiter_report_work(), not at
  * it. */
 bool waiter_work(uint64_t steps);
+/* The next waiter_work() checks in any case: for steps whose cost is not known. */
+void waiter_check_soon(void);
 /* STATUS_CANCELLED if the statement that this thread runs is to end. */
 MUST_CHECK enum status waiter_report_work(struct diag *diag);
 /* Both in one, for a computation that can fail. */

@@ -27,7 +27,9 @@
 #define MATCH_STEPS_FEW 4000    /* before another way is tried */
 #define STARTS_FEW 16
 #define START_STEPS 8
-#define LONG_TEXT_BYTES ((size_t)64 << 10)
+#define CALLOUTS_UNCHECKED 128U
+#define UNWATCHED_WORK                                                                         \
+    ((size_t)1 << 30) /* bytes of text times the square of the pattern's size */
 #define WORKSPACE_MIN 1024
 #define WORKSPACE_MAX (1 << 20)
 
@@ -39,11 +41,13 @@ struct regex {
     struct slice pattern;
     struct regex_options options;
     bool by_length, shortest;
-    size_t wanted_end;   /* SIZE_MAX: any */
-    unsigned starts;     /* left to the search */
-    pcre2_code *scan;    /* made when it is needed */
-    size_t last_start;   /* that `scan` may take */
-    pcre2_code *patient; /* for long texts, made when it is needed */
+    size_t wanted_end;    /* SIZE_MAX: any */
+    unsigned starts;      /* left to the search */
+    pcre2_code *scans[2]; /* for short and for long texts, made when they are needed */
+    size_t last_start;    /* that `scan` may take */
+    pcre2_code *patient;  /* for long texts, made when it is needed */
+    size_t long_bytes;    /* a text beyond this size is long for this pattern */
+    unsigned callout_count;
 };
 
 /* What the numbers of callouts stand for; the last one is PCRE2's, of those it adds itself. */
@@ -91,6 +95,9 @@ static int
 answer_callout(pcre2_callout_block *block, void *data)
 {
     struct regex *regex = data;
+    if (++regex->callout_count % CALLOUTS_UNCHECKED == 0) {
+        waiter_check_soon();
+    }
     if (waiter_work(START_STEPS)) {
         return PCRE2_ERROR_CALLOUT;
     }
@@ -154,6 +161,10 @@ compile_source(struct func_call *call, struct arena *arena, const struct regex_s
     out->match = pcre2_match_data_create_from_pattern(out->code, memory);
     out->limits = pcre2_match_context_create(memory);
     (void)pcre2_set_callout(out->limits, answer_callout, out);
+    size_t size = 0; /* the DFA matcher compares all its states with each other at each byte */
+    (void)pcre2_pattern_info(out->code, PCRE2_INFO_SIZE, &size);
+    size *= 1 + source->count_max / 8;
+    out->long_bytes = UNWATCHED_WORK / (size * size);
     out->by_length = !source->has_backreference;
     out->shortest = source->shortest;
     out->wanted_end = SIZE_MAX;
@@ -258,7 +269,7 @@ match_longest(struct func_call *call, struct regex *regex, const pcre2_code *cod
 /* The pattern once more, between other callouts. */
 static enum status
 compile_again(struct func_call *call, struct regex *regex, const char *before,
-              const char *behind, uint32_t more_options, pcre2_code **code_out)
+              const char *behind, bool is_patient, pcre2_code **code_out)
 {
     struct regex_source source;
     int error = 0;
@@ -267,8 +278,9 @@ compile_again(struct func_call *call, struct regex *regex, const char *before,
     const char *text =
         arena_printf(arena, "%s(?:%.*s)%s", before, (int)source.text.size,
                      source.text.size > 0 ? (const char *)source.text.data : "", behind);
-    *code_out =
-        compile_text(arena, text, pcre2_options_of(&source.options) | more_options, &error);
+    *code_out = compile_text(
+        arena, text, pcre2_options_of(&source.options) | (is_patient ? PCRE2_AUTO_CALLOUT : 0),
+        &error);
     regex_source_deinit(&source);
     return *code_out != NULL ? STATUS_OK : bad_regex(call, "regular expression is too complex");
 }
@@ -278,12 +290,14 @@ static enum status
 scan_for(struct func_call *call, struct regex *regex, struct slice text, size_t from,
          size_t last_start, bool *found, size_t *end_out)
 {
-    if (regex->scan == NULL) {
-        TRY(compile_again(call, regex, "(?:(?s:.)(?C3))*", "", 0, &regex->scan));
+    bool is_long = text.size - from > regex->long_bytes;
+    pcre2_code **scan = &regex->scans[is_long];
+    if (*scan == NULL) {
+        TRY(compile_again(call, regex, "(?:(?s:.)(?C3))*", "", is_long, scan));
     }
     regex->last_start = last_start;
-    int rc = match_longest(call, regex, regex->scan, text, from,
-                           PCRE2_ANCHORED | PCRE2_DFA_SHORTEST, 0);
+    int rc =
+        match_longest(call, regex, *scan, text, from, PCRE2_ANCHORED | PCRE2_DFA_SHORTEST, 0);
     if (rc >= 0) {
         *end_out = pcre2_get_ovector_pointer(regex->match)[1];
     }
@@ -347,9 +361,9 @@ static enum status
 choose_code(struct func_call *call, struct regex *regex, size_t text_bytes,
             const pcre2_code **code_out)
 {
-    bool is_long = text_bytes > LONG_TEXT_BYTES;
+    bool is_long = text_bytes > regex->long_bytes;
     if (is_long && regex->patient == NULL) {
-        TRY(compile_again(call, regex, "(?C2)", "(?C1)", PCRE2_AUTO_CALLOUT, &regex->patient));
+        TRY(compile_again(call, regex, "(?C2)", "(?C1)", true, &regex->patient));
     }
     *code_out = is_long ? regex->patient : regex->code;
     return STATUS_OK;

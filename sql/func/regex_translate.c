@@ -33,6 +33,7 @@ struct translation {
     size_t at;
     bool atom;                       /* a quantifier may follow */
     enum preference atom_preference; /* of what `atom` stands for */
+    size_t atom_start;               /* in the translated text; SIZE_MAX: the atom is a group */
     unsigned depth, group_count;
     struct level levels[DEPTH_MAX + 1];
 };
@@ -101,6 +102,7 @@ begin_atom(struct translation *t)
 {
     close_atom(t);
     t->atom = true;
+    t->atom_start = t->source->text.size;
 }
 
 /* ---- escapes ---- */
@@ -348,7 +350,27 @@ take_brackets(struct translation *t)
 
 /* ---- quantifiers ---- */
 
-/* {m}, {m,}, {m,n}; copies it. *fixed_out: {m}. */
+/* Writes x{m,} as x{m}x*. PCRE2's DFA matcher counts the repetitions of a+ and keeps a state
+ * for each count, so that a search in n letters would take n^3 steps. It does not count those
+ * of a* or of a group. */
+static void
+put_at_least(struct translation *t, unsigned minimum)
+{
+    struct buf *text = &t->source->text;
+    size_t atom_end = text->size;
+    bool is_group = t->atom_start == SIZE_MAX;
+    char bounds[16];
+    (void)snprintf(bounds, sizeof bounds, "{%u%s}", minimum, is_group ? "," : "");
+    put(t, bounds);
+    if (!is_group) {
+        for (size_t i = t->atom_start; i < atom_end; i++) {
+            buf_append(text, &(uint8_t){text->data[i]}, 1);
+        }
+        put(t, "*");
+    }
+}
+
+/* {m}, {m,}, {m,n}. *fixed_out: {m}. */
 static void
 take_bounds(struct translation *t, bool *fixed_out)
 {
@@ -377,7 +399,13 @@ take_bounds(struct translation *t, bool *fixed_out)
         (count == 2 && values[0] > values[1])) {
         fault(t, BAD_COUNT);
     }
-    buf_append(&t->source->text, t->pattern.data + begin, t->at - begin);
+    bool is_open = t->pattern.data[t->at - 2] == ',';
+    t->source->count_max = MAX(t->source->count_max, values[is_open ? 0 : count - 1]);
+    if (is_open) {
+        put_at_least(t, values[0]);
+    } else {
+        buf_append(&t->source->text, t->pattern.data + begin, t->at - begin);
+    }
 }
 
 static void
@@ -389,6 +417,9 @@ take_quantifier(struct translation *t)
     }
     if (peek(t, 0) == '{') {
         take_bounds(t, &fixed);
+    } else if (peek(t, 0) == '+') {
+        t->at++;
+        put_at_least(t, 1);
     } else {
         buf_append(&t->source->text, t->pattern.data + t->at++, 1);
     }
@@ -458,6 +489,7 @@ take_close(struct translation *t)
     }
     struct level level = t->levels[t->depth--];
     t->atom = !level.lookaround;
+    t->atom_start = SIZE_MAX;
     t->atom_preference = level.lookaround ? PREFER_NOTHING : preference_of(&level);
 }
 

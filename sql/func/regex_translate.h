@@ -25,6 +25,7 @@ struct regex_source {
     bool has_backreference;
     const char *fault;       /* NULL: none; else PostgreSQL's word for the mistake (2201B) */
     const char *unsupported; /* NULL: nothing; else what is not built (0A000) */
+    unsigned count_max;      /* the largest number in a quantifier; 0: none has one */
 };
 
 /* Changes the options by one letter of a flags argument or of (?..). false: no such letter;

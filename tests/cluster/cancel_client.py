@@ -21,6 +21,7 @@ STATEMENTS = {
     "groups": "SELECT count(*) FROM (SELECT g FROM generate_series(1, 9000000) g GROUP BY g) s",
     "repeat": "SELECT count(md5(repeat('x', 100000000 + g))) FROM generate_series(1, 100) g",
     "regexp": "SELECT regexp_replace(repeat('ab', 20000000), '(a|b)', 'xyz', 'g')",
+    "wide regexp": "SELECT repeat('a', 60000) ~ '(a{1,250}){1,40}[bc]'",
     "replace": "SELECT length(replace(repeat('ab', 50000000), 'b', 'xyz'))",
     "numeric": "SELECT length((7::numeric ^ 100000)::text)",
     "text of a row": "SELECT length((%s'\"'%s)::text)" % ("ROW(" * 40, ")" * 40),

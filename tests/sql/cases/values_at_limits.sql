@@ -17,3 +17,4 @@ SELECT repeat('a', 300) ~ '(a*)*[bc]', repeat('a', 300) || 'c' ~ '(a*)*[bc]', re
 SELECT replace(repeat('ab', 3), 'b', 'ä'), translate('aäböc', 'äöb', 'xy'), btrim('äöabäö', 'öä'), rpad('x', 6, 'äb'), lpad('x', 6, 'äb');
 -- roots and logarithms of numbers below the scale of their results
 SELECT sqrt('1e-16000'::numeric) = 0, sqrt('4e-1998'::numeric) = '2e-999', log(1 + '1e-900'::numeric, 2) > 0;
+SELECT p, length(regexp_replace(repeat('a', 20000) || 'xaaacb', p, '')) FROM (VALUES ('(a+)cb'), ('[ab]+?cb'), ('\w+y'), ('[a-b]{2,}c'), ('\x61{3,}?c'), ('(a)+c'), ('.+y')) v(p);
