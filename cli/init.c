@@ -1,6 +1,6 @@
-/* init.c: see init.h. SPDX-License-Identifier: Apache-2.0 */
-#include "cli/init.h"
+/* init.c: rusty-db-cluster init. SPDX-License-Identifier: Apache-2.0 */
 #include "cli/authority.h"
+#include "cli/verb.h"
 
 #include <getopt.h>
 #include <stdio.h>

@@ -33,5 +33,3 @@ bool local_exists(const char *dir); /* there is a DIR/cluster.json, readable or 
 bool local_node_port(const char *dir, const char *name, char port_out[8]);
 /* SQL port of the first node that answers. */
 bool local_any_port(const struct connect_options *options, char port_out[8]);
-/* `rusty-db-cluster local ...`; argv[0] is the verb. Returns the exit status. */
-int local_main(int argc, char **argv);

@@ -1,6 +1,7 @@
 /* local_verbs.c: rusty-db-cluster local up, status, down, kill, stop, start, pause, resume.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "cli/local_internal.h"
+#include "cli/verb.h"
 
 #include <getopt.h>
 #include <jansson.h>
@@ -281,6 +282,8 @@ local_main(int argc, char **argv)
 {
     struct local_arguments arguments;
     struct local_cluster cluster;
+    argc--;
+    argv++;
     if (argc < 1 || strcmp(argv[0], "--help") == 0) {
         return usage(argc < 1 ? stderr : stdout);
     }

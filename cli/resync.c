@@ -1,13 +1,13 @@
-/* resync.c: see resync.h.
+/* resync.c: rusty-db-cluster resync.
  *
  * The node's copy is given up, so the others must be enough without it: a majority of the
  * voters is healthy, and one of them is primary. That is asked before anything is touched, and
  * cannot be overruled. The old data is set aside; the rest is done by the servers (walk G).
  * SPDX-License-Identifier: Apache-2.0 */
-#include "cli/resync.h"
 #include "base/toml.h"
 #include "cli/connect.h"
 #include "cli/local_internal.h"
+#include "cli/verb.h"
 
 #include <errno.h>
 #include <fcntl.h>

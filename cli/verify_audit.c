@@ -1,6 +1,6 @@
-/* verify_audit.c: see verify_audit.h. SPDX-License-Identifier: Apache-2.0 */
-#include "cli/verify_audit.h"
+/* verify_audit.c: rusty-db-cluster verify-audit. SPDX-License-Identifier: Apache-2.0 */
 #include "base/line_chain.h"
+#include "cli/verb.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -44,9 +44,9 @@ verify_file(struct verification *v, const char *path)
 int
 verify_audit_main(int argc, char **argv)
 {
-    bool has_hash = argc >= 2 && strcmp(argv[0], "--contains") == 0;
-    struct verification v = {.wanted = has_hash ? argv[1] : NULL};
-    int first = has_hash ? 2 : 0;
+    bool has_hash = argc >= 3 && strcmp(argv[1], "--contains") == 0;
+    struct verification v = {.wanted = has_hash ? argv[2] : NULL};
+    int first = has_hash ? 3 : 1;
     if (first == argc || argv[first][0] == '-') {
         fprintf(stderr, "Usage: rusty-db-cluster verify-audit [--contains HASH] FILE...   "
                         "(oldest first)\n");

@@ -56,8 +56,15 @@ check_target(struct node *node, const struct switchover_request *request, struct
     struct cluster_state state;
     cluster_state(node->cluster, &state);
     const struct member_state *target = find_member(&state, request->to);
-    if (!node_is_primary(node) || strcmp(request->from, node->settings.instance_name) != 0) {
-        return refuse(diag, request->from, "is not the primary");
+    const char *self = node->settings.instance_name;
+    if (!node_is_primary(node)) {
+        return refuse(diag, self, "is not the primary");
+    }
+    if (strcmp(request->from, self) != 0) {
+        refuse(diag, request->from, "is not the primary");
+        diag_hint(diag, "Run `rusty-db-cluster switchover --from %s --to %s`.", self,
+                  request->to);
+        return STATUS_INVALID;
     }
     if (target == NULL) {
         return refuse(diag, request->to, "is not in the cluster");

@@ -1,10 +1,62 @@
-/* rest_internal.h: certificates and logins of HTTP connections.
+/* rest_internal.h: the HTTP server, for this folder.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
 #include "node/node_internal.h"
+#include "node/rest/call.h"
 
 #include <microhttpd.h>
+
+/* An open connection; MHD's socket context. */
+struct visitor {
+    struct list link;
+    int fd;
+    struct rest_certificate *certificate; /* NULL without TLS */
+    struct rest_call *running; /* guarded by mu: its call that has a thread; or NULL */
+};
+
+struct rest {
+    struct node *node;
+    struct MHD_Daemon *daemon;
+    struct throttle requests;
+    struct mutex mu;
+    struct rest_certificate *certificate; /* guarded by mu; NULL without TLS */
+    struct list visitors;                 /* guarded by mu; oldest first */
+    unsigned visitor_count;               /* guarded by mu */
+    bool stopping;                        /* guarded by mu */
+    atomic_uint running_count;            /* calls that have a thread; raised under mu */
+};
+
+/* ---- routes.c ---- */
+#define REST_HINT "GET /api/v1/openapi.json lists the calls and their fields."
+
+enum rest_access { REST_ANYBODY, REST_SUPERUSER };
+
+struct rest_route {
+    const char *method, *path, *summary;
+    enum rest_access access;
+    enum status (*handler)(struct rest_call *call, struct diag *diag);
+    const struct rest_field *fields;
+};
+
+/* NULL if there is none. A NULL method stands for any. */
+const struct rest_route *rest__route(const char *method, const char *path);
+/* A value of the query string in the type of its field; JSON's null if it is malformed. */
+json_t *rest__query_value(const struct rest_route *route, const char *name, const char *text);
+MUST_CHECK enum status rest__check_fields(const struct rest_route *route, json_t *fields,
+                                          struct diag *diag);
+
+/* ---- request.c: MHD's callbacks ---- */
+enum MHD_Result rest__handle(void *rest, struct MHD_Connection *connection, const char *url,
+                             const char *method, const char *version, const char *upload,
+                             size_t *upload_size, void **state);
+void rest__request_ended(void *arg, struct MHD_Connection *connection, void **state,
+                         enum MHD_RequestTerminationCode code);
+
+/* ---- answer.c ---- */
+/* Makes the error the call's answer. A `code` that is an error already stays. */
+void rest__set_error(struct rest_call *call, const struct diag *diag);
+enum MHD_Result rest__send(struct rest_call *call, struct MHD_Connection *connection);
 
 /* ---- rest_tls.c ---- */
 struct rest_certificate; /* counts references: a connection keeps the one it began with */

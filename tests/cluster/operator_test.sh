@@ -35,3 +35,18 @@ equal "a foreign page" 403 "$(post -H 'Content-Type: application/json' -H 'Origi
 equal "a foreign name" 403 "$(post -H 'Content-Type: application/json' -H 'Host: 127.0.0.1.evil.example')"
 equal "a foreign name behind an address" 403 "$(post -H 'Content-Type: application/json' -H 'Host: [::1].evil.example')"
 equal "an operator" 409 "$(post -H 'Content-Type: application/json')"
+
+# Every call is validated by its row, and every error is JSON with a code and a hint.
+error_of() { curl -sm 10 -H 'Content-Type: application/json' "$rest$1" "${@:2}" | python3 -c '
+import json, sys
+error = json.load(sys.stdin)
+print(error["code"], error["message"], bool(error["hint"]))'; }
+call=/api/v1/cluster/switchover
+equal "a missing field" 'INVALID_INPUT field "to" is missing True' "$(error_of $call -d '{"from": "n1"}')"
+equal "a wrong type" 'INVALID_INPUT field "from" has the wrong type True' "$(error_of $call -d '{"from": 1}')"
+equal "no JSON" 'INVALID_INPUT the body is not a JSON object True' "$(error_of $call -d '{')"
+equal "an unknown field" 'INVALID_INPUT /replica has no field "log" True' "$(error_of '/replica?log=1')"
+equal "a wrong lag" 'INVALID_INPUT lag "1MB" is not a duration True' "$(error_of '/replica?lag=1MB')"
+equal "a wrong method" 'NOT_FOUND the resource has no such method True' "$(error_of $call)"
+curl -sf "$rest/api/v1/openapi.json" | grep -q '"required":\["from","to"\]' || fail "openapi.json"
+curl -sf "$rest/liveness" >/dev/null && curl -sf "$rest/readiness" >/dev/null || fail "probes"

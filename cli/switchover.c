@@ -1,0 +1,17 @@
+/* switchover.c: rusty-db-cluster switchover. SPDX-License-Identifier: Apache-2.0 */
+#include "cli/verb.h"
+
+int
+switchover_main(int argc, char **argv)
+{
+    struct verb verb;
+    const char *from = NULL, *to = NULL, *drain = "5";
+    const struct verb_option options[] = {{"from", .text = &from, .required = true},
+                                          {"to", .text = &to, .required = true},
+                                          {"drain-timeout", .text = &drain},
+                                          {0}};
+    verb_parse(&verb, argc, argv, options);
+    return verb_post(&verb, NULL, "/api/v1/cluster/switchover",
+                     json_pack("{s:s, s:s, s:f}", "from", from, "to", to, "drain_seconds",
+                               verb_number("drain-timeout", drain, 0, 60)));
+}

@@ -1,0 +1,232 @@
+/* verb.c: see verb.h. SPDX-License-Identifier: Apache-2.0 */
+#include "cli/verb.h"
+#include "base/macros.h"
+#include "cli/http.h"
+
+#include <getopt.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define OPTIONS_MAX 24
+#define OWN_OPTION 256 /* getopt's value for the first option of a verb */
+#define ANSWER_SECONDS_MAX 100
+
+/* ---- arguments ---- */
+
+int
+verb_usage(const char *name, FILE *to)
+{
+    static const char *const verbs[][2] = {
+#define VERB(verb_name, function, arguments) {verb_name, arguments},
+#include "cli/verbs.def"
+    };
+    fprintf(to, "Usage:\n");
+    for (size_t i = 0; i < ARRAY_SIZE(verbs); i++) {
+        if (name == NULL || strcmp(name, verbs[i][0]) == 0) {
+            fprintf(to, "  rusty-db-cluster %s %s\n", verbs[i][0], verbs[i][1]);
+        }
+    }
+    fprintf(
+        to,
+        "\nEach verb is also a flag, as in --status. Where the cluster is, and more:\n"
+        "      --dir DIR               a local cluster's directory (default: $RUSTYDB_DIR)\n"
+        "  -h, --host H, -p, --port P  any of its nodes (127.0.0.1, 5432)\n"
+        "  -U, --user NAME             (postgres); password and certificates as for psql\n"
+        "  -o, --output table|json\n"
+        "      --version, --help\n");
+    return to == stdout ? EXIT_DONE : EXIT_USAGE;
+}
+
+static bool
+take_option(struct verb *verb, const struct verb_option *options, int option)
+{
+    if (option >= OWN_OPTION && options[option - OWN_OPTION].text != NULL) {
+        *options[option - OWN_OPTION].text = optarg;
+    } else if (option >= OWN_OPTION) {
+        *options[option - OWN_OPTION].flag = true;
+    } else if (option != 'o') {
+        return connect_option(&verb->connect, option, optarg);
+    } else if (strcmp(optarg, "json") == 0 || strcmp(optarg, "table") == 0) {
+        verb->json = optarg[0] == 'j';
+    } else {
+        fprintf(stderr, "--output is table or json, not \"%s\"\n", optarg);
+        return false;
+    }
+    return true;
+}
+
+void
+verb_parse(struct verb *verb_out, int argc, char **argv, const struct verb_option *options)
+{
+    static const struct option common[] = {
+        {"output", required_argument, NULL, 'o'}, {"host", required_argument, NULL, 'h'},
+        {"port", required_argument, NULL, 'p'},   {"dir", required_argument, NULL, 'D'},
+        {"user", required_argument, NULL, 'U'},   {"help", no_argument, NULL, 'H'}};
+    struct option all[OPTIONS_MAX + ARRAY_SIZE(common) + 1] = {0};
+    int count = 0;
+    for (; options[count].name != NULL; count++) {
+        ASSERT(count < OPTIONS_MAX);
+        all[count] = (struct option){options[count].name, options[count].text != NULL, NULL,
+                                     OWN_OPTION + count};
+    }
+    memcpy(&all[count], common, sizeof(common));
+    *verb_out = (struct verb){0};
+    connect_options_init(&verb_out->connect);
+    for (int option; (option = getopt_long(argc, argv, "o:h:p:U:", all, NULL)) != -1;) {
+        if (!take_option(verb_out, options, option)) {
+            exit(verb_usage(argv[0], option == 'H' ? stdout : stderr));
+        }
+    }
+    for (const struct verb_option *own = options; own->name != NULL; own++) {
+        if (own->text == NULL || *own->text != NULL) {
+            continue;
+        }
+        if (own->bare && optind < argc) {
+            *own->text = argv[optind++];
+        } else if (own->required) {
+            fprintf(stderr, "%s needs --%s\n", argv[0], own->name);
+            exit(verb_usage(argv[0], stderr));
+        }
+    }
+    if (optind < argc) {
+        fprintf(stderr, "unexpected argument \"%s\"\n", argv[optind]);
+        exit(verb_usage(argv[0], stderr));
+    }
+}
+
+double
+verb_number(const char *option, const char *text, double min, double max)
+{
+    char *end = NULL;
+    double number = strtod(text, &end);
+    if (*end != '\0' || end == text || !(number >= min && number <= max)) {
+        fprintf(stderr, "--%s takes %.10g to %.10g, not \"%s\"\n", option, min, max, text);
+        exit(EXIT_USAGE);
+    }
+    return number;
+}
+
+/* ---- calls ---- */
+
+void
+verb_print_json(const json_t *value)
+{
+    /* 15 digits are as exact as microseconds need, and none of them is noise. */
+    json_dumpf(value, stdout, JSON_INDENT(2) | JSON_REAL_PRECISION(15));
+    putchar('\n');
+}
+
+json_t *
+verb_rows(PGconn *connection, const char *query)
+{
+    char *text = NULL;
+    json_t *rows = NULL;
+    if (asprintf(&text, "SELECT coalesce(json_agg(q), '[]') FROM (%s) q", query) < 0) {
+        return NULL;
+    }
+    PGresult *result = PQexec(connection, text);
+    if (PQresultStatus(result) == PGRES_TUPLES_OK) {
+        rows = json_loads(PQgetvalue(result, 0, 0), 0, NULL);
+    }
+    fprintf(stderr, "%s", PQerrorMessage(connection));
+    PQclear(result);
+    free(text);
+    return rows;
+}
+
+/* A connection to the node `name`, or to the primary, and its REST port. */
+static PGconn *
+reach_node(const struct verb *verb, PGconn *known, const char *name, int *port_out)
+{
+    PGconn *there = NULL;
+    PGresult *node = PQexecParams(known,
+                                  "SELECT node_name, api_port FROM v_cluster_nodes "
+                                  "WHERE coalesce(node_name = $1, role = 'primary')",
+                                  1, NULL, &name, NULL, NULL, 0);
+    if (PQresultStatus(node) != PGRES_TUPLES_OK) {
+        fprintf(stderr, "%s", PQerrorMessage(known));
+    } else if (PQntuples(node) > 0) {
+        *port_out = (int)strtol(PQgetvalue(node, 0, 1), NULL, 10);
+        there = connect_member(known, PQgetvalue(node, 0, 0), &verb->connect);
+    } else if (name != NULL) {
+        fprintf(stderr, "node \"%s\" is not in the cluster\n", name);
+    } else {
+        fprintf(stderr, "the cluster has no primary now\n"
+                        "HINT: `rusty-db-cluster status` says which nodes a quorum needs.\n");
+    }
+    PQclear(node);
+    return there;
+}
+
+static void
+print_answer(const struct verb *verb, const json_t *answer, FILE *to)
+{
+    static const char *const parts[][2] = {
+        {"message", ""}, {"details", "DETAIL: "}, {"hint", "HINT: "}};
+    if (verb->json) {
+        verb_print_json(answer);
+        return;
+    }
+    for (size_t i = 0; i < ARRAY_SIZE(parts); i++) {
+        const char *text = json_string_value(json_object_get(answer, parts[i][0]));
+        if (text != NULL) {
+            fprintf(to, "%s%s\n", parts[i][1], text);
+        }
+    }
+}
+
+static int
+exchange(const struct verb *verb, PGconn *there, const struct http_request *post,
+         json_t **answer_out)
+{
+    char *body = NULL;
+    int code = http_post(there, post, &body);
+    json_t *answer = json_loads(body == NULL ? "" : body, 0, NULL);
+    free(body);
+    if (answer == NULL) {
+        fprintf(stderr, "the node does not answer on its REST port\n");
+        return EXIT_FAILED;
+    }
+    if (code / 100 != 2) {
+        print_answer(verb, answer, stderr);
+        json_decref(answer);
+        return EXIT_FAILED;
+    }
+    *answer_out = answer;
+    return EXIT_DONE;
+}
+
+int
+verb_call(const struct verb *verb, const char *name, const char *path, json_t *request,
+          json_t **answer_out)
+{
+    char *text = json_dumps(request, 0);
+    json_decref(request);
+    *answer_out = NULL;
+    if (text == NULL) {
+        fprintf(stderr, "an argument is not valid UTF-8\n");
+        return EXIT_USAGE;
+    }
+    struct http_request post = {.patience_s = ANSWER_SECONDS_MAX, .path = path, .json = text};
+    PGconn *known = connect_open(&verb->connect);
+    PGconn *there = known == NULL ? NULL : reach_node(verb, known, name, &post.port);
+    int status = known == NULL   ? EXIT_NO_CONNECTION
+                 : there == NULL ? EXIT_FAILED
+                                 : exchange(verb, there, &post, answer_out);
+    PQfinish(there);
+    PQfinish(known);
+    free(text);
+    return status;
+}
+
+int
+verb_post(const struct verb *verb, const char *name, const char *path, json_t *request)
+{
+    json_t *answer = NULL;
+    int status = verb_call(verb, name, path, request, &answer);
+    if (status == EXIT_DONE) {
+        print_answer(verb, answer, stdout);
+        json_decref(answer);
+    }
+    return status;
+}

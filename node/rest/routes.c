@@ -1,0 +1,175 @@
+/* routes.c: calls.def as a table: look-up, validation of fields, the OpenAPI description.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/errors.h"
+#include "node/rest/rest_internal.h"
+
+#include <ctype.h>
+
+enum field_type { FIELD_STRING, FIELD_NUMBER, FIELD_BOOLEAN, FIELD_ARRAY, FIELD_OBJECT };
+static const char *const type_names[] = {"string", "number", "boolean", "array", "object"};
+
+struct rest_field {
+    const char *name, *meaning; /* NULL ends a list */
+    enum field_type type;
+    bool required;
+};
+
+#define REQUIRED(name, type, meaning) {name, meaning, FIELD_##type, true},
+#define OPTIONAL(name, type, meaning) {name, meaning, FIELD_##type, false},
+#define CALL(method, path, access, handler, summary, fields)                                   \
+    {#method, path, summary, REST_##access, handler, (const struct rest_field[]){fields{0}}},
+static const struct rest_route routes[] = {
+#include "node/rest/calls.def"
+};
+
+const struct rest_route *
+rest__route(const char *method, const char *path)
+{
+    for (size_t i = 0; i < ARRAY_SIZE(routes); i++) {
+        if (strcmp(routes[i].path, path) == 0 &&
+            (method == NULL || strcmp(routes[i].method, method) == 0)) {
+            return &routes[i];
+        }
+    }
+    return NULL;
+}
+
+/* ---- validation ---- */
+
+static const struct rest_field *
+find_field(const struct rest_route *route, const char *name)
+{
+    for (const struct rest_field *field = route->fields; field->name != NULL; field++) {
+        if (strcmp(field->name, name) == 0) {
+            return field;
+        }
+    }
+    return NULL;
+}
+
+static bool
+has_type(const json_t *value, enum field_type type)
+{
+    for (size_t i = 0; i < json_array_size(value); i++) {
+        if (!json_is_string(json_array_get(value, i))) {
+            return false;
+        }
+    }
+    const bool types[] = {json_is_string(value), json_is_number(value), json_is_boolean(value),
+                          json_is_array(value), json_is_object(value)};
+    return types[type];
+}
+
+json_t *
+rest__query_value(const struct rest_route *route, const char *name, const char *text)
+{
+    const struct rest_field *field = find_field(route, name);
+    json_t *value = field != NULL && field->type != FIELD_STRING
+                        ? json_loads(text, JSON_DECODE_ANY, NULL)
+                        : json_string(text);
+    return value != NULL ? value : json_null();
+}
+
+enum status
+rest__check_fields(const struct rest_route *route, json_t *fields, struct diag *diag)
+{
+    if (!json_is_object(fields)) {
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                  "the body is not a JSON object");
+        diag_hint(diag, REST_HINT);
+        return STATUS_INVALID;
+    }
+    for (void *at = json_object_iter(fields); at != NULL;
+         at = json_object_iter_next(fields, at)) {
+        if (find_field(route, json_object_iter_key(at)) == NULL) {
+            diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                      "%s has no field \"%s\"", route->path, json_object_iter_key(at));
+            diag_hint(diag, REST_HINT);
+            return STATUS_INVALID;
+        }
+    }
+    for (const struct rest_field *field = route->fields; field->name != NULL; field++) {
+        const json_t *value = json_object_get(fields, field->name);
+        if (value == NULL ? field->required : !has_type(value, field->type)) {
+            diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE, "field \"%s\" %s",
+                      field->name, value == NULL ? "is missing" : "has the wrong type");
+            diag_hint(diag, "Give it as a JSON %s: %s.", type_names[field->type],
+                      field->meaning);
+            return STATUS_INVALID;
+        }
+    }
+    return STATUS_OK;
+}
+
+/* ---- OpenAPI ---- */
+
+static json_t *
+describe_field(const struct rest_field *field)
+{
+    return json_pack("{s:s, s:s, s:o*}", "type", type_names[field->type], "description",
+                     field->meaning, "items",
+                     field->type == FIELD_ARRAY ? json_pack("{s:s}", "type", "string") : NULL);
+}
+
+static json_t *
+describe_query(const struct rest_route *route)
+{
+    json_t *parameters = json_array();
+    for (const struct rest_field *field = route->fields; field->name != NULL; field++) {
+        json_array_append_new(parameters, json_pack("{s:s, s:s, s:b, s:o}", "name", field->name,
+                                                    "in", "query", "required", field->required,
+                                                    "schema", describe_field(field)));
+    }
+    return parameters;
+}
+
+static json_t *
+describe_body(const struct rest_route *route)
+{
+    json_t *properties = json_object(), *required = NULL;
+    for (const struct rest_field *field = route->fields; field->name != NULL; field++) {
+        json_object_set_new(properties, field->name, describe_field(field));
+        if (field->required) {
+            required = required != NULL ? required : json_array();
+            json_array_append_new(required, json_string(field->name));
+        }
+    }
+    return json_pack("{s:{s:{s:{s:s, s:o, s:o*}}}}", "content", "application/json", "schema",
+                     "type", "object", "properties", properties, "required", required);
+}
+
+static json_t *
+describe_route(const struct rest_route *route)
+{
+    bool is_get = strcmp(route->method, "GET") == 0;
+    return json_pack("{s:s, s:o, s:o, s:{s:{s:s}, s:{s:s}}}", "summary", route->summary,
+                     is_get ? "parameters" : "requestBody",
+                     is_get ? describe_query(route) : describe_body(route), "security",
+                     route->access == REST_ANYBODY ? json_array()
+                                                   : json_pack("[{s:[]}]", "superuser"),
+                     "responses", "2XX", "description", "The result.", "default", "description",
+                     "An object with code, sqlstate, message, details and hint.");
+}
+
+enum status
+rest__openapi(struct rest_call *call, struct diag *diag)
+{
+    json_t *paths = json_object();
+    UNUSED(diag);
+    for (size_t i = 0; i < ARRAY_SIZE(routes); i++) {
+        char method[8] = "";
+        for (size_t k = 0; routes[i].method[k] != '\0'; k++) {
+            method[k] = (char)tolower(routes[i].method[k]);
+        }
+        if (json_object_get(paths, routes[i].path) == NULL) {
+            json_object_set_new(paths, routes[i].path, json_object());
+        }
+        json_object_set_new(json_object_get(paths, routes[i].path), method,
+                            describe_route(&routes[i]));
+    }
+    call->answer =
+        json_pack("{s:s, s:{s:s, s:s}, s:o, s:{s:{s:{s:s, s:s}}}}", "openapi", "3.0.3", "info",
+                  "title", "RustyDB", "version", "1", "paths", paths, "components",
+                  "securitySchemes", "superuser", "type", "http", "scheme", "basic");
+    return STATUS_OK;
+}
