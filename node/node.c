@@ -12,6 +12,7 @@
 #include "node/certificate.h"
 #include "node/data_key.h"
 #include "node/node_internal.h"
+#include "node/peer_calls.h"
 #include "node/rest/rest.h"
 #include "node/secret.h"
 #include "node/seeds.h"
@@ -244,7 +245,7 @@ open_cluster(struct node *node, struct diag *diag)
         .arg = node,
     };
     TRY(cluster_open(&options, &node->cluster, diag));
-    cluster_on_request(node->cluster, state_hashes_answer, node);
+    cluster_on_request(node->cluster, peer_calls_dispatch, node);
     clients_set_rank(&node->clients, own_rank(node));
     return STATUS_OK;
 }

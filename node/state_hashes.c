@@ -4,11 +4,8 @@
  *           reply   = u64 newest position noted | u8 known | u64 low | u64 high.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/state_hashes.h"
-#include "base/errors.h"
 #include "node/node_internal.h"
-
-#include <stdatomic.h>
-#include <stdlib.h>
+#include "node/peer_calls.h"
 
 #define ANSWER_MS 1000
 
@@ -39,12 +36,6 @@ state_hashes_note(struct state_hashes *hashes, uint64_t index, struct hash128 ha
     mutex_unlock(&hashes->mu);
 }
 
-struct position_hash {
-    uint64_t newest;
-    bool known;
-    struct hash128 hash;
-};
-
 static struct position_hash
 find(struct state_hashes *hashes, uint64_t position)
 {
@@ -60,10 +51,9 @@ find(struct state_hashes *hashes, uint64_t position)
 }
 
 void
-state_hashes_answer(void *arg, uint64_t from_id, uint64_t request_no, struct slice request)
+state_hashes_answer(struct node *node, struct peer_caller caller, struct slice body)
 {
-    struct node *node = arg;
-    struct reader reader = reader_make(request);
+    struct reader reader = reader_make(body);
     struct position_hash found = find(&node->state_hashes, read_u64(&reader));
     if (!reader_done(&reader)) {
         return; /* not a question we know: the asker times out */
@@ -73,132 +63,37 @@ state_hashes_answer(void *arg, uint64_t from_id, uint64_t request_no, struct sli
     buf_u8(&reply, found.known);
     buf_u64(&reply, found.hash.low);
     buf_u64(&reply, found.hash.high);
-    cluster_reply(node->cluster, from_id, request_no, buf_slice(&reply));
+    peer_reply(node, caller, buf_slice(&reply));
     buf_deinit(&reply);
 }
 
-/* One round of questions; counted by the asker and each question, for a reply may come late. */
-struct round {
-    atomic_int refs;
-    struct mutex mu;
-    struct waiter *waiter; /* guarded by mu, as all below; NULL once nobody waits */
-    unsigned open_count;
-    struct {
-        bool answered;
-        struct position_hash answer;
-    } of[CLUSTER_MEMBERS_MAX];
-};
-
-struct question {
-    struct round *round;
-    unsigned member_no;
-};
-
-static void
-round_unref(struct round *round)
+/* All zeros if the member has not answered. */
+static struct position_hash
+decode(const struct peer_answer *reply)
 {
-    if (atomic_fetch_sub(&round->refs, 1) == 1) {
-        mutex_deinit(&round->mu);
-        free(round);
-    }
-}
-
-static void
-answered(void *arg, enum status status, struct slice reply)
-{
-    struct question *question = arg;
-    struct round *round = question->round;
-    struct reader reader = reader_make(reply);
+    struct reader reader = reader_make(buf_slice(&reply->bytes));
     struct position_hash answer = {.newest = read_u64(&reader)};
     answer.known = read_u8(&reader) != 0;
     answer.hash.low = read_u64(&reader);
     answer.hash.high = read_u64(&reader);
-    mutex_lock(&round->mu);
-    round->of[question->member_no].answered = status == STATUS_OK && reader_done(&reader);
-    round->of[question->member_no].answer = answer;
-    if (--round->open_count == 0 && round->waiter != NULL) {
-        waiter_wake(round->waiter);
-    }
-    mutex_unlock(&round->mu);
-    round_unref(round);
-    free(question);
+    return reader_done(&reader) ? answer : (struct position_hash){0};
 }
 
-static void
-ask(struct node *node, struct round *round, unsigned member_no, uint64_t id, uint64_t position)
+enum status
+state_hashes_ask_at(struct node *node, const struct cluster_state *state, struct waiter *waiter,
+                    uint64_t position, struct position_hash *answers_out, struct diag *diag)
 {
-    struct question *question = calloc(1, sizeof(*question));
-    ASSERT(question != NULL);
-    question->round = round;
-    question->member_no = member_no;
-    uint8_t request[8];
-    put_u64(request, position);
-    cluster_ask(node->cluster, id, slice_make(request, sizeof(request)), ANSWER_MS, answered,
-                question);
-}
-
-static enum status
-wait_for_round(struct round *round)
-{
-    enum status status = STATUS_OK;
-    mutex_lock(&round->mu);
-    while (round->open_count > 0 && status == STATUS_OK) {
-        struct waiter *waiter = round->waiter;
-        mutex_unlock(&round->mu);
-        status = waiter_wait(waiter, WAIT_FOREVER); /* each question ends by itself */
-        mutex_lock(&round->mu);
-    }
-    round->waiter = NULL;
-    mutex_unlock(&round->mu);
-    return status;
-}
-
-/* Asks every other connected member about `position`. The caller unrefs the round. */
-static enum status
-ask_all(struct node *node, const struct cluster_state *state, struct waiter *waiter,
-        uint64_t position, struct round **round_out)
-{
-    struct round *round = calloc(1, sizeof(*round));
-    ASSERT(round != NULL);
-    *round_out = round;
-    mutex_init(&round->mu, LOCK_RANK_MAILBOX);
-    atomic_init(&round->refs, 1);
-    round->waiter = waiter;
-    waiter_arm(waiter);
+    uint8_t body[8];
+    put_u64(body, position);
+    struct peer_call call = {PEER_CALL_STATE_HASH, slice_make(body, sizeof(body)), ANSWER_MS,
+                             waiter};
+    struct peer_replies replies;
+    TRY(peer_call_all(node, state, &call, &replies, diag));
     for (unsigned i = 0; i < state->member_count; i++) {
-        bool other = !state->members[i].self && state->members[i].connected;
-        round->open_count += other;
-        atomic_fetch_add(&round->refs, other);
+        answers_out[i] = decode(&replies.of[i]);
     }
-    for (unsigned i = 0; i < state->member_count; i++) {
-        if (state->members[i].self) {
-            round->of[i].answered = true;
-            round->of[i].answer = find(&node->state_hashes, position);
-        } else if (state->members[i].connected) {
-            ask(node, round, i, state->members[i].member.id, position);
-        }
-    }
-    return wait_for_round(round);
-}
-
-static uint64_t
-lowest_position(const struct round *round, const struct cluster_state *state)
-{
-    uint64_t lowest = UINT64_MAX;
-    for (unsigned i = 0; i < state->member_count; i++) {
-        if (round->of[i].answered) {
-            lowest = MIN(lowest, round->of[i].answer.newest);
-        }
-    }
-    return lowest;
-}
-
-static enum status
-asking_failed(enum status status, const struct waiter *waiter, struct diag *diag)
-{
-    return status == STATUS_CANCELLED ? waiter_report_cancel(waiter, diag)
-                                      : diag_fail(diag, status, SQLSTATE_OUT_OF_MEMORY,
-                                                  "no thread is left to wait on");
+    peer_replies_deinit(&replies);
+    return STATUS_OK;
 }
 
 enum status
@@ -206,22 +101,22 @@ state_hashes_ask(struct node *node, struct waiter *waiter, struct member_hash *m
                  unsigned *count_out, uint64_t *position_out, struct diag *diag)
 {
     struct cluster_state state;
-    struct round *round = NULL;
+    struct position_hash answers[CLUSTER_MEMBERS_MAX];
     cluster_state(node->cluster, &state);
-    enum status status = ask_all(node, &state, waiter, 0, &round);
-    *position_out = lowest_position(round, &state);
-    round_unref(round);
-    if (status != STATUS_OK) {
-        return asking_failed(status, waiter, diag);
+    TRY(state_hashes_ask_at(node, &state, waiter, 0, answers, diag));
+    *position_out = find(&node->state_hashes, 0).newest;
+    for (unsigned i = 0; i < state.member_count; i++) {
+        if (answers[i].newest != 0) {
+            *position_out = MIN(*position_out, answers[i].newest);
+        }
     }
-    status = ask_all(node, &state, waiter, *position_out, &round);
+    TRY(state_hashes_ask_at(node, &state, waiter, *position_out, answers, diag));
     for (unsigned i = 0; i < state.member_count; i++) {
         struct member_hash *member = &members_out[i];
         memcpy(member->name, state.members[i].member.name, sizeof(member->name));
-        member->known = round->of[i].answered && round->of[i].answer.known;
-        member->hash = round->of[i].answer.hash;
+        member->known = answers[i].known;
+        member->hash = answers[i].hash;
     }
     *count_out = state.member_count;
-    round_unref(round);
-    return status == STATUS_OK ? STATUS_OK : asking_failed(status, waiter, diag);
+    return STATUS_OK;
 }

@@ -36,6 +36,14 @@ struct member_hash {
 MUST_CHECK enum status state_hashes_ask(struct node *node, struct waiter *waiter,
                                         struct member_hash *members_out, unsigned *count_out,
                                         uint64_t *position_out, struct diag *diag);
-/* peer_request_fn: answers what state_hashes_ask() of another node asks. arg is the node. */
-void state_hashes_answer(void *arg, uint64_t from_id, uint64_t request_no,
-                         struct slice request);
+
+struct position_hash {
+    uint64_t newest; /* the member's newest position; 0: it has not answered */
+    bool known;
+    struct hash128 hash;
+};
+/* One round: an answer for each member of `state`, in its order. */
+MUST_CHECK enum status state_hashes_ask_at(struct node *node, const struct cluster_state *state,
+                                           struct waiter *waiter, uint64_t position,
+                                           struct position_hash *answers_out,
+                                           struct diag *diag);

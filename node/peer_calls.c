@@ -1,0 +1,163 @@
+/* peer_calls.c: see peer_calls.h. SPDX-License-Identifier: Apache-2.0 */
+#include "node/peer_calls.h"
+#include "base/errors.h"
+#include "node/node_internal.h"
+
+#include <stdatomic.h>
+#include <stdlib.h>
+
+/* ---- answering ---- */
+
+void
+peer_calls_dispatch(void *arg, uint64_t from_id, uint64_t request_no, struct slice request)
+{
+    if (request.size == 0) {
+        return;
+    }
+    struct peer_caller caller = {.id = from_id, .request_no = request_no};
+    struct slice body = slice_make(request.data + 1, request.size - 1);
+    switch (request.data[0]) {
+#define PEER_CALL(name, number, handler)                                                       \
+    case number:                                                                               \
+        handler(arg, caller, body);                                                            \
+        break;
+#include "node/peer_calls.def"
+#undef PEER_CALL
+    default:
+        break;
+    }
+}
+
+void
+peer_reply(struct node *node, struct peer_caller caller, struct slice reply)
+{
+    cluster_reply(node->cluster, caller.id, caller.request_no, reply);
+}
+
+/* ---- asking ---- */
+
+/* The caller and each open question hold a reference, because a cancelled caller leaves before
+ * the replies come. */
+struct call_round {
+    atomic_int refs;
+    struct call_question {
+        struct call_round *round;
+    } questions[CLUSTER_MEMBERS_MAX];
+    struct mutex mu;
+    struct waiter *waiter; /* guarded by mu, as all below; NULL once nobody waits */
+    unsigned open_count;
+    struct peer_replies replies;
+};
+
+void
+peer_replies_deinit(struct peer_replies *replies)
+{
+    for (unsigned i = 0; i < CLUSTER_MEMBERS_MAX; i++) {
+        buf_deinit(&replies->of[i].bytes);
+    }
+}
+
+static void
+round_unref(struct call_round *round)
+{
+    if (atomic_fetch_sub(&round->refs, 1) == 1) {
+        peer_replies_deinit(&round->replies);
+        mutex_deinit(&round->mu);
+        free(round);
+    }
+}
+
+static void
+answered(void *arg, enum status status, struct slice reply)
+{
+    struct call_question *question = arg;
+    struct call_round *round = question->round;
+    struct peer_answer *answer = &round->replies.of[question - round->questions];
+    mutex_lock(&round->mu);
+    answer->came = status == STATUS_OK;
+    buf_append(&answer->bytes, reply.data, reply.size);
+    if (--round->open_count == 0 && round->waiter != NULL) {
+        waiter_wake(round->waiter);
+    }
+    mutex_unlock(&round->mu);
+    round_unref(round);
+}
+
+/* An id of 0 is not asked. */
+static struct call_round *
+round_start(struct node *node, const uint64_t *ids, unsigned count,
+            const struct peer_call *call)
+{
+    struct call_round *round = calloc(1, sizeof(*round));
+    ASSERT(round != NULL);
+    mutex_init(&round->mu, LOCK_RANK_MAILBOX);
+    round->waiter = call->waiter;
+    waiter_arm(call->waiter);
+    for (unsigned i = 0; i < count; i++) {
+        round->open_count += ids[i] != 0;
+    }
+    atomic_init(&round->refs, (int)round->open_count + 1);
+    struct buf request = BUF_EMPTY;
+    buf_u8(&request, (uint8_t)call->kind);
+    buf_append(&request, call->body.data, call->body.size);
+    for (unsigned i = 0; i < count; i++) {
+        round->questions[i].round = round;
+        if (ids[i] != 0) {
+            cluster_ask(node->cluster, ids[i], buf_slice(&request), call->timeout_ms, answered,
+                        &round->questions[i]);
+        }
+    }
+    buf_deinit(&request);
+    return round;
+}
+
+/* Gives the caller's reference back. */
+static enum status
+round_finish(struct call_round *round, struct peer_replies *replies_out, struct diag *diag)
+{
+    enum status status = STATUS_OK;
+    *replies_out = (struct peer_replies){0};
+    mutex_lock(&round->mu);
+    struct waiter *waiter = round->waiter;
+    while (round->open_count > 0 && status == STATUS_OK) {
+        mutex_unlock(&round->mu);
+        status = waiter_wait(waiter, WAIT_FOREVER); /* each question has its own timeout */
+        mutex_lock(&round->mu);
+    }
+    round->waiter = NULL;
+    if (status == STATUS_OK) {
+        *replies_out = round->replies;
+        round->replies = (struct peer_replies){0};
+    }
+    mutex_unlock(&round->mu);
+    round_unref(round);
+    if (status == STATUS_CANCELLED) {
+        return waiter_report_cancel(waiter, diag);
+    }
+    return status == STATUS_OK ? STATUS_OK
+                               : diag_fail(diag, status, SQLSTATE_OUT_OF_MEMORY,
+                                           "no thread is left to wait on");
+}
+
+enum status
+peer_call(struct node *node, uint64_t member_id, const struct peer_call *call,
+          struct buf *reply_out, struct diag *diag)
+{
+    struct peer_replies replies;
+    TRY(round_finish(round_start(node, &member_id, 1, call), &replies, diag));
+    buf_deinit(reply_out);
+    *reply_out = replies.of[0].bytes;
+    return replies.of[0].came ? STATUS_OK : STATUS_TIMEOUT;
+}
+
+enum status
+peer_call_all(struct node *node, const struct cluster_state *state,
+              const struct peer_call *call, struct peer_replies *replies_out, struct diag *diag)
+{
+    uint64_t ids[CLUSTER_MEMBERS_MAX] = {0};
+    for (unsigned i = 0; i < state->member_count; i++) {
+        const struct member_state *member = &state->members[i];
+        ids[i] = member->self ? state->id : member->connected ? member->member.id : 0;
+    }
+    return round_finish(round_start(node, ids, state->member_count, call), replies_out, diag);
+}
