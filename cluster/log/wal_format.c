@@ -16,7 +16,8 @@
 #define FORMAT_OLDEST 2U  /* still written without encryption */
 #define MIN_READER_AT 52U /* here in every format, as magic and checksum are */
 #define KEY_ID_AT 56U
-#define HEADER_PAST 64U /* offset */
+#define HEADER_PAST 64U        /* offset */
+#define UNUSED_BLOCKS_SURE 16U /* in a row: two sectors of 4 KiB */
 #define MARK_NAME "log"
 #define MARK_MAGIC "RDBLOGM1"
 
@@ -265,6 +266,22 @@ wal__block_decode(const uint8_t *bytes, uint64_t generation, uint64_t block,
     view_out->payload = slice_make(bytes + WAL_BLOCK_HEADER_BYTES, used);
 }
 
+/* Blocks that pass their check differ in at least six bits, so one flipped bit cannot make a
+ * block of this generation look like an unused one. */
+bool
+wal__block_is_unused(const uint8_t *bytes, uint64_t generation, uint64_t block)
+{
+    struct wal_block_view view;
+    uint8_t copy[WAL_BLOCK_BYTES];
+    wal__block_decode(bytes, generation, block, &view);
+    for (unsigned bit = 0; view.state == WAL_BLOCK_BAD && bit < WAL_BLOCK_BYTES * 8; bit++) {
+        memcpy(copy, bytes, sizeof(copy));
+        copy[bit / 8] ^= (uint8_t)(1U << bit % 8);
+        wal__block_decode(copy, generation, block, &view);
+    }
+    return view.state == WAL_BLOCK_BLANK || view.state == WAL_BLOCK_OLD;
+}
+
 /* ---- records ---- */
 
 void
@@ -394,7 +411,9 @@ enum status
 wal__scan_tail(struct wal_scan *scan, bool *torn_out, bool *clean_out, struct diag *diag)
 {
     *torn_out = *clean_out = true;
-    for (uint64_t block = scan->block; block < scan->file_blocks; block++) {
+    unsigned unused_run = 0;
+    bool is_past_end = false; /* the log has no gaps, so nothing from here on was synced */
+    for (uint64_t block = scan->block; *torn_out && block < scan->file_blocks; block++) {
         const uint8_t *bytes = NULL;
         struct wal_block_view view;
         TRY(block_at(scan, block, &bytes, diag));
@@ -402,13 +421,16 @@ wal__scan_tail(struct wal_scan *scan, bool *torn_out, bool *clean_out, struct di
             break;
         }
         wal__block_decode(bytes, scan->generation, block, &view);
-        /* A good block of the batch that should begin here: its write was not synced. One of a
-         * later batch proves that it was: batches are written one after the other. */
-        bool unsynced =
-            view.state == WAL_BLOCK_GOOD && view.batch_no == (uint32_t)scan->batch_no;
-        *clean_out = *clean_out && !unsynced;
-        if (view.state == WAL_BLOCK_BAD || (view.state == WAL_BLOCK_GOOD && !unsynced)) {
-            *torn_out = false;
+        bool unused = view.state == WAL_BLOCK_BLANK || view.state == WAL_BLOCK_OLD;
+        unused_run = unused ? unused_run + 1 : 0;
+        is_past_end = is_past_end || unused_run >= UNUSED_BLOCKS_SURE;
+        *clean_out = *clean_out && unused;
+        if (view.state == WAL_BLOCK_BAD) {
+            *torn_out = is_past_end || wal__block_is_unused(bytes, scan->generation, block);
+        } else if (view.state == WAL_BLOCK_GOOD) {
+            /* A block of the batch that should begin here was not synced. One of a later batch
+             * proves that it was: batches are written one after the other. */
+            *torn_out = view.batch_no == (uint32_t)scan->batch_no;
         }
     }
     return STATUS_OK;

@@ -127,6 +127,8 @@ struct wal_block_view {
 };
 void wal__block_decode(const uint8_t *bytes, uint64_t generation, uint64_t block,
                        struct wal_block_view *view_out);
+/* Is it blank or of an older generation, perhaps but for one flipped bit? */
+bool wal__block_is_unused(const uint8_t *bytes, uint64_t generation, uint64_t block);
 void wal__record_encode(struct buf *stream, const struct wal_record *record);
 /* STATUS_NOT_FOUND at the end. */
 MUST_CHECK enum status wal__record_decode(struct reader *reader, struct wal_record *record_out,
@@ -150,7 +152,7 @@ void wal__scan_deinit(struct wal_scan *scan);
 /* STATUS_NOT_FOUND where no whole batch begins; scan->block stays there. */
 MUST_CHECK enum status wal__scan_batch(struct wal_scan *scan, struct diag *diag);
 /* After it: true when all that follows is what an unsynced write or an older life of the
- * segment may leave behind. `clean_out`: nothing of an unsynced write is among it. */
+ * segment may leave behind. `clean_out`: no unsynced or decayed block is among it. */
 MUST_CHECK enum status wal__scan_tail(struct wal_scan *scan, bool *torn_out, bool *clean_out,
                                       struct diag *diag);
 

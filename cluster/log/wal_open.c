@@ -193,9 +193,7 @@ drop_unmarked(struct wal *wal, uint64_t no, struct diag *diag)
     enum status status = vfs_read_some(file, WAL_BLOCK_BYTES, block, sizeof(block), &got, diag);
     vfs_close(file);
     TRY(status);
-    struct wal_block_view view;
-    wal__block_decode(block, no, 1, &view);
-    if (view.state != WAL_BLOCK_BLANK && view.state != WAL_BLOCK_OLD) {
+    if (!wal__block_is_unused(block, no, 1)) {
         return damage(diag, no, "it holds entries, but the log's mark does not know of it");
     }
     return vfs_remove(wal->env->vfs, path, diag);

@@ -286,6 +286,48 @@ wal_open__flipped_block__is_damage(void **state)
     }
 }
 
+/* Decay behind the end of the log loses nothing; the same flipped bit in the last batch is
+ * damage. Method: one batch in block 1, then change a byte of a blank or an older block. */
+static void
+wal_open__decay_in_unused_blocks__is_no_damage(void **state)
+{
+    UNUSED(state);
+    static const struct {
+        uint32_t block;
+        bool is_old;
+        uint8_t bits;
+        enum status status;
+    } cases[] = {{1, false, 1, STATUS_CORRUPT},
+                 {2, false, 1, STATUS_OK},
+                 {2, true, 1, STATUS_OK},
+                 {2, true, 0xff, STATUS_CORRUPT},
+                 {40, true, 0xff, STATUS_OK}};
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        struct wal_fixture *f = fixture_new(i);
+        struct diag diag = {0};
+        struct vfs_file *file = NULL;
+        uint8_t block[WAL_BLOCK_BYTES];
+        uint64_t at = cases[i].block * WAL_BLOCK_BYTES;
+        append(f, 1, 100);
+        assert_int_equal(wal_write_now(f->wal, &diag), STATUS_OK);
+        wal_close(f->wal);
+        assert_int_equal(vfs_open(f->env.vfs, "wal/0000000000000001.seg", VFS_READ | VFS_WRITE,
+                                  &file, &diag),
+                         STATUS_OK);
+        assert_int_equal(vfs_read(file, at, block, sizeof(block), &diag), STATUS_OK);
+        if (cases[i].is_old) {
+            memset(block + 8, 'x', sizeof(block) - 8);
+            put_u32(block, crc32c(cases[i].block, block + 4, sizeof(block) - 4));
+        }
+        block[4] ^= cases[i].bits; /* of the generation */
+        assert_int_equal(vfs_write(file, at, block, sizeof(block), &diag), STATUS_OK);
+        vfs_close(file);
+        assert_int_equal(open_log(f, &diag), cases[i].status);
+        assert_true(f->wal == NULL || wal_last_index(f->wal) == 1);
+        fixture_delete(f);
+    }
+}
+
 static void
 flip_header(struct wal_fixture *f, const char *newest)
 {
@@ -549,6 +591,7 @@ main(void)
         cmocka_unit_test(wal_reopen__power_loss_anywhere__keeps_what_was_durable),
         cmocka_unit_test(wal_truncate__between_write_and_sync__is_not_counted),
         cmocka_unit_test(wal_open__flipped_block__is_damage),
+        cmocka_unit_test(wal_open__decay_in_unused_blocks__is_no_damage),
         cmocka_unit_test(wal_open__end_is_gone__is_damage),
         cmocka_unit_test(wal_open__newer_format__asks_min_reader),
         cmocka_unit_test(wal_write__sync_fails__latches_damage),
