@@ -1,0 +1,54 @@
+#!/usr/bin/env bash
+# replica_lag.sh [--rows N (2000000)] [--seconds N (30)] [--clients N (16)] [--cached]: do replicas keep up with the
+# primary's full write rate? Clients update scattered rows of a table many times the buffer pool. Unless --cached, the
+# slot files of all nodes are dropped from the kernel's cache ten times a second, as if the data did not fit in memory.
+# TMPDIR must be on a disk. Prints the lag of the slower replica and the time that it needs after the load has ended.
+source "$(dirname "$0")/../cluster/lib.sh"
+
+rows=2000000 seconds=30 clients=16 cached=no
+while [ $# -gt 0 ]; do
+    case $1 in
+    --rows) rows=$2 && shift ;;
+    --seconds) seconds=$2 && shift ;;
+    --clients) clients=$2 && shift ;;
+    --cached) cached=yes ;;
+    *) sed -n '2,5p' "$0" >&2; exit 2 ;;
+    esac
+    shift
+done
+
+drop_cache() {
+    exec python3 - "$DIR" <<'PY'
+import glob, os, sys, time
+while True:
+    for path in glob.glob(sys.argv[1] + "/*/data/pages/slots.*"):
+        with open(path) as file:
+            os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+    time.sleep(0.1)
+PY
+}
+lag() { sql "$port" "SELECT max(applied_position) - min(applied_position), max(replication_lag_seconds) FROM v_cluster_nodes"; }
+caught_up() { [[ $(lag) == 0\|* ]]; }
+
+up 3
+for name in $(node_names); do restart_with "$name" storage "buffer_pool_pages = 2048"; done
+port=$(port_of "$(primary_name)")
+must "$port" "CREATE TABLE t (id int PRIMARY KEY, n int, filler text)"
+for ((i = 0; i < rows; i += 100000)); do
+    must "$port" "INSERT INTO t SELECT g, 0, repeat('x', 100) FROM generate_series($i + 1, least($i + 100000, $rows)) g"
+done
+wait_for 600 caught_up
+for each in $(all_ports); do must "$each" CHECKPOINT; done
+
+printf '\\set id random(1, %d)\nUPDATE t SET n = n + 1 WHERE id IN (%s);\n' $((rows / 4)) \
+    ":id, :id + $((rows / 4)), :id + $((rows / 2)), :id + $((rows * 3 / 4))" >"$WORK/update.sql"
+[ $cached = yes ] || { drop_cache & HELPERS+=($!); }
+while sleep 1; do lag; done >"$WORK/lags" &
+HELPERS+=($!)
+bench load -M prepared -c "$clients" -T "$seconds" -f "$WORK/update.sql" -p "$port"
+ended_us=${EPOCHREALTIME/[.,]/}
+wait_for 600 caught_up
+say "$(grep -o '^tps = [0-9]*' "$WORK/load.bench"), four rows each"
+say "entries behind, second by second: $(cut -d'|' -f1 "$WORK/lags" | paste -sd' ')"
+say "longest lag: $(cut -d'|' -f2 "$WORK/lags" | sort -g | tail -n 1) s"
+say "caught up $(((${EPOCHREALTIME/[.,]/} - ended_us) / 1000)) ms after the load"
