@@ -32,12 +32,18 @@ clock_system(void)
 struct time_text
 clock_wall_text(struct clock *clock)
 {
+    return wall_time_text(clock_wall_us(clock));
+}
+
+struct time_text
+wall_time_text(int64_t wall_us)
+{
     struct time_text time;
     struct tm utc;
-    int64_t now_us = clock_wall_us(clock);
-    time_t seconds = now_us / 1000000;
+    time_t seconds = wall_us / 1000000;
     gmtime_r(&seconds, &utc);
     size_t used = strftime(time.text, sizeof(time.text), "%Y-%m-%dT%H:%M:%S", &utc);
-    snprintf(time.text + used, sizeof(time.text) - used, ".%03dZ", (int)(now_us / 1000 % 1000));
+    snprintf(time.text + used, sizeof(time.text) - used, ".%03dZ",
+             (int)(wall_us / 1000 % 1000));
     return time;
 }

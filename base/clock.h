@@ -28,6 +28,7 @@ struct time_text {
     char text[40];
 };
 struct time_text clock_wall_text(struct clock *clock);
+struct time_text wall_time_text(int64_t wall_us);
 
 /* The machine's clock; a constant, never freed. */
 struct clock *clock_system(void);

@@ -116,8 +116,8 @@ join(const char *dir, const char *prefix, const char *name, char path_out[PATH_M
     return snprintf(path_out, PATH_MAX, "%s/%s%s", dir, prefix, name) < PATH_MAX;
 }
 
-static bool
-save_text(const char *dir, const char *name, const char *text, size_t size)
+bool
+authority_save(const char *dir, const char *name, const char *text, size_t size)
 {
     struct diag diag = {0};
     mode_t mask = umask(077);
@@ -130,18 +130,38 @@ save_text(const char *dir, const char *name, const char *text, size_t size)
     return good;
 }
 
-/* Writes the key, or with NULL for it the certificate. */
+/* The key, or with NULL for it the certificate; NULL after a failure. `passphrase` may be
+ * NULL. */
+static json_t *
+pem_of(const EVP_PKEY *key, const char *passphrase, const X509 *certificate)
+{
+    BIO *pem = BIO_new(BIO_s_mem());
+    bool good =
+        pem != NULL &&
+        (key != NULL
+             ? PEM_write_bio_PrivateKey(pem, key, passphrase != NULL ? EVP_aes_256_cbc() : NULL,
+                                        NULL, 0, NULL, (void *)(uintptr_t)passphrase)
+             : PEM_write_bio_X509(pem, certificate)) == 1;
+    char *text = NULL;
+    size_t size = good ? (size_t)BIO_get_mem_data(pem, &text) : 0;
+    json_t *string = json_stringn(text, size);
+    BIO_free(pem);
+    return string;
+}
+
+static bool
+save_pem(const char *dir, const char *name, const json_t *pem)
+{
+    return json_is_string(pem) &&
+           authority_save(dir, name, json_string_value(pem), json_string_length(pem));
+}
+
 static bool
 save(const char *dir, const char *name, const EVP_PKEY *key, const X509 *certificate)
 {
-    BIO *pem = BIO_new(BIO_s_mem());
-    bool good = pem != NULL &&
-                (key != NULL ? PEM_write_bio_PrivateKey(pem, key, NULL, NULL, 0, NULL, NULL)
-                             : PEM_write_bio_X509(pem, certificate)) == 1;
-    char *text = NULL;
-    size_t size = good ? (size_t)BIO_get_mem_data(pem, &text) : 0;
-    good = good && save_text(dir, name, text, size);
-    BIO_free(pem);
+    json_t *pem = pem_of(key, NULL, certificate);
+    bool good = save_pem(dir, name, pem);
+    json_decref(pem);
     return good;
 }
 
@@ -212,31 +232,67 @@ authority_choose_id(struct authority *authority, const char *given)
         return false;
     }
     snprintf(text, sizeof(text), TLS_CLUSTER_ID_FORMAT, *id);
-    return save_text(authority->dir, ID_FILE, text, TLS_CLUSTER_ID_DIGITS);
+    return authority_save(authority->dir, ID_FILE, text, TLS_CLUSTER_ID_DIGITS);
+}
+
+/* ---- holders ---- */
+
+/* The names of the files are those that the server and libpq look for by default. */
+static const struct holder_kind {
+    const char *unit, *usage, *prefix, *key, *certificate, *root;
+} kinds[] = {
+    {TLS_MEMBER_UNIT, "serverAuth,clientAuth", "node-", "server.key", "server.crt", "ca.crt"},
+    {"user", "clientAuth", "user-", "postgresql.key", "postgresql.crt", "root.crt"}};
+
+json_t *
+authority_seal(const struct authority *authority, const char *name, const char *hosts,
+               const char *passphrase)
+{
+    const struct holder_kind *kind = &kinds[hosts == NULL];
+    struct credential root = {0}, own = {0};
+    bool good = load_root(authority->dir, &root) && draft(authority, kind->unit, name, &own) &&
+                add_extension(own.certificate, NULL, NID_ext_key_usage, kind->usage) &&
+                (hosts == NULL || add_hosts(own.certificate, hosts)) &&
+                sign(own.certificate, &root, authority->days);
+    json_t *files =
+        !good ? NULL
+              : json_pack("{s:o, s:o, s:o}", kind->key, pem_of(own.key, passphrase, NULL),
+                          kind->certificate, pem_of(NULL, NULL, own.certificate), kind->root,
+                          pem_of(NULL, NULL, root.certificate));
+    credential_deinit(&own);
+    credential_deinit(&root);
+    return files;
+}
+
+static bool
+save_holder(const struct holder_kind *kind, const json_t *files, const char *passphrase,
+            const char *dir)
+{
+    const char *text = json_string_value(json_object_get(files, kind->key));
+    BIO *pem = BIO_new_mem_buf(text != NULL ? text : "", -1);
+    EVP_PKEY *key = PEM_read_bio_PrivateKey(pem, NULL, NULL, (void *)(uintptr_t)passphrase);
+    bool good = key != NULL && save(dir, kind->key, key, NULL) &&
+                save_pem(dir, kind->certificate, json_object_get(files, kind->certificate)) &&
+                save_pem(dir, kind->root, json_object_get(files, kind->root));
+    EVP_PKEY_free(key);
+    BIO_free(pem);
+    return good;
+}
+
+bool
+authority_unseal(const json_t *files, const char *passphrase, const char *dir)
+{
+    return save_holder(&kinds[0], files, passphrase, dir);
 }
 
 bool
 authority_issue(const struct authority *authority, const char *name, const char *hosts)
 {
-    /* The names of the files are those that the server and libpq look for by default. */
-    static const struct holder_kind {
-        const char *unit, *usage, *prefix, *key, *certificate, *root;
-    } kinds[] = {
-        {TLS_MEMBER_UNIT, "serverAuth,clientAuth", "node-", "server.key", "server.crt",
-         "ca.crt"},
-        {"user", "clientAuth", "user-", "postgresql.key", "postgresql.crt", "root.crt"}};
     const struct holder_kind *kind = &kinds[hosts == NULL];
-    struct credential root = {0}, own = {0};
     char dir[PATH_MAX];
-    bool good = join(authority->dir, kind->prefix, name, dir) &&
-                load_root(authority->dir, &root) && draft(authority, kind->unit, name, &own) &&
-                add_extension(own.certificate, NULL, NID_ext_key_usage, kind->usage) &&
-                (hosts == NULL || add_hosts(own.certificate, hosts)) &&
-                sign(own.certificate, &root, authority->days) &&
-                save(dir, kind->key, own.key, NULL) &&
-                save(dir, kind->certificate, NULL, own.certificate) &&
-                save(dir, kind->root, NULL, root.certificate);
-    credential_deinit(&own);
-    credential_deinit(&root);
+    json_t *files = authority_seal(authority, name, hosts, NULL);
+    bool good =
+        join(authority->dir, kind->prefix, name, dir) && save_holder(kind, files, "", dir);
+    json_decref(files);
     return tell(good, name, dir);
 }

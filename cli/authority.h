@@ -6,8 +6,11 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <stdint.h>
+
+#define CERTIFICATE_DAYS 365
 
 struct authority {
     const char *dir, *cluster_name;
@@ -23,3 +26,11 @@ bool authority_choose_id(struct authority *authority, const char *given);
 /* Writes a new key, its certificate and that of the authority to `dir`/node-NAME. `hosts` are
  * names and addresses, separated by commas; with NULL it is a user's, in `dir`/user-NAME. */
 bool authority_issue(const struct authority *authority, const char *name, const char *hosts);
+/* For a join token: a node's files by their names, the key encrypted with `passphrase`; or
+ * NULL. */
+json_t *authority_seal(const struct authority *authority, const char *name, const char *hosts,
+                       const char *passphrase);
+/* Writes these files to `dir`, the key decrypted. */
+bool authority_unseal(const json_t *files, const char *passphrase, const char *dir);
+/* Any file that only its owner may read; `dir` is made if it is missing. */
+bool authority_save(const char *dir, const char *name, const char *text, size_t size);

@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include <jansson.h>
 #include <libpq-fe.h>
 
 struct http_request {
@@ -15,3 +16,13 @@ struct http_request {
 /* The body of the answer in *body_out (free() it), the HTTP status as result; 0 when the node
  * does not answer in time, or `session` is NULL. */
 int http_post(PGconn *session, const struct http_request *request, char **body_out);
+
+/* A node that is called without a login. */
+struct http_server {
+    const char *host;
+    int port;
+    const char *authority; /* PEM; the node's certificate must come from it. NULL: no TLS */
+};
+/* The answer, which the caller owns, and its HTTP status. NULL: the node did not answer. */
+json_t *http_post_to(const struct http_server *server, const char *path, const json_t *body,
+                     int *code_out);

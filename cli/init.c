@@ -1,6 +1,6 @@
 /* init.c: rusty-db-cluster init. SPDX-License-Identifier: Apache-2.0 */
 #include "cli/authority.h"
-#include "cli/verb.h"
+#include "cli/members.h"
 
 #include <getopt.h>
 #include <stdio.h>
@@ -12,7 +12,8 @@
 
 struct init_request {
     struct authority authority;
-    const char *cluster_id; /* NULL: not given */
+    const char *cluster_id;        /* NULL: not given */
+    const char *invited, *address; /* of --join-token; NULL: not given */
     unsigned count;
     const char *names[HOLDERS_MAX];
     const char *hosts[HOLDERS_MAX]; /* NULL: a user */
@@ -29,7 +30,9 @@ usage(FILE *to)
         "      --node NAME=HOST[,HOST]...  of a node that clients call by these names\n"
         "      --user NAME                 of a user\n"
         "      --days N                    valid for so long (365)\n"
-        "      --cluster-id ID             of a cluster that was founded without this DIR\n");
+        "      --cluster-id ID             of a cluster that was founded without this DIR\n"
+        "      --join-token NAME=HOST:PORT  a token with the certificate of a new node, as\n"
+        "                                  add-node makes it; the cluster runs at $PGHOST\n");
     return to == stdout ? 0 : 2;
 }
 
@@ -57,6 +60,10 @@ take_option(struct init_request *request, int option, char *value)
     case 'i':
         request->cluster_id = value;
         return true;
+    case 'j':
+        request->invited = strsep(&value, "=");
+        request->address = value;
+        return value != NULL;
     case 'u':
         return add_holder(request, value, NULL);
     case 'n': {
@@ -82,10 +89,11 @@ init_main(int argc, char **argv)
                                             {"cluster-id", required_argument, NULL, 'i'},
                                             {"node", required_argument, NULL, 'n'},
                                             {"user", required_argument, NULL, 'u'},
+                                            {"join-token", required_argument, NULL, 'j'},
                                             {"days", required_argument, NULL, 'd'},
                                             {"help", no_argument, NULL, 'H'},
                                             {NULL, 0, NULL, 0}};
-    struct init_request request = {.authority.days = 365};
+    struct init_request request = {.authority.days = CERTIFICATE_DAYS};
     const struct authority *authority = &request.authority;
     for (int option; (option = getopt_long(argc, argv, "", options, NULL)) != -1;) {
         if (!take_option(&request, option, optarg)) {
@@ -102,6 +110,14 @@ init_main(int argc, char **argv)
                 (authority_create(authority) && authority_issue(authority, "postgres", NULL));
     for (unsigned i = 0; good && i < request.count; i++) {
         good = authority_issue(authority, request.names[i], request.hosts[i]);
+    }
+    if (good && request.invited != NULL) {
+        struct verb verb = {0};
+        connect_options_init(&verb.connect);
+        return members_invite(
+            &verb, "add-node",
+            json_pack("{s:s, s:s}", "name", request.invited, "address", request.address),
+            authority->dir);
     }
     return good ? 0 : 1;
 }

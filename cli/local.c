@@ -90,6 +90,26 @@ local_find(const struct local_cluster *cluster, const char *name)
 }
 
 bool
+local_list_node(const char *dir, const char *name, const struct local_node *node)
+{
+    struct local_cluster cluster;
+    unsigned count = 0;
+    if (!local_read(dir, &cluster)) {
+        return false;
+    }
+    for (unsigned i = 0; i < cluster.node_count; i++) {
+        if (strcmp(cluster.nodes[i].name, name) != 0) {
+            cluster.nodes[count++] = cluster.nodes[i];
+        }
+    }
+    if (node != NULL && count < LOCAL_NODES_MAX) {
+        cluster.nodes[count++] = *node;
+    }
+    cluster.node_count = count;
+    return local_write(&cluster);
+}
+
+bool
 local_node_port(const char *dir, const char *name, char port_out[8])
 {
     struct local_cluster cluster;

@@ -12,7 +12,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#define LOCAL_NODES_MAX 5
+#define LOCAL_FOUNDERS_MAX 5
+#define LOCAL_NODES_MAX 16
 
 struct local_node {
     char name[64];
@@ -33,3 +34,6 @@ bool local_exists(const char *dir); /* there is a DIR/cluster.json, readable or 
 bool local_node_port(const char *dir, const char *name, char port_out[8]);
 /* SQL port of the first node that answers. */
 bool local_any_port(const struct connect_options *options, char port_out[8]);
+/* Puts `node` in the place of the node `name` in DIR/cluster.json, or adds it; NULL removes
+ * that one. */
+bool local_list_node(const char *dir, const char *name, const struct local_node *node);

@@ -89,7 +89,8 @@ read_arguments(int argc, char **argv, struct local_arguments *arguments)
     for (int option; good && (option = getopt_long(argc, argv, "o:", options, NULL)) != -1;) {
         switch (option) {
         case 'n':
-            good = read_number(optarg, 1, LOCAL_NODES_MAX, "--nodes", &arguments->plan.nodes);
+            good =
+                read_number(optarg, 1, LOCAL_FOUNDERS_MAX, "--nodes", &arguments->plan.nodes);
             break;
         case 'D':
             arguments->plan.dir = optarg;

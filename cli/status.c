@@ -1,79 +1,78 @@
-/* status.c: rusty-db-cluster status. SPDX-License-Identifier: Apache-2.0 */
-#include "base/macros.h"
-#include "cli/verb.h"
+/* status.c: rusty-db-cluster status, watch and history. SPDX-License-Identifier: Apache-2.0 */
+#include "base/thread.h"
+#include "cli/members.h"
 
-#include <stdlib.h>
-#include <string.h>
+#include <unistd.h>
 
-static PGresult *
-ask_nodes(PGconn *connection)
+#define NODES                                                                                  \
+    "SELECT node_name AS name, role, membership, status, version, sql_port, log_position, "    \
+    "applied_position, "                                                                       \
+    "replication_lag_seconds AS lag_seconds, site, host FROM v_cluster_nodes ORDER BY "        \
+    "node_name"
+#define HISTORY                                                                                \
+    "SELECT date_trunc('milliseconds', event_time) AS time, kind, node_name AS node, event, "  \
+    "reason, pause_ms, cost "                                                                  \
+    "FROM v_cluster_history ORDER BY event_time"
+#define CLEAR_SCREEN "\033[H\033[2J"
+
+static int
+print_table(PGconn *connection, const char *query)
 {
-    PGresult *result =
-        PQexec(connection,
-               "SELECT node_name, role, membership, status, version, sql_port, log_position, "
-               "applied_position, replication_lag_seconds, api_port FROM v_cluster_nodes "
-               "ORDER BY node_name");
-    if (PQresultStatus(result) != PGRES_TUPLES_OK) {
-        fprintf(stderr, "%s", PQresultErrorMessage(result));
-        PQclear(result);
-        return NULL;
+    PGresult *result = PQexec(connection, query);
+    bool good = PQresultStatus(result) == PGRES_TUPLES_OK;
+    if (good) {
+        PQprint(stdout, result,
+                &(PQprintOpt){.header = 1, .align = 1, .fieldSep = (char[]){"|"}});
     }
-    return result;
-}
-
-static json_t *
-cell(const PGresult *nodes, int row, int column, bool number)
-{
-    const char *text = PQgetvalue(nodes, row, column);
-    if (PQgetisnull(nodes, row, column)) {
-        return json_null();
-    }
-    if (!number) {
-        return json_string(text);
-    }
-    return column == 8 ? json_real(strtod(text, NULL)) : json_integer(strtoll(text, NULL, 10));
-}
-
-static void
-print_json(const PGresult *nodes, const char *cluster)
-{
-    static const char *const names[] = {
-        "name",     "role",         "membership",       "status",     "version",
-        "sql_port", "log_position", "applied_position", "lag_seconds"};
-    json_t *array = json_array(), *primary = json_null();
-    for (int row = 0; row < PQntuples(nodes); row++) {
-        json_t *node = json_object();
-        for (int column = 0; column < (int)ARRAY_SIZE(names); column++) {
-            json_object_set_new(node, names[column], cell(nodes, row, column, column >= 5));
-        }
-        if (strcmp(PQgetvalue(nodes, row, 1), "primary") == 0) {
-            primary = json_string(PQgetvalue(nodes, row, 0));
-        }
-        json_array_append_new(array, node);
-    }
-    json_t *object =
-        json_pack("{s:s, s:o, s:o}", "cluster", cluster, "primary", primary, "nodes", array);
-    verb_print_json(object);
-    json_decref(object);
+    fprintf(stderr, "%s", PQerrorMessage(connection));
+    PQclear(result);
+    return good ? EXIT_DONE : EXIT_FAILED;
 }
 
 static int
-status(PGconn *connection, bool json)
+print_status(const struct verb *verb, PGconn *connection)
 {
-    PGresult *nodes = ask_nodes(connection);
-    if (nodes == NULL) {
-        return 1;
+    json_t *rows = verb_rows(
+        connection,
+        "SELECT cluster_name AS cluster, primary_name AS primary, (SELECT json_agg(n) FROM "
+        "(" NODES ") n) AS nodes, status, failure_tolerance, summary FROM v_cluster_status");
+    int status = rows == NULL ? EXIT_FAILED : EXIT_DONE;
+    if (rows != NULL && verb->json) {
+        verb_print_json(json_array_get(rows, 0));
+    } else if (rows != NULL) {
+        printf("%s\n\n", verb_text(json_array_get(rows, 0), "summary"));
+        status = print_table(connection, NODES);
     }
-    PGresult *name = PQexec(connection, "SHOW cluster_name");
-    if (json) {
-        print_json(nodes, PQntuples(name) == 1 ? PQgetvalue(name, 0, 0) : "");
-    } else {
-        PQprintOpt options = {.header = 1, .align = 1, .fieldSep = (char[]){"|"}};
-        PQprint(stdout, nodes, &options);
+    json_decref(rows);
+    return status;
+}
+
+static int
+print_history(const struct verb *verb, PGconn *connection)
+{
+    if (!verb->json) {
+        return print_table(connection, HISTORY);
     }
-    PQclear(name);
-    PQclear(nodes);
-    return 0;
+    json_t *rows = verb_rows(connection, HISTORY);
+    if (rows == NULL) {
+        return EXIT_FAILED;
+    }
+    verb_print_json(rows);
+    json_decref(rows);
+    return EXIT_DONE;
+}
+
+static int
+connect_and(const struct verb *verb, int (*print)(const struct verb *verb, PGconn *connection))
+{
+    PGconn *connection = connect_open(&verb->connect);
+    int status = connection == NULL ? EXIT_NO_CONNECTION : print(verb, connection);
+    PQfinish(connection);
+    if (status != EXIT_DONE) {
+        recover_print_outlook(
+            verb); /* a node that has started without a quorum admits nobody */
+    }
+    return status;
 }
 
 int
@@ -81,8 +80,34 @@ status_main(int argc, char **argv)
 {
     struct verb verb;
     verb_parse(&verb, argc, argv, (struct verb_option[]){{0}});
-    PGconn *connection = connect_open(&verb.connect);
-    int exit_status = connection == NULL ? EXIT_NO_CONNECTION : status(connection, verb.json);
-    PQfinish(connection);
-    return exit_status;
+    return connect_and(&verb, print_status);
+}
+
+int
+history_main(int argc, char **argv)
+{
+    struct verb verb;
+    verb_parse(&verb, argc, argv, (struct verb_option[]){{0}});
+    return connect_and(&verb, print_history);
+}
+
+/* It connects anew each time, and so outlasts the node that it asks. */
+int
+watch_main(int argc, char **argv)
+{
+    struct verb verb;
+    const char *interval = "1", *count = "0";
+    verb_parse(&verb, argc, argv,
+               (struct verb_option[]){
+                   {"interval", .text = &interval}, {"count", .text = &count}, {0}});
+    int64_t interval_us = (int64_t)(1e6 * verb_number("interval", interval, 0.1, 3600));
+    for (int64_t left = (int64_t)verb_number("count", count, 0, INT32_MAX);;
+         thread_sleep_us(interval_us)) {
+        fputs(isatty(STDOUT_FILENO) && !verb.json ? CLEAR_SCREEN : "", stdout);
+        int status = connect_and(&verb, print_status);
+        fflush(stdout);
+        if (--left == 0) {
+            return status;
+        }
+    }
 }

@@ -6,12 +6,14 @@ switchover_main(int argc, char **argv)
 {
     struct verb verb;
     const char *from = NULL, *to = NULL, *drain = "5";
+    bool dry_run = false;
     const struct verb_option options[] = {{"from", .text = &from, .required = true},
                                           {"to", .text = &to, .required = true},
                                           {"drain-timeout", .text = &drain},
+                                          {"dry-run", .flag = &dry_run},
                                           {0}};
     verb_parse(&verb, argc, argv, options);
     return verb_post(&verb, NULL, "/api/v1/cluster/switchover",
-                     json_pack("{s:s, s:s, s:f}", "from", from, "to", to, "drain_seconds",
-                               verb_number("drain-timeout", drain, 0, 60)));
+                     json_pack("{s:s, s:s, s:f, s:b}", "from", from, "to", to, "drain_seconds",
+                               verb_number("drain-timeout", drain, 0, 60), "dry_run", dry_run));
 }

@@ -106,7 +106,21 @@ verb_number(const char *option, const char *text, double min, double max)
     return number;
 }
 
+const char *
+verb_home(const char *given)
+{
+    const char *home = given != NULL ? given : getenv("RUSTYDB_HOME");
+    return home != NULL && home[0] != '\0' ? home : "/var/lib/rustydb/instances/default";
+}
+
 /* ---- calls ---- */
+
+const char *
+verb_text(const json_t *object, const char *key)
+{
+    const char *text = json_string_value(json_object_get(object, key));
+    return text != NULL ? text : "";
+}
 
 void
 verb_print_json(const json_t *value)
@@ -134,6 +148,17 @@ verb_rows(PGconn *connection, const char *query)
     return rows;
 }
 
+/* Takes `message`. */
+static void
+print_refusal(const struct verb *verb, json_t *message)
+{
+    json_t *error =
+        json_pack("{s:o?, s:s}", "message", message, "hint",
+                  "`rusty-db-cluster status` lists the nodes, and those that a quorum needs.");
+    verb_print(verb, error, stderr);
+    json_decref(error);
+}
+
 /* A connection to the node `name`, or to the primary, and its REST port. */
 static PGconn *
 reach_node(const struct verb *verb, PGconn *known, const char *name, int *port_out)
@@ -149,17 +174,16 @@ reach_node(const struct verb *verb, PGconn *known, const char *name, int *port_o
         *port_out = (int)strtol(PQgetvalue(node, 0, 1), NULL, 10);
         there = connect_member(known, PQgetvalue(node, 0, 0), &verb->connect);
     } else if (name != NULL) {
-        fprintf(stderr, "node \"%s\" is not in the cluster\n", name);
+        print_refusal(verb, json_sprintf("node \"%s\" is not in the cluster", name));
     } else {
-        fprintf(stderr, "the cluster has no primary now\n"
-                        "HINT: `rusty-db-cluster status` says which nodes a quorum needs.\n");
+        print_refusal(verb, json_string("the cluster has no primary now"));
     }
     PQclear(node);
     return there;
 }
 
-static void
-print_answer(const struct verb *verb, const json_t *answer, FILE *to)
+void
+verb_print(const struct verb *verb, const json_t *answer, FILE *to)
 {
     static const char *const parts[][2] = {
         {"message", ""}, {"details", "DETAIL: "}, {"hint", "HINT: "}};
@@ -188,7 +212,7 @@ exchange(const struct verb *verb, PGconn *there, const struct http_request *post
         return EXIT_FAILED;
     }
     if (code / 100 != 2) {
-        print_answer(verb, answer, stderr);
+        verb_print(verb, answer, stderr);
         json_decref(answer);
         return EXIT_FAILED;
     }
@@ -225,7 +249,7 @@ verb_post(const struct verb *verb, const char *name, const char *path, json_t *r
     json_t *answer = NULL;
     int status = verb_call(verb, name, path, request, &answer);
     if (status == EXIT_DONE) {
-        print_answer(verb, answer, stdout);
+        verb_print(verb, answer, stdout);
         json_decref(answer);
     }
     return status;

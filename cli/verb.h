@@ -46,4 +46,9 @@ int verb_call(const struct verb *verb, const char *name, const char *path, json_
               json_t **answer_out);
 /* The same, and prints the answer: its "message", or with -o json all of it. */
 int verb_post(const struct verb *verb, const char *name, const char *path, json_t *request);
+/* Prints a node's answer or error: message, details and hint, or with -o json all of it. */
+void verb_print(const struct verb *verb, const json_t *answer, FILE *to);
+const char *verb_text(const json_t *object, const char *key); /* "" if there is none */
+/* `given`, else $RUSTYDB_HOME, else the default instance. */
+const char *verb_home(const char *given);
 void verb_print_json(const json_t *value);

@@ -99,7 +99,7 @@ refuse_damaged(struct cluster *cluster, struct diag *diag)
     return status == STATUS_NOT_FOUND ? STATUS_OK : status;
 }
 
-/* Everybody who was ever named: the members as last agreed, and the founders. */
+/* The members as last agreed; for a new directory the founders. */
 static enum status
 know_members(struct cluster *cluster, const struct cluster_options *options, struct diag *diag)
 {
@@ -111,8 +111,9 @@ know_members(struct cluster *cluster, const struct cluster_options *options, str
     }
     enum status status =
         membership_read(cluster->env->vfs, cluster->raft_dir, &cluster->membership, diag);
-    cluster__list_members(cluster, &cluster->membership.members);
-    cluster__list_members(cluster, &cluster->founders);
+    if (status == STATUS_OK || status == STATUS_NOT_FOUND) {
+        cluster__set_newest(cluster, &cluster->membership);
+    }
     return status == STATUS_NOT_FOUND ? STATUS_OK : status;
 }
 
@@ -157,7 +158,8 @@ open_log(struct cluster *cluster, const struct cluster_options *options, struct 
         TRY(cluster->membership.index == 1 ? cluster__complete_founding(cluster, diag)
                                            : STATUS_OK);
     }
-    return check_position(cluster, diag);
+    TRY(check_position(cluster, diag));
+    return cluster__rewind_log(cluster, diag);
 }
 
 /* Made when the log is opened: clients ask for the state before the cluster starts. */
@@ -276,6 +278,7 @@ make_parts(struct cluster *cluster, struct diag *diag)
                                                   .ops = &cluster__transport_ops,
                                                   .arg = cluster};
     TRY(transport_new(&transport_options, &cluster->transport, diag));
+    transport_set_membership(cluster->transport, buf_slice(&cluster->newest_bytes));
     cluster->tick = loop_timer_new(cluster->loop, cluster__tick, cluster);
     return STATUS_OK;
 }
@@ -347,6 +350,7 @@ cluster_stop(struct cluster *cluster)
     }
     cluster__refuse_units(cluster, STATUS_CANCELLED);
     cluster__cancel_tasks(cluster);
+    cluster__abandon_change(cluster);
     reads_fail(&cluster->reads, STATUS_CANCELLED);
     asks_fail(&cluster->asks, STATUS_CANCELLED);
     cluster__end_transfer(cluster, STATUS_CANCELLED, "this node is stopping");
@@ -377,6 +381,7 @@ cluster_close(struct cluster *cluster)
     taker_delete(cluster->taker);
     givers_delete(cluster->givers);
     wal_close(cluster->wal);
+    buf_deinit(&cluster->newest_bytes);
     reads_deinit(&cluster->reads);
     mutex_deinit(&cluster->mu);
     mutex_deinit(&cluster->batch_mu);
@@ -431,6 +436,17 @@ cluster_note_commit_time(struct cluster *cluster, int64_t commit_time_us)
     atomic_store(&cluster->commit_time_us, commit_time_us);
 }
 
+const struct member_state *
+cluster_find(const struct cluster_state *cluster, const char *name)
+{
+    for (unsigned i = 0; i < cluster->member_count; i++) {
+        if (strcmp(cluster->members[i].member.name, name) == 0) {
+            return &cluster->members[i];
+        }
+    }
+    return NULL;
+}
+
 /* Who needs log that the leader has no more; every member sees the same. */
 static void
 note_expelled(struct cluster_state *state)
@@ -462,6 +478,9 @@ cluster_state(struct cluster *cluster, struct cluster_state *state_out)
     state_out->leader_id = cluster->shown.leader_id;
     state_out->commit_index = cluster->shown.commit_index;
     state_out->damaged = cluster->shown.damaged;
+    state_out->members_index = cluster->shown.members_index;
+    state_out->timeline = cluster->shown.timeline;
+    state_out->last_primary = cluster->shown.last_primary;
     state_out->member_count = cluster->member_count;
     memcpy(state_out->members, cluster->members,
            cluster->member_count * sizeof(struct member_state));
@@ -470,7 +489,7 @@ cluster_state(struct cluster *cluster, struct cluster_state *state_out)
                         state_out->leader_id == state_out->id && !state_out->damaged;
     for (unsigned i = 0; i < state_out->member_count; i++) {
         struct member_state *member = &state_out->members[i];
-        member->leader = member->member.id == state_out->leader_id;
+        member->leader = state_out->leader_id != 0 && member->member.id == state_out->leader_id;
         if (member->self) {
             member->connected = true;
             member->member.sql_port = cluster->options.sql_port;

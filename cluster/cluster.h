@@ -20,17 +20,43 @@
 
 #define CLUSTER_MEMBERS_MAX 16
 #define NODE_NAME_MAX 64
+#define SITE_NAME_MAX 32
+#define FOUNDERS_SITE "main"
+#define INVITATION_TEXT_SIZE 33 /* 128 bits in hexadecimal, and a zero */
 
 struct cluster;
+
+/* How a node came in that is no founder (docs/adr/0055-membership-at-run-time.md). */
+struct invitation {
+    char key[INVITATION_TEXT_SIZE];    /* random; tells a node from the one that it replaced */
+    char digest[INVITATION_TEXT_SIZE]; /* of the join token's secret */
+    int64_t expires_s;                 /* wall clock; 0: the token is redeemed */
+};
 
 struct member {
     uint64_t id; /* Raft id: of the node's data directory; 0: not known yet */
     char name[NODE_NAME_MAX];
     char host[64];
     uint16_t peer_port, sql_port,
-        api_port; /* sql and api as the member announced them; 0 unknown */
-    bool voter;   /* else learner */
+        api_port;             /* sql and api as the member announced them; 0 unknown */
+    bool voter;               /* else learner */
+    bool stays_learner;       /* else it gets a vote whenever it has caught up */
+    uint8_t seat;             /* below CLUSTER_MEMBERS_MAX; no other member has the same */
+    char site[SITE_NAME_MAX]; /* "": FOUNDERS_SITE */
+    struct invitation invitation;
 };
+
+static inline const char *
+member_site(const struct member *member)
+{
+    return member->site[0] != '\0' ? member->site : FOUNDERS_SITE;
+}
+
+static inline bool
+member_is_invited(const struct member *member)
+{
+    return member->invitation.expires_s != 0;
+}
 
 /* What the node does with committed entries; apply thread. */
 struct apply_ops {
@@ -97,7 +123,8 @@ struct cluster_options {
     uint64_t applied_index, applied_term; /* of the store as opened: replay starts behind it */
     const struct apply_ops *apply;
     const struct checkpoint_ops *checkpoint;
-    void *arg; /* for both tables */
+    const struct member_ops *members; /* cluster/changes.h; may be NULL */
+    void *arg;                        /* for these tables */
 };
 
 /* Reads the identity of this data directory, or draws it for a new one: Raft id and a boot
@@ -191,11 +218,19 @@ struct member_state {
     char version[32];
     uint64_t first_index, log_index, applied_index; /* as last told; of self: now */
     int64_t last_heard_us;          /* wall clock of this node; self: now; 0: never */
+    int64_t connected_ns;           /* monotonic: when it last said hello */
     int64_t heard_ns;               /* the same on the monotonic clock, for how long ago */
     int64_t applied_commit_time_us; /* as last told: commit time of its newest applied txn */
     unsigned trouble;               /* as last told: enum member_trouble, joined */
     uint64_t due_index;             /* see member_behind_ns() */
     int64_t due_ns;
+};
+
+/* The last primary that this member has heard of, before it became primary itself. */
+struct last_primary {
+    char name[NODE_NAME_MAX]; /* "": none since this node started */
+    int64_t heard_us;         /* wall clock */
+    bool handed_over, has_ended;
 };
 
 struct cluster_state {
@@ -204,6 +239,9 @@ struct cluster_state {
     bool leader;                  /* this node, and its TERM_START is applied */
     bool damaged;
     uint64_t last_index, durable_index, commit_index, applied_index, first_index;
+    uint64_t members_index; /* of the entry with the newest agreed list that is known here */
+    uint64_t timeline;      /* how many forced recoveries the cluster has had */
+    struct last_primary last_primary;
     unsigned member_count;
     struct member_state members[CLUSTER_MEMBERS_MAX];
 };
@@ -212,6 +250,10 @@ void cluster_state(struct cluster *cluster, struct cluster_state *state_out);
  * has not caught up yet since its start (due_ns 0). `now_ns` of the monotonic clock. */
 int64_t member_behind_ns(const struct cluster_state *cluster, const struct member_state *member,
                          int64_t now_ns);
+const struct member_state *cluster_find(const struct cluster_state *cluster,
+                                        const char *name); /* or NULL */
+/* Is it this member, or connected and heard of lately? */
+bool member_is_reached(const struct member_state *member, int64_t now_ns);
 /* The same `leader_id` alone. */
 uint64_t cluster_leader_id(struct cluster *cluster);
 /* A node tells its applied commit time along with its heartbeats. */

@@ -52,12 +52,25 @@ show(struct cluster *cluster)
 }
 
 static void
+note_primary(struct cluster *cluster, const char *name, bool handed_over)
+{
+    struct last_primary primary = {.heard_us = clock_wall_us(cluster->env->clock),
+                                   .handed_over = handed_over};
+    snprintf(primary.name, sizeof(primary.name), "%s", name);
+    mutex_lock(&cluster->mu);
+    cluster->shown.last_primary = primary;
+    mutex_unlock(&cluster->mu);
+}
+
+static void
 lose_leadership(struct cluster *cluster)
 {
     log_info(cluster->env->log, "cluster", "no longer primary term=%" PRIu64,
              cluster->led_term);
     cluster->led_term = 0;
     atomic_store(&cluster->sole_leader, false);
+    note_primary(cluster, cluster->options.node_name, false);
+    cluster__abandon_change(cluster);
     apply_lost(cluster->apply);
     reads_fail(&cluster->reads, STATUS_NOT_LEADER);
 }
@@ -215,10 +228,9 @@ static void
 ping_all(struct cluster *cluster)
 {
     struct peer_message message = cluster__my_state(cluster, PEER_PING, cluster->reads.round);
-    const struct members *members = core_members(cluster->core);
-    for (unsigned i = 0; i < members->count; i++) {
-        if (members->list[i].id != cluster->identity.id) {
-            cluster__send(cluster, members->list[i].id, &message);
+    for (unsigned i = 0; i < cluster->member_count; i++) {
+        if (!cluster->members[i].self) {
+            transport_send(cluster->transport, cluster->contacts[i].address.id, &message);
         }
     }
 }
@@ -241,6 +253,7 @@ void
 cluster__note_state(struct cluster *cluster, uint64_t from_id,
                     const struct peer_message *message)
 {
+    cluster->told_agreed_index = MAX(cluster->told_agreed_index, message->commit_index);
     mutex_lock(&cluster->mu);
     struct member_state *state = cluster__member(cluster, from_id);
     if (state != NULL) {
@@ -307,6 +320,11 @@ received(void *arg, uint64_t key, const struct peer_message *message)
             return;
         }
     }
+    if (from_id == core_leader_id(cluster->core) &&
+        (message->kind == PEER_PING || message->kind == PEER_TIMEOUT_NOW)) {
+        note_primary(cluster, cluster__address(cluster, key)->name,
+                     message->kind == PEER_TIMEOUT_NOW);
+    }
     switch (message->kind) {
     case PEER_PARTED:
         cluster__handle_parted(cluster, key, message);
@@ -355,13 +373,18 @@ static void
 gone(void *arg, uint64_t key)
 {
     struct cluster *cluster = arg;
-    if (!cluster__linked(cluster, key)) {
-        core_member_gone(cluster->core, cluster__directory_of(cluster, key));
+    uint64_t id = cluster__directory_of(cluster, key);
+    if (id != 0 && !cluster__linked(cluster, key)) {
+        mutex_lock(&cluster->mu);
+        cluster->shown.last_primary.has_ended |= id == core_leader_id(cluster->core);
+        mutex_unlock(&cluster->mu);
+        core_member_gone(cluster->core, id);
     }
 }
 
 const struct transport_ops cluster__transport_ops = {.received = received,
                                                      .member = cluster__address,
+                                                     .introduced = cluster__introduced,
                                                      .gone = gone,
                                                      .heard = cluster__heard,
                                                      .fetcher = cluster__fetcher};
@@ -403,6 +426,10 @@ cluster__tick(void *arg)
     struct cluster *cluster = arg;
     loop_timer_start(cluster->tick, cluster->options.heartbeat_ms * NS_PER_MS);
     cluster->tick_count++;
+    asks_expire(&cluster->asks, loop_now_ns(cluster->loop));
+    if (cluster->has_left) {
+        return;
+    }
     cluster__watch_pace(cluster);
     cluster__fetch(cluster);
     if (!cluster->begun) {
@@ -412,7 +439,6 @@ cluster__tick(void *arg)
     ping_all(cluster);
     cluster__admit(cluster);
     note_own_state(cluster);
-    asks_expire(&cluster->asks, loop_now_ns(cluster->loop));
     cluster__watch_transfer(cluster);
     cluster__watch_lead(cluster);
     if (apply_index(cluster->apply) < core_commit_index(cluster->core)) {

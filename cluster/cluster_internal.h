@@ -6,7 +6,7 @@
 #include "base/log.h"
 #include "base/loop.h"
 #include "cluster/apply/apply.h"
-#include "cluster/cluster.h"
+#include "cluster/changes.h"
 #include "cluster/consensus/core.h"
 #include "cluster/control/asks.h"
 #include "cluster/log/durable_file.h"
@@ -124,6 +124,11 @@ struct cluster {
     bool begun;                   /* this directory belongs to a cluster, consensus runs */
     struct formation formation;   /* until then */
     struct membership membership; /* as last agreed; index 0: none yet. Written under mu, too */
+    struct membership
+        newest; /* agreed, by the log or by another member's word: cluster_lists.c */
+    struct buf newest_bytes;
+    struct change_job *job;     /* an operator's change that is not agreed yet; or NULL */
+    uint64_t told_agreed_index; /* the most that another member has called agreed */
     struct contact contacts[CLUSTER_MEMBERS_MAX]; /* in the places of `members` */
     struct reads reads;
     struct asks asks;
@@ -140,7 +145,8 @@ struct cluster {
     struct givers *givers; /* these two NULL: without checkpoints */
     struct taker *taker;
     struct fetch fetch;
-    bool arrived; /* a checkpoint: this member waits to be opened anew */
+    bool arrived;  /* a checkpoint: this member waits to be opened anew */
+    bool has_left; /* it was removed or must be rewound, and talks to nobody */
     struct loop_call durable_call, submit_call, task_call, damage_call, fetched_call;
 
     struct mutex batch_mu; /* LOCK_RANK_BATCH */
@@ -154,6 +160,8 @@ struct cluster {
         uint64_t term, leader_id, commit_index;
         bool damaged;
         uint32_t cluster_id;
+        uint64_t members_index, timeline;
+        struct last_primary last_primary;
     } shown;
     struct member_state members[CLUSTER_MEMBERS_MAX];
     unsigned member_count;
@@ -178,13 +186,14 @@ log_leads_on(uint64_t first, uint64_t last)
 }
 
 /* ---- cluster_members.c ---- */
+/* Makes the rows those of this list. */
 void cluster__list_members(struct cluster *cluster, const struct members *members);
 void cluster__call_members(struct cluster *cluster);
 MUST_CHECK enum status cluster__complete_founding(struct cluster *cluster, struct diag *diag);
 /* Consensus begins, or, in a new directory, the search for others. */
 MUST_CHECK enum status cluster__begin_or_form(struct cluster *cluster, struct diag *diag);
-void cluster__form(struct cluster *cluster);  /* each tick until begun */
-void cluster__admit(struct cluster *cluster); /* each tick of the primary */
+void cluster__form(struct cluster *cluster);    /* each tick until begun */
+void cluster__hang_up(struct cluster *cluster); /* on all members */
 /* To the directory with this Raft id, if it still is there. */
 void cluster__send(struct cluster *cluster, uint64_t to_id, const struct peer_message *message);
 uint64_t cluster__directory_of(struct cluster *cluster, uint64_t key); /* 0: unknown */
@@ -199,12 +208,31 @@ void cluster__handle_promise(struct cluster *cluster, uint64_t key,
                              const struct peer_message *message);
 void cluster__handle_founding(struct cluster *cluster, uint64_t from_id,
                               const struct peer_message *message);
+
+/* A new directory: consensus begins without a log. */
+void cluster__join(struct cluster *cluster);
+
+/* ---- cluster_lists.c ---- */
+const struct members *cluster__latest_list(const struct cluster *cluster);
+void cluster__set_newest(struct cluster *cluster, const struct membership *newest);
+const char *cluster__introduced(void *cluster, const struct peer_hello *hello);
+void cluster__leave(struct cluster *cluster);
 void cluster__members_in_force(void *cluster);
 MUST_CHECK enum status cluster__members_agreed(void *cluster, uint64_t index,
                                                struct diag *diag);
 
-/* A new directory: consensus begins without a log. */
-void cluster__join(struct cluster *cluster);
+/* ---- cluster_changes.c ---- */
+void cluster__admit(struct cluster *cluster); /* each tick */
+/* The list in force is agreed; `before` is the one before it. */
+void cluster__change_agreed(struct cluster *cluster, const struct members *before,
+                            uint64_t index);
+void cluster__abandon_change(struct cluster *cluster);
+
+/* ---- cluster_recovery.c ---- */
+/* False: this member has left, to be rewound or because a write failed. */
+bool cluster__enter_timeline(struct cluster *cluster, const struct membership *membership);
+/* The log is open, and the store is at an older root: completes a rewind if one is due. */
+MUST_CHECK enum status cluster__rewind_log(struct cluster *cluster, struct diag *diag);
 
 /* ---- cluster_resync.c ---- */
 void cluster__fetch(struct cluster *cluster); /* each tick */
@@ -220,6 +248,7 @@ void cluster__look(void *cluster, struct membership *membership_out,
                    uint64_t *term_out); /* givers' threads */
 
 /* ---- cluster_parted.c ---- */
+uint64_t cluster__agreed_index(struct cluster *cluster);
 void cluster__tell_agreed(struct cluster *cluster, struct peer_message *state);
 /* Of a ping or pong: does its sender count as a member? */
 bool cluster__compare_logs(struct cluster *cluster, uint64_t key,
@@ -235,6 +264,9 @@ void cluster__refuse_units(struct cluster *cluster, enum status status);
 void cluster__submit_term_start(struct cluster *cluster);
 
 /* ---- cluster_tasks.c ---- */
+typedef void (*task_fn)(struct cluster *cluster, struct task *task);
+void cluster__give(struct cluster *cluster, task_fn run, task_fn cancel,
+                   void *arg);          /* any thread */
 void cluster__run_tasks(void *cluster); /* loop call */
 void cluster__cancel_tasks(struct cluster *cluster);
 void cluster__watch_transfer(struct cluster *cluster);

@@ -15,6 +15,8 @@
 #define PATIENCE_TIMEOUTS                                                                      \
     1 /* of election: a leader that does not serve is let be for so long */
 
+#define UNHEARD_NS ((int64_t)2000 * NS_PER_MS)
+
 /* ---- how late members are ---- */
 
 void
@@ -38,6 +40,12 @@ member_behind_ns(const struct cluster_state *cluster, const struct member_state 
                  int64_t now_ns)
 {
     return member->applied_index >= cluster->commit_index ? 0 : MAX(now_ns - member->due_ns, 0);
+}
+
+bool
+member_is_reached(const struct member_state *member, int64_t now_ns)
+{
+    return member->self || (member->connected && now_ns - member->heard_ns < UNHEARD_NS);
 }
 
 /* ---- trouble ---- */

@@ -2,16 +2,11 @@
  * cluster, and how a node with a new data directory gets back into it.
  *
  *   new directory --founding--> voter                               (membership/formation.h)
- *                 --joining--> [the primary removes the node's old id]
- *                          --> a checkpoint comes, if there is much log  (cluster_resync.c)
- *                          --> [adds the new one as learner] --> the log comes
- *                          --> [makes it a voter once it has caught up]
+ *                 --joining--> a checkpoint comes, if there is much log  (cluster_resync.c)
+ *                          --> the primary admits it                     (cluster_changes.c)
  *
- * Each step in brackets is one change in the log, of one voter at most, and follows from the
- * list in force and from who says hello: a new primary goes on where the old one stopped.
- *
- * `members` and `contacts` have a row for each node that was ever known, in the same places;
- * rows stay.
+ * `members` and `contacts` have a row for each node of the latest list (cluster_lists.c), in
+ * the same places.
  * Thread: the cluster loop, and whoever opens and starts before it turns.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
@@ -21,8 +16,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#define CAUGHT_UP_NS ((int64_t)1000 * NS_PER_MS)
-#define READY_NS ((int64_t)250 * NS_PER_MS) /* without a word that it waits, it does not */
+#define ANSWERS_NS ((int64_t)250 * NS_PER_MS) /* all members have answered by then */
 #define EXPLAIN_TICKS 256U /* a new directory says so often what it waits for */
 
 /* ---- rows ---- */
@@ -37,13 +31,11 @@ place_of_name(const struct cluster *cluster, const char *name)
     return i;
 }
 
-/* mu held, or nobody else there yet. */
+/* mu held. */
 static void
 add_row(struct cluster *cluster, const struct member *member)
 {
-    if (cluster->member_count == CLUSTER_MEMBERS_MAX) {
-        return;
-    }
+    ASSERT(cluster->member_count < CLUSTER_MEMBERS_MAX);
     unsigned i = cluster->member_count++;
     cluster->members[i] = (struct member_state){.member = *member};
     cluster->members[i].self = strcmp(member->name, cluster->options.node_name) == 0;
@@ -55,20 +47,10 @@ add_row(struct cluster *cluster, const struct member *member)
 }
 
 void
-cluster__list_members(struct cluster *cluster, const struct members *members)
-{
-    for (unsigned i = 0; i < members->count; i++) {
-        if (place_of_name(cluster, members->list[i].name) == cluster->member_count) {
-            add_row(cluster, &members->list[i]);
-        }
-    }
-}
-
-void
 cluster__call_members(struct cluster *cluster)
 {
     for (unsigned i = 0; i < cluster->member_count; i++) {
-        if (!cluster->members[i].self) {
+        if (!cluster->members[i].self && !member_is_invited(&cluster->members[i].member)) {
             transport_add(cluster->transport, &cluster->contacts[i].address);
         }
     }
@@ -80,27 +62,73 @@ show_member(struct cluster *cluster, unsigned i, const struct member *member)
 {
     struct member_state *state = &cluster->members[i];
     const struct contact *contact = &cluster->contacts[i];
-    uint64_t id = member != NULL ? member->id : contact->told_id;
+    uint64_t id = member->id == 0 || member_is_vacant(member) ? contact->told_id : member->id;
     if (state->member.id != id) {
-        state->member.id = id;
         state->first_index = state->log_index = state->applied_index = 0;
         state->applied_commit_time_us = 0;
         state->expelled = false;
     }
-    state->member.voter = member != NULL && member->voter;
+    struct member shown = *member;
+    shown.id = id;
+    shown.voter = member->voter && member->id != 0;
+    shown.sql_port = state->member.sql_port;
+    shown.api_port = state->member.api_port;
+    state->member = shown;
     state->connected = contact->linked && contact->told_id == id;
 }
 
-static void
-show_members(struct cluster *cluster)
+/* Is it the same node at the same address? */
+static bool
+row_fits(const struct member *row, const struct member *member)
 {
-    const struct members *members = core_members(cluster->core);
+    return member != NULL && row->peer_port == member->peer_port &&
+           strcmp(row->host, member->host) == 0 &&
+           strcmp(row->invitation.key, member->invitation.key) == 0;
+}
+
+static void
+remove_row(struct cluster *cluster, unsigned i)
+{
+    if (cluster->transport != NULL) {
+        transport_drop(cluster->transport, cluster->contacts[i].address.id);
+    }
     mutex_lock(&cluster->mu);
-    cluster__list_members(cluster, members);
-    for (unsigned i = 0; i < cluster->member_count; i++) {
-        show_member(cluster, i, members_find_name(members, cluster->members[i].member.name));
+    size_t behind = --cluster->member_count - i;
+    memmove(&cluster->members[i], &cluster->members[i + 1],
+            behind * sizeof(cluster->members[0]));
+    memmove(&cluster->contacts[i], &cluster->contacts[i + 1],
+            behind * sizeof(cluster->contacts[0]));
+    mutex_unlock(&cluster->mu);
+}
+
+void
+cluster__list_members(struct cluster *cluster, const struct members *members)
+{
+    for (unsigned i = cluster->member_count; i-- > 0;) {
+        const struct member *row = &cluster->members[i].member;
+        if (!row_fits(row, members_find_name(members, row->name))) {
+            remove_row(cluster, i);
+        }
+    }
+    mutex_lock(&cluster->mu);
+    for (unsigned k = 0; k < members->count; k++) {
+        unsigned i = place_of_name(cluster, members->list[k].name);
+        if (i == cluster->member_count) {
+            add_row(cluster, &members->list[k]);
+        }
+        show_member(cluster, i, &members->list[k]);
     }
     mutex_unlock(&cluster->mu);
+}
+
+void
+cluster__hang_up(struct cluster *cluster)
+{
+    for (unsigned i = cluster->member_count; i-- > 0;) {
+        if (!cluster->members[i].self) {
+            remove_row(cluster, i);
+        }
+    }
 }
 
 /* ---- who is at the other end ---- */
@@ -165,7 +193,8 @@ cluster__heard(void *arg, uint64_t key, const struct peer_hello *hello)
     unsigned i = place_of_name(cluster, address->name);
     struct member_state *state = &cluster->members[i];
     struct contact *contact = &cluster->contacts[i];
-    const struct member *member = members_find_name(core_members(cluster->core), address->name);
+    const struct member *member =
+        members_find_name(cluster__latest_list(cluster), address->name);
     contact->linked = hello != NULL;
     contact->linked_ns = loop_now_ns(cluster->loop);
     mutex_lock(&cluster->mu);
@@ -178,6 +207,7 @@ cluster__heard(void *arg, uint64_t key, const struct peer_hello *hello)
     }
     show_member(cluster, i, member);
     if (state->connected) {
+        state->connected_ns = contact->linked_ns;
         state->due_ns = 0;        /* it may have been started anew */
         state->applied_index = 0; /* and tells soon */
         cluster__note_heard(cluster, state);
@@ -237,39 +267,6 @@ cluster__handle_forgot(struct cluster *cluster, uint64_t index)
     cluster__on_damage(cluster, &diag);
 }
 
-/* ---- the list in the log ---- */
-
-void
-cluster__members_in_force(void *arg)
-{
-    struct cluster *cluster = arg;
-    show_members(cluster);
-    cluster__call_members(cluster);
-    if (members_voter_count(core_members(cluster->core)) != 1) {
-        atomic_store(&cluster->sole_leader, false);
-    }
-}
-
-enum status
-cluster__members_agreed(void *arg, uint64_t index, struct diag *diag)
-{
-    struct cluster *cluster = arg;
-    struct membership *membership = &cluster->membership;
-    if (index <= membership->index) {
-        return STATUS_OK; /* known from an earlier life */
-    }
-    mutex_lock(&cluster->mu);
-    membership->members = *core_members(cluster->core);
-    membership->index = index;
-    mutex_unlock(&cluster->mu);
-    for (unsigned i = 0; i < cluster->member_count && membership->cluster_id == 0; i++) {
-        membership->cluster_id =
-            cluster->contacts[i].cluster_id; /* this directory has joined */
-        transport_set_cluster(cluster->transport, membership->cluster_id);
-    }
-    return membership_write(cluster->env->vfs, cluster->raft_dir, membership, diag);
-}
-
 /* ---- becoming a member ---- */
 
 /* The list is durable first: if the rest does not get done, it is done at the next start. */
@@ -301,6 +298,7 @@ found(struct cluster *cluster, const struct members *members, struct diag *diag)
         (struct membership){.cluster_id = id, .index = 1, .members = *members};
     TRY(membership_write(cluster->env->vfs, cluster->raft_dir, &cluster->membership, diag));
     transport_set_cluster(cluster->transport, cluster->membership.cluster_id);
+    cluster__set_newest(cluster, &cluster->membership);
     log_info(cluster->env->log, "cluster", "the cluster is founded members=%u", members->count);
     return cluster__complete_founding(cluster, diag);
 }
@@ -377,7 +375,7 @@ cluster__form(struct cluster *cluster)
         .kind = PEER_PROMISE,
         .number = formation_promise(&cluster->formation),
         .needs_index = cluster->taker == NULL ? 0 : taker_index(cluster->taker)};
-    if (formation_decide(&cluster->formation, &members)) {
+    if (cluster->newest.index == 0 && formation_decide(&cluster->formation, &members)) {
         begin_now(cluster, &members);
         return;
     }
@@ -445,87 +443,9 @@ cluster__handle_founding(struct cluster *cluster, uint64_t from_id,
         begin_now(cluster, &founding);
     } else if (cluster->formation.state == FORMATION_JOINING) {
         cluster->fetch.joins = cluster__prefers_checkpoint(cluster, message);
-        cluster->fetch.next_ns = loop_now_ns(cluster->loop) + READY_NS; /* all have answered */
+        cluster->fetch.next_ns = loop_now_ns(cluster->loop) + ANSWERS_NS;
         if (!cluster->fetch.joins) {
             cluster__join(cluster);
-        }
-    }
-}
-
-/* ---- the primary admits who comes back ---- */
-
-/* It has applied, within a second, all that was agreed when that second began. */
-static bool
-has_caught_up(struct cluster *cluster, unsigned i)
-{
-    struct contact *contact = &cluster->contacts[i];
-    int64_t now_ns = loop_now_ns(cluster->loop);
-    bool reached = contact->goal_id == contact->told_id &&
-                   cluster->members[i].applied_index >= contact->goal_index;
-    if (reached && now_ns - contact->goal_since_ns <= CAUGHT_UP_NS) {
-        return true;
-    }
-    if (reached || contact->goal_id != contact->told_id) {
-        contact->goal_id = contact->told_id;
-        contact->goal_index = core_commit_index(cluster->core);
-        contact->goal_since_ns = now_ns;
-    }
-    return false;
-}
-
-/* The next step that brings this node into the list with the directory it has now; false: none
- * is due. */
-static bool
-next_step(struct cluster *cluster, unsigned i, struct members *members, const char **what)
-{
-    const struct contact *contact = &cluster->contacts[i];
-    const struct member_state *state = &cluster->members[i];
-    const struct member *member = members_find_name(members, state->member.name);
-    if (state->self || !contact->linked || contact->told_id == 0) {
-        return false;
-    }
-    if (member == NULL &&
-        loop_now_ns(cluster->loop) - MAX(contact->linked_ns, contact->waits_ns) < READY_NS) {
-        return false;
-    }
-    if (member == NULL) {
-        struct member learner = contact->address;
-        learner.id = contact->told_id;
-        learner.voter = false;
-        members_add(members, &learner);
-        *what = "has a new data directory and is a learner now";
-        return true;
-    }
-    if (member->id != contact->told_id) {
-        members_remove(members, member->id);
-        *what = "lost its data directory: the old one has no vote any more";
-        return true;
-    }
-    if (!member->voter && has_caught_up(cluster, i)) {
-        members_give_vote(members, member->id);
-        *what = "has caught up and is a voter again";
-        return true;
-    }
-    return false;
-}
-
-void
-cluster__admit(struct cluster *cluster)
-{
-    /* An entry of this term must be agreed before the list may change (Ongaro 2015). */
-    if (cluster->led_term == 0 || cluster->transfer.active ||
-        core_commit_index(cluster->core) < cluster->term_start_index) {
-        return;
-    }
-    for (unsigned i = 0; i < cluster->member_count; i++) {
-        struct members members = *core_members(cluster->core);
-        const char *what = NULL;
-        if (next_step(cluster, i, &members, &what)) {
-            if (core_change(cluster->core, &members) == STATUS_OK) {
-                log_info(cluster->env->log, "cluster", "member=%s %s",
-                         cluster->members[i].member.name, what);
-            }
-            return; /* one at a time */
         }
     }
 }

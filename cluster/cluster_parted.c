@@ -19,8 +19,8 @@
 
 #include <inttypes.h>
 
-static uint64_t
-agreed_index(struct cluster *cluster)
+uint64_t
+cluster__agreed_index(struct cluster *cluster)
 {
     return MAX(core_commit_index(cluster->core), wal_agreed_index(cluster->wal));
 }
@@ -39,7 +39,7 @@ contact_of(struct cluster *cluster, uint64_t key)
 void
 cluster__tell_agreed(struct cluster *cluster, struct peer_message *state)
 {
-    state->commit_index = agreed_index(cluster);
+    state->commit_index = cluster__agreed_index(cluster);
     state->last_term = wal_past_term_of(cluster->wal, state->commit_index);
     state->granted = cluster->led_term != 0;
 }
@@ -67,7 +67,7 @@ cluster__compare_logs(struct cluster *cluster, uint64_t key, const struct peer_m
         return contact != NULL;
     }
     contact->compared = true;
-    uint64_t term = message->commit_index <= agreed_index(cluster)
+    uint64_t term = message->commit_index <= cluster__agreed_index(cluster)
                         ? wal_past_term_of(cluster->wal, message->commit_index)
                         : 0;
     if (term != 0 && message->last_term != 0 && term != message->last_term) {

@@ -208,7 +208,9 @@ may_install(struct cluster *cluster, const struct arrival *arrival)
     if (fault_fires(cluster->env->faults, FAULT_CANARY_OLD_CHECKPOINT)) {
         return true;
     }
-    return arrival->index > apply_index(cluster->apply) &&
+    return !cluster->has_left &&
+           arrival->membership.members.timeline.term == cluster->newest.members.timeline.term &&
+           arrival->index > apply_index(cluster->apply) &&
            wal_term_of(cluster->wal, arrival->index) != arrival->term;
 }
 

@@ -45,6 +45,12 @@ give(struct cluster *cluster, struct task *task)
     loop_post(cluster->loop, &cluster->task_call);
 }
 
+void
+cluster__give(struct cluster *cluster, task_fn run, task_fn cancel, void *arg)
+{
+    give(cluster, task_new(run, cancel, arg));
+}
+
 static struct task *
 take_task(struct cluster *cluster)
 {

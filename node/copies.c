@@ -130,14 +130,9 @@ sink_close(void *arg)
 }
 
 static void
-arrived(void *arg)
+arrived(void *node)
 {
-    struct node *node = arg;
-    log_info(&node->log, "node", "a checkpoint has arrived: this node begins anew with it");
-    mutex_lock(&node->stop_mu);
-    node->renewed = true;
-    cond_broadcast(&node->stop_cond);
-    mutex_unlock(&node->stop_mu);
+    node_request_renewal(node, "a checkpoint has arrived");
 }
 
 const struct checkpoint_ops node_checkpoint_ops = {.durable_index = durable_index,

@@ -66,7 +66,7 @@ check_config(const char *home)
     unsigned founder_count;
     enum status status = settings_load(vfs_system(), home, &arena, &settings, &diag);
     if (status == STATUS_OK) {
-        status = seeds_read(&settings, founders, &founder_count, &diag);
+        status = seeds_load(vfs_system(), &settings, founders, &founder_count, &diag);
     }
     if (status == STATUS_OK) {
         status = data_key_check_settings(&settings, &diag);

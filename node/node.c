@@ -12,6 +12,7 @@
 #include "node/certificate.h"
 #include "node/data_key.h"
 #include "node/node_internal.h"
+#include "node/operate/operate.h"
 #include "node/peer_calls.h"
 #include "node/rest/rest.h"
 #include "node/secret.h"
@@ -41,6 +42,16 @@ node_request_stop(struct node *node)
 {
     mutex_lock(&node->stop_mu);
     node->stop_requested = true;
+    cond_broadcast(&node->stop_cond);
+    mutex_unlock(&node->stop_mu);
+}
+
+void
+node_request_renewal(struct node *node, const char *reason)
+{
+    log_info(&node->log, "node", "%s: this node begins anew", reason);
+    mutex_lock(&node->stop_mu);
+    node->renewed = true;
     cond_broadcast(&node->stop_cond);
     mutex_unlock(&node->stop_mu);
 }
@@ -155,6 +166,7 @@ open_store(struct node *node, struct diag *diag)
                          settings->clustering_cluster_name, settings->instance_name,
                          &node->identity, diag));
     TRY(cluster_install(&node->env, settings->paths_data_dir, diag));
+    TRY(rewind_store(node, diag));
     struct store_options options = {.env = &node->env,
                                     .dir = settings->paths_data_dir,
                                     .page_size = (uint32_t)settings->storage_page_size,
@@ -194,26 +206,13 @@ keep_bytes(const struct node *node)
                : (uint64_t)node->settings.wal_keep_mb << 20;
 }
 
-/* This node's place among the members, by id. */
-static unsigned
-own_rank(struct node *node)
-{
-    struct cluster_state state;
-    cluster_state(node->cluster, &state);
-    unsigned rank = 0;
-    while (rank + 1 < state.member_count && !state.members[rank].self) {
-        rank++;
-    }
-    return rank;
-}
-
 static enum status
 open_cluster(struct node *node, struct diag *diag)
 {
     const struct settings *settings = &node->settings;
     struct member founders[CLUSTER_MEMBERS_MAX];
     unsigned founder_count = 0;
-    TRY(seeds_read(settings, founders, &founder_count, diag));
+    TRY(seeds_load(node->env.vfs, settings, founders, &founder_count, diag));
     TRY(secret_read(settings, &node->arena, &node->secret, diag));
     if (node->secret.size == 0 && founder_count > 1 && node->env.tls == NULL) {
         log_warning(&node->log, "node",
@@ -242,11 +241,12 @@ open_cluster(struct node *node, struct diag *diag)
         .applied_term = store_applied_term(node->store),
         .apply = &node_apply_ops,
         .checkpoint = &node_checkpoint_ops,
+        .members = &node_member_ops,
         .arg = node,
     };
     TRY(cluster_open(&options, &node->cluster, diag));
     cluster_on_request(node->cluster, peer_calls_dispatch, node);
-    clients_set_rank(&node->clients, own_rank(node));
+    history_open(node);
     return STATUS_OK;
 }
 
@@ -439,6 +439,7 @@ node_free(struct node *node)
     if (node->cluster != NULL) {
         cluster_close(node->cluster);
     }
+    history_close(node);
     tls_close(node->env.tls);
     audit_close(node->audit);
     cipher_delete(node->env.cipher);

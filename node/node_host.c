@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "node/node_internal.h"
+#include "node/operate/history.h"
 
 #include <stdatomic.h>
 
@@ -47,6 +48,7 @@ leadership(void *arg, uint64_t term, bool leader)
     log_info(&node->log, "node", "%s in term %llu", leader ? "primary" : "standby",
              (unsigned long long)term);
     if (leader) {
+        history_note_primary(node, term);
         upkeep_want_bootstrap(node);
     } else if (node->engine != NULL) {
         sql_engine_end_temporary(node->engine);

@@ -72,6 +72,7 @@ struct node {
     struct state_hashes state_hashes;
     struct upkeep upkeep;
     struct rest *rest;
+    struct history *history;
     bool clients_made, upkeep_runs, cluster_runs; /* how far node_open() came */
     _Atomic(bool) switching;                      /* a switchover is under way: one at a time */
     bool disk_is_low;                             /* upkeep thread */
@@ -90,6 +91,10 @@ struct node {
     /* guarded by stop_mu */
     bool stop_requested, damaged, renewed; /* renewed: to be opened anew, with other data */
 };
+
+/* ---- node.c ---- */
+/* Asks that the node be closed, without a checkpoint, and opened again. Any thread. */
+void node_request_renewal(struct node *node, const char *reason);
 
 /* ---- node_host.c: sql's and cluster's tables of functions ---- */
 void node_host_init(struct node *node);
@@ -127,6 +132,8 @@ bool node_has_caught_up(struct node *node);
 const struct host_view *node_views(void *host_arg, unsigned *count_out);
 /* "healthy", "degraded" or "unhealthy", as v$cluster_nodes shows this node. */
 const char *node_own_health(struct node *node);
+const char *node_member_health(struct node *node, const struct cluster_state *cluster,
+                               unsigned member_no);
 
 /* ---- upkeep.c: checkpoints, vacuum, bootstrap of the catalogs ---- */
 MUST_CHECK enum status upkeep_start(struct node *node, struct diag *diag);
@@ -153,7 +160,9 @@ void relayed_look(struct node *node, struct silent_members *last);
 struct switchover_request {
     char from[NODE_NAME_MAX], to[NODE_NAME_MAX];
     double drain_seconds;
-    const char *user; /* who asks; NULL: the node itself */
+    const char *user;   /* who asks; NULL: the node itself */
+    const char *reason; /* of the node itself; may be NULL */
+    bool dry_run;
 };
 /* Hands the primary role over; blocks. `report_out` (of `report_size`) gets a sentence in any
  * case. Thread: HTTP. */

@@ -34,6 +34,33 @@ peer_reply(struct node *node, struct peer_caller caller, struct slice reply)
     cluster_reply(node->cluster, caller.id, caller.request_no, reply);
 }
 
+/* ---- telling ---- */
+
+static void
+ignore_reply(void *arg, enum status status, struct slice reply)
+{
+    UNUSED(arg);
+    UNUSED(status);
+    UNUSED(reply);
+}
+
+void
+peer_tell_all(struct node *node, enum peer_call_kind kind, struct slice body)
+{
+    struct cluster_state state;
+    struct buf request = BUF_EMPTY;
+    cluster_state(node->cluster, &state);
+    buf_u8(&request, (uint8_t)kind);
+    buf_append(&request, body.data, body.size);
+    for (unsigned i = 0; i < state.member_count; i++) {
+        if (state.members[i].connected && !state.members[i].self) {
+            cluster_ask(node->cluster, state.members[i].member.id, buf_slice(&request), 0,
+                        ignore_reply, NULL);
+        }
+    }
+    buf_deinit(&request);
+}
+
 /* ---- asking ---- */
 
 /* The caller and each open question hold a reference, because a cancelled caller leaves before

@@ -1,11 +1,13 @@
 /* seeds.c: see seeds.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/seeds.h"
 #include "base/errors.h"
+#include "base/toml.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
-#define FOUNDERS_MAX 5
+#define SAVED_NAME "members.toml"
+#define SAVED_BYTES_MAX 4096
 
 static enum status
 refuse(const char *seed, const char *why, struct diag *diag)
@@ -16,27 +18,33 @@ refuse(const char *seed, const char *why, struct diag *diag)
     return status;
 }
 
+const char *
+seeds_parse_address(const char *text, struct member *member)
+{
+    const char *colon = strrchr(text, ':');
+    if (colon == NULL || colon == text || (size_t)(colon - text) >= sizeof(member->host)) {
+        return "has no host:port";
+    }
+    int bracket = text[0] == '[' && colon[-1] == ']'; /* around an IPv6 address */
+    snprintf(member->host, sizeof(member->host), "%.*s", (int)(colon - text) - 2 * bracket,
+             text + bracket);
+    char *end = NULL;
+    long port = strtol(colon + 1, &end, 10);
+    member->peer_port = (uint16_t)port;
+    return *end != '\0' || port < 1 || port > 65535 ? "has no port between 1 and 65535" : NULL;
+}
+
 static enum status
 read_seed(const char *seed, struct member *member, struct diag *diag)
 {
-    const char *equals = strchr(seed, '='), *colon = strrchr(seed, ':');
-    memset(member, 0, sizeof(*member));
-    member->voter = true;
-    if (equals == NULL || equals == seed || colon == NULL || colon < equals ||
-        (size_t)(equals - seed) >= sizeof(member->name) ||
-        (size_t)(colon - equals) > sizeof(member->host) || colon == equals + 1) {
+    const char *equals = strchr(seed, '=');
+    *member = (struct member){.voter = true};
+    if (equals == NULL || equals == seed || (size_t)(equals - seed) >= sizeof(member->name)) {
         return refuse(seed, "is not name=host:port", diag);
     }
     memcpy(member->name, seed, (size_t)(equals - seed));
-    size_t bracket = equals[1] == '[' && colon[-1] == ']'; /* around an IPv6 address */
-    memcpy(member->host, equals + 1 + bracket, (size_t)(colon - equals - 1) - 2 * bracket);
-    char *end = NULL;
-    long port = strtol(colon + 1, &end, 10);
-    if (*end != '\0' || end == colon + 1 || port < 1 || port > 65535) {
-        return refuse(seed, "has no port between 1 and 65535", diag);
-    }
-    member->peer_port = (uint16_t)port;
-    return STATUS_OK;
+    const char *why = seeds_parse_address(equals + 1, member);
+    return why == NULL ? STATUS_OK : refuse(seed, why, diag);
 }
 
 /* Differs from those before it, and is as this node listens if it is this node. */
@@ -81,9 +89,9 @@ seeds_read(const struct settings *settings, struct member *founders_out, unsigne
         *count_out = 1;
         return STATUS_OK;
     }
-    if (seeds->count > FOUNDERS_MAX) {
-        return refuse(seeds->texts[FOUNDERS_MAX],
-                      "is one too many: a cluster starts with one to five", diag);
+    if (seeds->count > CLUSTER_MEMBERS_MAX) {
+        return refuse(seeds->texts[CLUSTER_MEMBERS_MAX],
+                      "is one too many: a cluster has 16 members at most", diag);
     }
     bool found_myself = false;
     for (unsigned i = 0; i < seeds->count; i++) {
@@ -96,4 +104,84 @@ seeds_read(const struct settings *settings, struct member *founders_out, unsigne
     }
     *count_out = seeds->count;
     return STATUS_OK;
+}
+
+/* ---- today's members ---- */
+
+/* False: there is no such file, or it does not name this node. */
+static bool
+read_saved(struct vfs *vfs, const struct settings *settings, struct arena *arena,
+           struct member *founders_out, unsigned *count_out)
+{
+    char text[SAVED_BYTES_MAX];
+    struct vfs_file *file = NULL;
+    struct toml_document document;
+    size_t size = 0;
+    bool names_myself = false;
+    bool is_sound = vfs_open(vfs, arena_printf(arena, "%s/" SAVED_NAME, settings->home),
+                             VFS_READ, &file, NULL) == STATUS_OK &&
+                    vfs_read_some(file, 0, text, sizeof(text), &size, NULL) == STATUS_OK &&
+                    toml_parse(slice_make(text, size), arena, &document, NULL) == STATUS_OK &&
+                    document.count == 1;
+    vfs_close(file);
+    *count_out = is_sound ? MIN(document.values[0].string_count, CLUSTER_MEMBERS_MAX) : 0;
+    for (unsigned i = 0; i < *count_out; i++) {
+        is_sound &=
+            read_seed(document.values[0].strings[i], &founders_out[i], NULL) == STATUS_OK;
+        names_myself |= strcmp(founders_out[i].name, settings->instance_name) == 0;
+    }
+    return is_sound && names_myself;
+}
+
+enum status
+seeds_load(struct vfs *vfs, const struct settings *settings, struct member *founders_out,
+           unsigned *count_out, struct diag *diag)
+{
+    struct arena arena;
+    arena_init(&arena);
+    bool is_saved = read_saved(vfs, settings, &arena, founders_out, count_out);
+    arena_deinit(&arena);
+    return is_saved ? STATUS_OK : seeds_read(settings, founders_out, count_out, diag);
+}
+
+void
+seeds_print(const struct cluster_state *state, const char *name, struct buf *out)
+{
+    const char *before = "";
+    buf_append_text(out, "seeds = [");
+    for (unsigned i = 0; i < state->member_count; i++) {
+        const struct member *member = &state->members[i].member;
+        if (!member_is_invited(member) || strcmp(member->name, name) == 0) {
+            buf_printf(out, "%s\"%s=%s:%u\"", before, member->name, member->host,
+                       member->peer_port);
+            before = ", ";
+        }
+    }
+    buf_append_text(out, "]\n");
+}
+
+enum status
+seeds_save(struct vfs *vfs, const struct settings *settings, const struct cluster_state *state,
+           struct diag *diag)
+{
+    struct member seeds[CLUSTER_MEMBERS_MAX];
+    struct buf text = BUF_EMPTY;
+    unsigned count = 0;
+    bool is_same = seeds_load(vfs, settings, seeds, &count, NULL) == STATUS_OK &&
+                   count == state->member_count;
+    for (unsigned i = 0; is_same && i < count; i++) {
+        const struct member_state *row = cluster_find(state, seeds[i].name);
+        is_same = row != NULL && row->member.peer_port == seeds[i].peer_port &&
+                  strcmp(row->member.host, seeds[i].host) == 0;
+    }
+    if (is_same) {
+        return STATUS_OK;
+    }
+    buf_append_text(&text,
+                    "# The server keeps this file. It counts instead of [clustering] seeds.\n");
+    seeds_print(state, settings->instance_name, &text);
+    enum status status =
+        vfs_write_file(vfs, settings->home, SAVED_NAME, text.data, text.size, diag);
+    buf_deinit(&text);
+    return status;
 }

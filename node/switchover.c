@@ -1,10 +1,8 @@
 /* switchover.c: the planned change of the primary.
  *
- *   check the target -> wait until it is hardly late -> hold new transactions -> let running
- *   ones
- *   finish within the drain timeout (then 40001) -> transfer leadership -> wait until the
- *   target
- *   leads -> release the held statements, which go to the new primary
+ *   check the target -> wait until it is hardly late -> hold new transactions
+ *   -> let running ones finish within the drain timeout (then 40001) -> transfer leadership
+ *   -> wait until the target leads -> release the held statements, which go to the new primary
  *
  * After a failed transfer a barrier commits before they are released on the old one, so that no
  * other primary can exist beside it; or this node is deposed, and they go to whoever comes.
@@ -12,6 +10,7 @@
 #include "base/errors.h"
 #include "base/thread.h"
 #include "node/node_internal.h"
+#include "node/operate/history.h"
 
 #include <stdatomic.h>
 #include <stdio.h>
@@ -31,17 +30,6 @@ now_ms(struct node *node)
     return clock_monotonic_ns(node->env.clock) / 1000000;
 }
 
-static const struct member_state *
-find_member(const struct cluster_state *state, const char *name)
-{
-    for (unsigned i = 0; i < state->member_count; i++) {
-        if (strcmp(state->members[i].member.name, name) == 0) {
-            return &state->members[i];
-        }
-    }
-    return NULL;
-}
-
 /* `node "NAME" WHAT`. */
 static enum status
 refuse(struct diag *diag, const char *name, const char *what)
@@ -55,7 +43,7 @@ check_target(struct node *node, const struct switchover_request *request, struct
 {
     struct cluster_state state;
     cluster_state(node->cluster, &state);
-    const struct member_state *target = find_member(&state, request->to);
+    const struct member_state *target = cluster_find(&state, request->to);
     const char *self = node->settings.instance_name;
     if (!node_is_primary(node)) {
         return refuse(diag, self, "is not the primary");
@@ -73,7 +61,9 @@ check_target(struct node *node, const struct switchover_request *request, struct
         return refuse(diag, request->to, "is the primary already");
     }
     if (!target->member.voter) {
-        return refuse(diag, request->to, "is a learner and cannot lead");
+        refuse(diag, request->to, "is a learner and cannot lead");
+        diag_hint(diag, "First run `rusty-db-cluster promote %s`.", request->to);
+        return STATUS_INVALID;
     }
     return target->connected ? STATUS_OK : refuse(diag, request->to, "cannot be reached");
 }
@@ -85,7 +75,7 @@ wait_for_catch_up(struct node *node, const char *name, struct diag *diag)
     for (;;) {
         struct cluster_state state;
         cluster_state(node->cluster, &state);
-        const struct member_state *target = find_member(&state, name);
+        const struct member_state *target = cluster_find(&state, name);
         if (target != NULL &&
             member_behind_ns(&state, target, clock_monotonic_ns(node->env.clock)) < NEAR_NS) {
             return STATUS_OK;
@@ -162,7 +152,7 @@ wait_for_leader(struct node *node, const char *name)
     do {
         struct cluster_state state;
         cluster_state(node->cluster, &state);
-        const struct member_state *target = find_member(&state, name);
+        const struct member_state *target = cluster_find(&state, name);
         if (target != NULL && target->leader && !node_is_primary(node)) {
             return true;
         }
@@ -217,44 +207,6 @@ hand_over(struct node *node, const struct switchover_request *request, bool *dra
     return status;
 }
 
-enum status
-switchover_run(struct node *node, const struct switchover_request *request, char *report_out,
-               size_t report_size, struct diag *diag)
-{
-    bool drained = false, busy = atomic_exchange(&node->switching, true);
-    enum status status = busy ? refuse(diag, request->from, "is changing roles already")
-                              : check_target(node, request, diag);
-    if (status == STATUS_OK) {
-        status = wait_for_catch_up(node, request->to, diag);
-    }
-    int64_t start_ms = now_ms(node);
-    if (status == STATUS_OK) {
-        status = hand_over(node, request, &drained, diag);
-    }
-    int64_t pause_ms = now_ms(node) - start_ms;
-    if (!busy) {
-        atomic_store(&node->switching, false);
-    }
-    if (status == STATUS_OK) {
-        snprintf(report_out, report_size,
-                 "\"%s\" is the primary now; new transactions waited %lld ms%s", request->to,
-                 (long long)pause_ms,
-                 drained
-                     ? ""
-                     : "; those still running after the drain timeout were ended with 40001");
-        log_info(&node->log, "cluster", "switchover: %s", report_out);
-    } else {
-        snprintf(report_out, report_size, "switchover refused: %s", diag->message);
-        log_warning(&node->log, "cluster", "%s", report_out);
-    }
-    audit_write(node->audit,
-                &(struct audit_event){.action = "switchover",
-                                      .status = status == STATUS_OK ? "ok" : diag->sqlstate,
-                                      .user = request->user,
-                                      .detail = report_out});
-    return status;
-}
-
 /* The voter within reach that has no trouble and is hardly late; of several the one that has
  * applied most. */
 static bool
@@ -279,10 +231,89 @@ find_successor(struct node *node, char *name_out)
     return best != NULL;
 }
 
+static enum status
+check(struct node *node, const struct switchover_request *request, struct diag *diag)
+{
+    char other[NODE_NAME_MAX];
+    enum status status = check_target(node, request, diag);
+    if (status == STATUS_OK) {
+        status = wait_for_catch_up(node, request->to, diag);
+    }
+    if (status != STATUS_OK && node_is_primary(node) && find_successor(node, other)) {
+        diag_hint(diag, "`rusty-db-cluster switchover --from %s --to %s` would work.",
+                  request->from, other);
+    }
+    return status;
+}
+
+static enum status
+run_and_report(struct node *node, const struct switchover_request *request, char *report_out,
+               size_t report_size, struct diag *diag)
+{
+    struct cluster_state state;
+    char reason[DIAG_TEXT_MAX];
+    bool drained = false;
+    TRY(check(node, request, diag));
+    if (request->dry_run) {
+        snprintf(report_out, report_size, "\"%s\" can take over; nothing was changed",
+                 request->to);
+        return STATUS_OK;
+    }
+    int64_t start_ms = now_ms(node);
+    TRY(hand_over(node, request, &drained, diag));
+    int64_t pause_ms = now_ms(node) - start_ms;
+    const char *cost =
+        drained ? NULL
+                : "transactions still running after the drain timeout were ended with 40001";
+    snprintf(report_out, report_size,
+             "\"%s\" is the primary now; new transactions waited %lld ms%s%s", request->to,
+             (long long)pause_ms, drained ? "" : "; ", drained ? "" : cost);
+    snprintf(reason, sizeof(reason), "switchover from %s%s %s", request->from,
+             request->reason != NULL ? ":" : " by",
+             request->reason != NULL ? request->reason
+             : request->user != NULL ? request->user
+                                     : "itself");
+    cluster_state(node->cluster, &state);
+    history_note(node, &(struct history_event){.kind = "primary",
+                                               .subject = request->to,
+                                               .term = state.term,
+                                               .weight = 1,
+                                               .what = "is the primary",
+                                               .reason = reason,
+                                               .cost = cost,
+                                               .pause_ms = pause_ms});
+    log_info(&node->log, "cluster", "switchover: %s", report_out);
+    return STATUS_OK;
+}
+
+enum status
+switchover_run(struct node *node, const struct switchover_request *request, char *report_out,
+               size_t report_size, struct diag *diag)
+{
+    enum status status;
+    if (atomic_exchange(&node->switching, true)) {
+        status = refuse(diag, request->from, "is changing roles already");
+    } else {
+        status = run_and_report(node, request, report_out, report_size, diag);
+        atomic_store(&node->switching, false);
+    }
+    if (status != STATUS_OK) {
+        diag_hint(diag, "`rusty-db-cluster status` says what the cluster needs.");
+        snprintf(report_out, report_size, "switchover refused: %s", diag->message);
+        log_warning(&node->log, "cluster", "%s", report_out);
+    }
+    audit_write(node->audit,
+                &(struct audit_event){.action = "switchover",
+                                      .status = status == STATUS_OK ? "ok" : diag->sqlstate,
+                                      .user = request->user,
+                                      .detail = report_out});
+    return status;
+}
+
 void
 switchover_away(struct node *node, const char *reason)
 {
-    struct switchover_request request = {.drain_seconds = AWAY_DRAIN_SECONDS};
+    struct switchover_request request = {.drain_seconds = AWAY_DRAIN_SECONDS, .reason = reason};
     struct diag diag = {0};
     char report[256];
     if (!node_is_primary(node) || !find_successor(node, request.to)) {

@@ -5,6 +5,7 @@
 #include "base/errors.h"
 #include "node/certificate.h"
 #include "node/node_internal.h"
+#include "node/operate/operate.h"
 
 #include <malloc.h>
 #include <stdatomic.h>
@@ -27,6 +28,7 @@ take_checkpoint(struct node *node, struct diag *diag)
     struct checkpoint_result result;
     ASSERT(mutex_held(&node->upkeep.checkpoint_mu));
     uint64_t log_bytes = atomic_load(&node->upkeep.log_bytes);
+    rewind_keep_root(node);
     enum status status = store_checkpoint(node->store, &result, diag);
     atomic_store(&node->upkeep.checkpoint_failed, status != STATUS_OK);
     if (status == STATUS_OK) {
@@ -229,10 +231,11 @@ watch_run(void *arg)
 {
     struct node *node = arg;
     struct silent_members silent = {0};
-    uint64_t kept = 0;
+    uint64_t kept = 0, listed_index = 0;
     while (next_turn(node, UPKEEP_WATCH, disk_look(node))) {
         call_worker(&node->upkeep, UPKEEP_CHECKPOINT); /* more often when room is short */
         leave_failing_disk(node);
+        operate_watch(node, &listed_index);
         relayed_look(node, &silent);
         give_memory_back(&kept);
         certificate_watch(node);
@@ -247,6 +250,7 @@ checkpoint_run(void *arg)
     int64_t last_ns = clock_monotonic_ns(node->env.clock);
     uint64_t writes = 0;
     while (next_turn(node, UPKEEP_CHECKPOINT, turn_by_writes(node, &writes))) {
+        rewind_release_roots(node);
         if (atomic_exchange(&upkeep->bootstrap_wanted, false) &&
             !bootstrap(node, &upkeep->workers[UPKEEP_CHECKPOINT].waiter)) {
             atomic_store(&upkeep->bootstrap_wanted, true); /* at the next turn */

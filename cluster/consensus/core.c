@@ -50,9 +50,11 @@ core_encode_members(const struct members *members, struct buf *bytes_out)
     for (unsigned i = 0; i < members->count; i++) {
         const struct member *member = &members->list[i];
         char address[MEMBER_ADDRESS_MAX];
-        member_address_format(member, address);
+        member_address_format(members, i, address);
         ASSERT(raft_configuration_add(&conf, member->id, address,
-                                      member->voter ? RAFT_VOTER : RAFT_STANDBY) == 0);
+                                      member->voter              ? RAFT_VOTER
+                                      : member_is_vacant(member) ? RAFT_SPARE
+                                                                 : RAFT_STANDBY) == 0);
     }
     ASSERT(raft_configuration_encode(&conf, &bytes) == 0);
     buf_clear(bytes_out);
@@ -73,7 +75,7 @@ core__members_of(const struct raft_configuration *conf, struct members *out, str
         struct member *member = &out->list[out->count++];
         member->id = conf->servers[i].id;
         member->voter = conf->servers[i].role == RAFT_VOTER;
-        TRY(member_address_parse(conf->servers[i].address, member, diag));
+        TRY(member_address_parse(conf->servers[i].address, out, i, diag));
     }
     return STATUS_OK;
 }
@@ -406,8 +408,6 @@ tell_changes(struct core *core)
     }
 }
 
-static void confirm_change(struct core *core, uint64_t commit_index);
-
 uint64_t
 core__term_step(struct core *core)
 {
@@ -470,7 +470,7 @@ core__act(struct core *core, const struct raft_update *update)
         if (!is_alone(core)) {
             loop_timer_start(core->tell_timer, TELL_COMMIT_MS * NS_PER_MS);
         }
-        confirm_change(core, commit_index);
+        core__confirm_change(core, commit_index);
         core->options.ops->committed(core->options.arg, commit_index);
     }
     tell_changes(core); /* last: it may submit, which is another step */
@@ -513,6 +513,22 @@ reads_first(struct core *core)
     return core->let_others;
 }
 
+/* A follower's election timer has run out. libraft would let a learner believe in its leader
+ * for ever, and a sole voter lead in a term that it has only heard of (rule 5). */
+static void
+prepare_election(struct core *core)
+{
+    struct raft *raft = &core->raft;
+    forget_leader(raft);
+    if (core__abstains(core)) {
+        raft->election_timer_start = (raft_time)core__now_ms(core);
+    } else if (core__is_sole_voter(core)) {
+        raft_time start = raft->election_timer_start;
+        core__follow_in(core, core->term + 1 + core__term_step(core));
+        raft->election_timer_start = start;
+    }
+}
+
 static void
 on_timer(void *arg)
 {
@@ -525,7 +541,13 @@ on_timer(void *arg)
     bool is_late = core->raft.state == RAFT_CANDIDATE &&
                    !core->raft.candidate_state.in_pre_vote &&
                    core__now_ms(core) >= (int64_t)raft_timeout(&core->raft);
-    (void)core__step(core, &event);
+    if (core->raft.state == RAFT_FOLLOWER &&
+        core__now_ms(core) >= (int64_t)raft_timeout(&core->raft)) {
+        prepare_election(core);
+    }
+    if (!core->halted) {
+        (void)core__step(core, &event);
+    }
     if (!core->halted && core->raft.state == RAFT_CANDIDATE) {
         core->late_votes += is_late ? 1 : 0;
         core->orphan_tries += core->orphan_tries > 0 ? 1 : 0;
@@ -553,11 +575,11 @@ core__reread_members(struct core *core)
     core->options.ops->members(core->options.arg);
 }
 
-static void
-confirm_change(struct core *core, uint64_t commit_index)
+void
+core__confirm_change(struct core *core, uint64_t agreed_index)
 {
     uint64_t index = core->raft.configuration_uncommitted_index;
-    if (index == 0 || index > commit_index) {
+    if (index == 0 || index > agreed_index) {
         return;
     }
     struct raft_event event = {.type = RAFT_CONFIGURATION};
@@ -827,4 +849,12 @@ const struct members *
 core_members(const struct core *core)
 {
     return &core->members;
+}
+
+uint64_t
+core_members_index(const struct core *core)
+{
+    const struct raft *raft = &core->raft;
+    return raft->configuration_uncommitted_index != 0 ? raft->configuration_uncommitted_index
+                                                      : raft->configuration_committed_index;
 }

@@ -51,7 +51,7 @@ struct core_options {
     int64_t election_timeout_ms, heartbeat_ms;
     /* The store's position; 0: it starts empty. */
     uint64_t applied_index, applied_term;
-    const struct membership *membership; /* as last agreed; borrowed until core_start() */
+    const struct membership *membership; /* as last agreed; borrowed */
     const struct core_ops *ops;
     void *arg;
 };
@@ -90,6 +90,13 @@ void core_compacted(struct core *core, uint64_t index);
 MUST_CHECK enum status core_change(struct core *core, const struct members *members);
 /* Begins to hand leadership over; `id` 0: libraft picks. */
 MUST_CHECK enum status core_transfer(struct core *core, uint64_t id, struct diag *diag);
+/* Logs `members`, whose only voter is this member, without a leader's consent and in the term
+ * of their timeline. This member then elects itself. */
+void core_force(struct core *core, const struct members *members);
+/* A term above all that a part of the cluster that is cut off may reach. */
+uint64_t core_distant_term(struct core *core);
+/* A leader or candidate becomes a follower. */
+void core_step_down(struct core *core);
 /* Stops taking part: no message, vote or acknowledgement leaves any more. */
 void core_halt(struct core *core);
 
@@ -99,3 +106,4 @@ uint64_t core_leader_id(const struct core *core); /* 0: unknown */
 uint64_t core_commit_index(const struct core *core);
 uint64_t core_transferee(const struct core *core); /* 0: none */
 const struct members *core_members(const struct core *core);
+uint64_t core_members_index(const struct core *core); /* of the entry that has that list */

@@ -43,6 +43,14 @@ void core__reread_members(struct core *core);
 void core__act(struct core *core, const struct raft_update *update);
 /* libraft's answer, 0 for well; the update has been carried out then. */
 int core__step(struct core *core, struct raft_event *event);
+/* The change in force is taken for agreed if it lies at or before `agreed_index`. */
+void core__confirm_change(struct core *core, uint64_t agreed_index);
 void core__fail(struct core *core, const struct diag *diag);
 /* A leader silent for nearly an election timeout does not keep us from voting. */
 void core__forget_silent_leader(struct core *core);
+
+/* ---- core_timeline.c ---- */
+/* Rule 14: this member knows of a timeline that its log has not reached, and must not lead. */
+bool core__abstains(const struct core *core);
+bool core__is_sole_voter(const struct core *core);
+void core__follow_in(struct core *core, uint64_t term); /* a higher one */

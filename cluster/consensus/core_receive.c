@@ -62,13 +62,21 @@ receive_piece(struct core *core, struct raft_message *message, const struct peer
     }
     struct raft_event event = {.type = RAFT_RECEIVE, .receive = {.message = message}};
     struct raft_update update = {0};
+    /* libraft remembers one change that is not agreed. The one before it must be confirmed now,
+     * or a later truncation would bring back a list that is two changes old. */
+    bool brings_change = count > 0 && entries[0].type == RAFT_CHANGE;
+    if (brings_change && m->term >= core->term &&
+        wal_term_of(core->options.wal, args->prev_log_index) == args->prev_log_term) {
+        core__confirm_change(core, MIN(m->commit_index, (uint64_t)args->prev_log_index));
+    }
     uint64_t change_index = core->raft.configuration_uncommitted_index;
     event.time = (raft_time)core__now_ms(core);
     int rc = raft_step(&core->raft, &event, &update);
     if (rc == 0) {
         bool ours = (update.flags & (RAFT_UPDATE_ENTRIES)) != 0;
         /* A change came, or one that was not agreed went with the end of the log. */
-        bool change = change_index != core->raft.configuration_uncommitted_index;
+        bool change =
+            brings_change || change_index != core->raft.configuration_uncommitted_index;
         core__act(core, &update);
         if (ours) {
             raft_free(batch);

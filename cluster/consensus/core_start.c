@@ -114,8 +114,7 @@ raise_term_of_sole_voter(struct core *core, const struct start *start,
         TRY(core_decode_members(slice_make(bytes->base, bytes->len), &members, diag));
     }
     core->members = members;
-    const struct member *self = members_find(&members, core->options.id);
-    if (self == NULL || !self->voter || members_voter_count(&members) != 1) {
+    if (!core__is_sole_voter(core)) {
         return STATUS_OK;
     }
     state->term += 1 + core__term_step(core);
@@ -136,7 +135,11 @@ start_step(struct core *core, struct start *start, struct raft_snapshot_metadata
     event.start.n_entries = start->count;
     event.time = (raft_time)core__now_ms(core);
     struct raft_update update = {0};
+    core->raft.id = core__abstains(core)
+                        ? UINT64_MAX
+                        : core->options.id; /* a sole voter would elect itself */
     int rc = raft_step(&core->raft, &event, &update);
+    core->raft.id = core->options.id;
     if (rc != 0) {
         start->entries = NULL; /* libraft has freed them */
         return diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,

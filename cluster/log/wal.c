@@ -409,6 +409,31 @@ wal_retain(struct wal *wal, uint64_t keep_index, uint64_t keep_bytes)
     }
 }
 
+/* Writes until a step finds nothing to do. */
+static void
+write_records(struct wal *wal)
+{
+    while (wal__write_step(wal)) {
+    }
+}
+
+/* The lower mark is durable first, because a cut below the mark is read as damage. */
+enum status
+wal_rewind(struct wal *wal, uint64_t index, struct diag *diag)
+{
+    ASSERT(wal->writer == NULL);
+    mutex_lock(&wal->mu);
+    wal->agreed_index = index;
+    wal->agreed_written = 0;
+    mutex_unlock(&wal->mu);
+    write_records(wal);
+    if (index < wal_last_index(wal)) {
+        wal_truncate(wal, index + 1);
+        write_records(wal);
+    }
+    return wal_damaged(wal) ? wal_wait_durable(wal, index + 1, diag) : STATUS_OK;
+}
+
 enum status
 wal_write_now(struct wal *wal, struct diag *diag)
 {

@@ -87,6 +87,9 @@ MUST_CHECK bool wal_write_here(struct wal *wal);
 void wal_truncate(struct wal *wal, uint64_t index);
 /* Writes what was appended, on the calling thread. Before wal_start() only. */
 MUST_CHECK enum status wal_write_now(struct wal *wal, struct diag *diag);
+/* Forgets all behind `index`, durably, though it was agreed (rule 14). Before wal_start()
+ * only. */
+MUST_CHECK enum status wal_rewind(struct wal *wal, uint64_t index, struct diag *diag);
 /* Entries up to `index` are agreed: the log keeps that in mind, across restarts, with what is
  * written next. */
 void wal_note_agreed(struct wal *wal, uint64_t index);

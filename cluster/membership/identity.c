@@ -11,7 +11,7 @@
 #include "base/rng.h"
 #include "base/vfs.h"
 #include "cluster/log/durable_file.h"
-#include "cluster/membership/members.h"
+#include "cluster/membership/rewind.h"
 
 #include <stdio.h>
 
@@ -90,6 +90,14 @@ look_into(struct env *env, const char *data_dir, const char *name, bool *found,
                : diag_fail(diag, status, quiet.sqlstate, "%s", quiet.message);
 }
 
+static uint64_t
+random_id(struct env *env)
+{
+    struct rng rng; /* the clock: a directory made anew in the same process gets another id */
+    rng_seed(&rng, env->seed ^ (uint64_t)clock_wall_us(env->clock));
+    return 1 + rng_below(&rng, INT64_MAX); /* fits a bigint */
+}
+
 /* A new directory gets an id of its own. */
 static enum status
 draw_id(struct env *env, const char *data_dir, const char *cluster_name, const char *node_name,
@@ -112,11 +120,7 @@ draw_id(struct env *env, const char *data_dir, const char *cluster_name, const c
         out->id = member_key(cluster_name, node_name);
         return STATUS_OK;
     }
-    struct rng rng; /* the clock: a directory made anew in the same process gets another id */
-    rng_seed(&rng, env->seed ^ (uint64_t)clock_wall_us(env->clock));
-    do {
-        out->id = rng_next(&rng) >> 1; /* fits a bigint */
-    } while (out->id == 0);
+    out->id = random_id(env);
     return STATUS_OK;
 }
 
@@ -150,6 +154,10 @@ cluster_identity(struct env *env, const char *data_dir, const char *cluster_name
         status = draw_id(env, data_dir, cluster_name, node_name, &identity, diag);
     }
     TRY(status);
+    struct rewind_mark mark;
+    if (rewind_mark_read(env->vfs, dir, &mark, NULL) == STATUS_OK) {
+        identity.id = random_id(env); /* it is about to forget what it acknowledged (rule 12) */
+    }
     /* Of the clock, so that a data directory made anew does not repeat the old one's. */
     uint64_t now_s = (uint64_t)(clock_wall_us(env->clock) / US_PER_S);
     identity.incarnation = MAX(identity.incarnation + 1, now_s);

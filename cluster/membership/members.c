@@ -6,6 +6,7 @@
 #include "cluster/log/durable_file.h"
 
 #include <assert.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -77,6 +78,9 @@ members_from_founders(const struct member *founders, unsigned founder_count,
         members_out->list[members_out->count++] = founders[i];
     }
     qsort(members_out->list, members_out->count, sizeof(struct member), by_name);
+    for (unsigned i = 0; i < founder_count; i++) {
+        members_out->list[i].seat = (uint8_t)i;
+    }
     return STATUS_OK;
 }
 
@@ -122,12 +126,11 @@ members_add(struct members *members, const struct member *member)
     members->list[members->count++] = *member;
 }
 
-void
-members_give_vote(struct members *members, uint64_t id)
+struct member *
+members_edit(struct members *members, const char *name)
 {
-    for (unsigned i = 0; i < members->count; i++) {
-        members->list[i].voter |= members->list[i].id == id;
-    }
+    const struct member *member = members_find_name(members, name);
+    return member == NULL ? NULL : &members->list[member - members->list];
 }
 
 unsigned
@@ -152,20 +155,68 @@ members_voter_rank(const struct members *members, uint64_t id)
 
 /* ---- as text and bytes ---- */
 
+#define TIMELINE_FORMAT                                                                        \
+    " timeline=%" PRIx64 ",%" PRIx64 ",%" PRIx64 ",%" PRIx64 ",%" PRIx64 ",%" PRIx64
+
 void
-member_address_format(const struct member *member, char text[MEMBER_ADDRESS_MAX])
+member_address_format(const struct members *members, unsigned i, char text[MEMBER_ADDRESS_MAX])
 {
-    snprintf(text, MEMBER_ADDRESS_MAX, "%s %s %u", member->name, member->host,
-             member->peer_port);
+    const struct member *member = &members->list[i];
+    const struct invitation *invitation = &member->invitation;
+    const struct timeline *line = &members->timeline;
+    struct buf out = BUF_EMPTY;
+    buf_printf(&out, "%s %s %u%s", member->name, member->host, member->peer_port,
+               member->stays_learner ? " vote=no" : "");
+    if (member->seat != i) {
+        buf_printf(&out, " seat=%u", member->seat);
+    }
+    if (member->site[0] != '\0') {
+        buf_printf(&out, " site=%s", member->site);
+    }
+    if (invitation->key[0] != '\0') {
+        buf_printf(&out, " invitation=%s,%s,%" PRId64, invitation->key, invitation->digest,
+                   invitation->expires_s);
+    }
+    if (i == 0 && line->count != 0) {
+        buf_printf(&out, TIMELINE_FORMAT, line->count, line->term, line->parent_term,
+                   line->fork_index, line->fork_term, line->agreed_index);
+    }
+    ASSERT(out.size < MEMBER_ADDRESS_MAX);
+    snprintf(text, MEMBER_ADDRESS_MAX, "%.*s", (int)out.size, (const char *)out.data);
+    buf_deinit(&out);
+}
+
+/* Keys of later versions are passed over. False: a value is malformed. */
+static bool
+parse_attributes(const char *text, struct member *member, struct timeline *line)
+{
+    struct invitation *invitation = &member->invitation;
+    const char *seat = strstr(text, " seat="), *site = strstr(text, " site=");
+    const char *invited = strstr(text, " invitation="), *timeline = strstr(text, " timeline=");
+    static_assert(SITE_NAME_MAX == 32 && INVITATION_TEXT_SIZE == 33, "widths below");
+    member->stays_learner = strstr(text, " vote=no") != NULL;
+    return (seat == NULL || sscanf(seat, " seat=%2" SCNu8, &member->seat) == 1) &&
+           member->seat < CLUSTER_MEMBERS_MAX &&
+           (site == NULL || sscanf(site, " site=%31s", member->site) == 1) &&
+           (invited == NULL ||
+            sscanf(invited, " invitation=%32[0-9a-f],%32[0-9a-f],%18" SCNd64, invitation->key,
+                   invitation->digest, &invitation->expires_s) == 3) &&
+           (timeline == NULL ||
+            sscanf(timeline, TIMELINE_FORMAT, &line->count, &line->term, &line->parent_term,
+                   &line->fork_index, &line->fork_term, &line->agreed_index) == 6);
 }
 
 enum status
-member_address_parse(const char *text, struct member *member, struct diag *diag)
+member_address_parse(const char *text, struct members *members, unsigned i, struct diag *diag)
 {
+    struct member *member = &members->list[i];
     unsigned port = 0;
+    int used = 0;
     static_assert(NODE_NAME_MAX == 64 && sizeof(member->host) == 64, "widths below");
-    if (sscanf(text, "%63s %63s %u", member->name, member->host, &port) != 3 || port == 0 ||
-        port > UINT16_MAX) {
+    member->seat = (uint8_t)i;
+    if (sscanf(text, "%63s %63s %u%n", member->name, member->host, &port, &used) != 3 ||
+        port == 0 || port > UINT16_MAX ||
+        !parse_attributes(text + used, member, &members->timeline)) {
         return diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
                          "a member's address cannot be read: \"%s\"", text);
     }
@@ -178,24 +229,30 @@ members_encode(const struct members *members, struct buf *out)
 {
     for (unsigned i = 0; i < members->count; i++) {
         char address[MEMBER_ADDRESS_MAX];
-        member_address_format(&members->list[i], address);
+        member_address_format(members, i, address);
         buf_u64(out, members->list[i].id);
         buf_u8(out, members->list[i].voter);
         buf_bytes(out, slice_from_text(address));
     }
 }
 
-static enum status
-member_decode(struct reader *reader, struct member *member, struct diag *diag)
+/* Appends one member to a list that has room. */
+static bool
+member_decode(struct reader *reader, struct members *members)
 {
     char text[MEMBER_ADDRESS_MAX] = "";
-    *member = (struct member){.id = read_u64(reader)};
+    struct member *member = &members->list[members->count];
+    member->id = read_u64(reader);
     member->voter = read_u8(reader) != 0;
     struct slice address = read_bytes(reader);
     if (!reader->failed && member->id != 0 && address.size < sizeof(text)) {
         memcpy(text, address.data, address.size);
     }
-    return member_address_parse(text, member, diag);
+    bool is_sound = member_address_parse(text, members, members->count, NULL) == STATUS_OK &&
+                    members_find(members, member->id) == NULL &&
+                    members_find_name(members, member->name) == NULL;
+    members->count += is_sound;
+    return is_sound;
 }
 
 enum status
@@ -204,20 +261,24 @@ members_decode(struct slice bytes, struct members *members_out, struct diag *dia
     struct reader reader = reader_make(bytes);
     *members_out = (struct members){0};
     while (!reader_done(&reader)) {
-        struct member member;
-        TRY(member_decode(&reader, &member, diag));
-        if (members_out->count == CLUSTER_MEMBERS_MAX ||
-            members_find(members_out, member.id) != NULL ||
-            members_find_name(members_out, member.name) != NULL) {
+        if (members_out->count == CLUSTER_MEMBERS_MAX || !member_decode(&reader, members_out)) {
             return diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
                              "a list of members cannot be read");
         }
-        members_add(members_out, &member);
     }
     return STATUS_OK;
 }
 
 /* ---- the file ---- */
+
+bool
+membership_precedes(const struct membership *membership, const struct members *members,
+                    uint64_t index)
+{
+    const struct timeline *own = &membership->members.timeline;
+    return members->timeline.term == own->term ? index > membership->index
+                                               : members->timeline.count > own->count;
+}
 
 uint64_t
 membership_cluster_id(const struct members *founders)

@@ -66,6 +66,8 @@ hello_fill(Rustydb__Proto__PeerHello *out, const struct peer_hello *hello)
     out->api_port = hello->api_port;
     out->page_size = hello->page_size;
     out->fetches = hello->fetches;
+    out->membership = (ProtobufCBinaryData){hello->membership.size,
+                                            (uint8_t *)(uintptr_t)hello->membership.data};
 }
 
 static void
@@ -194,6 +196,8 @@ hello_read(const Rustydb__Proto__PeerHello *hello, struct arena *arena, struct p
     out->api_port = (uint16_t)hello->api_port;
     out->page_size = hello->page_size;
     out->fetches = hello->fetches;
+    out->membership =
+        arena_copy(arena, slice_make(hello->membership.data, hello->membership.len));
 }
 
 static enum status

@@ -52,8 +52,9 @@ struct peer_hello {
     uint64_t raft_id; /* of its data directory */
     uint64_t cluster_id;
     uint16_t peer_port, sql_port, api_port;
-    uint32_t page_size; /* of the node's storage; 0: not told */
-    bool fetches;       /* this connection is for a checkpoint, and for nothing else */
+    uint32_t page_size;      /* of the node's storage; 0: not told */
+    bool fetches;            /* this connection is for a checkpoint, and for nothing else */
+    struct slice membership; /* the newest agreed list that the node knows; may be empty */
 };
 
 /* Fields as in proto/peer.proto; those that a kind does not use are zero. */

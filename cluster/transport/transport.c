@@ -80,6 +80,26 @@ transport_set_cluster(struct transport *transport, uint64_t cluster_id)
 }
 
 void
+transport_set_membership(struct transport *transport, struct slice membership)
+{
+    transport->options.self.membership = membership;
+}
+
+void
+transport_drop(struct transport *transport, uint64_t id)
+{
+    transport__peer_drop(transport, id);
+    LIST_EACH(it, &transport->callers)
+    {
+        struct caller *caller = LIST_ITEM(it, struct caller, link);
+        if (caller->id == id) {
+            caller->id = 0;
+            transport__caller_close(caller);
+        }
+    }
+}
+
+void
 transport_close(struct transport *transport)
 {
     transport->closed = true;

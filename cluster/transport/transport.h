@@ -29,6 +29,9 @@ struct transport_ops {
     void (*received)(void *arg, uint64_t from_id, const struct peer_message *message);
     /* Who it is: NULL when no member has this id. */
     const struct member *(*member)(void *arg, uint64_t id);
+    /* A caller of this cluster has proved itself, member or not. Returns a reason to turn it
+     * away, or NULL. May be NULL. */
+    const char *(*introduced)(void *arg, const struct peer_hello *hello);
     /* Nobody listens where that member did, as far as we can see. Told at each try. */
     void (*gone)(void *arg, uint64_t id);
     /* A member said hello, or its connection in broke (hello NULL). */
@@ -54,6 +57,13 @@ MUST_CHECK enum status transport_new(const struct transport_options *options,
 uint16_t transport_port(const struct transport *transport);
 /* This node belongs to a cluster now: told to those it calls, and held against callers. */
 void transport_set_cluster(struct transport *transport, uint64_t cluster_id);
+/* For hellos from now on. Borrowed until the next call. */
+void transport_set_membership(struct transport *transport, struct slice membership);
+/* Closes the connections to and from this member, and calls it no more. `heard` is not
+ * called. */
+void transport_drop(struct transport *transport, uint64_t id);
+/* Says hello once to a node that is no member any more, so that it learns of that. */
+void transport_notify(struct transport *transport, const struct member *former);
 /* Keeps a connection to this member from now on. */
 void transport_add(struct transport *transport, const struct member *member);
 void transport_send(struct transport *transport, uint64_t to_id,

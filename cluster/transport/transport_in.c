@@ -13,7 +13,7 @@
 #include <stdlib.h>
 
 #define READ_BYTES ((size_t)64 << 10)
-#define HELLO_BYTES_MAX ((size_t)4 << 10)
+#define HELLO_BYTES_MAX ((size_t)12 << 10)
 #define COMPLAINTS_MAX 20U    /* a minute */
 #define FRESH_MAX 32U         /* callers without a hello; the oldest makes room */
 #define LEFTOVER_LOOKS_MIN 2U /* so silent, a connection may be replaced by a newer one */
@@ -58,6 +58,17 @@ objection(const struct transport *transport, const struct peer_hello *hello)
     if (hello->page_size != 0 && self->page_size != 0 && hello->page_size != self->page_size) {
         return "its [storage] page_size is not ours: it could not hold the same rows";
     }
+    if (hello->cluster_id != 0 && self->cluster_id != 0 &&
+        hello->cluster_id != self->cluster_id) {
+        return "it belongs to another cluster of the same name";
+    }
+    return NULL;
+}
+
+/* The same, by the list of members. */
+static const char *
+objection_of_list(const struct transport *transport, const struct peer_hello *hello)
+{
     const struct member *member =
         transport->options.ops->member(transport->options.arg, hello->node_id);
     if (member == NULL) {
@@ -68,10 +79,6 @@ objection(const struct transport *transport, const struct peer_hello *hello)
     }
     if (member->peer_port != hello->peer_port) {
         return "the member of this name listens elsewhere";
-    }
-    if (hello->cluster_id != 0 && self->cluster_id != 0 &&
-        hello->cluster_id != self->cluster_id) {
-        return "it belongs to another cluster of the same name";
     }
     return NULL;
 }
@@ -161,6 +168,10 @@ caller_hello(struct caller *caller, const struct peer_message *message)
     if (why == NULL && !knows_secret(caller, message, &talk)) {
         why = "it does not know the secret of the cluster";
     }
+    if (why == NULL && transport->options.ops->introduced != NULL) {
+        why = transport->options.ops->introduced(transport->options.arg, hello);
+    }
+    why = why != NULL ? why : objection_of_list(transport, hello);
     if (why != NULL) {
         if (may_complain(transport)) {
             log_warning(transport->options.env->log, "cluster",

@@ -10,7 +10,9 @@
 #include "cluster/transport/transport.h"
 
 #define NS_PER_MS 1000000
-#define PEERS_MAX CLUSTER_MEMBERS_MAX
+#define PEERS_MAX (CLUSTER_MEMBERS_MAX + 1)
+#define PEER_UNUSED 0            /* as member.id */
+#define PEER_NOTIFIED UINT64_MAX /* the same: see transport_notify() */
 /* Every connection is looked at so often, and closed when it was silent for more looks than
  * that: after about a second. Looks are counted, not time: a node that hung itself blames
  * nobody. */
@@ -32,6 +34,7 @@ struct peer {
         empty_append; /* where the last frame begins if it is an empty append; else SIZE_MAX */
     unsigned failure_count;
     unsigned silent_looks; /* since it said anything */
+    bool is_stale;         /* the connect under way is for whom this peer stood before */
     bool answered;         /* on this connection, with its proof */
     struct proof_talk talk;
     uint8_t answer[PROOF_BYTES]; /* what was called says first: its number, its proof */
@@ -73,6 +76,7 @@ void transport__number(struct transport *transport, uint8_t out[PROOF_BYTES]);
 
 /* ---- transport_out.c ---- */
 void transport__peer_look(struct peer *peer);
+void transport__peer_drop(struct transport *transport, uint64_t id);
 void transport__peer_deinit(struct peer *peer); /* its connection and its timer */
 
 /* ---- transport_in.c ---- */

@@ -40,7 +40,10 @@ peer_wait(struct peer *peer)
     buf_clear(&peer->queue);
     peer->sent = 0;
     peer->empty_append = SIZE_MAX;
-    if (!peer->transport->closed) {
+    if (peer->member.id == PEER_NOTIFIED) {
+        peer->member.id = PEER_UNUSED;
+    }
+    if (!peer->transport->closed && peer->member.id != PEER_UNUSED) {
         int64_t delay_ms = RETRY_MS + (int64_t)rng_below(&peer->transport->rng, RETRY_MS);
         loop_timer_start(peer->retry, (peer->answered ? RETRY_SOON_MS : delay_ms) * NS_PER_MS);
     }
@@ -128,7 +131,7 @@ peer_answered(struct peer *peer)
     peer->state = PEER_OPEN;
     peer->answered = true;
     peer->failure_count = 0;
-    return true;
+    return peer->member.id != PEER_NOTIFIED;
 }
 
 /* False: close it. */
@@ -169,9 +172,10 @@ peer_connected(void *arg, struct stream *stream, const struct diag *diag)
 {
     struct peer *peer = arg;
     struct transport *transport = peer->transport;
-    if (transport->closed) {
+    if (transport->closed || peer->is_stale) {
         stream_close(stream);
-        peer->state = PEER_WAITING;
+        peer->is_stale = false;
+        peer_wait(peer);
         return;
     }
     if (stream == NULL) {
@@ -209,24 +213,62 @@ peer_retry(void *arg)
     }
 }
 
-void
-transport_add(struct transport *transport, const struct member *member)
+/* Peers are used again and never freed, for a connect under way cannot be called off. */
+static struct peer *
+unused_peer(struct transport *transport)
 {
-    if (find_peer(transport, member->id) != NULL || transport->peer_count == PEERS_MAX) {
-        return;
+    struct peer *peer = find_peer(transport, PEER_UNUSED);
+    if (peer != NULL || transport->peer_count == PEERS_MAX) {
+        return peer;
     }
-    struct peer *peer = calloc(1, sizeof(*peer));
+    peer = transport->peers[transport->peer_count++] = calloc(1, sizeof(*peer));
     ASSERT(peer != NULL);
     peer->transport = transport;
-    peer->member = *member;
     peer->talk = (struct proof_talk){.secret = transport->options.secret,
                                      .caller = transport->options.self.node_name,
                                      .listener = peer->member.name};
     peer->state = PEER_WAITING;
     peer->empty_append = SIZE_MAX;
     peer->retry = loop_timer_new(transport->options.loop, peer_retry, peer);
-    loop_timer_start(peer->retry, 0);
-    transport->peers[transport->peer_count++] = peer;
+    return peer;
+}
+
+void
+transport_add(struct transport *transport, const struct member *member)
+{
+    struct peer *peer =
+        find_peer(transport, member->id) == NULL ? unused_peer(transport) : NULL;
+    if (peer == NULL) {
+        return;
+    }
+    peer->member = *member;
+    peer->failure_count = 0;
+    if (peer->state == PEER_WAITING) {
+        loop_timer_start(peer->retry, 0);
+    }
+}
+
+void
+transport_notify(struct transport *transport, const struct member *former)
+{
+    struct member once = *former;
+    once.id = PEER_NOTIFIED;
+    transport_add(transport, &once);
+}
+
+void
+transport__peer_drop(struct transport *transport, uint64_t id)
+{
+    struct peer *peer = find_peer(transport, id);
+    if (peer == NULL) {
+        return;
+    }
+    peer->member.id = PEER_UNUSED;
+    peer->is_stale = peer->state == PEER_CONNECTING;
+    loop_timer_stop(peer->retry);
+    if (!peer->is_stale) {
+        peer_wait(peer);
+    }
 }
 
 void

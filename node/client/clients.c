@@ -37,7 +37,6 @@ clients_set_rank(struct clients *clients, unsigned rank)
 {
     ASSERT(rank < CLUSTER_MEMBERS_MAX);
     mutex_lock(&clients->mu);
-    ASSERT(clients->count == 0);
     clients->rank = rank;
     mutex_unlock(&clients->mu);
 }

@@ -121,7 +121,7 @@ static enum status
 admit_caller(struct request *request)
 {
     struct rest_call *call = &request->call;
-    if (request->route->access == REST_ANYBODY) {
+    if (request->route->access != REST_SUPERUSER) {
         return STATUS_OK;
     }
     if (is_from_a_page(request)) {

@@ -118,6 +118,7 @@ rest_start(struct node *node, struct diag *diag)
     mutex_init(&rest->mu, LOCK_RANK_NODE);
     list_init(&rest->visitors);
     node->rest = rest;
+    rest__write_operator_key(rest);
     enum status status = start_daemon(rest, diag);
     if (status != STATUS_OK) {
         rest_stop(node);

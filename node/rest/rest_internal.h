@@ -19,6 +19,7 @@ struct rest {
     struct node *node;
     struct MHD_Daemon *daemon;
     struct throttle requests;
+    char operator_digest[INVITATION_TEXT_SIZE]; /* of the key in run/operator.json */
     struct mutex mu;
     struct rest_certificate *certificate; /* guarded by mu; NULL without TLS */
     struct list visitors;                 /* guarded by mu; oldest first */
@@ -30,7 +31,7 @@ struct rest {
 /* ---- routes.c ---- */
 #define REST_HINT "GET /api/v1/openapi.json lists the calls and their fields."
 
-enum rest_access { REST_ANYBODY, REST_SUPERUSER };
+enum rest_access { REST_ANYBODY, REST_KEY_HOLDER, REST_SUPERUSER };
 
 struct rest_route {
     const char *method, *path, *summary;
@@ -52,6 +53,9 @@ enum MHD_Result rest__handle(void *rest, struct MHD_Connection *connection, cons
                              size_t *upload_size, void **state);
 void rest__request_ended(void *arg, struct MHD_Connection *connection, void **state,
                          enum MHD_RequestTerminationCode code);
+
+/* ---- recovery_calls.c ---- */
+void rest__write_operator_key(struct rest *rest); /* a failure is logged */
 
 /* ---- answer.c ---- */
 /* Makes the error the call's answer. A `code` that is an error already stays. */

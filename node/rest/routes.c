@@ -145,8 +145,8 @@ describe_route(const struct rest_route *route)
     return json_pack("{s:s, s:o, s:o, s:{s:{s:s}, s:{s:s}}}", "summary", route->summary,
                      is_get ? "parameters" : "requestBody",
                      is_get ? describe_query(route) : describe_body(route), "security",
-                     route->access == REST_ANYBODY ? json_array()
-                                                   : json_pack("[{s:[]}]", "superuser"),
+                     route->access != REST_SUPERUSER ? json_array()
+                                                     : json_pack("[{s:[]}]", "superuser"),
                      "responses", "2XX", "description", "The result.", "default", "description",
                      "An object with code, sqlstate, message, details and hint.");
 }

@@ -10,8 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define UNHEARD_NS ((int64_t)2 * 1000000000) /* a member silent for so long is unhealthy */
-#define LAGGING_SECONDS 10.0                 /* one that is so far behind is degraded */
+#define LAGGING_SECONDS 10.0 /* a member that is so far behind is degraded */
 
 /* What can be said of a member's health and lag from here. */
 struct view_of_member {
@@ -24,10 +23,10 @@ static struct view_of_member
 look_at(struct node *node, const struct cluster_state *cluster, unsigned member_no)
 {
     const struct member_state *state = &cluster->members[member_no];
-    int64_t now_ns = clock_monotonic_ns(node->env.clock), silent_ns = now_ns - state->heard_ns;
+    int64_t now_ns = clock_monotonic_ns(node->env.clock);
     struct view_of_member view = {.state = state};
     view.primary = cluster->leader_id != 0 && state->member.id == cluster->leader_id;
-    view.heard = state->self || (state->connected && silent_ns < UNHEARD_NS);
+    view.heard = member_is_reached(state, now_ns);
     view.lag_seconds = (double)member_behind_ns(cluster, state, now_ns) / 1e9;
     view.lag_known = state->due_ns != 0;
     return view;
@@ -45,14 +44,20 @@ health(const struct view_of_member *view, const struct cluster_state *cluster)
 }
 
 const char *
+node_member_health(struct node *node, const struct cluster_state *cluster, unsigned member_no)
+{
+    struct view_of_member view = look_at(node, cluster, member_no);
+    return health(&view, cluster);
+}
+
+const char *
 node_own_health(struct node *node)
 {
     struct cluster_state cluster;
     cluster_state(node->cluster, &cluster);
     for (unsigned i = 0; i < cluster.member_count; i++) {
         if (cluster.members[i].self) {
-            struct view_of_member view = look_at(node, &cluster, i);
-            return health(&view, &cluster);
+            return node_member_health(node, &cluster, i);
         }
     }
     return "degraded"; /* no member yet */
@@ -99,7 +104,9 @@ fill_cluster_node(struct view_writer *out, const struct view_of_member *view,
     view_put_text(out, view->primary ? "primary" : "standby");
     view_put_time(out, state->last_heard_us);
     view_put_float(out, view->lag_known ? view->lag_seconds : NAN);
-    view_put_text(out, state->member.voter ? "voter" : "learner");
+    view_put_text(out, state->member.voter                 ? "voter"
+                       : member_is_invited(&state->member) ? "invited"
+                                                           : "learner");
     view_put_int(out, state->member.sql_port);
     view_put_count(out, state->log_index);
     view_put_count(out, state->applied_index);
@@ -107,6 +114,8 @@ fill_cluster_node(struct view_writer *out, const struct view_of_member *view,
     view_put_text(out, state->member.host);
     view_put_text(out,
                   arena_printf(out->cx->arena, TLS_CLUSTER_ID_FORMAT, cluster->cluster_id));
+    view_put_text(out, member_site(&state->member));
+    view_put_int(out, state->member.peer_port);
 }
 
 static enum status
@@ -119,7 +128,8 @@ const struct view_definition cluster_nodes_view = {
     .columns =
         "node_name text, version text, status text, node_id text, role text, last_heartbeat "
         "timestamptz, replication_lag_seconds float8, membership text, sql_port int8, "
-        "log_position int8, applied_position int8, api_port int8, host text, cluster_id text",
+        "log_position int8, applied_position int8, api_port int8, host text, cluster_id text, "
+        "site text, peer_port int8",
     .rows = cluster_nodes_rows,
 };
 

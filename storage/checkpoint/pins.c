@@ -265,6 +265,22 @@ pages_unpin(struct pages *pages, uint64_t id, struct diag *diag)
     return status;
 }
 
+/* The epoch goes on rising, so that no page of the abandoned roots passes for a new one. */
+enum status
+pages_rewind(struct pages *pages, uint64_t id, struct diag *diag)
+{
+    struct root_record record;
+    TRY(pins__record(pages, id, &record, diag));
+    for (unsigned i = pages->owners.pin_count; i-- > 0;) {
+        const struct pin_info *pin = &pages->owners.pins[i].info;
+        TRY(pin->epoch > record.epoch ? pages_unpin(pages, pin->id, diag) : STATUS_OK);
+    }
+    record.sequence = pages->record.sequence + 1;
+    record.epoch = pages->record.epoch + 1;
+    TRY(root_write(&pages->root, &record, diag));
+    return root_void(&pages->root, pages->record.sequence, diag);
+}
+
 unsigned
 pages_pins(struct pages *pages, struct pin_info *list, unsigned most)
 {

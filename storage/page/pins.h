@@ -30,6 +30,9 @@ struct pin_info {
 MUST_CHECK enum status pages_pin(struct pages *pages, const char *name, bool lasts,
                                  struct pin_info *info_out, struct diag *diag);
 MUST_CHECK enum status pages_unpin(struct pages *pages, uint64_t id, struct diag *diag);
+/* Makes a lasting pin's root the newest one again, durably, and releases the pins of later
+ * roots. Nothing may have been written since pages_open(), and pages_close() must follow. */
+MUST_CHECK enum status pages_rewind(struct pages *pages, uint64_t id, struct diag *diag);
 /* The oldest root first; returns how many there are, which may be more than `most`. */
 unsigned pages_pins(struct pages *pages, struct pin_info *list, unsigned most);
 

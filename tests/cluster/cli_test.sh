@@ -63,12 +63,12 @@ wait_for 20 all_healthy
 python3 - "$WORK/status.json" "$P" <<'PY' || fail "$(cat "$WORK/status.json")"
 import json, sys
 status = json.load(open(sys.argv[1]))
-assert list(status) == ["cluster", "primary", "nodes"], status
+assert list(status)[:3] == ["cluster", "primary", "nodes"], status
 keys = ["name", "role", "membership", "status", "version", "sql_port", "log_position",
         "applied_position", "lag_seconds"]
 assert [node["name"] for node in status["nodes"]] == ["a", "b", "c"]
 for i, node in enumerate(status["nodes"]):
-    assert list(node) == keys, node
+    assert list(node)[:len(keys)] == keys, node
     assert node["role"] == ("primary" if node["name"] == status["primary"] else "standby")
     assert node["membership"] == "voter" and node["sql_port"] == int(sys.argv[2]) + i
 PY
@@ -83,10 +83,10 @@ says 2 'unexpected argument "nosuch"' "$CLUSTER" nosuch
 for seconds in nan -1 61 '' x; do
     says 2 'takes 0 to 60' "$CLUSTER" switchover --from a --to b --drain-timeout "$seconds" --dir "$DIR"
 done
-says 2 'needs --from NODE and --to NODE' "$CLUSTER" --switchover --to a --dir "$DIR"
+says 2 'switchover needs --from' "$CLUSTER" --switchover --to a --dir "$DIR"
 primary=$(primary_name)
 standby=$(node_names | grep -vx "$primary" | head -n 1)
-says 1 "is not the primary: \"$primary\" is" "$CLUSTER" --switchover --from "$standby" --to a --dir "$DIR"
+says 1 "switchover --from $primary --to" "$CLUSTER" --switchover --from "$standby" --to a --dir "$DIR"
 says 1 'nosuch' "$CLUSTER" --switchover --from "$primary" --to nosuch --dir "$DIR"
 says 0 . "$CLUSTER" switchover --from "$primary" --to "$standby" --dir "$DIR"
 equal "after the switchover" "$standby" "$(primary_name)"

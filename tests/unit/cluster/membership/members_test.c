@@ -93,16 +93,26 @@ static void
 member_address__formatted__parses_back(void **state)
 {
     UNUSED(state);
-    static const char *const bad[] = {"", "a", "a b", "a b 0", "a b 70000", "a b x"};
-    struct member member = founder("node1", "::1", 7000), back = {0};
+    static const char *const bad[] = {"",
+                                      "a",
+                                      "a b",
+                                      "a b 0",
+                                      "a b 70000",
+                                      "a b x",
+                                      "a b 1 seat=16",
+                                      "a b 1 timeline=1",
+                                      "a b 1 invitation=a"};
+    struct members list = {.list = {founder("node1", "::1", 7000)}, .count = 1}, back = {0};
     char text[MEMBER_ADDRESS_MAX];
-    member_address_format(&member, text);
-    assert_int_equal(member_address_parse(text, &back, NULL), STATUS_OK);
-    assert_string_equal(back.name, "node1");
-    assert_string_equal(back.host, "::1");
-    assert_int_equal(back.peer_port, 7000);
+    member_address_format(&list, 0, text);
+    assert_string_equal(text, "node1 ::1 7000");
+    const char *full =
+        "node1 ::1 7000 vote=no seat=3 site=dr invitation=ab,cd,99 timeline=1,2,3,4,5,f";
+    assert_int_equal(member_address_parse(full, &back, 0, NULL), STATUS_OK);
+    member_address_format(&back, 0, text);
+    assert_string_equal(text, full);
     for (size_t i = 0; i < ARRAY_SIZE(bad); i++) {
-        assert_int_equal(member_address_parse(bad[i], &back, NULL), STATUS_CORRUPT);
+        assert_int_equal(member_address_parse(bad[i], &back, 0, NULL), STATUS_CORRUPT);
     }
 }
 

@@ -1,0 +1,207 @@
+/* cluster_recovery.c: going on without a quorum, and how the members come back that were left
+ * out.
+ *
+ *   timeline 0   1 ... 70 | 71 72 | 73 74     the lost voters went on up to 74
+ *   timeline 1   1 ... 70 | 71 72 | 73' ...   the survivor had 72; 73' names it the only voter
+ *                  known  uncertain  lost
+ *
+ * A member that hears of a later timeline stops leading and notes the timeline durably. If it
+ * knows 73 as agreed, it is rewound to 72 first. Otherwise the new primary overwrites its tail
+ * (rule 14).
+ * Thread: the cluster loop unless said.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/errors.h"
+#include "cluster/cluster_internal.h"
+#include "cluster/membership/rewind.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#define READ_ITEMS 256U
+#define READ_BYTES ((size_t)4 << 20)
+
+/* ---- commits in the log ---- */
+
+static uint64_t
+commits_of(const struct wal_item *item, struct buf *lines)
+{
+    struct entry_view entry;
+    struct txn_record record;
+    uint64_t count = 0;
+    if (item->type != CORE_COMMAND || entry_decode(item->bytes, &entry, NULL) != STATUS_OK ||
+        entry.kind != ENTRY_TXNS) {
+        return 0;
+    }
+    for (struct reader reader = reader_make(entry.payload);
+         txn_record_decode(&reader, &record, NULL) == STATUS_OK; count++) {
+        if (lines != NULL) {
+            char gtid[GTID_TEXT_MAX];
+            gtid_format(record.gtid, gtid);
+            buf_printf(lines, "%" PRIu64 " %s %s\n", item->index,
+                       wall_time_text((int64_t)record.commit_time_us).text, gtid);
+        }
+    }
+    return count;
+}
+
+/* Counts the commits behind entry `index`, and gives each a line unless `lines` is NULL. */
+static uint64_t
+commits_behind(struct wal *wal, uint64_t index, struct buf *lines)
+{
+    struct wal_item *items[READ_ITEMS];
+    uint64_t count = 0;
+    for (unsigned got = 0;
+         wal_read(wal, index + 1, READ_ITEMS, READ_BYTES, items, &got, NULL) == STATUS_OK;
+         index += got) {
+        for (unsigned i = 0; i < got; i++) {
+            count += commits_of(items[i], lines);
+            wal_item_unref(items[i]);
+        }
+    }
+    return count;
+}
+
+/* ---- the survivor ---- */
+
+void
+cluster_survey(struct cluster *cluster, struct log_survey *survey_out)
+{
+    uint64_t last = wal_last_index(cluster->wal);
+    *survey_out =
+        (struct log_survey){.leader_id = core_leader_id(cluster->core),
+                            .timeline = core_members(cluster->core)->timeline.count,
+                            .last_term = wal_term_of(cluster->wal, last),
+                            .last_index = last,
+                            .agreed_index = cluster__agreed_index(cluster),
+                            .told_index = cluster->told_agreed_index,
+                            .primary_heard_us = (uint64_t)cluster->shown.last_primary.heard_us};
+    if (survey_out->leader_id == 0) { /* then nobody waits for this loop */
+        survey_out->uncertain_count =
+            commits_behind(cluster->wal, survey_out->agreed_index, NULL);
+    }
+}
+
+enum status
+cluster_recover(struct cluster *cluster, const char *site, uint64_t last_index,
+                struct diag *diag)
+{
+    struct members members = *cluster__latest_list(cluster);
+    struct member *self = members_edit(&members, cluster->options.node_name);
+    if (self == NULL || cluster->has_left || cluster->arrived ||
+        core_leader_id(cluster->core) != 0 || last_index == 0 ||
+        last_index != wal_last_index(cluster->wal)) {
+        return diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+                         "the state of node \"%s\" has changed", cluster->options.node_name);
+    }
+    for (unsigned i = 0; i < members.count; i++) {
+        struct member *member = &members.list[i];
+        member->voter = member == self;
+        if (site[0] != '\0') {
+            member->stays_learner = strcmp(member_site(member), site) != 0;
+        }
+    }
+    self->id = cluster->identity.id;
+    self->stays_learner = false;
+    const struct timeline *parent = &cluster->newest.members.timeline;
+    members.timeline = (struct timeline){.count = parent->count + 1,
+                                         .term = core_distant_term(cluster->core),
+                                         .parent_term = parent->term,
+                                         .fork_index = last_index,
+                                         .fork_term = wal_term_of(cluster->wal, last_index),
+                                         .agreed_index = cluster__agreed_index(cluster)};
+    log_warning(cluster->env->log, "cluster",
+                "forced recovery: timeline %" PRIu64 " begins behind position %" PRIu64,
+                members.timeline.count, last_index);
+    core_force(cluster->core, &members);
+    return STATUS_OK;
+}
+
+/* ---- the others ---- */
+
+/* Up to which of the entries that this member knows as agreed does the timeline surely have the
+ * same? Entries of one term come from one leader, so a shared term proves a shared log. */
+static uint64_t
+shared_index(struct cluster *cluster, const struct timeline *line, uint64_t agreed)
+{
+    if (line->parent_term != cluster->newest.members.timeline.term) {
+        return 0; /* a recovery between the two is unknown here */
+    }
+    uint64_t index = MIN(wal_last_index(cluster->wal), line->fork_index);
+    while (index > line->agreed_index &&
+           wal_past_term_of(cluster->wal, index) != line->fork_term) {
+        index--;
+    }
+    return MIN(index, agreed);
+}
+
+bool
+cluster__enter_timeline(struct cluster *cluster, const struct membership *membership)
+{
+    struct vfs *vfs = cluster->env->vfs;
+    struct diag diag = {0};
+    uint64_t agreed = cluster__agreed_index(cluster);
+    struct rewind_mark mark = {
+        .range = {wal_first_index(cluster->wal),
+                  shared_index(cluster, &membership->members.timeline, agreed)},
+        .membership = *membership};
+    bool rewinds = mark.range.last < agreed;
+    log_info(cluster->env->log, "cluster",
+             "the cluster went on by a forced recovery: timeline %" PRIu64
+             " shares this log up to position %" PRIu64 " of %" PRIu64,
+             membership->members.timeline.count, mark.range.last, agreed);
+    core_step_down(cluster->core);
+    enum status status = rewinds ? rewind_mark_write(vfs, cluster->raft_dir, &mark, &diag)
+                                 : membership_write(vfs, cluster->raft_dir, membership, &diag);
+    if (status == STATUS_OK && !rewinds) {
+        mutex_lock(&cluster->mu);
+        cluster->membership = *membership;
+        mutex_unlock(&cluster->mu);
+        transport_set_cluster(cluster->transport, membership->cluster_id);
+        return true;
+    }
+    cluster__leave(cluster);
+    if (status != STATUS_OK) {
+        cluster__on_damage(cluster, &diag);
+    } else if (cluster->options.members != NULL) {
+        cluster->options.members->must_rewind(cluster->options.arg);
+    }
+    return false;
+}
+
+static enum status
+list_lost_commits(struct cluster *cluster, const struct rewind_mark *mark, struct diag *diag)
+{
+    char name[48];
+    struct buf lines = BUF_EMPTY;
+    uint64_t count = commits_behind(cluster->wal, mark->range.last, &lines);
+    enum status status = STATUS_OK;
+    snprintf(name, sizeof(name), "lost-commits.%" PRIu64,
+             mark->membership.members.timeline.count);
+    if (count > 0) {
+        status = vfs_write_file(cluster->env->vfs, cluster->options.data_dir, name, lines.data,
+                                lines.size, diag);
+        log_warning(cluster->env->log, "cluster",
+                    "%" PRIu64 " commits are given up; %s/%s lists them", count,
+                    cluster->options.data_dir, name);
+    }
+    buf_deinit(&lines);
+    return status;
+}
+
+/* Whoever opens the cluster. */
+enum status
+cluster__rewind_log(struct cluster *cluster, struct diag *diag)
+{
+    struct vfs *vfs = cluster->env->vfs;
+    struct rewind_mark mark;
+    enum status status = rewind_mark_read(vfs, cluster->raft_dir, &mark, diag);
+    if (status != STATUS_OK) {
+        return status == STATUS_NOT_FOUND ? STATUS_OK : status;
+    }
+    TRY(list_lost_commits(cluster, &mark, diag));
+    TRY(wal_rewind(cluster->wal, MIN(mark.range.last, wal_last_index(cluster->wal)), diag));
+    TRY(membership_write(vfs, cluster->raft_dir, &mark.membership, diag));
+    cluster->membership = mark.membership;
+    cluster__set_newest(cluster, &mark.membership);
+    return rewind_mark_remove(vfs, cluster->raft_dir, diag);
+}

@@ -1,0 +1,288 @@
+/* history.c: see history.h. SPDX-License-Identifier: Apache-2.0 */
+#include "node/operate/history.h"
+#include "cluster/log/durable_file.h"
+#include "node/peer_calls.h"
+#include "node/views/views.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#define HISTORY_NAME "history"
+#define HISTORY_MAGIC "RDBHIST1"
+#define TEXT_SIZE 201
+
+enum text { TEXT_KIND, TEXT_SUBJECT, TEXT_WHAT, TEXT_REASON, TEXT_COST, TEXT_COUNT };
+
+struct record {
+    int64_t time_us, pause_ms;
+    uint64_t term, position;
+    uint8_t weight;
+    char texts[TEXT_COUNT][TEXT_SIZE];
+};
+
+struct history {
+    const char *dir;
+    uint64_t told_to; /* upkeep thread: a sum over the connections of its last turn */
+    struct mutex mu;
+    bool is_unsaved; /* guarded by mu, as all below */
+    unsigned count;
+    struct record *records; /* in no order */
+};
+
+/* ---- records ---- */
+
+static void
+encode(const struct record *record, struct buf *out)
+{
+    buf_u64(out, (uint64_t)record->time_us);
+    buf_u64(out, (uint64_t)record->pause_ms);
+    buf_u64(out, record->term);
+    buf_u64(out, record->position);
+    buf_u8(out, record->weight);
+    for (unsigned i = 0; i < TEXT_COUNT; i++) {
+        buf_append(out, record->texts[i], strlen(record->texts[i]) + 1);
+    }
+}
+
+static bool
+decode(struct reader *reader, struct record *out)
+{
+    out->time_us =
+        (int64_t)(read_u64(reader) & (UINT64_MAX >> 8)); /* any is a valid timestamp */
+    out->pause_ms = (int64_t)read_u64(reader);
+    out->term = read_u64(reader);
+    out->position = read_u64(reader);
+    out->weight = read_u8(reader);
+    for (unsigned i = 0; i < TEXT_COUNT; i++) {
+        const char *text = read_cstring(reader);
+        snprintf(out->texts[i], TEXT_SIZE, "%s", reader->failed ? "" : text);
+    }
+    return !reader->failed;
+}
+
+/* Under mu. Where the record goes; NULL: it is known already, or too old. */
+static struct record *
+place_for(struct history *history, const struct record *record)
+{
+    unsigned oldest = 0;
+    for (unsigned i = 0; i < history->count; i++) {
+        struct record *known = &history->records[i];
+        if (known->term == record->term && known->position == record->position &&
+            strcmp(known->texts[TEXT_KIND], record->texts[TEXT_KIND]) == 0 &&
+            strcmp(known->texts[TEXT_SUBJECT], record->texts[TEXT_SUBJECT]) == 0) {
+            return record->weight > known->weight ? known : NULL;
+        }
+        oldest = known->time_us < history->records[oldest].time_us ? i : oldest;
+    }
+    if (history->count == HISTORY_EVENTS_MAX) {
+        return history->records[oldest].time_us < record->time_us ? &history->records[oldest]
+                                                                  : NULL;
+    }
+    history->records = realloc(history->records, (history->count + 1) * sizeof(*record));
+    ASSERT(history->records != NULL);
+    return &history->records[history->count++];
+}
+
+static void
+merge(struct history *history, struct slice bytes)
+{
+    struct record record;
+    struct reader reader = reader_make(bytes);
+    mutex_lock(&history->mu);
+    for (unsigned i = 0; i < HISTORY_EVENTS_MAX && decode(&reader, &record); i++) {
+        struct record *place = place_for(history, &record);
+        if (place != NULL) {
+            *place = record;
+            history->is_unsaved = true;
+        }
+    }
+    mutex_unlock(&history->mu);
+}
+
+static void
+encode_all(struct history *history, struct buf *out)
+{
+    mutex_lock(&history->mu);
+    for (unsigned i = 0; i < history->count; i++) {
+        encode(&history->records[i], out);
+    }
+    mutex_unlock(&history->mu);
+}
+
+/* ---- events ---- */
+
+void
+history_receive(struct node *node, struct peer_caller caller, struct slice body)
+{
+    UNUSED(caller);
+    merge(node->history, body);
+}
+
+void
+history_note(struct node *node, const struct history_event *event)
+{
+    const char *texts[] = {event->kind, event->subject, event->what, event->reason,
+                           event->cost != NULL ? event->cost : "none"};
+    struct record record = {.time_us = clock_wall_us(node->env.clock),
+                            .pause_ms = event->pause_ms,
+                            .term = event->term,
+                            .position = event->position,
+                            .weight = event->weight};
+    struct buf bytes = BUF_EMPTY;
+    for (unsigned i = 0; i < TEXT_COUNT; i++) {
+        snprintf(record.texts[i], TEXT_SIZE, "%s", texts[i]);
+    }
+    encode(&record, &bytes);
+    merge(node->history, buf_slice(&bytes));
+    peer_tell_all(node, PEER_CALL_HISTORY, buf_slice(&bytes));
+    buf_deinit(&bytes);
+}
+
+void
+history_note_primary(struct node *node, uint64_t term)
+{
+    struct cluster_state state;
+    char reason[TEXT_SIZE] = "election after the start of this node";
+    cluster_state(node->cluster, &state);
+    const struct last_primary *last = &state.last_primary;
+    struct history_event event = {.kind = "primary",
+                                  .subject = node->settings.instance_name,
+                                  .term = term,
+                                  .what = "is the primary",
+                                  .reason = reason,
+                                  .cost = "open transactions failed",
+                                  .pause_ms = -1};
+    if (last->name[0] != '\0') {
+        snprintf(reason, sizeof(reason), "%s %s", last->name,
+                 strcmp(last->name, event.subject) == 0
+                     ? "lost its majority, and was elected again"
+                 : last->handed_over ? "handed over"
+                 : last->has_ended   ? "ended"
+                                     : "fell silent");
+        event.pause_ms = MAX(clock_wall_us(node->env.clock) - last->heard_us, 0) / 1000;
+    } else {
+        event.cost = "unknown";
+    }
+    history_note(node, &event);
+}
+
+/* Notes `what` unless it is the subject's newest event of the kind "version". */
+static void
+note_version(struct node *node, const char *subject, const char *what, const char *reason)
+{
+    struct history *history = node->history;
+    struct history_event event = {
+        .kind = "version", .subject = subject, .what = what, .reason = "first seen"};
+    bool is_known = false;
+    mutex_lock(&history->mu);
+    for (unsigned i = 0; i < history->count; i++) {
+        const struct record *record = &history->records[i];
+        if (strcmp(record->texts[TEXT_KIND], event.kind) == 0 &&
+            strcmp(record->texts[TEXT_SUBJECT], subject) == 0 &&
+            record->position >= event.position) {
+            is_known = strcmp(record->texts[TEXT_WHAT], what) == 0;
+            event.position = record->position + 1;
+            event.reason = reason;
+        }
+    }
+    mutex_unlock(&history->mu);
+    if (!is_known) {
+        history_note(node, &event);
+    }
+}
+
+/* ---- keeping ---- */
+
+static void
+save(struct node *node)
+{
+    struct history *history = node->history;
+    struct buf bytes = BUF_EMPTY;
+    mutex_lock(&history->mu);
+    bool is_due = history->is_unsaved;
+    history->is_unsaved = false;
+    mutex_unlock(&history->mu);
+    if (is_due) {
+        encode_all(history, &bytes);
+        /* After a failure the other members bring the events back. */
+        STATUS_IGNORED(durable_file_write(node->env.vfs, history->dir, HISTORY_NAME,
+                                          HISTORY_MAGIC, buf_slice(&bytes), NULL));
+    }
+    buf_deinit(&bytes);
+}
+
+void
+history_watch(struct node *node, const struct cluster_state *state)
+{
+    uint64_t connected = 0;
+    for (unsigned i = 0; i < state->member_count; i++) {
+        const struct member_state *member = &state->members[i];
+        char what[TEXT_SIZE];
+        snprintf(what, sizeof(what), "runs %s", member->version);
+        if (member->connected && state->leader) {
+            note_version(node, member->member.name, what, "restarted with another binary");
+        }
+        connected += member->connected && member->applied_index != 0
+                         ? member->member.id + (uint64_t)member->connected_ns
+                         : 0;
+    }
+    if (connected != node->history->told_to) {
+        struct buf bytes = BUF_EMPTY;
+        node->history->told_to = connected;
+        encode_all(node->history, &bytes);
+        peer_tell_all(node, PEER_CALL_HISTORY, buf_slice(&bytes));
+        buf_deinit(&bytes);
+    }
+    save(node);
+}
+
+void
+history_open(struct node *node)
+{
+    struct buf bytes = BUF_EMPTY;
+    struct history *history = node->history = arena_new(&node->arena, struct history);
+    history->dir = arena_printf(&node->arena, "%s/raft", node->settings.paths_data_dir);
+    mutex_init(&history->mu, LOCK_RANK_LEAF);
+    if (durable_file_read(node->env.vfs, history->dir, HISTORY_NAME, HISTORY_MAGIC, &bytes,
+                          NULL) == STATUS_OK) {
+        merge(history, buf_slice(&bytes));
+    }
+    history->is_unsaved = false;
+    buf_deinit(&bytes);
+}
+
+void
+history_close(struct node *node)
+{
+    if (node->history != NULL) {
+        save(node);
+        mutex_deinit(&node->history->mu);
+        free(node->history->records);
+    }
+}
+
+/* ---- v$cluster_history ---- */
+
+static enum status
+history_rows(void *arg, struct view_writer *out)
+{
+    struct node *node = arg;
+    struct buf bytes = BUF_EMPTY;
+    struct record record;
+    encode_all(node->history, &bytes);
+    for (struct reader reader = reader_make(buf_slice(&bytes)); decode(&reader, &record);) {
+        view_put_time(out, record.time_us);
+        for (unsigned i = 0; i < TEXT_COUNT; i++) {
+            view_put_text(out, record.texts[i]);
+        }
+        view_put(out, (struct value){.is_null = record.pause_ms < 0, .i64 = record.pause_ms});
+    }
+    buf_deinit(&bytes);
+    return STATUS_OK;
+}
+
+const struct view_definition cluster_history_view = {
+    .columns = "event_time timestamptz, kind text, node_name text, event text, reason text, "
+               "cost text, pause_ms int8",
+    .rows = history_rows,
+};

@@ -1,0 +1,110 @@
+/* invite.c: the secrets of a join token, and the configuration that its holder gets.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/rng.h"
+#include "node/node_internal.h"
+#include "node/operate/operate.h"
+#include "node/seeds.h"
+
+#include <inttypes.h>
+#include <jansson.h>
+#include <openssl/sha.h>
+#include <stdio.h>
+
+static void
+to_hex(const uint8_t *bytes, char text_out[INVITATION_TEXT_SIZE])
+{
+    snprintf(text_out, INVITATION_TEXT_SIZE, "%016" PRIx64 "%016" PRIx64, get_be64(bytes),
+             get_be64(bytes + 8));
+}
+
+void
+invite_draw(char text_out[INVITATION_TEXT_SIZE])
+{
+    uint8_t bytes[INVITATION_TEXT_SIZE / 2];
+    rng_system_bytes(bytes, sizeof(bytes));
+    to_hex(bytes, text_out);
+}
+
+void
+invite_digest(const char *secret, char digest_out[INVITATION_TEXT_SIZE])
+{
+    uint8_t digest[SHA256_DIGEST_LENGTH];
+    SHA256((const uint8_t *)secret, strlen(secret), digest);
+    to_hex(digest, digest_out);
+}
+
+/* ---- the configuration ---- */
+
+/* A string of JSON is one of TOML. */
+static const char *
+quoted(struct arena *arena, const char *text)
+{
+    json_t *string = json_string(text);
+    char *dump = json_dumps(string, JSON_ENCODE_ANY);
+    const char *copy = arena_strdup(arena, dump != NULL ? dump : "\"\"");
+    free(dump);
+    json_decref(string);
+    return copy;
+}
+
+static const char *
+truth(bool value)
+{
+    return value ? "true" : "false";
+}
+
+/* What must be alike on all members, or the new one would be the way in. */
+static void
+print_protection(const struct settings *settings, struct arena *arena, struct buf *out)
+{
+    buf_printf(out, "\n[storage]\npage_size = %" PRId64 "\n", settings->storage_page_size);
+    if (settings->storage_encryption_enabled) {
+        buf_append_text(
+            out,
+            "encryption_enabled = true\nencryption_key_file = \"conf/secrets/master.key\"\n");
+    }
+    if (settings->logging_audit_enabled) {
+        buf_append_text(out, "\n[logging]\naudit_enabled = true\n");
+    }
+    if (settings->tls_enabled) {
+        buf_printf(out, "\n[tls]\nenabled = true\nmin_version = %s\nrequire_client_cert = %s\n",
+                   quoted(arena, settings->tls_min_version),
+                   truth(settings->tls_require_client_cert));
+    }
+    buf_printf(out, "\n[auth]\nfailure_delay_ms = %" PRId64 "\nrules = [",
+               settings->auth_failure_delay_ms);
+    for (unsigned i = 0; i < settings->auth_rules.count; i++) {
+        buf_printf(out, "%s%s", i == 0 ? "" : ", ",
+                   quoted(arena, settings->auth_rules.texts[i]));
+    }
+    buf_append_text(out, "]\n");
+}
+
+enum status
+invite_configuration(struct node *node, const struct member *member, const char *listen_host,
+                     struct arena *arena, const char **text_out, struct diag *diag)
+{
+    struct settings settings; /* as in the file: the rules may have been reloaded */
+    struct cluster_state state;
+    struct buf out = BUF_EMPTY;
+    TRY(settings_load(node->env.vfs, node->settings.home, arena, &settings, diag));
+    cluster_state(node->cluster, &state);
+    buf_printf(&out,
+               "# Written by rusty-db-cluster join; edit it freely.\n[instance]\nname = %s\n\n"
+               "[server]\nlisten_host = %s\nlisten_port = %u\napi_port = %u\ninsecure = %s\n\n",
+               quoted(arena, member->name), quoted(arena, listen_host), member->sql_port,
+               member->api_port, truth(settings.server_insecure));
+    buf_printf(&out,
+               "[clustering]\ncluster_name = %s\nlisten_port = %u\nheartbeat_ms = %" PRId64
+               "\nelection_timeout_ms = %" PRId64 "\n",
+               quoted(arena, settings.clustering_cluster_name), member->peer_port,
+               settings.clustering_heartbeat_ms, settings.clustering_election_timeout_ms);
+    seeds_print(&state, member->name, &out);
+    if (node->secret.size > 0) {
+        buf_append_text(&out, "secret_file = \"conf/secrets/cluster.secret\"\n");
+    }
+    print_protection(&settings, arena, &out);
+    *text_out = arena_strndup(arena, out.data, out.size);
+    buf_deinit(&out);
+    return STATUS_OK;
+}

@@ -1,0 +1,178 @@
+/* outlook.c: v$cluster_status, with the sentence that --status begins with, and v$raft_status.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "node/operate/operate.h"
+#include "node/views/views.h"
+
+#include <inttypes.h>
+
+struct outlook {
+    struct cluster_state state;
+    const struct member_state *primary; /* or NULL, as the next two */
+    const struct member_state *ailing;  /* the member that most needs an operator */
+    const struct member_state *learner; /* a healthy one of the primary's site */
+    const char *standby_site;           /* one with a healthy member; or NULL */
+    int voters, able_voters;
+    int spare_voters; /* beyond a quorum; negative: missing */
+    int64_t now_ns;
+};
+
+static void
+look(struct node *node, struct outlook *out)
+{
+    *out = (struct outlook){.now_ns = clock_monotonic_ns(node->env.clock)};
+    cluster_state(node->cluster, &out->state);
+    for (unsigned i = 0; i < out->state.member_count; i++) {
+        out->primary = out->state.members[i].leader ? &out->state.members[i] : out->primary;
+    }
+    for (unsigned i = 0; i < out->state.member_count; i++) {
+        const struct member_state *row = &out->state.members[i];
+        const struct member *member = &row->member;
+        const char *health = node_member_health(node, &out->state, i);
+        out->voters += member->voter;
+        out->able_voters += member->voter && strcmp(health, "unhealthy") != 0;
+        if (strcmp(health, "healthy") != 0 || (!member->voter && !member->stays_learner)) {
+            out->ailing = out->ailing == NULL || (member->voter && !out->ailing->member.voter)
+                              ? row
+                              : out->ailing;
+        } else if (out->primary != NULL &&
+                   strcmp(member_site(member), member_site(&out->primary->member)) != 0) {
+            out->standby_site = member_site(member);
+        } else if (!member->voter) {
+            out->learner = row;
+        }
+    }
+    out->spare_voters = out->able_voters - (out->voters / 2 + 1);
+}
+
+static const char *
+remedy(const struct member_state *row, int64_t now_ns, struct arena *arena)
+{
+    const char *name = row->member.name;
+    if (member_is_invited(&row->member)) {
+        return arena_printf(arena, "run `rusty-db-cluster join` on the machine of %s", name);
+    }
+    if (!member_is_reached(row, now_ns)) {
+        return arena_printf(
+            arena, "start %s, or run `rusty-db-cluster replace %s` if it is lost", name, name);
+    }
+    if ((row->trouble & TROUBLE_DISK) != 0) {
+        return arena_printf(arena, "make room on the disk of %s", name);
+    }
+    return row->trouble != 0 ? arena_printf(arena, "read the log of %s", name)
+                             : arena_printf(arena, "wait until %s has caught up", name);
+}
+
+static const char *
+next_step(const struct outlook *outlook, struct arena *arena)
+{
+    if (outlook->ailing != NULL) {
+        return remedy(outlook->ailing, outlook->now_ns, arena);
+    }
+    if (outlook->voters >= 3) {
+        return "nothing needs to be done";
+    }
+    return outlook->learner != NULL
+               ? arena_printf(arena, "three voters would, so run `rusty-db-cluster promote %s`",
+                              outlook->learner->member.name)
+               : "three voters would, so run `rusty-db-cluster add-node`";
+}
+
+static const char *
+without_quorum(const struct outlook *outlook, struct arena *arena)
+{
+    const char *names = NULL;
+    for (unsigned i = 0; i < outlook->state.member_count; i++) {
+        const struct member_state *row = &outlook->state.members[i];
+        if (row->member.voter && !member_is_reached(row, outlook->now_ns)) {
+            names = names == NULL ? row->member.name
+                                  : arena_printf(arena, "%s, %s", names, row->member.name);
+        }
+    }
+    return arena_printf(arena,
+                        "The cluster has no quorum and takes no writes; start %d of %s, or run "
+                        "`rusty-db-cluster recover` or `promote-site` if they are lost.",
+                        -outlook->spare_voters, names != NULL ? names : "the voters");
+}
+
+static const char *
+summary(const struct outlook *outlook, struct arena *arena)
+{
+    if (outlook->spare_voters < 0) {
+        return without_quorum(outlook, arena);
+    }
+    if (outlook->primary == NULL) {
+        return "The cluster is electing a primary; wait a moment.";
+    }
+    return arena_printf(
+        arena, "The cluster %s%s; %s.",
+        outlook->spare_voters == 0
+            ? "does not survive the loss of a voter"
+            : arena_printf(arena, "survives the loss of any %d of its %d voters",
+                           outlook->spare_voters, outlook->voters),
+        outlook->standby_site == NULL
+            ? ""
+            : arena_printf(arena, ", and site %s can take over", outlook->standby_site),
+        next_step(outlook, arena));
+}
+
+const char *
+outlook_summary(struct node *node, struct arena *arena)
+{
+    struct outlook outlook;
+    look(node, &outlook);
+    return summary(&outlook, arena);
+}
+
+static enum status
+cluster_status_rows(void *arg, struct view_writer *out)
+{
+    struct node *node = arg;
+    struct outlook outlook;
+    look(node, &outlook);
+    view_put_text(out, node->settings.clustering_cluster_name);
+    view_put_text(out, outlook.primary == NULL || outlook.spare_voters < 0 ? "unhealthy"
+                       : outlook.ailing != NULL                            ? "degraded"
+                                                                           : "healthy");
+    view_put_text(out, outlook.primary == NULL ? NULL : outlook.primary->member.name);
+    view_put_count(out, outlook.state.member_count);
+    view_put_int(out, outlook.voters);
+    view_put_int(out, outlook.able_voters);
+    view_put_int(out, MAX(outlook.spare_voters, 0));
+    view_put_text(out, summary(&outlook, out->cx->arena));
+    return STATUS_OK;
+}
+
+const struct view_definition cluster_status_view = {
+    .columns = "cluster_name text, status text, primary_name text, nodes int8, voters int8, "
+               "available_voters int8, failure_tolerance int8, summary text",
+    .rows = cluster_status_rows,
+};
+
+static enum status
+raft_status_rows(void *arg, struct view_writer *out)
+{
+    struct node *node = arg;
+    struct outlook outlook;
+    look(node, &outlook);
+    const struct cluster_state *state = &outlook.state;
+    const struct member_state *self = cluster_find(state, node->settings.instance_name);
+    const uint64_t numbers[] = {state->timeline,      state->term,          state->first_index,
+                                state->last_index,    state->durable_index, state->commit_index,
+                                state->applied_index, state->members_index};
+    view_put_text(out, node->settings.instance_name);
+    view_put_text(out, self == NULL || !self->member.voter ? "learner"
+                       : self->leader                      ? "leader"
+                                                           : "follower");
+    view_put_text(out, outlook.primary == NULL ? NULL : outlook.primary->member.name);
+    for (size_t i = 0; i < ARRAY_SIZE(numbers); i++) {
+        view_put_count(out, numbers[i]);
+    }
+    return STATUS_OK;
+}
+
+const struct view_definition raft_status_view = {
+    .columns = "node_name text, state text, leader_name text, timeline int8, term int8, "
+               "first_index int8, last_index int8, durable_index int8, commit_index int8, "
+               "applied_index int8, membership_index int8",
+    .rows = raft_status_rows,
+};

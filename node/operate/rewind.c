@@ -1,0 +1,150 @@
+/* rewind.c: the old site returns by difference, from a root that the standby site has passed.
+ *
+ * Before a checkpoint a voter pins the root that is about to be replaced. It releases the pin
+ * when the members of other sites have the log of the next root, usually within a second. If
+ * they are cut off, the pin stays for as long as the log reaches back to it and the disk has
+ * room.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/errors.h"
+#include "node/node_internal.h"
+#include "node/operate/operate.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#define PIN_NAME "rewind; log from %" PRIu64
+#define ROOTS_MAX 2U /* one that the others have passed, and one that they will pass next */
+#define POOL_PAGES 64U
+
+struct kept_roots {
+    struct kept_root {
+        uint64_t pin_id, index, log_from;
+    } list[ROOTS_MAX]; /* the oldest first */
+    unsigned count;
+};
+
+static struct kept_roots
+kept_roots(struct pages *pages)
+{
+    struct kept_roots kept = {0};
+    unsigned room = pages_pins(pages, NULL, 0);
+    struct pin_info *pins = calloc(room + 1, sizeof(*pins));
+    ASSERT(pins != NULL);
+    unsigned count = pages_pins(pages, pins, room);
+    for (unsigned i = 0; i < MIN(count, room) && kept.count < ROOTS_MAX; i++) {
+        struct kept_root root = {.pin_id = pins[i].id, .index = pins[i].applied_index};
+        if (sscanf(pins[i].name, PIN_NAME, &root.log_from) == 1) {
+            kept.list[kept.count++] = root;
+        }
+    }
+    free(pins);
+    return kept;
+}
+
+/* How much of the log do all members of other sites have? UINT64_MAX: no root need be kept. */
+static uint64_t
+shared_position(struct node *node, const struct cluster_state *state)
+{
+    const struct member_state *self = cluster_find(state, node->settings.instance_name);
+    uint64_t position = UINT64_MAX;
+    if (self == NULL || self->member.stays_learner || (self->trouble & TROUBLE_DISK) != 0) {
+        return position;
+    }
+    for (unsigned i = 0; i < state->member_count; i++) {
+        const struct member_state *other = &state->members[i];
+        if (other->member.id != 0 &&
+            strcmp(member_site(&other->member), member_site(&self->member)) != 0) {
+            position = MIN(position, MIN(other->log_index, other->applied_index));
+        }
+    }
+    return position;
+}
+
+void
+rewind_keep_root(struct node *node)
+{
+    struct cluster_state state;
+    struct pin_info pin;
+    char name[PIN_NAME_BYTES];
+    struct pages *pages = store_pages(node->store);
+    uint64_t index = store_checkpoint_index(node->store),
+             needs = store_checkpoint_needs(node->store);
+    cluster_state(node->cluster, &state);
+    if (shared_position(node, &state) != UINT64_MAX && index != 0 &&
+        kept_roots(pages).count < ROOTS_MAX) {
+        snprintf(name, sizeof(name), PIN_NAME, needs == 0 ? index : MIN(needs, index));
+        STATUS_IGNORED(
+            pages_pin(pages, name, true, &pin, NULL)); /* then a return takes a full copy */
+    }
+}
+
+void
+rewind_release_roots(struct node *node)
+{
+    struct cluster_state state;
+    struct pages *pages = store_pages(node->store);
+    mutex_lock(&node->upkeep.checkpoint_mu);
+    struct kept_roots kept = kept_roots(pages);
+    cluster_state(node->cluster, &state);
+    /* Without a primary the cluster may be going on elsewhere, and the roots are about to be
+     * needed. */
+    uint64_t shared = state.leader_id != 0 ? shared_position(node, &state) : 0;
+    for (unsigned i = 0; i < kept.count; i++) {
+        uint64_t next =
+            i + 1 < kept.count ? kept.list[i + 1].index : store_checkpoint_index(node->store);
+        if (next <= shared || kept.list[i].log_from < state.first_index) {
+            STATUS_IGNORED(
+                pages_unpin(pages, kept.list[i].pin_id, NULL)); /* again at the next turn */
+        }
+    }
+    mutex_unlock(&node->upkeep.checkpoint_mu);
+}
+
+/* ---- going back ---- */
+
+static enum status
+rewind_pages(struct node *node, struct pages *pages, uint64_t root_index,
+             struct rewind_range range, struct diag *diag)
+{
+    if (root_index <= range.last && range.first <= range.last) {
+        return STATUS_OK;
+    }
+    struct kept_roots kept = kept_roots(pages);
+    for (unsigned i = kept.count; i-- > 0;) {
+        if (kept.list[i].index <= range.last && kept.list[i].log_from >= range.first) {
+            log_info(&node->log, "storage", "goes back to the checkpoint of position %" PRIu64,
+                     kept.list[i].index);
+            return pages_rewind(pages, kept.list[i].pin_id, diag);
+        }
+    }
+    diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+              "this data directory holds commits that a forced recovery gave up, and no "
+              "checkpoint from before them");
+    diag_hint(diag,
+              "Run `rusty-db-cluster resync %s --force`, or move the data directory away.",
+              node->settings.instance_name);
+    return STATUS_CONFLICT;
+}
+
+enum status
+rewind_store(struct node *node, struct diag *diag)
+{
+    struct rewind_range range;
+    struct root_info root;
+    struct pages *pages = NULL;
+    enum status status =
+        cluster_rewind_range(&node->env, node->settings.paths_data_dir, &range, diag);
+    if (status != STATUS_OK) {
+        return status == STATUS_NOT_FOUND ? STATUS_OK : status;
+    }
+    struct pages_options options = {
+        .env = &node->env,
+        .dir = arena_printf(&node->arena, "%s/pages", node->settings.paths_data_dir),
+        .page_size = (uint32_t)node->settings.storage_page_size,
+        .pool_pages = POOL_PAGES};
+    TRY(pages_open(&options, &pages, &root, diag));
+    status = rewind_pages(node, pages, root.applied_index, range, diag);
+    pages_close(pages);
+    return status;
+}
