@@ -18,6 +18,7 @@
 
 #include <assert.h>
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #if RAFT_VERSION_NUMBER < 2201
@@ -41,6 +42,24 @@ static_assert((int)CORE_COMMAND == (int)RAFT_COMMAND &&
 
 /* ---- configuration entries ---- */
 
+/* A libraft leader rebuilds what it knows of its followers' logs only when the number of
+ * servers changes. A new data directory in an old seat would inherit the position of the old
+ * one, and never get the entries before it. So a vacant seat counts twice: a spare server with
+ * this bit in its id stands behind the members for each. */
+#define FILLER_ID (MEMBER_VACANT | MEMBER_VACANT >> 1)
+
+static void
+add_fillers(struct raft_configuration *conf, const struct members *members)
+{
+    for (unsigned i = 0; i < members->count; i++) {
+        char address[24];
+        snprintf(address, sizeof(address), "filler %u", i);
+        if (member_is_vacant(&members->list[i])) {
+            ASSERT(raft_configuration_add(conf, FILLER_ID | i, address, RAFT_SPARE) == 0);
+        }
+    }
+}
+
 void
 core_encode_members(const struct members *members, struct buf *bytes_out)
 {
@@ -56,6 +75,7 @@ core_encode_members(const struct members *members, struct buf *bytes_out)
                                       : member_is_vacant(member) ? RAFT_SPARE
                                                                  : RAFT_STANDBY) == 0);
     }
+    add_fillers(&conf, members);
     ASSERT(raft_configuration_encode(&conf, &bytes) == 0);
     buf_clear(bytes_out);
     buf_append(bytes_out, bytes.base, bytes.len);
@@ -67,11 +87,15 @@ enum status
 core__members_of(const struct raft_configuration *conf, struct members *out, struct diag *diag)
 {
     *out = (struct members){0};
-    if (conf->n == 0 || conf->n > CLUSTER_MEMBERS_MAX) {
-        return diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
-                         "a configuration names %u members", conf->n);
+    unsigned count = conf->n;
+    while (count > 0 && conf->servers[count - 1].id >= FILLER_ID) {
+        count--;
     }
-    for (unsigned i = 0; i < conf->n; i++) {
+    if (count == 0 || count > CLUSTER_MEMBERS_MAX) {
+        return diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
+                         "a configuration names %u members", count);
+    }
+    for (unsigned i = 0; i < count; i++) {
         struct member *member = &out->list[out->count++];
         member->id = conf->servers[i].id;
         member->voter = conf->servers[i].role == RAFT_VOTER;
