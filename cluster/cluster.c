@@ -395,6 +395,12 @@ cluster_close(struct cluster *cluster)
 
 /* ---- the log ---- */
 
+uint64_t
+cluster_log_bytes_after(struct cluster *cluster, uint64_t index)
+{
+    return wal_bytes_after(cluster->wal, index);
+}
+
 enum status
 cluster_read_entry(struct cluster *cluster, uint64_t index, struct buf *bytes_out,
                    struct diag *diag)

@@ -176,6 +176,8 @@ void cluster_read_index(struct cluster *cluster, read_index_fn done, void *arg);
 bool cluster_read_index_now(struct cluster *cluster, uint64_t *index_out);
 MUST_CHECK enum status cluster_read_entry(struct cluster *cluster, uint64_t index,
                                           struct buf *bytes_out, struct diag *diag);
+/* About how many bytes of this node's log follow entry `index`. */
+uint64_t cluster_log_bytes_after(struct cluster *cluster, uint64_t index);
 /* Waits until the local log is durable through `index` (rule 10). */
 MUST_CHECK enum status cluster_log_durable(struct cluster *cluster, uint64_t index,
                                            struct diag *diag);

@@ -560,9 +560,8 @@ take_cached(struct wal *wal, uint64_t index, unsigned count_max, size_t bytes_ma
     return count;
 }
 
-/* The segment of the last marker at or before index, with a reference; mu held. */
-static struct wal_segment *
-find_segment(struct wal *wal, uint64_t index, size_t *position_out)
+size_t
+wal__markers_up_to(const struct wal *wal, uint64_t index)
 {
     size_t low = 0, high = wal->marker_count;
     while (low < high) {
@@ -573,12 +572,20 @@ find_segment(struct wal *wal, uint64_t index, size_t *position_out)
             high = middle;
         }
     }
-    if (low == 0) {
+    return low;
+}
+
+/* The segment of the last marker at or before index, with a reference; mu held. */
+static struct wal_segment *
+find_segment(struct wal *wal, uint64_t index, size_t *position_out)
+{
+    size_t count = wal__markers_up_to(wal, index);
+    if (count == 0) {
         return NULL;
     }
-    *position_out = low - 1;
+    *position_out = count - 1;
     struct wal_segment *segment =
-        wal->segments[wal->markers[low - 1].segment_no - wal->segments[0]->no];
+        wal->segments[wal->markers[count - 1].segment_no - wal->segments[0]->no];
     segment->ref_count++;
     return segment;
 }

@@ -121,6 +121,9 @@ uint64_t wal_durable_index(struct wal *wal);
 /* As last noted, in this run or before it; it may be behind what is agreed. */
 uint64_t wal_agreed_index(struct wal *wal);
 uint64_t wal_bytes(struct wal *wal); /* of its segments on disk */
+/* How many bytes of log follow entry `index`. The figure is exact for a few recent entries, and
+ * else within two groups. Entries that the log has let go do not count. */
+uint64_t wal_bytes_after(struct wal *wal, uint64_t index);
 bool wal_damaged(struct wal *wal);
 /* STATUS_IO once damage is latched. */
 MUST_CHECK enum status wal_wait_durable(struct wal *wal, uint64_t index, struct diag *diag);

@@ -181,6 +181,7 @@ void wal__marker_push(struct wal *wal, struct wal_marker marker);
 void wal__note_type(struct wal *wal, const struct wal_item *item);
 void wal__types_truncate(struct wal *wal, uint64_t index);
 void wal__markers_truncate(struct wal *wal, uint64_t index);
+size_t wal__markers_up_to(const struct wal *wal, uint64_t index); /* how many; mu held */
 void wal__segment_push(struct wal *wal, struct wal_segment *segment);
 void wal__segment_unref(struct wal *wal, struct wal_segment *segment);
 bool wal__write_step(struct wal *wal);

@@ -17,6 +17,8 @@ struct view_of_member {
     const struct member_state *state;
     bool primary, heard, lag_known;
     double lag_seconds; /* for how long it has not applied what was agreed */
+    int64_t
+        lag_bytes; /* of the log that it lacks; -1: it has not told since this node started */
 };
 
 static struct view_of_member
@@ -29,6 +31,7 @@ look_at(struct node *node, const struct cluster_state *cluster, unsigned member_
     view.heard = member_is_reached(state, now_ns);
     view.lag_seconds = (double)member_behind_ns(cluster, state, now_ns) / 1e9;
     view.lag_known = state->due_ns != 0;
+    view.lag_bytes = -1;
     return view;
 }
 
@@ -83,6 +86,10 @@ member_rows(struct node *node, struct view_writer *out, bool standbys_only,
         if (standbys_only && view.primary) {
             continue;
         }
+        if (view.state->log_index != 0) {
+            view.lag_bytes =
+                (int64_t)cluster_log_bytes_after(node->cluster, view.state->log_index);
+        }
         fill(out, &view, cluster);
     }
     return STATUS_OK;
@@ -135,22 +142,17 @@ const struct view_definition cluster_nodes_view = {
 
 /* ---- v$replication_status, v$replication_lag ---- */
 
-/* Bytes behind are known only where nothing is behind: the log is counted in entries. */
 static void
-put_lag_bytes(struct view_writer *out, const struct view_of_member *view,
-              const struct cluster_state *cluster)
+put_lag_bytes(struct view_writer *out, const struct view_of_member *view)
 {
-    if (view->heard && view->state->log_index >= cluster->commit_index) {
-        view_put_int(out, 0);
-    } else {
-        view_put_null(out);
-    }
+    view_put(out, (struct value){.is_null = view->lag_bytes < 0, .i64 = view->lag_bytes});
 }
 
 static void
 fill_replication_status(struct view_writer *out, const struct view_of_member *view,
                         const struct cluster_state *cluster)
 {
+    UNUSED(cluster);
     bool lags = view->lag_seconds > LAGGING_SECONDS;
     view_put_text(out, view->state->member.name);
     view_put_float(out, view->lag_known ? view->lag_seconds : NAN);
@@ -158,11 +160,11 @@ fill_replication_status(struct view_writer *out, const struct view_of_member *vi
                        : !view->heard        ? "disconnected"
                        : lags                ? "lagging"
                                              : "streaming");
-    put_lag_bytes(out, view, cluster);
+    put_lag_bytes(out, view);
     view_put_time(out, view->state->last_heard_us);
     view_put_time(out, view->state->applied_commit_time_us);
-    /* What is acknowledged is on a majority: losing this node loses nothing. */
-    view_put_float(out, 0);
+    /* What a forced recovery would lose if this node were the only one left. */
+    view_put_float(out, view->lag_bytes < 0 ? NAN : (double)view->lag_bytes / (1 << 20));
 }
 
 static enum status
@@ -182,9 +184,10 @@ static void
 fill_replication_lag(struct view_writer *out, const struct view_of_member *view,
                      const struct cluster_state *cluster)
 {
+    UNUSED(cluster);
     view_put_text(out, view->state->member.name);
     view_put_float(out, view->lag_known ? view->lag_seconds : NAN);
-    put_lag_bytes(out, view, cluster);
+    put_lag_bytes(out, view);
     view_put_time(out, view->state->last_heard_us);
     view_put_time(out, view->state->applied_commit_time_us);
 }

@@ -583,6 +583,27 @@ wal_reopen__recycled_segments__hold_only_new_entries(void **state)
     assert_true(recycled_count > 0);
 }
 
+/* Method: 3,000 entries of 2,000 bytes fill two segments, and only the last 30 are cached. */
+static void
+wal_bytes_after__cached_or_on_disk__is_the_distance(void **state)
+{
+    UNUSED(state);
+    const uint64_t entry_bytes = 2000 + WAL_RECORD_HEADER_BYTES;
+    struct wal_fixture *f = fixture_new(1);
+    assert_int_equal(wal_bytes_after(f->wal, 0), 0);
+    while (f->last < 3000) {
+        append(f, 1, 2000);
+        assert_int_equal(wal_write_now(f->wal, NULL), STATUS_OK);
+    }
+    assert_int_equal(wal_bytes_after(f->wal, f->last + 5), 0);
+    assert_int_equal(wal_bytes_after(f->wal, f->last - 3), 3 * entry_bytes);
+    for (uint64_t count = 500; count <= 3000; count += 500) {
+        assert_in_range(wal_bytes_after(f->wal, f->last - count), count * entry_bytes * 9 / 10,
+                        count * entry_bytes * 14 / 10); /* each group is padded to a block */
+    }
+    fixture_delete(f);
+}
+
 int
 main(void)
 {
@@ -599,6 +620,7 @@ main(void)
         cmocka_unit_test(wal_reopen__recycled_segments__hold_only_new_entries),
         cmocka_unit_test(wal_reopen__cut_began_in_a_dropped_segment__begins_at_the_cut),
         cmocka_unit_test(wal_retain__old_segments__go),
+        cmocka_unit_test(wal_bytes_after__cached_or_on_disk__is_the_distance),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
