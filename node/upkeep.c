@@ -99,7 +99,7 @@ checkpoint_is_due(struct node *node, int64_t last_ns)
     bool changed = behind > 0 || pages_have_changed(store_pages(node->store));
     return (changed && age_ms >= node->settings.wal_checkpoint_interval_ms) ||
            behind > CHECKPOINT_ENTRIES_MAX || bytes > bytes_max ||
-           pages_want_checkpoint(store_pages(node->store));
+           pages_want_checkpoint(store_pages(node->store)) || rewind_lacks_root(node);
 }
 
 /* Busy tables ask for a vacuum each second: only one that took its time is worth a line. */

@@ -59,6 +59,19 @@ ref_rules(struct logins *logins)
     return rules;
 }
 
+struct text_list
+logins_rule_lines(struct logins *logins, struct arena *arena)
+{
+    struct auth_rules *rules = ref_rules(logins);
+    struct text_list lines = {.count = rules->is_default ? 0 : rules->count,
+                              .texts = arena_array(arena, const char *, rules->count)};
+    for (unsigned i = 0; i < lines.count; i++) {
+        lines.texts[i] = arena_strdup(arena, rules->list[i].line);
+    }
+    auth_rules_unref(rules);
+    return lines;
+}
+
 bool
 logins_have_rules(struct logins *logins)
 {

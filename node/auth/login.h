@@ -46,6 +46,9 @@ MUST_CHECK enum status logins_open(struct node *node, struct diag *diag);
 /* Replaces the rules for new attempts. A failure changes nothing. */
 MUST_CHECK enum status logins_set_rules(struct node *node, struct text_list lines,
                                         struct diag *diag);
+/* The configured rules that are in force, copied into `arena`. The file may hold others that a
+ * reload has refused. */
+struct text_list logins_rule_lines(struct logins *logins, struct arena *arena);
 /* Are [auth] rules configured? */
 bool logins_have_rules(struct logins *logins);
 

@@ -251,6 +251,7 @@ auth_rules_load(const struct settings *settings, struct text_list lines,
         const char *line = rules->is_default ? by_default : lines.texts[i];
         struct auth_rule *rule = &rules->list[i];
         const char *why = read_rule(&(struct rule_reader){line, &rules->arena, rule});
+        rule->line = arena_strdup(&rules->arena, line);
         rule->needs_certificate |= settings->tls_require_client_cert;
         why = why != NULL ? why : check_rule(rule, settings);
         if (why != NULL) {

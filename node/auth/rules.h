@@ -35,6 +35,7 @@ struct auth_network {
 };
 
 struct auth_rule {
+    const char *line; /* as it was written */
     bool with_tls, without_tls;
     const struct auth_name *databases, *roles;
     const struct auth_network *networks; /* NULL: all */

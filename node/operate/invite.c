@@ -55,8 +55,10 @@ truth(bool value)
 
 /* What must be alike on all members, or the new one would be the way in. */
 static void
-print_protection(const struct settings *settings, struct arena *arena, struct buf *out)
+print_protection(struct node *node, struct arena *arena, struct buf *out)
 {
+    const struct settings *settings = &node->settings;
+    struct text_list rules = logins_rule_lines(&node->logins, arena);
     buf_printf(out, "\n[storage]\npage_size = %" PRId64 "\n", settings->storage_page_size);
     if (settings->storage_encryption_enabled) {
         buf_append_text(
@@ -73,38 +75,36 @@ print_protection(const struct settings *settings, struct arena *arena, struct bu
     }
     buf_printf(out, "\n[auth]\nfailure_delay_ms = %" PRId64 "\nrules = [",
                settings->auth_failure_delay_ms);
-    for (unsigned i = 0; i < settings->auth_rules.count; i++) {
-        buf_printf(out, "%s%s", i == 0 ? "" : ", ",
-                   quoted(arena, settings->auth_rules.texts[i]));
+    for (unsigned i = 0; i < rules.count; i++) {
+        buf_printf(out, "%s%s", i == 0 ? "" : ", ", quoted(arena, rules.texts[i]));
     }
     buf_append_text(out, "]\n");
 }
 
-enum status
+const char *
 invite_configuration(struct node *node, const struct member *member, const char *listen_host,
-                     struct arena *arena, const char **text_out, struct diag *diag)
+                     struct arena *arena)
 {
-    struct settings settings; /* as in the file: the rules may have been reloaded */
+    const struct settings *settings = &node->settings;
     struct cluster_state state;
     struct buf out = BUF_EMPTY;
-    TRY(settings_load(node->env.vfs, node->settings.home, arena, &settings, diag));
     cluster_state(node->cluster, &state);
     buf_printf(&out,
                "# Written by rusty-db-cluster join; edit it freely.\n[instance]\nname = %s\n\n"
                "[server]\nlisten_host = %s\nlisten_port = %u\napi_port = %u\ninsecure = %s\n\n",
                quoted(arena, member->name), quoted(arena, listen_host), member->sql_port,
-               member->api_port, truth(settings.server_insecure));
+               member->api_port, truth(settings->server_insecure));
     buf_printf(&out,
                "[clustering]\ncluster_name = %s\nlisten_port = %u\nheartbeat_ms = %" PRId64
                "\nelection_timeout_ms = %" PRId64 "\n",
-               quoted(arena, settings.clustering_cluster_name), member->peer_port,
-               settings.clustering_heartbeat_ms, settings.clustering_election_timeout_ms);
+               quoted(arena, settings->clustering_cluster_name), member->peer_port,
+               settings->clustering_heartbeat_ms, settings->clustering_election_timeout_ms);
     seeds_print(&state, member->name, &out);
     if (node->secret.size > 0) {
         buf_append_text(&out, "secret_file = \"conf/secrets/cluster.secret\"\n");
     }
-    print_protection(&settings, arena, &out);
-    *text_out = arena_strndup(arena, out.data, out.size);
+    print_protection(node, arena, &out);
+    const char *text = arena_strndup(arena, out.data, out.size);
     buf_deinit(&out);
-    return STATUS_OK;
+    return text;
 }

@@ -21,9 +21,8 @@ MUST_CHECK enum status operate_change(struct node *node, struct member_change ch
 void invite_draw(char text_out[INVITATION_TEXT_SIZE]); /* a secret */
 void invite_digest(const char *secret, char digest_out[INVITATION_TEXT_SIZE]);
 /* rustydb.toml for `member`, with its own SQL and REST ports. The text lies in the arena. */
-MUST_CHECK enum status invite_configuration(struct node *node, const struct member *member,
-                                            const char *listen_host, struct arena *arena,
-                                            const char **text_out, struct diag *diag);
+const char *invite_configuration(struct node *node, const struct member *member,
+                                 const char *listen_host, struct arena *arena);
 
 /* ---- outlook.c; never blocks ---- */
 /* One sentence: which failures the cluster survives now, and what to do next. */
@@ -45,6 +44,8 @@ MUST_CHECK enum status recovery_force(struct node *node, const struct recovery_p
                                       struct waiter *waiter, struct diag *diag);
 
 /* ---- rewind.c ---- */
+/* Is there another site, and no checkpoint yet to which this node could go back? */
+bool rewind_lacks_root(struct node *node);
 void rewind_keep_root(struct node *node);     /* before each checkpoint, under checkpoint_mu */
 void rewind_release_roots(struct node *node); /* each turn of the checkpoint thread */
 /* Before the store is opened: takes it back to an older root if the cluster asks for that. */

@@ -61,6 +61,17 @@ shared_position(struct node *node, const struct cluster_state *state)
     return position;
 }
 
+bool
+rewind_lacks_root(struct node *node)
+{
+    struct cluster_state state;
+    if (store_checkpoint_index(node->store) != 0 || store_applied_index(node->store) == 0) {
+        return false;
+    }
+    cluster_state(node->cluster, &state);
+    return shared_position(node, &state) != UINT64_MAX;
+}
+
 void
 rewind_keep_root(struct node *node)
 {

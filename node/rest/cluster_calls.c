@@ -191,7 +191,6 @@ redeem(struct rest_call *call, struct arena *arena, struct diag *diag)
     struct node *node = call->node;
     struct member_change change = {.kind = CHANGE_REDEEM, .dry_run = true};
     struct change_outcome result;
-    const char *configuration = NULL;
     TRY(copy_field(call, "name", change.member.name, sizeof(change.member.name), diag));
     TRY(check_range(call, "sql_port", 1, UINT16_MAX, diag));
     TRY(check_range(call, "api_port", 1, UINT16_MAX, diag));
@@ -199,9 +198,8 @@ redeem(struct rest_call *call, struct arena *arena, struct diag *diag)
     TRY(operate_change(node, change, NULL, &result, diag));
     result.member.sql_port = (uint16_t)rest_number(call, "sql_port", 0);
     result.member.api_port = (uint16_t)rest_number(call, "api_port", 0);
-    TRY(invite_configuration(node, &result.member,
-                             rest_text(call, "listen_host", result.member.host), arena,
-                             &configuration, diag));
+    const char *configuration = invite_configuration(
+        node, &result.member, rest_text(call, "listen_host", result.member.host), arena);
     if (rest_flag(call, "dry_run")) {
         call->answer = json_pack("{s:s}", "message", "the join token is valid");
         return STATUS_OK;
