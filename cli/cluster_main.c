@@ -19,7 +19,7 @@ verb_at(char **argv, int i)
 {
     bool is_flag = strncmp(argv[i], "--", 2) == 0;
     const char *before = argv[i - 1];
-    if (!is_flag && before[0] == '-' &&
+    if (!is_flag && before[0] == '-' && strcmp(before, "--dry-run") != 0 &&
         (before[1] == '-' ? strchr(before, '=') == NULL : strlen(before) == 2)) {
         return NULL;
     }

@@ -13,6 +13,7 @@
 
 #include <openssl/evp.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #define TOKEN_PREFIX "rustydb1."
@@ -239,7 +240,12 @@ write_home(struct joining *joining, const json_t *answer)
 static bool
 prepare_home(struct joining *joining)
 {
-    static const char *const folders[] = {"conf", "logs"};
+    static const char *const folders[] = {".", "conf", "conf/secrets", "logs"};
+    for (const char *slash = joining->home; (slash = strchr(slash + 1, '/')) != NULL;) {
+        mkdir(arena_strndup(&joining->arena, joining->home, (size_t)(slash - joining->home)),
+              0755);
+    }
+    mkdir(joining->home, 0700); /* a failure shows below */
     for (size_t i = 0; i < ARRAY_SIZE(folders); i++) {
         const char *dir = in_home(joining, folders[i]);
         if (!authority_save(dir, ".join", "\n", 1)) {

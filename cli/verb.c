@@ -20,10 +20,11 @@ verb_usage(const char *name, FILE *to)
 #define VERB(verb_name, function, arguments) {verb_name, arguments},
 #include "cli/verbs.def"
     };
-    fprintf(to, "Usage:\n");
+    const char *lead = "Usage:";
     for (size_t i = 0; i < ARRAY_SIZE(verbs); i++) {
         if (name == NULL || strcmp(name, verbs[i][0]) == 0) {
-            fprintf(to, "  rusty-db-cluster %s %s\n", verbs[i][0], verbs[i][1]);
+            fprintf(to, "%-6s rusty-db-cluster %s %s\n", lead, verbs[i][0], verbs[i][1]);
+            lead = "";
         }
     }
     fprintf(

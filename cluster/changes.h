@@ -12,8 +12,8 @@
 /* ---- members ---- */
 enum change_kind {
     CHANGE_ADD,     /* reserves a seat for the holder of a join token */
-    CHANGE_REPLACE, /* the same with the seat of a member, whose node is turned away from then on */
-    CHANGE_REDEEM, /* uses the token up; the node may connect from then on */
+    CHANGE_REPLACE, /* the same with a member's seat; its old node is turned away */
+    CHANGE_REDEEM,  /* uses the token up; the node may connect from then on */
     CHANGE_REMOVE,
     CHANGE_PROMOTE,
     CHANGE_DEMOTE,
