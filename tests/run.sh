@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
 # run.sh [stage ...]: everything that must pass before a change lands, on a clean Debian 12.
 # Installs what it needs, prints seconds per stage and ends with "N passed, N failed".
-# Stages: setup check release unit fuzz sql crash sim cluster asan tsan. Default: all of them.
+# Stages: setup release unit fuzz sql crash sim cluster check asan tsan. Default: all of them.
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit 2
 export CCACHE_DIR=${CCACHE_DIR:-$PWD/build-ccache}
 
 work=$(mktemp -d "${TMPDIR:-/tmp}/rustydb-tests.XXXXXX")
-trap 'rm -rf "$work"' EXIT
+idle_pid=
+trap '[ -z "$idle_pid" ] || kill -- "-$idle_pid" 2>/dev/null; rm -rf "$work"' EXIT
 passed=0
 failed=0
 failures=()
@@ -23,10 +24,11 @@ log_of() { printf '%s/%s.log' "$work" "$(printf '%s' "$1" | tr -c 'A-Za-z0-9_.-'
 
 # run NAME COMMAND...: a test is a command.
 run() {
-    local log rc
+    local log rc begin=$SECONDS
     log=$(log_of "$1")
     "${@:2}" >"$log" 2>&1
     rc=$?
+    echo "$((SECONDS - begin)) s  $1" >>"$work/seconds"
     echo "$rc" >"$log.status"
 }
 
@@ -72,6 +74,26 @@ build() {
     cmake --preset "$preset" "${launcher[@]}" && cmake --build --preset "$preset" ${1:+--target "$@"}
 }
 
+TSAN_TARGETS='unit_base unit_storage unit_cluster rusty-db-server rusty-db-cluster rusty-db-cli ledger sim_test'
+
+# Tests of real processes mostly wait. The static analysis and the builds of later stages run beside
+# them, at the lowest priority. With autogroups, that takes a session of its own.
+use_idle_time() {
+    local script='echo 19 >/proc/self/autogroup; renice -n 19 $$'
+    ! is_wanted check || script+="; run tools/check tools/check"
+    ! is_wanted asan || script+="; build asan"
+    ! is_wanted tsan || script+="; build tsan $TSAN_TARGETS"
+    work=$work setsid bash -c "$(declare -f log_of run build); $script" >/dev/null 2>&1 &
+    idle_pid=$!
+}
+
+end_idle_time() {
+    [ -z "$idle_pid" ] || wait "$idle_pid"
+    idle_pid=
+}
+
+is_wanted() { [[ " ${stages[*]} " == *" $1 "* ]]; }
+
 # The unit programs of a build folder whose names match a pattern. None at all is a failure.
 unit_programs() {
     local program found=no
@@ -104,7 +126,10 @@ stage_setup() {
     try setup deploy/setup.sh --tests
     try 'setup, by parts' tests/deploy/setup_test.sh
 }
-stage_check() { try tools/check tools/check; }
+stage_check() {
+    [ -e "$(log_of tools/check).status" ] || run tools/check tools/check
+    report tools/check
+}
 stage_release() { try 'build release' build release; }
 stage_unit() { unit_programs build .; }
 stage_fuzz() { fuzz_programs build 20; }
@@ -126,11 +151,13 @@ process_tests() {
 
 stage_cluster() {
     local test
+    use_idle_time
     for test in tests/cluster/*_test.sh; do
         grep -q '^# Not a stage' "$test" ||
             try "cluster $(basename "$test" _test.sh)" timeout 600 bash "$test"
     done
     try tests/trace/durability.sh timeout 600 bash tests/trace/durability.sh --commits 50
+    end_idle_time
 }
 
 stage_asan() {
@@ -144,7 +171,8 @@ stage_asan() {
 }
 
 stage_tsan() { # unit tests: of the layers that have threads of their own
-    try 'build tsan' build tsan unit_base unit_storage unit_cluster rusty-db-server rusty-db-cluster rusty-db-cli ledger sim_test || return
+    # shellcheck disable=SC2086
+    try 'build tsan' build tsan $TSAN_TARGETS || return
     unit_programs build-tsan 'unit_(base|storage|cluster)'
     export TSAN_OPTIONS="suppressions=$PWD/tests/tsan.supp report_thread_leaks=0" # the simulator ends without joining
     try 'build-tsan/simulation' timeout 600 build-tsan/tests/sim_test --runs 2 --seconds 5 --jobs 2
@@ -152,7 +180,7 @@ stage_tsan() { # unit tests: of the layers that have threads of their own
 }
 
 stages=("$@")
-[ ${#stages[@]} -gt 0 ] || stages=(setup check release unit fuzz sql crash sim cluster asan tsan)
+[ ${#stages[@]} -gt 0 ] || stages=(setup release unit fuzz sql crash sim cluster check asan tsan)
 for stage in "${stages[@]}"; do
     declare -F "stage_$stage" >/dev/null || { sed -n '2,4p' "$0" >&2; echo "there is no stage \"$stage\"" >&2; exit 2; }
 done
@@ -166,6 +194,7 @@ for stage in "${stages[@]}"; do
         break
     fi
 done
+sort -rn "$work/seconds" | head -n 10 | sed 's/^/slowest: /'
 [ ${#failures[@]} = 0 ] || printf 'failed: %s\n' "${failures[@]}"
 printf '%d passed, %d failed\n' "$passed" "$failed"
 [ "$failed" = 0 ]
