@@ -187,7 +187,7 @@ main() {
     --tests)
         packages+=(libcmocka-dev postgresql-15 postgresql-contrib clang-14
             clang-format-14 clang-tidy-14 cppcheck libclang-rt-14-dev strace ccache python3 procps
-            openssl curl iproute2)
+            openssl curl iproute2 jq)
         ;;
     *) die "usage: setup.sh [--tests]" ;;
     esac

@@ -346,3 +346,19 @@ bench_clean() {
     grep -q 'number of failed transactions: 0 ' "$1" && ! grep -qE 'aborted|FATAL|ERROR' "$1" ||
         { tail -n 20 "$1" >&2; fail "pgbench lost transactions or clients"; }
 }
+
+# load_start PORT: tpcb at a modest rate, in one run after the other, until load_end. No
+# transaction may fail, and none is tried twice.
+load_start() {
+    rm -f "$WORK/load.stop"
+    (
+        trap - EXIT
+        until [ -e "$WORK/load.stop" ]; do bench load -c 4 -R 100 -T 2 -p "$1"; done
+    ) &
+    LOAD_PID=$!
+    HELPERS+=("$LOAD_PID")
+}
+load_end() {
+    touch "$WORK/load.stop"
+    wait "$LOAD_PID" || fail "the load lost transactions"
+}

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # network_test.sh: three nodes in three network namespaces, known by an IPv4 address, an IPv6 address and a host name,
 # with TLS on every socket and a password for every client. The quickstart's tour, a switchover, kill -9 and the return
-# of an emptied node work, and a packet capture shows no plain text. It is skipped where namespaces are refused.
+# of an emptied node work, a fourth node joins with a token alone, and a packet capture shows no plain text. It is skipped
+# where namespaces are refused.
 PATH=$PATH:/usr/sbin
 if [ -z "${OWN_NETWORK:-}" ]; then
     apart=(unshare --map-root-user --net --mount)
@@ -29,9 +30,12 @@ start() {
     HELPERS+=($!)
     disown
 }
+connect() {
+    ip netns add "$1" && ip link add name "to-$1" up master hub type veth peer name eth0 netns "$1" &&
+        addresses eth0 "${1#n}" | ip -n "$1" -batch - || fail "the network of $1"
+}
 for name in n1 n2 n3; do
-    ip netns add $name && ip link add name to-$name up master hub type veth peer name eth0 netns $name &&
-        addresses eth0 ${name#n} | ip -n $name -batch - || fail "the network of $name"
+    connect $name
     cluster init --out "$CA" --cluster-name far --node "$name=${HOST[$name]},10.77.0.${name#n}" >/dev/null || fail "init"
     mkdir -p "$DIR/$name"/{conf/secrets,logs}
     cp -r "$CA/node-$name" "$DIR/$name/conf/secrets/tls"
@@ -101,6 +105,17 @@ wait_for 60 whole
 logged n3 "took the place of what this data directory had"
 equal "rows" 9 "$(at n3 "SELECT count(*) FROM greeting")"
 wait_for 30 says n3 "SELECT count(state_hash), count(DISTINCT state_hash) FROM v_state_hash" "3|1"
+
+say "a fourth machine joins"
+connect n4
+HOST[n4]=10.77.0.4
+refused "Add --authority" cluster add-node n4 --address 10.77.0.4:7432 --host 10.77.0.1
+token=$(cluster add-node n4 --address 10.77.0.4:7432 --authority "$CA" --host 10.77.0.1 -o json | jq -er .token) || fail "add-node"
+ip netns exec n4 env -i "$BIN/rusty-db-cluster" join --token "$token" --home "$DIR/n4" || fail "join"
+start n4
+cluster wait --timeout 60 --host 10.77.0.1 || fail "the fourth node"
+says n4 "INSERT INTO greeting VALUES ('confidential') RETURNING *" confidential || fail "a write at n4"
+PGPASSWORD=pear refused "password authentication failed" at n4 "SELECT 1"
 
 say "the capture"
 shows_plain_text() { LC_ALL=C grep -qaF -e confidential -e greeting -e postgres -e xxxxxxxx -e HTTP/1.1 -e SCRAM-SHA "$WORK/packets"; }

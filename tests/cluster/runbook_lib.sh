@@ -8,6 +8,6 @@ run_runbook() {
     sed -n '/^ *```sh$/,/^ *```$/{/```/!p}' "$ROOT/docs/ops/runbooks/$1.md" >"$WORK/runbook.sh"
     [ -s "$WORK/runbook.sh" ] || fail "runbook $1 has no script"
     say "runbook $1"
-    PATH=$BIN:$PATH timeout 300 bash -exuo pipefail "$WORK/runbook.sh" >"$WORK/runbook.out" 2>&1 </dev/null ||
+    PATH=$BIN:$PATH timeout 120 bash -exuo pipefail "$WORK/runbook.sh" >"$WORK/runbook.out" 2>&1 </dev/null ||
         { tail -n 40 "$WORK/runbook.out" >&2; fail "runbook $1"; }
 }
