@@ -1,0 +1,49 @@
+#!/usr/bin/env bash
+# switchovers.sh [--rounds N (200)]: what clients notice of switchovers. pgbench runs on all three nodes and tries
+# nothing twice, while the primary moves round. The added latency of a switchover is the latency of the slowest
+# transaction that overlaps it, less the median of all transactions. The aims: no failure, and a p99 below 100 ms.
+source "$(dirname "$0")/../cluster/lib.sh"
+rounds=200
+[ "${1:-}" = --rounds ] && rounds=$2
+
+up 3
+timeout 120 pgbench -q -i -s 6 -p "$P" >"$WORK/init.log" 2>&1 || fail "pgbench -i"
+cluster wait --timeout 60 >/dev/null || fail "the replicas do not catch up"
+seconds=$((rounds / 2 + 5))
+for name in $(node_names); do
+    (trap - EXIT && bench "$name" -M prepared -c 2 -T $seconds -l --log-prefix="$WORK/$name.times" -p "$(port_of "$name")") &
+    HELPERS+=($!)
+done
+sleep 1
+for ((round = 0; round < rounds; round++)); do
+    begin_us=${EPOCHREALTIME/[.,]/}
+    cluster switchover --from n$((round % 3 + 1)) --to n$(((round + 1) % 3 + 1)) >/dev/null || fail "switchover $round"
+    echo "$begin_us ${EPOCHREALTIME/[.,]/}" >>"$WORK/windows"
+    sleep 0.3
+done
+for pid in "${HELPERS[@]}"; do
+    is_child "$pid" || fail "pgbench ended before the last switchover"
+done
+for pid in "${HELPERS[@]}"; do
+    wait "$pid" || fail "pgbench lost transactions"
+done
+bank_agrees
+expect_one_hash
+
+python3 - "$WORK"/windows "$WORK"/n?.times.* <<'PYTHON'
+import statistics
+import sys
+
+windows = [tuple(map(int, line.split())) for line in open(sys.argv[1])]
+spans = []  # begin and end of each transaction, in microseconds
+for path in sys.argv[2:]:
+    for _, _, latency, _, seconds, micros in map(str.split, open(path)):
+        end = int(seconds) * 1000000 + int(micros)
+        spans.append((end - int(latency), end))
+usual = statistics.median(end - begin for begin, end in spans)
+added = sorted((max(end - begin for begin, end in spans if begin < last and end > first) - usual) / 1000
+               for first, last in windows)
+print(f"{len(windows)} switchovers, {len(spans)} transactions, none failed; usual latency {usual / 1000:.1f} ms")
+print(f"added latency: median {statistics.median(added):.0f} ms, "
+      f"p99 {added[(len(added) * 99 + 99) // 100 - 1]:.0f} ms, worst {added[-1]:.0f} ms")
+PYTHON
