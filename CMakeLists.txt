@@ -1,7 +1,7 @@
 # RustyDB: one static library a folder (arrows of #include point down, see tools/layers.txt),
 # the programs on top of them, and the tests beside them.
 cmake_minimum_required(VERSION 3.25)
-project(rustydb VERSION 0.6.0 LANGUAGES C)
+project(rustydb LANGUAGES C)
 
 option(RUSTYDB_WERROR "Treat warnings as errors" OFF)
 option(RUSTYDB_COVERAGE "Build with gcov instrumentation" OFF)
@@ -35,7 +35,7 @@ find_program(PROTOC_C protoc-c REQUIRED)
 
 add_library(rustydb_options INTERFACE)
 target_include_directories(rustydb_options INTERFACE ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR}/gen)
-target_compile_definitions(rustydb_options INTERFACE _GNU_SOURCE RUSTYDB_VERSION="${PROJECT_VERSION}")
+target_compile_definitions(rustydb_options INTERFACE _GNU_SOURCE)
 target_compile_options(rustydb_options INTERFACE
     -Wall -Wextra -Wshadow -Wconversion -Wstrict-prototypes -Wmissing-prototypes -Wvla -Wundef
     -Wformat=2 -Wnull-dereference -fno-omit-frame-pointer -fno-strict-aliasing)
@@ -102,11 +102,12 @@ layer(sql/plan LINK rustydb_sql_bind)
 layer(sql/exec LINK rustydb_sql_plan)
 layer(sql SUBFOLDERS session define foreign_key copy cursor settings roles LINK rustydb_sql_exec)
 layer(node SUBFOLDERS auth client operate rest router views LINK rustydb_sql rustydb_cluster PkgConfig::MHD PkgConfig::JANSSON
-      PkgConfig::GNUTLS PkgConfig::SYSTEMD MAIN main.c)
+      PkgConfig::GNUTLS PkgConfig::SYSTEMD MAIN main.c upgrade_main.c)
 layer(cli LINK rustydb_proto PkgConfig::LIBPQ PkgConfig::JANSSON MAIN
       cli_main.c cluster_main.c)
 
 program(rusty-db-server node/main.c rustydb_node)
+program(rusty-db-upgrade node/upgrade_main.c rustydb_node)
 program(rusty-db-cli cli/cli_main.c rustydb_cli)
 program(rusty-db-cluster cli/cluster_main.c rustydb_cli)
 

@@ -167,3 +167,18 @@ diag_errno(struct diag *diag, int error_no, const char *format, ...)
     return diag_fail(diag, error_no == ENOENT ? STATUS_NOT_FOUND : STATUS_IO, SQLSTATE_IO_ERROR,
                      "could not %s: %s", what, strerror(error_no));
 }
+
+void
+diag_print(const struct diag *diag, const char *program)
+{
+    fprintf(stderr, "%s: %s: %s\n", program, diag->sqlstate, diag->message);
+    if (diag->detail[0] != '\0') {
+        fprintf(stderr, "DETAIL: %s\n", diag->detail);
+    }
+    if (diag->hint[0] != '\0') {
+        fprintf(stderr, "HINT: %s\n", diag->hint);
+    }
+    if (diag->while_chain[0] != '\0') {
+        fprintf(stderr, "while %s\n", diag->while_chain);
+    }
+}

@@ -79,6 +79,9 @@ void diag_position(struct diag *diag, int position);
 /* Adds what a layer was doing: "writing the header of log segment 7". */
 void diag_while(struct diag *diag, const char *format, ...) PRINTF_LIKE(2, 3);
 
+/* Writes all of it to standard error, as a program that ends with it does. */
+void diag_print(const struct diag *diag, const char *program);
+
 const char *status_name(enum status status);
 
 /* Reports an errno of a system call: STATUS_LIMIT and class 53 for what passes or an operator

@@ -1,5 +1,6 @@
 /* cli_main.c: rusty-db-cli: SQL from the command line, a file or standard input.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/release.h"
 #include "cli/connect.h"
 #include "cli/output.h"
 #include "cli/split.h"
@@ -72,7 +73,7 @@ read_arguments(int argc, char **argv, struct arguments *arguments, int *exit_cod
             arguments->tuples_only = true;
             break;
         case 'V':
-            printf("rusty-db-cli %s\n", RUSTYDB_VERSION);
+            printf("rusty-db-cli %s\n", release_text(this_release.version).text);
             *exit_code = 0;
             return false;
         case '?':

@@ -1,6 +1,7 @@
 /* cluster_main.c: rusty-db-cluster: finds the verb among the arguments and runs it (verbs.def).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/macros.h"
+#include "base/release.h"
 #include "cli/verb.h"
 
 #include <string.h>
@@ -44,7 +45,7 @@ main(int argc, char **argv)
         }
     }
     if (argc > 1 && strcmp(argv[1], "--version") == 0) {
-        printf("rusty-db-cluster %s\n", RUSTYDB_VERSION);
+        printf("rusty-db-cluster %s\n", release_text(this_release.version).text);
         return EXIT_DONE;
     }
     bool wants_help = argc > 1 && strcmp(argv[1], "--help") == 0;

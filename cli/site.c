@@ -36,12 +36,6 @@ step(struct move *move, const char *action, const char *name, json_t *request)
     return status;
 }
 
-static bool
-has(const json_t *node, const char *column, const char *value)
-{
-    return strcmp(verb_text(node, column), value) == 0;
-}
-
 static int
 change_votes(struct move *move, bool of_site)
 {
@@ -49,9 +43,9 @@ change_votes(struct move *move, bool of_site)
     for (size_t i = 0; i < json_array_size(move->nodes) && status == EXIT_DONE; i++) {
         const json_t *node = json_array_get(move->nodes, i);
         const char *name = verb_text(node, "node_name");
-        if (has(node, "site", move->site) == of_site &&
-            has(node, "membership", of_site ? "learner" : "voter") &&
-            (!of_site || has(node, "status", "healthy"))) {
+        if (verb_has(node, "site", move->site) == of_site &&
+            verb_has(node, "membership", of_site ? "learner" : "voter") &&
+            (!of_site || verb_has(node, "status", "healthy"))) {
             status = step(move, of_site ? "promote" : "demote", name,
                           json_pack("{s:s}", "name", name));
         }
@@ -69,11 +63,12 @@ prove(PGconn *connection, const char *from, const char *to)
             verb_rows(connection, "SELECT * FROM v_state_hash WHERE state_hash IS NOT NULL");
         json_t *old = NULL, *new = NULL;
         for (size_t i = 0; i < json_array_size(rows); i++) {
-            old =
-                has(json_array_get(rows, i), "node_name", from) ? json_array_get(rows, i) : old;
-            new = has(json_array_get(rows, i), "node_name", to) ? json_array_get(rows, i) : new;
+            old = verb_has(json_array_get(rows, i), "node_name", from) ? json_array_get(rows, i)
+                                                                       : old;
+            new = verb_has(json_array_get(rows, i), "node_name", to) ? json_array_get(rows, i)
+                                                                     : new;
         }
-        proof = new != NULL &&has(old, "state_hash", verb_text(new, "state_hash"))
+        proof = new != NULL &&verb_has(old, "state_hash", verb_text(new, "state_hash"))
                     ? json_incref(new)
                     : NULL;
         json_decref(rows);
@@ -112,10 +107,10 @@ run(struct move *move, PGconn *connection)
     const char *from = NULL, *to = NULL;
     for (size_t i = 0; i < json_array_size(move->nodes); i++) {
         const json_t *node = json_array_get(move->nodes, i);
-        bool is_primary = has(node, "role", "primary");
+        bool is_primary = verb_has(node, "role", "primary");
         from = is_primary ? verb_text(node, "node_name") : from;
-        if (has(node, "site", move->site) &&
-            (is_primary || (to == NULL && has(node, "status", "healthy")))) {
+        if (verb_has(node, "site", move->site) &&
+            (is_primary || (to == NULL && verb_has(node, "status", "healthy")))) {
             to = verb_text(node, "node_name");
         }
     }

@@ -123,6 +123,12 @@ verb_text(const json_t *object, const char *key)
     return text != NULL ? text : "";
 }
 
+bool
+verb_has(const json_t *object, const char *key, const char *text)
+{
+    return strcmp(verb_text(object, key), text) == 0;
+}
+
 void
 verb_print_json(const json_t *value)
 {

@@ -49,6 +49,7 @@ int verb_post(const struct verb *verb, const char *name, const char *path, json_
 /* Prints a node's answer or error: message, details and hint, or with -o json all of it. */
 void verb_print(const struct verb *verb, const json_t *answer, FILE *to);
 const char *verb_text(const json_t *object, const char *key); /* "" if there is none */
+bool verb_has(const json_t *object, const char *key, const char *text);
 /* `given`, else $RUSTYDB_HOME, else the default instance. */
 const char *verb_home(const char *given);
 void verb_print_json(const json_t *value);

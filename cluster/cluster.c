@@ -442,6 +442,13 @@ cluster_note_commit_time(struct cluster *cluster, int64_t commit_time_us)
     atomic_store(&cluster->commit_time_us, commit_time_us);
 }
 
+void
+cluster_note_versions(struct cluster *cluster, uint32_t cluster_version, uint16_t page_format)
+{
+    atomic_store(&cluster->page_format, page_format);
+    atomic_store(&cluster->cluster_version, cluster_version);
+}
+
 const struct member_state *
 cluster_find(const struct cluster_state *cluster, const char *name)
 {
@@ -501,6 +508,8 @@ cluster_state(struct cluster *cluster, struct cluster_state *state_out)
             member->member.sql_port = cluster->options.sql_port;
             member->member.api_port = cluster->options.api_port;
             snprintf(member->version, sizeof(member->version), "%s", cluster->options.version);
+            member->cluster_version = atomic_load(&cluster->cluster_version);
+            member->page_format = atomic_load(&cluster->page_format);
             member->first_index = state_out->first_index;
             member->log_index = state_out->last_index;
             member->applied_index = state_out->applied_index;

@@ -72,8 +72,9 @@ struct apply_ops {
 };
 
 struct checkpoint_position {
-    uint64_t index, term; /* of the last entry that the checkpoint contains */
-    uint64_t log_from;    /* it needs the log from this entry on; at most `index` */
+    uint64_t index, term;    /* of the last entry that the checkpoint contains */
+    uint64_t log_from;       /* it needs the log from this entry on; at most `index` */
+    uint32_t reader_version; /* it is sent to no older binary (base/release.h) */
 };
 
 /* Where checkpoints come from and go to. What the sink of one node asks, the source of another
@@ -216,8 +217,9 @@ enum member_trouble {
 struct member_state {
     struct member member;
     bool self, leader, connected;
-    bool expelled; /* needs log that the leader has no more: waits for a checkpoint */
-    char version[32];
+    bool expelled;    /* needs log that the leader has no more: waits for a checkpoint */
+    char version[32]; /* of its binary */
+    uint32_t cluster_version, page_format;          /* as last told; 0: not yet */
     uint64_t first_index, log_index, applied_index; /* as last told; of self: now */
     int64_t last_heard_us;          /* wall clock of this node; self: now; 0: never */
     int64_t connected_ns;           /* monotonic: when it last said hello */
@@ -260,5 +262,10 @@ bool member_is_reached(const struct member_state *member, int64_t now_ns);
 uint64_t cluster_leader_id(struct cluster *cluster);
 /* A node tells its applied commit time along with its heartbeats. */
 void cluster_note_commit_time(struct cluster *cluster, int64_t commit_time_us);
+/* The same for the cluster version that it has applied, which also decides the format of new
+ * entries, and for its page format. A member that hears of a cluster version above its binary's
+ * stops (apply_ops.damaged with STATUS_UNSUPPORTED). */
+void cluster_note_versions(struct cluster *cluster, uint32_t cluster_version,
+                           uint16_t page_format);
 /* It tells the others of trouble, too (TROUBLE_APPLY is seen by itself). */
 void cluster_note_trouble(struct cluster *cluster, enum member_trouble trouble, bool is_there);

@@ -109,10 +109,11 @@ cluster_submit(struct cluster *cluster, uint64_t term, enum entry_kind kind,
 }
 
 static struct wal_item *
-item_of(const struct unit *unit)
+item_of(struct cluster *cluster, const struct unit *unit)
 {
     struct buf bytes = BUF_EMPTY;
-    entry_encode(&bytes, unit->kind, buf_slice(&unit->payload));
+    entry_encode_for(&bytes, atomic_load(&cluster->cluster_version), unit->kind,
+                     buf_slice(&unit->payload));
     return wal_item_take(ENTRY_TYPE_COMMAND, unit->term, &bytes);
 }
 
@@ -122,7 +123,7 @@ submit_group(struct cluster *cluster, struct unit **units, unsigned count)
     struct wal_item *items[SUBMIT_ENTRIES_MAX];
     uint64_t first = 0;
     for (unsigned i = 0; i < count; i++) {
-        items[i] = item_of(units[i]);
+        items[i] = item_of(cluster, units[i]);
     }
     enum status status = core_submit(cluster->core, items, count, &first);
     for (unsigned i = 0; i < count; i++) {
@@ -187,7 +188,7 @@ void
 cluster__submit_term_start(struct cluster *cluster)
 {
     struct unit unit = {.term = core_term(cluster->core), .kind = ENTRY_TERM_START};
-    struct wal_item *item = item_of(&unit);
+    struct wal_item *item = item_of(cluster, &unit);
     uint64_t index = 0;
     cluster->led_term = unit.term;
     /* Known before it can be agreed: a sole voter's disk may be faster than this thread. */

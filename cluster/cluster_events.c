@@ -1,6 +1,7 @@
 /* cluster_events.c: what happens to a member: roles, messages, durable entries, damage, ticks.
  * Thread: the cluster loop unless said.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/release.h"
 #include "cluster/cluster_internal.h"
 
 #include <inttypes.h>
@@ -217,6 +218,8 @@ cluster__my_state(struct cluster *cluster, enum peer_kind kind, uint64_t number)
         .applied_index = apply_index(cluster->apply),
         .commit_time_us = atomic_load(&cluster->commit_time_us),
         .trouble = cluster__trouble(cluster),
+        .cluster_version = atomic_load(&cluster->cluster_version),
+        .page_format = atomic_load(&cluster->page_format),
         .needs_index = cluster->taker == NULL ? 0 : taker_index(cluster->taker),
         .sending = cluster->givers == NULL ? 0 : givers_busy(cluster->givers)};
     cluster__tell_agreed(cluster, &state);
@@ -253,6 +256,11 @@ void
 cluster__note_state(struct cluster *cluster, uint64_t from_id,
                     const struct peer_message *message)
 {
+    if (message->cluster_version > this_release.version) {
+        struct diag diag = {0};
+        STATUS_IGNORED(release_check_cluster(message->cluster_version, &diag)); /* fills diag */
+        cluster__on_damage(cluster, &diag);
+    }
     cluster->told_agreed_index = MAX(cluster->told_agreed_index, message->commit_index);
     mutex_lock(&cluster->mu);
     struct member_state *state = cluster__member(cluster, from_id);
@@ -262,6 +270,8 @@ cluster__note_state(struct cluster *cluster, uint64_t from_id,
         state->log_index = message->log_index;
         cluster__note_applied(cluster, state, message->applied_index);
         state->trouble = message->trouble;
+        state->cluster_version = message->cluster_version;
+        state->page_format = message->page_format;
         state->applied_commit_time_us = message->commit_time_us;
         cluster__note_heard(cluster, state);
         state->expelled = state->expelled &&

@@ -172,6 +172,7 @@ struct cluster {
     _Atomic(uint64_t) agreed_index;
 
     _Atomic(int64_t) commit_time_us;
+    _Atomic(uint32_t) cluster_version, page_format;
     _Atomic(unsigned) trouble; /* what the node told; cluster__trouble() has all of it */
     peer_request_fn on_request;
     void *request_arg;

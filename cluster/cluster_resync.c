@@ -18,6 +18,7 @@
 #include "base/clock.h"
 #include "base/fault.h"
 #include "base/net.h"
+#include "base/release.h"
 #include "cluster/cluster_internal.h"
 
 #include <inttypes.h>
@@ -86,6 +87,16 @@ cluster__needed_index(struct cluster *cluster)
 
 /* ---- fetching ---- */
 
+/* A member refuses to send pages that this binary cannot read. Pages of a newer format that it
+ * can read would end this member's way back to an older binary. */
+static unsigned
+format_penalty(const struct cluster *cluster, const struct member_state *source)
+{
+    return source->page_format > this_release.page_formats->number    ? 64U
+           : source->page_format > atomic_load(&cluster->page_format) ? 16U
+                                                                      : 0U;
+}
+
 /* The less, the better; a primary has enough to do, and another source than the last one means
  * starting again. */
 static unsigned
@@ -96,7 +107,8 @@ busyness(const struct cluster *cluster, unsigned i)
     bool leads = state->member.id == cluster->fetch.leader_id;
     return contact->sending + (leads ? 4U : 0U) + (state->trouble != 0 ? 8U : 0U) +
            (contact->told_id != taker_origin(cluster->taker) ? 16U : 0U) +
-           (contact->told_id == cluster->fetch.failed_id ? 32U : 0U);
+           (contact->told_id == cluster->fetch.failed_id ? 32U : 0U) +
+           format_penalty(cluster, state);
 }
 
 /* The checkpoint must reach to *least_io, and to where the primary's log begins. False: nobody

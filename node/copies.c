@@ -7,6 +7,7 @@
 #include "base/errors.h"
 #include "node/node_internal.h"
 #include "storage/page/pages_copy.h"
+#include "storage/page/pages_versions.h"
 
 #include <stdlib.h>
 
@@ -56,7 +57,8 @@ source_open(void *arg, void **source_out, struct checkpoint_position *position_o
     *position_out = (struct checkpoint_position){
         .index = pin.applied_index,
         .term = pin.applied_term,
-        .log_from = needs == 0 ? pin.applied_index : MIN(needs, pin.applied_index)};
+        .log_from = needs == 0 ? pin.applied_index : MIN(needs, pin.applied_index),
+        .reader_version = pages_versions(store_pages(node->store)).reader};
     *source_out = source;
     return STATUS_OK;
 }

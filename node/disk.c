@@ -41,6 +41,17 @@ disk_takes_checkpoint(const struct node *node)
            reserve_bytes(node) / 2;
 }
 
+uint64_t
+disk_lacks_for_restart(const struct node *node)
+{
+    struct pages_stats stats;
+    pages_stats(store_pages(node->store), &stats);
+    uint64_t wanted =
+        reserve_bytes(node) + stats.dirty_pages * (uint64_t)node->settings.storage_page_size;
+    uint64_t left = least_free_bytes(node);
+    return wanted - MIN(wanted, left);
+}
+
 int64_t
 disk_look(struct node *node)
 {

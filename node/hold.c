@@ -1,9 +1,12 @@
 /* hold.c: see hold.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/hold.h"
+#include "base/thread.h"
 #include "node/client/client.h"
 #include "node/node_internal.h"
 
 #include <stdatomic.h>
+
+#define DRAIN_POLL_US 1000
 
 bool
 hold_admits(struct client *client)
@@ -66,8 +69,15 @@ hold_release(struct node *node)
     }
 }
 
-unsigned
-hold_active_count(struct node *node)
+bool
+hold_drain(struct node *node, double seconds)
 {
-    return atomic_load(&node->hold.active_count);
+    int64_t end_ns = clock_monotonic_ns(node->env.clock) + (int64_t)(seconds * 1e9);
+    while (atomic_load(&node->hold.active_count) > 0) {
+        if (clock_monotonic_ns(node->env.clock) >= end_ns) {
+            return false;
+        }
+        thread_sleep_us(DRAIN_POLL_US);
+    }
+    return true;
 }

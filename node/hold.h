@@ -24,4 +24,5 @@ void hold_leave(struct client *client);
 void hold_lane_init(struct lane *lane);
 void hold_close(struct node *node);
 void hold_release(struct node *node);
-unsigned hold_active_count(struct node *node);
+/* Waits until no session is active, for `seconds` at most. True: all came to rest. */
+bool hold_drain(struct node *node, double seconds);

@@ -1,9 +1,11 @@
 /* main.c: rusty-db-server: one node as a process. SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/release.h"
 #include "base/vfs.h"
 #include "node/auth/rules.h"
 #include "node/certificate.h"
 #include "node/data_key.h"
+#include "node/installed.h"
 #include "node/node.h"
 #include "node/secret.h"
 #include "node/seeds.h"
@@ -21,6 +23,7 @@
 #include <systemd/sd-daemon.h>
 #include <unistd.h>
 
+#define PROGRAM "rusty-db-server"
 #define STOP_SECONDS_MAX 30
 #define PIECE_BYTES_KEPT (1088 << 10) /* a log entry is a little above 1 MiB at most */
 
@@ -31,28 +34,15 @@ usage(FILE *to)
 {
     fprintf(
         to,
-        "Usage: rusty-db-server --home DIR [--check-config]\n"
+        "Usage: rusty-db-server --home DIR [--check-config | --check-upgrade VERSION]\n"
         "       rusty-db-server --version | --help\n\n"
         "  --home DIR       the instance's directory; it holds conf/rustydb.toml\n"
         "                   (default: $RUSTYDB_HOME, else /var/lib/rustydb/instances/default)\n"
         "  --check-config   read the configuration, say what is wrong, start nothing\n"
+        "  --check-upgrade VERSION\n"
+        "                   the same, and whether it can join a cluster of that version\n"
         "  --foreground     accepted: the server never detaches itself\n");
     return to == stdout ? EXIT_OK : EXIT_CONFIG;
-}
-
-static void
-print_diag(const struct diag *diag)
-{
-    fprintf(stderr, "rusty-db-server: %s: %s\n", diag->sqlstate, diag->message);
-    if (diag->detail[0] != '\0') {
-        fprintf(stderr, "DETAIL: %s\n", diag->detail);
-    }
-    if (diag->hint[0] != '\0') {
-        fprintf(stderr, "HINT: %s\n", diag->hint);
-    }
-    if (diag->while_chain[0] != '\0') {
-        fprintf(stderr, "while %s\n", diag->while_chain);
-    }
 }
 
 static int
@@ -88,10 +78,33 @@ check_config(const char *home)
     if (status == STATUS_OK) {
         printf("%s/conf/rustydb.toml: ok\n", home);
     } else {
-        print_diag(&diag);
+        diag_print(&diag, PROGRAM);
     }
     arena_deinit(&arena);
     return status == STATUS_OK ? EXIT_OK : EXIT_CONFIG;
+}
+
+static int
+print_version(void)
+{
+    printf(PROGRAM " %s\n", release_text(this_release.version).text);
+    return fflush(stdout) == 0 ? EXIT_OK : EXIT_GENERAL;
+}
+
+/* What the server of another version asks before it makes way for this one. */
+static int
+check_upgrade(const char *home, const char *cluster_version)
+{
+    struct diag diag = {0};
+    if (release_parse(cluster_version) == 0) {
+        return usage(stderr);
+    }
+    (void)print_version();
+    if (release_check_cluster(release_parse(cluster_version), &diag) != STATUS_OK) {
+        diag_print(&diag, PROGRAM);
+        return EXIT_OPEN;
+    }
+    return check_config(home);
 }
 
 static const int taken_signals[] = {SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGUSR2, SIGALRM};
@@ -112,6 +125,7 @@ struct server {
     pthread_mutex_t mu;
     struct node *node; /* guarded by mu; NULL: between two */
     bool stop;         /* guarded by mu */
+    const char *home;
     char **argv;
 };
 
@@ -173,7 +187,7 @@ open_node(const char *home, struct server *server)
     struct diag diag = {0};
     struct node *node = NULL;
     if (node_open(home, &node, &diag) != STATUS_OK) {
-        print_diag(&diag);
+        diag_print(&diag, PROGRAM);
         return strcmp(diag.sqlstate, SQLSTATE_CONFIG_FILE_ERROR) == 0 ? EXIT_CONFIG : EXIT_OPEN;
     }
     pthread_mutex_lock(&server->mu);
@@ -185,6 +199,19 @@ open_node(const char *home, struct server *server)
     return EXIT_OK;
 }
 
+/* The process keeps its id, so a service manager sees no restart. Returns if the server was
+ * told to stop meanwhile. */
+static void
+make_way(struct server *server)
+{
+    pthread_mutex_lock(&server->mu);
+    if (!server->stop) {
+        installed_exec(server->home, server->argv);
+        _exit(EXIT_GENERAL);
+    }
+    pthread_mutex_unlock(&server->mu);
+}
+
 /* Until the node is to stop, for good or to be opened anew. */
 static enum node_end
 run_node(struct server *server)
@@ -194,6 +221,9 @@ run_node(struct server *server)
     if (end == NODE_DAMAGED) {
         node_leave_clients(node);
         fprintf(stderr, "rusty-db-server: ended by a fault, see logs/rustydb.log\n");
+        if (node_fault(node)->status == STATUS_UNSUPPORTED) { /* it names the version needed */
+            diag_print(node_fault(node), PROGRAM);
+        }
         _exit(EXIT_GENERAL); /* nothing that is left could make it better */
     }
     if (end == NODE_STOPS) {
@@ -202,7 +232,11 @@ run_node(struct server *server)
     pthread_mutex_lock(&server->mu);
     server->node = NULL;
     pthread_mutex_unlock(&server->mu);
-    if (!node_close(node)) { /* not through what its threads still use */
+    bool is_closed = node_close(node);
+    if (end == NODE_RESTARTS) {
+        make_way(server);
+    }
+    if (!is_closed) { /* not through what its threads still use */
         if (end == NODE_RENEWED) {
             (void)execv("/proc/self/exe", server->argv);
             fprintf(stderr, "rusty-db-server: cannot begin anew: %s\n", strerror(errno));
@@ -216,10 +250,14 @@ run_node(struct server *server)
 static int
 serve(const char *home, char **argv)
 {
+    if (installed_other_is_chosen(home)) {
+        installed_exec(home, argv); /* if that version is gone, this one tries */
+    }
     struct server *server = calloc(1, sizeof(*server)); /* the taker's until the very end */
     if (server == NULL || pthread_mutex_init(&server->mu, NULL) != 0) {
         return EXIT_GENERAL;
     }
+    server->home = home;
     server->argv = argv;
     raise_file_limit();
     signal(SIGPIPE, SIG_IGN);
@@ -245,15 +283,19 @@ serve(const char *home, char **argv)
 int
 main(int argc, char **argv)
 {
-    static const struct option options[] = {
-        {"home", required_argument, NULL, 'H'}, {"check-config", no_argument, NULL, 'c'},
-        {"foreground", no_argument, NULL, 'f'}, {"version", no_argument, NULL, 'v'},
-        {"help", no_argument, NULL, '?'},       {NULL, 0, NULL, 0}};
+    static const struct option options[] = {{"home", required_argument, NULL, 'H'},
+                                            {"check-config", no_argument, NULL, 'c'},
+                                            {"foreground", no_argument, NULL, 'f'},
+                                            {"version", no_argument, NULL, 'v'},
+                                            {"check-upgrade", required_argument, NULL, 'u'},
+                                            {"help", no_argument, NULL, '?'},
+                                            {NULL, 0, NULL, 0}};
     /* Larger pieces go back to the machine when they are freed. By itself malloc() would keep
      * ever larger ones, and the node would hold more than its clients do. */
     (void)mallopt(M_MMAP_THRESHOLD, PIECE_BYTES_KEPT);
     (void)mallopt(M_TRIM_THRESHOLD, 4 * PIECE_BYTES_KEPT);
     const char *home = getenv("RUSTYDB_HOME");
+    const char *cluster_version = NULL;
     bool check_only = false;
     for (int option = 0; (option = getopt_long(argc, argv, "", options, NULL)) != -1;) {
         switch (option) {
@@ -263,11 +305,13 @@ main(int argc, char **argv)
         case 'c':
             check_only = true;
             break;
+        case 'u':
+            cluster_version = optarg;
+            break;
         case 'f':
             break;
         case 'v':
-            printf("rusty-db-server %s\n", RUSTYDB_VERSION);
-            return EXIT_OK;
+            return print_version();
         default:
             return usage(optopt == 0 && argc > 1 && strcmp(argv[argc - 1], "--help") == 0
                              ? stdout
@@ -278,5 +322,8 @@ main(int argc, char **argv)
         return usage(stderr);
     }
     home = home == NULL || home[0] == '\0' ? "/var/lib/rustydb/instances/default" : home;
+    if (cluster_version != NULL) {
+        return check_upgrade(home, cluster_version);
+    }
     return check_only ? check_config(home) : serve(home, argv);
 }

@@ -7,17 +7,20 @@
 #include "node/node.h"
 #include "base/errors.h"
 #include "base/net.h"
+#include "base/release.h"
 #include "base/side_call.h"
 #include "base/thread.h"
 #include "node/certificate.h"
 #include "node/data_key.h"
 #include "node/node_internal.h"
 #include "node/operate/operate.h"
+#include "node/operate/upgrade.h"
 #include "node/peer_calls.h"
 #include "node/rest/rest.h"
 #include "node/secret.h"
 #include "node/seeds.h"
 #include "sql/exec/key_program.h"
+#include "storage/page/pages_versions.h"
 
 #include <errno.h>
 #include <stdatomic.h>
@@ -56,16 +59,34 @@ node_request_renewal(struct node *node, const char *reason)
     mutex_unlock(&node->stop_mu);
 }
 
+void
+node_request_restart(struct node *node)
+{
+    cluster_note_trouble(node->cluster, TROUBLE_STOPPING, true);
+    mutex_lock(&node->stop_mu);
+    atomic_store(&node->restarts, true);
+    cond_broadcast(&node->stop_cond);
+    mutex_unlock(&node->stop_mu);
+}
+
+const struct diag *
+node_fault(const struct node *node)
+{
+    return &node->fault;
+}
+
 enum node_end
 node_wait(struct node *node)
 {
     mutex_lock(&node->stop_mu);
-    while (!node->stop_requested && !node->damaged && !node->renewed) {
+    while (!node->stop_requested && !node->damaged && !node->renewed &&
+           !atomic_load(&node->restarts)) {
         cond_wait(&node->stop_cond, &node->stop_mu);
     }
-    enum node_end end = node->damaged          ? NODE_DAMAGED
-                        : node->stop_requested ? NODE_STOPS
-                                               : NODE_RENEWED;
+    enum node_end end = node->damaged                  ? NODE_DAMAGED
+                        : node->stop_requested         ? NODE_STOPS
+                        : atomic_load(&node->restarts) ? NODE_RESTARTS
+                                                       : NODE_RENEWED;
     mutex_unlock(&node->stop_mu);
     return end;
 }
@@ -180,6 +201,9 @@ open_store(struct node *node, struct diag *diag)
                                     .damage_arg = node,
                                     .key_programs = &sql_key_programs};
     TRY(store_open(&options, &node->store, diag));
+    if (store_applied_commit_time_us(node->store) != 0) { /* else the log will tell */
+        TRY(release_check_cluster(pages_versions(store_pages(node->store)).cluster, diag));
+    }
     store_set_propose(node->store, node_propose, node);
     uint64_t position;
     struct hash128 hash;
@@ -219,12 +243,13 @@ open_cluster(struct node *node, struct diag *diag)
                     "no [clustering] secret_file is set: whoever can reach the peer ports of "
                     "this machine can speak as a member");
     }
+    struct release_text version = release_text(this_release.version);
     struct cluster_options options = {
         .env = &node->env,
         .data_dir = settings->paths_data_dir,
         .cluster_name = settings->clustering_cluster_name,
         .node_name = settings->instance_name,
-        .version = RUSTYDB_VERSION,
+        .version = version.text,
         .secret = node->secret,
         .listen_host = settings->server_listen_host,
         .peer_port = (uint16_t)settings->clustering_listen_port,
@@ -246,6 +271,7 @@ open_cluster(struct node *node, struct diag *diag)
     };
     TRY(cluster_open(&options, &node->cluster, diag));
     cluster_on_request(node->cluster, peer_calls_dispatch, node);
+    node_tell_versions(node);
     history_open(node);
     return STATUS_OK;
 }
@@ -395,7 +421,7 @@ node_open_in(const struct node_world *world, const char *home, struct node **nod
         return status;
     }
     log_info(&node->log, "node", "RustyDB %s serves SQL on %s:%lld, REST on %lld",
-             RUSTYDB_VERSION, node->settings.server_listen_host,
+             release_text(this_release.version).text, node->settings.server_listen_host,
              (long long)node->settings.server_listen_port,
              (long long)node->settings.server_api_port);
     node->world = NULL;
@@ -471,6 +497,9 @@ node_close(struct node *node)
     log_info(&node->log, "node", "stopping");
     cluster_note_trouble(node->cluster, TROUBLE_STOPPING, true);
     switchover_away(node, "it is being stopped");
+    if (atomic_load(&node->restarts)) {
+        upgrade_drain(node);
+    }
     if (!end_work(node)) {
         log_warning(&node->log, "node", "stopped, though a statement has not ended");
         return false;

@@ -36,9 +36,11 @@ MUST_CHECK bool node_close(struct node *node);
 /* Opens the log files anew, and takes over what of the configuration may change meanwhile. */
 void node_reload(struct node *node);
 /* Sleeps until one of them: node_request_stop(); damage; a checkpoint of another member has
- * come, with which the node is to be closed and opened again. */
-enum node_end { NODE_STOPS, NODE_DAMAGED, NODE_RENEWED };
+ * come, with which the node is to be closed and opened again; an upgrade, for which it is to
+ * be closed so that another binary can take its place (installed.h). */
+enum node_end { NODE_STOPS, NODE_DAMAGED, NODE_RENEWED, NODE_RESTARTS };
 enum node_end node_wait(struct node *node);
+const struct diag *node_fault(const struct node *node); /* why it was NODE_DAMAGED */
 /* Before the process of a damaged node ends: statements in work get their answer (the one that
  * met the damage says which), all clients 57P01. Takes a fifth of a second at most. */
 void node_leave_clients(struct node *node);

@@ -1,8 +1,10 @@
 /* node_host.c: what the node lends to sql (commits, reads, upkeep) and to cluster (apply).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/release.h"
 #include "node/node_internal.h"
 #include "node/operate/history.h"
+#include "storage/page/pages_versions.h"
 
 #include <stdatomic.h>
 
@@ -21,11 +23,19 @@ apply(void *arg, uint64_t index, uint64_t term, struct slice bytes, struct diag 
     return STATUS_OK;
 }
 
+void
+node_tell_versions(struct node *node)
+{
+    struct pages_versions versions = pages_versions(store_pages(node->store));
+    cluster_note_versions(node->cluster, versions.cluster, versions.page_format);
+}
+
 static void
 applied(void *arg, uint64_t index)
 {
     struct node *node = arg;
     cluster_note_commit_time(node->cluster, store_applied_commit_time_us(node->store));
+    node_tell_versions(node);
     applied_waits_wake(&node->applied_waits, index);
     if (store_fill_wanted(node->store)) {
         upkeep_want_fill(node);
@@ -60,9 +70,14 @@ damaged(void *arg, const struct diag *diag)
 {
     struct node *node = arg;
     log_error(&node->log, "node", "%s: %s %s",
-              diag->status == STATUS_LIMIT ? "cannot go on, ends" : "damaged, stops serving",
+              diag->status == STATUS_LIMIT || diag->status == STATUS_UNSUPPORTED
+                  ? "cannot go on, ends"
+                  : "damaged, stops serving",
               diag->message, diag->detail);
     mutex_lock(&node->stop_mu);
+    if (!node->damaged) {
+        node->fault = *diag;
+    }
     node->damaged = true;
     cond_broadcast(&node->stop_cond);
     mutex_unlock(&node->stop_mu);
@@ -147,8 +162,8 @@ confirm_term(void *host_arg, struct waiter *waiter, uint64_t term, struct diag *
 static const char *
 server_version(void *host_arg)
 {
-    UNUSED(host_arg);
-    return "15.0 (RustyDB " RUSTYDB_VERSION ")";
+    const struct node *node = host_arg;
+    return node->server_version;
 }
 
 static void
@@ -165,6 +180,8 @@ audit_statement(void *host_arg, const struct audited_statement *statement)
 void
 node_host_init(struct node *node)
 {
+    node->server_version = arena_printf(&node->arena, "15.0 (RustyDB %s)",
+                                        release_text(this_release.version).text);
     node->host = (struct sql_host){.propose_commit = propose_commit,
                                    .reads_at_once = node_reads_at_once,
                                    .confirm_term = confirm_term,

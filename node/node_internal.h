@@ -59,6 +59,7 @@ struct node {
     struct store *store;
     struct sql_engine *engine;
     struct sql_host host;
+    const char *server_version; /* as SHOW has it */
     struct clients clients;
     struct logins logins;
     struct slice secret;                /* of the cluster; may be empty */
@@ -75,6 +76,8 @@ struct node {
     struct history *history;
     bool clients_made, upkeep_runs, cluster_runs; /* how far node_open() came */
     _Atomic(bool) switching;                      /* a switchover is under way: one at a time */
+    _Atomic(bool) upgrading;                      /* a step of an upgrade is under way here */
+    _Atomic(bool) restarts;                       /* as another version; set under stop_mu */
     bool disk_is_low;                             /* upkeep thread */
     int64_t away_ns;         /* upkeep thread: when it last tried to hand the role over */
     int64_t expiry_warned_s; /* upkeep thread: when it last warned of the certificate */
@@ -90,14 +93,18 @@ struct node {
     struct cond stop_cond;
     /* guarded by stop_mu */
     bool stop_requested, damaged, renewed; /* renewed: to be opened anew, with other data */
+    struct diag fault;                     /* set once, with `damaged` */
 };
 
 /* ---- node.c ---- */
 /* Asks that the node be closed, without a checkpoint, and opened again. Any thread. */
 void node_request_renewal(struct node *node, const char *reason);
+/* Asks that the node be closed, so that the binary of HOME/current takes its place. */
+void node_request_restart(struct node *node);
 
 /* ---- node_host.c: sql's and cluster's tables of functions ---- */
 void node_host_init(struct node *node);
+void node_tell_versions(struct node *node); /* of the store, to the cluster */
 extern const struct apply_ops node_apply_ops;
 void node_store_damaged(void *node, const struct diag *diag); /* store_options.on_damage */
 enum status node_propose(void *arg, enum entry_kind kind, struct slice payload,
@@ -163,6 +170,7 @@ struct switchover_request {
     const char *user;   /* who asks; NULL: the node itself */
     const char *reason; /* of the node itself; may be NULL */
     bool dry_run;
+    bool allows_older; /* the target may run an older binary than the primary */
 };
 /* Hands the primary role over; blocks. `report_out` (of `report_size`) gets a sentence in any
  * case. Thread: HTTP. */
@@ -192,3 +200,5 @@ unsigned descriptors_for_clients(const struct settings *settings);
 int64_t disk_look(struct node *node);
 /* May more of a fetched checkpoint be written? Half the reserve stays, for log and votes. */
 bool disk_takes_checkpoint(const struct node *node);
+/* Bytes that must be freed so that a last checkpoint fits besides the reserve; 0: it fits. */
+uint64_t disk_lacks_for_restart(const struct node *node);

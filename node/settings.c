@@ -385,6 +385,7 @@ settings_parse(const char *home, const char *name, struct slice text, struct are
     }
     TRY(check_whole(settings_out, name, diag));
     settings_out->paths_data_dir = below_home(home, settings_out->paths_data_dir, arena);
+    settings_out->paths_install_dir = below_home(home, settings_out->paths_install_dir, arena);
     settings_out->paths_logs_dir = below_home(home, settings_out->paths_logs_dir, arena);
     settings_out->paths_run_dir = below_home(home, settings_out->paths_run_dir, arena);
     const char *conf = below_home(home, "conf", arena);
@@ -407,6 +408,13 @@ settings_load(struct vfs *vfs, const char *home, struct arena *arena,
               struct settings *settings_out, struct diag *diag)
 {
     const char *path = arena_printf(arena, "%s/conf/rustydb.toml", home);
+    return settings_load_file(vfs, home, path, arena, settings_out, diag);
+}
+
+enum status
+settings_load_file(struct vfs *vfs, const char *home, const char *path, struct arena *arena,
+                   struct settings *settings_out, struct diag *diag)
+{
     struct vfs_file *file = NULL;
     uint64_t size = 0;
     TRY(vfs_open(vfs, path, VFS_READ, &file, diag));

@@ -47,6 +47,10 @@ void settings_describe(const struct settings *settings, struct buf *text_out);
 /* Reads `home`/conf/rustydb.toml. */
 MUST_CHECK enum status settings_load(struct vfs *vfs, const char *home, struct arena *arena,
                                      struct settings *settings_out, struct diag *diag);
+/* The same of a file that may lie elsewhere. */
+MUST_CHECK enum status settings_load_file(struct vfs *vfs, const char *home, const char *path,
+                                          struct arena *arena, struct settings *settings_out,
+                                          struct diag *diag);
 /* The same of a text, for --check-config and tests; `name` is for messages. */
 MUST_CHECK enum status settings_parse(const char *home, const char *name, struct slice text,
                                       struct arena *arena, struct settings *settings_out,

@@ -8,6 +8,7 @@
  * other primary can exist beside it; or this node is deposed, and they go to whoever comes.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/release.h"
 #include "base/thread.h"
 #include "node/node_internal.h"
 #include "node/operate/history.h"
@@ -38,6 +39,12 @@ refuse(struct diag *diag, const char *name, const char *what)
                      "node \"%s\" %s", name, what);
 }
 
+static bool
+is_older(const struct member_state *member)
+{
+    return release_parse(member->version) < this_release.version;
+}
+
 static enum status
 check_target(struct node *node, const struct switchover_request *request, struct diag *diag)
 {
@@ -65,7 +72,20 @@ check_target(struct node *node, const struct switchover_request *request, struct
         diag_hint(diag, "First run `rusty-db-cluster promote %s`.", request->to);
         return STATUS_INVALID;
     }
-    return target->connected ? STATUS_OK : refuse(diag, request->to, "cannot be reached");
+    if (!target->connected) {
+        return refuse(diag, request->to, "cannot be reached");
+    }
+    if (is_older(target) && !request->allows_older) {
+        refuse(diag, request->to, "runs an older version than the primary");
+        diag_detail(diag, "It runs %s, and the primary %s.", target->version,
+                    release_text(this_release.version).text);
+        diag_hint(diag,
+                  "Upgrade it first. For a rollback, run `rusty-db-cluster switchover --from "
+                  "%s --to %s --allow-older`.",
+                  self, request->to);
+        return STATUS_INVALID;
+    }
+    return STATUS_OK;
 }
 
 static enum status
@@ -85,17 +105,6 @@ wait_for_catch_up(struct node *node, const char *name, struct diag *diag)
         }
         thread_sleep_us(POLL_US);
     }
-}
-
-/* True when every session came to rest. */
-static bool
-drain(struct node *node, double seconds)
-{
-    int64_t deadline_ms = now_ms(node) + (int64_t)(seconds * 1000);
-    while (hold_active_count(node) > 0 && now_ms(node) < deadline_ms) {
-        thread_sleep_us(POLL_US);
-    }
-    return hold_active_count(node) == 0;
 }
 
 /* The transfer's end, told by the cluster loop to a thread that polls for it. */
@@ -191,7 +200,7 @@ hand_over(struct node *node, const struct switchover_request *request, bool *dra
 {
     uint64_t term = atomic_load(&node->leader_term);
     hold_close(node);
-    *drained_out = drain(node, request->drain_seconds);
+    *drained_out = hold_drain(node, request->drain_seconds);
     if (!*drained_out) {
         store_refuse_writers(node->store); /* what still runs gets 40001 */
     }
@@ -207,10 +216,17 @@ hand_over(struct node *node, const struct switchover_request *request, bool *dra
     return status;
 }
 
-/* The voter within reach that has no trouble and is hardly late; of several the one that has
- * applied most. */
 static bool
-find_successor(struct node *node, char *name_out)
+is_better(const struct member_state *member, const struct member_state *best)
+{
+    return is_older(member) != is_older(best) ? is_older(best)
+                                              : member->applied_index > best->applied_index;
+}
+
+/* The voter within reach that has no trouble and is hardly late; of several one that is not
+ * older than this node, and then the one that has applied most. */
+static bool
+find_successor(struct node *node, bool allows_older, char *name_out)
 {
     struct cluster_state state;
     const struct member_state *best = NULL;
@@ -219,9 +235,9 @@ find_successor(struct node *node, char *name_out)
         const struct member_state *member = &state.members[i];
         bool able =
             !member->self && member->member.voter && member->connected && !member->expelled &&
-            member->trouble == 0 &&
+            member->trouble == 0 && (allows_older || !is_older(member)) &&
             member_behind_ns(&state, member, clock_monotonic_ns(node->env.clock)) < NEAR_NS;
-        if (able && (best == NULL || member->applied_index > best->applied_index)) {
+        if (able && (best == NULL || is_better(member, best))) {
             best = member;
         }
     }
@@ -239,7 +255,7 @@ check(struct node *node, const struct switchover_request *request, struct diag *
     if (status == STATUS_OK) {
         status = wait_for_catch_up(node, request->to, diag);
     }
-    if (status != STATUS_OK && node_is_primary(node) && find_successor(node, other)) {
+    if (status != STATUS_OK && node_is_primary(node) && find_successor(node, false, other)) {
         diag_hint(diag, "`rusty-db-cluster switchover --from %s --to %s` would work.",
                   request->from, other);
     }
@@ -313,14 +329,15 @@ switchover_run(struct node *node, const struct switchover_request *request, char
 void
 switchover_away(struct node *node, const char *reason)
 {
-    struct switchover_request request = {.drain_seconds = AWAY_DRAIN_SECONDS, .reason = reason};
+    struct switchover_request request = {
+        .drain_seconds = AWAY_DRAIN_SECONDS, .reason = reason, .allows_older = true};
     struct diag diag = {0};
     char report[256];
-    if (!node_is_primary(node) || !find_successor(node, request.to)) {
+    if (!node_is_primary(node) || !find_successor(node, true, request.to)) {
         return;
     }
     thread_sleep_us(TOLD_MS * 1000);
-    if (!find_successor(node, request.to)) {
+    if (!find_successor(node, true, request.to)) {
         return; /* the others are being stopped, too */
     }
     snprintf(request.from, sizeof(request.from), "%s", node->settings.instance_name);

@@ -6,6 +6,7 @@
 #include "node/certificate.h"
 #include "node/node_internal.h"
 #include "node/operate/operate.h"
+#include "node/operate/upgrade.h"
 
 #include <malloc.h>
 #include <stdatomic.h>
@@ -145,7 +146,11 @@ bootstrap(struct node *node, struct waiter *waiter)
     if (!node_is_primary(node)) {
         return true; /* the new primary does it */
     }
-    enum status status = sql_engine_bootstrap(node->engine, waiter, &diag);
+    enum status status =
+        sql_engine_ready(node->engine) ? STATUS_OK : upgrade_found(node, waiter, &diag);
+    if (status == STATUS_OK) {
+        status = sql_engine_bootstrap(node->engine, waiter, &diag);
+    }
     if (status != STATUS_OK && status != STATUS_CANCELLED) {
         log_warning(&node->log, "sql", "writing the catalogs will be tried again: %s",
                     diag.message);

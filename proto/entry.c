@@ -1,8 +1,8 @@
 /* entry.c: see entry.h and docs/format/entry.md. SPDX-License-Identifier: Apache-2.0 */
 #include "proto/entry.h"
 
-#include "base/crc.h"
 #include "base/errors.h"
+#include "base/release.h"
 #include "proto/entry.pb-c.h"
 
 #include <inttypes.h>
@@ -13,20 +13,29 @@
 /* ---- envelope ---- */
 
 void
-entry_encode(struct buf *out, enum entry_kind kind, struct slice payload)
+entry_encode_for(struct buf *out, uint32_t cluster_version, enum entry_kind kind,
+                 struct slice payload)
 {
+    const struct release_format *format =
+        release_format_at(this_release.entry_formats, cluster_version);
     ASSERT(payload.size <= ENTRY_BYTES_MAX);
     Rustydb__Proto__EntryHeader header = RUSTYDB__PROTO__ENTRY_HEADER__INIT;
-    header.version = ENTRY_VERSION;
-    header.min_reader = 1;
+    header.version = format->number;
+    header.min_reader = format->number;
     header.kind = (uint32_t)kind;
-    header.payload_crc32c = crc32c(0, payload.data, payload.size);
+    header.payload_crc32c = format->checksum(payload.data, payload.size);
     uint8_t *at = buf_reserve(out, 1 + HEADER_BYTES_MAX + payload.size);
     size_t size = rustydb__proto__entry_header__pack(&header, at + 1);
     ASSERT(size <= HEADER_BYTES_MAX);
     at[0] = (uint8_t)size;
     out->size += 1 + size;
     buf_append(out, payload.data, payload.size);
+}
+
+void
+entry_encode(struct buf *out, enum entry_kind kind, struct slice payload)
+{
+    entry_encode_for(out, RELEASE_FIRST, kind, payload);
 }
 
 /* protobuf-c takes memory for a message of a known small size: a piece of the stack will do. */
@@ -79,14 +88,16 @@ entry_decode(struct slice bytes, struct entry_view *view_out, struct diag *diag)
     }
     struct slice payload =
         slice_make(bytes.data + 1 + header_size, bytes.size - 1 - header_size);
-    if (header->payload_crc32c != crc32c(0, payload.data, payload.size)) {
-        return corrupt(diag, "wrong checksum");
-    }
-    if (header->min_reader > ENTRY_VERSION) {
+    const struct release_format *format =
+        release_format_find(this_release.entry_formats, header->min_reader);
+    if (format == NULL) {
         return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "log entry needs a reader of entry version %" PRIu32
                          ", this node reads version %d",
-                         header->min_reader, ENTRY_VERSION);
+                         header->min_reader, this_release.entry_formats->number);
+    }
+    if (header->payload_crc32c != format->checksum(payload.data, payload.size)) {
+        return corrupt(diag, "wrong checksum");
     }
     if (header->kind < ENTRY_TXNS || header->kind > ENTRY_UPGRADE) {
         return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
@@ -372,4 +383,21 @@ sequence_mark_decode(struct reader *reader, struct sequence_mark *mark_out, stru
     }
     *mark_out = (struct sequence_mark){.object = object, .value = value, .called = called == 1};
     return STATUS_OK;
+}
+
+/* ---- upgrades ---- */
+
+void
+upgrade_entry_encode(struct buf *out, uint32_t cluster_version)
+{
+    buf_u32(out, cluster_version);
+}
+
+enum status
+upgrade_entry_decode(struct slice payload, uint32_t *cluster_version_out, struct diag *diag)
+{
+    struct reader reader = reader_make(payload);
+    *cluster_version_out = read_u32(&reader);
+    return reader.failed ? corrupt(diag, "an upgrade names no version")
+                         : release_check_reads(*cluster_version_out, "the cluster", diag);
 }

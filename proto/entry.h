@@ -2,8 +2,8 @@
  *
  * Promises: encode and decode are inverse; a decoder reads any bytes without harm and answers
  *           STATUS_CORRUPT (bad checksum, short, unknown number where none may be) or
- *           STATUS_UNSUPPORTED (min_reader above ENTRY_VERSION: the message says which version
- *           is needed). Kind and effect numbers are never reused.
+ *           STATUS_UNSUPPORTED (a format that this release does not know: the message says
+ *           which). Kind and effect numbers are never reused.
  * Does not: know what a tuple or an index definition holds: bytes to this file.
  * Layout:   envelope = u8 header size | EntryHeader (proto/entry.proto: version, min_reader,
  *           kind, crc32c of the payload) | payload.
@@ -16,7 +16,6 @@
 #include "base/status.h"
 #include "proto/ids.h"
 
-#define ENTRY_VERSION 1
 #define ENTRY_BYTES_MAX ((size_t)1 << 20) /* payload of one entry */
 
 enum entry_kind {
@@ -26,7 +25,7 @@ enum entry_kind {
     ENTRY_SEQUENCE = 4,  /* raises the reserved mark of sequences */
     ENTRY_MEMBERSHIP = 5,
     ENTRY_TERM_START = 6,
-    ENTRY_UPGRADE = 7,
+    ENTRY_UPGRADE = 7, /* raises the cluster version */
 };
 
 struct entry_view {
@@ -35,7 +34,10 @@ struct entry_view {
     struct slice payload; /* borrowed from the bytes decoded */
 };
 
-void entry_encode(struct buf *out, enum entry_kind kind, struct slice payload);
+/* In the newest format that all binaries of a cluster of that version read. */
+void entry_encode_for(struct buf *out, uint32_t cluster_version, enum entry_kind kind,
+                      struct slice payload);
+void entry_encode(struct buf *out, enum entry_kind kind, struct slice payload); /* format 1 */
 MUST_CHECK enum status entry_decode(struct slice bytes, struct entry_view *view_out,
                                     struct diag *diag);
 
@@ -110,3 +112,9 @@ void sequence_mark_encode(struct buf *out, const struct sequence_mark *mark);
 /* STATUS_NOT_FOUND at the end of the reader. */
 MUST_CHECK enum status sequence_mark_decode(struct reader *reader,
                                             struct sequence_mark *mark_out, struct diag *diag);
+
+/* ENTRY_UPGRADE payload: the new cluster version (base/release.h). The decoder answers
+ * STATUS_UNSUPPORTED if this binary is older. */
+void upgrade_entry_encode(struct buf *out, uint32_t cluster_version);
+MUST_CHECK enum status upgrade_entry_decode(struct slice payload, uint32_t *cluster_version_out,
+                                            struct diag *diag);

@@ -16,6 +16,7 @@
 #include "base/fault.h"
 #include "base/log.h"
 #include "base/thread.h"
+#include "storage/page/pages_versions.h"
 
 #include <inttypes.h>
 
@@ -148,9 +149,10 @@ prepare(struct store *store, struct slice bytes, struct diag *diag)
     case ENTRY_SEQUENCE:
         a->sequence_marks = view.payload;
         return check_marks(view.payload, diag);
+    case ENTRY_UPGRADE:
+        return upgrade_entry_decode(view.payload, &a->cluster_version, diag);
     case ENTRY_MEMBERSHIP:
     case ENTRY_TERM_START:
-    case ENTRY_UPGRADE:
         return STATUS_OK; /* the node's to act upon */
     }
     return STATUS_OK;
@@ -162,6 +164,7 @@ reset(struct apply_scratch *a)
     a->entry.xid.v = 0;
     a->entry.delta_count = a->mine_count = a->gtid_count = 0;
     a->commit_time_us = 0;
+    a->cluster_version = 0;
     a->sequence_marks = slice_make(NULL, 0);
     a->has_part = a->drops_part = a->new_term = false;
     ASSERT(a->entry.ddl.count == 0);
@@ -347,6 +350,7 @@ one_step(struct store *store, uint64_t index, uint64_t term) NO_THREAD_SAFETY_AN
     struct entry_scope scope = scope_of(a);
     gate_enter(store->pages);
     raise_sequences(store, a->sequence_marks);
+    pages_raise_cluster_version(store->pages, a->cluster_version);
     if (scope.ddl) {
         mutex_lock(&store->objects.mu);
     }

@@ -41,6 +41,7 @@ struct apply_scratch {
     uint64_t *rolled_back; /* sorted; of the record in hand */
     size_t rolled_back_count, rolled_back_capacity;
     int64_t commit_time_us;
+    uint32_t cluster_version; /* 0: it stays */
     struct slice sequence_marks;
     struct gtid part_of, dropped_part;
     bool has_part, drops_part, new_term;

@@ -9,6 +9,7 @@
 #include "base/errors.h"
 #include "base/lock.h"
 #include "base/log.h"
+#include "base/release.h"
 #include "base/thread.h"
 #include "cluster/resync/line.h"
 
@@ -119,7 +120,7 @@ open_source(struct giver *giver, struct checkpoint_position *position,
 }
 
 static enum status
-begin(struct giver *giver, struct diag *diag)
+begin(struct giver *giver, uint32_t binary_version, struct diag *diag)
 {
     struct checkpoint_position position;
     struct membership membership;
@@ -128,6 +129,11 @@ begin(struct giver *giver, struct diag *diag)
     struct buf head = BUF_EMPTY, members = BUF_EMPTY, past = BUF_EMPTY;
     ASSERT(giver->source == NULL);
     enum status status = open_source(giver, &position, &membership, &term, &head, &why);
+    if (status == STATUS_OK && position.reader_version > MAX(binary_version, RELEASE_FIRST)) {
+        status = diag_fail(&why, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                           "its checkpoint needs RustyDB %s or newer",
+                           release_text(position.reader_version).text);
+    }
     if (status != STATUS_OK) {
         buf_deinit(&head);
         return refuse(giver, &why, diag);
@@ -202,7 +208,7 @@ answer(struct giver *giver, const struct peer_message *question, struct diag *di
 {
     bool begun = giver->source != NULL;
     if (question->kind == PEER_FETCH && question->number == PEER_FETCH_BEGIN && !begun) {
-        return begin(giver, diag);
+        return begin(giver, question->binary_version, diag);
     }
     if (question->kind == PEER_FETCH && question->number == PEER_FETCH_PAGES && begun) {
         return send_pages(giver, question->payload, diag);

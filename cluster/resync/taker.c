@@ -8,6 +8,7 @@
 #include "base/codec.h"
 #include "base/errors.h"
 #include "base/log.h"
+#include "base/release.h"
 #include "base/thread.h"
 #include "base/vfs.h"
 #include "cluster/consensus/core.h"
@@ -152,7 +153,9 @@ ask(struct taker *taker, const struct peer_message *question, int64_t patience_m
 static enum status
 begin(struct taker *taker, struct slice *head, struct diag *diag)
 {
-    struct peer_message question = {.kind = PEER_FETCH, .number = PEER_FETCH_BEGIN}, answer;
+    struct peer_message question = {
+        .kind = PEER_FETCH, .number = PEER_FETCH_BEGIN, .binary_version = this_release.version};
+    struct peer_message answer;
     TRY(ask(taker, &question, BEGIN_MS, &answer, diag));
     struct reader reader = reader_make(answer.payload);
     struct slice members = read_bytes(&reader);

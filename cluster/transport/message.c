@@ -92,6 +92,9 @@ header_fill(Rustydb__Proto__PeerHeader *out, const struct peer_message *message)
     out->first_index = message->first_index;
     out->commit_time_us = message->commit_time_us;
     out->trouble = message->trouble;
+    out->cluster_version = message->cluster_version;
+    out->page_format = message->page_format;
+    out->binary_version = message->binary_version;
     out->needs_index = message->needs_index;
     out->log_bytes = message->log_bytes;
     out->sending = message->sending;
@@ -225,6 +228,9 @@ header_read(const Rustydb__Proto__PeerHeader *header, struct slice payload, stru
                                  .first_index = header->first_index,
                                  .commit_time_us = header->commit_time_us,
                                  .trouble = header->trouble,
+                                 .cluster_version = header->cluster_version,
+                                 .page_format = header->page_format,
+                                 .binary_version = header->binary_version,
                                  .needs_index = header->needs_index,
                                  .log_bytes = header->log_bytes,
                                  .sending = header->sending};

@@ -73,6 +73,7 @@ struct peer_message {
     uint32_t sending;     /* checkpoints, to how many */
     int64_t commit_time_us;
     uint32_t trouble;
+    uint32_t cluster_version, page_format, binary_version;
     struct peer_hello hello;
     struct slice payload; /* request, reply, founding; of a hello: proof.h */
 };

@@ -1,5 +1,6 @@
 /* history.c: see history.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/operate/history.h"
+#include "base/release.h"
 #include "cluster/log/durable_file.h"
 #include "node/peer_calls.h"
 #include "node/views/views.h"
@@ -10,6 +11,7 @@
 #define HISTORY_NAME "history"
 #define HISTORY_MAGIC "RDBHIST1"
 #define TEXT_SIZE 201
+#define RUNS "runs "
 
 enum text { TEXT_KIND, TEXT_SUBJECT, TEXT_WHAT, TEXT_REASON, TEXT_COST, TEXT_COUNT };
 
@@ -166,29 +168,42 @@ history_note_primary(struct node *node, uint64_t term)
     history_note(node, &event);
 }
 
-/* Notes `what` unless it is the subject's newest event of the kind "version". */
+/* Notes the version of this binary, unless that is the node's newest event of this kind. */
 static void
-note_version(struct node *node, const char *subject, const char *what, const char *reason)
+note_version(struct node *node)
 {
     struct history *history = node->history;
-    struct history_event event = {
-        .kind = "version", .subject = subject, .what = what, .reason = "first seen"};
-    bool is_known = false;
+    char what[TEXT_SIZE], reason[TEXT_SIZE] = "first start";
+    struct history_event event = {.kind = "version",
+                                  .subject = node->settings.instance_name,
+                                  .term = this_release.version, /* part of the event's name */
+                                  .what = what,
+                                  .reason = reason};
+    uint32_t before = 0;
     mutex_lock(&history->mu);
     for (unsigned i = 0; i < history->count; i++) {
         const struct record *record = &history->records[i];
         if (strcmp(record->texts[TEXT_KIND], event.kind) == 0 &&
-            strcmp(record->texts[TEXT_SUBJECT], subject) == 0 &&
+            strcmp(record->texts[TEXT_SUBJECT], event.subject) == 0 &&
+            strncmp(record->texts[TEXT_WHAT], RUNS, strlen(RUNS)) == 0 &&
             record->position >= event.position) {
-            is_known = strcmp(record->texts[TEXT_WHAT], what) == 0;
+            before = release_parse(record->texts[TEXT_WHAT] + strlen(RUNS));
             event.position = record->position + 1;
-            event.reason = reason;
         }
     }
     mutex_unlock(&history->mu);
-    if (!is_known) {
-        history_note(node, &event);
+    if (before == this_release.version) {
+        return;
     }
+    snprintf(what, sizeof(what), RUNS "%s", release_text(this_release.version).text);
+    if (before != 0) {
+        snprintf(reason, sizeof(reason), "%s from %s",
+                 before < this_release.version ? "upgrade" : "rollback",
+                 release_text(before).text);
+        event.cost = "its connections were ended";
+        event.pause_ms = -1; /* a pause of writes is an event of the kind "primary" */
+    }
+    history_note(node, &event);
 }
 
 /* ---- keeping ---- */
@@ -215,13 +230,9 @@ void
 history_watch(struct node *node, const struct cluster_state *state)
 {
     uint64_t connected = 0;
+    note_version(node); /* a new data directory learns its past from the others */
     for (unsigned i = 0; i < state->member_count; i++) {
         const struct member_state *member = &state->members[i];
-        char what[TEXT_SIZE];
-        snprintf(what, sizeof(what), "runs %s", member->version);
-        if (member->connected && state->leader) {
-            note_version(node, member->member.name, what, "restarted with another binary");
-        }
         connected += member->connected && member->applied_index != 0
                          ? member->member.id + (uint64_t)member->connected_ns
                          : 0;
@@ -249,6 +260,7 @@ history_open(struct node *node)
     }
     history->is_unsaved = false;
     buf_deinit(&bytes);
+    note_version(node);
 }
 
 void

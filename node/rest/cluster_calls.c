@@ -41,6 +41,7 @@ rest__switchover(struct rest_call *call, struct diag *diag)
     struct switchover_request request = {.drain_seconds =
                                              rest_number(call, "drain_seconds", DRAIN_SECONDS),
                                          .dry_run = rest_flag(call, "dry_run"),
+                                         .allows_older = rest_flag(call, "allow_older"),
                                          .user = call->user};
     char report[DIAG_TEXT_MAX];
     TRY(copy_field(call, "from", request.from, sizeof(request.from), diag));

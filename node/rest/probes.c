@@ -1,6 +1,7 @@
 /* probes.c: the calls by which load balancers and orchestrators judge this node.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/release.h"
 #include "node/rest/rest_internal.h"
 
 #include <stdlib.h>
@@ -102,7 +103,8 @@ rest__health(struct rest_call *call, struct diag *diag)
     json_int_t uptime_s = (clock_monotonic_ns(node->env.clock) - node->started_ns) / 1000000000;
     UNUSED(diag);
     call->code = strcmp(status, "unhealthy") == 0 ? MHD_HTTP_SERVICE_UNAVAILABLE : MHD_HTTP_OK;
-    call->answer = json_pack("{s:s, s:s, s:I}", "status", status, "version", RUSTYDB_VERSION,
-                             "uptime_seconds", uptime_s);
+    call->answer =
+        json_pack("{s:s, s:s, s:I}", "status", status, "version",
+                  release_text(this_release.version).text, "uptime_seconds", uptime_s);
     return STATUS_OK;
 }

@@ -1,6 +1,7 @@
 /* members.c: views of the cluster: the same rows on every node, NULL where this one cannot
  * know.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/release.h"
 #include "base/tls.h"
 #include "node/views/views.h"
 
@@ -42,7 +43,8 @@ health(const struct view_of_member *view, const struct cluster_state *cluster)
         return "unhealthy";
     }
     bool lags = view->lag_seconds > LAGGING_SECONDS;
-    bool hampered = (view->state->trouble & (TROUBLE_DISK | TROUBLE_APPLY)) != 0;
+    bool hampered =
+        (view->state->trouble & (TROUBLE_DISK | TROUBLE_APPLY | TROUBLE_STOPPING)) != 0;
     return lags || hampered || cluster->leader_id == 0 ? "degraded" : "healthy";
 }
 
@@ -123,6 +125,10 @@ fill_cluster_node(struct view_writer *out, const struct view_of_member *view,
                   arena_printf(out->cx->arena, TLS_CLUSTER_ID_FORMAT, cluster->cluster_id));
     view_put_text(out, member_site(&state->member));
     view_put_int(out, state->member.peer_port);
+    struct release_text version = release_text(state->cluster_version);
+    view_put_text(out, state->cluster_version == 0 ? NULL : version.text);
+    view_put(out,
+             (struct value){.is_null = state->page_format == 0, .i64 = state->page_format});
 }
 
 static enum status
@@ -136,7 +142,7 @@ const struct view_definition cluster_nodes_view = {
         "node_name text, version text, status text, node_id text, role text, last_heartbeat "
         "timestamptz, replication_lag_seconds float8, membership text, sql_port int8, "
         "log_position int8, applied_position int8, api_port int8, host text, cluster_id text, "
-        "site text, peer_port int8",
+        "site text, peer_port int8, cluster_version text, page_format int8",
     .rows = cluster_nodes_rows,
 };
 

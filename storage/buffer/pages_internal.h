@@ -63,6 +63,9 @@ struct pages {
     uint32_t aside_max; /* beyond it writers write some out when they leave the gate */
     struct staging *staging;
     _Atomic(uint64_t) read_count, write_count, checkpoint_count;
+    _Atomic(uint32_t) cluster_version, reader_version; /* see pages_versions.h */
+    atomic_bool version_rose;                          /* since the last cut */
+    _Atomic(const struct release_format *) format;     /* of pages that are written now */
     /* the checkpoint's: */
     struct root_file root;
     struct root_record record; /* the newest durable one; sequence 0: none */

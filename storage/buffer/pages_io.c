@@ -336,7 +336,8 @@ place(struct pages *pages, struct batch *batch, struct diag *diag)
                          is_zeros(item->copy, pages->page_size), &item->ref.slot, diag);
         item->done = placed == STATUS_OK && !slot_is_stored(item->ref.slot);
         if (slot_is_stored(item->ref.slot)) {
-            item->ref.sum = page_stamp(item->copy, pages->page_size, identity, item->epoch);
+            item->ref.sum = page_stamp(item->copy, pages->page_size,
+                                       atomic_load(&pages->format), identity, item->epoch);
         }
         status = status != STATUS_OK ? status : placed;
     }

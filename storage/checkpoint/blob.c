@@ -28,7 +28,7 @@ write_part(struct pages *pages, struct hidden *hidden, uint32_t i, struct slice 
     TRY(owners_take(&pages->owners, &hidden->extent, &ref.slot, diag));
     memset(image, 0, pages->page_size);
     memcpy(image + PAGE_HEADER_BYTES, part.data, part.size);
-    ref.sum = page_stamp(image, pages->page_size, identity, epoch);
+    ref.sum = page_stamp(image, pages->page_size, atomic_load(&pages->format), identity, epoch);
     *ref_out = ref;
     struct iovec page = {.iov_base = image, .iov_len = pages->page_size};
     atomic_fetch_add(&pages->write_count, 1);
@@ -45,6 +45,9 @@ blob__write(struct pages *pages, struct hidden *hidden, struct slice bytes, stru
     ASSERT(changes != NULL);
     struct staging *staging = pages__borrow_staging(pages);
     size_t changed = 0;
+    if (atomic_load(&pages->format) != page_format_at(pages->record.reader_version)) {
+        before = slice_make(NULL, 0); /* no page stays in the older format */
+    }
     enum status status = STATUS_OK;
     for (uint32_t i = 0; i < count && status == STATUS_OK; i++) {
         struct slice part = part_of(bytes, i, body);

@@ -28,6 +28,7 @@
 struct cut {
     uint64_t applied_index, applied_term, epoch;
     uint32_t next_space_id;
+    struct pages_versions versions;
     struct buf meta, directory;
     struct map_root directory_root, meta_root, bitmap_root; /* of the root that is being made */
     int64_t gate_closed_ns;
@@ -60,6 +61,8 @@ anything_new(struct pages *pages, const struct cut *cut)
     return pages_have_changed(pages) || pages->record.sequence == 0 ||
            cut->applied_index != pages->record.applied_index ||
            cut->applied_term != pages->record.applied_term ||
+           cut->versions.cluster != pages->record.cluster_version ||
+           cut->versions.reader != pages->record.reader_version ||
            !slice_equal(buf_slice(&cut->meta), buf_slice(&pages->meta.bytes));
 }
 
@@ -69,6 +72,7 @@ take_cut(struct pages *pages, checkpoint_cut_fn fill, void *arg, struct cut *cut
     gate_close(pages);
     int64_t closed_at = now_ns(pages);
     fill(arg, &cut->applied_index, &cut->applied_term, &cut->meta);
+    cut->versions = versions__cut(pages);
     cut->changed = anything_new(pages, cut);
     if (cut->changed) {
         spaces_cut(&pages->spaces);
@@ -239,6 +243,8 @@ prepare_root(struct pages *pages, struct cut *cut, struct root_record *record,
         .page_size = pages->page_size,
         .next_space_id = cut->next_space_id,
         .key_id = cipher_key_id(pages->env->cipher),
+        .cluster_version = cut->versions.cluster,
+        .reader_version = cut->versions.reader,
         .directory_bytes = cut->directory.size,
         .meta_bytes = cut->meta.size,
     };

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "storage/buffer/map_cache.h"
+#include "storage/page/pages_versions.h"
 #include "storage/page/root_walk.h"
 
 /* ---- map_merge.c ---- */
@@ -30,6 +31,11 @@ MUST_CHECK enum status blob__write(struct pages *pages, struct hidden *hidden,
 MUST_CHECK enum status blob__read(struct pages *pages, uint32_t space, uint64_t size,
                                   struct page_ref top, struct buf *bytes_out,
                                   struct map_root *root_out, struct diag *diag);
+
+/* ---- pages_versions.c ---- */
+void versions__open(struct pages *pages); /* once the newest root is read, or there is none */
+/* With the gate closed: what the root of this cut records. */
+struct pages_versions versions__cut(struct pages *pages);
 
 /* ---- pins.c ---- */
 /* Reads the list of pinned roots, and marks the slots that only they need. Behind the newest

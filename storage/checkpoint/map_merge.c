@@ -177,8 +177,8 @@ write_page(struct merge *merge, unsigned level, uint32_t number, struct change_l
         return STATUS_OK;
     }
     TRY(owners_take(&pages->owners, merge->extent, &ref.slot, diag));
-    ref.sum =
-        page_stamp(merge->image, pages->page_size, identity_of(merge, level, number), epoch);
+    ref.sum = page_stamp(merge->image, pages->page_size, atomic_load(&pages->format),
+                         identity_of(merge, level, number), epoch);
     struct iovec part = {.iov_base = merge->image, .iov_len = pages->page_size};
     TRY(pages__note(pages, slots_write(&pages->slots, ref.slot, &part, 1, diag), diag));
     atomic_fetch_add(&pages->write_count, 1);

@@ -129,6 +129,7 @@ open_root(struct pages *pages, struct root_info *root_out, struct diag *diag)
 {
     TRY(root_open(&pages->root, pages->env->vfs, pages->dir, pages->page_size, &pages->record,
                   &root_out->found, diag));
+    versions__open(pages);
     if (!root_out->found) {
         return STATUS_OK;
     }
@@ -247,6 +248,6 @@ pages_want_checkpoint(struct pages *pages)
     slots_counts(&pages->slots, &all, &free_count);
     uint64_t needed = all - free_count - MIN(placed, all - free_count);
     return placed > PLACED_ENOUGH || atomic_load(&pages->slots.write_failed) ||
-           slots_have_surplus(&pages->slots) ||
+           slots_have_surplus(&pages->slots) || atomic_load(&pages->version_rose) ||
            placed > MAX(needed / TWICE_SHARE_MAX, TWICE_BYTES_MIN / pages->page_size);
 }

@@ -6,7 +6,6 @@
 #include "storage/page/pages_copy.h"
 #include "base/cipher.h"
 #include "base/codec.h"
-#include "base/crc.h"
 #include "base/env.h"
 #include "base/errors.h"
 #include "storage/checkpoint/checkpoint_internal.h"
@@ -37,7 +36,7 @@ static enum status
 read_sound(struct pages *pages, uint32_t slot, uint8_t *image, struct diag *diag)
 {
     TRY(slots_read(&pages->slots, slot, image, diag));
-    return get_u32(image) == crc32c(0, image + 4, pages->page_size - 4)
+    return get_u32(image) == page_checksum(image, pages->page_size)
                ? STATUS_OK
                : diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
                            "the page in slot %u fails its check", slot);

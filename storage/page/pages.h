@@ -145,7 +145,7 @@ struct page_counts pages_counts_of_thread(void);
 bool pages_have_changed(struct pages *pages);
 /* Much was written since the newest root: where it lies is only in memory, and what it replaces
  * takes room on disk until the next one. Or a write has failed: a checkpoint shows whether that
- * lasts. Or free space waits to go back to the file system. */
+ * lasts. Or free space waits to go back to the file system. Or the cluster version rose. */
 bool pages_want_checkpoint(struct pages *pages);
 
 /* Checks maps, slots and (deep) every page's checksum; false logs the clause that broke. */

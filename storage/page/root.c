@@ -20,6 +20,8 @@
 #define REFS_AT 96u
 #define MIN_READER_AT 132u /* here in every format from 3 on */
 #define KEY_ID_AT 136u
+#define CLUSTER_VERSION_AT 140u
+#define READER_VERSION_AT 144u
 
 enum block_state { BLOCK_UNREADABLE, BLOCK_VOID, BLOCK_LIVE, BLOCK_FOREIGN };
 
@@ -52,8 +54,10 @@ encode(const struct root_record *record, enum block_state state, uint8_t *at)
     page_ref_put(at + REFS_AT + 2 * PAGE_REF_BYTES, record->bitmap);
     put_u16(at + MIN_READER_AT, format);
     put_u32(at + KEY_ID_AT, record->key_id);
-    static_assert(sizeof(RUSTYDB_VERSION) <= WRITER_BYTES, "the version fits");
-    memcpy(at + WRITER_AT, RUSTYDB_VERSION, sizeof(RUSTYDB_VERSION));
+    put_u32(at + CLUSTER_VERSION_AT, record->cluster_version);
+    put_u32(at + READER_VERSION_AT, record->reader_version);
+    static_assert(sizeof(struct release_text) == WRITER_BYTES, "the version fits");
+    memcpy(at + WRITER_AT, release_text(this_release.version).text, WRITER_BYTES);
     put_u32(at + ROOT_BYTES - 4, crc32c(0, at, ROOT_BYTES - 4));
 }
 
@@ -83,6 +87,8 @@ decode(const uint8_t *at)
         .page_size = get_u32(at + 40),
         .next_space_id = get_u32(at + 44),
         .key_id = get_u32(at + KEY_ID_AT),
+        .cluster_version = get_u32(at + CLUSTER_VERSION_AT),
+        .reader_version = get_u32(at + READER_VERSION_AT),
         .directory_bytes = get_u64(at + 48),
         .meta_bytes = get_u64(at + 56),
         .bitmap_bytes = get_u64(at + 64),
@@ -106,7 +112,7 @@ root_record_decode(const uint8_t bytes[ROOT_RECORD_BYTES], struct root_record *r
     struct block block = decode(bytes);
     *record_out = block.record;
     return block.state == BLOCK_LIVE && block.record.sequence > 0
-               ? STATUS_OK
+               ? release_check_reads(block.record.reader_version, "the checkpoint", diag)
                : diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
                            "the record of a checkpoint root cannot be read");
 }
@@ -174,7 +180,8 @@ refuse_foreign(const struct block *blocks, struct diag *diag)
             diag_detail(diag,
                         "The checkpoint was written by RustyDB %s in format %u; this is "
                         "RustyDB %s, which reads format %u.",
-                        blocks[i].writer, blocks[i].format, RUSTYDB_VERSION, ROOT_FORMAT);
+                        blocks[i].writer, blocks[i].format,
+                        release_text(this_release.version).text, ROOT_FORMAT);
             diag_hint(diag, "Start RustyDB %s%s.", blocks[i].writer,
                       blocks[i].format > ROOT_FORMAT ? " or newer" : "");
             return status;
@@ -207,7 +214,7 @@ choose(const struct block *blocks, struct root_record *record_out, bool *found_o
     *found_out = newest != NULL;
     if (newest != NULL && newest->record.sequence > void_sequence) {
         *record_out = newest->record;
-        return STATUS_OK;
+        return release_check_reads(record_out->reader_version, "the data directory", diag);
     }
     if (newest == NULL && void_sequence == 0 && !pair_lost) {
         return STATUS_OK; /* new: no checkpoint was completed yet */

@@ -26,7 +26,8 @@ struct root_record {
     uint64_t sequence, epoch;
     uint64_t applied_index, applied_term;
     uint32_t page_size, next_space_id;
-    uint32_t key_id; /* that the slots are encrypted with; 0: none */
+    uint32_t key_id;                          /* that the slots are encrypted with; 0: none */
+    uint32_t cluster_version, reader_version; /* see pages_versions.h; 0: RELEASE_FIRST */
     uint64_t directory_bytes, meta_bytes, bitmap_bytes; /* of byte strings, stored as pages */
     struct page_ref directory, meta, bitmap;            /* tops of their maps */
 };

@@ -61,7 +61,7 @@ put_page(struct maker *maker, uint32_t slot, struct page_identity identity)
     struct diag diag = {0};
     struct iovec part = {.iov_base = maker->page, .iov_len = PAGE_BYTES};
     struct page_ref ref = {.slot = slot, .birth = 1};
-    ref.sum = page_stamp(maker->page, PAGE_BYTES, identity, 1);
+    ref.sum = page_stamp(maker->page, PAGE_BYTES, &first_format, identity, 1);
     check(slots_write(&maker->slots, slot, &part, 1, &diag), "writing a page", &diag);
     return ref;
 }

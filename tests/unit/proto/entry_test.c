@@ -31,7 +31,7 @@ entry_decode__encoded_entry__is_the_same(void **state)
         struct entry_view view;
         assert_int_equal(entry_decode(buf_slice(&bytes), &view, NULL), STATUS_OK);
         assert_int_equal(view.kind, cases[i].kind);
-        assert_int_equal(view.version, ENTRY_VERSION);
+        assert_int_equal(view.version, 1);
         assert_true(slice_equal(view.payload, text(cases[i].payload)));
         buf_deinit(&bytes);
     }

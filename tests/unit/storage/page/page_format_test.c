@@ -22,7 +22,7 @@ page_verify__any_other_page__is_corrupt(void **state)
 {
     UNUSED(state);
     uint8_t page[BYTES] = {0};
-    uint32_t sum = page_stamp(page, BYTES, identity, 3);
+    uint32_t sum = page_stamp(page, BYTES, &first_format, identity, 3);
     assert_int_equal(page_verify(page, BYTES, identity, sum, NULL), STATUS_OK);
     for (unsigned i = 0; i < BYTES; i++) {
         page[i] ^= 0x10;
@@ -36,7 +36,7 @@ page_verify__any_other_page__is_corrupt(void **state)
     for (unsigned i = 0; i < ARRAY_SIZE(others); i++) {
         assert_int_equal(page_verify(page, BYTES, others[i], sum, NULL), STATUS_CORRUPT);
     }
-    uint32_t older = page_stamp(page, BYTES, identity, 2);
+    uint32_t older = page_stamp(page, BYTES, &first_format, identity, 2);
     assert_int_not_equal(older, sum);
     assert_int_equal(page_verify(page, BYTES, identity, sum, NULL), STATUS_CORRUPT);
 }
@@ -48,10 +48,10 @@ page_verify__newer_format__asks_min_reader(void **state)
     UNUSED(state);
     uint8_t page[BYTES] = {0};
     struct diag diag = {0};
-    (void)page_stamp(page, BYTES, identity, 3);
-    put_u16(page + PAGE_FORMAT_AT, PAGE_FORMAT + 1);
+    (void)page_stamp(page, BYTES, &first_format, identity, 3);
+    put_u16(page + PAGE_FORMAT_AT, 2);
     assert_int_equal(page_verify(page, BYTES, identity, seal(page), NULL), STATUS_OK);
-    put_u16(page + PAGE_MIN_READER_AT, PAGE_FORMAT + 1);
+    put_u16(page + PAGE_MIN_READER_AT, 2);
     assert_int_equal(page_verify(page, BYTES, identity, seal(page), &diag), STATUS_UNSUPPORTED);
     assert_non_null(strstr(diag.message, "reader of format 2"));
 }

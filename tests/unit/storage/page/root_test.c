@@ -1,6 +1,7 @@
 /* root_test.c: which root is trusted. SPDX-License-Identifier: Apache-2.0 */
 #include "base/codec.h"
 #include "base/crc.h"
+#include "base/release.h"
 #include "storage/page/root.h"
 #include "tests/lib/sim_vfs.h"
 
@@ -136,7 +137,7 @@ root__of_a_newer_format__names_the_version_it_takes(void **state)
     root_close(&root);
     assert_int_equal(vfs_open(vfs, "d/root", VFS_READ | VFS_WRITE, &file, NULL), STATUS_OK);
     assert_int_equal(vfs_read(file, 0, image, sizeof(image), NULL), STATUS_OK);
-    assert_string_equal((char *)image + 80, RUSTYDB_VERSION);
+    assert_string_equal((char *)image + 80, release_text(this_release.version).text);
     put_u16(image + 4, 99);
     put_u16(image + 132, 99); /* the lowest format whose readers understand it */
     memcpy(image + 80, "17.5.1", 7);

@@ -1,0 +1,283 @@
+/* upgrade.c: rusty-db-cluster upgrade and finalize.
+ *
+ *   wait until the cluster is at rest -> every node checks its step, and changes nothing
+ *   -> for each node, the primary last: switchover if it leads, restart, wait until it serves
+ *
+ * The steps follow from v$cluster_nodes alone, so the command can be repeated after any
+ * interruption. The checks are the nodes' own (node/operate/upgrade.c).
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/clock.h"
+#include "cli/members.h"
+
+#include <string.h>
+#include <unistd.h>
+
+#define POLL_US 100000
+#define NODES "SELECT * FROM v_cluster_nodes WHERE membership <> 'invited' "
+#define IN_ORDER NODES "ORDER BY role = 'primary', membership = 'voter', node_name"
+/* Does every node that $1 names, NULL for all, serve? $2, unless NULL, is its version. */
+#define SERVE                                                                                  \
+    "SELECT bool_and(status = 'healthy' AND version = coalesce($2::text, version) AND "        \
+    "cluster_version IS NOT NULL AND coalesce(replication_lag_seconds < 3, false)) "           \
+    "FROM (" NODES ") n WHERE node_name = coalesce($1::text, node_name)"
+
+struct rollout {
+    struct verb verb;
+    const char *version;
+    bool dry_run, accepts_downtime;
+    double timeout_s;
+    json_t *steps;
+};
+
+/* Takes both texts. */
+static int
+give_up(const struct rollout *rollout, json_t *message, json_t *hint)
+{
+    json_t *error = json_pack("{s:o, s:o}", "message", message, "hint", hint);
+    verb_print(&rollout->verb, error, stderr);
+    json_decref(error);
+    return EXIT_FAILED;
+}
+
+/* Takes `text`. */
+static void
+note_step(struct rollout *rollout, json_t *text)
+{
+    if (!rollout->verb.json) {
+        printf("%s: %s\n", rollout->dry_run ? "planned" : "done", json_string_value(text));
+        fflush(stdout);
+    }
+    json_array_append_new(rollout->steps, text);
+}
+
+/* ---- waiting ---- */
+
+static void
+ignore_notice(void *arg, const char *message)
+{
+    (void)arg;
+    (void)message;
+}
+
+/* Connects anew whenever the node has ended the connection. False: the time is over. */
+static bool
+wait_until_serving(PGconn *connection, const char *name, const char *version, double seconds)
+{
+    const char *values[] = {name, version};
+    int64_t end_ns = clock_monotonic_ns(clock_system()) + (int64_t)(seconds * 1e9);
+    PQsetNoticeProcessor(connection, ignore_notice, NULL);
+    for (;; usleep(POLL_US)) {
+        if (PQstatus(connection) != CONNECTION_OK) {
+            PQreset(connection);
+        }
+        PGresult *result = PQexecParams(connection, SERVE, 2, NULL, values, NULL, NULL, 0);
+        bool serves =
+            PQresultStatus(result) == PGRES_TUPLES_OK && PQgetvalue(result, 0, 0)[0] == 't';
+        PQclear(result);
+        if (serves || clock_monotonic_ns(clock_system()) >= end_ns) {
+            return serves;
+        }
+    }
+}
+
+/* ---- steps ---- */
+
+static int
+ask_for_restart(const struct rollout *rollout, const char *name, bool dry_run)
+{
+    json_t *answer = NULL;
+    int status = verb_call(&rollout->verb, name, "/api/v1/cluster/upgrade-node",
+                           json_pack("{s:s, s:b, s:b}", "version", rollout->version, "dry_run",
+                                     dry_run, "accept_downtime", rollout->accepts_downtime),
+                           &answer);
+    json_decref(answer);
+    return status;
+}
+
+/* A healthy voter, preferably of the primary's site, and then one that is not restarted
+ * later; NULL if there is none. */
+static const char *
+successor(const struct rollout *rollout, const json_t *nodes, const json_t *primary)
+{
+    const char *best = NULL;
+    int best_score = -1;
+    for (size_t i = 0; i < json_array_size(nodes); i++) {
+        const json_t *node = json_array_get(nodes, i);
+        int score = 2 * verb_has(node, "site", verb_text(primary, "site")) +
+                    verb_has(node, "version", rollout->version);
+        if (node != primary && verb_has(node, "membership", "voter") &&
+            verb_has(node, "status", "healthy") && score > best_score) {
+            best = verb_text(node, "node_name");
+            best_score = score;
+        }
+    }
+    return best;
+}
+
+/* Roles are read anew, because an election may have changed them since the plan. */
+static int
+hand_over_if_primary(struct rollout *rollout, PGconn *connection, const char *name)
+{
+    json_t *nodes = verb_rows(connection, IN_ORDER), *answer = NULL;
+    const json_t *last = json_array_get(nodes, json_array_size(nodes) - 1);
+    const char *to = verb_has(last, "role", "primary") && verb_has(last, "node_name", name)
+                         ? successor(rollout, nodes, last)
+                         : NULL;
+    int status = nodes == NULL ? EXIT_FAILED : EXIT_DONE;
+    if (to != NULL) {
+        status = members_call(&rollout->verb, "switchover",
+                              json_pack("{s:s, s:s, s:b, s:b}", "from", name, "to", to,
+                                        "allow_older", true, "dry_run", rollout->dry_run),
+                              &answer);
+    }
+    if (to != NULL && status == EXIT_DONE) {
+        note_step(rollout, json_sprintf("switchover from %s to %s", name, to));
+    }
+    json_decref(answer);
+    json_decref(nodes);
+    return status;
+}
+
+static int
+restart(const struct rollout *rollout, PGconn *connection, const char *name)
+{
+    int status = ask_for_restart(rollout, name, false);
+    if (status == EXIT_DONE &&
+        !wait_until_serving(connection, name, rollout->version, rollout->timeout_s)) {
+        return give_up(rollout,
+                       json_sprintf("node \"%s\" does not serve as RustyDB %s after %.0f s",
+                                    name, rollout->version, rollout->timeout_s),
+                       json_string("See its log, and repeat the command when it is healthy. To "
+                                   "go back, remove the link `current` in its home, start it, "
+                                   "and run `rusty-db-cluster upgrade --rollback`."));
+    }
+    return status;
+}
+
+static int
+replace_binary(struct rollout *rollout, const char *name)
+{
+    PGconn *known = connect_open(&rollout->verb.connect);
+    PGconn *there = known == NULL ? NULL : connect_member(known, name, &rollout->verb.connect);
+    PQfinish(known);
+    int status =
+        there == NULL ? EXIT_NO_CONNECTION : hand_over_if_primary(rollout, there, name);
+    if (status == EXIT_DONE && !rollout->dry_run) {
+        status = restart(rollout, there, name);
+    }
+    if (status == EXIT_DONE) {
+        note_step(rollout, json_sprintf("restart %s as RustyDB %s", name, rollout->version));
+    }
+    PQfinish(there);
+    return status;
+}
+
+/* ---- the whole ---- */
+
+static int
+check_all(const struct rollout *rollout, const json_t *nodes)
+{
+    for (size_t i = 0; i < json_array_size(nodes); i++) {
+        const char *name = verb_text(json_array_get(nodes, i), "node_name");
+        if (verb_has(json_array_get(nodes, i), "status", "unhealthy")) {
+            return give_up(
+                rollout, json_sprintf("node \"%s\" is unhealthy", name),
+                json_sprintf("Start it, or run `rusty-db-cluster remove-node %s`.", name));
+        }
+    }
+    int status = EXIT_DONE;
+    for (size_t i = 0; i < json_array_size(nodes) && status == EXIT_DONE; i++) {
+        status =
+            ask_for_restart(rollout, verb_text(json_array_get(nodes, i), "node_name"), true);
+    }
+    return status;
+}
+
+static void
+report(const struct rollout *rollout, const char *cluster_version)
+{
+    json_t *message =
+        rollout->dry_run ? json_string("all checks have passed; nothing was changed")
+        : strcmp(cluster_version, rollout->version) == 0
+            ? json_sprintf("all nodes run RustyDB %s, the cluster version", rollout->version)
+            : json_sprintf(
+                  "all nodes run RustyDB %s; `rusty-db-cluster finalize` completes the "
+                  "upgrade, and until then `upgrade --rollback` returns to %s",
+                  rollout->version, cluster_version);
+    json_t *answer = json_pack("{s:o, s:s, s:s, s:O, s:b}", "message", message, "version",
+                               rollout->version, "cluster_version", cluster_version, "steps",
+                               rollout->steps, "dry_run", rollout->dry_run);
+    verb_print(&rollout->verb, answer, stdout);
+    json_decref(answer);
+}
+
+static int
+run(struct rollout *rollout, const json_t *nodes)
+{
+    const json_t *primary = json_array_get(nodes, json_array_size(nodes) - 1);
+    if (!verb_has(primary, "role", "primary")) {
+        return give_up(rollout, json_string("the cluster has no primary now"),
+                       json_string("`rusty-db-cluster status` says what the cluster needs."));
+    }
+    const char *cluster_version = verb_text(primary, "cluster_version");
+    rollout->version = rollout->version != NULL ? rollout->version : cluster_version;
+    int status = check_all(rollout, nodes);
+    for (size_t i = 0; i < json_array_size(nodes) && status == EXIT_DONE; i++) {
+        const json_t *node = json_array_get(nodes, i);
+        if (!verb_has(node, "version", rollout->version)) {
+            status = replace_binary(rollout, verb_text(node, "node_name"));
+        }
+    }
+    if (status == EXIT_DONE) {
+        report(rollout, cluster_version);
+    }
+    return status;
+}
+
+int
+upgrade_main(int argc, char **argv)
+{
+    struct rollout rollout = {0};
+    const char *timeout = "300";
+    bool rolls_back = false;
+    const struct verb_option options[] = {
+        {"to", .text = &rollout.version},
+        {"rollback", .flag = &rolls_back},
+        {"timeout", .text = &timeout},
+        {"accept-downtime", .flag = &rollout.accepts_downtime},
+        {"dry-run", .flag = &rollout.dry_run},
+        {0}};
+    verb_parse(&rollout.verb, argc, argv, options);
+    if (rolls_back == (rollout.version != NULL)) {
+        fprintf(stderr, "upgrade needs either --to or --rollback\n");
+        return verb_usage(argv[0], stderr);
+    }
+    rollout.timeout_s = verb_number("timeout", timeout, 1, 86400);
+    PGconn *connection = connect_open(&rollout.verb.connect);
+    if (connection == NULL) {
+        return EXIT_NO_CONNECTION;
+    }
+    /* An interrupted run may have left a node in its restart. The checks judge what remains. */
+    if (!wait_until_serving(connection, NULL, NULL, 1) && !rollout.dry_run) {
+        fprintf(stderr, "waiting up to %.0f s for all nodes to be healthy\n",
+                rollout.timeout_s);
+        (void)wait_until_serving(connection, NULL, NULL, rollout.timeout_s);
+    }
+    json_t *nodes = verb_rows(connection, IN_ORDER);
+    PQfinish(connection);
+    rollout.steps = json_array();
+    int status = nodes == NULL ? EXIT_FAILED : run(&rollout, nodes);
+    json_decref(rollout.steps);
+    json_decref(nodes);
+    return status;
+}
+
+int
+finalize_main(int argc, char **argv)
+{
+    struct verb verb;
+    bool dry_run = false;
+    verb_parse(&verb, argc, argv, (struct verb_option[]){{"dry-run", .flag = &dry_run}, {0}});
+    return verb_post(&verb, NULL, "/api/v1/cluster/finalize",
+                     json_pack("{s:b}", "dry_run", dry_run));
+}

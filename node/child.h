@@ -1,0 +1,19 @@
+/* child.h: another program, run to its end for the little that it prints.
+ *
+ * Promises: the program gets a process group of its own, and none of the server's descriptors
+ *           or signal settings. It is killed after 20 s.
+ * Thread:   any that may block.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include <stdbool.h>
+
+struct child {
+    const char *const *argv; /* argv[0] is the program's path */
+    const char *dir;         /* to run in; NULL: the server's */
+    bool with_errors;        /* its standard error goes to the output, too */
+};
+
+/* Returns what went wrong, or NULL. The output, which must fit into a pipe, can be read from
+ * *output_out in any case. The caller closes that descriptor unless it is -1. */
+const char *child_run(struct child child, int *output_out);

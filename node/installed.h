@@ -1,0 +1,27 @@
+/* installed.h: the versions that are installed, and the one that an instance runs.
+ *
+ *   INSTALL_DIR/0.6.0/bin/rusty-db-server     INSTALL_DIR/current  the operator's choice
+ *   INSTALL_DIR/0.6.1/bin/rusty-db-server     HOME/current         the choice of an upgrade
+ *
+ * Promises: a caller names a version and never a path. Of the two links the newer one counts,
+ *           so an upgrade outlasts restarts, and an operator can still change versions by hand.
+ * Thread:   any that may block. These functions use the machine's file system, not an env's.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "node/settings.h"
+
+#include <stdint.h>
+
+/* Runs the server of `version` with --check-upgrade: it must be that version, and accept the
+ * configuration and the cluster version. */
+MUST_CHECK enum status installed_check(const struct settings *settings, uint32_t version,
+                                       uint32_t cluster_version, struct diag *diag);
+/* Points HOME/current to `version`, durably. */
+MUST_CHECK enum status installed_choose(const struct settings *settings, uint32_t version,
+                                        struct diag *diag);
+/* Does HOME/current name another version than this one, and does that link count? */
+bool installed_other_is_chosen(const char *home);
+/* Replaces this process by the server of HOME/current. Returns only if that fails, after a
+ * line on standard error. */
+void installed_exec(const char *home, char **argv);

@@ -1,0 +1,319 @@
+/* upgrade.c: see upgrade.h. SPDX-License-Identifier: Apache-2.0 */
+#include "node/operate/upgrade.h"
+#include "base/errors.h"
+#include "base/release.h"
+#include "base/thread.h"
+#include "node/installed.h"
+#include "node/node_internal.h"
+#include "node/operate/history.h"
+#include "node/peer_calls.h"
+#include "storage/page/pages_versions.h"
+
+#include <stdio.h>
+
+#define ANSWER_MS 3000
+#define LAG_SECONDS_MAX 5
+#define NOTICE_US 500000 /* for the caller's answer, the members and load balancers */
+#define DRAIN_SECONDS 5
+
+#define refuse(diag, ...)                                                                      \
+    diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE, __VA_ARGS__)
+
+/* ---- asking the members ---- */
+
+/* What the members say of themselves now, in the order of `state.members`. Heartbeats would be
+ * too old to keep two steps apart. */
+struct roll_call {
+    struct cluster_state state;
+    struct roll_answer {
+        uint32_t version, cluster_version; /* 0: no answer */
+        bool is_busy, keeps_up;
+    } of[CLUSTER_MEMBERS_MAX];
+};
+
+void
+upgrade_answer_roll_call(struct node *node, struct peer_caller caller, struct slice body)
+{
+    UNUSED(body);
+    struct cluster_state state;
+    struct buf reply = BUF_EMPTY;
+    cluster_state(node->cluster, &state);
+    const struct member_state *self = cluster_find(&state, node->settings.instance_name);
+    bool keeps_up = self != NULL && state.leader_id != 0 && node_has_caught_up(node) &&
+                    (self->trouble & (TROUBLE_APPLY | TROUBLE_STOPPING)) == 0 &&
+                    member_behind_ns(&state, self, clock_monotonic_ns(node->env.clock)) <
+                        LAG_SECONDS_MAX * INT64_C(1000000000);
+    buf_u32(&reply, this_release.version);
+    buf_u32(&reply, pages_versions(store_pages(node->store)).cluster);
+    buf_u8(&reply, atomic_load(&node->upgrading));
+    buf_u8(&reply, keeps_up);
+    peer_reply(node, caller, buf_slice(&reply));
+    buf_deinit(&reply);
+}
+
+static enum status
+refuse_second_step(const char *name, struct diag *diag)
+{
+    refuse(diag, "node \"%s\" is in a step of an upgrade", name);
+    diag_hint(diag, "Repeat the command when `rusty-db-cluster status` shows it healthy.");
+    return STATUS_CONFLICT;
+}
+
+/* Refused if another member is busy. */
+static enum status
+call_roll(struct node *node, struct waiter *waiter, struct roll_call *roll_out,
+          struct diag *diag)
+{
+    struct peer_call call = {
+        .kind = PEER_CALL_ROLL_CALL, .timeout_ms = ANSWER_MS, .waiter = waiter};
+    struct peer_replies replies;
+    const char *busy = NULL;
+    *roll_out = (struct roll_call){0};
+    cluster_state(node->cluster, &roll_out->state);
+    TRY(peer_call_all(node, &roll_out->state, &call, &replies, diag));
+    for (unsigned i = 0; i < roll_out->state.member_count; i++) {
+        const struct member_state *member = &roll_out->state.members[i];
+        struct roll_answer *answer = &roll_out->of[i];
+        struct reader reader = reader_make(buf_slice(&replies.of[i].bytes));
+        answer->version = read_u32(&reader);
+        answer->cluster_version = read_u32(&reader);
+        answer->is_busy = read_u8(&reader) != 0;
+        answer->keeps_up = read_u8(&reader) != 0;
+        busy = answer->is_busy && !member->self ? member->member.name : busy;
+    }
+    peer_replies_deinit(&replies);
+    return busy == NULL ? STATUS_OK : refuse_second_step(busy, diag);
+}
+
+/* Runs `step` while this node is marked busy, unless it is a dry run, and audits it. */
+static enum status
+run_step(struct node *node, const char *action, const struct upgrade_request *request,
+         enum status (*step)(struct node *, const struct upgrade_request *, struct diag *),
+         struct diag *diag)
+{
+    if (request->dry_run ? atomic_load(&node->upgrading)
+                         : atomic_exchange(&node->upgrading, true)) {
+        return refuse_second_step(node->settings.instance_name, diag);
+    }
+    enum status status = step(node, request, diag);
+    if (!request->dry_run) {
+        atomic_store(&node->upgrading, atomic_load(&node->restarts));
+        audit_write(node->audit,
+                    &(struct audit_event){.action = action,
+                                          .status = status == STATUS_OK ? "ok" : diag->sqlstate,
+                                          .user = request->user,
+                                          .detail = release_text(request->version).text});
+    }
+    return status;
+}
+
+/* ---- a restart ---- */
+
+/* At most two versions run together: the cluster's, and the one that it is going to. */
+static enum status
+check_path(const struct roll_call *roll, uint32_t target, struct diag *diag)
+{
+    uint32_t cluster = RELEASE_FIRST;
+    for (unsigned i = 0; i < roll->state.member_count; i++) {
+        cluster = MAX(cluster, roll->of[i].cluster_version);
+    }
+    if (target < cluster) {
+        refuse(diag, "the cluster version is %s, so no node can go back to %s",
+               release_text(cluster).text, release_text(target).text);
+        diag_hint(diag, "After finalize, only a backup from before it leads back.");
+        return STATUS_CONFLICT;
+    }
+    for (unsigned i = 0; i < roll->state.member_count && target != cluster; i++) {
+        uint32_t version = roll->of[i].version;
+        if (version != 0 && version != cluster && version != target) {
+            refuse(diag, "the upgrade to %s, which node \"%s\" runs, is not finalized",
+                   release_text(version).text, roll->state.members[i].member.name);
+            diag_hint(diag,
+                      "First run `rusty-db-cluster upgrade --rollback`, or `rusty-db-cluster "
+                      "upgrade --to %s` and `rusty-db-cluster finalize`.",
+                      release_text(version).text);
+            return STATUS_CONFLICT;
+        }
+    }
+    return STATUS_OK;
+}
+
+/* The voters that remain must be a majority without those that lag. */
+static enum status
+check_margin(struct node *node, const struct roll_call *roll, struct diag *diag)
+{
+    unsigned voter_count = 0, ready_count = 0, wanting = CLUSTER_MEMBERS_MAX;
+    for (unsigned i = 0; i < roll->state.member_count; i++) {
+        const struct member_state *member = &roll->state.members[i];
+        voter_count += member->member.voter;
+        if (member->member.voter && !member->self) {
+            ready_count += roll->of[i].keeps_up;
+            wanting = roll->of[i].keeps_up ? wanting : i;
+        }
+    }
+    if (ready_count > voter_count / 2) {
+        return STATUS_OK;
+    }
+    refuse(diag, "without node \"%s\" only %u of %u voters are ready, which is no majority",
+           node->settings.instance_name, ready_count, voter_count);
+    if (wanting == CLUSTER_MEMBERS_MAX) {
+        diag_hint(diag, "Add voters until there are three, or pass --accept-downtime.");
+        return STATUS_CONFLICT;
+    }
+    diag_detail(diag, "Node \"%s\" %s.", roll->state.members[wanting].member.name,
+                roll->of[wanting].version == 0 ? "does not answer" : "lags or has no primary");
+    diag_hint(diag, "Repeat the command when `rusty-db-cluster status` shows it healthy, or "
+                    "pass --accept-downtime.");
+    return STATUS_CONFLICT;
+}
+
+static enum status
+check_own_files(struct node *node, uint32_t target, struct diag *diag)
+{
+    const char *name = node->settings.instance_name;
+    struct pages_versions versions = pages_versions(store_pages(node->store));
+    if (target < versions.reader) {
+        refuse(diag, "node \"%s\" has pages of format %u, which need RustyDB %s", name,
+               versions.page_format, release_text(versions.reader).text);
+        diag_hint(diag, "Stop it, move its data directory away, and start RustyDB %s there.",
+                  release_text(target).text);
+        return STATUS_CONFLICT;
+    }
+    uint64_t lacking_bytes = disk_lacks_for_restart(node);
+    if (lacking_bytes > 0) {
+        diag_fail(diag, STATUS_LIMIT, SQLSTATE_DISK_FULL,
+                  "the disk of node \"%s\" has too little room for a restart", name);
+        diag_hint(diag, "Free %llu MiB there.", (unsigned long long)(lacking_bytes >> 20) + 1);
+        return STATUS_LIMIT;
+    }
+    return STATUS_OK;
+}
+
+static enum status
+restart(struct node *node, const struct upgrade_request *request, struct diag *diag)
+{
+    struct roll_call roll;
+    TRY(call_roll(node, request->waiter, &roll, diag));
+    TRY(check_path(&roll, request->version, diag));
+    TRY(check_own_files(node, request->version, diag));
+    TRY(installed_check(&node->settings, request->version,
+                        pages_versions(store_pages(node->store)).cluster, diag));
+    if (!request->accepts_downtime) {
+        TRY(check_margin(node, &roll, diag));
+    }
+    if (request->dry_run) {
+        return STATUS_OK;
+    }
+    TRY(installed_choose(&node->settings, request->version, diag));
+    log_info(&node->log, "node", "restarts as RustyDB %s, asked by %s",
+             release_text(request->version).text, request->user);
+    node_request_restart(node);
+    return STATUS_OK;
+}
+
+enum status
+upgrade_restart(struct node *node, const struct upgrade_request *request, struct diag *diag)
+{
+    return run_step(node, "upgrade", request, restart, diag);
+}
+
+void
+upgrade_drain(struct node *node)
+{
+    thread_sleep_us(NOTICE_US);
+    hold_close(node);
+    if (!hold_drain(node, DRAIN_SECONDS)) {
+        log_warning(&node->log, "node", "transactions still run after %d s, and are ended",
+                    DRAIN_SECONDS);
+    }
+}
+
+/* ---- the cluster version ---- */
+
+static enum status
+raise_cluster_version(struct node *node, uint32_t version, const char *reason,
+                      struct waiter *waiter, struct diag *diag)
+{
+    uint32_t before = pages_versions(store_pages(node->store)).cluster;
+    char what[64], cost[64];
+    if (version <= before) {
+        return STATUS_OK;
+    }
+    struct buf payload = BUF_EMPTY;
+    upgrade_entry_encode(&payload, version);
+    enum status status = node_propose(node, ENTRY_UPGRADE, buf_slice(&payload), waiter, diag);
+    buf_deinit(&payload);
+    TRY(status);
+    snprintf(what, sizeof(what), "has cluster version %s", release_text(version).text);
+    snprintf(cost, sizeof(cost), "no rollback to %s", release_text(before).text);
+    history_note(node, &(struct history_event){.kind = "version",
+                                               .subject = "(cluster)",
+                                               .position = version,
+                                               .what = what,
+                                               .reason = reason,
+                                               .cost = cost});
+    log_info(&node->log, "cluster", "the cluster %s: %s", what, reason);
+    return STATUS_OK;
+}
+
+/* Learners count, too: a member that stayed behind could never follow the log again. */
+static enum status
+check_all_run(const struct roll_call *roll, uint32_t version, struct diag *diag)
+{
+    for (unsigned i = 0; i < roll->state.member_count; i++) {
+        const struct member *member = &roll->state.members[i].member;
+        uint32_t own = roll->of[i].version;
+        if (own == version || member_is_invited(member)) {
+            continue;
+        }
+        if (own == 0) {
+            refuse(diag, "node \"%s\" does not answer, so its version is not known",
+                   member->name);
+            diag_hint(diag, "Start it, or run `rusty-db-cluster remove-node %s`.",
+                      member->name);
+        } else {
+            refuse(diag, "node \"%s\" runs %s, and the primary %s", member->name,
+                   release_text(own).text, release_text(version).text);
+            diag_hint(diag, "First run `rusty-db-cluster upgrade --to %s`.",
+                      release_text(MAX(own, version)).text);
+        }
+        return STATUS_CONFLICT;
+    }
+    return STATUS_OK;
+}
+
+static enum status
+finalize(struct node *node, const struct upgrade_request *request, struct diag *diag)
+{
+    struct roll_call roll;
+    char reason[DIAG_TEXT_MAX];
+    if (!node_is_primary(node)) {
+        refuse(diag, "node \"%s\" is not the primary", node->settings.instance_name);
+        diag_hint(diag, "`rusty-db-cluster finalize` finds the primary.");
+        return STATUS_CONFLICT;
+    }
+    TRY(call_roll(node, request->waiter, &roll, diag));
+    TRY(check_all_run(&roll, request->version, diag));
+    snprintf(reason, sizeof(reason), "finalize by %s", request->user);
+    return request->dry_run
+               ? STATUS_OK
+               : raise_cluster_version(node, request->version, reason, request->waiter, diag);
+}
+
+enum status
+upgrade_finalize(struct node *node, const struct upgrade_request *request, struct diag *diag)
+{
+    return run_step(node, "finalize", request, finalize, diag);
+}
+
+enum status
+upgrade_found(struct node *node, struct waiter *waiter, struct diag *diag)
+{
+    struct cluster_state state;
+    uint32_t oldest = this_release.version;
+    cluster_state(node->cluster, &state);
+    for (unsigned i = 0; i < state.member_count; i++) {
+        oldest = MIN(oldest, release_parse(state.members[i].version));
+    }
+    return raise_cluster_version(node, oldest, "founding", waiter, diag);
+}

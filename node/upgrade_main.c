@@ -1,0 +1,180 @@
+/* upgrade_main.c: rusty-db-upgrade: rewrites the pages of a stopped node in a newer format.
+ *
+ * Each step ends with a checkpoint, so the directory is whole at any time, and a run that was
+ * killed is simply repeated. The cluster version is replicated state, and stays as it is.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/clock.h"
+#include "base/errors.h"
+#include "base/release.h"
+#include "node/data_key.h"
+#include "storage/page/pages_versions.h"
+
+#include <getopt.h>
+#include <inttypes.h>
+#include <libgen.h>
+#include <stdio.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define POOL_PAGES 1024U
+#define STEP_BYTES ((uint32_t)16 << 20) /* between checkpoints: the extra room that it takes */
+
+enum exit_code { EXIT_OK = 0, EXIT_REFUSED = 1, EXIT_USAGE = 2 };
+
+struct conversion {
+    const char *from, *to, *data_dir, *config;
+    struct arena arena;
+    struct env env;
+    struct vfs_file *lock;
+    struct pages *pages;
+};
+
+static int
+usage(FILE *to)
+{
+    fprintf(to, "Usage: rusty-db-upgrade --from VERSION --to VERSION --data-dir DIR --config "
+                "FILE\n"
+                "       rusty-db-upgrade --version | --help\n\n"
+                "Converts the data directory of a stopped node to this version's page format.\n"
+                "  --from VERSION   the directory's cluster version: 0.6, 0.6.x or 0.6.1\n"
+                "  --to VERSION     the version of this program\n"
+                "  --data-dir DIR   as in /var/lib/rustydb/instances/default/data\n"
+                "  --config FILE    the node's rustydb.toml; it is checked, and not changed\n");
+    return to == stdout ? EXIT_OK : EXIT_USAGE;
+}
+
+/* "0.6", "0.6.x" and "0.6.1" all name 0.6.1. */
+static bool
+names_version(const char *text, uint32_t version)
+{
+    struct release_text full = release_text(version);
+    size_t size = strlen(text);
+    size -= size > 2 && strcmp(text + size - 2, ".x") == 0 ? 2 : 0;
+    return strncmp(text, full.text, size) == 0 &&
+           (full.text[size] == '\0' || full.text[size] == '.');
+}
+
+/* Files that another user makes here could not be opened by the server. */
+static enum status
+take_directory(struct conversion *run, struct diag *diag)
+{
+    struct stat root;
+    if (stat(arena_printf(&run->arena, "%s/pages/root", run->data_dir), &root) != 0) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                         "\"%s\" is no data directory that this user can read", run->data_dir);
+    }
+    if (root.st_uid != geteuid()) {
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
+                  "\"%s\" belongs to another user", run->data_dir);
+        diag_hint(diag, "Run the command with `sudo -u '#%u'`.", root.st_uid);
+        return STATUS_INVALID;
+    }
+    TRY(vfs_open(run->env.vfs, run->data_dir, VFS_READ, &run->lock, diag));
+    enum status status = vfs_lock(run->lock, NULL);
+    if (status != STATUS_OK) {
+        diag_fail(diag, status, SQLSTATE_LOCK_FILE_EXISTS,
+                  "a server or another conversion is running on \"%s\"", run->data_dir);
+        diag_hint(diag, "Stop it first, or use `rusty-db-cluster upgrade --to %s`.",
+                  release_text(this_release.version).text);
+    }
+    return status;
+}
+
+static enum status
+open_pages(struct conversion *run, struct diag *diag)
+{
+    struct settings settings;
+    struct root_info root;
+    const char *conf = dirname(arena_strdup(&run->arena, run->config));
+    TRY(settings_load_file(run->env.vfs, arena_printf(&run->arena, "%s/..", conf), run->config,
+                           &run->arena, &settings, diag));
+    settings.paths_data_dir = run->data_dir;
+    TRY(take_directory(run, diag));
+    TRY(data_key_open(&run->env, &settings, &run->env.cipher, diag));
+    struct pages_options options = {.env = &run->env,
+                                    .dir = arena_printf(&run->arena, "%s/pages", run->data_dir),
+                                    .page_size = (uint32_t)settings.storage_page_size,
+                                    .pool_pages = POOL_PAGES};
+    TRY(pages_open(&options, &run->pages, &root, diag));
+    if (!root.found) {
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+                  "\"%s\" has no checkpoint yet", run->data_dir);
+        diag_hint(diag, "Start the server, and stop it cleanly.");
+        return STATUS_INVALID;
+    }
+    return STATUS_OK;
+}
+
+static enum status
+convert(struct conversion *run, struct diag *diag)
+{
+    struct release_text own = release_text(this_release.version);
+    if (!names_version(run->to, this_release.version)) {
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                  "this program converts to %s, not to %s", own.text, run->to);
+        diag_hint(diag, "Run the rusty-db-upgrade that comes with RustyDB %s.", run->to);
+        return STATUS_INVALID;
+    }
+    TRY(open_pages(run, diag));
+    uint32_t cluster = pages_versions(run->pages).cluster;
+    if (!names_version(run->from, cluster)) {
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                  "the data directory has cluster version %s, not %s",
+                  release_text(cluster).text, run->from);
+        diag_hint(diag, "Pass --from %s.", release_text(cluster).text);
+        return STATUS_INVALID;
+    }
+    TRY(release_check_cluster(cluster, diag));
+    uint64_t count = 0;
+    TRY(pages_convert(run->pages, STEP_BYTES / pages_page_size(run->pages), &count, diag));
+    printf("\"%s\" has page format %u; %" PRIu64 " pages were rewritten.\n", run->data_dir,
+           pages_versions(run->pages).page_format, count);
+    if (cluster != this_release.version) {
+        printf("When all nodes run RustyDB %s, run `rusty-db-cluster finalize`.\n", own.text);
+    }
+    return STATUS_OK;
+}
+
+static int
+run_conversion(struct conversion *run)
+{
+    struct diag diag = {0};
+    arena_init(&run->arena);
+    run->env = (struct env){.vfs = vfs_system(), .clock = clock_system()};
+    enum status status = convert(run, &diag);
+    if (status != STATUS_OK) {
+        diag_print(&diag, "rusty-db-upgrade");
+    }
+    pages_close(run->pages);
+    cipher_delete(run->env.cipher);
+    vfs_close(run->lock);
+    arena_deinit(&run->arena);
+    return status == STATUS_OK ? EXIT_OK : EXIT_REFUSED;
+}
+
+int
+main(int argc, char **argv)
+{
+    static const struct option options[] = {{"from", required_argument, NULL, 0},
+                                            {"to", required_argument, NULL, 1},
+                                            {"data-dir", required_argument, NULL, 2},
+                                            {"config", required_argument, NULL, 3},
+                                            {"version", no_argument, NULL, 'v'},
+                                            {"help", no_argument, NULL, 'h'},
+                                            {NULL, 0, NULL, 0}};
+    struct conversion run = {0};
+    const char **values[] = {&run.from, &run.to, &run.data_dir, &run.config};
+    for (int option = 0; (option = getopt_long(argc, argv, "", options, NULL)) != -1;) {
+        if (option == 'v') {
+            printf("rusty-db-upgrade %s\n", release_text(this_release.version).text);
+            return EXIT_OK;
+        }
+        if (option >= (int)ARRAY_SIZE(values)) {
+            return usage(option == 'h' ? stdout : stderr);
+        }
+        *values[option] = optarg;
+    }
+    bool is_complete =
+        run.from != NULL && run.to != NULL && run.data_dir != NULL && run.config != NULL;
+    return is_complete && optind == argc ? run_conversion(&run) : usage(stderr);
+}

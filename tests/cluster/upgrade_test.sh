@@ -1,0 +1,47 @@
+#!/usr/bin/env bash
+# upgrade_test.sh: the runbooks take a cluster from 0.6.0 to 0.6.1 and back, under load on all nodes; an upgrade that is
+# interrupted is repeated, and finalized. No statement fails, and only a restarting node ends connections. The history
+# has every step. LOAD_RATE=N sets the transactions a second at each node.
+source "$(dirname "$0")/upgrade_lib.sh"
+CLUSTER=$BIN/rusty-db-cluster
+up_installed 3
+steady_load_start
+
+VERSION=0.6.1 FINALIZE=no run_runbook rolling-upgrade
+wait_for 30 versions_are "0.6.1 0.6.0 1"
+[[ $(must "$P" 'SELECT version()') == *'RustyDB 0.6.1'* ]] || fail "version() names another version"
+refused 'upgrade to 0.6.1, which node "n." runs, is not finalized.*--rollback' "$CLUSTER" upgrade --to 1.0.0
+wait_for 30 steady_load_runs
+
+run_runbook rollback
+wait_for 30 versions_are "0.6.0 0.6.0 1"
+wait_for 30 steady_load_runs
+
+# The command is killed while its first node restarts.
+restarts() { cat "$DIR"/*/logs/rustydb.log | grep -c 'restarts as RustyDB'; }
+has_begun() { [ "$(restarts)" -gt 6 ]; }
+"$CLUSTER" upgrade --to 0.6.1 >"$WORK/interrupted.out" 2>&1 &
+HELPERS+=($!)
+wait_for 60 has_begun
+{ kill -9 $! && wait $!; } 2>/dev/null
+cluster --upgrade --to 0.6.1 -o json >"$WORK/repeated.json" || fail "the repeated upgrade"
+grep -q '"cluster_version": "0.6.0"' "$WORK/repeated.json" || fail "-o json: $(cat "$WORK/repeated.json")"
+equal "restarts" 9 "$(restarts)"
+
+cluster finalize --dry-run >/dev/null || fail "finalize --dry-run"
+versions_are "0.6.1 0.6.0 1" || fail "a dry run has changed the versions"
+cluster finalize || fail "finalize"
+wait_for 30 versions_are "0.6.1 0.6.1 1"
+cluster finalize | grep -q already || fail "a second finalize"
+refused 'cluster version is 0.6.1, so no node can go back to 0.6.0' "$CLUSTER" upgrade --to 0.6.0
+steady_load_end 3
+
+history_is() {
+    [ "$(sql "$P" "SELECT string_agg(event || ': ' || reason, ', ' ORDER BY event_time) FROM v_cluster_history
+                   WHERE kind = 'version' AND node_name = '$1'")" = "$2" ]
+}
+for name in $(node_names); do
+    wait_for 30 history_is "$name" \
+        "runs 0.6.0: first start, runs 0.6.1: upgrade from 0.6.0, runs 0.6.0: rollback from 0.6.1, runs 0.6.1: upgrade from 0.6.0"
+done
+wait_for 30 history_is "(cluster)" "has cluster version 0.6.1: finalize by postgres"
