@@ -156,10 +156,11 @@ apply_run(struct apply *apply, struct wal_item **items, unsigned count)
     return true;
 }
 
+/* Applies one run of entries. True: more are agreed. The cluster loop must not wait for the
+ * disk, so it leaves entries that are no longer in memory to the apply thread. */
 static bool
-apply_step(void *arg)
+apply_next_run(struct apply *apply, bool on_loop)
 {
-    struct apply *apply = arg;
     if (apply->failed) {
         return false;
     }
@@ -179,8 +180,12 @@ apply_step(void *arg)
                         ? 1
                         : (unsigned)MIN((uint64_t)RUN_ENTRIES, commit - next + 1);
     struct diag diag = {0};
-    enum status status =
-        wal_read(apply->options.wal, next, most, RUN_BYTES, items, &count, &diag);
+    struct wal *wal = apply->options.wal;
+    enum status status = on_loop ? wal_read_cached(wal, next, most, RUN_BYTES, items, &count)
+                                 : wal_read(wal, next, most, RUN_BYTES, items, &count, &diag);
+    if (on_loop && status == STATUS_AGAIN) {
+        return true;
+    }
     if (status == STATUS_NOT_FOUND) {
         status = diag_fail(&diag, STATUS_CORRUPT, "XX001",
                            "agreed entry %" PRIu64 " is not in the log", next);
@@ -194,6 +199,12 @@ apply_step(void *arg)
         announce(apply);
     }
     return go_on && atomic_load(&apply->applied_index) < atomic_load(&apply->commit_index);
+}
+
+static bool
+apply_step(void *arg)
+{
+    return apply_next_run(arg, false);
 }
 
 /* ---- calls of the cluster loop ---- */
@@ -227,7 +238,7 @@ apply_committed(struct apply *apply, uint64_t index)
         apply_kick(apply);
         return;
     }
-    bool more = apply_step(apply);
+    bool more = apply_next_run(apply, true);
     worker_release(apply->worker, more);
 }
 
