@@ -156,15 +156,15 @@ make_tree(struct building *in, struct diag *diag)
 /* ---- from rows to keys ---- */
 
 /* Beside writers: all that a snapshot may see which sees the index. What was superseded before
- * the index was there must stay out: place_prune() would leave its entry behind. */
+ * the index was there must stay out: place_prune() would leave its entry behind. So must the
+ * versions of running writers: these insert their own entries, or fail on a key that would make
+ * the index invalid here. */
 static bool
 belongs(const struct index_build *build, const struct version *version)
 {
     struct store *store = build->heap->store;
-    return build->beside_writers
-               ? !version_undone(store, version) &&
-                     !version_expired(store, version, build->index->created_csn)
-               : version_live(store, version, build->own, build->own_arg);
+    return build->beside_writers ? version_outlives(store, version, build->index->created_csn)
+                                 : version_live(store, version, build->own, build->own_arg);
 }
 
 /* Under REPEATABLE READ the snapshot may show versions that others have superseded. The index

@@ -5,11 +5,12 @@
  *   fill:  waits for the table's vacuum and takes its turn --> reads the heap page by page -->
  *          inserts what is missing, sorted --> INDEX_COMPLETE, plans may use it
  *
- * Why nothing is missing then. A version that a snapshot may see through the index was placed
- * before the scan began: then its page has it when it is read, for vacuum is kept out, or has a
- * successor of the same keys, for place_prune() takes no other. Or it was placed later: then
- * its writer inserted the entry, or the version before it had the same key, and so on back to
- * one of the former. Where both insert an entry btree_insert() keeps one.
+ * Why nothing is missing then. A version that a snapshot may see through the index was
+ * committed before the scan began: then its page has it when it is read, for vacuum is kept
+ * out, or has a successor of the same keys, for place_prune() takes no other. Or it was
+ * committed later: then its writer knew the index and inserted the entry, or the version before
+ * it had the same key, and so on back to one of the former. Where both insert an entry
+ * btree_insert() keeps one.
  *
  * Progress is this node's own: a checkpoint notes only that the index is being built, and after
  * a restart the scan starts over on the tree as it was. No hash and no entry depends on it.

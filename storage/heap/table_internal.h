@@ -112,6 +112,8 @@ enum xid_state version_writer_state(struct store *store, uint64_t value, bool is
                                     struct csn *csn_out);
 /* Superseded or deleted at or below the horizon: nobody can see it. */
 bool version_expired(struct store *store, const struct version *version, struct csn horizon);
+/* Its writer has committed, and it was not superseded or deleted at or below `moment`. */
+bool version_outlives(struct store *store, const struct version *version, struct csn moment);
 /* Live for a builder: not undone, not superseded by what committed or is the builder's own. */
 typedef bool (*version_own_fn)(const void *arg, struct xid xid);
 bool version_live(struct store *store, const struct version *version, version_own_fn own,

@@ -56,6 +56,28 @@ version_expired(struct store *store, const struct version *version, struct csn h
     return state == XID_COMMITTED && csn.v <= horizon.v;
 }
 
+/* Unlike a writer, this counts a commit that is not published yet. */
+static bool
+is_committed(struct store *store, uint64_t value, bool is_csn, struct csn *csn_out)
+{
+    csn_out->v = value;
+    return is_csn || xid_state(store, (struct xid){value}, csn_out) == XID_COMMITTED;
+}
+
+bool
+version_outlives(struct store *store, const struct version *version, struct csn moment)
+{
+    struct csn csn;
+    bool min_csn = (version->flags & VERSION_XMIN_IS_CSN) != 0;
+    bool max_csn = (version->flags & VERSION_XMAX_IS_CSN) != 0;
+    if ((version->flags & VERSION_DEAD) != 0 ||
+        !is_committed(store, version->xmin, min_csn, &csn)) {
+        return false;
+    }
+    return version->xmax == 0 || !is_committed(store, version->xmax, max_csn, &csn) ||
+           csn.v > moment.v;
+}
+
 bool
 version_live(struct store *store, const struct version *version, version_own_fn own,
              const void *arg)

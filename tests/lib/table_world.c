@@ -294,7 +294,8 @@ world_index(struct object_id index, bool unique, unsigned column)
         .table = WORLD_TABLE,
         .unique = unique,
         .column_count = 1,
-        .columns = {{.column_no = (uint16_t)column, .kind = COLUMN_INT8}}};
+        .columns = {
+            {.column_no = (uint16_t)column, .kind = world_table_definition()->kinds[column]}}};
 }
 
 void

@@ -468,6 +468,36 @@ index_fill__unique_on_new_primary__writers_wait(void **state)
     assert_int_equal(fresh.status, STATUS_OK);
 }
 
+/* A row whose key is too long lies in the heap until its statement has failed, and for a unique
+ * index until the fill is over. It must not make the index invalid.
+ * Method: on a new primary the fill runs between a failed insertion and its rollback. */
+static void
+index_fill__running_writer_has_a_bad_key__index_is_built(void **state)
+{
+    struct fill_fixture *f = *state;
+    struct session session;
+    struct change_result result;
+    struct row_id first;
+    unsigned failed;
+    char text[1000] = {0};
+    create_index(f, false, 2);
+    world_follow(&f->follower, &f->leader);
+    store_admit_writers(f->follower.store, store_applied_term(f->follower.store));
+    session_init(&session, &f->follower);
+    session_begin(&session, ISOLATION_READ_COMMITTED);
+    memset(text, 'x', sizeof(text) - 1);
+    world_row_encode(&f->tuple, &(struct world_row){.id = ROWS, .text = text});
+    struct slice tuple = buf_slice(&f->tuple);
+    assert_int_equal(table_insert_rows(session.txn, WORLD_TABLE, &tuple, 1, &first, &failed,
+                                       &result, &session.diag),
+                     STATUS_LIMIT);
+    fill(&f->follower);
+    session_abort(&session);
+    session_deinit(&session);
+    assert_true(usable(&f->follower));
+    assert_int_equal(count_by_index(&f->follower), ROWS);
+}
+
 static void
 follow(void *arg)
 {
@@ -550,6 +580,7 @@ main(void)
         T(index_fill__keys_are_written__no_page_is_latched),
         T(index_fill__rows_move_meanwhile__vacuum_waits),
         T(index_fill__unique_on_new_primary__writers_wait),
+        T(index_fill__running_writer_has_a_bad_key__index_is_built),
         T(index_fill__changes_meanwhile__none_is_missing),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
