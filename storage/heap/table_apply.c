@@ -258,6 +258,16 @@ own_of_apply(const void *arg, struct xid xid)
     return ((const struct xid *)arg)->v == xid.v;
 }
 
+/* Keys may be made of long values, so their pages count. */
+static uint64_t
+pages_to_read(const struct heap *heap)
+{
+    struct heap pieces;
+    uint64_t count = space_page_count(heap->pages, heap->space);
+    return heap_of_pieces(heap, &pieces) ? count + space_page_count(heap->pages, pieces.space)
+                                         : count;
+}
+
 enum status
 table_apply_index_build(struct store *store, struct xid xid,
                         const struct index_definition *definition, struct diag *diag)
@@ -275,7 +285,7 @@ table_apply_index_build(struct store *store, struct xid xid,
                          definition->index.v, definition->table.v);
     }
     struct heap heap = heap_of(store, view->table);
-    uint32_t page_count = space_page_count(heap.pages, heap.space);
+    uint64_t page_count = pages_to_read(&heap);
     if (page_count > store->index_pages_at_once ||
         (page_count > 0 && fault_fires(store->env->faults, FAULT_INDEX_LEFT))) {
         atomic_store(&index->index_state, INDEX_BUILDING); /* index_fill.c goes on */

@@ -4,6 +4,7 @@
 #include "tests/lib/unit.h"
 
 #include "base/errors.h"
+#include "base/hash.h"
 #include "base/thread.h"
 #include "storage/store_internal.h"
 #include "storage/verify/verify.h"
@@ -170,6 +171,33 @@ index_fill__large_table__filled_beside_apply(void **state)
     assert_true(usable(&f->follower));
     assert_true(store_index_changes(f->follower.store) > before);
     assert_false(store_fill_wanted(f->follower.store));
+    assert_int_equal(count_by_index(&f->follower), ROWS);
+}
+
+/* A table of few rows is large if its values are, because an index may have to read them all.
+ * Method: apply may fill indexes of 100 pages; the rows need less, one long value more. */
+static void
+index_fill__few_rows_with_long_values__filled_beside_apply(void **state)
+{
+    struct fill_fixture *f = *state;
+    size_t size = 200 * 4096;
+    char *text = calloc(size + 1, 1);
+    for (size_t i = 0; i < size; i++) {
+        text[i] = (char)('0' + hash_word(i) % 64); /* lz4 gains nothing */
+    }
+    f->follower.store->index_pages_at_once = 100;
+    create_index(f, false, 1);
+    world_follow(&f->follower, &f->leader);
+    assert_true(usable(&f->follower));
+    session_begin(&f->session, ISOLATION_READ_COMMITTED);
+    assert_int_equal(object_drop(f->session.txn, NEW_INDEX, &f->session.diag), STATUS_OK);
+    put_text(f, 0, 0, 0, text);
+    session_commit(&f->session);
+    free(text);
+    create_index(f, false, 1);
+    world_follow(&f->follower, &f->leader);
+    assert_false(usable(&f->follower));
+    fill(&f->follower);
     assert_int_equal(count_by_index(&f->follower), ROWS);
 }
 
@@ -573,6 +601,7 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         T(index_fill__large_table__filled_beside_apply),
+        T(index_fill__few_rows_with_long_values__filled_beside_apply),
         T(index_fill__restart_in_between__starts_over),
         T(index_fill__dropped__is_left),
         T(index_fill__cancelled_in_merge__ends),
