@@ -128,11 +128,13 @@ vacuum_where_due(struct node *node, struct waiter *waiter)
         struct vacuum_result result;
         struct diag diag = {0};
         int64_t begun_ns = clock_monotonic_ns(node->env.clock);
-        enum status status = store_vacuum(node->store, tables[i], waiter, &result, &diag);
+        enum status status =
+            store_vacuum_if_free(node->store, tables[i], waiter, &result, &diag);
         if (status == STATUS_OK) {
             log_vacuum(node, tables[i], &result,
                        clock_monotonic_ns(node->env.clock) - begun_ns);
-        } else if (status != STATUS_CANCELLED && status != STATUS_NOT_FOUND) {
+        } else if (status != STATUS_CANCELLED && status != STATUS_NOT_FOUND &&
+                   status != STATUS_CONFLICT) {
             log_warning(&node->log, "storage", "vacuum of object %u put off: %s", tables[i].v,
                         diag.message);
         }

@@ -126,6 +126,12 @@ struct vacuum_result {
 MUST_CHECK enum status store_vacuum(struct store *store, struct object_id table,
                                     struct waiter *waiter, struct vacuum_result *result_out,
                                     struct diag *diag);
+/* The same without waiting. STATUS_CONFLICT: another vacuum or the fill of an index has the
+ * table, and nothing was done. */
+MUST_CHECK enum status store_vacuum_if_free(struct store *store, struct object_id table,
+                                            struct waiter *waiter,
+                                            struct vacuum_result *result_out,
+                                            struct diag *diag);
 /* Tables that ask for a vacuum, by their dead versions or their old xids, the neediest first;
  * for the background worker. */
 unsigned store_vacuum_candidates(struct store *store, struct object_id *tables_out,

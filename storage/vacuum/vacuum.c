@@ -378,11 +378,15 @@ vacuum_pieces(const struct vacuum *rows, struct diag *diag)
 
 /* ---- a table ---- */
 
-/* One vacuum of a table at a time: another one waits. */
+/* A table has one vacuum or one fill of an index at a time. */
 static enum status
 take_turn(struct vacuum *vacuum, struct diag *diag)
 {
     while (!heap_memory_begin_vacuum(vacuum->heap.memory)) {
+        if (!vacuum->waits) {
+            return diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_IN_USE,
+                             "table %u is being vacuumed or indexed", vacuum->heap.table.v);
+        }
         TRY(vacuum__check_cancel(vacuum, diag));
         thread_sleep_us(1000);
     }
@@ -426,10 +430,9 @@ vacuum_end(struct vacuum *vacuum)
  * indexes may be those of another heap then, or of columns that the table's generation lacks.
  */
 static enum status
-vacuum_table(struct store *store, struct object_id table, struct waiter *waiter,
-             struct vacuum_result *result_out, bool *stale_out, struct diag *diag)
+vacuum_table(struct vacuum vacuum, struct object_id table, bool *stale_out, struct diag *diag)
 {
-    struct generation *generation = objects_pin(store, table);
+    struct generation *generation = objects_pin(vacuum.store, table);
     if (generation == NULL || generation->kind != OBJECT_TABLE) {
         if (generation != NULL) {
             generation_unpin(generation);
@@ -437,11 +440,8 @@ vacuum_table(struct store *store, struct object_id table, struct waiter *waiter,
         return diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_TABLE,
                          "table %u does not exist", table.v);
     }
-    struct vacuum vacuum = {.store = store,
-                            .table = generation,
-                            .heap = heap_of(store, generation),
-                            .waiter = waiter,
-                            .result = result_out};
+    vacuum.table = generation;
+    vacuum.heap = heap_of(vacuum.store, generation);
     enum status status = take_turn(&vacuum, diag);
     if (status == STATUS_OK) {
         vacuum_begin(&vacuum);
@@ -456,14 +456,31 @@ vacuum_table(struct store *store, struct object_id table, struct waiter *waiter,
     return status;
 }
 
+/* Each try works on its own copy of `start`. */
+static enum status
+vacuum_current(const struct vacuum *start, struct object_id table, struct diag *diag)
+{
+    *start->result = (struct vacuum_result){0};
+    objects_collect(start->store);
+    for (bool stale = true; stale;) {
+        TRY(vacuum_table(*start, table, &stale, diag));
+    }
+    return STATUS_OK;
+}
+
 enum status
 store_vacuum(struct store *store, struct object_id table, struct waiter *waiter,
              struct vacuum_result *result_out, struct diag *diag)
 {
-    *result_out = (struct vacuum_result){0};
-    objects_collect(store);
-    for (bool stale = true; stale;) {
-        TRY(vacuum_table(store, table, waiter, result_out, &stale, diag));
-    }
-    return STATUS_OK;
+    struct vacuum start = {
+        .store = store, .waiter = waiter, .waits = true, .result = result_out};
+    return vacuum_current(&start, table, diag);
+}
+
+enum status
+store_vacuum_if_free(struct store *store, struct object_id table, struct waiter *waiter,
+                     struct vacuum_result *result_out, struct diag *diag)
+{
+    struct vacuum start = {.store = store, .waiter = waiter, .result = result_out};
+    return vacuum_current(&start, table, diag);
 }

@@ -37,6 +37,7 @@ struct vacuum {
     uint64_t advanced_at;   /* pages scanned when the horizon was taken */
     uint64_t first_running; /* xid: those below had ended when the vacuum began */
     struct waiter *waiter;
+    bool waits; /* for another vacuum or a fill that has the table */
     struct warm warm;
     struct vacuum_result *result;
 

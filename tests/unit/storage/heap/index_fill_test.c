@@ -435,6 +435,42 @@ index_fill__rows_move_meanwhile__vacuum_waits(void **state)
     assert_int_equal(count_by_index(&f->follower), ROWS - 2 * MOVED);
 }
 
+static void
+try_vacuum(struct waiter *waiter)
+{
+    struct fill_fixture *f = waiter->owner;
+    struct waiter impatient;
+    struct vacuum_result result;
+    if (++f->pages_read == 4) {
+        waiter_init(&impatient);
+        impatient.breathe = lose_patience;
+        assert_int_equal(
+            store_vacuum_if_free(f->follower.store, WORLD_TABLE, &impatient, &result, NULL),
+            STATUS_CONFLICT);
+        waiter_deinit(&impatient);
+    }
+}
+
+/* One thread vacuums all tables of a node, so it must not wait for a fill that takes hours. */
+static void
+index_fill__background_vacuum_comes__passes_the_table_by(void **state)
+{
+    struct fill_fixture *f = *state;
+    struct vacuum_result result;
+    struct waiter waiter;
+    struct diag diag = {0};
+    create_index(f, false, 1);
+    world_follow(&f->follower, &f->leader);
+    waiter_init(&waiter);
+    waiter.owner = f;
+    waiter.breathe = try_vacuum;
+    must(store_fill_indexes(f->follower.store, &waiter, &diag), &diag);
+    waiter_deinit(&waiter);
+    assert_true(f->pages_read > 4);
+    must(store_vacuum_if_free(f->follower.store, WORLD_TABLE, NULL, &result, &diag), &diag);
+    assert_true(result.pages_scanned > 0);
+}
+
 struct late_insert {
     struct thread thread;
     struct world *world;
@@ -608,6 +644,7 @@ main(void)
         T(index_fill__sorting_fails__tried_again),
         T(index_fill__keys_are_written__no_page_is_latched),
         T(index_fill__rows_move_meanwhile__vacuum_waits),
+        T(index_fill__background_vacuum_comes__passes_the_table_by),
         T(index_fill__unique_on_new_primary__writers_wait),
         T(index_fill__running_writer_has_a_bad_key__index_is_built),
         T(index_fill__changes_meanwhile__none_is_missing),
