@@ -7,7 +7,9 @@
 #include "storage/heap/long_value.h"
 
 #define LONG_ENOUGH ((size_t)128) /* to be worth a look, while the row would fit */
-#define LONGER_THAN_REFERENCE ((size_t)24)
+/* The reference to a short value: two sizes of a byte each, and a piece number, which a row map
+ * limits to 44 bits. */
+#define SHORT_REFERENCE_BYTES ((size_t)9)
 
 struct shrinking {
     struct txn *txn;
@@ -103,7 +105,7 @@ may_pack(const struct shrinking *s, unsigned column)
 static unsigned
 find_longest(const struct shrinking *s, bool must_fit)
 {
-    size_t longest = must_fit ? LONGER_THAN_REFERENCE : LONG_ENOUGH;
+    size_t longest = must_fit ? SHORT_REFERENCE_BYTES : LONG_ENOUGH;
     unsigned found = s->count;
     for (unsigned i = 0; i < s->count; i++) {
         const struct column_value *value = &s->values[i];

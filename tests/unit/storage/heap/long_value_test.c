@@ -404,6 +404,47 @@ insert__too_many_columns__is_54000(void **state)
     free(values);
 }
 
+/* Short values go out too if the row does not fit otherwise: 390 texts of any length do.
+ * Method: lengths around that of a reference; the first value is read back. */
+static void
+insert__many_short_texts__fits(void **state)
+{
+    enum { COLUMNS = 390, LONGEST = 26 };
+    struct table_fixture *f = *state;
+    struct table_definition *definition = calloc(1, sizeof(*definition));
+    struct column_value values[COLUMNS];
+    uint8_t *bytes = make_bytes(LONGEST, false, 1), read[LONGEST];
+    definition->column_count = COLUMNS;
+    for (unsigned i = 0; i < COLUMNS; i++) {
+        definition->kinds[i] = COLUMN_BYTES;
+    }
+    session_begin(&f->a, ISOLATION_READ_COMMITTED);
+    assert_int_equal(table_create(f->a.txn, WIDE_TABLE, definition, &f->a.diag), STATUS_OK);
+    for (size_t size = 7; size <= LONGEST; size++) {
+        bool found = false;
+        for (unsigned i = 0; i < COLUMNS; i++) {
+            values[i] = (struct column_value){.bytes = slice_make(bytes, size)};
+        }
+        buf_clear(&f->tuple);
+        tuple_encode(&f->tuple, definition->kinds, values, COLUMNS);
+        assert_int_equal(
+            table_insert(f->a.txn, WIDE_TABLE, buf_slice(&f->tuple), &f->result, &f->a.diag),
+            STATUS_OK);
+        session_next(&f->a);
+        assert_int_equal(
+            table_fetch(f->a.txn, WIDE_TABLE, f->result.row, &f->newest, &found, &f->a.diag),
+            STATUS_OK);
+        tuple_decode(buf_slice(&f->newest), definition->kinds, COLUMNS, values);
+        assert_int_equal(
+            table_read_value(f->a.txn, WIDE_TABLE, &values[0], read, size, &f->a.diag),
+            STATUS_OK);
+        assert_memory_equal(read, bytes, size);
+    }
+    session_commit(&f->a);
+    free(definition);
+    free(bytes);
+}
+
 int
 main(void)
 {
@@ -413,7 +454,7 @@ main(void)
         T(value__of_any_length__comes_back),         T(update__value_unchanged__is_not_logged),
         T(vacuum__values_ended__room_comes_back),    T(follower__long_values__is_equal),
         T(truncate_and_drop__long_values__are_gone), T(index__column_went_out__is_found),
-        T(insert__too_many_columns__is_54000),
+        T(insert__too_many_columns__is_54000),       T(insert__many_short_texts__fits),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
