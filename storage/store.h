@@ -137,7 +137,6 @@ MUST_CHECK enum status store_vacuum_if_free(struct store *store, struct object_i
 unsigned store_vacuum_candidates(struct store *store, struct object_id *tables_out,
                                  unsigned capacity);
 
-/* Tables with ids below this are catalogs: a change to one moves store_catalog_csn(). */
 /* Indexes of large tables that the log brought are filled beside apply (rule 8). Wanted: there
  * are such; fill: builds them all, one after the other; returns early with an error (a full
  * disk: try again later) or 57014 when `waiter` is cancelled. One thread at a time. */
@@ -147,6 +146,7 @@ MUST_CHECK enum status store_fill_indexes(struct store *store, struct waiter *wa
 /* Rises whenever an index becomes usable or ceases to be: plans look again. A load. */
 uint64_t store_index_changes(struct store *store);
 
+/* Tables with ids below this are catalogs: a change to one moves store_catalog_csn(). */
 #define CATALOG_OBJECT_ID_END 16384
 /* ---- observers ---- */
 /* CSN of the newest transaction that changed a catalog table or an object. It is published just

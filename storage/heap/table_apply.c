@@ -258,14 +258,20 @@ own_of_apply(const void *arg, struct xid xid)
     return ((const struct xid *)arg)->v == xid.v;
 }
 
-/* Keys may be made of long values, so their pages count. */
-static uint64_t
-pages_to_read(const struct heap *heap)
+/* Is the table too large for apply to build an index of it? Keys may be made of long values, so
+ * their pages count. A catalog never is, because it cannot be read without its indexes. */
+static bool
+is_left_to_fill(const struct heap *heap)
 {
+    struct store *store = heap->store;
     struct heap pieces;
-    uint64_t count = space_page_count(heap->pages, heap->space);
-    return heap_of_pieces(heap, &pieces) ? count + space_page_count(heap->pages, pieces.space)
-                                         : count;
+    uint64_t page_count = space_page_count(heap->pages, heap->space);
+    if (heap_of_pieces(heap, &pieces)) {
+        page_count += space_page_count(heap->pages, pieces.space);
+    }
+    return !heap->body->is_catalog &&
+           (page_count > store->index_pages_at_once ||
+            (page_count > 0 && fault_fires(store->env->faults, FAULT_INDEX_LEFT)));
 }
 
 enum status
@@ -285,9 +291,7 @@ table_apply_index_build(struct store *store, struct xid xid,
                          definition->index.v, definition->table.v);
     }
     struct heap heap = heap_of(store, view->table);
-    uint64_t page_count = pages_to_read(&heap);
-    if (page_count > store->index_pages_at_once ||
-        (page_count > 0 && fault_fires(store->env->faults, FAULT_INDEX_LEFT))) {
+    if (is_left_to_fill(&heap)) {
         atomic_store(&index->index_state, INDEX_BUILDING); /* index_fill.c goes on */
         return STATUS_OK;
     }

@@ -201,6 +201,27 @@ index_fill__few_rows_with_long_values__filled_beside_apply(void **state)
     assert_int_equal(count_by_index(&f->follower), ROWS);
 }
 
+/* A new version may add an index to a catalog, and no statement runs without that index. */
+static void
+index_fill__large_catalog__built_by_apply(void **state)
+{
+    struct fill_fixture *f = *state;
+    struct session *s = &f->session;
+    struct change_result result;
+    struct index_definition definition = world_index(NEW_INDEX, false, 1);
+    definition.table.v = CATALOG_OBJECT_ID_END - 1;
+    session_begin(s, ISOLATION_READ_COMMITTED);
+    assert_int_equal(table_create(s->txn, definition.table, world_table_definition(), &s->diag),
+                     STATUS_OK);
+    assert_int_equal(
+        table_insert(s->txn, definition.table, buf_slice(&f->tuple), &result, &s->diag),
+        STATUS_OK);
+    assert_int_equal(index_create(s->txn, &definition, &result, &s->diag), STATUS_OK);
+    session_commit(s);
+    world_follow(&f->follower, &f->leader);
+    assert_true(usable(&f->follower));
+}
+
 /* A restart between the two starts the fill over from the checkpoint, twice in vain here, and
  * the state hash knows nothing of it. */
 static void
@@ -638,6 +659,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         T(index_fill__large_table__filled_beside_apply),
         T(index_fill__few_rows_with_long_values__filled_beside_apply),
+        T(index_fill__large_catalog__built_by_apply),
         T(index_fill__restart_in_between__starts_over),
         T(index_fill__dropped__is_left),
         T(index_fill__cancelled_in_merge__ends),
