@@ -461,11 +461,12 @@ DEFINE_ROWS(text_repeat, 2)
         memcpy(bytes, v[0].bytes.data, done);
     }
     while (done < size * times) {
-        size_t more = MIN(MIN(done, size * times - done), REPEAT_BYTES);
+        size_t from = done % size; /* a step of REPEAT_BYTES may end inside the text */
+        size_t more = MIN(MIN(done - from, size * times - done), REPEAT_BYTES);
         if (waiter_work(more / 4)) {
             break;
         }
-        memcpy(bytes + done, bytes, more);
+        memcpy(bytes + done, bytes + from, more);
         done += more;
     }
     out->bytes = slice_make(bytes, done);

@@ -71,3 +71,5 @@ INSERT INTO numbers VALUES (1, 2::numeric ^ 40000, (SELECT array_agg(i) FROM gen
 SELECT id, length(n::text), md5(n::text), list[4999] FROM numbers ORDER BY n DESC;
 SELECT n % 1000007 FROM numbers ORDER BY id;
 DROP TABLE pages, copies, many, numbers;
+-- repeat() copies a mebibyte at a time, which is no multiple of these texts.
+SELECT md5(repeat('abc', 1000000)), md5(repeat('€é', 700000)), md5(repeat(repeat('abcdefg', 200000) || 'x', 3));
