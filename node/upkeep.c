@@ -205,18 +205,28 @@ resident_bytes(void)
     return pages * (uint64_t)sysconf(_SC_PAGESIZE);
 }
 
+struct kept_memory {
+    uint64_t resident_bytes; /* after the last trim, less what clients have freed since */
+    uint64_t client_bytes;   /* that clients held at the last look */
+};
+
 /* What a large statement has freed stays with malloc, which would keep it for ever. Here it
- * goes back to the system: no client waits for this thread. *kept_io is what stayed resident
- * the last time; going through it again each second would hold up those who allocate. */
+ * goes back to the system: no client waits for this thread. Going through the heap each second
+ * would hold up those who allocate, so it waits until much more is resident than was kept. */
 static void
-give_memory_back(uint64_t *kept_io)
+give_memory_back(struct node *node, struct kept_memory *kept)
 {
-    uint64_t resident = resident_bytes();
-    if (resident > *kept_io + FREE_BYTES_MAX && mallinfo2().fordblks > FREE_BYTES_MAX) {
+    uint64_t resident = resident_bytes(),
+             clients = atomic_load(&node->client_memory.used_bytes);
+    uint64_t freed = kept->client_bytes - MIN(clients, kept->client_bytes);
+    kept->client_bytes = clients;
+    kept->resident_bytes -= MIN(freed, kept->resident_bytes);
+    if (resident > kept->resident_bytes + FREE_BYTES_MAX &&
+        mallinfo2().fordblks > FREE_BYTES_MAX) {
         UNUSED(malloc_trim(0));
-        *kept_io = resident_bytes();
+        kept->resident_bytes = resident_bytes();
     }
-    *kept_io = MIN(*kept_io, resident);
+    kept->resident_bytes = MIN(kept->resident_bytes, resident);
 }
 
 /* The others may have the disk that this node lacks: growth is refused only if nobody has. */
@@ -238,13 +248,14 @@ watch_run(void *arg)
 {
     struct node *node = arg;
     struct silent_members silent = {0};
-    uint64_t kept = 0, listed_index = 0;
+    struct kept_memory kept = {0};
+    uint64_t listed_index = 0;
     while (next_turn(node, UPKEEP_WATCH, disk_look(node))) {
         call_worker(&node->upkeep, UPKEEP_CHECKPOINT); /* more often when room is short */
         leave_failing_disk(node);
         operate_watch(node, &listed_index);
         relayed_look(node, &silent);
-        give_memory_back(&kept);
+        give_memory_back(node, &kept);
         certificate_watch(node);
     }
 }
