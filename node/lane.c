@@ -366,6 +366,8 @@ lane_close(struct lane *lane)
         return;
     }
     listener_close(lane->listener); /* still open only when lanes_start() failed half-way */
+    /* The first lane may have handed this lane connections after its driver had ended. */
+    loop_run_once(lane->loop, false);
     LIST_EACH(link, &lane->clients)
     {
         client_delete(LIST_ITEM(link, struct client, link));
