@@ -126,6 +126,8 @@ struct sql_script;
 MUST_CHECK enum status sql_script_open(struct sql_session *session, const char *text,
                                        struct sql_script **script_out, struct diag *diag);
 unsigned sql_script_count(const struct sql_script *script);
+/* How many of its statements have run, a failed one included. */
+unsigned sql_script_begun_count(const struct sql_script *script);
 /* Runs the next statement to its end. Statements of one text share an implicit transaction,
  * which ends with the last one (SQL_COMMITTING comes before its tag counts). After SQL_FAILED
  * the rest of the text is dropped by the caller. */

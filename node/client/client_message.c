@@ -52,9 +52,9 @@ static void
 script_ended(struct client *client)
 {
     bool failed = client->result.state == SQL_FAILED;
-    if (!failed) {
-        relay_note_script(client, client->began_failed);
-    }
+    unsigned begun_count = sql_script_begun_count(client->script);
+    relay_note_script(client, client->began_failed,
+                      failed && begun_count > 0 ? begun_count - 1 : begun_count);
     close_script(client);
     ready_for_query(client, failed);
 }

@@ -41,9 +41,10 @@ int64_t relay_idle_timeout_ns(const struct client *client);
 /* Runner: a COPY FROM STDIN there takes the client's data. */
 bool relay_copies_in(const struct client *client);
 /* Runner, of what runs here: notes what the session must take along to a primary elsewhere. The
- * script has run to its end well; `failed`: in a block that was failed. */
+ * first `done_count` statements of the script have succeeded; `failed`: it began in a block
+ * that was failed. */
 void relay_note_message(struct client *client, const struct wire_message *message);
-void relay_note_script(struct client *client, bool failed);
+void relay_note_script(struct client *client, bool failed, unsigned done_count);
 /* Between transactions: passes on what set_config() has set here, to the router of a relayed
  * session or else to a later session on the primary. */
 void relay_pass_configured(struct client *client);

@@ -189,15 +189,19 @@ bool relay__answer_commit(struct client *client, struct slice unit, unsigned sai
 
 /* ---- relay_session.c ---- */
 bool relay_is_session_text(struct client *client, const char *text);
-/* A text that ran there, to its end; `failed`: in a block that was failed. */
-void relay_note_there(struct client *client, struct sql_text *text, bool failed);
+/* A text whose first `done_count` statements have succeeded there; `failed`: it began in a
+ * block that was failed. */
+void relay_note_there(struct client *client, struct sql_text *text, bool failed,
+                      unsigned done_count);
+/* The statement that was bound last has succeeded here. */
+void relay__note_executed(struct relay *relay);
 /* Keeps a statement of rustydb.configured until relay__apply_configured(). */
 void relay__note_configured(struct client *client, const char *text);
 void relay__apply_configured(struct client *client);
 /* The next text that the session there is to run before any other, which counts as told then;
  * NULL: it knows all. The text is lent until the next note. */
 const char *relay__untold(struct relay *relay);
-/* Notes miss set_config() and texts that fail after a COMMIT, which must not happen to a role.
+/* Notes miss what set_config() sets, which must not happen to a role.
  * So both sessions compare their roles between transactions. The first function gives the
  * statements that the session there needs, or NULL; the second follows that session. */
 const char *relay__untold_roles(struct relay *relay);

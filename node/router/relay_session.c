@@ -2,7 +2,7 @@
  * texts, to be told to the session that it has, or will have, on the primary.
  *
  *   ran, here or there --> block_notes --its transaction commits--> notes, told later
- *                                      \--rolls back--> forgotten
+ *                                      \--rolls back--> forgotten, except PREPARE, DEALLOCATE
  *
  * What ran there is told already, and is run here, too. A later statement takes the place of an
  * earlier one about the same thing, and one that only undoes (RESET, DEALLOCATE) is kept until
@@ -21,6 +21,7 @@ struct relay_note {
     bool undoes;
     bool ran_there; /* in the block under way: not here yet */
     bool told;      /* the session there has it */
+    bool is_bound;  /* noted at its Bind, and not known to have run */
     size_t name_size;
     char *name; /* behind the text */
     char text[];
@@ -61,9 +62,14 @@ forget_notes(struct list *notes)
     }
 }
 
+/* A PREPARE does not replace a DEALLOCATE: the session there needs both, or it would refuse the
+ * PREPARE and keep the former statement under that name. */
 static bool
 replaces(const struct relay_note *note, const struct relay_note *old)
 {
+    if (note->own == SQL_OWN_PREPARED && !note->undoes && old->undoes) {
+        return false;
+    }
     return note->own == SQL_OWN_ALL ||
            (note->own == old->own &&
             (note->name_size == 0 || slice_equal(slice_make(note->name, note->name_size),
@@ -89,19 +95,34 @@ keep(struct relay *relay, struct relay_note *note)
     }
 }
 
-const char *
-relay__untold(struct relay *relay)
+/* Settings go first, because a PREPARE needs the present search_path to find its tables. */
+static struct relay_note *
+next_untold(struct relay *relay)
 {
+    struct relay_note *prepared = NULL;
     LIST_EACH(link, &relay->notes)
     {
         struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
-        if (!note->told) {
-            note->told = true;
-            relay->roles[0] = '\0'; /* the statement may change them */
-            return note->text;
+        if (!note->told && note->own != SQL_OWN_PREPARED) {
+            return note;
+        }
+        if (!note->told && prepared == NULL) {
+            prepared = note;
         }
     }
-    return NULL;
+    return prepared;
+}
+
+const char *
+relay__untold(struct relay *relay)
+{
+    struct relay_note *note = next_untold(relay);
+    if (note == NULL) {
+        return NULL;
+    }
+    note->told = true;
+    relay->roles[0] = '\0'; /* the statement may change them */
+    return note->text;
 }
 
 void
@@ -199,13 +220,11 @@ relay_block_ended(struct client *client, bool committed)
     if (relay == NULL) {
         return;
     }
-    if (!committed) {
-        forget_notes(&relay->block_notes);
-    }
     LIST_EACH(link, &relay->block_notes)
     {
         struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
-        if (note->own == SQL_OWN_NOT) {
+        bool survives_rollback = note->own == SQL_OWN_PREPARED && !note->is_bound;
+        if (note->own == SQL_OWN_NOT || !(committed || survives_rollback)) {
             note_delete(note);
             continue;
         }
@@ -222,7 +241,9 @@ relay_block_ended(struct client *client, bool committed)
 struct noting {
     struct client *client;
     bool there;
-    bool failed; /* the block that goes on is failed: its COMMIT is a ROLLBACK */
+    bool failed;         /* the block that goes on is failed: its COMMIT is a ROLLBACK */
+    bool is_bound;       /* the statement has yet to run */
+    unsigned parts_left; /* the statements of the text behind these have not succeeded */
 };
 
 static bool
@@ -257,10 +278,16 @@ static void
 note_part(void *arg, const struct sql_part *part)
 {
     struct noting *noting = arg;
+    if (noting->parts_left == 0) {
+        return;
+    }
+    noting->parts_left--;
     if (part->own != SQL_OWN_NOT) {
         struct relay *relay = relay_of(noting->client);
         if (!relay__note_deallocate(relay, part, noting->there)) {
-            list_push_back(&relay->block_notes, &note_new(part, noting->there)->link);
+            struct relay_note *note = note_new(part, noting->there);
+            note->is_bound = noting->is_bound;
+            list_push_back(&relay->block_notes, &note->link);
         }
     } else if (part->savepoint != SQL_SAVEPOINT_NOT) {
         if (has_block_notes(noting->client)) {
@@ -293,22 +320,33 @@ may_be_noted(const char *text)
            strcasestr(text, "set_config") != NULL;
 }
 
-void
-relay_note_there(struct client *client, struct sql_text *text, bool failed)
+static bool
+may_control_transaction(const char *text)
 {
-    struct noting noting = {client, true, failed};
-    bool may_undo = has_block_notes(client) && (strcasestr(text->chars, "savepoint") != NULL ||
-                                                strcasestr(text->chars, "release") != NULL ||
-                                                strcasestr(text->chars, "rollback") != NULL);
-    if (may_undo || may_be_noted(text->chars)) {
+    static const char *const words[] = {"savepoint", "release", "rollback",
+                                        "abort",     "commit",  "end"};
+    for (size_t i = 0; i < ARRAY_SIZE(words); i++) {
+        if (strcasestr(text, words[i]) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void
+relay_note_there(struct client *client, struct sql_text *text, bool failed, unsigned done_count)
+{
+    struct noting noting = {client, .there = true, .failed = failed, .parts_left = done_count};
+    if ((has_block_notes(client) && may_control_transaction(text->chars)) ||
+        may_be_noted(text->chars)) {
         sql_text_each_part(text, note_part, &noting);
     }
 }
 
 void
-relay_note_script(struct client *client, bool failed)
+relay_note_script(struct client *client, bool failed, unsigned done_count)
 {
-    struct noting noting = {client, false, failed};
+    struct noting noting = {client, .failed = failed, .parts_left = done_count};
     if (!client->is_relayed) {
         sql_script_each_part(client->script, note_part, &noting);
     }
@@ -317,9 +355,18 @@ relay_note_script(struct client *client, bool failed)
 void
 relay_note_bind(struct client *client, const char *prepared)
 {
-    struct noting noting = {client, false, false};
+    bool failed = sql_txn_status(client->session) == SQL_TXN_FAILED;
+    struct noting noting = {client, .failed = failed, .is_bound = true, .parts_left = 1};
     if (!client->is_relayed) {
         sql_name_each_part(client->session, prepared, note_part, &noting);
+    }
+}
+
+void
+relay__note_executed(struct relay *relay)
+{
+    if (!list_empty(&relay->block_notes)) {
+        LIST_ITEM(relay->block_notes.prev, struct relay_note, link)->is_bound = false;
     }
 }
 
@@ -351,7 +398,7 @@ note_configured_part(void *arg, const struct sql_part *part)
 static void
 note_configured(struct client *client, const char *text, bool there)
 {
-    struct noting noting = {client, there, false};
+    struct noting noting = {client, .there = there};
     struct sql_text parsed = {.session = client->session, .chars = text};
     sql_text_each_part(&parsed, note_configured_part, &noting);
     sql_text_deinit(&parsed);

@@ -145,8 +145,11 @@ forget_named(struct relay *relay, bool ran_there)
 void
 relay_note_tag(struct client *client, const char *tag)
 {
-    if (client->relay != NULL &&
-        (strcmp(tag, "DEALLOCATE ALL") == 0 || strcmp(tag, "DISCARD ALL") == 0)) {
+    if (client->relay == NULL) {
+        return;
+    }
+    relay__note_executed(client->relay);
+    if (strcmp(tag, "DEALLOCATE ALL") == 0 || strcmp(tag, "DISCARD ALL") == 0) {
         forget_named(client->relay, false);
     }
 }

@@ -32,6 +32,7 @@ struct attempt {
     size_t out_size;           /* of client->out, before the first answer */
     struct slice own;          /* of relay->sent_own: the messages that are not answered yet */
     unsigned succeeded;        /* how many of the client's extended messages have */
+    unsigned completed;        /* how many statements have */
     bool is_skipped;           /* an earlier part has failed */
     bool checks_copy;          /* CopyInResponse only says that the COPY goes on */
     unsigned due;              /* of a part: answers still to come before it has ended */
@@ -262,6 +263,7 @@ take_answer(struct relay *relay, const struct buf *message, struct attempt *atte
     }
     attempt->failed |= type == 'E';
     if (type == 'C') {
+        attempt->completed++;
         attempt->committed |= message_is(message, "COMMIT");
         attempt->rolled_back = message_is(message, "ROLLBACK");
     }
@@ -368,8 +370,11 @@ note_messages(struct client *client, const struct attempt *attempt, unsigned suc
             relay__find_statement(relay, relay__statement_named(&message));
         struct sql_text *text = text_of(client, &message, named == NULL ? NULL : named->text);
         /* A Bind counts if the message after it, its Execute, has not failed. */
-        if (with_texts && text != NULL && (!attempt->failed || i + 1 < succeeded)) {
-            relay_note_there(client, text, attempt->block == SQL_TXN_FAILED);
+        unsigned done_count = !attempt->failed      ? UINT_MAX
+                              : message.type == 'Q' ? attempt->completed
+                                                    : i + 1 < succeeded;
+        if (with_texts && text != NULL) {
+            relay_note_there(client, text, attempt->block == SQL_TXN_FAILED, done_count);
         }
     }
 }
@@ -378,12 +383,10 @@ note_messages(struct client *client, const struct attempt *attempt, unsigned suc
 static void
 note_unit(struct client *client, const struct attempt *attempt)
 {
-    /* What ran between a COMMIT and an error is undone, but would be kept below. */
-    bool with_texts = !attempt->committed || !attempt->failed;
-    note_messages(client, attempt, attempt->succeeded, with_texts);
+    note_messages(client, attempt, attempt->succeeded, true);
     if (client->relay->txn_status == SQL_TXN_IDLE && client->relay->there == THERE_NOTHING) {
         bool undone = attempt->failed || attempt->is_skipped || attempt->rolled_back;
-        relay_block_ended(client, attempt->committed || !undone);
+        relay_block_ended(client, (attempt->committed && !attempt->failed) || !undone);
         relay__apply_configured(client);
         relay__adopt_roles(client->relay);
     }

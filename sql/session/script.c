@@ -41,6 +41,12 @@ sql_script_count(const struct sql_script *script)
     return script->prepared->count;
 }
 
+unsigned
+sql_script_begun_count(const struct sql_script *script)
+{
+    return script->next_no;
+}
+
 /* The last statement is done: the implicit transaction ends. */
 static void
 end_implicit(struct sql_session *session, struct sql_result *result)

@@ -19,6 +19,10 @@ apply_setting(struct sql_session *session, const char *name, const char *value, 
     TRY(session__set(&session->cx, name, value, is_local ? SCOPE_LOCAL : SCOPE_SESSION,
                      &reported));
     session__end_lookup(session, is_first);
+    /* 'ISO' keeps the order of day and month, so the text of the SET is not the whole value. */
+    if (!is_local && value != NULL && strcasecmp(name, "datestyle") == 0) {
+        session__note_configured(session, name);
+    }
     if (settings_role_id(name) != SETTING_COUNT && sink->parameter != NULL) {
         sink->parameter(sink, "is_superuser", sql_setting(session, "is_superuser"));
     }
