@@ -499,13 +499,43 @@ bind_between_pair(struct binder *b, struct expr *value, struct expr *low, struct
     return STATUS_OK;
 }
 
+/* A row is compared with each bound as if the comparisons were written out: field by field,
+ * where a NULL field makes the result unknown. Argument `low_no` is the lower bound. */
+static enum status
+bind_row_between(struct binder *b, struct scope *scope, const struct ast_expr *ast,
+                 unsigned low_no, struct expr **expr_out)
+{
+    static const char *const operators[2][2] = {{">=", "<="}, {"<", ">"}};
+    struct expr *tests[2];
+    for (unsigned i = 0; i < 2; i++) {
+        struct ast_expr *operands[] = {ast->args.items[0],
+                                       ast->args.items[i == 0 ? low_no : 3 - low_no]};
+        struct ast_expr test = {.kind = AST_OPERATOR,
+                                .position = ast->position,
+                                .args = {.count = 2, .items = operands}};
+        test.op.name = operators[ast->op.negated][i];
+        TRY(bind_operator_ast(b, scope, &test, &tests[i]));
+    }
+    *expr_out = new_logic(b, ast->op.negated ? EXPR_OR : EXPR_AND, tests[0], tests[1]);
+    return STATUS_OK;
+}
+
 static enum status
 bind_between(struct binder *b, struct scope *scope, const struct ast_expr *ast,
              struct expr **expr_out)
 {
-    struct expr *args[3];
+    struct expr *args[3], *other = NULL;
     unsigned copies;
     TRY(begin_copies(b, ast->op.symmetric ? 4 : 2, ast->position, &copies));
+    if (ast->args.items[0]->kind == AST_ROW) {
+        TRY(bind_row_between(b, scope, ast, 1, expr_out));
+        if (ast->op.symmetric) {
+            TRY(bind_row_between(b, scope, ast, 2, &other));
+            *expr_out = new_logic(b, ast->op.negated ? EXPR_AND : EXPR_OR, *expr_out, other);
+        }
+        b->copies = copies;
+        return STATUS_OK;
+    }
     for (unsigned i = 0; i < 3; i++) {
         TRY(bind__expr(b, scope, ast->args.items[i], &args[i]));
         TRY(i == 0 || ast->op.symmetric ? bind__repeat(b, args[i], 1) : STATUS_OK);
@@ -513,7 +543,6 @@ bind_between(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     b->copies = copies;
     TRY(bind_between_pair(b, args[0], args[1], args[2], ast, expr_out));
     if (ast->op.symmetric) {
-        struct expr *other = NULL;
         TRY(bind_between_pair(b, args[0], args[2], args[1], ast, &other));
         *expr_out = new_logic(b, ast->op.negated ? EXPR_AND : EXPR_OR, *expr_out, other);
     }
