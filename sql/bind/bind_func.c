@@ -113,14 +113,15 @@ bind__resolve_call(struct binder *b, const struct ast_expr *ast, struct expr **a
     }
     *cast_out = NULL;
     memset(match_out, 0, sizeof(*match_out));
-    if (count == 1 && args[0]->kind == EXPR_CONST && types[0] == TYPE_UNKNOWN &&
+    enum status status = func_resolve(ast->op.name, types, count, match_out, NULL);
+    /* int8(x) must not reach int8(double precision) by a detour that loses digits. */
+    if (count == 1 && (status != STATUS_OK || match_out->arg_types[0] != types[0]) &&
         ast->op.over == NULL && type_by_name(ast->op.name) != NULL) {
-        TRY(try_cast_call(b, ast, args[0], cast_out)); /* date('..') reads the literal */
+        TRY(try_cast_call(b, ast, args[0], cast_out));
         if (*cast_out != NULL) {
             return STATUS_OK;
         }
     }
-    enum status status = func_resolve(ast->op.name, types, count, match_out, NULL);
     if (status != STATUS_OK && !func_is_aggregate(ast->op.name)) {
         TRY(bind__constructor(b, ast, args, count, cast_out));
         if (*cast_out == NULL && count == 1) {

@@ -12,3 +12,8 @@ RESET search_path;
 DROP TYPE "My s"."Mood";
 DROP SCHEMA "My s";
 SELECT count(*) FROM pg_matviews WHERE schemaname = 'public';
+-- the name of a type, called like a function, converts directly and loses nothing on the way
+SELECT int8(9007199254740993), text('a '::varchar) || '|', "numeric"(0.1234567890123456789), "timestamp"(timestamp '2023-05-01 07:15');
+PREPARE as_cast AS SELECT "timestamp"($1);
+EXECUTE as_cast ('2023-05-01 07:15');
+DEALLOCATE as_cast;
