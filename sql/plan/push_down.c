@@ -153,15 +153,6 @@ serves_order_or_groups(const struct query *query, unsigned target_no)
     return query->targets[target_no].junk || is_grouped_by(query, target_no);
 }
 
-static struct expr *
-null_of(struct arena *arena, const struct expr *expr)
-{
-    struct expr *null = arena_new(arena, struct expr);
-    *null = (struct expr){.kind = EXPR_CONST, .type = expr->type, .typmod = expr->typmod};
-    null->constant.is_null = true;
-    return null;
-}
-
 /* Then EXISTS needs neither targets, nor groups, nor an order. */
 static bool
 has_row_if_from_has(const struct query *query)
@@ -202,7 +193,7 @@ query__drop_targets(struct arena *arena, const struct query *query, const bool *
         column_no += !target->junk;
         if (!is_wanted && !serves_order_or_groups(query, i) &&
             (wanted == NULL || !expr__is_volatile(target->expr))) {
-            target->expr = null_of(arena, target->expr);
+            target->expr = expr__null_like(arena, target->expr);
         }
     }
     return less;

@@ -45,6 +45,15 @@ expr__flatten(struct arena *arena, const struct expr *expr, enum expr_kind kind)
     return flat;
 }
 
+struct expr *
+expr__null_like(struct arena *arena, const struct expr *expr)
+{
+    struct expr *null = arena_new(arena, struct expr);
+    *null = (struct expr){.kind = EXPR_CONST, .type = expr->type, .typmod = expr->typmod};
+    null->constant.is_null = true;
+    return null;
+}
+
 bool
 query__is_flat(const struct query *query)
 {

@@ -86,6 +86,7 @@ rewrite__may_grow(unsigned operation_count, unsigned nodes_added)
 }
 unsigned expr__node_count(const struct expr *expr);
 struct expr *expr__duplicate(struct arena *arena, const struct expr *expr);
+struct expr *expr__null_like(struct arena *arena, const struct expr *expr);   /* of its type */
 struct expr *expr__both(struct arena *arena, struct expr *a, struct expr *b); /* a AND b */
 /* A new AND or OR (`kind`) of one or more operands, none of which is of that kind. */
 struct expr *expr__flatten(struct arena *arena, const struct expr *expr, enum expr_kind kind);

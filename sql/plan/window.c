@@ -2,6 +2,7 @@
  * adds a column a call; the next window reads that.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/planner.h"
+#include "sql/plan/rewrite.h"
 
 void
 window__each(const struct window *window, void (*visit)(void *arg, const struct expr *expr),
@@ -118,6 +119,25 @@ compile_edge(struct value_list *list, const struct frame_edge *from,
     return from->limit == NULL ? STATUS_OK : keep(list, from->limit, &edge->limit);
 }
 
+/* CASE WHEN filter THEN arg END, because an argument may fail for the rows that FILTER drops. A
+ * volatile filter must not be asked twice. */
+static const struct expr *
+filtered(struct arena *arena, struct expr *arg, struct expr *filter)
+{
+    if (filter == NULL || arg->kind == EXPR_COLUMN || arg->kind == EXPR_CONST ||
+        expr__is_volatile(filter)) {
+        return arg;
+    }
+    struct expr *guarded = arena_new(arena, struct expr);
+    *guarded = (struct expr){
+        .kind = EXPR_CASE, .type = arg->type, .typmod = arg->typmod, .arg_count = 3};
+    guarded->args = arena_array(arena, struct expr *, 3);
+    guarded->args[0] = filter;
+    guarded->args[1] = arg;
+    guarded->args[2] = expr__null_like(arena, arg);
+    return guarded;
+}
+
 static enum status
 compile_call(struct value_list *list, const struct expr *expr, struct plan_window_call *call)
 {
@@ -132,7 +152,8 @@ compile_call(struct value_list *list, const struct expr *expr, struct plan_windo
         .state_no = list->pl->plan->state_count++,
     };
     for (unsigned i = 0; i < expr->arg_count; i++) {
-        TRY(keep(list, expr->args[i], &call->args[i]));
+        TRY(keep(list, filtered(list->pl->cx->arena, expr->args[i], expr->op.filter),
+                 &call->args[i]));
     }
     if (expr->op.filter != NULL) {
         TRY(keep(list, expr->op.filter, &column));

@@ -59,3 +59,6 @@ SELECT dept, sum(salary) OVER () FROM pay GROUP BY dept;
 SELECT dept, count(*) OVER (ORDER BY salary) FROM pay GROUP BY dept;
 SELECT id, sum(id) OVER () FROM pay FOR UPDATE;
 DROP TABLE pay;
+-- an argument is not computed for the rows that FILTER drops
+SELECT x, sum(6 / x) FILTER (WHERE x <> 0) OVER (ORDER BY x), array_agg((SELECT 6 / x)) FILTER (WHERE x IN (SELECT 2)) OVER ()
+    FROM generate_series(0, 3) x ORDER BY x;
