@@ -81,11 +81,27 @@ takes_expressions(const struct query *outer, unsigned range_no, const struct que
            (!hides_groups || outer->ranges[range_no].is_tested);
 }
 
+/* Would a function be called for a row that an outer join has added? It might fail on values
+ * that no row of the sub-query has, as `x + 1 / coalesce(y, 0)` does. */
+static bool
+calls_without_rows(const struct expr *expr)
+{
+    bool only_chooses = expr->kind == EXPR_COALESCE || expr->kind == EXPR_CASE ||
+                        expr->kind == EXPR_IS_NULL || expr->kind == EXPR_IS_NOT_NULL;
+    bool calls = expr->arg_count > 0 && !only_chooses && expr__null_with(expr) == 0 &&
+                 expr__mask(expr) != 0;
+    for (unsigned i = 0; i < expr->arg_count && !calls; i++) {
+        calls = calls_without_rows(expr->args[i]);
+    }
+    return calls;
+}
+
 static bool
 all_null_without_rows(const struct query *inner)
 {
     for (unsigned i = 0; i < inner->target_count; i++) {
-        if (expr__null_with(inner->targets[i].expr) == 0) {
+        const struct expr *target = inner->targets[i].expr;
+        if (expr__null_with(target) == 0 || calls_without_rows(target)) {
             return false;
         }
     }

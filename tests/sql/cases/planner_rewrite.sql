@@ -36,3 +36,10 @@ SELECT a.id, s.id FROM a, LATERAL (SELECT b.id FROM b WHERE b.x > a.x) s ORDER B
 SELECT a.id, s.id FROM a LEFT JOIN LATERAL (SELECT b.id FROM b WHERE b.x > a.x) s ON true ORDER BY 1, 2;
 UPDATE a SET x = s.y FROM (SELECT id, x * 2 AS y FROM b WHERE x < 40) s WHERE s.id = a.id RETURNING a.id, a.x;
 DROP TABLE a, b;
+-- the select list of a sub-query is not computed for the rows that an outer join adds
+CREATE TABLE optional (i int, y int);
+INSERT INTO optional VALUES (1, 1);
+SELECT * FROM generate_series(1, 2) i LEFT JOIN (SELECT i, i + 1 / coalesce(y, 0) FROM optional) s USING (i) ORDER BY i;
+SELECT * FROM generate_series(1, 2) i LEFT JOIN (SELECT i, i || format('%I', y) FROM optional) s USING (i) ORDER BY i;
+SELECT * FROM generate_series(1, 2) i FULL JOIN (SELECT i, to_jsonb(i) || jsonb_build_object(y, 1) FROM optional) s USING (i) ORDER BY i;
+DROP TABLE optional;
