@@ -1,6 +1,8 @@
 /* ddl_drop.c: DROP TABLE, SEQUENCE, INDEX; DROP .. IF EXISTS of kinds that are not built.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/relation_kinds.h"
+#include "sql/catalog/operator_class.h"
+#include "sql/catalog/securable.h"
 #include "sql/define/dependents.h"
 #include "sql/define/function.h"
 #include "sql/foreign_key/foreign_key.h"
@@ -65,6 +67,10 @@ drop_index(struct sql_session *session, const struct ast_drop *statement,
             return report_missing(session, statement, relation, sink);
         }
         return wrong_kind(session, relation->name, AST_OBJECT_INDEX, table->kind);
+    }
+    if (statement->concurrently) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "DROP INDEX CONCURRENTLY is not supported");
     }
     TRY(access_require_drop(cx, ACL_RELATION, index->id.v, table->schema));
     TRY(ddl__lock(session, table->id, TABLE_LOCK_ACCESS_EXCLUSIVE));
@@ -231,6 +237,29 @@ ddl__is_builtin_function(const char *name)
     return found;
 }
 
+static enum status
+securable_exists(struct sql_context *cx, enum acl_kind kind, const char *name, bool *exists_out)
+{
+    uint32_t id;
+    enum status status = securable_find(cx, kind, name, &id);
+    *exists_out = status == STATUS_OK;
+    if (status != STATUS_NOT_FOUND) {
+        return status;
+    }
+    diag_clear(cx->diag);
+    return STATUS_OK;
+}
+
+static bool
+is_access_method(const char *name)
+{
+    bool found = strcmp(name, "heap") == 0;
+    for (unsigned i = 0; i < METHOD_COUNT; i++) {
+        found |= strcmp(index_methods[i].name, name) == 0;
+    }
+    return found;
+}
+
 /* *exists_out: there is one, which came with the cluster and cannot be dropped. */
 static enum status
 other_exists(struct sql_context *cx, const struct ast_drop_kind *kind,
@@ -243,6 +272,15 @@ other_exists(struct sql_context *cx, const struct ast_drop_kind *kind,
         return STATUS_OK;
     case AST_DROP_FUNCTION:
         *exists_out = ddl__is_builtin_function(name->name);
+        return STATUS_OK;
+    case AST_DROP_DATABASE:
+        return securable_exists(cx, ACL_DATABASE, name->name, exists_out);
+    case AST_DROP_TABLESPACE:
+        return securable_exists(cx, ACL_TABLESPACE, name->name, exists_out);
+    case AST_DROP_LANGUAGE:
+        return securable_exists(cx, ACL_LANGUAGE, name->name, exists_out);
+    case AST_DROP_METHOD:
+        *exists_out = is_access_method(name->name);
         return STATUS_OK;
     case AST_DROP_RELATION:
         TRY(catalog_find_table(cx, name->schema, name->name, &table));
@@ -334,10 +372,6 @@ statement__drop(struct sql_session *session, struct run *run, struct sql_sink *s
     }
     if (statement->object == AST_OBJECT_SCHEMA) {
         return ddl__drop_schemas(session, statement, sink);
-    }
-    if (statement->concurrently) {
-        return diag_fail(session->cx.diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "DROP INDEX CONCURRENTLY is not supported");
     }
     if (statement->object != AST_OBJECT_INDEX) {
         return drop_relations(session, statement, sink);

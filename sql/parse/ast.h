@@ -538,6 +538,10 @@ enum ast_object_kind {
 /* How the names of another kind of object are looked up. */
 enum ast_drop_form {
     AST_DROP_NAME, /* it has no schema */
+    AST_DROP_DATABASE,
+    AST_DROP_TABLESPACE,
+    AST_DROP_LANGUAGE,
+    AST_DROP_METHOD,
     AST_DROP_IN_SCHEMA,
     AST_DROP_TYPE,
     AST_DROP_RELATION, /* it shares its name space with tables */

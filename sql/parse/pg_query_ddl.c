@@ -304,11 +304,12 @@ other_kind(PgQuery__ObjectType type)
         PgQuery__ObjectType type;
         struct ast_drop_kind kind;
     } kinds[] = {
-#define KIND(type, what, form)                                                                 \
+#define KIND(type, what, form) TAGGED(type, #type, what, form)
+#define TAGGED(type, tag, what, form)                                                          \
     {                                                                                          \
         PG_QUERY__OBJECT_TYPE__OBJECT_##type,                                                  \
         {                                                                                      \
-            "DROP " #type, (what), AST_DROP_##form                                             \
+            "DROP " tag, (what), AST_DROP_##form                                               \
         }                                                                                      \
     }
         KIND(TYPE, "type", TYPE),
@@ -322,10 +323,23 @@ other_kind(PgQuery__ObjectType type)
         KIND(COLLATION, "collation", IN_SCHEMA),
         KIND(EXTENSION, "extension", NAME),
         KIND(PUBLICATION, "publication", NAME),
-        {PG_QUERY__OBJECT_TYPE__OBJECT_EVENT_TRIGGER,
-         {"DROP EVENT TRIGGER", "event trigger", AST_DROP_NAME}},
-        {PG_QUERY__OBJECT_TYPE__OBJECT_FOREIGN_TABLE,
-         {"DROP FOREIGN TABLE", "foreign table", AST_DROP_RELATION}},
+        KIND(SUBSCRIPTION, "subscription", NAME),
+        KIND(CONVERSION, "conversion", IN_SCHEMA),
+        KIND(DATABASE, "database", DATABASE),
+        KIND(TABLESPACE, "tablespace", TABLESPACE),
+        KIND(LANGUAGE, "language", LANGUAGE),
+        TAGGED(ACCESS_METHOD, "ACCESS METHOD", "access method", METHOD),
+        TAGGED(EVENT_TRIGGER, "EVENT TRIGGER", "event trigger", NAME),
+        TAGGED(FDW, "FOREIGN DATA WRAPPER", "foreign-data wrapper", NAME),
+        TAGGED(FOREIGN_SERVER, "SERVER", "server", NAME),
+        TAGGED(FOREIGN_TABLE, "FOREIGN TABLE", "foreign table", RELATION),
+        TAGGED(STATISTIC_EXT, "STATISTICS", "statistics object", IN_SCHEMA),
+        TAGGED(TSCONFIGURATION, "TEXT SEARCH CONFIGURATION", "text search configuration",
+               IN_SCHEMA),
+        TAGGED(TSDICTIONARY, "TEXT SEARCH DICTIONARY", "text search dictionary", IN_SCHEMA),
+        TAGGED(TSPARSER, "TEXT SEARCH PARSER", "text search parser", IN_SCHEMA),
+        TAGGED(TSTEMPLATE, "TEXT SEARCH TEMPLATE", "text search template", IN_SCHEMA),
+#undef TAGGED
 #undef KIND
     };
     for (unsigned i = 0; i < ARRAY_SIZE(kinds); i++) {
@@ -419,6 +433,33 @@ read_other_drop(struct reader *reader, const PgQuery__DropStmt *node, struct ast
                                  &drop->signatures[i]));
         }
     }
+    return STATUS_OK;
+}
+
+/* The kinds for which the grammar has statements of their own, with one name. */
+static enum status
+read_drop_of_one(struct reader *reader, const PgQuery__Node *node,
+                 struct ast_statement *statement)
+{
+    PgQuery__String name = {0};
+    PgQuery__Node object = {.node_case = PG_QUERY__NODE__NODE_STRING, .string = &name};
+    PgQuery__DropStmt drop = {.n_objects = 1, .objects = (PgQuery__Node *[]){&object}};
+    if (node->node_case == PG_QUERY__NODE__NODE_DROPDB_STMT) {
+        drop.remove_type = PG_QUERY__OBJECT_TYPE__OBJECT_DATABASE;
+        drop.missing_ok = node->dropdb_stmt->missing_ok;
+        name.sval = node->dropdb_stmt->dbname;
+    } else if (node->node_case == PG_QUERY__NODE__NODE_DROP_TABLE_SPACE_STMT) {
+        drop.remove_type = PG_QUERY__OBJECT_TYPE__OBJECT_TABLESPACE;
+        drop.missing_ok = node->drop_table_space_stmt->missing_ok;
+        name.sval = node->drop_table_space_stmt->tablespacename;
+    } else {
+        drop.remove_type = PG_QUERY__OBJECT_TYPE__OBJECT_SUBSCRIPTION;
+        drop.missing_ok = node->drop_subscription_stmt->missing_ok;
+        name.sval = node->drop_subscription_stmt->subname;
+    }
+    statement->kind = AST_DROP;
+    TRY(read_other_drop(reader, &drop, &statement->drop));
+    statement->tag = statement->drop.other->tag;
     return STATUS_OK;
 }
 
@@ -805,6 +846,10 @@ parse__definition(struct reader *reader, const PgQuery__Node *node,
     case PG_QUERY__NODE__NODE_INDEX_STMT:
         statement->kind = AST_CREATE_INDEX;
         return read_create_index(reader, node->index_stmt, &statement->create_index);
+    case PG_QUERY__NODE__NODE_DROPDB_STMT:
+    case PG_QUERY__NODE__NODE_DROP_TABLE_SPACE_STMT:
+    case PG_QUERY__NODE__NODE_DROP_SUBSCRIPTION_STMT:
+        return read_drop_of_one(reader, node, statement);
     case PG_QUERY__NODE__NODE_DROP_STMT:
         statement->kind = AST_DROP;
         return read_drop(reader, node->drop_stmt, statement);
