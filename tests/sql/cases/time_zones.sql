@@ -77,3 +77,8 @@ SET TimeZone = 'BST';
 SET TIME ZONE LOCAL;
 SHOW TimeZone;
 DROP TABLE tz, tzd;
+-- abbreviations whose offsets have changed
+SET TimeZone = UTC;
+SELECT zone, (moment || ' ' || zone)::timestamptz, moment::timestamp AT TIME ZONE zone, moment::timestamptz AT TIME ZONE zone
+    FROM unnest('{ART,CLT,IRKT,LKT,MSK,VLAST,YEKT}'::text[]) zone, unnest('{2000-01-15 12:00,2008-01-15 12:00,2012-06-15 12:00}'::text[]) moment
+    ORDER BY 1, 2;
