@@ -1,75 +1,113 @@
 /* own_forms.c: statements that PostgreSQL's grammar does not have: ANALYZE ALL, ANALYZE SCHEMA
- * name, both also with VERBOSE behind. They are read only where the grammar has refused the
- * text, so that no statement of PostgreSQL's changes its meaning.
+ * name, both also with VERBOSE behind. They are looked for only in a text that the grammar has
+ * refused, so that no statement of PostgreSQL's changes its meaning. The grammar then reads the
+ * text again with each of them blanked to a plain ANALYZE, which keeps all positions.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/parse/parse_limits.h"
 #include "sql/parse/pg_query_adapter.h"
 
 #include <string.h>
+#include <strings.h>
 
-/* The next word in lower case, or a name in double quotes as it is; false: neither. */
+struct own_form {
+    const uint8_t *from, *to; /* the words behind ANALYZE */
+    struct slice schema;      /* as it was written; empty: ALL */
+    bool is_verbose;
+};
+
 static bool
-next_word(const char **at, struct arena *arena, bool *is_quoted_out, const char **word_out)
+is_word(struct slice token, const char *word)
 {
-    const char *from = *at + strspn(*at, " \t\r\n\f\v");
-    *is_quoted_out = *from == '"';
-    if (*is_quoted_out) {
-        const char *end = strchr(from + 1, '"');
-        if (end == NULL || end == from + 1 || end[1] == '"') {
-            return false;
-        }
-        *word_out = arena_strndup(arena, (const uint8_t *)from + 1, (size_t)(end - from - 1));
-        *at = end + 1;
-        return true;
-    }
-    size_t size = 0;
-    while ((from[size] >= 'a' && from[size] <= 'z') ||
-           (from[size] >= 'A' && from[size] <= 'Z') || from[size] == '_' ||
-           (size > 0 && from[size] >= '0' && from[size] <= '9')) {
-        size++;
-    }
-    char *word = arena_strndup(arena, (const uint8_t *)from, size);
-    for (size_t i = 0; i < size; i++) {
-        word[i] = (char)(word[i] >= 'A' && word[i] <= 'Z' ? word[i] - 'A' + 'a' : word[i]);
-    }
-    *word_out = word;
-    *at = from + size;
-    return size > 0;
+    return token.size == strlen(word) &&
+           strncasecmp((const char *)token.data, word, token.size) == 0;
 }
 
 static bool
-is_end(const char *at)
+is_end(struct slice token)
 {
-    return at[strspn(at, " \t\r\n\f\v;")] == '\0';
+    return token.size == 0 || token.data[0] == ';';
 }
 
-bool
-parse__own_form(const char *text, struct arena *arena, struct ast_statement *statement)
+static bool
+is_name(struct slice token)
 {
-    const char *at = text, *word, *schema = NULL;
-    bool quoted;
-    if (!next_word(&at, arena, &quoted, &word) || quoted || strcmp(word, "analyze") != 0 ||
-        !next_word(&at, arena, &quoted, &word) || quoted) {
+    if (token.size > 0 && token.data[0] == '"') {
+        return token.size > 2 && token.data[token.size - 1] == '"';
+    }
+    uint8_t first = token.size > 0 ? token.data[0] : 0, lower = first | 0x20;
+    return (first >= 0x80 || first == '_' || (lower >= 'a' && lower <= 'z')) &&
+           token.data[token.size - 1] != '\'';
+}
+
+/* Does `text` begin with a statement of these forms? */
+static bool
+read_form(struct slice text, struct own_form *form)
+{
+    struct slice token = parse_next_token(&text);
+    if (!is_word(token, "analyze") && !is_word(token, "analyse")) {
         return false;
     }
-    if (strcmp(word, "schema") == 0) {
-        if (!next_word(&at, arena, &quoted, &schema)) {
-            return false;
+    *form = (struct own_form){.from = text.data};
+    token = parse_next_token(&text);
+    if (is_word(token, "schema")) {
+        form->schema = parse_next_token(&text);
+    }
+    if (!is_word(token, "all") && !is_name(form->schema)) {
+        return false;
+    }
+    token = parse_next_token(&text);
+    form->is_verbose = is_word(token, "verbose");
+    token = form->is_verbose ? parse_next_token(&text) : token;
+    form->to = token.data;
+    return is_end(token);
+}
+
+const char *
+parse__without_own_forms(const char *text, struct arena *arena)
+{
+    char *plain = NULL;
+    struct slice rest = slice_from_text(text);
+    bool may_have = strcasestr(text, "analy") != NULL &&
+                    parse_limits_check(rest, NULL, &(struct diag){0}) == STATUS_OK;
+    while (may_have && rest.size > 0) {
+        struct own_form form;
+        if (read_form(rest, &form)) {
+            plain = plain != NULL ? plain : arena_strdup(arena, text);
+            memset(plain + ((const char *)form.from - text), ' ',
+                   (size_t)(form.to - form.from));
         }
-    } else if (strcmp(word, "all") != 0) {
-        return false;
+        while (!is_end(parse_next_token(&rest))) {
+            continue;
+        }
     }
-    bool verbose = !is_end(at);
-    if (verbose && (!next_word(&at, arena, &quoted, &word) || quoted ||
-                    strcmp(word, "verbose") != 0 || !is_end(at))) {
-        return false;
+    return plain;
+}
+
+/* A name without its quotes, or in lower case. */
+static const char *
+name_of(struct slice token, struct arena *arena)
+{
+    char *name = arena_zalloc(arena, token.size + 1), *to = name;
+    size_t quotes = token.data[0] == '"';
+    for (size_t i = quotes; i < token.size - quotes; i++) {
+        uint8_t byte = token.data[i];
+        *to++ = (char)(quotes == 0 && byte >= 'A' && byte <= 'Z' ? byte | 0x20 : byte);
+        i += byte == '"';
     }
-    statement->kind = AST_ANALYZE;
-    statement->text_size = (unsigned)strlen(text);
-    statement->vacuum.schema = schema;
-    if (verbose) {
+    return name;
+}
+
+void
+parse__add_own_form(const char *text, struct arena *arena, struct ast_statement *statement)
+{
+    struct own_form form;
+    if (!read_form(slice_make(text + statement->text_offset, statement->text_size), &form)) {
+        return;
+    }
+    statement->vacuum.schema = form.schema.size > 0 ? name_of(form.schema, arena) : NULL;
+    if (form.is_verbose) {
         statement->vacuum.options.count = 1;
         statement->vacuum.options.items = arena_new(arena, struct ast_option);
         statement->vacuum.options.items[0].name = "verbose";
     }
-    return true;
 }

@@ -564,6 +564,14 @@ scan_init(struct limits_scan *scan, struct slice text, struct diag *diag)
     scan->diag = diag;
 }
 
+/* White space or a comment. */
+static bool
+is_at_blank(const struct limits_scan *scan)
+{
+    return classify(*scan->at) == BYTE_SPACE || starts_with(scan, '-', '-') ||
+           starts_with(scan, '/', '*');
+}
+
 enum status
 parse_limits_check(struct slice text, size_t *token_count_out, struct diag *diag)
 {
@@ -582,6 +590,25 @@ parse_limits_check(struct slice text, size_t *token_count_out, struct diag *diag
     return end_statement(&scan);
 }
 
+struct slice
+parse_next_token(struct slice *text_io)
+{
+    struct limits_scan scan;
+    struct diag unused = {0};
+    const uint8_t *token;
+    bool is_blank;
+    scan_init(&scan, *text_io, &unused);
+    do {
+        token = scan.at;
+        is_blank = token < scan.end && is_at_blank(&scan);
+        if (token < scan.end && read_token(&scan) != STATUS_OK) {
+            token = scan.at = scan.end;
+        }
+    } while (is_blank);
+    *text_io = slice_make(scan.at, (size_t)(scan.end - scan.at));
+    return slice_make(token, (size_t)(scan.at - token));
+}
+
 void
 parse_redact(struct slice text, size_t size_max, struct buf *text_out)
 {
@@ -591,8 +618,7 @@ parse_redact(struct slice text, size_t size_max, struct buf *text_out)
     scan_init(&scan, text, &unused);
     while (scan.at < scan.end && text_out->size < size_max) {
         const uint8_t *token = scan.at;
-        bool is_blank = classify(*token) == BYTE_SPACE || starts_with(&scan, '-', '-') ||
-                        starts_with(&scan, '/', '*');
+        bool is_blank = is_at_blank(&scan);
         if (read_token(&scan) != STATUS_OK) {
             return;
         }

@@ -19,6 +19,10 @@
 MUST_CHECK enum status parse_limits_check(struct slice text, size_t *token_count_out,
                                           struct diag *diag);
 
+/* Takes the next token from a text that has passed the check; comments are skipped. The token
+ * is empty at the end of the text. */
+struct slice parse_next_token(struct slice *text_io);
+
 /* For logs: appends a text that has passed the check, with '...' for each string literal and
  * one blank for each run of comments and white space. It stops at about `size_max` bytes. */
 void parse_redact(struct slice text, size_t size_max, struct buf *text_out);

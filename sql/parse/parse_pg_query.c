@@ -476,24 +476,6 @@ place_statement(const char *text, const PgQuery__RawStmt *raw, struct ast_statem
     statement->text_size = (unsigned)(end - offset);
 }
 
-static bool
-read_own_form(const char *text, struct arena *arena, struct parsed_script *script,
-              struct diag *diag)
-{
-    struct ast_statement *statement = arena_new(arena, struct ast_statement);
-    if (!parse__own_form(text, arena, statement)) {
-        return false;
-    }
-    statement->tag = statement_kind(statement->kind)->tag;
-    script->count = 1;
-    script->statements = arena_array(arena, struct ast_statement *, 1);
-    script->statements[0] = statement;
-    if (diag != NULL) {
-        diag_clear(diag);
-    }
-    return true;
-}
-
 enum status
 parse_script(const char *text, struct arena *arena, struct parsed_script *script_out,
              struct diag *diag)
@@ -502,9 +484,14 @@ parse_script(const char *text, struct arena *arena, struct parsed_script *script
     struct reader reader = reader_of(text, arena, diag);
     struct grammar grammar = {0};
     enum status status = grammar_read(&reader, &grammar);
-    if (status == STATUS_INVALID && read_own_form(text, arena, script_out, diag)) {
-        status = STATUS_OK;
-        goto done;
+    const char *plain = status == STATUS_INVALID ? parse__without_own_forms(text, arena) : NULL;
+    if (plain != NULL) {
+        if (diag != NULL) {
+            diag_clear(diag);
+        }
+        arena_deinit(&grammar.scratch);
+        reader = reader_of(plain, arena, diag);
+        status = grammar_read(&reader, &grammar);
     }
     if (status != STATUS_OK) {
         goto done;
@@ -519,6 +506,9 @@ parse_script(const char *text, struct arena *arena, struct parsed_script *script
         status = parse__check(&reader);
         if (status == STATUS_OK) {
             status = parse__statement(&reader, result->stmts[i]->stmt, statement);
+        }
+        if (status == STATUS_OK && plain != NULL) {
+            parse__add_own_form(text, arena, statement);
         }
     }
 done:

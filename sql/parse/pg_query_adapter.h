@@ -32,8 +32,12 @@ MUST_CHECK enum status parse__check(const struct reader *reader);
  * one with all others. */
 MUST_CHECK enum status parse__check_key_count(const struct reader *reader, size_t count);
 /* ---- own_forms.c ---- */
-/* A text that the grammar has refused: is it a statement that only RustyDB has? */
-bool parse__own_form(const char *text, struct arena *arena, struct ast_statement *statement);
+/* For a text that the grammar has refused: a copy in which each statement that only RustyDB has
+ * is a plain ANALYZE. NULL: there is no such statement. */
+const char *parse__without_own_forms(const char *text, struct arena *arena);
+/* Completes a statement of that copy by what the original `text` says at its place. */
+void parse__add_own_form(const char *text, struct arena *arena,
+                         struct ast_statement *statement);
 /* Byte offset to 1-based character position; below 0: 0. */
 int parse__position(struct reader *reader, int location);
 MUST_CHECK enum status parse__unsupported(struct reader *reader, const char *what,

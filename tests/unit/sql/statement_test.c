@@ -165,6 +165,13 @@ vacuum__in_and_out_of_blocks__counts_rows(void **state)
         {" analyze schema public ; ", "ANALYZE\n"},
         {"ANALYZE SCHEMA \"public\"", "ANALYZE\n"},
         {"ANALYZE SCHEMA nosuch", "ERROR 3F000: schema \"nosuch\" does not exist\n"},
+        {"/* nightly */ ANALYZE ALL -- every table", "ANALYZE\n"},
+        {"BEGIN; ANALYSE ALL; ANALYZE SCHEMA/**/Public; COMMIT",
+         "BEGIN\nANALYZE\nANALYZE\nCOMMIT\n"},
+        {"ANALYZE ALL; SELECT '; ANALYZE ALL;' a", "ANALYZE\n[a]\n; ANALYZE ALL;\nSELECT 1\n"},
+        {"ANALYZE SCHEMA \"a\"\"; B\"", "ERROR 3F000: schema \"a\"; B\" does not exist\n"},
+        {"ANALYZE SCHEMA \xc3\xa9$1", "ERROR 3F000: schema \"\xc3\xa9$1\" does not exist\n"},
+        {"ANALYZE ALL; SELEC", "ERROR 42601: syntax error at or near \"SELEC\"\n"},
         {"ANALYZE ALL t", "ERROR 42601: syntax error at or near \"ALL\"\n"},
     };
     struct fixture *f = *state;
