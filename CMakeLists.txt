@@ -76,6 +76,7 @@ endif()
 
 include(cmake/layers.cmake)
 include(cmake/third_party.cmake)
+include(cmake/catalog_columns.cmake)
 
 layer(base LINK PkgConfig::UV PkgConfig::SSL PkgConfig::XXHASH Threads::Threads m)
 layer(proto LINK rustydb_base rustydb_messages)

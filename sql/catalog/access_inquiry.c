@@ -101,11 +101,11 @@ find_column(struct sql_context *cx, struct name_or_number given, const char *rel
     enum status status;
     TRY(catalog__scan(cx, ATTRIBUTE_INDEX, &key, 1, &scan));
     while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
-        unsigned no = (unsigned)scan.values[ATTRIBUTE_NUM].i16;
-        if (given.name == NULL
-                ? no == given.number
-                : slice_equal(scan.values[ATTRIBUTE_NAME].bytes, slice_from_text(given.name))) {
-            ref->attribute_no = scan.values[ATTRIBUTE_DROPPED].b ? 0 : no;
+        unsigned no = (unsigned)scan.values[COL_PG_ATTRIBUTE_ATTNUM].i16;
+        if (given.name == NULL ? no == given.number
+                               : slice_equal(scan.values[COL_PG_ATTRIBUTE_ATTNAME].bytes,
+                                             slice_from_text(given.name))) {
+            ref->attribute_no = scan.values[COL_PG_ATTRIBUTE_ATTISDROPPED].b ? 0 : no;
             break;
         }
     }

@@ -10,8 +10,8 @@
 void
 catalog__write_missing(struct arena *arena, struct slice missing, struct value *values)
 {
-    values[ATTRIBUTE_HAS_MISSING] = value_bool(missing.data != NULL);
-    values[ATTRIBUTE_MISSING] = (struct value){.is_null = missing.data == NULL};
+    values[COL_PG_ATTRIBUTE_ATTHASMISSING] = value_bool(missing.data != NULL);
+    values[COL_PG_ATTRIBUTE_ATTMISSINGVAL] = (struct value){.is_null = missing.data == NULL};
     if (missing.data == NULL) {
         return;
     }
@@ -20,17 +20,18 @@ catalog__write_missing(struct arena *arena, struct slice missing, struct value *
     value_to_text(TYPE_BYTEA, &(struct value){.bytes = missing}, &text);
     array_begin(&array, TYPE_TEXT);
     array_add(&array, &(struct value){.bytes = buf_slice(&text)});
-    values[ATTRIBUTE_MISSING].bytes = array_finish(&array, arena);
+    values[COL_PG_ATTRIBUTE_ATTMISSINGVAL].bytes = array_finish(&array, arena);
     buf_deinit(&text);
 }
 
 struct slice
 catalog__read_missing(struct arena *arena, const struct value *values)
 {
-    if (values[ATTRIBUTE_HAS_MISSING].b == 0) {
+    if (values[COL_PG_ATTRIBUTE_ATTHASMISSING].b == 0) {
         return (struct slice){0};
     }
-    struct array array = array_open(TYPE_TEXT_ARRAY, values[ATTRIBUTE_MISSING].bytes);
+    struct array array =
+        array_open(TYPE_TEXT_ARRAY, values[COL_PG_ATTRIBUTE_ATTMISSINGVAL].bytes);
     struct value text, value = {0};
     bool is_read =
         array_next(&array, &text) &&

@@ -37,14 +37,15 @@ enum status
 catalog_rename_relation(struct sql_context *cx, struct object_id id, const char *name)
 {
     struct value key = value_oid(id.v);
-    return catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, CLASS_NAME, value_text(name));
+    return catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, COL_PG_CLASS_RELNAME,
+                              value_text(name));
 }
 
 enum status
 catalog_rename_column(struct sql_context *cx, struct object_id table, unsigned attribute_no,
                       const char *name)
 {
-    return set_attribute(cx, table, attribute_no, ATTRIBUTE_NAME, value_text(name));
+    return set_attribute(cx, table, attribute_no, COL_PG_ATTRIBUTE_ATTNAME, value_text(name));
 }
 
 enum status
@@ -52,7 +53,7 @@ catalog_rename_constraint(struct sql_context *cx, struct object_id table, const 
                           const char *name)
 {
     struct value keys[] = {value_oid(table.v), value_oid(0), value_text(old_name)};
-    return catalog__set_field(cx, CONSTRAINT_TABLE_INDEX, keys, 3, CONSTRAINT_NAME,
+    return catalog__set_field(cx, CONSTRAINT_TABLE_INDEX, keys, 3, COL_PG_CONSTRAINT_CONNAME,
                               value_text(name));
 }
 
@@ -60,14 +61,16 @@ enum status
 catalog_set_identity(struct sql_context *cx, struct object_id table, unsigned attribute_no,
                      char identity)
 {
-    return set_attribute(cx, table, attribute_no, ATTRIBUTE_IDENTITY, value_char(identity));
+    return set_attribute(cx, table, attribute_no, COL_PG_ATTRIBUTE_ATTIDENTITY,
+                         value_char(identity));
 }
 
 enum status
 catalog_set_statistics_target(struct sql_context *cx, struct object_id table,
                               unsigned attribute_no, int32_t target)
 {
-    return set_attribute(cx, table, attribute_no, ATTRIBUTE_STATISTICS, value_i32(target));
+    return set_attribute(cx, table, attribute_no, COL_PG_ATTRIBUTE_ATTSTATTARGET,
+                         value_i32(target));
 }
 
 uint8_t
@@ -91,16 +94,17 @@ catalog_set_storage(struct sql_context *cx, struct object_id table, unsigned att
     definition->storage_flags[attribute_no - 1] =
         catalog__storage_flags(def->columns[attribute_no - 1].type, storage);
     TRY(table_alter(cx->txn, table, definition, cx->diag));
-    return set_attribute(cx, table, attribute_no, ATTRIBUTE_STORAGE, value_char(storage));
+    return set_attribute(cx, table, attribute_no, COL_PG_ATTRIBUTE_ATTSTORAGE,
+                         value_char(storage));
 }
 
 enum status
 catalog_set_timing(struct sql_context *cx, const struct constraint_def *constraint)
 {
     struct value key = value_oid(constraint->id.v);
-    TRY(catalog__set_field(cx, CONSTRAINT_ID_INDEX, &key, 1, CONSTRAINT_DEFERRABLE,
+    TRY(catalog__set_field(cx, CONSTRAINT_ID_INDEX, &key, 1, COL_PG_CONSTRAINT_CONDEFERRABLE,
                            value_bool(constraint->deferrable)));
-    return catalog__set_field(cx, CONSTRAINT_ID_INDEX, &key, 1, CONSTRAINT_DEFERRED,
+    return catalog__set_field(cx, CONSTRAINT_ID_INDEX, &key, 1, COL_PG_CONSTRAINT_CONDEFERRED,
                               value_bool(constraint->deferred));
 }
 
@@ -118,20 +122,21 @@ catalog_mark_index(struct sql_context *cx, struct object_id index, enum index_ma
 {
     struct value key = value_oid(index.v);
     return catalog__set_field(cx, INDEX_ID_INDEX, &key, 1,
-                              mark == MARK_CLUSTERED ? INDEX_CLUSTERED : INDEX_REPLICA_IDENTITY,
+                              mark == MARK_CLUSTERED ? COL_PG_INDEX_INDISCLUSTERED
+                                                     : COL_PG_INDEX_INDISREPLIDENT,
                               value_bool(has));
 }
 
 enum status
 catalog_set_replica_identity(struct sql_context *cx, struct object_id table, char identity)
 {
-    return set_class(cx, table, CLASS_REPLICA_IDENTITY, value_char(identity));
+    return set_class(cx, table, COL_PG_CLASS_RELREPLIDENT, value_char(identity));
 }
 
 enum status
 catalog_set_disabled_keys(struct sql_context *cx, struct object_id table, uint32_t last_id)
 {
-    return set_class(cx, table, CLASS_DISABLED_KEYS,
+    return set_class(cx, table, COL_PG_CLASS_RELDISABLEDKEYS,
                      (struct value){.is_null = last_id == 0, .u32 = last_id});
 }
 
@@ -141,12 +146,12 @@ catalog_set_unlogged(struct sql_context *cx, struct object_id relation, bool unl
     struct buf ids = BUF_EMPTY;
     buf_append(&ids, &relation, sizeof(relation));
     enum status status =
-        catalog__collect_ids(cx, INDEX_TABLE_INDEX, relation, INDEX_RELID, 0, &ids);
+        catalog__collect_ids(cx, INDEX_TABLE_INDEX, relation, COL_PG_INDEX_INDEXRELID, 0, &ids);
     if (status == STATUS_OK) {
         status = catalog_owned_sequences(cx, relation, &ids);
     }
     for (size_t i = 0; status == STATUS_OK && i < ids.size / sizeof(relation); i++) {
-        status = set_class(cx, catalog__id_at(&ids, i), CLASS_PERSISTENCE,
+        status = set_class(cx, catalog__id_at(&ids, i), COL_PG_CLASS_RELPERSISTENCE,
                            value_char(unlogged ? 'u' : 'p'));
     }
     buf_deinit(&ids);
@@ -182,7 +187,8 @@ catalog_options(struct sql_context *cx, struct object_id relation, char ***optio
                 unsigned *count_out)
 {
     struct value key = value_oid(relation.v);
-    return read_options(cx, CLASS_OID_INDEX, &key, 1, CLASS_OPTIONS, options_out, count_out);
+    return read_options(cx, CLASS_OID_INDEX, &key, 1, COL_PG_CLASS_RELOPTIONS, options_out,
+                        count_out);
 }
 
 enum status
@@ -190,7 +196,7 @@ catalog_column_options(struct sql_context *cx, struct object_id table, unsigned 
                        char ***options_out, unsigned *count_out)
 {
     struct value keys[] = {value_oid(table.v), value_i16((int)attribute_no)};
-    return read_options(cx, ATTRIBUTE_INDEX, keys, 2, ATTRIBUTE_OPTIONS, options_out,
+    return read_options(cx, ATTRIBUTE_INDEX, keys, 2, COL_PG_ATTRIBUTE_ATTOPTIONS, options_out,
                         count_out);
 }
 
@@ -198,7 +204,7 @@ enum status
 catalog_set_column_options(struct sql_context *cx, struct object_id table,
                            unsigned attribute_no, const char *options)
 {
-    return set_attribute(cx, table, attribute_no, ATTRIBUTE_OPTIONS,
+    return set_attribute(cx, table, attribute_no, COL_PG_ATTRIBUTE_ATTOPTIONS,
                          value_array(cx->arena, TYPE_TEXT_ARRAY, options));
 }
 
@@ -206,7 +212,7 @@ enum status
 catalog_set_options(struct sql_context *cx, struct object_id relation, const char *options)
 {
     struct value key = value_oid(relation.v);
-    return catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, CLASS_OPTIONS,
+    return catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, COL_PG_CLASS_RELOPTIONS,
                               value_array(cx->arena, TYPE_TEXT_ARRAY, options));
 }
 
@@ -214,13 +220,13 @@ catalog_set_options(struct sql_context *cx, struct object_id relation, const cha
 static void
 edit_class_schema(struct value *values, const void *arg)
 {
-    values[CLASS_NAMESPACE] = value_oid(*(const uint32_t *)arg);
+    values[COL_PG_CLASS_RELNAMESPACE] = value_oid(*(const uint32_t *)arg);
 }
 
 static void
 edit_constraint_schema(struct value *values, const void *arg)
 {
-    values[CONSTRAINT_NAMESPACE] = value_oid(*(const uint32_t *)arg);
+    values[COL_PG_CONSTRAINT_CONNAMESPACE] = value_oid(*(const uint32_t *)arg);
 }
 
 static enum status
@@ -260,7 +266,7 @@ enum status
 catalog_rename_schema(struct sql_context *cx, uint32_t schema, const char *name)
 {
     struct value key = value_oid(schema);
-    return catalog__set_field(cx, NAMESPACE_OID_INDEX, &key, 1, NAMESPACE_NAME,
+    return catalog__set_field(cx, NAMESPACE_OID_INDEX, &key, 1, COL_PG_NAMESPACE_NSPNAME,
                               value_text(name));
 }
 
@@ -280,15 +286,16 @@ static void
 edit_dropped(struct value *values, const void *arg)
 {
     const struct value *left = arg;
-    values[ATTRIBUTE_NAME] = left[0];
-    values[ATTRIBUTE_LENGTH] = left[1];
-    values[ATTRIBUTE_TYPE] = value_oid(0);
-    values[ATTRIBUTE_STATISTICS] = value_i32(0);
-    values[ATTRIBUTE_NOT_NULL] = values[ATTRIBUTE_HAS_DEFAULT] = value_bool(false);
-    values[ATTRIBUTE_IDENTITY] = value_char(0);
-    values[ATTRIBUTE_GENERATED] = value_char(0);
-    values[ATTRIBUTE_DROPPED] = value_bool(true);
-    values[ATTRIBUTE_ACL].is_null = true;
+    values[COL_PG_ATTRIBUTE_ATTNAME] = left[0];
+    values[COL_PG_ATTRIBUTE_ATTLEN] = left[1];
+    values[COL_PG_ATTRIBUTE_ATTTYPID] = value_oid(0);
+    values[COL_PG_ATTRIBUTE_ATTSTATTARGET] = value_i32(0);
+    values[COL_PG_ATTRIBUTE_ATTNOTNULL] = values[COL_PG_ATTRIBUTE_ATTHASDEF] =
+        value_bool(false);
+    values[COL_PG_ATTRIBUTE_ATTIDENTITY] = value_char(0);
+    values[COL_PG_ATTRIBUTE_ATTGENERATED] = value_char(0);
+    values[COL_PG_ATTRIBUTE_ATTISDROPPED] = value_bool(true);
+    values[COL_PG_ATTRIBUTE_ATTACL].is_null = true;
 }
 
 enum status

@@ -9,11 +9,11 @@ add_namespace(struct sql_context *cx, uint32_t id, const char *name, uint32_t ow
 {
     struct catalog_row row;
     catalog__row_init(cx->catalog->catalogs, &row, PG_NAMESPACE_OID);
-    row.values[NAMESPACE_OID] = value_oid(id);
-    row.values[NAMESPACE_NAME] = value_text(name);
-    row.values[2] = value_oid(owner);
-    row.values[3] = value_array(cx->arena, TYPE_TEXT_ARRAY, acl);
-    row.values[NAMESPACE_DATABASE] = value_oid(database);
+    row.values[COL_PG_NAMESPACE_OID] = value_oid(id);
+    row.values[COL_PG_NAMESPACE_NSPNAME] = value_text(name);
+    row.values[COL_PG_NAMESPACE_NSPOWNER] = value_oid(owner);
+    row.values[COL_PG_NAMESPACE_NSPACL] = value_array(cx->arena, TYPE_TEXT_ARRAY, acl);
+    row.values[COL_PG_NAMESPACE_NSPDATABASE] = value_oid(database);
     return catalog__insert(cx, PG_NAMESPACE_OID, row.values);
 }
 
@@ -24,17 +24,18 @@ add_database(struct sql_context *cx, uint32_t id, const char *name, bool is_temp
     struct catalog_row row;
     catalog__row_init(cx->catalog->catalogs, &row, PG_DATABASE_OID);
     struct value *v = row.values;
-    v[0] = value_oid(id);
-    v[1] = value_text(name);
-    v[2] = value_oid(OWNER_OID);
-    v[3] = value_i32(6); /* UTF8 */
-    v[4] = value_char('c');
-    v[5] = value_bool(is_template);
-    v[6] = value_bool(allows_connections);
-    v[7] = value_i32(-1);
-    v[10] = value_oid(1663);
-    v[11] = v[12] = value_text("C.UTF-8");
-    v[15] = value_array(cx->arena, TYPE_TEXT_ARRAY, is_template ? TEMPLATE_ACL : NULL);
+    v[COL_PG_DATABASE_OID] = value_oid(id);
+    v[COL_PG_DATABASE_DATNAME] = value_text(name);
+    v[COL_PG_DATABASE_DATDBA] = value_oid(OWNER_OID);
+    v[COL_PG_DATABASE_ENCODING] = value_i32(6); /* UTF8 */
+    v[COL_PG_DATABASE_DATLOCPROVIDER] = value_char('c');
+    v[COL_PG_DATABASE_DATISTEMPLATE] = value_bool(is_template);
+    v[COL_PG_DATABASE_DATALLOWCONN] = value_bool(allows_connections);
+    v[COL_PG_DATABASE_DATCONNLIMIT] = value_i32(-1);
+    v[COL_PG_DATABASE_DATTABLESPACE] = value_oid(1663);
+    v[COL_PG_DATABASE_DATCOLLATE] = v[COL_PG_DATABASE_DATCTYPE] = value_text("C.UTF-8");
+    v[COL_PG_DATABASE_DATACL] =
+        value_array(cx->arena, TYPE_TEXT_ARRAY, is_template ? TEMPLATE_ACL : NULL);
     return catalog__insert(cx, PG_DATABASE_OID, row.values);
 }
 
@@ -44,12 +45,12 @@ add_role(struct sql_context *cx, uint32_t id, const char *name, bool is_superuse
     struct catalog_row row;
     catalog__row_init(cx->catalog->catalogs, &row, PG_AUTHID_OID);
     struct value *v = row.values;
-    v[0] = value_oid(id);
-    v[1] = value_text(name);
-    for (unsigned i = 2; i <= 8; i++) {
-        v[i] = value_bool(is_superuser || i == 3); /* 3: it inherits */
+    v[COL_PG_AUTHID_OID] = value_oid(id);
+    v[COL_PG_AUTHID_ROLNAME] = value_text(name);
+    for (unsigned i = COL_PG_AUTHID_ROLSUPER; i <= COL_PG_AUTHID_ROLBYPASSRLS; i++) {
+        v[i] = value_bool(is_superuser || i == COL_PG_AUTHID_ROLINHERIT);
     }
-    v[9] = value_i32(-1);
+    v[COL_PG_AUTHID_ROLCONNLIMIT] = value_i32(-1);
     return catalog__insert(cx, PG_AUTHID_OID, row.values);
 }
 

@@ -21,11 +21,11 @@ catalog_add_schema(struct sql_context *cx, const char *name)
     TRY(object_id_next(cx->txn, &id, cx->diag));
     struct catalog_row row;
     catalog__row_init(cx->catalog->catalogs, &row, PG_NAMESPACE_OID);
-    row.values[NAMESPACE_OID] = value_oid(id.v);
-    row.values[NAMESPACE_NAME] = value_text(name);
-    row.values[NAMESPACE_OWNER] = value_oid(sql_role(cx));
-    TRY(catalog__new_acl(cx, ACL_SCHEMA, 0, &row.values[NAMESPACE_ACL]));
-    row.values[NAMESPACE_DATABASE] = value_oid(DATABASE_POSTGRES_OID);
+    row.values[COL_PG_NAMESPACE_OID] = value_oid(id.v);
+    row.values[COL_PG_NAMESPACE_NSPNAME] = value_text(name);
+    row.values[COL_PG_NAMESPACE_NSPOWNER] = value_oid(sql_role(cx));
+    TRY(catalog__new_acl(cx, ACL_SCHEMA, 0, &row.values[COL_PG_NAMESPACE_NSPACL]));
+    row.values[COL_PG_NAMESPACE_NSPDATABASE] = value_oid(DATABASE_POSTGRES_OID);
     TRY(catalog__insert(cx, PG_NAMESPACE_OID, row.values));
     return catalog__finish_change(cx);
 }
@@ -36,47 +36,49 @@ catalog__add_class_row(struct sql_context *cx, const struct class_row *c)
     struct catalog_row row;
     catalog__row_init(cx->catalog->catalogs, &row, PG_CLASS_OID);
     struct value *v = row.values;
-    v[CLASS_OID] = value_oid(c->id);
-    v[CLASS_NAME] = value_text(c->name);
-    v[CLASS_NAMESPACE] = value_oid(c->schema);
+    v[COL_PG_CLASS_OID] = value_oid(c->id);
+    v[COL_PG_CLASS_RELNAME] = value_text(c->name);
+    v[COL_PG_CLASS_RELNAMESPACE] = value_oid(c->schema);
     if (catalog__has_row_type(c->id, c->kind)) {
-        v[CLASS_TYPE] = value_oid(c->id);
+        v[COL_PG_CLASS_RELTYPE] = value_oid(c->id);
     }
-    v[CLASS_OWNER] = value_oid(sql_role(cx));
+    v[COL_PG_CLASS_RELOWNER] = value_oid(sql_role(cx));
     if (c->kind == RELATION_COMPOSITE) {
         TRY(catalog__add_securable(cx, ACL_TYPE, c->id, c->schema));
     } else if (c->kind != RELATION_INDEX && c->id >= CATALOG_OBJECT_ID_END) {
         TRY(catalog__new_acl(cx, c->kind == RELATION_SEQUENCE ? ACL_SEQUENCE : ACL_RELATION,
-                             c->schema, &v[CLASS_ACL]));
+                             c->schema, &v[COL_PG_CLASS_RELACL]));
     }
-    v[CLASS_METHOD] = value_oid(c->kind == RELATION_TABLE   ? 2u
-                                : c->kind == RELATION_INDEX ? index_methods[METHOD_BTREE].oid
-                                                            : 0u);
-    v[7] = value_oid(c->kind == RELATION_VIEW ? 0 : c->id);
-    v[CLASS_TUPLES].f32 = -1;
+    v[COL_PG_CLASS_RELAM] =
+        value_oid(c->kind == RELATION_TABLE   ? 2u
+                  : c->kind == RELATION_INDEX ? index_methods[METHOD_BTREE].oid
+                                              : 0u);
+    v[COL_PG_CLASS_RELFILENODE] = value_oid(c->kind == RELATION_VIEW ? 0 : c->id);
+    v[COL_PG_CLASS_RELTUPLES].f32 = -1;
     /* the catalogs have all theirs from the start; others get them one by one */
-    v[CLASS_HAS_INDEX] = value_bool(c->kind == RELATION_TABLE && c->id < CATALOG_OBJECT_ID_END);
-    v[CLASS_PERSISTENCE] = value_char(schema_is_temporary(c->schema) ? 't' : 'p');
-    v[CLASS_KIND] = value_char((char)c->kind);
-    v[CLASS_NATTS] = value_i16((int)c->column_count);
-    v[CLASS_HAS_RULES] = value_bool(c->kind == RELATION_VIEW);
-    v[CLASS_POPULATED] = value_bool(true);
-    v[CLASS_REPLICA_IDENTITY] =
+    v[COL_PG_CLASS_RELHASINDEX] =
+        value_bool(c->kind == RELATION_TABLE && c->id < CATALOG_OBJECT_ID_END);
+    v[COL_PG_CLASS_RELPERSISTENCE] = value_char(schema_is_temporary(c->schema) ? 't' : 'p');
+    v[COL_PG_CLASS_RELKIND] = value_char((char)c->kind);
+    v[COL_PG_CLASS_RELNATTS] = value_i16((int)c->column_count);
+    v[COL_PG_CLASS_RELHASRULES] = value_bool(c->kind == RELATION_VIEW);
+    v[COL_PG_CLASS_RELISPOPULATED] = value_bool(true);
+    v[COL_PG_CLASS_RELREPLIDENT] =
         value_char(c->kind == RELATION_TABLE && c->id >= CATALOG_OBJECT_ID_END ? 'd' : 'n');
-    v[CLASS_OPTIONS] = value_array(cx->arena, TYPE_TEXT_ARRAY, c->options);
+    v[COL_PG_CLASS_RELOPTIONS] = value_array(cx->arena, TYPE_TEXT_ARRAY, c->options);
     return catalog__insert(cx, PG_CLASS_OID, row.values);
 }
 
 void
 catalog__fill_type(struct value *values, const struct type *type, int32_t typmod)
 {
-    values[ATTRIBUTE_TYPE] = value_oid(type->oid);
-    values[ATTRIBUTE_LENGTH] = value_i16(type->length);
-    values[ATTRIBUTE_TYPMOD] = value_i32(typmod);
-    values[9] = value_bool(type->length > 0 && type->length <= 8);
-    values[10] = value_char(type->align);
-    values[ATTRIBUTE_STORAGE] = value_char(type->storage);
-    values[21] = value_oid(type_collation(type));
+    values[COL_PG_ATTRIBUTE_ATTTYPID] = value_oid(type->oid);
+    values[COL_PG_ATTRIBUTE_ATTLEN] = value_i16(type->length);
+    values[COL_PG_ATTRIBUTE_ATTTYPMOD] = value_i32(typmod);
+    values[COL_PG_ATTRIBUTE_ATTBYVAL] = value_bool(type->length > 0 && type->length <= 8);
+    values[COL_PG_ATTRIBUTE_ATTALIGN] = value_char(type->align);
+    values[COL_PG_ATTRIBUTE_ATTSTORAGE] = value_char(type->storage);
+    values[COL_PG_ATTRIBUTE_ATTCOLLATION] = value_oid(type_collation(type));
 }
 
 enum status
@@ -87,18 +89,18 @@ catalog__add_attribute_row(struct sql_context *cx, uint32_t relation, unsigned n
     TRY(catalog__hold_column_type(cx, relation, column->type));
     catalog__row_init(cx->catalog->catalogs, &row, PG_ATTRIBUTE_OID);
     struct value *v = row.values;
-    v[ATTRIBUTE_RELID] = value_oid(relation);
-    v[ATTRIBUTE_NAME] = value_text(column->name);
+    v[COL_PG_ATTRIBUTE_ATTRELID] = value_oid(relation);
+    v[COL_PG_ATTRIBUTE_ATTNAME] = value_text(column->name);
     catalog__fill_type(v, column->type, column->typmod);
-    v[ATTRIBUTE_STATISTICS] = value_i32(-1);
+    v[COL_PG_ATTRIBUTE_ATTSTATTARGET] = value_i32(-1);
     catalog__write_missing(cx->arena, column->missing, v);
-    v[ATTRIBUTE_NUM] = value_i16((int)no);
-    v[7] = value_i32(-1);
-    v[ATTRIBUTE_NOT_NULL] = value_bool(column->not_null);
-    v[ATTRIBUTE_HAS_DEFAULT] = value_bool(column->default_sql != NULL);
-    v[ATTRIBUTE_IDENTITY] = value_char(column->identity);
-    v[ATTRIBUTE_GENERATED] = value_char(column->generated ? 's' : 0);
-    v[19] = value_bool(true); /* attislocal */
+    v[COL_PG_ATTRIBUTE_ATTNUM] = value_i16((int)no);
+    v[COL_PG_ATTRIBUTE_ATTCACHEOFF] = value_i32(-1);
+    v[COL_PG_ATTRIBUTE_ATTNOTNULL] = value_bool(column->not_null);
+    v[COL_PG_ATTRIBUTE_ATTHASDEF] = value_bool(column->default_sql != NULL);
+    v[COL_PG_ATTRIBUTE_ATTIDENTITY] = value_char(column->identity);
+    v[COL_PG_ATTRIBUTE_ATTGENERATED] = value_char(column->generated ? 's' : 0);
+    v[COL_PG_ATTRIBUTE_ATTISLOCAL] = value_bool(true); /* attislocal */
     return catalog__insert(cx, PG_ATTRIBUTE_OID, row.values);
 }
 
@@ -127,10 +129,10 @@ add_default_row(struct sql_context *cx, uint32_t relation, unsigned no,
     TRY(catalog__part_id(cx, (struct object_id){relation}, &id));
     struct catalog_row row;
     catalog__row_init(cx->catalog->catalogs, &row, PG_ATTRDEF_OID);
-    row.values[ATTRDEF_OID] = value_oid(id.v);
-    row.values[ATTRDEF_RELID] = value_oid(relation);
-    row.values[ATTRDEF_NUM] = value_i16((int)no);
-    row.values[ATTRDEF_TEXT] = value_text(column->default_sql);
+    row.values[COL_PG_ATTRDEF_OID] = value_oid(id.v);
+    row.values[COL_PG_ATTRDEF_ADRELID] = value_oid(relation);
+    row.values[COL_PG_ATTRDEF_ADNUM] = value_i16((int)no);
+    row.values[COL_PG_ATTRDEF_ADBIN] = value_text(column->default_sql);
     TRY(catalog__insert(cx, PG_ATTRDEF_OID, row.values));
     for (unsigned i = 0; i < column->default_need_count; i++) {
         struct dependency need = {.class_id = PG_ATTRDEF_OID,
@@ -200,7 +202,7 @@ catalog__edit_row(struct sql_context *cx, uint32_t index_id, const struct value 
 static void
 edit_natts(struct value *values, const void *arg)
 {
-    values[CLASS_NATTS].i16 = (int16_t) * (const unsigned *)arg;
+    values[COL_PG_CLASS_RELNATTS].i16 = (int16_t) * (const unsigned *)arg;
 }
 
 enum status
@@ -227,7 +229,7 @@ catalog_add_column(struct sql_context *cx, const struct table_def *table,
 static void
 edit_not_null(struct value *values, const void *arg)
 {
-    values[ATTRIBUTE_NOT_NULL] = value_bool(*(const bool *)arg);
+    values[COL_PG_ATTRIBUTE_ATTNOTNULL] = value_bool(*(const bool *)arg);
 }
 
 enum status
@@ -251,7 +253,7 @@ drop_defaults(struct sql_context *cx, const struct value *keys, unsigned key_cou
     while (status == STATUS_OK && found) {
         status = catalog__scan_next(cx, &scan, &found);
         if (status == STATUS_OK && found) {
-            struct object_id id = {scan.values[ATTRDEF_OID].u32};
+            struct object_id id = {scan.values[COL_PG_ATTRDEF_OID].u32};
             buf_append(&ids, &id, sizeof(id));
         }
     }
@@ -268,7 +270,7 @@ drop_defaults(struct sql_context *cx, const struct value *keys, unsigned key_cou
 static void
 edit_has_default(struct value *values, const void *arg)
 {
-    values[ATTRIBUTE_HAS_DEFAULT] = value_bool(*(const bool *)arg);
+    values[COL_PG_ATTRIBUTE_ATTHASDEF] = value_bool(*(const bool *)arg);
 }
 
 enum status
@@ -290,7 +292,7 @@ static void
 edit_generated(struct value *values, const void *arg)
 {
     UNUSED(arg);
-    values[ATTRIBUTE_GENERATED] = value_char(0);
+    values[COL_PG_ATTRIBUTE_ATTGENERATED] = value_char(0);
 }
 
 enum status
@@ -358,24 +360,26 @@ catalog__add_index_row(struct sql_context *cx, const struct table_def *table,
     struct catalog_row row;
     catalog__row_init(cx->catalog->catalogs, &row, PG_INDEX_OID);
     struct value *v = row.values;
-    v[INDEX_RELID] = value_oid(definition->index.v);
-    v[INDEX_TABLE] = value_oid(definition->table.v);
-    v[INDEX_NATTS] = value_i16((int)(definition->column_count + index->include_count));
-    v[INDEX_NKEYATTS] = value_i16((int)definition->column_count);
-    v[INDEX_UNIQUE_FLAG] = value_bool(definition->unique || definition->deferrable);
-    v[INDEX_NULLS_EQUAL] = value_bool(definition->nulls_not_distinct);
-    v[INDEX_IMMEDIATE] = value_bool(!definition->deferrable);
-    v[INDEX_PRIMARY] = value_bool(index->constraint == CONSTRAINT_PRIMARY);
-    v[10] = v[12] = v[13] = value_bool(true); /* valid, ready, live */
-    v[INDEX_KEY] = take_vector(cx->arena, TYPE_INT2VECTOR, &key);
-    v[16] = take_vector(cx->arena, TYPE_OIDVECTOR, &collation);
-    v[INDEX_CLASS] = take_vector(cx->arena, TYPE_OIDVECTOR, &class);
-    v[INDEX_OPTION] = take_vector(cx->arena, TYPE_INT2VECTOR, &option);
+    v[COL_PG_INDEX_INDEXRELID] = value_oid(definition->index.v);
+    v[COL_PG_INDEX_INDRELID] = value_oid(definition->table.v);
+    v[COL_PG_INDEX_INDNATTS] =
+        value_i16((int)(definition->column_count + index->include_count));
+    v[COL_PG_INDEX_INDNKEYATTS] = value_i16((int)definition->column_count);
+    v[COL_PG_INDEX_INDISUNIQUE] = value_bool(definition->unique || definition->deferrable);
+    v[COL_PG_INDEX_INDNULLSNOTDISTINCT] = value_bool(definition->nulls_not_distinct);
+    v[COL_PG_INDEX_INDIMMEDIATE] = value_bool(!definition->deferrable);
+    v[COL_PG_INDEX_INDISPRIMARY] = value_bool(index->constraint == CONSTRAINT_PRIMARY);
+    v[COL_PG_INDEX_INDISVALID] = v[COL_PG_INDEX_INDISREADY] = v[COL_PG_INDEX_INDISLIVE] =
+        value_bool(true); /* valid, ready, live */
+    v[COL_PG_INDEX_INDKEY] = take_vector(cx->arena, TYPE_INT2VECTOR, &key);
+    v[COL_PG_INDEX_INDCOLLATION] = take_vector(cx->arena, TYPE_OIDVECTOR, &collation);
+    v[COL_PG_INDEX_INDCLASS] = take_vector(cx->arena, TYPE_OIDVECTOR, &class);
+    v[COL_PG_INDEX_INDOPTION] = take_vector(cx->arena, TYPE_INT2VECTOR, &option);
     if (index->program != NULL && index->program->expressions != NULL) {
-        v[INDEX_EXPRESSIONS] = value_text(index->program->expressions);
+        v[COL_PG_INDEX_INDEXPRS] = value_text(index->program->expressions);
     }
     if (index->program != NULL && index->program->condition != NULL) {
-        v[INDEX_CONDITION] = value_text(index->program->condition);
+        v[COL_PG_INDEX_INDPRED] = value_text(index->program->condition);
     }
     return catalog__insert(cx, PG_INDEX_OID, row.values);
 }
@@ -394,18 +398,19 @@ add_constraint_row(struct sql_context *cx, const struct table_def *table, const 
     struct catalog_row row;
     catalog__row_init(cx->catalog->catalogs, &row, PG_CONSTRAINT_OID);
     struct value *v = row.values;
-    v[CONSTRAINT_OID] = value_oid(id.v);
-    v[CONSTRAINT_NAME] = value_text(name);
-    v[CONSTRAINT_NAMESPACE] = value_oid(table->schema);
-    v[CONSTRAINT_TYPE] = value_char((char)kind);
-    v[CONSTRAINT_DEFERRABLE] = value_bool(index->deferrable);
-    v[CONSTRAINT_DEFERRED] = value_bool(deferred);
-    v[CONSTRAINT_VALIDATED] = value_bool(true);
-    v[CONSTRAINT_RELID] = value_oid(table->id.v);
-    v[CONSTRAINT_INDEX] = value_oid(index->index.v);
-    v[CONSTRAINT_ON_UPDATE] = v[CONSTRAINT_ON_DELETE] = v[CONSTRAINT_MATCH] = value_char(' ');
-    v[CONSTRAINT_IS_LOCAL] = v[CONSTRAINT_NO_INHERIT] = value_bool(true);
-    v[CONSTRAINT_KEY] = catalog__numbers(cx->arena, numbers, index->column_count);
+    v[COL_PG_CONSTRAINT_OID] = value_oid(id.v);
+    v[COL_PG_CONSTRAINT_CONNAME] = value_text(name);
+    v[COL_PG_CONSTRAINT_CONNAMESPACE] = value_oid(table->schema);
+    v[COL_PG_CONSTRAINT_CONTYPE] = value_char((char)kind);
+    v[COL_PG_CONSTRAINT_CONDEFERRABLE] = value_bool(index->deferrable);
+    v[COL_PG_CONSTRAINT_CONDEFERRED] = value_bool(deferred);
+    v[COL_PG_CONSTRAINT_CONVALIDATED] = value_bool(true);
+    v[COL_PG_CONSTRAINT_CONRELID] = value_oid(table->id.v);
+    v[COL_PG_CONSTRAINT_CONINDID] = value_oid(index->index.v);
+    v[COL_PG_CONSTRAINT_CONFUPDTYPE] = v[COL_PG_CONSTRAINT_CONFDELTYPE] =
+        v[COL_PG_CONSTRAINT_CONFMATCHTYPE] = value_char(' ');
+    v[COL_PG_CONSTRAINT_CONISLOCAL] = v[COL_PG_CONSTRAINT_CONNOINHERIT] = value_bool(true);
+    v[COL_PG_CONSTRAINT_CONKEY] = catalog__numbers(cx->arena, numbers, index->column_count);
     return catalog__insert(cx, PG_CONSTRAINT_OID, row.values);
 }
 
@@ -415,14 +420,14 @@ catalog_add_key(struct sql_context *cx, const struct table_def *table,
 {
     struct value key = value_oid(index->id.v);
     TRY(add_constraint_row(cx, table, name, kind, &index->storage, false));
-    return catalog__set_field(cx, INDEX_ID_INDEX, &key, 1, INDEX_PRIMARY,
+    return catalog__set_field(cx, INDEX_ID_INDEX, &key, 1, COL_PG_INDEX_INDISPRIMARY,
                               value_bool(kind == CONSTRAINT_PRIMARY));
 }
 
 static void
 edit_has_index(struct value *values, const void *arg)
 {
-    values[CLASS_HAS_INDEX] = value_bool(*(const bool *)arg);
+    values[COL_PG_CLASS_RELHASINDEX] = value_bool(*(const bool *)arg);
 }
 
 /* The index as it will be, for texts about it. */
@@ -558,7 +563,7 @@ catalog_add_index(struct sql_context *cx, const struct table_def *table,
     TRY(catalog__edit_row(cx, CLASS_OID_INDEX, &key, 1, edit_has_index, &has_index));
     if (index->method != METHOD_BTREE) {
         key = value_oid(id);
-        TRY(catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, CLASS_METHOD,
+        TRY(catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, COL_PG_CLASS_RELAM,
                                value_oid(index_methods[index->method].oid)));
     }
     *id_out = definition.index;
@@ -578,13 +583,13 @@ fill_sequence(struct value *values, const void *arg)
 {
     const struct sequence_row *row = arg;
     const struct sequence_definition *definition = row->definition;
-    values[SEQUENCE_TYPE] = value_oid(row->type->oid);
-    values[SEQUENCE_START] = value_i64(definition->start);
-    values[SEQUENCE_INCREMENT] = value_i64(definition->increment);
-    values[SEQUENCE_MAX] = value_i64(definition->max);
-    values[SEQUENCE_MIN] = value_i64(definition->min);
-    values[SEQUENCE_CACHE] = value_i64(definition->cache);
-    values[SEQUENCE_CYCLE] = value_bool(definition->cycle);
+    values[COL_PG_SEQUENCE_SEQTYPID] = value_oid(row->type->oid);
+    values[COL_PG_SEQUENCE_SEQSTART] = value_i64(definition->start);
+    values[COL_PG_SEQUENCE_SEQINCREMENT] = value_i64(definition->increment);
+    values[COL_PG_SEQUENCE_SEQMAX] = value_i64(definition->max);
+    values[COL_PG_SEQUENCE_SEQMIN] = value_i64(definition->min);
+    values[COL_PG_SEQUENCE_SEQCACHE] = value_i64(definition->cache);
+    values[COL_PG_SEQUENCE_SEQCYCLE] = value_bool(definition->cycle);
 }
 
 enum status
@@ -617,7 +622,7 @@ catalog_add_sequence(struct sql_context *cx, uint32_t schema, const char *name,
     }
     struct catalog_row row;
     catalog__row_init(cx->catalog->catalogs, &row, PG_SEQUENCE_OID);
-    row.values[SEQUENCE_RELID] = value_oid(id_out->v);
+    row.values[COL_PG_SEQUENCE_SEQRELID] = value_oid(id_out->v);
     fill_sequence(row.values, &(struct sequence_row){type, definition});
     TRY(catalog__insert(cx, PG_SEQUENCE_OID, row.values));
     return catalog__finish_change(cx);
@@ -736,14 +741,14 @@ catalog_read_sequence(struct sql_context *cx, struct object_id sequence,
     bool found = false;
     enum status status = catalog__scan_next(cx, &scan, &found);
     if (status == STATUS_OK && found) {
-        *type_out = type_by_oid(scan.values[SEQUENCE_TYPE].u32);
+        *type_out = type_by_oid(scan.values[COL_PG_SEQUENCE_SEQTYPID].u32);
         *definition_out = (struct sequence_definition){
-            .start = scan.values[SEQUENCE_START].i64,
-            .increment = scan.values[SEQUENCE_INCREMENT].i64,
-            .max = scan.values[SEQUENCE_MAX].i64,
-            .min = scan.values[SEQUENCE_MIN].i64,
-            .cache = scan.values[SEQUENCE_CACHE].i64,
-            .cycle = scan.values[SEQUENCE_CYCLE].b != 0,
+            .start = scan.values[COL_PG_SEQUENCE_SEQSTART].i64,
+            .increment = scan.values[COL_PG_SEQUENCE_SEQINCREMENT].i64,
+            .max = scan.values[COL_PG_SEQUENCE_SEQMAX].i64,
+            .min = scan.values[COL_PG_SEQUENCE_SEQMIN].i64,
+            .cache = scan.values[COL_PG_SEQUENCE_SEQCACHE].i64,
+            .cycle = scan.values[COL_PG_SEQUENCE_SEQCYCLE].b != 0,
         };
     }
     catalog__scan_close(&scan);
@@ -763,8 +768,8 @@ static void
 edit_counts(struct value *values, const void *arg)
 {
     const struct counts *counts = arg;
-    values[CLASS_TUPLES].f32 = (float)counts->rows;
-    values[CLASS_PAGES].i32 = counts->pages;
+    values[COL_PG_CLASS_RELTUPLES].f32 = (float)counts->rows;
+    values[COL_PG_CLASS_RELPAGES].i32 = counts->pages;
 }
 
 enum status

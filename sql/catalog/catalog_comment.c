@@ -21,7 +21,7 @@ catalog_set_comment(struct sql_context *cx, const struct comment_place *place, c
         struct catalog_row row;
         catalog__row_init(cx->catalog->catalogs, &row, RUSTYDB_COMMENT_OID);
         memcpy(row.values, keys, sizeof(keys));
-        row.values[3] = value_text(text);
+        row.values[COL_RUSTYDB_COMMENT_DESCRIPTION] = value_text(text);
         txn_next_command(cx->txn);
         TRY(catalog__insert(cx, RUSTYDB_COMMENT_OID, row.values));
     }
@@ -45,7 +45,8 @@ catalog_comment(struct sql_context *cx, const struct comment_place *place, struc
     TRY(catalog__scan(cx, COMMENT_INDEX, keys, place->class_id == 0 ? 1 : 3, &scan));
     enum status status = catalog__scan_next(cx, &scan, found_out);
     if (status == STATUS_OK && *found_out) {
-        buf_append(out, scan.values[3].bytes.data, scan.values[3].bytes.size);
+        buf_append(out, scan.values[COL_RUSTYDB_COMMENT_DESCRIPTION].bytes.data,
+                   scan.values[COL_RUSTYDB_COMMENT_DESCRIPTION].bytes.size);
     }
     catalog__scan_close(&scan);
     return status;
@@ -61,11 +62,12 @@ catalog__add_comment_rows(struct sql_context *cx, bool of_shared, struct view_ro
     while (status == STATUS_OK && found) {
         status = catalog__scan_next(cx, &scan, &found);
         if (status == STATUS_OK && found &&
-            (scan.values[1].u32 == COMMENT_ON_ROLE) == of_shared) {
+            (scan.values[COL_RUSTYDB_COMMENT_CLASSOID].u32 == COMMENT_ON_ROLE) == of_shared) {
             struct value *v = view_rows_add(rows);
             memcpy(v, scan.values, 3 * sizeof(*v));
-            v[rows->column_count - 1] =
-                (struct value){.bytes = arena_copy(cx->arena, scan.values[3].bytes)};
+            v[rows->column_count - 1] = (struct value){
+                .bytes =
+                    arena_copy(cx->arena, scan.values[COL_RUSTYDB_COMMENT_DESCRIPTION].bytes)};
         }
     }
     catalog__scan_close(&scan);

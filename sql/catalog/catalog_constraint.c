@@ -49,25 +49,26 @@ read_row(struct arena *arena, const struct value *v, struct constraint_def *out)
 {
     unsigned referenced_count;
     *out = (struct constraint_def){
-        .id = {v[CONSTRAINT_OID].u32},
-        .table = {v[CONSTRAINT_RELID].u32},
-        .name = keep_text(arena, &v[CONSTRAINT_NAME]),
-        .kind = (enum constraint_kind)v[CONSTRAINT_TYPE].b,
-        .validated = v[CONSTRAINT_VALIDATED].b != 0,
-        .no_inherit = v[CONSTRAINT_NO_INHERIT].b != 0,
-        .deferrable = v[CONSTRAINT_DEFERRABLE].b != 0,
-        .deferred = v[CONSTRAINT_DEFERRED].b != 0,
-        .condition = keep_text(arena, &v[CONSTRAINT_CONDITION]),
-        .referenced = {v[CONSTRAINT_REFERENCED].u32},
-        .index = {v[CONSTRAINT_INDEX].u32},
-        .match = (char)v[CONSTRAINT_MATCH].b,
-        .on_update = (enum key_action)v[CONSTRAINT_ON_UPDATE].b,
-        .on_delete = (enum key_action)v[CONSTRAINT_ON_DELETE].b,
+        .id = {v[COL_PG_CONSTRAINT_OID].u32},
+        .table = {v[COL_PG_CONSTRAINT_CONRELID].u32},
+        .name = keep_text(arena, &v[COL_PG_CONSTRAINT_CONNAME]),
+        .kind = (enum constraint_kind)v[COL_PG_CONSTRAINT_CONTYPE].b,
+        .validated = v[COL_PG_CONSTRAINT_CONVALIDATED].b != 0,
+        .no_inherit = v[COL_PG_CONSTRAINT_CONNOINHERIT].b != 0,
+        .deferrable = v[COL_PG_CONSTRAINT_CONDEFERRABLE].b != 0,
+        .deferred = v[COL_PG_CONSTRAINT_CONDEFERRED].b != 0,
+        .condition = keep_text(arena, &v[COL_PG_CONSTRAINT_CONBIN]),
+        .referenced = {v[COL_PG_CONSTRAINT_CONFRELID].u32},
+        .index = {v[COL_PG_CONSTRAINT_CONINDID].u32},
+        .match = (char)v[COL_PG_CONSTRAINT_CONFMATCHTYPE].b,
+        .on_update = (enum key_action)v[COL_PG_CONSTRAINT_CONFUPDTYPE].b,
+        .on_delete = (enum key_action)v[COL_PG_CONSTRAINT_CONFDELTYPE].b,
     };
-    out->columns = read_numbers(arena, &v[CONSTRAINT_KEY], &out->column_count);
+    out->columns = read_numbers(arena, &v[COL_PG_CONSTRAINT_CONKEY], &out->column_count);
     out->referenced_columns =
-        read_numbers(arena, &v[CONSTRAINT_REFERENCED_KEY], &referenced_count);
-    out->set_columns = read_numbers(arena, &v[CONSTRAINT_SET_COLUMNS], &out->set_count);
+        read_numbers(arena, &v[COL_PG_CONSTRAINT_CONFKEY], &referenced_count);
+    out->set_columns =
+        read_numbers(arena, &v[COL_PG_CONSTRAINT_CONFDELSETCOLS], &out->set_count);
 }
 
 static struct constraint_def *
@@ -87,11 +88,12 @@ name_key(struct cached_table *table, const struct value *values)
 {
     for (unsigned i = 0; i < table->def.index_count; i++) {
         struct index_def *index = &table->def.indexes[i];
-        if (index->id.v == values[CONSTRAINT_INDEX].u32) {
-            index->constraint = (enum constraint_kind)values[CONSTRAINT_TYPE].b;
-            index->constraint_id.v = values[CONSTRAINT_OID].u32;
-            index->deferred = values[CONSTRAINT_DEFERRED].b != 0;
-            index->constraint_name = keep_text(&table->arena, &values[CONSTRAINT_NAME]);
+        if (index->id.v == values[COL_PG_CONSTRAINT_CONINDID].u32) {
+            index->constraint = (enum constraint_kind)values[COL_PG_CONSTRAINT_CONTYPE].b;
+            index->constraint_id.v = values[COL_PG_CONSTRAINT_OID].u32;
+            index->deferred = values[COL_PG_CONSTRAINT_CONDEFERRED].b != 0;
+            index->constraint_name =
+                keep_text(&table->arena, &values[COL_PG_CONSTRAINT_CONNAME]);
         }
     }
 }
@@ -121,7 +123,7 @@ load_own(struct sql_context *cx, struct cached_table *table)
         if (status != STATUS_OK || !found) {
             continue;
         }
-        char kind = (char)scan.values[CONSTRAINT_TYPE].b;
+        char kind = (char)scan.values[COL_PG_CONSTRAINT_CONTYPE].b;
         if (kind == CONSTRAINT_CHECK || kind == CONSTRAINT_FOREIGN) {
             read_row(&table->arena, scan.values,
                      add_constraint(&table->arena, &table->def.constraints,
@@ -166,7 +168,7 @@ load_reference(struct sql_context *cx, struct cached_table *table, struct object
     bool found = false;
     enum status status = catalog__scan_next(cx, &scan, &found);
     if (status == STATUS_OK && found &&
-        scan.values[CONSTRAINT_REFERENCED].u32 == table->def.id.v) {
+        scan.values[COL_PG_CONSTRAINT_CONFRELID].u32 == table->def.id.v) {
         read_row(
             &table->arena, scan.values,
             add_constraint(&table->arena, &table->def.references, &table->def.reference_count));
@@ -187,8 +189,9 @@ static enum status
 load_references(struct sql_context *cx, struct cached_table *table)
 {
     struct buf ids = BUF_EMPTY;
-    enum status status = catalog__collect_ids(cx, DEPEND_REFERENCE_INDEX, table->def.id,
-                                              DEPEND_OBJECT, PG_CONSTRAINT_OID, &ids);
+    enum status status =
+        catalog__collect_ids(cx, DEPEND_REFERENCE_INDEX, table->def.id,
+                             COL_RUSTYDB_DEPEND_OBJID, PG_CONSTRAINT_OID, &ids);
     size_t count = ids.size / sizeof(struct object_id);
     if (count > 1) {
         qsort(ids.data, count, sizeof(struct object_id), catalog__compare_ids);
@@ -221,9 +224,9 @@ catalog_constraints_named(struct sql_context *cx, uint32_t schema, const char *n
     while (status == STATUS_OK && found) {
         status = catalog__scan_next(cx, &scan, &found);
         if (status == STATUS_OK && found) {
-            struct named_constraint one = {.id = scan.values[CONSTRAINT_OID].u32,
-                                           .deferrable =
-                                               scan.values[CONSTRAINT_DEFERRABLE].b != 0};
+            struct named_constraint one = {
+                .id = scan.values[COL_PG_CONSTRAINT_OID].u32,
+                .deferrable = scan.values[COL_PG_CONSTRAINT_CONDEFERRABLE].b != 0};
             buf_append(found_out, &one, sizeof(one));
         }
     }
@@ -240,7 +243,7 @@ catalog_constraint_id(struct sql_context *cx, struct object_id table, const char
     TRY(catalog__scan(cx, CONSTRAINT_TABLE_INDEX, keys, 3, &scan));
     bool found = false;
     enum status status = catalog__scan_next(cx, &scan, &found);
-    *id_out = status == STATUS_OK && found ? scan.values[CONSTRAINT_OID].u32 : 0;
+    *id_out = status == STATUS_OK && found ? scan.values[COL_PG_CONSTRAINT_OID].u32 : 0;
     catalog__scan_close(&scan);
     return status;
 }
@@ -291,22 +294,22 @@ fill_row(const struct table_def *table, const struct constraint_def *constraint,
          struct value *v)
 {
     bool is_key = constraint->kind == CONSTRAINT_FOREIGN;
-    v[CONSTRAINT_NAME] = value_text(constraint->name);
-    v[CONSTRAINT_NAMESPACE] = value_oid(table->schema);
-    v[CONSTRAINT_TYPE] = value_char((char)constraint->kind);
-    v[CONSTRAINT_DEFERRABLE] = value_bool(constraint->deferrable);
-    v[CONSTRAINT_DEFERRED] = value_bool(constraint->deferred);
-    v[CONSTRAINT_VALIDATED] = value_bool(constraint->validated);
-    v[CONSTRAINT_RELID] = value_oid(constraint->table.v);
-    v[CONSTRAINT_DOMAIN] = value_oid(table->kind == RELATION_DOMAIN ? table->id.v : 0);
-    v[CONSTRAINT_INDEX] = value_oid(constraint->index.v);
-    v[CONSTRAINT_REFERENCED] = value_oid(constraint->referenced.v);
-    v[CONSTRAINT_ON_UPDATE] = value_char(is_key ? (char)constraint->on_update : ' ');
-    v[CONSTRAINT_ON_DELETE] = value_char(is_key ? (char)constraint->on_delete : ' ');
-    v[CONSTRAINT_MATCH] = value_char(is_key ? constraint->match : ' ');
-    v[CONSTRAINT_IS_LOCAL] = value_bool(true);
-    v[CONSTRAINT_NO_INHERIT] = value_bool(is_key || constraint->no_inherit);
-    v[CONSTRAINT_CONDITION] = value_text(constraint->condition);
+    v[COL_PG_CONSTRAINT_CONNAME] = value_text(constraint->name);
+    v[COL_PG_CONSTRAINT_CONNAMESPACE] = value_oid(table->schema);
+    v[COL_PG_CONSTRAINT_CONTYPE] = value_char((char)constraint->kind);
+    v[COL_PG_CONSTRAINT_CONDEFERRABLE] = value_bool(constraint->deferrable);
+    v[COL_PG_CONSTRAINT_CONDEFERRED] = value_bool(constraint->deferred);
+    v[COL_PG_CONSTRAINT_CONVALIDATED] = value_bool(constraint->validated);
+    v[COL_PG_CONSTRAINT_CONRELID] = value_oid(constraint->table.v);
+    v[COL_PG_CONSTRAINT_CONTYPID] = value_oid(table->kind == RELATION_DOMAIN ? table->id.v : 0);
+    v[COL_PG_CONSTRAINT_CONINDID] = value_oid(constraint->index.v);
+    v[COL_PG_CONSTRAINT_CONFRELID] = value_oid(constraint->referenced.v);
+    v[COL_PG_CONSTRAINT_CONFUPDTYPE] = value_char(is_key ? (char)constraint->on_update : ' ');
+    v[COL_PG_CONSTRAINT_CONFDELTYPE] = value_char(is_key ? (char)constraint->on_delete : ' ');
+    v[COL_PG_CONSTRAINT_CONFMATCHTYPE] = value_char(is_key ? constraint->match : ' ');
+    v[COL_PG_CONSTRAINT_CONISLOCAL] = value_bool(true);
+    v[COL_PG_CONSTRAINT_CONNOINHERIT] = value_bool(is_key || constraint->no_inherit);
+    v[COL_PG_CONSTRAINT_CONBIN] = value_text(constraint->condition);
 }
 
 struct class_change {
@@ -318,8 +321,9 @@ static void
 edit_class(struct value *values, const void *arg)
 {
     const struct class_change *change = arg;
-    values[CLASS_CHECKS].i16 = (int16_t)(values[CLASS_CHECKS].i16 + change->checks);
-    values[CLASS_HAS_TRIGGERS].b |= change->triggers;
+    values[COL_PG_CLASS_RELCHECKS].i16 =
+        (int16_t)(values[COL_PG_CLASS_RELCHECKS].i16 + change->checks);
+    values[COL_PG_CLASS_RELHASTRIGGERS].b |= change->triggers;
 }
 
 static enum status
@@ -345,16 +349,16 @@ catalog_add_constraint(struct sql_context *cx, const struct table_def *table,
     TRY(catalog__part_id(cx, table->id, &id));
     struct catalog_row row;
     catalog__row_init(cx->catalog->catalogs, &row, PG_CONSTRAINT_OID);
-    row.values[CONSTRAINT_OID] = value_oid(id.v);
+    row.values[COL_PG_CONSTRAINT_OID] = value_oid(id.v);
     fill_row(table, constraint, row.values);
-    row.values[CONSTRAINT_KEY] =
+    row.values[COL_PG_CONSTRAINT_CONKEY] =
         catalog__numbers(cx->arena, constraint->columns, constraint->column_count);
     if (constraint->kind == CONSTRAINT_FOREIGN) {
-        row.values[CONSTRAINT_REFERENCED_KEY] = catalog__numbers(
+        row.values[COL_PG_CONSTRAINT_CONFKEY] = catalog__numbers(
             cx->arena, constraint->referenced_columns, constraint->column_count);
     }
     if (constraint->set_count > 0) {
-        row.values[CONSTRAINT_SET_COLUMNS] =
+        row.values[COL_PG_CONSTRAINT_CONFDELSETCOLS] =
             catalog__numbers(cx->arena, constraint->set_columns, constraint->set_count);
     }
     TRY(catalog__insert(cx, PG_CONSTRAINT_OID, row.values));
@@ -385,7 +389,7 @@ catalog__drop_constraints(struct sql_context *cx, struct object_id table)
 {
     struct buf ids = BUF_EMPTY;
     enum status status =
-        catalog__collect_ids(cx, CONSTRAINT_TABLE_INDEX, table, CONSTRAINT_OID, 0, &ids);
+        catalog__collect_ids(cx, CONSTRAINT_TABLE_INDEX, table, COL_PG_CONSTRAINT_OID, 0, &ids);
     for (size_t i = 0; status == STATUS_OK && i < ids.size / sizeof(struct object_id); i++) {
         struct value key = value_oid(catalog__id_at(&ids, i).v);
         status = catalog__delete_where(cx, DEPEND_OBJECT_INDEX, &key, 1);
@@ -413,7 +417,7 @@ static void
 edit_validated(struct value *values, const void *arg)
 {
     UNUSED(arg);
-    values[CONSTRAINT_VALIDATED] = value_bool(true);
+    values[COL_PG_CONSTRAINT_CONVALIDATED] = value_bool(true);
 }
 
 enum status

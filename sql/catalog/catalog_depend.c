@@ -7,12 +7,12 @@ catalog__add_dependency(struct sql_context *cx, const struct dependency *d)
 {
     struct catalog_row row;
     catalog__row_init(cx->catalog->catalogs, &row, PG_DEPEND_OID);
-    row.values[DEPEND_CLASS] = value_oid(d->class_id);
-    row.values[DEPEND_OBJECT] = value_oid(d->object);
-    row.values[DEPEND_REF_CLASS] = value_oid(PG_CLASS_OID);
-    row.values[DEPEND_REF_OBJECT] = value_oid(d->relation.v);
-    row.values[DEPEND_REF_SUB] = value_i32((int32_t)d->attribute_no);
-    row.values[DEPEND_TYPE] = value_char(d->type);
+    row.values[COL_RUSTYDB_DEPEND_CLASSID] = value_oid(d->class_id);
+    row.values[COL_RUSTYDB_DEPEND_OBJID] = value_oid(d->object);
+    row.values[COL_RUSTYDB_DEPEND_REFCLASSID] = value_oid(PG_CLASS_OID);
+    row.values[COL_RUSTYDB_DEPEND_REFOBJID] = value_oid(d->relation.v);
+    row.values[COL_RUSTYDB_DEPEND_REFOBJSUBID] = value_i32((int32_t)d->attribute_no);
+    row.values[COL_RUSTYDB_DEPEND_DEPTYPE] = value_char(d->type);
     return catalog__insert(cx, PG_DEPEND_OID, row.values);
 }
 
@@ -53,8 +53,8 @@ catalog_sequence_owner(struct sql_context *cx, struct object_id sequence,
     bool found = false;
     enum status status = catalog__scan_next(cx, &scan, &found);
     if (status == STATUS_OK && found) {
-        table_out->v = scan.values[DEPEND_REF_OBJECT].u32;
-        *attribute_no_out = (unsigned)scan.values[DEPEND_REF_SUB].i32;
+        table_out->v = scan.values[COL_RUSTYDB_DEPEND_REFOBJID].u32;
+        *attribute_no_out = (unsigned)scan.values[COL_RUSTYDB_DEPEND_REFOBJSUBID].i32;
     }
     catalog__scan_close(&scan);
     return status;
@@ -63,8 +63,8 @@ catalog_sequence_owner(struct sql_context *cx, struct object_id sequence,
 enum status
 catalog_owned_sequences(struct sql_context *cx, struct object_id table, struct buf *ids)
 {
-    return catalog__collect_ids(cx, DEPEND_REFERENCE_INDEX, table, DEPEND_OBJECT, PG_CLASS_OID,
-                                ids);
+    return catalog__collect_ids(cx, DEPEND_REFERENCE_INDEX, table, COL_RUSTYDB_DEPEND_OBJID,
+                                PG_CLASS_OID, ids);
 }
 
 enum status
@@ -79,7 +79,7 @@ catalog__collect_ids(struct sql_context *cx, uint32_t index_id, struct object_id
     while (status == STATUS_OK && found) {
         status = catalog__scan_next(cx, &scan, &found);
         if (status == STATUS_OK && found &&
-            (class_id == 0 || scan.values[DEPEND_CLASS].u32 == class_id)) {
+            (class_id == 0 || scan.values[COL_RUSTYDB_DEPEND_CLASSID].u32 == class_id)) {
             struct object_id id = {scan.values[column_no].u32};
             buf_append(ids, &id, sizeof(id));
         }
@@ -102,11 +102,11 @@ add_default_users(struct sql_context *cx, struct object_id relation, const struc
     while (status == STATUS_OK && found) {
         status = catalog__scan_next(cx, &scan, &found);
         for (size_t i = 0; status == STATUS_OK && found && i < count; i++) {
-            if (scan.values[ATTRDEF_OID].u32 == catalog__id_at(ids, i).v) {
-                in_order[i] = (struct default_user){.relation = relation,
-                                                    .table = {scan.values[ATTRDEF_RELID].u32},
-                                                    .attribute_no =
-                                                        (unsigned)scan.values[ATTRDEF_NUM].i16};
+            if (scan.values[COL_PG_ATTRDEF_OID].u32 == catalog__id_at(ids, i).v) {
+                in_order[i] = (struct default_user){
+                    .relation = relation,
+                    .table = {scan.values[COL_PG_ATTRDEF_ADRELID].u32},
+                    .attribute_no = (unsigned)scan.values[COL_PG_ATTRDEF_ADNUM].i16};
             }
         }
     }
@@ -129,7 +129,7 @@ catalog_default_users(struct sql_context *cx, struct object_id relation, struct 
     for (size_t i = 0; status == STATUS_OK && i < count; i++) {
         buf_clear(&defaults);
         status = catalog__collect_ids(cx, DEPEND_REFERENCE_INDEX, catalog__id_at(&relations, i),
-                                      DEPEND_OBJECT, PG_ATTRDEF_OID, &defaults);
+                                      COL_RUSTYDB_DEPEND_OBJID, PG_ATTRDEF_OID, &defaults);
         if (status == STATUS_OK && defaults.size > 0) {
             status = add_default_users(cx, catalog__id_at(&relations, i), &defaults, users);
         }

@@ -25,9 +25,9 @@ catalog_domain(struct sql_context *cx, const struct type *domain,
     bool found = false;
     enum status status = catalog__scan_next(cx, &scan, &found);
     if (status == STATUS_OK && found) {
-        const struct value *text = &scan.values[USER_TYPE_DEFAULT];
-        def->schema = scan.values[USER_TYPE_NAMESPACE].u32;
-        value->not_null = scan.values[USER_TYPE_NOT_NULL].b != 0;
+        const struct value *text = &scan.values[COL_RUSTYDB_TYPE_TYPDEFAULTBIN];
+        def->schema = scan.values[COL_RUSTYDB_TYPE_TYPNAMESPACE].u32;
+        value->not_null = scan.values[COL_RUSTYDB_TYPE_TYPNOTNULL].b != 0;
         value->default_sql =
             text->is_null ? NULL : arena_strndup(cx->arena, text->bytes.data, text->bytes.size);
     }
@@ -40,7 +40,7 @@ catalog_domain(struct sql_context *cx, const struct type *domain,
 static void
 edit_default(struct value *values, const void *arg)
 {
-    values[USER_TYPE_DEFAULT] = value_text(arg);
+    values[COL_RUSTYDB_TYPE_TYPDEFAULTBIN] = value_text(arg);
 }
 
 enum status
@@ -54,7 +54,7 @@ catalog_set_domain_default(struct sql_context *cx, uint32_t domain, const char *
 static void
 edit_not_null(struct value *values, const void *arg)
 {
-    values[USER_TYPE_NOT_NULL] = value_bool(*(const bool *)arg);
+    values[COL_RUSTYDB_TYPE_TYPNOTNULL] = value_bool(*(const bool *)arg);
 }
 
 enum status

@@ -324,7 +324,7 @@ catalog_index_by_id(struct sql_context *cx, uint32_t oid, const struct table_def
     TRY(catalog__scan(cx, INDEX_ID_INDEX, &key, 1, &scan));
     bool found = false;
     enum status status = catalog__scan_next(cx, &scan, &found);
-    struct object_id table_id = {found ? scan.values[INDEX_TABLE].u32 : 0};
+    struct object_id table_id = {found ? scan.values[COL_PG_INDEX_INDRELID].u32 : 0};
     catalog__scan_close(&scan);
     if (status != STATUS_OK || !found) {
         return status;
@@ -378,9 +378,9 @@ find_constraint(struct sql_context *cx, uint32_t oid, struct constraint_place *o
     bool found = false;
     enum status status = catalog__scan_next(cx, &scan, &found);
     if (status == STATUS_OK && found) {
-        *out = (struct constraint_place){.table = {scan.values[CONSTRAINT_RELID].u32},
-                                         .index = scan.values[CONSTRAINT_INDEX].u32,
-                                         .domain = scan.values[CONSTRAINT_DOMAIN].u32};
+        *out = (struct constraint_place){.table = {scan.values[COL_PG_CONSTRAINT_CONRELID].u32},
+                                         .index = scan.values[COL_PG_CONSTRAINT_CONINDID].u32,
+                                         .domain = scan.values[COL_PG_CONSTRAINT_CONTYPID].u32};
     }
     catalog__scan_close(&scan);
     return status;
@@ -430,13 +430,13 @@ find_stored_text(struct sql_context *cx, struct slice text, bool *found_out)
     static const struct {
         uint32_t table;
         unsigned no;
-    } places[] = {{PG_ATTRDEF_OID, ATTRDEF_TEXT},
-                  {RUSTYDB_POLICY_OID, POLICY_ROW_USING},
-                  {RUSTYDB_POLICY_OID, POLICY_ROW_CHECK},
-                  {RUSTYDB_TYPE_OID, USER_TYPE_DEFAULT},
-                  {PG_CONSTRAINT_OID, CONSTRAINT_CONDITION},
-                  {PG_INDEX_OID, INDEX_EXPRESSIONS},
-                  {PG_INDEX_OID, INDEX_CONDITION}};
+    } places[] = {{PG_ATTRDEF_OID, COL_PG_ATTRDEF_ADBIN},
+                  {RUSTYDB_POLICY_OID, COL_RUSTYDB_POLICY_POLQUAL},
+                  {RUSTYDB_POLICY_OID, COL_RUSTYDB_POLICY_POLWITHCHECK},
+                  {RUSTYDB_TYPE_OID, COL_RUSTYDB_TYPE_TYPDEFAULTBIN},
+                  {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONBIN},
+                  {PG_INDEX_OID, COL_PG_INDEX_INDEXPRS},
+                  {PG_INDEX_OID, COL_PG_INDEX_INDPRED}};
     enum status status = STATUS_OK;
     *found_out = false;
     for (unsigned i = 0; status == STATUS_OK && !*found_out && i < ARRAY_SIZE(places); i++) {
@@ -547,8 +547,9 @@ serial_sequence(struct sql_context *cx, struct slice table_text, struct slice co
     enum status status = STATUS_OK;
     while (status == STATUS_OK && found && sequence == 0) { /* constraints depend on it, too */
         status = catalog__scan_next(cx, &scan, &found);
-        if (status == STATUS_OK && found && scan.values[DEPEND_CLASS].u32 == PG_CLASS_OID) {
-            sequence = scan.values[DEPEND_OBJECT].u32;
+        if (status == STATUS_OK && found &&
+            scan.values[COL_RUSTYDB_DEPEND_CLASSID].u32 == PG_CLASS_OID) {
+            sequence = scan.values[COL_RUSTYDB_DEPEND_OBJID].u32;
         }
     }
     catalog__scan_close(&scan);

@@ -49,26 +49,26 @@ load_columns(struct sql_context *cx, struct cached_table *table)
     enum status status = STATUS_OK;
     while (status == STATUS_OK && found) {
         status = catalog__scan_next(cx, &scan, &found);
-        int no = scan.values[ATTRIBUTE_NUM].i16;
+        int no = scan.values[COL_PG_ATTRIBUTE_ATTNUM].i16;
         if (status != STATUS_OK || !found || no < 1 || (unsigned)no > def->column_count) {
             continue;
         }
         struct column_def *column = &def->columns[no - 1];
-        column->name = keep_text(&table->arena, &scan.values[ATTRIBUTE_NAME]);
-        type_oids[no - 1] = scan.values[ATTRIBUTE_TYPE].u32;
-        is_varying[no - 1] = scan.values[ATTRIBUTE_LENGTH].i16 < 0;
-        modes[no - 1] = (char)scan.values[ATTRIBUTE_STORAGE].b;
-        column->typmod = scan.values[ATTRIBUTE_TYPMOD].i32;
+        column->name = keep_text(&table->arena, &scan.values[COL_PG_ATTRIBUTE_ATTNAME]);
+        type_oids[no - 1] = scan.values[COL_PG_ATTRIBUTE_ATTTYPID].u32;
+        is_varying[no - 1] = scan.values[COL_PG_ATTRIBUTE_ATTLEN].i16 < 0;
+        modes[no - 1] = (char)scan.values[COL_PG_ATTRIBUTE_ATTSTORAGE].b;
+        column->typmod = scan.values[COL_PG_ATTRIBUTE_ATTTYPMOD].i32;
         column->attribute_no = (uint16_t)no;
-        column->statistics_target = scan.values[ATTRIBUTE_STATISTICS].i32;
-        column->not_null = scan.values[ATTRIBUTE_NOT_NULL].b != 0;
-        column->identity = (char)scan.values[ATTRIBUTE_IDENTITY].b;
-        column->generated = scan.values[ATTRIBUTE_GENERATED].b != 0;
-        column->has_acl = !scan.values[ATTRIBUTE_ACL].is_null;
-        column->dropped = scan.values[ATTRIBUTE_DROPPED].b != 0;
+        column->statistics_target = scan.values[COL_PG_ATTRIBUTE_ATTSTATTARGET].i32;
+        column->not_null = scan.values[COL_PG_ATTRIBUTE_ATTNOTNULL].b != 0;
+        column->identity = (char)scan.values[COL_PG_ATTRIBUTE_ATTIDENTITY].b;
+        column->generated = scan.values[COL_PG_ATTRIBUTE_ATTGENERATED].b != 0;
+        column->has_acl = !scan.values[COL_PG_ATTRIBUTE_ATTACL].is_null;
+        column->dropped = scan.values[COL_PG_ATTRIBUTE_ATTISDROPPED].b != 0;
         column->missing = catalog__read_missing(&table->arena, scan.values);
         if (column->dropped) {
-            column->type = type_of_length(scan.values[ATTRIBUTE_LENGTH].i16);
+            column->type = type_of_length(scan.values[COL_PG_ATTRIBUTE_ATTLEN].i16);
         }
     }
     catalog__scan_close(&scan);
@@ -104,11 +104,11 @@ load_defaults(struct sql_context *cx, struct cached_table *table)
     enum status status = STATUS_OK;
     while (status == STATUS_OK && found) {
         status = catalog__scan_next(cx, &scan, &found);
-        int no = scan.values[ATTRDEF_NUM].i16;
+        int no = scan.values[COL_PG_ATTRDEF_ADNUM].i16;
         if (status == STATUS_OK && found && no >= 1 &&
             (unsigned)no <= table->def.column_count) {
             table->def.columns[no - 1].default_sql =
-                keep_text(&table->arena, &scan.values[ATTRDEF_TEXT]);
+                keep_text(&table->arena, &scan.values[COL_PG_ATTRDEF_ADBIN]);
         }
     }
     catalog__scan_close(&scan);
@@ -127,11 +127,12 @@ load_identity(struct sql_context *cx, struct cached_table *table, struct column_
     enum status status = STATUS_OK;
     while (status == STATUS_OK && found) {
         status = catalog__scan_next(cx, &scan, &found);
-        if (status == STATUS_OK && found && scan.values[DEPEND_CLASS].u32 == PG_CLASS_OID) {
+        if (status == STATUS_OK && found &&
+            scan.values[COL_RUSTYDB_DEPEND_CLASSID].u32 == PG_CLASS_OID) {
             column->default_sql = arena_printf(&table->arena, "nextval('%u'::regclass)",
-                                               scan.values[DEPEND_OBJECT].u32);
-            column->identity_sequence.v = scan.values[DEPEND_OBJECT].u32;
-            if (scan.values[DEPEND_TYPE].b == 'i') {
+                                               scan.values[COL_RUSTYDB_DEPEND_OBJID].u32);
+            column->identity_sequence.v = scan.values[COL_RUSTYDB_DEPEND_OBJID].u32;
+            if (scan.values[COL_RUSTYDB_DEPEND_DEPTYPE].b == 'i') {
                 break;
             }
         }
@@ -156,24 +157,29 @@ read_index_row(struct cached_table *table, const struct value *values, struct in
 {
     int keys[INDEX_COLUMNS_MAX], options[INDEX_COLUMNS_MAX] = {0};
     int classes[INDEX_COLUMNS_MAX] = {0};
-    index->id.v = values[INDEX_RELID].u32;
+    index->id.v = values[COL_PG_INDEX_INDEXRELID].u32;
     index->storage.index = index->id;
     index->storage.table = table->def.id;
-    index->storage.deferrable = values[INDEX_IMMEDIATE].b == 0;
-    index->storage.unique = values[INDEX_UNIQUE_FLAG].b != 0 && !index->storage.deferrable;
-    index->storage.nulls_not_distinct = values[INDEX_NULLS_EQUAL].b != 0;
-    index->marks[MARK_CLUSTERED] = values[INDEX_CLUSTERED].b != 0;
-    index->marks[MARK_REPLICA_IDENTITY] = values[INDEX_REPLICA_IDENTITY].b != 0;
-    index->constraint = values[INDEX_PRIMARY].b != 0 ? CONSTRAINT_PRIMARY : CONSTRAINT_NONE;
-    unsigned all = read_vector(TYPE_INT2VECTOR, &values[INDEX_KEY], keys, INDEX_COLUMNS_MAX);
-    unsigned count = MIN(all, (unsigned)values[INDEX_NKEYATTS].i16);
-    index->expressions = keep_text(&table->arena, &values[INDEX_EXPRESSIONS]);
-    index->condition = keep_text(&table->arena, &values[INDEX_CONDITION]);
+    index->storage.deferrable = values[COL_PG_INDEX_INDIMMEDIATE].b == 0;
+    index->storage.unique =
+        values[COL_PG_INDEX_INDISUNIQUE].b != 0 && !index->storage.deferrable;
+    index->storage.nulls_not_distinct = values[COL_PG_INDEX_INDNULLSNOTDISTINCT].b != 0;
+    index->marks[MARK_CLUSTERED] = values[COL_PG_INDEX_INDISCLUSTERED].b != 0;
+    index->marks[MARK_REPLICA_IDENTITY] = values[COL_PG_INDEX_INDISREPLIDENT].b != 0;
+    index->constraint =
+        values[COL_PG_INDEX_INDISPRIMARY].b != 0 ? CONSTRAINT_PRIMARY : CONSTRAINT_NONE;
+    unsigned all =
+        read_vector(TYPE_INT2VECTOR, &values[COL_PG_INDEX_INDKEY], keys, INDEX_COLUMNS_MAX);
+    unsigned count = MIN(all, (unsigned)values[COL_PG_INDEX_INDNKEYATTS].i16);
+    index->expressions = keep_text(&table->arena, &values[COL_PG_INDEX_INDEXPRS]);
+    index->condition = keep_text(&table->arena, &values[COL_PG_INDEX_INDPRED]);
     for (unsigned i = count; i < all; i++) {
         index->includes[index->include_count++] = (uint16_t)(keys[i] - 1);
     }
-    (void)read_vector(TYPE_INT2VECTOR, &values[INDEX_OPTION], options, INDEX_COLUMNS_MAX);
-    (void)read_vector(TYPE_OIDVECTOR, &values[INDEX_CLASS], classes, INDEX_COLUMNS_MAX);
+    (void)read_vector(TYPE_INT2VECTOR, &values[COL_PG_INDEX_INDOPTION], options,
+                      INDEX_COLUMNS_MAX);
+    (void)read_vector(TYPE_OIDVECTOR, &values[COL_PG_INDEX_INDCLASS], classes,
+                      INDEX_COLUMNS_MAX);
     for (unsigned i = 0; i < count; i++) {
         if (keys[i] < 0 || (unsigned)keys[i] > table->def.column_count) {
             continue;
@@ -201,9 +207,9 @@ load_computed(struct sql_context *cx, struct index_def *index)
     enum status status = STATUS_OK;
     while (status == STATUS_OK && found) {
         status = catalog__scan_next(cx, &scan, &found);
-        int no = scan.values[ATTRIBUTE_NUM].i16;
+        int no = scan.values[COL_PG_ATTRIBUTE_ATTNUM].i16;
         if (status == STATUS_OK && found && no >= 1 && no <= INDEX_COLUMNS_MAX) {
-            types[no - 1] = scan.values[ATTRIBUTE_TYPE].u32;
+            types[no - 1] = scan.values[COL_PG_ATTRIBUTE_ATTTYPID].u32;
         }
     }
     catalog__scan_close(&scan);
@@ -232,7 +238,8 @@ load_index_names(struct sql_context *cx, struct cached_table *table)
         bool found = false;
         enum status status = catalog__scan_next(cx, &scan, &found);
         if (status == STATUS_OK && found) {
-            table->def.indexes[i].name = keep_text(&table->arena, &scan.values[CLASS_NAME]);
+            table->def.indexes[i].name =
+                keep_text(&table->arena, &scan.values[COL_PG_CLASS_RELNAME]);
         }
         catalog__scan_close(&scan);
         TRY(status);
@@ -336,23 +343,24 @@ table_from_class_row(const struct value *values)
     arena_init(&arena);
     struct cached_table *table = arena_new(&arena, struct cached_table);
     struct table_def *def = &table->def;
-    def->id.v = values[CLASS_OID].u32;
-    def->name = keep_text(&arena, &values[CLASS_NAME]);
-    def->schema = values[CLASS_NAMESPACE].u32;
-    def->owner = values[CLASS_OWNER].u32;
-    def->row_security = values[CLASS_ROW_SECURITY].b != 0;
-    def->forces_row_security = values[CLASS_FORCES_ROW_SECURITY].b != 0;
-    def->kind = (enum relation_kind)values[CLASS_KIND].b;
-    def->column_count = (unsigned)MAX(values[CLASS_NATTS].i16, 0);
+    def->id.v = values[COL_PG_CLASS_OID].u32;
+    def->name = keep_text(&arena, &values[COL_PG_CLASS_RELNAME]);
+    def->schema = values[COL_PG_CLASS_RELNAMESPACE].u32;
+    def->owner = values[COL_PG_CLASS_RELOWNER].u32;
+    def->row_security = values[COL_PG_CLASS_RELROWSECURITY].b != 0;
+    def->forces_row_security = values[COL_PG_CLASS_RELFORCEROWSECURITY].b != 0;
+    def->kind = (enum relation_kind)values[COL_PG_CLASS_RELKIND].b;
+    def->column_count = (unsigned)MAX(values[COL_PG_CLASS_RELNATTS].i16, 0);
     if (def->column_count > TUPLE_COLUMNS_MAX) {
         def->column_count = TUPLE_COLUMNS_MAX;
     }
     def->columns = arena_array(&arena, struct column_def, def->column_count);
-    def->is_unpopulated = values[CLASS_POPULATED].b == 0;
-    def->is_unlogged = values[CLASS_PERSISTENCE].b == 'u';
-    def->disabled_keys =
-        values[CLASS_DISABLED_KEYS].is_null ? 0 : values[CLASS_DISABLED_KEYS].u32;
-    def->row_count = (double)values[CLASS_TUPLES].f32;
+    def->is_unpopulated = values[COL_PG_CLASS_RELISPOPULATED].b == 0;
+    def->is_unlogged = values[COL_PG_CLASS_RELPERSISTENCE].b == 'u';
+    def->disabled_keys = values[COL_PG_CLASS_RELDISABLEDKEYS].is_null
+                             ? 0
+                             : values[COL_PG_CLASS_RELDISABLEDKEYS].u32;
+    def->row_count = (double)values[COL_PG_CLASS_RELTUPLES].f32;
     table->arena = arena;
     return table;
 }
@@ -370,8 +378,9 @@ catalog__schema_name(struct sql_context *cx, uint32_t id, struct arena *arena,
     TRY(catalog__scan(cx, NAMESPACE_OID_INDEX, &key, 1, &scan));
     bool found = false;
     enum status status = catalog__scan_next(cx, &scan, &found);
-    *name_out =
-        status == STATUS_OK && found ? keep_text(arena, &scan.values[NAMESPACE_NAME]) : "?";
+    *name_out = status == STATUS_OK && found
+                    ? keep_text(arena, &scan.values[COL_PG_NAMESPACE_NSPNAME])
+                    : "?";
     catalog__scan_close(&scan);
     return status;
 }
@@ -380,7 +389,7 @@ catalog__schema_name(struct sql_context *cx, uint32_t id, struct arena *arena,
 static bool
 is_of_other_version(const struct value *values)
 {
-    return values[CLASS_OID].u32 < CATALOG_OBJECT_ID_END;
+    return values[COL_PG_CLASS_OID].u32 < CATALOG_OBJECT_ID_END;
 }
 
 static enum status
@@ -393,7 +402,7 @@ load_by_key(struct sql_context *cx, uint32_t index_id, const struct value *keys,
     bool found = false;
     enum status status = catalog__scan_next(cx, &scan, &found);
     struct cached_table *table = NULL;
-    if (status == STATUS_OK && found && scan.values[CLASS_KIND].b != RELATION_INDEX &&
+    if (status == STATUS_OK && found && scan.values[COL_PG_CLASS_RELKIND].b != RELATION_INDEX &&
         !is_of_other_version(scan.values)) {
         table = table_from_class_row(scan.values);
     }

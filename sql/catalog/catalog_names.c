@@ -166,7 +166,7 @@ catalog_find_index(struct sql_context *cx, const char *schema, const char *name,
     bool found = false;
     enum status status = catalog__scan_next(cx, &scan, &found);
     if (status == STATUS_OK && found) {
-        table_id = scan.values[INDEX_TABLE].u32;
+        table_id = scan.values[COL_PG_INDEX_INDRELID].u32;
     }
     catalog__scan_close(&scan);
     TRY(status);
@@ -204,9 +204,9 @@ catalog_relation_name(struct sql_context *cx, uint32_t id, const char **schema_o
     enum status status = catalog__scan_next(cx, &scan, &found);
     uint32_t schema = 0;
     if (status == STATUS_OK && found) {
-        schema = scan.values[CLASS_NAMESPACE].u32;
-        *name_out = arena_strndup(cx->arena, scan.values[CLASS_NAME].bytes.data,
-                                  scan.values[CLASS_NAME].bytes.size);
+        schema = scan.values[COL_PG_CLASS_RELNAMESPACE].u32;
+        *name_out = arena_strndup(cx->arena, scan.values[COL_PG_CLASS_RELNAME].bytes.data,
+                                  scan.values[COL_PG_CLASS_RELNAME].bytes.size);
     }
     catalog__scan_close(&scan);
     if (status != STATUS_OK || schema == 0) {
@@ -216,8 +216,8 @@ catalog_relation_name(struct sql_context *cx, uint32_t id, const char **schema_o
     TRY(catalog__scan(cx, NAMESPACE_OID_INDEX, &key, 1, &scan));
     status = catalog__scan_next(cx, &scan, &found);
     if (status == STATUS_OK && found) {
-        *schema_out = arena_strndup(cx->arena, scan.values[NAMESPACE_NAME].bytes.data,
-                                    scan.values[NAMESPACE_NAME].bytes.size);
+        *schema_out = arena_strndup(cx->arena, scan.values[COL_PG_NAMESPACE_NSPNAME].bytes.data,
+                                    scan.values[COL_PG_NAMESPACE_NSPNAME].bytes.size);
     }
     catalog__scan_close(&scan);
     return status;
@@ -234,9 +234,10 @@ catalog_each_table(struct sql_context *cx, catalog_each_fn each, void *arg)
     enum status status = STATUS_OK;
     while (status == STATUS_OK && found) {
         status = catalog__scan_next(cx, &scan, &found);
-        if (status == STATUS_OK && found && scan.values[CLASS_KIND].b != RELATION_INDEX &&
-            scan.values[CLASS_OID].u32 >= CATALOG_OBJECT_ID_END) {
-            buf_append(&ids, &scan.values[CLASS_OID].u32, sizeof(uint32_t));
+        if (status == STATUS_OK && found &&
+            scan.values[COL_PG_CLASS_RELKIND].b != RELATION_INDEX &&
+            scan.values[COL_PG_CLASS_OID].u32 >= CATALOG_OBJECT_ID_END) {
+            buf_append(&ids, &scan.values[COL_PG_CLASS_OID].u32, sizeof(uint32_t));
         }
     }
     catalog__scan_close(&scan);

@@ -53,8 +53,8 @@ catalog__row_type_by_oid(struct sql_context *cx, uint32_t oid, const struct type
     TRY(thread_check_stack(cx->diag)); /* loading a relation loads the types of its columns */
     TRY(catalog__scan(cx, CLASS_OID_INDEX, &key, 1, &scan));
     enum status status = catalog__scan_next(cx, &scan, &found);
-    found =
-        found && catalog__has_row_type(key.u32, (enum relation_kind)scan.values[CLASS_KIND].b);
+    found = found && catalog__has_row_type(
+                         key.u32, (enum relation_kind)scan.values[COL_PG_CLASS_RELKIND].b);
     catalog__scan_close(&scan);
     if (status != STATUS_OK || !found) {
         return status;
@@ -82,12 +82,14 @@ catalog__each_row_type(struct sql_context *cx,
         const struct value *v = scan.values;
         status = catalog__scan_next(cx, &scan, &found);
         if (status == STATUS_OK && found &&
-            catalog__has_row_type(v[CLASS_OID].u32, (enum relation_kind)v[CLASS_KIND].b)) {
-            struct slice name = v[CLASS_NAME].bytes;
+            catalog__has_row_type(v[COL_PG_CLASS_OID].u32,
+                                  (enum relation_kind)v[COL_PG_CLASS_RELKIND].b)) {
+            struct slice name = v[COL_PG_CLASS_RELNAME].bytes;
             struct type_description of = describe(
-                v[CLASS_OID].u32, arena_strndup(cx->arena, name.data, name.size), &none);
-            status = visit(arg, catalog__passing_type(cx->arena, &of), v[CLASS_NAMESPACE].u32);
-            if (v[CLASS_KIND].b == RELATION_COMPOSITE) {
+                v[COL_PG_CLASS_OID].u32, arena_strndup(cx->arena, name.data, name.size), &none);
+            status = visit(arg, catalog__passing_type(cx->arena, &of),
+                           v[COL_PG_CLASS_RELNAMESPACE].u32);
+            if (v[COL_PG_CLASS_RELKIND].b == RELATION_COMPOSITE) {
                 buf_u32(&made, of.oid);
             }
         }
@@ -197,14 +199,20 @@ catalog_used_row_type(struct sql_context *cx, const struct table_def *table,
     static const struct {
         uint32_t catalog;
         unsigned column_no;
-    } places[] = {
-        {PG_ATTRIBUTE_OID, ATTRIBUTE_TYPE},         {RUSTYDB_TYPE_OID, USER_TYPE_BASE},
-        {RUSTYDB_TYPE_OID, USER_TYPE_DEFAULT},      {PG_ATTRDEF_OID, ATTRDEF_TEXT},
-        {PG_CONSTRAINT_OID, CONSTRAINT_CONDITION},  {PG_REWRITE_OID, REWRITE_ACTION},
-        {RUSTYDB_POLICY_OID, POLICY_ROW_USING},     {RUSTYDB_POLICY_OID, POLICY_ROW_CHECK},
-        {RUSTYDB_FUNCTION_OID, FUNCTION_RESULT},    {RUSTYDB_FUNCTION_OID, FUNCTION_ARG_TYPES},
-        {RUSTYDB_FUNCTION_OID, FUNCTION_ALL_TYPES}, {RUSTYDB_FUNCTION_OID, FUNCTION_DEFAULTS},
-        {PG_INDEX_OID, INDEX_EXPRESSIONS},          {PG_INDEX_OID, INDEX_CONDITION}};
+    } places[] = {{PG_ATTRIBUTE_OID, COL_PG_ATTRIBUTE_ATTTYPID},
+                  {RUSTYDB_TYPE_OID, COL_RUSTYDB_TYPE_TYPBASETYPE},
+                  {RUSTYDB_TYPE_OID, COL_RUSTYDB_TYPE_TYPDEFAULTBIN},
+                  {PG_ATTRDEF_OID, COL_PG_ATTRDEF_ADBIN},
+                  {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONBIN},
+                  {PG_REWRITE_OID, COL_PG_REWRITE_EV_ACTION},
+                  {RUSTYDB_POLICY_OID, COL_RUSTYDB_POLICY_POLQUAL},
+                  {RUSTYDB_POLICY_OID, COL_RUSTYDB_POLICY_POLWITHCHECK},
+                  {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_PRORETTYPE},
+                  {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_PROARGTYPES},
+                  {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_PROALLARGTYPES},
+                  {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_PROARGDEFAULTS},
+                  {PG_INDEX_OID, COL_PG_INDEX_INDEXPRS},
+                  {PG_INDEX_OID, COL_PG_INDEX_INDPRED}};
     bool used = false;
     for (size_t i = 0;
          catalog__has_row_type(table->id.v, table->kind) && !used && i < ARRAY_SIZE(places);

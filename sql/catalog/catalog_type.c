@@ -50,9 +50,9 @@ load_labels(struct sql_context *cx, uint32_t type, struct enum_labels *out)
             }
             items = grown;
         }
-        struct slice label = scan.values[ENUM_LABEL].bytes;
+        struct slice label = scan.values[COL_PG_ENUM_ENUMLABEL].bytes;
         items[out->count++] =
-            (struct enum_label){value_of_order(scan.values[ENUM_ORDER].f32),
+            (struct enum_label){value_of_order(scan.values[COL_PG_ENUM_ENUMSORTORDER].f32),
                                 arena_strndup(cx->arena, label.data, label.size)};
     }
     catalog__scan_close(&scan);
@@ -82,17 +82,20 @@ read_row(struct sql_context *cx, uint32_t index, const struct value *keys, unsig
     TRY(catalog__scan(cx, index, keys, key_count, &scan));
     enum status status = catalog__scan_next(cx, &scan, &found);
     if (status == STATUS_OK && found) {
-        struct slice name = v[USER_TYPE_NAME].bytes;
-        out->of.oid = v[USER_TYPE_OID].u32;
-        out->of.array_oid = v[USER_TYPE_ARRAY].u32;
+        struct slice name = v[COL_RUSTYDB_TYPE_TYPNAME].bytes;
+        out->of.oid = v[COL_RUSTYDB_TYPE_OID].u32;
+        out->of.array_oid = v[COL_RUSTYDB_TYPE_TYPARRAY].u32;
         out->of.name = arena_strndup(cx->arena, name.data, name.size);
-        out->of.base_typmod = v[USER_TYPE_TYPMOD].i32;
-        out->base = v[USER_TYPE_BASE].u32;
-        out->subtype = v[USER_TYPE_SUBTYPE].is_null ? 0 : v[USER_TYPE_SUBTYPE].u32;
-        out->multirange = v[USER_TYPE_MULTIRANGE].is_null ? 0 : v[USER_TYPE_MULTIRANGE].u32;
-        if (!v[USER_TYPE_RANGE_COLLATION].is_null) {
-            out->options = (struct range_options){v[USER_TYPE_RANGE_COLLATION].u32,
-                                                  v[USER_TYPE_RANGE_DIFFERENCE].u32};
+        out->of.base_typmod = v[COL_RUSTYDB_TYPE_TYPTYPMOD].i32;
+        out->base = v[COL_RUSTYDB_TYPE_TYPBASETYPE].u32;
+        out->subtype =
+            v[COL_RUSTYDB_TYPE_TYPSUBTYPE].is_null ? 0 : v[COL_RUSTYDB_TYPE_TYPSUBTYPE].u32;
+        out->multirange = v[COL_RUSTYDB_TYPE_TYPMULTIRANGE].is_null
+                              ? 0
+                              : v[COL_RUSTYDB_TYPE_TYPMULTIRANGE].u32;
+        if (!v[COL_RUSTYDB_TYPE_RNGCOLLATION].is_null) {
+            out->options = (struct range_options){v[COL_RUSTYDB_TYPE_RNGCOLLATION].u32,
+                                                  v[COL_RUSTYDB_TYPE_RNGSUBDIFF].u32};
         }
     }
     catalog__scan_close(&scan);
@@ -234,9 +237,10 @@ catalog_type_schema(struct sql_context *cx, const struct type *type, uint32_t *s
     TRY(catalog__scan(cx, of_relation ? CLASS_OID_INDEX : TYPE_OID_INDEX, &key, 1, &scan));
     bool found = false;
     enum status status = catalog__scan_next(cx, &scan, &found);
-    *schema_out =
-        found ? scan.values[of_relation ? (int)CLASS_NAMESPACE : (int)USER_TYPE_NAMESPACE].u32
-              : 0;
+    *schema_out = found ? scan.values[of_relation ? (int)COL_PG_CLASS_RELNAMESPACE
+                                                  : (int)COL_RUSTYDB_TYPE_TYPNAMESPACE]
+                              .u32
+                        : 0;
     catalog__scan_close(&scan);
     return status;
 }
@@ -254,8 +258,8 @@ catalog_each_type(struct sql_context *cx,
     while (status == STATUS_OK && found) {
         status = catalog__scan_next(cx, &scan, &found);
         if (status == STATUS_OK && found) {
-            const uint32_t ids[] = {scan.values[USER_TYPE_OID].u32,
-                                    scan.values[USER_TYPE_NAMESPACE].u32};
+            const uint32_t ids[] = {scan.values[COL_RUSTYDB_TYPE_OID].u32,
+                                    scan.values[COL_RUSTYDB_TYPE_TYPNAMESPACE].u32};
             buf_append(&rows, ids, sizeof(ids));
         }
     }
@@ -290,10 +294,10 @@ add_label(struct sql_context *cx, uint32_t type, float order, const char *label)
     TRY(object_id_next(cx->txn, &id, cx->diag));
     struct catalog_row row;
     catalog__row_init(cx->catalog->catalogs, &row, PG_ENUM_OID);
-    row.values[ENUM_OID] = value_oid(id.v);
-    row.values[ENUM_TYPE] = value_oid(type);
-    row.values[ENUM_ORDER].f32 = order;
-    row.values[ENUM_LABEL] = value_text(label);
+    row.values[COL_PG_ENUM_OID] = value_oid(id.v);
+    row.values[COL_PG_ENUM_ENUMTYPID] = value_oid(type);
+    row.values[COL_PG_ENUM_ENUMSORTORDER].f32 = order;
+    row.values[COL_PG_ENUM_ENUMLABEL] = value_text(label);
     return catalog__insert(cx, PG_ENUM_OID, row.values);
 }
 
@@ -306,11 +310,11 @@ begin_type(struct sql_context *cx, uint32_t schema, const char *name, struct cat
     TRY(object_id_next(cx->txn, &array, cx->diag));
     TRY(table_lock(cx->txn, id, TABLE_LOCK_ACCESS_EXCLUSIVE, LOCK_WAIT, cx->diag));
     catalog__row_init(cx->catalog->catalogs, row, RUSTYDB_TYPE_OID);
-    row->values[USER_TYPE_OID] = value_oid(id.v);
-    row->values[USER_TYPE_NAME] = value_text(name);
-    row->values[USER_TYPE_NAMESPACE] = value_oid(schema);
-    row->values[USER_TYPE_ARRAY] = value_oid(array.v);
-    row->values[USER_TYPE_TYPMOD] = value_i32(-1);
+    row->values[COL_RUSTYDB_TYPE_OID] = value_oid(id.v);
+    row->values[COL_RUSTYDB_TYPE_TYPNAME] = value_text(name);
+    row->values[COL_RUSTYDB_TYPE_TYPNAMESPACE] = value_oid(schema);
+    row->values[COL_RUSTYDB_TYPE_TYPARRAY] = value_oid(array.v);
+    row->values[COL_RUSTYDB_TYPE_TYPTYPMOD] = value_i32(-1);
     return STATUS_OK;
 }
 
@@ -320,10 +324,10 @@ catalog_add_enum(struct sql_context *cx, uint32_t schema, const char *name, unsi
 {
     struct catalog_row row;
     TRY(begin_type(cx, schema, name, &row));
-    TRY(catalog__add_securable(cx, ACL_TYPE, row.values[USER_TYPE_OID].u32, schema));
+    TRY(catalog__add_securable(cx, ACL_TYPE, row.values[COL_RUSTYDB_TYPE_OID].u32, schema));
     TRY(catalog__insert(cx, RUSTYDB_TYPE_OID, row.values));
     for (unsigned i = 0; i < count; i++) {
-        TRY(add_label(cx, row.values[USER_TYPE_OID].u32, (float)(i + 1), labels[i]));
+        TRY(add_label(cx, row.values[COL_RUSTYDB_TYPE_OID].u32, (float)(i + 1), labels[i]));
     }
     return catalog__finish_change(cx);
 }
@@ -334,12 +338,12 @@ catalog_add_domain(struct sql_context *cx, uint32_t schema, const struct new_col
 {
     struct catalog_row row;
     TRY(begin_type(cx, schema, domain->name, &row));
-    row.values[USER_TYPE_BASE] = value_oid(domain->type->oid);
-    row.values[USER_TYPE_TYPMOD] = value_i32(domain->typmod);
-    row.values[USER_TYPE_NOT_NULL] = value_bool(domain->not_null);
-    row.values[USER_TYPE_DEFAULT] = value_text(domain->default_sql);
-    *oid_out = row.values[USER_TYPE_OID].u32;
-    TRY(catalog__add_securable(cx, ACL_TYPE, row.values[USER_TYPE_OID].u32, schema));
+    row.values[COL_RUSTYDB_TYPE_TYPBASETYPE] = value_oid(domain->type->oid);
+    row.values[COL_RUSTYDB_TYPE_TYPTYPMOD] = value_i32(domain->typmod);
+    row.values[COL_RUSTYDB_TYPE_TYPNOTNULL] = value_bool(domain->not_null);
+    row.values[COL_RUSTYDB_TYPE_TYPDEFAULTBIN] = value_text(domain->default_sql);
+    *oid_out = row.values[COL_RUSTYDB_TYPE_OID].u32;
+    TRY(catalog__add_securable(cx, ACL_TYPE, row.values[COL_RUSTYDB_TYPE_OID].u32, schema));
     TRY(catalog__insert(cx, RUSTYDB_TYPE_OID, row.values));
     return catalog__finish_change(cx);
 }
@@ -350,12 +354,13 @@ catalog_add_range(struct sql_context *cx, const struct new_range *range)
     struct catalog_row one, multi;
     TRY(begin_type(cx, range->schema, range->name, &one));
     TRY(begin_type(cx, range->multirange_schema, range->multirange_name, &multi));
-    one.values[USER_TYPE_SUBTYPE] = value_oid(range->subtype->oid);
-    one.values[USER_TYPE_MULTIRANGE] = multi.values[USER_TYPE_OID];
-    one.values[USER_TYPE_RANGE_COLLATION] = value_oid(range->options.collation);
-    one.values[USER_TYPE_RANGE_DIFFERENCE] = value_oid(range->options.difference);
-    multi.values[USER_TYPE_SUBTYPE] = one.values[USER_TYPE_OID];
-    TRY(catalog__add_securable(cx, ACL_TYPE, one.values[USER_TYPE_OID].u32, range->schema));
+    one.values[COL_RUSTYDB_TYPE_TYPSUBTYPE] = value_oid(range->subtype->oid);
+    one.values[COL_RUSTYDB_TYPE_TYPMULTIRANGE] = multi.values[COL_RUSTYDB_TYPE_OID];
+    one.values[COL_RUSTYDB_TYPE_RNGCOLLATION] = value_oid(range->options.collation);
+    one.values[COL_RUSTYDB_TYPE_RNGSUBDIFF] = value_oid(range->options.difference);
+    multi.values[COL_RUSTYDB_TYPE_TYPSUBTYPE] = one.values[COL_RUSTYDB_TYPE_OID];
+    TRY(catalog__add_securable(cx, ACL_TYPE, one.values[COL_RUSTYDB_TYPE_OID].u32,
+                               range->schema));
     TRY(catalog__insert(cx, RUSTYDB_TYPE_OID, one.values));
     TRY(catalog__insert(cx, RUSTYDB_TYPE_OID, multi.values));
     return catalog__finish_change(cx);
@@ -408,7 +413,7 @@ catalog_add_enum_label(struct sql_context *cx, const struct type *type, unsigned
 static void
 edit_label(struct value *values, const void *arg)
 {
-    values[ENUM_LABEL] = value_text(arg);
+    values[COL_PG_ENUM_ENUMLABEL] = value_text(arg);
 }
 
 enum status
@@ -448,8 +453,8 @@ static void
 edit_place(struct value *values, const void *arg)
 {
     const struct value *place = arg;
-    values[USER_TYPE_NAME] = place[0];
-    values[USER_TYPE_NAMESPACE] = place[1];
+    values[COL_RUSTYDB_TYPE_TYPNAME] = place[0];
+    values[COL_RUSTYDB_TYPE_TYPNAMESPACE] = place[1];
 }
 
 enum status

@@ -109,7 +109,8 @@ has_class_row(struct sql_context *cx, uint32_t id, const char *name, bool *exist
     struct catalog_scan scan;
     TRY(catalog__scan(cx, CLASS_OID_INDEX, &key, 1, &scan));
     enum status status = catalog__scan_next(cx, &scan, exists_out);
-    *same_out = status == STATUS_OK && *exists_out && text_is(&scan.values[CLASS_NAME], name);
+    *same_out =
+        status == STATUS_OK && *exists_out && text_is(&scan.values[COL_PG_CLASS_RELNAME], name);
     catalog__scan_close(&scan);
     return status;
 }
@@ -129,8 +130,8 @@ compare_columns(struct sql_context *cx, const struct table_def *table, unsigned 
     while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
         unsigned no = (*count_out)++;
         if (*same_out == no && no < table->column_count &&
-            text_is(&scan.values[ATTRIBUTE_NAME], table->columns[no].name) &&
-            scan.values[ATTRIBUTE_TYPE].u32 == table->columns[no].type->oid) {
+            text_is(&scan.values[COL_PG_ATTRIBUTE_ATTNAME], table->columns[no].name) &&
+            scan.values[COL_PG_ATTRIBUTE_ATTTYPID].u32 == table->columns[no].type->oid) {
             (*same_out)++;
         }
     }

@@ -23,9 +23,9 @@ read_rule(struct sql_context *cx, struct object_id view, struct arena *arena, ui
     bool found = false;
     enum status status = catalog__scan_next(cx, &scan, &found);
     if (status == STATUS_OK && found) {
-        *id_out = scan.values[REWRITE_OID].u32;
+        *id_out = scan.values[COL_PG_REWRITE_OID].u32;
         if (arena != NULL) {
-            struct slice text = scan.values[REWRITE_ACTION].bytes;
+            struct slice text = scan.values[COL_PG_REWRITE_EV_ACTION].bytes;
             *query_out = arena_strndup(arena, text.data, text.size);
         }
     }
@@ -63,7 +63,7 @@ view_of_rule(struct sql_context *cx, struct object_id rule, struct object_id *vi
     TRY(catalog__scan(cx, REWRITE_OID_INDEX, &key, 1, &scan));
     bool found = false;
     enum status status = catalog__scan_next(cx, &scan, &found);
-    view_out->v = status == STATUS_OK && found ? scan.values[REWRITE_RELATION].u32 : 0;
+    view_out->v = status == STATUS_OK && found ? scan.values[COL_PG_REWRITE_EV_CLASS].u32 : 0;
     catalog__scan_close(&scan);
     return status;
 }
@@ -79,9 +79,10 @@ catalog__readers_of(struct sql_context *cx, uint32_t class_id, struct object_id 
     enum status status = STATUS_OK;
     while (status == STATUS_OK && found) {
         status = catalog__scan_next(cx, &scan, &found);
-        if (status == STATUS_OK && found && scan.values[DEPEND_CLASS].u32 == class_id &&
-            scan.values[DEPEND_TYPE].b == 'n') {
-            struct object_id rule = {scan.values[DEPEND_OBJECT].u32};
+        if (status == STATUS_OK && found &&
+            scan.values[COL_RUSTYDB_DEPEND_CLASSID].u32 == class_id &&
+            scan.values[COL_RUSTYDB_DEPEND_DEPTYPE].b == 'n') {
+            struct object_id rule = {scan.values[COL_RUSTYDB_DEPEND_OBJID].u32};
             buf_append(rules, &rule, sizeof(rule));
         }
     }
@@ -161,14 +162,14 @@ add_rule(struct sql_context *cx, struct object_id view, struct object_id id,
     }
     struct catalog_row row;
     catalog__row_init(cx->catalog->catalogs, &row, PG_REWRITE_OID);
-    row.values[REWRITE_OID] = value_oid(id.v);
-    row.values[REWRITE_NAME] = value_text(RULE_NAME);
-    row.values[REWRITE_RELATION] = value_oid(view.v);
-    row.values[3] = value_char('1'); /* ev_type: SELECT */
-    row.values[4] = value_char('O');
-    row.values[5] = value_bool(true);
-    row.values[6] = value_text("<>");
-    row.values[REWRITE_ACTION] = value_text(new_view->query);
+    row.values[COL_PG_REWRITE_OID] = value_oid(id.v);
+    row.values[COL_PG_REWRITE_RULENAME] = value_text(RULE_NAME);
+    row.values[COL_PG_REWRITE_EV_CLASS] = value_oid(view.v);
+    row.values[COL_PG_REWRITE_EV_TYPE] = value_char('1'); /* ev_type: SELECT */
+    row.values[COL_PG_REWRITE_EV_ENABLED] = value_char('O');
+    row.values[COL_PG_REWRITE_IS_INSTEAD] = value_bool(true);
+    row.values[COL_PG_REWRITE_EV_QUAL] = value_text("<>");
+    row.values[COL_PG_REWRITE_EV_ACTION] = value_text(new_view->query);
     TRY(catalog__insert(cx, PG_REWRITE_OID, row.values));
     struct dependency owned = {
         .class_id = PG_REWRITE_OID, .object = id.v, .relation = view, .type = 'i'};
@@ -195,8 +196,8 @@ static void
 edit_class(struct value *values, const void *arg)
 {
     const struct class_edit *edit = arg;
-    values[CLASS_NATTS] = value_i16((int)edit->column_count);
-    values[CLASS_OPTIONS] = edit->options;
+    values[COL_PG_CLASS_RELNATTS] = value_i16((int)edit->column_count);
+    values[COL_PG_CLASS_RELOPTIONS] = edit->options;
 }
 
 enum status
@@ -239,9 +240,9 @@ static void
 edit_materialized(struct value *values, const void *arg)
 {
     UNUSED(arg);
-    values[CLASS_KIND] = value_char(RELATION_MATERIALIZED);
-    values[CLASS_HAS_RULES] = value_bool(true);
-    values[CLASS_POPULATED] = value_bool(false);
+    values[COL_PG_CLASS_RELKIND] = value_char(RELATION_MATERIALIZED);
+    values[COL_PG_CLASS_RELHASRULES] = value_bool(true);
+    values[COL_PG_CLASS_RELISPOPULATED] = value_bool(false);
 }
 
 enum status
@@ -257,6 +258,6 @@ enum status
 catalog_set_populated(struct sql_context *cx, struct object_id view, bool populated)
 {
     struct value key = value_oid(view.v);
-    return catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, CLASS_POPULATED,
+    return catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, COL_PG_CLASS_RELISPOPULATED,
                               value_bool(populated));
 }

@@ -13,10 +13,11 @@ check_mentions_each(struct sql_context *cx, const char *text, catalog_each_fn ea
     bool found;
     TRY(catalog__scan_all(cx, PG_CONSTRAINT_OID, &scan));
     while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
-        const struct value *condition = &scan.values[CONSTRAINT_CONDITION];
-        if (!condition->is_null && scan.values[CONSTRAINT_DOMAIN].u32 == 0 &&
+        const struct value *condition = &scan.values[COL_PG_CONSTRAINT_CONBIN];
+        if (!condition->is_null && scan.values[COL_PG_CONSTRAINT_CONTYPID].u32 == 0 &&
             memmem(condition->bytes.data, condition->bytes.size, text, strlen(text)) != NULL) {
-            buf_append(&ids, &scan.values[CONSTRAINT_RELID].u32, sizeof(struct object_id));
+            buf_append(&ids, &scan.values[COL_PG_CONSTRAINT_CONRELID].u32,
+                       sizeof(struct object_id));
         }
     }
     catalog__scan_close(&scan);

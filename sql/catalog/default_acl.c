@@ -44,9 +44,11 @@ default_acl_load(struct sql_context *cx, struct default_acl *entry)
     bool exists;
     TRY(catalog__has_table(cx, DEFAULT_ACL_OID, &exists));
     TRY(exists ? catalog__read_row(cx, DEFAULT_ACL_KEY_INDEX, keys, 3, &row) : STATUS_OK);
-    entry->id = row == NULL ? 0 : row[0].u32;
+    entry->id = row == NULL ? 0 : row[COL_RUSTYDB_DEFAULT_ACL_OID].u32;
     entry->acl = implied_acl(cx, entry);
-    return row == NULL ? STATUS_OK : acl_read(cx, row[DEFAULT_ACL_ITEMS].bytes, &entry->acl);
+    return row == NULL
+               ? STATUS_OK
+               : acl_read(cx, row[COL_RUSTYDB_DEFAULT_ACL_DEFACLACL].bytes, &entry->acl);
 }
 
 enum status
@@ -89,7 +91,9 @@ default_acl_replace(struct sql_context *cx, uint32_t id, struct acl acl)
     TRY(catalog__read_row(cx, DEFAULT_ACL_OID_INDEX, &key, 1, &row));
     return row == NULL
                ? STATUS_OK
-               : default_acl_store(cx, &(struct default_acl){row[DEFAULT_ACL_ROLE].u32,
-                                                             row[DEFAULT_ACL_SCHEMA].u32,
-                                                             row[DEFAULT_ACL_KIND].b, id, acl});
+               : default_acl_store(
+                     cx, &(struct default_acl){row[COL_RUSTYDB_DEFAULT_ACL_DEFACLROLE].u32,
+                                               row[COL_RUSTYDB_DEFAULT_ACL_DEFACLNAMESPACE].u32,
+                                               row[COL_RUSTYDB_DEFAULT_ACL_DEFACLOBJTYPE].b, id,
+                                               acl});
 }

@@ -19,11 +19,14 @@ open_or_empty(const struct type *type, const struct value *value)
 static enum status
 read_parameters(struct sql_context *cx, const struct value *v, struct user_function *out)
 {
-    unsigned column = v[FUNCTION_ALL_TYPES].is_null ? FUNCTION_ARG_TYPES : FUNCTION_ALL_TYPES;
+    unsigned column = v[COL_RUSTYDB_FUNCTION_PROALLARGTYPES].is_null
+                          ? COL_RUSTYDB_FUNCTION_PROARGTYPES
+                          : COL_RUSTYDB_FUNCTION_PROALLARGTYPES;
     struct array types = array_open(TYPE_OID_ARRAY, v[column].bytes);
-    struct array modes = open_or_empty(TYPE_CHAR_ARRAY, &v[FUNCTION_MODES]);
-    struct array names = open_or_empty(TYPE_TEXT_ARRAY, &v[FUNCTION_ARG_NAMES]);
-    struct array defaults = open_or_empty(TYPE_TEXT_ARRAY, &v[FUNCTION_DEFAULTS]);
+    struct array modes = open_or_empty(TYPE_CHAR_ARRAY, &v[COL_RUSTYDB_FUNCTION_PROARGMODES]);
+    struct array names = open_or_empty(TYPE_TEXT_ARRAY, &v[COL_RUSTYDB_FUNCTION_PROARGNAMES]);
+    struct array defaults =
+        open_or_empty(TYPE_TEXT_ARRAY, &v[COL_RUSTYDB_FUNCTION_PROARGDEFAULTS]);
     struct user_parameter *all = arena_array(cx->arena, struct user_parameter, types.count + 1);
     struct value one;
     for (unsigned i = 0; array_next(&types, &one); i++) {
@@ -42,19 +45,22 @@ static enum status
 read_function(struct sql_context *cx, const struct value *v, struct user_function *out)
 {
     struct func *func = &out->func;
-    func->oid = v[FUNCTION_OID].u32;
-    func->name = copy_text(cx, &v[FUNCTION_NAME]);
-    func->strict = v[FUNCTION_STRICT].b;
-    func->volatility = volatility_of_letter((char)v[FUNCTION_VOLATILITY].b);
-    out->security_definer = !v[FUNCTION_DEFINER].is_null && v[FUNCTION_DEFINER].b;
-    out->search_path =
-        v[FUNCTION_SEARCH_PATH].is_null ? NULL : copy_text(cx, &v[FUNCTION_SEARCH_PATH]);
-    out->schema = v[FUNCTION_NAMESPACE].u32;
-    out->parallel = (char)v[FUNCTION_PARALLEL].b;
-    out->body = copy_text(cx, &v[FUNCTION_BODY]);
-    out->returns_set = !v[FUNCTION_RETURNS_SET].is_null && v[FUNCTION_RETURNS_SET].b;
+    func->oid = v[COL_RUSTYDB_FUNCTION_OID].u32;
+    func->name = copy_text(cx, &v[COL_RUSTYDB_FUNCTION_PRONAME]);
+    func->strict = v[COL_RUSTYDB_FUNCTION_PROISSTRICT].b;
+    func->volatility = volatility_of_letter((char)v[COL_RUSTYDB_FUNCTION_PROVOLATILE].b);
+    out->security_definer =
+        !v[COL_RUSTYDB_FUNCTION_PROSECDEF].is_null && v[COL_RUSTYDB_FUNCTION_PROSECDEF].b;
+    out->search_path = v[COL_RUSTYDB_FUNCTION_PROSEARCHPATH].is_null
+                           ? NULL
+                           : copy_text(cx, &v[COL_RUSTYDB_FUNCTION_PROSEARCHPATH]);
+    out->schema = v[COL_RUSTYDB_FUNCTION_PRONAMESPACE].u32;
+    out->parallel = (char)v[COL_RUSTYDB_FUNCTION_PROPARALLEL].b;
+    out->body = copy_text(cx, &v[COL_RUSTYDB_FUNCTION_PROSRC]);
+    out->returns_set =
+        !v[COL_RUSTYDB_FUNCTION_PRORETSET].is_null && v[COL_RUSTYDB_FUNCTION_PRORETSET].b;
     TRY(read_parameters(cx, v, out));
-    TRY(catalog__named_type(cx, v[FUNCTION_RESULT].u32, &func->result));
+    TRY(catalog__named_type(cx, v[COL_RUSTYDB_FUNCTION_PRORETTYPE].u32, &func->result));
     return catalog__schema_name(cx, out->schema, cx->arena, &out->schema_name);
 }
 
@@ -205,23 +211,23 @@ catalog_put_function(struct sql_context *cx, struct user_function *function)
     }
     const struct parameter_arrays arrays = catalog_parameter_arrays(cx->arena, function);
     const struct value row[] = {
-        [FUNCTION_OID] = value_oid(id.v),
-        [FUNCTION_NAME] = value_text(func->name),
-        [FUNCTION_NAMESPACE] = value_oid(function->schema),
-        [FUNCTION_ARG_TYPES] = {.bytes = array_finish(&types, cx->arena)},
-        [FUNCTION_ARG_NAMES] = arrays.names,
-        [FUNCTION_RESULT] = value_oid(func->result->oid),
-        [FUNCTION_LANGUAGE] = value_oid(LANGUAGE_SQL_OID),
-        [FUNCTION_VOLATILITY] = value_char("isv"[func->volatility]),
-        [FUNCTION_PARALLEL] = value_char(function->parallel),
-        [FUNCTION_STRICT] = value_bool(func->strict),
-        [FUNCTION_DEFINER] = value_bool(function->security_definer),
-        [FUNCTION_SEARCH_PATH] = value_text(function->search_path),
-        [FUNCTION_BODY] = value_text(function->body),
-        [FUNCTION_ALL_TYPES] = arrays.types,
-        [FUNCTION_MODES] = arrays.modes,
-        [FUNCTION_DEFAULTS] = arrays.defaults,
-        [FUNCTION_RETURNS_SET] = value_bool(function->returns_set),
+        [COL_RUSTYDB_FUNCTION_OID] = value_oid(id.v),
+        [COL_RUSTYDB_FUNCTION_PRONAME] = value_text(func->name),
+        [COL_RUSTYDB_FUNCTION_PRONAMESPACE] = value_oid(function->schema),
+        [COL_RUSTYDB_FUNCTION_PROARGTYPES] = {.bytes = array_finish(&types, cx->arena)},
+        [COL_RUSTYDB_FUNCTION_PROARGNAMES] = arrays.names,
+        [COL_RUSTYDB_FUNCTION_PRORETTYPE] = value_oid(func->result->oid),
+        [COL_RUSTYDB_FUNCTION_PROLANG] = value_oid(LANGUAGE_SQL_OID),
+        [COL_RUSTYDB_FUNCTION_PROVOLATILE] = value_char("isv"[func->volatility]),
+        [COL_RUSTYDB_FUNCTION_PROPARALLEL] = value_char(function->parallel),
+        [COL_RUSTYDB_FUNCTION_PROISSTRICT] = value_bool(func->strict),
+        [COL_RUSTYDB_FUNCTION_PROSECDEF] = value_bool(function->security_definer),
+        [COL_RUSTYDB_FUNCTION_PROSEARCHPATH] = value_text(function->search_path),
+        [COL_RUSTYDB_FUNCTION_PROSRC] = value_text(function->body),
+        [COL_RUSTYDB_FUNCTION_PROALLARGTYPES] = arrays.types,
+        [COL_RUSTYDB_FUNCTION_PROARGMODES] = arrays.modes,
+        [COL_RUSTYDB_FUNCTION_PROARGDEFAULTS] = arrays.defaults,
+        [COL_RUSTYDB_FUNCTION_PRORETSET] = value_bool(function->returns_set),
     };
     TRY(catalog__insert(cx, RUSTYDB_FUNCTION_OID, row));
     for (unsigned i = 0; i < function->parameter_count; i++) {

@@ -46,7 +46,7 @@ catalog__row_security_active(struct sql_context *cx, uint32_t relation, bool *ac
     const struct table_def *table;
     *active_out = false;
     TRY(catalog__read_row(cx, CLASS_OID_INDEX, &key, 1, &row));
-    if (row == NULL || !row[CLASS_ROW_SECURITY].b) {
+    if (row == NULL || !row[COL_PG_CLASS_RELROWSECURITY].b) {
         return STATUS_OK;
     }
     TRY(catalog_table_by_id(cx, (struct object_id){relation}, &table));
@@ -57,21 +57,21 @@ static struct policy_def *
 read_policy(struct arena *arena, const struct value *v)
 {
     struct policy_def *policy = arena_new(arena, struct policy_def);
-    struct array roles = array_open(TYPE_OID_ARRAY, v[POLICY_ROW_ROLES].bytes);
+    struct array roles = array_open(TYPE_OID_ARRAY, v[COL_RUSTYDB_POLICY_POLROLES].bytes);
     *policy = (struct policy_def){
-        .id = {v[POLICY_ROW_OID].u32},
-        .table = {v[POLICY_ROW_TABLE].u32},
-        .name =
-            arena_strndup(arena, v[POLICY_ROW_NAME].bytes.data, v[POLICY_ROW_NAME].bytes.size),
-        .command = v[POLICY_ROW_COMMAND].b,
-        .is_permissive = v[POLICY_ROW_PERMISSIVE].b,
+        .id = {v[COL_RUSTYDB_POLICY_OID].u32},
+        .table = {v[COL_RUSTYDB_POLICY_POLRELID].u32},
+        .name = arena_strndup(arena, v[COL_RUSTYDB_POLICY_POLNAME].bytes.data,
+                              v[COL_RUSTYDB_POLICY_POLNAME].bytes.size),
+        .command = v[COL_RUSTYDB_POLICY_POLCMD].b,
+        .is_permissive = v[COL_RUSTYDB_POLICY_POLPERMISSIVE].b,
         .roles.ids = arena_array(arena, uint32_t, roles.count + 1),
     };
     for (struct value role; array_next(&roles, &role);) {
         policy->roles.ids[policy->roles.count++] = role.u32;
     }
     for (unsigned i = 0; i < POLICY_CLAUSE_COUNT; i++) {
-        const struct value *text = &v[POLICY_ROW_USING + i];
+        const struct value *text = &v[COL_RUSTYDB_POLICY_POLQUAL + i];
         policy->conditions[i] =
             text->is_null ? NULL : arena_strndup(arena, text->bytes.data, text->bytes.size);
     }
@@ -188,8 +188,8 @@ catalog_set_row_security(struct sql_context *cx, struct object_id table, bool en
                          bool forced)
 {
     struct value key = value_oid(table.v);
-    TRY(catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, CLASS_ROW_SECURITY,
+    TRY(catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, COL_PG_CLASS_RELROWSECURITY,
                            value_bool(enabled)));
-    return catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, CLASS_FORCES_ROW_SECURITY,
+    return catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, COL_PG_CLASS_RELFORCEROWSECURITY,
                               value_bool(forced));
 }

@@ -19,19 +19,19 @@ static const struct reference_column {
     unsigned no;
     const struct object_kind *kind;
 } columns[] = {
-    {DEFAULT_ACL_OID, DEFAULT_ACL_SCHEMA, &schema_kind},
-    {PG_ATTRIBUTE_OID, ATTRIBUTE_TYPE, &type_kind},
-    {PG_CLASS_OID, CLASS_NAMESPACE, &schema_kind},
-    {PG_CONSTRAINT_OID, CONSTRAINT_DOMAIN, &type_kind},
-    {PG_CONSTRAINT_OID, CONSTRAINT_REFERENCED, &relation_kind},
-    {PG_DEPEND_OID, DEPEND_REF_OBJECT, &relation_kind},
-    {PG_ENUM_OID, ENUM_TYPE, &type_kind},
-    {PG_INDEX_OID, INDEX_TABLE, &relation_kind},
-    {RUSTYDB_FUNCTION_OID, FUNCTION_NAMESPACE, &schema_kind},
-    {RUSTYDB_FUNCTION_OID, FUNCTION_RESULT, &type_kind},
-    {RUSTYDB_TYPE_OID, USER_TYPE_BASE, &type_kind},
-    {RUSTYDB_TYPE_OID, USER_TYPE_NAMESPACE, &schema_kind},
-    {RUSTYDB_TYPE_OID, USER_TYPE_SUBTYPE, &type_kind},
+    {DEFAULT_ACL_OID, COL_RUSTYDB_DEFAULT_ACL_DEFACLNAMESPACE, &schema_kind},
+    {PG_ATTRIBUTE_OID, COL_PG_ATTRIBUTE_ATTTYPID, &type_kind},
+    {PG_CLASS_OID, COL_PG_CLASS_RELNAMESPACE, &schema_kind},
+    {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONTYPID, &type_kind},
+    {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONFRELID, &relation_kind},
+    {PG_DEPEND_OID, COL_RUSTYDB_DEPEND_REFOBJID, &relation_kind},
+    {PG_ENUM_OID, COL_PG_ENUM_ENUMTYPID, &type_kind},
+    {PG_INDEX_OID, COL_PG_INDEX_INDRELID, &relation_kind},
+    {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_PRONAMESPACE, &schema_kind},
+    {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_PRORETTYPE, &type_kind},
+    {RUSTYDB_TYPE_OID, COL_RUSTYDB_TYPE_TYPBASETYPE, &type_kind},
+    {RUSTYDB_TYPE_OID, COL_RUSTYDB_TYPE_TYPNAMESPACE, &schema_kind},
+    {RUSTYDB_TYPE_OID, COL_RUSTYDB_TYPE_TYPSUBTYPE, &type_kind},
 };
 
 struct reference {
@@ -58,7 +58,7 @@ reference_of(struct sql_context *cx, const struct reference_column *column,
         reference.object = type_owner(type_named(type))->oid;
     }
     if (column->table == PG_DEPEND_OID) {
-        reference.attribute_no = (uint32_t)values[DEPEND_REF_SUB].i32;
+        reference.attribute_no = (uint32_t)values[COL_RUSTYDB_DEPEND_REFOBJSUBID].i32;
     }
     return reference;
 }
@@ -82,7 +82,7 @@ read_oid(struct sql_context *cx, struct snapshot snapshot, uint32_t index, struc
         catalog__scan_close(&scan);
     }
     txn_look_through(cx->txn, own);
-    *oid_out = found ? scan.values[of_column ? ATTRIBUTE_TYPE : 0].u32 : 0;
+    *oid_out = found ? scan.values[of_column ? COL_PG_ATTRIBUTE_ATTTYPID : 0].u32 : 0;
     return status;
 }
 
@@ -121,8 +121,8 @@ static bool
 takes_type_name(uint32_t table, const struct value *values)
 {
     return table == RUSTYDB_TYPE_OID ||
-           (table == PG_CLASS_OID && values[CLASS_KIND].b != RELATION_INDEX &&
-            values[CLASS_KIND].b != RELATION_SEQUENCE);
+           (table == PG_CLASS_OID && values[COL_PG_CLASS_RELKIND].b != RELATION_INDEX &&
+            values[COL_PG_CLASS_RELKIND].b != RELATION_SEQUENCE);
 }
 
 /* Row types and other types share their names, but lie in two catalog tables, which no unique
@@ -131,8 +131,9 @@ static enum status
 check_type_name(struct sql_context *cx, bool of_relation, const struct value *values,
                 const struct value *before)
 {
-    int name = of_relation ? (int)CLASS_NAME : (int)USER_TYPE_NAME;
-    int schema = of_relation ? (int)CLASS_NAMESPACE : (int)USER_TYPE_NAMESPACE;
+    int name = of_relation ? (int)COL_PG_CLASS_RELNAME : (int)COL_RUSTYDB_TYPE_TYPNAME;
+    int schema =
+        of_relation ? (int)COL_PG_CLASS_RELNAMESPACE : (int)COL_RUSTYDB_TYPE_TYPNAMESPACE;
     if (values[0].u32 < CATALOG_OBJECT_ID_END ||
         (before != NULL && before[schema].u32 == values[schema].u32 &&
          slice_equal(before[name].bytes, values[name].bytes))) {

@@ -5,16 +5,6 @@
 #include "sql/catalog/catalog_internal.h"
 #include "storage/txn/snapshot.h"
 
-enum {
-    AUTHID_OID,
-    AUTHID_NAME,
-    AUTHID_FLAGS,
-    AUTHID_LIMIT = AUTHID_FLAGS + ROLE_FLAG_COUNT,
-    AUTHID_PASSWORD,
-    AUTHID_VALID_UNTIL
-};
-enum { MEMBER_ROLE, MEMBER_MEMBER, MEMBER_GRANTOR, MEMBER_ADMIN };
-
 static const char *
 copy_text(struct sql_context *cx, const struct value *value)
 {
@@ -32,14 +22,14 @@ find_role(struct sql_context *cx, uint32_t index, struct value key, struct role 
     enum status status = catalog__scan_next(cx, &scan, &found);
     if (status == STATUS_OK && found) {
         const struct value *v = scan.values;
-        role_out->id = v[AUTHID_OID].u32;
-        role_out->name = copy_text(cx, &v[AUTHID_NAME]);
+        role_out->id = v[COL_PG_AUTHID_OID].u32;
+        role_out->name = copy_text(cx, &v[COL_PG_AUTHID_ROLNAME]);
         for (unsigned i = 0; i < ROLE_FLAG_COUNT; i++) {
-            role_out->flags[i] = v[AUTHID_FLAGS + i].b != 0;
+            role_out->flags[i] = v[COL_PG_AUTHID_ROLSUPER + i].b != 0;
         }
-        role_out->connection_limit = v[AUTHID_LIMIT].i32;
-        role_out->verifier = copy_text(cx, &v[AUTHID_PASSWORD]);
-        role_out->valid_until = v[AUTHID_VALID_UNTIL];
+        role_out->connection_limit = v[COL_PG_AUTHID_ROLCONNLIMIT].i32;
+        role_out->verifier = copy_text(cx, &v[COL_PG_AUTHID_ROLPASSWORD]);
+        role_out->valid_until = v[COL_PG_AUTHID_ROLVALIDUNTIL];
     }
     catalog__scan_close(&scan);
     return status;
@@ -109,14 +99,14 @@ static void
 fill_row(struct value *v, const void *arg)
 {
     const struct role *role = arg;
-    v[AUTHID_OID] = value_oid(role->id);
-    v[AUTHID_NAME] = value_text(role->name);
+    v[COL_PG_AUTHID_OID] = value_oid(role->id);
+    v[COL_PG_AUTHID_ROLNAME] = value_text(role->name);
     for (unsigned i = 0; i < ROLE_FLAG_COUNT; i++) {
-        v[AUTHID_FLAGS + i] = value_bool(role->flags[i]);
+        v[COL_PG_AUTHID_ROLSUPER + i] = value_bool(role->flags[i]);
     }
-    v[AUTHID_LIMIT] = value_i32(role->connection_limit);
-    v[AUTHID_PASSWORD] = value_text(role->verifier);
-    v[AUTHID_VALID_UNTIL] = role->valid_until;
+    v[COL_PG_AUTHID_ROLCONNLIMIT] = value_i32(role->connection_limit);
+    v[COL_PG_AUTHID_ROLPASSWORD] = value_text(role->verifier);
+    v[COL_PG_AUTHID_ROLVALIDUNTIL] = role->valid_until;
 }
 
 enum status
@@ -164,8 +154,9 @@ catalog_find_membership(struct sql_context *cx, uint32_t role, uint32_t member,
     TRY(catalog__scan(cx, MEMBERS_OF_ROLE_INDEX, keys, 2, &scan));
     enum status status = catalog__scan_next(cx, &scan, &found);
     if (status == STATUS_OK && found) {
-        *found_out = (struct role_member){role, member, scan.values[MEMBER_GRANTOR].u32,
-                                          scan.values[MEMBER_ADMIN].b != 0};
+        *found_out =
+            (struct role_member){role, member, scan.values[COL_RUSTYDB_ROLE_MEMBER_GRANTOR].u32,
+                                 scan.values[COL_RUSTYDB_ROLE_MEMBER_ADMIN_OPTION].b != 0};
     }
     catalog__scan_close(&scan);
     return status;
@@ -218,8 +209,9 @@ static enum status
 add_direct_roles(struct sql_context *cx, uint32_t member, struct role_set *set)
 {
     struct buf direct = BUF_EMPTY;
-    enum status status = catalog__collect_ids(
-        cx, ROLES_OF_MEMBER_INDEX, (struct object_id){member}, MEMBER_ROLE, 0, &direct);
+    enum status status =
+        catalog__collect_ids(cx, ROLES_OF_MEMBER_INDEX, (struct object_id){member},
+                             COL_RUSTYDB_ROLE_MEMBER_ROLEID, 0, &direct);
     for (size_t i = 0; status == STATUS_OK && i < direct.size / sizeof(member); i++) {
         add_to_set(cx->arena, set, catalog__id_at(&direct, i).v);
         status = txn_check(cx->txn, cx->diag);
@@ -245,7 +237,7 @@ catalog_roles_of(struct sql_context *cx, uint32_t member, bool inherited,
             continue;
         }
         TRY(add_direct_roles(cx, role.id, set_out));
-        if (database != NULL && database[DATABASE_OWNER].u32 == role.id) {
+        if (database != NULL && database[COL_PG_DATABASE_DATDBA].u32 == role.id) {
             add_to_set(cx->arena, set_out, ROLE_DATABASE_OWNER_OID);
         }
     }
@@ -271,8 +263,8 @@ catalog_database_access(struct sql_context *cx, const char *name,
     TRY(catalog__scan(cx, DATABASE_NAME_INDEX, &key, 1, &scan));
     enum status status = catalog__scan_next(cx, &scan, &access_out->exists);
     if (status == STATUS_OK && access_out->exists) {
-        access_out->allows_connections = scan.values[DATABASE_ALLOWS].b != 0;
-        access_out->connection_limit = scan.values[DATABASE_CONNECTION_LIMIT].i32;
+        access_out->allows_connections = scan.values[COL_PG_DATABASE_DATALLOWCONN].b != 0;
+        access_out->connection_limit = scan.values[COL_PG_DATABASE_DATCONNLIMIT].i32;
     }
     catalog__scan_close(&scan);
     return status;
@@ -295,8 +287,9 @@ catalog_role_settings(struct sql_context *cx, uint32_t role, uint32_t database,
     while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
         struct role_setting *setting = arena_new(cx->arena, struct role_setting);
         *setting =
-            (struct role_setting){*list_out, role, database, copy_text(cx, &scan.values[2]),
-                                  copy_text(cx, &scan.values[3])};
+            (struct role_setting){*list_out, role, database,
+                                  copy_text(cx, &scan.values[COL_RUSTYDB_ROLE_SETTING_NAME]),
+                                  copy_text(cx, &scan.values[COL_RUSTYDB_ROLE_SETTING_VALUE])};
         *list_out = setting;
     }
     catalog__scan_close(&scan);

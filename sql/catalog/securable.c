@@ -13,13 +13,17 @@ static const struct acl_place {
     uint32_t table, index;
     unsigned key_count, owner_no, acl_no;
 } places[] = {
-    {0, RUSTYDB_ACL_OID, ACL_INDEX, 2, ACL_ROW_OWNER, ACL_ROW_ITEMS}, /* all other kinds */
-    {ACL_RELATION, PG_CLASS_OID, CLASS_OID_INDEX, 1, CLASS_OWNER, CLASS_ACL},
-    {ACL_COLUMN, PG_ATTRIBUTE_OID, ATTRIBUTE_INDEX, 2, NO_OWNER, ATTRIBUTE_ACL},
-    {ACL_SCHEMA, PG_NAMESPACE_OID, NAMESPACE_OID_INDEX, 1, NAMESPACE_OWNER, NAMESPACE_ACL},
-    {ACL_DATABASE, PG_DATABASE_OID, DATABASE_OID_INDEX, 1, DATABASE_OWNER, DATABASE_ACL},
-    {ACL_DEFAULTS, DEFAULT_ACL_OID, DEFAULT_ACL_OID_INDEX, 1, DEFAULT_ACL_ROLE,
-     DEFAULT_ACL_ITEMS},
+    {0, RUSTYDB_ACL_OID, ACL_INDEX, 2, COL_RUSTYDB_ACL_OWNER,
+     COL_RUSTYDB_ACL_ACL}, /* all other kinds */
+    {ACL_RELATION, PG_CLASS_OID, CLASS_OID_INDEX, 1, COL_PG_CLASS_RELOWNER,
+     COL_PG_CLASS_RELACL},
+    {ACL_COLUMN, PG_ATTRIBUTE_OID, ATTRIBUTE_INDEX, 2, NO_OWNER, COL_PG_ATTRIBUTE_ATTACL},
+    {ACL_SCHEMA, PG_NAMESPACE_OID, NAMESPACE_OID_INDEX, 1, COL_PG_NAMESPACE_NSPOWNER,
+     COL_PG_NAMESPACE_NSPACL},
+    {ACL_DATABASE, PG_DATABASE_OID, DATABASE_OID_INDEX, 1, COL_PG_DATABASE_DATDBA,
+     COL_PG_DATABASE_DATACL},
+    {ACL_DEFAULTS, DEFAULT_ACL_OID, DEFAULT_ACL_OID_INDEX, 1,
+     COL_RUSTYDB_DEFAULT_ACL_DEFACLROLE, COL_RUSTYDB_DEFAULT_ACL_DEFACLACL},
 };
 
 static bool
@@ -67,8 +71,8 @@ load_relation(struct sql_context *cx, struct securable *object)
     struct value key = value_oid(object->ref.id), *row;
     TRY(catalog__read_row(cx, CLASS_OID_INDEX, &key, 1, &row));
     if (row != NULL) {
-        object->owner = row[CLASS_OWNER].u32;
-        object->relation_kind = (enum relation_kind)row[CLASS_KIND].b;
+        object->owner = row[COL_PG_CLASS_RELOWNER].u32;
+        object->relation_kind = (enum relation_kind)row[COL_PG_CLASS_RELKIND].b;
     }
     if (is_relation(object->ref)) {
         object->ref.kind =
@@ -167,8 +171,8 @@ enum status
 catalog__add_securable(struct sql_context *cx, enum acl_kind kind, uint32_t id, uint32_t schema)
 {
     struct value row[] = {value_oid(id), value_char((char)kind), value_oid(sql_role(cx)), {0}};
-    TRY(catalog__new_acl(cx, kind, schema, &row[ACL_ROW_ITEMS]));
-    return sql_role(cx) == BOOTSTRAP_ROLE && row[ACL_ROW_ITEMS].is_null
+    TRY(catalog__new_acl(cx, kind, schema, &row[COL_RUSTYDB_ACL_ACL]));
+    return sql_role(cx) == BOOTSTRAP_ROLE && row[COL_RUSTYDB_ACL_ACL].is_null
                ? STATUS_OK
                : catalog__insert(cx, RUSTYDB_ACL_OID, row);
 }
@@ -214,8 +218,9 @@ hand_over_parts(struct sql_context *cx, const struct table_def *table, uint32_t 
     }
     TRY(hand_over(cx, (struct object_ref){ACL_TYPE, table->id.v, 0}, owner));
     struct buf sequences = BUF_EMPTY;
-    enum status status = catalog__collect_ids(cx, DEPEND_REFERENCE_INDEX, table->id,
-                                              DEPEND_OBJECT, PG_CLASS_OID, &sequences);
+    enum status status =
+        catalog__collect_ids(cx, DEPEND_REFERENCE_INDEX, table->id, COL_RUSTYDB_DEPEND_OBJID,
+                             PG_CLASS_OID, &sequences);
     for (size_t i = 0; status == STATUS_OK && i < sequences.size / sizeof(struct object_id);
          i++) {
         status = hand_over(
@@ -255,8 +260,8 @@ collect(struct sql_context *cx, const struct acl_place *place, uint32_t role, st
     while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
         const struct value *v = scan.values;
         struct object_ref ref = {
-            place->kind != 0 ? place->kind : (enum acl_kind)v[ACL_ROW_KIND].b, v[0].u32,
-            place->kind == ACL_COLUMN ? (unsigned)v[ATTRIBUTE_NUM].i16 : 0};
+            place->kind != 0 ? place->kind : (enum acl_kind)v[COL_RUSTYDB_ACL_KIND].b, v[0].u32,
+            place->kind == ACL_COLUMN ? (unsigned)v[COL_PG_ATTRIBUTE_ATTNUM].i16 : 0};
         if (!v[place->acl_no].is_null || v[place->owner_no].u32 == role) {
             buf_append(refs, &ref, sizeof(ref));
         }

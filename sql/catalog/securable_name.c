@@ -75,10 +75,11 @@ defaults_name(struct sql_context *cx, uint32_t id, const char **name_out)
     if (row == NULL) {
         return STATUS_OK;
     }
-    uint8_t kind = row[DEFAULT_ACL_KIND].b;
-    bool has_schema = row[DEFAULT_ACL_SCHEMA].u32 != 0;
-    TRY(show_id(cx, TYPE_REGROLE, row[DEFAULT_ACL_ROLE].u32, &role));
-    TRY(show_id(cx, TYPE_REGNAMESPACE, row[DEFAULT_ACL_SCHEMA].u32, &schema));
+    uint8_t kind = row[COL_RUSTYDB_DEFAULT_ACL_DEFACLOBJTYPE].b;
+    bool has_schema = row[COL_RUSTYDB_DEFAULT_ACL_DEFACLNAMESPACE].u32 != 0;
+    TRY(show_id(cx, TYPE_REGROLE, row[COL_RUSTYDB_DEFAULT_ACL_DEFACLROLE].u32, &role));
+    TRY(show_id(cx, TYPE_REGNAMESPACE, row[COL_RUSTYDB_DEFAULT_ACL_DEFACLNAMESPACE].u32,
+                &schema));
     *name_out = arena_printf(cx->arena, "on new %ss belonging to role %s%s%s",
                              kind == ACL_RELATION ? "relation" : noun_of(kind), role,
                              has_schema ? " in schema " : "", has_schema ? schema : "");
@@ -149,7 +150,7 @@ securable_find(struct sql_context *cx, enum acl_kind kind, const char *name, uin
         struct value key = value_text(name), *row;
         sqlstate = SQLSTATE_INVALID_CATALOG_NAME;
         TRY(catalog__read_row(cx, DATABASE_NAME_INDEX, &key, 1, &row));
-        *id_out = row == NULL ? 0 : row[0].u32;
+        *id_out = row == NULL ? 0 : row[COL_PG_DATABASE_OID].u32;
     }
     for (const struct fixed_object *one = catalog__fixed_objects; one->id != 0; one++) {
         *id_out = one->kind == kind && strcmp(one->name, name) == 0 ? one->id : *id_out;

@@ -9,19 +9,6 @@
 
 #define PLACES 5U
 enum { KIND_COMMON = 1, KIND_BOUNDS = 2, KIND_CORRELATION = 3 };
-enum {
-    STATISTIC_RELID,
-    STATISTIC_NUM,
-    STATISTIC_INHERIT,
-    STATISTIC_NULLS,
-    STATISTIC_WIDTH,
-    STATISTIC_DISTINCT,
-    STATISTIC_KIND,
-    STATISTIC_OPERATOR = STATISTIC_KIND + PLACES,
-    STATISTIC_COLLATION = STATISTIC_OPERATOR + PLACES,
-    STATISTIC_NUMBERS = STATISTIC_COLLATION + PLACES,
-    STATISTIC_VALUES = STATISTIC_NUMBERS + PLACES,
-};
 
 /* ---- writing ---- */
 static struct value
@@ -69,9 +56,9 @@ static void
 set_place(struct value *v, unsigned place, int kind, const char *operator,
           const struct type * type)
 {
-    v[STATISTIC_KIND + place] = value_i16(kind);
-    v[STATISTIC_OPERATOR + place] = value_oid(operator_oid(operator, type));
-    v[STATISTIC_COLLATION + place] = value_oid(type_collation(type));
+    v[COL_PG_STATISTIC_STAKIND1 + place] = value_i16(kind);
+    v[COL_PG_STATISTIC_STAOP1 + place] = value_oid(operator_oid(operator, type));
+    v[COL_PG_STATISTIC_STACOLL1 + place] = value_oid(type_collation(type));
 }
 
 enum status
@@ -85,25 +72,27 @@ catalog_set_statistics(struct sql_context *cx, const struct table_def *table,
     TRY(catalog__delete_where(cx, STATISTIC_INDEX, keys, 2));
     catalog__row_init(cx->catalog->catalogs, &row, PG_STATISTIC_OID);
     struct value *v = row.values;
-    v[STATISTIC_RELID] = keys[0];
-    v[STATISTIC_NUM] = keys[1];
-    v[STATISTIC_NULLS] = (struct value){.f32 = (float)stats->null_share};
-    v[STATISTIC_WIDTH] = value_i32(stats->width);
-    v[STATISTIC_DISTINCT] = (struct value){.f32 = (float)stats->distinct};
+    v[COL_PG_STATISTIC_STARELID] = keys[0];
+    v[COL_PG_STATISTIC_STAATTNUM] = keys[1];
+    v[COL_PG_STATISTIC_STANULLFRAC] = (struct value){.f32 = (float)stats->null_share};
+    v[COL_PG_STATISTIC_STAWIDTH] = value_i32(stats->width);
+    v[COL_PG_STATISTIC_STADISTINCT] = (struct value){.f32 = (float)stats->distinct};
     if (stats->common_count > 0) {
         set_place(v, place, KIND_COMMON, "=", type);
-        v[STATISTIC_NUMBERS + place] =
+        v[COL_PG_STATISTIC_STANUMBERS1 + place] =
             numbers_of(cx, stats->common_shares, stats->common_count);
-        v[STATISTIC_VALUES + place++] = texts_of(cx, type, stats->common, stats->common_count);
+        v[COL_PG_STATISTIC_STAVALUES1 + place++] =
+            texts_of(cx, type, stats->common, stats->common_count);
     }
     if (stats->bound_count > 0) {
         set_place(v, place, KIND_BOUNDS, "<", type);
-        v[STATISTIC_VALUES + place++] = texts_of(cx, type, stats->bounds, stats->bound_count);
+        v[COL_PG_STATISTIC_STAVALUES1 + place++] =
+            texts_of(cx, type, stats->bounds, stats->bound_count);
     }
     if (stats->has_correlation) {
         const float correlation = (float)stats->correlation;
         set_place(v, place, KIND_CORRELATION, "<", type);
-        v[STATISTIC_NUMBERS + place] = numbers_of(cx, &correlation, 1);
+        v[COL_PG_STATISTIC_STANUMBERS1 + place] = numbers_of(cx, &correlation, 1);
     }
     return catalog__insert(cx, PG_STATISTIC_OID, row.values);
 }
@@ -150,16 +139,16 @@ read_row(const struct type *type, const struct value *v, struct arena *arena,
          struct column_stats *stats)
 {
     const float *numbers;
-    *stats = (struct column_stats){.null_share = (double)v[STATISTIC_NULLS].f32,
-                                   .width = v[STATISTIC_WIDTH].i32,
-                                   .distinct = (double)v[STATISTIC_DISTINCT].f32};
+    *stats = (struct column_stats){.null_share = (double)v[COL_PG_STATISTIC_STANULLFRAC].f32,
+                                   .width = v[COL_PG_STATISTIC_STAWIDTH].i32,
+                                   .distinct = (double)v[COL_PG_STATISTIC_STADISTINCT].f32};
     for (unsigned i = 0; i < PLACES; i++) {
-        const struct value *values = &v[STATISTIC_VALUES + i];
-        switch (v[STATISTIC_KIND + i].i16) {
+        const struct value *values = &v[COL_PG_STATISTIC_STAVALUES1 + i];
+        switch (v[COL_PG_STATISTIC_STAKIND1 + i].i16) {
         case KIND_COMMON:
             stats->common_count = read_values(type, values, arena, &stats->common);
-            if (read_numbers(&v[STATISTIC_NUMBERS + i], arena, &stats->common_shares) !=
-                stats->common_count) {
+            if (read_numbers(&v[COL_PG_STATISTIC_STANUMBERS1 + i], arena,
+                             &stats->common_shares) != stats->common_count) {
                 stats->common_count = 0;
             }
             break;
@@ -168,7 +157,7 @@ read_row(const struct type *type, const struct value *v, struct arena *arena,
             break;
         case KIND_CORRELATION:
             stats->has_correlation =
-                read_numbers(&v[STATISTIC_NUMBERS + i], arena, &numbers) == 1;
+                read_numbers(&v[COL_PG_STATISTIC_STANUMBERS1 + i], arena, &numbers) == 1;
             stats->correlation = stats->has_correlation ? (double)numbers[0] : 0;
             break;
         default:
@@ -187,7 +176,7 @@ catalog__load_statistics(struct sql_context *cx, struct cached_table *table)
     enum status status = STATUS_OK;
     while (status == STATUS_OK && found) {
         status = catalog__scan_next(cx, &scan, &found);
-        int no = scan.values[STATISTIC_NUM].i16;
+        int no = scan.values[COL_PG_STATISTIC_STAATTNUM].i16;
         if (status != STATUS_OK || !found || no < 1 || (unsigned)no > table->def.column_count) {
             continue;
         }
@@ -205,34 +194,38 @@ static enum status
 add_stats_row(struct view_rows *rows, struct sql_context *cx, const struct value *from)
 {
     const struct table_def *table;
-    TRY(catalog_table_by_id(cx, (struct object_id){from[STATISTIC_RELID].u32}, &table));
-    int no = from[STATISTIC_NUM].i16;
+    TRY(catalog_table_by_id(cx, (struct object_id){from[COL_PG_STATISTIC_STARELID].u32},
+                            &table));
+    int no = from[COL_PG_STATISTIC_STAATTNUM].i16;
     if (table == NULL || no < 1 || (unsigned)no > table->column_count ||
         table->columns[no - 1].dropped || !access_may_show(cx, table, (unsigned)no)) {
         return STATUS_OK;
     }
     struct value *v = view_rows_add(rows);
-    v[0] = value_text(table->schema_name);
-    v[1] = value_text(table->name);
-    v[2] = value_text(table->columns[no - 1].name);
-    v[3] = value_bool(false);
-    v[4] = from[STATISTIC_NULLS];
-    v[5] = from[STATISTIC_WIDTH];
-    v[6] = from[STATISTIC_DISTINCT];
+    v[COL_PG_STATS_SCHEMANAME] = value_text(table->schema_name);
+    v[COL_PG_STATS_TABLENAME] = value_text(table->name);
+    v[COL_PG_STATS_ATTNAME] = value_text(table->columns[no - 1].name);
+    v[COL_PG_STATS_INHERITED] = value_bool(false);
+    v[COL_PG_STATS_NULL_FRAC] = from[COL_PG_STATISTIC_STANULLFRAC];
+    v[COL_PG_STATS_AVG_WIDTH] = from[COL_PG_STATISTIC_STAWIDTH];
+    v[COL_PG_STATS_N_DISTINCT] = from[COL_PG_STATISTIC_STADISTINCT];
     for (unsigned i = 0; i < PLACES; i++) {
-        struct value values = from[STATISTIC_VALUES + i], numbers = from[STATISTIC_NUMBERS + i];
+        struct value values = from[COL_PG_STATISTIC_STAVALUES1 + i],
+                     numbers = from[COL_PG_STATISTIC_STANUMBERS1 + i];
         values.bytes = values.is_null ? values.bytes : arena_copy(rows->arena, values.bytes);
-        switch (from[STATISTIC_KIND + i].i16) {
+        switch (from[COL_PG_STATISTIC_STAKIND1 + i].i16) {
         case KIND_COMMON:
-            v[7] = values;
-            v[8] = (struct value){.bytes = arena_copy(rows->arena, numbers.bytes)};
+            v[COL_PG_STATS_MOST_COMMON_VALS] = values;
+            v[COL_PG_STATS_MOST_COMMON_FREQS] =
+                (struct value){.bytes = arena_copy(rows->arena, numbers.bytes)};
             break;
         case KIND_BOUNDS:
-            v[9] = values;
+            v[COL_PG_STATS_HISTOGRAM_BOUNDS] = values;
             break;
         case KIND_CORRELATION: {
             struct array array = array_open(TYPE_FLOAT4_ARRAY, numbers.bytes);
-            v[10].is_null = !array_next(&array, &v[10]);
+            v[COL_PG_STATS_CORRELATION].is_null =
+                !array_next(&array, &v[COL_PG_STATS_CORRELATION]);
             break;
         }
         default:

@@ -113,10 +113,10 @@ describe_schema(struct sql_context *cx)
     }
     struct catalog_row row;
     catalog__row_init(cx->catalog->catalogs, &row, PG_NAMESPACE_OID);
-    row.values[NAMESPACE_OID] = key;
-    row.values[NAMESPACE_NAME] = value_text(cx->temporary->schema_name);
-    row.values[2] = value_oid(OWNER_OID);
-    row.values[NAMESPACE_DATABASE] = value_oid(DATABASE_POSTGRES_OID);
+    row.values[COL_PG_NAMESPACE_OID] = key;
+    row.values[COL_PG_NAMESPACE_NSPNAME] = value_text(cx->temporary->schema_name);
+    row.values[COL_PG_NAMESPACE_NSPOWNER] = value_oid(OWNER_OID);
+    row.values[COL_PG_NAMESPACE_NSPDATABASE] = value_oid(DATABASE_POSTGRES_OID);
     TRY(catalog__insert(cx, PG_NAMESPACE_OID, row.values));
     txn_next_command(cx->txn);
     return STATUS_OK;

@@ -57,38 +57,38 @@ static enum status
 add_type(void *arg, const struct type *type, uint32_t schema)
 {
     struct value *v = view_rows_add(arg);
-    for (unsigned c = 0; c < 29; c++) {
+    for (unsigned c = 0; c < COL_PG_TYPE_TYPDEFAULTBIN; c++) {
         v[c] = (struct value){0};
     }
-    v[0] = value_oid(type->oid);
-    v[1] = value_text(type->name);
-    v[2] = value_oid(schema);
-    v[3] = value_oid(OWNER_OID);
-    v[4] = value_i16(type->length);
-    v[5] = value_bool(type->length > 0 && type->length <= 8);
-    v[6] = value_char(type->base != NULL                  ? 'd'
-                      : type_named(type)->category == 'P' ? 'p'
-                      : type_is_composite(type)           ? 'c'
-                      : type->category == 'E'             ? 'e'
-                      : type_is_range(type)               ? 'r'
-                      : type_is_multirange(type)          ? 'm'
-                                                          : 'b');
-    v[7] = value_char(type->category);
-    v[8] = value_bool(type->preferred);
-    v[9] = value_bool(true);
-    v[10] = value_char(',');
-    v[11] = value_oid(type_is_of_relation(type) ? type->oid : 0);
+    v[COL_PG_TYPE_OID] = value_oid(type->oid);
+    v[COL_PG_TYPE_TYPNAME] = value_text(type->name);
+    v[COL_PG_TYPE_TYPNAMESPACE] = value_oid(schema);
+    v[COL_PG_TYPE_TYPOWNER] = value_oid(OWNER_OID);
+    v[COL_PG_TYPE_TYPLEN] = value_i16(type->length);
+    v[COL_PG_TYPE_TYPBYVAL] = value_bool(type->length > 0 && type->length <= 8);
+    v[COL_PG_TYPE_TYPTYPE] = value_char(type->base != NULL                  ? 'd'
+                                        : type_named(type)->category == 'P' ? 'p'
+                                        : type_is_composite(type)           ? 'c'
+                                        : type->category == 'E'             ? 'e'
+                                        : type_is_range(type)               ? 'r'
+                                        : type_is_multirange(type)          ? 'm'
+                                                                            : 'b');
+    v[COL_PG_TYPE_TYPCATEGORY] = value_char(type->category);
+    v[COL_PG_TYPE_TYPISPREFERRED] = value_bool(type->preferred);
+    v[COL_PG_TYPE_TYPISDEFINED] = value_bool(true);
+    v[COL_PG_TYPE_TYPDELIM] = value_char(',');
+    v[COL_PG_TYPE_TYPRELID] = value_oid(type_is_of_relation(type) ? type->oid : 0);
     bool has_elements = type->category != 'R' && type->base == NULL;
-    v[13] = value_oid(has_elements ? type_oid(type->element_type) : 0);
-    v[14] = value_oid(type_oid(type->array_type));
+    v[COL_PG_TYPE_TYPELEM] = value_oid(has_elements ? type_oid(type->element_type) : 0);
+    v[COL_PG_TYPE_TYPARRAY] = value_oid(type_oid(type->array_type));
     for (unsigned c = 0; c < ARRAY_SIZE(type->io); c++) {
-        v[15 + c] = value_oid(type->io[c]); /* typinput .. typsend */
+        v[COL_PG_TYPE_TYPINPUT + c] = value_oid(type->io[c]); /* typinput .. typsend */
     }
-    v[22] = value_char(type->align);
-    v[23] = value_char(type->storage);
-    v[25] = value_oid(type_oid(type->base));
-    v[26] = value_i32(type->base != NULL ? type->base_typmod : -1);
-    v[28] = value_oid(type_collation(type));
+    v[COL_PG_TYPE_TYPALIGN] = value_char(type->align);
+    v[COL_PG_TYPE_TYPSTORAGE] = value_char(type->storage);
+    v[COL_PG_TYPE_TYPBASETYPE] = value_oid(type_oid(type->base));
+    v[COL_PG_TYPE_TYPTYPMOD] = value_i32(type->base != NULL ? type->base_typmod : -1);
+    v[COL_PG_TYPE_TYPCOLLATION] = value_oid(type_collation(type));
     return STATUS_OK;
 }
 
@@ -118,20 +118,19 @@ add_user_type(void *arg, const struct type *type, uint32_t schema)
         TRY(catalog_domain(types->cx, type, &domain));
         struct value *v =
             &types->rows->values[(size_t)(types->rows->count - 1) * types->rows->column_count];
-        v[24] = value_bool(domain->columns[0].not_null);
+        v[COL_PG_TYPE_TYPNOTNULL] = value_bool(domain->columns[0].not_null);
         if (domain->columns[0].default_sql != NULL) {
-            v[29] = value_text(domain->columns[0].default_sql);
-            TRY(show_default(types->cx, domain, &v[30]));
+            v[COL_PG_TYPE_TYPDEFAULTBIN] = value_text(domain->columns[0].default_sql);
+            TRY(show_default(types->cx, domain, &v[COL_PG_TYPE_TYPDEFAULT]));
         }
     }
     TRY(add_type(types->rows, type->array_type, schema));
-    enum { OWNER = 3, ACL = 31 };
     unsigned width = types->rows->column_count;
     struct value *both = &types->rows->values[(size_t)(types->rows->count - 2) * width];
     TRY(catalog__show_securable(types->cx,
                                 (struct object_ref){ACL_TYPE, type_securable_id(type), 0},
-                                &both[OWNER], &both[ACL]));
-    both[width + OWNER] = both[OWNER];
+                                &both[COL_PG_TYPE_TYPOWNER], &both[COL_PG_TYPE_TYPACL]));
+    both[width + COL_PG_TYPE_TYPOWNER] = both[COL_PG_TYPE_TYPOWNER];
     return STATUS_OK;
 }
 
@@ -161,13 +160,15 @@ add_range(void *arg, const struct type *type, uint32_t schema)
         struct range_options options;
         TRY(catalog_range_options(all->cx, type->oid, &options));
         struct value *v = view_rows_add(all->rows);
-        v[0] = value_oid(type->oid);
-        v[1] = value_oid(subtype->oid);
-        v[2] = value_oid(type_oid(type_multirange(type)));
-        v[3] = value_oid(options.collation != 0 ? options.collation : type_collation(subtype));
-        v[4] = value_oid(subtype->operator_class);
-        v[5] = value_oid(0); /* the functions of built-in ranges cannot be called */
-        v[6] = value_oid(options.difference);
+        v[COL_PG_RANGE_RNGTYPID] = value_oid(type->oid);
+        v[COL_PG_RANGE_RNGSUBTYPE] = value_oid(subtype->oid);
+        v[COL_PG_RANGE_RNGMULTITYPID] = value_oid(type_oid(type_multirange(type)));
+        v[COL_PG_RANGE_RNGCOLLATION] =
+            value_oid(options.collation != 0 ? options.collation : type_collation(subtype));
+        v[COL_PG_RANGE_RNGSUBOPC] = value_oid(subtype->operator_class);
+        v[COL_PG_RANGE_RNGCANONICAL] =
+            value_oid(0); /* the functions of built-in ranges cannot be called */
+        v[COL_PG_RANGE_RNGSUBDIFF] = value_oid(options.difference);
     }
     return STATUS_OK;
 }
@@ -205,11 +206,13 @@ describe_objects(const struct table_def *table, struct sql_context *cx, bool of_
         }
         if (all[i].shared == of_shared && !replaced) {
             struct value *v = view_rows_add(&rows);
-            v[0] = value_oid(all[i].object);
-            v[1] = value_oid(all[i].class_id);
-            v[2] = of_shared ? value_text(all[i].text) : value_i32(0);
-            if (!of_shared) {
-                v[3] = value_text(all[i].text);
+            v[COL_PG_DESCRIPTION_OBJOID] = value_oid(all[i].object);
+            v[COL_PG_DESCRIPTION_CLASSOID] = value_oid(all[i].class_id);
+            if (of_shared) {
+                v[COL_PG_SHDESCRIPTION_DESCRIPTION] = value_text(all[i].text);
+            } else {
+                v[COL_PG_DESCRIPTION_OBJSUBID] = value_i32(0);
+                v[COL_PG_DESCRIPTION_DESCRIPTION] = value_text(all[i].text);
             }
         }
     }
@@ -240,10 +243,11 @@ view_tablespaces(const struct table_def *table, struct sql_context *cx,
     for (const struct fixed_object *one = catalog__fixed_objects; one->id != 0; one++) {
         if (one->kind == ACL_TABLESPACE) {
             struct value *v = view_rows_add(&rows);
-            v[0] = value_oid(one->id);
-            v[1] = value_text(one->name);
-            TRY(catalog__show_securable(cx, (struct object_ref){one->kind, one->id, 0}, &v[2],
-                                        &v[3]));
+            v[COL_PG_TABLESPACE_OID] = value_oid(one->id);
+            v[COL_PG_TABLESPACE_SPCNAME] = value_text(one->name);
+            TRY(catalog__show_securable(cx, (struct object_ref){one->kind, one->id, 0},
+                                        &v[COL_PG_TABLESPACE_SPCOWNER],
+                                        &v[COL_PG_TABLESPACE_SPCACL]));
         }
     }
     return view_rows_give(&rows, values_out, row_count_out);
@@ -258,12 +262,14 @@ view_languages(const struct table_def *table, struct sql_context *cx, struct val
     for (const struct fixed_object *one = catalog__fixed_objects; one->id != 0; one++) {
         if (one->kind == ACL_LANGUAGE) {
             struct value *v = view_rows_add(&rows);
-            v[0] = value_oid(one->id);
-            v[1] = value_text(one->name);
-            TRY(catalog__show_securable(cx, (struct object_ref){one->kind, one->id, 0}, &v[2],
-                                        &v[8]));
-            v[3] = v[4] = value_bool(false);
-            v[5] = v[6] = v[7] = value_oid(0);
+            v[COL_PG_LANGUAGE_OID] = value_oid(one->id);
+            v[COL_PG_LANGUAGE_LANNAME] = value_text(one->name);
+            TRY(catalog__show_securable(cx, (struct object_ref){one->kind, one->id, 0},
+                                        &v[COL_PG_LANGUAGE_LANOWNER],
+                                        &v[COL_PG_LANGUAGE_LANACL]));
+            v[COL_PG_LANGUAGE_LANISPL] = v[COL_PG_LANGUAGE_LANPLTRUSTED] = value_bool(false);
+            v[COL_PG_LANGUAGE_LANPLCALLFOID] = v[COL_PG_LANGUAGE_LANINLINE] =
+                v[COL_PG_LANGUAGE_LANVALIDATOR] = value_oid(0);
         }
     }
     return view_rows_give(&rows, values_out, row_count_out);
@@ -279,14 +285,15 @@ view_collations(const struct table_def *table, struct sql_context *cx,
     const struct collation *collations = collation_table(&count);
     for (unsigned i = 0; i < count; i++) {
         struct value *v = view_rows_add(&rows);
-        v[0] = value_oid(collations[i].oid);
-        v[1] = value_text(collations[i].name);
-        v[2] = value_oid(SCHEMA_PG_CATALOG);
-        v[3] = value_oid(OWNER_OID);
-        v[4] = value_char(collations[i].locale == NULL ? 'd' : 'c');
-        v[5] = value_bool(true);
-        v[6] = value_i32(collations[i].encoding);
-        v[7] = v[8] = value_text(collations[i].locale);
+        v[COL_PG_COLLATION_OID] = value_oid(collations[i].oid);
+        v[COL_PG_COLLATION_COLLNAME] = value_text(collations[i].name);
+        v[COL_PG_COLLATION_COLLNAMESPACE] = value_oid(SCHEMA_PG_CATALOG);
+        v[COL_PG_COLLATION_COLLOWNER] = value_oid(OWNER_OID);
+        v[COL_PG_COLLATION_COLLPROVIDER] = value_char(collations[i].locale == NULL ? 'd' : 'c');
+        v[COL_PG_COLLATION_COLLISDETERMINISTIC] = value_bool(true);
+        v[COL_PG_COLLATION_COLLENCODING] = value_i32(collations[i].encoding);
+        v[COL_PG_COLLATION_COLLCOLLATE] = v[COL_PG_COLLATION_COLLCTYPE] =
+            value_text(collations[i].locale);
     }
     return view_rows_give(&rows, values_out, row_count_out);
 }
@@ -332,23 +339,23 @@ add_sequence_row(void *arg, struct sql_context *cx, const struct table_def *def)
     bool is_called = false;
     TRY(sequence_read(cx->txn, def->id, &last, &is_called, cx->diag));
     struct value *v = view_rows_add(rows);
-    v[0] = value_text(def->schema_name);
-    v[1] = value_text(def->name);
+    v[COL_PG_SEQUENCES_SCHEMANAME] = value_text(def->schema_name);
+    v[COL_PG_SEQUENCES_SEQUENCENAME] = value_text(def->name);
     struct role owner;
     uint32_t rights;
     TRY(catalog_role_by_id(cx, def->owner, &owner));
     TRY(access_rights(cx, sql_role(cx), (struct object_ref){ACL_SEQUENCE, def->id.v, 0},
                       &rights));
-    v[2] = value_text(owner.name);
-    v[3] = value_oid(type_oid(type));
-    v[4] = value_i64(definition.start);
-    v[5] = value_i64(definition.min);
-    v[6] = value_i64(definition.max);
-    v[7] = value_i64(definition.increment);
-    v[8] = value_bool(definition.cycle);
-    v[9] = value_i64(definition.cache);
+    v[COL_PG_SEQUENCES_SEQUENCEOWNER] = value_text(owner.name);
+    v[COL_PG_SEQUENCES_DATA_TYPE] = value_oid(type_oid(type));
+    v[COL_PG_SEQUENCES_START_VALUE] = value_i64(definition.start);
+    v[COL_PG_SEQUENCES_MIN_VALUE] = value_i64(definition.min);
+    v[COL_PG_SEQUENCES_MAX_VALUE] = value_i64(definition.max);
+    v[COL_PG_SEQUENCES_INCREMENT_BY] = value_i64(definition.increment);
+    v[COL_PG_SEQUENCES_CYCLE] = value_bool(definition.cycle);
+    v[COL_PG_SEQUENCES_CACHE_SIZE] = value_i64(definition.cache);
     if (is_called && (rights & (RIGHT_SELECT | RIGHT_USAGE)) != 0) {
-        v[10] = value_i64(last);
+        v[COL_PG_SEQUENCES_LAST_VALUE] = value_i64(last);
     }
     return STATUS_OK;
 }
@@ -399,13 +406,14 @@ add_information_table(void *arg, struct sql_context *cx, const struct table_def 
     }
     bool is_table = def->kind == RELATION_TABLE;
     struct value *v = view_rows_add(rows);
-    v[0] = value_text(cx->database);
-    v[1] = value_text(def->schema_name);
-    v[2] = value_text(def->name);
-    v[3] = value_text(is_table ? "BASE TABLE" : "VIEW");
+    v[COL_TABLES_TABLE_CATALOG] = value_text(cx->database);
+    v[COL_TABLES_TABLE_SCHEMA] = value_text(def->schema_name);
+    v[COL_TABLES_TABLE_NAME] = value_text(def->name);
+    v[COL_TABLES_TABLE_TYPE] = value_text(is_table ? "BASE TABLE" : "VIEW");
     bool *columns;
-    v[9] = value_text(is_updatable(cx, def, &columns) ? "YES" : "NO");
-    v[10] = value_text("NO");
+    v[COL_TABLES_IS_INSERTABLE_INTO] =
+        value_text(is_updatable(cx, def, &columns) ? "YES" : "NO");
+    v[COL_TABLES_IS_TYPED] = value_text("NO");
     return STATUS_OK;
 }
 
@@ -437,20 +445,22 @@ add_information_view(void *arg, struct sql_context *cx, const struct table_def *
         return STATUS_OK;
     }
     struct value *v = view_rows_add(arg);
-    v[0] = value_text(cx->database);
-    v[1] = value_text(def->schema_name);
-    v[2] = value_text(def->name);
+    v[COL_VIEWS_TABLE_CATALOG] = value_text(cx->database);
+    v[COL_VIEWS_TABLE_SCHEMA] = value_text(def->schema_name);
+    v[COL_VIEWS_TABLE_NAME] = value_text(def->name);
     bool *columns;
-    v[4] = value_text(def->check_option == 'l'   ? "LOCAL"
-                      : def->check_option == 'c' ? "CASCADED"
-                                                 : "NONE");
-    v[5] = v[6] = value_text(is_updatable(cx, def, &columns) ? "YES" : "NO");
-    for (unsigned i = 7; i < 10; i++) { /* is_trigger_updatable .. is_trigger_insertable_into */
+    v[COL_VIEWS_CHECK_OPTION] = value_text(def->check_option == 'l'   ? "LOCAL"
+                                           : def->check_option == 'c' ? "CASCADED"
+                                                                      : "NONE");
+    v[COL_VIEWS_IS_UPDATABLE] = v[COL_VIEWS_IS_INSERTABLE_INTO] =
+        value_text(is_updatable(cx, def, &columns) ? "YES" : "NO");
+    for (unsigned i = COL_VIEWS_IS_TRIGGER_UPDATABLE; i <= COL_VIEWS_IS_TRIGGER_INSERTABLE_INTO;
+         i++) {
         v[i] = value_text("NO");
     }
     bool owns;
     TRY(access_is_member(cx, sql_role(cx), MEMBERSHIP_INHERITED, def->owner, &owns));
-    return owns ? view_text(cx, def, &v[3]) : STATUS_OK;
+    return owns ? view_text(cx, def, &v[COL_VIEWS_VIEW_DEFINITION]) : STATUS_OK;
 }
 
 enum status

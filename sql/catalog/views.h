@@ -2,6 +2,7 @@
 #pragma once
 
 #include "sql/catalog/catalog_change.h"
+#include "sql/catalog/columns.h"
 
 typedef enum status view_fn(const struct table_def *table, struct sql_context *cx,
                             struct value **values_out, unsigned *row_count_out);

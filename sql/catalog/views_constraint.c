@@ -29,11 +29,12 @@ add_constraint(struct view_rows *rows, struct sql_context *cx, const struct tabl
                const char *name, const char *type)
 {
     struct value *v = view_rows_add(rows);
-    set_name(cx, &v[0], table, name);
-    set_name(cx, &v[3], table, table->name);
-    v[6] = value_text(type);
-    v[7] = v[8] = value_text("NO");
-    v[9] = value_text("YES");
+    set_name(cx, &v[COL_TABLE_CONSTRAINTS_CONSTRAINT_CATALOG], table, name);
+    set_name(cx, &v[COL_TABLE_CONSTRAINTS_TABLE_CATALOG], table, table->name);
+    v[COL_TABLE_CONSTRAINTS_CONSTRAINT_TYPE] = value_text(type);
+    v[COL_TABLE_CONSTRAINTS_IS_DEFERRABLE] = v[COL_TABLE_CONSTRAINTS_INITIALLY_DEFERRED] =
+        value_text("NO");
+    v[COL_TABLE_CONSTRAINTS_ENFORCED] = value_text("YES");
     return v;
 }
 
@@ -48,11 +49,14 @@ add_table_constraints(void *arg, struct sql_context *cx, const struct table_def 
             bool is_primary = index->constraint == CONSTRAINT_PRIMARY;
             struct value *v = add_constraint(rows, cx, table, index->constraint_name,
                                              is_primary ? "PRIMARY KEY" : "UNIQUE");
-            v[7] = value_text(index->storage.deferrable ? "YES" : "NO");
-            v[8] = value_text(index->deferred ? "YES" : "NO");
-            v[10] = value_text(is_primary                          ? NULL
-                               : index->storage.nulls_not_distinct ? "NO"
-                                                                   : "YES");
+            v[COL_TABLE_CONSTRAINTS_IS_DEFERRABLE] =
+                value_text(index->storage.deferrable ? "YES" : "NO");
+            v[COL_TABLE_CONSTRAINTS_INITIALLY_DEFERRED] =
+                value_text(index->deferred ? "YES" : "NO");
+            v[COL_TABLE_CONSTRAINTS_NULLS_DISTINCT] =
+                value_text(is_primary                          ? NULL
+                           : index->storage.nulls_not_distinct ? "NO"
+                                                               : "YES");
         }
     }
     for (unsigned i = 0; i < table->constraint_count; i++) {
@@ -60,8 +64,10 @@ add_table_constraints(void *arg, struct sql_context *cx, const struct table_def 
         bool is_check = constraint->kind == CONSTRAINT_CHECK;
         struct value *v = add_constraint(rows, cx, table, constraint->name,
                                          is_check ? "CHECK" : "FOREIGN KEY");
-        v[7] = value_text(constraint->deferrable ? "YES" : "NO");
-        v[8] = value_text(constraint->deferred ? "YES" : "NO");
+        v[COL_TABLE_CONSTRAINTS_IS_DEFERRABLE] =
+            value_text(constraint->deferrable ? "YES" : "NO");
+        v[COL_TABLE_CONSTRAINTS_INITIALLY_DEFERRED] =
+            value_text(constraint->deferred ? "YES" : "NO");
     }
     for (unsigned i = 0; i < table->column_count && table->kind == RELATION_TABLE; i++) {
         if (table->columns[i].not_null) {
@@ -88,9 +94,9 @@ add_key_column(struct view_rows *rows, struct sql_context *cx, const struct tabl
                const char *constraint, unsigned column_no)
 {
     struct value *v = view_rows_add(rows);
-    set_name(cx, &v[0], table, constraint);
-    set_name(cx, &v[3], table, table->name);
-    v[6] = value_text(table->columns[column_no].name);
+    set_name(cx, &v[COL_KEY_COLUMN_USAGE_CONSTRAINT_CATALOG], table, constraint);
+    set_name(cx, &v[COL_KEY_COLUMN_USAGE_TABLE_CATALOG], table, table->name);
+    v[COL_KEY_COLUMN_USAGE_COLUMN_NAME] = value_text(table->columns[column_no].name);
     return v;
 }
 
@@ -114,10 +120,11 @@ add_foreign_columns(struct view_rows *rows, struct sql_context *cx,
     const struct index_def *index = find_index(parent, key->index);
     for (unsigned i = 0; i < key->column_count; i++) {
         struct value *v = add_key_column(rows, cx, table, key->name, key->columns[i] - 1U);
-        v[7] = value_i32((int32_t)i + 1);
+        v[COL_KEY_COLUMN_USAGE_ORDINAL_POSITION] = value_i32((int32_t)i + 1);
         for (unsigned k = 0; index != NULL && k < index->storage.column_count; k++) {
             if (index->storage.columns[k].column_no + 1U == key->referenced_columns[i]) {
-                v[8] = value_i32((int32_t)k + 1);
+                v[COL_KEY_COLUMN_USAGE_POSITION_IN_UNIQUE_CONSTRAINT] =
+                    value_i32((int32_t)k + 1);
             }
         }
     }
@@ -135,7 +142,7 @@ add_key_columns(void *arg, struct sql_context *cx, const struct table_def *table
              index->constraint != CONSTRAINT_NONE && k < index->storage.column_count; k++) {
             struct value *v = add_key_column(rows, cx, table, index->constraint_name,
                                              index->storage.columns[k].column_no);
-            v[7] = value_i32((int32_t)k + 1);
+            v[COL_KEY_COLUMN_USAGE_ORDINAL_POSITION] = value_i32((int32_t)k + 1);
         }
     }
     for (unsigned i = 0; i < table->constraint_count; i++) {
@@ -160,9 +167,9 @@ add_used_column(struct view_rows *rows, struct sql_context *cx, const struct tab
                 const char *constraint, const struct table_def *table, unsigned column_no)
 {
     struct value *v = view_rows_add(rows);
-    set_name(cx, &v[0], table, table->name);
-    v[3] = value_text(table->columns[column_no].name);
-    set_name(cx, &v[4], owner, constraint);
+    set_name(cx, &v[COL_CONSTRAINT_COLUMN_USAGE_TABLE_CATALOG], table, table->name);
+    v[COL_CONSTRAINT_COLUMN_USAGE_COLUMN_NAME] = value_text(table->columns[column_no].name);
+    set_name(cx, &v[COL_CONSTRAINT_COLUMN_USAGE_CONSTRAINT_CATALOG], owner, constraint);
 }
 
 /* catalog_each_fn. Those that a foreign key uses are the ones it refers to. */
@@ -225,13 +232,15 @@ add_references(void *arg, struct sql_context *cx, const struct table_def *table)
         TRY(catalog_table_by_id(cx, key->referenced, &parent));
         const struct index_def *index = find_index(parent, key->index);
         struct value *v = view_rows_add(rows);
-        set_name(cx, &v[0], table, key->name);
+        set_name(cx, &v[COL_REFERENTIAL_CONSTRAINTS_CONSTRAINT_CATALOG], table, key->name);
         if (index != NULL && index->constraint_name != NULL) {
-            set_name(cx, &v[3], parent, index->constraint_name);
+            set_name(cx, &v[COL_REFERENTIAL_CONSTRAINTS_UNIQUE_CONSTRAINT_CATALOG], parent,
+                     index->constraint_name);
         }
-        v[6] = value_text(key->match == 'f' ? "FULL" : "NONE");
-        v[7] = value_text(rule_name(key->on_update));
-        v[8] = value_text(rule_name(key->on_delete));
+        v[COL_REFERENTIAL_CONSTRAINTS_MATCH_OPTION] =
+            value_text(key->match == 'f' ? "FULL" : "NONE");
+        v[COL_REFERENTIAL_CONSTRAINTS_UPDATE_RULE] = value_text(rule_name(key->on_update));
+        v[COL_REFERENTIAL_CONSTRAINTS_DELETE_RULE] = value_text(rule_name(key->on_delete));
     }
     return STATUS_OK;
 }

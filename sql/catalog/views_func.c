@@ -24,26 +24,26 @@ static struct value *
 add_proc(struct view_rows *rows, const struct func *func, char kind, bool returns_set)
 {
     struct value *v = view_rows_add(rows);
-    for (unsigned c = 0; c < 19; c++) {
+    for (unsigned c = 0; c < COL_PG_PROC_PROARGTYPES; c++) {
         v[c] = (struct value){0};
     }
-    v[0] = value_oid(func->oid);
-    v[1] = value_text(func->name);
-    v[2] = value_oid(SCHEMA_PG_CATALOG);
-    v[3] = value_oid(OWNER_OID);
-    v[4] = value_oid(LANGUAGE_INTERNAL_OID);
-    v[5].f32 = 1;
-    v[6].f32 = returns_set ? 1000 : 0;
-    v[9] = value_char(kind);
-    v[12] = value_bool(func->strict);
-    v[13] = value_bool(returns_set);
-    v[14] = value_char("isv"[func->volatility]);
-    v[15] = value_char('s');
-    v[16] = value_i16((int)func->arg_count);
-    v[18] = value_oid(type_oid(func->result));
-    v[19] = value_array(rows->arena, TYPE_OIDVECTOR,
-                        argument_types(rows->arena, func->args, func->arg_count));
-    v[25] = value_text(kind == 'a' ? "aggregate_dummy" : func->name);
+    v[COL_PG_PROC_OID] = value_oid(func->oid);
+    v[COL_PG_PROC_PRONAME] = value_text(func->name);
+    v[COL_PG_PROC_PRONAMESPACE] = value_oid(SCHEMA_PG_CATALOG);
+    v[COL_PG_PROC_PROOWNER] = value_oid(OWNER_OID);
+    v[COL_PG_PROC_PROLANG] = value_oid(LANGUAGE_INTERNAL_OID);
+    v[COL_PG_PROC_PROCOST].f32 = 1;
+    v[COL_PG_PROC_PROROWS].f32 = returns_set ? 1000 : 0;
+    v[COL_PG_PROC_PROKIND] = value_char(kind);
+    v[COL_PG_PROC_PROISSTRICT] = value_bool(func->strict);
+    v[COL_PG_PROC_PRORETSET] = value_bool(returns_set);
+    v[COL_PG_PROC_PROVOLATILE] = value_char("isv"[func->volatility]);
+    v[COL_PG_PROC_PROPARALLEL] = value_char('s');
+    v[COL_PG_PROC_PRONARGS] = value_i16((int)func->arg_count);
+    v[COL_PG_PROC_PRORETTYPE] = value_oid(type_oid(func->result));
+    v[COL_PG_PROC_PROARGTYPES] = value_array(
+        rows->arena, TYPE_OIDVECTOR, argument_types(rows->arena, func->args, func->arg_count));
+    v[COL_PG_PROC_PROSRC] = value_text(kind == 'a' ? "aggregate_dummy" : func->name);
     return v;
 }
 
@@ -78,50 +78,34 @@ default_list(struct arena *arena, const struct user_function *function)
 static enum status
 add_user_functions(struct sql_context *cx, struct view_rows *rows)
 {
-    enum {
-        NAMESPACE = 2,
-        OWNER = 3,
-        LANGUAGE = 4,
-        COST = 5,
-        VARIADIC = 7,
-        DEFINER = 10,
-        PARALLEL = 15,
-        DEFAULT_COUNT = 17,
-        ALL_TYPES = 20,
-        MODES = 21,
-        ARG_NAMES = 22,
-        DEFAULTS = 23,
-        SOURCE = 25,
-        CONFIG = 28,
-        ACL = 29
-    };
     struct user_function *one;
     TRY(catalog_find_functions(cx, &(struct function_search){0}, &one));
     for (; one != NULL; one = one->next) {
         struct value *v = add_proc(rows, &one->func, 'f', one->returns_set);
-        v[NAMESPACE] = value_oid(one->schema);
+        v[COL_PG_PROC_PRONAMESPACE] = value_oid(one->schema);
         if (one->search_path != NULL) {
             struct value item =
                 value_text(arena_printf(cx->arena, "search_path=%s", one->search_path));
             struct array_builder config;
             array_begin(&config, TYPE_TEXT);
             array_add(&config, &item);
-            v[CONFIG] = (struct value){.bytes = array_finish(&config, cx->arena)};
+            v[COL_PG_PROC_PROCONFIG] =
+                (struct value){.bytes = array_finish(&config, cx->arena)};
         }
-        v[DEFINER] = value_bool(one->security_definer);
+        v[COL_PG_PROC_PROSECDEF] = value_bool(one->security_definer);
         TRY(catalog__show_securable(cx, (struct object_ref){ACL_FUNCTION, one->func.oid, 0},
-                                    &v[OWNER], &v[ACL]));
-        v[LANGUAGE] = value_oid(LANGUAGE_SQL_OID);
-        v[COST].f32 = 100;
-        v[PARALLEL] = value_char(one->parallel);
-        v[VARIADIC] = value_oid(type_oid(one->variadic_element));
-        v[DEFAULT_COUNT] = value_i16((int)one->default_count);
+                                    &v[COL_PG_PROC_PROOWNER], &v[COL_PG_PROC_PROACL]));
+        v[COL_PG_PROC_PROLANG] = value_oid(LANGUAGE_SQL_OID);
+        v[COL_PG_PROC_PROCOST].f32 = 100;
+        v[COL_PG_PROC_PROPARALLEL] = value_char(one->parallel);
+        v[COL_PG_PROC_PROVARIADIC] = value_oid(type_oid(one->variadic_element));
+        v[COL_PG_PROC_PRONARGDEFAULTS] = value_i16((int)one->default_count);
         const struct parameter_arrays arrays = catalog_parameter_arrays(rows->arena, one);
-        v[ALL_TYPES] = arrays.types;
-        v[MODES] = arrays.modes;
-        v[ARG_NAMES] = arrays.names;
-        v[DEFAULTS] = default_list(rows->arena, one);
-        v[SOURCE] = value_text(one->body);
+        v[COL_PG_PROC_PROALLARGTYPES] = arrays.types;
+        v[COL_PG_PROC_PROARGMODES] = arrays.modes;
+        v[COL_PG_PROC_PROARGNAMES] = arrays.names;
+        v[COL_PG_PROC_PROARGDEFAULTS] = default_list(rows->arena, one);
+        v[COL_PG_PROC_PROSRC] = value_text(one->body);
     }
     return STATUS_OK;
 }
@@ -164,8 +148,10 @@ add_relatives(const struct operator_entry *entry, struct value *v)
     const struct type *const *args = entry->func.args;
     for (unsigned i = 0; i < ARRAY_SIZE(signs); i++) {
         if (strcmp(signs[i].name, entry->name) == 0) {
-            v[10] = value_oid(find_operator(signs[i].commutator, args[1], args[0]));
-            v[11] = value_oid(find_operator(signs[i].negator, args[0], args[1]));
+            v[COL_PG_OPERATOR_OPRCOM] =
+                value_oid(find_operator(signs[i].commutator, args[1], args[0]));
+            v[COL_PG_OPERATOR_OPRNEGATE] =
+                value_oid(find_operator(signs[i].negator, args[0], args[1]));
         }
     }
 }
@@ -185,15 +171,15 @@ view_operators(const struct table_def *table, struct sql_context *cx, struct val
         for (unsigned c = 0; c < table->column_count; c++) {
             v[c] = (struct value){0};
         }
-        v[0] = value_oid(operators[i].oid);
-        v[1] = value_text(operators[i].name);
-        v[2] = value_oid(SCHEMA_PG_CATALOG);
-        v[3] = value_oid(OWNER_OID);
-        v[4] = value_char(is_prefix ? 'l' : 'b');
-        v[7] = value_oid(is_prefix ? 0 : type_oid(func->args[0]));
-        v[8] = value_oid(type_oid(func->args[is_prefix ? 0 : 1]));
-        v[9] = value_oid(type_oid(func->result));
-        v[12] = value_oid(func->oid);
+        v[COL_PG_OPERATOR_OID] = value_oid(operators[i].oid);
+        v[COL_PG_OPERATOR_OPRNAME] = value_text(operators[i].name);
+        v[COL_PG_OPERATOR_OPRNAMESPACE] = value_oid(SCHEMA_PG_CATALOG);
+        v[COL_PG_OPERATOR_OPROWNER] = value_oid(OWNER_OID);
+        v[COL_PG_OPERATOR_OPRKIND] = value_char(is_prefix ? 'l' : 'b');
+        v[COL_PG_OPERATOR_OPRLEFT] = value_oid(is_prefix ? 0 : type_oid(func->args[0]));
+        v[COL_PG_OPERATOR_OPRRIGHT] = value_oid(type_oid(func->args[is_prefix ? 0 : 1]));
+        v[COL_PG_OPERATOR_OPRRESULT] = value_oid(type_oid(func->result));
+        v[COL_PG_OPERATOR_OPRCODE] = value_oid(func->oid);
         add_relatives(&operators[i], v);
     }
     return view_rows_give(&rows, values_out, row_count_out);
@@ -213,12 +199,12 @@ view_casts(const struct table_def *table, struct sql_context *cx, struct value *
     for (unsigned i = 0; i < count; i++) {
         bool has_func = casts[i].method == CAST_FUNC;
         struct value *v = view_rows_add(&rows);
-        v[0] = value_oid(CASTS_OID + i);
-        v[1] = value_oid(casts[i].from->oid);
-        v[2] = value_oid(casts[i].to->oid);
-        v[3] = value_oid(has_func ? casts[i].func.oid : 0);
-        v[4] = value_char(contexts[casts[i].context]);
-        v[5] = value_char(methods[casts[i].method]);
+        v[COL_PG_CAST_OID] = value_oid(CASTS_OID + i);
+        v[COL_PG_CAST_CASTSOURCE] = value_oid(casts[i].from->oid);
+        v[COL_PG_CAST_CASTTARGET] = value_oid(casts[i].to->oid);
+        v[COL_PG_CAST_CASTFUNC] = value_oid(has_func ? casts[i].func.oid : 0);
+        v[COL_PG_CAST_CASTCONTEXT] = value_char(contexts[casts[i].context]);
+        v[COL_PG_CAST_CASTMETHOD] = value_char(methods[casts[i].method]);
     }
     return view_rows_give(&rows, values_out, row_count_out);
 }

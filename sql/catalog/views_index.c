@@ -7,10 +7,10 @@ static void
 add_method(struct view_rows *rows, const struct access_method *method, char type)
 {
     struct value *v = view_rows_add(rows);
-    v[0] = value_oid(method->oid);
-    v[1] = value_text(method->name);
-    v[2] = value_oid(method->handler);
-    v[3] = value_char(type);
+    v[COL_PG_AM_OID] = value_oid(method->oid);
+    v[COL_PG_AM_AMNAME] = value_text(method->name);
+    v[COL_PG_AM_AMHANDLER] = value_oid(method->handler);
+    v[COL_PG_AM_AMTYPE] = value_char(type);
 }
 
 enum status
@@ -31,11 +31,11 @@ static struct value *
 add_named(struct view_rows *rows, uint32_t oid, const char *name, enum index_method method)
 {
     struct value *v = view_rows_add(rows);
-    v[0] = value_oid(oid);
-    v[1] = value_oid(index_methods[method].oid);
-    v[2] = value_text(name);
-    v[3] = value_oid(SCHEMA_PG_CATALOG);
-    v[4] = value_oid(OWNER_OID);
+    v[COL_PG_OPCLASS_OID] = value_oid(oid);
+    v[COL_PG_OPCLASS_OPCMETHOD] = value_oid(index_methods[method].oid);
+    v[COL_PG_OPCLASS_OPCNAME] = value_text(name);
+    v[COL_PG_OPCLASS_OPCNAMESPACE] = value_oid(SCHEMA_PG_CATALOG);
+    v[COL_PG_OPCLASS_OPCOWNER] = value_oid(OWNER_OID);
     return v;
 }
 
@@ -50,10 +50,11 @@ view_operator_classes(const struct table_def *table, struct sql_context *cx,
     for (unsigned i = 0; i < count; i++) {
         const struct operator_class *class = &classes[i];
         struct value *v = add_named(&rows, class->oid, class->name, class->method);
-        v[5] = value_oid(class->family);
-        v[6] = value_oid(class->input->oid);
-        v[7] = value_bool(class->is_default);
-        v[8] = value_oid(class->key_type == NULL ? 0 : class->key_type->oid);
+        v[COL_PG_OPCLASS_OPCFAMILY] = value_oid(class->family);
+        v[COL_PG_OPCLASS_OPCINTYPE] = value_oid(class->input->oid);
+        v[COL_PG_OPCLASS_OPCDEFAULT] = value_bool(class->is_default);
+        v[COL_PG_OPCLASS_OPCKEYTYPE] =
+            value_oid(class->key_type == NULL ? 0 : class->key_type->oid);
     }
     return view_rows_give(&rows, values_out, row_count_out);
 }

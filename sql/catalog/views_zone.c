@@ -16,10 +16,11 @@ add_zone(void *arg, const struct zone *zone)
     struct zone_rows *all = arg;
     struct zone_moment moment = zone_at(zone, all->now);
     struct value *v = view_rows_add(&all->rows);
-    v[0] = value_text(zone_name(zone));
-    v[1] = value_text(moment.abbreviation);
-    v[2] = (struct value){.interval.microseconds = moment.offset_seconds * SECOND_US};
-    v[3] = value_bool(moment.is_daylight);
+    v[COL_PG_TIMEZONE_NAMES_NAME] = value_text(zone_name(zone));
+    v[COL_PG_TIMEZONE_NAMES_ABBREV] = value_text(moment.abbreviation);
+    v[COL_PG_TIMEZONE_NAMES_UTC_OFFSET] =
+        (struct value){.interval.microseconds = moment.offset_seconds * SECOND_US};
+    v[COL_PG_TIMEZONE_NAMES_IS_DST] = value_bool(moment.is_daylight);
 }
 
 enum status

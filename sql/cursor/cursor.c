@@ -372,12 +372,13 @@ cursors__list(struct sql_context *cx, struct view_rows *rows)
             continue;
         }
         struct value *v = view_rows_add(rows);
-        v[0] = (struct value){.bytes = slice_from_text(named->name)};
-        v[1] = (struct value){.bytes = slice_from_text(cursor->statement)};
-        v[2] = (struct value){.b = cursor->with_hold};
-        v[3] = (struct value){.b = cursor->is_binary};
-        v[4] = (struct value){.b = cursor->scrolls};
-        v[5] = (struct value){.i64 = cursor->created_us};
+        v[COL_PG_CURSORS_NAME] = (struct value){.bytes = slice_from_text(named->name)};
+        v[COL_PG_CURSORS_STATEMENT] =
+            (struct value){.bytes = slice_from_text(cursor->statement)};
+        v[COL_PG_CURSORS_IS_HOLDABLE] = (struct value){.b = cursor->with_hold};
+        v[COL_PG_CURSORS_IS_BINARY] = (struct value){.b = cursor->is_binary};
+        v[COL_PG_CURSORS_IS_SCROLLABLE] = (struct value){.b = cursor->scrolls};
+        v[COL_PG_CURSORS_CREATION_TIME] = (struct value){.i64 = cursor->created_us};
     }
     return STATUS_OK;
 }

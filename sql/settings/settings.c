@@ -2,6 +2,7 @@
 #include "sql/settings/settings.h"
 #include "base/errors.h"
 #include "base/memory.h"
+#include "sql/catalog/columns.h"
 #include "sql/settings/settings_number.h"
 #include "sql/types/zone.h"
 
@@ -534,18 +535,19 @@ settings_view(const struct settings *settings, struct view_rows *rows)
         const struct setting_slot *slot = &settings->slots[i];
         bool is_number = setting->type == SETTING_INT || setting->type == SETTING_REAL;
         struct value *v = view_rows_add(rows);
-        v[0] = text_value(setting->name);
-        v[1] = text_value(view_value(rows->arena, settings, (enum setting_id)i));
-        v[2] = text_value(is_number ? setting->choices : NULL);
-        v[3] = text_value(setting->category);
-        v[4] = text_value(setting->about);
-        v[6] = text_value(setting->context == 'u' ? "user" : "internal");
-        v[7] = text_value(types[setting->type]);
-        v[8] = text_value(slot->value == NULL ? "default" : "session");
-        v[12] = text_value(setting->value);
-        v[13] = text_value(slot->startup != NULL
-                               ? arena_strdup(rows->arena, startup_value(settings, i))
-                               : setting->value);
-        v[16] = (struct value){.b = 0};
+        v[COL_PG_SETTINGS_NAME] = text_value(setting->name);
+        v[COL_PG_SETTINGS_SETTING] =
+            text_value(view_value(rows->arena, settings, (enum setting_id)i));
+        v[COL_PG_SETTINGS_UNIT] = text_value(is_number ? setting->choices : NULL);
+        v[COL_PG_SETTINGS_CATEGORY] = text_value(setting->category);
+        v[COL_PG_SETTINGS_SHORT_DESC] = text_value(setting->about);
+        v[COL_PG_SETTINGS_CONTEXT] = text_value(setting->context == 'u' ? "user" : "internal");
+        v[COL_PG_SETTINGS_VARTYPE] = text_value(types[setting->type]);
+        v[COL_PG_SETTINGS_SOURCE] = text_value(slot->value == NULL ? "default" : "session");
+        v[COL_PG_SETTINGS_BOOT_VAL] = text_value(setting->value);
+        v[COL_PG_SETTINGS_RESET_VAL] = text_value(
+            slot->startup != NULL ? arena_strdup(rows->arena, startup_value(settings, i))
+                                  : setting->value);
+        v[COL_PG_SETTINGS_PENDING_RESTART] = (struct value){.b = 0};
     }
 }
