@@ -1,6 +1,7 @@
 /* bind_modify.c: INSERT, UPDATE, DELETE. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/stored.h"
+#include "sql/bind/tree_walk.h"
 
 /* ---- the table changed ---- */
 
@@ -356,6 +357,28 @@ bind_other_defaults(struct binder *b, struct query *query)
     return STATUS_OK;
 }
 
+/* One row of VALUES and the defaults are computed together, in the order of the table's
+ * columns: VALUES (currval('t_id_seq')) sees the id of its own row. So volatile values join the
+ * defaults, which the operator computes in that order. A default cannot hold a sub-query: if
+ * a volatile value has one, all keep the order in which they were written. */
+static void
+order_volatile_values(struct binder *b, struct query *insert)
+{
+    struct query *source = insert->source;
+    bool moves = source->range_count == 0 && !source->has_set_calls;
+    for (unsigned i = 0; moves && i < insert->insert_column_count; i++) {
+        const struct expr *value = source->targets[i].expr;
+        moves = !expr__is_volatile(value) || !expr__has_query_inside(value);
+    }
+    for (unsigned i = 0; moves && i < insert->insert_column_count; i++) {
+        struct expr *value = source->targets[i].expr;
+        if (expr__is_volatile(value)) {
+            insert->defaults[insert->insert_columns[i]] = value;
+            source->targets[i].expr = bind__null(b, value->type);
+        }
+    }
+}
+
 static bool
 is_plain_values(const struct ast_select *select)
 {
@@ -389,6 +412,9 @@ bind__insert(struct binder *b, struct scope *parent, const struct ast_insert *as
     TRY(bind__join_insert(b, &scope, ast));
     query->view = view;
     TRY(bind_other_defaults(b, query));
+    if (ast->source != NULL && is_plain_values(ast->source)) {
+        order_volatile_values(b, query);
+    }
     TRY(stored_bind_checks(b->cx, query->table, &query->checks, &query->check_count));
     TRY(bind__view_conditions(b, query));
     const struct name_space *names = bind__changed_names(b, query, 0);

@@ -370,3 +370,19 @@ expr_move(struct arena *arena, const struct expr *expr, int levels)
     struct level_shift shift = {arena, levels};
     return expr_copy(&(struct tree_copy){arena, shift_level, &shift}, expr, 0);
 }
+
+static void
+note_query(void *arg, struct expr *expr, unsigned depth)
+{
+    bool *found = arg;
+    UNUSED(depth);
+    *found = *found || expr_has_query(expr);
+}
+
+bool
+expr__has_query_inside(const struct expr *expr)
+{
+    bool found = false;
+    expr_walk(expr, 0, note_query, &found);
+    return found;
+}

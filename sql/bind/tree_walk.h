@@ -23,6 +23,7 @@ void query_each_child(struct query *query, query_visit_fn visit, void *arg);
 void expr_each_query(struct expr *expr, query_visit_fn visit, void *arg);
 
 bool expr_has_query(const struct expr *expr); /* itself: EXISTS (..), IN (SELECT ..) .. */
+bool expr__has_query_inside(const struct expr *expr);
 /* Is a volatile function called anywhere inside? */
 bool expr__is_volatile(const struct expr *expr);
 bool query__is_volatile(const struct query *query);

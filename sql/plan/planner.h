@@ -121,7 +121,6 @@ struct planner {
 uint64_t expr__mask(const struct expr *expr);       /* ranges at its own level */
 uint64_t expr__outer_mask(const struct expr *expr); /* ranges of the query around its own */
 uint64_t query__mask(const struct query *query);    /* ranges of the query around it */
-bool expr__has_query_inside(const struct expr *expr);
 bool expr__has_set_call(const struct expr *expr);
 /* Is it CASE WHEN a = c THEN .. ELSE a < c END, the bound form of (a, ..) < (c, ..)? Or ">". */
 bool expr__is_row_order(const struct expr *expr);

@@ -36,22 +36,6 @@ query__mask(const struct query *query)
 }
 
 static void
-visit_query(void *arg, struct expr *expr, unsigned depth)
-{
-    bool *found = arg;
-    UNUSED(depth);
-    *found = *found || expr_has_query(expr);
-}
-
-bool
-expr__has_query_inside(const struct expr *expr)
-{
-    bool found = false;
-    expr_walk(expr, 0, visit_query, &found);
-    return found;
-}
-
-static void
 visit_set_call(void *arg, struct expr *expr, unsigned depth)
 {
     bool *found = arg;

@@ -26,5 +26,11 @@ SELECT setval('s', 100);
 SELECT CASE nextval('s') WHEN 5 THEN 'no' WHEN 102 THEN 'no' WHEN 101 THEN 'once' ELSE 'no' END;
 SELECT CASE nextval('s') WHEN 1 THEN 0 WHEN nextval('s') - 1 THEN 1 ELSE 2 END, i FROM generate_series(1, 2) AS i;
 SELECT CASE nextval('s') WHEN 0 THEN 0 WHEN CASE nextval('s') WHEN 108 THEN 107 END THEN 1 ELSE 2 END;
-DROP TABLE t, pairs;
+-- one row of VALUES and its defaults are computed in the order of the table's columns
+CREATE TABLE invoices (id serial, code text, later bigint DEFAULT nextval('s'));
+INSERT INTO invoices (code) VALUES ('no. ' || currval('invoices_id_seq')) RETURNING id, code;
+INSERT INTO invoices (code, id) VALUES (lastval(), DEFAULT) RETURNING id, code;
+INSERT INTO invoices (later, code) VALUES (nextval('s'), nextval('s')) RETURNING later - code::int;
+INSERT INTO invoices (code) SELECT currval('invoices_id_seq') RETURNING id, code;
+DROP TABLE t, pairs, invoices;
 DROP SEQUENCE s;
