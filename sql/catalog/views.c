@@ -53,6 +53,38 @@ view_nothing(const struct table_def *table, struct sql_context *cx, struct value
     return STATUS_OK;
 }
 
+/* The oids below are those of func/type_io.def. An array has the modifiers of its elements. */
+static void
+show_modifier_functions(const struct type *type, struct value *v)
+{
+    const struct {
+        const struct type *type;
+        uint32_t in, out;
+    } all[] = {{TYPE_BPCHAR, 2913, 2914},    {TYPE_VARCHAR, 2915, 2916},
+               {TYPE_TIME, 2909, 2910},      {TYPE_TIMETZ, 2911, 2912},
+               {TYPE_TIMESTAMP, 2905, 2906}, {TYPE_TIMESTAMPTZ, 2907, 2908},
+               {TYPE_INTERVAL, 2903, 2904},  {TYPE_NUMERIC, 2917, 2918},
+               {TYPE_BIT, 2919, 2920},       {TYPE_VARBIT, 2902, 2921}};
+    for (size_t i = 0; i < ARRAY_SIZE(all); i++) {
+        if (type == all[i].type || type == all[i].type->array_type) {
+            v[COL_PG_TYPE_TYPMODIN] = value_oid(all[i].in);
+            v[COL_PG_TYPE_TYPMODOUT] = value_oid(all[i].out);
+        }
+    }
+}
+
+/* Clients tell a true array by its subscript handler. */
+static uint32_t
+subscript_handler(const struct type *type)
+{
+    enum { OF_JSONB = 6098, OF_ARRAY = 6179, OF_RAW_ARRAY = 6180 };
+    return type->base != NULL                        ? 0
+           : type->category == 'A'                   ? OF_ARRAY
+           : type == TYPE_NAME || type == TYPE_POINT ? OF_RAW_ARRAY
+           : type == TYPE_JSONB                      ? OF_JSONB
+                                                     : 0;
+}
+
 static enum status
 add_type(void *arg, const struct type *type, uint32_t schema)
 {
@@ -84,6 +116,8 @@ add_type(void *arg, const struct type *type, uint32_t schema)
     for (unsigned c = 0; c < ARRAY_SIZE(type->io); c++) {
         v[COL_PG_TYPE_TYPINPUT + c] = value_oid(type->io[c]); /* typinput .. typsend */
     }
+    v[COL_PG_TYPE_TYPSUBSCRIPT] = value_oid(subscript_handler(type));
+    show_modifier_functions(type, v);
     v[COL_PG_TYPE_TYPALIGN] = value_char(type->align);
     v[COL_PG_TYPE_TYPSTORAGE] = value_char(type->storage);
     v[COL_PG_TYPE_TYPBASETYPE] = value_oid(type_oid(type->base));

@@ -5,9 +5,8 @@
 #include <stdlib.h>
 
 static const struct type signature_types[] = {
-    {.oid = 269, .sql_name = "table_am_handler"},
-    {.oid = 325, .sql_name = "index_am_handler"},
-    {.oid = 2275, .sql_name = "cstring"},
+    {.oid = 269, .sql_name = "table_am_handler"}, {.oid = 325, .sql_name = "index_am_handler"},
+    {.oid = 1263, .sql_name = "cstring[]"},       {.oid = 2275, .sql_name = "cstring"},
     {.oid = 2281, .sql_name = "internal"},
 };
 
