@@ -83,7 +83,7 @@ layer(proto LINK rustydb_base rustydb_messages)
 layer(storage/page LINK rustydb_base)
 layer(storage/buffer LINK rustydb_storage_page)
 layer(storage/checkpoint LINK rustydb_storage_buffer)
-layer(storage SUBFOLDERS txn temp btree heap vacuum verify LINK rustydb_storage_checkpoint rustydb_proto
+layer(storage SUBFOLDERS txn temp btree heap vacuum verify repair LINK rustydb_storage_checkpoint rustydb_proto
       PkgConfig::LZ4)
 layer(cluster/log LINK rustydb_proto)
 layer(cluster/transport LINK rustydb_proto PkgConfig::CRYPTO)
@@ -102,7 +102,7 @@ layer(sql/bind LINK rustydb_sql_parse rustydb_sql_catalog)
 layer(sql/plan LINK rustydb_sql_bind)
 layer(sql/exec LINK rustydb_sql_plan)
 layer(sql SUBFOLDERS session define foreign_key copy cursor settings roles LINK rustydb_sql_exec)
-layer(node SUBFOLDERS auth client operate rest router views LINK rustydb_sql rustydb_cluster PkgConfig::MHD PkgConfig::JANSSON
+layer(node SUBFOLDERS auth client integrity operate rest router views LINK rustydb_sql rustydb_cluster PkgConfig::MHD PkgConfig::JANSSON
       PkgConfig::GNUTLS PkgConfig::SYSTEMD MAIN main.c upgrade_main.c)
 layer(cli LINK rustydb_proto PkgConfig::LIBPQ PkgConfig::JANSSON MAIN
       cli_main.c cluster_main.c)

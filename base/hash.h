@@ -22,6 +22,12 @@ hash_word(uint64_t x)
     return x ^ (x >> 32);
 }
 
+static inline bool
+hash128_equal(struct hash128 a, struct hash128 b)
+{
+    return a.low == b.low && a.high == b.high;
+}
+
 /* Sums modulo 2^128: the state hash adds and subtracts rows in any order. */
 static inline struct hash128
 hash128_add(struct hash128 a, struct hash128 b)

@@ -67,6 +67,9 @@ struct apply_ops {
     void (*applied)(void *arg, uint64_t index);
     /* Leadership, in log order: won and TERM_START applied (leader true), or lost. */
     void (*leadership)(void *arg, uint64_t term, bool leader);
+    /* Before `damaged`, for bad bytes or a failed read, write or sync. True: the next run
+     * repairs it, so the data directory is not marked. May be NULL. Any thread. */
+    bool (*will_repair)(void *arg, const struct diag *diag);
     /* The log or disk is damaged: stop serving. Any thread. */
     void (*damaged)(void *arg, const struct diag *diag);
 };
@@ -187,6 +190,9 @@ MUST_CHECK enum status cluster_log_durable(struct cluster *cluster, uint64_t ind
  * thread. */
 void cluster_report_damage(struct cluster *cluster, const struct diag *diag);
 
+/* The mark alone, in `raft_dir`: for damage that is found before the cluster is open. */
+void cluster_mark_damaged(struct env *env, const char *raft_dir, const struct diag *diag);
+
 /* ---- control ---- */
 typedef void (*transfer_fn)(void *arg, enum status status, const struct diag *diag);
 /* Hands leadership to the voter `name` (NULL: the one without trouble that has applied most).
@@ -209,10 +215,16 @@ void cluster_ask(struct cluster *cluster, uint64_t to_id, struct slice request,
 /* ---- observers ---- */
 /* Why a member should not lead while another one can; told along with heartbeats. */
 enum member_trouble {
-    TROUBLE_DISK = 1,     /* its disk is nearly full, or takes no checkpoint */
-    TROUBLE_APPLY = 2,    /* it cannot apply the log for now */
-    TROUBLE_STOPPING = 4, /* it is about to stop */
+    TROUBLE_DISK = 1,           /* its disk is nearly full, or takes no checkpoint */
+    TROUBLE_APPLY = 2,          /* it cannot apply the log for now */
+    TROUBLE_STOPPING = 4,       /* it is about to stop */
+    TROUBLE_REPAIR = 8,         /* it repairs its pages, and serves no client */
+    TROUBLE_HASH_DIFFERS = 16,  /* its state hash is not that of the majority */
+    TROUBLE_HASH_DISPUTED = 32, /* nor that of another voter, and there is no majority */
 };
+/* Its rows cannot be trusted: it does not serve as the primary even if no other member can, and
+ * nobody copies from it. */
+#define TROUBLE_UNSOUND ((unsigned)(TROUBLE_REPAIR | TROUBLE_HASH_DIFFERS))
 
 struct member_state {
     struct member member;

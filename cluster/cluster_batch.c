@@ -194,7 +194,9 @@ cluster__submit_term_start(struct cluster *cluster)
     /* Known before it can be agreed: a sole voter's disk may be faster than this thread. */
     uint64_t expected = wal_last_index(cluster->wal) + 1;
     cluster->term_start_index = expected;
-    apply_won(cluster->apply, unit.term, expected);
+    if (!cluster__note_bar(cluster)) {
+        apply_won(cluster->apply, unit.term, expected);
+    }
     if (core_submit(cluster->core, &item, 1, &index) == STATUS_OK) {
         ASSERT(index == expected);
         return;

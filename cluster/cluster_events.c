@@ -159,13 +159,24 @@ cluster__durable(void *arg)
     }
 }
 
+void
+cluster_mark_damaged(struct env *env, const char *raft_dir, const struct diag *diag)
+{
+    struct diag quiet = {0};
+    if (durable_file_write(env->vfs, raft_dir, "damaged", "RDBDAMG1",
+                           slice_from_text(diag->message), &quiet) != STATUS_OK) {
+        log_warning(env->log, "cluster", "the damage mark could not be written: %s",
+                    quiet.message);
+    }
+}
+
 /* Any thread. Where bytes or a sync are bad the latch is a file, so that a restart does not
  * forget it; what a restart may cure (a full disk) only stops this run. */
 void
 cluster__on_damage(void *arg, const struct diag *diag)
 {
     struct cluster *cluster = arg;
-    struct diag quiet = {0};
+    const struct apply_ops *ops = cluster->options.apply;
     mutex_lock(&cluster->mu);
     bool first = !cluster->shown.damaged;
     cluster->shown.damaged = true;
@@ -175,13 +186,11 @@ cluster__on_damage(void *arg, const struct diag *diag)
     }
     bool lasting = diag->status == STATUS_IO || diag->status == STATUS_CORRUPT;
     if (lasting &&
-        durable_file_write(cluster->env->vfs, cluster->raft_dir, "damaged", "RDBDAMG1",
-                           slice_from_text(diag->message), &quiet) != STATUS_OK) {
-        log_warning(cluster->env->log, "cluster", "the damage mark could not be written: %s",
-                    quiet.message);
+        (ops->will_repair == NULL || !ops->will_repair(cluster->options.arg, diag))) {
+        cluster_mark_damaged(cluster->env, cluster->raft_dir, diag);
     }
     loop_post(cluster->loop, &cluster->damage_call);
-    cluster->options.apply->damaged(cluster->options.arg, diag);
+    ops->damaged(cluster->options.arg, diag);
 }
 
 void

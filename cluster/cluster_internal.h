@@ -139,6 +139,7 @@ struct cluster {
     struct pace pace;
     uint64_t watched_term; /* led, but not served yet, since watched_ns; cluster_lead.c */
     int64_t watched_ns;
+    uint64_t barred_term; /* led, but never to be served */
     int64_t
         unmatched_ns; /* since when no entry of the leader's log is agreed here; 0: one is */
     bool left_behind; /* warned of: the leader has not the log that this member needs */
@@ -282,7 +283,9 @@ void cluster__note_applied(struct cluster *cluster, struct member_state *state,
                            uint64_t applied);
 unsigned cluster__trouble(const struct cluster *cluster); /* of this member */
 uint64_t cluster__successor(struct cluster *cluster);     /* id; 0: none */
-void cluster__watch_lead(struct cluster *cluster);        /* at each tick */
+/* Of a leader: it must not serve in this term. Ends its service when that becomes so. */
+bool cluster__note_bar(struct cluster *cluster);
+void cluster__watch_lead(struct cluster *cluster); /* at each tick */
 
 /* ---- cluster_pace.c ---- */
 void cluster__watch_pace(struct cluster *cluster); /* at each tick */

@@ -3,6 +3,9 @@
  * until its TERM_START is applied: if that takes long and another voter is nearer to it, that
  * one is asked to take over.
  *
+ * A member whose rows cannot be trusted (TROUBLE_UNSOUND) may win, too: it may have the only
+ * log that can. It never serves, and hands over as soon as another voter has that log.
+ *
  * How late a member is, is a time: its `due` position was agreed at `due_ns`; as long as the
  * member has not applied that, it is late since then. When it has, the position agreed by now
  * becomes due.
@@ -78,7 +81,7 @@ most_applied(struct cluster *cluster, bool with_trouble)
     for (unsigned i = 0; i < cluster->member_count; i++) {
         const struct member_state *state = &cluster->members[i];
         if (state->self || !state->member.voter || !state->connected || state->expelled ||
-            (state->trouble != 0 && !with_trouble)) {
+            (state->trouble & (with_trouble ? TROUBLE_UNSOUND : ~0U)) != 0) {
             continue;
         }
         if (best == NULL || state->applied_index > best->applied_index ||
@@ -117,9 +120,37 @@ nearer_member(struct cluster *cluster)
     return id;
 }
 
+bool
+cluster__note_bar(struct cluster *cluster)
+{
+    if (cluster->barred_term != cluster->led_term &&
+        (atomic_load(&cluster->trouble) & TROUBLE_UNSOUND) != 0) {
+        cluster->barred_term = cluster->led_term;
+        apply_lost(cluster->apply);
+    }
+    return cluster->barred_term == cluster->led_term;
+}
+
+static void
+ask_to_take_over(struct cluster *cluster, uint64_t target, const char *reason)
+{
+    struct diag diag = {0};
+    if (target != 0 && core_transfer(cluster->core, target, &diag) == STATUS_OK) {
+        const struct member *member = members_find(core_members(cluster->core), target);
+        log_info(cluster->env->log, "cluster", "member=%s is asked to take over: %s",
+                 member == NULL ? "?" : member->name, reason);
+    }
+}
+
 void
 cluster__watch_lead(struct cluster *cluster)
 {
+    if (cluster->led_term != 0 && cluster__note_bar(cluster)) {
+        if (core_transferee(cluster->core) == 0) {
+            ask_to_take_over(cluster, cluster__successor(cluster), "this one must not lead");
+        }
+        return;
+    }
     int64_t now_ns = loop_now_ns(cluster->loop);
     bool serves = apply_leading_term(cluster->apply) == cluster->led_term;
     if (cluster->led_term == 0 || serves || cluster->transfer.active ||
@@ -133,12 +164,5 @@ cluster__watch_lead(struct cluster *cluster)
         return;
     }
     cluster->watched_ns = now_ns; /* and again after as long */
-    uint64_t target = nearer_member(cluster);
-    struct diag diag = {0};
-    if (target != 0 && core_transfer(cluster->core, target, &diag) == STATUS_OK) {
-        const struct member *member = members_find(core_members(cluster->core), target);
-        log_info(cluster->env->log, "cluster",
-                 "member=%s is asked to take over: it has less to apply than this one",
-                 member == NULL ? "?" : member->name);
-    }
+    ask_to_take_over(cluster, nearer_member(cluster), "it has less to apply than this one");
 }

@@ -19,6 +19,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <systemd/sd-daemon.h>
 #include <unistd.h>
@@ -212,6 +213,24 @@ make_way(struct server *server)
     pthread_mutex_unlock(&server->mu);
 }
 
+/* For a node that cannot be closed: this process becomes a new server, under the same id. */
+static _Noreturn void
+begin_anew(struct server *server)
+{
+    (void)execv("/proc/self/exe", server->argv);
+    fprintf(stderr, "rusty-db-server: cannot begin anew: %s\n", strerror(errno));
+    _exit(EXIT_GENERAL);
+}
+
+static bool
+is_to_stop(struct server *server)
+{
+    pthread_mutex_lock(&server->mu);
+    bool stop = server->stop;
+    pthread_mutex_unlock(&server->mu);
+    return stop;
+}
+
 /* Until the node is to stop, for good or to be opened anew. */
 static enum node_end
 run_node(struct server *server)
@@ -220,6 +239,9 @@ run_node(struct server *server)
     enum node_end end = node_wait(node);
     if (end == NODE_DAMAGED) {
         node_leave_clients(node);
+        if (node_wants_repair(node) && !is_to_stop(server)) {
+            begin_anew(server);
+        }
         fprintf(stderr, "rusty-db-server: ended by a fault, see logs/rustydb.log\n");
         if (node_fault(node)->status == STATUS_UNSUPPORTED) { /* it names the version needed */
             diag_print(node_fault(node), PROGRAM);
@@ -238,9 +260,7 @@ run_node(struct server *server)
     }
     if (!is_closed) { /* not through what its threads still use */
         if (end == NODE_RENEWED) {
-            (void)execv("/proc/self/exe", server->argv);
-            fprintf(stderr, "rusty-db-server: cannot begin anew: %s\n", strerror(errno));
-            _exit(EXIT_GENERAL);
+            begin_anew(server);
         }
         _exit(EXIT_OK);
     }
@@ -259,6 +279,7 @@ serve(const char *home, char **argv)
     }
     server->home = home;
     server->argv = argv;
+    (void)prctl(PR_SET_NAME, program_invocation_short_name); /* "exe" after begin_anew() */
     raise_file_limit();
     signal(SIGPIPE, SIG_IGN);
     signal(SIGXFSZ, SIG_IGN); /* the write fails, and says so */

@@ -91,6 +91,12 @@ node_wait(struct node *node)
     return end;
 }
 
+bool
+node_wants_repair(struct node *node)
+{
+    return atomic_load(&node->integrity.noted);
+}
+
 void
 node_leave_clients(struct node *node)
 {
@@ -188,6 +194,7 @@ open_store(struct node *node, struct diag *diag)
                          &node->identity, diag));
     TRY(cluster_install(&node->env, settings->paths_data_dir, diag));
     TRY(rewind_store(node, diag));
+    TRY(integrity_load(node, diag));
     struct store_options options = {.env = &node->env,
                                     .dir = settings->paths_data_dir,
                                     .page_size = (uint32_t)settings->storage_page_size,
@@ -199,8 +206,13 @@ open_store(struct node *node, struct diag *diag)
                                     .log_arg = node,
                                     .on_damage = node_store_damaged,
                                     .damage_arg = node,
-                                    .key_programs = &sql_key_programs};
-    TRY(store_open(&options, &node->store, diag));
+                                    .key_programs = &sql_key_programs,
+                                    .for_repair = node->integrity.note.pending};
+    enum status status = store_open(&options, &node->store, diag);
+    if (status == STATUS_CORRUPT && options.for_repair) {
+        cluster_mark_damaged(&node->env, node->integrity.dir, diag); /* beyond repair */
+    }
+    TRY(status);
     if (store_applied_commit_time_us(node->store) != 0) { /* else the log will tell */
         TRY(release_check_cluster(pages_versions(store_pages(node->store)).cluster, diag));
     }
@@ -272,6 +284,7 @@ open_cluster(struct node *node, struct diag *diag)
     TRY(cluster_open(&options, &node->cluster, diag));
     cluster_on_request(node->cluster, peer_calls_dispatch, node);
     node_tell_versions(node);
+    integrity_announce(node);
     history_open(node);
     return STATUS_OK;
 }
@@ -388,6 +401,7 @@ node_init(struct node *node, const struct node_world *world)
     applied_waits_init(&node->applied_waits);
     logins_init(&node->logins);
     state_hashes_init(&node->state_hashes);
+    integrity_init(&node->integrity);
     mutex_init(&node->lead_mu, LOCK_RANK_NODE);
     mutex_init(&node->stop_mu, LOCK_RANK_LEAF);
     cond_init(&node->stop_cond);
@@ -444,7 +458,8 @@ end_work(struct node *node)
     if (node->cluster_runs) {
         cluster_stop(node->cluster);
     }
-    if (node->store != NULL && node->cluster_runs && !node->damaged && !node->renewed) {
+    if (node->store != NULL && node->cluster_runs && !node->damaged && !node->renewed &&
+        !store_is_under_repair(node->store)) {
         struct diag diag = {0};
         STATUS_IGNORED(upkeep_checkpoint(node, &diag)); /* logged; the log has it all */
     }
@@ -475,6 +490,7 @@ node_free(struct node *node)
     }
     logins_deinit(&node->logins);
     state_hashes_deinit(&node->state_hashes);
+    integrity_deinit(&node->integrity);
     applied_waits_deinit(&node->applied_waits);
     if (node->cluster_runs) { /* else the log may be another server's */
         log_info(&node->log, "node", "stopped");

@@ -41,6 +41,8 @@ void node_reload(struct node *node);
 enum node_end { NODE_STOPS, NODE_DAMAGED, NODE_RENEWED, NODE_RESTARTS };
 enum node_end node_wait(struct node *node);
 const struct diag *node_fault(const struct node *node); /* why it was NODE_DAMAGED */
+/* After NODE_DAMAGED: it is a bad page, which the node repairs when it is opened anew. */
+bool node_wants_repair(struct node *node);
 /* Before the process of a damaged node ends: statements in work get their answer (the one that
  * met the damage says which), all clients 57P01. Takes a fifth of a second at most. */
 void node_leave_clients(struct node *node);

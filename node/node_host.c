@@ -10,10 +10,24 @@
 
 /* ---- for cluster ---- */
 
+/* The hash is not noted: it is that of tables which lack rows. */
+static enum status
+apply_under_repair(struct node *node, uint64_t index, uint64_t term, struct slice bytes,
+                   struct diag *diag)
+{
+    TRY(repair_admit_entry(node, index, diag));
+    TRY(store_apply(node->store, index, term, bytes, diag));
+    atomic_store(&node->integrity.applied, index);
+    return STATUS_OK;
+}
+
 static enum status
 apply(void *arg, uint64_t index, uint64_t term, struct slice bytes, struct diag *diag)
 {
     struct node *node = arg;
+    if (UNLIKELY(node->integrity.note.pending)) {
+        return apply_under_repair(node, index, term, bytes, diag);
+    }
     TRY(store_apply(node->store, index, term, bytes, diag));
     atomic_fetch_add_explicit(&node->upkeep.log_bytes, bytes.size, memory_order_relaxed);
     uint64_t at = 0;
@@ -65,12 +79,20 @@ leadership(void *arg, uint64_t term, bool leader)
     }
 }
 
+static bool
+will_repair(void *arg, const struct diag *diag)
+{
+    struct node *node = arg;
+    return pages_met_bad_page(store_pages(node->store)) && repair_request(node, diag->message);
+}
+
 static void
 damaged(void *arg, const struct diag *diag)
 {
     struct node *node = arg;
     log_error(&node->log, "node", "%s: %s %s",
-              diag->status == STATUS_LIMIT || diag->status == STATUS_UNSUPPORTED
+              node_wants_repair(node) ? "has a bad page, begins anew to repair it"
+              : diag->status == STATUS_LIMIT || diag->status == STATUS_UNSUPPORTED
                   ? "cannot go on, ends"
                   : "damaged, stops serving",
               diag->message, diag->detail);
@@ -94,8 +116,11 @@ node_store_damaged(void *arg, const struct diag *diag)
     }
 }
 
-const struct apply_ops node_apply_ops = {
-    .apply = apply, .applied = applied, .leadership = leadership, .damaged = damaged};
+const struct apply_ops node_apply_ops = {.apply = apply,
+                                         .applied = applied,
+                                         .leadership = leadership,
+                                         .will_repair = will_repair,
+                                         .damaged = damaged};
 
 /* ---- for sql ---- */
 

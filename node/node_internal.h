@@ -12,6 +12,7 @@
 #include "node/auth/login.h"
 #include "node/client/clients.h"
 #include "node/hold.h"
+#include "node/integrity/integrity.h"
 #include "node/lane.h"
 #include "node/node.h"
 #include "node/settings.h"
@@ -27,13 +28,24 @@ struct applied_waits {
     struct list waiting; /* guarded by mu: struct applied_wait */
 };
 
-enum upkeep_duty { UPKEEP_WATCH, UPKEEP_CHECKPOINT, UPKEEP_VACUUM, UPKEEP_FILL, UPKEEP_DUTIES };
+enum upkeep_duty {
+    UPKEEP_WATCH,
+    UPKEEP_CHECKPOINT,
+    UPKEEP_VACUUM,
+    UPKEEP_FILL,
+    UPKEEP_SCRUB,
+    UPKEEP_HASHES,
+    UPKEEP_ROWS,
+    UPKEEP_REPAIR,
+    UPKEEP_DUTIES
+};
 
 struct upkeep {
     struct mutex mu; /* LEAF */
     bool stopping;   /* guarded by mu */
     struct upkeep_worker {
         struct thread thread;
+        bool started;
         struct cond changed;
         bool called;          /* guarded by mu: its next turn is due at once */
         struct waiter waiter; /* cancelled when the node stops */
@@ -71,6 +83,7 @@ struct node {
     struct hold hold;
     struct applied_waits applied_waits;
     struct state_hashes state_hashes;
+    struct integrity integrity;
     struct upkeep upkeep;
     struct rest *rest;
     struct history *history;
@@ -145,6 +158,9 @@ const char *node_member_health(struct node *node, const struct cluster_state *cl
 /* ---- upkeep.c: checkpoints, vacuum, bootstrap of the catalogs ---- */
 MUST_CHECK enum status upkeep_start(struct node *node, struct diag *diag);
 void upkeep_stop(struct node *node);
+/* A duty's thread waits until it is called, for `wait_ns` at most. False: the node stops. */
+bool upkeep_next_turn(struct node *node, enum upkeep_duty duty, int64_t wait_ns);
+void upkeep_call(struct node *node, enum upkeep_duty duty); /* its next turn is due at once */
 void upkeep_want_bootstrap(struct node *node);
 void upkeep_want_fill(struct node *node); /* the log brought an index of a large table */
 MUST_CHECK enum status upkeep_checkpoint(struct node *node, struct diag *diag);

@@ -55,6 +55,8 @@ static bool
 may_change(const struct key *key)
 {
     return strcmp(key->name, "authentication_timeout_ms") == 0 ||
+           strcmp(key->name, "scrub_interval_s") == 0 ||
+           strcmp(key->name, "scrub_rate_mb") == 0 ||
            strcmp(key->name, "checkpoint_interval_ms") == 0 ||
            strcmp(key->name, "checkpoint_rate_mb") == 0;
 }

@@ -75,6 +75,11 @@ check_target(struct node *node, const struct switchover_request *request, struct
     if (!target->connected) {
         return refuse(diag, request->to, "cannot be reached");
     }
+    if ((target->trouble & TROUBLE_UNSOUND) != 0) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+                         "node \"%s\" must not lead: %s", request->to,
+                         integrity_alarm(target->trouble));
+    }
     if (is_older(target) && !request->allows_older) {
         refuse(diag, request->to, "runs an older version than the primary");
         diag_detail(diag, "It runs %s, and the primary %s.", target->version,

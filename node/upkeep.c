@@ -1,6 +1,7 @@
 /* upkeep.c: the node's background threads. Checkpoints (with the catalogs of a new cluster),
  * vacuum and the filling of indexes may each take long, and have a thread each. A fourth one
  * watches the disk, silent members and free memory, which must not wait for any of those.
+ * The duties of node/integrity/ have threads here, too.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "node/certificate.h"
@@ -70,9 +71,10 @@ upkeep_pin_checkpoint(struct node *node, const char *name, struct pin_info *pin_
     return status;
 }
 
-static void
-call_worker(struct upkeep *upkeep, enum upkeep_duty duty)
+void
+upkeep_call(struct node *node, enum upkeep_duty duty)
 {
+    struct upkeep *upkeep = &node->upkeep;
     mutex_lock(&upkeep->mu);
     upkeep->workers[duty].called = true;
     cond_signal(&upkeep->workers[duty].changed);
@@ -83,7 +85,7 @@ void
 upkeep_want_bootstrap(struct node *node)
 {
     atomic_store(&node->upkeep.bootstrap_wanted, true);
-    call_worker(&node->upkeep, UPKEEP_CHECKPOINT);
+    upkeep_call(node, UPKEEP_CHECKPOINT);
 }
 
 static bool
@@ -160,9 +162,8 @@ bootstrap(struct node *node, struct waiter *waiter)
     return status == STATUS_OK;
 }
 
-/* Waits until the worker is called, for `wait_ns` at most. False: the node stops. */
-static bool
-next_turn(struct node *node, enum upkeep_duty duty, int64_t wait_ns)
+bool
+upkeep_next_turn(struct node *node, enum upkeep_duty duty, int64_t wait_ns)
 {
     struct upkeep *upkeep = &node->upkeep;
     struct upkeep_worker *worker = &upkeep->workers[duty];
@@ -250,8 +251,8 @@ watch_run(void *arg)
     struct silent_members silent = {0};
     struct kept_memory kept = {0};
     uint64_t listed_index = 0;
-    while (next_turn(node, UPKEEP_WATCH, disk_look(node))) {
-        call_worker(&node->upkeep, UPKEEP_CHECKPOINT); /* more often when room is short */
+    while (upkeep_next_turn(node, UPKEEP_WATCH, disk_look(node))) {
+        upkeep_call(node, UPKEEP_CHECKPOINT); /* more often when room is short */
         leave_failing_disk(node);
         operate_watch(node, &listed_index);
         relayed_look(node, &silent);
@@ -267,7 +268,7 @@ checkpoint_run(void *arg)
     struct upkeep *upkeep = &node->upkeep;
     int64_t last_ns = clock_monotonic_ns(node->env.clock);
     uint64_t writes = 0;
-    while (next_turn(node, UPKEEP_CHECKPOINT, turn_by_writes(node, &writes))) {
+    while (upkeep_next_turn(node, UPKEEP_CHECKPOINT, turn_by_writes(node, &writes))) {
         rewind_release_roots(node);
         if (atomic_exchange(&upkeep->bootstrap_wanted, false) &&
             !bootstrap(node, &upkeep->workers[UPKEEP_CHECKPOINT].waiter)) {
@@ -289,13 +290,13 @@ vacuum_run(void *arg)
     do {
         store_free_dropped(node->store);
         vacuum_where_due(node, &node->upkeep.workers[UPKEEP_VACUUM].waiter);
-    } while (next_turn(node, UPKEEP_VACUUM, turn_by_writes(node, &writes)));
+    } while (upkeep_next_turn(node, UPKEEP_VACUUM, turn_by_writes(node, &writes)));
 }
 
 void
 upkeep_want_fill(struct node *node)
 {
-    call_worker(&node->upkeep, UPKEEP_FILL);
+    upkeep_call(node, UPKEEP_FILL);
 }
 
 static void
@@ -304,7 +305,7 @@ fill_run(void *arg)
     struct node *node = arg;
     struct waiter *waiter = &node->upkeep.workers[UPKEEP_FILL].waiter;
     bool has_more = true;
-    while (next_turn(node, UPKEEP_FILL, has_more ? 0 : TURN_NS)) {
+    while (upkeep_next_turn(node, UPKEEP_FILL, has_more ? 0 : TURN_NS)) {
         struct diag diag = {0};
         enum status status = STATUS_OK;
         if (store_fill_wanted(node->store)) {
@@ -318,21 +319,30 @@ fill_run(void *arg)
     }
 }
 
-/* Of the first `count` duties. */
-static void
-stop_workers(struct upkeep *upkeep, unsigned count)
+void
+upkeep_stop(struct node *node)
 {
+    struct upkeep *upkeep = &node->upkeep;
     mutex_lock(&upkeep->mu);
     upkeep->stopping = true;
     mutex_unlock(&upkeep->mu);
-    for (unsigned i = 0; i < count; i++) {
+    for (unsigned i = 0; i < UPKEEP_DUTIES; i++) {
         waiter_cancel(&upkeep->workers[i].waiter);
-        call_worker(upkeep, (enum upkeep_duty)i);
+        upkeep_call(node, (enum upkeep_duty)i);
     }
-    for (unsigned i = 0; i < count; i++) {
-        thread_join(&upkeep->workers[i].thread);
+    for (unsigned i = 0; i < UPKEEP_DUTIES; i++) {
+        if (upkeep->workers[i].started) {
+            thread_join(&upkeep->workers[i].thread);
+        }
         waiter_deinit(&upkeep->workers[i].waiter);
     }
+}
+
+/* A node under repair runs the repair and the watch. Any other runs all but the repair. */
+static bool
+is_wanted(const struct node *node, enum upkeep_duty duty)
+{
+    return duty == UPKEEP_WATCH || (duty == UPKEEP_REPAIR) == node->integrity.note.pending;
 }
 
 enum status
@@ -344,7 +354,11 @@ upkeep_start(struct node *node, struct diag *diag)
     } duties[] = {[UPKEEP_WATCH] = {"upkeep", watch_run},
                   [UPKEEP_CHECKPOINT] = {"checkpoint", checkpoint_run},
                   [UPKEEP_VACUUM] = {"vacuum", vacuum_run},
-                  [UPKEEP_FILL] = {"index fill", fill_run}};
+                  [UPKEEP_FILL] = {"index fill", fill_run},
+                  [UPKEEP_SCRUB] = {"scrub", scrub_run},
+                  [UPKEEP_HASHES] = {"hash watch", hash_watch_run},
+                  [UPKEEP_ROWS] = {"rows out", rows_serve_run},
+                  [UPKEEP_REPAIR] = {"repair", repair_run}};
     struct upkeep *upkeep = &node->upkeep;
     mutex_init(&upkeep->mu, LOCK_RANK_LEAF);
     mutex_init(&upkeep->checkpoint_mu, LOCK_RANK_CONTROL);
@@ -353,18 +367,16 @@ upkeep_start(struct node *node, struct diag *diag)
         waiter_init(&upkeep->workers[i].waiter);
     }
     for (unsigned i = 0; i < UPKEEP_DUTIES; i++) {
+        if (!is_wanted(node, (enum upkeep_duty)i)) {
+            continue;
+        }
         enum status status = thread_start(&upkeep->workers[i].thread, THREAD_BACKGROUND,
                                           duties[i].name, duties[i].run, node, diag);
         if (status != STATUS_OK) {
-            stop_workers(upkeep, i);
+            upkeep_stop(node);
             return status;
         }
+        upkeep->workers[i].started = true;
     }
     return STATUS_OK;
-}
-
-void
-upkeep_stop(struct node *node)
-{
-    stop_workers(&node->upkeep, UPKEEP_DUTIES);
 }

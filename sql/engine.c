@@ -77,6 +77,9 @@ sql_engine_ready(struct sql_engine *engine)
     if (atomic_load_explicit(&engine->ready, memory_order_acquire)) {
         return true;
     }
+    if (store_is_under_repair(engine->options.store)) {
+        return false;
+    }
     /* The bootstrap makes all catalogs in one transaction: one of them tells for all. */
     struct object_size size;
     struct diag ignored;

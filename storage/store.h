@@ -35,6 +35,7 @@ struct store_options {
     void *damage_arg;
     /* Of indexes that compute their keys; NULL: such indexes cannot be had here. */
     const struct key_program_ops *key_programs;
+    bool for_repair; /* see repair/repair.h */
 };
 
 MUST_CHECK enum status store_open(const struct store_options *options, struct store **store_out,
@@ -157,6 +158,15 @@ uint64_t store_catalog_csn(struct store *store);
 void store_state_hash(struct store *store, uint64_t *index_out, struct hash128 *hash_out);
 void store_stats(struct store *store, struct pages_stats *stats_out);
 bool store_damaged(struct store *store);
+bool store_is_under_repair(const struct store *store); /* as it was opened */
+/* What a space holds, and so who could replace a page of it. */
+enum space_use {
+    SPACE_UNUSED,
+    SPACE_DERIVED,  /* an index, row map or map of free space: this node */
+    SPACE_OF_ROWS,  /* a heap: another node */
+    SPACE_OF_STORE, /* outcomes of transactions, or a byte string of the root: nobody */
+};
+enum space_use store_space_use(struct store *store, struct space_id space);
 /* Room for what a statement cannot keep in memory. */
 struct temp_files *store_temp_files(struct store *store);
 /* For pinned roots: page/pins.h, page/pages_copy.h. */

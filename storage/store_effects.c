@@ -71,13 +71,13 @@ apply_row(struct store *store, const struct effect *effect, struct diag *diag)
     if (effect->kind != EFFECT_DELETE) {
         change = row_hash(effect->object, effect->row, effect->bytes);
     }
-    if (effect->kind != EFFECT_INSERT) {
-        struct slice old = buf_slice(&a->old);
+    struct slice old = buf_slice(&a->old);
+    if (old.size > 0) { /* no tuple is empty */
         change = hash128_subtract(change, row_hash(effect->object, effect->row, old));
     } else {
         raise_row_mark(body, effect->row);
     }
-    int64_t rows = effect->kind == EFFECT_INSERT ? 1 : effect->kind == EFFECT_DELETE ? -1 : 0;
+    int64_t rows = (effect->kind != EFFECT_DELETE) - (old.size > 0);
     add_delta(a->into, body, change, rows);
     return STATUS_OK;
 }
@@ -114,16 +114,20 @@ apply_pieces_end(struct store *store, const struct effect *effect, struct diag *
 {
     struct apply_scratch *a = store->apply;
     struct hash128 gone = {0};
+    int64_t count = 0;
     for (uint64_t i = 0; i < effect->number; i++) {
         struct effect end = {
             .kind = EFFECT_DELETE, .object = effect->object, .row = {effect->row.v + i}};
         TRY(table_apply_piece(store, a->into->xid, &end, &a->old, diag));
-        gone = hash128_add(gone, piece_hash(end.object, end.row, buf_slice(&a->old)));
+        if (a->old.size > 0) { /* else a table under repair lacks the piece */
+            gone = hash128_add(gone, piece_hash(end.object, end.row, buf_slice(&a->old)));
+            count++;
+        }
     }
     const struct table_view *view = objects_table_apply(store, a->into->xid, effect->object);
     if (effect->number > 0) {
         add_delta(a->into, body_pieces(view->table->body),
-                  hash128_subtract((struct hash128){0}, gone), -(int64_t)effect->number);
+                  hash128_subtract((struct hash128){0}, gone), -count);
     }
     return STATUS_OK;
 }

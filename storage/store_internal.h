@@ -119,6 +119,12 @@ struct csn store_horizon(struct store *store);
 /* Latches the node as damaged: divergence, corruption. */
 enum status store_damage(struct store *store, enum status status, struct diag *diag);
 
+/* 57P03 in a store that was opened for a repair. */
+MUST_CHECK enum status store__refuse_under_repair(const struct store *store, struct diag *diag);
+/* store_checkpoint() without that refusal; no other one runs. */
+MUST_CHECK enum status
+store__checkpoint(struct store *store, struct checkpoint_result *result_out, struct diag *diag);
+
 /* Cuts the table of xids where no page and no reader can need it. Before each checkpoint. */
 void store__forget_xids(struct store *store);
 

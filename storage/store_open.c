@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/vfs.h"
+#include "storage/page/spaces.h"
 #include "storage/store_apply.h"
 #include "storage/txn/txn_internal.h"
 
@@ -92,6 +93,29 @@ match_owner(void *arg, struct generation *g)
     }
 }
 
+static bool
+holds_xids(const struct store *store, struct space_id space)
+{
+    return store->xids.has_space && store->xids.space.v == space.v;
+}
+
+enum space_use
+store_space_use(struct store *store, struct space_id space)
+{
+    struct owner_search search = {.space = space};
+    mutex_lock(&store->objects.mu);
+    objects__foreach(store, match_owner, &search);
+    enum space_use use = SPACE_UNUSED;
+    if (search.owner != NULL) {
+        bool is_heap = search.owner->kind == OBJECT_TABLE && search.body->heap.v == space.v;
+        use = is_heap ? SPACE_OF_ROWS : SPACE_DERIVED;
+    } else if (holds_xids(store, space) || space_is_hidden(space.v)) {
+        use = SPACE_OF_STORE;
+    }
+    mutex_unlock(&store->objects.mu);
+    return use;
+}
+
 static void
 describe_space(void *arg, struct space_id space, char *text, size_t size)
 {
@@ -101,8 +125,8 @@ describe_space(void *arg, struct space_id space, char *text, size_t size)
     objects__foreach(store, match_owner, &search);
     const struct generation *owner = search.owner;
     if (owner == NULL) {
-        bool xids = store->xids.has_space && store->xids.space.v == space.v;
-        snprintf(text, size, "%s", xids ? "transactions' outcomes" : "of no object");
+        snprintf(text, size, "%s",
+                 holds_xids(store, space) ? "transactions' outcomes" : "of no object");
     } else if (owner->kind == OBJECT_INDEX) {
         snprintf(text, size, "index %u of table %u", owner->id.v, owner->table.v);
     } else {
@@ -266,8 +290,8 @@ encode_outcomes(struct store *store)
     }
 }
 
-static enum status
-checkpoint(struct store *store, struct checkpoint_result *result_out, struct diag *diag)
+enum status
+store__checkpoint(struct store *store, struct checkpoint_result *result_out, struct diag *diag)
 {
     if (atomic_load(&store->damaged)) {
         return diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
@@ -287,11 +311,12 @@ enum status
 store_checkpoint(struct store *store, struct checkpoint_result *result_out, struct diag *diag)
 {
     *result_out = (struct checkpoint_result){0};
+    TRY(store__refuse_under_repair(store, diag));
     if (atomic_exchange(&store->checkpoint_running, true)) {
         return diag_fail(diag, STATUS_AGAIN, SQLSTATE_OBJECT_IN_USE,
                          "a checkpoint is being taken already");
     }
-    enum status status = checkpoint(store, result_out, diag);
+    enum status status = store__checkpoint(store, result_out, diag);
     atomic_store(&store->checkpoint_running, false);
     return status;
 }

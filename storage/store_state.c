@@ -151,6 +151,21 @@ store_damaged(struct store *store)
     return atomic_load(&store->damaged) || pages_damaged(store->pages);
 }
 
+bool
+store_is_under_repair(const struct store *store)
+{
+    return store->options.for_repair;
+}
+
+enum status
+store__refuse_under_repair(const struct store *store, struct diag *diag)
+{
+    return LIKELY(!store->options.for_repair)
+               ? STATUS_OK
+               : diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
+                           "this node is repairing its pages");
+}
+
 /* ---- checks ---- */
 
 struct hash_sum {
@@ -179,7 +194,7 @@ hashes_add_up(struct store *store, struct diag *diag)
     mutex_lock(&store->objects.mu);
     mutex_lock(&store->state_mu);
     objects__foreach(store, add_hash, &all);
-    bool ok = all.sum.low == store->hash.low && all.sum.high == store->hash.high;
+    bool ok = hash128_equal(all.sum, store->hash);
     mutex_unlock(&store->state_mu);
     mutex_unlock(&store->objects.mu);
     if (!ok) {

@@ -55,6 +55,19 @@ remedy(const struct member_state *row, int64_t now_ns, struct arena *arena)
         return arena_printf(
             arena, "start %s, or run `rusty-db-cluster replace %s` if it is lost", name, name);
     }
+    if ((row->trouble & TROUBLE_HASH_DIFFERS) != 0) {
+        return arena_printf(arena,
+                            "the rows of %s differ from the majority's, so run "
+                            "`rusty-db-cluster resync %s --force`",
+                            name, name);
+    }
+    if ((row->trouble & TROUBLE_HASH_DISPUTED) != 0) {
+        return "state hashes differ and no majority decides, so compare the nodes in "
+               "v$state_hash";
+    }
+    if ((row->trouble & TROUBLE_REPAIR) != 0) {
+        return arena_printf(arena, "wait until %s has repaired its pages", name);
+    }
     if ((row->trouble & TROUBLE_DISK) != 0) {
         return arena_printf(arena, "make room on the disk of %s", name);
     }

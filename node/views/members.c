@@ -39,12 +39,13 @@ look_at(struct node *node, const struct cluster_state *cluster, unsigned member_
 static const char *
 health(const struct view_of_member *view, const struct cluster_state *cluster)
 {
-    if (!view->heard || view->state->expelled || (view->state->self && cluster->damaged)) {
+    bool differs = (view->state->trouble & TROUBLE_HASH_DIFFERS) != 0;
+    if (!view->heard || view->state->expelled || differs ||
+        (view->state->self && cluster->damaged)) {
         return "unhealthy";
     }
     bool lags = view->lag_seconds > LAGGING_SECONDS;
-    bool hampered =
-        (view->state->trouble & (TROUBLE_DISK | TROUBLE_APPLY | TROUBLE_STOPPING)) != 0;
+    bool hampered = view->state->trouble != 0;
     return lags || hampered || cluster->leader_id == 0 ? "degraded" : "healthy";
 }
 
@@ -129,6 +130,7 @@ fill_cluster_node(struct view_writer *out, const struct view_of_member *view,
     view_put_text(out, state->cluster_version == 0 ? NULL : version.text);
     view_put(out,
              (struct value){.is_null = state->page_format == 0, .i64 = state->page_format});
+    view_put_text(out, integrity_alarm(state->trouble));
 }
 
 static enum status
@@ -142,7 +144,7 @@ const struct view_definition cluster_nodes_view = {
         "node_name text, version text, status text, node_id text, role text, last_heartbeat "
         "timestamptz, replication_lag_seconds float8, membership text, sql_port int8, "
         "log_position int8, applied_position int8, api_port int8, host text, cluster_id text, "
-        "site text, peer_port int8, cluster_version text, page_format int8",
+        "site text, peer_port int8, cluster_version text, page_format int8, alarm text",
     .rows = cluster_nodes_rows,
 };
 

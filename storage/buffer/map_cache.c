@@ -37,10 +37,26 @@ find_frame(struct pages *pages, struct page_ref ref)
     return NULL;
 }
 
+const uint8_t *
+pages__rebuilt_map(const struct pages *pages, struct page_ref ref)
+{
+    for (size_t i = 0; i < pages->rebuilt.count; i++) {
+        if (pages->rebuilt.list[i].ref.slot == ref.slot) {
+            return pages->rebuilt.list[i].image;
+        }
+    }
+    return NULL;
+}
+
 static enum status
 read_from_disk(struct pages *pages, struct page_identity identity, struct page_ref ref,
                uint8_t *image, struct diag *diag)
 {
+    const uint8_t *rebuilt = pages__rebuilt_map(pages, ref);
+    if (rebuilt != NULL) {
+        memcpy(image, rebuilt, pages->page_size);
+        return STATUS_OK;
+    }
     atomic_fetch_add(&pages->read_count, 1);
     TRY(slots_read(&pages->slots, ref.slot, image, diag));
     return page_verify(image, pages->page_size, identity, ref.sum, diag);

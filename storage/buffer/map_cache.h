@@ -19,4 +19,6 @@ MUST_CHECK enum status pages__find(struct pages *pages, uint32_t space, uint32_t
 /* A whole map page, from the pool or from disk. Does not bring it to the pool. */
 MUST_CHECK enum status pages__read_map(struct pages *pages, struct page_identity identity,
                                        struct page_ref ref, uint8_t *image, struct diag *diag);
+/* What a repair has put in the place of a bad map page; NULL: nothing. */
+const uint8_t *pages__rebuilt_map(const struct pages *pages, struct page_ref ref);
 void pages__map_written(struct pages *pages, uint32_t slot, const uint8_t *image);

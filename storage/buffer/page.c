@@ -259,7 +259,7 @@ bring_page(struct pages *pages, uint64_t key, bool scan, struct page **page_out,
     pool_loaded(&pages->pool, page, status == STATUS_OK);
     if (status != STATUS_OK) {
         pool_unpin(page);
-        return pages__note(pages, status, diag);
+        return pages__note_read(pages, status, diag);
     }
     *page_out = page;
     return STATUS_OK;

@@ -41,11 +41,23 @@ struct staging { /* memory for one batch on its way to disk */
     _Alignas(64) uint8_t data[];
 };
 
+/* What a repair has rebuilt of the newest root (checkpoint/survey.c); until the next root. */
+struct rebuilt_maps {
+    struct rebuilt_map {
+        struct page_identity identity;
+        struct page_ref ref; /* of the bad page that `image` stands for */
+        uint8_t *image;
+    } * list;
+    size_t count;
+    struct buf unclaimed; /* bit = slot: the root's bitmap has it, but no map does */
+};
+
 struct pages {
     struct env *env;
     char *dir;
     uint32_t page_size;
     atomic_bool damaged;
+    atomic_bool met_bad_page;     /* that is the damage; set before `damaged` */
     struct pages_options options; /* its functions; dir is not kept here */
     struct mutex run_mu;          /* guards running */
     struct cond run_over;         /* running became false */
@@ -77,10 +89,13 @@ struct pages {
     struct buf meta_spare;  /* memory for the next cut's meta bytes */
     struct buf root_meta;   /* until pages_root_forget() */
     uint64_t newest_pin_id; /* given out since the start */
+    struct rebuilt_maps rebuilt;
 };
 
 /* Latches damage for STATUS_IO and STATUS_CORRUPT; returns `status`. */
 enum status pages__note(struct pages *pages, enum status status, struct diag *diag);
+/* The same for the status of a read. */
+enum status pages__note_read(struct pages *pages, enum status status, struct diag *diag);
 MUST_CHECK enum status pages__refuse_damaged(struct pages *pages, struct diag *diag);
 
 /* Of each page of `list` (pinned; unpins all) the image that was set aside, else the content if

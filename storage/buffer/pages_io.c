@@ -13,9 +13,29 @@
 #include <stdlib.h>
 #include <string.h>
 
+static void
+note_bad_page(struct pages *pages)
+{
+    if (!atomic_load(&pages->damaged)) {
+        atomic_store(&pages->met_bad_page, true);
+    }
+}
+
+enum status
+pages__note_read(struct pages *pages, enum status status, struct diag *diag)
+{
+    if (status == STATUS_IO) {
+        note_bad_page(pages);
+    }
+    return pages__note(pages, status, diag);
+}
+
 enum status
 pages__note(struct pages *pages, enum status status, struct diag *diag)
 {
+    if (status == STATUS_CORRUPT) { /* only a read fails so */
+        note_bad_page(pages);
+    }
     if ((status != STATUS_IO && status != STATUS_CORRUPT) ||
         atomic_exchange(&pages->damaged, true)) {
         return status;

@@ -233,6 +233,7 @@ prepare_root(struct pages *pages, struct cut *cut, struct root_record *record,
 {
     struct owners *owners = &pages->owners;
     owners_begin(owners);
+    survey__retire_unclaimed(pages);
     TRY(write_pages(pages, cut->epoch, diag));
     TRY(write_maps(pages, cut, diag));
     *record = (struct root_record){
@@ -286,6 +287,7 @@ publish_root(struct pages *pages, struct cut *cut, const struct root_record *rec
     pages->bitmap.root = cut->bitmap_root;
     atomic_store(&pages->cut_epoch, 0);
     spaces_cut_done(&pages->spaces);
+    survey__forget(pages);
     owners_done(&pages->owners); /* behind it: nobody looks for a page in the older maps */
     atomic_fetch_add(&pages->checkpoint_count, 1);
     return STATUS_OK;

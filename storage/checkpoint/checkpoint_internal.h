@@ -44,6 +44,11 @@ MUST_CHECK enum status pins__open(struct pages *pages, struct diag *diag);
 MUST_CHECK enum status pins__record(struct pages *pages, uint64_t id,
                                     struct root_record *record_out, struct diag *diag);
 
+/* ---- survey.c ---- */
+/* Slots below a bad map page whose own pages were bad, too: the next root gives them up. */
+void survey__retire_unclaimed(struct pages *pages);
+void survey__forget(struct pages *pages); /* the root that was surveyed is gone */
+
 /* ---- walk.c ---- */
 /* `wanted` says whether to enter a page; those of the directory always are. Pages without a
  * slot come only with `zeros`. */

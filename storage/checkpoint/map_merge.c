@@ -83,7 +83,8 @@ read_old(struct merge *merge, unsigned level, uint32_t number, struct page_ref r
                        entries_of(merge, merge->old.page_count, level, number), ref);
     } else {
         struct page_identity identity = identity_of(merge, level, number);
-        TRY(pages__note(pages, pages__read_map(pages, identity, ref, page->image, diag), diag));
+        TRY(pages__note_read(pages, pages__read_map(pages, identity, ref, page->image, diag),
+                             diag));
     }
     page->known = true;
     page->number = number;

@@ -192,6 +192,7 @@ pages_close(struct pages *pages)
         free(staging);
         staging = next;
     }
+    survey__forget(pages);
     root_close(&pages->root);
     pool_deinit(&pages->pool);
     owners_deinit(&pages->owners);
@@ -220,6 +221,12 @@ bool
 pages_damaged(const struct pages *pages)
 {
     return atomic_load(&pages->damaged);
+}
+
+bool
+pages_met_bad_page(const struct pages *pages)
+{
+    return atomic_load(&pages->met_bad_page);
 }
 
 void

@@ -75,7 +75,9 @@ find_old(struct applying *a, struct xid xid, struct buf *old_out, struct diag *d
         return alive ? divergence(a, diag, "an insert finds a live row") : STATUS_OK;
     }
     if (!alive) {
-        return divergence(a, diag, "the target of an update or delete is missing");
+        return a->heap.body->lacks_rows
+                   ? STATUS_OK
+                   : divergence(a, diag, "the target of an update or delete is missing");
     }
     buf_append(old_out, a->walk.version.tuple.data, a->walk.version.tuple.size);
     return STATUS_OK;
@@ -182,9 +184,11 @@ apply_row(struct applying *a, struct xid xid, struct buf *old_out, struct diag *
 {
     TRY(find_old(a, xid, old_out, diag));
     if (a->effect->kind == EFFECT_DELETE) {
-        gate_enter(a->heap.pages);
-        mark_old(a, xid);
-        gate_leave(a->heap.pages);
+        if (a->has_old) {
+            gate_enter(a->heap.pages);
+            mark_old(a, xid);
+            gate_leave(a->heap.pages);
+        }
         return STATUS_OK;
     }
     if (a->heap.definition != NULL) { /* else it is a piece */
@@ -289,6 +293,10 @@ table_apply_index_build(struct store *store, struct xid xid,
         return diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
                          "this node differs from the log: index %u or its table %u is missing",
                          definition->index.v, definition->table.v);
+    }
+    if (body_lacks_rows(view->table->body)) {
+        atomic_store(&index->index_state, INDEX_INVALID); /* store_repair_finish() builds it */
+        return STATUS_OK;
     }
     struct heap heap = heap_of(store, view->table);
     if (is_left_to_fill(&heap)) {

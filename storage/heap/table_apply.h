@@ -19,7 +19,8 @@
 #include "storage/heap/table.h"
 
 /* EFFECT_INSERT, UPDATE or DELETE of a row. `old_out` (not NULL) is cleared, then holds the
- * tuple superseded as this node stored it: subtract its hash. For INSERT it stays empty. The
+ * tuple superseded as this node stored it: subtract its hash. It stays empty for INSERT and for
+ * a row that a table under repair lacks: an UPDATE then inserts, a DELETE does nothing. The
  * caller knows `xid` is its own; versions of it count as live. */
 MUST_CHECK enum status table_apply_row(struct store *store, struct xid xid,
                                        const struct effect *effect, struct buf *old_out,

@@ -55,6 +55,9 @@ void pages_root_forget(struct pages *pages);
 void pages_close(struct pages *pages);
 uint32_t pages_page_size(const struct pages *pages);
 bool pages_damaged(const struct pages *pages);
+/* The damage is a page that could not be read or verified, and no failed write or sync: all
+ * that was durable still is. */
+bool pages_met_bad_page(const struct pages *pages);
 
 /* ---- the gate: writers and apply hold it shared, a cut closes it for an instant ---- */
 void gate_enter(struct pages *pages);

@@ -39,6 +39,7 @@ struct body {
     enum object_kind kind;
     bool is_catalog;            /* a change to it moves store_catalog_csn() */
     bool is_temporary;          /* no log, no hash and no checkpoint has it */
+    bool lacks_rows;            /* only during a repair: apply may miss its targets */
     unsigned reference_count;   /* generations; under the directory's mutex */
     struct space_id heap;       /* a table's versions, or an index's tree */
     struct space_id row_map;    /* tables only */
@@ -83,6 +84,12 @@ static inline struct body *
 body_pieces(const struct body *body)
 {
     return atomic_load_explicit(&body->pieces, memory_order_acquire);
+}
+/* Of a table: its rows, or the pieces of its long values. */
+static inline bool
+body_lacks_rows(const struct body *body)
+{
+    return body->lacks_rows || (body_pieces(body) != NULL && body_pieces(body)->lacks_rows);
 }
 static inline void
 body_add_pending(struct body *body, int64_t rows)

@@ -73,6 +73,7 @@ txn_begin(struct store *store, const struct txn_options *options, struct txn **t
         return diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
                          "this node found its data damaged and serves none of it");
     }
+    TRY(store__refuse_under_repair(store, diag));
     mutex_lock(&store->txns.mu);
     struct txn *txn = store->txns.free;
     if (txn != NULL) {

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# damage_test.sh: a flipped byte in a data file, in the log, in a copy of the root. Damage is found,
+# damage_test.sh: damage beyond repair in a data file, in the log, in a copy of the root. It is found,
 # named with its place, never served; the node stops and stays stopped; the others go on.
 source "$(dirname "$0")/lib.sh"
 
@@ -28,17 +28,18 @@ refuses() {
 
 up 3
 must "$P" "CREATE TABLE t (id int PRIMARY KEY, what text);
-    INSERT INTO t SELECT g, 'row number ' || g FROM generate_series(1, 20000) g"
+    INSERT INTO t SELECT g, CASE g WHEN 5 THEN 'forge behind this: 12345' ELSE 'row number ' || g END FROM generate_series(1, 20000) g"
 wait_for 20 all_healthy
 primary=$(primary_name)
 read -r first second <<<"$(node_names | grep -vx "$primary" | paste -sd' ')"
 others() { must "$(port_of "$primary")" "INSERT INTO t VALUES ($1, 'written by the others')"; }
 
-say "a byte of a heap page of what becomes the primary"
+say "a byte of a heap page of what becomes the primary; a second row is wrong, so the repair fails its proof"
 port=$(port_of "$first")
 must "$port" "CHECKPOINT"
 cluster local stop "$first" --dir "$DIR" >/dev/null || fail "local stop"
 flip "$DIR/$first/data/pages/slots.0000" 'row number 10000' || fail "the row is not in the slot file"
+python3 "$ROOT/tests/cluster/spoil.py" "$DIR/$first" forge 'forge behind this: ' || fail "forging a row"
 cluster local start "$first" --dir "$DIR" >/dev/null || fail "local start"
 wait_for 20 answers "$port"
 wait_for 20 all_healthy
@@ -55,7 +56,7 @@ second=$(node_names | grep -vx -e "$primary" -e "$first")
 others 30001
 
 say "it does not come back"
-refuses "$first" 'this data directory was found damaged: page'
+refuses "$first" 'this data directory was found damaged: the pages cannot be repaired: the rows do not add up'
 
 say "one copy of the root, then both"
 cluster local stop "$second" --dir "$DIR" >/dev/null || fail "local stop"

@@ -64,8 +64,10 @@ node_damaged(void *arg, const struct diag *diag)
     cond_broadcast(&node->changed);
 }
 
-static const struct apply_ops apply_table = {node_apply, node_applied, node_leadership,
-                                             node_damaged};
+static const struct apply_ops apply_table = {.apply = node_apply,
+                                             .applied = node_applied,
+                                             .leadership = node_leadership,
+                                             .damaged = node_damaged};
 
 static uint64_t
 node_checkpoint(void *arg)

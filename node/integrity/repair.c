@@ -1,0 +1,256 @@
+/* repair.c: the run of a node that repairs its pages.
+ *
+ *   bad page --> repair_request() --> the node is opened anew, note.pending
+ *     --> local steps at the checkpoint's position K          (apply is held at K)
+ *     --> if rows are lacking: a member keeps its rows of L   (apply goes on to L, and is held)
+ *         --> they are fetched, and the state hash at L is the proof
+ *     --> indexes, checkpoint --> the note is cleared --> the node is opened anew
+ *
+ * Such a run votes and keeps the log, but serves no client and does not lead. A crash at any
+ * step leaves the note, and the next run begins again.
+ *
+ * data/raft/repair: u8 pending | u32 recent_count | u64 recent_us | u64 noted_us | reason.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "storage/repair/repair.h"
+#include "base/errors.h"
+#include "cluster/log/durable_file.h"
+#include "node/node_internal.h"
+#include "node/operate/history.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#define NOTE_NAME "repair"
+#define NOTE_MAGIC "RDBREPR1"
+#define RECENT_US ((int64_t)3600 * 1000 * 1000)
+#define RECENT_REPAIRS_MAX 10U /* more within RECENT_US: the disk is failing */
+#define NS_PER_S ((int64_t)1000 * 1000 * 1000)
+#define POLL_NS (NS_PER_S / 100)
+#define RETRY_NS (NS_PER_S / 5)
+#define TRIES_PER_WARNING 50U
+#define POLLS_PER_SIGN_OF_LIFE 100U
+
+/* ---- the note ---- */
+
+static enum status
+write_note(struct node *node, const struct repair_note *note, struct diag *diag)
+{
+    struct buf bytes = BUF_EMPTY;
+    buf_u8(&bytes, note->pending);
+    buf_u32(&bytes, note->recent_count);
+    buf_u64(&bytes, (uint64_t)note->recent_us);
+    buf_u64(&bytes, (uint64_t)note->noted_us);
+    buf_append_text(&bytes, note->reason);
+    enum status status = durable_file_write(node->env.vfs, node->integrity.dir, NOTE_NAME,
+                                            NOTE_MAGIC, buf_slice(&bytes), diag);
+    buf_deinit(&bytes);
+    return status;
+}
+
+enum status
+repair_load(struct node *node, struct diag *diag)
+{
+    struct repair_note *note = &node->integrity.note;
+    struct buf bytes = BUF_EMPTY;
+    struct diag met = {0};
+    enum status status = durable_file_read(node->env.vfs, node->integrity.dir, NOTE_NAME,
+                                           NOTE_MAGIC, &bytes, &met);
+    if (status == STATUS_OK) {
+        struct reader in = reader_make(buf_slice(&bytes));
+        note->pending = read_u8(&in) != 0;
+        note->recent_count = read_u32(&in);
+        note->recent_us = (int64_t)read_u64(&in);
+        note->noted_us = (int64_t)read_u64(&in);
+        snprintf(note->reason, sizeof(note->reason), "%.*s", (int)reader_left(&in), in.next);
+    }
+    buf_deinit(&bytes);
+    return status == STATUS_OK || status == STATUS_NOT_FOUND
+               ? STATUS_OK
+               : diag_fail(diag, status, met.sqlstate, "%s", met.message);
+}
+
+bool
+repair_request(struct node *node, const char *reason)
+{
+    struct repair_note note = node->integrity.note;
+    struct diag diag = {0};
+    if (note.pending) {
+        return false;
+    }
+    note.pending = true;
+    note.noted_us = clock_wall_us(node->env.clock);
+    if (note.noted_us - note.recent_us > RECENT_US) {
+        note.recent_us = note.noted_us;
+        note.recent_count = 0;
+    }
+    if (++note.recent_count > RECENT_REPAIRS_MAX) {
+        log_error(&node->log, "repair", "no repair, after %u within an hour: replace the disk",
+                  RECENT_REPAIRS_MAX);
+        return false;
+    }
+    snprintf(note.reason, sizeof(note.reason), "%s", reason);
+    if (!atomic_exchange(&node->integrity.noted, true) &&
+        write_note(node, &note, &diag) != STATUS_OK) {
+        log_error(&node->log, "repair", "the repair cannot be noted: %s", diag.message);
+        atomic_store(&node->integrity.noted, false);
+        return false;
+    }
+    return true;
+}
+
+/* ---- apply ---- */
+
+enum status
+repair_admit_entry(struct node *node, uint64_t index, struct diag *diag)
+{
+    return index <= atomic_load(&node->integrity.apply_limit)
+               ? STATUS_OK
+               : diag_fail(diag, STATUS_LIMIT, SQLSTATE_INSUFFICIENT_RESOURCES,
+                           "this node is repairing its pages");
+}
+
+/* Returns with apply at rest at the peer's position, or on its way there. */
+static enum status
+apply_up_to_peer(struct rows_peer *peer, struct diag *diag)
+{
+    struct integrity *integrity = &peer->node->integrity;
+    struct buf ignored = BUF_EMPTY;
+    enum status status = STATUS_OK;
+    if (peer->position < atomic_load(&integrity->apply_limit)) {
+        return diag_fail(diag, STATUS_AGAIN, SQLSTATE_OBJECT_IN_USE,
+                         "member=%s has not applied as much as this node", peer->member.name);
+    }
+    atomic_store(&integrity->apply_limit, peer->position);
+    for (unsigned polls = 1;
+         status == STATUS_OK && atomic_load(&integrity->applied) < peer->position; polls++) {
+        if (!upkeep_next_turn(peer->node, UPKEEP_REPAIR, POLL_NS)) {
+            status = STATUS_CANCELLED;
+        } else if (polls % POLLS_PER_SIGN_OF_LIFE == 0) {
+            status = rows_peer_ask(peer, slice_make(NULL, 0), &ignored, diag);
+        }
+    }
+    buf_deinit(&ignored);
+    return status;
+}
+
+/* ---- rows of another member ---- */
+
+static enum status
+fetch_once(struct repair *repair, struct rows_peer *peer, struct diag *diag)
+{
+    TRY(rows_peer_open(peer, diag));
+    enum status status = apply_up_to_peer(peer, diag);
+    if (status == STATUS_OK) {
+        status = store_repair_fetch(repair, peer->hash, rows_peer_ask, peer, diag);
+    }
+    rows_peer_close(peer);
+    return status;
+}
+
+static bool
+is_only_member(struct node *node)
+{
+    struct cluster_state state;
+    cluster_state(node->cluster, &state);
+    return state.member_count == 1;
+}
+
+static enum status
+refuse_alone(const struct repair *repair, struct diag *diag)
+{
+    return diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
+                     "table %u has lost rows or long values (%" PRIu64
+                     " in all), and this node "
+                     "has no other member to fetch them from: restore a backup. The first bad "
+                     "page is %s",
+                     repair->lacking_table.v, repair->lacking_rows, repair->first_bad);
+}
+
+/* Waits for a member as long as it takes: there is no other way to the rows. */
+static enum status
+fetch_rows(struct repair *repair, struct rows_peer *peer, struct diag *diag)
+{
+    struct node *node = peer->node;
+    for (unsigned tries = 1;; tries++) {
+        if (is_only_member(node)) {
+            return refuse_alone(repair, diag);
+        }
+        enum status status = fetch_once(repair, peer, diag);
+        if (status != STATUS_AGAIN && status != STATUS_INVALID) {
+            return status;
+        }
+        if (tries % TRIES_PER_WARNING == 0) {
+            log_warning(&node->log, "repair", "waits for rows: %s", diag->message);
+        }
+        diag_clear(diag);
+        if (!upkeep_next_turn(node, UPKEEP_REPAIR, RETRY_NS)) {
+            return STATUS_CANCELLED;
+        }
+    }
+}
+
+/* ---- the run ---- */
+
+static void
+report(struct node *node, const struct repair *repair, const struct rows_peer *peer)
+{
+    const struct repair_note *note = &node->integrity.note;
+    char what[DIAG_TEXT_MAX], cost[DIAG_TEXT_MAX];
+    bool asked = peer->member.id != 0;
+    snprintf(what, sizeof(what),
+             "repaired %" PRIu64 " bad pages: %" PRIu64 " tables rewritten, %" PRIu64
+             " indexes rebuilt, %" PRIu64 " rows fetched%s%s",
+             repair->bad_pages, repair->tables_rewritten, repair->indexes_rebuilt,
+             repair->rows_fetched, asked ? " from " : "", peer->member.name);
+    snprintf(cost, sizeof(cost), "the node was out of service for a repair of %.1f s",
+             (double)(clock_wall_us(node->env.clock) - note->noted_us) / 1e6);
+    log_info(&node->log, "repair", "%s, at position %" PRIu64 "; %s", what,
+             store_applied_index(node->store), cost);
+    history_note(node, &(struct history_event){
+                           .kind = "repair",
+                           .subject = node->settings.instance_name,
+                           .position = (uint64_t)note->noted_us, /* tells repairs apart */
+                           .what = what,
+                           .reason = repair->bad_pages > 0 ? repair->first_bad : note->reason,
+                           .cost = cost,
+                           .pause_ms = -1});
+}
+
+static enum status
+repair_store(struct node *node, struct diag *diag)
+{
+    struct waiter *waiter = &node->upkeep.workers[UPKEEP_REPAIR].waiter;
+    struct repair repair = {.store = node->store, .waiter = waiter};
+    struct rows_peer peer = {.node = node, .waiter = waiter};
+    struct repair_note done = node->integrity.note;
+    atomic_store(&node->integrity.applied, store_applied_index(node->store));
+    atomic_store(&node->integrity.apply_limit, store_applied_index(node->store));
+    log_warning(&node->log, "repair", "checks all pages, and serves no client meanwhile: %s",
+                done.reason);
+    TRY(store_repair_locally(&repair, diag));
+    if (repair.lacking_table.v != 0) {
+        log_info(&node->log, "repair", "%" PRIu64 " rows are lacking, first of table %u",
+                 repair.lacking_rows, repair.lacking_table.v);
+        TRY(fetch_rows(&repair, &peer, diag));
+    }
+    TRY(store_repair_finish(&repair, diag));
+    done.pending = false;
+    TRY(write_note(node, &done, diag));
+    report(node, &repair, &peer);
+    return STATUS_OK;
+}
+
+void
+repair_run(void *arg)
+{
+    struct node *node = arg;
+    struct diag diag = {0}, failure = {0};
+    enum status status = repair_store(node, &diag);
+    if (status == STATUS_OK) {
+        node_request_renewal(node, "the repair is done");
+    } else if (status != STATUS_CANCELLED) { /* lasting, unless it is a full disk */
+        diag_fail(&failure, status, diag.sqlstate, "the pages cannot be repaired: %s",
+                  diag.message);
+        cluster_report_damage(node->cluster, &failure);
+    }
+}
