@@ -45,16 +45,19 @@ spawn(struct child child, int output, pid_t *pid_out)
 
 /* Returns what went wrong, or NULL. */
 static const char *
-wait_for_end(pid_t pid)
+wait_for_end(struct child child, pid_t pid)
 {
-    int exit_status = -1;
-    for (int ms = 0; waitpid(pid, &exit_status, WNOHANG) == 0; ms += COMMAND_POLL_MS) {
-        if (ms >= COMMAND_MS_MAX) {
+    int exit_status = -1, left_ms = child.patience_ms != 0 ? child.patience_ms : COMMAND_MS_MAX;
+    while (waitpid(pid, &exit_status, WNOHANG) == 0) {
+        if (left_ms <= 0) {
             kill(-pid, SIGKILL);
             waitpid(pid, NULL, 0);
             return "did not end in time";
         }
         thread_sleep_us(COMMAND_POLL_MS * 1000);
+        if (child.timed_while == NULL || atomic_load(child.timed_while)) {
+            left_ms -= COMMAND_POLL_MS;
+        }
     }
     return exit_status == 0 ? NULL : "failed";
 }
@@ -64,6 +67,10 @@ child_run(struct child child, int *output_out)
 {
     int ends[2];
     pid_t pid = 0;
+    if (output_out == NULL) {
+        int error = spawn(child, STDERR_FILENO, &pid);
+        return error != 0 ? strerror(error) : wait_for_end(child, pid);
+    }
     *output_out = -1;
     if (pipe2(ends, O_CLOEXEC | O_NONBLOCK) != 0) {
         return strerror(errno);
@@ -71,5 +78,5 @@ child_run(struct child child, int *output_out)
     int error = spawn(child, ends[1], &pid);
     close(ends[1]);
     *output_out = ends[0];
-    return error != 0 ? strerror(error) : wait_for_end(pid);
+    return error != 0 ? strerror(error) : wait_for_end(child, pid);
 }
