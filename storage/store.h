@@ -156,6 +156,10 @@ uint64_t store_index_changes(struct store *store);
 uint64_t store_catalog_csn(struct store *store);
 /* Sum over all tables at the applied index; both taken in one step. */
 void store_state_hash(struct store *store, uint64_t *index_out, struct hash128 *hash_out);
+/* The same of a pinned root (page/pins.h), with the time of its newest commit. */
+MUST_CHECK enum status store_pinned_state(struct store *store, uint64_t pin_id,
+                                          struct hash128 *hash_out, int64_t *commit_time_us_out,
+                                          struct diag *diag);
 void store_stats(struct store *store, struct pages_stats *stats_out);
 bool store_damaged(struct store *store);
 bool store_is_under_repair(const struct store *store); /* as it was opened */

@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/vfs.h"
+#include "storage/page/pins.h"
 #include "storage/page/spaces.h"
 #include "storage/store_apply.h"
 #include "storage/txn/txn_internal.h"
@@ -57,6 +58,21 @@ load_meta(struct store *store, struct slice meta, struct diag *diag)
     return good ? STATUS_OK
                 : diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
                             "checkpoint: bytes behind the end of its meta data");
+}
+
+enum status
+store_pinned_state(struct store *store, uint64_t pin_id, struct hash128 *hash_out,
+                   int64_t *commit_time_us_out, struct diag *diag)
+{
+    struct pin_view *view = NULL;
+    TRY(pin_view_open(store->pages, pin_id, &view, diag));
+    struct reader in = reader_make(pin_view_meta(view));
+    (void)read_u16(&in); /* version and min_reader: save_meta() of this process wrote them */
+    hash_out->low = read_u64(&in);
+    hash_out->high = read_u64(&in);
+    *commit_time_us_out = (int64_t)read_u64(&in);
+    pin_view_close(view);
+    return STATUS_OK;
 }
 
 /* ---- open and close ---- */

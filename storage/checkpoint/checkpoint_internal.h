@@ -49,6 +49,13 @@ MUST_CHECK enum status pins__record(struct pages *pages, uint64_t id,
 void survey__retire_unclaimed(struct pages *pages);
 void survey__forget(struct pages *pages); /* the root that was surveyed is gone */
 
+/* ---- pages_copy.c: the root of a directory that is filled from outside ---- */
+/* Decodes `record` for the cipher of `env`, and makes `dir` if it is missing. */
+MUST_CHECK enum status copy__open_root(struct env *env, const char *dir, struct slice record,
+                                       struct root_record *record_out, struct diag *diag);
+MUST_CHECK enum status copy__write_root(struct env *env, const char *dir,
+                                        const struct root_record *record, struct diag *diag);
+
 /* ---- walk.c ---- */
 /* `wanted` says whether to enter a page; those of the directory always are. Pages without a
  * slot come only with `zeros`. */

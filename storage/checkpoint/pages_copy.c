@@ -81,23 +81,31 @@ struct pages_copy {
 };
 
 enum status
+copy__open_root(struct env *env, const char *dir, struct slice record,
+                struct root_record *record_out, struct diag *diag)
+{
+    *record_out = (struct root_record){0};
+    if (record.size != ROOT_RECORD_BYTES) {
+        return diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
+                         "the record of a checkpoint root has %zu bytes", record.size);
+    }
+    TRY(root_record_decode(record.data, record_out, diag));
+    record_out->key_id = cipher_key_id(env->cipher);
+    return vfs_make_dir(env->vfs, dir, diag);
+}
+
+enum status
 pages_copy_open(struct env *env, const char *dir, struct slice record,
                 struct pages_copy **copy_out, struct diag *diag)
 {
     struct root_record decoded;
     *copy_out = NULL;
-    if (record.size != ROOT_RECORD_BYTES) {
-        return diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
-                         "the record of a checkpoint root has %zu bytes", record.size);
-    }
-    TRY(root_record_decode(record.data, &decoded, diag));
-    TRY(vfs_make_dir(env->vfs, dir, diag));
+    TRY(copy__open_root(env, dir, record, &decoded, diag));
     struct pages_copy *copy = calloc(1, sizeof(*copy));
     ASSERT(copy != NULL);
     copy->env = env;
     copy->dir = strdup(dir);
     copy->record = decoded;
-    copy->record.key_id = cipher_key_id(env->cipher);
     copy->image = malloc(decoded.page_size);
     ASSERT(copy->dir != NULL && copy->image != NULL);
     slots_init(&copy->slots, env, copy->dir, decoded.page_size);
@@ -211,16 +219,16 @@ pages_copy_take(struct pages_copy *copy, struct slice answer, struct diag *diag)
 }
 
 /* A root that an earlier try has left may name what is not there any more. */
-static enum status
-write_root(struct pages_copy *copy, struct diag *diag)
+enum status
+copy__write_root(struct env *env, const char *dir, const struct root_record *record,
+                 struct diag *diag)
 {
     struct root_file root;
     struct root_record before;
     bool found = false;
-    TRY(root_create(copy->env->vfs, copy->dir, copy->record.page_size, diag));
-    TRY(root_open(&root, copy->env->vfs, copy->dir, copy->record.page_size, &before, &found,
-                  diag));
-    enum status status = root_write(&root, &copy->record, diag);
+    TRY(root_create(env->vfs, dir, record->page_size, diag));
+    TRY(root_open(&root, env->vfs, dir, record->page_size, &before, &found, diag));
+    enum status status = root_write(&root, record, diag);
     root_close(&root);
     return status;
 }
@@ -231,7 +239,7 @@ pages_copy_finish(struct pages_copy *copy, struct diag *diag)
     ASSERT(copy->walk.in_spaces);
     ASSERT(copy->walk.count == 0 && copy->asked_count == 0);
     TRY(slots_sync(&copy->slots, diag));
-    return write_root(copy, diag);
+    return copy__write_root(copy->env, copy->dir, &copy->record, diag);
 }
 
 void

@@ -158,7 +158,6 @@ struct txn *txn__by_number(struct store *store, uint64_t number);
 int64_t txn__deadline(const struct txn *txn);
 
 /* ---- redo.c ---- */
-struct hash128 row_hash(struct object_id table, struct row_id row, struct slice tuple);
 void txn__delta(struct txn *txn, struct body *body, struct hash128 hash, int64_t rows);
 /* What was added at that depth or deeper is undone. Before the bodies may go (ddl_undo). */
 void txn__drop_deltas(struct txn *txn, unsigned depth);

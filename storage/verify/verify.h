@@ -16,3 +16,6 @@ MUST_CHECK bool btree_check(const struct btree *tree, uint64_t *entry_count_out,
                             struct diag *diag);
 /* All tables. */
 MUST_CHECK bool tables_check(struct store *store, struct diag *diag);
+/* The state hash as the live rows and long values give it; no stored sum is used. */
+MUST_CHECK enum status tables_hash_rows(struct store *store, struct hash128 *hash_out,
+                                        struct diag *diag);

@@ -122,11 +122,43 @@ table_check__damage__is_found(void **state)
     }
 }
 
+/* The rows give the stored hash, until one of them changes behind the store's back. */
+static void
+hash_rows__changed_byte__differs(void **state)
+{
+    UNUSED(state);
+    struct world world;
+    struct hash128 stored, of_rows;
+    struct page *page = NULL;
+    struct version version;
+    uint64_t position = 0;
+    world_open(&world, 4096, 256);
+    world_make_table(&world);
+    fill(&world);
+    store_state_hash(world.store, &position, &stored);
+    assert_int_equal(tables_hash_rows(world.store, &of_rows, NULL), STATUS_OK);
+    assert_memory_equal(&of_rows, &stored, sizeof(stored));
+    struct generation *table = objects_pin(world.store, WORLD_TABLE);
+    struct heap heap = heap_of(world.store, table);
+    assert_int_equal(page_pin(heap.pages, heap.space, (struct page_no){0}, 0, &page, NULL),
+                     STATUS_OK);
+    page_latch_exclusive(page);
+    assert_true(heap_page_read(page_data(page), heap.page_size, 0, &version));
+    page_data(page)[version.tuple.data + version.tuple.size - 1 - page_data(page)] ^= 1;
+    page_unlatch(page);
+    assert_int_equal(tables_hash_rows(world.store, &of_rows, NULL), STATUS_OK);
+    assert_memory_not_equal(&of_rows, &stored, sizeof(stored));
+    page_unpin(page);
+    generation_unpin(table);
+    world_close(&world);
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(table_check__damage__is_found),
+        cmocka_unit_test(hash_rows__changed_byte__differs),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
