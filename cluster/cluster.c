@@ -109,6 +109,7 @@ know_members(struct cluster *cluster, const struct cluster_options *options, str
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
                          "node \"%s\" is not among the founding members", options->node_name);
     }
+    TRY(cluster__prepare_restored(cluster, diag));
     enum status status =
         membership_read(cluster->env->vfs, cluster->raft_dir, &cluster->membership, diag);
     if (status == STATUS_OK || status == STATUS_NOT_FOUND) {
@@ -144,7 +145,8 @@ open_log(struct cluster *cluster, const struct cluster_options *options, struct 
                                       .dir = dir,
                                       .mark_dir = cluster->raft_dir,
                                       .segment_bytes = options->segment_bytes,
-                                      .first_index = 1,
+                                      .first_index =
+                                          cluster->is_restored ? options->applied_index : 1,
                                       .marked_type = CORE_CHANGE,
                                       .on_durable = cluster__on_durable,
                                       .on_damage = cluster__on_damage,
@@ -158,6 +160,7 @@ open_log(struct cluster *cluster, const struct cluster_options *options, struct 
         TRY(cluster->membership.index == 1 ? cluster__complete_founding(cluster, diag)
                                            : STATUS_OK);
     }
+    TRY(cluster__begin_restored_log(cluster, diag));
     TRY(check_position(cluster, diag));
     return cluster__rewind_log(cluster, diag);
 }

@@ -123,6 +123,7 @@ struct cluster {
     /* cluster loop */
     bool begun;                   /* this directory belongs to a cluster, consensus runs */
     struct formation formation;   /* until then */
+    bool is_restored;             /* it was opened with the mark of a restore */
     struct membership membership; /* as last agreed; index 0: none yet. Written under mu, too */
     struct membership
         newest; /* agreed, by the log or by another member's word: cluster_lists.c */
@@ -193,6 +194,7 @@ void cluster__list_members(struct cluster *cluster, const struct members *member
 void cluster__call_members(struct cluster *cluster);
 MUST_CHECK enum status cluster__complete_founding(struct cluster *cluster, struct diag *diag);
 /* Consensus begins, or, in a new directory, the search for others. */
+uint64_t cluster__new_cluster_id(const struct cluster *cluster, const struct members *founders);
 MUST_CHECK enum status cluster__begin_or_form(struct cluster *cluster, struct diag *diag);
 void cluster__form(struct cluster *cluster);    /* each tick until begun */
 void cluster__hang_up(struct cluster *cluster); /* on all members */
@@ -305,3 +307,11 @@ void cluster__note_state(struct cluster *cluster, uint64_t from_id,
                          const struct peer_message *message);
 struct member_state *cluster__member(struct cluster *cluster, uint64_t id);    /* mu held */
 void cluster__note_heard(struct cluster *cluster, struct member_state *state); /* mu held */
+
+/* ---- cluster_restore.c; only the third is for restored directories alone ---- */
+/* Writes term and members of the cluster to be founded. */
+MUST_CHECK enum status cluster__prepare_restored(struct cluster *cluster, struct diag *diag);
+MUST_CHECK enum status cluster__begin_restored_log(struct cluster *cluster, struct diag *diag);
+/* Are the directories of all other founders new? Logs now and then which one is not. */
+bool cluster__restored_may_begin(struct cluster *cluster);
+MUST_CHECK enum status cluster__found_restored(struct cluster *cluster, struct diag *diag);

@@ -287,13 +287,20 @@ cluster__complete_founding(struct cluster *cluster, struct diag *diag)
     return wal_write_now(cluster->wal, diag);
 }
 
-static enum status
-found(struct cluster *cluster, const struct members *members, struct diag *diag)
+uint64_t
+cluster__new_cluster_id(const struct cluster *cluster, const struct members *founders)
 {
-    uint64_t id = membership_cluster_id(members);
+    uint64_t id = membership_cluster_id(founders);
     if (cluster->env->tls != NULL) { /* see membership_public_id() */
         id = (uint64_t)tls_cluster_id(cluster->env->tls) << 32 | (uint32_t)id | 1;
     }
+    return id;
+}
+
+static enum status
+found(struct cluster *cluster, const struct members *members, struct diag *diag)
+{
+    uint64_t id = cluster__new_cluster_id(cluster, members);
     cluster->membership =
         (struct membership){.cluster_id = id, .index = 1, .members = *members};
     TRY(membership_write(cluster->env->vfs, cluster->raft_dir, &cluster->membership, diag));
@@ -307,6 +314,7 @@ found(struct cluster *cluster, const struct members *members, struct diag *diag)
 static enum status
 begin(struct cluster *cluster, struct diag *diag)
 {
+    TRY(cluster__found_restored(cluster, diag));
     cluster->begun = true;
     TRY(wal_start(cluster->wal, diag));
     return core_start(cluster->core, diag);
@@ -316,11 +324,14 @@ enum status
 cluster__begin_or_form(struct cluster *cluster, struct diag *diag)
 {
     struct members members;
+    formation_init(&cluster->formation, &cluster->founders, cluster->options.node_name,
+                   cluster->identity.id);
+    if (cluster->is_restored && !cluster__restored_may_begin(cluster)) {
+        return STATUS_OK;
+    }
     if (wal_last_index(cluster->wal) > 0 || cluster->options.applied_index > 0) {
         return begin(cluster, diag);
     }
-    formation_init(&cluster->formation, &cluster->founders, cluster->options.node_name,
-                   cluster->identity.id);
     if (!formation_decide(&cluster->formation, &members)) {
         return STATUS_OK; /* others have a say */
     }
@@ -370,6 +381,12 @@ explain_waiting(const struct cluster *cluster)
 void
 cluster__form(struct cluster *cluster)
 {
+    if (cluster->is_restored) {
+        if (cluster__restored_may_begin(cluster)) {
+            begin_now(cluster, NULL);
+        }
+        return;
+    }
     struct members members;
     struct peer_message promise = {
         .kind = PEER_PROMISE,

@@ -11,6 +11,7 @@
 #include "base/rng.h"
 #include "base/vfs.h"
 #include "cluster/log/durable_file.h"
+#include "cluster/membership/restore_mark.h"
 #include "cluster/membership/rewind.h"
 
 #include <stdio.h>
@@ -105,7 +106,9 @@ draw_id(struct env *env, const char *data_dir, const char *cluster_name, const c
 {
     bool content = false;
     TRY(look_into(env, data_dir, "wal", &content, diag));
-    TRY(look_into(env, data_dir, "pages", &content, diag));
+    if (restore_mark_read(env, data_dir) != RESTORE_COMPLETE) { /* else it promised nothing */
+        TRY(look_into(env, data_dir, "pages", &content, diag));
+    }
     if (content) {
         diag_fail(
             diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,

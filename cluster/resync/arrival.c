@@ -101,8 +101,8 @@ sweep_file(void *arg, const char *name)
 
 /* Of all files of one folder; both folders' names are durable afterwards. They are before, too:
  * a name that may be lost yet would take the file with it that has another one now. */
-static enum status
-sweep_folder(struct env *env, const char *data_dir, const char *from, const char *to,
+enum status
+arrival_move(struct env *env, const char *data_dir, const char *from, const char *to,
              struct diag *diag)
 {
     char from_path[CLUSTER_PATH_MAX], to_path[CLUSTER_PATH_MAX];
@@ -135,7 +135,7 @@ sweep_folder(struct env *env, const char *data_dir, const char *from, const char
 enum status
 arrival_empty(struct env *env, const char *data_dir, const char *folder, struct diag *diag)
 {
-    return sweep_folder(env, data_dir, folder, NULL, diag);
+    return arrival_move(env, data_dir, folder, NULL, diag);
 }
 
 /* ---- phases ---- */
@@ -172,9 +172,9 @@ static enum status
 move_new(struct env *env, const char *data_dir, const char *raft_dir, struct diag *diag)
 {
     char path[CLUSTER_PATH_MAX + 32];
-    TRY(sweep_folder(env, data_dir, COMING_DIR "/pages", "pages", diag));
-    TRY(sweep_folder(env, data_dir, COMING_DIR "/wal", "wal", diag));
-    TRY(sweep_folder(env, data_dir, COMING_DIR "/raft", "raft", diag));
+    TRY(arrival_move(env, data_dir, COMING_DIR "/pages", "pages", diag));
+    TRY(arrival_move(env, data_dir, COMING_DIR "/wal", "wal", diag));
+    TRY(arrival_move(env, data_dir, COMING_DIR "/raft", "raft", diag));
     snprintf(path, sizeof(path), "%s/%s", raft_dir, ARRIVAL_NAME);
     TRY(vfs_remove(env->vfs, path, diag));
     return vfs_sync_dir(env->vfs, raft_dir, diag);

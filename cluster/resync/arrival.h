@@ -36,3 +36,6 @@ MUST_CHECK enum status arrival_install(struct env *env, const char *data_dir,
 /* Removes the files of a folder below the data directory; fine when it is not there. */
 MUST_CHECK enum status arrival_empty(struct env *env, const char *data_dir, const char *folder,
                                      struct diag *diag);
+/* Moves the files of one such folder to another, durably; also to another volume. */
+MUST_CHECK enum status arrival_move(struct env *env, const char *data_dir, const char *from,
+                                    const char *to, struct diag *diag);
