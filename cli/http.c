@@ -11,7 +11,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#define ANSWER_BYTES_MAX 65536
+#define ANSWER_BYTES_MAX ((size_t)16 << 20)
+#define READ_BYTES (256 << 10)
 #define CONNECT_SECONDS 5
 #define ANSWER_SECONDS 40
 
@@ -92,12 +93,13 @@ login_header(PGconn *session, struct arena *arena)
     return arena_printf(arena, "Authorization: Basic %s\r\n", (const char *)encoded);
 }
 
-/* The whole answer; "" if there is none. `session` may be NULL. */
-static const char *
+/* Appends all that the node sends. `session` may be NULL. */
+static void
 exchange(PGconn *session, const struct http_server *server, const struct http_request *request,
-         struct arena *arena)
+         struct buf *answer)
 {
-    char *answer = arena_zalloc(arena, ANSWER_BYTES_MAX + 1);
+    struct arena arena;
+    arena_init(&arena);
     const char *host = server->host;
     BIO *link = connect_to(host, request);
     if (link != NULL && PQsslInUse(session)) {
@@ -106,35 +108,65 @@ exchange(PGconn *session, const struct http_server *server, const struct http_re
         link = encrypt_under(server->authority, link);
     }
     const char *text = arena_printf(
-        arena,
+        &arena,
         "POST %s HTTP/1.1\r\nHost: %s\r\n%sContent-Type: application/json\r\n"
         "Content-Length: %zu\r\nConnection: close\r\n\r\n%s",
-        request->path, strchr(host, ':') != NULL ? arena_printf(arena, "[%s]", host) : host,
-        session != NULL ? login_header(session, arena) : "", strlen(request->json),
+        request->path, strchr(host, ':') != NULL ? arena_printf(&arena, "[%s]", host) : host,
+        session != NULL ? login_header(session, &arena) : "", strlen(request->json),
         request->json);
     int got = link == NULL ? 0 : BIO_puts(link, text);
-    for (int size = 0; got > 0 && size < ANSWER_BYTES_MAX; size += got) {
-        got = BIO_read(link, answer + size, ANSWER_BYTES_MAX - size);
+    while (got > 0 && answer->size < ANSWER_BYTES_MAX) {
+        got = BIO_read(link, buf_reserve(answer, READ_BYTES), READ_BYTES);
+        answer->size += (size_t)MAX(got, 0);
     }
     BIO_free_all(link);
-    return answer;
+    arena_deinit(&arena);
+}
+
+/* A body that is shorter than its announced length is no answer. */
+static int
+post_for_bytes(PGconn *session, const struct http_server *server,
+               const struct http_request *request, struct buf *body)
+{
+    static const char length_header[] = "\r\nContent-Length:";
+    int status = 0;
+    buf_clear(body);
+    sighandler_t former = signal(SIGPIPE, SIG_IGN);
+    exchange(session, server, request, body);
+    signal(SIGPIPE, former);
+    *buf_reserve(body, 1) = '\0';
+    char *head = (char *)body->data, *end = strstr(head, "\r\n\r\n");
+    if (end == NULL) {
+        return 0;
+    }
+    *end = '\0';
+    const char *length = strcasestr(head, length_header);
+    size_t head_size = (size_t)(end - head) + 4;
+    bool is_whole = length == NULL || strtoull(length + strlen(length_header), NULL, 10) ==
+                                          body->size - head_size;
+    if (!is_whole || sscanf(head, "HTTP/1.1 %d", &status) != 1) {
+        return 0;
+    }
+    buf_consume(body, head_size);
+    return status;
 }
 
 static int
 post(PGconn *session, const struct http_server *server, const struct http_request *request,
      char **body_out)
 {
-    struct arena arena;
-    int status = 0;
-    arena_init(&arena);
-    sighandler_t former = signal(SIGPIPE, SIG_IGN);
-    const char *answer = exchange(session, server, request, &arena);
-    signal(SIGPIPE, former);
-    const char *body = strstr(answer, "\r\n\r\n");
-    *body_out =
-        body != NULL && sscanf(answer, "HTTP/1.1 %d", &status) == 1 ? strdup(body + 4) : NULL;
-    arena_deinit(&arena);
+    struct buf body = BUF_EMPTY;
+    int status = post_for_bytes(session, server, request, &body);
+    *body_out = status != 0 ? strndup((const char *)body.data, body.size) : NULL;
+    buf_deinit(&body);
     return *body_out == NULL ? 0 : status;
+}
+
+int
+http_post_for_bytes(PGconn *session, const struct http_request *request, struct buf *body_out)
+{
+    return post_for_bytes(session, &(struct http_server){.host = PQhostaddr(session)}, request,
+                          body_out);
 }
 
 int

@@ -5,6 +5,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/slice.h"
+
 #include <jansson.h>
 #include <libpq-fe.h>
 
@@ -16,6 +18,9 @@ struct http_request {
 /* The body of the answer in *body_out (free() it), the HTTP status as result; 0 when the node
  * does not answer in time, or `session` is NULL. */
 int http_post(PGconn *session, const struct http_request *request, char **body_out);
+/* The same for an answer of bytes, 16 MiB at most, which replaces the content of *body_out. */
+int http_post_for_bytes(PGconn *session, const struct http_request *request,
+                        struct buf *body_out);
 
 /* A node that is called without a login. */
 struct http_server {

@@ -86,8 +86,9 @@ skip_one(const char *at, const char *start)
     return *at == '$' && !after_word ? skip_dollar_quote(at) : at + 1;
 }
 
-static bool
-is_blank(const char *text)
+/* Past white space and comments. */
+static const char *
+skip_blanks(const char *text)
 {
     while (*text != '\0') {
         if (isspace((unsigned char)*text)) {
@@ -97,17 +98,31 @@ is_blank(const char *text)
         } else if (strncmp(text, "/*", 2) == 0) {
             text = skip_block_comment(text);
         } else {
-            return false;
+            break;
         }
     }
-    return true;
+    return text;
+}
+
+/* pg_dump wraps its output in two commands that keep psql from running backslash commands. This
+ * program has none, so they need nothing. Returns `at`, or the end of such a line if only
+ * comments come before it. */
+static const char *
+skip_restrict_line(const char *at)
+{
+    for (const char *first = skip_blanks(at);
+         strncmp(first, "\\restrict ", 10) == 0 || strncmp(first, "\\unrestrict ", 12) == 0;
+         first = skip_blanks(at)) {
+        at = first + strcspn(first, "\n");
+    }
+    return at;
 }
 
 char *
 next_statement(struct statement_reader *reader)
 {
     while (*reader->next != '\0') {
-        const char *start = reader->next, *at = start;
+        const char *start = skip_restrict_line(reader->next), *at = start;
         int depth = 0;
         while (*at != '\0' && !(*at == ';' && depth <= 0)) {
             depth += (*at == '(') - (*at == ')');
@@ -115,7 +130,7 @@ next_statement(struct statement_reader *reader)
         }
         reader->next = *at == ';' ? at + 1 : at;
         char *statement = strndup(start, (size_t)(at - start));
-        if (statement == NULL || !is_blank(statement)) {
+        if (statement == NULL || *skip_blanks(statement) != '\0') {
             return statement;
         }
         free(statement);

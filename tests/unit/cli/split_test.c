@@ -37,6 +37,7 @@ next_statement__semicolons__end_only_statements(void **state)
         {"", ""},
         {" ;; ; ", ""},
         {"-- nothing\n; /* nor /* here */ */", ""},
+        {"--\n\\restrict k\nSELECT 1;\n--\n\\unrestrict k\n", "\nSELECT 1|"},
         {"SELECT 1", "SELECT 1|"},
         {"SELECT 1; SELECT 2;", "SELECT 1| SELECT 2|"},
         {"SELECT ';'; SELECT 2", "SELECT ';'| SELECT 2|"},
