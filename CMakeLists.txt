@@ -102,15 +102,19 @@ layer(sql/bind LINK rustydb_sql_parse rustydb_sql_catalog)
 layer(sql/plan LINK rustydb_sql_bind)
 layer(sql/exec LINK rustydb_sql_plan)
 layer(sql SUBFOLDERS session define foreign_key copy cursor settings roles LINK rustydb_sql_exec)
-layer(node SUBFOLDERS auth client integrity operate rest router views LINK rustydb_sql rustydb_cluster PkgConfig::MHD PkgConfig::JANSSON
+layer(node SUBFOLDERS auth backup client integrity operate rest router views LINK rustydb_sql rustydb_cluster PkgConfig::MHD PkgConfig::JANSSON
       PkgConfig::GNUTLS PkgConfig::SYSTEMD MAIN main.c upgrade_main.c)
 layer(cli LINK rustydb_proto PkgConfig::LIBPQ PkgConfig::JANSSON MAIN
       cli_main.c cluster_main.c)
+layer(backup LINK rustydb_node rustydb_cli MAIN backup_main.c export_main.c restore_main.c)
 
 program(rusty-db-server node/main.c rustydb_node)
 program(rusty-db-upgrade node/upgrade_main.c rustydb_node)
 program(rusty-db-cli cli/cli_main.c rustydb_cli)
 program(rusty-db-cluster cli/cluster_main.c rustydb_cli)
+program(rusty-db-backup backup/backup_main.c rustydb_backup)
+program(rusty-db-restore backup/restore_main.c rustydb_backup)
+program(rusty-db-export backup/export_main.c rustydb_backup)
 
 if(CMOCKA_FOUND)
     enable_testing()

@@ -5,6 +5,7 @@
  * closed and opened again (node_wait()), and cluster_install() puts it in place.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "node/backup/archiver.h"
 #include "node/node_internal.h"
 #include "storage/page/pages_copy.h"
 #include "storage/page/pages_versions.h"
@@ -22,7 +23,8 @@ durable_index(void *arg)
     struct node *node = arg;
     uint64_t index = store_checkpoint_index(node->store); /* before what it needs */
     uint64_t needs = store_checkpoint_needs(node->store);
-    return needs == 0 ? index : MIN(index, needs - 1); /* parts that wait for their commit */
+    index = needs == 0 ? index : MIN(index, needs - 1); /* parts that wait for their commit */
+    return MIN(index, archiver_position(node));
 }
 
 static void

@@ -3,6 +3,7 @@
 #include "base/release.h"
 #include "base/vfs.h"
 #include "node/auth/rules.h"
+#include "node/backup/archiver.h"
 #include "node/certificate.h"
 #include "node/data_key.h"
 #include "node/installed.h"
@@ -61,6 +62,9 @@ check_config(const char *home)
     }
     if (status == STATUS_OK) {
         status = data_key_check_settings(&settings, &diag);
+    }
+    if (status == STATUS_OK) {
+        status = archiver_check_settings(&settings, &diag);
     }
     if (status == STATUS_OK) {
         struct slice secret;

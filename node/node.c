@@ -10,6 +10,9 @@
 #include "base/release.h"
 #include "base/side_call.h"
 #include "base/thread.h"
+#include "cluster/membership/restore_mark.h"
+#include "node/backup/archiver.h"
+#include "node/backup/sources.h"
 #include "node/certificate.h"
 #include "node/data_key.h"
 #include "node/node_internal.h"
@@ -188,6 +191,7 @@ static enum status
 open_store(struct node *node, struct diag *diag)
 {
     const struct settings *settings = &node->settings;
+    TRY(restore_refuse_unfinished(&node->env, settings->paths_data_dir, diag));
     TRY(data_key_open(&node->env, settings, &node->env.cipher, diag));
     TRY(cluster_identity(&node->env, settings->paths_data_dir,
                          settings->clustering_cluster_name, settings->instance_name,
@@ -366,6 +370,9 @@ open_parts(struct node *node, struct diag *diag)
     TRY(open_store(node, diag));
     TRY(open_cluster(node, diag));
     TRY(open_engine(node, diag));
+    backup_records_open(node);
+    backup_sources_open(node);
+    TRY(archiver_start(node, diag));
     TRY(upkeep_start(node, diag));
     node->upkeep_runs = true;
     TRY(lanes_start(node, diag));
@@ -458,6 +465,8 @@ end_work(struct node *node)
     if (node->cluster_runs) {
         cluster_stop(node->cluster);
     }
+    backup_sources_close(node);
+    archiver_stop(node);
     if (node->store != NULL && node->cluster_runs && !node->damaged && !node->renewed &&
         !store_is_under_repair(node->store)) {
         struct diag diag = {0};
@@ -481,6 +490,7 @@ node_free(struct node *node)
         cluster_close(node->cluster);
     }
     history_close(node);
+    backup_records_close(node);
     tls_close(node->env.tls);
     audit_close(node->audit);
     cipher_delete(node->env.cipher);

@@ -87,6 +87,9 @@ struct node {
     struct upkeep upkeep;
     struct rest *rest;
     struct history *history;
+    struct backup_records *backup_records;
+    struct backup_sources *backup_sources;
+    struct archiver *archiver;                    /* NULL: the log is not archived */
     bool clients_made, upkeep_runs, cluster_runs; /* how far node_open() came */
     _Atomic(bool) switching;                      /* a switchover is under way: one at a time */
     _Atomic(bool) upgrading;                      /* a step of an upgrade is under way here */

@@ -4,6 +4,7 @@
  * The duties of node/integrity/ have threads here, too.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "node/backup/sources.h"
 #include "node/certificate.h"
 #include "node/node_internal.h"
 #include "node/operate/operate.h"
@@ -270,6 +271,7 @@ checkpoint_run(void *arg)
     uint64_t writes = 0;
     while (upkeep_next_turn(node, UPKEEP_CHECKPOINT, turn_by_writes(node, &writes))) {
         rewind_release_roots(node);
+        backup_sources_expire(node);
         if (atomic_exchange(&upkeep->bootstrap_wanted, false) &&
             !bootstrap(node, &upkeep->workers[UPKEEP_CHECKPOINT].waiter)) {
             atomic_store(&upkeep->bootstrap_wanted, true); /* at the next turn */

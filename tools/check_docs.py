@@ -8,7 +8,7 @@ import subprocess
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
-FOLDERS = ("base", "proto", "storage", "cluster", "sql", "node", "cli", "tests", "tools", "deploy", "docs")
+FOLDERS = ("base", "proto", "storage", "cluster", "sql", "node", "cli", "backup", "tests", "tools", "deploy", "docs")
 PLACE = re.compile(r"`((?:" + "|".join(FOLDERS) + r")/[\w./*-]+)`")
 LINK = re.compile(r"\]\(([^)#\s]+)(?:#[^)\s]*)?\)")
 KEY = re.compile(r'^(TEXT|INTEGER|LIST|BOOLEAN)\((\w+), (\w+)(?:, "([^"]*)"|, (\d+), (\d+), (\d+)|, (true|false))?\)$', re.M)

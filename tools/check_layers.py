@@ -5,7 +5,7 @@ import re
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
-FOLDERS = ("base", "proto", "storage", "cluster", "sql", "node", "cli", "tests")
+FOLDERS = ("base", "proto", "storage", "cluster", "sql", "node", "cli", "backup", "tests")
 INCLUDE = re.compile(r'^\s*#\s*include\s+(["<])([^">]+)[">]')
 
 

@@ -6,7 +6,7 @@ import re
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
-FOLDERS = ("base", "proto", "storage", "cluster", "sql", "node", "cli", "tests")
+FOLDERS = ("base", "proto", "storage", "cluster", "sql", "node", "cli", "backup", "tests")
 FUNCTION_LINES, FILE_LINES = 70, 1000
 
 

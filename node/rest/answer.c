@@ -57,13 +57,18 @@ rest__send(struct rest_call *call, struct MHD_Connection *connection)
         call->text = json_dumps(call->answer, JSON_COMPACT | JSON_REAL_PRECISION(15));
         call->type = "application/json";
     }
-    struct MHD_Response *response = MHD_create_response_from_buffer(
-        call->text == NULL ? 0 : strlen(call->text), call->text, MHD_RESPMEM_MUST_COPY);
+    /* The bytes are freed when the request has ended, so they need no copy. */
+    struct MHD_Response *response =
+        call->text != NULL ? MHD_create_response_from_buffer(strlen(call->text), call->text,
+                                                             MHD_RESPMEM_MUST_COPY)
+                           : MHD_create_response_from_buffer(call->bytes.size, call->bytes.data,
+                                                             MHD_RESPMEM_PERSISTENT);
     if (response == NULL) {
         return MHD_NO;
     }
-    if (call->text != NULL) {
-        MHD_add_response_header(response, "Content-Type", call->type);
+    if (call->text != NULL || call->bytes.size > 0) {
+        MHD_add_response_header(response, "Content-Type",
+                                call->text != NULL ? call->type : "application/octet-stream");
     }
     if (call->code == MHD_HTTP_UNAUTHORIZED) {
         MHD_add_response_header(response, "WWW-Authenticate", "Basic realm=\"RustyDB\"");

@@ -9,6 +9,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/slice.h"
 #include "base/wait.h"
 
 #include <jansson.h>
@@ -23,8 +24,9 @@ struct rest_call {
     /* Set by the handler, freed by the server. */
     unsigned code;    /* HTTP status, 200 at first */
     json_t *answer;   /* NULL: `text` */
-    char *text;       /* from malloc(); NULL: an empty body */
+    char *text;       /* from malloc(); NULL: `bytes` */
     const char *type; /* Content-Type of `text` */
+    struct buf bytes; /* may be empty */
 };
 
 static inline const char *

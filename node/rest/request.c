@@ -300,6 +300,7 @@ rest__request_ended(void *arg, struct MHD_Connection *connection, void **state,
         json_decref(request->call.fields);
         json_decref(request->call.answer);
         free(request->call.text);
+        buf_deinit(&request->call.bytes);
         waiter_deinit(&request->call.waiter);
         free(request);
         *state = NULL;

@@ -1,0 +1,321 @@
+/* archiver.c: see archiver.h; and v$archive_status.
+ *
+ *   collect applied entries --16 MiB, or archive_timeout_ms--> write a file --> run the command
+ *        ^                                                        (again, until it succeeds)
+ *        +------------------------- note the position ---------------------------------+
+ *
+ * Each node with a command archives the whole log, so a failover needs no hand-over.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "node/backup/archiver.h"
+#include "base/errors.h"
+#include "cluster/log/durable_file.h"
+#include "node/backup/file.h"
+#include "node/backup/sources.h"
+#include "node/child.h"
+#include "node/views/views.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#define NS_PER_MS ((int64_t)1000000)
+#define TURN_MS 200
+#define RETRY_MS 1000
+#define RETRY_TIMES_MAX 30 /* of RETRY_MS */
+#define STOP_MS 5000
+#define FILE_BYTES ((size_t)16 << 20)
+#define SPOOL_NAME "log-to-archive"
+#define MARK_NAME "archived"
+#define MARK_MAGIC "RDBARCH1"
+
+struct archiver {
+    struct node *node;
+    const char *raft_dir, *spool_path;
+    struct thread thread;
+    struct waiter waiter; /* cancelled when the node stops */
+    atomic_bool is_stopping;
+    _Atomic(uint64_t) position;
+    _Atomic(int64_t) success_us, failure_us;
+    _Atomic(uint64_t) failure_count; /* in a row */
+    /* the thread's: */
+    struct buf entries; /* from `first` to `last`, as the file will have them */
+    uint64_t first, last, last_term;
+    int64_t first_ns; /* when the first of them was collected */
+    char name[96];    /* of the file that holds them; "": it is not written yet */
+};
+
+/* ---- the position ---- */
+
+/* The mark of another Raft id is void: a rewind has replaced entries below it. */
+static uint64_t
+read_position(struct archiver *archiver)
+{
+    struct node *node = archiver->node;
+    struct buf bytes = BUF_EMPTY;
+    enum status status = durable_file_read(node->env.vfs, archiver->raft_dir, MARK_NAME,
+                                           MARK_MAGIC, &bytes, NULL);
+    struct reader in = reader_make(buf_slice(&bytes));
+    uint64_t position =
+        status == STATUS_OK && read_u64(&in) == node->identity.id ? read_u64(&in) : 0;
+    buf_deinit(&bytes);
+    struct cluster_state state;
+    cluster_state(node->cluster, &state);
+    if (position != 0 && position + 1 < state.first_index) {
+        log_warning(&node->log, "backup",
+                    "this node cannot archive positions %" PRIu64 " to %" PRIu64
+                    ": take a new backup unless another node has archived them",
+                    position + 1, state.first_index - 1);
+    }
+    return MAX(position + 1, state.first_index) - 1;
+}
+
+static enum status
+write_position(struct archiver *archiver, struct diag *diag)
+{
+    struct node *node = archiver->node;
+    uint8_t bytes[16];
+    put_u64(bytes, node->identity.id);
+    put_u64(bytes + 8, archiver->last);
+    TRY(durable_file_write(node->env.vfs, archiver->raft_dir, MARK_NAME, MARK_MAGIC,
+                           slice_make(bytes, sizeof(bytes)), diag));
+    atomic_store(&archiver->position, archiver->last);
+    return STATUS_OK;
+}
+
+/* ---- one file ---- */
+
+static enum status
+collect(struct archiver *archiver, struct diag *diag)
+{
+    struct node *node = archiver->node;
+    struct buf entry = BUF_EMPTY;
+    enum status status = STATUS_OK;
+    uint64_t applied = store_applied_index(node->store);
+    if (archiver->entries.size == 0) {
+        archiver->first = archiver->last + 1;
+        archiver->first_ns = clock_monotonic_ns(node->env.clock);
+    }
+    while (status == STATUS_OK && archiver->last < applied &&
+           archiver->entries.size < FILE_BYTES) {
+        status = cluster_read_applied(node->cluster, archiver->last + 1, &archiver->last_term,
+                                      &entry, diag);
+        if (status == STATUS_OK) {
+            buf_varint(&archiver->entries, archiver->last_term);
+            buf_bytes(&archiver->entries, buf_slice(&entry));
+            archiver->last++;
+        }
+    }
+    buf_deinit(&entry);
+    return status;
+}
+
+static enum status
+fill_file(struct archiver *archiver, struct vfs_file *file, struct backup_head *head,
+          struct diag *diag)
+{
+    struct backup_key key;
+    struct backup_writer writer = {.file = file, .frame_bytes = BACKUP_FRAME_BYTES_MAX};
+    TRY(backup_head_of_node(archiver->node, BACKUP_LOG, head, &key, diag));
+    head->is_compressed = true;
+    head->first_position = archiver->first;
+    head->previous_term = cluster_term_of(archiver->node->cluster, archiver->first - 1);
+    head->position = archiver->last;
+    head->term = archiver->last_term;
+    TRY(vfs_truncate(file, 0, diag));
+    TRY(backup_writer_begin(&writer, head, &key, diag));
+    TRY(backup_writer_write(&writer, buf_slice(&archiver->entries), diag));
+    return backup_writer_end(&writer, diag);
+}
+
+static enum status
+write_file(struct archiver *archiver, struct diag *diag)
+{
+    struct vfs_file *file = NULL;
+    struct backup_head head;
+    TRY(vfs_open(archiver->node->env.vfs, archiver->spool_path, VFS_WRITE | VFS_CREATE, &file,
+                 diag));
+    enum status status = fill_file(archiver, file, &head, diag);
+    vfs_close(file);
+    TRY(status);
+    snprintf(archiver->name, sizeof(archiver->name),
+             "%016" PRIx64 "-%016" PRIx64 "-%016" PRIx64 ".wal", head.lineage.cluster_id,
+             head.first_position, head.id);
+    return STATUS_OK;
+}
+
+/* The command runs in the data directory, so neither name needs quotes. */
+static enum status
+run_command(struct archiver *archiver, struct diag *diag)
+{
+    const struct settings *settings = &archiver->node->settings;
+    struct buf text = BUF_EMPTY;
+    for (const char *at = settings->wal_archive_command; *at != '\0'; at++) {
+        if (at[0] == '%' && at[1] != '\0' && strchr("pf%", at[1]) != NULL) {
+            at++;
+            buf_append_text(&text, *at == 'p' ? SPOOL_NAME : *at == 'f' ? archiver->name : "%");
+        } else {
+            buf_u8(&text, (uint8_t)*at);
+        }
+    }
+    buf_u8(&text, 0);
+    const char *argv[] = {"/bin/sh", "-c", (const char *)text.data, NULL};
+    struct child shell = {.argv = argv,
+                          .dir = settings->paths_data_dir,
+                          .patience_ms = STOP_MS,
+                          .timed_while = &archiver->is_stopping};
+    const char *why = child_run(shell, NULL);
+    buf_deinit(&text);
+    return why == NULL ? STATUS_OK
+                       : diag_fail(diag, STATUS_IO, SQLSTATE_IO_ERROR,
+                                   "[wal] archive_command for %s: %s", archiver->name, why);
+}
+
+/* A directory that joins applies entries before it knows the id of its cluster. */
+static bool
+is_due(const struct archiver *archiver)
+{
+    struct node *node = archiver->node;
+    int64_t age_ms = (clock_monotonic_ns(node->env.clock) - archiver->first_ns) / NS_PER_MS;
+    return archiver->entries.size > 0 && cluster_lineage(node->cluster).cluster_id != 0 &&
+           (archiver->entries.size >= FILE_BYTES || atomic_load(&archiver->is_stopping) ||
+            age_ms >= node->settings.wal_archive_timeout_ms);
+}
+
+/* STATUS_AGAIN: no file is due. */
+static enum status
+archive_file(struct archiver *archiver, struct diag *diag)
+{
+    if (archiver->name[0] == '\0') {
+        TRY(collect(archiver, diag));
+        TRY(is_due(archiver) ? write_file(archiver, diag) : STATUS_AGAIN);
+    }
+    TRY(run_command(archiver, diag));
+    /* The file is in the archive: a retry would make a command fail that never overwrites. */
+    archiver->name[0] = '\0';
+    buf_deinit(&archiver->entries);
+    STATUS_IGNORED(
+        vfs_remove(archiver->node->env.vfs, archiver->spool_path, NULL)); /* reused */
+    return write_position(archiver, diag);
+}
+
+/* ---- the thread ---- */
+
+/* Returns the pause before the next turn; 0 after a file was archived. */
+static int64_t
+take_turn(struct archiver *archiver)
+{
+    struct node *node = archiver->node;
+    struct diag diag = {0};
+    enum status status = archive_file(archiver, &diag);
+    if (status == STATUS_AGAIN) {
+        return TURN_MS;
+    }
+    if (status == STATUS_OK) {
+        atomic_store(&archiver->success_us, clock_wall_us(node->env.clock));
+        atomic_store(&archiver->failure_count, 0);
+        return 0;
+    }
+    log_warning(&node->log, "backup", "the log is kept until it can be archived: %s",
+                diag.message);
+    atomic_store(&archiver->failure_us, clock_wall_us(node->env.clock));
+    uint64_t count = atomic_fetch_add(&archiver->failure_count, 1) + 1;
+    return (int64_t)MIN(count, (uint64_t)RETRY_TIMES_MAX) * RETRY_MS;
+}
+
+static void
+run(void *arg)
+{
+    struct archiver *archiver = arg;
+    struct clock *clock = archiver->node->env.clock;
+    while (!atomic_load(&archiver->is_stopping)) {
+        int64_t pause_ms = take_turn(archiver);
+        STATUS_IGNORED(waiter_wait(&archiver->waiter, /* it ends by time, or by the stop */
+                                   clock_monotonic_ns(clock) + pause_ms * NS_PER_MS));
+    }
+    int64_t end_ns = clock_monotonic_ns(clock) + STOP_MS * NS_PER_MS;
+    while (take_turn(archiver) == 0 && clock_monotonic_ns(clock) < end_ns) {
+    }
+    buf_deinit(&archiver->entries);
+}
+
+enum status
+archiver_check_settings(const struct settings *settings, struct diag *diag)
+{
+    const char *command = settings->wal_archive_command;
+    if (command[0] == '\0' ||
+        (strstr(command, "%p") != NULL && strstr(command, "%f") != NULL)) {
+        return STATUS_OK;
+    }
+    diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
+              "[wal] archive_command must contain %%p and %%f");
+    diag_hint(diag,
+              "%%p is the file to copy, %%f its name in the archive: \"cp %%p /archive/%%f\".");
+    return STATUS_INVALID;
+}
+
+enum status
+archiver_start(struct node *node, struct diag *diag)
+{
+    const char *data_dir = node->settings.paths_data_dir;
+    if (node->settings.wal_archive_command[0] == '\0') {
+        return STATUS_OK;
+    }
+    TRY(archiver_check_settings(&node->settings, diag));
+    struct archiver *archiver = arena_new(&node->arena, struct archiver);
+    archiver->node = node;
+    archiver->raft_dir = arena_printf(&node->arena, "%s/raft", data_dir);
+    archiver->spool_path = arena_printf(&node->arena, "%s/" SPOOL_NAME, data_dir);
+    archiver->last = read_position(archiver);
+    atomic_store(&archiver->position, archiver->last);
+    waiter_init(&archiver->waiter);
+    enum status status =
+        thread_start(&archiver->thread, THREAD_BACKGROUND, "archiver", run, archiver, diag);
+    if (status != STATUS_OK) {
+        waiter_deinit(&archiver->waiter);
+        return status;
+    }
+    node->archiver = archiver;
+    return STATUS_OK;
+}
+
+void
+archiver_stop(struct node *node)
+{
+    struct archiver *archiver = node->archiver;
+    if (archiver != NULL) {
+        atomic_store(&archiver->is_stopping, true);
+        waiter_cancel(&archiver->waiter);
+        thread_join(&archiver->thread);
+        waiter_deinit(&archiver->waiter);
+    }
+}
+
+uint64_t
+archiver_position(const struct node *node)
+{
+    return node->archiver != NULL ? atomic_load(&node->archiver->position) : UINT64_MAX;
+}
+
+/* ---- v$archive_status ---- */
+
+static enum status
+status_rows(void *arg, struct view_writer *out)
+{
+    struct node *node = arg;
+    const struct archiver *archiver = node->archiver;
+    if (archiver != NULL) {
+        view_put_text(out, node->settings.instance_name);
+        view_put_count(out, atomic_load(&archiver->position));
+        view_put_count(out, store_applied_index(node->store));
+        view_put_time(out, atomic_load(&archiver->success_us));
+        view_put_time(out, atomic_load(&archiver->failure_us));
+        view_put_count(out, atomic_load(&archiver->failure_count));
+    }
+    return STATUS_OK;
+}
+
+const struct view_definition archive_status_view = {
+    .columns = "node_name text, archived_position int8, applied_position int8, "
+               "last_archived_time timestamptz, last_failed_time timestamptz, "
+               "consecutive_failures int8",
+    .rows = status_rows,
+};

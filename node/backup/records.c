@@ -1,0 +1,317 @@
+/* records.c: see records.h; and v$backup_history, which asks all members for theirs.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "node/backup/records.h"
+#include "base/errors.h"
+#include "cluster/log/durable_file.h"
+#include "node/peer_calls.h"
+#include "node/views/views.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#define RECORDS_NAME "backup-history"
+#define RECORDS_MAGIC "RDBBKHS1"
+#define PAGES_ID_NAME "id"
+#define PAGES_ID_MAGIC "RDBPGID1"
+#define ANSWER_MS 2000
+
+struct backup_records {
+    struct mutex write_mu; /* held from a change until the file has it */
+    struct mutex mu;       /* the fields below change under both, and are read under either */
+    struct backup_record *list; /* oldest first */
+    unsigned count;
+};
+
+/* ---- bytes ---- */
+
+/* Each record has its size in front, so that a later version can add fields. */
+static void
+encode(const struct backup_record *record, struct buf *out)
+{
+    size_t start = out->size;
+    buf_u32(out, 0);
+    buf_u64(out, record->id);
+    buf_u64(out, record->base_id);
+    buf_u8(out, (uint8_t)record->type);
+    buf_u64(out, (uint64_t)record->start_us);
+    buf_u64(out, (uint64_t)record->end_us);
+    buf_u64(out, record->position);
+    buf_u64(out, record->state_hash.low);
+    buf_u64(out, record->state_hash.high);
+    buf_u64(out, record->pages_id);
+    buf_u64(out, record->epoch);
+    buf_u8(out, (uint8_t)record->outcome.status);
+    buf_u8(out, record->outcome.is_verified);
+    buf_u64(out, record->outcome.size_bytes);
+    buf_append(out, record->outcome.location, strlen(record->outcome.location) + 1);
+    buf_append(out, record->outcome.failure, strlen(record->outcome.failure) + 1);
+    put_u32(out->data + start, (uint32_t)(out->size - start - 4));
+}
+
+/* Any value that is read is a valid timestamp. */
+static int64_t
+read_time(struct reader *in)
+{
+    return (int64_t)(read_u64(in) & (UINT64_MAX >> 8));
+}
+
+static bool
+decode(struct reader *records, struct backup_record *out)
+{
+    struct slice bytes = read_slice(records, read_u32(records));
+    if (records->failed) {
+        return false;
+    }
+    struct reader in = reader_make(bytes);
+    out->id = read_u64(&in);
+    out->base_id = read_u64(&in);
+    out->type = (enum backup_type)read_u8(&in);
+    out->start_us = read_time(&in);
+    out->end_us = read_time(&in);
+    out->position = read_u64(&in);
+    out->state_hash.low = read_u64(&in);
+    out->state_hash.high = read_u64(&in);
+    out->pages_id = read_u64(&in);
+    out->epoch = read_u64(&in);
+    out->outcome.status = (enum backup_status)read_u8(&in);
+    out->outcome.is_verified = read_u8(&in) != 0;
+    out->outcome.size_bytes = read_u64(&in);
+    const char *location = read_cstring(&in), *failure = read_cstring(&in);
+    if (location == NULL || failure == NULL || out->outcome.status > BACKUP_FAILED) {
+        return false;
+    }
+    snprintf(out->outcome.location, BACKUP_TEXT_BYTES, "%s", location);
+    snprintf(out->outcome.failure, BACKUP_TEXT_BYTES, "%s", failure);
+    return true;
+}
+
+static void
+encode_all(struct backup_records *records, struct buf *out)
+{
+    mutex_lock(&records->mu);
+    for (unsigned i = 0; i < records->count; i++) {
+        encode(&records->list[i], out);
+    }
+    mutex_unlock(&records->mu);
+}
+
+/* ---- keeping ---- */
+
+static void
+append(struct backup_records *records, const struct backup_record *record)
+{
+    mutex_lock(&records->mu);
+    if (records->count == BACKUP_RECORDS_MAX) {
+        memmove(records->list, records->list + 1, --records->count * sizeof(*record));
+    }
+    records->list = realloc(records->list, (records->count + 1) * sizeof(*record));
+    ASSERT(records->list != NULL);
+    records->list[records->count++] = *record;
+    mutex_unlock(&records->mu);
+}
+
+/* write_mu is held. */
+static enum status
+save(struct node *node, struct diag *diag)
+{
+    struct buf bytes = BUF_EMPTY;
+    encode_all(node->backup_records, &bytes);
+    enum status status =
+        durable_file_write(node->env.vfs, node->settings.paths_data_dir, RECORDS_NAME,
+                           RECORDS_MAGIC, buf_slice(&bytes), diag);
+    buf_deinit(&bytes);
+    return status;
+}
+
+void
+backup_records_open(struct node *node)
+{
+    struct backup_records *records = arena_new(&node->arena, struct backup_records);
+    struct buf bytes = BUF_EMPTY;
+    struct diag diag = {0};
+    struct backup_record record;
+    node->backup_records = records;
+    mutex_init(&records->write_mu, LOCK_RANK_NODE);
+    mutex_init(&records->mu, LOCK_RANK_LEAF);
+    enum status status = durable_file_read(node->env.vfs, node->settings.paths_data_dir,
+                                           RECORDS_NAME, RECORDS_MAGIC, &bytes, &diag);
+    if (status != STATUS_OK && status != STATUS_NOT_FOUND) {
+        log_warning(&node->log, "backup", "the history of backups begins anew: %s",
+                    diag.message);
+    }
+    for (struct reader in = reader_make(buf_slice(&bytes));
+         status == STATUS_OK && decode(&in, &record);) {
+        if (record.outcome.status == BACKUP_IN_PROGRESS) {
+            record.outcome =
+                (struct backup_outcome){.status = BACKUP_FAILED, .failure = "the node stopped"};
+        }
+        append(records, &record);
+    }
+    buf_deinit(&bytes);
+}
+
+void
+backup_records_close(struct node *node)
+{
+    if (node->backup_records != NULL) {
+        mutex_deinit(&node->backup_records->write_mu);
+        mutex_deinit(&node->backup_records->mu);
+        free(node->backup_records->list);
+    }
+}
+
+/* Epochs can be compared only within one life of the page files. A random number among those
+ * files goes with them when a checkpoint arrives or a backup is restored; a rewind keeps the
+ * files and changes the Raft id. write_mu is held. */
+static enum status
+find_pages_id(struct node *node, uint64_t *id_out, struct diag *diag)
+{
+    char dir[4096];
+    struct buf bytes = BUF_EMPTY;
+    snprintf(dir, sizeof(dir), "%s/pages", node->settings.paths_data_dir);
+    enum status status =
+        durable_file_read(node->env.vfs, dir, PAGES_ID_NAME, PAGES_ID_MAGIC, &bytes, NULL);
+    if (status != STATUS_OK || bytes.size != sizeof(*id_out)) {
+        buf_clear(&bytes);
+        buf_u64(&bytes, backup_id_draw());
+        status = durable_file_write(node->env.vfs, dir, PAGES_ID_NAME, PAGES_ID_MAGIC,
+                                    buf_slice(&bytes), diag);
+    }
+    *id_out = get_u64(bytes.data) ^ node->identity.id;
+    buf_deinit(&bytes);
+    return status;
+}
+
+enum status
+backup_records_add(struct node *node, struct backup_record *record, struct diag *diag)
+{
+    struct backup_records *records = node->backup_records;
+    mutex_lock(&records->write_mu);
+    enum status status = find_pages_id(node, &record->pages_id, diag);
+    if (status == STATUS_OK) {
+        append(records, record);
+        STATUS_IGNORED(save(node, NULL)); /* the end of the backup saves it again */
+    }
+    mutex_unlock(&records->write_mu);
+    return status;
+}
+
+enum status
+backup_records_end(struct node *node, uint64_t id, const struct backup_outcome *outcome,
+                   struct diag *diag)
+{
+    struct backup_records *records = node->backup_records;
+    bool is_known = false;
+    mutex_lock(&records->write_mu);
+    mutex_lock(&records->mu);
+    for (unsigned i = 0; i < records->count && !is_known; i++) {
+        is_known = records->list[i].id == id;
+        if (is_known) {
+            records->list[i].outcome = *outcome;
+            records->list[i].end_us = clock_wall_us(node->env.clock);
+        }
+    }
+    mutex_unlock(&records->mu);
+    enum status status =
+        is_known ? save(node, diag)
+                 : diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                             "this node does not know backup %s", backup_id_text(id).text);
+    mutex_unlock(&records->write_mu);
+    return status;
+}
+
+enum status
+backup_records_find_base(struct node *node, enum backup_type type, uint64_t id,
+                         struct backup_record *base_out, struct diag *diag)
+{
+    struct backup_records *records = node->backup_records;
+    uint64_t pages_id = 0;
+    *base_out = (struct backup_record){0};
+    mutex_lock(&records->write_mu);
+    enum status status = find_pages_id(node, &pages_id, diag);
+    for (unsigned i = 0; i < records->count; i++) {
+        const struct backup_record *record = &records->list[i];
+        if (record->pages_id == pages_id && record->outcome.status == BACKUP_COMPLETED &&
+            (type == BACKUP_INCREMENTAL || record->type == BACKUP_FULL) &&
+            (id == 0 || record->id == id)) {
+            *base_out = *record;
+        }
+    }
+    mutex_unlock(&records->write_mu);
+    if (status != STATUS_OK || base_out->id != 0) {
+        return status;
+    }
+    diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+              "node \"%s\" has no base for this %s backup", node->settings.instance_name,
+              backup_type_name(type));
+    diag_detail(diag,
+                "The base must be a completed %sbackup that was taken from the same node after "
+                "its last restore or resync.",
+                type == BACKUP_INCREMENTAL ? "" : "full ");
+    diag_hint(diag, "Take a backup with --type full from this node first.");
+    return STATUS_NOT_FOUND;
+}
+
+/* ---- v$backup_history ---- */
+
+void
+backup_records_answer(struct node *node, struct peer_caller caller, struct slice body)
+{
+    struct buf bytes = BUF_EMPTY;
+    UNUSED(body);
+    encode_all(node->backup_records, &bytes);
+    peer_reply(node, caller, buf_slice(&bytes));
+    buf_deinit(&bytes);
+}
+
+static void
+put_record(struct view_writer *out, const char *node_name, const struct backup_record *record)
+{
+    static const char *const statuses[] = {"in_progress", "completed", "failed"};
+    const struct backup_outcome *outcome = &record->outcome;
+    bool is_completed = outcome->status == BACKUP_COMPLETED;
+    view_put_text(out, backup_id_text(record->id).text);
+    view_put_text(out, backup_type_name(record->type));
+    view_put_text(out, statuses[outcome->status]);
+    view_put_time(out, record->start_us);
+    view_put_time(out, record->end_us);
+    view_put_text(out, node_name);
+    view_put_text(out, is_completed ? outcome->location : NULL);
+    view_put(out,
+             (struct value){.is_null = !is_completed, .i64 = (int64_t)outcome->size_bytes});
+    view_put_bool(out, outcome->is_verified);
+    view_put_count(out, record->position);
+    view_put_text(out, backup_hash_text(record->state_hash).text);
+    view_put_text(out, record->base_id != 0 ? backup_id_text(record->base_id).text : NULL);
+    view_put_text(out, outcome->status == BACKUP_FAILED ? outcome->failure : NULL);
+}
+
+static enum status
+history_rows(void *arg, struct view_writer *out)
+{
+    struct node *node = arg;
+    struct cluster_state state;
+    struct peer_replies replies;
+    struct backup_record record;
+    struct peer_call call = {
+        .kind = PEER_CALL_BACKUPS, .timeout_ms = ANSWER_MS, .waiter = txn_waiter(out->cx->txn)};
+    cluster_state(node->cluster, &state);
+    TRY(peer_call_all(node, &state, &call, &replies, out->cx->diag));
+    for (unsigned i = 0; i < state.member_count; i++) {
+        for (struct reader in = reader_make(buf_slice(&replies.of[i].bytes));
+             decode(&in, &record);) {
+            put_record(out, state.members[i].member.name, &record);
+        }
+    }
+    peer_replies_deinit(&replies);
+    return STATUS_OK;
+}
+
+const struct view_definition backup_history_view = {
+    .columns = "backup_id text, backup_type text, status text, start_time timestamptz, "
+               "end_time timestamptz, node_name text, location text, size_bytes int8, "
+               "verified bool, log_position int8, state_hash text, base_backup_id text, "
+               "failure text",
+    .rows = history_rows,
+    .for_monitors = true,
+};

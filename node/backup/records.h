@@ -1,0 +1,50 @@
+/* records.h: the backups that were taken from this node, in data/backup-history.
+ *
+ * Promises: the newest BACKUP_RECORDS_MAX records outlive restarts and restores. A backup that
+ *           was running when the node stopped counts as failed.
+ * Thread:   any that may block.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "node/backup/head.h"
+
+#define BACKUP_RECORDS_MAX 1000U
+#define BACKUP_TEXT_BYTES 256U
+
+struct node;
+
+enum backup_status { BACKUP_IN_PROGRESS, BACKUP_COMPLETED, BACKUP_FAILED };
+
+/* How a backup ended, as the program that wrote its file reports it. */
+struct backup_outcome {
+    enum backup_status status;
+    bool is_verified;
+    uint64_t size_bytes;
+    char location[BACKUP_TEXT_BYTES], failure[BACKUP_TEXT_BYTES];
+};
+
+struct backup_record {
+    uint64_t id, base_id;
+    enum backup_type type;
+    int64_t start_us, end_us;
+    uint64_t position;
+    struct hash128 state_hash;
+    uint64_t pages_id, epoch; /* which page files it was read from, and which of their roots */
+    struct backup_outcome outcome;
+};
+
+void backup_records_open(struct node *node);
+void backup_records_close(struct node *node); /* fine if they were never opened */
+
+/* Sets record->pages_id. */
+MUST_CHECK enum status backup_records_add(struct node *node, struct backup_record *record,
+                                          struct diag *diag);
+/* STATUS_NOT_FOUND: there is no such backup. */
+MUST_CHECK enum status backup_records_end(struct node *node, uint64_t id,
+                                          const struct backup_outcome *outcome,
+                                          struct diag *diag);
+/* The completed backup of today's page files that a backup of `type` can build on: the one
+ * with `id`, or with 0 the newest. */
+MUST_CHECK enum status backup_records_find_base(struct node *node, enum backup_type type,
+                                                uint64_t id, struct backup_record *base_out,
+                                                struct diag *diag);

@@ -1,0 +1,327 @@
+/* sources.c: see sources.h.
+ *
+ * A source lies in the list only between calls. A call takes it out and puts it back, so that
+ * no lock is held while pages are read, and nothing expires that is in use.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "node/backup/sources.h"
+#include "base/errors.h"
+#include "base/release.h"
+#include "node/node_internal.h"
+#include "node/peer_calls.h"
+#include "storage/page/pages_copy.h"
+#include "storage/page/pages_stream.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#define NS_PER_S ((int64_t)1000000000)
+#define SOURCES_MAX 8U
+#define SILENCE_NS (60 * NS_PER_S)
+#define VERIFY_NS (6 * 3600 * NS_PER_S) /* the reader is silent while it verifies its file */
+#define CATCH_UP_NS (30 * NS_PER_S)
+#define ANSWER_MS 2000
+#define STEP_BYTES (256U << 10) /* are read between two looks at the rate */
+#define PIECE_BYTES ((size_t)8 << 20)
+
+struct source {
+    struct list link;
+    uint64_t id, pin_id;         /* pin_id 0: all pages were read */
+    struct pages_export *export; /* while it is pinned */
+    int64_t rate_mb;
+    int64_t due_ns;    /* when the rate allows the next step */
+    int64_t expiry_ns; /* when it is given up */
+};
+
+struct backup_sources {
+    struct mutex mu;
+    struct list idle; /* guarded by mu; the longest silent first */
+    unsigned idle_count;
+};
+
+/* ---- the list ---- */
+
+static void
+release_pages(struct node *node, struct source *source)
+{
+    struct diag diag = {0};
+    pages_export_close(source->export);
+    if (source->pin_id != 0 &&
+        pages_unpin(store_pages(node->store), source->pin_id, &diag) != STATUS_OK) {
+        log_warning(&node->log, "backup", "a pinned checkpoint stays: %s", diag.message);
+    }
+    source->export = NULL;
+    source->pin_id = 0;
+}
+
+/* Takes source. */
+static void
+give_up(struct node *node, struct source *source, const char *reason)
+{
+    struct backup_outcome outcome = {.status = BACKUP_FAILED};
+    snprintf(outcome.failure, sizeof(outcome.failure), "%.200s", reason);
+    log_warning(&node->log, "backup", "backup %s is given up: %s",
+                backup_id_text(source->id).text, reason);
+    release_pages(node, source);
+    STATUS_IGNORED(backup_records_end(node, source->id, &outcome, NULL)); /* it is logged */
+    free(source);
+}
+
+static void
+put_back(struct node *node, struct source *source)
+{
+    struct backup_sources *sources = node->backup_sources;
+    source->expiry_ns =
+        clock_monotonic_ns(node->env.clock) + (source->pin_id != 0 ? SILENCE_NS : VERIFY_NS);
+    mutex_lock(&sources->mu);
+    list_push_back(&sources->idle, &source->link);
+    sources->idle_count++;
+    mutex_unlock(&sources->mu);
+}
+
+/* Takes out the source with `id`. With 0: one that has expired by `now_ns`, or is one too many.
+ * Killed readers thus never keep a new backup out. */
+static struct source *
+take_out(struct backup_sources *sources, uint64_t id, int64_t now_ns)
+{
+    struct source *found = NULL;
+    mutex_lock(&sources->mu);
+    LIST_EACH(link, &sources->idle)
+    {
+        struct source *source = LIST_ITEM(link, struct source, link);
+        if (id != 0 ? source->id == id
+                    : source->expiry_ns <= now_ns || sources->idle_count > SOURCES_MAX) {
+            found = source;
+            list_remove(link);
+            sources->idle_count--;
+            break;
+        }
+    }
+    mutex_unlock(&sources->mu);
+    return found;
+}
+
+static void
+expire(struct node *node, int64_t now_ns, const char *reason)
+{
+    for (struct source *source; (source = take_out(node->backup_sources, 0, now_ns)) != NULL;) {
+        give_up(node, source, reason);
+    }
+}
+
+void
+backup_sources_expire(struct node *node)
+{
+    expire(node, clock_monotonic_ns(node->env.clock), "the program that read it fell silent");
+}
+
+void
+backup_sources_open(struct node *node)
+{
+    node->backup_sources = arena_new(&node->arena, struct backup_sources);
+    mutex_init(&node->backup_sources->mu, LOCK_RANK_LEAF);
+    list_init(&node->backup_sources->idle);
+}
+
+void
+backup_sources_close(struct node *node)
+{
+    if (node->backup_sources != NULL) {
+        expire(node, INT64_MAX, "the node stopped");
+        mutex_deinit(&node->backup_sources->mu);
+    }
+}
+
+/* ---- beginning ---- */
+
+void
+backup_answer_position(struct node *node, struct peer_caller caller, struct slice body)
+{
+    uint8_t reply[sizeof(uint64_t)];
+    UNUSED(body);
+    put_u64(reply, store_applied_index(node->store));
+    peer_reply(node, caller, slice_make(reply, sizeof(reply)));
+}
+
+/* It needs no quorum: the backup of a node that is cut off may be the only one to be had. */
+static enum status
+catch_up(struct node *node, struct waiter *waiter, struct diag *diag)
+{
+    struct cluster_state state;
+    struct peer_replies replies;
+    struct peer_call call = {
+        .kind = PEER_CALL_BACKUP_POSITION, .timeout_ms = ANSWER_MS, .waiter = waiter};
+    uint64_t position = 0;
+    cluster_state(node->cluster, &state);
+    TRY(peer_call_all(node, &state, &call, &replies, diag));
+    for (unsigned i = 0; i < state.member_count; i++) {
+        struct reader in = reader_make(buf_slice(&replies.of[i].bytes));
+        uint64_t applied = read_u64(&in);
+        position = MAX(position, applied);
+    }
+    peer_replies_deinit(&replies);
+    enum status status = node_wait_applied(
+        node, position, waiter, clock_monotonic_ns(node->env.clock) + CATCH_UP_NS, diag);
+    if (status == STATUS_TIMEOUT) {
+        diag_hint(diag, "This node lags behind: take the backup from another one.");
+    }
+    return status;
+}
+
+enum status
+backup_head_of_node(struct node *node, enum backup_type type, struct backup_head *head_out,
+                    struct backup_key *key_out, struct diag *diag)
+{
+    struct master_keys masters;
+    *key_out = (struct backup_key){0};
+    *head_out = (struct backup_head){.type = type,
+                                     .id = backup_id_draw(),
+                                     .created_us = clock_wall_us(node->env.clock),
+                                     .lineage = cluster_lineage(node->cluster)};
+    snprintf(head_out->cluster_name, NODE_NAME_MAX, "%s",
+             node->settings.clustering_cluster_name);
+    snprintf(head_out->version, sizeof(head_out->version), "%s",
+             release_text(this_release.version).text);
+    snprintf(head_out->node_name, NODE_NAME_MAX, "%s", node->settings.instance_name);
+    enum status status = master_keys_read(&node->settings, &masters, diag);
+    if (status == STATUS_OK && masters.count > 0) {
+        backup_head_encrypt(head_out, &masters, key_out);
+    }
+    master_keys_wipe(&masters);
+    return status;
+}
+
+static enum status
+describe_root(struct node *node, const struct pin_info *pin, struct backup_head *head,
+              struct diag *diag)
+{
+    struct buf root = BUF_EMPTY;
+    TRY(store_pinned_state(node->store, pin->id, &head->state_hash, &head->commit_time_us,
+                           diag));
+    TRY(pages_copy_record(store_pages(node->store), pin->id, &root, diag));
+    memcpy(head->root, root.data, sizeof(head->root));
+    buf_deinit(&root);
+    head->position = pin->applied_index;
+    head->term = pin->applied_term;
+    head->page_size = (uint32_t)node->settings.storage_page_size;
+    return STATUS_OK;
+}
+
+static enum status
+open_source(struct node *node, struct source *source, uint64_t since_epoch,
+            struct backup_head *head, struct diag *diag)
+{
+    struct pin_info pin;
+    uint64_t needs = 0; /* parts of open transactions: the archive has them for a replay */
+    TRY(upkeep_pin_checkpoint(node, "for a backup", &pin, &needs, diag));
+    source->pin_id = pin.id;
+    TRY(describe_root(node, &pin, head, diag));
+    TRY(pages_export_open(store_pages(node->store), pin.id, since_epoch, &source->export,
+                          diag));
+    struct backup_record record = {.id = head->id,
+                                   .base_id = head->base_id,
+                                   .type = head->type,
+                                   .start_us = head->created_us,
+                                   .position = head->position,
+                                   .state_hash = head->state_hash,
+                                   .epoch = pin.epoch};
+    return backup_records_add(node, &record, diag);
+}
+
+enum status
+backup_source_begin(struct node *node, const struct backup_request *request,
+                    struct backup_head *head_out, struct backup_key *key_out, struct diag *diag)
+{
+    struct backup_record base = {0};
+    if (request->type != BACKUP_FULL) {
+        TRY(backup_records_find_base(node, request->type, request->base_id, &base, diag));
+    }
+    TRY(catch_up(node, request->waiter, diag));
+    TRY(backup_head_of_node(node, request->type, head_out, key_out, diag));
+    head_out->base_id = base.id;
+    struct source *source = calloc(1, sizeof(*source));
+    ASSERT(source != NULL);
+    source->id = head_out->id;
+    source->rate_mb = request->rate_mb;
+    enum status status = open_source(node, source, base.epoch, head_out, diag);
+    if (status != STATUS_OK) {
+        give_up(node, source, diag->message);
+        return status;
+    }
+    log_info(&node->log, "backup", "%s backup %s begins at position %llu",
+             backup_type_name(request->type), backup_id_text(source->id).text,
+             (unsigned long long)head_out->position);
+    put_back(node, source);
+    return STATUS_OK;
+}
+
+/* ---- reading and ending ---- */
+
+/* Time in which the reader was busy counts, up to a tenth of a second. */
+static enum status
+wait_for_rate(struct node *node, struct source *source, struct waiter *waiter,
+              struct diag *diag)
+{
+    int64_t rate_mb =
+        source->rate_mb != 0 ? source->rate_mb : node->settings.clustering_checkpoint_rate_mb;
+    int64_t now_ns = clock_monotonic_ns(node->env.clock);
+    source->due_ns =
+        MAX(source->due_ns, now_ns - NS_PER_S / 10) + STEP_BYTES * NS_PER_S / (rate_mb << 20);
+    waiter_arm(waiter);
+    if (source->due_ns > now_ns) {
+        STATUS_IGNORED(waiter_wait(waiter, source->due_ns)); /* a timeout is the rule */
+    }
+    return waiter_cancelled(waiter)
+               ? diag_fail(diag, STATUS_CANCELLED, SQLSTATE_ADMIN_SHUTDOWN, "the node stopped")
+               : STATUS_OK;
+}
+
+static enum status
+read_piece(struct node *node, struct source *source, struct waiter *waiter, struct buf *out,
+           struct diag *diag)
+{
+    unsigned step_pages = STEP_BYTES / (unsigned)node->settings.storage_page_size;
+    while (source->export != NULL && out->size < PIECE_BYTES) {
+        size_t before = out->size;
+        TRY(wait_for_rate(node, source, waiter, diag));
+        TRY(pages_export_read(source->export, step_pages, out, diag));
+        if (out->size == before) {
+            release_pages(node, source);
+        }
+    }
+    return STATUS_OK;
+}
+
+enum status
+backup_source_read(struct node *node, uint64_t id, struct waiter *waiter, struct buf *out,
+                   struct diag *diag)
+{
+    struct source *source = take_out(node->backup_sources, id, 0);
+    if (source == NULL) {
+        diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                  "backup %s is not waiting to be read", backup_id_text(id).text);
+        diag_hint(diag, "Begin it again; v$backup_history says why it ended.");
+        return STATUS_NOT_FOUND;
+    }
+    enum status status = read_piece(node, source, waiter, out, diag);
+    if (status == STATUS_OK) {
+        put_back(node, source);
+    } else {
+        give_up(node, source, diag->message);
+    }
+    return status;
+}
+
+enum status
+backup_source_end(struct node *node, uint64_t id, const struct backup_outcome *outcome,
+                  struct diag *diag)
+{
+    struct source *source = take_out(node->backup_sources, id, 0);
+    if (source != NULL) {
+        release_pages(node, source);
+        free(source);
+    }
+    TRY(backup_records_end(node, id, outcome, diag));
+    log_info(&node->log, "backup", "backup %s %s", backup_id_text(id).text,
+             outcome->status == BACKUP_COMPLETED ? "is complete" : "did not succeed");
+    return STATUS_OK;
+}

@@ -1,0 +1,45 @@
+/* sources.h: the backups that programs are reading from this node.
+ *
+ * Promises: a backup is one checkpoint. It has every commit that a member within reach had
+ *           applied when the backup was asked for. Its pin ends with its last page, or when the
+ *           reader has been silent for a minute.
+ * Does not: write files, compress or encrypt: the reader does (backup/).
+ * Thread:   any that may block; one at a time for each backup.
+ *
+ *   backup_source_begin() --> backup_source_read() up to the end --> backup_source_end()
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "base/wait.h"
+#include "node/backup/records.h"
+
+struct backup_request {
+    enum backup_type type;
+    uint64_t base_id; /* 0: the newest backup that fits */
+    int64_t rate_mb;  /* MiB a second; 0: [clustering] checkpoint_rate_mb */
+    struct waiter *waiter;
+};
+
+void backup_sources_open(struct node *node);
+/* No call may run any more; the store is still open. Fine if they were never opened. */
+void backup_sources_close(struct node *node);
+/* Gives up backups whose readers are silent. May wait for a checkpoint. */
+void backup_sources_expire(struct node *node);
+
+/* The head of an encrypted node's backup is encrypted, and *key_out is its key. */
+MUST_CHECK enum status backup_source_begin(struct node *node,
+                                           const struct backup_request *request,
+                                           struct backup_head *head_out,
+                                           struct backup_key *key_out, struct diag *diag);
+/* Appends the next few MiB of the stream of pages (storage/page/pages_stream.h). */
+MUST_CHECK enum status backup_source_read(struct node *node, uint64_t id, struct waiter *waiter,
+                                          struct buf *out, struct diag *diag);
+MUST_CHECK enum status backup_source_end(struct node *node, uint64_t id,
+                                         const struct backup_outcome *outcome,
+                                         struct diag *diag);
+
+/* A head with the facts of this node, a new id and the time. On an encrypted node it reads the
+ * master keys and draws a key. */
+MUST_CHECK enum status backup_head_of_node(struct node *node, enum backup_type type,
+                                           struct backup_head *head_out,
+                                           struct backup_key *key_out, struct diag *diag);

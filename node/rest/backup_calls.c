@@ -1,0 +1,95 @@
+/* backup_calls.c: the calls by which rusty-db-backup reads a backup (node/backup/sources.h).
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/errors.h"
+#include "node/backup/sources.h"
+#include "node/rest/rest_internal.h"
+
+#include <openssl/crypto.h>
+#include <stdio.h>
+
+#define RATE_MB_MAX 100000
+
+static enum status
+refuse_field(const char *field, const char *wanted, struct diag *diag)
+{
+    diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE, "\"%s\" must be %s",
+              field, wanted);
+    diag_hint(diag, REST_HINT);
+    return STATUS_INVALID;
+}
+
+/* 0 if the field is missing. */
+static enum status
+read_id(const struct rest_call *call, const char *field, uint64_t *id_out, struct diag *diag)
+{
+    const char *text = rest_text(call, field, NULL);
+    *id_out = text == NULL ? 0 : backup_id_parse(text);
+    return text == NULL || *id_out != 0 ? STATUS_OK
+                                        : refuse_field(field, "16 hexadecimal digits", diag);
+}
+
+/* Cuts a long text between two characters, so that it stays valid UTF-8. */
+static void
+copy_text(char copy[BACKUP_TEXT_BYTES], const char *text)
+{
+    size_t size = strnlen(text, BACKUP_TEXT_BYTES - 1);
+    while (size > 0 && ((uint8_t)text[size] & 0xc0) == 0x80) {
+        size--;
+    }
+    snprintf(copy, BACKUP_TEXT_BYTES, "%.*s", (int)size, text);
+}
+
+enum status
+rest__backup_begin(struct rest_call *call, struct diag *diag)
+{
+    struct backup_head head;
+    struct backup_key key;
+    double rate_mb = rest_number(call, "rate_mb", 0);
+    struct backup_request request = {.type = backup_type_named(rest_text(call, "type", "")),
+                                     .waiter = &call->waiter};
+    if (request.type == 0) {
+        return refuse_field("type", "full, incremental or differential", diag);
+    }
+    if (rate_mb != 0 && (rate_mb < 1 || rate_mb > RATE_MB_MAX)) {
+        return refuse_field("rate_mb", "between 1 and 100000", diag);
+    }
+    request.rate_mb = (int64_t)rate_mb;
+    TRY(read_id(call, "base_id", &request.base_id, diag));
+    TRY(backup_source_begin(call->node, &request, &head, &key, diag));
+    audit_write(call->node->audit,
+                &(struct audit_event){.action = "backup",
+                                      .status = "ok",
+                                      .user = call->user,
+                                      .detail = backup_id_text(head.id).text});
+    backup_head_encode(&head, &call->bytes);
+    buf_append(&call->bytes, key.bytes, BACKUP_KEY_BYTES);
+    OPENSSL_cleanse(&key, sizeof(key));
+    return STATUS_OK;
+}
+
+enum status
+rest__backup_read(struct rest_call *call, struct diag *diag)
+{
+    uint64_t id = 0;
+    TRY(read_id(call, "id", &id, diag));
+    return backup_source_read(call->node, id, &call->waiter, &call->bytes, diag);
+}
+
+enum status
+rest__backup_end(struct rest_call *call, struct diag *diag)
+{
+    uint64_t id = 0;
+    double size_bytes = rest_number(call, "size_bytes", 0);
+    const char *failure = rest_text(call, "failure", NULL);
+    TRY(read_id(call, "id", &id, diag));
+    if (size_bytes < 0 || size_bytes > 0x1p62) {
+        return refuse_field("size_bytes", "the size of a file", diag);
+    }
+    struct backup_outcome outcome = {.status =
+                                         failure == NULL ? BACKUP_COMPLETED : BACKUP_FAILED,
+                                     .is_verified = rest_flag(call, "verified"),
+                                     .size_bytes = (uint64_t)size_bytes};
+    copy_text(outcome.location, rest_text(call, "location", ""));
+    copy_text(outcome.failure, failure != NULL ? failure : "");
+    return backup_source_end(call->node, id, &outcome, diag);
+}
