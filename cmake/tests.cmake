@@ -51,7 +51,7 @@ function(fuzz_target name)
     endif()
 endfunction()
 
-# test_release(VERSION name main.c ...): programs of the node with tests/releases/VERSION.c in the place of
+# test_release(VERSION name main.c ...): programs with tests/releases/VERSION.c in the place of
 # base/this_release.c, in build/releases/VERSION/bin. The target `releases` builds them all.
 function(test_release version)
     if(NOT TARGET releases)
@@ -60,7 +60,7 @@ function(test_release version)
     while(ARGN)
         list(POP_FRONT ARGN name main)
         add_executable(${name}-${version} ${CMAKE_SOURCE_DIR}/${main} ${CMAKE_SOURCE_DIR}/tests/releases/${version}.c)
-        target_link_libraries(${name}-${version} PRIVATE rustydb_node)
+        target_link_libraries(${name}-${version} PRIVATE rustydb_backup)
         set_target_properties(${name}-${version} PROPERTIES OUTPUT_NAME ${name}
             RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/releases/${version}/bin)
         add_dependencies(releases ${name}-${version})

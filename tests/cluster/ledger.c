@@ -3,8 +3,8 @@
  *
  * Inserts rows for S seconds (0: until SIGTERM or SIGINT), then checks every node. With
  * --journal it leaves what it was told in a file; --check inserts nothing, and checks the
- * cluster against such a file. --times writes "begin_us end_us port" of each acknowledged
- * insert. Exit status 1 on any violation; the seed is on the first line.
+ * cluster against such a file. --times writes "begin_us end_us port client number" of each
+ * acknowledged insert. Exit status 1 on any violation; the seed is on the first line.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "tests/cluster/ledger.h"
 #include "base/clock.h"
@@ -190,8 +190,8 @@ write_times(const struct ledger *ledger, const char *path)
         for (size_t i = 0; i < client->entry_count; i++) {
             const struct entry *entry = &client->entries[i];
             if (entry->outcome == OUTCOME_ACKNOWLEDGED) {
-                fprintf(file, "%" PRId64 " %" PRId64 " %s\n", entry->begin_us, entry->end_us,
-                        ledger->ports[entry->port_index]);
+                fprintf(file, "%" PRId64 " %" PRId64 " %s %u %zu\n", entry->begin_us,
+                        entry->end_us, ledger->ports[entry->port_index], client->index, i + 1);
             }
         }
     }

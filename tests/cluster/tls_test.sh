@@ -64,8 +64,9 @@ wait_for 30 sleeps
 kill -INT $sleeper
 wait_for 30 grep -q "canceling statement" "$WORK/cancelled"
 
-say "a switchover by the administrator's certificate"
+say "a switchover and a backup by the administrator's certificate"
 cluster --switchover --from "$primary" --to "$replica" --dir "$DIR" || fail "switchover"
+"$BIN/rusty-db-backup" --type full --output "$WORK/backup" --verify || fail "backup over TLS"
 expect_one_hash
 
 say "renewal"

@@ -1,0 +1,45 @@
+/* export_main.c: rusty-db-export: definitions and rows of a running cluster as SQL.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "backup/dump.h"
+
+static const char usage[] =
+    "Usage: rusty-db-export [--all | --schema-only | --data-only] [--table T] [--output "
+    "FILE]\n\n"
+    "Writes SQL that RustyDB and PostgreSQL load. It needs pg_dump.\n"
+    "      --all                   definitions and rows (the default)\n"
+    "      --table T               only the tables that match, as in psql's \\d\n"
+    "      --output FILE           (standard output)\n";
+
+int
+main(int argc, char **argv)
+{
+    struct tool tool = {.name = "rusty-db-export", .usage = usage, .connects = true};
+    struct dump_options o = {0};
+    struct diag diag = {0};
+    bool all = false;
+    const struct tool_option options[] = {
+        {"all", .flag = &all},
+        {"schema-only", .flag = &o.schema_only},
+        {"data-only", .flag = &o.data_only},
+        {"table", .text = &o.table},
+        {"output", .text = &o.output},
+        {"input-dir", .refusal = "`rusty-db-restore --table T` exports from a backup"},
+        {0}};
+    tool_start(&tool, argc, argv, options);
+    if (tool.argument != NULL) {
+        tool_misused(&tool, "unexpected argument \"%s\"", tool.argument);
+    }
+    if (all + o.schema_only + o.data_only > 1) {
+        tool_misused(&tool, "give only one of --all, --schema-only and --data-only");
+    }
+    PGconn *node = NULL; /* it resolves --dir and the names of nodes */
+    enum status status = tool_connect(&tool, &node, &diag);
+    if (status == STATUS_OK) {
+        o.host = PQhost(node);
+        o.port = PQport(node);
+        o.user = PQuser(node);
+        status = dump(&tool, &o, &diag);
+    }
+    PQfinish(node);
+    return tool_end(&tool, status, &diag);
+}

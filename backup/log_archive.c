@@ -1,0 +1,244 @@
+/* log_archive.c: see log_archive.h.
+ *
+ * Two logs that have the same term at one position are the same up to there (rule 5). So a file
+ * continues what was read if its entry before the next position has the last term that
+ * was read.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "backup/log_archive.h"
+#include "backup/chain.h"
+#include "base/codec.h"
+#include "base/errors.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+/* One file in memory, and a place in it. */
+struct cursor {
+    const struct listed_file *file; /* NULL: none */
+    struct buf content;
+    struct reader rest;
+    struct archived_entry entry; /* the last one read */
+    uint64_t last_index;         /* up to which this file counts */
+};
+
+struct log_archive {
+    struct tool *tool;
+    const char *dir;
+    const struct master_keys *masters;
+    struct listing listing;
+    bool *is_unfit; /* for each file: it is damaged, or on another branch of the log */
+    uint64_t index, term, timeline; /* of the last entry that was given */
+    struct cursor log, parts;
+};
+
+enum status
+log_archive_open(struct tool *tool, const char *dir, const struct backup_head *backup,
+                 const struct master_keys *masters, struct log_archive **archive_out,
+                 struct diag *diag)
+{
+    struct hex_text cluster = backup_id_text(backup->lineage.cluster_id);
+    struct log_archive *archive = *archive_out = calloc(1, sizeof(*archive));
+    ASSERT(archive != NULL);
+    *archive = (struct log_archive){.tool = tool,
+                                    .dir = dir,
+                                    .masters = masters,
+                                    .index = backup->position,
+                                    .term = backup->term,
+                                    .timeline = backup->lineage.timeline};
+    TRY(listing_read(tool, dir, cluster.text, &archive->listing, diag));
+    archive->is_unfit = arena_array(&tool->arena, bool, archive->listing.count);
+    if (archive->listing.count > 0) {
+        return STATUS_OK;
+    }
+    diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+              "\"%s\" has no readable log of the backup's cluster", dir);
+    diag_hint(diag, "Name the folder with the files %s-*.wal.", cluster.text);
+    return STATUS_NOT_FOUND;
+}
+
+void
+log_archive_close(struct log_archive *archive)
+{
+    if (archive != NULL) {
+        buf_deinit(&archive->log.content);
+        buf_deinit(&archive->parts.content);
+        free(archive->listing.files);
+        free(archive);
+    }
+}
+
+/* ---- one file ---- */
+
+static enum status
+read_content(struct log_archive *archive, const char *path, struct buf *content,
+             struct diag *diag)
+{
+    struct backup_reader reader;
+    struct slice frame = {0};
+    buf_clear(content);
+    (void)buf_reserve(content, 1);
+    enum status status = backup_reader_open(&reader, archive->tool->env.vfs, path, diag);
+    status =
+        status == STATUS_OK ? backup_reader_unlock(&reader, archive->masters, diag) : status;
+    while (status == STATUS_OK &&
+           (status = backup_reader_next(&reader, &frame, diag)) == STATUS_OK &&
+           frame.size > 0) {
+        buf_append(content, frame.data, frame.size);
+    }
+    backup_reader_close(&reader);
+    return status;
+}
+
+/* Reads on until cursor->entry is the entry `index`, which the file's head promises. */
+static enum status
+advance(struct cursor *cursor, uint64_t index, struct diag *diag)
+{
+    for (; cursor->entry.index < index; cursor->entry.index++) {
+        cursor->entry.term = read_varint(&cursor->rest);
+        cursor->entry.bytes = read_bytes(&cursor->rest);
+        if (cursor->rest.failed) {
+            return diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
+                             "\"%s\" has fewer entries than its head says", cursor->file->path);
+        }
+    }
+    return STATUS_OK;
+}
+
+/* Leaves the cursor at the entry before `index`. */
+static enum status
+load(struct log_archive *archive, const struct listed_file *file, uint64_t index,
+     struct cursor *cursor, struct diag *diag)
+{
+    TRY(read_content(archive, file->path, &cursor->content, diag));
+    cursor->file = file;
+    cursor->rest = reader_make(buf_slice(&cursor->content));
+    cursor->entry = (struct archived_entry){.index = file->head.first_position - 1,
+                                            .term = file->head.previous_term};
+    cursor->last_index = file->head.position;
+    for (size_t i = 0; i < archive->listing.count; i++) {
+        const struct backup_head *other = &archive->listing.files[i].head;
+        if (other->lineage.timeline > file->head.lineage.timeline &&
+            other->first_position > index) {
+            cursor->last_index = MIN(cursor->last_index, other->first_position - 1);
+        }
+    }
+    return advance(cursor, index - 1, diag);
+}
+
+/* ---- all files ---- */
+
+/* The newest timeline that has begun by entry `index`. Older ones may have a branch there that
+ * was given up. */
+static uint64_t
+timeline_at(const struct log_archive *archive, uint64_t index)
+{
+    uint64_t timeline = 0;
+    for (size_t i = 0; i < archive->listing.count; i++) {
+        const struct backup_head *head = &archive->listing.files[i].head;
+        if (head->first_position <= index) {
+            timeline = MAX(timeline, head->lineage.timeline);
+        }
+    }
+    return timeline;
+}
+
+/* Of the files of that timeline with entry `index`, the one that reaches furthest. */
+static const struct listed_file *
+choose_file(const struct log_archive *archive, uint64_t index)
+{
+    const struct listed_file *best = NULL;
+    uint64_t timeline = timeline_at(archive, index);
+    for (size_t i = 0; i < archive->listing.count; i++) {
+        const struct backup_head *head = &archive->listing.files[i].head;
+        if (!archive->is_unfit[i] && head->type == BACKUP_LOG &&
+            head->lineage.timeline == timeline && head->first_position <= index &&
+            head->position >= index && (best == NULL || head->position > best->head.position)) {
+            best = &archive->listing.files[i];
+        }
+    }
+    return best;
+}
+
+/* Moves the cursor to entry `index`, whose predecessor has `term_before` unless that is 0.
+ * STATUS_NOT_FOUND without a message: no file has it. */
+static enum status
+seek(struct log_archive *archive, struct cursor *cursor, uint64_t index, uint64_t term_before,
+     struct diag *diag)
+{
+    while (cursor->file == NULL || index < cursor->entry.index || index > cursor->last_index) {
+        struct diag why = {0};
+        const struct listed_file *file = choose_file(archive, index);
+        if (file == NULL) {
+            return STATUS_NOT_FOUND;
+        }
+        enum status status = load(archive, file, index, cursor, &why);
+        if (status == STATUS_CORRUPT) {
+            fprintf(stderr, "WARNING: %s\n", why.message);
+        } else if (status != STATUS_OK) {
+            *diag = why;
+            return status;
+        }
+        if (status != STATUS_OK || (term_before != 0 && cursor->entry.term != 0 &&
+                                    cursor->entry.term != term_before)) {
+            archive->is_unfit[file - archive->listing.files] = true;
+            cursor->file = NULL;
+        }
+    }
+    return advance(cursor, index, diag);
+}
+
+static enum status
+end_or_gap(const struct log_archive *archive, struct diag *diag)
+{
+    for (size_t i = 0; i < archive->listing.count; i++) {
+        const struct listed_file *file = &archive->listing.files[i];
+        if (file->head.position > archive->index &&
+            file->head.lineage.timeline >= archive->timeline) {
+            diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                      "the log in \"%s\" has a gap after position %" PRIu64, archive->dir,
+                      archive->index);
+            diag_detail(diag, "\"%s\" has later entries, but does not continue it.",
+                        file->path);
+            diag_hint(
+                diag,
+                "Bring the missing file back, use a later backup, or stop at the gap with "
+                "--recovery-target-position %" PRIu64 ".",
+                archive->index);
+            return STATUS_NOT_FOUND;
+        }
+    }
+    return STATUS_AGAIN;
+}
+
+enum status
+log_archive_next(struct log_archive *archive, struct archived_entry *entry_out,
+                 struct diag *diag)
+{
+    *entry_out = (struct archived_entry){0};
+    enum status status = seek(archive, &archive->log, archive->index + 1, archive->term, diag);
+    if (status != STATUS_OK) {
+        return status == STATUS_NOT_FOUND ? end_or_gap(archive, diag) : status;
+    }
+    *entry_out = archive->log.entry;
+    archive->index = entry_out->index;
+    archive->term = entry_out->term;
+    archive->timeline = MAX(archive->timeline, archive->log.file->head.lineage.timeline);
+    return STATUS_OK;
+}
+
+enum status
+log_archive_read_part(void *arg, uint64_t index, struct buf *bytes_out, struct diag *diag)
+{
+    struct log_archive *archive = arg;
+    buf_clear(bytes_out);
+    enum status status = seek(archive, &archive->parts, index, 0, diag);
+    if (status == STATUS_NOT_FOUND) {
+        diag_fail(diag, status, SQLSTATE_UNDEFINED_OBJECT,
+                  "the log in \"%s\" lacks position %" PRIu64, archive->dir, index);
+        diag_hint(diag, "A large transaction was open during the backup: bring back the files "
+                        "from before the backup, or use a later backup.");
+    }
+    TRY(status);
+    buf_append(bytes_out, archive->parts.entry.bytes.data, archive->parts.entry.bytes.size);
+    return STATUS_OK;
+}

@@ -1,0 +1,29 @@
+/* log_archive.h: the files that [wal] archive_command has stored, read as one log.
+ *
+ * Promises: files may overlap, come from several nodes, and be damaged where another file has
+ *           the same entries. After a forced recovery the newest timeline is followed. A gap
+ *           is an error, and a file that cannot be read gets a warning.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "backup/tool.h"
+
+struct log_archive;
+
+struct archived_entry {
+    uint64_t index, term;
+    struct slice bytes; /* valid until the next entry is read */
+};
+
+/* The log in `dir` that follows the backup. Borrows tool and masters. */
+MUST_CHECK enum status log_archive_open(struct tool *tool, const char *dir,
+                                        const struct backup_head *backup,
+                                        const struct master_keys *masters,
+                                        struct log_archive **archive_out, struct diag *diag);
+void log_archive_close(struct log_archive *archive); /* takes archive; NULL is fine */
+/* STATUS_AGAIN without a message: the archive ends here. */
+MUST_CHECK enum status log_archive_next(struct log_archive *archive,
+                                        struct archived_entry *entry_out, struct diag *diag);
+/* store_options.read_entry: an earlier entry, which holds a part of a large transaction. */
+MUST_CHECK enum status log_archive_read_part(void *archive, uint64_t index,
+                                             struct buf *bytes_out, struct diag *diag);

@@ -1,0 +1,149 @@
+/* replay.c: see replay.h. SPDX-License-Identifier: Apache-2.0 */
+#include "backup/replay.h"
+#include "base/clock.h"
+#include "base/errors.h"
+#include "base/wait.h"
+
+#include <ctype.h>
+#include <inttypes.h>
+#include <time.h>
+
+#define US_PER_S 1000000
+#define UPKEEP_ENTRIES 4096U /* between two looks at vacuum and checkpoint */
+#define VACUUM_TABLES_MAX 16U
+
+/* ---- targets ---- */
+
+bool
+replay_parse_time(const char *text, int64_t *time_us_out)
+{
+    struct tm parts = {.tm_isdst = -1}, zone = {0};
+    int64_t fraction_us = 0;
+    const char *at = strptime(text, "%Y-%m-%d", &parts);
+    at = at != NULL && (*at == 'T' || *at == ' ') ? strptime(at + 1, "%H:%M:%S", &parts) : NULL;
+    if (at == NULL) {
+        return false;
+    }
+    if (*at == '.') {
+        for (int64_t unit = US_PER_S / 10; isdigit((unsigned char)*++at); unit /= 10) {
+            fraction_us += (*at - '0') * unit;
+        }
+    }
+    at += *at == ' ';
+    bool is_local = *at == '\0';
+    at = is_local ? at : strcmp(at, "UTC") == 0 ? "" : strptime(at, "%z", &zone);
+    int day = parts.tm_mday; /* February 30 would become a day in March */
+    int64_t seconds = is_local ? mktime(&parts) : timegm(&parts) - zone.tm_gmtoff;
+    *time_us_out = seconds * US_PER_S + fraction_us;
+    return at != NULL && *at == '\0' && parts.tm_mday == day && seconds > 0;
+}
+
+enum status
+replay_check_target(const struct backup_head *backup, struct replay_target target,
+                    struct diag *diag)
+{
+    if ((target.position == 0 || target.position >= backup->position) &&
+        (target.time_us == 0 || target.time_us >= backup->commit_time_us)) {
+        return STATUS_OK;
+    }
+    diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+              "the target lies before the backup, which ends at position %" PRIu64
+              " with a commit at %s",
+              backup->position, wall_time_text(backup->commit_time_us).text);
+    diag_hint(diag, "Use an older backup; `rusty-db-backup --list FOLDER` shows them.");
+    return STATUS_INVALID;
+}
+
+/* An entry holds a batch of commits. If one of them is later than `time_us`, the result is
+ * true, and *prefix gets an entry with those before it, or stays empty. An entry that cannot be
+ * read is left for store_apply() to refuse. */
+static bool
+cut_at_time(struct slice bytes, int64_t time_us, struct buf *prefix)
+{
+    struct entry_view entry;
+    struct txn_record record;
+    if (bytes.size == 0 || entry_decode(bytes, &entry, NULL) != STATUS_OK ||
+        entry.kind != ENTRY_TXNS) {
+        return false;
+    }
+    struct reader in = reader_make(entry.payload);
+    for (size_t kept = 0; txn_record_decode(&in, &record, NULL) == STATUS_OK;
+         kept = entry.payload.size - reader_left(&in)) {
+        if ((int64_t)record.commit_time_us > time_us) {
+            if (kept > 0) {
+                entry_encode(prefix, ENTRY_TXNS, slice_make(entry.payload.data, kept));
+            }
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- applying ---- */
+
+/* What a server's background threads do; without it a long replay would keep every old row
+ * version. */
+static enum status
+keep_up(struct store *store, struct diag *diag)
+{
+    struct object_id tables[VACUUM_TABLES_MAX];
+    struct checkpoint_result checkpoint;
+    struct vacuum_result vacuum;
+    struct waiter waiter;
+    waiter_init(&waiter);
+    store_free_dropped(store);
+    enum status status =
+        store_fill_wanted(store) ? store_fill_indexes(store, &waiter, diag) : STATUS_OK;
+    unsigned count = store_vacuum_candidates(store, tables, VACUUM_TABLES_MAX);
+    for (unsigned i = 0; status == STATUS_OK && i < count; i++) {
+        status = store_vacuum(store, tables[i], &waiter, &vacuum, diag);
+    }
+    waiter_deinit(&waiter);
+    TRY(status);
+    return pages_want_checkpoint(store_pages(store))
+               ? store_checkpoint(store, &checkpoint, diag)
+               : STATUS_OK;
+}
+
+/* STATUS_AGAIN: the archive has ended. */
+static enum status
+apply_entries(struct store *store, struct log_archive *archive, struct replay_target target,
+              struct diag *diag)
+{
+    while (target.position == 0 || store_applied_index(store) < target.position) {
+        struct archived_entry entry;
+        struct buf prefix = BUF_EMPTY;
+        TRY(log_archive_next(archive, &entry, diag));
+        if (target.time_us != 0 && cut_at_time(entry.bytes, target.time_us, &prefix)) {
+            enum status status = prefix.size == 0 ? STATUS_OK
+                                                  : store_apply(store, entry.index, entry.term,
+                                                                buf_slice(&prefix), diag);
+            buf_deinit(&prefix);
+            return status;
+        }
+        TRY(store_apply(store, entry.index, entry.term, entry.bytes, diag));
+        TRY(entry.index % UPKEEP_ENTRIES == 0 ? keep_up(store, diag) : STATUS_OK);
+    }
+    return STATUS_OK;
+}
+
+enum status
+replay(struct store *store, struct log_archive *archive, struct replay_target target,
+       struct diag *diag)
+{
+    struct checkpoint_result checkpoint;
+    enum status status = apply_entries(store, archive, target, diag);
+    if (status == STATUS_AGAIN && (target.position != 0 || target.time_us != 0)) {
+        diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_PARAMETER_VALUE,
+                  "the archive ends before the target: at position %" PRIu64
+                  ", with a commit at %s",
+                  store_applied_index(store),
+                  wall_time_text(store_applied_commit_time_us(store)).text);
+        diag_hint(diag,
+                  "Bring the later files, or leave the target out to apply all of these.");
+        return STATUS_NOT_FOUND;
+    }
+    return status == STATUS_OK || status == STATUS_AGAIN
+               ? store_checkpoint(store, &checkpoint, diag)
+               : status;
+}

@@ -1,0 +1,35 @@
+/* restore.h: makes a data directory from a backup, and from archived log behind it.
+ *
+ * Promises: what the directory held is untouched until the new data is complete, checked
+ *           and durable. After a kill at any moment the same call can be made
+ *           again, and a server never starts on a mixture. The server founds a new cluster on
+ *           the result (cluster/membership/restore_mark.h).
+ *
+ *   lock --> data/restoring/ is filled --> mark: unfinished --> old files go, new ones move in
+ *                                                           --> mark: complete
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "backup/replay.h"
+
+struct restore_options {
+    const char *input, *data_dir;
+    const char *home;     /* whose configuration counts; NULL: the parent of data_dir, if any */
+    const char *key_file; /* opens the files; NULL: the master keys of an instance do */
+    const char *key_home; /* that instance, if it is not `home` */
+    const char *archive_dir; /* NULL: no log is applied */
+    struct replay_target target;
+    bool force, verify;
+};
+
+struct restore_result {
+    uint64_t position;
+    int64_t commit_time_us;
+    struct hash128 state_hash;
+    uint32_t page_size;
+    bool is_encrypted;
+};
+
+/* Called by root, it works as the owner of the directory and stays that user. */
+MUST_CHECK enum status restore(struct tool *tool, const struct restore_options *options,
+                               struct restore_result *result_out, struct diag *diag);

@@ -1,0 +1,137 @@
+/* table.c: see table.h. SPDX-License-Identifier: Apache-2.0 */
+#include "backup/table.h"
+#include "backup/dump.h"
+#include "base/errors.h"
+#include "base/thread.h"
+#include "cli/authority.h"
+#include "node/node.h"
+
+#include <errno.h>
+#include <netinet/in.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#define NAME "scratch" /* of the node and its cluster */
+#define HOST "127.0.0.1"
+#define KEY_VARIABLE "RUSTYDB_SCRATCH_KEY"
+#define START_TRIES 1200
+#define START_RETRY_US 100000
+
+enum { PORT_SQL, PORT_REST, PORT_PEER, PORT_COUNT };
+
+/* The system chooses them; all are held at once, so that they differ. */
+static enum status
+find_ports(unsigned ports_out[PORT_COUNT], struct diag *diag)
+{
+    int sockets[PORT_COUNT], error = 0;
+    for (unsigned i = 0; i < PORT_COUNT; i++) {
+        struct sockaddr_in at = {.sin_family = AF_INET,
+                                 .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+        socklen_t size = sizeof(at);
+        sockets[i] = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+        if (sockets[i] < 0 || bind(sockets[i], (struct sockaddr *)&at, size) != 0 ||
+            getsockname(sockets[i], (struct sockaddr *)&at, &size) != 0) {
+            error = errno;
+        }
+        ports_out[i] = ntohs(at.sin_port);
+    }
+    for (unsigned i = 0; i < PORT_COUNT; i++) {
+        close(sockets[i]);
+    }
+    return error == 0 ? STATUS_OK : diag_errno(diag, error, "find free ports on loopback");
+}
+
+static enum status
+make_secrets(struct tool *tool, const char *conf, const char *user, struct diag *diag)
+{
+    struct authority authority = {.dir = conf, .cluster_name = NAME, .days = 1};
+    if (!authority_choose_id(&authority, NULL) || !authority_create(&authority) ||
+        !authority_issue(&authority, NAME, HOST) || !authority_issue(&authority, user, NULL)) {
+        return diag_fail(diag, STATUS_IO, SQLSTATE_IO_ERROR,
+                         "no certificates could be made in \"%s\"", conf);
+    }
+    struct hash128 halves[] = {{backup_id_draw(), backup_id_draw()},
+                               {backup_id_draw(), backup_id_draw()}};
+    setenv(KEY_VARIABLE,
+           arena_printf(&tool->arena, "%s%s", backup_hash_text(halves[0]).text,
+                        backup_hash_text(halves[1]).text),
+           1);
+    setenv("PGSSLMODE", "verify-full", 1);
+    setenv("PGSSLROOTCERT", tool_join(tool, conf, "ca.crt"), 1);
+    setenv("PGSSLCERT", arena_printf(&tool->arena, "%s/user-%s/postgresql.crt", conf, user), 1);
+    setenv("PGSSLKEY", arena_printf(&tool->arena, "%s/user-%s/postgresql.key", conf, user), 1);
+    unsetenv("PGHOSTADDR");
+    return STATUS_OK;
+}
+
+static enum status
+make_home(struct tool *tool, const char *input, const struct table_options *options,
+          unsigned ports[PORT_COUNT], struct diag *diag)
+{
+    const char *conf = tool_join(tool, options->scratch, "conf");
+    struct backup_reader backup;
+    enum status status = backup_reader_open(&backup, tool->env.vfs, input, diag);
+    uint32_t page_size = backup.head.page_size;
+    backup_reader_close(&backup);
+    TRY(status);
+    TRY(vfs_make_dir(tool->env.vfs, conf, diag));
+    TRY(make_secrets(tool, conf, options->user, diag));
+    TRY(find_ports(ports, diag));
+    const char *text = arena_printf(
+        &tool->arena,
+        "[instance]\nname = \"" NAME "\"\n"
+        "[server]\nlisten_port = %u\napi_port = %u\n"
+        "[clustering]\ncluster_name = \"" NAME "\"\nlisten_port = %u\n"
+        "[storage]\npage_size = %u\nencryption_enabled = true\n"
+        "encryption_key_command = \"echo $" KEY_VARIABLE "\"\n"
+        "[wal]\nmax_segment_mb = 8\n"
+        "[tls]\nenabled = true\nca_path = \"ca.crt\"\n"
+        "cert_path = \"node-" NAME "/server.crt\"\nkey_path = \"node-" NAME "/server.key\"\n"
+        "[auth]\nrules = [\"hostssl all all all cert\"]\n",
+        ports[PORT_SQL], ports[PORT_REST], ports[PORT_PEER], page_size);
+    return vfs_write_file(tool->env.vfs, conf, "rustydb.toml", text, strlen(text), diag);
+}
+
+static enum status
+serve_and_dump(struct tool *tool, const struct table_options *options, unsigned port,
+               struct diag *diag)
+{
+    struct node *node = NULL;
+    struct dump_options wanted = {.host = HOST,
+                                  .port = arena_printf(&tool->arena, "%u", port),
+                                  .user = options->user,
+                                  .table = options->table,
+                                  .output = options->output};
+    const char *address = arena_printf(&tool->arena, "host=" HOST " port=%u", port);
+    signal(SIGPIPE, SIG_IGN);
+    TRY(node_open(options->scratch, &node, diag));
+    for (int i = 0; i < START_TRIES && (!node_is_primary(node) || PQping(address) != PQPING_OK);
+         i++) {
+        thread_sleep_us(START_RETRY_US); /* pg_dump says why, if it never comes up */
+    }
+    enum status status = dump(tool, &wanted, diag);
+    return node_close(node) ? status
+                            : diag_fail(diag, STATUS_TIMEOUT, SQLSTATE_OBJECT_IN_USE,
+                                        "the scratch node did not stop");
+}
+
+enum status
+restore_table(struct tool *tool, struct restore_options from,
+              const struct table_options *options, struct restore_result *result_out,
+              struct diag *diag)
+{
+    struct vfs_file *lock = NULL;
+    unsigned ports[PORT_COUNT] = {0};
+    *result_out = (struct restore_result){0};
+    from.key_home = verb_home(from.home);
+    from.home = options->scratch;
+    from.data_dir = tool_join(tool, options->scratch, "data");
+    TRY(scratch_open(options->scratch, &lock, diag));
+    enum status status = make_home(tool, from.input, options, ports, diag);
+    status = status == STATUS_OK ? restore(tool, &from, result_out, diag) : status;
+    status =
+        status == STATUS_OK ? serve_and_dump(tool, options, ports[PORT_SQL], diag) : status;
+    scratch_close(options->scratch, lock);
+    return status;
+}

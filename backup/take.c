@@ -1,0 +1,249 @@
+/* take.c: see take.h. The SQL connection finds the node and logs in; the pages come over the
+ * node's REST port, with the same credentials (cli/http.h).
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "backup/take.h"
+#include "backup/chain.h"
+#include "base/errors.h"
+#include "cli/http.h"
+#include "storage/page/pages_stream.h"
+
+#include <inttypes.h>
+#include <openssl/crypto.h>
+#include <stdlib.h>
+
+#define ANSWER_SECONDS 600 /* a backup begins with a checkpoint */
+
+struct taking {
+    struct tool *tool;
+    const struct take_options *options;
+    PGconn *session;
+    int api_port;
+    struct buf answer;
+    struct new_file output;
+    struct backup_head head; /* id 0: the node has not begun */
+    struct backup_key key;
+    uint64_t size_bytes;
+};
+
+/* ---- the node ---- */
+
+static enum status
+connect_node(struct taking *taking, struct diag *diag)
+{
+    TRY(tool_connect(taking->tool, &taking->session, diag));
+    PGresult *node =
+        PQexec(taking->session,
+               "SELECT api_port FROM v_cluster_nodes JOIN v_raft_status USING (node_name)");
+    bool is_found = PQresultStatus(node) == PGRES_TUPLES_OK && PQntuples(node) == 1;
+    if (is_found) {
+        taking->api_port = (int)strtol(PQgetvalue(node, 0, 0), NULL, 10);
+    } else {
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_CONNECTION_FAILURE,
+                  "the server does not tell its REST port");
+        diag_detail(diag, "%s", PQresultErrorMessage(node));
+        diag_hint(diag, "--host and --port must name a node of RustyDB.");
+    }
+    PQclear(node);
+    return is_found ? STATUS_OK : STATUS_INVALID;
+}
+
+/* Takes `fields`. The answer is in taking->answer. */
+static enum status
+call(struct taking *taking, const char *path, json_t *fields, struct diag *diag)
+{
+    char *text = json_dumps(fields, 0);
+    ASSERT(text != NULL);
+    struct http_request request = {
+        .port = taking->api_port, .patience_s = ANSWER_SECONDS, .path = path, .json = text};
+    int code = http_post_for_bytes(taking->session, &request, &taking->answer);
+    json_decref(fields);
+    free(text);
+    if (code == 200) {
+        return STATUS_OK;
+    }
+    json_t *error =
+        code == 0 ? NULL
+                  : json_loadb((const char *)taking->answer.data, taking->answer.size, 0, NULL);
+    if (error == NULL) {
+        diag_fail(diag, STATUS_IO, SQLSTATE_CONNECTION_FAILURE,
+                  "the node does not answer on its REST port %d", taking->api_port);
+        diag_hint(diag, "See that the node runs and this port is open, and repeat the backup.");
+        return STATUS_IO;
+    }
+    diag_fail(diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE, "%s",
+              verb_text(error, "message"));
+    diag_detail(diag, "%s", verb_text(error, "details"));
+    diag_hint(diag, "%s",
+              code == 401 || code == 403 ? "Name a superuser with --user."
+                                         : verb_text(error, "hint"));
+    json_decref(error);
+    return STATUS_INVALID;
+}
+
+static enum status
+read_id(struct taking *taking, const char *path, uint64_t *id_out, struct diag *diag)
+{
+    struct backup_reader reader;
+    enum status status = backup_reader_open(&reader, taking->tool->env.vfs, path, diag);
+    *id_out = status == STATUS_OK ? reader.head.id : 0;
+    backup_reader_close(&reader);
+    return status;
+}
+
+static enum status
+begin(struct taking *taking, struct diag *diag)
+{
+    const struct take_options *options = taking->options;
+    uint64_t base_id = 0;
+    size_t size = 0;
+    if (options->base != NULL) {
+        TRY(read_id(taking, options->base, &base_id, diag));
+    }
+    struct hex_text base = backup_id_text(base_id);
+    TRY(call(taking, "/api/v1/backups/begin",
+             json_pack("{s:s, s:s*, s:i}", "type", backup_type_name(options->type), "base_id",
+                       base_id != 0 ? base.text : NULL, "rate_mb", (int)options->rate_mb),
+             diag));
+    TRY(backup_head_decode(buf_slice(&taking->answer), &taking->head, &size, diag));
+    memcpy(taking->key.bytes, taking->answer.data + size,
+           MIN(taking->answer.size - size, (size_t)BACKUP_KEY_BYTES));
+    taking->head.is_compressed = options->compress;
+    return STATUS_OK;
+}
+
+/* The node is told in any case; the first error stays in `diag`. */
+static enum status
+report(struct taking *taking, enum status status, struct diag *diag)
+{
+    struct diag own = {0};
+    json_t *fields = json_pack("{s:s}", "id", backup_id_text(taking->head.id).text);
+    if (status != STATUS_OK) {
+        json_t *failure = json_string(diag->message); /* NULL if it is not UTF-8 */
+        json_object_set_new(fields, "failure",
+                            failure != NULL ? failure : json_string("unknown"));
+    } else {
+        char *location = realpath(taking->options->output, NULL);
+        json_object_set_new(fields, "location", json_string(location));
+        json_object_set_new(fields, "size_bytes", json_integer((json_int_t)taking->size_bytes));
+        json_object_set_new(fields, "verified", json_boolean(taking->options->scratch != NULL));
+        free(location);
+    }
+    if (call(taking, "/api/v1/backups/end", fields, &own) != STATUS_OK && status == STATUS_OK) {
+        fprintf(stderr,
+                "WARNING: the backup is good, but v$backup_history does not say so: %s\n",
+                own.message);
+    }
+    return status;
+}
+
+/* ---- the file ---- */
+
+/* An encrypted node has given a key already; --key-file goes before it. */
+static enum status
+choose_key(struct taking *taking, struct diag *diag)
+{
+    const struct take_options *options = taking->options;
+    struct master_keys masters = {0};
+    if (options->key_file == NULL && (taking->head.is_encrypted || !options->encrypt)) {
+        return STATUS_OK;
+    }
+    enum status status = tool_read_keys(taking->tool, options->key_file, NULL, &masters, diag);
+    if (status == STATUS_OK && masters.count == 0) {
+        status = keys_refuse("--encrypt needs a key, and this node is not encrypted",
+                             "Give --key-file; `openssl rand -hex 32` makes a key.", diag);
+    } else if (status == STATUS_OK) {
+        backup_head_encrypt(&taking->head, &masters, &taking->key);
+    }
+    master_keys_wipe(&masters);
+    return status;
+}
+
+/* A fixed name in a nightly job must not make the new backup destroy one that it needs. */
+static enum status
+refuse_replacing_base(struct taking *taking, struct diag *diag)
+{
+    uint64_t id = 0;
+    if (taking->head.type == BACKUP_FULL ||
+        read_id(taking, taking->options->output, &id, NULL) != STATUS_OK) {
+        return STATUS_OK;
+    }
+    diag_fail(diag, STATUS_CONFLICT, SQLSTATE_DUPLICATE_OBJECT,
+              "\"%s\" is a backup, which the new one may build on", taking->options->output);
+    diag_hint(diag, "Choose another --output; only a full backup replaces a file.");
+    return STATUS_CONFLICT;
+}
+
+static enum status
+write_pages(struct taking *taking, struct diag *diag)
+{
+    size_t record_bytes = stream_record_bytes(taking->head.page_size);
+    struct backup_writer writer = {.file = taking->output.file,
+                                   .frame_bytes =
+                                       BACKUP_FRAME_BYTES_MAX / record_bytes * record_bytes,
+                                   .thread_count = taking->options->thread_count};
+    TRY(backup_writer_begin(&writer, &taking->head, &taking->key, diag));
+    do {
+        TRY(call(taking, "/api/v1/backups/read",
+                 json_pack("{s:s}", "id", backup_id_text(taking->head.id).text), diag));
+        TRY(backup_writer_write(&writer, buf_slice(&taking->answer), diag));
+    } while (taking->answer.size > 0);
+    TRY(backup_writer_end(&writer, diag));
+    taking->size_bytes = writer.size_bytes;
+    return STATUS_OK;
+}
+
+static enum status
+verify(struct taking *taking, struct diag *diag)
+{
+    const struct take_options *options = taking->options;
+    struct chain chain;
+    enum status status = chain_open(taking->tool, taking->output.partial_path, &chain, diag);
+    if (status == STATUS_OK) {
+        backup_reader_set_key(&chain.files[0], &taking->key);
+        status = chain_unlock(taking->tool, &chain, options->key_file, options->home, diag);
+    }
+    if (status == STATUS_OK) {
+        status = chain_verify(taking->tool, &chain, options->scratch, diag);
+    }
+    chain_close(&chain);
+    return status;
+}
+
+static enum status
+make_file(struct taking *taking, struct diag *diag)
+{
+    const struct backup_head *head = &taking->head;
+    bool verifies = taking->options->scratch != NULL;
+    TRY(refuse_replacing_base(taking, diag));
+    TRY(choose_key(taking, diag));
+    TRY(write_pages(taking, diag));
+    TRY(verifies ? verify(taking, diag) : STATUS_OK);
+    TRY(new_file_publish(taking->tool, &taking->output, diag));
+    printf("%s backup %s of node %s is in %s: %" PRIu64 " bytes%s%s\n",
+           backup_type_name(head->type), backup_id_text(head->id).text, head->node_name,
+           taking->output.path, taking->size_bytes, head->is_encrypted ? ", encrypted" : "",
+           verifies ? ", verified" : "");
+    printf("log position %" PRIu64 ", state hash %s\n", head->position,
+           backup_hash_text(head->state_hash).text);
+    if (head->base_id != 0) {
+        printf("a restore also needs backup %s\n", backup_id_text(head->base_id).text);
+    }
+    return STATUS_OK;
+}
+
+enum status
+take_backup(struct tool *tool, const struct take_options *options, struct diag *diag)
+{
+    struct taking taking = {.tool = tool, .options = options};
+    enum status status = new_file_open(tool, options->output, &taking.output, diag);
+    status = status == STATUS_OK ? connect_node(&taking, diag) : status;
+    status = status == STATUS_OK ? begin(&taking, diag) : status;
+    if (status == STATUS_OK) {
+        status = report(&taking, make_file(&taking, diag), diag);
+    }
+    new_file_close(&taking.output);
+    PQfinish(taking.session);
+    buf_deinit(&taking.answer);
+    OPENSSL_cleanse(&taking.key, sizeof(taking.key));
+    return status;
+}

@@ -1,0 +1,316 @@
+/* tool.c: see tool.h. SPDX-License-Identifier: Apache-2.0 */
+#include "backup/tool.h"
+#include "base/clock.h"
+#include "base/errors.h"
+#include "base/release.h"
+#include "base/thread.h"
+
+#include <errno.h>
+#include <ftw.h>
+#include <getopt.h>
+#include <libgen.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define OPTIONS_MAX 32
+#define OWN_OPTION 256 /* getopt's value for the first option of a program */
+#define LOCK_PATIENCE_MS                                                                       \
+    3000 /* a killed process keeps its lock until its last write has ended */
+#define LOCK_RETRY_MS 20
+
+/* ---- arguments and messages ---- */
+
+void
+tool_misused(const struct tool *tool, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    fprintf(stderr, "%s: ", tool->name);
+    vfprintf(stderr, format, arguments);
+    va_end(arguments);
+    fprintf(stderr, "\nHINT: `%s --help` lists the options.\n", tool->name);
+    exit(EXIT_USAGE);
+}
+
+static _Noreturn void
+print_help(const struct tool *tool)
+{
+    printf("%s%s      --version, --help\n", tool->usage,
+           !tool->connects
+               ? ""
+               : "  -h, --host H, -p, --port P  the node (127.0.0.1, 5432)\n"
+                 "  -U, --user NAME             (postgres); password and certificates as for "
+                 "psql\n"
+                 "      --dir DIR               a local cluster's directory ($RUSTYDB_DIR)\n");
+    exit(EXIT_DONE);
+}
+
+static void
+take_option(struct tool *tool, const struct tool_option *options, int option)
+{
+    if (option == 'H') {
+        print_help(tool);
+    } else if (option == 'V') {
+        printf("%s %s\n", tool->name, release_text(this_release.version).text);
+        exit(EXIT_DONE);
+    } else if (option < OWN_OPTION) {
+        if (!connect_option(&tool->connect, option, optarg)) {
+            tool_misused(tool, "the arguments are not valid");
+        }
+        return;
+    }
+    const struct tool_option *own = &options[option - OWN_OPTION];
+    if (own->refusal != NULL) {
+        tool_misused(tool, "--%s is not supported: %s", own->name, own->refusal);
+    } else if (own->text == NULL) {
+        *own->flag = true;
+    } else if (optarg[0] == '\0') {
+        tool_misused(tool, "--%s needs a value", own->name);
+    } else {
+        *own->text = optarg;
+    }
+}
+
+void
+tool_start(struct tool *tool, int argc, char **argv, const struct tool_option *options)
+{
+    static const struct option common[] = {
+        {"help", no_argument, NULL, 'H'},       {"version", no_argument, NULL, 'V'},
+        {"host", required_argument, NULL, 'h'}, {"port", required_argument, NULL, 'p'},
+        {"user", required_argument, NULL, 'U'}, {"dir", required_argument, NULL, 'D'}};
+    struct option all[OPTIONS_MAX + ARRAY_SIZE(common) + 1] = {0};
+    int count = 0;
+    for (; options[count].name != NULL; count++) {
+        ASSERT(count < OPTIONS_MAX);
+        int value =
+            options[count].refusal != NULL ? optional_argument : options[count].text != NULL;
+        all[count] = (struct option){options[count].name, value, NULL, OWN_OPTION + count};
+    }
+    memcpy(&all[count], common, tool->connects ? sizeof(common) : 2 * sizeof(common[0]));
+    connect_options_init(&tool->connect);
+    for (int option;
+         (option = getopt_long(argc, argv, tool->connects ? "h:p:U:" : "", all, NULL)) != -1;) {
+        take_option(tool, options, option);
+    }
+    if (optind + 1 < argc) {
+        tool_misused(tool, "unexpected argument \"%s\"", argv[optind + 1]);
+    }
+    tool->argument = argv[optind];
+    tool->env = (struct env){.vfs = vfs_system(), .clock = clock_system()};
+    arena_init(&tool->arena);
+    signal(SIGXFSZ, SIG_IGN); /* the write fails, and says so */
+}
+
+int
+tool_end(struct tool *tool, enum status status, const struct diag *diag)
+{
+    arena_deinit(&tool->arena);
+    if (status == STATUS_OK) {
+        return EXIT_DONE;
+    }
+    fflush(stdout);
+    diag_print(diag, tool->name);
+    return strcmp(diag->sqlstate, SQLSTATE_CONNECTION_FAILURE) == 0 ? EXIT_NO_CONNECTION
+                                                                    : EXIT_FAILED;
+}
+
+enum status
+tool_connect(struct tool *tool, PGconn **node_out, struct diag *diag)
+{
+    *node_out = connect_open(&tool->connect);
+    if (*node_out != NULL) {
+        return STATUS_OK;
+    }
+    diag_fail(diag, STATUS_IO, SQLSTATE_CONNECTION_FAILURE, "no node was reached");
+    diag_hint(diag, "The node must be running: see --host, --port and --user.");
+    return STATUS_IO;
+}
+
+/* ---- keys ---- */
+
+struct settings
+settings_of_key_file(const char *key_file)
+{
+    return (struct settings){.storage_encryption_enabled = key_file != NULL,
+                             .storage_encryption_key_file = key_file != NULL ? key_file : "",
+                             .storage_encryption_key_command = ""};
+}
+
+enum status
+tool_read_keys(struct tool *tool, const char *key_file, const char *home,
+               struct master_keys *keys_out, struct diag *diag)
+{
+    struct settings settings = settings_of_key_file(key_file);
+    if (key_file == NULL && home != NULL &&
+        access(tool_join(tool, home, "conf/rustydb.toml"), R_OK) == 0) {
+        TRY(settings_load(tool->env.vfs, home, &tool->arena, &settings, diag));
+    }
+    return master_keys_read(&settings, keys_out, diag);
+}
+
+/* ---- files and folders ---- */
+
+const char *
+tool_join(struct tool *tool, const char *dir, const char *name)
+{
+    return arena_printf(&tool->arena, "%s/%s", dir, name);
+}
+
+const char *
+tool_parent(struct tool *tool, const char *path)
+{
+    return dirname(arena_strdup(&tool->arena, path));
+}
+
+static int
+remove_entry(const char *path, const struct stat *stat, int kind, struct FTW *place)
+{
+    UNUSED(stat);
+    UNUSED(kind);
+    UNUSED(place);
+    return remove(path);
+}
+
+struct removal {
+    const char *dir, *keep;
+    enum status status;
+    struct diag *diag;
+};
+
+static void
+remove_tree(void *arg, const char *name)
+{
+    struct removal *removal = arg;
+    char *path = NULL;
+    if (removal->status != STATUS_OK || strcmp(name, "lost+found") == 0 ||
+        (removal->keep != NULL && strcmp(name, removal->keep) == 0)) {
+        return;
+    }
+    ASSERT(asprintf(&path, "%s/%s", removal->dir, name) > 0);
+    if (nftw(path, remove_entry, 8, FTW_DEPTH | FTW_PHYS) != 0) {
+        removal->status = diag_errno(removal->diag, errno, "remove \"%s\"", path);
+    }
+    free(path);
+}
+
+enum status
+remove_contents(const char *dir, const char *keep, struct diag *diag)
+{
+    struct removal removal = {.dir = dir, .keep = keep, .diag = diag};
+    if (access(dir, F_OK) != 0 && errno == ENOENT) {
+        return STATUS_OK;
+    }
+    TRY(vfs_list(vfs_system(), dir, remove_tree, &removal, diag));
+    TRY(removal.status);
+    return vfs_sync_dir(vfs_system(), dir, diag);
+}
+
+enum status
+open_locked(const char *path, unsigned flags, struct vfs_file **file_out, struct diag *diag)
+{
+    /* Opened anew each time: the holder may rename or remove the file before it lets go. */
+    for (int waited_ms = 0;; waited_ms += LOCK_RETRY_MS) {
+        TRY(vfs_open(vfs_system(), path, flags, file_out, diag));
+        enum status status = vfs_lock(*file_out, NULL);
+        status = status == STATUS_OK && access(path, F_OK) != 0 ? STATUS_CONFLICT : status;
+        if (status == STATUS_OK) {
+            return STATUS_OK;
+        }
+        vfs_close(*file_out);
+        *file_out = NULL;
+        if (status != STATUS_CONFLICT) {
+            return diag_errno(diag, EIO, "lock \"%s\"", path);
+        }
+        if (waited_ms >= LOCK_PATIENCE_MS) {
+            return STATUS_CONFLICT;
+        }
+        thread_sleep_us(LOCK_RETRY_MS * 1000);
+    }
+}
+
+enum status
+new_file_open(struct tool *tool, const char *path, struct new_file *new_out, struct diag *diag)
+{
+    struct stat there;
+    *new_out = (struct new_file){
+        .path = path, .partial_path = arena_printf(&tool->arena, "%s.partial", path)};
+    if ((lstat(path, &there) == 0 && !S_ISREG(there.st_mode)) ||
+        (lstat(new_out->partial_path, &there) == 0 && !S_ISREG(there.st_mode))) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                         "--output must name a regular file, and \"%s\" is something else",
+                         path);
+    }
+    enum status status =
+        open_locked(new_out->partial_path, VFS_WRITE | VFS_CREATE, &new_out->file, diag);
+    if (status == STATUS_CONFLICT) {
+        diag_fail(diag, status, SQLSTATE_OBJECT_IN_USE, "another program is writing \"%s\"",
+                  path);
+        diag_hint(diag, "Wait until it has ended, or choose another --output.");
+    } else if (status != STATUS_OK) {
+        diag_hint(diag, "The folder \"%s\" must exist and be writable.",
+                  tool_parent(tool, path));
+    }
+    return status == STATUS_OK ? vfs_truncate(new_out->file, 0, diag) : status;
+}
+
+enum status
+new_file_publish(struct tool *tool, struct new_file *new, struct diag *diag)
+{
+    TRY(vfs_sync(new->file, diag));
+    TRY(vfs_rename(tool->env.vfs, new->partial_path, new->path, diag));
+    vfs_close(new->file);
+    new->file = NULL;
+    return vfs_sync_dir(tool->env.vfs, tool_parent(tool, new->path), diag);
+}
+
+void
+new_file_close(struct new_file *new)
+{
+    if (new->file != NULL) {
+        unlink(new->partial_path);
+        vfs_close(new->file);
+        new->file = NULL;
+    }
+}
+
+const char *
+scratch_name(struct tool *tool, const char *dir, const char *path)
+{
+    return arena_printf(&tool->arena, "%s/%s.scratch",
+                        dir != NULL ? dir : tool_parent(tool, path),
+                        basename(arena_strdup(&tool->arena, path)));
+}
+
+/* In a folder that all may write, such as /tmp, another user may have laid a link there. */
+enum status
+scratch_open(const char *dir, struct vfs_file **lock_out, struct diag *diag)
+{
+    struct stat there;
+    *lock_out = NULL;
+    enum status status = vfs_make_dir(vfs_system(), dir, diag);
+    if (status == STATUS_OK &&
+        (lstat(dir, &there) != 0 || !S_ISDIR(there.st_mode) || there.st_uid != geteuid())) {
+        status = STATUS_CONFLICT;
+    }
+    status = status == STATUS_OK ? open_locked(dir, VFS_READ, lock_out, diag) : status;
+    status = status == STATUS_OK ? remove_contents(dir, NULL, diag) : status;
+    if (status != STATUS_OK) {
+        diag_fail(diag, status, SQLSTATE_OBJECT_IN_USE,
+                  "another program or user has the scratch folder \"%s\"", dir);
+        diag_hint(diag, "Name another place with --scratch-dir.");
+        vfs_close(*lock_out);
+        *lock_out = NULL;
+    }
+    return status;
+}
+
+void
+scratch_close(const char *dir, struct vfs_file *lock)
+{
+    if (remove_contents(dir, NULL, NULL) != STATUS_OK || rmdir(dir) != 0) {
+        fprintf(stderr, "the scratch folder \"%s\" could not be removed\n", dir);
+    }
+    vfs_close(lock);
+}

@@ -1,0 +1,73 @@
+/* tool.h: what the three programs share: arguments, messages, keys and folders.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "base/env.h"
+#include "cli/verb.h"
+#include "node/backup/file.h"
+
+/* --NAME VALUE sets *text, --NAME sets *flag. An option with a `refusal` is known from other
+ * products and not built; the text says what to do instead. A NULL name ends a list. */
+struct tool_option {
+    const char *name;
+    const char **text;
+    bool *flag;
+    const char *refusal;
+};
+
+struct tool {
+    const char *name, *usage; /* set by the caller */
+    bool connects;            /* the same: it takes --host, --port, --user and --dir */
+    struct connect_options connect;
+    const char *argument; /* the one that stands without an option; NULL: none */
+    struct env env;       /* of this machine, without a cipher */
+    struct arena arena;
+};
+
+/* Ends the program on --help, --version and a mistake. */
+void tool_start(struct tool *tool, int argc, char **argv, const struct tool_option *options);
+/* Ends the program with EXIT_USAGE. */
+_Noreturn void tool_misused(const struct tool *tool, const char *format, ...) PRINTF_LIKE(2, 3);
+/* Prints the error, if there is one, frees the tool's memory and returns the exit status. */
+int tool_end(struct tool *tool, enum status status, const struct diag *diag);
+
+/* The caller finishes the connection. */
+MUST_CHECK enum status tool_connect(struct tool *tool, PGconn **node_out, struct diag *diag);
+
+/* Settings that hold nothing but a file of master keys; with NULL, no keys. */
+struct settings settings_of_key_file(const char *key_file);
+/* The master keys of `key_file`; with NULL those of the instance in `home`, which may be NULL
+ * or have none. */
+MUST_CHECK enum status tool_read_keys(struct tool *tool, const char *key_file, const char *home,
+                                      struct master_keys *keys_out, struct diag *diag);
+
+/* These lie in the tool's arena. */
+const char *tool_join(struct tool *tool, const char *dir, const char *name);
+const char *tool_parent(struct tool *tool, const char *path);
+/* Removes all in `dir` but the entry `keep`, which may be NULL, and lost+found. Follows a link
+ * only if `dir` itself is one. Fine if `dir` is missing. */
+MUST_CHECK enum status remove_contents(const char *dir, const char *keep, struct diag *diag);
+/* Opens a file or a folder, and locks it until it is closed. STATUS_CONFLICT without a message:
+ * another process has the lock. */
+MUST_CHECK enum status open_locked(const char *path, unsigned flags, struct vfs_file **file_out,
+                                   struct diag *diag);
+
+/* ---- a file that appears under its name only when it is whole and durable ---- */
+struct new_file {
+    const char *path, *partial_path;
+    struct vfs_file *file;
+};
+/* Takes over what a killed program has left. Close it in any case. */
+MUST_CHECK enum status new_file_open(struct tool *tool, const char *path,
+                                     struct new_file *new_out, struct diag *diag);
+MUST_CHECK enum status new_file_publish(struct tool *tool, struct new_file *new,
+                                        struct diag *diag);
+void new_file_close(struct new_file *new); /* removes it unless it was published */
+
+/* ---- a private folder for data that is restored for a moment ---- */
+/* Its name for the file `path`: in `dir`, or with NULL beside the file. */
+const char *scratch_name(struct tool *tool, const char *dir, const char *path);
+/* Makes it, or empties what a killed program has left; it is locked until it is closed. */
+MUST_CHECK enum status scratch_open(const char *dir, struct vfs_file **lock_out,
+                                    struct diag *diag);
+void scratch_close(const char *dir, struct vfs_file *lock); /* takes lock; removes the folder */

@@ -1,0 +1,47 @@
+#!/usr/bin/env bash
+# backup_cluster_test.sh: a backup of a replica, taken under load, becomes a new cluster of three with its state hash.
+# The restored directory never serves beside members of the old cluster.
+source "$(dirname "$0")/backup_lib.sh"
+up 3
+fill "$P" 2000
+primary=$(primary_name)
+replica=$(node_names | grep -vx "$primary" | tail -n 1)
+others=$(node_names | grep -vx "$replica")
+ledger_start --clients 2
+must "$(port_of "$primary")" "CREATE TABLE just_before ()"
+ok rusty-db-backup --type full --output "$B/full" --host "$replica" --compress --verify
+ledger_end
+equal "history on the primary" "$replica|completed" "$(must "$(port_of "$primary")" 'SELECT node_name, status FROM v_backup_history')"
+old_id=$(must "$P" 'SELECT DISTINCT cluster_id FROM v_cluster_nodes')
+
+say "beside the old cluster"
+ok rusty-db-cluster local stop "$replica"
+ok rusty-db-restore --input "$B/full" --data-dir "$DIR/$replica/data" --force
+rusty-db-server --home "$DIR/$replica" >>"$DIR/$replica/logs/server.out" 2>&1 &
+HELPERS+=($!)
+wait_for 30 grep -q 'was restored.*waiting for member' "$DIR/$replica/logs/rustydb.log"
+! answers "$(port_of "$replica")" 2>/dev/null || fail "the restored node serves beside the old cluster"
+must "$(port_of "$primary")" "DROP TABLE t"
+
+say "a new cluster"
+stop_all
+for name in $others; do rm -r "${DIR:?}/$name/data"; done
+up_again
+wait_for 60 all_healthy
+expect_one_hash
+equal "state hash" "$(info "$B/full" state_hash)" "$(state_hash "$P")"
+[ "$(must "$P" 'SELECT DISTINCT cluster_id FROM v_cluster_nodes')" != "$old_id" ] || fail "the cluster has its old id"
+three_voters() { [ "$(sql "$P" 'SELECT available_voters FROM v_cluster_status')" = 3 ]; }
+wait_for 30 three_voters
+kill_node "$replica"
+survivor=$(port_of "$primary")
+wait_for 30 sql "$survivor" "INSERT INTO just_before DEFAULT VALUES"
+equal "rows" 2000 "$(must "$survivor" 'SELECT count(*) FROM t')"
+
+say "a resync ends a chain of incremental backups"
+up_again
+wait_for 30 all_healthy
+name=$(node_names | grep -vx "$(primary_name)" | head -n 1)
+ok rusty-db-backup --type full --output "$B/second" --host "$name"
+ok rusty-db-cluster resync "$name" --force --discard --wait 120
+refused 'has no base' rusty-db-backup --type incremental --output "$B/x" --host "$name" --base-backup "$B/second"

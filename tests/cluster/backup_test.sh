@@ -1,0 +1,121 @@
+#!/usr/bin/env bash
+# backup_test.sh: on one node, the guide's backup and rollback blocks work; full, incremental and differential backups
+# restore to their state hash; what is wrong with a file or a directory is refused and harms nothing.
+source "$(dirname "$0")/backup_lib.sh"
+up 1
+HOME1=$DIR/n1 DATA=$DIR/n1/data
+history() { must "$P" "SELECT $1 FROM v_backup_history WHERE ${2:-true} ORDER BY start_time"; }
+restores() {
+    stop_all
+    ok rusty-db-restore --input "$B/$1" --data-dir "$DATA" --force
+    up_again
+    wait_for 20 has_hash "$P" "$(info "$B/$1" state_hash)"
+}
+# The blocks name the folders of a real installation; sudo stands for the steps around them.
+block() {
+    sed "s|/backups|$B|; s|/var/lib/rustydb/instances/default|$HOME1|; s/v\$\([a-z]\)/v_\1/" "$ROOT/tests/guide/$1" |
+        grep -E "$2" >"$WORK/block"
+    (cd "$WORK" && ok bash -e block) || exit 1
+}
+sudo() {
+    case $* in
+    'systemctl stop rustydb') rusty-db-cluster local down ;;
+    'systemctl start rustydb') rusty-db-cluster local up ;;
+    esac
+}
+export -f sudo
+
+say "the guide's blocks, while transactions are open"
+fill "$P" 3000
+open_session 1 "$P"
+expect 1 "CREATE TEMP TABLE mine AS SELECT 1 AS n" SELECT
+expect 1 "BEGIN; DELETE FROM t WHERE id < 10; CREATE TABLE never AS SELECT md5(g::text) FROM generate_series(1, 40000) g" BEGIN
+block 44-major-upgrade-steps.sh '^rusty-db-(backup|export)'
+close_session 1
+grep -q 'CREATE TABLE public.t' "$WORK/schema-0.6.sql" || fail "the schema was not exported"
+first=$B/pre-major-upgrade-1.0.backup
+equal "files" "${first##*/}" "$(ls "$B")"
+equal "state hash" "$(state_hash "$P")" "$(info "$first" state_hash)"
+must "$P" "DELETE FROM t; DROP TABLE long_values"
+stop_all
+# As in the guide, the programs of the new release convert the directory and then restore it for the old one.
+NEW=$BUILD/releases/1.0.0/bin
+[ -x "$NEW/rusty-db-restore" ] || fail "build the target releases"
+ok "$NEW/rusty-db-upgrade" --from 0.6 --to 1.0 --data-dir "$DATA" --config "$HOME1/conf/rustydb.toml"
+PATH=$NEW:$PATH block 45-major-upgrade-rollback.sh ''
+wait_for 20 has_hash "$P" "$(info "$first" state_hash)"
+equal "rows" "3000|" "$(must "$P" "SELECT count(*), to_regclass('never') FROM t")"
+block 02-daily-backup-verification.sh ''
+said completed
+equal "history" "full|t|$(stat -c %s "$first")|$first" "$(history 'backup_type, verified, size_bytes, location')"
+
+say "incremental and differential"
+refused 'has no base' rusty-db-backup --type incremental --output "$B/i0"
+ok rusty-db-backup --type full --output "$B/full" --compress --threads 3
+must "$P" "INSERT INTO t (words) VALUES ('one'); DROP TABLE long_values"
+ok rusty-db-backup --type incremental --output "$B/i1" --compress
+must "$P" "UPDATE t SET words = 'two' WHERE id % 500 = 0"
+must "$P" "VACUUM t"
+kill_node n1
+up_again
+ok rusty-db-backup --type incremental --output "$B/i2" --verify
+ok rusty-db-backup --type differential --output "$B/d"
+equal "base of i2" "$(info "$B/i1" backup_id)" "$(info "$B/i2" base_backup_id)"
+equal "base of d" "$(info "$B/full" backup_id)" "$(info "$B/d" base_backup_id)"
+[ $((2 * $(stat -c %s "$B/i2"))) -lt "$(stat -c %s "$first")" ] || fail "the incremental backup is not small"
+[ $((3 * $(stat -c %s "$B/full") / 2)) -lt "$(stat -c %s "$first")" ] || fail "--compress saves nothing"
+equal "lines of --list" 4 "$(rusty-db-backup --list "$B/i2" | wc -l)"
+refused 'may build on' rusty-db-backup --type incremental --output "$B/i1"
+refused 'has no base' rusty-db-backup --type differential --output "$B/x" --base-backup "$B/i1"
+restores i2
+ok rusty-db-backup --verify "$B/d"
+said 'Verification completed successfully'
+mv "$B/i1" "$WORK"
+refused 'not in its folder' rusty-db-backup --verify "$B/i2"
+
+say "refusals"
+must "$P" "CREATE ROLE reader LOGIN"
+refused superuser rusty-db-backup --type full --output "$B/x" --user reader
+refused 'must exist' rusty-db-backup --type full --output "$B/no/x"
+refused 'needs a key' rusty-db-backup --type full --output "$B/x" --encrypt
+refused 'not supported' rusty-db-backup --type full --output "$B/x" --database postgres
+refused 'is running' rusty-db-restore --input "$first" --data-dir "$DATA" --force
+[ ! -e "$B/x" ] && [ ! -e "$B/x.partial" ] || fail "a refused backup left a file"
+equal "failed backups" 2 "$(history 'backup_id' "status = 'failed'" | wc -l)"
+hash=$(state_hash "$P")
+stop_all
+bad() { refused "$1" rusty-db-restore --input "$WORK/bad" --data-dir "$DATA" --force; }
+refused --force rusty-db-restore --input "$first" --data-dir "$DATA"
+refused 'home of an instance' rusty-db-restore --input "$first" --data-dir "$HOME1" --force
+head -c -1 "$first" >"$WORK/bad" && bad truncated
+cp "$first" "$WORK/bad" && flip "$WORK/bad" $((1000 + RANDOM * 20)) && bad "bad\" is "
+cp "$WORK/schema-0.6.sql" "$WORK/bad" && bad 'not a RustyDB backup'
+up_again
+wait_for 20 has_hash "$P" "$hash"
+
+say "the log stays until it is archived"
+stop_all
+configure n1 wal "archive_command = \"cp %p $B/log/%f\"" 'keep_mb = 64' 'max_segment_mb = 8'
+ok rusty-db-restore --input "$first" --data-dir "$DATA" --force
+up_again
+ok rusty-db-backup --type full --output "$B/base"
+must "$P" "CREATE TABLE ballast AS SELECT v || g FROM long_values, generate_series(1, 600) g"
+must "$P" CHECKPOINT
+hash=$(state_hash "$P")
+equal "archived" t "$(must "$P" "SELECT archived_position < $(info "$B/base" log_position) FROM v_archive_status")"
+mkdir "$B/log"
+must "$P" CHECKPOINT
+stop_all
+up_again
+lets_go() { [ "$(sql "$P" "SELECT first_index > $(info "$B/base" log_position) + 9 FROM v_raft_status")" = t ]; }
+wait_for 60 lets_go
+stop_all
+ok rusty-db-restore --input "$B/base" --data-dir "$DATA" --force --archive-dir "$B/log"
+said "$hash"
+
+if [ "$(id -u)" = 0 ]; then
+    say "root leaves files of the directory's owner"
+    chmod 711 "$WORK" && mkdir "$WORK/theirs" && chown nobody "$WORK/theirs"
+    ok rusty-db-restore --input "$first" --data-dir "$WORK/theirs/data"
+    equal "files of others" "" "$(find "$WORK/theirs" ! -user nobody)"
+fi

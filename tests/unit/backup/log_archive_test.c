@@ -1,0 +1,127 @@
+/* log_archive_test.c: which log the files of an archive make up, and how targets are read.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "backup/replay.h"
+#include "base/codec.h"
+#include "tests/lib/unit.h"
+
+#include <stdlib.h>
+#include <unistd.h>
+
+#define CLUSTER_ID 5U
+
+/* A log is written as the digits of its terms. */
+struct file_case {
+    uint64_t timeline, first;
+    const char *terms; /* of the entry before the first, then of the file's own */
+};
+
+static void
+write_file(struct tool *tool, const char *dir, const struct file_case *file)
+{
+    struct backup_head head = {.type = BACKUP_LOG,
+                               .lineage = {CLUSTER_ID, file->timeline},
+                               .first_position = file->first,
+                               .position = file->first + strlen(file->terms) - 2,
+                               .previous_term = (uint64_t)(file->terms[0] - '0')};
+    struct backup_writer writer = {.frame_bytes = 64};
+    struct buf entries = BUF_EMPTY;
+    for (const char *term = file->terms + 1; *term != '\0'; term++) {
+        buf_varint(&entries, (uint64_t)(*term - '0'));
+        buf_bytes(&entries, slice_make(term, 1));
+    }
+    const char *path = arena_printf(&tool->arena, "%s/%s-%p", dir,
+                                    backup_id_text(CLUSTER_ID).text, (const void *)file);
+    assert_int_equal(vfs_open(tool->env.vfs, path, VFS_WRITE | VFS_CREATE, &writer.file, NULL),
+                     STATUS_OK);
+    assert_int_equal(backup_writer_begin(&writer, &head, &(struct backup_key){0}, NULL),
+                     STATUS_OK);
+    assert_int_equal(backup_writer_write(&writer, buf_slice(&entries), NULL), STATUS_OK);
+    assert_int_equal(backup_writer_end(&writer, NULL), STATUS_OK);
+    vfs_close(writer.file);
+    buf_deinit(&entries);
+}
+
+/* The terms behind a backup at position 2 of term 1; then "." for the end, or "!" for a gap. */
+static void
+expect_log(struct tool *tool, const char *dir, const char *wanted)
+{
+    struct backup_head backup = {.lineage = {CLUSTER_ID, 0}, .position = 2, .term = 1};
+    struct master_keys masters = {0};
+    struct log_archive *archive = NULL;
+    struct archived_entry entry;
+    char got[32] = "";
+    size_t count = 0;
+    enum status status = log_archive_open(tool, dir, &backup, &masters, &archive, NULL);
+    while (status == STATUS_OK &&
+           (status = log_archive_next(archive, &entry, NULL)) == STATUS_OK) {
+        assert_int_equal(entry.index, 3 + count);
+        got[count++] = (char)entry.bytes.data[0];
+    }
+    got[count] = status == STATUS_AGAIN ? '.' : '!';
+    assert_string_equal(got, wanted);
+    log_archive_close(archive);
+}
+
+static void
+next__overlaps_gaps_and_forks__follows_the_newest_timeline(void **state)
+{
+    static const struct {
+        struct file_case files[3];
+        const char *wanted;
+    } cases[] = {
+        {{{0, 1, "01112"}, {0, 4, "1223"}}, "1223."}, /* they overlap */
+        {{{0, 1, "0111"}, {0, 5, "122"}}, "1!"},      /* position 4 is missing */
+        {{{0, 3, "222"}}, "!"},                       /* not behind this backup */
+        {{{0, 1, "011111"}, {1, 5, "177"}}, "1177."}, /* a fork within a file */
+        {{{0, 1, "01111111"}, {1, 5, "17"}}, "117."}, /* the lost branch is longer */
+        {{{0, 1, "01111111"}, {1, 6, "77"}}, "111!"}, /* the new timeline has a gap */
+        {{{0, 1, "0111"}, {0, 4, "122"}, {1, 2, "1117"}},
+         "17."}, /* the survivor began earlier */
+    };
+    UNUSED(state);
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        char dir[] = "log_archive_test.XXXXXX";
+        struct tool tool = {.env.vfs = vfs_system()};
+        arena_init(&tool.arena);
+        assert_non_null(mkdtemp(dir));
+        for (size_t k = 0; k < ARRAY_SIZE(cases[i].files) && cases[i].files[k].terms != NULL;
+             k++) {
+            write_file(&tool, dir, &cases[i].files[k]);
+        }
+        expect_log(&tool, dir, cases[i].wanted);
+        assert_int_equal(remove_contents(dir, NULL, NULL), STATUS_OK);
+        assert_int_equal(rmdir(dir), 0);
+        arena_deinit(&tool.arena);
+    }
+}
+
+static void
+parse_time__forms__give_the_instant(void **state)
+{
+    static const struct {
+        const char *text;
+        int64_t time_us; /* 0: refused */
+    } cases[] = {{"1970-01-02 00:00:00Z", 86400000000},
+                 {"1970-01-02T00:00:00.25+01", 82800250000},
+                 {"1970-01-02 00:00:00.1234567 -01:30", 91800123456},
+                 {"1970-01-02 00:00:01 UTC", 86401000000},
+                 {"1970-02-30 00:00:00Z", 0},
+                 {"1970-01-02", 0},
+                 {"1970-01-02 00:00:00 CET", 0}};
+    UNUSED(state);
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        int64_t time_us = 0;
+        assert_int_equal(replay_parse_time(cases[i].text, &time_us) ? time_us : 0,
+                         cases[i].time_us);
+    }
+}
+
+int
+main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(next__overlaps_gaps_and_forks__follows_the_newest_timeline),
+        cmocka_unit_test(parse_time__forms__give_the_instant),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
