@@ -355,6 +355,7 @@ cluster_stop(struct cluster *cluster)
     cluster__cancel_tasks(cluster);
     cluster__abandon_change(cluster);
     reads_fail(&cluster->reads, STATUS_CANCELLED);
+    cluster__fail_question(cluster, STATUS_CANCELLED);
     asks_fail(&cluster->asks, STATUS_CANCELLED);
     cluster__end_transfer(cluster, STATUS_CANCELLED, "this node is stopping");
 }
@@ -386,6 +387,8 @@ cluster_close(struct cluster *cluster)
     wal_close(cluster->wal);
     buf_deinit(&cluster->newest_bytes);
     reads_deinit(&cluster->reads);
+    read_list_deinit(&cluster->question.waiting);
+    read_list_deinit(&cluster->question.asked);
     mutex_deinit(&cluster->mu);
     mutex_deinit(&cluster->batch_mu);
     free_text(cluster->options.data_dir);

@@ -178,6 +178,15 @@ void cluster_read_index(struct cluster *cluster, read_index_fn done, void *arg);
 /* The same without waiting, where no other voter need be asked: the sole voter that leads.
  * False: ask cluster_read_index(). Two loads; any thread. */
 bool cluster_read_index_now(struct cluster *cluster, uint64_t *index_out);
+/* As cluster_read_index(), on any member: it asks whoever leads. STATUS_NOT_LEADER, at the next
+ * heartbeat or later: no leader has answered, and the caller may ask again. */
+void cluster_ask_read_index(struct cluster *cluster, read_index_fn done, void *arg);
+/* Gives an index that covers all commits acknowledged up to `since_ns` of this member's
+ * monotonic clock, from earlier answers. False: ask cluster_ask_read_index(). */
+bool cluster_index_since(struct cluster *cluster, int64_t since_ns, uint64_t *index_out);
+/* Every commit that was acknowledged more than so long ago is applied here. It is an upper
+ * bound, which grows while this member is cut off. False: no bound is known yet. */
+bool cluster_staleness_ns(struct cluster *cluster, int64_t *staleness_ns_out);
 MUST_CHECK enum status cluster_read_entry(struct cluster *cluster, uint64_t index,
                                           struct buf *bytes_out, struct diag *diag);
 /* About how many bytes of this node's log follow entry `index`. */

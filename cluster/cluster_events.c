@@ -324,6 +324,20 @@ watch_leader(struct cluster *cluster, uint64_t from_id, const struct peer_messag
     cluster->left_behind = behind;
 }
 
+/* Messages that count only from a member whose log is this member's. */
+static void
+received_from_fellow(struct cluster *cluster, uint64_t from_id,
+                     const struct peer_message *message)
+{
+    if (message->kind == PEER_READ) {
+        cluster__handle_read(cluster, from_id, message->number);
+    } else if (message->kind == PEER_READ_INDEX) {
+        cluster__handle_read_index(cluster, from_id, message);
+    } else if (message->term <= core_term(cluster->core) + TERM_JUMP_MAX) {
+        core_receive(cluster->core, from_id, message);
+    }
+}
+
 static void
 received(void *arg, uint64_t key, const struct peer_message *message)
 {
@@ -379,9 +393,8 @@ received(void *arg, uint64_t key, const struct peer_message *message)
         asks_replied(&cluster->asks, from_id, message->number, message->payload);
         return;
     default:
-        if (cluster__shares_log(cluster, from_id) &&
-            message->term <= core_term(cluster->core) + TERM_JUMP_MAX) {
-            core_receive(cluster->core, from_id, message);
+        if (cluster__shares_log(cluster, from_id)) {
+            received_from_fellow(cluster, from_id, message);
         }
     }
 }
@@ -446,6 +459,7 @@ cluster__tick(void *arg)
     loop_timer_start(cluster->tick, cluster->options.heartbeat_ms * NS_PER_MS);
     cluster->tick_count++;
     asks_expire(&cluster->asks, loop_now_ns(cluster->loop));
+    cluster__keep_fresh(cluster);
     if (cluster->has_left) {
         return;
     }

@@ -14,6 +14,7 @@
 #include "cluster/membership/formation.h"
 #include "cluster/membership/identity.h"
 #include "cluster/membership/members.h"
+#include "cluster/reads/freshness.h"
 #include "cluster/reads/reads.h"
 #include "cluster/resync/giver.h"
 #include "cluster/resync/taker.h"
@@ -98,6 +99,14 @@ struct fetch {
     bool cleared; /* nothing of an earlier try is left */
 };
 
+/* This member's request for a read index: cluster_fresh.c. */
+struct read_question {
+    struct read_list waiting, asked; /* for the next question; for the one under way */
+    uint64_t leader_id;              /* who was asked; 0: no question is under way */
+    uint64_t term, number;
+    int64_t asked_ns;
+};
+
 /* The last tick: cluster_pace.c. */
 struct pace {
     int64_t tick_ns;
@@ -132,6 +141,7 @@ struct cluster {
     uint64_t told_agreed_index; /* the most that another member has called agreed */
     struct contact contacts[CLUSTER_MEMBERS_MAX]; /* in the places of `members` */
     struct reads reads;
+    struct read_question question;
     struct asks asks;
     struct transfer transfer;
     uint64_t led_term;         /* 0: not leading */
@@ -167,6 +177,7 @@ struct cluster {
     } shown;
     struct member_state members[CLUSTER_MEMBERS_MAX];
     unsigned member_count;
+    struct freshness freshness;
 
     /* For cluster_read_index_now(): the index is stored before anybody can be told of what it
      * covers. */
@@ -278,6 +289,14 @@ void cluster__pump_reads(struct cluster *cluster);
 void cluster__end_transfer(struct cluster *cluster, enum status status, const char *why);
 void cluster__handle_request(struct cluster *cluster, uint64_t from_id, uint64_t number,
                              struct slice bytes);
+
+/* ---- cluster_fresh.c ---- */
+void cluster__handle_read(struct cluster *cluster, uint64_t from_id, uint64_t number);
+void cluster__handle_read_index(struct cluster *cluster, uint64_t from_id,
+                                const struct peer_message *answer);
+void cluster__ask_for_waiting(struct cluster *cluster);
+void cluster__fail_question(struct cluster *cluster, enum status status);
+void cluster__keep_fresh(struct cluster *cluster); /* at each tick */
 
 /* ---- cluster_lead.c ---- */
 /* mu held: the member has applied so much. */

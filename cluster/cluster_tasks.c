@@ -71,6 +71,7 @@ cluster__run_tasks(void *arg)
         task->run(cluster, task);
         task_free(task);
     }
+    cluster__ask_for_waiting(cluster);
     cluster__pump_reads(cluster);
 }
 
@@ -106,6 +107,20 @@ void
 cluster_read_index(struct cluster *cluster, read_index_fn done, void *arg)
 {
     struct task *task = task_new(run_read, cancel_read, arg);
+    task->done.read = done;
+    give(cluster, task);
+}
+
+static void
+run_ask_leader(struct cluster *cluster, struct task *task)
+{
+    read_list_add(&cluster->question.waiting, task->done.read, task->arg);
+}
+
+void
+cluster_ask_read_index(struct cluster *cluster, read_index_fn done, void *arg)
+{
+    struct task *task = task_new(run_ask_leader, cancel_read, arg);
     task->done.read = done;
     give(cluster, task);
 }

@@ -210,6 +210,7 @@ node_host_init(struct node *node)
     node->host = (struct sql_host){.propose_commit = propose_commit,
                                    .reads_at_once = node_reads_at_once,
                                    .confirm_term = confirm_term,
+                                   .await_read = node_await_read,
                                    .is_primary = is_primary,
                                    .views = node_views,
                                    .checkpoint = checkpoint,

@@ -147,6 +147,9 @@ MUST_CHECK enum status node_read_barrier(struct node *node, struct waiter *waite
 bool node_reads_at_once(void *host_arg);
 /* Asks for it: client_read_answered() will be called, on any thread. */
 void node_ask_read(struct node *node, struct client *client);
+/* sql_host.await_read */
+MUST_CHECK enum status node_await_read(void *host_arg, struct waiter *waiter,
+                                       int64_t max_staleness_ns, struct diag *diag);
 /* All is applied here that the cluster had agreed when this node came up: before that it would
  * show its own past. Any thread. */
 bool node_has_caught_up(struct node *node);

@@ -3,6 +3,7 @@
 #include "base/errors.h"
 #include "node/client/client.h"
 #include "node/node_internal.h"
+#include "node/router/relay.h"
 
 #include <stdatomic.h>
 #include <stdlib.h>
@@ -234,6 +235,69 @@ node_read_barrier(struct node *node, struct waiter *waiter, struct diag *diag)
         return wait_failed(status, waiter, "asking the voters for a read position", diag);
     }
     return node_wait_applied(node, index, waiter, deadline_ns, diag);
+}
+
+/* Finds an index that covers all commits acknowledged up to `since_ns`. */
+static enum status
+find_read_index(struct node *node, int64_t since_ns, struct waiter *waiter, int64_t deadline_ns,
+                uint64_t *index_out)
+{
+    if (cluster_read_index_now(node->cluster, index_out) ||
+        cluster_index_since(node->cluster, since_ns, index_out)) {
+        return STATUS_OK;
+    }
+    enum status status = STATUS_NOT_LEADER;
+    while (status == STATUS_NOT_LEADER) {
+        if (clock_monotonic_ns(node->env.clock) >= deadline_ns) {
+            return STATUS_TIMEOUT;
+        }
+        struct index_question *question = question_new(waiter);
+        cluster_ask_read_index(node->cluster, question_answered, question);
+        status = question_wait(question, deadline_ns, index_out);
+    }
+    return status;
+}
+
+/* Replaces the diag of a wait that has timed out. */
+static enum status
+report_stale(struct node *node, bool lags, struct diag *diag)
+{
+    int64_t staleness_ns = 0;
+    diag_clear(diag);
+    UNUSED(diag_fail(diag, STATUS_TIMEOUT, SQLSTATE_CANNOT_CONNECT_NOW,
+                     "this node's data is not fresh enough for this read: %s",
+                     lags ? "it has not caught up in time" : "no primary has answered"));
+    if (cluster_staleness_ns(node->cluster, &staleness_ns)) {
+        diag_detail(diag, "It may lack the commits of the last %.1f seconds.",
+                    (double)staleness_ns / 1e9);
+    }
+    diag_hint(diag, "Connect to another node, or accept older data with SET "
+                    "rustydb.read_consistency = local.");
+    return STATUS_TIMEOUT;
+}
+
+enum status
+node_await_read(void *host_arg, struct waiter *waiter, int64_t max_staleness_ns,
+                struct diag *diag)
+{
+    struct node *node = host_arg;
+    uint64_t seen = atomic_load(&node->seen_index), index = 0;
+    bool is_bounded = max_staleness_ns != STALENESS_UNBOUNDED;
+    if (!is_bounded && store_applied_index(node->store) >= seen) {
+        return STATUS_OK;
+    }
+    int64_t now_ns = clock_monotonic_ns(node->env.clock);
+    int64_t deadline_ns = now_ns + RELAY_PATIENCE_NS;
+    enum status status = is_bounded ? find_read_index(node, now_ns - max_staleness_ns, waiter,
+                                                      deadline_ns, &index)
+                                    : STATUS_OK;
+    if (status != STATUS_OK) {
+        return status == STATUS_TIMEOUT
+                   ? report_stale(node, false, diag)
+                   : wait_failed(status, waiter, "asking for a read position", diag);
+    }
+    status = node_wait_applied(node, MAX(index, seen), waiter, deadline_ns, diag);
+    return status == STATUS_TIMEOUT ? report_stale(node, true, diag) : status;
 }
 
 static void

@@ -8,6 +8,8 @@
 /* The host's clock counts from 1970, and SQL's timestamps from 2000. */
 #define EPOCH_2000_US INT64_C(946684800000000)
 
+#define STALENESS_UNBOUNDED INT64_MAX
+
 struct view_writer; /* sql/catalog/view_writer.h */
 
 /* A view that node defines, either by a function or by a query. */
@@ -51,6 +53,11 @@ struct sql_host {
      * STATUS_NOT_LEADER (40001). NULL: it always has. */
     enum status (*confirm_term)(void *host_arg, struct waiter *waiter, uint64_t term,
                                 struct diag *diag);
+    /* Waits until this node has applied what its sessions have written or seen on the primary,
+     * and every commit that was acknowledged more than `max_staleness_ns` before the call.
+     * Fails with 57P03 or 57014. NULL: there is nothing to wait for. */
+    enum status (*await_read)(void *host_arg, struct waiter *waiter, int64_t max_staleness_ns,
+                              struct diag *diag);
     bool (*is_primary)(void *host_arg);
     /* All host views. */
     const struct host_view *(*views)(void *host_arg, unsigned *count_out);

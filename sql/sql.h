@@ -216,9 +216,6 @@ uint64_t sql_role_changes(const struct sql_session *session);
 /* Writes the statements that give the same roles to another session of the same login. */
 #define SQL_ROLE_TEXT_MAX 320u
 void sql_role_statements(const struct sql_session *session, char text_out[SQL_ROLE_TEXT_MAX]);
-/* A read must see all that was acknowledged to anybody before it began: so it was set, or a
- * primary has served the session, whose default it is, and which may be none any more. */
-bool sql_reads_strong(struct sql_session *session);
 /* Must it run on the primary? sql_text.h has the questions about a text. */
 bool sql_prepared_needs_primary(const struct sql_prepared *prepared);
 /* The same of a statement prepared under that name; true when there is none here. */

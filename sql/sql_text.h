@@ -22,7 +22,7 @@ void sql_text_deinit(struct sql_text *text);
 void sql_start_clock(struct sql_session *session);
 void sql_stop_clock(struct sql_session *session);
 
-/* Must it run on the primary? Write, lock, effects, a block not READ ONLY, or a strong read. */
+/* Must it run on the primary? Write, lock, effects, or a block not READ ONLY. */
 bool sql_text_needs_primary(struct sql_text *text);
 /* All of it only reads: nothing of it can be lost, or be done twice. */
 bool sql_text_only_reads(struct sql_text *text);

@@ -13,14 +13,13 @@ reads_init(struct reads *reads)
 void
 reads_deinit(struct reads *reads)
 {
-    free(reads->waiting.waiters);
-    free(reads->asked.waiters);
+    read_list_deinit(&reads->waiting);
+    read_list_deinit(&reads->asked);
 }
 
 void
-reads_add(struct reads *reads, read_index_fn done, void *arg)
+read_list_add(struct read_list *list, read_index_fn done, void *arg)
 {
-    struct read_list *list = &reads->waiting;
     if (list->count == list->capacity) {
         list->capacity = MAX((size_t)16, list->capacity * 2);
         list->waiters = realloc(list->waiters, list->capacity * sizeof(*list->waiters));
@@ -29,14 +28,34 @@ reads_add(struct reads *reads, read_index_fn done, void *arg)
     list->waiters[list->count++] = (struct read_waiter){.done = done, .arg = arg};
 }
 
+void
+read_list_swap(struct read_list *a, struct read_list *b)
+{
+    struct read_list was_a = *a;
+    *a = *b;
+    *b = was_a;
+}
+
+void
+read_list_deinit(struct read_list *list)
+{
+    free(list->waiters);
+}
+
+void
+reads_add(struct reads *reads, read_index_fn done, void *arg)
+{
+    read_list_add(&reads->waiting, done, arg);
+}
+
 bool
 reads_waiting(const struct reads *reads)
 {
     return reads->waiting.count > 0 || reads->asked.count > 0;
 }
 
-static void
-answer(struct read_list *list, enum status status, uint64_t index)
+void
+read_list_answer(struct read_list *list, enum status status, uint64_t index)
 {
     size_t count = list->count;
     list->count = 0;
@@ -63,9 +82,7 @@ reads_begin(struct reads *reads, uint64_t term, uint64_t commit_index,
     if (reads->asked.count > 0 || reads->waiting.count == 0) {
         return false;
     }
-    struct read_list empty = reads->asked;
-    reads->asked = reads->waiting;
-    reads->waiting = empty;
+    read_list_swap(&reads->waiting, &reads->asked);
     reads->quick_count = reads->answered_count == 0 ? 0 : reads->answered_count - 1;
     memcpy(reads->quick, reads->answered + 1, reads->quick_count * sizeof(reads->quick[0]));
     reads->round++;
@@ -74,7 +91,7 @@ reads_begin(struct reads *reads, uint64_t term, uint64_t commit_index,
     reads->answered[0] = self_id;
     reads->answered_count = 1;
     if (has_majority(reads, members)) {
-        answer(&reads->asked, STATUS_OK, reads->index);
+        read_list_answer(&reads->asked, STATUS_OK, reads->index);
         return false;
     }
     return true;
@@ -99,13 +116,13 @@ reads_answered(struct reads *reads, uint64_t from_id, uint64_t term, uint64_t ro
     if (!has_majority(reads, members)) {
         return false;
     }
-    answer(&reads->asked, STATUS_OK, reads->index);
+    read_list_answer(&reads->asked, STATUS_OK, reads->index);
     return true;
 }
 
 void
 reads_fail(struct reads *reads, enum status status)
 {
-    answer(&reads->asked, status, 0);
-    answer(&reads->waiting, status, 0);
+    read_list_answer(&reads->asked, status, 0);
+    read_list_answer(&reads->waiting, status, 0);
 }

@@ -21,6 +21,12 @@ struct read_list {
     size_t count, capacity;
 };
 
+void read_list_add(struct read_list *list, read_index_fn done, void *arg);
+void read_list_swap(struct read_list *a, struct read_list *b);
+/* Calls all waiters and empties the list. They must not add to it. */
+void read_list_answer(struct read_list *list, enum status status, uint64_t index);
+void read_list_deinit(struct read_list *list);
+
 struct reads {
     struct read_list waiting, asked; /* for the next round; in the round under way */
     uint64_t round;                  /* number of the round under way or of the last one */

@@ -28,14 +28,16 @@ enum peer_kind {
     PEER_PONG = 8,
     PEER_REQUEST = 9,
     PEER_REPLY = 10,
-    PEER_PROMISE = 11,  /* of a new directory: see membership/formation.h */
-    PEER_FOUNDING = 12, /* a member's answer to it */
-    PEER_FORGOT = 13,   /* to a directory that once had more of the log than now */
-    PEER_FETCH = 14,    /* on a connection for a checkpoint: `number` is enum peer_fetch */
-    PEER_PIECE = 15,    /* its answer; that to PEER_FETCH_LOG is a PEER_APPEND */
-    PEER_PARTED = 16,   /* the receiver's agreed log is not the sender's */
+    PEER_PROMISE = 11,    /* of a new directory: see membership/formation.h */
+    PEER_FOUNDING = 12,   /* a member's answer to it */
+    PEER_FORGOT = 13,     /* to a directory that once had more of the log than now */
+    PEER_FETCH = 14,      /* on a connection for a checkpoint: `number` is enum peer_fetch */
+    PEER_PIECE = 15,      /* its answer; that to PEER_FETCH_LOG is a PEER_APPEND */
+    PEER_PARTED = 16,     /* the receiver's agreed log is not the sender's */
+    PEER_READ = 17,       /* to the leader: asks for a read index */
+    PEER_READ_INDEX = 18, /* its answer */
 };
-#define PEER_KIND_LAST PEER_PARTED
+#define PEER_KIND_LAST PEER_READ_INDEX
 
 enum peer_fetch { PEER_FETCH_BEGIN = 1, PEER_FETCH_PAGES = 2, PEER_FETCH_LOG = 3 };
 

@@ -4,6 +4,7 @@
 #include "base/release.h"
 #include "node/rest/rest_internal.h"
 
+#include <math.h>
 #include <stdlib.h>
 
 static bool
@@ -28,22 +29,13 @@ serves_as_replica(struct node *node)
     return !node_is_primary(node) && strcmp(health_of(node), "healthy") == 0;
 }
 
-/* A replica that has not heard of the primary for some time may be behind by that time. */
+/* An upper bound; infinite while the node knows none. */
 static double
 lag_seconds(struct node *node)
 {
-    struct cluster_state state;
-    cluster_state(node->cluster, &state);
-    int64_t now_ns = clock_monotonic_ns(node->env.clock), lag_ns = 0;
-    for (unsigned i = 0; i < state.member_count; i++) {
-        const struct member_state *member = &state.members[i];
-        if (member->self) {
-            lag_ns = MAX(lag_ns, member_behind_ns(&state, member, now_ns));
-        } else if (member->leader) {
-            lag_ns = MAX(lag_ns, now_ns - member->heard_ns);
-        }
-    }
-    return (double)lag_ns / 1e9;
+    int64_t staleness_ns = 0;
+    return cluster_staleness_ns(node->cluster, &staleness_ns) ? (double)staleness_ns / 1e9
+                                                              : INFINITY;
 }
 
 static enum status
@@ -75,8 +67,11 @@ rest__replica(struct rest_call *call, struct diag *diag)
         diag_hint(diag, "Write lag=2s or lag=500ms.");
         return STATUS_INVALID;
     }
-    return answer_probe(call, serves_as_replica(call->node) &&
-                                  lag_seconds(call->node) <= (is_ms ? limit / 1000 : limit));
+    double lag = lag_seconds(call->node);
+    TRY(answer_probe(call,
+                     serves_as_replica(call->node) && lag <= (is_ms ? limit / 1000 : limit)));
+    json_object_set_new(call->answer, "lag_seconds", isinf(lag) ? json_null() : json_real(lag));
+    return STATUS_OK;
 }
 
 enum status

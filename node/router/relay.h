@@ -1,9 +1,9 @@
 /* relay.h: a replica's clients reach the primary: the router's half of a session.
  *
- * Promises: on a replica, a statement that only reads runs here once all is applied that any
- *           session of this node has written or seen on the primary, unless the session's
- *           reads are strong; everything else, and every block not READ ONLY, runs in a
- *           session of the same user, database, settings and prepared statements on the
+ * Promises: on a replica, a statement that only reads runs here, and the node knows what its
+ *           sessions have written or seen on the primary (docs/ops/reads.md);
+ *           everything else, and every block not READ ONLY, runs in a session of the same
+ *           user, database, settings and prepared statements on the
  *           primary, whose answers are passed on byte by byte. Before a transaction has begun,
  *           a change of primary is masked: the statement goes to the new one. Afterwards it is
  *           40001, and the session here has the block, failed; a commit in flight is 08007.

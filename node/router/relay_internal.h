@@ -18,8 +18,7 @@ struct relay_statement {
     struct buf message; /* its whole Parse message */
     const char *text;   /* in `message` */
     bool classified, needs_primary, known_here, known_there;
-    bool classified_strong; /* the session's reads were strong then */
-    uint64_t sent_in;       /* unit_no of its last Parse there; 0: the name is free there */
+    uint64_t sent_in; /* unit_no of its last Parse there; 0: the name is free there */
     char name[];
 };
 

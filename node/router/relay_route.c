@@ -10,7 +10,6 @@
 #include "node/node_internal.h"
 #include "node/router/relay_internal.h"
 
-#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
@@ -39,10 +38,8 @@ chars_need_primary(struct client *client, const char *chars)
 static bool
 needs_primary(struct client *client, struct relay_statement *statement)
 {
-    bool strong = sql_reads_strong(client->session);
-    if (!statement->classified || statement->classified_strong != strong) {
+    if (!statement->classified) {
         statement->classified = true;
-        statement->classified_strong = strong;
         statement->needs_primary = chars_need_primary(client, statement->text);
     }
     return statement->needs_primary;
@@ -79,20 +76,12 @@ unit_needs_primary(struct client *client, struct slice unit)
 
 /* ---- running a unit here ---- */
 
+/* A cancel request may have come while the router parsed a long text. */
 static enum status
-wait_for_what_was_seen(struct client *client, struct diag *diag)
+check_cancel(struct client *client, struct diag *diag)
 {
-    struct node *node = client->node;
-    if (waiter_cancelled(&client->waiter)) { /* while the router parsed a long text */
-        return waiter_report_cancel(&client->waiter, diag);
-    }
-    uint64_t index = atomic_load(&node->seen_index);
-    bool reads_nothing = sql_txn_status(client->session) == SQL_TXN_FAILED;
-    return reads_nothing || index <= store_applied_index(node->store)
-               ? STATUS_OK
-               : node_wait_applied(node, index, &client->waiter,
-                                   clock_monotonic_ns(node->env.clock) + RELAY_PATIENCE_NS,
-                                   diag);
+    return waiter_cancelled(&client->waiter) ? waiter_report_cancel(&client->waiter, diag)
+                                             : STATUS_OK;
 }
 
 /* Bytes taken too early are the next of the input again. */
@@ -114,7 +103,7 @@ run_unit_here(struct client *client, struct slice unit)
     struct wire_message message;
     struct slice whole;
     struct diag diag = {0};
-    if (wait_for_what_was_seen(client, &diag) != STATUS_OK) {
+    if (check_cancel(client, &diag) != STATUS_OK) {
         client_fail_extended(client, &diag);
     }
     while (relay__next_message(&reader, &message, &whole) &&
@@ -329,7 +318,7 @@ run_query(struct client *client, const struct wire_message *message, struct slic
         if (relay__run_there(client, whole)) {
             return true;
         }
-    } else if (wait_for_what_was_seen(client, &diag) != STATUS_OK) {
+    } else if (check_cancel(client, &diag) != STATUS_OK) {
         client_fail(client, "ERROR", &diag);
         if (block_is_here(client)) {
             sql_fail(client->session);

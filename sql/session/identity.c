@@ -8,6 +8,7 @@ enum status
 session__begin_lookup(struct sql_session *session, bool *is_first_out)
 {
     *is_first_out = !session->snapshot_taken;
+    TRY(session__await_lookup(session, session->cx.diag));
     return session__snapshot(session, session->cx.diag);
 }
 

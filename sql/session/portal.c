@@ -162,6 +162,7 @@ read_param(struct sql_session *session, struct portal *portal, const struct type
         if (session->block == BLOCK_NONE) {
             TRY(session__begin(session, BLOCK_IMPLICIT, diag));
         }
+        TRY(session__await_read(session, portal->run.compiled->ast, diag));
         TRY(session__snapshot(session, diag));
         session->cx.arena = &portal->arena;
         session->cx.diag = diag;

@@ -578,10 +578,29 @@ compile_in_transaction(struct sql_session *session, struct sql_prepared *prepare
         session->cx.diag = diag;
         status = prepared__compile(session, prepared, compiled, diag);
     }
-    if (status == STATUS_OK) {
-        compiled->described = true;
+    if (status != STATUS_OK) {
+        return session__confirm_snapshot(session, compiled->ast, status, diag);
     }
-    return status;
+    compiled->described = true;
+    return STATUS_OK;
+}
+
+/* As prepared__parse(), for definitions as fresh as the session's reads must be. */
+static enum status
+parse_fresh(struct sql_session *session, const char *text, const uint32_t *param_types,
+            unsigned param_count, struct sql_prepared **prepared_out, struct diag *diag)
+{
+    TRY(prepared__parse(session, text, param_types, param_count, prepared_out, diag));
+    struct sql_prepared *prepared = *prepared_out;
+    if (prepared->count != 1) {
+        return STATUS_OK;
+    }
+    TRY(session__await_read(session, prepared->statements[0].ast, diag));
+    if (!session->read_awaited || is_current(session, prepared)) {
+        return STATUS_OK;
+    }
+    prepared__unref(prepared);
+    return prepared__parse(session, text, param_types, param_count, prepared_out, diag);
 }
 
 static enum status
@@ -599,7 +618,7 @@ prepare(struct sql_session *session, const char *name, const char *text,
     if (there != NULL) {
         prepared__remove_name(session, there);
     }
-    status = prepared__parse(session, text, param_types, param_count, &prepared, diag);
+    status = parse_fresh(session, text, param_types, param_count, &prepared, diag);
     if (status == STATUS_OK && prepared->count > 1) {
         status = diag_fail(diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
                            "cannot insert multiple commands into a prepared statement");

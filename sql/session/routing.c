@@ -46,26 +46,11 @@ sql_role_statements(const struct sql_session *session, char text_out[SQL_ROLE_TE
     buf_deinit(&text);
 }
 
-/* Read by a session whose reads are strong: only the primary can find out what is newest. */
-static bool
-reads_newest(struct sql_session *session, const struct sql_prepared *prepared)
-{
-    for (unsigned i = 0; sql_reads_strong(session) && i < prepared->count; i++) {
-        const struct ast_statement *ast = prepared->statements[i].ast;
-        if (run__reads_for_client(ast) ||
-            (ast->kind == AST_TRANSACTION && ast_opens_block(&ast->transaction))) {
-            return true;
-        }
-    }
-    return false;
-}
-
 bool
 sql_name_needs_primary(struct sql_session *session, const char *name)
 {
     const struct named_prepared *named = prepared__find(session, name);
-    return named == NULL || sql_prepared_needs_primary(named->prepared) ||
-           reads_newest(session, named->prepared);
+    return named == NULL || sql_prepared_needs_primary(named->prepared);
 }
 
 /* NULL: the text does not parse. Running it reports the error. */
@@ -85,7 +70,7 @@ sql_text_needs_primary(struct sql_text *text)
     if (prepared == NULL) {
         return false; /* the error is the same anywhere */
     }
-    bool needs = sql_prepared_needs_primary(prepared) || reads_newest(session, prepared);
+    bool needs = sql_prepared_needs_primary(prepared);
     for (unsigned i = 0; i < prepared->count; i++) {
         const struct ast_statement *ast = prepared->statements[i].ast;
         needs |= ast->kind == AST_EXECUTE && sql_name_needs_primary(session, ast->execute.name);

@@ -421,68 +421,6 @@ prepare_transaction(struct sql_session *session, const struct ast_statement *ast
     return STATUS_OK;
 }
 
-bool
-run__reads_for_client(const struct ast_statement *ast)
-{
-    return ast->kind == AST_SELECT || ast->kind == AST_EXECUTE || ast->kind == AST_DECLARE ||
-           ast->kind == AST_EXPLAIN || (ast->kind == AST_COPY && !ast->copy.from);
-}
-
-/* A strong read asks the voters whether this node still leads before it takes its snapshot. A
- * transaction that has written finds that out at its commit, and one that reads its first
- * snapshot again has asked already. */
-static bool
-must_ask(struct sql_session *session, const struct ast_statement *ast)
-{
-    const struct sql_options *options = &session->engine->options;
-    return run__reads_for_client(ast) && session->read_gate == READ_GATE_SHUT &&
-           sql_reads_strong(session) && options->host->reads_at_once != NULL &&
-           session->block != BLOCK_FAILED &&
-           !(session->repeatable_read && session->snapshot_taken) &&
-           !(session->txn != NULL && txn_has_redo(session->txn)) &&
-           !options->host->reads_at_once(options->host_arg);
-}
-
-/* A write has read, too. If it changes nothing ("UPDATE 0") or fails on what it found (23505),
- * no commit will show that this node was the primary: then the voters are asked afterwards. The
- * same goes for a read by a REPEATABLE READ snapshot that was taken without asking. Gives the
- * statement's status. */
-static enum status
-confirm_snapshot(struct sql_session *session, const struct ast_statement *ast,
-                 enum status status, struct diag *diag)
-{
-    const struct sql_options *options = &session->engine->options;
-    const unsigned writing = STATEMENT_PRIMARY | STATEMENT_SNAPSHOT;
-    if (session->txn == NULL || !session->snapshot_unconfirmed ||
-        options->host->confirm_term == NULL) {
-        return status;
-    }
-    bool tells_of_data = status == STATUS_OK
-                             ? !txn_has_redo(session->txn)
-                             : status == STATUS_INVALID || status == STATUS_CONFLICT ||
-                                   status == STATUS_NOT_FOUND;
-    bool reads =
-        run__reads_for_client(ast) || (statement_kind(ast->kind)->flags & writing) == writing;
-    if (!tells_of_data || !reads || !sql_reads_strong(session)) {
-        return status;
-    }
-    struct diag refusal;
-    diag_clear(&refusal);
-    if (options->host->confirm_term(options->host_arg, session->waiter, session->snapshot_term,
-                                    &refusal) != STATUS_OK) {
-        *diag = refusal;
-        return refusal.status;
-    }
-    session->snapshot_unconfirmed = false;
-    return status;
-}
-
-void
-sql_read_admitted(struct sql_session *session, bool admitted)
-{
-    session->read_gate = admitted ? READ_GATE_OPEN : READ_GATE_REFUSED;
-}
-
 static int64_t
 now_ns(const struct sql_session *session)
 {
@@ -506,6 +444,7 @@ void
 sql_start_clock(struct sql_session *session)
 {
     waiter_reset_cancel(session->waiter);
+    session->read_awaited = false;
     (void)start_clock(session);
 }
 
@@ -567,9 +506,12 @@ start(struct sql_session *session, const struct ast_statement *ast, struct sql_r
                          "this node is not the primary any more");
     }
     if ((statement_kind(ast->kind)->flags & STATEMENT_SNAPSHOT) != 0) {
+        TRY(session__await_read(session, ast, &result->diag));
         TRY(session__snapshot(session, &result->diag));
     }
-    return STATUS_OK;
+    return run__reads_for_client(ast) /* before any row is sent */
+               ? session__confirm_snapshot(session, ast, STATUS_OK, &result->diag)
+               : STATUS_OK;
 }
 
 enum status
@@ -585,7 +527,8 @@ step(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
 {
     const struct ast_statement *ast = run->compiled->ast;
     const bool is_vacuum = ast->kind == AST_VACUUM;
-    enum status status = run->started ? STATUS_OK : start(session, ast, result);
+    const bool resumes = run->started;
+    enum status status = resumes ? STATUS_OK : start(session, ast, result);
     refresh_context(session, run, result);
     if (status == STATUS_OK) {
         if (ast->kind == AST_TRANSACTION) {
@@ -608,7 +551,9 @@ step(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
                 status = STATUS_INVALID;
             }
         }
-        status = is_vacuum ? status : confirm_snapshot(session, ast, status, &result->diag);
+        if (!is_vacuum && !resumes) {
+            status = session__confirm_snapshot(session, ast, status, &result->diag);
+        }
     }
     if (status != STATUS_OK) {
         ASSERT(result->diag.status != STATUS_OK);
@@ -636,10 +581,11 @@ run__step(struct sql_session *session, struct run *run, uint64_t row_limit,
     result->empty_query = false;
     result->tag[0] = 0;
     result->state = SQL_DONE;
-    if (!run->started && must_ask(session, run->compiled->ast)) {
+    if (!run->started && session__must_ask(session, run->compiled->ast)) {
         result->state = SQL_READING;
         return;
     }
+    session->read_awaited = session->read_awaited && run->is_inner;
     int64_t begin_ns = start_clock(session);
     struct sql_prepared *prepared = prepared__ref(run->prepared); /* DEALLOCATE, VACUUM */
     const struct ast_statement *ast = run->compiled->ast;

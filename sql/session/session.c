@@ -188,21 +188,13 @@ session__in_recovery(struct sql_context *cx)
     return cx->host->is_primary != NULL && !cx->host->is_primary(cx->host_arg);
 }
 
-bool
-sql_reads_strong(struct sql_session *session)
-{
-    session->met_primary = session->met_primary || !session__in_recovery(&session->cx);
-    return session->settings.reads == SETTINGS_READS_OF_NODE
-               ? session->met_primary
-               : session->settings.reads == SETTINGS_READS_STRONG;
-}
-
 const struct settings *
 session__settings(struct sql_session *session)
 {
     struct settings_now *now = &session->settings.now;
     *now = (struct settings_now){.in_hot_standby = session__in_recovery(&session->cx),
-                                 .reads_strong = sql_reads_strong(session)};
+                                 .reads_strong =
+                                     session__read_level(session) == SETTINGS_READS_STRONG};
     if (session->txn != NULL) {
         now->isolation = session->repeatable_read ? "repeatable read" : "read committed";
         now->read_only = txn_read_only(session->txn) ? "on" : "off";

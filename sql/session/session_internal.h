@@ -203,7 +203,7 @@ struct sql_session {
     struct sql_end client, server;
     struct rng rng;
 
-    bool met_primary; /* a primary has served it: session__reads_strong() */
+    bool met_primary; /* a primary has served it: session__read_level() */
 
     /* transaction */
     struct txn *txn;
@@ -216,6 +216,7 @@ struct sql_session {
     bool snapshot_unconfirmed; /* it was taken without asking the voters, */
     uint64_t snapshot_term;    /* while this term admitted writers; 0: none did */
     enum read_gate read_gate;  /* until the statement that asked has run */
+    bool read_awaited; /* this statement or message has waited for a state fresh enough */
     struct arena txn_arena;
     struct savepoint *savepoints;     /* innermost first */
     uint64_t catalog_seen;            /* catalog CSN when the catalog was chosen */
@@ -275,6 +276,26 @@ MUST_CHECK enum status session__apply_role_settings(struct sql_session *session)
 /* settings_set() with the checks of privileges. `value` NULL: the default. */
 MUST_CHECK enum status session__set(struct sql_context *cx, const char *name, const char *value,
                                     enum setting_scope scope, const char **reported_out);
+
+/* ---- reads.c ---- */
+bool run__reads_for_client(const struct ast_statement *ast);
+/* As it was set; else strong if a primary has ever served the session, and session if not. */
+enum settings_reads session__read_level(struct sql_session *session);
+/* Before the snapshot or the definitions for `ast` are taken: waits until this node's state is
+ * as fresh as the level demands. A strong read on the primary uses the next two instead. */
+MUST_CHECK enum status session__await_read(struct sql_session *session,
+                                           const struct ast_statement *ast, struct diag *diag);
+/* Must the primary ask the voters whether it still leads before this strong read starts? A
+ * transaction that has written finds that out at its commit. */
+bool session__must_ask(struct sql_session *session, const struct ast_statement *ast);
+/* Asks the voters about a snapshot that was taken without asking, if no commit will show that
+ * this node was the primary: after "UPDATE 0" or a 23505, and before a read by the snapshot of
+ * an earlier Parse. Gives the statement's status, or 40001. */
+MUST_CHECK enum status session__confirm_snapshot(struct sql_session *session,
+                                                 const struct ast_statement *ast,
+                                                 enum status status, struct diag *diag);
+/* Before a look at roles and privileges alone: waits as the level `session` does. */
+MUST_CHECK enum status session__await_lookup(struct sql_session *session, struct diag *diag);
 
 /* ---- transaction.c ---- */
 MUST_CHECK enum status session__begin(struct sql_session *session, enum block block,
@@ -369,7 +390,6 @@ void plan_unit__unref(struct plan_unit *unit);
 /* ---- run.c ---- */
 /* Starts or goes on; `row_limit` 0: all. Fills state and tag. Does not end transactions, but
  * for COMMIT and its like. After SQL_FAILED the transaction has been dealt with. */
-bool run__reads_for_client(const struct ast_statement *ast);
 void run__step(struct sql_session *session, struct run *run, uint64_t row_limit,
                struct sql_sink *sink, struct sql_result *result);
 void run__init(struct run *run, struct sql_session *session, struct sql_prepared *prepared,

@@ -186,7 +186,8 @@ session__snapshot(struct sql_session *session, struct diag *diag)
             return STATUS_OK;
         }
     }
-    session->snapshot_unconfirmed = session->read_gate != READ_GATE_OPEN;
+    session->snapshot_unconfirmed =
+        session->read_gate != READ_GATE_OPEN && !session->read_awaited;
     session->snapshot_term = store_writer_term(session->cx.store);
     unsigned attempts_left = SNAPSHOT_ATTEMPTS; /* the visible CSN follows at once */
     do {

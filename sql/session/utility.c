@@ -241,6 +241,7 @@ statement__prepare(struct sql_session *session, struct run *run, struct sql_sink
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
                          "utility statements cannot be prepared");
     }
+    TRY(session__await_read(session, prepare->statement, cx->diag));
     TRY(session__snapshot(session, cx->diag)); /* types of users are looked up with it */
     uint32_t *types = arena_array(cx->arena, uint32_t, prepare->type_count + 1);
     for (unsigned i = 0; i < prepare->type_count; i++) {

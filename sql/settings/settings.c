@@ -202,6 +202,16 @@ note_style(struct settings *settings)
                      style->zone != NULL;
 }
 
+static enum settings_reads
+reads_named(const char *name)
+{
+    return name == NULL                   ? SETTINGS_READS_OF_NODE
+           : strcmp(name, "strong") == 0  ? SETTINGS_READS_STRONG
+           : strcmp(name, "bounded") == 0 ? SETTINGS_READS_BOUNDED
+           : strcmp(name, "session") == 0 ? SETTINGS_READS_SESSION
+                                          : SETTINGS_READS_LOCAL;
+}
+
 /* What statements read without a look-up. */
 static void
 note_change(struct settings *settings)
@@ -211,10 +221,8 @@ note_change(struct settings *settings)
     settings->repeatable_read =
         strcmp(value_of(settings, SETTING_DEFAULT_TRANSACTION_ISOLATION), "repeatable read") ==
         0;
-    const char *reads = set_value(settings, SETTING_READ_CONSISTENCY);
-    settings->reads = reads == NULL                  ? SETTINGS_READS_OF_NODE
-                      : strcmp(reads, "strong") == 0 ? SETTINGS_READS_STRONG
-                                                     : SETTINGS_READS_SESSION;
+    settings->reads = reads_named(set_value(settings, SETTING_READ_CONSISTENCY));
+    settings->max_staleness_ns = ns_of(settings, SETTING_MAX_STALENESS);
     settings->lock_timeout_ns = ns_of(settings, SETTING_LOCK_TIMEOUT);
     settings->statement_timeout_ns = ns_of(settings, SETTING_STATEMENT_TIMEOUT);
     settings->idle_in_transaction_timeout_ns =

@@ -44,7 +44,13 @@ struct settings_now {
 };
 
 /* rustydb.read_consistency as it was set. */
-enum settings_reads { SETTINGS_READS_OF_NODE, SETTINGS_READS_STRONG, SETTINGS_READS_SESSION };
+enum settings_reads {
+    SETTINGS_READS_OF_NODE,
+    SETTINGS_READS_STRONG,
+    SETTINGS_READS_BOUNDED,
+    SETTINGS_READS_SESSION,
+    SETTINGS_READS_LOCAL
+};
 
 struct settings {
     struct setting_slot *slots;
@@ -64,6 +70,7 @@ struct settings {
     struct text_style style;
     bool read_only, repeatable_read;
     enum settings_reads reads;
+    int64_t max_staleness_ns;
     /* 0: none */
     int64_t lock_timeout_ns, statement_timeout_ns, idle_in_transaction_timeout_ns;
     uint64_t statement_memory_bytes, work_bytes;

@@ -149,15 +149,15 @@ expect 2 "DELETE FROM t WHERE a = 300" "DELETE 1"
 close_session 1
 close_session 2
 
-# What was running when the primary died may be what ended it: it is not sent to the next one.
+# A strong read runs on its replica, so it outlives the primary.
 primary=$(primary_name)
 open_session 3 "$(port_of "$(node_names | grep -vx "$primary" | head -n 1)")"
 expect 3 "SET rustydb.read_consistency = strong" "SET"
-send 3 "SELECT pg_sleep(300)"
+send 3 "SELECT 7 AS n FROM pg_sleep(1)"
 sleep 0.5
 kill_node "$primary"
 answer 3
-equal "a read whose primary died" "ERROR:  08006: the connection to the primary was lost while it ran the statement" "${GOT%%;*}"
+equal "a read whose primary died" "n; 7; (1 row)" "$GOT"
 expect 3 "SELECT 1" "?column?; 1"
 close_session 3
 cluster local start "$primary" --dir "$DIR" || fail "local start $primary"

@@ -495,10 +495,10 @@ route__texts__know_the_primary(void **state)
     }
 }
 
-/* Goal: whoever was told that its reads are strong reads on the primary, also when its own node
- * is none any more. */
+/* Goal: a session that was told that its reads are strong keeps that level when its node is no
+ * primary any more. Reads of every level stay on their node. */
 static void
-route__strong_reads__need_the_primary(void **state)
+route__strong_reads__stay_here(void **state)
 {
     static const char *const reads[] = {"SELECT 1", "BEGIN READ ONLY", "EXECUTE find",
                                         "COPY t TO STDOUT"};
@@ -514,7 +514,7 @@ route__strong_reads__need_the_primary(void **state)
                strong ? "[rustydb.read_consistency]\nstrong\nSHOW\n"
                       : "[rustydb.read_consistency]\nsession\nSHOW\n");
         for (size_t i = 0; i < ARRAY_SIZE(reads); i++) {
-            assert_int_equal(needs_primary(f, reads[i]), strong);
+            assert_false(needs_primary(f, reads[i]));
         }
         assert_false(needs_primary(f, show));
         expect(&f->a,
@@ -804,7 +804,7 @@ main(void)
         CASE(prepare__parameters_of_no_type__refused_by_parse),
         CASE(describe__results__told_from_none),
         CASE(route__texts__know_the_primary),
-        CASE(route__strong_reads__need_the_primary),
+        CASE(route__strong_reads__stay_here),
         CASE(route__long_text__is_parsed_once),
         CASE(route__texts__know_what_is_the_sessions),
         CASE(portal__bound_and_not_run__ends_at_sync),

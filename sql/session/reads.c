@@ -1,0 +1,134 @@
+/* reads.c: how fresh a statement's snapshot must be (rustydb.read_consistency).
+ *
+ *   strong, on the primary   SQL_READING before the statement; or confirm_term() after it
+ *   strong, on a replica     await_read() before the snapshot, with no staleness allowed
+ *   bounded, session         await_read() before the snapshot
+ *   local                    nothing
+ *
+ * See: docs/ops/reads.md.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/session_internal.h"
+
+enum settings_reads
+session__read_level(struct sql_session *session)
+{
+    session->met_primary = session->met_primary || !session__in_recovery(&session->cx);
+    if (session->settings.reads != SETTINGS_READS_OF_NODE) {
+        return session->settings.reads;
+    }
+    return session->met_primary ? SETTINGS_READS_STRONG : SETTINGS_READS_SESSION;
+}
+
+static bool
+keeps_snapshot(const struct sql_session *session)
+{
+    return session->repeatable_read && session->snapshot_taken;
+}
+
+static bool
+is_write(const struct ast_statement *ast)
+{
+    const unsigned writing = STATEMENT_PRIMARY | STATEMENT_SNAPSHOT;
+    return (statement_kind(ast->kind)->flags & writing) == writing;
+}
+
+/* ---- waiting before the snapshot ---- */
+
+static enum status
+await(struct sql_session *session, int64_t max_staleness_ns, struct diag *diag)
+{
+    const struct sql_options *options = &session->engine->options;
+    if (options->host->await_read == NULL || keeps_snapshot(session) ||
+        session__read_level(session) == SETTINGS_READS_LOCAL) {
+        return STATUS_OK;
+    }
+    return options->host->await_read(options->host_arg, session->waiter, max_staleness_ns,
+                                     diag);
+}
+
+enum status
+session__await_lookup(struct sql_session *session, struct diag *diag)
+{
+    return await(session, STALENESS_UNBOUNDED, diag);
+}
+
+enum status
+session__await_read(struct sql_session *session, const struct ast_statement *ast,
+                    struct diag *diag)
+{
+    if (session->read_awaited || session->block == BLOCK_FAILED || ast->kind == AST_FETCH ||
+        (statement_kind(ast->kind)->flags & STATEMENT_SNAPSHOT) == 0) {
+        return STATUS_OK;
+    }
+    enum settings_reads level = session__read_level(session);
+    if (!session__in_recovery(&session->cx)) {
+        if (level == SETTINGS_READS_STRONG) {
+            return STATUS_OK;
+        }
+    } else if (is_write(ast) && !(session->txn != NULL && txn_read_only(session->txn))) {
+        return STATUS_OK; /* a former primary refuses the write at once */
+    }
+    TRY(await(session,
+              level == SETTINGS_READS_STRONG    ? 0
+              : level == SETTINGS_READS_BOUNDED ? session->settings.max_staleness_ns
+                                                : STALENESS_UNBOUNDED,
+              diag));
+    session->read_awaited = true;
+    return STATUS_OK;
+}
+
+/* ---- the primary asks the voters ---- */
+
+bool
+run__reads_for_client(const struct ast_statement *ast)
+{
+    return ast->kind == AST_SELECT || ast->kind == AST_EXECUTE || ast->kind == AST_DECLARE ||
+           ast->kind == AST_EXPLAIN || (ast->kind == AST_COPY && !ast->copy.from);
+}
+
+bool
+session__must_ask(struct sql_session *session, const struct ast_statement *ast)
+{
+    const struct sql_options *options = &session->engine->options;
+    return run__reads_for_client(ast) && session->read_gate == READ_GATE_SHUT &&
+           session__read_level(session) == SETTINGS_READS_STRONG &&
+           !session__in_recovery(&session->cx) && options->host->reads_at_once != NULL &&
+           session->block != BLOCK_FAILED && !keeps_snapshot(session) &&
+           !(session->txn != NULL && txn_has_redo(session->txn)) &&
+           !options->host->reads_at_once(options->host_arg);
+}
+
+void
+sql_read_admitted(struct sql_session *session, bool admitted)
+{
+    session->read_gate = admitted ? READ_GATE_OPEN : READ_GATE_REFUSED;
+}
+
+enum status
+session__confirm_snapshot(struct sql_session *session, const struct ast_statement *ast,
+                          enum status status, struct diag *diag)
+{
+    const struct sql_options *options = &session->engine->options;
+    if (session->txn == NULL || !session->snapshot_unconfirmed ||
+        options->host->confirm_term == NULL) {
+        return status;
+    }
+    bool tells_of_data = status == STATUS_OK
+                             ? !txn_has_redo(session->txn)
+                             : status == STATUS_INVALID || status == STATUS_CONFLICT ||
+                                   status == STATUS_NOT_FOUND;
+    enum settings_reads level = session__read_level(session);
+    if (!tells_of_data || !(run__reads_for_client(ast) || is_write(ast)) ||
+        (level != SETTINGS_READS_STRONG && level != SETTINGS_READS_BOUNDED)) {
+        return status;
+    }
+    struct diag refusal;
+    diag_clear(&refusal);
+    if (options->host->confirm_term(options->host_arg, session->waiter, session->snapshot_term,
+                                    &refusal) != STATUS_OK) {
+        *diag = refusal;
+        return refusal.status;
+    }
+    session->snapshot_unconfirmed = false;
+    return status;
+}
