@@ -63,6 +63,9 @@ struct apply_ops {
     /* Entry `index`; `bytes` empty for the core's own. Borrowed for the call. */
     enum status (*apply)(void *arg, uint64_t index, uint64_t term, struct slice bytes,
                          struct diag *diag);
+    /* These entries come next, and this member does not lead. Returns how many of them it has
+     * prepared for, at least one; it is called again after those. May be NULL. */
+    unsigned (*prefetch)(void *arg, const struct slice *entries, unsigned count);
     /* After a run of entries, before the thread sleeps: good for wake-ups in bulk. */
     void (*applied)(void *arg, uint64_t index);
     /* Leadership, in log order: won and TERM_START applied (leader true), or lost. */

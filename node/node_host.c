@@ -44,6 +44,13 @@ node_tell_versions(struct node *node)
     cluster_note_versions(node->cluster, versions.cluster, versions.page_format);
 }
 
+static unsigned
+prefetch(void *arg, const struct slice *entries, unsigned count)
+{
+    struct node *node = arg;
+    return store_prefetch(node->store, entries, count);
+}
+
 static void
 applied(void *arg, uint64_t index)
 {
@@ -117,6 +124,7 @@ node_store_damaged(void *arg, const struct diag *diag)
 }
 
 const struct apply_ops node_apply_ops = {.apply = apply,
+                                         .prefetch = prefetch,
                                          .applied = applied,
                                          .leadership = leadership,
                                          .will_repair = will_repair,

@@ -48,6 +48,9 @@ void store_close(struct store *store);
  * consensus core's own entries. Calls the done functions of this node's transactions. */
 MUST_CHECK enum status store_apply(struct store *store, uint64_t index, uint64_t term,
                                    struct slice bytes, struct diag *diag);
+/* Before these entries are applied, in this order: asks the disk for pages that the first of
+ * them will need. Returns how many entries that covered, at least one. Changes nothing. */
+unsigned store_prefetch(struct store *store, const struct slice *entries, unsigned count);
 uint64_t store_applied_index(struct store *store);
 uint64_t store_applied_term(struct store *store);
 int64_t

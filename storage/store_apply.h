@@ -33,6 +33,7 @@ struct apply_scratch {
     struct early *early;
     size_t early_count, early_capacity;
     struct buf old, part;
+    uint64_t reads_at_prefetch; /* pages that the thread had read by then */
     /* of the entry in hand */
     struct txn **mine; /* transactions of this node that the entry commits */
     size_t mine_count, mine_capacity;

@@ -104,12 +104,27 @@ announce(struct apply *apply)
 
 /* ---- the thread ---- */
 
+static struct slice
+bytes_of(const struct wal_item *item)
+{
+    return item->type == 1 ? item->bytes : slice_make(NULL, 0);
+}
+
+/* Returns how many entries need no further call. A primary's own rows are in place. */
+static unsigned
+prefetch(struct apply *apply, const struct slice *entries, unsigned count)
+{
+    const struct apply_ops *ops = apply->options.ops;
+    return ops->prefetch == NULL || atomic_load(&apply->announced) != 0
+               ? count
+               : ops->prefetch(apply->options.ops_arg, entries, count);
+}
+
 static enum status
 apply_one(struct apply *apply, const struct wal_item *item, struct diag *diag)
 {
-    struct slice bytes = item->type == 1 ? item->bytes : slice_make(NULL, 0);
-    enum status status =
-        apply->options.ops->apply(apply->options.ops_arg, item->index, item->term, bytes, diag);
+    enum status status = apply->options.ops->apply(apply->options.ops_arg, item->index,
+                                                   item->term, bytes_of(item), diag);
     if (status == STATUS_OK) {
         /* Pairs with apply_index(): who sees the index sees what the entry did. */
         atomic_store(&apply->applied_index, item->index);
@@ -133,8 +148,13 @@ apply_run(struct apply *apply, struct wal_item **items, unsigned count)
     struct diag diag = {0};
     enum status status = STATUS_OK;
     uint64_t index = 0;
+    struct slice entries[RUN_ENTRIES];
     for (unsigned i = 0; i < count; i++) {
+        entries[i] = bytes_of(items[i]);
+    }
+    for (unsigned i = 0, prefetched = 0; i < count; i++) {
         if (status == STATUS_OK) {
+            prefetched += i == prefetched ? prefetch(apply, entries + i, count - i) : 0;
             index = items[i]->index;
             status = apply_one(apply, items[i], &diag);
         }

@@ -65,6 +65,23 @@ btree__descend(const struct btree *tree, struct btree_entry entry, unsigned leve
     return too_deep(diag, tree);
 }
 
+void
+btree_read_ahead(const struct btree *tree, struct btree_entry entry, struct diag *diag)
+{
+    struct btree_place parent;
+    if (space_page_count(tree->pages, tree->space) <= 1 ||
+        btree__descend(tree, entry, 1, false, &parent, diag) != STATUS_OK) {
+        return;
+    }
+    page_latch_shared(parent.page);
+    const uint8_t *data = page_data(parent.page);
+    bool stands = btree_page_use(data) == parent.use && btree_page_level(data) == 1;
+    struct btree_link leaf = stands ? next_down(data, entry, false) : BTREE_ROOT;
+    page_unlatch(parent.page);
+    page_unpin(parent.page);
+    page_read_ahead(tree->pages, tree->space, leaf.page);
+}
+
 bool
 btree__latch_place(const struct btree_place *place, unsigned level)
 {

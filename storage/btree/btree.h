@@ -71,6 +71,10 @@ struct btree_hooks {
 MUST_CHECK enum status btree_insert(const struct btree *tree, struct btree_entry entry,
                                     const struct btree_hooks *hooks, struct diag *diag);
 
+/* As page_read_ahead() for the leaf of an entry. Reads the pages above it; if that fails, the
+ * diag says why. Outside the gate. */
+void btree_read_ahead(const struct btree *tree, struct btree_entry entry, struct diag *diag);
+
 /* Inserts entries of the sorted list from `at` on that belong to one leaf, under one latch:
  * *done_out of them, and 0 when the first needs btree_insert(). `unique`: entries without NULL
  * whose key is there already are such, too; hooks->check is not asked. STATUS_AGAIN as for the

@@ -55,6 +55,14 @@ ask_for(struct pages *pages, uint32_t space, uint32_t from, uint32_t to)
     slots_read_ahead(&pages->slots, first, count);
 }
 
+void
+page_read_ahead(struct pages *pages, struct space_id space, struct page_no no)
+{
+    if (no.v < spaces_page_count(&pages->spaces, space.v)) {
+        ask_for(pages, space.v, no.v, no.v + 1);
+    }
+}
+
 enum status
 pages__read_page(struct pages *pages, uint64_t key, uint32_t slot, void *data,
                  struct diag *diag)

@@ -77,6 +77,12 @@ row_map_read(const struct heap *heap, struct row_id row, struct warm *warm,
     return STATUS_OK;
 }
 
+void
+row_map_read_ahead(const struct heap *heap, struct row_id row)
+{
+    page_read_ahead(heap->pages, heap->row_map, page_of(heap, row));
+}
+
 enum status
 row_map_pin(const struct heap *heap, struct row_id row, struct warm *warm,
             struct page **page_out, struct diag *diag)

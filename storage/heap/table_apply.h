@@ -37,6 +37,12 @@ MUST_CHECK enum status table_apply_piece(struct store *store, struct xid xid,
                                          const struct effect *effect, struct buf *old_out,
                                          struct diag *diag);
 
+/* Each step reads the pages that the step before has asked the disk for. */
+enum prefetch_step { PREFETCH_ROW_MAP, PREFETCH_VERSION, PREFETCH_LEAVES, PREFETCH_STEPS };
+/* Asks the disk for pages that table_apply_row() will need, as far as the applied state tells.
+ * An effect's bytes must be empty unless they have the layout that its table has now. */
+void table_prefetch(struct store *store, const struct effect *effect, enum prefetch_step step);
+
 /* Fills the new index `definition->index` (its generation, made by `xid`, exists in the object
  * directory and is linked to its table) from the table's newest live rows: those committed or
  * made by `xid`. Waits for room as rows do; an index that cannot be built is invalid then, and

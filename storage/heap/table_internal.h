@@ -50,6 +50,7 @@ void heap_memory_end_fill(struct table_memory *memory, bool begun);
 MUST_CHECK enum status row_map_read(const struct heap *heap, struct row_id row,
                                     struct warm *warm, struct version_at *at_out,
                                     struct diag *diag);
+void row_map_read_ahead(const struct heap *heap, struct row_id row); /* as page_read_ahead() */
 /* Pins the page of the row's entry, making it if need be. Outside the gate. */
 MUST_CHECK enum status row_map_pin(const struct heap *heap, struct row_id row,
                                    struct warm *warm, struct page **page_out,

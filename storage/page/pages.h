@@ -87,6 +87,9 @@ enum pin_flags {
 
 MUST_CHECK enum status page_pin(struct pages *pages, struct space_id space, struct page_no no,
                                 unsigned flags, struct page **page_out, struct diag *diag);
+/* The page will be pinned soon: asks the disk for it, unless it is in the pool or does not
+ * exist. Does not wait for the page. Outside the gate. */
+void page_read_ahead(struct pages *pages, struct space_id space, struct page_no no);
 /* Where the page probably lies in memory; NULL if it does not. The address is good for
  * __builtin_prefetch() only: nothing is pinned, so nothing may be read there. */
 const uint8_t *page_address_hint(struct pages *pages, struct space_id space, struct page_no no);
