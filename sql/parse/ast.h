@@ -826,6 +826,13 @@ struct ast_vacuum {                 /* VACUUM and ANALYZE */
     struct ast_vacuum_table *tables;
 };
 
+struct ast_reindex {
+    enum { AST_REINDEX_INDEX, AST_REINDEX_TABLE, AST_REINDEX_SCHEMA } kind;
+    struct ast_relation relation;
+    const char *schema;
+    struct ast_option_list options; /* "concurrently", "verbose", "tablespace" */
+};
+
 struct ast_explain {
     struct ast_statement *statement;
     struct ast_option_list options;
@@ -947,6 +954,7 @@ struct ast_statement {
         struct ast_set_constraints set_constraints;
         struct ast_show show;
         struct ast_vacuum vacuum; /* ANALYZE, too */
+        struct ast_reindex reindex;
         struct ast_explain explain;
         struct ast_prepare prepare;
         struct ast_execute execute;

@@ -215,6 +215,27 @@ read_vacuum(struct reader *reader, const PgQuery__VacuumStmt *node, struct ast_v
 }
 
 static enum status
+read_reindex(struct reader *reader, const PgQuery__ReindexStmt *node,
+             struct ast_reindex *reindex)
+{
+    TRY(parse__options(reader, node->n_params, node->params, &reindex->options));
+    switch (node->kind) {
+    case PG_QUERY__REINDEX_OBJECT_TYPE__REINDEX_OBJECT_INDEX:
+        reindex->kind = AST_REINDEX_INDEX;
+        return parse__relation(reader, node->relation, &reindex->relation);
+    case PG_QUERY__REINDEX_OBJECT_TYPE__REINDEX_OBJECT_TABLE:
+        reindex->kind = AST_REINDEX_TABLE;
+        return parse__relation(reader, node->relation, &reindex->relation);
+    case PG_QUERY__REINDEX_OBJECT_TYPE__REINDEX_OBJECT_SCHEMA:
+        reindex->kind = AST_REINDEX_SCHEMA;
+        reindex->schema = parse__text(reader, node->name);
+        return STATUS_OK;
+    default:
+        return parse__unsupported(reader, "REINDEX of a database or its system catalogs", -1);
+    }
+}
+
+static enum status
 read_explain(struct reader *reader, const PgQuery__ExplainStmt *node,
              struct ast_explain *explain)
 {
@@ -412,6 +433,9 @@ parse__session(struct reader *reader, const PgQuery__Node *node,
     case PG_QUERY__NODE__NODE_VACUUM_STMT:
         statement->kind = node->vacuum_stmt->is_vacuumcmd ? AST_VACUUM : AST_ANALYZE;
         return read_vacuum(reader, node->vacuum_stmt, &statement->vacuum);
+    case PG_QUERY__NODE__NODE_REINDEX_STMT:
+        statement->kind = AST_REINDEX;
+        return read_reindex(reader, node->reindex_stmt, &statement->reindex);
     case PG_QUERY__NODE__NODE_EXPLAIN_STMT:
         statement->kind = AST_EXPLAIN;
         statement->returns_rows = true;

@@ -226,6 +226,10 @@ MUST_CHECK enum status object_drop(struct txn *txn, struct object_id object, str
  * SHARE. */
 MUST_CHECK enum status index_create(struct txn *txn, const struct index_definition *definition,
                                     struct change_result *result_out, struct diag *diag);
+/* Gives the index a new generation, built as by index_create() without a look at the old one.
+ * The caller holds SHARE. */
+MUST_CHECK enum status index_rebuild(struct txn *txn, struct object_id table,
+                                     struct object_id index, struct diag *diag);
 /* Later columns (ALTER TABLE ADD COLUMN): the kinds only. */
 MUST_CHECK enum status table_alter(struct txn *txn, struct object_id table,
                                    const struct table_definition *definition,
@@ -254,7 +258,8 @@ MUST_CHECK enum status table_check_key(struct txn *txn, const struct index_defin
                                        struct row_id row, struct slice tuple, bool waits,
                                        struct change_result *result_out, struct diag *diag);
 
-/* 40001 if a REPEATABLE READ snapshot shows rows that TRUNCATE or a rewrite has replaced since.
+/* 40001 if a REPEATABLE READ snapshot shows rows that TRUNCATE or a rewrite has replaced since,
+ * or an index that has been rebuilt since.
  * Such a snapshot does not show the rows that its transaction inserts, either. */
 MUST_CHECK enum status table_check_current(struct txn *txn, struct object_id table,
                                            struct diag *diag);

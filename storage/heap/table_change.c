@@ -639,6 +639,26 @@ lock_first(struct change *change, struct change_result *result, bool *done_out,
     return STATUS_OK;
 }
 
+/* The snapshot would read the old generation, which does not get this transaction's entries. */
+static bool
+index_was_rebuilt(struct txn *txn, struct object_id table)
+{
+    if (store_catalog_csn(txn->store) <= txn->snapshot.csn.v) {
+        return false;
+    }
+    for (unsigned i = 0;; i++) {
+        const struct table_view *view = objects_table_write(txn, table); /* anew: see below */
+        if (view == NULL || i >= view->index_count) {
+            return false;
+        }
+        const struct generation *newest = view->indexes[i];
+        const struct generation *seen = objects_index_read(txn, newest->id); /* voids `view` */
+        if (seen != NULL && seen != newest) {
+            return true;
+        }
+    }
+}
+
 enum status
 table_check_current(struct txn *txn, struct object_id table, struct diag *diag)
 {
@@ -648,7 +668,8 @@ table_check_current(struct txn *txn, struct object_id table, struct diag *diag)
     const struct table_view *view = objects_table_read(txn, table);
     const struct body *seen = view == NULL ? NULL : view->table->body;
     view = objects_table_write(txn, table);
-    return seen != NULL && (view == NULL || view->table->body != seen)
+    return seen != NULL &&
+                   (view == NULL || view->table->body != seen || index_was_rebuilt(txn, table))
                ? serialization_failure(diag, "update")
                : STATUS_OK;
 }

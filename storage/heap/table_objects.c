@@ -147,6 +147,23 @@ index_create(struct txn *txn, const struct index_definition *definition,
     return index_build_run(&build, diag);
 }
 
+enum status
+index_rebuild(struct txn *txn, struct object_id table, struct object_id index,
+              struct diag *diag)
+{
+    TRY(table_check_current(txn, table, diag));
+    const struct table_view *view = objects_table_write(txn, table);
+    for (unsigned i = 0; view != NULL && i < view->index_count; i++) {
+        struct change_result result;
+        if (view->indexes[i]->id.v == index.v) {
+            return index_create(txn, view->indexes[i]->index_def, &result, diag);
+        }
+    }
+    return diag_fail(diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
+                     "could not serialize access due to a concurrent drop of index %u",
+                     index.v);
+}
+
 bool
 table_is_new_in(struct txn *txn, struct object_id table)
 {

@@ -175,6 +175,7 @@ CHANGES = {
     "truncated": ["TRUNCATE truncated", "INSERT INTO truncated VALUES (0, '')"],
     "altered": ["ALTER TABLE altered DROP b", "ALTER TABLE altered ALTER a TYPE numeric USING -a"],
     "unindexed": ["ALTER TABLE unindexed DROP CONSTRAINT unindexed_pkey", "DELETE FROM unindexed"],
+    "reindexed": ["DELETE FROM reindexed WHERE a > 9", "REINDEX TABLE reindexed"],
     "dropped": ["DROP TABLE dropped"],
 }
 

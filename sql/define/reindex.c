@@ -1,0 +1,166 @@
+/* reindex.c: REINDEX. An index gets a new generation under its old id, as from CREATE INDEX;
+ * the log makes every other node build its own. Older snapshots keep the old generation.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/session_internal.h"
+#include "sql/settings/options.h"
+
+struct reindexing {
+    struct sql_session *session;
+    const struct ast_reindex *ast;
+    bool verbose;
+    uint32_t schema;   /* of REINDEX SCHEMA */
+    struct buf tables; /* struct object_id: those of the schema */
+};
+
+static enum status
+read_options(struct reindexing *r)
+{
+    struct sql_context *cx = &r->session->cx;
+    bool concurrently = false;
+    for (unsigned i = 0; i < r->ast->options.count; i++) {
+        const struct ast_option *option = &r->ast->options.items[i];
+        if (strcmp(option->name, "verbose") == 0) {
+            TRY(option_bool(cx, option, &r->verbose));
+        } else if (strcmp(option->name, "concurrently") == 0) {
+            TRY(option_bool(cx, option, &concurrently));
+        } else if (strcmp(option->name, "tablespace") == 0) {
+            TRY(ddl__check_tablespace(cx, option->value));
+        } else {
+            return option_unknown(cx, option, "REINDEX");
+        }
+    }
+    if (concurrently) {
+        diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "REINDEX CONCURRENTLY is not supported");
+        diag_hint(cx->diag,
+                  "Leave out CONCURRENTLY: reads go on, and writers of the table wait.");
+        return STATUS_UNSUPPORTED;
+    }
+    return STATUS_OK;
+}
+
+static enum status
+refuse_catalogs(struct sql_context *cx)
+{
+    return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                     "REINDEX of system catalogs is not supported");
+}
+
+/* `only` NULL: all indexes. The table is locked. */
+static enum status
+rebuild(const struct reindexing *r, const struct table_def *table, const struct index_def *only)
+{
+    struct sql_session *session = r->session;
+    TRY(ddl__check_idle(session, table, "REINDEX"));
+    for (unsigned i = 0; i < table->index_count; i++) {
+        const struct index_def *index = &table->indexes[i];
+        if (only != NULL && only->id.v != index->id.v) {
+            continue;
+        }
+        TRY(index_rebuild(session->cx.txn, table->id, index->id, session->cx.diag));
+        if (r->verbose) {
+            session__notice(session, session->sink, "INFO", SQLSTATE_SUCCESS,
+                            "index \"%s\" was reindexed", index->name);
+        }
+    }
+    return STATUS_OK;
+}
+
+/* ---- INDEX and TABLE ---- */
+
+static enum status
+find_target(const struct reindexing *r, const struct table_def **table_out,
+            const struct index_def **index_out)
+{
+    struct sql_context *cx = &r->session->cx;
+    const struct ast_relation *name = &r->ast->relation;
+    bool wants_index = r->ast->kind == AST_REINDEX_INDEX;
+    *index_out = NULL;
+    TRY(catalog_find_table(cx, name->schema, name->name, table_out));
+    if (*table_out == NULL) {
+        TRY(catalog_find_index(cx, name->schema, name->name, table_out, index_out));
+    }
+    if (*table_out == NULL) { /* for its error */
+        TRY(catalog_get_table(cx, name->schema, name->name, table_out));
+    }
+    if (wants_index != (*index_out != NULL) || !relation_stores_rows(*table_out)) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                         "\"%s\" is not %s", name->name,
+                         wants_index ? "an index" : "a table or materialized view");
+    }
+    TRY(access_require(cx, ACL_RELATION, (*table_out)->id.v, RIGHT_OWNER));
+    return (*table_out)->id.v < CATALOG_OBJECT_ID_END ? refuse_catalogs(cx) : STATUS_OK;
+}
+
+static enum status
+reindex_relation(const struct reindexing *r)
+{
+    const struct table_def *table;
+    const struct index_def *index;
+    struct object_id locked = {0};
+    TRY(find_target(r, &table, &index));
+    while (table->id.v != locked.v) { /* the name may have moved during the wait */
+        locked = table->id;
+        TRY(ddl__lock(r->session, locked, TABLE_LOCK_SHARE));
+        TRY(find_target(r, &table, &index));
+    }
+    if (table->index_count == 0) {
+        session__notice(r->session, r->session->sink, "NOTICE", SQLSTATE_SUCCESS,
+                        "table \"%s\" has no indexes to reindex", table->name);
+    }
+    return rebuild(r, table, index);
+}
+
+/* ---- SCHEMA ---- */
+
+/* catalog_each_fn */
+static enum status
+collect_table(void *arg, struct sql_context *cx, const struct table_def *table)
+{
+    struct reindexing *r = arg;
+    UNUSED(cx);
+    if (table->schema == r->schema && table->index_count > 0) {
+        buf_append(&r->tables, &table->id, sizeof(table->id));
+    }
+    return STATUS_OK;
+}
+
+static enum status
+reindex_schema(struct reindexing *r)
+{
+    struct sql_context *cx = &r->session->cx;
+    TRY(session__forbid_block(r->session, "REINDEX SCHEMA", cx->diag));
+    TRY(catalog_schema_id(cx, r->ast->schema, &r->schema));
+    if (r->schema == 0) {
+        return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_SCHEMA_NAME,
+                         "schema \"%s\" does not exist", r->ast->schema);
+    }
+    TRY(access_require(cx, ACL_SCHEMA, r->schema, RIGHT_OWNER));
+    if (r->schema != SCHEMA_PUBLIC && r->schema < CATALOG_OBJECT_ID_END) {
+        return refuse_catalogs(cx);
+    }
+    TRY(catalog_each_table(cx, collect_table, r));
+    for (size_t at = 0; at < r->tables.size; at += sizeof(struct object_id)) {
+        struct object_id id;
+        const struct table_def *table;
+        memcpy(&id, r->tables.data + at, sizeof(id));
+        TRY(ddl__lock_object(r->session, id.v, TABLE_LOCK_SHARE));
+        TRY(catalog_table_by_id(cx, id, &table));
+        TRY(table == NULL ? STATUS_OK : rebuild(r, table, NULL)); /* NULL: dropped meanwhile */
+    }
+    return STATUS_OK;
+}
+
+enum status
+statement__reindex(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                   struct sql_result *result)
+{
+    UNUSED(sink);
+    UNUSED(result);
+    struct reindexing r = {.session = session, .ast = &run->compiled->ast->reindex};
+    TRY(read_options(&r));
+    enum status status =
+        r.ast->kind == AST_REINDEX_SCHEMA ? reindex_schema(&r) : reindex_relation(&r);
+    buf_deinit(&r.tables);
+    return status;
+}
