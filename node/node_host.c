@@ -222,6 +222,7 @@ node_host_init(struct node *node)
                                    .is_primary = is_primary,
                                    .views = node_views,
                                    .checkpoint = checkpoint,
+                                   .alter_node_key = overrides_alter,
                                    .vacuum = vacuum,
                                    .txn_outcome = txn_outcome,
                                    .slow_statement = slow_log_write,

@@ -15,6 +15,7 @@
 #include "node/integrity/integrity.h"
 #include "node/lane.h"
 #include "node/node.h"
+#include "node/overrides.h"
 #include "node/settings.h"
 #include "node/state_hashes.h"
 #include "sql/sql.h"
@@ -85,6 +86,7 @@ struct node {
     struct state_hashes state_hashes;
     struct integrity integrity;
     struct upkeep upkeep;
+    struct overrides overrides;
     struct rest *rest;
     struct history *history;
     struct backup_records *backup_records;
@@ -168,7 +170,8 @@ void upkeep_stop(struct node *node);
 bool upkeep_next_turn(struct node *node, enum upkeep_duty duty, int64_t wait_ns);
 void upkeep_call(struct node *node, enum upkeep_duty duty); /* its next turn is due at once */
 void upkeep_want_bootstrap(struct node *node);
-void upkeep_want_fill(struct node *node); /* the log brought an index of a large table */
+void upkeep_want_watch(struct node *node); /* overrides_serve() has work */
+void upkeep_want_fill(struct node *node);  /* the log brought an index of a large table */
 MUST_CHECK enum status upkeep_checkpoint(struct node *node, struct diag *diag);
 /* Takes a checkpoint and pins it, for this process. *needs_out: the oldest log entry that it
  * needs besides those behind it; 0: none. */

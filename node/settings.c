@@ -369,13 +369,10 @@ check_whole(const struct settings *settings, const char *name, struct diag *diag
     return check_ports(settings, name, diag);
 }
 
-enum status
-settings_parse(const char *home, const char *name, struct slice text, struct arena *arena,
-               struct settings *settings_out, struct diag *diag)
+static enum status
+apply_text(struct settings *settings, const char *name, struct slice text, struct arena *arena,
+           struct diag *diag)
 {
-    memset(settings_out, 0, sizeof(*settings_out));
-    set_defaults(settings_out);
-    settings_out->home = arena_strdup(arena, home);
     struct toml_document document;
     enum status status = toml_parse(text, arena, &document, diag);
     if (status != STATUS_OK) {
@@ -383,7 +380,28 @@ settings_parse(const char *home, const char *name, struct slice text, struct are
         return status;
     }
     for (unsigned i = 0; i < document.count; i++) {
-        TRY(apply_value(settings_out, &document.values[i], name, diag));
+        TRY(apply_value(settings, &document.values[i], name, diag));
+    }
+    return STATUS_OK;
+}
+
+struct config_texts {
+    const char *name; /* of `main` */
+    struct slice main, overrides;
+};
+
+static enum status
+parse_texts(const char *home, const struct config_texts *texts, struct arena *arena,
+            struct settings *settings_out, struct diag *diag)
+{
+    const char *name = texts->name;
+    memset(settings_out, 0, sizeof(*settings_out));
+    set_defaults(settings_out);
+    settings_out->home = arena_strdup(arena, home);
+    TRY(apply_text(settings_out, name, texts->main, arena, diag));
+    if (texts->overrides.size > 0) {
+        TRY(apply_text(settings_out, SETTINGS_OVERRIDES_NAME, texts->overrides, arena, diag));
+        name = arena_printf(arena, "%s with %s", name, SETTINGS_OVERRIDES_NAME);
     }
     TRY(check_whole(settings_out, name, diag));
     settings_out->paths_data_dir = below_home(home, settings_out->paths_data_dir, arena);
@@ -406,16 +424,16 @@ settings_parse(const char *home, const char *name, struct slice text, struct are
 }
 
 enum status
-settings_load(struct vfs *vfs, const char *home, struct arena *arena,
-              struct settings *settings_out, struct diag *diag)
+settings_parse(const char *home, const char *name, struct slice text, struct arena *arena,
+               struct settings *settings_out, struct diag *diag)
 {
-    const char *path = arena_printf(arena, "%s/conf/rustydb.toml", home);
-    return settings_load_file(vfs, home, path, arena, settings_out, diag);
+    return parse_texts(home, &(struct config_texts){.name = name, .main = text}, arena,
+                       settings_out, diag);
 }
 
-enum status
-settings_load_file(struct vfs *vfs, const char *home, const char *path, struct arena *arena,
-                   struct settings *settings_out, struct diag *diag)
+static enum status
+read_text(struct vfs *vfs, const char *path, struct arena *arena, struct slice *text_out,
+          struct diag *diag)
 {
     struct vfs_file *file = NULL;
     uint64_t size = 0;
@@ -430,7 +448,52 @@ settings_load_file(struct vfs *vfs, const char *home, const char *path, struct a
         status = vfs_read(file, 0, text, (size_t)size, diag);
     }
     vfs_close(file);
-    TRY(status);
-    return settings_parse(home, path, slice_make(text, (size_t)size), arena, settings_out,
-                          diag);
+    *text_out = slice_make(text, (size_t)size);
+    return status;
+}
+
+enum status
+settings_read_overrides(struct vfs *vfs, const char *home, struct arena *arena,
+                        struct slice *text_out, struct diag *diag)
+{
+    const char *path = arena_printf(arena, "%s/conf/%s", home, SETTINGS_OVERRIDES_NAME);
+    enum status status = read_text(vfs, path, arena, text_out, diag);
+    if (status == STATUS_NOT_FOUND) {
+        diag_clear(diag);
+        *text_out = slice_from_text("");
+        return STATUS_OK;
+    }
+    return status;
+}
+
+static const char *
+main_path(const char *home, struct arena *arena)
+{
+    return arena_printf(arena, "%s/conf/rustydb.toml", home);
+}
+
+enum status
+settings_load_with(struct vfs *vfs, const char *home, struct slice overrides,
+                   struct arena *arena, struct settings *settings_out, struct diag *diag)
+{
+    struct config_texts texts = {.name = main_path(home, arena), .overrides = overrides};
+    TRY(read_text(vfs, texts.name, arena, &texts.main, diag));
+    return parse_texts(home, &texts, arena, settings_out, diag);
+}
+
+enum status
+settings_load_file(struct vfs *vfs, const char *home, const char *path, struct arena *arena,
+                   struct settings *settings_out, struct diag *diag)
+{
+    struct config_texts texts = {.name = path};
+    TRY(read_text(vfs, path, arena, &texts.main, diag));
+    TRY(settings_read_overrides(vfs, home, arena, &texts.overrides, diag));
+    return parse_texts(home, &texts, arena, settings_out, diag);
+}
+
+enum status
+settings_load(struct vfs *vfs, const char *home, struct arena *arena,
+              struct settings *settings_out, struct diag *diag)
+{
+    return settings_load_file(vfs, home, main_path(home, arena), arena, settings_out, diag);
 }

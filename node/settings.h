@@ -44,7 +44,16 @@ MUST_CHECK enum status settings_check_host(const struct settings *settings, cons
 /* Appends "section.key=value; " for each key that is not at its default. Commands are
  * withheld, because they may contain a token. */
 void settings_describe(const struct settings *settings, struct buf *text_out);
-/* Reads `home`/conf/rustydb.toml. */
+#define SETTINGS_OVERRIDES_NAME "rustydb.auto.toml" /* in conf/; ALTER SYSTEM writes it */
+/* The text of that file; empty if there is none. */
+MUST_CHECK enum status settings_read_overrides(struct vfs *vfs, const char *home,
+                                               struct arena *arena, struct slice *text_out,
+                                               struct diag *diag);
+/* As settings_load(), with `overrides` in the place of that file. */
+MUST_CHECK enum status settings_load_with(struct vfs *vfs, const char *home,
+                                          struct slice overrides, struct arena *arena,
+                                          struct settings *settings_out, struct diag *diag);
+/* Reads `home`/conf/rustydb.toml, then the overrides. */
 MUST_CHECK enum status settings_load(struct vfs *vfs, const char *home, struct arena *arena,
                                      struct settings *settings_out, struct diag *diag);
 /* The same of a file that may lie elsewhere. */

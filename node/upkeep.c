@@ -245,6 +245,12 @@ leave_failing_disk(struct node *node)
     }
 }
 
+void
+upkeep_want_watch(struct node *node)
+{
+    upkeep_call(node, UPKEEP_WATCH);
+}
+
 static void
 watch_run(void *arg)
 {
@@ -254,6 +260,7 @@ watch_run(void *arg)
     uint64_t listed_index = 0;
     while (upkeep_next_turn(node, UPKEEP_WATCH, disk_look(node))) {
         upkeep_call(node, UPKEEP_CHECKPOINT); /* more often when room is short */
+        overrides_serve(node);
         leave_failing_disk(node);
         operate_watch(node, &listed_index);
         relayed_look(node, &silent);

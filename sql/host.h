@@ -39,6 +39,15 @@ struct audited_statement {
     uint64_t session_no;
 };
 
+/* ALTER SYSTEM of a key in the configuration of every node. */
+struct node_key_change {
+    const char *name;  /* NULL: RESET ALL */
+    const char *value; /* NULL: RESET */
+    /* Called once for each node, with a sentence. */
+    void (*tell)(void *arg, const char *node, bool succeeded, const char *outcome);
+    void *arg;
+};
+
 struct sql_host {
     /* Proposes a submitted transaction's record (copied). `refused` is called, from the cluster
      * loop, only when it is certain that the log never gets it (not leader, full): sql then
@@ -62,6 +71,9 @@ struct sql_host {
     /* All host views. */
     const struct host_view *(*views)(void *host_arg, unsigned *count_out);
     enum status (*checkpoint)(void *host_arg, struct waiter *waiter, struct diag *diag);
+    /* STATUS_NOT_FOUND leaves the diag alone: the name is no such key. NULL: none is. */
+    enum status (*alter_node_key)(void *host_arg, struct waiter *waiter,
+                                  const struct node_key_change *change, struct diag *diag);
     /* Vacuum of one table on this node. */
     enum status (*vacuum)(void *host_arg, struct waiter *waiter, struct object_id table,
                           struct diag *diag);

@@ -294,8 +294,9 @@ open_query(struct sql_session *session, const struct ast_statement *ast,
                              "COPY query must have a RETURNING clause");
         }
         if (!query->reads_only) {
-            TRY(session__forbid_read_only(session,
-                                          query->table != NULL ? ast->tag : query->effect));
+            const char *command = query->table != NULL ? ast->tag : query->effect;
+            TRY(session__forbid_read_only(session, command));
+            TRY(session__forbid_maintenance(session, command));
         }
         *query_out = query;
         TRY(execution_open(cx, plan, execution_out));
@@ -351,6 +352,7 @@ statement__copy(struct sql_session *session, struct run *run, struct sql_sink *s
     const struct ast_copy *copy = &run->compiled->ast->copy;
     if (copy->from) {
         TRY(session__forbid_read_only(session, "COPY FROM"));
+        TRY(session__forbid_maintenance(session, "COPY FROM"));
         TRY(copy__start_in(session, run, copy, sink));
         result->state = SQL_COPY_IN;
         return STATUS_OK;

@@ -416,6 +416,9 @@ parse__session(struct reader *reader, const PgQuery__Node *node,
                 ? "RESET"
                 : "SET";
         return STATUS_OK;
+    case PG_QUERY__NODE__NODE_ALTER_SYSTEM_STMT:
+        statement->kind = AST_ALTER_SYSTEM;
+        return parse__set(reader, node->alter_system_stmt->setstmt, &statement->set);
     case PG_QUERY__NODE__NODE_CONSTRAINTS_SET_STMT:
         statement->kind = AST_SET_CONSTRAINTS;
         statement->set_constraints.deferred = node->constraints_set_stmt->deferred;

@@ -74,12 +74,8 @@ check_value(struct sql_session *session, struct role_setting *setting)
 }
 
 enum status
-statement__role_setting(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                        struct sql_result *result)
+roles_store_setting(struct sql_session *session, const struct ast_role_setting *ast)
 {
-    UNUSED(sink);
-    UNUSED(result);
-    const struct ast_role_setting *ast = &run->compiled->ast->role_setting;
     struct sql_context *cx = &session->cx;
     struct role_setting setting = {.name = ast->set->name};
     bool may;
@@ -99,4 +95,13 @@ statement__role_setting(struct sql_session *session, struct run *run, struct sql
     }
     TRY(check_value(session, &setting));
     return catalog_put_role_setting(cx, &setting);
+}
+
+enum status
+statement__role_setting(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                        struct sql_result *result)
+{
+    UNUSED(sink);
+    UNUSED(result);
+    return roles_store_setting(session, &run->compiled->ast->role_setting);
 }

@@ -120,6 +120,15 @@ session__check_changed_tables(const struct sql_session *session, struct sql_cont
     return STATUS_OK;
 }
 
+/* What a query that does not only read is called in a refusal. */
+static const char *
+write_name(const struct compiled *compiled)
+{
+    const struct query *query = compiled->unit->query;
+    return changes_rows(query) ? statement_kind(statement__query(compiled->ast)->kind)->tag
+                               : query->effect;
+}
+
 /* execution_open() locks the tables and may wait for it; what others committed meanwhile may
  * have changed them, or their rows behind a LOCK TABLE: then plan and snapshot are taken anew,
  * as PostgreSQL takes both after locking. */
@@ -132,12 +141,9 @@ open_execution(struct sql_session *session, struct run *run, struct sql_result *
         refresh_context(session, run, result); /* it may have waited */
         if (session->block != BLOCK_NONE && !compiled->unit->query->reads_only &&
             txn_read_only(session->txn)) {
-            const struct query *query = compiled->unit->query;
-            const char *what = changes_rows(query)
-                                   ? statement_kind(statement__query(compiled->ast)->kind)->tag
-                                   : query->effect;
             return diag_fail(&result->diag, STATUS_INVALID, SQLSTATE_READ_ONLY_SQL_TRANSACTION,
-                             "cannot execute %s in a read-only transaction", what);
+                             "cannot execute %s in a read-only transaction",
+                             write_name(compiled));
         }
         run->unit = plan_unit__ref(compiled->unit);
         TRY(open_or_restart(run));
@@ -163,6 +169,9 @@ enum status
 run__open(struct sql_session *session, struct run *run, struct sql_result *result)
 {
     TRY(open_execution(session, run, result));
+    if (!run->unit->query->reads_only) {
+        TRY(session__forbid_maintenance(session, write_name(run->compiled)));
+    }
     run->started = true;
     return STATUS_OK;
 }
@@ -508,6 +517,7 @@ start(struct sql_session *session, const struct ast_statement *ast, struct sql_r
     if ((statement_kind(ast->kind)->flags & STATEMENT_SNAPSHOT) != 0) {
         TRY(session__await_read(session, ast, &result->diag));
         TRY(session__snapshot(session, &result->diag));
+        TRY(session__read_maintenance(session, &result->diag));
     }
     return run__reads_for_client(ast) /* before any row is sent */
                ? session__confirm_snapshot(session, ast, STATUS_OK, &result->diag)

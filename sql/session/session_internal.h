@@ -205,6 +205,8 @@ struct sql_session {
 
     bool met_primary; /* a primary has served it: session__read_level() */
 
+    uint64_t maintenance_seen; /* catalog CSN of settings.in_maintenance; 0: not read */
+
     /* transaction */
     struct txn *txn;
     struct list open_runs;
@@ -276,6 +278,22 @@ MUST_CHECK enum status session__apply_role_settings(struct sql_session *session)
 /* settings_set() with the checks of privileges. `value` NULL: the default. */
 MUST_CHECK enum status session__set(struct sql_context *cx, const char *name, const char *value,
                                     enum setting_scope scope, const char **reported_out);
+
+/* ---- alter_system.c ---- */
+/* Brings settings.in_maintenance up to date. The session has a snapshot. */
+MUST_CHECK enum status session__read_maintenance(struct sql_session *session,
+                                                 struct diag *diag);
+/* For a command that changes or locks rows: 25006 in the maintenance mode. */
+MUST_CHECK enum status session__forbid_maintenance(struct sql_session *session,
+                                                   const char *command);
+/* The same for a utility statement that writes; superusers may still change definitions. */
+MUST_CHECK enum status session__check_maintenance(struct sql_session *session,
+                                                  const struct ast_statement *ast);
+
+/* ---- roles/role_setting.c ---- */
+/* Checks the privileges and the value, and stores the setting for later logins. */
+MUST_CHECK enum status roles_store_setting(struct sql_session *session,
+                                           const struct ast_role_setting *ast);
 
 /* ---- reads.c ---- */
 bool run__reads_for_client(const struct ast_statement *ast);

@@ -209,6 +209,13 @@ statement__show(struct sql_session *session, struct run *run, struct sql_sink *s
     UNUSED(result);
     const struct ast_show *show = &run->compiled->ast->show;
     struct text_rows rows;
+    if (strcmp(show->name, "all") == 0 ||
+        strcmp(show->name, setting_table[SETTING_MAINTENANCE_MODE].name) == 0) {
+        bool is_first;
+        TRY(session__begin_lookup(session, &is_first));
+        TRY(session__read_maintenance(session, session->cx.diag));
+        session__end_lookup(session, is_first);
+    }
     if (strcmp(show->name, "all") == 0) {
         static const char *const names[] = {"name", "setting", "description"};
         text_rows__init(&rows, sink, &session->cx, names, 3);
@@ -512,6 +519,9 @@ utility__run(struct sql_session *session, struct run *run, struct sql_sink *sink
     enum status status = STATUS_OK;
     if ((statement_kind(ast->kind)->flags & STATEMENT_WRITES) != 0) {
         status = session__forbid_read_only(session, ast->tag);
+        if (status == STATUS_OK) {
+            status = session__check_maintenance(session, ast);
+        }
         if (status == STATUS_OK && session->repeatable_read) {
             status = session__check_role_stands(&session->cx);
         }

@@ -141,6 +141,8 @@ value_of(const struct settings *settings, size_t slot)
         return settings->port;
     case SETTING_IN_HOT_STANDBY:
         return now->in_hot_standby ? "on" : "off";
+    case SETTING_MAINTENANCE_MODE:
+        return settings->in_maintenance ? "read_only" : "normal";
     case SETTING_TRANSACTION_ISOLATION:
         return now->isolation != NULL
                    ? now->isolation

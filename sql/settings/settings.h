@@ -57,6 +57,7 @@ struct settings {
     size_t slot_count, slot_capacity;
     struct settings_facts facts;
     struct settings_now now;
+    bool in_maintenance; /* maintenance_mode is read_only, as the session last read it */
     char max_connections[24], reserved_connections[24], port[24]; /* facts as texts */
     struct setting_undo *undo;
     size_t undo_count, undo_capacity;

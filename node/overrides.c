@@ -1,0 +1,382 @@
+/* overrides.c: see overrides.h.
+ *
+ * A request is: u8 writes, u8 resets, u64 value, then "section.key" or "" with a zero byte.
+ * A reply is: u8 succeeded, then a sentence with a zero byte.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "node/overrides.h"
+#include "base/codec.h"
+#include "base/errors.h"
+#include "base/toml.h"
+#include "node/node_internal.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stddef.h>
+#include <stdlib.h>
+#include <strings.h>
+
+#define ALL_KEYS (-1)
+#define ANSWER_MS 10000
+
+static const struct key {
+    const char *section, *name, *full_name;
+    enum toml_kind kind;
+    size_t offset;
+    int64_t min, max;
+} keys[] = {
+#define KEY(section, key, kind, min, max)                                                      \
+    {#section, #key, #section "." #key, kind, offsetof(struct settings, section##_##key),      \
+     min,      max},
+#define TEXT(section, key, value) KEY(section, key, TOML_STRING, 0, 0)
+#define INTEGER(section, key, value, min, max) KEY(section, key, TOML_INTEGER, min, max)
+#define BOOLEAN(section, key, value) KEY(section, key, TOML_BOOLEAN, 0, 1)
+#define LIST(section, key) KEY(section, key, TOML_STRINGS, 0, 0)
+#include "node/settings.def"
+#undef KEY
+#undef TEXT
+#undef INTEGER
+#undef BOOLEAN
+#undef LIST
+};
+#define KEY_COUNT ((int)ARRAY_SIZE(keys))
+
+/* Texts name paths, hosts and commands. The others here differ from node to node, are fixed
+ * when a data directory is made, or guard the node against its own superusers. */
+static bool
+may_override(const struct key *key)
+{
+    static const char *const fixed[] = {"listen_port",        "api_port", "page_size",
+                                        "encryption_enabled", "insecure", "audit_enabled"};
+    bool may = (key->kind == TOML_INTEGER || key->kind == TOML_BOOLEAN) &&
+               strcmp(key->section, "tls") != 0;
+    for (size_t i = 0; i < ARRAY_SIZE(fixed); i++) {
+        may = may && strcmp(key->name, fixed[i]) != 0;
+    }
+    return may;
+}
+
+/* Returns how many keys have that name, with or without their section. */
+static unsigned
+find_key(const char *name, int *no_out)
+{
+    unsigned count = 0;
+    for (int no = 0; no < KEY_COUNT; no++) {
+        if (strcasecmp(name, keys[no].name) == 0 || strcasecmp(name, keys[no].full_name) == 0) {
+            *no_out = no;
+            count++;
+        }
+    }
+    return count;
+}
+
+/* ---- one node's file: upkeep ---- */
+
+struct override_values {
+    bool is_set[KEY_COUNT];
+    int64_t value[KEY_COUNT];
+};
+
+static enum status
+read_values(struct node *node, struct arena *arena, struct override_values *values,
+            struct diag *diag)
+{
+    struct slice text;
+    struct toml_document document;
+    TRY(settings_read_overrides(node->env.vfs, node->settings.home, arena, &text, diag));
+    TRY(toml_parse(text, arena, &document, diag));
+    for (unsigned i = 0; i < document.count; i++) {
+        const struct toml_value *value = &document.values[i];
+        int no = 0;
+        if (find_key(arena_printf(arena, "%s.%s", value->section, value->key), &no) == 1 &&
+            may_override(&keys[no]) && value->kind == keys[no].kind) {
+            values->is_set[no] = true;
+            values->value[no] = value->integer;
+        }
+    }
+    return STATUS_OK;
+}
+
+static void
+format_values(const struct override_values *values, struct buf *text)
+{
+    const char *section = "";
+    buf_append_text(text, "# ALTER SYSTEM rewrites this file. It overrides rustydb.toml.\n");
+    for (int no = 0; no < KEY_COUNT; no++) {
+        if (!values->is_set[no]) {
+            continue;
+        }
+        if (strcmp(section, keys[no].section) != 0) {
+            section = keys[no].section;
+            buf_printf(text, "[%s]\n", section);
+        }
+        if (keys[no].kind == TOML_BOOLEAN) {
+            buf_printf(text, "%s = %s\n", keys[no].name, values->value[no] ? "true" : "false");
+        } else {
+            buf_printf(text, "%s = %" PRId64 "\n", keys[no].name, values->value[no]);
+        }
+    }
+}
+
+/* settings_stays_fn */
+static void
+note_restart(void *arg, const char *section, const char *key)
+{
+    struct buf *names = arg;
+    buf_printf(names, "%s%s.%s", names->size > 0 ? ", " : "", section, key);
+}
+
+/* Takes over the keys that were changed, and no other edit of the configuration. */
+static void
+take_changed(struct node *node, const struct settings *fresh, const bool *changed,
+             struct buf *outcome)
+{
+    struct settings wanted = node->settings;
+    struct buf waiting = BUF_EMPTY;
+    for (int no = 0; no < KEY_COUNT; no++) {
+        if (changed[no]) {
+            memcpy((char *)&wanted + keys[no].offset, (const char *)fresh + keys[no].offset,
+                   keys[no].kind == TOML_BOOLEAN ? sizeof(bool) : sizeof(int64_t));
+        }
+    }
+    settings_take(&node->settings, &wanted, note_restart, &waiting);
+    if (waiting.size == 0) {
+        buf_append_text(outcome, "in force now; no reload or restart is needed");
+    } else {
+        buf_printf(outcome, "stored; a restart is needed for %.*s", (int)waiting.size,
+                   (const char *)waiting.data);
+    }
+    buf_deinit(&waiting);
+}
+
+static enum status
+carry_out(struct node *node, const struct override_request *request, struct arena *arena,
+          struct buf *outcome, struct diag *diag)
+{
+    struct override_values before = {0}, after = {0};
+    if (request->key_no == ALL_KEYS) { /* it also replaces a file that cannot be read */
+        STATUS_IGNORED(read_values(node, arena, &before, &(struct diag){0}));
+    } else {
+        TRY(read_values(node, arena, &after, diag));
+        before.is_set[request->key_no] = true;
+        after.is_set[request->key_no] = !request->resets;
+        after.value[request->key_no] = request->value;
+    }
+    struct buf formatted = BUF_EMPTY;
+    format_values(&after, &formatted);
+    struct slice text = arena_copy(arena, buf_slice(&formatted));
+    buf_deinit(&formatted);
+    struct settings fresh;
+    TRY(settings_load_with(node->env.vfs, node->settings.home, text, arena, &fresh, diag));
+    if (request->writes) {
+        TRY(vfs_write_file(node->env.vfs, arena_printf(arena, "%s/conf", node->settings.home),
+                           SETTINGS_OVERRIDES_NAME, text.data, text.size, diag));
+        audit_settings(node->audit, "reload", &fresh);
+        take_changed(node, &fresh, before.is_set, outcome);
+        log_info(&node->log, "node", "ALTER SYSTEM changed %s: %.*s",
+                 request->key_no == ALL_KEYS ? "all keys" : keys[request->key_no].full_name,
+                 (int)outcome->size, (const char *)outcome->data);
+    }
+    return STATUS_OK;
+}
+
+static void
+reply(struct node *node, struct peer_caller caller, bool succeeded, struct slice sentence)
+{
+    struct buf bytes = BUF_EMPTY;
+    buf_u8(&bytes, succeeded);
+    buf_append(&bytes, sentence.data, sentence.size);
+    buf_u8(&bytes, 0);
+    peer_reply(node, caller, buf_slice(&bytes));
+    buf_deinit(&bytes);
+}
+
+void
+overrides_serve(struct node *node)
+{
+    struct overrides *overrides = &node->overrides;
+    if (!atomic_load(&overrides->has_request)) {
+        return;
+    }
+    struct peer_caller caller = overrides->caller;
+    struct override_request request = overrides->request;
+    atomic_store(&overrides->has_request, false);
+    struct arena arena;
+    struct buf outcome = BUF_EMPTY;
+    struct diag diag = {0};
+    arena_init(&arena);
+    bool succeeded = carry_out(node, &request, &arena, &outcome, &diag) == STATUS_OK;
+    reply(node, caller, succeeded,
+          succeeded ? buf_slice(&outcome) : slice_from_text(diag.message));
+    buf_deinit(&outcome);
+    arena_deinit(&arena);
+}
+
+/* The cluster loop must not touch files: upkeep answers. */
+void
+overrides_receive(struct node *node, struct peer_caller caller, struct slice body)
+{
+    struct overrides *overrides = &node->overrides;
+    struct reader in = reader_make(body);
+    struct override_request request = {.key_no = ALL_KEYS};
+    request.writes = read_u8(&in) != 0;
+    request.resets = read_u8(&in) != 0;
+    request.value = (int64_t)read_u64(&in);
+    const char *name = read_cstring(&in);
+    if (name == NULL || (name[0] != '\0' && (find_key(name, &request.key_no) != 1 ||
+                                             !may_override(&keys[request.key_no])))) {
+        reply(node, caller, false, slice_from_text("its version does not have this key"));
+    } else if (atomic_load(&overrides->has_request)) {
+        reply(node, caller, false, slice_from_text("it is busy with another ALTER SYSTEM"));
+    } else {
+        overrides->caller = caller;
+        overrides->request = request;
+        atomic_store(&overrides->has_request, true);
+        upkeep_want_watch(node);
+    }
+}
+
+/* ---- the statement: a session ---- */
+
+static bool
+read_value(const struct key *key, const char *text, int64_t *value_out)
+{
+    if (key->kind == TOML_BOOLEAN) {
+        *value_out = strcasecmp(text, "true") == 0 || strcasecmp(text, "on") == 0;
+        return *value_out != 0 || strcasecmp(text, "false") == 0 ||
+               strcasecmp(text, "off") == 0;
+    }
+    char *end = NULL;
+    errno = 0;
+    *value_out = strtoll(text, &end, 10);
+    return errno == 0 && end != text && *end == '\0' && *value_out >= key->min &&
+           *value_out <= key->max;
+}
+
+static enum status
+make_request(const struct node_key_change *change, struct override_request *request,
+             struct diag *diag)
+{
+    *request = (struct override_request){.resets = change->value == NULL, .key_no = ALL_KEYS};
+    if (change->name == NULL) {
+        return STATUS_OK;
+    }
+    unsigned count = find_key(change->name, &request->key_no);
+    if (count == 0) {
+        return STATUS_NOT_FOUND;
+    }
+    const struct key *key = &keys[request->key_no];
+    if (!may_override(key)) {
+        UNUSED(diag_fail(diag, STATUS_INVALID, SQLSTATE_CANT_CHANGE_RUNTIME_PARAM,
+                         "parameter \"%s\" cannot be changed by ALTER SYSTEM", change->name));
+        diag_hint(diag, "Edit conf/rustydb.toml on each node.");
+    } else if (count > 1) {
+        UNUSED(diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                         "several sections have a key \"%s\"", change->name));
+        diag_hint(diag, "Name the section, as in %s.", key->full_name);
+    } else if (!request->resets && !read_value(key, change->value, &request->value)) {
+        UNUSED(diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                         "invalid value for parameter \"%s\": \"%s\"", change->name,
+                         change->value));
+        if (key->kind == TOML_BOOLEAN) {
+            diag_hint(diag, "Write true or false.");
+        } else {
+            diag_hint(diag, "Write an integer from %" PRId64 " to %" PRId64 ", without a unit.",
+                      key->min, key->max);
+        }
+    } else {
+        return STATUS_OK;
+    }
+    return STATUS_INVALID;
+}
+
+static enum status
+ask_all(struct node *node, const struct cluster_state *state,
+        const struct override_request *request, struct waiter *waiter,
+        struct peer_replies *replies_out, struct diag *diag)
+{
+    struct buf body = BUF_EMPTY;
+    buf_u8(&body, request->writes);
+    buf_u8(&body, request->resets);
+    buf_u64(&body, (uint64_t)request->value);
+    buf_append_text(&body, request->key_no == ALL_KEYS ? "" : keys[request->key_no].full_name);
+    buf_u8(&body, 0);
+    struct peer_call call = {.kind = PEER_CALL_OVERRIDE,
+                             .body = buf_slice(&body),
+                             .timeout_ms = ANSWER_MS,
+                             .waiter = waiter};
+    enum status status = peer_call_all(node, state, &call, replies_out, diag);
+    buf_deinit(&body);
+    return status;
+}
+
+/* NULL: the node has not answered. */
+static const char *
+sentence_of(const struct peer_answer *answer, bool *succeeded_out)
+{
+    struct reader in = reader_make(buf_slice(&answer->bytes));
+    *succeeded_out = answer->came && read_u8(&in) != 0;
+    return answer->came ? read_cstring(&in) : NULL;
+}
+
+/* Marks the members that have not answered as not connected: they are not asked to write. */
+static enum status
+check_everywhere(struct node *node, struct cluster_state *state,
+                 const struct override_request *request, struct waiter *waiter,
+                 struct diag *diag)
+{
+    struct peer_replies replies;
+    enum status status = STATUS_OK;
+    TRY(ask_all(node, state, request, waiter, &replies, diag));
+    for (unsigned i = 0; i < state->member_count && status == STATUS_OK; i++) {
+        bool succeeded = false;
+        const char *sentence = sentence_of(&replies.of[i], &succeeded);
+        state->members[i].connected = sentence != NULL;
+        if (sentence != NULL && !succeeded) {
+            status = diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                               "node \"%s\" refuses the change: %s",
+                               state->members[i].member.name, sentence);
+            diag_detail(diag, "No node has changed anything.");
+        }
+    }
+    peer_replies_deinit(&replies);
+    return status;
+}
+
+static enum status
+alter_everywhere(struct node *node, struct override_request *request, struct waiter *waiter,
+                 const struct node_key_change *change, struct diag *diag)
+{
+    struct cluster_state state;
+    struct peer_replies replies;
+    cluster_state(node->cluster, &state);
+    TRY(check_everywhere(node, &state, request, waiter, diag));
+    request->writes = true;
+    TRY(ask_all(node, &state, request, waiter, &replies, diag));
+    for (unsigned i = 0; i < state.member_count; i++) {
+        bool succeeded = false;
+        const char *sentence = sentence_of(&replies.of[i], &succeeded);
+        change->tell(change->arg, state.members[i].member.name, succeeded,
+                     sentence != NULL ? sentence
+                                      : "did not answer; repeat the statement when it is back");
+    }
+    peer_replies_deinit(&replies);
+    return STATUS_OK;
+}
+
+enum status
+overrides_alter(void *host_arg, struct waiter *waiter, const struct node_key_change *change,
+                struct diag *diag)
+{
+    struct node *node = host_arg;
+    struct override_request request;
+    TRY(make_request(change, &request, diag));
+    if (atomic_exchange(&node->overrides.is_asking, true)) {
+        UNUSED(diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_IN_USE,
+                         "another ALTER SYSTEM is under way"));
+        diag_hint(diag, "Repeat the statement when the other one has ended.");
+        return STATUS_CONFLICT;
+    }
+    enum status status = alter_everywhere(node, &request, waiter, change, diag);
+    atomic_store(&node->overrides.is_asking, false);
+    return status;
+}
