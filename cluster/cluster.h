@@ -233,6 +233,7 @@ enum member_trouble {
     TROUBLE_REPAIR = 8,         /* it repairs its pages, and serves no client */
     TROUBLE_HASH_DIFFERS = 16,  /* its state hash is not that of the majority */
     TROUBLE_HASH_DISPUTED = 32, /* nor that of another voter, and there is no majority */
+    TROUBLE_LOG = 64,           /* its disk does not finish a write of the log */
 };
 /* Its rows cannot be trusted: it does not serve as the primary even if no other member can, and
  * nobody copies from it. */
@@ -282,6 +283,8 @@ const struct member_state *cluster_find(const struct cluster_state *cluster,
                                         const char *name); /* or NULL */
 /* Is it this member, or connected and heard of lately? */
 bool member_is_reached(const struct member_state *member, int64_t now_ns);
+/* Are the voters that are reached and have no TROUBLE_LOG fewer than a majority? */
+bool cluster_is_stalled(struct cluster *cluster);
 /* The same `leader_id` alone. */
 uint64_t cluster_leader_id(struct cluster *cluster);
 /* A node tells its applied commit time along with its heartbeats. */

@@ -472,6 +472,7 @@ cluster__tick(void *arg)
     ping_all(cluster);
     cluster__admit(cluster);
     note_own_state(cluster);
+    cluster__watch_stall(cluster);
     cluster__watch_transfer(cluster);
     cluster__watch_lead(cluster);
     if (apply_index(cluster->apply) < core_commit_index(cluster->core)) {

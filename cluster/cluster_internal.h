@@ -113,6 +113,12 @@ struct pace {
     struct thread_usage usage;
 };
 
+/* The log's writer as the ticks have seen it: cluster_stall.c. */
+struct stall {
+    uint64_t durable_index;
+    int64_t waited_ns; /* since it last had nothing to write, or finished a write */
+};
+
 struct cluster {
     struct cluster_options options; /* strings are ours */
     struct env *env;
@@ -148,7 +154,9 @@ struct cluster {
     uint64_t term_start_index; /* of led_term */
     unsigned tick_count;
     struct pace pace;
-    uint64_t watched_term; /* led, but not served yet, since watched_ns; cluster_lead.c */
+    struct stall stall;
+    atomic_bool is_stalled; /* cluster_is_stalled() */
+    uint64_t watched_term;  /* led, but not served yet, since watched_ns; cluster_lead.c */
     int64_t watched_ns;
     uint64_t barred_term; /* led, but never to be served */
     int64_t
@@ -306,10 +314,15 @@ unsigned cluster__trouble(const struct cluster *cluster); /* of this member */
 uint64_t cluster__successor(struct cluster *cluster);     /* id; 0: none */
 /* Of a leader: it must not serve in this term. Ends its service when that becomes so. */
 bool cluster__note_bar(struct cluster *cluster);
+/* Nothing happens if `id` is 0 or a transfer is under way. `reason` is for the log. */
+void cluster__ask_to_take_over(struct cluster *cluster, uint64_t id, const char *reason);
 void cluster__watch_lead(struct cluster *cluster); /* at each tick */
 
 /* ---- cluster_pace.c ---- */
 void cluster__watch_pace(struct cluster *cluster); /* at each tick */
+
+/* ---- cluster_stall.c ---- */
+void cluster__watch_stall(struct cluster *cluster); /* at each tick */
 
 /* ---- cluster_events.c ---- */
 extern const struct core_ops cluster__core_ops;

@@ -131,12 +131,12 @@ cluster__note_bar(struct cluster *cluster)
     return cluster->barred_term == cluster->led_term;
 }
 
-static void
-ask_to_take_over(struct cluster *cluster, uint64_t target, const char *reason)
+void
+cluster__ask_to_take_over(struct cluster *cluster, uint64_t id, const char *reason)
 {
     struct diag diag = {0};
-    if (target != 0 && core_transfer(cluster->core, target, &diag) == STATUS_OK) {
-        const struct member *member = members_find(core_members(cluster->core), target);
+    if (id != 0 && core_transfer(cluster->core, id, &diag) == STATUS_OK) {
+        const struct member *member = members_find(core_members(cluster->core), id);
         log_info(cluster->env->log, "cluster", "member=%s is asked to take over: %s",
                  member == NULL ? "?" : member->name, reason);
     }
@@ -147,7 +147,8 @@ cluster__watch_lead(struct cluster *cluster)
 {
     if (cluster->led_term != 0 && cluster__note_bar(cluster)) {
         if (core_transferee(cluster->core) == 0) {
-            ask_to_take_over(cluster, cluster__successor(cluster), "this one must not lead");
+            cluster__ask_to_take_over(cluster, cluster__successor(cluster),
+                                      "this one must not lead");
         }
         return;
     }
@@ -164,5 +165,6 @@ cluster__watch_lead(struct cluster *cluster)
         return;
     }
     cluster->watched_ns = now_ns; /* and again after as long */
-    ask_to_take_over(cluster, nearer_member(cluster), "it has less to apply than this one");
+    cluster__ask_to_take_over(cluster, nearer_member(cluster),
+                              "it has less to apply than this one");
 }

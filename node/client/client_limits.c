@@ -4,8 +4,8 @@
  * nobody runs, their lane looks every LOOK_NS, and only while one of them has a deadline.
  *
  * A pending commit: the log decides, and as long as this node leads it soon will. Once it does
- * not lead any more and COMMIT_PATIENCE_NS have passed without a word, no majority is in reach:
- * the client gets 08007 and its session goes on.
+ * not lead any more, or the disks of a majority hang, and COMMIT_PATIENCE_NS have passed
+ * without a word, the client gets 08007 and its session goes on.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "node/client/client_login.h"
@@ -113,7 +113,8 @@ look_at(struct client *client, int64_t now_ns)
         }
         return;
     }
-    if (awaits_fate(client) && node_is_primary(client->node) && !client->lane->stopping) {
+    if (awaits_fate(client) && node_is_primary(client->node) && !client->lane->stopping &&
+        !cluster_is_stalled(client->node->cluster)) {
         client->deadline_ns = now_ns + COMMIT_PATIENCE_NS;
     } else if (now_ns >= client->deadline_ns) {
         if (awaits_fate(client)) {

@@ -39,8 +39,8 @@ look_at(struct node *node, const struct cluster_state *cluster, unsigned member_
 static const char *
 health(const struct view_of_member *view, const struct cluster_state *cluster)
 {
-    bool differs = (view->state->trouble & TROUBLE_HASH_DIFFERS) != 0;
-    if (!view->heard || view->state->expelled || differs ||
+    bool is_unfit = (view->state->trouble & (TROUBLE_HASH_DIFFERS | TROUBLE_LOG)) != 0;
+    if (!view->heard || view->state->expelled || is_unfit ||
         (view->state->self && cluster->damaged)) {
         return "unhealthy";
     }
