@@ -179,6 +179,7 @@ run_quietly(struct client *client, const char *text)
     if (sql_script_open(client->session, text, &script, &diag) == STATUS_OK) {
         unsigned left = sql_script_count(script);
         do {
+            sql_read_admitted(client->session, true); /* SELECT set_config() reads no rows */
             sql_script_run_next(script, &quiet, &result);
         } while (left-- > 1 && result.state == SQL_DONE);
         sql_script_close(script);

@@ -587,6 +587,8 @@ static void
 fail_copy(struct sql_session *session, struct sql_result *result)
 {
     struct run *run = session->copying;
+    STATUS_IGNORED(
+        session__confirm_snapshot(session, NULL, result->diag.status, &result->diag));
     session->copying = NULL;
     copy__close_in(run->copy_in);
     run->copy_in = NULL;

@@ -104,6 +104,14 @@ sql_read_admitted(struct sql_session *session, bool admitted)
     session->read_gate = admitted ? READ_GATE_OPEN : READ_GATE_REFUSED;
 }
 
+/* Does this outcome tell of the snapshot? COPY FROM asks by itself when its data has come. */
+static bool
+has_read(const struct ast_statement *ast, enum status status)
+{
+    return ast == NULL || run__reads_for_client(ast) || is_write(ast) ||
+           (status != STATUS_OK && (ast->kind == AST_COPY || ast->kind == AST_SET_CONSTRAINTS));
+}
+
 enum status
 session__confirm_snapshot(struct sql_session *session, const struct ast_statement *ast,
                           enum status status, struct diag *diag)
@@ -118,7 +126,7 @@ session__confirm_snapshot(struct sql_session *session, const struct ast_statemen
                              : status == STATUS_INVALID || status == STATUS_CONFLICT ||
                                    status == STATUS_NOT_FOUND;
     enum settings_reads level = session__read_level(session);
-    if (!tells_of_data || !(run__reads_for_client(ast) || is_write(ast)) ||
+    if (!tells_of_data || !has_read(ast, status) ||
         (level != SETTINGS_READS_STRONG && level != SETTINGS_READS_BOUNDED)) {
         return status;
     }

@@ -308,7 +308,8 @@ MUST_CHECK enum status session__await_read(struct sql_session *session,
 bool session__must_ask(struct sql_session *session, const struct ast_statement *ast);
 /* Asks the voters about a snapshot that was taken without asking, if no commit will show that
  * this node was the primary: after "UPDATE 0" or a 23505, and before a read by the snapshot of
- * an earlier Parse. Gives the statement's status, or 40001. */
+ * an earlier Parse. `ast` is NULL for an error in the data of a COPY or in the checks of a
+ * COMMIT. Gives the statement's status, or 40001. */
 MUST_CHECK enum status session__confirm_snapshot(struct sql_session *session,
                                                  const struct ast_statement *ast,
                                                  enum status status, struct diag *diag);

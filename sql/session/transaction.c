@@ -315,6 +315,7 @@ session__commit(struct sql_session *session, const char *tag, struct diag *diag)
     portal__close_all(session);
     if (!held || foreign_keys__check_deferred(session, diag) != STATUS_OK ||
         temporary__before_commit(session, diag) != STATUS_OK) {
+        STATUS_IGNORED(session__confirm_snapshot(session, NULL, diag->status, diag));
         session__abort(session, BLOCK_NONE);
         return SQL_FAILED;
     }

@@ -18,8 +18,16 @@ for n in 1 2; do
     both_have $n read
     ask $n "BEGIN; SET app.tenant = 'first'; SELECT set_config('App.Tenant', lower('LAST'), false); COMMIT"
     both_have $n last
+    # Strong reads must not keep the replica from taking a value over.
+    ask $n "SELECT set_config('rustydb.read_consistency', 'strong', false)"
+    expect $n "SHOW rustydb.read_consistency" "rustydb.read_consistency; strong;"
+    ask $n "SELECT set_config('app.tenant', 'strong', false)"
+    both_have $n strong
+    ask $n "SELECT set_config('app.tenant', 'last', false); RESET rustydb.read_consistency"
 done
 primary=$(primary_name)
+equal "strong reads within a block on the replica" ok "$(sqlstate_of "$(port_of "$(node_names | grep -vx "$primary")")" \
+    "BEGIN READ ONLY; SET rustydb.read_consistency = strong; SELECT * FROM t")"
 cluster --switchover --from "$primary" --to "$(node_names | grep -vx "$primary")" >/dev/null || fail "switchover"
 both_have 1 last
 both_have 2 last

@@ -331,6 +331,25 @@ write__changes_nothing_on_a_former_primary__is_refused(void **state)
     expect_state(&f->a, "UPDATE t SET n = 2", NULL); /* its commit tells; nobody is asked */
 }
 
+/* Goal: errors that arise outside a statement's own run do not tell of old rows either: in the
+ * data of a COPY, at Parse, and in the checks of a COMMIT. */
+static void
+error__beside_a_statement_on_a_former_primary__is_refused(void **state)
+{
+    struct fixture *f = *state;
+    expect_state(&f->a,
+                 TABLE "; INSERT INTO t VALUES (1, 1);"
+                       "CREATE TABLE child (id int REFERENCES t INITIALLY DEFERRED)",
+                 NULL);
+    f->lab.reads_refused = true;
+    assert_non_null(strstr(lab_copy(&f->a, "COPY t FROM STDIN", "1\t1\n", 100), "ERROR 40001"));
+    assert_non_null(strstr(lab_extended(&f->a, "SELECT * FROM newer", NULL, 0), "ERROR 40001"));
+    expect_state(&f->a, "COPY newer FROM STDIN", "40001");
+    expect_state(&f->a, "INSERT INTO child VALUES (2)", "40001");
+    expect_state(&f->a, "BEGIN; INSERT INTO child VALUES (2); SET CONSTRAINTS ALL IMMEDIATE",
+                 "40001");
+}
+
 /* Goal: statements of one text are in a transaction block as far as they ask, as in PostgreSQL.
  */
 static void
@@ -426,6 +445,7 @@ main(void)
         CASE(commit__refused__is_40001),
         CASE(read__strong__asks_first),
         CASE(write__changes_nothing_on_a_former_primary__is_refused),
+        CASE(error__beside_a_statement_on_a_former_primary__is_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
