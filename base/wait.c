@@ -199,6 +199,12 @@ waiter_work(uint64_t steps)
     return waiter_check(current);
 }
 
+bool
+waiter__pass(size_t bytes)
+{
+    return current != NULL && waiter_work(bytes / 2);
+}
+
 void
 waiter_check_soon(void)
 {

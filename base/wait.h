@@ -30,6 +30,7 @@ enum cancel_reason {
 
 #define WAITER_CHECKS_FREE 4U /* a short statement does not pay for reading the clock */
 #define WAITER_STEPS_UNCHECKED 1000000U
+#define WAITER_BYTES_FREE 256U
 
 struct waiter {
     struct mutex mu;
@@ -85,6 +86,14 @@ MUST_CHECK enum status waiter_before_io(struct diag *diag);
  * that can be held in memory: the caller of SQL functions looks at waiter_report_work(), not at
  * it. */
 bool waiter_work(uint64_t steps);
+/* A computation passes once over a value of `bytes`. As waiter_work(), but a short value costs
+ * no call, and bounded work does not count it, so that its limits stay the same. */
+bool waiter__pass(size_t bytes);
+static inline bool
+waiter_pass(size_t bytes)
+{
+    return UNLIKELY(bytes > WAITER_BYTES_FREE) && waiter__pass(bytes);
+}
 /* The next waiter_work() checks in any case: for steps whose cost is not known. */
 void waiter_check_soon(void);
 /* STATUS_CANCELLED if the statement that this thread runs is to end. */

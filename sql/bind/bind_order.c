@@ -3,6 +3,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 
+#define TARGET_STEPS 32 /* to compare a target with a new one, and to copy it */
+
 unsigned
 bind__add_target(struct binder *b, struct query *query, struct target target)
 {
@@ -89,6 +91,7 @@ find_expression(struct binder *b, struct scope *scope, const struct ast_expr *as
             return STATUS_OK;
         }
     }
+    TRY(waiter_progress(query->target_count * (uint64_t)TARGET_STEPS, b->cx->diag));
     *target_no_out = bind__add_target(
         b, query, (struct target){.expr = expr, .name = "?column?", .junk = true});
     return STATUS_OK;

@@ -10,6 +10,7 @@ static enum status
 check_with_names(struct binder *b, const struct ast_cte_list *list)
 {
     for (unsigned i = 0; i < list->count; i++) {
+        TRY(waiter_progress(i, b->cx->diag));
         for (unsigned before = 0; before < i; before++) {
             if (strcmp(list->items[before].name, list->items[i].name) == 0) {
                 return bind__fail_at(

@@ -442,6 +442,9 @@ extreme_update(UPDATE_PARAMETERS, int sign)
         struct extreme_state *s = states[i];
         struct value value;
         vector_get(&args[0], i, &value);
+        if (has_memory && waiter_pass(value.bytes.size)) {
+            return waiter_report_work(call->diag);
+        }
         if (s->any && value_compare(type, &value, &s->value) * sign <= 0) {
             continue;
         }

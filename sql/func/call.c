@@ -5,6 +5,20 @@
 #define LARGE_BYTES 4096 /* whose making takes time */
 #define BYTES_A_STEP 4
 
+/* Most functions read all of their arguments, and each row of a batch may borrow the same long
+ * one. */
+static size_t
+bytes_of(const struct type *const *types, const struct value *values, unsigned count)
+{
+    size_t bytes = 0;
+    for (unsigned i = 0; i < count; i++) {
+        if (types[i]->physical == PHYSICAL_BYTES && !values[i].is_null) {
+            bytes += values[i].bytes.size;
+        }
+    }
+    return bytes;
+}
+
 /* One of `row` and `typed` is there. */
 static enum status
 run_rows(FUNC_PARAMETERS, unsigned arg_count, func_row_fn row, func_typed_row_fn typed)
@@ -30,6 +44,7 @@ run_rows(FUNC_PARAMETERS, unsigned arg_count, func_row_fn row, func_typed_row_fn
         }
         out = (struct value){0};
         TRY(row != NULL ? row(call, values, &out) : typed(call, types, values, &out));
+        (void)waiter_pass(bytes_of(types, values, arg_count)); /* the next line looks */
         TRY(func__row_done(call, ROW_STEPS));
         if (out.is_null) {
             (void)vector_nulls(result, count, call->arena);

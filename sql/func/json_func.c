@@ -209,6 +209,20 @@ has_item(const struct json *array, const struct json *part)
     return false;
 }
 
+/* Moves on to the field of that name. The keys of all objects are in one order, so a search for
+ * a later name goes on from here. */
+static bool
+skip_to_field(struct json_items *fields, struct slice name, struct json *value_out)
+{
+    struct slice key;
+    while (json_next(fields, NULL, &key, value_out)) {
+        if (slice_equal(key, name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Two documents of one kind. */
 static bool
 contains(const struct json *whole, const struct json *part)
@@ -216,13 +230,13 @@ contains(const struct json *whole, const struct json *part)
     if (part->kind < JSON_ARRAY) {
         return json_compare(whole, part) == 0;
     }
-    struct json_items items = json_items(part);
+    struct json_items items = json_items(part), fields = json_items(whole);
     struct slice key;
     struct json item, found;
     while (json_next(&items, NULL, &key, &item) && !waiter_work(ROW_STEPS)) {
         bool has = part->kind == JSON_ARRAY
                        ? has_item(whole, &item)
-                       : json_field(whole, key, NULL, &found) && found.kind == item.kind &&
+                       : skip_to_field(&fields, key, &found) && found.kind == item.kind &&
                              contains(&found, &item);
         if (!has) {
             return false;

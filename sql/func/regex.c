@@ -130,6 +130,7 @@ compile_text(struct arena *arena, const char *text, uint32_t options, int *error
     pcre2_general_context *memory = pcre2_general_context_create(allocate, release, arena);
     pcre2_compile_context *context = pcre2_compile_context_create(memory);
     (void)pcre2_set_newline(context, PCRE2_NEWLINE_LF);
+    waiter_check_soon();
     return pcre2_compile((PCRE2_SPTR)text, strlen(text), options, error_out, &at, context);
 }
 

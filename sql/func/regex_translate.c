@@ -15,6 +15,9 @@
 #define DEPTH_MAX 250 /* PCRE2's own bound of nested parentheses */
 #define REPEAT_MAX 255
 #define CODE_POINT_MAX 0x10ffff
+/* Where case does not count, PCRE2 looks up the other case of each character of a range, and
+ * cannot be interrupted. The ranges of a pattern may have so many together. */
+#define FOLDED_MAX (8 * (uint64_t)CODE_POINT_MAX)
 
 #define BAD_ESCAPE "invalid escape \\ sequence"
 #define BAD_QUANTIFIER "quantifier operand invalid"
@@ -35,6 +38,8 @@ struct translation {
     enum preference atom_preference; /* of what `atom` stands for */
     size_t atom_start;               /* in the translated text; SIZE_MAX: the atom is a group */
     unsigned depth, group_count;
+    uint32_t last_code;    /* of the character that was put last */
+    uint64_t folded_count; /* see FOLDED_MAX */
     struct level levels[DEPTH_MAX + 1];
 };
 
@@ -53,6 +58,15 @@ fault(struct translation *t, const char *what)
 }
 
 static void
+count_range(struct translation *t, uint32_t first, uint32_t last)
+{
+    t->folded_count += t->source->options.caseless && last > first ? last - first : 0;
+    if (t->folded_count > FOLDED_MAX) {
+        fault(t, "regular expression is too complex");
+    }
+}
+
+static void
 put(struct translation *t, const char *text)
 {
     buf_append_text(&t->source->text, text);
@@ -66,6 +80,7 @@ put_code(struct translation *t, uint32_t code)
         fault(t, BAD_ESCAPE);
         return;
     }
+    t->last_code = code;
     (void)snprintf(text, sizeof text, "\\x{%x}", code);
     put(t, text);
 }
@@ -78,6 +93,7 @@ put_literal(struct translation *t)
     size_t size = MIN((size_t)utf8_size(c), t->pattern.size - t->at);
     bool is_word = (c >= '0' && c <= '9') || (uint8_t)((c | 0x20) - 'a') < 26 || c >= 0x80;
     if (is_word) {
+        t->last_code = size == utf8_size(c) ? utf8_decode(t->pattern.data + t->at) : 0;
         buf_append(&t->source->text, t->pattern.data + t->at, size);
     } else {
         put_code(t, c);
@@ -219,6 +235,12 @@ border_of(int c)
 static void
 put_class(struct translation *t, int letter, bool in_brackets)
 {
+    bool is_wide = letter == 'D' || letter == 'S';
+    if (is_wide && !in_brackets) {
+        put(t, letter == 'D' ? "[^" DIGITS "]" : "[^" SPACES "]");
+        return;
+    }
+    count_range(t, 0, is_wide ? CODE_POINT_MAX : 0);
     const char *ranges = letter == 'd'   ? DIGITS
                          : letter == 'D' ? NO_DIGITS
                          : letter == 's' ? SPACES
@@ -324,8 +346,9 @@ take_brackets(struct translation *t)
     if (negated && t->source->options.dot_excludes_newline) {
         put(t, "\\n");
     }
-    for (bool first = true;; first = false) {
+    for (bool first = true, ends_range = false;; first = false) {
         int c = peek(t, 0), next = peek(t, 1);
+        uint32_t before = t->last_code;
         if (c < 0) {
             fault(t, "brackets [] not balanced");
             return;
@@ -342,9 +365,13 @@ take_brackets(struct translation *t)
         } else if (c == '-' && !first && next != ']') { /* of a range */
             put(t, "-");
             t->at++;
+            ends_range = true;
+            continue;
         } else {
             put_literal(t);
         }
+        count_range(t, before, ends_range ? t->last_code : before);
+        ends_range = false;
     }
 }
 

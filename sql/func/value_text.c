@@ -241,6 +241,9 @@ convert_one(struct sql_context *cx, const struct type *from, const struct value_
 {
     struct buf text = BUF_EMPTY;
     enum status status = value_show(cx, from, value, &text);
+    if (status == STATUS_OK && waiter_pass(text.size)) {
+        status = waiter_report_work(diag);
+    }
     if (status == STATUS_OK) { /* the value may borrow the copy */
         const struct value_source source = {to->type, to->typmod,
                                             arena_copy(arena, buf_slice(&text))};

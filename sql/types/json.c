@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/types/json.h"
 #include "base/thread.h"
+#include "base/wait.h"
 
 #define CONTAINER_HEADER 9 /* kind, count, size */
 
@@ -206,6 +207,7 @@ json_field(const struct json *object, struct slice key, struct arena *arena,
             }
         }
     }
+    (void)waiter_pass((size_t)(items.at - object->raw.data)); /* loops of callers look */
     return found;
 }
 

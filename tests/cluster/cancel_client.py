@@ -10,6 +10,10 @@ from protocol_client import Client
 WAITS_S = (0.3, 0.1, 0.03)  # before the cancel; the next one if the statement has ended by then
 # Few enough to be parsed by then; they keep the comparison busy.
 ITEMS = ", ".join(str(-number) for number in range(1, 10000))
+# All rows of a batch borrow one long value.
+ON_LONG_VALUE = ("SELECT %s FROM (SELECT repeat('é', 15000000) a, repeat('é', 15000000) b OFFSET 0) s,"
+                 "generate_series(1, 100000) g")
+EACH_ROW = "CASE WHEN g > 0 THEN a END"
 STATEMENTS = {
     "IN list": "SELECT count(*) FROM big WHERE a IN (%s)" % ITEMS,
     "array": "SELECT count(*) FROM big WHERE a = ANY (ARRAY[%s])" % ITEMS,
@@ -30,6 +34,13 @@ STATEMENTS = {
     "jsonb less names": "SELECT jsonb_agg(g::text) - array_agg('x' || g) FROM generate_series(1, 100000) g",
     "jsonb contains": "SELECT jsonb_agg(g) <@ jsonb_agg(g) FROM generate_series(1, 100000) g",
     "jsonb has names": "SELECT jsonb_agg(g::text) ?| array_agg('x' || g) FROM generate_series(1, 100000) g",
+    "jsonb contains fields": "SELECT count(*) FROM (SELECT jsonb_object_agg(g, g) j FROM generate_series(1, 40000) g) s,"
+                             "generate_series(1, 100000) g WHERE j @> CASE WHEN g > 0 THEN j END",
+    "jsonpath field": "SELECT jsonb_object_agg(g, g) @? '$.* ? ($.missing == 1)' FROM generate_series(1, 100000) g",
+    "length of a long value": ON_LONG_VALUE % "sum(length(%s))" % EACH_ROW,
+    "comparison of long values": ON_LONG_VALUE % "bool_and(%s = b)" % EACH_ROW,
+    "max of a long value": ON_LONG_VALUE % "length(max(%s))" % EACH_ROW,
+    "regexp of each row": "SELECT count(*) FROM generate_series(1, 100000) g WHERE 'a' ~* (repeat('[\\S]', 7) || g)",
     "index expression": "CREATE TABLE slow (a text); CREATE INDEX ON slow ((a LIKE '%' || repeat('a_', 500) || 'b'));"
                         "INSERT INTO slow SELECT repeat('a', 3000) FROM generate_series(1, 100000)",
     "string_agg": "SELECT length(string_agg(g::text, ',')) FROM generate_series(1, 50000000) g",

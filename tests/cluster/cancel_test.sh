@@ -10,6 +10,8 @@ cat "$WORK/said"
 late=$(awk -v most="${1:-1000}" '$1 > most || $3 != "57014"' "$WORK/said")
 [ -z "$late" ] || fail "ended late, or before the cancel: $late"
 
+equal "ranges that take long to compile" 2201B "$(sqlstate_of "$P" "SELECT 'a' ~* repeat('[\u0100-\U0010ffff]', 20000)")"
+
 # The syntax error at the end of this text shows only if the parser does not obey the timeout.
 cluster local down --dir "$DIR" >/dev/null && rm -r "$DIR"
 up 2
