@@ -75,6 +75,9 @@ struct apply_ops {
     bool (*will_repair)(void *arg, const struct diag *diag);
     /* The log or disk is damaged: stop serving. Any thread. */
     void (*damaged)(void *arg, const struct diag *diag);
+    /* May the commit of an own transaction take long now? Then it is not applied on the cluster
+     * loop, which asks this. NULL: never. */
+    bool (*is_slow)(void *arg);
 };
 
 struct checkpoint_position {

@@ -123,12 +123,20 @@ node_store_damaged(void *arg, const struct diag *diag)
     }
 }
 
+static bool
+is_slow(void *arg)
+{
+    struct node *node = arg;
+    return store_has_many_locks(node->store);
+}
+
 const struct apply_ops node_apply_ops = {.apply = apply,
                                          .prefetch = prefetch,
                                          .applied = applied,
                                          .leadership = leadership,
                                          .will_repair = will_repair,
-                                         .damaged = damaged};
+                                         .damaged = damaged,
+                                         .is_slow = is_slow};
 
 /* ---- for sql ---- */
 

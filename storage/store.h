@@ -65,6 +65,9 @@ void store_admit_writers(struct store *store, uint64_t term);
  * for the log. */
 void store_refuse_writers(struct store *store);
 uint64_t store_writer_term(struct store *store); /* 0: refused */
+/* Are so many rows locked that a commit may take more than milliseconds, to release its own
+ * locks or to wait until another transaction has? Any thread. */
+bool store_has_many_locks(struct store *store);
 
 /* ---- room ---- */
 /* The disk is nearly full: new row versions are refused with 53100 until it is not. Deletes,

@@ -60,6 +60,12 @@ store_writer_term(struct store *store)
     return atomic_load(&store->writer_term);
 }
 
+bool
+store_has_many_locks(struct store *store)
+{
+    return atomic_load(&store->row_locks.held_count) > ROW_LOCKS_FEW;
+}
+
 void
 store_set_propose(struct store *store, store_propose_fn propose, void *arg)
 {

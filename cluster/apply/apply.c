@@ -242,9 +242,11 @@ apply_kick(struct apply *apply)
 static bool
 is_quick(struct apply *apply, uint64_t index)
 {
+    const struct apply_options *options = &apply->options;
     uint64_t announced = atomic_load(&apply->announced);
     return announced != 0 && announced == current_lead(apply).term &&
-           index - atomic_load(&apply->applied_index) <= QUICK_ENTRIES;
+           index - atomic_load(&apply->applied_index) <= QUICK_ENTRIES &&
+           (options->ops->is_slow == NULL || !options->ops->is_slow(options->ops_arg));
 }
 
 void

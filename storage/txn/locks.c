@@ -22,17 +22,10 @@
 #include "storage/txn/locks.h"
 
 #include "base/errors.h"
+#include "storage/txn/lock_entry.h"
 #include "storage/txn/txn_internal.h"
 
 #include <stdlib.h>
-
-struct lock_entry {
-    uint32_t table;
-    uint64_t row; /* 0: the table itself */
-    struct lock_entry *next;
-    struct list holders, queue;
-    bool strong; /* counted in store->strong */
-};
 
 /* One transaction's hold at one savepoint depth. */
 struct lock_holder {
@@ -99,7 +92,7 @@ lock_table_init(struct lock_table *locks, enum lock_rank rank, const uint16_t *c
 {
     mutex_init(&locks->mu, rank);
     locks->conflicts = conflicts;
-    locks->bucket_count = bucket_count;
+    locks->bucket_count = locks->used_count = bucket_count;
     locks->held_max = held_max;
     locks->buckets = calloc(bucket_count, sizeof(struct lock_entry *));
     locks->used = calloc(bucket_count, sizeof(*locks->used));
@@ -141,45 +134,6 @@ locks_deinit(struct store *store)
     lock_table_deinit(&store->row_locks);
 }
 
-static unsigned
-bucket_no(const struct lock_table *locks, uint32_t table, uint64_t row)
-{
-    return (unsigned)(hash_word(hash_word(table) + row) & (locks->bucket_count - 1));
-}
-
-static struct lock_entry *
-entry_find(struct lock_table *locks, uint32_t table, uint64_t row)
-{
-    struct lock_entry *entry = locks->buckets[bucket_no(locks, table, row)];
-    while (entry != NULL && (entry->table != table || entry->row != row)) {
-        entry = entry->next;
-    }
-    return entry;
-}
-
-static struct lock_entry *
-entry_find_or_add(struct lock_table *locks, uint32_t table, uint64_t row)
-{
-    struct lock_entry *entry = entry_find(locks, table, row);
-    if (entry != NULL) {
-        return entry;
-    }
-    entry = locks->free_entries;
-    if (entry != NULL) {
-        locks->free_entries = entry->next;
-    } else {
-        entry = malloc(sizeof(*entry));
-        ASSERT(entry != NULL);
-    }
-    unsigned bucket = bucket_no(locks, table, row);
-    *entry = (struct lock_entry){.table = table, .row = row, .next = locks->buckets[bucket]};
-    list_init(&entry->holders);
-    list_init(&entry->queue);
-    locks->buckets[bucket] = entry;
-    atomic_fetch_add(&locks->used[bucket], 1);
-    return entry;
-}
-
 static _Atomic(uint32_t) *
 strong_counter(struct store *store, uint32_t table)
 {
@@ -195,15 +149,7 @@ entry_tidy(struct store *store, struct lock_table *locks, struct lock_entry *ent
     if (entry->strong) {
         atomic_fetch_sub(strong_counter(store, entry->table), 1);
     }
-    unsigned bucket = bucket_no(locks, entry->table, entry->row);
-    struct lock_entry **at = &locks->buckets[bucket];
-    while (*at != entry) {
-        at = &(*at)->next;
-    }
-    *at = entry->next;
-    atomic_fetch_sub(&locks->used[bucket], 1);
-    entry->next = locks->free_entries;
-    locks->free_entries = entry;
+    lock_entry__remove(locks, entry);
 }
 
 static struct list *
@@ -452,7 +398,7 @@ lock_slow(struct lock_request *request, uint32_t table, uint64_t row, bool no_wa
         mutex_unlock(&locks->mu);
         return diag_fail(diag, STATUS_LIMIT, SQLSTATE_OUT_OF_MEMORY, "out of memory for locks");
     }
-    struct lock_entry *entry = entry_find_or_add(locks, table, row);
+    struct lock_entry *entry = lock_entry__find_or_add(locks, table, row);
     if (row == 0 && !weak(request->mode) && !entry->strong) {
         entry->strong = true;
         atomic_fetch_add(strong_counter(store, table), 1);
@@ -480,7 +426,7 @@ give_back(struct txn *txn, struct lock_table *locks, uint32_t table, uint64_t ro
           unsigned mode)
 {
     mutex_lock(&locks->mu);
-    struct lock_entry *entry = entry_find(locks, table, row);
+    struct lock_entry *entry = lock_entry__find(locks, table, row);
     struct lock_holder *holder = entry == NULL ? NULL : holder_find(entry, txn);
     if (holder != NULL) {
         holder->modes &= ~(unsigned)BIT(mode);
@@ -604,7 +550,7 @@ table_lock_held(struct txn *txn, struct object_id table, enum table_lock_mode mo
     if ((modes & BIT(mode)) == 0 && !list_empty(&txn->table_locks)) {
         struct lock_table *locks = &txn->store->table_locks;
         mutex_lock(&locks->mu);
-        const struct lock_entry *entry = entry_find(locks, table.v, 0);
+        const struct lock_entry *entry = lock_entry__find(locks, table.v, 0);
         modes |= entry == NULL ? 0 : modes_held(entry, txn);
         mutex_unlock(&locks->mu);
     }
@@ -713,12 +659,12 @@ row_lock_conflicts(struct txn *txn, struct object_id table, struct row_id row,
                    enum row_lock_mode mode, bool own)
 {
     struct lock_table *locks = &txn->store->row_locks;
-    if (LIKELY(atomic_load(&locks->used[bucket_no(locks, table.v, row.v)]) == 0)) {
+    if (LIKELY(atomic_load(lock_entry__counter(locks, table.v, row.v)) == 0)) {
         return false;
     }
     mutex_lock(&locks->mu);
     struct lock_request request = {.locks = locks,
-                                   .entry = entry_find(locks, table.v, row.v),
+                                   .entry = lock_entry__find(locks, table.v, row.v),
                                    .txn = txn,
                                    .mode = mode,
                                    .held = own ? ALL_MODES : 0,
@@ -738,11 +684,11 @@ row_lock_held(struct txn *txn, struct object_id table, struct row_id row,
               enum row_lock_mode mode)
 {
     struct lock_table *locks = &txn->store->row_locks;
-    if (LIKELY(atomic_load(&locks->used[bucket_no(locks, table.v, row.v)]) == 0)) {
+    if (LIKELY(atomic_load(lock_entry__counter(locks, table.v, row.v)) == 0)) {
         return false;
     }
     mutex_lock(&locks->mu);
-    const struct lock_entry *entry = entry_find(locks, table.v, row.v);
+    const struct lock_entry *entry = lock_entry__find(locks, table.v, row.v);
     unsigned modes = entry != NULL ? modes_held(entry, txn) : 0;
     mutex_unlock(&locks->mu);
     return modes >> mode != 0;

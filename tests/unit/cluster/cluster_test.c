@@ -480,6 +480,24 @@ cluster_transfer__to_named_and_any__takes_over(void **state)
     fixture_delete(f);
 }
 
+/* A commit that may take long is not applied on the cluster loop, which sends heartbeats. */
+static void
+cluster__slow_commit__is_left_to_the_apply_thread(void **state)
+{
+    UNUSED(state);
+    struct fixture *f = fixture_new(1);
+    struct fixture_node *node = &f->nodes[0];
+    atomic_store(&node->slow, true);
+    fixture_start_all(f);
+    for (int i = 0; i < 20; i++) {
+        fixture_write(f, "<slow>");
+    }
+    fixture_stop(f, 0);
+    assert_int_not_equal(atomic_load(&node->loop_thread), 0);
+    assert_int_equal(node->applied_on_loop_count, 0);
+    fixture_delete(f);
+}
+
 /* A member that leads but cannot apply serves nobody: it hands over to one that can, and says
  * what ails it. When it has room again it goes on.
  * Method: leadership is given to a member whose disk is full. */
@@ -835,6 +853,7 @@ main(void)
         cmocka_unit_test(cluster_open__part_is_lost__refuses),
         cmocka_unit_test(cluster_read_index__leader_and_follower__covers_writes),
         cmocka_unit_test(cluster_transfer__to_named_and_any__takes_over),
+        cmocka_unit_test(cluster__slow_commit__is_left_to_the_apply_thread),
         cmocka_unit_test(cluster__leader_cannot_apply__hands_over),
         cmocka_unit_test(cluster__member_of_another_page_size__is_turned_away),
         cmocka_unit_test(cluster_ask__members__answer),

@@ -28,6 +28,7 @@ node_apply(void *arg, uint64_t index, uint64_t term, struct slice bytes, struct 
     if (view.kind == ENTRY_TXNS) {
         buf_append(&node->content, view.payload.data, view.payload.size);
     }
+    node->applied_on_loop_count += atomic_load(&node->loop_thread) == gettid();
     node->applied_index = index;
     node->applied_term = term;
     mutex_unlock(&node->mu);
@@ -64,10 +65,19 @@ node_damaged(void *arg, const struct diag *diag)
     cond_broadcast(&node->changed);
 }
 
+static bool
+node_is_slow(void *arg)
+{
+    struct fixture_node *node = arg;
+    atomic_store(&node->loop_thread, gettid());
+    return atomic_load(&node->slow);
+}
+
 static const struct apply_ops apply_table = {.apply = node_apply,
                                              .applied = node_applied,
                                              .leadership = node_leadership,
-                                             .damaged = node_damaged};
+                                             .damaged = node_damaged,
+                                             .is_slow = node_is_slow};
 
 static uint64_t
 node_checkpoint(void *arg)

@@ -24,12 +24,14 @@ struct fixture_node {
     /* Where its store stands at the next start (0: empty), and what checkpoints cover. */
     uint64_t store_index, store_term;
     _Atomic(uint64_t) checkpoint_index;
-    _Atomic(bool) full; /* its disk: apply finds no room */
+    _Atomic(bool) full;       /* its disk: apply finds no room */
+    _Atomic(bool) slow;       /* the answer of apply_ops.is_slow() */
+    _Atomic(int) loop_thread; /* that has asked it; 0: none yet */
     struct mutex mu;
     struct cond changed;
     /* guarded by mu */
     uint64_t applied_index, applied_term;
-    uint64_t leading_term;
+    uint64_t leading_term, applied_on_loop_count;
     bool damaged;
     struct buf content; /* payloads of TXNS entries, one after the other */
 };

@@ -159,6 +159,30 @@ row_lock__every_pair_of_modes__conflicts_as_postgresql(void **state)
     assert_int_equal(f->lab.store->row_locks.held_count, 0);
 }
 
+/* Many row locks do not make long chains, and each is still found after the table has grown. */
+static void
+row_lock__many__buckets_grow(void **state)
+{
+    struct fixture *f = *state;
+    const struct lock_table *locks = &f->lab.store->row_locks;
+    const uint64_t count = 5 * (uint64_t)locks->bucket_count;
+    struct session holder, other;
+    session_begin(&holder, &f->lab);
+    session_begin(&other, &f->lab);
+    for (struct row_id row = {1}; row.v <= count; row.v++) {
+        assert_int_equal(row_lock(holder.txn, LAB_TABLE, row, ROW_LOCK_UPDATE, LOCK_WAIT, NULL),
+                         STATUS_OK);
+    }
+    assert_true(locks->bucket_count >= count);
+    for (struct row_id row = {1}; row.v <= count + 100; row.v++) {
+        assert_int_equal(row_lock_conflicts(other.txn, LAB_TABLE, row, ROW_LOCK_SHARE, false),
+                         row.v <= count);
+    }
+    session_end(&holder);
+    session_end(&other);
+    assert_int_equal(locks->entry_count, 0);
+}
+
 /* Waiters are served in order, and who comes later does not overtake by a weaker mode.
  * Method: a holder in SHARE, then sleepers: EXCLUSIVE, SHARE, EXCLUSIVE; a NOWAIT SHARE that
  * would fit the holder is refused because of the queue. */
@@ -433,6 +457,7 @@ main(void)
 #define T(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
         T(table_lock__every_pair_of_modes__conflicts_as_postgresql),
         T(row_lock__every_pair_of_modes__conflicts_as_postgresql),
+        T(row_lock__many__buckets_grow),
         T(table_lock__queue__is_served_in_order),
         T(table_lock__strong_after_weak__waits_for_all_and_blocks_new_ones),
         T(locks__savepoint__rollback_frees_release_keeps),
