@@ -15,9 +15,8 @@
 #include "cluster/membership/change.h"
 
 #define CAUGHT_UP_NS ((int64_t)1000 * NS_PER_MS)
-#define READY_NS                                                                               \
-    ((int64_t)250 *                                                                            \
-     NS_PER_MS) /* a directory that has not said for so long that it waits takes the log */
+/* A directory that has not said for so long that it waits takes the log. */
+#define READY_NS ((int64_t)250 * NS_PER_MS)
 #define POLL_US 1000
 #define BUSY_POLLS_MAX 1000
 
@@ -32,14 +31,16 @@ may_change(const struct cluster *cluster)
 
 /* ---- by itself ---- */
 
-/* It has applied, within a second, all that was agreed when that second began. */
+/* It has applied, within a second, all that was agreed when that second began, and has it on
+ * disk: a voter whose log lost the entry that admitted it would never vote. */
 static bool
 has_caught_up(struct cluster *cluster, unsigned i)
 {
     struct contact *contact = &cluster->contacts[i];
+    const struct member_state *state = &cluster->members[i];
     int64_t now_ns = loop_now_ns(cluster->loop);
     bool reached = contact->goal_id == contact->told_id &&
-                   cluster->members[i].applied_index >= contact->goal_index;
+                   MIN(state->applied_index, state->log_index) >= contact->goal_index;
     if (reached && now_ns - contact->goal_since_ns <= CAUGHT_UP_NS) {
         return true;
     }
@@ -150,6 +151,22 @@ look_around(struct cluster *cluster)
     return scene;
 }
 
+/* The node that is to vote has caught up, but has not yet told that it has the list on disk. */
+static bool
+lacks_list(struct cluster *cluster, const struct member_change *change,
+           const struct change_scene *scene)
+{
+    const struct member *member =
+        members_find_name(core_members(cluster->core), change->member.name);
+    if (change->kind != CHANGE_PROMOTE || member == NULL || member->voter ||
+        !scene->caught_up[member->seat]) {
+        return false;
+    }
+    const struct member_state *state = cluster__member(cluster, member->id);
+    return state != NULL &&
+           MIN(state->applied_index, state->log_index) < core_members_index(cluster->core);
+}
+
 static void
 refuse_job(struct cluster *cluster, struct task *task)
 {
@@ -171,8 +188,9 @@ run_job(struct cluster *cluster, struct task *task)
     struct members members = *core_members(cluster->core);
     struct change_scene scene = look_around(cluster);
     enum status status =
-        may_change(cluster) ? change_plan(job->change, &scene, &members, job->result, job->diag)
-                            : STATUS_AGAIN;
+        may_change(cluster) && !lacks_list(cluster, job->change, &scene)
+            ? change_plan(job->change, &scene, &members, job->result, job->diag)
+            : STATUS_AGAIN;
     if (status != STATUS_OK || job->change->dry_run || job->result->needs_hand_over) {
         end_job(job, status);
         return;

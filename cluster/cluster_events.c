@@ -333,7 +333,9 @@ received_from_fellow(struct cluster *cluster, uint64_t from_id,
         cluster__handle_read(cluster, from_id, message->number);
     } else if (message->kind == PEER_READ_INDEX) {
         cluster__handle_read_index(cluster, from_id, message);
-    } else if (message->term <= core_term(cluster->core) + TERM_JUMP_MAX) {
+    } else if (message->term <=
+               MAX(core_term(cluster->core), cluster->newest.members.timeline.term) +
+                   TERM_JUMP_MAX) {
         core_receive(cluster->core, from_id, message);
     }
 }
@@ -406,9 +408,10 @@ gone(void *arg, uint64_t key)
 {
     struct cluster *cluster = arg;
     uint64_t id = cluster__directory_of(cluster, key);
-    if (id != 0 && !cluster__linked(cluster, key)) {
+    if (id != 0 && id == core_leader_id(cluster->core) && !cluster__linked(cluster, key)) {
+        log_info(cluster->env->log, "cluster", "the primary's process has ended");
         mutex_lock(&cluster->mu);
-        cluster->shown.last_primary.has_ended |= id == core_leader_id(cluster->core);
+        cluster->shown.last_primary.has_ended = true;
         mutex_unlock(&cluster->mu);
         core_member_gone(cluster->core, id);
     }

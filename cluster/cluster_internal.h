@@ -236,7 +236,8 @@ void cluster__handle_founding(struct cluster *cluster, uint64_t from_id,
 void cluster__join(struct cluster *cluster);
 
 /* ---- cluster_lists.c ---- */
-const struct members *cluster__latest_list(const struct cluster *cluster);
+/* The newest that is known here; the founders before any is. */
+const struct members *cluster__agreed_list(const struct cluster *cluster);
 void cluster__set_newest(struct cluster *cluster, const struct membership *newest);
 const char *cluster__introduced(void *cluster, const struct peer_hello *hello);
 void cluster__leave(struct cluster *cluster);
@@ -252,6 +253,8 @@ void cluster__change_agreed(struct cluster *cluster, const struct members *befor
 void cluster__abandon_change(struct cluster *cluster);
 
 /* ---- cluster_recovery.c ---- */
+/* This member has logged a forced list, which is not agreed yet. */
+bool cluster__is_forcing(const struct cluster *cluster);
 /* False: this member has left, to be rewound or because a write failed. */
 bool cluster__enter_timeline(struct cluster *cluster, const struct membership *membership);
 /* The log is open, and the store is at an older root: completes a rewind if one is due. */

@@ -3,29 +3,25 @@
  * Consensus goes by the list in its log alone. But a log may be far behind: it may not name
  * today's primary, or name an address that is gone, and a removed node gets no log at all. So
  * each hello carries the newest agreed list that its sender knows, and connections go by the
- * latest of all.
+ * latest of all. They never go by a list that is only logged: a member that had logged the
+ * removal of the next primary would turn away the one node that can overwrite that entry.
  * Thread: the cluster loop, and whoever opens and starts before it turns.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "cluster/cluster_internal.h"
 
 const struct members *
-cluster__latest_list(const struct cluster *cluster)
+cluster__agreed_list(const struct cluster *cluster)
 {
-    const struct core *core = cluster->core;
-    if (core != NULL && core_members(core)->count > 0 &&
-        membership_precedes(&cluster->newest, core_members(core), core_members_index(core))) {
-        return core_members(core);
-    }
     return cluster->newest.index != 0 ? &cluster->newest.members : &cluster->founders;
 }
 
 static void
-follow_latest_list(struct cluster *cluster)
+follow_agreed_list(struct cluster *cluster)
 {
     if (cluster->has_left) {
         return;
     }
-    const struct members *members = cluster__latest_list(cluster);
+    const struct members *members = cluster__agreed_list(cluster);
     const struct member *self = members_find_name(members, cluster->options.node_name);
     cluster__list_members(cluster, members);
     if (cluster->transport != NULL) {
@@ -42,6 +38,7 @@ cluster__set_newest(struct cluster *cluster, const struct membership *newest)
     if (newest->members.timeline.term != cluster->newest.members.timeline.term) {
         cluster__hang_up(cluster); /* only members of one timeline talk to each other */
         cluster->told_agreed_index = 0;
+        cluster->left_behind = false;
         if (cluster->options.members != NULL) {
             cluster->options.members->forked(cluster->options.arg);
         }
@@ -52,7 +49,7 @@ cluster__set_newest(struct cluster *cluster, const struct membership *newest)
     if (cluster->transport != NULL) {
         transport_set_membership(cluster->transport, buf_slice(&cluster->newest_bytes));
     }
-    follow_latest_list(cluster);
+    follow_agreed_list(cluster);
     mutex_lock(&cluster->mu);
     cluster->shown.members_index = newest->index;
     cluster->shown.timeline = newest->members.timeline.count;
@@ -65,7 +62,6 @@ void
 cluster__members_in_force(void *arg)
 {
     struct cluster *cluster = arg;
-    follow_latest_list(cluster);
     if (members_voter_count(core_members(cluster->core)) != 1) {
         atomic_store(&cluster->sole_leader, false);
     }
@@ -98,12 +94,16 @@ cluster__members_agreed(void *arg, uint64_t index, struct diag *diag)
 
 /* ---- from a hello ---- */
 
+/* The rows stay: until the node is closed, they tell it which old roots to keep. */
 void
 cluster__leave(struct cluster *cluster)
 {
     core_step_down(cluster->core);
     core_halt(cluster->core);
-    cluster__hang_up(cluster);
+    for (unsigned i = 0; i < cluster->member_count; i++) {
+        transport_drop(cluster->transport, cluster->contacts[i].address.id);
+        cluster__heard(cluster, cluster->contacts[i].address.id, NULL);
+    }
     cluster->has_left = true;
 }
 
@@ -168,7 +168,7 @@ cluster__introduced(void *arg, const struct peer_hello *hello)
         return "it was removed or replaced";
     }
     const struct member *member =
-        members_find_name(cluster__latest_list(cluster), hello->node_name);
+        members_find_name(cluster__agreed_list(cluster), hello->node_name);
     if (member != NULL && member_is_invited(member)) {
         return "it has not redeemed its join token";
     }

@@ -5,7 +5,7 @@
  *                 --joining--> a checkpoint comes, if there is much log  (cluster_resync.c)
  *                          --> the primary admits it                     (cluster_changes.c)
  *
- * `members` and `contacts` have a row for each node of the latest list (cluster_lists.c), in
+ * `members` and `contacts` have a row for each node of the agreed list (cluster_lists.c), in
  * the same places.
  * Thread: the cluster loop, and whoever opens and starts before it turns.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -194,7 +194,7 @@ cluster__heard(void *arg, uint64_t key, const struct peer_hello *hello)
     struct member_state *state = &cluster->members[i];
     struct contact *contact = &cluster->contacts[i];
     const struct member *member =
-        members_find_name(cluster__latest_list(cluster), address->name);
+        members_find_name(cluster__agreed_list(cluster), address->name);
     contact->linked = hello != NULL;
     contact->linked_ns = loop_now_ns(cluster->loop);
     mutex_lock(&cluster->mu);

@@ -90,9 +90,13 @@ cluster__handle_parted(struct cluster *cluster, uint64_t key,
     }
 }
 
+/* A primary of the old timeline would overwrite a forced list that is not agreed yet. */
 bool
 cluster__shares_log(const struct cluster *cluster, uint64_t id)
 {
+    if (cluster__is_forcing(cluster)) {
+        return false;
+    }
     for (unsigned i = 0; i < cluster->member_count; i++) {
         const struct contact *contact = &cluster->contacts[i];
         if (contact->told_id == id) {

@@ -11,6 +11,7 @@
  * Thread: the cluster loop unless said.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/fault.h"
 #include "cluster/cluster_internal.h"
 #include "cluster/membership/rewind.h"
 
@@ -81,11 +82,27 @@ cluster_survey(struct cluster *cluster, struct log_survey *survey_out)
     }
 }
 
+/* The log's last change is kept like its last commits, whether it was agreed or not. */
+static const struct members *
+latest_list(const struct cluster *cluster)
+{
+    const struct members *logged = core_members(cluster->core);
+    return membership_precedes(&cluster->newest, logged, core_members_index(cluster->core))
+               ? logged
+               : &cluster->newest.members;
+}
+
+bool
+cluster__is_forcing(const struct cluster *cluster)
+{
+    return core_members(cluster->core)->timeline.count > cluster->newest.members.timeline.count;
+}
+
 enum status
 cluster_recover(struct cluster *cluster, const char *site, uint64_t last_index,
                 struct diag *diag)
 {
-    struct members members = *cluster__latest_list(cluster);
+    struct members members = *latest_list(cluster);
     struct member *self = members_edit(&members, cluster->options.node_name);
     if (self == NULL || cluster->has_left || cluster->arrived ||
         core_leader_id(cluster->core) != 0 || last_index == 0 ||
@@ -140,11 +157,14 @@ cluster__enter_timeline(struct cluster *cluster, const struct membership *member
     struct vfs *vfs = cluster->env->vfs;
     struct diag diag = {0};
     uint64_t agreed = cluster__agreed_index(cluster);
+    wal_retain(cluster->wal, 0,
+               cluster->options.keep_bytes); /* the mark names its first entry */
     struct rewind_mark mark = {
         .range = {wal_first_index(cluster->wal),
                   shared_index(cluster, &membership->members.timeline, agreed)},
         .membership = *membership};
-    bool rewinds = mark.range.last < agreed;
+    bool rewinds =
+        mark.range.last < agreed && !fault_fires(cluster->env->faults, FAULT_CANARY_NO_REWIND);
     log_info(cluster->env->log, "cluster",
              "the cluster went on by a forced recovery: timeline %" PRIu64
              " shares this log up to position %" PRIu64 " of %" PRIu64,

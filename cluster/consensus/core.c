@@ -684,7 +684,6 @@ core_member_gone(struct core *core, uint64_t id)
         raft->follower_state.current_leader.id != id) {
         return;
     }
-    log_info(core->options.env->log, "cluster", "the primary's process has ended");
     forget_leader(raft);
     raft->election_timer_start = (raft_time)core__now_ms(core);
     core->orphan_tries = 1;

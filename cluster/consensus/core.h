@@ -95,7 +95,7 @@ MUST_CHECK enum status core_transfer(struct core *core, uint64_t id, struct diag
 void core_force(struct core *core, const struct members *members);
 /* A term above all that a part of the cluster that is cut off may reach. */
 uint64_t core_distant_term(struct core *core);
-/* A leader or candidate becomes a follower. */
+/* This member becomes a follower that knows no leader. */
 void core_step_down(struct core *core);
 /* Stops taking part: no message, vote or acknowledgement leaves any more. */
 void core_halt(struct core *core);

@@ -33,6 +33,7 @@ core_step_down(struct core *core)
     if (core->role != CORE_FOLLOWER) {
         core__follow_in(core, core->term + 1);
     }
+    core_member_gone(core, core->leader_id);
 }
 
 uint64_t

@@ -79,6 +79,9 @@ bool
 reads_begin(struct reads *reads, uint64_t term, uint64_t commit_index,
             const struct members *members, uint64_t self_id)
 {
+    if (reads->asked.count > 0 && has_majority(reads, members)) {
+        read_list_answer(&reads->asked, STATUS_OK, reads->index); /* fewer voters now */
+    }
     if (reads->asked.count > 0 || reads->waiting.count == 0) {
         return false;
     }

@@ -41,7 +41,8 @@ void reads_init(struct reads *reads);
 void reads_deinit(struct reads *reads);
 void reads_add(struct reads *reads, read_index_fn done, void *arg);
 bool reads_waiting(const struct reads *reads);
-/* Begins a round if one is due; true: ping reads->quick now with reads->round, or everyone if
+/* Ends the round under way if `members` has made its answers a majority.
+ * Begins a round if one is due; true: ping reads->quick now with reads->round, or everyone if
  * there are none; whoever has not answered by the next tick is pinged then, and all others. A
  * sole voter's round ends at once. `commit_index` must belong to the leader's own term already.
  */

@@ -1,6 +1,6 @@
 /* rewind.c: the old site returns by difference, from a root that the standby site has passed.
  *
- * Before a checkpoint a voter pins the root that is about to be replaced. It releases the pin
+ * Before a checkpoint, each node of a site with votes pins the root that is about to be replaced. It releases the pin
  * when the members of other sites have the log of the next root, usually within a second. If
  * they are cut off, the pin stays for as long as the log reaches back to it and the disk has
  * room.
@@ -42,13 +42,26 @@ kept_roots(struct pages *pages)
     return kept;
 }
 
+static bool
+site_has_vote(const struct cluster_state *state, const char *site)
+{
+    for (unsigned i = 0; i < state->member_count; i++) {
+        const struct member *member = &state->members[i].member;
+        if (!member->stays_learner && strcmp(member_site(member), site) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* How much of the log do all members of other sites have? UINT64_MAX: no root need be kept. */
 static uint64_t
 shared_position(struct node *node, const struct cluster_state *state)
 {
     const struct member_state *self = cluster_find(state, node->settings.instance_name);
     uint64_t position = UINT64_MAX;
-    if (self == NULL || self->member.stays_learner || (self->trouble & TROUBLE_DISK) != 0) {
+    if (self == NULL || !site_has_vote(state, member_site(&self->member)) ||
+        (self->trouble & TROUBLE_DISK) != 0) {
         return position;
     }
     for (unsigned i = 0; i < state->member_count; i++) {
@@ -132,6 +145,11 @@ rewind_pages(struct node *node, struct pages *pages, uint64_t root_index,
     diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
               "this data directory holds commits that a forced recovery gave up, and no "
               "checkpoint from before them");
+    diag_detail(diag,
+                "The cluster shares this log up to position %" PRIu64
+                ". The log begins at %" PRIu64
+                " here, and the oldest checkpoint is that of %" PRIu64 ".",
+                range.last, range.first, kept.count > 0 ? kept.list[0].index : root_index);
     diag_hint(diag,
               "Run `rusty-db-cluster resync %s --force`, or move the data directory away.",
               node->settings.instance_name);

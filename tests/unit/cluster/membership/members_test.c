@@ -46,6 +46,7 @@ members_decode__encoded_and_cut__reads_or_refuses(void **state)
         struct member member = founder(name, "::1", (uint16_t)(7000 + i));
         member.id = 100 - i;
         member.voter = i != 1;
+        member.seat = (uint8_t)i;
         members_add(&members, &member);
     }
     assert_int_equal(members_voter_rank(&members, 100), 1);

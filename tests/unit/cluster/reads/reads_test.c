@@ -128,6 +128,20 @@ round__sole_voter__ends_at_once(void **state)
     assert_int_equal(f->index, 10);
 }
 
+/* Goal: a round does not wait for voters that have lost their votes since it began. */
+static void
+round__voters_leave_meanwhile__ends_without_them(void **state)
+{
+    struct fixture *f = *state;
+    f->members.count = 2;
+    reads_add(&f->reads, done, f);
+    assert_true(begin(f, 10));
+    f->members.count = 1;
+    assert_false(begin(f, 11));
+    assert_int_equal(f->answers, 1);
+    assert_int_equal(f->index, 10);
+}
+
 int
 main(void)
 {
@@ -137,6 +151,7 @@ main(void)
         CASE(round__after_another__asks_the_quick_ones),
         CASE(answer__of_another_round__does_not_count),
         CASE(round__sole_voter__ends_at_once),
+        CASE(round__voters_leave_meanwhile__ends_without_them),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
