@@ -250,6 +250,7 @@ connected(void *arg, struct stream *stream, const struct diag *diag)
 bool
 sim_client_connect(struct sim_client *client, unsigned node, uint16_t port)
 {
+    client->node = node;
     char host[16];
     snprintf(host, sizeof(host), "127.0.0.%u", node + 1);
     sim_client_close(client);

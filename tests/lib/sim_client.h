@@ -20,6 +20,7 @@ struct sim_client {
     struct loop *loop;
     struct loop_timer *timer;
     struct stream *stream; /* NULL: not connected */
+    unsigned node;         /* that it last connected to */
     struct buf in, out;
     bool woken, timed_out, connecting;
     int64_t patience_ns; /* for one answer */

@@ -3,29 +3,48 @@
 #include "cluster/cluster_internal.h"
 #include "cluster/log/wal_internal.h"
 #include "node/node_internal.h"
+#include "storage/store_internal.h"
 #include "storage/verify/verify.h"
 
 #include <stdio.h>
 
 #define HOME "srv"
-#define PEER_PORT 7432
 
 static void
 print_configuration(const struct sim_member *member, struct buf *out)
 {
     const struct sim_member_options *options = &member->options;
-    buf_printf(out, "[instance]\nname = \"n%u\"\n", member->number + 1);
+    char name[NODE_NAME_MAX];
+    snprintf(name, sizeof(name), "n%u", member->number + 1);
+    const struct member *self = members_find_name(&member->seeds, name);
+    buf_printf(out, "[instance]\nname = \"%s\"\n", name);
     buf_printf(out, "[server]\nlisten_host = \"127.0.0.%u\"\nlisten_port = %d\n",
                member->number + 1, SIM_SQL_PORT);
     buf_printf(out, "max_connections = 50\n[storage]\nbuffer_pool_pages = %u\n",
                options->pool_pages);
     buf_printf(out, "[wal]\ncheckpoint_interval_ms = %u\n", options->checkpoint_ms);
     buf_printf(out, "[clustering]\nelection_timeout_ms = 250\nlisten_port = %d\nseeds = [",
-               PEER_PORT);
-    for (unsigned i = 0; i < options->member_count; i++) {
-        buf_printf(out, "%s\"n%u=127.0.0.%u:%d\"", i == 0 ? "" : ", ", i + 1, i + 1, PEER_PORT);
+               self != NULL ? self->peer_port : SIM_PEER_PORT);
+    for (unsigned i = 0; i < member->seeds.count; i++) {
+        const struct member *seed = &member->seeds.list[i];
+        buf_printf(out, "%s\"%s=%s:%u\"", i == 0 ? "" : ", ", seed->name, seed->host,
+                   seed->peer_port);
     }
     buf_append_text(out, "]\n");
+}
+
+static void
+write_configuration(struct sim_member *member)
+{
+    struct buf text = BUF_EMPTY;
+    struct vfs *vfs = member->env.vfs;
+    print_configuration(member, &text);
+    STATUS_IGNORED(vfs_remove(vfs, HOME "/members.toml", NULL)); /* there may be none */
+    ASSERT(vfs_sync_dir(vfs, HOME, NULL) == STATUS_OK);
+    ASSERT(vfs_write_file(vfs, HOME "/conf", "rustydb.toml", text.data, text.size, NULL) ==
+           STATUS_OK);
+    buf_deinit(&text);
+    member->seeds.count = 0;
 }
 
 void
@@ -36,16 +55,23 @@ sim_member_init(struct sim_member *member, struct sim_world *world, unsigned num
     sim_world_env(world, number, &member->env);
     member->env.faults = &member->faults;
     rng_seed(&member->faults.rng, member->env.seed);
-    struct buf text = BUF_EMPTY;
+    for (unsigned i = 0; i < options->member_count; i++) {
+        struct member founder = {.peer_port = SIM_PEER_PORT};
+        snprintf(founder.name, sizeof(founder.name), "n%u", i + 1);
+        snprintf(founder.host, sizeof(founder.host), "127.0.0.%u", i + 1);
+        members_add(&member->seeds, &founder);
+    }
     struct vfs *vfs = member->env.vfs;
-    print_configuration(member, &text);
     ASSERT(vfs_make_dir(vfs, HOME, NULL) == STATUS_OK);
     ASSERT(vfs_sync_dir(vfs, ".", NULL) == STATUS_OK);
     ASSERT(vfs_make_dir(vfs, HOME "/conf", NULL) == STATUS_OK);
-    ASSERT(vfs_sync_dir(vfs, HOME, NULL) == STATUS_OK);
-    ASSERT(vfs_write_file(vfs, HOME "/conf", "rustydb.toml", text.data, text.size, NULL) ==
-           STATUS_OK);
-    buf_deinit(&text);
+    write_configuration(member);
+}
+
+void
+sim_member_configure(struct sim_member *member, const struct members *seeds)
+{
+    member->seeds = *seeds;
 }
 
 struct doomed {
@@ -85,6 +111,9 @@ open_it(void *arg)
     struct sim_member *member = arg;
     if (member->disk_lost) {
         empty_disk(member);
+    }
+    if (member->seeds.count > 0) {
+        write_configuration(member);
     }
     struct node_world world = {.env = &member->env,
                                .lane_count = member->options.lane_count,
@@ -175,16 +204,37 @@ sim_member_is_primary(const struct sim_member *member)
     return member->node != NULL && node_is_primary(member->node);
 }
 
-bool
-sim_member_is_voter(const struct sim_member *member)
+/* One thread runs at a time, so these observers take no lock. */
+const struct membership *
+sim_member_list(const struct sim_member *member)
 {
-    if (member->node == NULL || member->disk_lost) {
-        return false;
-    }
-    const struct cluster *cluster = member->node->cluster; /* one thread runs: no lock */
-    const struct member *self =
-        members_find(&cluster->membership.members, cluster->identity.id);
-    return self != NULL && self->voter;
+    return &member->node->cluster->newest;
+}
+
+uint64_t
+sim_member_id(const struct sim_member *member)
+{
+    return member->node->identity.id;
+}
+
+bool
+sim_member_has_open_change(const struct sim_member *member)
+{
+    const struct cluster *cluster = member->node->cluster;
+    return membership_precedes(&cluster->newest, core_members(cluster->core),
+                               core_members_index(cluster->core));
+}
+
+bool
+sim_member_is_dismissed(const struct sim_member *member)
+{
+    return member->node != NULL && member->node->stop_requested;
+}
+
+bool
+sim_member_must_rewind(const struct sim_member *member)
+{
+    return sim_member_is_renewed(member) && member->node->cluster->has_left;
 }
 
 bool
@@ -203,6 +253,12 @@ uint64_t
 sim_member_applied_index(const struct sim_member *member)
 {
     return member->node == NULL ? 0 : store_applied_index(member->node->store);
+}
+
+uint64_t
+sim_member_applied_term(const struct sim_member *member)
+{
+    return member->node == NULL ? 0 : member->node->store->applied_term; /* no lock */
 }
 
 uint64_t

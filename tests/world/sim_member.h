@@ -9,10 +9,12 @@
 
 #include "base/fault.h"
 #include "base/hash.h"
+#include "cluster/membership/members.h"
 #include "node/node.h"
 #include "tests/lib/sim_world.h"
 
 #define SIM_SQL_PORT 5432
+#define SIM_PEER_PORT 7432 /* until a member is moved */
 
 enum sim_member_state {
     SIM_DOWN,    /* no power, or stopped */
@@ -34,9 +36,10 @@ struct sim_member {
     unsigned number;
     struct sim_member_options options;
     enum sim_member_state state;
-    struct node *node; /* while it is up */
-    bool busy;         /* the test's threads are in the node: it may not be stopped */
-    bool disk_lost;    /* and not yet empty */
+    struct node *node;    /* while it is up */
+    bool busy;            /* the test's threads are in the node: it may not be stopped */
+    bool disk_lost;       /* and not yet empty */
+    struct members seeds; /* for the configuration at its next start; none: it stays */
     struct env env;
     struct faults faults;
     struct diag diag;
@@ -54,16 +57,25 @@ void sim_member_stop(struct sim_member *member);
 void sim_member_power_off(struct sim_member *member);
 /* It is down: its next start finds an empty data directory. */
 void sim_member_lose_disk(struct sim_member *member);
+/* From its next start on it has these seeds, and listens where they say. */
+void sim_member_configure(struct sim_member *member, const struct members *seeds);
 /* Runs a function on a thread of the member; not when it goes down first. */
 void sim_member_run(struct sim_member *member, loop_fn run, void *arg);
 
 bool sim_member_is_primary(const struct sim_member *member);
-/* Its data directory has a vote, and all members know or will know. */
-bool sim_member_is_voter(const struct sim_member *member);
+/* These three need a node. The list is the newest agreed one that it knows. */
+const struct membership *sim_member_list(const struct sim_member *member);
+uint64_t sim_member_id(const struct sim_member *member);
+bool sim_member_has_open_change(const struct sim_member *member); /* logged, not agreed */
+/* It has heard of its removal, and asks to be stopped. */
+bool sim_member_is_dismissed(const struct sim_member *member);
+/* It holds what a forced recovery gave up; it is renewed, too. */
+bool sim_member_must_rewind(const struct sim_member *member);
 bool sim_member_is_damaged(const struct sim_member *member);
 /* A checkpoint of another member has come: it is to be stopped and started. */
 bool sim_member_is_renewed(const struct sim_member *member);
 uint64_t sim_member_applied_index(const struct sim_member *member);
+uint64_t sim_member_applied_term(const struct sim_member *member);
 /* Of the newest durable root. */
 uint64_t sim_member_root_index(const struct sim_member *member);
 /* Of its log. */

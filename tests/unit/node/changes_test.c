@@ -1,0 +1,118 @@
+/* changes_test.c: changes of members at their worst moments (rule 13), with whole nodes.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "tests/unit/node/operated.h"
+
+/* libraft keeps a follower's progress by its place in the list, and must not take the old
+ * directory's for that of the new one. */
+static void
+new_directory__under_the_same_primary__gets_the_log(void **state)
+{
+    UNUSED(state);
+    struct operated *cluster = operated_found(3);
+    struct sim_member *emptied = &cluster->members[2];
+    operated_sql(cluster, 2, "INSERT INTO t VALUES (1)");
+    sim_member_power_off(emptied);
+    sim_member_lose_disk(emptied);
+    sim_member_start(emptied);
+    OPERATED_WAIT(cluster, operated_lists(cluster, 0, 2, true));
+    assert_int_equal(operated_sql(cluster, 2, "SELECT count(*) FROM t"), 1);
+}
+
+/* A primary that is cut off logs the removal of n3. The others never hear of it, and n3 becomes
+ * their primary: the old primary must take the log from it. */
+static void
+removal__never_agreed__does_not_shut_the_new_primary_out(void **state)
+{
+    UNUSED(state);
+    struct operated *cluster = operated_found(3);
+    struct sim_errand removal = sim_errand_of_change(CHANGE_REMOVE, 2, 0);
+    operated_cut(cluster, 0, true);
+    assert_int_equal(operated_errand(cluster, 0, &removal), STATUS_OUTCOME_UNKNOWN);
+    assert_true(sim_member_has_open_change(&cluster->members[0]));
+    operated_make_primary(cluster, 2);
+    operated_cut(cluster, 0, false);
+    OPERATED_WAIT(cluster, !sim_member_has_open_change(&cluster->members[0]));
+    operated_sql(cluster, 0, "INSERT INTO t VALUES (1)");
+}
+
+/* A learner applies entries before its own log has them on disk. If it got its vote for that,
+ * a power loss would leave a voter that does not know itself as a member, and no quorum. */
+static void
+vote__power_lost_when_it_is_logged__a_primary_is_elected(void **state)
+{
+    UNUSED(state);
+    struct operated *cluster = operated_found(1);
+    cluster->members[1].faults.chance[FAULT_LOG_SYNC_SLOW] = 1;
+    operated_add(cluster, 0, 1, "");
+    OPERATED_WAIT(cluster, operated_lists(cluster, 0, 1, false) &&
+                               sim_member_has_open_change(&cluster->members[0]));
+    sim_member_power_off(&cluster->members[1]);
+    OPERATED_WAIT(cluster, !sim_member_is_primary(&cluster->members[0]));
+    sim_member_start(&cluster->members[1]);
+    operated_sql(cluster, 0, "INSERT INTO t VALUES (1)");
+}
+
+static void
+promote__learner_has_nothing_on_disk__waits_for_its_disk(void **state)
+{
+    UNUSED(state);
+    struct operated *cluster = operated_found(1);
+    struct sim_member *learner = &cluster->members[1];
+    struct sim_errand promotion = sim_errand_of_change(CHANGE_PROMOTE, 1, 0);
+    learner->faults.chance[FAULT_LOG_SYNC_SLOW] = 1;
+    operated_add(cluster, 0, 1, "dr");
+    OPERATED_WAIT(cluster, operated_lists(cluster, 1, 1, false));
+    operated_run_for(cluster, OPERATED_S / 10); /* it has told what it has applied */
+    uint64_t admitted_index = sim_member_list(learner)->index;
+    assert_true(sim_member_durable_index(learner) < admitted_index);
+    sim_errand_start(&promotion, &cluster->members[0]);
+    OPERATED_WAIT(cluster, sim_member_has_open_change(&cluster->members[0]));
+    assert_true(sim_member_durable_index(learner) >= admitted_index);
+    OPERATED_WAIT(cluster, sim_errand_is_over(&promotion));
+    assert_int_equal(promotion.status, STATUS_OK);
+}
+
+static void
+removal__of_the_primary__hands_over_and_the_node_stops(void **state)
+{
+    UNUSED(state);
+    struct operated *cluster = operated_found(2);
+    struct sim_errand removal = sim_errand_of_change(CHANGE_REMOVE, 0, 0);
+    assert_int_equal(operated_errand(cluster, 0, &removal), STATUS_OK);
+    assert_true(removal.outcome.needs_hand_over);
+    OPERATED_WAIT(cluster, sim_member_is_primary(&cluster->members[1]));
+    operated_change(cluster, 1, CHANGE_REMOVE, 0);
+    OPERATED_WAIT(cluster, sim_member_is_dismissed(&cluster->members[0]));
+    operated_sql(cluster, 1, "INSERT INTO t VALUES (1)");
+}
+
+/* n3 is away while both nodes that it knows give way to n4. */
+static void
+member__away_while_all_others_change__follows_the_new_primary(void **state)
+{
+    UNUSED(state);
+    struct operated *cluster = operated_found(3);
+    sim_member_power_off(&cluster->members[2]);
+    operated_change(cluster, 0, CHANGE_DEMOTE, 2);
+    operated_add(cluster, 0, 3, "");
+    OPERATED_WAIT(cluster, operated_lists(cluster, 0, 3, true));
+    operated_make_primary(cluster, 3);
+    operated_change(cluster, 3, CHANGE_REMOVE, 0);
+    operated_change(cluster, 3, CHANGE_REMOVE, 1);
+    sim_member_start(&cluster->members[2]);
+    operated_sql(cluster, 2, "INSERT INTO t VALUES (1)");
+}
+
+int
+main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(new_directory__under_the_same_primary__gets_the_log),
+        cmocka_unit_test(removal__never_agreed__does_not_shut_the_new_primary_out),
+        cmocka_unit_test(vote__power_lost_when_it_is_logged__a_primary_is_elected),
+        cmocka_unit_test(promote__learner_has_nothing_on_disk__waits_for_its_disk),
+        cmocka_unit_test(removal__of_the_primary__hands_over_and_the_node_stops),
+        cmocka_unit_test(member__away_while_all_others_change__follows_the_new_primary),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
