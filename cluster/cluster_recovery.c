@@ -151,6 +151,29 @@ shared_index(struct cluster *cluster, const struct timeline *line, uint64_t agre
     return MIN(index, agreed);
 }
 
+/* As far as the log still has them; none if the fork is unknown. */
+static enum status
+list_lost_commits(struct cluster *cluster, const struct rewind_mark *mark, struct diag *diag)
+{
+    char name[48];
+    struct buf lines = BUF_EMPTY;
+    uint64_t last_kept = MAX(mark->range.last, wal_first_index(cluster->wal) - 1);
+    uint64_t count =
+        mark->range.last == 0 ? 0 : commits_behind(cluster->wal, last_kept, &lines);
+    enum status status = STATUS_OK;
+    snprintf(name, sizeof(name), "lost-commits.%" PRIu64,
+             mark->membership.members.timeline.count);
+    if (count > 0) {
+        status = vfs_write_file(cluster->env->vfs, cluster->options.data_dir, name, lines.data,
+                                lines.size, diag);
+        log_warning(cluster->env->log, "cluster",
+                    "%" PRIu64 " commits are given up; %s/%s lists them", count,
+                    cluster->options.data_dir, name);
+    }
+    buf_deinit(&lines);
+    return status;
+}
+
 bool
 cluster__enter_timeline(struct cluster *cluster, const struct membership *membership)
 {
@@ -182,30 +205,14 @@ cluster__enter_timeline(struct cluster *cluster, const struct membership *member
     cluster__leave(cluster);
     if (status != STATUS_OK) {
         cluster__on_damage(cluster, &diag);
-    } else if (cluster->options.members != NULL) {
+        return false;
+    }
+    /* The rewind lists them again, but a node without an old root never gets that far. */
+    STATUS_IGNORED(list_lost_commits(cluster, &mark, NULL));
+    if (cluster->options.members != NULL) {
         cluster->options.members->must_rewind(cluster->options.arg);
     }
     return false;
-}
-
-static enum status
-list_lost_commits(struct cluster *cluster, const struct rewind_mark *mark, struct diag *diag)
-{
-    char name[48];
-    struct buf lines = BUF_EMPTY;
-    uint64_t count = commits_behind(cluster->wal, mark->range.last, &lines);
-    enum status status = STATUS_OK;
-    snprintf(name, sizeof(name), "lost-commits.%" PRIu64,
-             mark->membership.members.timeline.count);
-    if (count > 0) {
-        status = vfs_write_file(cluster->env->vfs, cluster->options.data_dir, name, lines.data,
-                                lines.size, diag);
-        log_warning(cluster->env->log, "cluster",
-                    "%" PRIu64 " commits are given up; %s/%s lists them", count,
-                    cluster->options.data_dir, name);
-    }
-    buf_deinit(&lines);
-    return status;
 }
 
 /* Whoever opens the cluster. */

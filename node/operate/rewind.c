@@ -1,9 +1,9 @@
 /* rewind.c: the old site returns by difference, from a root that the standby site has passed.
  *
- * Before a checkpoint, each node of a site with votes pins the root that is about to be replaced. It releases the pin
- * when the members of other sites have the log of the next root, usually within a second. If
- * they are cut off, the pin stays for as long as the log reaches back to it and the disk has
- * room.
+ * Before a checkpoint, each node of a site with votes pins the root that is about to be
+ * replaced. It releases the pin when the members of other sites have the log of the next root,
+ * usually within a second. If they are cut off, the pin stays for as long as the log reaches
+ * back to it and the disk has room.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "node/node_internal.h"

@@ -52,19 +52,25 @@ diverge(void)
     return cluster;
 }
 
+static void
+assert_lists_lost_commits(const struct sim_member *member)
+{
+    struct vfs_file *file = NULL;
+    assert_int_equal(
+        vfs_open(member->env.vfs, "srv/data/lost-commits.1", VFS_READ, &file, NULL), STATUS_OK);
+    vfs_close(file);
+}
+
 /* A checkpoint of the other site would have renewed the node again, and nobody restarts it. */
 static void
 assert_main_is_back(struct operated *cluster)
 {
     struct sim_member *member = &cluster->members[MAIN];
-    struct vfs_file *file = NULL;
     OPERATED_WAIT(cluster, member->state != SIM_OPENING);
     assert_string_equal(member->diag.message, "");
     OPERATED_WAIT(cluster, operated_lists(cluster, MAIN, MAIN, false));
     assert_int_equal(operated_sql(cluster, MAIN, "SELECT sum(n) FROM t"), 101);
-    assert_int_equal(
-        vfs_open(member->env.vfs, "srv/data/lost-commits.1", VFS_READ, &file, NULL), STATUS_OK);
-    vfs_close(file);
+    assert_lists_lost_commits(member);
 }
 
 /* Between the news and the end of the node its upkeep goes on, and must keep the old root. */
@@ -190,6 +196,28 @@ old_site__two_recoveries_later__keeps_its_data_and_says_why(void **state)
     assert_non_null(strstr(member->diag.hint, "resync n1"));
 }
 
+/* A cluster of one site keeps no old roots. */
+static void
+old_majority__no_root_before_the_fork__lists_its_commits_and_stays_down(void **state)
+{
+    UNUSED(state);
+    struct operated *cluster = operated_found(3);
+    struct sim_member *member = &cluster->members[0];
+    struct sim_errand errand = {.kind = SIM_PLAN, .site = ""};
+    operated_cut(cluster, 2, true);
+    operated_sql(cluster, 0, "INSERT INTO t VALUES (10)");
+    operated_sql(cluster, 0, "CHECKPOINT");
+    operated_run_for(cluster, 2 * OPERATED_S);
+    assert_int_equal(operated_errand(cluster, 2, &errand), STATUS_OK);
+    errand.kind = SIM_FORCE;
+    assert_int_equal(operated_errand(cluster, 2, &errand), STATUS_OK);
+    operated_cut(cluster, 2, false);
+    OPERATED_WAIT(cluster, sim_member_must_rewind(member));
+    operated_restart(cluster, 0);
+    OPERATED_WAIT(cluster, member->state == SIM_REFUSED);
+    assert_lists_lost_commits(member);
+}
+
 /* Each recovery raises the term by far, and members ignore terms too far above their own. */
 static void
 new_directory__after_many_recoveries__hears_the_primary(void **state)
@@ -221,6 +249,8 @@ main(void)
         cmocka_unit_test(old_sole_voter__knows_the_timeline__never_leads_again),
         cmocka_unit_test(force__old_primary_returns_meanwhile__is_completed),
         cmocka_unit_test(old_site__two_recoveries_later__keeps_its_data_and_says_why),
+        cmocka_unit_test(
+            old_majority__no_root_before_the_fork__lists_its_commits_and_stays_down),
         cmocka_unit_test(new_directory__after_many_recoveries__hears_the_primary),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
