@@ -46,8 +46,34 @@ run(struct simulation *simulation, struct sim_client *client, const char *sql)
 
 /* ---- transfers ---- */
 
+/* A node may enter a later timeline while it answers, so the one before the question counts. */
 static uint64_t
-new_transfer(struct simulation *simulation)
+timeline_of(const struct simulation *simulation, const struct sim_client *client)
+{
+    return simulation->machines[client->node].timeline;
+}
+
+/* The answer of a later timeline stands, also if an older one answers after it. */
+static void
+note_end(struct simulation *simulation, uint64_t id, enum transfer_state state,
+         uint64_t timeline)
+{
+    struct transfer *transfer = &simulation->transfers[id];
+    if (state == TRANSFER_REFUSED && transfer->state == TRANSFER_COMMITTED &&
+        timeline >= transfer->told.timeline &&
+        !timelines_may_lose(simulation, transfer->told)) {
+        violate(simulation, "transfer %llu was committed, and then refused",
+                (unsigned long long)id);
+    }
+    if (timeline >= transfer->told.timeline) {
+        transfer->state = state;
+        transfer->told = simulation->branches[timeline].top;
+        transfer->told.timeline = timeline;
+    }
+}
+
+static uint64_t
+new_transfer(struct simulation *simulation, uint64_t timeline)
 {
     if (simulation->transfer_count == simulation->transfer_capacity) {
         simulation->transfer_capacity = MAX((uint64_t)1024, simulation->transfer_capacity * 2);
@@ -56,7 +82,9 @@ new_transfer(struct simulation *simulation)
         ASSERT(simulation->transfers != NULL);
     }
     struct transfer *transfer = &simulation->transfers[simulation->transfer_count];
-    *transfer = (struct transfer){.from = (int)rng_below(simulation->rng, ACCOUNT_COUNT),
+    *transfer = (struct transfer){.timeline = timeline,
+                                  .told.timeline = timeline,
+                                  .from = (int)rng_below(simulation->rng, ACCOUNT_COUNT),
                                   .to = (int)rng_below(simulation->rng, ACCOUNT_COUNT - 1),
                                   .amount = 1 + (int)rng_below(simulation->rng, 50)};
     transfer->to += transfer->to >= transfer->from;
@@ -162,11 +190,12 @@ static bool
 learn(struct simulation *simulation, struct sim_client *client, uint64_t id,
       enum sim_answer answer)
 {
+    uint64_t timeline = simulation->transfers[id].timeline;
     if (answer == SIM_DONE) {
-        simulation->transfers[id].state = TRANSFER_COMMITTED;
+        note_end(simulation, id, TRANSFER_COMMITTED, timeline);
         simulation->result->commit_count++;
     } else if (answer == SIM_ERROR && strncmp(client->sqlstate, "40", 2) == 0) {
-        simulation->transfers[id].state = TRANSFER_REFUSED;
+        note_end(simulation, id, TRANSFER_REFUSED, timeline);
         simulation->result->refused_count++;
     } else {
         simulation->result->doubt_count++;
@@ -248,7 +277,9 @@ read_own(struct simulation *simulation, struct sim_client *client, uint64_t id)
              (unsigned long long)id);
     if (run(simulation, client, sql) == SIM_DONE) {
         simulation->result->read_count++;
-        if (strcmp(client->value, "1") != 0) {
+        if (strcmp(client->value, "1") != 0 &&
+            simulation->transfers[id].state == TRANSFER_COMMITTED &&
+            !timelines_may_lose(simulation, simulation->transfers[id].told)) {
             violate(simulation, "transfer %llu was acknowledged, and its session sees %s of it",
                     (unsigned long long)id, client->value);
         }
@@ -260,7 +291,7 @@ bank_transfer(struct simulation *simulation, struct sim_client *client)
 {
     static bool (*const ways[])(struct simulation *, struct sim_client *,
                                 uint64_t) = {by_script, by_autocommit, by_block, by_block};
-    uint64_t id = new_transfer(simulation);
+    uint64_t id = new_transfer(simulation, timeline_of(simulation, client));
     bool done = ways[rng_below(simulation->rng, ARRAY_SIZE(ways))](simulation, client, id);
     if (done && client->stream != NULL && chance(simulation, 4)) {
         read_own(simulation, client, id);
@@ -375,13 +406,14 @@ enum sim_answer
 bank_ask_status(struct simulation *simulation, struct sim_client *client, uint64_t id)
 {
     char sql[128];
+    uint64_t timeline = timeline_of(simulation, client);
     snprintf(sql, sizeof(sql), "SELECT rustydb_transaction_status('%s')",
              simulation->transfers[id].gtid);
     enum sim_answer answer = run(simulation, client, sql);
     if (answer == SIM_DONE && strcmp(client->value, "committed") == 0) {
-        simulation->transfers[id].state = TRANSFER_COMMITTED;
+        note_end(simulation, id, TRANSFER_COMMITTED, timeline);
     } else if (answer == SIM_DONE && strcmp(client->value, "aborted") == 0) {
-        simulation->transfers[id].state = TRANSFER_REFUSED;
+        note_end(simulation, id, TRANSFER_REFUSED, timeline);
     }
     return answer;
 }
@@ -442,7 +474,9 @@ find_node(struct teller *teller)
     if (teller->client.stream != NULL && !chance(simulation, 30)) {
         return true;
     }
-    teller->node = (unsigned)rng_below(simulation->rng, simulation->options.member_count);
+    do { /* a machine that is no member any more is asked too, but seldom */
+        teller->node = (unsigned)rng_below(simulation->rng, simulation->machine_count);
+    } while (roster_find(simulation, teller->node) == NULL && !chance(simulation, 8));
     return sim_client_connect(&teller->client, teller->node, SIM_SQL_PORT);
 }
 

@@ -30,8 +30,9 @@ struct arguments {
     unsigned long runs;
     unsigned members, jobs;
     int64_t seconds;
-    bool verbose, twice;
+    bool verbose, twice, unproved;
     enum canary canary;
+    enum plan plan; /* PLAN_COUNT: by seed */
 };
 
 static const char *const canary_names[] = {[CANARY_NONE] = "none",
@@ -40,23 +41,44 @@ static const char *const canary_names[] = {[CANARY_NONE] = "none",
                                            [CANARY_EARLY_ROOT] = "early-root",
                                            [CANARY_ROOT_AHEAD] = "root-ahead",
                                            [CANARY_OLD_ID] = "old-id",
-                                           [CANARY_OLD_CHECKPOINT] = "old-checkpoint"};
+                                           [CANARY_OLD_CHECKPOINT] = "old-checkpoint",
+                                           [CANARY_WRONG_MAJORITY] = "wrong-majority",
+                                           [CANARY_NO_REWIND] = "no-rewind"};
+static const char *const plan_names[] = {
+    [PLAN_FIXED] = "fixed", [PLAN_MEMBERS] = "members", [PLAN_SITES] = "sites"};
+
+/* By the last digit of the seed, unless the command line says otherwise. */
+static const struct shape {
+    enum plan plan;
+    unsigned member_count;
+} shapes[] = {{PLAN_FIXED, 3},   {PLAN_FIXED, 3}, {PLAN_MEMBERS, 3}, {PLAN_SITES, 3},
+              {PLAN_MEMBERS, 1}, {PLAN_FIXED, 3}, {PLAN_MEMBERS, 3}, {PLAN_SITES, 3},
+              {PLAN_FIXED, 3},   {PLAN_FIXED, 5}};
 
 static int
 usage(const char *name)
 {
     fprintf(stderr,
             "usage: %s [--seed N] [--runs N] [--seconds S] [--members N] [--jobs N]\n"
-            "       [--canary early-ack|apply-skips|early-root|root-ahead|old-id|"
-            "old-checkpoint] [--twice] [--verbose]\n",
+            "       [--plan fixed|members|sites] [--no-proof] [--twice] [--verbose]\n"
+            "       [--canary early-ack|apply-skips|early-root|root-ahead|old-id|\n"
+            "                 old-checkpoint|wrong-majority|no-rewind]\n",
             name);
     return 2;
 }
 
-static unsigned
-members_for(const struct arguments *arguments, uint64_t seed)
+/* A canary runs in the plan that can show it. */
+static struct shape
+shape_for(const struct arguments *arguments, uint64_t seed)
 {
-    return arguments->members != 0 ? arguments->members : seed % 10 == 9 ? 5 : 3;
+    struct shape shape = shapes[seed % ARRAY_SIZE(shapes)];
+    if (arguments->canary != CANARY_NONE) {
+        shape =
+            (struct shape){arguments->canary == CANARY_NO_REWIND ? PLAN_SITES : PLAN_FIXED, 3};
+    }
+    shape.plan = arguments->plan != PLAN_COUNT ? arguments->plan : shape.plan;
+    shape.member_count = arguments->members != 0 ? arguments->members : shape.member_count;
+    return shape;
 }
 
 /* In the child: one processor, for only one thread runs at a time. */
@@ -94,8 +116,10 @@ run_start(struct run *run, const struct arguments *arguments, uint64_t seed)
     run->pid = fork();
     ASSERT(run->pid >= 0);
     if (run->pid == 0) {
+        struct shape shape = shape_for(arguments, seed);
         struct simulation_options options = {.seed = seed,
-                                             .member_count = members_for(arguments, seed),
+                                             .member_count = shape.member_count,
+                                             .plan = shape.plan,
                                              .seconds = arguments->seconds,
                                              .canary = arguments->canary,
                                              .verbose = arguments->verbose};
@@ -127,6 +151,27 @@ fault_of_run(const struct arguments *arguments, const struct simulation_result *
     return whole && result->commit_count < SIM_COMMITS_LEAST ? "too few commits" : NULL;
 }
 
+static void
+print_counts(uint64_t seed, struct shape shape, const struct simulation_result *result)
+{
+    printf("seed=%" PRIu64 " plan=%s members=%u trace=%016" PRIx64 " events=%" PRIu64
+           " commits=%" PRIu64 " refused=%" PRIu64 " doubt=%" PRIu64 " reads=%" PRIu64
+           " leaders=%" PRIu64 " switchovers=%" PRIu64 " crashes=%" PRIu64
+           " lost_disks=%" PRIu64 " renewals=%" PRIu64 " partitions=%" PRIu64,
+           seed, plan_names[shape.plan], shape.member_count, result->trace, result->event_count,
+           result->commit_count, result->refused_count, result->doubt_count, result->read_count,
+           result->leader_count, result->switchover_count, result->crash_count,
+           result->disk_loss_count, result->renewal_count, result->partition_count);
+    if (shape.plan != PLAN_FIXED) {
+        printf(" changes=%" PRIu64 " dismissals=%" PRIu64 " site_switches=%" PRIu64
+               " recoveries=%" PRIu64 " rewinds=%" PRIu64 " resyncs=%" PRIu64
+               " lost_commits=%" PRIu64,
+               result->change_count, result->dismissal_count, result->site_switch_count,
+               result->recovery_count, result->rewind_count, result->resync_count,
+               result->lost_count);
+    }
+}
+
 /* False: the run found something, or is none that counts. */
 static bool
 run_wait(struct run *run, const struct arguments *arguments, struct simulation_result *out)
@@ -136,15 +181,9 @@ run_wait(struct run *run, const struct arguments *arguments, struct simulation_r
     *out = *run->result;
     munmap(run->result, sizeof(*run->result));
     const char *fault = fault_of_run(arguments, out, how_it_ended);
-    printf("seed=%" PRIu64 " members=%u trace=%016" PRIx64 " events=%" PRIu64
-           " commits=%" PRIu64 " refused=%" PRIu64 " doubt=%" PRIu64 " reads=%" PRIu64
-           " leaders=%" PRIu64 " switchovers=%" PRIu64 " crashes=%" PRIu64
-           " lost_disks=%" PRIu64 " renewals=%" PRIu64 " partitions=%" PRIu64 "%s%s%s%s\n",
-           run->seed, members_for(arguments, run->seed), out->trace, out->event_count,
-           out->commit_count, out->refused_count, out->doubt_count, out->read_count,
-           out->leader_count, out->switchover_count, out->crash_count, out->disk_loss_count,
-           out->renewal_count, out->partition_count, out->violated ? " VIOLATED: " : "",
-           out->what, fault != NULL ? " FAILED: " : "", fault != NULL ? fault : "");
+    print_counts(run->seed, shape_for(arguments, run->seed), out);
+    printf("%s%s%s%s\n", out->violated ? " VIOLATED: " : "", out->what,
+           fault != NULL ? " FAILED: " : "", fault != NULL ? fault : "");
     fflush(stdout);
     return !out->violated && fault == NULL;
 }
@@ -164,6 +203,7 @@ canary_is_caught(const struct arguments *arguments, enum canary canary)
     struct arguments with = *arguments;
     struct simulation_result result;
     with.canary = canary;
+    with.plan = PLAN_COUNT;
     for (uint64_t i = 0; i < CANARY_SEEDS; i++) {
         if (!run_seed(&with, arguments->seed + i, &result) && result.violated) {
             printf("the canary %s was caught\n", canary_names[canary]);
@@ -253,16 +293,15 @@ run_and_compare(const struct arguments *arguments)
     return good;
 }
 
-static bool
-parse_canary(const char *name, enum canary *out)
+/* `count` if it is none of them. */
+static size_t
+place_of(const char *name, const char *const *names, size_t count)
 {
-    for (size_t i = 0; i < ARRAY_SIZE(canary_names); i++) {
-        if (strcmp(canary_names[i], name) == 0) {
-            *out = (enum canary)i;
-            return true;
-        }
+    size_t i = 0;
+    while (i < count && strcmp(names[i], name) != 0) {
+        i++;
     }
-    return false;
+    return i;
 }
 
 /* A whole number and nothing else. */
@@ -280,7 +319,12 @@ parse_option(const char *word, const char *value, struct arguments *out)
 {
     uint64_t number = 0;
     if (strcmp(word, "--canary") == 0) {
-        return parse_canary(value, &out->canary);
+        out->canary = (enum canary)place_of(value, canary_names, ARRAY_SIZE(canary_names));
+        return out->canary < ARRAY_SIZE(canary_names);
+    }
+    if (strcmp(word, "--plan") == 0) {
+        out->plan = (enum plan)place_of(value, plan_names, PLAN_COUNT);
+        return out->plan < PLAN_COUNT;
     }
     if (!parse_number(value, &number)) {
         return false;
@@ -309,6 +353,8 @@ parse(int count, char **words, struct arguments *out)
             out->verbose = true;
         } else if (strcmp(words[i], "--twice") == 0) {
             out->twice = true;
+        } else if (strcmp(words[i], "--no-proof") == 0) {
+            out->unproved = true;
         } else if (i + 1 == count || !parse_option(words[i], words[i + 1], out)) {
             return false;
         } else {
@@ -321,11 +367,12 @@ parse(int count, char **words, struct arguments *out)
 int
 main(int count, char **words)
 {
-    struct arguments arguments = {.seed = 1, .runs = 10, .seconds = 10, .jobs = 1};
+    struct arguments arguments = {
+        .seed = 1, .runs = 10, .seconds = 10, .jobs = 1, .plan = PLAN_COUNT};
     if (!parse(count, words, &arguments)) {
         return usage(words[0]);
     }
-    bool good =
-        arguments.runs == 1 || arguments.canary != CANARY_NONE || prove_sight(&arguments);
+    bool good = arguments.runs == 1 || arguments.unproved || arguments.canary != CANARY_NONE ||
+                prove_sight(&arguments);
     return run_and_compare(&arguments) && good ? 0 : 1;
 }

@@ -43,62 +43,22 @@ sleep_ns(int64_t delay_ns)
 
 /* ---- what members show ---- */
 
-static struct truth *
-truth_at(struct simulation *simulation, uint64_t index)
-{
-    if (index >= simulation->truth_capacity) {
-        uint64_t old = simulation->truth_capacity;
-        simulation->truth_capacity = MAX(index + 1, MAX((uint64_t)4096, old * 2));
-        simulation->truths =
-            realloc(simulation->truths, simulation->truth_capacity * sizeof(struct truth));
-        ASSERT(simulation->truths != NULL);
-        memset(&simulation->truths[old], 0,
-               (simulation->truth_capacity - old) * sizeof(struct truth));
-    }
-    return &simulation->truths[index];
-}
-
-/* Positions that the member reached since the last look: the first to be there sets the truth.
- */
-static void
-compare_hashes(struct simulation *simulation, struct sim_member *member)
-{
-    uint64_t newest = sim_member_hashed_index(member);
-    for (uint64_t at = simulation->hashed[member->number] + 1; at <= newest; at++) {
-        struct hash128 hash;
-        if (!sim_member_hash_at(member, at, &hash)) {
-            continue; /* before this life */
-        }
-        struct truth *truth = truth_at(simulation, at);
-        if (!truth->known) {
-            *truth = (struct truth){.known = true, .hash = hash};
-        } else if (truth->hash.low != hash.low || truth->hash.high != hash.high) {
-            violate(simulation, "node %u differs from the others at position %llu",
-                    member->number + 1, (unsigned long long)at);
-        }
-    }
-    simulation->hashed[member->number] = newest;
-}
-
 static void
 watch(struct simulation *simulation)
 {
     weather_watch(simulation);
-    for (unsigned i = 0; i < simulation->options.member_count; i++) {
+    for (unsigned i = 0; i < simulation->machine_count; i++) {
         struct sim_member *member = &simulation->members[i];
-        compare_hashes(simulation, member);
+        roster_watch(simulation, member);
+        timelines_watch(simulation, member);
         bool primary = sim_member_is_primary(member);
-        simulation->result->leader_count += primary && !simulation->was_primary[i];
-        simulation->was_primary[i] = primary;
+        simulation->result->leader_count += primary && !simulation->machines[i].was_primary;
+        simulation->machines[i].was_primary = primary;
         if (sim_member_is_damaged(member)) {
             violate(simulation, "node %u takes itself for damaged", i + 1);
         }
         if (sim_member_root_index(member) > sim_member_durable_index(member)) {
             violate(simulation, "node %u's root is ahead of its log", i + 1);
-        }
-        if (member->state == SIM_REFUSED) {
-            violate(simulation, "node %u does not start: %s; while %s", i + 1,
-                    member->diag.message, member->diag.while_chain);
         }
     }
 }
@@ -136,11 +96,17 @@ draw_world(struct simulation *simulation, struct sim_member_options *options)
         .verbose = simulation->options.verbose};
     sim_world_delay(simulation->world, 50000,
                     1000 * link_us[rng_below(rng, ARRAY_SIZE(link_us))]);
-    for (unsigned i = 0; i < options->member_count; i++) {
+    for (unsigned i = 0; i < simulation->machine_count; i++) {
         sim_world_disk_delay(simulation->world, i,
                              1000 * disk_us[rng_below(rng, ARRAY_SIZE(disk_us))]);
     }
     simulation->think_ns = NS_PER_MS * think_ms[rng_below(rng, ARRAY_SIZE(think_ms))];
+    if (simulation->options.plan == PLAN_SITES && !chance(simulation, 4)) {
+        options->keep_bytes *= 8; /* a rewind needs the log back to the fork */
+    }
+    if (simulation->options.plan != PLAN_FIXED) {
+        simulation->think_ns *= 3; /* the operator's machines take the processor time instead */
+    }
     simulation->fault_ns = NS_PER_MS * fault_ms[rng_below(rng, ARRAY_SIZE(fault_ms))];
 }
 
@@ -163,12 +129,15 @@ set_canary(struct simulation *simulation, struct sim_member *member)
     case CANARY_OLD_ID:
         member->faults.chance[FAULT_CANARY_OLD_ID] = 1;
         break;
+    case CANARY_NO_REWIND:
+        member->faults.chance[FAULT_CANARY_NO_REWIND] = 1;
+        break;
     default:
         break;
     }
 }
 
-/* It makes members begin anew, which ends their sessions. While the bank opens that would be a
+/* These two end sessions. While the bank opens that would be a
  * violation, and the canary would count as caught though no check has seen what it does. */
 static void
 set_canary_of_open_bank(struct simulation *simulation)
@@ -176,6 +145,9 @@ set_canary_of_open_bank(struct simulation *simulation)
     for (unsigned i = 0; i < simulation->options.member_count; i++) {
         if (simulation->options.canary == CANARY_OLD_CHECKPOINT) {
             simulation->members[i].faults.chance[FAULT_CANARY_OLD_CHECKPOINT] = 0.2;
+        }
+        if (simulation->options.canary == CANARY_WRONG_MAJORITY) {
+            simulation->members[i].faults.chance[FAULT_CANARY_WRONG_MAJORITY] = 1;
         }
     }
 }
@@ -193,6 +165,55 @@ heal_and_judge(struct simulation *simulation)
     }
 }
 
+static void
+start_machines(struct simulation *simulation)
+{
+    struct sim_member_options member_options;
+    draw_world(simulation, &member_options);
+    for (unsigned i = 0; i < simulation->machine_count; i++) {
+        struct sim_member *member = &simulation->members[i];
+        sim_member_init(member, simulation->world, i, &member_options);
+        set_canary(simulation, member);
+        member->faults.chance[FAULT_INDEX_LEFT] = 0.5;
+        member->faults.chance[FAULT_LOG_LONG] = 0.5;
+        member->faults.chance[FAULT_LOG_SEGMENT_ENDS] = 0.03;
+        if (i < simulation->options.member_count) {
+            simulation->machines[i].is_in_service = true;
+            simulation->machines[i].port = SIM_PEER_PORT;
+            sim_member_start(member);
+        }
+    }
+    weather_keep_machines_running(simulation);
+}
+
+/* The cluster is founded and the bank is open, in calm weather. */
+static void
+prepare(struct simulation *simulation)
+{
+    bank_open(simulation);
+    run_until(simulation, &simulation->loaded, LOAD_NS_MOST);
+    if (!simulation->loaded) {
+        violate(simulation, "the bank did not open");
+    }
+    if (simulation->options.plan != PLAN_FIXED) {
+        sim_world_start(simulation->world, OPERATOR_HOST, "operator", operator_run, simulation);
+        run_until(simulation, &simulation->is_built, LOAD_NS_MOST);
+        if (!simulation->is_built) {
+            violate(simulation, "node %u does not join", roster_unsettled(simulation));
+        }
+    }
+    set_canary_of_open_bank(simulation);
+}
+
+/* Much weather leaves little time for work. */
+static bool
+has_done_enough(const struct simulation *simulation)
+{
+    const struct simulation_result *result = simulation->result;
+    return result->commit_count >= SIM_COMMITS_LEAST &&
+           (simulation->options.plan == PLAN_FIXED || result->change_count > 0);
+}
+
 void
 simulation_run(const struct simulation_options *options, struct simulation_result *result_out)
 {
@@ -203,32 +224,21 @@ simulation_run(const struct simulation_options *options, struct simulation_resul
     simulation->result = result_out;
     simulation->world = sim_world_new(options->seed);
     simulation->rng = sim_world_rng(simulation->world);
-    struct sim_member_options member_options;
-    draw_world(simulation, &member_options);
-    for (unsigned i = 0; i < options->member_count; i++) {
-        sim_member_init(&simulation->members[i], simulation->world, i, &member_options);
-        set_canary(simulation, &simulation->members[i]);
-        simulation->members[i].faults.chance[FAULT_INDEX_LEFT] = 0.5;
-        simulation->members[i].faults.chance[FAULT_LOG_LONG] = 0.5;
-        simulation->members[i].faults.chance[FAULT_LOG_SEGMENT_ENDS] = 0.03;
-        sim_member_start(&simulation->members[i]);
-    }
-    bank_open(simulation);
-    run_until(simulation, &simulation->loaded, LOAD_NS_MOST);
-    if (!simulation->loaded) {
-        violate(simulation, "the bank did not open");
-    }
-    set_canary_of_open_bank(simulation);
+    simulation->machine_count =
+        options->member_count + (options->plan == PLAN_FIXED ? 0 : SPARE_MACHINES);
+    start_machines(simulation);
+    prepare(simulation);
     weather_start(simulation);
     run_until(simulation, NULL,
               sim_world_now_ns(simulation->world) + options->seconds * NS_PER_S);
-    while (!result_out->violated && result_out->commit_count < SIM_COMMITS_LEAST &&
-           sim_world_now_ns(simulation->world) < LATE_NS) { /* much weather, little work */
+    while (!result_out->violated && !has_done_enough(simulation) &&
+           sim_world_now_ns(simulation->world) < LATE_NS) {
         run_until(simulation, NULL, sim_world_now_ns(simulation->world) + NS_PER_S);
     }
     if (!result_out->violated) {
         heal_and_judge(simulation);
     }
+    result_out->recovery_count = roster_timeline(simulation);
     result_out->trace = sim_world_trace(simulation->world);
     result_out->event_count = sim_world_event_count(simulation->world);
     /* Frozen threads hold what they hold: the process ends next, and frees all. */

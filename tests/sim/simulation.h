@@ -1,18 +1,23 @@
 /* simulation.h: a cluster in a simulated world, its clients, faults and checkers.
  *
  * Checks while it runs (a broken one is reported and ends the run):
- *   - equal state: all members, in all lives, have one state hash at one position of the log;
+ *   - equal state: all members, in all lives, have one hash at one position of a timeline;
  *   - the bank: in every snapshot on every node the accounts hold the same sum;
  *   - a session reads its own acknowledged transfer, on whatever node it is;
  *   - statements fail only for reasons that the weather explains;
- *   - no member takes itself for damaged, none refuses to start;
+ *   - no member takes itself for damaged, and none stops unless it was removed or replaced;
+ *   - no member refuses to start, unless it has no root from before a forced recovery;
+ *   - each refused change of members has a hint;
  *   - no member has a root that is ahead of its durable log (rule 10);
  * and at the end, when all is healed:
- *   - every member comes up, a transfer gets through on each, all reach one state;
+ *   - every member on the list comes up and has the vote that it is to have;
+ *   - a transfer gets through on each, all reach one state;
  *   - of each transfer in doubt whose gtid is known, rustydb_transaction_status() tells the
  * end;
  *   - an acknowledged transfer is in the history once, a refused one not at all, one in doubt
  *     at most once and as rustydb_transaction_status() says;
+ *   - a forced recovery has lost only transfers behind the position that it reported, and has
+ *     kept no more refused ones than it reported as uncertain;
  *   - balances are what the history makes them; storage's own checkers find nothing.
  * Thread: simulation_run() once in a process, for what lost its power keeps its memory.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -31,11 +36,22 @@ enum canary {
     CANARY_ROOT_AHEAD,     /* nor for the log up to its index */
     CANARY_OLD_ID,         /* a new data directory votes for what the old one knew */
     CANARY_OLD_CHECKPOINT, /* a member takes a checkpoint whatever it has itself (rule 11) */
+    CANARY_WRONG_MAJORITY, /* a primary takes several votes in one change (rule 13) */
+    CANARY_NO_REWIND,      /* a member keeps what a forced recovery gave up (rule 14) */
+};
+
+/* What the operator does; the weather is the same in all plans. */
+enum plan {
+    PLAN_FIXED,   /* nothing */
+    PLAN_MEMBERS, /* adds, removes, replaces, moves, promotes and demotes; forces a quorum */
+    PLAN_SITES,   /* builds a standby site, and changes sites by plan and by force */
+    PLAN_COUNT,
 };
 
 struct simulation_options {
     uint64_t seed;
-    unsigned member_count;
+    unsigned member_count; /* founders; an operator has two more machines */
+    enum plan plan;
     int64_t seconds;
     enum canary canary;
     bool verbose;
@@ -48,6 +64,9 @@ struct simulation_result {
     uint64_t commit_count, doubt_count, refused_count, read_count;
     uint64_t crash_count, disk_loss_count, renewal_count, partition_count, leader_count,
         switchover_count;
+    uint64_t change_count, dismissal_count, site_switch_count, recovery_count;
+    uint64_t rewind_count, resync_count; /* told to go back; found no root to go back to */
+    uint64_t lost_count;                 /* acknowledged transfers that recoveries gave up */
 };
 
 void simulation_run(const struct simulation_options *options,

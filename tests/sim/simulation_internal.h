@@ -3,19 +3,26 @@
  *   simulation.c   the run: set up, let it happen, heal, end
  *   bank.c         clients and what they know of their transfers
  *   weather.c      faults
+ *   operator.c     changes of members and sites
+ *   roster.c       the list of members, and machines that fit it
+ *   timelines.c    state hashes, and what a forced recovery may lose
  *   verdict.c      checks at the end
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
 #include "base/macros.h"
+#include "cluster/changes.h"
 #include "tests/lib/sim_client.h"
 #include "tests/sim/simulation.h"
 #include "tests/world/sim_member.h"
 
-#define MEMBERS_MAX 5
+#define SPARE_MACHINES 2
+#define MACHINES_MAX (5 + SPARE_MACHINES)
+#define TIMELINES_MAX 64
 #define CLIENT_COUNT 6
 #define FIRST_CLIENT_HOST 8 /* machines of the clients, behind those of members */
 #define VERDICT_HOST 20
+#define OPERATOR_HOST 21
 #define ACCOUNT_COUNT 24
 #define START_BALANCE 1000
 #define GTID_SIZE 64
@@ -28,8 +35,15 @@ enum transfer_state {
     TRANSFER_COMMITTED, /* acknowledged, or said so by the status function */
 };
 
+/* The last entry that any member of a timeline had applied at some moment. */
+struct stamp {
+    uint64_t timeline, index, term;
+};
+
 struct transfer {
     enum transfer_state state;
+    uint64_t timeline; /* of its node when it began */
+    struct stamp told; /* when its client learned the state */
     int from, to, amount;
     char gtid[GTID_SIZE]; /* "": not known */
 };
@@ -39,21 +53,44 @@ struct truth {
     struct hash128 hash;
 };
 
+/* One timeline. */
+struct branch {
+    struct log_survey report; /* of the forced recovery that began it */
+    struct stamp top;
+    struct truth *truths; /* by position */
+    uint64_t truth_capacity;
+};
+
+/* What is remembered of a machine between two steps, and between its lives. */
+struct machine {
+    bool is_in_service;             /* it is started whenever it is down */
+    char key[INVITATION_TEXT_SIZE]; /* of the invitation that it was set up for */
+    uint16_t port;                  /* its peer port; 0: it was never set up */
+    uint64_t directory_id;          /* 0: its disk is empty */
+    uint64_t timeline;              /* 0 while it is down */
+    uint64_t hashed_index;          /* checked up to here, in this life */
+    uint64_t root_index;
+    bool has_open_change, was_primary;
+    bool survives; /* the split that is under way */
+};
+
 struct simulation {
     struct simulation_options options;
     struct simulation_result *result;
     struct sim_world *world;
     struct rng *rng;
-    struct sim_member members[MEMBERS_MAX];
-    uint64_t hashed[MEMBERS_MAX]; /* checked up to here, in this life */
-    bool was_primary[MEMBERS_MAX];
-    struct sim_member *emptied; /* lost its disk, and has no vote since; one at a time */
-    uint64_t root_index[MEMBERS_MAX];
-    struct truth *truths;
-    uint64_t truth_capacity;
+    unsigned machine_count;
+    struct sim_member members[MACHINES_MAX];
+    struct machine machines[MACHINES_MAX];
+    struct membership roster;
+    struct branch branches[TIMELINES_MAX];
     struct transfer *transfers;
     uint64_t transfer_count, transfer_capacity;
-    bool loaded;                /* the bank is open */
+    bool loaded;   /* the bank is open */
+    bool is_built; /* the operator has prepared what the plan needs */
+    bool operator_is_busy;
+    bool force_is_open;         /* a forced recovery was asked for, and may yet take effect */
+    bool is_split;              /* no link joins survivors and other machines */
     bool under_weather;         /* faults have begun */
     bool healing;               /* no more faults, no more clients */
     int64_t partition_end_ns;   /* of the longest so far */
@@ -78,10 +115,43 @@ enum sim_answer bank_ask_status(struct simulation *simulation, struct sim_client
 bool bank_transfer(struct simulation *simulation, struct sim_client *client);
 
 /* ---- weather.c ---- */
+/* Machines in service that stopped by themselves start again, as systemd would have it. */
+void weather_keep_machines_running(void *simulation);
 void weather_start(struct simulation *simulation);
 void weather_clear(struct simulation *simulation);
 /* After each step: whose power went at a sync? */
 void weather_watch(struct simulation *simulation);
+
+/* Nothing happens to a member that is down. */
+void weather_crash(struct simulation *simulation, struct sim_member *member);
+/* Cuts the machines that survive off from the others; partitions that end leave this cut. */
+void weather_split(struct simulation *simulation);
+void weather_end_split(struct simulation *simulation);
+
+/* ---- operator.c ---- */
+void operator_run(void *simulation); /* a thread, to the end of the run */
+
+/* ---- roster.c ---- */
+void roster_watch(struct simulation *simulation, struct sim_member *member); /* each step */
+/* The member on machine `number`; NULL: none. */
+const struct member *roster_find(const struct simulation *simulation, unsigned number);
+uint64_t roster_timeline(const struct simulation *simulation);
+/* Of the roster's timeline, and free for an errand; or NULL. */
+struct sim_member *roster_primary(struct simulation *simulation);
+bool roster_voters_have_disks(const struct simulation *simulation);
+/* The number, from 1, of a node that is still on its way to what the list says; 0: none. */
+unsigned roster_unsettled(const struct simulation *simulation);
+void roster_lose_disk(struct simulation *simulation,
+                      struct sim_member *member); /* it is down */
+/* Sets machines up, moves and starts them as the list says. */
+void roster_tend(struct simulation *simulation);
+
+/* ---- timelines.c ---- */
+void timelines_watch(struct simulation *simulation, struct sim_member *member); /* each step */
+/* Has a forced recovery reported that what was acknowledged then may be lost? */
+bool timelines_may_lose(const struct simulation *simulation, struct stamp told);
+/* Commits that the recoveries since that timeline kept without knowing their end. */
+uint64_t timelines_uncertain_count(const struct simulation *simulation, uint64_t timeline);
 
 /* ---- verdict.c ---- */
 /* On a thread; sets `*done`. */

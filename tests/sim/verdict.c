@@ -41,15 +41,32 @@ all_gone_home(struct simulation *simulation)
     return simulation->client_count == 0;
 }
 
+/* The operator ends the last operation; then each node becomes what the list says. */
+static bool
+members_settle(struct simulation *simulation)
+{
+    int64_t end_ns = sim_world_now_ns(simulation->world) + 2 * HEAL_NS;
+    while (sim_world_now_ns(simulation->world) < end_ns) {
+        if (!simulation->operator_is_busy && roster_unsettled(simulation) == 0 &&
+            roster_primary(simulation) != NULL) {
+            return true;
+        }
+        sleep_ns(20 * NS_PER_MS);
+    }
+    violate(simulation, "the members do not settle: the operator is %s, node %u is on its way",
+            simulation->operator_is_busy ? "busy" : "idle", roster_unsettled(simulation));
+    return false;
+}
+
 static bool
 at_one_position(const struct simulation *simulation)
 {
-    uint64_t first = sim_member_applied_index(&simulation->members[0]);
-    for (unsigned i = 0; i < simulation->options.member_count; i++) {
+    uint64_t top = simulation->branches[roster_timeline(simulation)].top.index;
+    for (unsigned i = 0; i < simulation->machine_count; i++) {
         const struct sim_member *member = &simulation->members[i];
-        if (member->state != SIM_UP || first == 0 ||
-            sim_member_applied_index(member) != first ||
-            sim_member_hashed_index(member) != first) {
+        if (roster_find(simulation, i) != NULL &&
+            (member->state != SIM_UP || sim_member_applied_index(member) != top ||
+             sim_member_hashed_index(member) != top)) {
             return false;
         }
     }
@@ -66,8 +83,8 @@ converge(struct simulation *simulation)
         }
         sleep_ns(20 * NS_PER_MS);
     }
-    char text[MEMBERS_MAX * 64] = "";
-    for (unsigned i = 0; i < simulation->options.member_count; i++) {
+    char text[MACHINES_MAX * 64] = "";
+    for (unsigned i = 0; i < simulation->machine_count; i++) {
         const struct sim_member *member = &simulation->members[i];
         size_t used = strlen(text);
         snprintf(text + used, sizeof(text) - used, " %s%llu (state of %llu)",
@@ -86,7 +103,7 @@ settle(struct simulation *simulation, struct sim_client *client, uint64_t id)
     const struct transfer *transfer = &simulation->transfers[id];
     int64_t end_ns = sim_world_now_ns(simulation->world) + HEAL_NS;
     while (sim_world_now_ns(simulation->world) < end_ns) {
-        if (client->stream != NULL || sim_client_connect(client, 0, SIM_SQL_PORT)) {
+        if (client->stream != NULL || sim_client_connect(client, client->node, SIM_SQL_PORT)) {
             UNUSED(bank_ask_status(simulation, client, id));
         }
         if (transfer->state != TRANSFER_DOUBT) {
@@ -162,17 +179,28 @@ static void
 compare(struct books *books)
 {
     struct simulation *simulation = books->simulation;
+    uint64_t revived_count = 0;
+    simulation->result->lost_count = 0;
     for (uint64_t id = 0; id < simulation->transfer_count; id++) {
         enum transfer_state state = simulation->transfers[id].state;
+        struct stamp told = simulation->transfers[id].told;
         unsigned seen = books->seen[id];
-        if (seen > 1 || (state == TRANSFER_COMMITTED && seen == 0) ||
-            (state == TRANSFER_REFUSED && seen > 0)) {
-            violate(simulation, "node %u: transfer %llu was %s, and is there %u times",
+        bool is_lost = state == TRANSFER_COMMITTED && seen == 0;
+        /* A later primary of the lost site may have overwritten what the survivor had. */
+        bool is_revived = state == TRANSFER_REFUSED && seen > 0;
+        simulation->result->lost_count += is_lost;
+        revived_count += is_revived;
+        if (seen > 1 || (is_lost && !timelines_may_lose(simulation, told)) ||
+            (is_revived && (timelines_uncertain_count(simulation, told.timeline) == 0 ||
+                            revived_count > timelines_uncertain_count(simulation, 0)))) {
+            violate(simulation,
+                    "node %u: transfer %llu was %s, and is there %u times; its client was told "
+                    "so at position %llu of timeline %llu",
                     books->node + 1, (unsigned long long)id,
                     state == TRANSFER_COMMITTED ? "acknowledged"
                     : state == TRANSFER_REFUSED ? "refused"
                                                 : "in doubt",
-                    seen);
+                    seen, (unsigned long long)told.index, (unsigned long long)told.timeline);
         }
     }
     for (unsigned i = 0; i < ACCOUNT_COUNT; i++) {
@@ -248,17 +276,22 @@ verdict_reach(void *arg)
 {
     struct verdict *verdict = arg;
     struct simulation *simulation = verdict->simulation;
-    unsigned count = simulation->options.member_count;
+    unsigned count = simulation->machine_count;
     struct sim_client client;
     sim_client_init(&client, simulation->world, VERDICT_HOST);
-    bool good = true;
+    bool good = members_settle(simulation);
     for (unsigned i = 0; i < count && good; i++) {
-        sim_client_close(&client);
-        good = works(simulation, &client, i);
+        if (roster_find(simulation, i) != NULL) {
+            sim_client_close(&client);
+            good = works(simulation, &client, i);
+        }
     }
     good = good && all_gone_home(simulation) && settle_doubts(simulation, &client) &&
            converge(simulation);
     for (unsigned i = 0; i < count && good; i++) {
+        if (roster_find(simulation, i) == NULL) {
+            continue;
+        }
         audit(simulation, &client, i);
         struct examination examination = {simulation, &simulation->members[i], false};
         sim_member_run(&simulation->members[i], examine, &examination);

@@ -11,10 +11,16 @@
 #define PARTITION_NS_LEAST (200 * NS_PER_MS)
 #define PARTITION_NS_MOST (3000 * NS_PER_MS)
 
+/* A machine that has heard of its removal is switched on again when it is drawn. */
 static struct sim_member *
 any_member(struct simulation *simulation)
 {
-    return &simulation->members[rng_below(simulation->rng, simulation->options.member_count)];
+    unsigned number = 0;
+    do {
+        number = (unsigned)rng_below(simulation->rng, simulation->machine_count);
+    } while (simulation->machines[number].port == 0);
+    simulation->machines[number].is_in_service = true;
+    return &simulation->members[number];
 }
 
 /* ---- power ---- */
@@ -29,50 +35,47 @@ come_back(void *arg)
 }
 
 static void
-lost_power(struct simulation *simulation, struct sim_member *member)
+forget_life(struct simulation *simulation, const struct sim_member *member)
 {
-    sim_member_power_off(member);
-    simulation->result->crash_count++;
-    simulation->hashed[member->number] = 0;
-    simulation->was_primary[member->number] = false;
-    sim_world_at(simulation->world, draw_ns(simulation, DOWN_NS_MOST), come_back, member);
+    simulation->machines[member->number].hashed_index = 0;
+    simulation->machines[member->number].was_primary = false;
 }
 
-static void
-crash(struct simulation *simulation, struct sim_member *member)
+void
+weather_crash(struct simulation *simulation, struct sim_member *member)
 {
     if (member->state != SIM_DOWN) {
-        lost_power(simulation, member);
+        sim_member_power_off(member);
+        simulation->result->crash_count++;
+        forget_life(simulation, member);
+        sim_world_at(simulation->world, draw_ns(simulation, DOWN_NS_MOST), come_back, member);
     }
 }
 
 static void
 crash_all(struct simulation *simulation)
 {
-    for (unsigned i = 0; i < simulation->options.member_count; i++) {
-        crash(simulation, &simulation->members[i]);
+    for (unsigned i = 0; i < simulation->machine_count; i++) {
+        weather_crash(simulation, &simulation->members[i]);
     }
 }
 
 /* A node goes down and comes back with an empty data directory, alone or with all others: then
- * the copies that are left decide. One at a time, for each commit is sure of two copies only.
- * */
+ * the copies that are left decide. One disk at a time, and only with three voters or more, for
+ * each commit is sure of two copies only. */
 static void
 lose_disk(struct simulation *simulation, struct sim_member *member)
 {
-    if (simulation->emptied != NULL && !sim_member_is_voter(simulation->emptied)) {
+    if (simulation->operator_is_busy || roster_unsettled(simulation) != 0 ||
+        members_voter_count(&simulation->roster.members) < 3) {
         return;
     }
-    crash(simulation, member);
+    weather_crash(simulation, member);
     if (chance(simulation, 2)) {
         crash_all(simulation);
     }
-    if (member->state == SIM_DOWN) {
-        sim_member_lose_disk(member);
-        simulation->emptied = member;
-        simulation->root_index[member->number] = 0;
-        simulation->result->disk_loss_count++;
-    }
+    roster_lose_disk(simulation, member);
+    simulation->result->disk_loss_count++;
 }
 
 /* A checkpoint has just ended: right behind it a root meets a log that may lack its end. */
@@ -80,26 +83,67 @@ static bool
 root_is_new(struct simulation *simulation, const struct sim_member *member)
 {
     uint64_t index = sim_member_root_index(member);
-    bool is_new = index > simulation->root_index[member->number];
-    simulation->root_index[member->number] = index;
+    bool is_new = index > simulation->machines[member->number].root_index;
+    simulation->machines[member->number].root_index = index;
     return is_new;
 }
 
 static void restart(struct simulation *simulation, struct sim_member *member);
+static void isolate(struct simulation *simulation, unsigned lonely);
+
+/* A list of members that is logged and not agreed is open for milliseconds; faults at random
+ * times would seldom meet one. */
+static void
+strike_at_open_change(struct simulation *simulation, struct sim_member *member)
+{
+    if (member->node == NULL || simulation->machines[member->number].has_open_change ||
+        !sim_member_has_open_change(member) || simulation->healing ||
+        !simulation->under_weather ||
+        !chance(simulation, sim_member_is_primary(member) ? 12 : 40)) {
+        return;
+    }
+    if (chance(simulation, 2)) {
+        weather_crash(simulation, member);
+    } else {
+        isolate(simulation, member->number);
+    }
+}
+
+/* The node has asked for it. */
+static void
+let_stop(struct simulation *simulation, struct sim_member *member)
+{
+    struct simulation_result *result = simulation->result;
+    if (sim_member_is_dismissed(member)) {
+        simulation->machines[member->number].is_in_service = false;
+        result->dismissal_count++;
+    } else if (sim_member_must_rewind(member)) {
+        result->rewind_count++;
+        if (!simulation->healing && chance(simulation, 2)) { /* in the middle of the rewind */
+            sim_world_power_off_at_sync(simulation->world, member->number,
+                                        1 + rng_below(simulation->rng, 30));
+        }
+    } else {
+        result->renewal_count++;
+    }
+    restart(simulation, member);
+}
 
 void
 weather_watch(struct simulation *simulation)
 {
-    for (unsigned i = 0; i < simulation->options.member_count; i++) {
+    for (unsigned i = 0; i < simulation->machine_count; i++) {
         struct sim_member *member = &simulation->members[i];
         if (member->state != SIM_DOWN && sim_world_is_off(simulation->world, i)) {
-            lost_power(simulation, member);
-        } else if (sim_member_is_renewed(member) && member->state == SIM_UP && !member->busy) {
-            simulation->result->renewal_count++;
-            restart(simulation, member); /* and the restarter starts it again */
+            weather_crash(simulation, member);
+        } else if ((sim_member_is_renewed(member) || sim_member_is_dismissed(member)) &&
+                   member->state == SIM_UP && !member->busy) {
+            let_stop(simulation, member);
         } else if (root_is_new(simulation, member) && !simulation->healing &&
                    simulation->under_weather && chance(simulation, ROOT_CRASH_ONE_IN)) {
-            lost_power(simulation, member);
+            weather_crash(simulation, member);
+        } else {
+            strike_at_open_change(simulation, member);
         }
     }
 }
@@ -108,8 +152,7 @@ static void
 restart(struct simulation *simulation, struct sim_member *member)
 {
     if (member->state == SIM_UP && !member->busy) {
-        simulation->hashed[member->number] = 0;
-        simulation->was_primary[member->number] = false;
+        forget_life(simulation, member);
         sim_member_stop(member);
     }
 }
@@ -117,12 +160,39 @@ restart(struct simulation *simulation, struct sim_member *member)
 /* ---- links ---- */
 
 static void
+set_link(struct simulation *simulation, unsigned a, unsigned b, bool is_cut)
+{
+    bool is_split = simulation->is_split && MAX(a, b) < simulation->machine_count &&
+                    simulation->machines[a].survives != simulation->machines[b].survives;
+    sim_world_cut(simulation->world, a, b, is_cut || is_split);
+}
+
+static void
 heal_links(struct simulation *simulation)
 {
     for (unsigned a = 0; a < FIRST_CLIENT_HOST + CLIENT_COUNT; a++) {
         for (unsigned b = 0; b < a; b++) {
-            sim_world_cut(simulation->world, a, b, false);
+            set_link(simulation, a, b, false);
         }
+    }
+}
+
+void
+weather_split(struct simulation *simulation)
+{
+    simulation->is_split = true;
+    heal_links(simulation);
+}
+
+void
+weather_end_split(struct simulation *simulation)
+{
+    if (simulation->is_split) {
+        simulation->is_split = false;
+        heal_links(simulation);
+    }
+    for (unsigned i = 0; i < simulation->machine_count; i++) {
+        simulation->machines[i].survives = false;
     }
 }
 
@@ -136,16 +206,14 @@ partition_over(void *arg)
     }
 }
 
-/* One member alone, or any links at all. */
+/* One member alone, and any other links at all. */
 static void
-partition(struct simulation *simulation)
+isolate(struct simulation *simulation, unsigned lonely)
 {
-    unsigned count = simulation->options.member_count;
-    unsigned lonely = (unsigned)rng_below(simulation->rng, count);
+    unsigned count = simulation->machine_count;
     for (unsigned a = 0; a < count; a++) {
         for (unsigned b = 0; b < a; b++) {
-            sim_world_cut(simulation->world, a, b,
-                          a == lonely || b == lonely || chance(simulation, 8));
+            set_link(simulation, a, b, a == lonely || b == lonely || chance(simulation, 8));
         }
     }
     if (chance(simulation, 3)) { /* from clients, too */
@@ -165,7 +233,7 @@ reset_some(struct simulation *simulation, struct sim_member *member)
 {
     unsigned other =
         chance(simulation, 2)
-            ? (unsigned)rng_below(simulation->rng, simulation->options.member_count)
+            ? (unsigned)rng_below(simulation->rng, simulation->machine_count)
             : FIRST_CLIENT_HOST + (unsigned)rng_below(simulation->rng, CLIENT_COUNT);
     if (other != member->number) {
         sim_world_reset_connections(simulation->world, member->number, other);
@@ -198,9 +266,9 @@ hand_over(void *arg)
 static void
 switch_over(struct simulation *simulation)
 {
-    for (unsigned i = 0; i < simulation->options.member_count; i++) {
+    for (unsigned i = 0; i < simulation->machine_count; i++) {
         struct sim_member *member = &simulation->members[i];
-        unsigned to = (unsigned)rng_below(simulation->rng, simulation->options.member_count);
+        unsigned to = (unsigned)rng_below(simulation->rng, simulation->machine_count);
         if (member->state == SIM_UP && !member->busy && sim_member_is_primary(member) &&
             to != i) {
             struct handover *handover = calloc(1, sizeof(*handover));
@@ -236,7 +304,7 @@ one_fault(struct simulation *simulation)
     struct sim_member *member = any_member(simulation);
     switch (rng_below(simulation->rng, 11)) {
     case 0:
-        crash(simulation, member);
+        weather_crash(simulation, member);
         break;
     case 1:
     case 2: /* in the middle of something */
@@ -244,7 +312,7 @@ one_fault(struct simulation *simulation)
                                     1 + rng_below(simulation->rng, 30));
         break;
     case 3:
-        partition(simulation);
+        isolate(simulation, member->number);
         break;
     case 4:
         member->faults.chance[FAULT_MESSAGE_DROPPED] = rng_double(simulation->rng) * 0.2;
@@ -289,7 +357,7 @@ sure_crash(void *arg)
 {
     struct simulation *simulation = arg;
     if (!simulation->healing && simulation->result->crash_count == 0) {
-        crash(simulation, any_member(simulation));
+        weather_crash(simulation, any_member(simulation));
     }
 }
 
@@ -298,22 +366,21 @@ sure_partition(void *arg)
 {
     struct simulation *simulation = arg;
     if (!simulation->healing && simulation->result->partition_count == 0) {
-        partition(simulation);
+        isolate(simulation, any_member(simulation)->number);
     }
 }
 
-/* A member that stopped by itself starts again, as systemd would have it. */
-static void
-restarter(void *arg)
+void
+weather_keep_machines_running(void *arg)
 {
     struct simulation *simulation = arg;
-    for (unsigned i = 0; i < simulation->options.member_count; i++) {
-        if (simulation->members[i].state == SIM_DOWN &&
+    for (unsigned i = 0; i < simulation->machine_count; i++) {
+        if (simulation->members[i].state == SIM_DOWN && simulation->machines[i].is_in_service &&
             !sim_world_is_off(simulation->world, i)) {
             sim_member_start(&simulation->members[i]);
         }
     }
-    sim_world_at(simulation->world, 300 * NS_PER_MS, restarter, simulation);
+    sim_world_at(simulation->world, 300 * NS_PER_MS, weather_keep_machines_running, simulation);
 }
 
 void
@@ -321,7 +388,6 @@ weather_start(struct simulation *simulation)
 {
     simulation->under_weather = true;
     int64_t whole_ns = simulation->options.seconds * NS_PER_S;
-    sim_world_at(simulation->world, 300 * NS_PER_MS, restarter, simulation);
     sim_world_at(simulation->world, draw_ns(simulation, NS_PER_S), fault_turn, simulation);
     sim_world_at(simulation->world, whole_ns / 2, sure_crash, simulation);
     sim_world_at(simulation->world, whole_ns / 4, sure_partition, simulation);
@@ -331,13 +397,15 @@ void
 weather_clear(struct simulation *simulation)
 {
     heal_links(simulation);
-    for (unsigned i = 0; i < simulation->options.member_count; i++) {
+    for (unsigned i = 0; i < simulation->machine_count; i++) {
         struct sim_member *member = &simulation->members[i];
         member->faults.chance[FAULT_MESSAGE_DROPPED] = 0;
         member->faults.chance[FAULT_APPLY_SLOW] = 0;
         member->faults.chance[FAULT_LOG_SYNC_SLOW] = 0;
         sim_world_disk_delay(simulation->world, i, NS_PER_MS);
         sim_world_power_off_at_sync(simulation->world, i, 0);
-        come_back(member);
+        if (simulation->machines[i].is_in_service) {
+            come_back(member);
+        }
     }
 }
