@@ -94,13 +94,16 @@ choose_survivor(const struct cluster_state *state, const struct peer_replies *re
             continue;
         }
         bool in_site = strcmp(member_site(member), plan->site) == 0;
-        reached_voters += member->voter;
+        /* After a rewind, the list may still name this node's former directory. */
+        uint64_t id = state->members[i].self ? state->id : member->id;
+        reached_voters += member->voter && member->id == id;
         has_primary |= log.leader_id != 0;
         site_is_reached |= in_site || plan->site[0] == '\0';
         told_index = MAX(told_index, log.told_index);
         heard_us = MAX(heard_us, log.primary_heard_us);
         if (is_better(&log, &plan->log, plan->site[0] != '\0' ? in_site : member->voter)) {
             plan->survivor = *member;
+            plan->survivor.id = id;
             plan->log = log;
         }
     }

@@ -29,6 +29,11 @@ run_on(struct sim_member *member, struct sim_errand *errand)
     while (!sim_errand_is_over(errand)) {
         sleep_ns(POLL_NS);
     }
+    if (member->options.verbose) {
+        fprintf(stderr, "operator: errand %d on n%u at %lld ms: %s\n", (int)errand->kind,
+                member->number + 1, (long long)(sim_world_now_ns(member->world) / NS_PER_MS),
+                errand->status == STATUS_OK ? "done" : errand->diag.message);
+    }
     return errand->status == STATUS_OK;
 }
 

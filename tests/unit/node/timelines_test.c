@@ -196,6 +196,23 @@ old_site__two_recoveries_later__keeps_its_data_and_says_why(void **state)
     assert_non_null(strstr(member->diag.hint, "resync n1"));
 }
 
+/* The standby site is lost too, before it has admitted the rewound directory: the only list
+ * that n1 has names its former Raft id. */
+static void
+force__on_a_directory_that_is_not_listed_yet__takes_over(void **state)
+{
+    UNUSED(state);
+    struct operated *cluster = diverge();
+    struct sim_errand errand = {.kind = SIM_PLAN, .site = FOUNDERS_SITE};
+    sim_member_power_off(&cluster->members[STANDBY]);
+    operated_restart(cluster, MAIN);
+    OPERATED_WAIT(cluster, cluster->members[MAIN].state == SIM_UP);
+    assert_int_equal(operated_errand(cluster, MAIN, &errand), STATUS_OK);
+    errand.kind = SIM_FORCE;
+    assert_int_equal(operated_errand(cluster, MAIN, &errand), STATUS_OK);
+    assert_int_equal(operated_sql(cluster, MAIN, "SELECT sum(n) FROM t"), 1);
+}
+
 /* A cluster of one site keeps no old roots. */
 static void
 old_majority__no_root_before_the_fork__lists_its_commits_and_stays_down(void **state)
@@ -251,6 +268,7 @@ main(void)
         cmocka_unit_test(old_site__two_recoveries_later__keeps_its_data_and_says_why),
         cmocka_unit_test(
             old_majority__no_root_before_the_fork__lists_its_commits_and_stays_down),
+        cmocka_unit_test(force__on_a_directory_that_is_not_listed_yet__takes_over),
         cmocka_unit_test(new_directory__after_many_recoveries__hears_the_primary),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
