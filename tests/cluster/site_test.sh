@@ -48,7 +48,7 @@ for name in n1 n2 n3; do
     equal "lost commits of $name" 3 "$(wc -l <"$DIR/$name/data/lost-commits.1")"
     ! grep -q "took the place of" "$DIR/$name/logs/rustydb.log" || fail "$name came back by a full copy"
 done
-cluster history | grep -q "forced recovery.*lost commits" || fail "history: $(cluster history)"
+cluster history | grep "forced recovery.*lost commits" >/dev/null || fail "history: $(cluster history)"
 
 say "the old site is only cut off, and goes on beside the promoted one"
 for name in n1 n2 n3; do cluster local pause $name; done
