@@ -133,11 +133,6 @@ bind__table(struct binder *b, const struct ast_relation *relation,
     }
     enum status status = catalog_get_table(b->cx, relation->schema, relation->name, table_out);
     if (status != STATUS_OK) {
-        if (relation->schema == NULL && strcmp(relation->name, "v") == 0) {
-            diag_hint(b->cx->diag,
-                      "The shell may have expanded v$name before it came here: quote it with "
-                      "single quotes, or use the name v_name.");
-        }
         return bind__fail_at(b, relation->position, status);
     }
     if ((*table_out)->kind == RELATION_COMPOSITE) {

@@ -362,9 +362,9 @@ report_missing(struct sql_context *cx, const char *schema, const char *name)
     diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_TABLE,
               "relation \"%s\" does not exist", name);
     if (strcmp(name, "v") == 0) {
-        diag_hint(cx->diag,
-                  "The shell probably expanded \"v$name\" to \"v\": put the statement "
-                  "in single quotes, or write v_name.");
+        diag_detail(cx->diag, "A shell turns v$name into v inside double quotes.");
+        diag_hint(cx->diag, "Write v_name or v\\$name, or run "
+                            "\". /etc/profile.d/rustydb.sh\" in that shell first.");
     }
     return STATUS_NOT_FOUND;
 }

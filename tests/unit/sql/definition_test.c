@@ -60,8 +60,10 @@ definitions__good_and_bad__answered_as_in_postgresql(void **state)
         {"SELECT count(*) FROM pg_constraint WHERE conrelid >= 16384",
          "[count]\n0\nSELECT 1\n"},
         {"SELECT * FROM v",
-         "ERROR 42P01: relation \"v\" does not exist\nHINT: The shell probably expanded "
-         "\"v$name\" to \"v\": put the statement in single quotes, or write v_name.\n"},
+         "ERROR 42P01: relation \"v\" does not exist\n"
+         "DETAIL: A shell turns v$name into v inside double quotes.\n"
+         "HINT: Write v_name or v\\$name, or run \". /etc/profile.d/rustydb.sh\" in that shell "
+         "first.\n"},
         {"SELECT * FROM v_nodes", "[node_name|weight]\nn1|7\nSELECT 1\n"},
         {"SELECT weight FROM \"v$nodes\" WHERE node_name = 'n1'", "[weight]\n7\nSELECT 1\n"},
     };
