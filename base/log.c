@@ -4,7 +4,10 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/socket.h>
 #include <unistd.h>
+
+#define LINE_BYTES_MAX 2048
 
 void
 logger_init(struct logger *logger, struct clock *clock, const char *node, int fd)
@@ -32,6 +35,22 @@ write_line(struct logger *logger, int fd, const char *line, size_t size)
     }
 }
 
+/* systemd's journal takes a syslog priority before each line, and keeps the time itself.
+ * A journal that is behind loses the line: the cluster loop logs, too, and must not wait. */
+static void
+send_to_journal(struct logger *logger, enum log_level level, const char *line, size_t size)
+{
+    static const char *const priorities[] = {"<7>", "<6>", "<4>", "<3>"};
+    char entry[LINE_BYTES_MAX];
+    const char *after_time = strchr(line, ' ') + 1;
+    int entry_size = snprintf(entry, sizeof(entry), "%s%.*s", priorities[level],
+                              (int)(line + size - after_time), after_time);
+    if (send(logger->second_fd, entry, (size_t)entry_size, MSG_DONTWAIT | MSG_NOSIGNAL) !=
+        entry_size) {
+        logger->dropped_count++;
+    }
+}
+
 void
 log_write(struct logger *logger, enum log_level level, const char *area, const char *format,
           ...)
@@ -40,7 +59,7 @@ log_write(struct logger *logger, enum log_level level, const char *area, const c
     if (logger == NULL || level < logger->level) {
         return;
     }
-    char line[2048];
+    char line[LINE_BYTES_MAX];
     size_t used = (size_t)snprintf(line, sizeof(line),
                                    "%s %s %s %s: ", clock_wall_text(logger->clock).text,
                                    names[level], logger->node, area);
@@ -52,6 +71,8 @@ log_write(struct logger *logger, enum log_level level, const char *area, const c
     line[used++] = '\n';
     mutex_lock(&logger->mu);
     write_line(logger, logger->fd, line, used);
-    write_line(logger, logger->second_fd, line, used);
+    if (logger->second_fd >= 0) {
+        send_to_journal(logger, level, line, used);
+    }
     mutex_unlock(&logger->mu);
 }

@@ -128,15 +128,7 @@ open_log(struct node *node, struct diag *diag)
                     node->world->log_fd);
         return STATUS_OK;
     }
-    node->log_fd = log_file_open(node, LOG_NAME);
-    node->slow_fd = log_file_open(node, SLOW_LOG_NAME);
-    if (node->log_fd < 0 || node->slow_fd < 0) {
-        return diag_errno(diag, errno, "open \"%s/%s\"", node->settings.paths_logs_dir,
-                          node->log_fd < 0 ? LOG_NAME : SLOW_LOG_NAME);
-    }
-    logger_deinit(&node->log);
-    logger_init(&node->log, node->env.clock, node->settings.instance_name, node->log_fd);
-    return STATUS_OK;
+    return log_files_open(node, diag);
 }
 
 /* The directory itself: a file made for the lock is taken for a left-over and removed, and a
@@ -401,7 +393,7 @@ node_init(struct node *node, const struct node_world *world)
     node->world = world;
     node->env = world != NULL ? *world->env : env_of_machine();
     node->env.log = &node->log;
-    node->log_fd = node->slow_fd = -1;
+    log_files_init(&node->logs);
     node->started_ns = clock_monotonic_ns(node->env.clock);
     arena_init(&node->arena);
     logger_init(&node->log, node->env.clock, "", STDERR_FILENO);
@@ -506,10 +498,7 @@ node_free(struct node *node)
         log_info(&node->log, "node", "stopped");
     }
     logger_deinit(&node->log);
-    if (node->log_fd >= 0) {
-        close(node->log_fd);
-    }
-    slow_log_close(node);
+    log_files_deinit(&node->logs);
     cond_deinit(&node->stop_cond);
     mutex_deinit(&node->stop_mu);
     mutex_deinit(&node->lead_mu);

@@ -14,6 +14,7 @@
 #include "node/hold.h"
 #include "node/integrity/integrity.h"
 #include "node/lane.h"
+#include "node/log_files.h"
 #include "node/node.h"
 #include "node/overrides.h"
 #include "node/settings.h"
@@ -64,8 +65,8 @@ struct node {
     const struct node_world *world; /* while it is opened; NULL: the machine's */
     struct env env;
     struct logger log;
+    struct log_files logs;
     struct audit *audit;        /* NULL: off */
-    int log_fd, slow_fd;        /* -1: none */
     struct vfs_file *data_lock; /* the data directory */
     struct cluster_identity identity;
     struct cluster *cluster;
@@ -206,14 +207,7 @@ MUST_CHECK enum status switchover_run(struct node *node,
  * without trouble of its own. A few seconds at most; what fails is logged. */
 void switchover_away(struct node *node, const char *reason);
 
-/* ---- reload.c ---- */
-#define LOG_NAME "rustydb.log"
-#define SLOW_LOG_NAME "slow-query.log"
-/* For appending, below logs_dir; -1 and errno. */
-int log_file_open(struct node *node, const char *name);
-
 /* ---- slow_log.c ---- */
-void slow_log_close(struct node *node);
 void slow_log_write(void *host_arg, const struct slow_statement *slow);
 
 /* ---- descriptors.c ---- */

@@ -4,32 +4,6 @@
 #include "node/data_key.h"
 #include "node/node_internal.h"
 
-#include <errno.h>
-#include <fcntl.h>
-#include <stdio.h>
-#include <unistd.h>
-
-int
-log_file_open(struct node *node, const char *name)
-{
-    char path[4096];
-    snprintf(path, sizeof(path), "%s/%s", node->settings.paths_logs_dir, name);
-    return open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
-}
-
-/* The descriptor keeps its number, so that threads go on writing meanwhile. */
-static void
-open_again(struct node *node, const char *name, int fd)
-{
-    int fresh = log_file_open(node, name);
-    if (fresh < 0 || dup3(fresh, fd, O_CLOEXEC) < 0) {
-        log_warning(&node->log, "node", "%s cannot be opened again: %s", name, strerror(errno));
-    }
-    if (fresh >= 0) {
-        close(fresh);
-    }
-}
-
 static void
 note_stays(void *arg, const char *section, const char *key)
 {
@@ -45,8 +19,7 @@ node_reload(struct node *node)
     struct settings fresh;
     struct arena arena;
     STATUS_IGNORED(vfs_make_dir(node->env.vfs, node->settings.paths_logs_dir, NULL));
-    open_again(node, LOG_NAME, node->log_fd);
-    open_again(node, SLOW_LOG_NAME, node->slow_fd);
+    log_files_reopen(node);
     certificate_reload(node);
     audit_reopen(node->audit);
     data_key_rewrap(&node->env, &node->settings);

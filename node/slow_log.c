@@ -8,14 +8,6 @@
 
 #define TEXT_BYTES_MAX 4096U /* of a statement */
 
-void
-slow_log_close(struct node *node)
-{
-    if (node->slow_fd >= 0) {
-        close(node->slow_fd);
-    }
-}
-
 /* On one line, whatever the statement holds. */
 static void
 append_text(struct buf *line, const char *text)
@@ -34,7 +26,8 @@ void
 slow_log_write(void *host_arg, const struct slow_statement *slow)
 {
     struct node *node = host_arg;
-    if (node->slow_fd < 0) {
+    int fd = node->logs.fds[LOG_FILE_SLOW];
+    if (fd < 0) {
         return;
     }
     char head[512];
@@ -49,7 +42,7 @@ slow_log_write(void *host_arg, const struct slow_statement *slow)
     append_text(&line, slow->text);
     buf_u8(&line, '\n');
     /* What a full disk does not take is lost: the statement is not to suffer for it. */
-    ssize_t wrote = write(node->slow_fd, line.data, line.size);
+    ssize_t wrote = write(fd, line.data, line.size);
     UNUSED(wrote);
     buf_deinit(&line);
 }

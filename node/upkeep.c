@@ -266,6 +266,7 @@ watch_run(void *arg)
         relayed_look(node, &silent);
         give_memory_back(node, &kept);
         certificate_watch(node);
+        log_files_rotate(node);
     }
 }
 
