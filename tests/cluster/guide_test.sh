@@ -1,32 +1,33 @@
 #!/usr/bin/env bash
 # guide_test.sh: what the maintenance guide prints about switchover and verification works as
-# printed (tests/guide), on a cluster with the guide's node names; v$name is spelled v_name, for a
-# shell takes the $ for its own.
+# printed (tests/guide), on a cluster with the guide's node names; and the shell trap, with and without the profile snippet.
 source "$(dirname "$0")/lib.sh"
+source "$(dirname "$0")/guide_lib.sh"
 export PATH=$BIN:$PATH
 P=${PORT:-$(free_base)} || fail "no free ports"
 PORT=$P up 3 --names primary,standby-1,standby-2 --rest-port $((P + 1000))
 export RUSTYDB_DIR=$DIR
 
-# The blocks as they are, with v_ for v$: each must be shell that succeeds.
-block() { sed 's/v\$\([a-z]\)/v_\1/g' "$ROOT/tests/guide/$1"; }
-run_block() { block "$1" | bash -e >"$WORK/block.out" 2>&1 || { cat "$WORK/block.out" >&2; fail "block $1"; }; }
-
 # The guide does not say a port: the programs take the local cluster's nodes from RUSTYDB_DIR.
-query=$(block 46-rolling-upgrade-standby.sh | grep '^rusty-db-cli')
-[ -n "$query" ] || fail "block 46 has no query"
-bash -c "$query" >"$WORK/46.out" 2>&1 || { cat "$WORK/46.out" >&2; fail "block 46"; }
-for name in standby-1 standby-2; do
-    grep -q "$name" "$WORK/46.out" || { cat "$WORK/46.out" >&2; fail "block 46 does not show $name"; }
-done
-
-run_block 47-rolling-switchover.sh
+run_block 47
 wait_for 10 primary_is standby-1
+run_block 49
+block_shows 'node_name.*version.*status' primary standby-1 standby-2 healthy
 
-run_block 49-rolling-verify-all-nodes.sh
-for word in node_name version status primary standby-1 standby-2 healthy; do
-    grep -q "$word" "$WORK/block.out" || { cat "$WORK/block.out" >&2; fail "block 49 does not show $word"; }
+# Without the snippet the shell eats the view's name. The error says so, and its advice works.
+! bash "$ROOT"/tests/guide/49-*.sh >"$WORK/block.out" 2>&1 || fail "block 49 without the snippet"
+block_shows 'A shell turns v\$name into v' 'HINT: +Write v_name or v\\\$name'
+rusty-db-cli -c "SELECT 1 FROM v_cluster_nodes, v\$replication_lag" >/dev/null || fail "the hint's spellings"
+
+# With the snippet all twelve calls of the guide arrive whole in a script, and every view does at the prompt.
+for shell in bash dash; do
+    got=$(grep -oh 'v\$[a-z_]*' "$ROOT"/tests/guide/*.sh | sed 's/.*/echo "&"/' | (. "$WORK/profile.sh" && $shell -u))
+    equal "calls in $shell" 12 "$(grep -c '^v\$.' <<<"$got")"
 done
+for view in $(grep -o '"v\$[a-z_]*"' "$ROOT/node/views/views.def"); do
+    equal "$view" "${view//\"/}" "$(dash -uc ". $WORK/profile.sh; echo $view")"
+done
+equal "a variable of the user's" mine "$(cluster_nodes=mine dash -c ". $WORK/profile.sh; echo \$cluster_nodes")"
 
 # --host takes a node's name, and reaches that node.
 for name in primary standby-1 standby-2; do

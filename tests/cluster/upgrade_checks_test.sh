@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # upgrade_checks_test.sh: what upgrade, finalize and switchover refuse, each with its reason and with nothing changed. On
-# the way the guide's manual upgrade (blocks 46 to 49) runs, with a stand-in for systemctl.
+# the way the guide's manual upgrade (blocks 46 to 49) runs byte for byte.
 source "$(dirname "$0")/upgrade_lib.sh"
+source "$(dirname "$0")/guide_lib.sh"
 CLUSTER=$BIN/rusty-db-cluster
 up_installed 3 --names primary,standby-1,standby-2
 primary_is primary || cluster switchover --from "$(primary_name)" --to primary >/dev/null || fail "switchover"
@@ -37,30 +38,23 @@ equal "the plan" "restart standby-1,restart standby-2,switchover from,restart pr
 wait_for 30 versions_are "0.6.0 0.6.0 1"
 ! ls "$DIR"/*/current 2>/dev/null || fail "a refusal has left a link"
 
-# ---- the guide's way; v$name is spelled v_name, because a shell takes the $ for its own ----
+# ---- the guide's way ----
 
-sudo() { # systemctl stop|start rustydb, on the machine of $NODE
-    if [ "$2" = stop ]; then cluster local stop "$NODE"; else start_as "$NODE" current && wait_for 60 answers "$(port_of "$NODE")"; fi
-}
-install_new_version() { ln -sfn 0.6.1 "$OPT/current"; }
-run_block() {
-    local text
-    text=$(sed 's/v\$\([a-z]\)/v_\1/g; s/^# Install new version$/install_new_version/' "$ROOT"/tests/guide/"$1"-*.sh)
-    (trap - EXIT; set -e; PATH=$BIN:$PATH; eval "$text") >"$WORK/block.out" 2>&1
-    # shellcheck disable=SC2181 # in a condition, set -e would not count
-    [ $? = 0 ] || { cat "$WORK/block.out" >&2; fail "block $1"; }
-}
-NODE=standby-1 run_block 46
+export AFTER_STOP="ln -sfn 0.6.1 $OPT/current" # "Install new version"
+MACHINE=$(machine_of standby-1 "$OPT") run_block 46
+block_shows standby-1 'standby-2.*streaming'
+wait_for 60 all_healthy
 run_block 47
 wait_for 30 primary_is standby-1
 must "$P" "INSERT INTO kept VALUES (43)"
 refused 'node "(primary|standby-2)" runs 0.6.0, and the primary 0.6.1.*upgrade --to 0.6.1' "$CLUSTER" finalize
 refused 'older version than the primary.*--from standby-1 --to standby-2 --allow-older' "$CLUSTER" switchover --from standby-1 --to standby-2
 cluster switchover --from standby-1 --to standby-2 --allow-older --dry-run >/dev/null || fail "--allow-older"
-NODE=primary run_block 48
-wait_for 30 all_healthy
+MACHINE=$(machine_of primary "$OPT") run_block 48
+wait_for 60 all_healthy
 run_block 49
 equal "nodes that run 0.6.1" 2 "$(grep -c '0\.6\.1.*healthy' "$WORK/block.out")"
+equal "routine lines with the word error" "" "$(grep -i error "$DIR"/*/logs/rustydb.log)"
 
 # One step at a time. An open transaction keeps standby-2 in its step; the transaction may end.
 open_session 1 "$(port_of standby-2)"
