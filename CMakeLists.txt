@@ -30,6 +30,7 @@ pkg_check_modules(CRYPTO REQUIRED IMPORTED_TARGET libcrypto)
 pkg_check_modules(SSL REQUIRED IMPORTED_TARGET openssl>=3)
 pkg_check_modules(SYSTEMD REQUIRED IMPORTED_TARGET libsystemd)
 pkg_check_modules(LIBPQ REQUIRED IMPORTED_TARGET libpq)
+pkg_check_modules(EDIT REQUIRED IMPORTED_TARGET libedit)
 pkg_check_modules(CMOCKA IMPORTED_TARGET cmocka)
 find_program(PROTOC_C protoc-c REQUIRED)
 
@@ -106,11 +107,12 @@ layer(node SUBFOLDERS auth backup client integrity operate rest router views LIN
       PkgConfig::GNUTLS PkgConfig::SYSTEMD MAIN main.c upgrade_main.c)
 layer(cli LINK rustydb_proto PkgConfig::LIBPQ PkgConfig::JANSSON MAIN
       cli_main.c cluster_main.c)
+layer(cli/console LINK rustydb_cli PkgConfig::EDIT)
 layer(backup LINK rustydb_node rustydb_cli MAIN backup_main.c export_main.c restore_main.c)
 
 program(rusty-db-server node/main.c rustydb_node)
 program(rusty-db-upgrade node/upgrade_main.c rustydb_node)
-program(rusty-db-cli cli/cli_main.c rustydb_cli)
+program(rusty-db-cli cli/cli_main.c rustydb_cli_console)
 program(rusty-db-cluster cli/cluster_main.c rustydb_cli)
 program(rusty-db-backup backup/backup_main.c rustydb_backup)
 program(rusty-db-restore backup/restore_main.c rustydb_backup)

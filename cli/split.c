@@ -3,7 +3,6 @@
 
 #include <ctype.h>
 #include <stdbool.h>
-#include <stdlib.h>
 #include <string.h>
 
 /* Past a quoted text that starts at `at`; '' inside is one quote, \' counts in E'..'. */
@@ -23,6 +22,7 @@ skip_quoted(const char *at, bool escapes)
     return at;
 }
 
+/* NULL if the comment does not end. */
 static const char *
 skip_block_comment(const char *at)
 {
@@ -38,7 +38,7 @@ skip_block_comment(const char *at)
             at++;
         }
     } while (depth > 0 && *at != '\0');
-    return at;
+    return depth == 0 ? at : NULL;
 }
 
 /* Past $tag$ .. $tag$ at `at`; `at` + 1 when it is no dollar quote. */
@@ -81,59 +81,30 @@ skip_one(const char *at, const char *start)
         return at + strcspn(at, "\n");
     }
     if (strncmp(at, "/*", 2) == 0) {
-        return skip_block_comment(at);
+        const char *after = skip_block_comment(at);
+        return after != NULL ? after : at + strlen(at);
     }
     return *at == '$' && !after_word ? skip_dollar_quote(at) : at + 1;
 }
 
-/* Past white space and comments. */
-static const char *
-skip_blanks(const char *text)
+const char *
+split_skip_blanks(const char *text)
 {
-    while (*text != '\0') {
-        if (isspace((unsigned char)*text)) {
-            text++;
-        } else if (strncmp(text, "--", 2) == 0) {
-            text += strcspn(text, "\n");
-        } else if (strncmp(text, "/*", 2) == 0) {
-            text = skip_block_comment(text);
-        } else {
-            break;
-        }
+    for (const char *after = text; after != NULL;) {
+        text = after + strspn(after, " \t\n\r\f\v");
+        after = strncmp(text, "--", 2) == 0   ? text + strcspn(text, "\n")
+                : strncmp(text, "/*", 2) == 0 ? skip_block_comment(text)
+                                              : NULL;
     }
     return text;
 }
 
-/* pg_dump wraps its output in two commands that keep psql from running backslash commands. This
- * program has none, so they need nothing. Returns `at`, or the end of such a line if only
- * comments come before it. */
-static const char *
-skip_restrict_line(const char *at)
+const char *
+split_statement_end(const char *start)
 {
-    for (const char *first = skip_blanks(at);
-         strncmp(first, "\\restrict ", 10) == 0 || strncmp(first, "\\unrestrict ", 12) == 0;
-         first = skip_blanks(at)) {
-        at = first + strcspn(first, "\n");
+    const char *at = start;
+    for (int depth = 0; *at != '\0' && !(*at == ';' && depth <= 0); at = skip_one(at, start)) {
+        depth += (*at == '(') - (*at == ')');
     }
     return at;
-}
-
-char *
-next_statement(struct statement_reader *reader)
-{
-    while (*reader->next != '\0') {
-        const char *start = skip_restrict_line(reader->next), *at = start;
-        int depth = 0;
-        while (*at != '\0' && !(*at == ';' && depth <= 0)) {
-            depth += (*at == '(') - (*at == ')');
-            at = skip_one(at, start);
-        }
-        reader->next = *at == ';' ? at + 1 : at;
-        char *statement = strndup(start, (size_t)(at - start));
-        if (statement == NULL || *skip_blanks(statement) != '\0') {
-            return statement;
-        }
-        free(statement);
-    }
-    return NULL;
 }

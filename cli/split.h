@@ -1,11 +1,9 @@
-/* split.h: the statements of a text, as a shell sees them: up to a semicolon outside of quotes,
- * dollar quotes, comments and parentheses.
+/* split.h: where the statements of a text begin and end, as a client sees them.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-struct statement_reader {
-    const char *next;
-};
-
-/* The next statement that is not empty, without its semicolon; free() it. NULL at the end. */
-char *next_statement(struct statement_reader *reader);
+/* Past white space and whole comments. */
+const char *split_skip_blanks(const char *text);
+/* The first semicolon outside of quotes, dollar quotes, comments and parentheses, or else the
+ * zero byte that ends the text. */
+const char *split_statement_end(const char *start);

@@ -118,7 +118,7 @@ says 2 'not both' "$CLI" --port "$P" -c 'SELECT 1' --file "$WORK/file.sql"
 equal "json, one name twice" '[{"a": 1, "a_2": 2, "a_3": 3}]' \
     "$("$CLI" --port "$P" --output json -c "SELECT 1 a, 2 a, 3 a" |
         python3 -c 'import json, sys; print(json.dumps(json.load(sys.stdin)))')"
-says 2 'table or json' "$CLI" --port "$P" -o xml -c 'SELECT 1'
+says 2 'csv, table or json' "$CLI" --port "$P" -o xml -c 'SELECT 1'
 says 2 'between 1 and 65535' "$CLI" --port 0 -c 'SELECT 1'
 says 2 'unexpected argument' "$CLI" --port "$P" 'SELECT 1'
 says 4 'database "nosuch" does not exist' "$CLI" --port "$P" -d nosuch -c 'SELECT 1'

@@ -10,7 +10,6 @@
 #include <setjmp.h>
 #include <cmocka.h>
 // clang-format on
-#include <stdlib.h>
 #include <string.h>
 
 /* The statements of a text, each closed by a bar. */
@@ -18,18 +17,19 @@ static void
 check(const char *text, const char *want)
 {
     char got[512] = "";
-    struct statement_reader reader = {.next = text};
-    char *statement;
-    while ((statement = next_statement(&reader)) != NULL) {
-        assert_true(strlen(got) + strlen(statement) + 2 < sizeof(got));
-        strcat(strcat(got, statement), "|");
-        free(statement);
+    for (const char *at = split_skip_blanks(text); *at != '\0';) {
+        const char *end = split_statement_end(at);
+        if (end > at) {
+            assert_true(strlen(got) + (size_t)(end - at) + 2 < sizeof(got));
+            strcat(strncat(got, at, (size_t)(end - at)), "|");
+        }
+        at = split_skip_blanks(end + (*end == ';'));
     }
     assert_string_equal(got, want);
 }
 
 static void
-next_statement__semicolons__end_only_statements(void **state)
+split__semicolons__end_only_statements(void **state)
 {
     static const struct {
         const char *text, *want;
@@ -37,21 +37,21 @@ next_statement__semicolons__end_only_statements(void **state)
         {"", ""},
         {" ;; ; ", ""},
         {"-- nothing\n; /* nor /* here */ */", ""},
-        {"--\n\\restrict k\nSELECT 1;\n--\n\\unrestrict k\n", "\nSELECT 1|"},
         {"SELECT 1", "SELECT 1|"},
-        {"SELECT 1; SELECT 2;", "SELECT 1| SELECT 2|"},
-        {"SELECT ';'; SELECT 2", "SELECT ';'| SELECT 2|"},
-        {"SELECT 'it''s; one'; 2", "SELECT 'it''s; one'| 2|"},
-        {"SELECT '\\'; SELECT 2", "SELECT '\\'| SELECT 2|"},
-        {"SELECT E'\\'; one'; 2", "SELECT E'\\'; one'| 2|"},
-        {"SELECT name'\\'; 2", "SELECT name'\\'| 2|"},
-        {"SELECT \"a;b\" -- c;d\n; 2", "SELECT \"a;b\" -- c;d\n| 2|"},
-        {"SELECT /* ; /* ; */ ; */ 1; 2", "SELECT /* ; /* ; */ ; */ 1| 2|"},
-        {"SELECT $$;$$, $a$ $$;$a$; 2", "SELECT $$;$$, $a$ $$;$a$| 2|"},
-        {"SELECT $1; SELECT a$b$; 2", "SELECT $1| SELECT a$b$| 2|"},
-        {"CREATE RULE r AS (a; b); 2", "CREATE RULE r AS (a; b)| 2|"},
+        {"SELECT 1; SELECT 2;", "SELECT 1|SELECT 2|"},
+        {"SELECT ';'; SELECT 2", "SELECT ';'|SELECT 2|"},
+        {"SELECT 'it''s; one'; 2", "SELECT 'it''s; one'|2|"},
+        {"SELECT '\\'; SELECT 2", "SELECT '\\'|SELECT 2|"},
+        {"SELECT E'\\'; one'; 2", "SELECT E'\\'; one'|2|"},
+        {"SELECT name'\\'; 2", "SELECT name'\\'|2|"},
+        {"SELECT \"a;b\" -- c;d\n; 2", "SELECT \"a;b\" -- c;d\n|2|"},
+        {"SELECT /* ; /* ; */ ; */ 1; 2", "SELECT /* ; /* ; */ ; */ 1|2|"},
+        {"SELECT $$;$$, $a$ $$;$a$; 2", "SELECT $$;$$, $a$ $$;$a$|2|"},
+        {"SELECT $1; SELECT a$b$; 2", "SELECT $1|SELECT a$b$|2|"},
+        {"CREATE RULE r AS (a; b); 2", "CREATE RULE r AS (a; b)|2|"},
         {"SELECT 'never closed; 2", "SELECT 'never closed; 2|"},
-        {"SELECT v$nodes; 2", "SELECT v$nodes| 2|"},
+        {"1; /* never closed; 2", "1|/* never closed; 2|"},
+        {"SELECT v$nodes; 2", "SELECT v$nodes|2|"},
     };
     (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
@@ -63,7 +63,7 @@ int
 main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(next_statement__semicolons__end_only_statements),
+        cmocka_unit_test(split__semicolons__end_only_statements),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

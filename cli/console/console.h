@@ -1,0 +1,32 @@
+/* console.h: a session of rusty-db-cli: statements and backslash commands.
+ *
+ * Promises: results go to standard output and reasons to standard error. Statements are sent
+ *           one by one, and the first that fails ends the text in which it stands.
+ * Borrows:  the connection.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "cli/console/output.h"
+
+struct console {
+    PGconn *connection;
+    struct output_style style;
+    bool shows_timing;
+    bool has_quit;
+    int interrupt_fd;       /* readable after Ctrl-C; -1: Ctrl-C ends the program */
+    bool is_interrupted;    /* by Ctrl-C, since the last prompt */
+    unsigned include_depth; /* of \i */
+    char restrict_key[128]; /* not empty: between \restrict and \unrestrict */
+};
+
+/* ---- script.c ---- */
+/* False: a statement or command failed or was interrupted. */
+bool console_run(struct console *console, const char *text);
+/* Does the text end with a whole statement or command, or with nothing but comments? */
+bool console_text_is_complete(const char *text);
+/* The whole file, or standard input for "-"; free() it. NULL after a message. */
+char *console_read_file(const char *path);
+
+/* ---- prompt.c ---- */
+/* Talks to the terminal until \q or the end of input. False: it could not be set up. */
+bool console_prompt(struct console *console);

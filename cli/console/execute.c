@@ -1,0 +1,164 @@
+/* execute.c: one statement on its way to the server and back; Ctrl-C cancels it.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/clock.h"
+#include "cli/console/console_internal.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <string.h>
+#include <sys/signalfd.h>
+#include <unistd.h>
+
+bool
+console__wait(struct console *console, int fd)
+{
+    struct pollfd fds[] = {{.fd = fd, .events = POLLIN},
+                           {.fd = console->interrupt_fd, .events = POLLIN}};
+    struct signalfd_siginfo taken;
+    while (poll(fds, 2, -1) < 0 && errno == EINTR) {
+    }
+    if (fds[1].revents != 0 && read(console->interrupt_fd, &taken, sizeof(taken)) > 0) {
+        console->is_interrupted = true;
+        return false;
+    }
+    return true;
+}
+
+static void
+cancel(PGconn *connection)
+{
+    char why[256] = "";
+    PGcancel *request = PQgetCancel(connection);
+    if (PQcancel(request, why, sizeof(why)) == 1) {
+        fprintf(stderr, "Cancel request sent\n");
+    } else {
+        fprintf(stderr, "Could not send the cancel request: %s\n", why);
+    }
+    PQfreeCancel(request);
+}
+
+/* Takes more of the server's answer. False: the connection is lost. */
+static bool
+receive(struct console *console)
+{
+    if (PQsocket(console->connection) < 0) {
+        return false;
+    }
+    while (!console__wait(console, PQsocket(console->connection))) {
+        cancel(console->connection);
+    }
+    return PQconsumeInput(console->connection) == 1;
+}
+
+static PGresult *
+next_result(struct console *console)
+{
+    while (PQisBusy(console->connection) && receive(console)) {
+    }
+    return PQgetResult(console->connection);
+}
+
+/* A terminal gives one line for each read, and the line \. ends the data there. */
+static bool
+copy_from_stdin(struct console *console)
+{
+    char chunk[65536];
+    bool is_typed = isatty(STDIN_FILENO);
+    ssize_t got = 0;
+    if (is_typed) {
+        fprintf(stderr, "Enter the rows, then \\. on a line of its own.\n");
+    }
+    while (console__wait(console, STDIN_FILENO) &&
+           (got = read(STDIN_FILENO, chunk, sizeof(chunk))) > 0 &&
+           !(is_typed && got == 3 && memcmp(chunk, "\\.\n", 3) == 0)) {
+        if (PQputCopyData(console->connection, chunk, (int)got) != 1) {
+            break;
+        }
+    }
+    const char *failure = got < 0 ? strerror(errno) : NULL;
+    return PQputCopyEnd(console->connection,
+                        console->is_interrupted ? "canceled by user" : failure) == 1;
+}
+
+static void
+copy_to_stdout(struct console *console)
+{
+    char *line = NULL;
+    int size;
+    while ((size = PQgetCopyData(console->connection, &line, 1)) > 0 ||
+           (size == 0 && receive(console))) {
+        if (size > 0) {
+            fwrite(line, 1, (size_t)size, stdout);
+            PQfreemem(line);
+        }
+    }
+}
+
+static bool
+take_result(struct console *console, PGresult *result)
+{
+    switch (PQresultStatus(result)) {
+    case PGRES_TUPLES_OK:
+        output_rows(result, &console->style);
+        return true;
+    case PGRES_COMMAND_OK:
+        if (console->style.format == OUTPUT_TABLE && !console->style.tuples_only) {
+            printf("%s\n", PQcmdStatus(result));
+        }
+        return true;
+    case PGRES_EMPTY_QUERY:
+        return true;
+    case PGRES_COPY_IN:
+        return copy_from_stdin(console);
+    case PGRES_COPY_OUT:
+        copy_to_stdout(console);
+        return true;
+    default:
+        fputs(PQresultErrorMessage(result), stderr);
+        return false;
+    }
+}
+
+bool
+console__execute(struct console *console, const char *statement)
+{
+    PGconn *connection = console->connection;
+    int64_t began_ns = clock_monotonic_ns(clock_system()), answered_ns = -1;
+    bool good = PQsendQuery(connection, statement) == 1;
+    for (PGresult *result; (result = next_result(console)) != NULL;) {
+        answered_ns = clock_monotonic_ns(clock_system());
+        good = take_result(console, result) && good;
+        PQclear(result);
+        if (PQstatus(connection) != CONNECTION_OK) { /* libpq would stay in a COPY for ever */
+            good = false;
+            break;
+        }
+    }
+    if (answered_ns < 0) {
+        fputs(PQerrorMessage(connection), stderr);
+    } else if (console->shows_timing) {
+        fflush(stdout);
+        fprintf(stderr, "Time: %.3f ms\n", (double)(answered_ns - began_ns) / 1e6);
+    }
+    return good;
+}
+
+PGresult *
+console__query(struct console *console, const char *query, const char *parameter)
+{
+    static const Oid text_type = 25;
+    PGresult *rows = NULL;
+    if (PQsendQueryParams(console->connection, query, 1, &text_type, &parameter, NULL, NULL,
+                          0)) {
+        rows = next_result(console);
+        for (PGresult *more; (more = next_result(console)) != NULL;) {
+            PQclear(more);
+        }
+    }
+    if (PQresultStatus(rows) == PGRES_TUPLES_OK) {
+        return rows;
+    }
+    fputs(PQerrorMessage(console->connection), stderr);
+    PQclear(rows);
+    return NULL;
+}

@@ -1,0 +1,227 @@
+/* prompt.c: the console at a terminal: line editing, history, and Ctrl-C.
+ *
+ * SIGINT is blocked and read from a descriptor. Whatever waits, for a key or for the server,
+ * waits for that descriptor too, so no Ctrl-C is lost and no handler needs a global.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/codec.h"
+#include "base/release.h"
+#include "cli/console/console_internal.h"
+
+#include <limits.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <sys/signalfd.h>
+#include <unistd.h>
+#include <wchar.h>
+
+#define HISTORY_NAME ".rusty_db_history"
+#define HISTORY_ENTRIES_MAX 1000
+
+struct prompt {
+    struct console *console;
+    EditLine *editor;
+    History *history;
+    char history_path[PATH_MAX]; /* empty: the history is not kept */
+    struct buf pending;          /* the lines of a statement that has not ended yet */
+    char text[16];
+};
+
+static struct prompt *
+prompt_of(EditLine *editor)
+{
+    void *prompt = NULL;
+    el_get(editor, EL_CLIENTDATA, &prompt);
+    return prompt;
+}
+
+/* ---- libedit's callbacks ---- */
+
+static char *
+prompt_text(EditLine *editor)
+{
+    struct prompt *prompt = prompt_of(editor);
+    PGTransactionStatusType status = PQtransactionStatus(prompt->console->connection);
+    snprintf(prompt->text, sizeof(prompt->text), "%s%s> ",
+             prompt->pending.size == 0 ? "rusty-db" : "       -",
+             status == PQTRANS_INTRANS   ? "*"
+             : status == PQTRANS_INERROR ? "!"
+                                         : "");
+    return prompt->text;
+}
+
+/* 1, or 0 at the end of input and after Ctrl-C. Bytes that are no UTF-8 are dropped. */
+static int
+read_key(EditLine *editor, wchar_t *key_out)
+{
+    mbstate_t state = {0};
+    char byte;
+    while (console__wait(prompt_of(editor)->console, STDIN_FILENO) &&
+           read(STDIN_FILENO, &byte, 1) == 1) {
+        size_t size = mbrtowc(key_out, &byte, 1, &state);
+        if (size == (size_t)-1) {
+            state = (mbstate_t){0};
+        } else if (size != (size_t)-2) {
+            return 1;
+        }
+    }
+    return 0;
+}
+
+static unsigned char
+complete(EditLine *editor, int key)
+{
+    UNUSED(key);
+    struct console *console = prompt_of(editor)->console;
+    unsigned char outcome = console__complete(console, editor);
+    console->is_interrupted = false; /* a Ctrl-C meanwhile has cancelled the search for names */
+    return outcome;
+}
+
+/* ---- input ---- */
+
+/* Input with a password never reaches the history. */
+static void
+remember(struct prompt *prompt, const char *input)
+{
+    HistEvent event;
+    if (input[strspn(input, " \t\n")] != '\0' && strcasestr(input, "password") == NULL) {
+        history(prompt->history, &event, H_ENTER, input);
+        history(prompt->history, &event, H_SAVE, prompt->history_path);
+    }
+}
+
+static void
+reconnect(struct console *console)
+{
+    PQreset(console->connection);
+    if (PQstatus(console->connection) == CONNECTION_OK) {
+        fprintf(stderr, "The connection was lost. This is a new session, without the open "
+                        "transaction and the settings of the old one.\n");
+    } else {
+        fprintf(stderr,
+                "The connection is lost. The next statement will fail and try again: %s",
+                PQerrorMessage(console->connection));
+    }
+}
+
+static void
+run(struct prompt *prompt, const char *input)
+{
+    remember(prompt, input);
+    console_run(prompt->console, input);
+    if (!prompt->console->has_quit && PQstatus(prompt->console->connection) != CONNECTION_OK) {
+        reconnect(prompt->console);
+    }
+}
+
+/* Is the pending text outside of quotes, comments and parentheses? */
+static bool
+could_end(struct buf *pending)
+{
+    buf_append(pending, ";", 2);
+    bool could = console_text_is_complete((const char *)pending->data);
+    pending->size -= 2;
+    return could;
+}
+
+/* A backslash command may stand between the lines of a statement. */
+static void
+take_line(struct prompt *prompt, const char *line)
+{
+    struct buf *pending = &prompt->pending;
+    size_t start = line[0] == '\\' && could_end(pending) ? pending->size : 0;
+    size_t size = strlen(line);
+    buf_append(pending, line, size - (size > 0 && line[size - 1] == '\n'));
+    buf_u8(pending, '\0');
+    const char *input = (const char *)pending->data + start;
+    if (console_text_is_complete(input)) {
+        run(prompt, input);
+        pending->size = start;
+    } else {
+        pending->data[pending->size - 1] = '\n';
+    }
+}
+
+static void
+converse(struct prompt *prompt)
+{
+    struct console *console = prompt->console;
+    printf("rusty-db-cli %s. \\? shows help, and \\q quits.\n",
+           release_text(this_release.version).text);
+    while (!console->has_quit) {
+        int size = 0;
+        console->is_interrupted = false;
+        const char *line = el_gets(prompt->editor, &size);
+        if (console->is_interrupted) {
+            puts("^C");
+            prompt->pending.size = 0;
+        } else if (line == NULL) {
+            puts("\\q");
+            console->has_quit = true;
+        } else {
+            take_line(prompt, line);
+        }
+    }
+}
+
+/* ---- set-up ---- */
+
+static void
+load_history(struct prompt *prompt)
+{
+    HistEvent event;
+    const char *chosen = getenv("RUSTYDB_HISTORY"), *home = getenv("HOME");
+    if (chosen != NULL) {
+        snprintf(prompt->history_path, PATH_MAX, "%s", chosen);
+    } else if (home != NULL) {
+        snprintf(prompt->history_path, PATH_MAX, "%s/%s", home, HISTORY_NAME);
+    }
+    history(prompt->history, &event, H_SETSIZE, HISTORY_ENTRIES_MAX);
+    history(prompt->history, &event, H_SETUNIQUE, 1);
+    history(prompt->history, &event, H_LOAD, prompt->history_path);
+}
+
+static void
+set_up_editor(struct prompt *prompt)
+{
+    EditLine *editor = prompt->editor;
+    el_set(editor, EL_CLIENTDATA, prompt);
+    el_set(editor, EL_EDITOR, "emacs");
+    el_set(editor, EL_SIGNAL, 1);
+    el_set(editor, EL_PROMPT, prompt_text);
+    el_set(editor, EL_GETCFN, read_key);
+    el_set(editor, EL_HIST, history, prompt->history);
+    el_set(editor, EL_ADDFN, "complete", "Complete the word", complete);
+    el_set(editor, EL_BIND, "^I", "complete", NULL);
+    el_set(editor, EL_BIND, "^R", "em-inc-search-prev", NULL);
+    el_set(editor, EL_BIND, "^W", "ed-delete-prev-word", NULL);
+    el_set(editor, EL_BIND, "\\e[3~", "ed-delete-next-char", NULL);
+    el_source(editor, NULL); /* ~/.editrc */
+}
+
+bool
+console_prompt(struct console *console)
+{
+    sigset_t interrupt;
+    sigemptyset(&interrupt);
+    sigaddset(&interrupt, SIGINT);
+    console->interrupt_fd = signalfd(-1, &interrupt, SFD_CLOEXEC);
+    if (console->interrupt_fd < 0) {
+        perror("rusty-db-cli: signalfd");
+        return false;
+    }
+    sigprocmask(SIG_BLOCK, &interrupt, NULL);
+    struct prompt prompt = {.console = console,
+                            .editor = el_init("rusty-db-cli", stdin, stdout, stderr),
+                            .history = history_init(),
+                            .pending = BUF_EMPTY};
+    ASSERT(prompt.editor != NULL && prompt.history != NULL);
+    load_history(&prompt);
+    set_up_editor(&prompt);
+    converse(&prompt);
+    el_end(prompt.editor);
+    history_end(prompt.history);
+    buf_deinit(&prompt.pending);
+    close(console->interrupt_fd);
+    return true;
+}
