@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <time.h>
 
+#define RECORD_BYTES_MAX 8192
 #define CIPHERS_1_2 "ECDHE+AESGCM:ECDHE+CHACHA20"
 
 const char *
@@ -197,7 +198,10 @@ load(struct tls *tls, SSL_CTX *context, int64_t *expiry_s_out, struct diag *diag
 }
 
 /* Sessions are not resumed, so that every connection has its certificate checked. Read-ahead
- * takes the header and the body of a record with one system call. */
+ * takes the header and the body of a record with one system call.
+ *
+ * Records are as small as PostgreSQL's. libpq may read only 8 KiB of a larger one, and a
+ * program that polls its socket then waits for bytes that have arrived already. */
 static SSL_CTX *
 context_new(bool only_1_3)
 {
@@ -213,6 +217,7 @@ context_new(bool only_1_3)
                                   SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER |
                                   SSL_MODE_RELEASE_BUFFERS);
     SSL_CTX_set_read_ahead(context, 1);
+    ASSERT(SSL_CTX_set_max_send_fragment(context, RECORD_BYTES_MAX) == 1);
     return context;
 }
 

@@ -35,6 +35,10 @@ for certificate in "$WORK/none" "$CA/user-alice/postgresql" "$CA/node-postgres/s
 done
 refused "SSL|closed" as "$WORK/foreign/user-postgres/postgresql"
 python3 "$ROOT/tests/cluster/tls_client.py" "$P" "$admin" || fail "tls_client.py"
+# A client that polls libpq's socket would hang if an answer ended with a record that libpq reads only in part.
+for size in $(seq 16000 1500 70000); do
+    echo "SELECT repeat('x', 3000) FROM generate_series(1, $((size / 3000))) UNION ALL SELECT repeat('y', $((size % 3000)));"
+done | timeout 60 "$BIN/rusty-db-cli" -o csv >/dev/null || fail "answers of many sizes"
 
 say "REST"
 rest=https://127.0.0.1:$((P + 1000))
