@@ -7,7 +7,7 @@ up 3
 must "$P" "CREATE TABLE kept AS SELECT generate_series(1, 1000) AS n"
 list() { must "$(port_of n3)" "SELECT string_agg(concat_ws(':', node_name, membership, role, peer_port, site), ' ' ORDER BY node_name) FROM v_cluster_nodes"; }
 membership_is() { [ "$(sql "$(port_of n3)" "SELECT membership FROM v_cluster_nodes WHERE node_name = '$1'")" = "$2" ]; }
-summary_has() { cluster --status -p "$(port_of n3)" | head -n 1 | grep -qF "$1"; }
+summary_has() { cluster --status -p "$(port_of n3)" | sed -n 1p | grep -qF "$1"; }
 peer() { echo "127.0.0.1:$((P + 2000 + $1))"; }
 change() { cluster "$@" >"$WORK/said" 2>&1 || fail "$*: $(cat "$WORK/said")"; }
 token_of() { cluster "$@" -o json | jq -er .token || fail "$*"; }
@@ -108,7 +108,7 @@ kill_node n1
 no_primary() { [ "$(cluster status -o json | jq .primary)" = null ]; }
 wait_for 30 no_primary
 refused 'has no primary' cluster add-node n5 --address "$(peer 4)"
-says_recover() { cluster status | head -n 1 | grep -q 'no quorum.*rusty-db-cluster recover'; }
+says_recover() { cluster status | sed -n 1p | grep -q 'no quorum.*rusty-db-cluster recover'; }
 wait_for 30 says_recover
 refused 'nothing was changed' cluster recover
 equal "the timeline" 0 "$(must "$(port_of n4)" "SELECT timeline FROM v_raft_status")"

@@ -48,5 +48,5 @@ equal "no JSON" 'INVALID_INPUT the body is not a JSON object True' "$(error_of $
 equal "an unknown field" 'INVALID_INPUT /replica has no field "log" True' "$(error_of '/replica?log=1')"
 equal "a wrong lag" 'INVALID_INPUT lag "1MB" is not a duration True' "$(error_of '/replica?lag=1MB')"
 equal "a wrong method" 'NOT_FOUND the resource has no such method True' "$(error_of $call)"
-curl -sf "$rest/api/v1/openapi.json" | grep -q '"required":\["from","to"\]' || fail "openapi.json"
+curl -sf "$rest/api/v1/openapi.json" | grep '"required":\["from","to"\]' >/dev/null || fail "openapi.json"
 curl -sf "$rest/liveness" >/dev/null && curl -sf "$rest/readiness" >/dev/null || fail "probes"
