@@ -136,7 +136,7 @@ describe_commits(struct recovery_plan *plan)
              log->agreed_index);
     snprintf(plan->uncertain, sizeof(plan->uncertain),
              "%" PRIu64 " more up to position %" PRIu64
-             " are kept, though their clients may have had no answer",
+             " are kept, though their clients may have had no answer or an error",
              log->uncertain_count, log->last_index);
     if (log->told_index > log->last_index) {
         snprintf(sure, sizeof(sure),
