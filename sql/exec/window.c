@@ -25,11 +25,11 @@ window_open(struct node *node)
     const struct plan_node *input = node->plan->left;
     struct arena *arena = &node->ex->arena;
     unsigned key_count = plan->partition_count + plan->order_count;
-    unsigned column_count = input->column_count + plan->value_count;
+    unsigned column_count = input->column_count + plan->kept_count;
     const struct type **types = arena_array(arena, const struct type *, column_count + 1);
     struct row_order_key *keys = arena_array(arena, struct row_order_key, key_count + 1);
     memcpy(types, input->types, input->column_count * sizeof(*types));
-    for (unsigned i = 0; i < plan->value_count; i++) {
+    for (unsigned i = 0; i < plan->kept_count; i++) {
         types[input->column_count + i] = plan->values[i]->type;
     }
     for (unsigned i = 0; i < key_count; i++) {
@@ -38,6 +38,7 @@ window_open(struct node *node)
                                          .nulls_first = plan->keys[i].nulls_first};
     }
     window->in.plan = plan;
+    window->in.input_count = input->column_count;
     row_sorter__init(&window->in.sorter, node->ex, types, column_count, keys, key_count);
     row_store__init(&window->in.store, node->ex, types, column_count);
     window->calls = arena_array(arena, struct window_call, plan->call_count);
@@ -95,9 +96,9 @@ take_batch(struct window_node *window, const struct batch *in)
     unsigned input_count = window->node.plan->left->column_count;
     scratch__reset(&window->input);
     struct arena *arena = &window->input.arena;
-    struct vector *columns = arena_array(arena, struct vector, input_count + plan->value_count);
+    struct vector *columns = arena_array(arena, struct vector, input_count + plan->kept_count);
     memcpy(columns, in->columns, input_count * sizeof(*columns));
-    for (unsigned i = 0; i < plan->value_count; i++) {
+    for (unsigned i = 0; i < plan->kept_count; i++) {
         TRY(px__eval(window->node.ex, plan->values[i], in, arena, &columns[input_count + i]));
     }
     return row_sorter__add(&window->in.sorter, columns, in->row_count);
@@ -261,6 +262,7 @@ give_row(struct window_node *window, unsigned row, unsigned count, struct vector
     frame_finder__find(&window->finder, in, &frame);
     for (unsigned i = 0; i < in->plan->call_count; i++) {
         struct value value;
+        window->calls[i].row = (uint16_t)row;
         TRY(window_call__value(&window->calls[i], in, &frame, arena, &value));
         TRY(in->status);
         if (in->is_stored) { /* its block may go before the batch does */
@@ -311,12 +313,16 @@ window_next(struct node *node, struct batch **batch_out)
     scratch__reset(&node->scratch);
     TRY(give_input(window, &count));
     for (unsigned i = 0; i < plan->call_count; i++) {
-        window->calls[i].has_value = false; /* it lay in the last batch */
+        window_call__begin_batch(&window->calls[i]);
         vector_init(&node->out.columns[input_count + i], plan->calls[i].type, count,
                     &node->scratch.arena);
     }
     for (unsigned row = 0; row < count; row++) {
         TRY(give_row(window, row, count, &node->out.columns[input_count]));
+    }
+    for (unsigned i = 0; i < plan->call_count; i++) {
+        TRY(window_call__end_batch(&window->calls[i], &window->in, count, &node->scratch.arena,
+                                   &node->out.columns[input_count + i]));
     }
     node->out.row_count = count;
     *batch_out = &node->out;

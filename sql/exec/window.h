@@ -15,7 +15,8 @@ enum place_mark { MARK_PARTITION = 1, MARK_PEERS = 2 }; /* one begins here */
 
 struct window_rows {
     const struct plan_window *plan;
-    struct row_sorter sorter; /* of the input's columns, then plan->values */
+    struct row_sorter sorter; /* of the input's columns, then the kept plan->values */
+    unsigned input_count;     /* columns */
     uint32_t count;
     /* Beyond the operator's memory: the sorted rows, by place. */
     bool is_stored;
@@ -72,6 +73,10 @@ void frame_finder__find(struct frame_finder *finder, struct window_rows *in,
                         struct frame *frame_out);
 
 /* ---- window_call.c ---- */
+struct taken_value { /* row `row` of the batch gets an argument as of the row at `place` */
+    uint32_t place;
+    uint16_t row, arg_no;
+};
 struct window_call {
     const struct plan_window_call *plan;
     struct execution *ex;
@@ -84,10 +89,17 @@ struct window_call {
     struct value value;
     struct scratch feed;
     uint32_t null_count; /* ntile(): first rows of the partition whose argument is NULL */
+    uint16_t row;        /* of the batch: the row in hand */
+    struct buf taken;    /* struct taken_value: those that are still to be computed */
 };
+void window_call__begin_batch(struct window_call *call);
 void window_call__begin_partition(struct window_call *call);
-/* Of the row in hand; it lives in `arena` or in the rows. */
+/* Of the row in hand; it lives in `arena` or in the rows. It is NULL if it is an argument that
+ * is not kept: window_call__end_batch() computes those, and puts them into `result`. */
 MUST_CHECK enum status window_call__value(struct window_call *call, struct window_rows *in,
                                           const struct frame *frame, struct arena *arena,
                                           struct value *value_out);
+MUST_CHECK enum status window_call__end_batch(struct window_call *call, struct window_rows *in,
+                                              unsigned row_count, struct arena *arena,
+                                              struct vector *result);
 void window_call__deinit(struct window_call *call);

@@ -14,8 +14,16 @@ window_call__begin_partition(struct window_call *call)
 }
 
 void
+window_call__begin_batch(struct window_call *call)
+{
+    call->has_value = false; /* it lay in the last batch */
+    buf_clear(&call->taken);
+}
+
+void
 window_call__deinit(struct window_call *call)
 {
+    buf_deinit(&call->taken);
     arena_deinit(&call->arena);
     scratch__deinit(&call->feed);
 }
@@ -177,6 +185,90 @@ aggregate_value(struct window_call *call, struct window_rows *in, const struct f
     return STATUS_OK;
 }
 
+/* ---- arguments that are taken from one row: they may fail for the others ---- */
+
+/* NULL: the argument is a column of the kept rows. */
+static const struct px *
+unkept_argument(const struct window_call *call, const struct window_rows *in, unsigned arg_no)
+{
+    unsigned column = call->plan->args[arg_no];
+    return column < in->input_count + in->plan->kept_count
+               ? NULL
+               : in->plan->values[column - in->input_count];
+}
+
+static void
+take_argument(struct window_call *call, struct window_rows *in, uint16_t arg_no, uint32_t place,
+              struct value *value_out)
+{
+    if (unkept_argument(call, in, arg_no) == NULL) {
+        window_rows__value(in, call->plan->args[arg_no], place, value_out);
+        return;
+    }
+    const struct taken_value taken = {place, call->row, arg_no};
+    memcpy(buf_extend(&call->taken, sizeof(taken)), &taken, sizeof(taken));
+}
+
+/* The columns that `px` reads, of the rows at the places. */
+static struct batch
+gather_places(struct window_rows *in, const struct px *px, const struct taken_value *taken,
+              unsigned count, struct arena *arena)
+{
+    struct batch batch = {.row_count = count,
+                          .column_count = in->input_count,
+                          .columns = arena_array(arena, struct vector, in->input_count + 1)};
+    uint32_t numbers[BATCH_ROWS_MAX];
+    for (unsigned i = 0; !in->is_stored && i < count; i++) {
+        numbers[i] = row_order__row(&in->sorter.order, taken[i].place);
+    }
+    for (unsigned s = 0; s < px->slot_count; s++) {
+        struct vector *column = &batch.columns[px->slots[s]];
+        if (!in->is_stored) {
+            rows__gather(&in->sorter.rows, px->slots[s], numbers, count, column, arena);
+            continue;
+        }
+        vector_init(column, in->sorter.rows.columns[px->slots[s]].type, count, arena);
+        for (unsigned i = 0; i < count; i++) {
+            struct value value;
+            window_rows__value(in, px->slots[s], taken[i].place, &value);
+            value = value__copy(column->type, &value, arena); /* its block may go */
+            vector__set_any(column, i, &value, count, arena);
+        }
+    }
+    return batch;
+}
+
+enum status
+window_call__end_batch(struct window_call *call, struct window_rows *in, unsigned row_count,
+                       struct arena *arena, struct vector *result)
+{
+    const struct taken_value *all = (const void *)call->taken.data;
+    size_t all_count = call->taken.size / sizeof(*all);
+    for (unsigned arg_no = 0; all_count > 0 && arg_no < call->plan->arg_count; arg_no++) {
+        struct taken_value taken[BATCH_ROWS_MAX];
+        unsigned count = 0;
+        for (size_t i = 0; i < all_count; i++) {
+            if (all[i].arg_no == arg_no) {
+                taken[count++] = all[i];
+            }
+        }
+        if (count == 0) {
+            continue;
+        }
+        const struct px *px = unkept_argument(call, in, arg_no);
+        struct batch rows = gather_places(in, px, taken, count, arena);
+        struct vector values;
+        TRY(in->status);
+        TRY(px__eval(call->ex, px, &rows, arena, &values));
+        for (unsigned i = 0; i < count; i++) {
+            struct value value;
+            vector_get(&values, i, &value);
+            vector__set_any(result, taken[i].row, &value, row_count, arena);
+        }
+    }
+    return STATUS_OK;
+}
+
 /* ---- functions of the row's place ---- */
 
 static enum status
@@ -209,7 +301,7 @@ ntile(struct window_call *call, struct window_rows *in, struct value *value_out)
 }
 
 static void
-neighbour(const struct window_call *call, struct window_rows *in, bool is_lead,
+neighbour(struct window_call *call, struct window_rows *in, bool is_lead,
           struct value *value_out)
 {
     struct value offset = {.i32 = 1};
@@ -223,24 +315,24 @@ neighbour(const struct window_call *call, struct window_rows *in, bool is_lead,
     }
     int64_t place = (int64_t)in->place + (is_lead ? (int64_t)offset.i32 : -(int64_t)offset.i32);
     if (place >= in->first && place < in->end) {
-        window_rows__value(in, args[0], (uint32_t)place, value_out);
+        take_argument(call, in, 0, (uint32_t)place, value_out);
     } else if (call->plan->arg_count > 2) {
-        window_rows__value(in, args[2], in->place, value_out);
+        take_argument(call, in, 2, in->place, value_out);
     }
 }
 
 /* The nth row of the frame, from 0; counted from its end when `from_end`. */
 static void
-value_in_frame(const struct window_call *call, struct window_rows *in,
-               const struct frame *frame, uint32_t n, bool from_end, struct value *value_out)
+value_in_frame(struct window_call *call, struct window_rows *in, const struct frame *frame,
+               uint32_t n, bool from_end, struct value *value_out)
 {
     *value_out = (struct value){.is_null = true};
     for (unsigned i = 0; i < frame->part_count; i++) {
         const struct frame_part *part = &frame->parts[from_end ? frame->part_count - 1 - i : i];
         uint32_t size = part->end - part->first;
         if (n < size) {
-            window_rows__value(in, call->plan->args[0],
-                               from_end ? part->end - 1 - n : part->first + n, value_out);
+            take_argument(call, in, 0, from_end ? part->end - 1 - n : part->first + n,
+                          value_out);
             return;
         }
         n -= size;
@@ -248,7 +340,7 @@ value_in_frame(const struct window_call *call, struct window_rows *in,
 }
 
 static enum status
-nth_value(const struct window_call *call, struct window_rows *in, const struct frame *frame,
+nth_value(struct window_call *call, struct window_rows *in, const struct frame *frame,
           struct value *value_out)
 {
     struct value n;

@@ -197,6 +197,9 @@ struct plan_frame_edge {
 struct plan_window {
     unsigned value_count;
     struct px **values; /* over the input */
+    /* The first values are computed for all rows and kept with them. The others are arguments
+     * of lag() and its like, computed only for the rows that a call takes them from. */
+    unsigned kept_count;
     unsigned partition_count, order_count;
     struct arg_order *keys; /* columns of the partition, then of ORDER BY */
     enum frame_mode mode;

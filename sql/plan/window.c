@@ -138,6 +138,26 @@ filtered(struct arena *arena, struct expr *arg, struct expr *filter)
     return guarded;
 }
 
+/* Is it a value that lag(), first_value() or the like takes from one row only? */
+static bool
+is_taken_value(const struct expr *call, unsigned arg_no)
+{
+    return call->op.aggregate == NULL && call->op.window_func->kind != WINDOW_NTILE &&
+           arg_no != 1 && call->args[arg_no]->kind != EXPR_CONST;
+}
+
+static enum status
+compile_taken_values(struct value_list *list, const struct expr *expr,
+                     struct plan_window_call *call)
+{
+    for (unsigned i = 0; i < expr->arg_count; i++) {
+        if (is_taken_value(expr, i)) {
+            TRY(keep(list, expr->args[i], &call->args[i]));
+        }
+    }
+    return STATUS_OK;
+}
+
 static enum status
 compile_call(struct value_list *list, const struct expr *expr, struct plan_window_call *call)
 {
@@ -152,8 +172,10 @@ compile_call(struct value_list *list, const struct expr *expr, struct plan_windo
         .state_no = list->pl->plan->state_count++,
     };
     for (unsigned i = 0; i < expr->arg_count; i++) {
-        TRY(keep(list, filtered(list->pl->cx->arena, expr->args[i], expr->op.filter),
-                 &call->args[i]));
+        if (!is_taken_value(expr, i)) {
+            TRY(keep(list, filtered(list->pl->cx->arena, expr->args[i], expr->op.filter),
+                     &call->args[i]));
+        }
     }
     if (expr->op.filter != NULL) {
         TRY(keep(list, expr->op.filter, &column));
@@ -192,6 +214,10 @@ plan_window(const struct window_parts *parts, struct rel *rel)
     for (unsigned i = 0; i < parts->call_count; i++) {
         TRY(compile_call(&list, parts->calls[i], &window->calls[i]));
         node->types[input->column_count + i] = parts->calls[i]->type;
+    }
+    window->kept_count = window->value_count;
+    for (unsigned i = 0; i < parts->call_count; i++) {
+        TRY(compile_taken_values(&list, parts->calls[i], &window->calls[i]));
     }
     for (unsigned i = 0; i < parts->call_count; i++) {
         layout__add(pl, &rel->layout,
