@@ -3,6 +3,8 @@
 #include "sql/bind/stored.h"
 #include "sql/bind/tree_walk.h"
 
+#include <stdlib.h>
+
 /* ---- the table changed ---- */
 
 enum status
@@ -535,6 +537,14 @@ bind_assignment(struct binder *b, struct scope *scope, const struct ast_target_l
     return STATUS_OK;
 }
 
+static int
+compare_assignments(const void *a, const void *b)
+{
+    const struct assignment *x = a, *y = b;
+    return (int)x->column_no - (int)y->column_no;
+}
+
+/* The result is in the order of the table's columns, in which PostgreSQL computes it. */
 enum status
 bind__assignments(struct binder *b, struct scope *scope, const struct ast_target_list *set,
                   struct assignment **assignments_out, unsigned *count_out)
@@ -545,6 +555,7 @@ bind__assignments(struct binder *b, struct scope *scope, const struct ast_target
     for (unsigned i = 0; i < set->count; i++) {
         TRY(bind_assignment(b, scope, set, i, assignments, count_out));
     }
+    qsort(assignments, *count_out, sizeof(*assignments), compare_assignments);
     *assignments_out = assignments;
     return STATUS_OK;
 }

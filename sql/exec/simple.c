@@ -376,7 +376,8 @@ values_next(struct node *node, struct batch **batch_out)
 {
     struct values_node *values = (struct values_node *)node;
     const struct plan_node *plan = node->plan;
-    unsigned count = MIN(plan->values.row_count - values->next_row, BATCH_ROWS_MAX);
+    unsigned count = MIN(plan->values.row_count - values->next_row,
+                         plan->values.is_paced ? 1U : BATCH_ROWS_MAX);
     if (count == 0) {
         return STATUS_OK;
     }

@@ -239,5 +239,7 @@ plan__modify(struct planner *pl, struct plan_node **node_out)
     }
     plan__lock_table(pl, query->table->id, TABLE_LOCK_ROW_EXCLUSIVE);
     TRY(plan_checks(pl, node));
-    return query->kind == QUERY_INSERT ? plan_insert(pl, node) : plan_over_found_rows(pl, node);
+    TRY(query->kind == QUERY_INSERT ? plan_insert(pl, node) : plan_over_found_rows(pl, node));
+    plan__order_sequences(pl, node);
+    return STATUS_OK;
 }

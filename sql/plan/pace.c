@@ -44,6 +44,8 @@ plan__pace(struct planner *pl, struct plan_node **link)
             node->left = plan__filter_above(pl, node->left, NULL);
         } else if (node->kind == PLAN_SET_OPERATION) {
             plan__pace(pl, &node->right);
+        } else if (node->kind == PLAN_VALUES_SCAN) {
+            node->values.is_paced = true;
         }
         if (node->kind == PLAN_WITH_SCAN && !node->with.query->is_paced) {
             struct plan_with *with = (struct plan_with *)node->with.query;

@@ -303,6 +303,7 @@ plan_groups(struct planner *pl, struct rel *rel)
     node->cost = rel->node->cost + rel->node->rows;
     plan__grouping_sets(pl, parts.group_count, node);
     TRY(compile_groups(pl, &parts, &rel->layout, node));
+    plan__order_sequences(pl, node);
     *rel = (struct rel){.node = node, .layout = parts.layout};
     if (query->having != NULL) {
         return plan__scalar(pl, query->having, &rel->layout, &node->filter);
@@ -389,7 +390,7 @@ project_targets(struct planner *pl, const struct rel *rel, const unsigned *targe
         node->types[i] = expr->type;
         TRY(plan__scalar(pl, expr, &rel->layout, &node->project.targets[i]));
     }
-    node->project.by_row = px__needs_order(node->project.targets, count);
+    plan__order_sequences(pl, node);
     *node_out = node;
     return STATUS_OK;
 }

@@ -289,6 +289,7 @@ struct plan_node {
         struct {
             unsigned row_count;
             struct px ***rows;
+            bool is_paced; /* one row a batch */
         } values;
         struct {
             const struct plan_with *query;
@@ -426,7 +427,7 @@ struct px_over_columns {
 MUST_CHECK enum status plan_over_columns(struct sql_context *cx,
                                          const struct px_over_columns *over,
                                          const struct expr *expr, struct px **px_out);
-/* Do two or more calls in them have effects? Some may be NULL. */
+/* May one call in them move a sequence that another one uses? Some may be NULL. */
 bool px__needs_order(struct px *const *exprs, unsigned count);
 /* Which slots it reads: all that its parts read. */
 void px__note_slots(struct arena *arena, struct px *px);

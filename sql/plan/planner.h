@@ -347,3 +347,6 @@ MUST_CHECK enum status plan__row_locks(struct planner *pl, struct rel *rel);
 /* ---- pace.c ---- */
 void plan__pace(struct planner *pl, struct plan_node **root);
 void plan__pace_volatile(struct planner *pl, struct plan_node *limit);
+
+/* ---- sequence_order.c: of a projection, an aggregate or a change that has its input ---- */
+void plan__order_sequences(struct planner *pl, struct plan_node *node);

@@ -242,27 +242,6 @@ px__note_slots(struct arena *arena, struct px *px)
     }
 }
 
-static unsigned
-count_effects(const struct px *px)
-{
-    unsigned count = (px->kind == EXPR_FUNC && px->func->has_effects) ||
-                     (px->subplan != NULL && px->is_volatile);
-    for (unsigned i = 0; i < px->arg_count; i++) {
-        count += count_effects(px->args[i]);
-    }
-    return count;
-}
-
-bool
-px__needs_order(struct px *const *exprs, unsigned count)
-{
-    unsigned effects = 0;
-    for (unsigned i = 0; i < count; i++) {
-        effects += exprs[i] == NULL ? 0 : count_effects(exprs[i]);
-    }
-    return effects > 1;
-}
-
 static bool
 uses_func(enum expr_kind kind)
 {

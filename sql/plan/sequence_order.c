@@ -1,0 +1,140 @@
+/* sequence_order.c: calls that use one sequence see each other in the order of rows.
+ *
+ * Operators compute a batch at a time, so nextval('s') in a default would run for many rows
+ * before currval('s') in RETURNING runs for the first. Where two calls may meet in a sequence,
+ * rows pass one at a time. Calls on different sequences, and random(), keep their batches.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/plan/planner.h"
+
+/* Sets of sequences have one bit for all ids that are equal modulo 64. A false match costs only
+ * time. */
+#define ANY_SEQUENCE UINT64_MAX
+
+struct sequence_use {
+    uint64_t used, moved;
+    bool calls_meet; /* two of the calls that were added */
+};
+
+static bool
+meet(const struct sequence_use *a, const struct sequence_use *b)
+{
+    return ((a->moved & b->used) | (b->moved & a->used)) != 0;
+}
+
+static bool
+reads_sequence(const struct func *func)
+{
+    return func->volatility == VOLATILITY_VOLATILE &&
+           (strcmp(func->name, "currval") == 0 || strcmp(func->name, "lastval") == 0 ||
+            strcmp(func->name, "pg_sequence_last_value") == 0);
+}
+
+/* Of the call itself, without its arguments. A volatile sub-query may do anything. */
+static struct sequence_use
+use_of_call(const struct px *px)
+{
+    if (px->subplan != NULL) {
+        return (struct sequence_use){.used = ANY_SEQUENCE, .moved = ANY_SEQUENCE};
+    }
+    if (px->kind != EXPR_FUNC || !(px->func->has_effects || reads_sequence(px->func))) {
+        return (struct sequence_use){0};
+    }
+    const struct px *first = px->arg_count > 0 ? px->args[0] : NULL;
+    bool is_named = first != NULL && first->kind == EXPR_CONST && !first->constant.is_null;
+    uint64_t used = is_named ? UINT64_C(1) << first->constant.u32 % 64 : ANY_SEQUENCE;
+    return (struct sequence_use){.used = used, .moved = px->func->has_effects ? used : 0};
+}
+
+static void
+add_calls(struct sequence_use *use, struct px *const *exprs, unsigned count)
+{
+    for (unsigned i = 0; i < count; i++) {
+        if (exprs[i] != NULL && exprs[i]->is_volatile) {
+            struct sequence_use call = use_of_call(exprs[i]);
+            use->calls_meet |= meet(use, &call);
+            use->used |= call.used;
+            use->moved |= call.moved;
+            add_calls(use, exprs[i]->args, exprs[i]->arg_count);
+        }
+    }
+}
+
+bool
+px__needs_order(struct px *const *exprs, unsigned count)
+{
+    struct sequence_use use = {0};
+    add_calls(&use, exprs, count);
+    return use.calls_meet;
+}
+
+static void
+add_operators(struct sequence_use *use, const struct plan_node *node)
+{
+    for (; node != NULL; node = node->left) {
+        add_calls(use, &node->filter, 1);
+        if (node->kind == PLAN_PROJECT) {
+            add_calls(use, node->project.targets, node->column_count);
+        }
+        for (unsigned r = 0; node->kind == PLAN_VALUES_SCAN && r < node->values.row_count;
+             r++) {
+            add_calls(use, node->values.rows[r], node->column_count);
+        }
+        add_operators(use, node->right);
+    }
+}
+
+/* Paces the input if it uses a sequence of the operator, or if `is_needed` anyway. */
+static void
+order_input(struct planner *pl, struct plan_node *node, const struct sequence_use *own,
+            bool is_needed)
+{
+    struct sequence_use below = {0};
+    if (own->used == 0) {
+        return;
+    }
+    add_operators(&below, node->left);
+    if (meet(own, &below)) {
+        plan__pace(pl, &node->left);
+        is_needed = true;
+    }
+    if (is_needed) {
+        node->left = plan__filter_above(pl, node->left, NULL);
+    }
+}
+
+static void
+order_change(struct planner *pl, struct plan_node *node)
+{
+    const struct plan_conflict *conflict = node->modify.conflict;
+    struct sequence_use own = {0}, later = {0}; /* before and after a row is written */
+    add_calls(&own, node->modify.values, node->modify.value_count);
+    if (conflict != NULL) {
+        add_calls(&later, conflict->values, conflict->value_count);
+    }
+    add_calls(&later, node->modify.returning, node->column_count);
+    bool is_needed = meet(&own, &later) || later.calls_meet;
+    own.used |= later.used;
+    own.moved |= later.moved;
+    order_input(pl, node, &own, is_needed);
+}
+
+void
+plan__order_sequences(struct planner *pl, struct plan_node *node)
+{
+    struct sequence_use own = {0};
+    if (node->kind == PLAN_PROJECT) {
+        add_calls(&own, node->project.targets, node->column_count);
+        node->project.by_row = own.calls_meet;
+        order_input(pl, node, &own, false);
+    } else if (node->kind == PLAN_AGGREGATE) {
+        add_calls(&own, node->aggregate.groups, node->aggregate.group_count);
+        for (unsigned i = 0; i < node->aggregate.aggregate_count; i++) {
+            const struct plan_aggregate *one = &node->aggregate.aggregates[i];
+            add_calls(&own, &one->filter, 1);
+            add_calls(&own, one->args, one->arg_count);
+        }
+        order_input(pl, node, &own, own.calls_meet);
+    } else if (node->kind != PLAN_MERGE) { /* which acts on one row at a time */
+        order_change(pl, node);
+    }
+}

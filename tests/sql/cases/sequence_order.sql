@@ -1,0 +1,31 @@
+-- calls that use one sequence see each other in the order of rows, wherever they stand
+CREATE SEQUENCE s;
+CREATE TABLE t (id bigint DEFAULT nextval('s') PRIMARY KEY, a bigint, b bigint);
+INSERT INTO t (a) VALUES (nextval('s')), (nextval('s')), (currval('s')) RETURNING *;
+INSERT INTO t (b, a) VALUES (nextval('s'), nextval('s')), (lastval(), 0) RETURNING *;
+INSERT INTO t (a) SELECT nextval('s') FROM generate_series(1, 3) RETURNING *;
+INSERT INTO t (a) SELECT currval('s') FROM generate_series(1, 3) RETURNING *;
+INSERT INTO t (a) SELECT nextval('s') UNION ALL SELECT nextval('s') RETURNING *;
+INSERT INTO t (a) VALUES (1), (2), (3) RETURNING id, currval('s'), nextval('s');
+INSERT INTO t (id) VALUES (2), (4) ON CONFLICT (id) DO UPDATE SET b = nextval('s'), a = nextval('s') RETURNING *;
+UPDATE t SET b = nextval('s'), a = nextval('s') WHERE id = 2 RETURNING *;
+CREATE TABLE u AS SELECT i, 0::bigint AS a, 0::bigint AS b FROM generate_series(1, 3) i;
+UPDATE u SET b = currval('s'), a = nextval('s') RETURNING *, currval('s');
+UPDATE u SET a = nextval('s') WHERE nextval('s') > 0 RETURNING *;
+MERGE INTO u USING (SELECT 1) one ON true WHEN MATCHED THEN UPDATE SET b = nextval('s'), a = nextval('s');
+SELECT b - a FROM u;
+DELETE FROM u RETURNING nextval('s'), nextval('s');
+SELECT nextval('s'), currval('s'), lastval() FROM generate_series(1, 3);
+SELECT x, nextval('s') FROM (SELECT nextval('s') AS x FROM generate_series(1, 3)) q;
+SELECT currval('s') FROM generate_series(1, 3) WHERE nextval('s') > 0;
+SELECT array_agg(nextval('s')), array_agg(nextval('s')), sum(currval('s')) FROM generate_series(1, 3);
+SELECT array_agg(nextval('s')) FILTER (WHERE nextval('s') > 0) FROM generate_series(1, 3);
+SELECT x FROM (VALUES (nextval('s')), (nextval('s')), (nextval('s'))) v (x) WHERE x > 0 AND random() < 2 LIMIT 1;
+SELECT nextval('s');
+-- an identity column, over more than one batch
+CREATE TABLE chain (id int GENERATED ALWAYS AS IDENTITY, before bigint);
+INSERT INTO chain (before) VALUES (0);
+INSERT INTO chain (before) SELECT currval('chain_id_seq') FROM generate_series(1, 2500);
+SELECT count(*) FROM chain WHERE before = id - 1;
+DROP TABLE t, u, chain;
+DROP SEQUENCE s;
