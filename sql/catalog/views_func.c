@@ -20,9 +20,22 @@ argument_types(struct arena *arena, const struct type *const *args, unsigned cou
     return text;
 }
 
-static struct value *
-add_proc(struct view_rows *rows, const struct func *func, char kind, bool returns_set)
+/* pg_proc.proargdefaults: a list of stored expressions. */
+static struct value
+default_list(struct arena *arena, const struct user_function *function)
 {
+    const char *text = NULL;
+    for (unsigned i = 0; i < function->func.arg_count; i++) {
+        const char *one = function->inputs[i]->default_sql;
+        text = text == NULL ? one : arena_printf(arena, "%s, %s", text, one);
+    }
+    return text != NULL ? value_text(text) : (struct value){.is_null = true};
+}
+
+static struct value *
+add_proc(struct view_rows *rows, const struct user_function *one, char kind)
+{
+    const struct func *func = &one->func;
     struct value *v = view_rows_add(rows);
     for (unsigned c = 0; c < COL_PG_PROC_PROARGTYPES; c++) {
         v[c] = (struct value){0};
@@ -33,17 +46,24 @@ add_proc(struct view_rows *rows, const struct func *func, char kind, bool return
     v[COL_PG_PROC_PROOWNER] = value_oid(OWNER_OID);
     v[COL_PG_PROC_PROLANG] = value_oid(LANGUAGE_INTERNAL_OID);
     v[COL_PG_PROC_PROCOST].f32 = 1;
-    v[COL_PG_PROC_PROROWS].f32 = returns_set ? 1000 : 0;
+    v[COL_PG_PROC_PROROWS].f32 = one->returns_set ? 1000 : 0;
     v[COL_PG_PROC_PROKIND] = value_char(kind);
     v[COL_PG_PROC_PROISSTRICT] = value_bool(func->strict);
-    v[COL_PG_PROC_PRORETSET] = value_bool(returns_set);
+    v[COL_PG_PROC_PRORETSET] = value_bool(one->returns_set);
     v[COL_PG_PROC_PROVOLATILE] = value_char("isv"[func->volatility]);
-    v[COL_PG_PROC_PROPARALLEL] = value_char('s');
     v[COL_PG_PROC_PRONARGS] = value_i16((int)func->arg_count);
     v[COL_PG_PROC_PRORETTYPE] = value_oid(type_oid(func->result));
     v[COL_PG_PROC_PROARGTYPES] = value_array(
         rows->arena, TYPE_OIDVECTOR, argument_types(rows->arena, func->args, func->arg_count));
-    v[COL_PG_PROC_PROSRC] = value_text(kind == 'a' ? "aggregate_dummy" : func->name);
+    v[COL_PG_PROC_PROPARALLEL] = value_char(one->parallel);
+    v[COL_PG_PROC_PROVARIADIC] = value_oid(type_oid(one->variadic_element));
+    v[COL_PG_PROC_PRONARGDEFAULTS] = value_i16((int)one->default_count);
+    const struct parameter_arrays arrays = catalog_parameter_arrays(rows->arena, one);
+    v[COL_PG_PROC_PROALLARGTYPES] = arrays.types;
+    v[COL_PG_PROC_PROARGMODES] = arrays.modes;
+    v[COL_PG_PROC_PROARGNAMES] = arrays.names;
+    v[COL_PG_PROC_PROARGDEFAULTS] = default_list(rows->arena, one);
+    v[COL_PG_PROC_PROSRC] = value_text(kind == 'a' ? "aggregate_dummy" : one->body);
     return v;
 }
 
@@ -59,20 +79,8 @@ add_builtin(void *arg, const struct builtin_proc *proc)
     ASSERT(proc->func.oid < CATALOG_OBJECT_ID_END);
     if (!all->is_listed[proc->func.oid]) {
         all->is_listed[proc->func.oid] = true;
-        add_proc(all->rows, &proc->func, proc->kind, proc->returns_set);
+        add_proc(all->rows, builtin_proc_describe(proc, all->rows->arena), proc->kind);
     }
-}
-
-/* pg_proc.proargdefaults: a list of stored expressions. */
-static struct value
-default_list(struct arena *arena, const struct user_function *function)
-{
-    const char *text = NULL;
-    for (unsigned i = 0; i < function->func.arg_count; i++) {
-        const char *one = function->inputs[i]->default_sql;
-        text = text == NULL ? one : arena_printf(arena, "%s, %s", text, one);
-    }
-    return text != NULL ? value_text(text) : (struct value){.is_null = true};
 }
 
 static enum status
@@ -81,7 +89,7 @@ add_user_functions(struct sql_context *cx, struct view_rows *rows)
     struct user_function *one;
     TRY(catalog_find_functions(cx, &(struct function_search){0}, &one));
     for (; one != NULL; one = one->next) {
-        struct value *v = add_proc(rows, &one->func, 'f', one->returns_set);
+        struct value *v = add_proc(rows, one, 'f');
         v[COL_PG_PROC_PRONAMESPACE] = value_oid(one->schema);
         if (one->search_path != NULL) {
             struct value item =
@@ -97,15 +105,6 @@ add_user_functions(struct sql_context *cx, struct view_rows *rows)
                                     &v[COL_PG_PROC_PROOWNER], &v[COL_PG_PROC_PROACL]));
         v[COL_PG_PROC_PROLANG] = value_oid(LANGUAGE_SQL_OID);
         v[COL_PG_PROC_PROCOST].f32 = 100;
-        v[COL_PG_PROC_PROPARALLEL] = value_char(one->parallel);
-        v[COL_PG_PROC_PROVARIADIC] = value_oid(type_oid(one->variadic_element));
-        v[COL_PG_PROC_PRONARGDEFAULTS] = value_i16((int)one->default_count);
-        const struct parameter_arrays arrays = catalog_parameter_arrays(rows->arena, one);
-        v[COL_PG_PROC_PROALLARGTYPES] = arrays.types;
-        v[COL_PG_PROC_PROARGMODES] = arrays.modes;
-        v[COL_PG_PROC_PROARGNAMES] = arrays.names;
-        v[COL_PG_PROC_PROARGDEFAULTS] = default_list(rows->arena, one);
-        v[COL_PG_PROC_PROSRC] = value_text(one->body);
     }
     return STATUS_OK;
 }

@@ -15,10 +15,22 @@ static const struct io_function {
     const char *name, *arguments; /* types: "2275 26 23" */
     uint32_t result;
     bool strict;
+    enum volatility volatility;
 } io_functions[] = {
-#define IO_FUNCTION(...) {__VA_ARGS__},
+#define IO_FUNCTION(oid, name, arguments, result, strict, volatility)                          \
+    {oid, name, arguments, result, strict, VOLATILITY_##volatility},
 #include "sql/func/type_io.def"
 #undef IO_FUNCTION
+};
+
+static const struct declared {
+    uint32_t oid;
+    enum volatility volatility;
+    char parallel;
+} declarations[] = {
+#define DECLARED(oid, volatility, parallel) {oid, VOLATILITY_##volatility, parallel},
+#include "sql/func/declared.def"
+#undef DECLARED
 };
 
 const struct type *
@@ -55,11 +67,35 @@ wants(const struct walk *walk, uint32_t oid)
     return oid != 0 && (walk->only == 0 || walk->only == oid);
 }
 
+static int
+compare_declared(const void *oid, const void *row)
+{
+    return (int)*(const uint32_t *)oid - (int)((const struct declared *)row)->oid;
+}
+
 static void
-offer(const struct walk *walk, const struct func *func, char kind, bool returns_set)
+offer(const struct walk *walk, const struct func *func, struct builtin_proc *proc)
+{
+    if (!wants(walk, func->oid)) {
+        return;
+    }
+    const struct declared *declared =
+        bsearch(&func->oid, declarations, ARRAY_SIZE(declarations), sizeof(*declared),
+                compare_declared);
+    proc->func = *func;
+    proc->func.volatility = declared != NULL ? declared->volatility : func->volatility;
+    proc->parallel = declared != NULL ? declared->parallel : (char)'s';
+    if (func->variadic && func->args[func->arg_count - 1] != TYPE_ANY) {
+        proc->func.args[func->arg_count - 1] = func->args[func->arg_count - 1]->array_type;
+    }
+    walk->visit(walk->arg, proc);
+}
+
+static void
+offer_plain(const struct walk *walk, const struct func *func)
 {
     if (wants(walk, func->oid)) {
-        walk->visit(walk->arg, &(struct builtin_proc){*func, kind, returns_set});
+        offer(walk, func, &(struct builtin_proc){.kind = 'f'});
     }
 }
 
@@ -72,12 +108,13 @@ offer_io(const struct walk *walk, const struct io_function *io)
     struct func func = {.oid = io->oid,
                         .name = io->name,
                         .result = signature_type(io->result),
-                        .strict = io->strict};
+                        .strict = io->strict,
+                        .volatility = io->volatility};
     char *end = NULL;
     for (const char *at = io->arguments; *at != '\0'; at = end) {
         func.args[func.arg_count++] = signature_type((uint32_t)strtoul(at, &end, 10));
     }
-    offer(walk, &func, 'f', false);
+    offer_plain(walk, &func);
 }
 
 static void
@@ -85,32 +122,34 @@ walk_tables(const struct walk *walk)
 {
     unsigned count;
     for (const struct func *one = func_table(&count); count > 0; count--, one++) {
-        offer(walk, one, 'f', false);
+        offer_plain(walk, one);
     }
     for (const struct set_func *one = func__set_funcs(&count); count > 0; count--, one++) {
-        offer(walk, &one->func, 'f', true);
+        offer(walk, &one->func, &(struct builtin_proc){.kind = 'f', .set = one});
     }
     for (const struct aggregate *one = aggregate_table(&count); count > 0; count--, one++) {
         struct func func = {.oid = one->oid,
                             .name = one->name,
                             .result = one->result,
-                            .arg_count = one->arg_count};
+                            .arg_count = one->arg_count,
+                            .variadic = one->kind == AGGREGATE_HYPOTHETICAL};
         memcpy(func.args, one->args, sizeof(one->args));
-        offer(walk, &func, 'a', false);
+        offer(walk, &func, &(struct builtin_proc){.kind = 'a', .aggregate_kind = one->kind});
     }
     for (const struct window_func *one = window_func_table(&count); count > 0; count--, one++) {
         struct func func = {.oid = one->oid,
                             .name = one->name,
                             .result = one->result,
-                            .arg_count = one->arg_count};
+                            .arg_count = one->arg_count,
+                            .strict = one->arg_count > 0};
         memcpy(func.args, one->args, sizeof(one->args));
-        offer(walk, &func, 'w', false);
+        offer(walk, &func, &(struct builtin_proc){.kind = 'w'});
     }
     for (const struct operator_entry *one = operator_table(&count); count > 0; count--, one++) {
-        offer(walk, &one->func, 'f', false);
+        offer_plain(walk, &one->func);
     }
     for (const struct cast_entry *one = cast_table(&count); count > 0; count--, one++) {
-        offer(walk, &one->func, 'f', false);
+        offer_plain(walk, &one->func);
     }
     for (size_t i = 0; i < ARRAY_SIZE(io_functions); i++) {
         offer_io(walk, &io_functions[i]);
@@ -140,4 +179,49 @@ builtin_proc_find(uint32_t oid, struct builtin_proc *proc_out)
         walk_tables(&(struct walk){oid, keep_first, proc_out});
     }
     return proc_out->func.oid != 0;
+}
+
+/* A default of parameters.def as a stored expression. */
+static const char *
+default_sql(const char *text, const struct type *type, struct arena *arena)
+{
+    return text == NULL || type->category == 'N' || type == TYPE_BOOL
+               ? text
+               : arena_printf(arena, "'%s'::%s", text, type->name);
+}
+
+struct user_function *
+builtin_proc_describe(const struct builtin_proc *proc, struct arena *arena)
+{
+    const struct func *func = &proc->func;
+    const struct func_parameters *named = func_parameters(func->name);
+    unsigned count = 0, out_count = proc->set != NULL ? proc->set->column_count : 0;
+    struct user_parameter *all =
+        arena_array(arena, struct user_parameter, func->arg_count + out_count + 1);
+    for (; count < func->arg_count; count++) {
+        bool repeats = func->variadic && count + 1 == func->arg_count;
+        all[count] = (struct user_parameter){"", func->args[count],
+                                             repeats ? PARAMETER_VARIADIC : PARAMETER_IN, NULL};
+        if (named != NULL && named->items[count].name != NULL) {
+            all[count].name = named->items[count].name;
+            all[count].default_sql =
+                default_sql(named->items[count].default_text, func->args[count], arena);
+        }
+    }
+    for (unsigned i = 0; i < out_count; i++) {
+        all[count++] = (struct user_parameter){proc->set->columns[i].name,
+                                               proc->set->columns[i].type, PARAMETER_OUT, NULL};
+    }
+    struct user_function *function = arena_new(arena, struct user_function);
+    *function = (struct user_function){.func = *func,
+                                       .schema_name = "pg_catalog",
+                                       .body = proc->kind == 'a' ? NULL : func->name,
+                                       .returns_set = proc->set != NULL,
+                                       .aggregate_kind = proc->aggregate_kind,
+                                       .parallel = proc->parallel};
+    user_function_set_parameters(function, all, count, arena);
+    if (func->variadic && func->args[func->arg_count - 1] == TYPE_ANY) {
+        function->variadic_element = TYPE_ANY;
+    }
+    return function;
 }

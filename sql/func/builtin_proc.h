@@ -6,17 +6,21 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/func/func.h"
+#include "sql/func/user_function.h"
 
 struct builtin_proc {
-    struct func func;
-    char kind; /* pg_proc.prokind */
-    bool returns_set;
+    struct func func;           /* a variadic argument has its array type */
+    char kind, parallel;        /* pg_proc.prokind, proparallel */
+    const struct set_func *set; /* NULL: it returns one value */
+    enum aggregate_kind aggregate_kind;
 };
 
 /* A function may be visited more than once; its first visit has the declared signature. */
 typedef void builtin_proc_visit(void *arg, const struct builtin_proc *proc);
 void builtin_procs_each(builtin_proc_visit *visit, void *arg);
 bool builtin_proc_find(uint32_t oid, struct builtin_proc *proc_out);
+/* As a user's function, with names, modes and defaults. An aggregate has no body. */
+struct user_function *builtin_proc_describe(const struct builtin_proc *proc,
+                                            struct arena *arena);
 /* A type that has no values and only occurs in signatures, such as cstring; else NULL. */
 const struct type *signature_type_by_name(struct slice name);

@@ -17,23 +17,8 @@ find_proc(struct sql_context *cx, uint32_t oid, struct user_function **proc_out)
         return user_functions_find(cx, &(struct function_search){.oid = oid}, proc_out);
     }
     struct builtin_proc builtin;
-    *proc_out = NULL;
-    if (!builtin_proc_find(oid, &builtin)) {
-        return STATUS_OK;
-    }
-    struct user_function *proc = arena_new(cx->arena, struct user_function);
-    *proc = (struct user_function){.func = builtin.func,
-                                   .schema_name = "pg_catalog",
-                                   .body = builtin.kind == 'a' ? NULL : builtin.func.name,
-                                   .returns_set = builtin.returns_set,
-                                   .parallel = 's'};
-    struct user_parameter *parameters =
-        arena_array(cx->arena, struct user_parameter, proc->func.arg_count + 1);
-    for (unsigned i = 0; i < proc->func.arg_count; i++) {
-        parameters[i] = (struct user_parameter){"", proc->func.args[i], PARAMETER_IN, NULL};
-    }
-    user_function_set_parameters(proc, parameters, proc->func.arg_count, cx->arena);
-    *proc_out = proc;
+    *proc_out =
+        builtin_proc_find(oid, &builtin) ? builtin_proc_describe(&builtin, cx->arena) : NULL;
     return STATUS_OK;
 }
 
@@ -51,7 +36,10 @@ append_parameters(struct sql_context *cx, const struct user_function *proc,
         if ((one->mode == PARAMETER_TABLE) != (list == LIST_TABLE)) {
             continue;
         }
-        buf_append_text(out, shown++ == 0 ? "" : ", ");
+        bool is_sorted =
+            proc->aggregate_kind == AGGREGATE_ORDERED_SET && i + 1 == proc->parameter_count;
+        buf_append_text(out, shown++ == 0 ? "" : is_sorted ? " " : ", ");
+        buf_append_text(out, is_sorted ? "ORDER BY " : "");
         buf_append_text(out, one->mode == PARAMETER_OUT        ? "OUT "
                              : one->mode == PARAMETER_INOUT    ? "INOUT "
                              : one->mode == PARAMETER_VARIADIC ? "VARIADIC "
@@ -67,6 +55,9 @@ append_parameters(struct sql_context *cx, const struct user_function *proc,
             TRY(cx->catalog_hooks->expression_text(cx, slice_from_text(one->default_sql), 0,
                                                    false, out, &found));
         }
+    }
+    if (proc->aggregate_kind == AGGREGATE_HYPOTHETICAL) {
+        buf_append_text(out, " ORDER BY VARIADIC \"any\"");
     }
     return STATUS_OK;
 }

@@ -46,6 +46,7 @@ struct user_function {
     struct type_field *outputs;          /* the name of a single one may be "" */
     const struct type *variadic_element; /* NULL: the last input is not VARIADIC */
     bool returns_set;
+    enum aggregate_kind aggregate_kind; /* of a built-in aggregate */
     const char *body;
     char parallel; /* pg_proc.proparallel: kept and shown */
     bool security_definer;
