@@ -1,9 +1,9 @@
-/* ddl_drop.c: DROP TABLE, SEQUENCE, INDEX; DROP .. IF EXISTS of kinds that are not built.
+/* ddl_drop.c: DROP TABLE, SEQUENCE, INDEX, and the dispatch of other kinds.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/relation_kinds.h"
-#include "sql/catalog/operator_class.h"
 #include "sql/catalog/securable.h"
 #include "sql/define/dependents.h"
+#include "sql/define/drop_absent.h"
 #include "sql/define/function.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/locked_names.h"
@@ -220,143 +220,20 @@ drop_relations(struct sql_session *session, const struct ast_drop *statement,
     return STATUS_OK;
 }
 
-/* ---- kinds that are not built ---- */
-bool
-ddl__is_builtin_function(const char *name)
-{
-    unsigned count = 0;
-    const struct func *funcs = func_table(&count);
-    bool found = false;
-    for (unsigned i = 0; i < count && !found; i++) {
-        found = strcmp(funcs[i].name, name) == 0;
-    }
-    const struct aggregate *aggregates = aggregate_table(&count);
-    for (unsigned i = 0; i < count && !found; i++) {
-        found = strcmp(aggregates[i].name, name) == 0;
-    }
-    return found;
-}
-
-static enum status
-securable_exists(struct sql_context *cx, enum acl_kind kind, const char *name, bool *exists_out)
-{
-    uint32_t id;
-    enum status status = securable_find(cx, kind, name, &id);
-    *exists_out = status == STATUS_OK;
-    if (status != STATUS_NOT_FOUND) {
-        return status;
-    }
-    diag_clear(cx->diag);
-    return STATUS_OK;
-}
-
-static bool
-is_access_method(const char *name)
-{
-    bool found = strcmp(name, "heap") == 0;
-    for (unsigned i = 0; i < METHOD_COUNT; i++) {
-        found |= strcmp(index_methods[i].name, name) == 0;
-    }
-    return found;
-}
-
-/* *exists_out: there is one, which came with the cluster and cannot be dropped. */
-static enum status
-other_exists(struct sql_context *cx, const struct ast_drop_kind *kind,
-             const struct ast_relation *name, bool *exists_out)
-{
-    const struct table_def *table = NULL;
-    switch (kind->form) {
-    case AST_DROP_TYPE:
-        *exists_out = type_by_name(name->name) != NULL;
-        return STATUS_OK;
-    case AST_DROP_FUNCTION:
-        *exists_out = ddl__is_builtin_function(name->name);
-        return STATUS_OK;
-    case AST_DROP_DATABASE:
-        return securable_exists(cx, ACL_DATABASE, name->name, exists_out);
-    case AST_DROP_TABLESPACE:
-        return securable_exists(cx, ACL_TABLESPACE, name->name, exists_out);
-    case AST_DROP_LANGUAGE:
-        return securable_exists(cx, ACL_LANGUAGE, name->name, exists_out);
-    case AST_DROP_METHOD:
-        *exists_out = is_access_method(name->name);
-        return STATUS_OK;
-    case AST_DROP_RELATION:
-        TRY(catalog_find_table(cx, name->schema, name->name, &table));
-        *exists_out = table != NULL;
-        return table == NULL ? STATUS_OK
-                             : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
-                                         "\"%s\" is not a %s", name->name, kind->what);
-    default:
-        *exists_out = false;
-        return STATUS_OK;
-    }
-}
-
-/* What is not there, in the words of PostgreSQL's notice. */
-static enum status
-describe_absent(struct sql_context *cx, const struct ast_drop_kind *kind,
-                const struct ast_relation *name, const char *detail, const char **text_out)
-{
-    const struct table_def *table = NULL;
-    uint32_t schema = SCHEMA_PUBLIC; /* any but none */
-    if (name->schema != NULL) {
-        TRY(catalog_schema_id(cx, name->schema, &schema));
-    }
-    if (schema == 0) {
-        *text_out = arena_printf(cx->arena, "schema \"%s\"", name->schema);
-        return STATUS_OK;
-    }
-    if (kind->form == AST_DROP_FUNCTION) {
-        *text_out = arena_printf(cx->arena, "%s %s%s%s%s", kind->what,
-                                 name->schema != NULL ? name->schema : "",
-                                 name->schema != NULL ? "." : "", name->name, detail);
-        return STATUS_OK;
-    }
-    if (kind->form != AST_DROP_OF_TABLE) {
-        *text_out = arena_printf(cx->arena, "%s \"%s%s%s\"", kind->what,
-                                 name->schema != NULL ? name->schema : "",
-                                 name->schema != NULL ? "." : "", name->name);
-        return STATUS_OK;
-    }
-    TRY(catalog_find_table(cx, name->schema, name->name, &table));
-    *text_out = table != NULL ? arena_printf(cx->arena, "%s \"%s\" for relation \"%s\"",
-                                             kind->what, detail, name->name)
-                              : arena_printf(cx->arena, "relation \"%s\"", name->name);
-    return STATUS_OK;
-}
-
 static enum status
 drop_others(struct sql_session *session, const struct ast_drop *statement,
             struct sql_sink *sink)
 {
-    struct sql_context *cx = &session->cx;
     for (unsigned i = 0; i < statement->names.count; i++) {
         const struct ast_relation *name = &statement->names.items[i];
         bool exists = false;
-        const char *text = NULL;
         bool is_type = statement->other->form == AST_DROP_TYPE;
         if (is_type) {
             TRY(ddl__drop_type(session, statement, name, sink, &exists));
         } else if (statement->signatures != NULL) {
             TRY(ddl__drop_function(session, statement, i, sink, &exists));
         }
-        if (exists) {
-            continue;
-        }
-        TRY(other_exists(cx, statement->other, name, &exists));
-        if (!exists && !statement->if_exists) {
-            return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
-                             "type \"%s\" does not exist", name->name);
-        }
-        if (exists) {
-            return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                             "%s is not supported", statement->other->tag);
-        }
-        TRY(describe_absent(cx, statement->other, name, statement->details[i], &text));
-        session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
-                        "%s does not exist, skipping", text);
+        TRY(exists ? STATUS_OK : ddl__drop_absent(session, statement, i, sink));
     }
     return STATUS_OK;
 }

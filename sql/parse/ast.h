@@ -547,6 +547,13 @@ enum ast_drop_form {
     AST_DROP_RELATION, /* it shares its name space with tables */
     AST_DROP_FUNCTION, /* `details`: "(pg_catalog.int4)" */
     AST_DROP_OF_TABLE, /* of the relation named; `details`: the name of the trigger */
+    /* Those below are identified by more than a name. */
+    AST_DROP_CAST,         /* `types`: source and target */
+    AST_DROP_OPERATOR,     /* `types`: left and right */
+    AST_DROP_TRANSFORM,    /* the name is the language's; `types`: the first */
+    AST_DROP_CLASS,        /* `details`: the access method */
+    AST_DROP_FAMILY,       /* likewise */
+    AST_DROP_USER_MAPPING, /* the name is the server's; `details`: the role */
 };
 struct ast_drop_kind {
     const char *tag, *what; /* "DROP FUNCTION", "function" */
@@ -586,6 +593,7 @@ struct ast_drop {
     const struct ast_drop_kind *other; /* OTHER only; a constant */
     const char **details;              /* of each name */
     struct ast_signature *signatures;  /* DROP FUNCTION, ROUTINE: of each name; else NULL */
+    struct ast_type_name (*types)[2];  /* of each name; one without a name is absent */
     struct ast_relation_list names;
     bool if_exists, cascade, concurrently;
 };

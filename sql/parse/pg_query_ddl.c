@@ -320,6 +320,12 @@ other_kind(PgQuery__ObjectType type)
         KIND(ROUTINE, "routine", FUNCTION),
         KIND(TRIGGER, "trigger", OF_TABLE),
         KIND(RULE, "rule", OF_TABLE),
+        KIND(CAST, "cast", CAST),
+        KIND(OPERATOR, "operator", OPERATOR),
+        KIND(TRANSFORM, "transform", TRANSFORM),
+        TAGGED(OPCLASS, "OPERATOR CLASS", "operator class", CLASS),
+        TAGGED(OPFAMILY, "OPERATOR FAMILY", "operator family", FAMILY),
+        TAGGED(USER_MAPPING, "USER MAPPING", "server", USER_MAPPING),
         KIND(COLLATION, "collation", IN_SCHEMA),
         KIND(EXTENSION, "extension", NAME),
         KIND(PUBLICATION, "publication", NAME),
@@ -402,6 +408,50 @@ read_other_name(struct reader *reader, const PgQuery__Node *node, struct ast_rel
     }
 }
 
+/* NONE in place of an operator's argument is a node without a type. */
+static enum status
+read_type_pair(struct reader *reader, size_t count, PgQuery__Node **nodes,
+               struct ast_type_name *types)
+{
+    for (size_t i = 0; i < MIN(count, 2U); i++) {
+        if (nodes[i]->node_case == PG_QUERY__NODE__NODE_TYPE_NAME) {
+            TRY(parse__type(reader, nodes[i]->type_name, &types[i]));
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
+read_other_object(struct reader *reader, const PgQuery__Node *node, struct ast_drop *drop,
+                  size_t no)
+{
+    struct ast_relation *name = &drop->names.items[no];
+    switch (drop->other->form) {
+    case AST_DROP_TRANSFORM:
+        name->name = parse__string(reader, node->list->items[1]);
+        return read_type_pair(reader, 1, node->list->items, drop->types[no]);
+    case AST_DROP_CAST:
+        return read_type_pair(reader, 2, node->list->items, drop->types[no]);
+    case AST_DROP_OPERATOR:
+        parse__last_names(reader, node->object_with_args->n_objname,
+                          node->object_with_args->objname, name);
+        return read_type_pair(reader, node->object_with_args->n_objargs,
+                              node->object_with_args->objargs, drop->types[no]);
+    case AST_DROP_CLASS:
+    case AST_DROP_FAMILY:
+        drop->details[no] = parse__string(reader, node->list->items[0]);
+        parse__last_names(reader, node->list->n_items - 1, node->list->items + 1, name);
+        return STATUS_OK;
+    case AST_DROP_FUNCTION:
+    case AST_DROP_OF_TABLE:
+        read_other_name(reader, node, name, &drop->details[no]);
+        return STATUS_OK;
+    default:
+        read_other_name(reader, node, name, NULL);
+        return STATUS_OK;
+    }
+}
+
 /* But for types and functions, none of these kinds can be made. IF EXISTS has an answer. */
 static enum status
 read_other_drop(struct reader *reader, const PgQuery__DropStmt *node, struct ast_drop *drop)
@@ -421,10 +471,9 @@ read_other_drop(struct reader *reader, const PgQuery__DropStmt *node, struct ast
     drop->names.count = (unsigned)node->n_objects;
     drop->names.items = arena_array(reader->arena, struct ast_relation, node->n_objects);
     drop->details = arena_array(reader->arena, const char *, node->n_objects);
-    bool has_detail = kind->form == AST_DROP_FUNCTION || kind->form == AST_DROP_OF_TABLE;
+    drop->types = arena_zalloc(reader->arena, node->n_objects * sizeof(*drop->types));
     for (size_t i = 0; i < node->n_objects; i++) {
-        read_other_name(reader, node->objects[i], &drop->names.items[i],
-                        has_detail ? &drop->details[i] : NULL);
+        TRY(read_other_object(reader, node->objects[i], drop, i));
     }
     if (is_function) {
         drop->signatures = arena_array(reader->arena, struct ast_signature, node->n_objects);
@@ -441,6 +490,7 @@ static enum status
 read_drop_of_one(struct reader *reader, const PgQuery__Node *node,
                  struct ast_statement *statement)
 {
+    const char *role = NULL;
     PgQuery__String name = {0};
     PgQuery__Node object = {.node_case = PG_QUERY__NODE__NODE_STRING, .string = &name};
     PgQuery__DropStmt drop = {.n_objects = 1, .objects = (PgQuery__Node *[]){&object}};
@@ -452,6 +502,11 @@ read_drop_of_one(struct reader *reader, const PgQuery__Node *node,
         drop.remove_type = PG_QUERY__OBJECT_TYPE__OBJECT_TABLESPACE;
         drop.missing_ok = node->drop_table_space_stmt->missing_ok;
         name.sval = node->drop_table_space_stmt->tablespacename;
+    } else if (node->node_case == PG_QUERY__NODE__NODE_DROP_USER_MAPPING_STMT) {
+        drop.remove_type = PG_QUERY__OBJECT_TYPE__OBJECT_USER_MAPPING;
+        drop.missing_ok = node->drop_user_mapping_stmt->missing_ok;
+        name.sval = node->drop_user_mapping_stmt->servername;
+        role = parse__role_name(reader, node->drop_user_mapping_stmt->user);
     } else {
         drop.remove_type = PG_QUERY__OBJECT_TYPE__OBJECT_SUBSCRIPTION;
         drop.missing_ok = node->drop_subscription_stmt->missing_ok;
@@ -459,6 +514,7 @@ read_drop_of_one(struct reader *reader, const PgQuery__Node *node,
     }
     statement->kind = AST_DROP;
     TRY(read_other_drop(reader, &drop, &statement->drop));
+    statement->drop.details[0] = role;
     statement->tag = statement->drop.other->tag;
     return STATUS_OK;
 }
@@ -614,6 +670,15 @@ parse__sequence_options(struct reader *reader, size_t count, PgQuery__Node **nod
         TRY(read_sequence_option(reader, nodes[i]->def_elem, create));
     }
     return STATUS_OK;
+}
+
+static enum status
+read_alter_sequence(struct reader *reader, const PgQuery__AlterSeqStmt *node,
+                    struct ast_create_sequence *alter)
+{
+    alter->if_not_exists = node->missing_ok;
+    TRY(parse__relation(reader, node->sequence, &alter->sequence));
+    return parse__sequence_options(reader, node->n_options, node->options, alter);
 }
 
 static enum status
@@ -847,6 +912,7 @@ parse__definition(struct reader *reader, const PgQuery__Node *node,
         statement->kind = AST_CREATE_INDEX;
         return read_create_index(reader, node->index_stmt, &statement->create_index);
     case PG_QUERY__NODE__NODE_DROPDB_STMT:
+    case PG_QUERY__NODE__NODE_DROP_USER_MAPPING_STMT:
     case PG_QUERY__NODE__NODE_DROP_TABLE_SPACE_STMT:
     case PG_QUERY__NODE__NODE_DROP_SUBSCRIPTION_STMT:
         return read_drop_of_one(reader, node, statement);
@@ -865,14 +931,9 @@ parse__definition(struct reader *reader, const PgQuery__Node *node,
     case PG_QUERY__NODE__NODE_CREATE_SCHEMA_STMT:
         statement->kind = AST_CREATE_SCHEMA;
         return read_create_schema(reader, node->create_schema_stmt, &statement->create_schema);
-    case PG_QUERY__NODE__NODE_ALTER_SEQ_STMT: {
-        const PgQuery__AlterSeqStmt *alter = node->alter_seq_stmt;
+    case PG_QUERY__NODE__NODE_ALTER_SEQ_STMT:
         statement->kind = AST_ALTER_SEQUENCE;
-        statement->create_sequence.if_not_exists = alter->missing_ok;
-        TRY(parse__relation(reader, alter->sequence, &statement->create_sequence.sequence));
-        return parse__sequence_options(reader, alter->n_options, alter->options,
-                                       &statement->create_sequence);
-    }
+        return read_alter_sequence(reader, node->alter_seq_stmt, &statement->create_sequence);
     case PG_QUERY__NODE__NODE_CREATE_TABLE_AS_STMT:
         statement->kind = AST_CREATE_AS;
         return read_create_as(reader, node->create_table_as_stmt, statement);
