@@ -347,10 +347,6 @@ MUST_CHECK enum status catalog__show_securable(struct sql_context *cx, struct ob
 /* catalog_schema_id() for looking a name up in the schema: 42501 without USAGE. */
 MUST_CHECK enum status catalog__usable_schema(struct sql_context *cx, const char *name,
                                               uint32_t *id_out);
-/* catalog_each_table() for information_schema: only relations on which the current role has one
- * of `rights`. */
-MUST_CHECK enum status catalog__each_accessible(struct sql_context *cx, uint32_t rights,
-                                                catalog_each_fn each, void *arg);
 MUST_CHECK enum status catalog__add_predefined_roles(struct sql_context *cx,
                                                      unsigned *changed_io);
 MUST_CHECK enum status catalog__load_policies(struct sql_context *cx,

@@ -256,26 +256,3 @@ catalog_each_table(struct sql_context *cx, catalog_each_fn each, void *arg)
     buf_deinit(&ids);
     return status;
 }
-
-struct access_filter {
-    uint32_t rights;
-    catalog_each_fn each;
-    void *arg;
-};
-
-static enum status
-visit_accessible(void *arg, struct sql_context *cx, const struct table_def *table)
-{
-    const struct access_filter *filter = arg;
-    uint32_t rights;
-    TRY(access_any_column(cx, sql_role(cx), table, &rights));
-    return (rights & filter->rights) == 0 ? STATUS_OK : filter->each(filter->arg, cx, table);
-}
-
-enum status
-catalog__each_accessible(struct sql_context *cx, uint32_t rights, catalog_each_fn each,
-                         void *arg)
-{
-    return catalog_each_table(cx, visit_accessible,
-                              &(struct access_filter){rights | RIGHT_OWNER, each, arg});
-}

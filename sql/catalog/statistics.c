@@ -1,9 +1,9 @@
-/* statistics.c: rows of pg_statistic, and pg_stats, which shows them. A row has five
+/* statistics.c: rows of pg_statistic. A row has five
  * places, as in PostgreSQL, and each says which kind of figure it holds.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/statistics.h"
 #include "sql/catalog/catalog_internal.h"
-#include "sql/catalog/views.h"
+#include "sql/catalog/columns.h"
 #include "sql/func/func.h"
 #include "sql/types/array.h"
 
@@ -187,71 +187,4 @@ catalog__load_statistics(struct sql_context *cx, struct cached_table *table)
     }
     catalog__scan_close(&scan);
     return status;
-}
-
-/* ---- pg_stats ---- */
-static enum status
-add_stats_row(struct view_rows *rows, struct sql_context *cx, const struct value *from)
-{
-    const struct table_def *table;
-    TRY(catalog_table_by_id(cx, (struct object_id){from[COL_PG_STATISTIC_STARELID].u32},
-                            &table));
-    int no = from[COL_PG_STATISTIC_STAATTNUM].i16;
-    if (table == NULL || no < 1 || (unsigned)no > table->column_count ||
-        table->columns[no - 1].dropped || !access_may_show(cx, table, (unsigned)no)) {
-        return STATUS_OK;
-    }
-    struct value *v = view_rows_add(rows);
-    v[COL_PG_STATS_SCHEMANAME] = value_text(table->schema_name);
-    v[COL_PG_STATS_TABLENAME] = value_text(table->name);
-    v[COL_PG_STATS_ATTNAME] = value_text(table->columns[no - 1].name);
-    v[COL_PG_STATS_INHERITED] = value_bool(false);
-    v[COL_PG_STATS_NULL_FRAC] = from[COL_PG_STATISTIC_STANULLFRAC];
-    v[COL_PG_STATS_AVG_WIDTH] = from[COL_PG_STATISTIC_STAWIDTH];
-    v[COL_PG_STATS_N_DISTINCT] = from[COL_PG_STATISTIC_STADISTINCT];
-    for (unsigned i = 0; i < PLACES; i++) {
-        struct value values = from[COL_PG_STATISTIC_STAVALUES1 + i],
-                     numbers = from[COL_PG_STATISTIC_STANUMBERS1 + i];
-        values.bytes = values.is_null ? values.bytes : arena_copy(rows->arena, values.bytes);
-        switch (from[COL_PG_STATISTIC_STAKIND1 + i].i16) {
-        case KIND_COMMON:
-            v[COL_PG_STATS_MOST_COMMON_VALS] = values;
-            v[COL_PG_STATS_MOST_COMMON_FREQS] =
-                (struct value){.bytes = arena_copy(rows->arena, numbers.bytes)};
-            break;
-        case KIND_BOUNDS:
-            v[COL_PG_STATS_HISTOGRAM_BOUNDS] = values;
-            break;
-        case KIND_CORRELATION: {
-            struct array array = array_open(TYPE_FLOAT4_ARRAY, numbers.bytes);
-            v[COL_PG_STATS_CORRELATION].is_null =
-                !array_next(&array, &v[COL_PG_STATS_CORRELATION]);
-            break;
-        }
-        default:
-            break;
-        }
-    }
-    return STATUS_OK;
-}
-
-enum status
-view_stats(const struct table_def *table, struct sql_context *cx, struct value **values_out,
-           unsigned *row_count_out)
-{
-    struct view_rows rows;
-    struct catalog_scan scan;
-    view_rows_init(&rows, table, cx);
-    TRY(catalog__scan_all(cx, PG_STATISTIC_OID, &scan));
-    bool found = true;
-    enum status status = STATUS_OK;
-    while (status == STATUS_OK && found) {
-        status = catalog__scan_next(cx, &scan, &found);
-        if (status == STATUS_OK && found) {
-            status = add_stats_row(&rows, cx, scan.values);
-        }
-    }
-    catalog__scan_close(&scan);
-    TRY(status);
-    return view_rows_give(&rows, values_out, row_count_out);
 }

@@ -332,17 +332,6 @@ view_collations(const struct table_def *table, struct sql_context *cx,
     return view_rows_give(&rows, values_out, row_count_out);
 }
 
-/* Runs `each` over the built-in tables and the stored ones. */
-static enum status
-each_relation(struct sql_context *cx, catalog_each_fn each, void *arg)
-{
-    const struct catalogs *catalogs = cx->catalog->catalogs;
-    for (unsigned i = 0; i < catalogs->builtin_count; i++) {
-        TRY(each(arg, cx, &catalogs->builtins[i]));
-    }
-    return catalog_each_table(cx, each, arg);
-}
-
 enum status
 view_sequence(const struct table_def *table, struct sql_context *cx, struct value **values_out,
               unsigned *row_count_out)
@@ -356,51 +345,6 @@ view_sequence(const struct table_def *table, struct sql_context *cx, struct valu
     v[0] = value_i64(last);
     v[1] = value_i64(0); /* nothing is fetched ahead of the log by this count */
     v[2] = value_bool(is_called);
-    return view_rows_give(&rows, values_out, row_count_out);
-}
-
-static enum status
-add_sequence_row(void *arg, struct sql_context *cx, const struct table_def *def)
-{
-    struct view_rows *rows = arg;
-    if (def->kind != RELATION_SEQUENCE) {
-        return STATUS_OK;
-    }
-    const struct type *type;
-    struct sequence_definition definition;
-    TRY(catalog_read_sequence(cx, def->id, &type, &definition));
-    int64_t last = 0;
-    bool is_called = false;
-    TRY(sequence_read(cx->txn, def->id, &last, &is_called, cx->diag));
-    struct value *v = view_rows_add(rows);
-    v[COL_PG_SEQUENCES_SCHEMANAME] = value_text(def->schema_name);
-    v[COL_PG_SEQUENCES_SEQUENCENAME] = value_text(def->name);
-    struct role owner;
-    uint32_t rights;
-    TRY(catalog_role_by_id(cx, def->owner, &owner));
-    TRY(access_rights(cx, sql_role(cx), (struct object_ref){ACL_SEQUENCE, def->id.v, 0},
-                      &rights));
-    v[COL_PG_SEQUENCES_SEQUENCEOWNER] = value_text(owner.name);
-    v[COL_PG_SEQUENCES_DATA_TYPE] = value_oid(type_oid(type));
-    v[COL_PG_SEQUENCES_START_VALUE] = value_i64(definition.start);
-    v[COL_PG_SEQUENCES_MIN_VALUE] = value_i64(definition.min);
-    v[COL_PG_SEQUENCES_MAX_VALUE] = value_i64(definition.max);
-    v[COL_PG_SEQUENCES_INCREMENT_BY] = value_i64(definition.increment);
-    v[COL_PG_SEQUENCES_CYCLE] = value_bool(definition.cycle);
-    v[COL_PG_SEQUENCES_CACHE_SIZE] = value_i64(definition.cache);
-    if (is_called && (rights & (RIGHT_SELECT | RIGHT_USAGE)) != 0) {
-        v[COL_PG_SEQUENCES_LAST_VALUE] = value_i64(last);
-    }
-    return STATUS_OK;
-}
-
-enum status
-view_sequences(const struct table_def *table, struct sql_context *cx, struct value **values_out,
-               unsigned *row_count_out)
-{
-    struct view_rows rows;
-    view_rows_init(&rows, table, cx);
-    TRY(catalog_each_table(cx, add_sequence_row, &rows));
     return view_rows_give(&rows, values_out, row_count_out);
 }
 
@@ -424,87 +368,10 @@ catalog__column_is_updatable(struct sql_context *cx, uint32_t relation, unsigned
     bool *columns;
     TRY(catalog_relation_name(cx, relation, &schema, &name));
     TRY(name == NULL ? STATUS_OK : catalog_find_table(cx, schema, name, &def));
-    *updatable_out = def != NULL && attribute_no - 1 < def->column_count &&
-                     is_updatable(cx, def, &columns) && columns[attribute_no - 1];
+    *updatable_out = def != NULL && attribute_no <= def->column_count &&
+                     is_updatable(cx, def, &columns) &&
+                     (attribute_no == 0 || columns[attribute_no - 1]);
     return STATUS_OK;
-}
-
-static enum status
-add_information_table(void *arg, struct sql_context *cx, const struct table_def *def)
-{
-    struct view_rows *rows = arg;
-    uint32_t rights;
-    TRY(access_any_column(cx, sql_role(cx), def, &rights));
-    if (rights == 0 || (def->kind != RELATION_TABLE && def->kind != RELATION_VIEW)) {
-        return STATUS_OK;
-    }
-    bool is_table = def->kind == RELATION_TABLE;
-    struct value *v = view_rows_add(rows);
-    v[COL_TABLES_TABLE_CATALOG] = value_text(cx->database);
-    v[COL_TABLES_TABLE_SCHEMA] = value_text(def->schema_name);
-    v[COL_TABLES_TABLE_NAME] = value_text(def->name);
-    v[COL_TABLES_TABLE_TYPE] = value_text(is_table ? "BASE TABLE" : "VIEW");
-    bool *columns;
-    v[COL_TABLES_IS_INSERTABLE_INTO] =
-        value_text(is_updatable(cx, def, &columns) ? "YES" : "NO");
-    v[COL_TABLES_IS_TYPED] = value_text("NO");
-    return STATUS_OK;
-}
-
-enum status
-view_information_tables(const struct table_def *table, struct sql_context *cx,
-                        struct value **values_out, unsigned *row_count_out)
-{
-    struct view_rows rows;
-    view_rows_init(&rows, table, cx);
-    TRY(each_relation(cx, add_information_table, &rows));
-    return view_rows_give(&rows, values_out, row_count_out);
-}
-
-/* ---- views of users ---- */
-static enum status
-view_text(struct sql_context *cx, const struct table_def *view, struct value *out)
-{
-    struct buf text = BUF_EMPTY;
-    enum status status = cx->catalog->catalogs->show_view(cx, view, false, &text);
-    *out = (struct value){.bytes = arena_copy(cx->arena, buf_slice(&text))};
-    buf_deinit(&text);
-    return status;
-}
-
-static enum status
-add_information_view(void *arg, struct sql_context *cx, const struct table_def *def)
-{
-    if (!relation_is_user_view(def)) {
-        return STATUS_OK;
-    }
-    struct value *v = view_rows_add(arg);
-    v[COL_VIEWS_TABLE_CATALOG] = value_text(cx->database);
-    v[COL_VIEWS_TABLE_SCHEMA] = value_text(def->schema_name);
-    v[COL_VIEWS_TABLE_NAME] = value_text(def->name);
-    bool *columns;
-    v[COL_VIEWS_CHECK_OPTION] = value_text(def->check_option == 'l'   ? "LOCAL"
-                                           : def->check_option == 'c' ? "CASCADED"
-                                                                      : "NONE");
-    v[COL_VIEWS_IS_UPDATABLE] = v[COL_VIEWS_IS_INSERTABLE_INTO] =
-        value_text(is_updatable(cx, def, &columns) ? "YES" : "NO");
-    for (unsigned i = COL_VIEWS_IS_TRIGGER_UPDATABLE; i <= COL_VIEWS_IS_TRIGGER_INSERTABLE_INTO;
-         i++) {
-        v[i] = value_text("NO");
-    }
-    bool owns;
-    TRY(access_is_member(cx, sql_role(cx), MEMBERSHIP_INHERITED, def->owner, &owns));
-    return owns ? view_text(cx, def, &v[COL_VIEWS_VIEW_DEFINITION]) : STATUS_OK;
-}
-
-enum status
-view_information_views(const struct table_def *table, struct sql_context *cx,
-                       struct value **values_out, unsigned *row_count_out)
-{
-    struct view_rows rows;
-    view_rows_init(&rows, table, cx);
-    TRY(catalog__each_accessible(cx, ALL_PRIVILEGES, add_information_view, &rows));
-    return view_rows_give(&rows, values_out, row_count_out);
 }
 
 /* Rows that the session knows. */

@@ -237,7 +237,20 @@ DEFINE_ROWS(column_is_updatable, 3)
         return func__unsupported(call, "pg_column_is_updatable()");
     }
     TRY(hooks->column_is_updatable(call->cx, v[0].u32, (unsigned)v[1].i16, &updatable));
-    out->b = updatable;
+    out->b = updatable && v[1].i16 != 0;
+    return STATUS_OK;
+}
+/* The result has a bit each for UPDATE, INSERT and DELETE. Without rules, all three agree. */
+DEFINE_ROWS(relation_is_updatable, 2)
+{
+    enum { ALL_CHANGES = 4 | 8 | 16 };
+    const struct func_catalog_hooks *hooks = hooks_of(call);
+    bool updatable = false;
+    if (hooks->column_is_updatable == NULL) {
+        return func__unsupported(call, "pg_relation_is_updatable()");
+    }
+    TRY(hooks->column_is_updatable(call->cx, v[0].u32, 0, &updatable));
+    out->i32 = updatable ? ALL_CHANGES : 0;
     return STATUS_OK;
 }
 DEFINE_ROWS(tablespace_location, 1)

@@ -104,6 +104,7 @@ struct func_catalog_hooks {
     /* pg_get_viewdef() */
     enum status (*view_definition)(struct sql_context *cx, uint32_t oid, bool pretty,
                                    struct buf *out, bool *found_out);
+    /* `attribute_no` 0: can rows of the relation be written? */
     enum status (*column_is_updatable)(struct sql_context *cx, uint32_t relation,
                                        unsigned attribute_no, bool *updatable_out);
     /* pg_get_serial_sequence(): "public.t_id_seq". */
