@@ -46,6 +46,71 @@ DEFINE_ROWS(network_show, 1)
     buf_deinit(&text);
     return status;
 }
+DEFINE_ROWS(inet_abbreviate, 1)
+{
+    struct buf text = BUF_EMPTY;
+    value_to_text(TYPE_INET, &v[0], &text);
+    enum status status = func__keep_text(call, &text, &out->bytes);
+    buf_deinit(&text);
+    return status;
+}
+
+static void
+append_octets(const uint8_t *octets, unsigned count, struct buf *out)
+{
+    for (unsigned i = 0; i < count; i++) {
+        buf_printf(out, "%s%u", i == 0 ? "" : ".", octets[i]);
+    }
+}
+
+static unsigned
+word_at(const struct inet *inet, size_t no)
+{
+    return inet->address[2 * no] * 256U + inet->address[2 * no + 1];
+}
+
+/* Only the words of the network, and at least two. Their longest run of zeros is left out. */
+static void
+append_words(const struct inet *inet, struct buf *out)
+{
+    unsigned count = MAX((inet->bits + 15) / 16, 2U), gap_end = 0, gap_size = 0;
+    for (unsigned i = 0, run = 0; i < count; i++) {
+        run = word_at(inet, i) == 0 ? run + 1 : 0;
+        if (run > gap_size) {
+            gap_end = i + 1;
+            gap_size = run;
+        }
+    }
+    bool ends_in_ipv4 = gap_end == gap_size && gap_size < count &&
+                        (gap_size == 6 || (gap_size == 5 && word_at(inet, 5) == 0xffff));
+    for (unsigned i = 0; i < count; i++) {
+        if (i < gap_end && i + gap_size >= gap_end) {
+            buf_append_text(out, i + gap_size == gap_end ? ":" : "");
+            buf_append_text(out, i + 1 == count ? ":" : "");
+        } else if (ends_in_ipv4 && i == 6) {
+            buf_append_text(out, ":");
+            append_octets(inet->address + 12, MAX((inet->bits + 7) / 8, 14U) - 12, out);
+            return;
+        } else {
+            buf_printf(out, "%s%x", i == 0 ? "" : ":", word_at(inet, i));
+        }
+    }
+}
+
+DEFINE_ROWS(cidr_abbreviate, 1)
+{
+    struct inet inet = inet_open(v[0].bytes);
+    struct buf text = BUF_EMPTY;
+    if (inet.size == 4) {
+        append_octets(inet.address, MAX((inet.bits + 7) / 8, 1U), &text);
+    } else {
+        append_words(&inet, &text);
+    }
+    buf_printf(&text, "/%u", inet.bits);
+    enum status status = func__keep_text(call, &text, &out->bytes);
+    buf_deinit(&text);
+    return status;
+}
 DEFINE_ROWS(network_masklen, 1)
 {
     UNUSED(call);

@@ -109,3 +109,56 @@ DEFINE_ROWS(cast_money_numeric, 1)
     numeric_divide_scale(&cents, &hundred, FRACTION_DIGITS, true, call->arena, &amount);
     return func__numeric_result(call, &amount, out);
 }
+
+/* ---- cash_words() ---- */
+
+static void
+append_below_thousand(unsigned number, struct buf *out)
+{
+    static const char *const small[] = {
+        "zero",     "one",     "two",     "three",     "four",     "five",    "six",
+        "seven",    "eight",   "nine",    "ten",       "eleven",   "twelve",  "thirteen",
+        "fourteen", "fifteen", "sixteen", "seventeen", "eighteen", "nineteen"};
+    static const char *const tens[] = {"twenty", "thirty",  "forty",  "fifty",
+                                       "sixty",  "seventy", "eighty", "ninety"};
+    unsigned rest = number % 100;
+    if (number >= 100) {
+        buf_printf(out, "%s hundred%s", small[number / 100],
+                   rest == 0   ? ""
+                   : rest < 20 ? " and "
+                               : " ");
+    }
+    if (rest >= 20) {
+        buf_append_text(out, tens[rest / 10 - 2]);
+        if (rest % 10 != 0) {
+            buf_printf(out, " %s", small[rest % 10]);
+        }
+    } else if (rest > 0 || number == 0) {
+        buf_append_text(out, small[rest]);
+    }
+}
+
+/* As in PostgreSQL, whole thousands are followed by two spaces. */
+DEFINE_ROWS(money_words, 1)
+{
+    static const char *const groups[] = {" quadrillion ", " trillion ", " billion ",
+                                         " million ",     " thousand ", ""};
+    uint64_t amount = v[0].i64 < 0 ? -(uint64_t)v[0].i64 : (uint64_t)v[0].i64;
+    uint64_t dollars = amount / HUNDREDTHS, unit = UINT64_C(1000000000000000);
+    unsigned cents = (unsigned)(amount % HUNDREDTHS);
+    struct buf text = BUF_EMPTY;
+    buf_append_text(&text, v[0].i64 < 0 ? "minus " : "");
+    for (size_t i = 0; i < ARRAY_SIZE(groups); i++, unit /= 1000) {
+        if (dollars / unit % 1000 != 0) {
+            append_below_thousand((unsigned)(dollars / unit % 1000), &text);
+            buf_append_text(&text, groups[i]);
+        }
+    }
+    buf_printf(&text, "%s dollar%s and ", dollars == 0 ? "zero" : "", dollars == 1 ? "" : "s");
+    append_below_thousand(cents, &text);
+    buf_append_text(&text, cents == 1 ? " cent" : " cents");
+    text.data[0] -= 'a' - 'A';
+    enum status status = func__keep_text(call, &text, &out->bytes);
+    buf_deinit(&text);
+    return status;
+}
