@@ -160,6 +160,18 @@ relation_stores_rows(const struct table_def *relation)
     return relation->kind == RELATION_TABLE || relation->kind == RELATION_MATERIALIZED;
 }
 
+#define FIRST_SYSTEM_VIEW_ID 12000U
+#define COMPUTED_PG_DEPEND_ID 12115U /* its id in PostgreSQL is taken by rustydb_depend */
+
+/* A catalog that is a table in PostgreSQL, such as pg_type, and whose rows are computed here.
+ * It is read like a view, and pg_class calls it a table. */
+static inline bool
+relation_is_computed_catalog(const struct table_def *relation)
+{
+    return relation->kind == RELATION_VIEW &&
+           (relation->id.v < FIRST_SYSTEM_VIEW_ID || relation->id.v == COMPUTED_PG_DEPEND_ID);
+}
+
 static inline bool
 relation_is_user_view(const struct table_def *relation)
 {

@@ -70,11 +70,17 @@ describe_index(struct sql_context *cx, const struct table_def *table,
     return catalog__add_index_row(cx, table, &index->storage, &plain);
 }
 
+static enum relation_kind
+shown_kind(const struct table_def *table)
+{
+    return relation_is_computed_catalog(table) ? RELATION_TABLE : table->kind;
+}
+
 static enum status
 describe_relation(struct sql_context *cx, const struct table_def *table)
 {
-    struct class_row row = {table->id.v, table->schema,       table->name,
-                            table->kind, table->column_count, NULL};
+    struct class_row row = {table->id.v,       table->schema,       table->name,
+                            shown_kind(table), table->column_count, NULL};
     TRY(catalog__add_class_row(cx, &row));
     for (unsigned i = 0; i < table->column_count; i++) {
         const struct column_def *column = &table->columns[i];
@@ -100,17 +106,18 @@ text_is(const struct value *value, const char *text)
     return slice_equal(value->bytes, slice_from_text(text));
 }
 
-/* The name that pg_class has for a relation is `name`; false, too, if it has none. */
+/* *same_out: pg_class has the relation, with this name and kind. */
 static enum status
-has_class_row(struct sql_context *cx, uint32_t id, const char *name, bool *exists_out,
-              bool *same_out)
+has_class_row(struct sql_context *cx, uint32_t id, const char *name, enum relation_kind kind,
+              bool *exists_out, bool *same_out)
 {
     struct value key = value_oid(id);
     struct catalog_scan scan;
     TRY(catalog__scan(cx, CLASS_OID_INDEX, &key, 1, &scan));
     enum status status = catalog__scan_next(cx, &scan, exists_out);
-    *same_out =
-        status == STATUS_OK && *exists_out && text_is(&scan.values[COL_PG_CLASS_RELNAME], name);
+    *same_out = status == STATUS_OK && *exists_out &&
+                text_is(&scan.values[COL_PG_CLASS_RELNAME], name) &&
+                scan.values[COL_PG_CLASS_RELKIND].b == kind;
     catalog__scan_close(&scan);
     return status;
 }
@@ -156,7 +163,7 @@ upgrade_indexes(struct sql_context *cx, const struct table_def *table, unsigned 
     for (unsigned i = 0; i < table->index_count; i++) {
         const struct index_def *index = &table->indexes[i];
         bool exists = false, same = false;
-        TRY(has_class_row(cx, index->id.v, index->name, &exists, &same));
+        TRY(has_class_row(cx, index->id.v, index->name, RELATION_INDEX, &exists, &same));
         if (!exists) {
             struct change_result result = {0};
             TRY(index_create(cx->txn, &index->storage, &result, cx->diag));
@@ -171,7 +178,7 @@ static enum status
 upgrade_relation(struct sql_context *cx, const struct table_def *table, unsigned *changed_io)
 {
     bool exists = false, same = false;
-    TRY(has_class_row(cx, table->id.v, table->name, &exists, &same));
+    TRY(has_class_row(cx, table->id.v, table->name, shown_kind(table), &exists, &same));
     if (!exists) {
         (*changed_io)++;
         TRY(catalog__create_builtin(cx, table));

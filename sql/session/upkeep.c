@@ -132,8 +132,11 @@ find_table(struct sql_session *session, const struct ast_relation *relation, con
     if (*table_out == NULL) { /* for its error */
         return catalog_get_table(cx, relation->schema, relation->name, table_out);
     }
-    if (index != NULL || (*table_out)->kind == RELATION_SEQUENCE ||
-        (*table_out)->kind == RELATION_COMPOSITE || (*table_out)->kind == RELATION_VIEW) {
+    if (relation_is_computed_catalog(*table_out)) { /* vacuumdb names it; it stores nothing */
+        *table_out = NULL;
+    } else if (index != NULL || (*table_out)->kind == RELATION_SEQUENCE ||
+               (*table_out)->kind == RELATION_COMPOSITE ||
+               (*table_out)->kind == RELATION_VIEW) {
         session__notice(session, sink, "WARNING", SQLSTATE_WARNING,
                         "skipping \"%s\" --- cannot %s non-tables or special system tables",
                         relation->name, verb);

@@ -78,6 +78,40 @@ catalogs__table_is_new__is_made(void **state)
         "pg_statistic_relid_att_inh_index\n");
 }
 
+static void
+edit_as_view(struct value *values, const void *arg)
+{
+    UNUSED(arg);
+    values[COL_PG_CLASS_RELKIND] = value_char(RELATION_VIEW);
+}
+
+/* Goal: pg_proc, a view to an earlier version, becomes a table and keeps its privileges. */
+static void
+catalogs__was_a_view__keeps_privileges(void **state)
+{
+    struct fixture *f = *state;
+    f->a.brief = true;
+    expect(&f->a, "CREATE ROLE r; GRANT UPDATE ON pg_proc TO r", "");
+    expect(&f->a, "BEGIN; CREATE TABLE any_change ()", "");
+    struct arena arena;
+    arena_init(&arena);
+    struct diag diag = {0};
+    struct sql_context cx = f->a.session->cx;
+    cx.txn = f->a.session->txn;
+    cx.arena = &arena;
+    cx.diag = &diag;
+    struct value key = value_oid(1255);
+    assert_int_equal(catalog__edit_row(&cx, CLASS_OID_INDEX, &key, 1, edit_as_view, NULL),
+                     STATUS_OK);
+    arena_deinit(&arena);
+    expect(&f->a, "COMMIT; SELECT relkind FROM pg_class WHERE oid = 1255", "v\n");
+    restart_as(f, false);
+    expect(&f->a,
+           "SELECT relkind, has_table_privilege('r', oid, 'UPDATE') "
+           "FROM pg_class WHERE oid = 1255",
+           "r|t\n");
+}
+
 int
 main(void)
 {
@@ -85,6 +119,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         CASE(catalogs__version_changes__describe_its_views),
         CASE(catalogs__table_is_new__is_made),
+        CASE(catalogs__was_a_view__keeps_privileges),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
