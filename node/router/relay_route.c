@@ -258,14 +258,16 @@ make_rest(const char *text, size_t rest_at, struct buf *rest)
     memset(rest->data + text_at, ' ', rest_at);
 }
 
-/* "ROLLBACK; INSERT .." in a block that is failed here: its end runs here, and what is behind
- * it becomes a Query of its own, for the primary. False: it is not so. */
+/* "COMMIT; INSERT .." in a block here that has nothing for the log: its end runs here, and what
+ * is behind it becomes a Query of its own, for the primary. False: it is not so. `rest` stays
+ * empty if the end fails; the Query is answered then. */
 static bool
 end_block_before(struct client *client, struct buf *rest)
 {
     const char *text = client->query.chars;
     struct opening opening = {0};
-    if (text == NULL || sql_txn_status(client->session) != SQL_TXN_FAILED) {
+    char gtid[GTID_TEXT_MAX];
+    if (text == NULL || !block_is_here(client) || sql_block_gtid(client->session, gtid)) {
         return false;
     }
     sql_text_each_part(&client->query, look_at_opening, &opening);
@@ -281,10 +283,19 @@ end_block_before(struct client *client, struct buf *rest)
     }
     diag_clear(&client->result.diag);
     sql_script_run_next(script, &client->sink, &client->result);
-    ASSERT(client->result.state == SQL_DONE); /* a failed block ends without the log */
-    wire_complete(&client->out, client->result.tag);
     sql_script_close(script);
-    relay_block_ended(client, false);
+    bool is_done = client->result.state == SQL_DONE;
+    ASSERT(is_done || client->result.state == SQL_FAILED);
+    relay_block_ended(client, is_done && strcmp(client->result.tag, "COMMIT") == 0);
+    relay_pass_configured(client);
+    if (!is_done) {
+        client_fail(client, "ERROR", &client->result.diag);
+        waiter_reset_cancel(&client->waiter);
+        client->waiter.limit_ns = WAIT_FOREVER;
+        wire_ready(&client->out, sql_txn_status(client->session));
+        return true;
+    }
+    wire_complete(&client->out, client->result.tag);
     make_rest(text, opening.rest_at, rest);
     return true;
 }
@@ -339,12 +350,13 @@ step_query(struct client *client, const struct wire_message *message, struct sli
     struct buf rest = BUF_EMPTY;
     struct wire_message query = *message;
     relay__set_text(client, &client->query, query_text(message));
-    if (end_block_before(client, &rest)) {
+    bool has_ended = end_block_before(client, &rest);
+    if (rest.size > 0) {
         whole = buf_slice(&rest);
         query.body = slice_make(rest.data + 5, rest.size - 5);
         relay__set_text(client, &client->query, query_text(&query));
     }
-    bool go_on = run_query(client, &query, whole);
+    bool go_on = (has_ended && rest.size == 0) || run_query(client, &query, whole);
     relay__set_text(client, &client->query, NULL);
     buf_deinit(&rest);
     return go_on;

@@ -22,6 +22,28 @@ is_of_primary(const char *name)
 }
 
 static bool select_needs(const struct ast_select *select);
+static bool expr_needs(const struct ast_expr *expr);
+
+static bool
+order_needs(const struct ast_sort_list *order)
+{
+    bool needs = false;
+    for (unsigned i = 0; !needs && i < order->count; i++) {
+        needs = expr_needs(order->items[i].expr);
+    }
+    return needs;
+}
+
+static bool
+window_needs(const struct ast_window *window)
+{
+    bool needs = order_needs(&window->order_by) || expr_needs(window->start_offset) ||
+                 expr_needs(window->end_offset);
+    for (unsigned i = 0; !needs && i < window->partition_count; i++) {
+        needs = expr_needs(window->partition_by[i]);
+    }
+    return needs;
+}
 
 static bool
 expr_needs(const struct ast_expr *expr)
@@ -31,7 +53,9 @@ expr_needs(const struct ast_expr *expr)
     }
     switch (expr->kind) {
     case AST_FUNC:
-        if (is_of_primary(expr->op.name) || expr_needs(expr->op.filter)) {
+        if (is_of_primary(expr->op.name) || expr_needs(expr->op.filter) ||
+            order_needs(&expr->op.order_by) ||
+            (expr->op.over != NULL && window_needs(expr->op.over))) {
             return true;
         }
         break;
@@ -110,10 +134,10 @@ select_needs(const struct ast_select *select)
     for (unsigned i = 0; !needs && i < select->from.count; i++) {
         needs = from_needs(select->from.items[i]);
     }
-    for (unsigned i = 0; !needs && i < select->order_by.count; i++) {
-        needs = expr_needs(select->order_by.items[i].expr);
+    for (unsigned i = 0; !needs && i < select->window_count; i++) {
+        needs = window_needs(&select->windows[i]);
     }
-    return needs;
+    return needs || order_needs(&select->order_by) || list_needs(&select->distinct_on);
 }
 
 const char *
