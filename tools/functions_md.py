@@ -7,7 +7,7 @@ import sys
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 FUNC, TARGET = ROOT / "sql/func", ROOT / "docs/sql/functions.md"
 TYPE = re.compile(r'^(?:PSEUDO_)?TYPE\((\w+), \d+, "[^"]*", "((?:[^"\\]|\\.)*)"', re.M)
-SET_FUNC = re.compile(r'SET_FUNC\(\d+, "(\w+)", (\w+), \w+, \w+, \d, ([^)]*)\)')
+SET_FUNC = re.compile(r'SET_FUNC(?:_OF)?\(\d+, "(\w+)", (\w+), \w+,(?: \w+,\s+\d,)?\s+(TYPE_\w+(?:,\s+TYPE_\w+)*)')
 OPERATOR = re.compile(r'OPERATOR\(\d+, "([^"]+)", \d+, "\w+", (?:(\w+), )?(\w+), (\w+), \w+, \w+\)')
 CAST = re.compile(r"(?m)^CAST(?:_NO_FUNC|_STABLE)?\(([A-Z]\w*), (\w+), (\w)\w+")
 # In the table once for each number of arguments, of which the first is given here.
@@ -39,7 +39,7 @@ def signature(arguments, result, none):
 
 def calls(name):
     """Words of each KIND(...) of functions.def or aggregates.def, on however many lines."""
-    text = (FUNC / name).read_text().replace("\n", " ").replace(") ", ")\n")
+    text = (FUNC / name).read_text().partition("*/\n")[2].replace("\n", " ").replace(") ", ")\n")
     for words in re.findall(r"(?m)^(?:FUNCTION|(?:\w+_)?AGGREGATE)\((.*?)\)$", text):
         yield [word.strip() for word in words.split(",")]
 
