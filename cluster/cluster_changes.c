@@ -143,8 +143,9 @@ look_around(struct cluster *cluster)
     for (unsigned i = 0; i < state.member_count; i++) {
         const struct member_state *row = &state.members[i];
         bool reached = member_is_reached(row, now_ns);
-        /* A voter that waits for a checkpoint acknowledges nothing. */
-        scene.reached[row->member.seat] = reached && !(row->expelled && row->member.voter);
+        /* These voters acknowledge nothing, or will not for long. */
+        bool is_out = row->expelled || (row->trouble & (TROUBLE_LOG | TROUBLE_STOPPING)) != 0;
+        scene.reached[row->member.seat] = reached && !(is_out && row->member.voter);
         scene.caught_up[row->member.seat] =
             reached && member_behind_ns(&state, row, now_ns) < CAUGHT_UP_NS;
     }

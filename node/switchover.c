@@ -75,6 +75,12 @@ check_target(struct node *node, const struct switchover_request *request, struct
     if (!target->connected) {
         return refuse(diag, request->to, "cannot be reached");
     }
+    if ((target->trouble & TROUBLE_STOPPING) != 0) {
+        return refuse(diag, request->to, "is about to stop");
+    }
+    if ((target->trouble & TROUBLE_LOG) != 0) {
+        return refuse(diag, request->to, "has a disk that hangs");
+    }
     if ((target->trouble & TROUBLE_UNSOUND) != 0) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
                          "node \"%s\" must not lead: %s", request->to,

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # hung_disk_test.sh: syncs of the log hang while the nodes go on answering heartbeats. Such nodes are
-# shown as unhealthy, a commit without a majority gets an answer, and a primary hands over.
-source "$(dirname "$0")/lib.sh"
+# shown as unhealthy, a commit without a majority gets an answer, and a primary hands over. No change
+# of members, restart or switchover relies on them.
+source "$(dirname "$0")/upgrade_lib.sh"
 
 # hang NAME: its log writer stays in its next sync, until let_go.
 TRACERS=()
@@ -23,7 +24,7 @@ unhealthy_are() { # PORT COUNT
     [ "$(sql "$1" "SET rustydb.read_consistency = session; SELECT count(*) FROM v_cluster_nodes WHERE status = 'unhealthy'")" = "$2" ]
 }
 
-up 3
+up_installed 3
 must "$P" "CREATE TABLE t (a int)"
 primary=$(primary_name)
 port=$(port_of "$primary")
@@ -32,6 +33,22 @@ for name in "${replicas[@]}"; do hang "$name"; done
 equal "a commit that no majority can sync" 08007 "$(sqlstate_of "$port" "INSERT INTO t VALUES (1)")"
 wait_for 20 unhealthy_are "$port" 2
 grep -q 'the disk has not finished a write' "$DIR/${replicas[0]}/logs/rustydb.log" || fail "the log is silent"
+let_go
+
+say "a voter whose disk hangs is no part of the quorum that a change must leave"
+primary=$(primary_name)
+port=$(port_of "$primary")
+replicas=($(node_names | grep -vx "$primary"))
+hang "${replicas[0]}"
+must "$port" "INSERT INTO t VALUES (3)"
+wait_for 20 unhealthy_are "$port" 1
+for verb in remove-node demote replace; do
+    refused "would lose its quorum" "$BIN/rusty-db-cluster" $verb "${replicas[1]}" --dry-run -p "$port"
+done
+refused "only 1 of 3 voters are ready" curl -sS --noproxy '*' --fail-with-body -H 'Content-Type: application/json' \
+    -d '{"version": "0.6.1", "dry_run": true}' "http://127.0.0.1:$(($(port_of "${replicas[1]}") + 1000))/api/v1/cluster/upgrade-node"
+refused "has a disk that hangs.*--to ${replicas[1]}" "$BIN/rusty-db-cluster" switchover --from "$primary" --to "${replicas[0]}" -p "$port"
+cluster remove-node "${replicas[0]}" --dry-run -p "$port" >/dev/null || fail "removing the node whose disk hangs"
 let_go
 
 primary=$(primary_name)
