@@ -1,6 +1,7 @@
 /* wire.c: see wire.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/wire.h"
 #include "base/errors.h"
+#include "sql/types/utf8.h"
 
 enum status
 wire_read(struct slice bytes, bool startup, struct wire_message *message_out, size_t *size_out,
@@ -115,12 +116,15 @@ wire_complete(struct buf *out, const char *tag)
     wire_end(out, start);
 }
 
+/* A message may quote a value that was cut within a character, which drivers cannot decode. */
 static void
 report_field(struct buf *out, char field, const char *text)
 {
     if (text[0] != '\0') {
         buf_u8(out, (uint8_t)field);
+        size_t start = out->size;
         wire_cstring(out, text);
+        utf8_mend((char *)out->data + start);
     }
 }
 

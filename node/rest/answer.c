@@ -1,7 +1,9 @@
 /* answer.c: results and errors as HTTP responses. SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "node/rest/rest_internal.h"
+#include "sql/types/utf8.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 /* The first row fits whose SQLSTATE begins the error's. */
@@ -24,11 +26,13 @@ static const struct error_kind {
     {"", MHD_HTTP_CONFLICT, "CONFLICT"},
 };
 
-/* NULL for a text that is empty or not UTF-8. */
+/* NULL for an empty text. */
 static json_t *
 optional_text(const char *text)
 {
-    return text[0] == '\0' ? NULL : json_string(text);
+    char copy[DIAG_TEXT_MAX];
+    snprintf(copy, sizeof(copy), "%s", text);
+    return copy[0] == '\0' ? NULL : json_string(utf8_mend(copy));
 }
 
 void

@@ -4,6 +4,7 @@
 
 #include "sql/catalog/catalog_internal.h"
 #include "sql/catalog/views.h"
+#include "sql/types/utf8.h"
 
 #include <math.h>
 
@@ -64,7 +65,9 @@ void
 view_put_text(struct view_writer *out, const char *text)
 {
     ASSERT(next_type(out)->category == 'S');
-    view_put(out, value_text(text == NULL ? NULL : arena_strdup(out->cx->arena, text)));
+    /* A host's texts may be cut, or quote file names. SQL's functions rely on valid UTF-8. */
+    char *copy = text == NULL ? NULL : utf8_mend(arena_strdup(out->cx->arena, text));
+    view_put(out, value_text(copy));
 }
 
 void

@@ -72,6 +72,16 @@ utf8_is_ascii(struct slice text)
     return any < 0x80;
 }
 
+char *
+utf8_mend(char *text)
+{
+    size_t size = strlen(text), at = 0;
+    while ((at += utf8_valid_prefix(slice_make(text + at, size - at))) < size) {
+        text[at] = '?';
+    }
+    return text;
+}
+
 size_t
 utf8_length(struct slice text)
 {

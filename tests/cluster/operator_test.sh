@@ -48,5 +48,11 @@ equal "no JSON" 'INVALID_INPUT the body is not a JSON object True' "$(error_of $
 equal "an unknown field" 'INVALID_INPUT /replica has no field "log" True' "$(error_of '/replica?log=1')"
 equal "a wrong lag" 'INVALID_INPUT lag "1MB" is not a duration True' "$(error_of '/replica?lag=1MB')"
 equal "a wrong method" 'NOT_FOUND the resource has no such method True' "$(error_of $call)"
+# A long value is cut in a message, here once within a character.
+for long in {,a}"$(printf 'é%.0s' {1..400})"; do
+    equal "a message about a long field" true "$(curl -sm 10 -H 'Content-Type: application/json' "$rest$call" -d "{\"$long\": 1}" | jq '.message != null')"
+    sql "$P" "SELECT '$long'::int" 2>"$WORK/error"
+    grep -aq 'invalid input' "$WORK/error" && iconv -f utf8 -t utf8 "$WORK/error" >/dev/null || fail "an error that is not UTF-8"
+done
 curl -sf "$rest/api/v1/openapi.json" | grep '"required":\["from","to"\]' >/dev/null || fail "openapi.json"
 curl -sf "$rest/liveness" >/dev/null && curl -sf "$rest/readiness" >/dev/null || fail "probes"

@@ -202,6 +202,14 @@ node_rows(void *arg, struct view_writer *out)
 }
 
 static enum status
+broken_text_rows(void *arg, struct view_writer *out)
+{
+    UNUSED(arg);
+    view_put_text(out, "\xff caf\xc3\xa9 \xe2\x82");
+    return STATUS_OK;
+}
+
+static enum status
 no_rows(void *arg, struct view_writer *out)
 {
     UNUSED(arg);
@@ -216,7 +224,7 @@ views(void *arg, unsigned *count_out)
     static const struct view_definition definitions[] = {
         {.columns = "node_name text, weight int8", .rows = node_rows},
         {.columns = "node_name text, weight int8, added_later bool", .rows = no_rows},
-        {.columns = "node_name text", .rows = no_rows}};
+        {.columns = "node_name text", .rows = broken_text_rows}};
     static const struct host_view first[] = {{15000, "v$nodes", &definitions[0]}};
     static const struct host_view later[] = {{15000, "v$nodes", &definitions[1]},
                                              {15002, "v$later", &definitions[2]}};

@@ -36,6 +36,15 @@ catalogs__version_changes__describe_its_views(void **state)
     expect(&f->a, "SELECT * FROM v_later", "ERROR 42P01: relation \"v_later\" does not exist");
 }
 
+/* Goal: a view of the host gives SQL valid UTF-8, whatever bytes the host has. */
+static void
+host_view__broken_text__is_made_valid(void **state)
+{
+    struct fixture *f = *state;
+    restart_as(f, true);
+    expect(&f->a, "SELECT * FROM v_later", "? caf\xc3\xa9 ??\n");
+}
+
 /* A cluster of a version that had no pg_statistic. */
 static void
 forget_statistics(struct fixture *f)
@@ -120,6 +129,7 @@ main(void)
         CASE(catalogs__version_changes__describe_its_views),
         CASE(catalogs__table_is_new__is_made),
         CASE(catalogs__was_a_view__keeps_privileges),
+        CASE(host_view__broken_text__is_made_valid),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
