@@ -143,8 +143,9 @@ static PGresult *
 ask_for_node(PGconn *connection, const char *name)
 {
     PGresult *result = PQexecParams(
-        connection, "SELECT host, sql_port FROM v_cluster_nodes WHERE node_name = $1", 1, NULL,
-        &name, NULL, NULL, 0);
+        connection,
+        "SELECT host, sql_port FROM v_cluster_nodes WHERE node_name = $1 AND sql_port > 0", 1,
+        NULL, &name, NULL, NULL, 0);
     if (PQresultStatus(result) == PGRES_TUPLES_OK && PQntuples(result) == 1) {
         return result;
     }

@@ -42,6 +42,9 @@ token_decode(const char *token)
 {
     char line[TOKEN_BYTES_MAX], text[TOKEN_BYTES_MAX] = "";
     size_t prefix = strlen(TOKEN_PREFIX);
+    if (token == NULL) {
+        return NULL;
+    }
     if (strcmp(token, "-") == 0 && fgets(line, sizeof(line), stdin) != NULL) {
         token = line;
     }

@@ -4,6 +4,8 @@
 # history and watch tell the operator what happened.
 source "$(dirname "$0")/access_lib.sh"
 up 3
+restart_with n1 logging "audit_enabled = true"
+primary_is n1 || cluster switchover --from "$(primary_name)" --to n1 >/dev/null || fail "switchover"
 must "$P" "CREATE TABLE kept AS SELECT generate_series(1, 1000) AS n"
 list() { must "$(port_of n3)" "SELECT string_agg(concat_ws(':', node_name, membership, role, peer_port, site), ' ' ORDER BY node_name) FROM v_cluster_nodes"; }
 membership_is() { [ "$(sql "$(port_of n3)" "SELECT membership FROM v_cluster_nodes WHERE node_name = '$1'")" = "$2" ]; }
@@ -64,6 +66,10 @@ change local start n4
 change wait --timeout 60
 wait_for 30 membership_is n4 voter
 equal "rows on the new node" 1000 "$(must "$(port_of n4)" "SELECT count(*) FROM kept")"
+
+for action in join recover; do
+    wait_for 30 grep -q "\"action\":\"$action\",\"status\":\"42501\"" "$DIR/n1/logs/audit.log"
+done
 
 say "a learner, and a new address"
 change --demote n1 -p "$(port_of n4)"

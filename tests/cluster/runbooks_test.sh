@@ -32,6 +32,8 @@ bank_agrees
 rows=$HISTORY_ROWS
 
 kill_node n3 n4
+has_noticed() { [ "$(cluster status -o json | jq .primary)" = null ]; }
+wait_for 30 has_noticed
 LOST="n3 n4" run_runbook lost-quorum
 bank_agrees
 equal "transactions of pgbench" "$rows" "$HISTORY_ROWS"
