@@ -166,7 +166,7 @@ find_groups(struct aggregate_node *agg, const struct batch **in_out, const struc
         }
         return STATUS_OK;
     }
-    row_hash__find(&agg->hash, &agg->groups, &hashed, agg->batch_groups);
+    TRY(row_hash__find(&agg->hash, &agg->groups, &hashed, agg->batch_groups));
     for (unsigned i = 0; i < in->row_count; i++) {
         uint32_t group = agg->batch_groups[i];
         if (group == ROW_NONE) {

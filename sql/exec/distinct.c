@@ -97,7 +97,7 @@ select_new(struct distinct_node *distinct, const struct batch *in, uint16_t *row
         return STATUS_OK;
     }
     unsigned off_count = 0;
-    row_hash__find(&distinct->hash, &distinct->rows, &keys, numbers);
+    TRY(row_hash__find(&distinct->hash, &distinct->rows, &keys, numbers));
     for (unsigned i = 0; i < in->row_count; i++) {
         if (numbers[i] == ROW_NONE) {
             off[off_count++] = (uint16_t)i;
@@ -127,7 +127,7 @@ select_first(struct distinct_node *distinct, const struct batch *in, uint16_t *r
         }
     }
     *count_out = count;
-    return STATUS_OK;
+    return waiter_report_work(distinct->node.ex->cx->diag);
 }
 
 /* Goes on with a part of the rows that were put off, if there is one. */

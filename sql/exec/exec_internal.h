@@ -162,6 +162,7 @@ size_t batch__own_bytes(struct batch *batch, unsigned first, struct arena *arena
 /* Converts to `common`, which cross_type_common() gave for the vector's type and another. */
 void vector__to_common(const struct execution *ex, struct vector *vector,
                        const struct type *common, unsigned count, struct arena *arena);
+/* Gives up on long values after a cancel: waiter_report_work() must follow. */
 void vector__hash_all(const struct vector *vectors, unsigned column_count, unsigned row_count,
                       uint64_t *hashes_out);
 
@@ -257,7 +258,7 @@ void rows__gather(const struct rows *rows, unsigned column, const uint32_t *numb
                   unsigned count, struct vector *out, struct arena *arena);
 /* Borrows rows first .. first + count. */
 void rows__window(const struct rows *rows, unsigned column, uint32_t first, struct vector *out);
-/* NULL equals NULL. */
+/* NULL equals NULL. So do long values after a cancel: waiter_report_work() must follow. */
 bool rows__equal(const struct rows *rows, uint32_t number, unsigned first_column,
                  const struct vector *vectors, unsigned vector_count, unsigned row);
 /* Row a of x with row b of y, neither NULL. */
@@ -282,9 +283,10 @@ struct hashed_keys {
     unsigned first_column; /* where the kept rows have their key */
 };
 /* For each key the newest row that has it, or ROW_NONE. */
-void row_hash__find(const struct row_hash *hash, const struct rows *rows,
-                    const struct hashed_keys *keys, uint32_t *numbers_out);
-/* The next older row that has key `key_no` as row `number` does, or ROW_NONE. */
+MUST_CHECK enum status row_hash__find(const struct row_hash *hash, const struct rows *rows,
+                                      const struct hashed_keys *keys, uint32_t *numbers_out);
+/* The next older row that has key `key_no` as row `number` does, or ROW_NONE. After a cancel as
+ * rows__equal(). */
 uint32_t row_hash__find_next(const struct row_hash *hash, const struct rows *rows,
                              const struct hashed_keys *keys, unsigned key_no, uint32_t number);
 /* For rows that consist of their key: as row_hash__find(), but a key that is missing becomes

@@ -173,11 +173,11 @@ left_keys(const struct hash_join_node *join)
 }
 
 /* The first partner of each left row. A key with a NULL has none. */
-static void
+static enum status
 find_partners(struct hash_join_node *join)
 {
     struct hashed_keys keys = left_keys(join);
-    row_hash__find(&join->hash, &join->rows, &keys, join->partners);
+    TRY(row_hash__find(&join->hash, &join->rows, &keys, join->partners));
     for (unsigned c = 0; c < keys.column_count; c++) {
         for (unsigned i = 0; keys.columns[c].nulls != NULL && i < keys.row_count; i++) {
             if (vector_is_null(&keys.columns[c], i)) {
@@ -185,6 +185,7 @@ find_partners(struct hash_join_node *join)
             }
         }
     }
+    return STATUS_OK;
 }
 
 /* Pairs with equal keys, as many as fit into a batch. A test needs one good pair for a row. */
@@ -304,12 +305,13 @@ next_left(struct hash_join_node *join)
     return STATUS_OK;
 }
 
-static void
+static enum status
 begin_left(struct hash_join_node *join)
 {
     join->left_row = 0;
-    find_partners(join);
+    TRY(find_partners(join));
     join_input__load_matches(&join->input, join->left_matched);
+    return STATUS_OK;
 }
 
 /* What a left batch gives after its pairs. In rounds but the last it is too early for that. */
@@ -339,13 +341,14 @@ probe(struct hash_join_node *join)
             join->state = node->plan->join.kind == JOIN_FULL ? HASH_REST : HASH_PART;
             return STATUS_OK;
         }
-        begin_left(join);
+        TRY(begin_left(join));
     }
     if (join->left_row == join->input.left.row_count) {
         end_left(join);
         return STATUS_OK;
     }
     unsigned count = collect_pairs(join);
+    TRY(waiter_report_work(node->ex->cx->diag));
     if (!is_test(join) || node->plan->join.on != NULL) {
         make_batch(join, count);
     }
@@ -401,7 +404,7 @@ start(struct hash_join_node *join)
     }
     join->state = HASH_PROBE;
     if (join->has_left) {
-        begin_left(join);
+        TRY(begin_left(join));
     }
     return STATUS_OK;
 }

@@ -95,7 +95,7 @@ read_node(struct join_input *input, struct node *from, unsigned column_count,
     }
     vector__hash_all(out->keys, plan->join.key_count, batch->row_count, out->hashes);
     out->row_count = batch->row_count;
-    return STATUS_OK;
+    return waiter_report_work(input->node->ex->cx->diag);
 }
 
 static enum status
@@ -109,7 +109,7 @@ read_part(struct join_input *input, enum side side, struct join_batch *out)
         vector__hash_all(out->keys, input->node->plan->join.key_count, out->row_count,
                          out->hashes);
     }
-    return STATUS_OK;
+    return waiter_report_work(input->node->ex->cx->diag);
 }
 
 enum status

@@ -94,7 +94,7 @@ merge_matched(struct merge_node *merge, struct batch row, bool *matched)
         if (change == NULL) {
             return STATUS_OK;
         }
-        row_hash__find(&merge->hash, &merge->changed, &key, &number);
+        TRY(row_hash__find(&merge->hash, &merge->changed, &key, &number));
         if (number != ROW_NONE) {
             diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_CARDINALITY_VIOLATION,
                       "MERGE command cannot affect row a second time");

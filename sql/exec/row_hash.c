@@ -155,7 +155,7 @@ column_agrees(const struct rows *rows, const struct hashed_keys *keys, unsigned 
     return true;
 }
 
-void
+enum status
 row_hash__find(const struct row_hash *hash, const struct rows *rows,
                const struct hashed_keys *keys, uint32_t *numbers_out)
 {
@@ -178,6 +178,7 @@ row_hash__find(const struct row_hash *hash, const struct rows *rows,
     for (unsigned i = 0; !agree && i < count; i++) { /* different keys with one hash */
         numbers_out[i] = skip_to_key(hash, rows, keys, i, numbers_out[i]);
     }
+    return waiter_report_work(rows->ex->cx->diag);
 }
 
 uint32_t
@@ -192,7 +193,7 @@ row_hash__find_or_add(struct row_hash *hash, struct rows *rows, const struct has
                       uint32_t *numbers_out, uint16_t *added_out)
 {
     rows->hash = hash;
-    row_hash__find(hash, rows, keys, numbers_out);
+    TRY(row_hash__find(hash, rows, keys, numbers_out));
     for (unsigned i = 0; i < keys->row_count; i++) {
         if (numbers_out[i] == ROW_NONE) { /* an earlier key of the batch may have added it */
             numbers_out[i] = skip_to_key(hash, rows, keys, i, head_of(hash, keys->hashes[i]));
@@ -209,5 +210,5 @@ row_hash__find_or_add(struct row_hash *hash, struct rows *rows, const struct has
             *added_out++ = (uint16_t)i;
         }
     }
-    return STATUS_OK;
+    return waiter_report_work(rows->ex->cx->diag);
 }

@@ -159,7 +159,7 @@ check_memory(struct rows *rows)
                                                        : STATUS_OK;
 }
 
-/* false, as all below: no memory. */
+/* false, as all below: no memory, or the statement is cancelled. */
 static bool
 mark_null(struct rows *rows, struct rows_column *column, uint32_t at)
 {
@@ -180,7 +180,7 @@ store_bytes(struct rows *rows, struct slice bytes, struct slice *out)
     *out = slice_make("", 0);
     if (bytes.size > 0) {
         size_t size = bytes.size & ~SLICE_LATE;
-        uint8_t *copy = arena_try_alloc(&rows->bytes, size);
+        uint8_t *copy = waiter_pass(size) ? NULL : arena_try_alloc(&rows->bytes, size);
         if (copy == NULL) {
             return false;
         }
@@ -210,6 +210,13 @@ store_value(struct rows *rows, struct rows_column *column, const struct vector *
     return true;
 }
 
+static enum status
+report_not_stored(const struct rows *rows)
+{
+    TRY(waiter_report_work(rows->ex->cx->diag));
+    return sql_out_of_memory(rows->ex->cx);
+}
+
 enum status
 rows__append(struct rows *rows, const struct vector *vectors, unsigned count)
 {
@@ -230,7 +237,7 @@ rows__append(struct rows *rows, const struct vector *vectors, unsigned count)
         }
         for (unsigned i = 0; i < count; i++) {
             if (!store_value(rows, column, vector, i, rows->count + i)) {
-                return sql_out_of_memory(rows->ex->cx);
+                return report_not_stored(rows);
             }
         }
     }
@@ -248,7 +255,7 @@ rows__append_row(struct rows *rows, const struct vector *vectors, unsigned row)
     }
     for (unsigned c = 0; c < rows->column_count; c++) {
         if (!store_value(rows, &rows->columns[c], &vectors[c], row, rows->count)) {
-            return sql_out_of_memory(rows->ex->cx);
+            return report_not_stored(rows);
         }
     }
     rows->count++;
@@ -341,11 +348,13 @@ column_equal(const struct rows_column *column, uint32_t number, const struct vec
         struct value x, y;
         vector_get(&stored, number, &x);
         vector_get(vector, row, &y);
-        return value_compare(column->type, &x, &y) == 0;
+        return (column->is_bytes && waiter_pass(x.bytes.size + y.bytes.size)) ||
+               value_compare(column->type, &x, &y) == 0;
     }
     if (column->is_bytes) {
-        return slice_equal(*(const struct slice *)(const void *)a,
-                           VECTOR_AT(vector, struct slice, row));
+        struct slice key = VECTOR_AT(vector, struct slice, row);
+        return waiter_pass(key.size) ||
+               slice_equal(*(const struct slice *)(const void *)a, key);
     }
     unsigned from = vector->is_constant ? 0 : row;
     const uint8_t *b = (const uint8_t *)vector->data + (size_t)from * column->size;
@@ -377,6 +386,9 @@ int
 rows__compare_columns(const struct rows_column *x, uint32_t a, const struct rows_column *y,
                       uint32_t b)
 {
+    if (x->is_bytes) { /* only counted here: a sort looks after each comparison */
+        (void)waiter_pass(((const struct slice *)(const void *)x->data)[a].size);
+    }
     switch (x->order) {
     case ORDER_I16:
         COMPARE(int16_t);

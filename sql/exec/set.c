@@ -104,8 +104,7 @@ find_rows(struct set_node *set, const struct hashed_keys *keys, unsigned side,
           uint32_t *numbers_out)
 {
     if (side == 1 || set->is_full) {
-        row_hash__find(&set->hash, &set->rows, keys, numbers_out);
-        return STATUS_OK;
+        return row_hash__find(&set->hash, &set->rows, keys, numbers_out);
     }
     uint32_t known = set->rows.count;
     TRY(row_hash__find_or_add(&set->hash, &set->rows, keys, numbers_out, NULL));

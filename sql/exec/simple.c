@@ -250,7 +250,7 @@ count_ties(struct limit_node *limit, const struct batch *in, unsigned first, uns
             break;
         }
     }
-    return STATUS_OK;
+    return waiter_report_work(limit->node.ex->cx->diag);
 }
 
 static void

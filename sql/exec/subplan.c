@@ -292,7 +292,7 @@ eval_in_hashed(struct execution *ex, const struct px *px, struct subplan_state *
     TRY(px__eval_all(ex, px->args, px->arg_count, false, in, arena, fields));
     uint32_t numbers[BATCH_ROWS_MAX];
     struct hashed_keys keys = hash_fields(ex, px, fields, in->row_count, arena);
-    row_hash__find(&state->hash, &state->rows, &keys, numbers);
+    TRY(row_hash__find(&state->hash, &state->rows, &keys, numbers));
     vector_init(out, TYPE_BOOL, in->row_count, arena);
     for (unsigned i = 0; i < in->row_count; i++) {
         struct value value = {.b = px->negated};

@@ -254,7 +254,9 @@ word_at(const struct vector *vector, unsigned row, unsigned size, bool generic)
     if (generic) {
         struct value value;
         vector_get(vector, row, &value);
-        return value_hash(vector->type, &value);
+        return vector->type->physical == PHYSICAL_BYTES && waiter_pass(value.bytes.size)
+                   ? 0
+                   : value_hash(vector->type, &value);
     }
     switch (size) {
     case 1:
@@ -266,8 +268,10 @@ word_at(const struct vector *vector, unsigned row, unsigned size, bool generic)
     case 8:
         return VECTOR_AT(vector, uint64_t, row);
     default:
-        return hash64(VECTOR_AT(vector, struct slice, row), 0);
+        break;
     }
+    struct slice bytes = VECTOR_AT(vector, struct slice, row);
+    return waiter_pass(bytes.size) ? 0 : hash64(bytes, 0);
 }
 
 void

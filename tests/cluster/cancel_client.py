@@ -40,6 +40,11 @@ STATEMENTS = {
     "length of a long value": ON_LONG_VALUE % "sum(length(%s))" % EACH_ROW,
     "comparison of long values": ON_LONG_VALUE % "bool_and(%s = b)" % EACH_ROW,
     "max of a long value": ON_LONG_VALUE % "length(max(%s))" % EACH_ROW,
+    "groups of long keys": ON_LONG_VALUE % "1" + " GROUP BY " + EACH_ROW,
+    "distinct long keys": ON_LONG_VALUE % "count(DISTINCT %s::bpchar)" % EACH_ROW,
+    "IN with long keys": ON_LONG_VALUE % "bool_and(%s IN (SELECT b FROM big WHERE a < 9))" % EACH_ROW,
+    "join of long keys": ON_LONG_VALUE % "count(*)" + ", big WHERE big.a < 9000 AND big.b = " + EACH_ROW.replace(" a ", " s.a "),
+    "sort of long keys": ON_LONG_VALUE % "g" + " ORDER BY " + EACH_ROW,
     "regexp of each row": "SELECT count(*) FROM generate_series(1, 100000) g WHERE 'a' ~* (repeat('[\\S]', 7) || g)",
     "index expression": "CREATE TABLE slow (a text); CREATE INDEX ON slow ((a LIKE '%' || repeat('a_', 500) || 'b'));"
                         "INSERT INTO slow SELECT repeat('a', 3000) FROM generate_series(1, 100000)",

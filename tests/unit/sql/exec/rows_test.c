@@ -119,7 +119,7 @@ row_set__rows_offered_twice__held_once(void **state)
         }
         assert_int_equal(row_hash__find_or_add(&f->hash, &f->rows, &keys, numbers, NULL),
                          STATUS_OK);
-        row_hash__find(&f->hash, &f->rows, &keys, found);
+        assert_int_equal(row_hash__find(&f->hash, &f->rows, &keys, found), STATUS_OK);
         for (unsigned i = 0; i < BATCH_ROWS_MAX; i++) {
             assert_int_equal(found[i], numbers[i]);
             assert_true(rows__equal(&f->rows, found[i], 0, vectors, 2, i));
