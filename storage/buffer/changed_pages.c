@@ -108,9 +108,9 @@ epoch_on_disk(struct changed_pages *changed, uint32_t no, uint64_t *epoch_out,
             status = descend(changed, &map, no, &met);
             if (status != STATUS_OK && before.top.slot == map.top.slot &&
                 before.top.birth == map.top.birth) {
-                return pages__note(changed->pages,
-                                   diag_fail(diag, status, met.sqlstate, "%s", met.message),
-                                   diag);
+                return pages__note_read(
+                    changed->pages, diag_fail(diag, status, met.sqlstate, "%s", met.message),
+                    diag);
             }
             before = map;
             if (status != STATUS_OK) { /* of an older root: its slots may be others' now */

@@ -43,8 +43,10 @@ pages__note(struct pages *pages, enum status status, struct diag *diag)
     struct diag unknown = {0};
     if (diag == NULL) { /* nobody hears of it but the log and the node */
         diag = &unknown;
-        STATUS_IGNORED(
-            diag_fail(diag, status, SQLSTATE_IO_ERROR, "a page could not be written"));
+        STATUS_IGNORED(diag_fail(diag, status, SQLSTATE_IO_ERROR, "%s",
+                                 atomic_load(&pages->met_bad_page)
+                                     ? "a page could not be read, or fails its check"
+                                     : "a page could not be written"));
     }
     log_error(pages->env->log, "storage", "pages are damaged, this node stops serving: %s %s",
               diag->message, diag->detail);

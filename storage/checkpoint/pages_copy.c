@@ -59,9 +59,9 @@ pages_answer(struct pages *pages, struct slice question, struct buf *answer_out,
             return diag_fail(diag, STATUS_INVALID, SQLSTATE_PROTOCOL_VIOLATION,
                              "no pinned root needs slot %u", slot);
         }
-        TRY(pages__note(pages,
-                        read_sound(pages, slot, buf_extend(answer_out, pages->page_size), diag),
-                        diag));
+        TRY(pages__note_read(
+            pages, read_sound(pages, slot, buf_extend(answer_out, pages->page_size), diag),
+            diag));
     }
     return STATUS_OK;
 }

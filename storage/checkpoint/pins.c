@@ -360,7 +360,7 @@ pin_view_open(struct pages *pages, uint64_t id, struct pin_view **view_out, stru
     ASSERT(view != NULL);
     view->pages = pages;
     view->record = pin.record;
-    enum status status = pages__note(pages, read_blobs(view, diag), diag);
+    enum status status = pages__note_read(pages, read_blobs(view, diag), diag);
     if (status != STATUS_OK) {
         pin_view_close(view);
         return status;
@@ -463,7 +463,7 @@ pin_view_read(struct pin_view *view, struct space_id space, struct page_no no, u
                          "the pinned root has no page %u of space %u", no.v, space.v);
     }
     struct map_root map = directory_get(entry);
-    return pages__note(view->pages, descend(view, &map, no.v, page, diag), diag);
+    return pages__note_read(view->pages, descend(view, &map, no.v, page, diag), diag);
 }
 
 /* ---- what changed ---- */
@@ -506,6 +506,6 @@ pages_changes(struct pages *pages, uint64_t since_epoch, uint64_t id, changed_pa
     if (!find_pin(pages, id, &pin)) {
         return no_such_pin(id, diag);
     }
-    return pages__note(pages, walk__root(pages, &pin.record, true, tell_change, &changes, diag),
-                       diag);
+    return pages__note_read(
+        pages, walk__root(pages, &pin.record, true, tell_change, &changes, diag), diag);
 }

@@ -338,6 +338,25 @@ copy__wrong_answer__is_refused(void **state)
     buf_deinit(&answer);
 }
 
+/* A sector that cannot be read is a bad page, which a repair cures, and no lasting damage. */
+static void
+copy__source_cannot_read__has_met_a_bad_page(void **state)
+{
+    struct fixture *f = *state;
+    struct buf question = BUF_EMPTY, answer = BUF_EMPTY;
+    fixture_open(f, 64);
+    assert_int_equal(fixture_append(f, fixture_space(f), 10, 1), STATUS_OK);
+    fixture_next_checkpoint(f);
+    struct pages_copy *copy = open_copy(f, pin(f, "copy", false).id);
+    assert_int_equal(pages_copy_ask(copy, &question, NULL), STATUS_OK);
+    sim_vfs_fail_read(f->sim, 1);
+    assert_int_equal(pages_answer(f->pages, buf_slice(&question), &answer, NULL), STATUS_IO);
+    assert_true(pages_met_bad_page(f->pages));
+    pages_copy_close(copy);
+    buf_deinit(&question);
+    buf_deinit(&answer);
+}
+
 int
 main(void)
 {
@@ -351,6 +370,7 @@ main(void)
         TEST(copy__broken_off__goes_on_and_is_the_root),
         TEST(copy__between_keys__opens_with_its_own),
         TEST(copy__wrong_answer__is_refused),
+        TEST(copy__source_cannot_read__has_met_a_bad_page),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
