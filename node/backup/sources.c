@@ -303,6 +303,11 @@ backup_source_read(struct node *node, uint64_t id, struct waiter *waiter, struct
         return STATUS_NOT_FOUND;
     }
     enum status status = read_piece(node, source, waiter, out, diag);
+    if (status == STATUS_CORRUPT || status == STATUS_IO) {
+        scrub_request(node); /* it knows the remedies; memory may have the only good copy */
+        diag_hint(diag, "The scrubber has begun a pass: see v$scrub_status. Repeat the backup "
+                        "after it, or take it from another node.");
+    }
     if (status == STATUS_OK) {
         put_back(node, source);
     } else {

@@ -53,7 +53,7 @@ pages_export_read(struct pages_export *export, unsigned count_max, struct buf *o
         }
         buf_u32(out, item.ref.slot);
         uint8_t *image = buf_extend(out, pages->page_size);
-        TRY(pages__note(pages, walk__read(pages, &item, image, diag), diag));
+        TRY(walk__read(pages, &item, image, diag));
         TRY(root_walk_enter(&export->walk, &item, image, diag));
         count_max--;
     }

@@ -6,8 +6,8 @@
  *           after all its pages were read back and verified.
  * Layout:   records of u32 slot and the decrypted page.
  * Thread:   one at a time for each export or import.
- * Fails:    an export latches damage as a read does. An import answers STATUS_CORRUPT when the
- *           streams do not make up the root.
+ * Fails:    an export answers STATUS_CORRUPT or STATUS_IO for a bad page, and latches no
+ *           damage. An import answers STATUS_CORRUPT when the streams do not make up the root.
  * See:      docs/format/backup.md.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once

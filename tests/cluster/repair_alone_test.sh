@@ -8,6 +8,15 @@ up 1
 make_rows "$P"
 wanted=$(content "$P")
 
+say "a backup meets a page that is good in memory: it fails, the scrubber writes the page anew, and no row is lost"
+backup() { RUSTYDB_HOME=$WORK/no-instance "$BIN/rusty-db-backup" --port "$P" --type full --output "$WORK/one.backup" --verify 2>&1; }
+must "$P" CHECKPOINT
+spoil n1 page 'row number 3001.'
+said=$(backup) && fail "the backup succeeds: $said"
+[[ $said == *"fails its check"*scrubber* ]] || fail "the backup says: $said"
+wait_for 30 says "$P" "SELECT result FROM v_scrub_status" rewritten
+said=$(backup) || fail "the second backup says: $said"
+
 say "a statement meets a page of an index"
 stop_node n1
 spoil n1 page "$IN_INDEX"
