@@ -6,6 +6,7 @@
 #include "node/overrides.h"
 #include "base/codec.h"
 #include "base/errors.h"
+#include "base/memory.h"
 #include "base/toml.h"
 #include "node/node_internal.h"
 
@@ -148,6 +149,19 @@ take_changed(struct node *node, const struct settings *fresh, const bool *change
     buf_deinit(&waiting);
 }
 
+/* A node cannot start with a pool beyond its memory, and ALTER SYSTEM would do that to all
+ * nodes at once. Clients get a quarter of the memory by default; the pool may have the rest. */
+static enum status
+check_pool_fits(const struct settings *now, const struct settings *fresh, struct diag *diag)
+{
+    int64_t pages_max = (int64_t)(3 * memory_budget_default()) / fresh->storage_page_size;
+    if (fresh->storage_buffer_pool_pages <= MAX(pages_max, now->storage_buffer_pool_pages)) {
+        return STATUS_OK;
+    }
+    return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                     "its memory allows at most %" PRId64 " buffer_pool_pages", pages_max);
+}
+
 static enum status
 carry_out(struct node *node, const struct override_request *request, struct arena *arena,
           struct buf *outcome, struct diag *diag)
@@ -167,6 +181,7 @@ carry_out(struct node *node, const struct override_request *request, struct aren
     buf_deinit(&formatted);
     struct settings fresh;
     TRY(settings_load_with(node->env.vfs, node->settings.home, text, arena, &fresh, diag));
+    TRY(check_pool_fits(&node->settings, &fresh, diag));
     if (request->writes) {
         TRY(vfs_write_file(node->env.vfs, arena_printf(arena, "%s/conf", node->settings.home),
                            SETTINGS_OVERRIDES_NAME, text.data, text.size, diag));

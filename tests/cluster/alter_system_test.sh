@@ -25,6 +25,7 @@ while IFS='|' read -r state text; do
 done <<'CASES'
 22023|ALTER SYSTEM SET max_connections = 5
 22023|ALTER SYSTEM SET buffer_pool_pages = '1GB'
+22023|ALTER SYSTEM SET buffer_pool_pages = 1073741824
 22023|ALTER SYSTEM SET superuser_reserved_connections = 77
 22023|ALTER SYSTEM SET work_mem = 'much'
 22023|ALTER SYSTEM SET maintenance_mode = 'off'
