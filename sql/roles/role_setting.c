@@ -70,6 +70,13 @@ check_value(struct sql_session *session, struct role_setting *setting)
         *at = (char)tolower((uint8_t)*at);
     }
     setting->name = name;
+    /* The trial takes the value that is shown, but any stored value means read_only. */
+    if (strcmp(name, setting_table[SETTING_MAINTENANCE_MODE].name) == 0) {
+        diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_CANT_CHANGE_RUNTIME_PARAM,
+                  "parameter \"%s\" cannot be set for a role or database", name);
+        diag_hint(session->cx.diag, "Use ALTER SYSTEM.");
+        return STATUS_INVALID;
+    }
     return STATUS_OK;
 }
 

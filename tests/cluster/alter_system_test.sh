@@ -32,6 +32,7 @@ done <<'CASES'
 55P02|ALTER SYSTEM SET listen_port = 5000
 55P02|ALTER SYSTEM SET encryption_key_command = 'id'
 55P02|SET maintenance_mode = 'read_only'
+55P02|ALTER ROLE ALL SET maintenance_mode = 'normal'
 42704|ALTER SYSTEM SET wal.keep_mbb = 100
 25001|BEGIN; ALTER SYSTEM SET keep_mb = 100
 CASES
