@@ -277,7 +277,7 @@ static bool
 write_works(const struct local_node *node)
 {
     return answers_with(node,
-                        "BEGIN; CREATE SEQUENCE rustydb_write_check; "
+                        "BEGIN READ WRITE; CREATE SEQUENCE rustydb_write_check; "
                         "DROP SEQUENCE rustydb_write_check; COMMIT",
                         PGRES_COMMAND_OK);
 }

@@ -68,6 +68,8 @@ must "$port" "ALTER SYSTEM SET maintenance_mode = 'normal'" 2>/dev/null
 equal "the mode has ended" normal "$(must "$port" "SHOW maintenance_mode")"
 must "$port" "DELETE FROM t"
 wait_for 20 all_healthy
-must "$port" "ALTER SYSTEM RESET ALL" 2>/dev/null
+must "$port" "ALTER SYSTEM SET default_transaction_read_only = on" 2>/dev/null
+up_again
+PGOPTIONS='-c default_transaction_read_only=off' must "$port" "ALTER SYSTEM RESET ALL" 2>/dev/null
 equal "after RESET ALL" " 64MB" "$(overrides) $(must "$port" "SHOW work_mem")"
 expect_one_hash
