@@ -227,11 +227,27 @@ open_source(struct node *node, struct source *source, uint64_t since_epoch,
     return backup_records_add(node, &record, diag);
 }
 
+static enum status
+refuse_wrong_rows(struct node *node, struct diag *diag)
+{
+    struct cluster_state state;
+    cluster_state(node->cluster, &state);
+    const struct member_state *self = cluster_find(&state, node->settings.instance_name);
+    if (self == NULL || (self->trouble & TROUBLE_HASH_DIFFERS) == 0) {
+        return STATUS_OK;
+    }
+    diag_fail(diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+              "the rows of this node differ from the majority's");
+    diag_hint(diag, "Take the backup from another node.");
+    return STATUS_INVALID;
+}
+
 enum status
 backup_source_begin(struct node *node, const struct backup_request *request,
                     struct backup_head *head_out, struct backup_key *key_out, struct diag *diag)
 {
     struct backup_record base = {0};
+    TRY(refuse_wrong_rows(node, diag));
     if (request->type != BACKUP_FULL) {
         TRY(backup_records_find_base(node, request->type, request->base_id, &base, diag));
     }

@@ -25,6 +25,9 @@ said=$(cluster --status) || fail "--status"
     fail "--status says: $said"
 wait_for 20 says "$port" "SELECT node_name FROM v_cluster_history WHERE kind = 'hash' AND event LIKE '%does not lead'" n1
 grep -q 'ERROR .*another state hash than the majority' "$DIR/$odd/logs/rustydb.log" || fail "no alarm in the log"
+said=$(RUSTYDB_HOME=$WORK/no-instance "$BIN/rusty-db-backup" --port "$(port_of $odd)" --type full --output "$WORK/odd.backup" 2>&1) &&
+    fail "the odd node gives a backup"
+[[ $said == *"differ from the majority's"* ]] || fail "the backup says: $said"
 
 say "it does not lead again: not by switchover, and not with the best log after a restart"
 primary=$(primary_name)
