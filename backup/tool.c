@@ -53,7 +53,7 @@ take_option(struct tool *tool, const struct tool_option *options, int option)
     if (option == 'H') {
         print_help(tool);
     } else if (option == 'V') {
-        printf("%s %s\n", tool->name, release_text(this_release.version).text);
+        printf("%s %s\n", tool->name, release_text(release_running()->version).text);
         exit(EXIT_DONE);
     } else if (option < OWN_OPTION) {
         if (!connect_option(&tool->connect, option, optarg)) {

@@ -2,6 +2,7 @@
 #include "base/release.h"
 #include "base/crc.h"
 #include "base/errors.h"
+#include "base/sched.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -17,6 +18,12 @@ first_checksum(const void *data, size_t size)
 
 const struct release_format first_format = {
     .number = 1, .since = RELEASE_FIRST, .checksum = first_checksum};
+
+const struct release *
+release_running(void)
+{
+    return UNLIKELY(sched_mine != NULL) ? sched_mine->ops->release(sched_mine) : &this_release;
+}
 
 const struct release_format *
 release_format_at(const struct release_format *formats, uint32_t version)
@@ -61,12 +68,12 @@ release_parse(const char *text)
 enum status
 release_check_reads(uint32_t needed, const char *what, struct diag *diag)
 {
-    if (needed <= this_release.version) {
+    if (needed <= release_running()->version) {
         return STATUS_OK;
     }
     diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
               "%s needs RustyDB %s or newer, and this is RustyDB %s", what,
-              release_text(needed).text, release_text(this_release.version).text);
+              release_text(needed).text, release_text(release_running()->version).text);
     diag_hint(diag, "Start RustyDB %s or newer.", release_text(needed).text);
     return STATUS_UNSUPPORTED;
 }
@@ -74,13 +81,14 @@ release_check_reads(uint32_t needed, const char *what, struct diag *diag)
 enum status
 release_check_cluster(uint32_t cluster_version, struct diag *diag)
 {
-    if (cluster_version >= this_release.upgrades_from) {
+    if (cluster_version >= release_running()->upgrades_from) {
         return release_check_reads(cluster_version, "the cluster", diag);
     }
     diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
               "RustyDB %s cannot upgrade from cluster version %s",
-              release_text(this_release.version).text, release_text(cluster_version).text);
+              release_text(release_running()->version).text,
+              release_text(cluster_version).text);
     diag_hint(diag, "First run `rusty-db-cluster upgrade --to %s`, and finalize.",
-              release_text(this_release.upgrades_from).text);
+              release_text(release_running()->upgrades_from).text);
     return STATUS_UNSUPPORTED;
 }

@@ -2,7 +2,7 @@
  *
  * Promises: a version is a number that compares as releases do. A format is written only when
  *           its `since` is reached, so a binary of that version or later reads all there is.
- * Thread:   constants and pure functions.
+ * Thread:   any.
  * See:      this_release.c, docs/ops/upgrade.md, docs/adr/0057-versions.md.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
@@ -30,7 +30,10 @@ struct release {
     uint32_t upgrades_from; /* the lowest cluster version that it works with */
     const struct release_format *entry_formats, *page_formats;
 };
-extern const struct release this_release;
+extern const struct release this_release; /* as linked; read it through release_running() */
+
+/* `this_release`; on a thread of the simulator, the release of that thread's machine. */
+const struct release *release_running(void);
 
 /* The newest format that a binary of `version` reads. */
 const struct release_format *release_format_at(const struct release_format *formats,

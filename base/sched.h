@@ -5,8 +5,8 @@
  *           a server) are left to the operating system, at the price of one look at a
  *           thread-local pointer where they are about to block, never where they are not.
  * Thread:   a thread started by one that has a scheduler has the same one.
- * See:      lock.c, thread.c, futex.c for its callers; tests/lib/sim_sched.h for the
- * simulator's.
+ * See:      lock.c, thread.c, futex.c, release.c for its callers; tests/lib/sim_sched.c for
+ *           the simulator's.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -16,6 +16,7 @@
 
 #define SCHED_FOREVER INT64_MAX
 
+struct release;
 struct sched;
 
 struct sched_ops {
@@ -35,6 +36,8 @@ struct sched_ops {
     void (*wake_and_stay)(struct sched *, const void *key);
     /* Lets others run for that long, or for a moment (0). */
     void (*pause)(struct sched *, int64_t delay_ns);
+    /* The release that the caller's machine runs: one process stands for many binaries. */
+    const struct release *(*release)(struct sched *);
 };
 
 struct sched {

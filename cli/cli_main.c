@@ -81,7 +81,7 @@ read_arguments(int argc, char **argv, struct arguments *arguments, int *exit_cod
             arguments->style.is_expanded = true;
             break;
         case 'V':
-            printf("rusty-db-cli %s\n", release_text(this_release.version).text);
+            printf("rusty-db-cli %s\n", release_text(release_running()->version).text);
             *exit_code = 0;
             return false;
         case '?':

@@ -45,7 +45,7 @@ main(int argc, char **argv)
         }
     }
     if (argc > 1 && strcmp(argv[1], "--version") == 0) {
-        printf("rusty-db-cluster %s\n", release_text(this_release.version).text);
+        printf("rusty-db-cluster %s\n", release_text(release_running()->version).text);
         return EXIT_DONE;
     }
     bool wants_help = argc > 1 && strcmp(argv[1], "--help") == 0;

@@ -265,7 +265,7 @@ void
 cluster__note_state(struct cluster *cluster, uint64_t from_id,
                     const struct peer_message *message)
 {
-    if (message->cluster_version > this_release.version) {
+    if (message->cluster_version > release_running()->version) {
         struct diag diag = {0};
         STATUS_IGNORED(release_check_cluster(message->cluster_version, &diag)); /* fills diag */
         cluster__on_damage(cluster, &diag);

@@ -92,9 +92,9 @@ cluster__needed_index(struct cluster *cluster)
 static unsigned
 format_penalty(const struct cluster *cluster, const struct member_state *source)
 {
-    return source->page_format > this_release.page_formats->number    ? 64U
-           : source->page_format > atomic_load(&cluster->page_format) ? 16U
-                                                                      : 0U;
+    return source->page_format > release_running()->page_formats->number ? 64U
+           : source->page_format > atomic_load(&cluster->page_format)    ? 16U
+                                                                         : 0U;
 }
 
 /* The less, the better; a primary has enough to do, and another source than the last one means

@@ -126,7 +126,7 @@ installed_other_is_chosen(const char *home)
         return false;
     }
     const char *slash = strrchr(folder.text, '/');
-    return release_parse(slash == NULL ? "" : slash + 1) != this_release.version &&
+    return release_parse(slash == NULL ? "" : slash + 1) != release_running()->version &&
            made_ns(link.text) >= made_ns(join(dirname(folder.text), LINK_NAME).text);
 }
 
@@ -135,8 +135,8 @@ installed_exec(const char *home, char **argv)
 {
     struct file_path server = join(join(home, LINK_NAME).text, SERVER);
     char *own_name = argv[0];
-    fprintf(stderr, "RustyDB %s makes way for %s\n", release_text(this_release.version).text,
-            server.text);
+    fprintf(stderr, "RustyDB %s makes way for %s\n",
+            release_text(release_running()->version).text, server.text);
     argv[0] = server.text;
     (void)execv(server.text, argv);
     argv[0] = own_name;

@@ -190,7 +190,7 @@ log_files_rotate(struct node *node)
         mutex_unlock(&files->mu);
         if (error == 0) {
             log_info(&node->log, "node", "RustyDB %s rotated %s",
-                     release_text(this_release.version).text, names[file]);
+                     release_text(release_running()->version).text, names[file]);
         } else if (!files->cannot_rotate[file]) {
             log_warning(&node->log, "node", "%s cannot be rotated, and keeps growing: %s",
                         names[file], strerror(error));

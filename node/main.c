@@ -92,7 +92,7 @@ check_config(const char *home)
 static int
 print_version(void)
 {
-    printf(PROGRAM " %s\n", release_text(this_release.version).text);
+    printf(PROGRAM " %s\n", release_text(release_running()->version).text);
     return fflush(stdout) == 0 ? EXIT_OK : EXIT_GENERAL;
 }
 

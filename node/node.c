@@ -251,7 +251,7 @@ open_cluster(struct node *node, struct diag *diag)
                     "no [clustering] secret_file is set: whoever can reach the peer ports of "
                     "this machine can speak as a member");
     }
-    struct release_text version = release_text(this_release.version);
+    struct release_text version = release_text(release_running()->version);
     struct cluster_options options = {
         .env = &node->env,
         .data_dir = settings->paths_data_dir,
@@ -434,7 +434,7 @@ node_open_in(const struct node_world *world, const char *home, struct node **nod
         return status;
     }
     log_info(&node->log, "node", "RustyDB %s serves SQL on %s:%lld, REST on %lld",
-             release_text(this_release.version).text, node->settings.server_listen_host,
+             release_text(release_running()->version).text, node->settings.server_listen_host,
              (long long)node->settings.server_listen_port,
              (long long)node->settings.server_api_port);
     node->world = NULL;

@@ -222,7 +222,7 @@ void
 node_host_init(struct node *node)
 {
     node->server_version = arena_printf(&node->arena, "15.0 (RustyDB %s)",
-                                        release_text(this_release.version).text);
+                                        release_text(release_running()->version).text);
     node->host = (struct sql_host){.propose_commit = propose_commit,
                                    .reads_at_once = node_reads_at_once,
                                    .confirm_term = confirm_term,

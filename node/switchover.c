@@ -42,7 +42,7 @@ refuse(struct diag *diag, const char *name, const char *what)
 static bool
 is_older(const struct member_state *member)
 {
-    return release_parse(member->version) < this_release.version;
+    return release_parse(member->version) < release_running()->version;
 }
 
 static enum status
@@ -89,7 +89,7 @@ check_target(struct node *node, const struct switchover_request *request, struct
     if (is_older(target) && !request->allows_older) {
         refuse(diag, request->to, "runs an older version than the primary");
         diag_detail(diag, "It runs %s, and the primary %s.", target->version,
-                    release_text(this_release.version).text);
+                    release_text(release_running()->version).text);
         diag_hint(diag,
                   "Upgrade it first. For a rollback, run `rusty-db-cluster switchover --from "
                   "%s --to %s --allow-older`.",

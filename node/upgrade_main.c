@@ -75,7 +75,7 @@ take_directory(struct conversion *run, struct diag *diag)
         diag_fail(diag, status, SQLSTATE_LOCK_FILE_EXISTS,
                   "a server or another conversion is running on \"%s\"", run->data_dir);
         diag_hint(diag, "Stop it first, or use `rusty-db-cluster upgrade --to %s`.",
-                  release_text(this_release.version).text);
+                  release_text(release_running()->version).text);
     }
     return status;
 }
@@ -108,8 +108,8 @@ open_pages(struct conversion *run, struct diag *diag)
 static enum status
 convert(struct conversion *run, struct diag *diag)
 {
-    struct release_text own = release_text(this_release.version);
-    if (!names_version(run->to, this_release.version)) {
+    struct release_text own = release_text(release_running()->version);
+    if (!names_version(run->to, release_running()->version)) {
         diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
                   "this program converts to %s, not to %s", own.text, run->to);
         diag_hint(diag, "Run the rusty-db-upgrade that comes with RustyDB %s.", run->to);
@@ -129,7 +129,7 @@ convert(struct conversion *run, struct diag *diag)
     TRY(pages_convert(run->pages, STEP_BYTES / pages_page_size(run->pages), &count, diag));
     printf("\"%s\" has page format %u; %" PRIu64 " pages were rewritten.\n", run->data_dir,
            pages_versions(run->pages).page_format, count);
-    if (cluster != this_release.version) {
+    if (cluster != release_running()->version) {
         printf("When all nodes run RustyDB %s, run `rusty-db-cluster finalize`.\n", own.text);
     }
     return STATUS_OK;
@@ -166,7 +166,7 @@ main(int argc, char **argv)
     const char **values[] = {&run.from, &run.to, &run.data_dir, &run.config};
     for (int option = 0; (option = getopt_long(argc, argv, "", options, NULL)) != -1;) {
         if (option == 'v') {
-            printf("rusty-db-upgrade %s\n", release_text(this_release.version).text);
+            printf("rusty-db-upgrade %s\n", release_text(release_running()->version).text);
             return EXIT_OK;
         }
         if (option >= (int)ARRAY_SIZE(values)) {

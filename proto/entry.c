@@ -17,7 +17,7 @@ entry_encode_for(struct buf *out, uint32_t cluster_version, enum entry_kind kind
                  struct slice payload)
 {
     const struct release_format *format =
-        release_format_at(this_release.entry_formats, cluster_version);
+        release_format_at(release_running()->entry_formats, cluster_version);
     ASSERT(payload.size <= ENTRY_BYTES_MAX);
     Rustydb__Proto__EntryHeader header = RUSTYDB__PROTO__ENTRY_HEADER__INIT;
     header.version = format->number;
@@ -89,12 +89,12 @@ entry_decode(struct slice bytes, struct entry_view *view_out, struct diag *diag)
     struct slice payload =
         slice_make(bytes.data + 1 + header_size, bytes.size - 1 - header_size);
     const struct release_format *format =
-        release_format_find(this_release.entry_formats, header->min_reader);
+        release_format_find(release_running()->entry_formats, header->min_reader);
     if (format == NULL) {
         return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "log entry needs a reader of entry version %" PRIu32
                          ", this node reads version %d",
-                         header->min_reader, this_release.entry_formats->number);
+                         header->min_reader, release_running()->entry_formats->number);
     }
     if (header->payload_crc32c != format->checksum(payload.data, payload.size)) {
         return corrupt(diag, "wrong checksum");

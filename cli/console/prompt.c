@@ -147,7 +147,7 @@ converse(struct prompt *prompt)
 {
     struct console *console = prompt->console;
     printf("rusty-db-cli %s. \\? shows help, and \\q quits.\n",
-           release_text(this_release.version).text);
+           release_text(release_running()->version).text);
     while (!console->has_quit) {
         int size = 0;
         console->is_interrupted = false;

@@ -153,8 +153,9 @@ ask(struct taker *taker, const struct peer_message *question, int64_t patience_m
 static enum status
 begin(struct taker *taker, struct slice *head, struct diag *diag)
 {
-    struct peer_message question = {
-        .kind = PEER_FETCH, .number = PEER_FETCH_BEGIN, .binary_version = this_release.version};
+    struct peer_message question = {.kind = PEER_FETCH,
+                                    .number = PEER_FETCH_BEGIN,
+                                    .binary_version = release_running()->version};
     struct peer_message answer;
     TRY(ask(taker, &question, BEGIN_MS, &answer, diag));
     struct reader reader = reader_make(answer.payload);

@@ -180,7 +180,7 @@ backup_head_of_node(struct node *node, enum backup_type type, struct backup_head
     snprintf(head_out->cluster_name, NODE_NAME_MAX, "%s",
              node->settings.clustering_cluster_name);
     snprintf(head_out->version, sizeof(head_out->version), "%s",
-             release_text(this_release.version).text);
+             release_text(release_running()->version).text);
     snprintf(head_out->node_name, NODE_NAME_MAX, "%s", node->settings.instance_name);
     enum status status = master_keys_read(&node->settings, &masters, diag);
     if (status == STATUS_OK && masters.count > 0) {

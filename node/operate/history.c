@@ -176,7 +176,8 @@ note_version(struct node *node)
     char what[TEXT_SIZE], reason[TEXT_SIZE] = "first start";
     struct history_event event = {.kind = "version",
                                   .subject = node->settings.instance_name,
-                                  .term = this_release.version, /* part of the event's name */
+                                  .term =
+                                      release_running()->version, /* part of the event's name */
                                   .what = what,
                                   .reason = reason};
     uint32_t before = 0;
@@ -192,13 +193,13 @@ note_version(struct node *node)
         }
     }
     mutex_unlock(&history->mu);
-    if (before == this_release.version) {
+    if (before == release_running()->version) {
         return;
     }
-    snprintf(what, sizeof(what), RUNS "%s", release_text(this_release.version).text);
+    snprintf(what, sizeof(what), RUNS "%s", release_text(release_running()->version).text);
     if (before != 0) {
         snprintf(reason, sizeof(reason), "%s from %s",
-                 before < this_release.version ? "upgrade" : "rollback",
+                 before < release_running()->version ? "upgrade" : "rollback",
                  release_text(before).text);
         event.cost = "its connections were ended";
         event.pause_ms = -1; /* a pause of writes is an event of the kind "primary" */

@@ -43,7 +43,7 @@ upgrade_answer_roll_call(struct node *node, struct peer_caller caller, struct sl
                     (self->trouble & (TROUBLE_APPLY | TROUBLE_LOG | TROUBLE_STOPPING)) == 0 &&
                     member_behind_ns(&state, self, clock_monotonic_ns(node->env.clock)) <
                         LAG_SECONDS_MAX * INT64_C(1000000000);
-    buf_u32(&reply, this_release.version);
+    buf_u32(&reply, release_running()->version);
     buf_u32(&reply, pages_versions(store_pages(node->store)).cluster);
     buf_u8(&reply, atomic_load(&node->upgrading));
     buf_u8(&reply, keeps_up);
@@ -196,15 +196,19 @@ restart(struct node *node, const struct upgrade_request *request, struct diag *d
     TRY(call_roll(node, request->waiter, &roll, diag));
     TRY(check_path(&roll, request->version, diag));
     TRY(check_own_files(node, request->version, diag));
-    TRY(installed_check(&node->settings, request->version,
-                        pages_versions(store_pages(node->store)).cluster, diag));
+    if (!request->caller_installs) {
+        TRY(installed_check(&node->settings, request->version,
+                            pages_versions(store_pages(node->store)).cluster, diag));
+    }
     if (!request->accepts_downtime) {
         TRY(check_margin(node, &roll, diag));
     }
     if (request->dry_run) {
         return STATUS_OK;
     }
-    TRY(installed_choose(&node->settings, request->version, diag));
+    if (!request->caller_installs) {
+        TRY(installed_choose(&node->settings, request->version, diag));
+    }
     log_info(&node->log, "node", "restarts as RustyDB %s, asked by %s",
              release_text(request->version).text, request->user);
     node_request_restart(node);
@@ -310,7 +314,7 @@ enum status
 upgrade_found(struct node *node, struct waiter *waiter, struct diag *diag)
 {
     struct cluster_state state;
-    uint32_t oldest = this_release.version;
+    uint32_t oldest = release_running()->version;
     cluster_state(node->cluster, &state);
     for (unsigned i = 0; i < state.member_count; i++) {
         oldest = MIN(oldest, release_parse(state.members[i].version));

@@ -19,6 +19,7 @@ struct upgrade_request {
     uint32_t version;
     bool dry_run;
     bool accepts_downtime; /* of a restart: the others need not be a majority */
+    bool caller_installs; /* of a restart: installed.h is left out, as a simulated node needs */
     const char *user;
     struct waiter *waiter;
 };

@@ -100,6 +100,6 @@ rest__health(struct rest_call *call, struct diag *diag)
     call->code = strcmp(status, "unhealthy") == 0 ? MHD_HTTP_SERVICE_UNAVAILABLE : MHD_HTTP_OK;
     call->answer =
         json_pack("{s:s, s:s, s:I}", "status", status, "version",
-                  release_text(this_release.version).text, "uptime_seconds", uptime_s);
+                  release_text(release_running()->version).text, "uptime_seconds", uptime_s);
     return STATUS_OK;
 }

@@ -27,7 +27,7 @@ rest__upgrade_node(struct rest_call *call, struct diag *diag)
         diag_hint(diag, "Write three numbers, as in 0.6.1.");
         return STATUS_INVALID;
     }
-    if (request.version != this_release.version) {
+    if (request.version != release_running()->version) {
         TRY(upgrade_restart(call->node, &request, diag));
         outcome = request.dry_run ? "can restart as" : "restarts as";
     }
@@ -41,7 +41,7 @@ rest__upgrade_node(struct rest_call *call, struct diag *diag)
 enum status
 rest__finalize(struct rest_call *call, struct diag *diag)
 {
-    struct upgrade_request request = request_of(call, this_release.version);
+    struct upgrade_request request = request_of(call, release_running()->version);
     struct release_text version = release_text(request.version);
     uint32_t before = pages_versions(store_pages(call->node->store)).cluster;
     TRY(upgrade_finalize(call->node, &request, diag));

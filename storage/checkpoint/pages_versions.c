@@ -17,7 +17,7 @@ pages_versions(struct pages *pages)
 void
 pages_raise_cluster_version(struct pages *pages, uint32_t version)
 {
-    ASSERT(version <= this_release.version);
+    ASSERT(version <= release_running()->version);
     if (version > atomic_load(&pages->cluster_version)) {
         atomic_store(&pages->reader_version, MAX(version, atomic_load(&pages->reader_version)));
         atomic_store(&pages->cluster_version, version);
@@ -75,7 +75,7 @@ convert_page(struct pages *pages, struct space_id space, struct page_no no, uint
     struct page *page = NULL;
     TRY(page_pin(pages, space, no, PIN_SCAN, &page, diag));
     uint16_t format = get_u16(page_data(page) + PAGE_FORMAT_AT);
-    if (format != 0 && format != this_release.page_formats->number) {
+    if (format != 0 && format != release_running()->page_formats->number) {
         gate_enter(pages);
         page_latch_exclusive(page);
         page_dirty(page);
@@ -106,8 +106,8 @@ pages_convert(struct pages *pages, uint32_t step_pages, uint64_t *count_out, str
 {
     ASSERT(pages->record.sequence > 0);
     *count_out = 0;
-    atomic_store(&pages->reader_version,
-                 MAX(atomic_load(&pages->reader_version), this_release.page_formats->since));
+    atomic_store(&pages->reader_version, MAX(atomic_load(&pages->reader_version),
+                                             release_running()->page_formats->since));
     TRY(save_progress(pages, diag)); /* from its cut on, pages get the new format */
     size_t count = 0;
     struct space **list = spaces_list(&pages->spaces, &count);

@@ -6,14 +6,15 @@
 const struct release_format *
 page_format_at(uint32_t reader_version)
 {
-    return release_format_at(this_release.page_formats, reader_version);
+    return release_format_at(release_running()->page_formats, reader_version);
 }
 
 /* NULL: this binary does not know it. */
 static const struct release_format *
 format_of(const uint8_t *page)
 {
-    return release_format_find(this_release.page_formats, get_u16(page + PAGE_MIN_READER_AT));
+    return release_format_find(release_running()->page_formats,
+                               get_u16(page + PAGE_MIN_READER_AT));
 }
 
 /* The root keeps this binary from formats that it does not know, so such a header is most
@@ -58,7 +59,8 @@ page_verify(const uint8_t *page, uint32_t page_size, struct page_identity identi
                          "page %u of space %u has format %u and asks for a reader of format "
                          "%u; this version reads format %d",
                          identity.number, identity.space, get_u16(page + PAGE_FORMAT_AT),
-                         get_u16(page + PAGE_MIN_READER_AT), this_release.page_formats->number);
+                         get_u16(page + PAGE_MIN_READER_AT),
+                         release_running()->page_formats->number);
     }
     if (page[PAGE_KIND_AT] != (uint8_t)identity.kind || page[PAGE_LEVEL_AT] != identity.level ||
         get_u32(page + PAGE_SPACE_AT) != identity.space ||

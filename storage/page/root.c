@@ -57,7 +57,7 @@ encode(const struct root_record *record, enum block_state state, uint8_t *at)
     put_u32(at + CLUSTER_VERSION_AT, record->cluster_version);
     put_u32(at + READER_VERSION_AT, record->reader_version);
     static_assert(sizeof(struct release_text) == WRITER_BYTES, "the version fits");
-    memcpy(at + WRITER_AT, release_text(this_release.version).text, WRITER_BYTES);
+    memcpy(at + WRITER_AT, release_text(release_running()->version).text, WRITER_BYTES);
     put_u32(at + ROOT_BYTES - 4, crc32c(0, at, ROOT_BYTES - 4));
 }
 
@@ -181,7 +181,7 @@ refuse_foreign(const struct block *blocks, struct diag *diag)
                         "The checkpoint was written by RustyDB %s in format %u; this is "
                         "RustyDB %s, which reads format %u.",
                         blocks[i].writer, blocks[i].format,
-                        release_text(this_release.version).text, ROOT_FORMAT);
+                        release_text(release_running()->version).text, ROOT_FORMAT);
             diag_hint(diag, "Start RustyDB %s%s.", blocks[i].writer,
                       blocks[i].format > ROOT_FORMAT ? " or newer" : "");
             return status;

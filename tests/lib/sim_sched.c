@@ -10,6 +10,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "tests/lib/sim_world_internal.h"
 
+#include "base/release.h"
+
 #include <errno.h>
 #include <stdlib.h>
 
@@ -192,11 +194,24 @@ wake_and_stay(struct sched *sched, const void *key)
     (void)resume_waiting(world_of(sched), key, true);
 }
 
+static const struct release *
+my_release(struct sched *sched)
+{
+    UNUSED(sched);
+    return mine != NULL && mine->node->release != NULL ? mine->node->release : &this_release;
+}
+
+void
+sim_world_set_release(struct sim_world *world, unsigned node, const struct release *release)
+{
+    world->nodes[node].release = release;
+}
+
 void
 sim__sched_init(struct sim_world *world)
 {
-    static const struct sched_ops ops = {make_seat, begin, end,           join,
-                                         wait_key,  wake,  wake_and_stay, pause_for};
+    static const struct sched_ops ops = {
+        make_seat, begin, end, join, wait_key, wake, wake_and_stay, pause_for, my_release};
     world->sched.ops = &ops;
     list_init(&world->waiting);
     ASSERT(sem_init(&world->turn_over, 0, 0) == 0);

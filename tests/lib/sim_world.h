@@ -25,6 +25,7 @@
 
 #define SIM_NODES_MAX 32
 
+struct release;
 struct sim_world;
 
 struct sim_world *sim_world_new(uint64_t seed);
@@ -56,6 +57,9 @@ void sim_world_power_off_at_sync(struct sim_world *world, unsigned node, uint64_
 bool sim_world_is_off(const struct sim_world *world, unsigned node);
 /* The disk works again; the caller starts the node. */
 void sim_world_power_on(struct sim_world *world, unsigned node);
+/* What release_running() gives the node's threads from now on; set it between two lives. */
+void sim_world_set_release(struct sim_world *world, unsigned node,
+                           const struct release *release);
 
 /* Both directions of the link between two nodes. */
 void sim_world_cut(struct sim_world *world, unsigned a, unsigned b, bool cut);

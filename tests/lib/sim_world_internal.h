@@ -58,6 +58,7 @@ struct sim_object {
 };
 
 struct sim_node {
+    const struct release *release; /* NULL: this_release */
     struct sim_world *world;
     unsigned number;
     bool off;

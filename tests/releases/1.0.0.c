@@ -1,7 +1,4 @@
 /* 1.0.0.c: a release with another format of pages, too. SPDX-License-Identifier: Apache-2.0 */
 #include "tests/releases/formats.h"
 
-const struct release this_release = {.version = RELEASE_NUMBER(1, 0, 0),
-                                     .upgrades_from = RELEASE_FIRST,
-                                     .entry_formats = SECOND_FORMAT(RELEASE_NUMBER(0, 6, 1)),
-                                     .page_formats = SECOND_FORMAT(RELEASE_NUMBER(1, 0, 0))};
+const struct release this_release = RELEASE_1_0_0;

@@ -1,4 +1,4 @@
-/* formats.h: the formats that the test releases add. The product has no code that reads them.
+/* formats.h: the test releases and their formats. The product has no code that reads those.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -18,3 +18,16 @@ second_checksum(const void *data, size_t size)
                                     .since = (version),                                        \
                                     .checksum = second_checksum,                               \
                                     .before = &first_format})
+
+/* Initializers of struct release, for the programs and for the simulator. */
+#define RELEASE_0_6_1                                                                          \
+    {                                                                                          \
+        .version = RELEASE_NUMBER(0, 6, 1), .upgrades_from = RELEASE_FIRST,                    \
+        .entry_formats = SECOND_FORMAT(RELEASE_NUMBER(0, 6, 1)), .page_formats = &first_format \
+    }
+#define RELEASE_1_0_0                                                                          \
+    {                                                                                          \
+        .version = RELEASE_NUMBER(1, 0, 0), .upgrades_from = RELEASE_FIRST,                    \
+        .entry_formats = SECOND_FORMAT(RELEASE_NUMBER(0, 6, 1)),                               \
+        .page_formats = SECOND_FORMAT(RELEASE_NUMBER(1, 0, 0))                                 \
+    }

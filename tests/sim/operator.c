@@ -1,10 +1,9 @@
-/* operator.c: a client that changes members and sites while the weather goes on.
+/* operator.c: a client that changes members, sites and releases while the weather goes on.
  *
  * The operator does one operation at a time, drawn from the table at the end. Many are refused
  * or end with a lost answer, as they would for a person; roster.c follows the outcome.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "tests/sim/simulation_internal.h"
-#include "tests/world/sim_errand.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -18,8 +17,8 @@
 
 /* ---- errands ---- */
 
-static bool
-run_on(struct sim_member *member, struct sim_errand *errand)
+bool
+operator_ask(struct sim_member *member, struct sim_errand *errand)
 {
     if (member == NULL || member->state != SIM_UP || member->busy) {
         errand->status = STATUS_NOT_LEADER;
@@ -42,7 +41,7 @@ static bool
 ask_primary(struct simulation *simulation, struct sim_errand errand)
 {
     for (unsigned i = 0; i < TRIES; i++) {
-        bool is_done = run_on(roster_primary(simulation), &errand);
+        bool is_done = operator_ask(roster_primary(simulation), &errand);
         if (is_done && !errand.outcome.needs_hand_over) {
             simulation->result->change_count += errand.kind == SIM_CHANGE;
             return true;
@@ -205,12 +204,12 @@ force_recovery(struct simulation *simulation, const char *site)
     for (unsigned i = 0; i < TRIES && roster_timeline(simulation) == timeline; i++) {
         struct sim_errand errand = {.kind = SIM_PLAN, .site = site};
         struct sim_member *member = draw_survivor(simulation);
-        if (run_on(member, &errand) && errand.plan.log.timeline <= timeline &&
+        if (operator_ask(member, &errand) && errand.plan.log.timeline <= timeline &&
             (forced_id == 0 || forced_id == errand.plan.survivor.id)) {
             forced_id = errand.plan.survivor.id;
             simulation->branches[timeline + 1].report = errand.plan.log;
             errand.kind = SIM_FORCE;
-            UNUSED(run_on(member, &errand));
+            UNUSED(operator_ask(member, &errand));
         }
         sleep_ns(RETRY_NS);
     }
@@ -280,21 +279,23 @@ lose_quorum(struct simulation *simulation, enum change_kind unused)
 
 /* ---- turns ---- */
 
-/* A new kind of operation, such as an upgrade of one machine, is one more row. */
 static const struct operation {
     void (*run)(struct simulation *simulation, enum change_kind kind);
     enum change_kind kind;
     unsigned weights[PLAN_COUNT];
 } operations[] = {
-    {add_node, CHANGE_ADD, {[PLAN_MEMBERS] = 6, [PLAN_SITES] = 2}},
-    {change_node, CHANGE_REMOVE, {[PLAN_MEMBERS] = 3}},
+    {add_node, CHANGE_ADD, {[PLAN_MEMBERS] = 6, [PLAN_SITES] = 2, [PLAN_UPGRADES] = 3}},
+    {change_node, CHANGE_REMOVE, {[PLAN_MEMBERS] = 3, [PLAN_UPGRADES] = 1}},
     {change_node, CHANGE_PROMOTE, {[PLAN_MEMBERS] = 4}},
     {change_node, CHANGE_DEMOTE, {[PLAN_MEMBERS] = 2}},
-    {change_node, CHANGE_REPLACE, {[PLAN_MEMBERS] = 2, [PLAN_SITES] = 1}},
+    {change_node, CHANGE_REPLACE, {[PLAN_MEMBERS] = 2, [PLAN_SITES] = 1, [PLAN_UPGRADES] = 2}},
     {change_node, CHANGE_MOVE, {[PLAN_MEMBERS] = 2, [PLAN_SITES] = 1}},
-    {.run = lose_quorum, .weights = {[PLAN_MEMBERS] = 2}},
+    {.run = lose_quorum, .weights = {[PLAN_MEMBERS] = 2, [PLAN_UPGRADES] = 1}},
     {.run = switch_site, .weights = {[PLAN_SITES] = 4}},
     {.run = lose_site, .weights = {[PLAN_SITES] = 8}},
+    {.run = upgrades_change_one, .weights = {[PLAN_UPGRADES] = 5}},
+    {.run = upgrades_roll, .weights = {[PLAN_UPGRADES] = 8}},
+    {.run = upgrades_finalize, .weights = {[PLAN_UPGRADES] = 2}},
 };
 
 static const struct operation *

@@ -8,6 +8,7 @@
 #include "tests/sim/simulation.h"
 
 #include "base/macros.h"
+#include "base/release.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -43,38 +44,55 @@ static const char *const canary_names[] = {[CANARY_NONE] = "none",
                                            [CANARY_OLD_ID] = "old-id",
                                            [CANARY_OLD_CHECKPOINT] = "old-checkpoint",
                                            [CANARY_WRONG_MAJORITY] = "wrong-majority",
-                                           [CANARY_NO_REWIND] = "no-rewind"};
-static const char *const plan_names[] = {
-    [PLAN_FIXED] = "fixed", [PLAN_MEMBERS] = "members", [PLAN_SITES] = "sites"};
+                                           [CANARY_NO_REWIND] = "no-rewind",
+                                           [CANARY_EARLY_ENTRY_FORMAT] = "early-entry-format",
+                                           [CANARY_EARLY_PAGE_FORMAT] = "early-page-format"};
+static const char *const plan_names[] = {[PLAN_FIXED] = "fixed",
+                                         [PLAN_MEMBERS] = "members",
+                                         [PLAN_SITES] = "sites",
+                                         [PLAN_UPGRADES] = "upgrades"};
 
 /* By the last digit of the seed, unless the command line says otherwise. */
 static const struct shape {
     enum plan plan;
     unsigned member_count;
-} shapes[] = {{PLAN_FIXED, 3},   {PLAN_FIXED, 3}, {PLAN_MEMBERS, 3}, {PLAN_SITES, 3},
-              {PLAN_MEMBERS, 1}, {PLAN_FIXED, 3}, {PLAN_MEMBERS, 3}, {PLAN_SITES, 3},
-              {PLAN_FIXED, 3},   {PLAN_FIXED, 5}};
+} shapes[] = {{PLAN_FIXED, 3},    {PLAN_FIXED, 3}, {PLAN_MEMBERS, 3}, {PLAN_SITES, 3},
+              {PLAN_MEMBERS, 1},  {PLAN_FIXED, 3}, {PLAN_MEMBERS, 3}, {PLAN_SITES, 3},
+              {PLAN_UPGRADES, 3}, {PLAN_FIXED, 5}};
 
 static int
 usage(const char *name)
 {
     fprintf(stderr,
             "usage: %s [--seed N] [--runs N] [--seconds S] [--members N] [--jobs N]\n"
-            "       [--plan fixed|members|sites] [--no-proof] [--twice] [--verbose]\n"
+            "       [--plan fixed|members|sites|upgrades] [--no-proof] [--twice] [--verbose]\n"
             "       [--canary early-ack|apply-skips|early-root|root-ahead|old-id|\n"
-            "                 old-checkpoint|wrong-majority|no-rewind]\n",
+            "                 old-checkpoint|wrong-majority|no-rewind|\n"
+            "                 early-entry-format|early-page-format]\n",
             name);
     return 2;
 }
 
-/* A canary runs in the plan that can show it. */
+static enum plan
+plan_that_shows(enum canary canary)
+{
+    switch (canary) {
+    case CANARY_NO_REWIND:
+        return PLAN_SITES;
+    case CANARY_EARLY_ENTRY_FORMAT:
+    case CANARY_EARLY_PAGE_FORMAT:
+        return PLAN_UPGRADES;
+    default:
+        return PLAN_FIXED;
+    }
+}
+
 static struct shape
 shape_for(const struct arguments *arguments, uint64_t seed)
 {
     struct shape shape = shapes[seed % ARRAY_SIZE(shapes)];
     if (arguments->canary != CANARY_NONE) {
-        shape =
-            (struct shape){arguments->canary == CANARY_NO_REWIND ? PLAN_SITES : PLAN_FIXED, 3};
+        shape = (struct shape){plan_that_shows(arguments->canary), 3};
     }
     shape.plan = arguments->plan != PLAN_COUNT ? arguments->plan : shape.plan;
     shape.member_count = arguments->members != 0 ? arguments->members : shape.member_count;
@@ -169,6 +187,12 @@ print_counts(uint64_t seed, struct shape shape, const struct simulation_result *
                result->change_count, result->dismissal_count, result->site_switch_count,
                result->recovery_count, result->rewind_count, result->resync_count,
                result->lost_count);
+    }
+    if (shape.plan == PLAN_UPGRADES) {
+        printf(" upgrades=%" PRIu64 " rollbacks=%" PRIu64 " too_old=%" PRIu64
+               " cluster_version=%s",
+               result->upgrade_count, result->rollback_count, result->too_old_count,
+               release_text(result->cluster_version).text);
     }
 }
 

@@ -49,13 +49,15 @@ watch(struct simulation *simulation)
     weather_watch(simulation);
     for (unsigned i = 0; i < simulation->machine_count; i++) {
         struct sim_member *member = &simulation->members[i];
+        upgrades_watch(simulation, member);
         roster_watch(simulation, member);
         timelines_watch(simulation, member);
         bool primary = sim_member_is_primary(member);
         simulation->result->leader_count += primary && !simulation->machines[i].was_primary;
         simulation->machines[i].was_primary = primary;
         if (sim_member_is_damaged(member)) {
-            violate(simulation, "node %u takes itself for damaged", i + 1);
+            violate(simulation, "node %u takes itself for damaged: %s", i + 1,
+                    node_fault(member->node)->message);
         }
         if (sim_member_root_index(member) > sim_member_durable_index(member)) {
             violate(simulation, "node %u's root is ahead of its log", i + 1);
@@ -177,11 +179,14 @@ start_machines(struct simulation *simulation)
         member->faults.chance[FAULT_INDEX_LEFT] = 0.5;
         member->faults.chance[FAULT_LOG_LONG] = 0.5;
         member->faults.chance[FAULT_LOG_SEGMENT_ENDS] = 0.03;
-        if (i < simulation->options.member_count) {
-            simulation->machines[i].is_in_service = true;
-            simulation->machines[i].port = SIM_PEER_PORT;
-            sim_member_start(member);
-        }
+    }
+    if (simulation->options.plan == PLAN_UPGRADES) {
+        upgrades_draw_founders(simulation);
+    }
+    for (unsigned i = 0; i < simulation->options.member_count; i++) {
+        simulation->machines[i].is_in_service = true;
+        simulation->machines[i].port = SIM_PEER_PORT;
+        sim_member_start(&simulation->members[i]);
     }
     weather_keep_machines_running(simulation);
 }
@@ -211,7 +216,8 @@ has_done_enough(const struct simulation *simulation)
 {
     const struct simulation_result *result = simulation->result;
     return result->commit_count >= SIM_COMMITS_LEAST &&
-           (simulation->options.plan == PLAN_FIXED || result->change_count > 0);
+           (simulation->options.plan == PLAN_FIXED ||
+            result->change_count + result->upgrade_count > 0);
 }
 
 void
@@ -222,6 +228,7 @@ simulation_run(const struct simulation_options *options, struct simulation_resul
     ASSERT(simulation != NULL);
     simulation->options = *options;
     simulation->result = result_out;
+    simulation->finalized_version = RELEASE_FIRST;
     simulation->world = sim_world_new(options->seed);
     simulation->rng = sim_world_rng(simulation->world);
     simulation->machine_count =

@@ -7,6 +7,8 @@
  *   - statements fail only for reasons that the weather explains;
  *   - no member takes itself for damaged, and none stops unless it was removed or replaced;
  *   - no member refuses to start, unless it has no root from before a forced recovery;
+ *   - the cluster version rises only by a finalize at which all members ran that version;
+ *   - a member that is older than such a version may stop or refuse to start, if it names it;
  *   - each refused change of members has a hint;
  *   - no member has a root that is ahead of its durable log (rule 10);
  * and at the end, when all is healed:
@@ -38,13 +40,16 @@ enum canary {
     CANARY_OLD_CHECKPOINT, /* a member takes a checkpoint whatever it has itself (rule 11) */
     CANARY_WRONG_MAJORITY, /* a primary takes several votes in one change (rule 13) */
     CANARY_NO_REWIND,      /* a member keeps what a forced recovery gave up (rule 14) */
+    CANARY_EARLY_ENTRY_FORMAT, /* a release writes its new entries before finalize */
+    CANARY_EARLY_PAGE_FORMAT,  /* or its new pages */
 };
 
 /* What the operator does; the weather is the same in all plans. */
 enum plan {
-    PLAN_FIXED,   /* nothing */
-    PLAN_MEMBERS, /* adds, removes, replaces, moves, promotes and demotes; forces a quorum */
-    PLAN_SITES,   /* builds a standby site, and changes sites by plan and by force */
+    PLAN_FIXED,    /* nothing */
+    PLAN_MEMBERS,  /* adds, removes, replaces, moves, promotes and demotes; forces a quorum */
+    PLAN_SITES,    /* builds a standby site, and changes sites by plan and by force */
+    PLAN_UPGRADES, /* upgrades, rolls back and finalizes, among changes of members */
     PLAN_COUNT,
 };
 
@@ -65,6 +70,8 @@ struct simulation_result {
     uint64_t crash_count, disk_loss_count, renewal_count, partition_count, leader_count,
         switchover_count;
     uint64_t change_count, dismissal_count, site_switch_count, recovery_count;
+    uint64_t upgrade_count, rollback_count, too_old_count; /* of single nodes */
+    uint32_t cluster_version;                              /* the highest that a member had */
     uint64_t rewind_count, resync_count; /* told to go back; found no root to go back to */
     uint64_t lost_count;                 /* acknowledged transfers that recoveries gave up */
 };

@@ -4,6 +4,7 @@
  *   bank.c         clients and what they know of their transfers
  *   weather.c      faults
  *   operator.c     changes of members and sites
+ *   upgrades.c     changes of releases, and nodes that are too old
  *   roster.c       the list of members, and machines that fit it
  *   timelines.c    state hashes, and what a forced recovery may lose
  *   verdict.c      checks at the end
@@ -14,7 +15,7 @@
 #include "cluster/changes.h"
 #include "tests/lib/sim_client.h"
 #include "tests/sim/simulation.h"
-#include "tests/world/sim_member.h"
+#include "tests/world/sim_errand.h"
 
 #define SPARE_MACHINES 2
 #define MACHINES_MAX (5 + SPARE_MACHINES)
@@ -84,6 +85,7 @@ struct simulation {
     struct machine machines[MACHINES_MAX];
     struct membership roster;
     struct branch branches[TIMELINES_MAX];
+    uint32_t finalized_version; /* the highest that a finalize had the right to set */
     struct transfer *transfers;
     uint64_t transfer_count, transfer_capacity;
     bool loaded;   /* the bank is open */
@@ -130,6 +132,16 @@ void weather_end_split(struct simulation *simulation);
 
 /* ---- operator.c ---- */
 void operator_run(void *simulation); /* a thread, to the end of the run */
+/* Waits for the errand's end. False also if the member is NULL, down or busy. */
+bool operator_ask(struct sim_member *member, struct sim_errand *errand);
+
+/* ---- upgrades.c ---- */
+void upgrades_draw_founders(struct simulation *simulation); /* before their first start */
+void upgrades_watch(struct simulation *simulation, struct sim_member *member); /* each step */
+/* Operations of the operator. */
+void upgrades_change_one(struct simulation *simulation, enum change_kind unused);
+void upgrades_roll(struct simulation *simulation, enum change_kind unused);
+void upgrades_finalize(struct simulation *simulation, enum change_kind unused);
 
 /* ---- roster.c ---- */
 void roster_watch(struct simulation *simulation, struct sim_member *member); /* each step */

@@ -124,7 +124,7 @@ let_stop(struct simulation *simulation, struct sim_member *member)
                                         1 + rng_below(simulation->rng, 30));
         }
     } else {
-        result->renewal_count++;
+        result->renewal_count += sim_member_is_renewed(member);
     }
     restart(simulation, member);
 }
@@ -136,7 +136,8 @@ weather_watch(struct simulation *simulation)
         struct sim_member *member = &simulation->members[i];
         if (member->state != SIM_DOWN && sim_world_is_off(simulation->world, i)) {
             weather_crash(simulation, member);
-        } else if ((sim_member_is_renewed(member) || sim_member_is_dismissed(member)) &&
+        } else if ((sim_member_is_renewed(member) || sim_member_is_dismissed(member) ||
+                    sim_member_changes_release(member)) &&
                    member->state == SIM_UP && !member->busy) {
             let_stop(simulation, member);
         } else if (root_is_new(simulation, member) && !simulation->healing &&

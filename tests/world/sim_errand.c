@@ -1,6 +1,7 @@
 /* sim_errand.c: see sim_errand.h. SPDX-License-Identifier: Apache-2.0 */
 #include "tests/world/sim_errand.h"
 #include "node/node_internal.h"
+#include "node/operate/upgrade.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -33,6 +34,27 @@ switch_over(struct sim_errand *errand)
 }
 
 static enum status
+upgrade(struct sim_errand *errand, struct waiter *waiter)
+{
+    struct upgrade_request request = {.version = errand->release->version,
+                                      .accepts_downtime = errand->accepts_downtime,
+                                      .caller_installs = true,
+                                      .user = "operator",
+                                      .waiter = waiter};
+    TRY(upgrade_restart(errand->node, &request, &errand->diag));
+    errand->member->release = errand->release;
+    return STATUS_OK;
+}
+
+static enum status
+finalize(struct sim_errand *errand, struct waiter *waiter)
+{
+    struct upgrade_request request = {
+        .version = release_running()->version, .user = "operator", .waiter = waiter};
+    return upgrade_finalize(errand->node, &request, &errand->diag);
+}
+
+static enum status
 carry_out(struct sim_errand *errand, struct waiter *waiter)
 {
     switch (errand->kind) {
@@ -41,6 +63,10 @@ carry_out(struct sim_errand *errand, struct waiter *waiter)
                               &errand->diag);
     case SIM_SWITCHOVER:
         return switch_over(errand);
+    case SIM_UPGRADE:
+        return upgrade(errand, waiter);
+    case SIM_FINALIZE:
+        return finalize(errand, waiter);
     case SIM_PLAN:
         return recovery_plan(errand->node, errand->site, waiter, &errand->plan, &errand->diag);
     default:

@@ -13,14 +13,18 @@
 enum sim_errand_kind {
     SIM_CHANGE,     /* `change` in, `outcome` out */
     SIM_SWITCHOVER, /* to the node that `change` names */
-    SIM_PLAN,       /* `site` in, `plan` out */
-    SIM_FORCE,      /* `plan` in */
+    SIM_UPGRADE,    /* a restart as `release`; `accepts_downtime` in */
+    SIM_FINALIZE,
+    SIM_PLAN,  /* `site` in, `plan` out */
+    SIM_FORCE, /* `plan` in */
 };
 
 struct sim_errand {
     enum sim_errand_kind kind;
     struct member_change change;
     struct change_outcome outcome;
+    const struct release *release;
+    bool accepts_downtime;
     const char *site;
     struct recovery_plan plan;
     enum status status;

@@ -3,6 +3,7 @@
 #include "cluster/cluster_internal.h"
 #include "cluster/log/wal_internal.h"
 #include "node/node_internal.h"
+#include "storage/page/pages_versions.h"
 #include "storage/store_internal.h"
 #include "storage/verify/verify.h"
 
@@ -51,7 +52,8 @@ void
 sim_member_init(struct sim_member *member, struct sim_world *world, unsigned number,
                 const struct sim_member_options *options)
 {
-    *member = (struct sim_member){.world = world, .number = number, .options = *options};
+    *member = (struct sim_member){
+        .world = world, .number = number, .options = *options, .release = &this_release};
     sim_world_env(world, number, &member->env);
     member->env.faults = &member->faults;
     rng_seed(&member->faults.rng, member->env.seed);
@@ -146,6 +148,7 @@ sim_member_start(struct sim_member *member)
         sim_world_power_on(member->world, member->number);
     }
     member->state = SIM_OPENING;
+    sim_world_set_release(member->world, member->number, member->release);
     member->env.seed = rng_next(sim_world_rng(member->world));
     sim_world_start(member->world, member->number, "open", open_it, member);
 }
@@ -241,6 +244,18 @@ bool
 sim_member_is_damaged(const struct sim_member *member)
 {
     return member->node != NULL && member->node->damaged; /* one thread runs: no lock */
+}
+
+bool
+sim_member_changes_release(const struct sim_member *member)
+{
+    return member->node != NULL && atomic_load(&member->node->restarts);
+}
+
+uint32_t
+sim_member_cluster_version(const struct sim_member *member)
+{
+    return member->node == NULL ? 0 : pages_versions(store_pages(member->node->store)).cluster;
 }
 
 bool

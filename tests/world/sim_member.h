@@ -9,6 +9,7 @@
 
 #include "base/fault.h"
 #include "base/hash.h"
+#include "base/release.h"
 #include "cluster/membership/members.h"
 #include "node/node.h"
 #include "tests/lib/sim_world.h"
@@ -40,6 +41,7 @@ struct sim_member {
     bool busy;            /* the test's threads are in the node: it may not be stopped */
     bool disk_lost;       /* and not yet empty */
     struct members seeds; /* for the configuration at its next start; none: it stays */
+    const struct release *release; /* for its next start */
     struct env env;
     struct faults faults;
     struct diag diag;
@@ -72,6 +74,9 @@ bool sim_member_is_dismissed(const struct sim_member *member);
 /* It holds what a forced recovery gave up; it is renewed, too. */
 bool sim_member_must_rewind(const struct sim_member *member);
 bool sim_member_is_damaged(const struct sim_member *member);
+/* It has agreed to a step of an upgrade: it is to be stopped and started. */
+bool sim_member_changes_release(const struct sim_member *member);
+uint32_t sim_member_cluster_version(const struct sim_member *member); /* 0 while it is down */
 /* A checkpoint of another member has come: it is to be stopped and started. */
 bool sim_member_is_renewed(const struct sim_member *member);
 uint64_t sim_member_applied_index(const struct sim_member *member);
