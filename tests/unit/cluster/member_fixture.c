@@ -301,6 +301,7 @@ try_write(struct fixture *f, unsigned i, const char *text)
     uint64_t index = 0;
     mutex_lock(&node->mu);
     uint64_t term = node->leading_term;
+    size_t old_size = node->content.size; /* the same text may have been written before */
     mutex_unlock(&node->mu);
     if (term == 0) {
         return 0;
@@ -309,8 +310,9 @@ try_write(struct fixture *f, unsigned i, const char *text)
     int64_t deadline_ns = clock_monotonic_ns(clock_system()) + (int64_t)WAIT_MS * 1000000;
     mutex_lock(&node->mu);
     while (!fate.refused && index == 0) {
-        if (node->content.size > 0 &&
-            memmem(node->content.data, node->content.size, text, strlen(text)) != NULL) {
+        if (node->content.size > old_size &&
+            memmem(node->content.data + old_size, node->content.size - old_size, text,
+                   strlen(text)) != NULL) {
             index = node->applied_index;
         } else if (!cond_wait_until(&node->changed, &node->mu, deadline_ns)) {
             break;
