@@ -1,5 +1,5 @@
 /* ledger.c: ledger --ports P1,P2,.. [--clients N] [--seconds S] [--seed N] [--times FILE]
- *                  [--journal FILE] [--check] [--settle S] [--verbose]
+ *                  [--journal FILE] [--check] [--settle S] [--damage] [--verbose]
  *
  * Inserts rows for S seconds (0: until SIGTERM or SIGINT), then checks every node. With
  * --journal it leaves what it was told in a file; --check inserts nothing, and checks the
@@ -31,7 +31,7 @@ usage(void)
 {
     fprintf(stderr, "usage: ledger --ports P1,P2,.. [--clients N] [--seconds S] [--seed N]\n"
                     "              [--times FILE] [--journal FILE] [--check] [--settle S] "
-                    "[--verbose]\n");
+                    "[--damage] [--verbose]\n");
     return 2;
 }
 
@@ -60,12 +60,17 @@ read_ports(char *text, struct ledger *ledger)
 static bool
 read_arguments(int argc, char **argv, struct arguments *out)
 {
-    static const struct option options[] = {
-        {"ports", required_argument, NULL, 'p'},   {"clients", required_argument, NULL, 'c'},
-        {"seconds", required_argument, NULL, 's'}, {"seed", required_argument, NULL, 'e'},
-        {"times", required_argument, NULL, 't'},   {"journal", required_argument, NULL, 'j'},
-        {"check", no_argument, NULL, 'k'},         {"settle", required_argument, NULL, 'S'},
-        {"verbose", no_argument, NULL, 'v'},       {NULL, 0, NULL, 0}};
+    static const struct option options[] = {{"ports", required_argument, NULL, 'p'},
+                                            {"clients", required_argument, NULL, 'c'},
+                                            {"seconds", required_argument, NULL, 's'},
+                                            {"seed", required_argument, NULL, 'e'},
+                                            {"times", required_argument, NULL, 't'},
+                                            {"journal", required_argument, NULL, 'j'},
+                                            {"check", no_argument, NULL, 'k'},
+                                            {"settle", required_argument, NULL, 'S'},
+                                            {"verbose", no_argument, NULL, 'v'},
+                                            {"damage", no_argument, NULL, 'd'},
+                                            {NULL, 0, NULL, 0}};
     struct ledger *ledger = &out->ledger;
     int64_t clients = 8, seed = (int64_t)(clock_wall_us(clock_system()) % 1000000007);
     ledger->seconds = 10;
@@ -96,6 +101,9 @@ read_arguments(int argc, char **argv, struct arguments *out)
             break;
         case 'S':
             good = read_number(optarg, 3600, &ledger->settle_seconds);
+            break;
+        case 'd':
+            ledger->expects_damage = true;
             break;
         case 'v':
             ledger->verbose = true;

@@ -41,7 +41,8 @@ struct ledger {
     int64_t seconds, settle_seconds;
     uint64_t seed;
     bool verbose;
-    atomic_bool stop; /* set by a signal or the clock; clients look at it between ids */
+    bool expects_damage; /* a node may refuse statements with 58030 */
+    atomic_bool stop;    /* set by a signal or the clock; clients look at it between ids */
     struct client *clients;
 };
 

@@ -254,8 +254,11 @@ longest_gap_us(const struct ledger *ledger)
 
 /* What a client has to live with when nodes die: retry, in doubt, not now. */
 static bool
-is_expected(const char *state)
+is_expected(const struct ledger *ledger, const char *state)
 {
+    if (strcmp(state, "58030") == 0) {
+        return ledger->expects_damage;
+    }
     static const char *const states[] = {"40001", "08006", "08007", "57P01", "57P02", "57P03"};
     for (size_t i = 0; i < ARRAY_SIZE(states); i++) {
         if (strcmp(states[i], state) == 0) {
@@ -286,7 +289,7 @@ print_errors(const struct ledger *ledger)
     printf("errors:");
     for (size_t k = 0; k < ARRAY_SIZE(sums) && sums[k].count > 0; k++) {
         printf(" %s=%" PRIu64, sums[k].state, sums[k].count);
-        unexpected += is_expected(sums[k].state) ? 0 : sums[k].count;
+        unexpected += is_expected(ledger, sums[k].state) ? 0 : sums[k].count;
     }
     printf("\n");
     return unexpected;

@@ -22,6 +22,9 @@ ask 2 "SELECT 'is there'"
 pids=()
 for name in "${others[@]}"; do pids+=("$(node_pid "$name")"); done
 kill -STOP "${pids[@]}"
+for pid in "${pids[@]}"; do # threads run on until one of them has taken the signal
+    while grep -qsE '^State:\s[RS]' "/proc/$pid"/task/*/status; do sleep 0.005; done
+done
 send 2 "INSERT INTO t VALUES (2)"
 mark
 answer 2

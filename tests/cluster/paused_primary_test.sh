@@ -131,12 +131,17 @@ frozen=$(primary_name)
 pids=()
 for name in $(node_names | grep -vx "$frozen"); do
     for mode in simple prepared; do
-        timeout 60 pgbench -n --max-tries=100 -M $mode -c 2 -T 3 -p "$(port_of "$name")" \
+        timeout 60 pgbench -n --max-tries=100 -M $mode -c 2 -T 4 -p "$(port_of "$name")" \
             >"$WORK/$name-$mode.bench" 2>&1 &
         pids+=($!)
     done
 done
-sleep 0.8
+# pgbench prepares its statements in each client's first transaction, and does not try that again.
+for ((try = 0; try < 25; try++)); do
+    [ "$(must "$P" "SELECT count(*) FROM pgbench_history")" -lt 100 ] || break
+    sleep 0.1
+done
+sleep 0.5
 pause_primary
 sleep 1
 resume

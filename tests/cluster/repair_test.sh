@@ -44,7 +44,7 @@ expect_repair "$first" 1 "1 tables rewritten, 3 indexes rebuilt, [1-9][0-9]* row
 all_agree
 
 say "the primary's scrubber finds pages of an index, a row map and a page map: it hands over, and fetches no row"
-ledger_start --clients 2
+ledger_start --clients 2 --damage
 stop_node "$second"
 spoil "$second" page "$IN_INDEX"
 spoil "$second" row-map 'row number 3001.'
