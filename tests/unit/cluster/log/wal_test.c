@@ -593,7 +593,9 @@ wal_bytes_after__cached_or_on_disk__is_the_distance(void **state)
     assert_int_equal(wal_bytes_after(f->wal, 0), 0);
     while (f->last < 3000) {
         append(f, 1, 2000);
-        assert_int_equal(wal_write_now(f->wal, NULL), STATUS_OK);
+        if (f->last % 10 == 0) {
+            assert_int_equal(wal_write_now(f->wal, NULL), STATUS_OK);
+        }
     }
     assert_int_equal(wal_bytes_after(f->wal, f->last + 5), 0);
     assert_int_equal(wal_bytes_after(f->wal, f->last - 3), 3 * entry_bytes);
