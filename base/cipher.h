@@ -16,7 +16,8 @@
 /* ---- files that keep data: AES-256-XTS with the key of the data directory ---- */
 
 #define CIPHER_KEY_BYTES 64U
-#define CIPHER_AREA_SLOTS 0U /* the area of a log segment is its number, from 1 */
+#define CIPHER_AREA_SLOTS 0U               /* the area of a log segment is its number, from 1 */
+#define CIPHER_AREA_RECORD_KEYS UINT64_MAX /* keys of the files of node/record_file.h */
 
 struct cipher;
 

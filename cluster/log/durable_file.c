@@ -7,7 +7,7 @@
 #include <stdio.h>
 
 #define PREFIX_BYTES 16U
-#define CONTENT_BYTES_MAX ((size_t)1 << 20)
+#define CONTENT_BYTES_MAX ((size_t)64 << 20)
 #define STATE_MAGIC "RDBSTAT1"
 
 static uint32_t

@@ -4,6 +4,7 @@
 #include "base/errors.h"
 #include "cluster/log/durable_file.h"
 #include "node/peer_calls.h"
+#include "node/record_file.h"
 #include "node/views/views.h"
 
 #include <stdio.h>
@@ -24,12 +25,10 @@ struct backup_records {
 
 /* ---- bytes ---- */
 
-/* Each record has its size in front, so that a later version can add fields. */
 static void
 encode(const struct backup_record *record, struct buf *out)
 {
-    size_t start = out->size;
-    buf_u32(out, 0);
+    size_t start = file_record_begin(out);
     buf_u64(out, record->id);
     buf_u64(out, record->base_id);
     buf_u8(out, (uint8_t)record->type);
@@ -45,7 +44,7 @@ encode(const struct backup_record *record, struct buf *out)
     buf_u64(out, record->outcome.size_bytes);
     buf_append(out, record->outcome.location, strlen(record->outcome.location) + 1);
     buf_append(out, record->outcome.failure, strlen(record->outcome.failure) + 1);
-    put_u32(out->data + start, (uint32_t)(out->size - start - 4));
+    file_record_end(out, start);
 }
 
 /* Any value that is read is a valid timestamp. */
@@ -58,11 +57,10 @@ read_time(struct reader *in)
 static bool
 decode(struct reader *records, struct backup_record *out)
 {
-    struct slice bytes = read_slice(records, read_u32(records));
-    if (records->failed) {
+    struct reader in;
+    if (!file_record_next(records, &in)) {
         return false;
     }
-    struct reader in = reader_make(bytes);
     out->id = read_u64(&in);
     out->base_id = read_u64(&in);
     out->type = (enum backup_type)read_u8(&in);
