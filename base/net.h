@@ -88,6 +88,13 @@ struct listener {
 /* TCP with TCP_NODELAY; a constant. */
 struct net *net_system(void);
 
+/* Two connected sockets of this process: a stream whose other end has the name of `peer`, and
+ * a descriptor that does not block. The caller owns both. Any thread. */
+struct sockaddr_storage;
+MUST_CHECK enum status net_system_pair(const struct sockaddr_storage *peer,
+                                       struct stream **stream_out, int *fd_out,
+                                       struct diag *diag);
+
 /* Port 0 picks a free one. A port in use is STATUS_CONFLICT. */
 MUST_CHECK enum status net_listen(struct net *net, struct loop *loop, const char *host,
                                   uint16_t port, net_accept_fn on_accept, void *arg,

@@ -271,6 +271,19 @@ stream_of_fd(int fd, const struct sockaddr_storage *peer)
     return &stream->base;
 }
 
+enum status
+net_system_pair(const struct sockaddr_storage *peer, struct stream **stream_out, int *fd_out,
+                struct diag *diag)
+{
+    int fds[2];
+    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, fds) != 0) {
+        return diag_errno(diag, errno, "make a socket pair");
+    }
+    *stream_out = stream_of_fd(fds[0], peer); /* TCP's options fail there, which is harmless */
+    *fd_out = fds[1];
+    return STATUS_OK;
+}
+
 /* ---- listening ---- */
 
 struct tcp_listener {

@@ -11,25 +11,38 @@ HEAD = """# REST calls
 
 `tools/rest_md.py` writes this page from `node/rest/calls.def`.
 
-A node serves these calls on `[server] api_port`, by HTTPS if `[tls] enabled`. A superuser logs in as
-[security.md](security.md) says. The fields of a GET stand in its query string. Other methods take a JSON object of at most 4096
-bytes with `Content-Type: application/json`. A superuser's call that has an `Origin`, or on plain loopback a foreign `Host`, is
-refused with 403, because it comes from a web page.
+A node serves these calls on `[server] api_port`, by HTTPS if `[tls] enabled`. A role logs in as [security.md](security.md) says.
+The fields of a GET stand in its query string. Other methods take a JSON object of at most 256 KiB with
+`Content-Type: application/json`. An [error](#errors) is a JSON object.
 
-An error is a JSON object with `code`, `sqlstate`, `message`, `details`, `hint` and `timestamp`.
+A call that runs SQL has a session of its own, as the role that has logged in. The statement is cancelled when the caller hangs up.
+A result may have 16 MiB, where each value counts with 64 bytes more than its text; a larger one fails and commits nothing.
+Booleans, numbers and `json` are JSON's own values, floats with 15 digits. Other types are strings, and so is a `numeric` with more digits.
 """
+ERRORS_HEAD = """
+## Errors
+An error has `code`, `sqlstate`, `message`, `details`, `hint` and `timestamp`, and `position` if it is about a place in a statement.
+The first row fits whose SQLSTATE begins the error's. A request that is too large has 413 and `NET_MESSAGE_TOO_LARGE`, and one beyond
+`[server] api_requests_per_second` has 429 and `NET_RATE_LIMIT_EXCEEDED`.
+
+| SQLSTATE | HTTP | code |
+|---|---|---|
+"""
+NEEDS = {"ROLE": " Needs a login.", "SUPERUSER": " Needs a superuser."}
 
 
 def section(row):
     method, path, access, summary = re.match(rf"(\w+),\s*{TEXT},\s*(\w+),\s*\w+,\s*{TEXT}", row).groups()
-    lines = ["", f"## `{method} {path}`", summary + (" Needs a superuser." if access == "SUPERUSER" else "")]
+    lines = ["", f"## `{method} {path}`", summary + NEEDS.get(access, "")]
     for need, name, kind, meaning in re.findall(rf"(REQUIRED|OPTIONAL)\({TEXT},\s*(\w+),\s*{TEXT}", row):
-        lines.append(f"- `{name}` ({kind.lower()}, {need.lower()}): {meaning}")
+        lines.append(f"- `{name}` ({kind.lower().replace('values', 'array')}, {need.lower()}): {meaning}")
     return "\n".join(lines).replace('\\"', '"') + "\n"
 
 
 rows = re.sub(r'"\n\s*"', "", (ROOT / "node/rest/calls.def").read_text()).split("\nCALL(")[1:]
-page = HEAD + "".join(map(section, rows))
+errors = re.findall(rf"^ERROR\({TEXT}, (\d+), {TEXT}", (ROOT / "node/rest/errors.def").read_text(), re.M)
+page = HEAD + "".join(map(section, rows)) + ERRORS_HEAD
+page += "".join(f"| {sqlstate or 'any other'} | {http} | `{code}` |\n" for sqlstate, http, code in errors)
 if "--check" not in sys.argv:
     PAGE.write_text(page)
 elif PAGE.read_text() != page:

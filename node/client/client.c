@@ -435,7 +435,12 @@ turn_away(struct node *node, struct stream *stream, const char *sqlstate, const 
 void
 client_accept(void *arg, struct stream *stream)
 {
-    struct node *node = arg;
+    client_accept_logged_in(arg, stream, 0);
+}
+
+void
+client_accept_logged_in(struct node *node, struct stream *stream, uint32_t role_id)
+{
     if (clients_full(&node->clients)) {
         turn_away(node, stream, SQLSTATE_TOO_MANY_CONNECTIONS,
                   "sorry, too many clients already");
@@ -451,6 +456,7 @@ client_accept(void *arg, struct stream *stream)
     client->node = node;
     client->memory = memory;
     client->stream = stream;
+    client->rest_role_id = role_id;
     client->lane = &node->lanes[node->next_lane++ % node->lane_count];
     list_init(&client->link);
     list_init(&client->ready_link);

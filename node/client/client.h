@@ -94,9 +94,10 @@ struct client {
     struct arena message_arena; /* what one message needs while it is read */
     uint32_t pid, secret;
     char user[64], database[64];
-    uint32_t role_id; /* that logged in; fixed, as `database` is, once it has a place */
-    bool is_active;   /* counted by hold.h: in a transaction or a statement */
-    bool is_relayed;  /* the other end is a replica's router */
+    uint32_t role_id;      /* that logged in; fixed, as `database` is, once it has a place */
+    uint32_t rest_role_id; /* as which a REST call has logged in; 0: not such a client */
+    bool is_active;        /* counted by hold.h: in a transaction or a statement */
+    bool is_relayed;       /* the other end is a replica's router */
     char gtid_told[GTID_TEXT_MAX]; /* to it, last; "": none */
     int64_t idle_timeout_told_ns;  /* to it: idle_in_transaction_session_timeout */
     uint64_t role_changes_told;
@@ -113,6 +114,8 @@ struct client {
 
 /* net_accept_fn of the SQL listener, lane 0; arg is the node. */
 void client_accept(void *arg, struct stream *stream);
+/* The same for the session of a REST call, whose caller has logged in as the role `role_id`. */
+void client_accept_logged_in(struct node *node, struct stream *stream, uint32_t role_id);
 /* Lane: does what can be done now. May return without the lane (driver->lane). */
 void client_run(struct client *client, struct driver *driver);
 /* Lane: it may not be deleted now: busy, or its commit is pending. */

@@ -14,7 +14,8 @@ client_login_new(struct client *client)
 void
 client_login_end(struct client *client, const struct diag *failure)
 {
-    if (client->login->attempt.user != NULL) {
+    bool is_recorded = client->rest_role_id != 0 && failure == NULL; /* by the REST server */
+    if (client->login->attempt.user != NULL && !is_recorded) {
         login_record(&client->login->attempt, failure);
     }
     arena_deinit(&client->login->arena);
@@ -51,6 +52,20 @@ client_login_describe(struct client *client, const char *host, bool is_router)
     (void)address_parse(host, &attempt->address); /* a simulated host counts as 0.0.0.0 */
 }
 
+/* The client has logged in elsewhere, as the role `role_id`; 0: the id is not known. */
+static enum status
+trust_earlier_login(struct client_login *login, uint32_t role_id, struct diag *diag)
+{
+    TRY(login_find_role(&login->attempt, diag));
+    if (role_id != 0 && role_id != login->attempt.role.role_id) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
+                         "role \"%s\" was dropped or renamed after the login",
+                         login->attempt.user);
+    }
+    login->phase = LOGIN_PROVEN;
+    return STATUS_OK;
+}
+
 /* ---- passwords ---- */
 
 enum status
@@ -58,6 +73,9 @@ client_login_begin(struct client *client, struct diag *diag)
 {
     static const char plain[] = SCRAM_NAME "\0", both[] = SCRAM_PLUS_NAME "\0" SCRAM_NAME "\0";
     struct client_login *login = client->login;
+    if (client->rest_role_id != 0) {
+        return trust_earlier_login(login, client->rest_role_id, diag);
+    }
     TRY(login_begin(&login->attempt, diag));
     if (login->attempt.method == AUTH_TRUST) {
         login->phase = LOGIN_PROVEN;
@@ -126,14 +144,7 @@ judge_router(struct client_login *login, bool is_member, struct diag *diag)
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
                          "only a member of the cluster may relay a session");
     }
-    TRY(login_find_role(&login->attempt, diag));
-    if (login->relayed_role_id != 0 && login->relayed_role_id != login->attempt.role.role_id) {
-        return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
-                         "role \"%s\" was dropped or renamed after the login",
-                         login->attempt.user);
-    }
-    login->phase = LOGIN_PROVEN;
-    return STATUS_OK;
+    return trust_earlier_login(login, login->relayed_role_id, diag);
 }
 
 enum status

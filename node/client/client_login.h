@@ -2,7 +2,7 @@
  *
  *   client_login_begin --> [SCRAM_FIRST] --> [SCRAM_FINAL] --> [PROVEN]
  *          |---- a router without TLS --> [ROUTER_PROOF] ------^
- *          `---- trust, or a certificate ----------------------^
+ *          `---- trust, a certificate, or a REST call ---------^
  *
  * The client is in CLIENT_STARTUP all the while, so its deadline holds, and no thread waits.
  * Thread: the client's runner.

@@ -6,33 +6,27 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* The first row fits whose SQLSTATE begins the error's. */
 static const struct error_kind {
     const char *sqlstate;
     unsigned http;
-    const char *code;
+    const char *code, *hint;
 } kinds[] = {
-    {"22", MHD_HTTP_BAD_REQUEST, "INVALID_INPUT"},
-    {SQLSTATE_UNDEFINED_TABLE, MHD_HTTP_NOT_FOUND, "DB_TABLE_NOT_FOUND"},
-    {SQLSTATE_UNDEFINED_OBJECT, MHD_HTTP_NOT_FOUND, "NOT_FOUND"},
-    {SQLSTATE_INSUFFICIENT_PRIVILEGE, MHD_HTTP_FORBIDDEN, "FORBIDDEN"},
-    {"28", MHD_HTTP_UNAUTHORIZED, "UNAUTHORIZED"},
-    {"42", MHD_HTTP_BAD_REQUEST, "INVALID_INPUT"},
-    {"0A", MHD_HTTP_NOT_IMPLEMENTED, "NOT_SUPPORTED"},
-    {"53", MHD_HTTP_SERVICE_UNAVAILABLE, "LIMIT_REACHED"},
-    {"57", MHD_HTTP_SERVICE_UNAVAILABLE, "UNAVAILABLE"},
-    {"58", MHD_HTTP_INTERNAL_SERVER_ERROR, "INTERNAL"},
-    {"XX", MHD_HTTP_INTERNAL_SERVER_ERROR, "INTERNAL"},
-    {"", MHD_HTTP_CONFLICT, "CONFLICT"},
+#define ERROR(sqlstate, http, code, hint) {sqlstate, http, code, hint},
+#include "node/rest/errors.def"
+#undef ERROR
 };
 
-/* NULL for an empty text. */
-static json_t *
-optional_text(const char *text)
+json_t *
+rest__string(const char *text)
 {
-    char copy[DIAG_TEXT_MAX];
-    snprintf(copy, sizeof(copy), "%s", text);
-    return copy[0] == '\0' ? NULL : json_string(utf8_mend(copy));
+    json_t *string = json_string(text);
+    if (string == NULL) {
+        char *copy = strdup(text);
+        ASSERT(copy != NULL);
+        string = json_string(utf8_mend(copy));
+        free(copy);
+    }
+    return string;
 }
 
 void
@@ -47,9 +41,12 @@ rest__set_error(struct rest_call *call, const struct diag *diag)
     }
     json_decref(call->answer);
     call->answer =
-        json_pack("{s:s, s:s, s:o?, s:o?, s:o?, s:I}", "code", kind->code, "sqlstate",
-                  diag->sqlstate, "message", optional_text(diag->message), "details",
-                  optional_text(diag->detail), "hint", optional_text(diag->hint), "timestamp",
+        json_pack("{s:s, s:s, s:o, s:o?, s:o, s:o*, s:I}", "code",
+                  call->error_code != NULL ? call->error_code : kind->code, "sqlstate",
+                  diag->sqlstate, "message", rest__string(diag->message), "details",
+                  diag->detail[0] != '\0' ? rest__string(diag->detail) : NULL, "hint",
+                  rest__string(diag->hint[0] != '\0' ? diag->hint : kind->hint), "position",
+                  diag->position > 0 ? json_integer(diag->position) : NULL, "timestamp",
                   (json_int_t)(clock_wall_us(call->node->env.clock) / 1000000));
 }
 
@@ -58,7 +55,8 @@ rest__send(struct rest_call *call, struct MHD_Connection *connection)
 {
     if (call->answer != NULL) {
         free(call->text);
-        call->text = json_dumps(call->answer, JSON_COMPACT | JSON_REAL_PRECISION(15));
+        call->text =
+            json_dumps(call->answer, JSON_COMPACT | JSON_REAL_PRECISION(REST_REAL_DIGITS));
         call->type = "application/json";
     }
     /* The bytes are freed when the request has ended, so they need no copy. */

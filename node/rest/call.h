@@ -1,11 +1,10 @@
 /* call.h: what the handler of a row in calls.def gets and gives.
  *
  * Promises: a handler runs only after the login, and when the fields are as its row says.
- * Thread:   a SUPERUSER handler has a thread of its own and may block. An ANYBODY handler runs
- *           on one of the two HTTP threads and must not block.
+ * Thread:   an ANYBODY handler runs on one of the two HTTP threads and must not block. Any
+ *           other has a thread of its own, and after a login it may run SQL (sql_session.h).
  * Fails:    a handler's status and diag become an HTTP status and a JSON error with code,
- *           message, details and hint. The SQLSTATE decides: class 22 is 400, an undefined
- *           object 404.
+ *           message, details and hint. The SQLSTATE decides, by errors.def.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -13,20 +12,27 @@
 #include "base/wait.h"
 
 #include <jansson.h>
+#include <sys/socket.h>
 
 struct node;
 
 struct rest_call {
     struct node *node;
-    char user[DIAG_NAME_MAX]; /* empty for ANYBODY */
-    json_t *fields;           /* an object; borrowed */
-    struct waiter waiter;     /* cancelled when the node stops */
+    char user[DIAG_NAME_MAX];     /* empty without a login */
+    char database[DIAG_NAME_MAX]; /* of the login: the field "database", or postgres */
+    uint32_t role_id;             /* 0 without a login */
+    json_t *fields;               /* an object; borrowed */
+    struct waiter waiter;         /* cancelled when the node stops */
+    int caller_fd;                /* only to see that the caller hangs up */
+    struct sockaddr_storage caller_address;
+    struct rest_session *session; /* sql_session.c; NULL: none is open */
     /* Set by the handler, freed by the server. */
-    unsigned code;    /* HTTP status, 200 at first */
-    json_t *answer;   /* NULL: `text` */
-    char *text;       /* from malloc(); NULL: `bytes` */
-    const char *type; /* Content-Type of `text` */
-    struct buf bytes; /* may be empty */
+    const char *error_code; /* a literal; NULL: that of errors.def */
+    unsigned code;          /* HTTP status, 200 at first */
+    json_t *answer;         /* NULL: `text` */
+    char *text;             /* from malloc(); NULL: `bytes` */
+    const char *type;       /* Content-Type of `text` */
+    struct buf bytes;       /* may be empty */
 };
 
 static inline const char *

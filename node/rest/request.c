@@ -1,17 +1,13 @@
-/* request.c: the way of a request: rate, route, body, origin, login, fields, handler.
- *
- * Rules may trust this machine, and a browser may hold credentials, so a foreign web page must
- * not be able to make a superuser's call. A body must say application/json, which browsers do
- * not send to strangers unasked, and there must be no Origin. On loopback without TLS the Host
- * must be this machine, against DNS rebinding.
+/* request.c: the way of a request: rate, route, body, origin, fields, login, handler.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "node/rest/rest_internal.h"
+#include "node/rest/sql_session.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
-#define BODY_BYTES_MAX ((size_t)4096)
+#define BODY_BYTES_MAX ((size_t)256 << 10)
 #define RUNNING_MAX 16U
 
 struct request {
@@ -24,8 +20,7 @@ struct request {
     struct thread thread;
     bool has_thread; /* that is not joined yet */
     bool has_run;
-    size_t body_size;
-    char body[BODY_BYTES_MAX];
+    struct buf body;
 };
 
 /* ---- admission ---- */
@@ -52,35 +47,6 @@ refuse(struct request *request, unsigned code, const char *sqlstate, const char 
     return STATUS_INVALID;
 }
 
-/* "Host: NAME[:PORT]" of this machine. */
-static bool
-is_own_name(const char *host)
-{
-    char name[64];
-    if (host == NULL) {
-        return false;
-    }
-    if (strncmp(host, "[::1]", 5) == 0) {
-        return host[5] == '\0' || host[5] == ':';
-    }
-    snprintf(name, sizeof(name), "%s", host);
-    name[strcspn(name, ":")] = '\0';
-    return settings_is_loopback(name);
-}
-
-static bool
-is_from_a_page(const struct request *request)
-{
-    const struct settings *settings = &request->call.node->settings;
-    bool checks_host =
-        !settings->tls_enabled && settings_is_loopback(settings->server_listen_host);
-    const char *type = header(request, "Content-Type");
-    return (has_body(request) &&
-            (type == NULL || strncasecmp(type, "application/json", 16) != 0)) ||
-           header(request, "Origin") != NULL ||
-           (checks_host && !is_own_name(header(request, "Host")));
-}
-
 /* False: the address has used up its rate. */
 static bool
 count_request(struct rest *rest, struct MHD_Connection *connection)
@@ -99,12 +65,14 @@ admit_head(struct request *request, const char *method, const char *path)
 {
     const char *length = header(request, "Content-Length");
     if (!count_request(request->rest, request->connection)) {
+        request->call.error_code = "NET_RATE_LIMIT_EXCEEDED";
         return refuse(request, MHD_HTTP_TOO_MANY_REQUESTS, SQLSTATE_TOO_MANY_CONNECTIONS,
                       "too many requests", "See [server] api_requests_per_second.");
     }
     if (length != NULL && strtoull(length, NULL, 10) > BODY_BYTES_MAX) {
+        request->call.error_code = "NET_MESSAGE_TOO_LARGE";
         return refuse(request, MHD_HTTP_CONTENT_TOO_LARGE, SQLSTATE_INVALID_PARAMETER_VALUE,
-                      "the body is too large", "Send 4096 bytes at most.");
+                      "the body is too large", "Send 256 KiB at most.");
     }
     request->route = rest__route(strcmp(method, "HEAD") == 0 ? "GET" : method, path);
     if (request->route == NULL) {
@@ -121,17 +89,17 @@ static enum status
 admit_caller(struct request *request)
 {
     struct rest_call *call = &request->call;
-    if (request->route->access != REST_SUPERUSER) {
+    if (!rest__needs_login(request->route->access)) {
         return STATUS_OK;
     }
-    if (is_from_a_page(request)) {
-        return refuse(
-            request, MHD_HTTP_FORBIDDEN, SQLSTATE_INSUFFICIENT_PRIVILEGE,
-            "the request may come from a web page",
-            "Send Content-Type: application/json, no Origin, and a Host that is this machine.");
+    const char *hint =
+        rest__foreign_page_hint(call->node, request->connection, has_body(request));
+    if (hint != NULL) {
+        return refuse(request, MHD_HTTP_FORBIDDEN, SQLSTATE_INSUFFICIENT_PRIVILEGE,
+                      "the request may come from a foreign web page", hint);
     }
     call->code =
-        rest__admit_superuser(call->node, request->connection, call->user, &request->diag);
+        rest__log_in(call, request->connection, request->route->access, &request->diag);
     return call->code == MHD_HTTP_OK ? STATUS_OK : STATUS_INVALID;
 }
 
@@ -145,18 +113,17 @@ take_argument(void *arg, enum MHD_ValueKind kind, const char *name, const char *
     return MHD_YES;
 }
 
-static enum status
+static void
 read_fields(struct request *request)
 {
-    request->call.fields =
-        has_body(request) && request->body_size > 0
-            ? json_loadb(request->body, request->body_size, JSON_REJECT_DUPLICATES, NULL)
-            : json_object();
+    request->call.fields = has_body(request) && request->body.size > 0
+                               ? json_loadb((char *)request->body.data, request->body.size,
+                                            JSON_REJECT_DUPLICATES, NULL)
+                               : json_object();
     if (!has_body(request)) {
         MHD_get_connection_values(request->connection, MHD_GET_ARGUMENT_KIND, take_argument,
                                   request);
     }
-    return rest__check_fields(request->route, request->call.fields, &request->diag);
 }
 
 /* ---- the handler ---- */
@@ -167,6 +134,7 @@ run_handler(struct request *request)
     if (request->route->handler(&request->call, &request->diag) != STATUS_OK) {
         rest__set_error(&request->call, &request->diag);
     }
+    rest_sql_close(&request->call);
 }
 
 static void
@@ -226,8 +194,9 @@ static enum status
 run(struct request *request)
 {
     request->has_run = true;
+    read_fields(request); /* the login needs the database */
     TRY(admit_caller(request));
-    TRY(read_fields(request));
+    TRY(rest__check_fields(request->route, request->call.fields, &request->diag));
     if (request->route->access != REST_ANYBODY) {
         return start_thread(request);
     }
@@ -248,6 +217,10 @@ request_new(struct rest *rest, struct MHD_Connection *connection)
         MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
     request->call.node = rest->node;
     request->call.code = MHD_HTTP_OK;
+    request->call.caller_fd = request->visitor->fd;
+    socklen_t size = sizeof(request->call.caller_address);
+    (void)getpeername(request->visitor->fd, (struct sockaddr *)&request->call.caller_address,
+                      &size);
     waiter_init(&request->call.waiter);
     return request;
 }
@@ -270,12 +243,11 @@ rest__handle(void *rest, struct MHD_Connection *connection, const char *url, con
         request = *state = request_new(rest, connection);
         return admit_head(request, method, url) == STATUS_OK ? MHD_YES : send_error(request);
     }
-    if (*upload_size > BODY_BYTES_MAX - request->body_size) {
+    if (*upload_size > BODY_BYTES_MAX - request->body.size) {
         return MHD_NO;
     }
     if (*upload_size > 0) {
-        memcpy(request->body + request->body_size, upload, *upload_size);
-        request->body_size += *upload_size;
+        buf_append(&request->body, upload, *upload_size);
         *upload_size = 0;
         return MHD_YES;
     }
@@ -301,6 +273,7 @@ rest__request_ended(void *arg, struct MHD_Connection *connection, void **state,
         json_decref(request->call.answer);
         free(request->call.text);
         buf_deinit(&request->call.bytes);
+        buf_deinit(&request->body);
         waiter_deinit(&request->call.waiter);
         free(request);
         *state = NULL;

@@ -136,7 +136,7 @@ end_calls(struct rest *rest)
     {
         struct visitor *visitor = LIST_ITEM(link, struct visitor, link);
         if (visitor->running != NULL) {
-            waiter_cancel(&visitor->running->waiter);
+            waiter_cancel_for(&visitor->running->waiter, CANCEL_SHUTDOWN);
         }
     }
     mutex_unlock(&rest->mu);

@@ -31,7 +31,13 @@ struct rest {
 /* ---- routes.c ---- */
 #define REST_HINT "GET /api/v1/openapi.json lists the calls and their fields."
 
-enum rest_access { REST_ANYBODY, REST_KEY_HOLDER, REST_SUPERUSER };
+enum rest_access { REST_ANYBODY, REST_KEY_HOLDER, REST_ROLE, REST_SUPERUSER };
+
+static inline bool
+rest__needs_login(enum rest_access access)
+{
+    return access == REST_ROLE || access == REST_SUPERUSER;
+}
 
 struct rest_route {
     const char *method, *path, *summary;
@@ -58,6 +64,9 @@ void rest__request_ended(void *arg, struct MHD_Connection *connection, void **st
 void rest__write_operator_key(struct rest *rest); /* a failure is logged */
 
 /* ---- answer.c ---- */
+#define REST_REAL_DIGITS 15 /* significant digits of a JSON number that is not an integer */
+/* A JSON string, also if `text` is not valid UTF-8. */
+json_t *rest__string(const char *text);
 /* Makes the error the call's answer. A `code` that is an error already stays. */
 void rest__set_error(struct rest_call *call, const struct diag *diag);
 enum MHD_Result rest__send(struct rest_call *call, struct MHD_Connection *connection);
@@ -81,6 +90,12 @@ bool rest__has_certificate_of(struct tls *tls, struct MHD_Connection *connection
 
 /* ---- rest_login.c ---- */
 struct address rest__address(struct MHD_Connection *connection);
-/* MHD_HTTP_OK if the request comes from a superuser; else the status to answer, and `diag`. */
-unsigned rest__admit_superuser(struct node *node, struct MHD_Connection *connection,
-                               char user_out[DIAG_NAME_MAX], struct diag *diag);
+/* Logs in, and sets the user, database and role_id of the call. MHD_HTTP_OK if the role has
+ * this access; else the status to answer, and `diag`. */
+unsigned rest__log_in(struct rest_call *call, struct MHD_Connection *connection,
+                      enum rest_access access, struct diag *diag);
+
+/* ---- origin.c ---- */
+/* Why a foreign web page may have made this request, as a hint; NULL: it cannot have. */
+const char *rest__foreign_page_hint(const struct node *node, struct MHD_Connection *connection,
+                                    bool has_body);

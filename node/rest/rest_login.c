@@ -7,7 +7,7 @@
 #include <stdio.h>
 
 #define DEFAULT_USER "postgres"
-#define RULES_DATABASE "postgres"
+#define DEFAULT_DATABASE "postgres"
 
 struct address
 rest__address(struct MHD_Connection *connection)
@@ -36,7 +36,7 @@ check_password(struct login *login, const char *password, struct diag *diag)
 }
 
 static unsigned
-judge(struct login *login, const char *password, struct diag *diag)
+judge(struct login *login, const char *password, enum rest_access access, struct diag *diag)
 {
     if (!node_has_caught_up(login->node)) { /* it would go by former passwords */
         UNUSED(diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
@@ -49,7 +49,8 @@ judge(struct login *login, const char *password, struct diag *diag)
     }
     unsigned code =
         login->method == AUTH_TRUST ? MHD_HTTP_OK : check_password(login, password, diag);
-    if (code != MHD_HTTP_OK || (login->role.can_login && login->role.is_superuser)) {
+    if (code != MHD_HTTP_OK ||
+        (login->role.can_login && (access == REST_ROLE || login->role.is_superuser))) {
         return code;
     }
     if (login->method == AUTH_PASSWORD) {
@@ -57,30 +58,36 @@ judge(struct login *login, const char *password, struct diag *diag)
             login); /* a role can give itself a verifier that is slow to check */
     }
     UNUSED(diag_fail(diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
-                     "must be a superuser that may log in"));
+                     access == REST_ROLE ? "must be a role that may log in"
+                                         : "must be a superuser that may log in"));
     return MHD_HTTP_FORBIDDEN;
 }
 
 unsigned
-rest__admit_superuser(struct node *node, struct MHD_Connection *connection,
-                      char user_out[DIAG_NAME_MAX], struct diag *diag)
+rest__log_in(struct rest_call *call, struct MHD_Connection *connection, enum rest_access access,
+             struct diag *diag)
 {
+    struct node *node = call->node;
+    const char *database = rest_text(call, "database", "");
+    snprintf(call->database, sizeof(call->database), "%s",
+             database[0] != '\0' ? database : DEFAULT_DATABASE);
     char *password = NULL;
     char *named = MHD_basic_auth_get_username_password(connection, &password);
-    snprintf(user_out, DIAG_NAME_MAX, "%s", named != NULL ? named : DEFAULT_USER);
+    snprintf(call->user, sizeof(call->user), "%s", named != NULL ? named : DEFAULT_USER);
     struct waiter waiter;
     waiter_init(&waiter);
     struct tls *tls = node->env.tls;
-    struct login login = {
-        .node = node,
-        .waiter = &waiter,
-        .service = "rest",
-        .user = user_out,
-        .database = RULES_DATABASE,
-        .address = rest__address(connection),
-        .encrypted = tls != NULL,
-        .has_certificate = tls != NULL && rest__has_certificate_of(tls, connection, user_out)};
-    unsigned code = judge(&login, password, diag);
+    struct login login = {.node = node,
+                          .waiter = &waiter,
+                          .service = "rest",
+                          .user = call->user,
+                          .database = call->database,
+                          .address = rest__address(connection),
+                          .encrypted = tls != NULL,
+                          .has_certificate = tls != NULL && rest__has_certificate_of(
+                                                                tls, connection, call->user)};
+    unsigned code = judge(&login, password, access, diag);
+    call->role_id = login.role.role_id;
     if (code == MHD_HTTP_FORBIDDEN && named == NULL) {
         code = MHD_HTTP_UNAUTHORIZED; /* the client may come back as another role */
     }

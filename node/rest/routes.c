@@ -5,8 +5,16 @@
 
 #include <ctype.h>
 
-enum field_type { FIELD_STRING, FIELD_NUMBER, FIELD_BOOLEAN, FIELD_ARRAY, FIELD_OBJECT };
-static const char *const type_names[] = {"string", "number", "boolean", "array", "object"};
+enum field_type {
+    FIELD_STRING,
+    FIELD_NUMBER,
+    FIELD_BOOLEAN,
+    FIELD_ARRAY,
+    FIELD_VALUES,
+    FIELD_OBJECT
+};
+static const char *const type_names[] = {"string", "number", "boolean",
+                                         "array",  "array",  "object"};
 
 struct rest_field {
     const char *name, *meaning; /* NULL ends a list */
@@ -50,13 +58,13 @@ find_field(const struct rest_route *route, const char *name)
 static bool
 has_type(const json_t *value, enum field_type type)
 {
-    for (size_t i = 0; i < json_array_size(value); i++) {
+    for (size_t i = 0; type == FIELD_ARRAY && i < json_array_size(value); i++) {
         if (!json_is_string(json_array_get(value, i))) {
             return false;
         }
     }
     const bool types[] = {json_is_string(value), json_is_number(value), json_is_boolean(value),
-                          json_is_array(value), json_is_object(value)};
+                          json_is_array(value),  json_is_array(value),  json_is_object(value)};
     return types[type];
 }
 
@@ -108,7 +116,9 @@ describe_field(const struct rest_field *field)
 {
     return json_pack("{s:s, s:s, s:o*}", "type", type_names[field->type], "description",
                      field->meaning, "items",
-                     field->type == FIELD_ARRAY ? json_pack("{s:s}", "type", "string") : NULL);
+                     field->type == FIELD_ARRAY    ? json_pack("{s:s}", "type", "string")
+                     : field->type == FIELD_VALUES ? json_object()
+                                                   : NULL);
 }
 
 static json_t *
@@ -145,8 +155,8 @@ describe_route(const struct rest_route *route)
     return json_pack("{s:s, s:o, s:o, s:{s:{s:s}, s:{s:s}}}", "summary", route->summary,
                      is_get ? "parameters" : "requestBody",
                      is_get ? describe_query(route) : describe_body(route), "security",
-                     route->access != REST_SUPERUSER ? json_array()
-                                                     : json_pack("[{s:[]}]", "superuser"),
+                     rest__needs_login(route->access) ? json_pack("[{s:[]}]", "role")
+                                                      : json_array(),
                      "responses", "2XX", "description", "The result.", "default", "description",
                      "An object with code, sqlstate, message, details and hint.");
 }
@@ -170,6 +180,6 @@ rest__openapi(struct rest_call *call, struct diag *diag)
     call->answer =
         json_pack("{s:s, s:{s:s, s:s}, s:o, s:{s:{s:{s:s, s:s}}}}", "openapi", "3.0.3", "info",
                   "title", "RustyDB", "version", "1", "paths", paths, "components",
-                  "securitySchemes", "superuser", "type", "http", "scheme", "basic");
+                  "securitySchemes", "role", "type", "http", "scheme", "basic");
     return STATUS_OK;
 }

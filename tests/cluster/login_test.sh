@@ -49,7 +49,7 @@ done
 guesses() { for word in 1 2 3 4 5 apple; do post "$rest" --interface 127.0.0.9 -u "ann:$word" && echo; done; }
 equal "guesses" "401 401 401 401 401 429" "$(guesses | xargs)"
 equal "another address" 400 "$(post "$rest" -u ann:apple)"
-equal "a long body" 413 "$(post "$rest" -d "$(seq 2000)")"
+equal "a long body" 413 "$(post "$rest" -d @<(seq 60000))"
 
 say "tools"
 refused "no password supplied" "$BIN/rusty-db-cli" -c "SELECT 1"

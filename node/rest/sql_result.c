@@ -1,0 +1,184 @@
+/* sql_result.c: see sql_result.h. SPDX-License-Identifier: Apache-2.0 */
+#include "node/rest/sql_result.h"
+#include "base/errors.h"
+#include "node/rest/rest_internal.h"
+#include "node/rest/sql_session.h"
+
+#include <float.h>
+#include <stdlib.h>
+
+void
+rest__result_init(struct result_builder *result)
+{
+    *result = (struct result_builder){.object = json_pack("{s:[], s:[], s:s, s:[]}", "columns",
+                                                          "rows", "command", "", "notices")};
+}
+
+void
+rest__result_deinit(struct result_builder *result)
+{
+    json_decref(result->object);
+    buf_deinit(&result->type_oids);
+    buf_deinit(&result->text);
+}
+
+enum status
+rest__result_too_large(struct diag *diag)
+{
+    diag_fail(diag, STATUS_LIMIT, SQLSTATE_PROGRAM_LIMIT_EXCEEDED,
+              "the result is larger than %zu MiB", REST_SQL_RESULT_BYTES_MAX >> 20);
+    diag_detail(diag, "Each value counts with its text and %zu bytes. Nothing was committed.",
+                REST_SQL_VALUE_BYTES);
+    diag_hint(diag, "Add a LIMIT, or use rusty-db-cli or another client of the SQL port.");
+    return STATUS_LIMIT;
+}
+
+static void
+append(struct result_builder *result, const char *list, json_t *item)
+{
+    json_array_append_new(json_object_get(result->object, list), item);
+}
+
+/* ---- values ---- */
+
+/* Does a double keep every digit of this numeric? */
+static bool
+fits_double(const char *text)
+{
+    const char *first = text + strcspn(text, "123456789");
+    size_t count = 0, significant = 0;
+    for (const char *at = first; *at != '\0'; at++) {
+        count += *at != '.';
+        significant = *at == '0' || *at == '.' ? significant : count;
+    }
+    return significant <= REST_REAL_DIGITS && strlen(text) < DBL_MAX_10_EXP;
+}
+
+static bool
+is_json_text(const struct type *type, const char *text)
+{
+    if (type == TYPE_NUMERIC) {
+        return fits_double(text);
+    }
+    return type_is_integer(type) || type == TYPE_OID || type == TYPE_FLOAT4 ||
+           type == TYPE_FLOAT8 || type == TYPE_JSON || type == TYPE_JSONB;
+}
+
+static json_t *
+value_of(const struct type *type, const char *text)
+{
+    if (type == TYPE_BOOL) {
+        return json_boolean(text[0] == 't');
+    }
+    json_t *value = is_json_text(type, text) ? json_loads(text, JSON_DECODE_ANY, NULL) : NULL;
+    return value != NULL ? value : rest__string(text);
+}
+
+/* ---- messages ---- */
+
+static void
+take_columns(struct result_builder *result, struct reader *body)
+{
+    for (unsigned left = read_be16(body); left > 0; left--) {
+        const char *name = read_cstring(body);
+        UNUSED(read_slice(body, 6)); /* table and column */
+        uint32_t oid = read_be32(body);
+        UNUSED(read_slice(body, 8)); /* length, modifier and format */
+        const struct type *type = type_by_oid(oid);
+        buf_u32(&result->type_oids, oid);
+        append(result, "columns",
+               json_pack("{s:o, s:s?}", "name", rest__string(name != NULL ? name : ""), "type",
+                         type != NULL ? type->name : NULL));
+    }
+}
+
+static void
+take_row(struct result_builder *result, struct reader *body)
+{
+    json_t *row = json_array();
+    struct reader oids = reader_make(buf_slice(&result->type_oids));
+    for (unsigned left = read_be16(body); left > 0; left--) {
+        const struct type *type = type_by_oid(read_u32(&oids));
+        uint32_t size = read_be32(body);
+        result->size_bytes += REST_SQL_VALUE_BYTES;
+        if (size == UINT32_MAX) {
+            json_array_append_new(row, json_null());
+            continue;
+        }
+        struct slice bytes = read_slice(body, size);
+        buf_clear(&result->text);
+        buf_append(&result->text, bytes.data, bytes.size);
+        buf_u8(&result->text, 0);
+        json_array_append_new(row, value_of(type, (const char *)result->text.data));
+    }
+    append(result, "rows", row);
+}
+
+static enum status
+take_error(struct slice body, struct diag *diag)
+{
+    diag_fail(diag, STATUS_INVALID, wire_report_field(body, 'C'), "%s",
+              wire_report_field(body, 'M'));
+    diag_detail(diag, "%s", wire_report_field(body, 'D'));
+    diag_hint(diag, "%s", wire_report_field(body, 'H'));
+    diag_position(diag, (int)strtol(wire_report_field(body, 'P'), NULL, 10));
+    return STATUS_INVALID;
+}
+
+enum status
+rest__result_take(struct result_builder *result, const struct wire_message *message,
+                  struct diag *diag)
+{
+    struct reader body = reader_make(message->body);
+    if (message->type == 'D' || message->type == 'N') {
+        result->size_bytes += REST_SQL_VALUE_BYTES + message->body.size;
+        if (result->size_bytes > REST_SQL_RESULT_BYTES_MAX) {
+            return rest__result_too_large(diag);
+        }
+    }
+    switch (message->type) {
+    case 'T':
+        take_columns(result, &body);
+        break;
+    case 'D':
+        take_row(result, &body);
+        break;
+    case 'C':
+        json_object_set_new(result->object, "command", json_string(read_cstring(&body)));
+        break;
+    case 'N':
+        append(result, "notices",
+               json_pack("{s:s, s:o}", "severity", wire_report_field(message->body, 'S'),
+                         "message", rest__string(wire_report_field(message->body, 'M'))));
+        break;
+    case 'E':
+        return take_error(message->body, diag);
+    case 'G':
+    case 'H':
+        diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "COPY is not supported in a REST call");
+        diag_hint(diag, "Use SELECT or INSERT, or \\copy in psql.");
+        return STATUS_UNSUPPORTED;
+    default:
+        break;
+    }
+    return STATUS_OK;
+}
+
+json_t *
+rest__result_objects(const json_t *result)
+{
+    const json_t *columns = json_object_get(result, "columns");
+    const json_t *rows = json_object_get(result, "rows");
+    json_t *objects = json_array();
+    for (size_t r = 0; r < json_array_size(rows); r++) {
+        json_t *object = json_object();
+        for (size_t c = 0; c < json_array_size(columns); c++) {
+            const json_t *name = json_object_get(json_array_get(columns, c), "name");
+            json_object_set(object, json_string_value(name),
+                            json_array_get(json_array_get(rows, r), c));
+        }
+        json_array_append_new(objects, object);
+    }
+    return objects;
+}
