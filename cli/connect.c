@@ -138,19 +138,26 @@ is_address(const char *host)
            inet_pton(AF_INET, host, address) == 1 || inet_pton(AF_INET6, host, address) == 1;
 }
 
-/* A row with the host and the SQL port of the node `name`; NULL: it is not known. */
+/* A row with the host, the SQL port and the REST port of the node `name`; NULL: they are not
+ * known. A server that has just started learns the ports when it first reaches that node. */
 static PGresult *
 ask_for_node(PGconn *connection, const char *name)
 {
-    PGresult *result = PQexecParams(
-        connection,
-        "SELECT host, sql_port FROM v_cluster_nodes WHERE node_name = $1 AND sql_port > 0", 1,
-        NULL, &name, NULL, NULL, 0);
-    if (PQresultStatus(result) == PGRES_TUPLES_OK && PQntuples(result) == 1) {
-        return result;
+    for (int waited_ms = 0;; waited_ms += RETRY_US / 1000) {
+        PGresult *result = PQexecParams(
+            connection,
+            "SELECT host, sql_port, api_port FROM v_cluster_nodes WHERE node_name = $1", 1,
+            NULL, &name, NULL, NULL, 0);
+        bool is_member = PQresultStatus(result) == PGRES_TUPLES_OK && PQntuples(result) == 1;
+        if (is_member && strcmp(PQgetvalue(result, 0, 1), "0") != 0) {
+            return result;
+        }
+        PQclear(result);
+        if (!is_member || waited_ms >= CONNECT_PATIENCE_MS) {
+            return NULL;
+        }
+        usleep(RETRY_US);
     }
-    PQclear(result);
-    return NULL;
 }
 
 /* Takes `node`, of ask_for_node(). */
@@ -164,12 +171,16 @@ open_node(PGresult *node, const struct connect_options *options)
 }
 
 PGconn *
-connect_member(PGconn *known, const char *name, const struct connect_options *options)
+connect_member(PGconn *known, const char *name, const struct connect_options *options,
+               int *api_port_out)
 {
     PGresult *node = ask_for_node(known, name);
     if (node == NULL) {
         fprintf(stderr, "the address of node \"%s\" is not known\n", name);
         return NULL;
+    }
+    if (api_port_out != NULL) {
+        *api_port_out = (int)strtol(PQgetvalue(node, 0, 2), NULL, 10);
     }
     return open_node(node, options);
 }

@@ -23,8 +23,10 @@ void connect_options_init(struct connect_options *options);
 bool connect_option(struct connect_options *options, int option, const char *value);
 /* NULL: the reason is on stderr. */
 PGconn *connect_open(const struct connect_options *options);
-/* The same for the member `name` of the cluster that `known` is connected to. */
-PGconn *connect_member(PGconn *known, const char *name, const struct connect_options *options);
+/* The same for the member `name` of the cluster that `known` is connected to.
+ * `api_port_out` may be NULL. */
+PGconn *connect_member(PGconn *known, const char *name, const struct connect_options *options,
+                       int *api_port_out);
 /* Does the node at this port of loopback judge logins, whether or not it accepts this one? */
 bool connect_is_served(const char *port, const struct connect_options *options);
 /* A probe of a local cluster, without patience and words. It logs in as postgres, with TLS if

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #define POLL_US 100000
+#define SETTLE_S 10
 #define NODES "SELECT * FROM v_cluster_nodes WHERE membership <> 'invited' "
 #define IN_ORDER NODES "ORDER BY role = 'primary', membership = 'voter', node_name"
 /* Does every node that $1 names, NULL for all, serve? $2, unless NULL, is its version. */
@@ -158,10 +159,16 @@ static int
 replace_binary(struct rollout *rollout, const char *name)
 {
     PGconn *known = connect_open(&rollout->verb.connect);
-    PGconn *there = known == NULL ? NULL : connect_member(known, name, &rollout->verb.connect);
+    PGconn *there =
+        known == NULL ? NULL : connect_member(known, name, &rollout->verb.connect, NULL);
     PQfinish(known);
-    int status =
-        there == NULL ? EXIT_NO_CONNECTION : hand_over_if_primary(rollout, there, name);
+    if (there == NULL) {
+        return EXIT_NO_CONNECTION;
+    }
+    /* The node that was restarted last may serve before this one has heard from it again. If
+     * that takes longer, the node's own checks say what is wrong. */
+    (void)wait_until_serving(there, NULL, NULL, rollout->dry_run ? 0 : SETTLE_S);
+    int status = hand_over_if_primary(rollout, there, name);
     if (status == EXIT_DONE && !rollout->dry_run) {
         status = restart(rollout, there, name);
     }

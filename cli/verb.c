@@ -172,14 +172,13 @@ reach_node(const struct verb *verb, PGconn *known, const char *name, int *port_o
 {
     PGconn *there = NULL;
     PGresult *node = PQexecParams(known,
-                                  "SELECT node_name, api_port FROM v_cluster_nodes "
+                                  "SELECT node_name FROM v_cluster_nodes "
                                   "WHERE coalesce(node_name = $1, role = 'primary')",
                                   1, NULL, &name, NULL, NULL, 0);
     if (PQresultStatus(node) != PGRES_TUPLES_OK) {
         fprintf(stderr, "%s", PQerrorMessage(known));
     } else if (PQntuples(node) > 0) {
-        *port_out = (int)strtol(PQgetvalue(node, 0, 1), NULL, 10);
-        there = connect_member(known, PQgetvalue(node, 0, 0), &verb->connect);
+        there = connect_member(known, PQgetvalue(node, 0, 0), &verb->connect, port_out);
     } else if (name != NULL) {
         print_refusal(verb, json_sprintf("node \"%s\" is not in the cluster", name));
     } else {

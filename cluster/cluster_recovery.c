@@ -151,18 +151,18 @@ shared_index(struct cluster *cluster, const struct timeline *line, uint64_t agre
     return MIN(index, agreed);
 }
 
-/* As far as the log still has them; none if the fork is unknown. */
+/* Lists the commits behind entry `shared` as far as the log still has them. 0 stands for a fork
+ * that is unknown, and lists none. */
 static enum status
-list_lost_commits(struct cluster *cluster, const struct rewind_mark *mark, struct diag *diag)
+list_lost_commits(struct cluster *cluster, const struct timeline *line, uint64_t shared,
+                  struct diag *diag)
 {
     char name[48];
     struct buf lines = BUF_EMPTY;
-    uint64_t last_kept = MAX(mark->range.last, wal_first_index(cluster->wal) - 1);
-    uint64_t count =
-        mark->range.last == 0 ? 0 : commits_behind(cluster->wal, last_kept, &lines);
+    uint64_t last_kept = MAX(shared, wal_first_index(cluster->wal) - 1);
+    uint64_t count = shared == 0 ? 0 : commits_behind(cluster->wal, last_kept, &lines);
     enum status status = STATUS_OK;
-    snprintf(name, sizeof(name), "lost-commits.%" PRIu64,
-             mark->membership.members.timeline.count);
+    snprintf(name, sizeof(name), "lost-commits.%" PRIu64, line->count);
     if (count > 0) {
         status = vfs_write_file(cluster->env->vfs, cluster->options.data_dir, name, lines.data,
                                 lines.size, diag);
@@ -174,25 +174,38 @@ list_lost_commits(struct cluster *cluster, const struct rewind_mark *mark, struc
     return status;
 }
 
+/* After a crash, a member's log may hold acknowledged commits that the member does not know as
+ * agreed. The new primary will overwrite them, and this log may be their last copy. */
+static void
+list_overwritten_commits(struct cluster *cluster, const struct timeline *line)
+{
+    bool is_of_parent = line->parent_term == cluster->newest.members.timeline.term &&
+                        wal_term_of(cluster->wal, wal_last_index(cluster->wal)) < line->term;
+    STATUS_IGNORED(list_lost_commits(cluster, line, is_of_parent ? line->fork_index : 0, NULL));
+}
+
 bool
 cluster__enter_timeline(struct cluster *cluster, const struct membership *membership)
 {
     struct vfs *vfs = cluster->env->vfs;
     struct diag diag = {0};
+    const struct timeline *line = &membership->members.timeline;
     uint64_t agreed = cluster__agreed_index(cluster);
     wal_retain(cluster->wal, 0,
                cluster->options.keep_bytes); /* the mark names its first entry */
     struct rewind_mark mark = {
-        .range = {wal_first_index(cluster->wal),
-                  shared_index(cluster, &membership->members.timeline, agreed)},
+        .range = {wal_first_index(cluster->wal), shared_index(cluster, line, agreed)},
         .membership = *membership};
     bool rewinds =
         mark.range.last < agreed && !fault_fires(cluster->env->faults, FAULT_CANARY_NO_REWIND);
     log_info(cluster->env->log, "cluster",
              "the cluster went on by a forced recovery: timeline %" PRIu64
              " shares this log up to position %" PRIu64 " of %" PRIu64,
-             membership->members.timeline.count, mark.range.last, agreed);
+             line->count, mark.range.last, agreed);
     core_step_down(cluster->core);
+    if (!rewinds) {
+        list_overwritten_commits(cluster, line);
+    }
     enum status status = rewinds ? rewind_mark_write(vfs, cluster->raft_dir, &mark, &diag)
                                  : membership_write(vfs, cluster->raft_dir, membership, &diag);
     if (status == STATUS_OK && !rewinds) {
@@ -208,7 +221,7 @@ cluster__enter_timeline(struct cluster *cluster, const struct membership *member
         return false;
     }
     /* The rewind lists them again, but a node without an old root never gets that far. */
-    STATUS_IGNORED(list_lost_commits(cluster, &mark, NULL));
+    STATUS_IGNORED(list_lost_commits(cluster, line, mark.range.last, NULL));
     if (cluster->options.members != NULL) {
         cluster->options.members->must_rewind(cluster->options.arg);
     }
@@ -225,7 +238,7 @@ cluster__rewind_log(struct cluster *cluster, struct diag *diag)
     if (status != STATUS_OK) {
         return status == STATUS_NOT_FOUND ? STATUS_OK : status;
     }
-    TRY(list_lost_commits(cluster, &mark, diag));
+    TRY(list_lost_commits(cluster, &mark.membership.members.timeline, mark.range.last, diag));
     TRY(wal_rewind(cluster->wal, MIN(mark.range.last, wal_last_index(cluster->wal)), diag));
     TRY(membership_write(vfs, cluster->raft_dir, &mark.membership, diag));
     cluster->membership = mark.membership;

@@ -33,6 +33,8 @@ for round in 1 2 3; do
     must "$P" "INSERT INTO marks VALUES ('lost $round'); UPDATE pgbench_branches SET bbalance = bbalance + 1"
     must "$P" CHECKPOINT
 done
+has_lost_rows() { [ "$(sql "$(port_of "$1")" "SELECT count(*) FROM marks")" = 4 ]; }
+for name in n1 n2 n3; do wait_for 30 has_lost_rows $name; done # a commit needs only two of them
 cluster local stop n2 >/dev/null || fail "stopping n2" # with a checkpoint
 kill_node n1 n3
 cluster local start dr-1 && cluster local start dr-2 || fail "starting the standby site"

@@ -85,11 +85,11 @@ old_primary__slow_to_stop__returns_by_difference(void **state)
     assert_main_is_back(cluster);
 }
 
-/* The same for a read replica that followed the old primary, and so still names it. */
-static void
-old_follower__slow_to_stop__returns_by_difference(void **state)
+/* n1 is the primary and n2 its read replica. They have the row 10, which the standby site n3
+ * lacks. */
+static struct operated *
+split_with_follower(void)
 {
-    UNUSED(state);
     struct operated *cluster = operated_found(2);
     operated_change(cluster, 0, CHANGE_DEMOTE, 1);
     operated_add(cluster, 0, 2, SITE);
@@ -98,6 +98,36 @@ old_follower__slow_to_stop__returns_by_difference(void **state)
     operated_run_for(cluster, OPERATED_S / 2);
     operated_cut(cluster, 2, true);
     operated_sql(cluster, 1, "INSERT INTO t VALUES (10)");
+    return cluster;
+}
+
+/* After its crash the follower does not know the commit as agreed, and needs no rewind. */
+static void
+old_follower__crashed_before_a_checkpoint__lists_lost_commits(void **state)
+{
+    UNUSED(state);
+    struct operated *cluster = split_with_follower();
+    operated_sql(cluster, 1, "SELECT * FROM t");
+    operated_run_for(cluster, OPERATED_S / 50);
+    sim_member_power_off(&cluster->members[0]);
+    sim_member_power_off(&cluster->members[1]);
+    operated_run_for(cluster, 3 * OPERATED_S);
+    force(cluster, 2);
+    operated_cut(cluster, 2, false);
+    sim_member_start(&cluster->members[1]);
+    OPERATED_WAIT(cluster,
+                  cluster->members[1].state == SIM_UP &&
+                      sim_member_list(&cluster->members[1])->members.timeline.count == 1);
+    assert_false(sim_member_must_rewind(&cluster->members[1]));
+    assert_lists_lost_commits(&cluster->members[1]);
+}
+
+/* The follower still names the old primary while it stops. */
+static void
+old_follower__slow_to_stop__returns_by_difference(void **state)
+{
+    UNUSED(state);
+    struct operated *cluster = split_with_follower();
     operated_run_for(cluster, 3 * OPERATED_S); /* with a checkpoint on each node */
     force(cluster, 2);
     sim_world_cut(cluster->world, 1, 2, false);
@@ -262,6 +292,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(old_primary__slow_to_stop__returns_by_difference),
         cmocka_unit_test(old_follower__slow_to_stop__returns_by_difference),
+        cmocka_unit_test(old_follower__crashed_before_a_checkpoint__lists_lost_commits),
         cmocka_unit_test(rewind__power_lost_again_and_again__ends_well),
         cmocka_unit_test(old_sole_voter__knows_the_timeline__never_leads_again),
         cmocka_unit_test(force__old_primary_returns_meanwhile__is_completed),
