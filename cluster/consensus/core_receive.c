@@ -204,6 +204,18 @@ answer_vote(struct core *core, struct raft_event *event)
     }
 }
 
+/* libraft orders the target of a transfer to take over at the target's first confirmation of
+ * any entry, and only once. The target ignores that order until the last entry is on its disk.
+ * So the order is repeated when the target confirms the whole log. */
+static void
+renew_transfer(struct core *core, uint64_t from_id, const struct peer_message *result)
+{
+    if (core->raft.state == RAFT_LEADER && raft_transferee(&core->raft) == from_id &&
+        result->rejected == 0 && result->last_index == wal_last_index(core->options.wal)) {
+        core->raft.leader_state.transferring = false;
+    }
+}
+
 void
 core_receive(struct core *core, uint64_t from_id, const struct peer_message *m)
 {
@@ -224,6 +236,7 @@ core_receive(struct core *core, uint64_t from_id, const struct peer_message *m)
                                                 .term = m->term,
                                                 .rejected = m->rejected,
                                                 .last_log_index = m->last_index};
+        renew_transfer(core, from_id, m);
         break;
     case PEER_VOTE:
         message.type = RAFT_REQUEST_VOTE;

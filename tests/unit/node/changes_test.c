@@ -103,6 +103,28 @@ member__away_while_all_others_change__follows_the_new_primary(void **state)
     operated_sql(cluster, 2, "INSERT INTO t VALUES (1)");
 }
 
+/* The target confirms the first of two entries after the transfer has begun. It then gets the
+ * order to take over while it still writes the second entry, and ignores it. */
+static void
+switchover__target_still_writes__takes_no_election_timeout(void **state)
+{
+    UNUSED(state);
+    struct operated *cluster = operated_found(3);
+    for (unsigned round = 0; round < 12; round++) { /* the disk's delays are drawn */
+        unsigned from = round % 3, to = (round + 1) % 3;
+        struct sim_errand errand = sim_errand_of_change(CHANGE_MOVE, to, 0);
+        errand.kind = SIM_SWITCHOVER;
+        operated_run_for(cluster, OPERATED_S / 2);
+        sim_world_disk_delay(cluster->world, to, OPERATED_S / 25);
+        operated_sql(cluster, from, "INSERT INTO t VALUES (1)");
+        operated_sql(cluster, from, "INSERT INTO t VALUES (2)");
+        int64_t begin_ns = sim_world_now_ns(cluster->world);
+        assert_int_equal(operated_errand(cluster, from, &errand), STATUS_OK);
+        assert_in_range(sim_world_now_ns(cluster->world) - begin_ns, 0, OPERATED_S / 4 - 1);
+        sim_world_disk_delay(cluster->world, to, OPERATED_S / 1000);
+    }
+}
+
 int
 main(void)
 {
@@ -113,6 +135,7 @@ main(void)
         cmocka_unit_test(promote__learner_has_nothing_on_disk__waits_for_its_disk),
         cmocka_unit_test(removal__of_the_primary__hands_over_and_the_node_stops),
         cmocka_unit_test(member__away_while_all_others_change__follows_the_new_primary),
+        cmocka_unit_test(switchover__target_still_writes__takes_no_election_timeout),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
