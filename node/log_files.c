@@ -93,6 +93,7 @@ log_files_open(struct node *node, struct diag *diag)
     logger_deinit(&node->log);
     logger_init(&node->log, node->env.clock, node->settings.instance_name,
                 node->logs.fds[LOG_FILE_SERVER]);
+    node->log.level = settings_log_level(&node->settings);
     node->log.second_fd = output_is_journal() ? STDOUT_FILENO : -1;
     return STATUS_OK;
 }

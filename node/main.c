@@ -14,6 +14,7 @@
 
 #include <errno.h>
 #include <getopt.h>
+#include <limits.h>
 #include <malloc.h>
 #include <pthread.h>
 #include <signal.h>
@@ -31,24 +32,45 @@
 
 enum exit_code { EXIT_OK = 0, EXIT_GENERAL = 1, EXIT_CONFIG = 2, EXIT_OPEN = 3 };
 
+/* An option sets the key's environment variable, which SIGHUP and a restart in place read again. */
+static const struct key_option {
+    const char *name, *section, *key;
+} key_options[] = {
+    {"host", "server", "listen_host"},  {"port", "server", "listen_port"},
+    {"api-port", "server", "api_port"}, {"max-connections", "server", "max_connections"},
+    {"data-dir", "paths", "data_dir"},  {"log-level", "logging", "level"}};
+
 static int
 usage(FILE *to)
 {
     fprintf(
         to,
-        "Usage: rusty-db-server --home DIR [--check-config | --check-upgrade VERSION]\n"
-        "       rusty-db-server --version | --help\n\n"
+        "Usage: rusty-db-server [--home DIR] [KEY OPTIONS] [ACTION]\n\n"
         "  --home DIR       the instance's directory; it holds conf/rustydb.toml\n"
         "                   (default: $RUSTYDB_HOME, else /var/lib/rustydb/instances/default)\n"
-        "  --check-config   read the configuration, say what is wrong, start nothing\n"
-        "  --check-upgrade VERSION\n"
-        "                   the same, and whether it can join a cluster of that version\n"
-        "  --foreground     accepted: the server never detaches itself\n");
+        "  --config FILE    the same for a FILE that is DIR/conf/rustydb.toml\n"
+        "  --foreground     accepted: the server never detaches itself\n\n"
+        "Key options override the configuration:\n");
+    for (size_t i = 0; i < ARRAY_SIZE(key_options); i++) {
+        fprintf(to, "  --%-17s[%s] %s\n", key_options[i].name, key_options[i].section,
+                key_options[i].key);
+    }
+    fprintf(
+        to,
+        "\nActions start no server:\n"
+        "  --check-config [FILE]   say what is wrong with the configuration, or with FILE in\n"
+        "                          the place of rustydb.toml; also --validate, "
+        "--validate-config\n"
+        "  --check-upgrade VERSION the same, and whether it can join a cluster of that "
+        "version\n"
+        "  --show-config           print the value of every key\n"
+        "  --show-config-path      print the name of rustydb.toml\n"
+        "  --version, --help\n");
     return to == stdout ? EXIT_OK : EXIT_CONFIG;
 }
 
 static int
-check_config(const char *home)
+check_config(const char *home, const char *path)
 {
     struct arena arena;
     struct settings settings;
@@ -56,7 +78,7 @@ check_config(const char *home)
     arena_init(&arena);
     struct member founders[CLUSTER_MEMBERS_MAX];
     unsigned founder_count;
-    enum status status = settings_load(vfs_system(), home, &arena, &settings, &diag);
+    enum status status = settings_load_file(vfs_system(), home, path, &arena, &settings, &diag);
     if (status == STATUS_OK) {
         status = seeds_load(vfs_system(), &settings, founders, &founder_count, &diag);
     }
@@ -81,12 +103,28 @@ check_config(const char *home)
         auth_rules_unref(rules);
     }
     if (status == STATUS_OK) {
-        printf("%s/conf/rustydb.toml: ok\n", home);
+        printf("%s: ok\n", path);
     } else {
         diag_print(&diag, PROGRAM);
     }
     arena_deinit(&arena);
     return status == STATUS_OK ? EXIT_OK : EXIT_CONFIG;
+}
+
+static int
+show_config(const char *home, struct arena *arena)
+{
+    struct settings settings;
+    struct diag diag = {0};
+    struct buf text = BUF_EMPTY;
+    if (settings_load(vfs_system(), home, arena, &settings, &diag) != STATUS_OK) {
+        diag_print(&diag, PROGRAM);
+        return EXIT_CONFIG;
+    }
+    settings_list(&settings, &text);
+    bool is_written = fwrite(text.data, 1, text.size, stdout) == text.size;
+    buf_deinit(&text);
+    return is_written && fflush(stdout) == 0 ? EXIT_OK : EXIT_GENERAL;
 }
 
 static int
@@ -98,7 +136,7 @@ print_version(void)
 
 /* What the server of another version asks before it makes way for this one. */
 static int
-check_upgrade(const char *home, const char *cluster_version)
+check_upgrade(const char *home, const char *path, const char *cluster_version)
 {
     struct diag diag = {0};
     if (release_parse(cluster_version) == 0) {
@@ -109,7 +147,7 @@ check_upgrade(const char *home, const char *cluster_version)
         diag_print(&diag, PROGRAM);
         return EXIT_OPEN;
     }
-    return check_config(home);
+    return check_config(home, path);
 }
 
 static const int taken_signals[] = {SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGUSR2, SIGALRM};
@@ -305,50 +343,111 @@ serve(const char *home, char **argv)
     return exit_code;
 }
 
+/* ---- the command line ---- */
+
+#define CONFIG_BELOW_HOME "/conf/rustydb.toml"
+#define FIRST_KEY_OPTION 256
+
+struct command {
+    int action; /* the letter of its option; 0: serve */
+    const char *home, *cluster_version;
+    const char *checked_path; /* NULL: the home's */
+};
+
+static bool
+take_config_path(struct command *command, const char *path, struct arena *arena)
+{
+    char whole[PATH_MAX];
+    size_t size = realpath(path, whole) == NULL ? 0 : strlen(whole);
+    size_t home_size = size - MIN(size, strlen(CONFIG_BELOW_HOME));
+    if (home_size == 0 || strcmp(whole + home_size, CONFIG_BELOW_HOME) != 0) {
+        fprintf(stderr, PROGRAM ": --config needs an existing file DIR" CONFIG_BELOW_HOME
+                                "; other files belong in DIR/conf/overrides.d\n");
+        return false;
+    }
+    command->home = arena_printf(arena, "%.*s", (int)home_size, whole);
+    return true;
+}
+
+/* False: the command line is wrong. */
+static bool
+read_command(int argc, char **argv, struct arena *arena, struct command *command)
+{
+    static const struct option plain[] = {{"home", required_argument, NULL, 'H'},
+                                          {"config", required_argument, NULL, 'C'},
+                                          {"foreground", no_argument, NULL, 'f'},
+                                          {"check-config", no_argument, NULL, 'c'},
+                                          {"validate", no_argument, NULL, 'c'},
+                                          {"validate-config", no_argument, NULL, 'c'},
+                                          {"check-upgrade", required_argument, NULL, 'u'},
+                                          {"show-config", no_argument, NULL, 's'},
+                                          {"show-config-path", no_argument, NULL, 'p'},
+                                          {"version", no_argument, NULL, 'v'},
+                                          {"help", no_argument, NULL, 'h'}};
+    struct option options[ARRAY_SIZE(plain) + ARRAY_SIZE(key_options) + 1] = {0};
+    memcpy(options, plain, sizeof(plain));
+    for (size_t i = 0; i < ARRAY_SIZE(key_options); i++) {
+        options[ARRAY_SIZE(plain) + i] = (struct option){key_options[i].name, required_argument,
+                                                         NULL, FIRST_KEY_OPTION + (int)i};
+    }
+    for (int option = 0; (option = getopt_long(argc, argv, "", options, NULL)) != -1;) {
+        if (option == '?' || (option == 'C' && !take_config_path(command, optarg, arena))) {
+            return false;
+        }
+        if (option >= FIRST_KEY_OPTION) {
+            const struct key_option *key = &key_options[option - FIRST_KEY_OPTION];
+            ASSERT(setenv(settings_variable(key->section, key->key, arena), optarg, 1) == 0);
+        } else if (option == 'H') {
+            command->home = optarg;
+        } else if (option != 'C' && option != 'f') {
+            command->action = option;
+            command->cluster_version = optarg;
+        }
+    }
+    if (command->action == 'c' && optind < argc) {
+        command->checked_path = argv[optind++];
+    }
+    return optind == argc;
+}
+
+static int
+run_command(const struct command *command, char **argv, struct arena *arena)
+{
+    const char *home = command->home == NULL || command->home[0] == '\0'
+                           ? "/var/lib/rustydb/instances/default"
+                           : command->home;
+    const char *path = arena_printf(arena, "%s" CONFIG_BELOW_HOME, home);
+    switch (command->action) {
+    case 'c':
+        return check_config(home, command->checked_path != NULL ? command->checked_path : path);
+    case 'u':
+        return check_upgrade(home, path, command->cluster_version);
+    case 's':
+        return show_config(home, arena);
+    case 'p':
+        return puts(path) >= 0 ? EXIT_OK : EXIT_GENERAL;
+    case 'v':
+        return print_version();
+    case 'h':
+        return usage(stdout);
+    default:
+        return serve(home, argv);
+    }
+}
+
 int
 main(int argc, char **argv)
 {
-    static const struct option options[] = {{"home", required_argument, NULL, 'H'},
-                                            {"check-config", no_argument, NULL, 'c'},
-                                            {"foreground", no_argument, NULL, 'f'},
-                                            {"version", no_argument, NULL, 'v'},
-                                            {"check-upgrade", required_argument, NULL, 'u'},
-                                            {"help", no_argument, NULL, '?'},
-                                            {NULL, 0, NULL, 0}};
     /* Larger pieces go back to the machine when they are freed. By itself malloc() would keep
      * ever larger ones, and the node would hold more than its clients do. */
     (void)mallopt(M_MMAP_THRESHOLD, PIECE_BYTES_KEPT);
     (void)mallopt(M_TRIM_THRESHOLD, 4 * PIECE_BYTES_KEPT);
-    const char *home = getenv("RUSTYDB_HOME");
-    const char *cluster_version = NULL;
-    bool check_only = false;
-    for (int option = 0; (option = getopt_long(argc, argv, "", options, NULL)) != -1;) {
-        switch (option) {
-        case 'H':
-            home = optarg;
-            break;
-        case 'c':
-            check_only = true;
-            break;
-        case 'u':
-            cluster_version = optarg;
-            break;
-        case 'f':
-            break;
-        case 'v':
-            return print_version();
-        default:
-            return usage(optopt == 0 && argc > 1 && strcmp(argv[argc - 1], "--help") == 0
-                             ? stdout
-                             : stderr);
-        }
-    }
-    if (optind < argc) {
-        return usage(stderr);
-    }
-    home = home == NULL || home[0] == '\0' ? "/var/lib/rustydb/instances/default" : home;
-    if (cluster_version != NULL) {
-        return check_upgrade(home, cluster_version);
-    }
-    return check_only ? check_config(home) : serve(home, argv);
+    struct command command = {.home = getenv("RUSTYDB_HOME")};
+    struct arena arena;
+    arena_init(&arena);
+    int exit_code = read_command(argc, argv, &arena, &command)
+                        ? run_command(&command, argv, &arena)
+                        : usage(stderr);
+    arena_deinit(&arena);
+    return exit_code;
 }

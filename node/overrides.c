@@ -162,6 +162,17 @@ check_pool_fits(const struct settings *now, const struct settings *fresh, struct
                      "its memory allows at most %" PRId64 " buffer_pool_pages", pages_max);
 }
 
+/* The stored value would never count. */
+static enum status
+check_environment(const struct key *key, struct arena *arena, struct diag *diag)
+{
+    const char *name = settings_variable(key->section, key->name, arena);
+    return getenv(name) == NULL
+               ? STATUS_OK
+               : diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                           "it was started with %s, or with an option for this key", name);
+}
+
 static enum status
 carry_out(struct node *node, const struct override_request *request, struct arena *arena,
           struct buf *outcome, struct diag *diag)
@@ -182,6 +193,9 @@ carry_out(struct node *node, const struct override_request *request, struct aren
     struct settings fresh;
     TRY(settings_load_with(node->env.vfs, node->settings.home, text, arena, &fresh, diag));
     TRY(check_pool_fits(&node->settings, &fresh, diag));
+    if (!request->resets && request->key_no != ALL_KEYS) {
+        TRY(check_environment(&keys[request->key_no], arena, diag));
+    }
     if (request->writes) {
         TRY(vfs_write_file(node->env.vfs, arena_printf(arena, "%s/conf", node->settings.home),
                            SETTINGS_OVERRIDES_NAME, text.data, text.size, diag));

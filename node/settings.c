@@ -3,12 +3,12 @@
 #include "base/address.h"
 #include "base/errors.h"
 #include "base/toml.h"
-#include "base/vfs.h"
+#include "node/settings_fixed.h"
 
+#include <ctype.h>
 #include <stddef.h>
 #include <stdio.h>
-
-#define CONFIG_BYTES_MAX ((uint64_t)1 << 20)
+#include <stdlib.h>
 
 struct key {
     const char *section, *name;
@@ -108,7 +108,8 @@ describe_value(const struct key *key, const void *field, struct buf *text)
         buf_append_text(text, *(const bool *)field ? "true" : "false");
     } else if (key->kind == TOML_STRING) {
         bool is_command = strstr(key->name, "_command") != NULL;
-        buf_append_text(text, is_command ? "..." : *(const char *const *)field);
+        const char *value = *(const char *const *)field;
+        buf_append_text(text, is_command && value[0] != '\0' ? "..." : value);
     } else {
         const struct text_list *list = field;
         for (unsigned i = 0; i < list->count; i++) {
@@ -129,6 +130,16 @@ settings_describe(const struct settings *settings, struct buf *text_out)
             describe_value(&keys[i], field, text_out);
             buf_append_text(text_out, "; ");
         }
+    }
+}
+
+void
+settings_list(const struct settings *settings, struct buf *text_out)
+{
+    for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
+        buf_printf(text_out, "%s.%s=", keys[i].section, keys[i].name);
+        describe_value(&keys[i], (const char *)settings + keys[i].offset, text_out);
+        buf_append_text(text_out, "\n");
     }
 }
 
@@ -212,12 +223,12 @@ find_key(const struct toml_value *value)
 }
 
 static enum status
-refuse_unknown(const struct toml_value *value, const char *name, struct diag *diag)
+refuse_unknown(const struct toml_value *value, const char *place, struct diag *diag)
 {
     bool is_top = value->section[0] == '\0';
     enum status status = diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
-                                   "%s, line %d: unknown key \"%s\" %s%s%s", name, value->line,
-                                   value->key, is_top ? "before the first [section]" : "in [",
+                                   "%s: unknown key \"%s\" %s%s%s", place, value->key,
+                                   is_top ? "before the first [section]" : "in [",
                                    value->section, is_top ? "" : "]");
     const struct key *near = nearest_key(value);
     if (near != NULL) {
@@ -229,7 +240,7 @@ refuse_unknown(const struct toml_value *value, const char *name, struct diag *di
 }
 
 static enum status
-apply_value(struct settings *settings, const struct toml_value *value, const char *name,
+apply_value(struct settings *settings, const struct toml_value *value, const char *place,
             struct diag *diag)
 {
     static const char *const wanted[] = {[TOML_STRING] = "a string",
@@ -238,20 +249,21 @@ apply_value(struct settings *settings, const struct toml_value *value, const cha
                                          [TOML_STRINGS] = "an array of strings"};
     const struct key *key = find_key(value);
     if (key == NULL) {
-        return refuse_unknown(value, name, diag);
+        enum status status = settings_check_fixed(value, place, diag);
+        return status == STATUS_NOT_FOUND ? refuse_unknown(value, place, diag) : status;
     }
     if (key->kind != value->kind) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
-                         "%s, line %d: [%s] %s must be %s", name, value->line, key->section,
-                         key->name, wanted[key->kind]);
+                         "%s: [%s] %s must be %s", place, key->section, key->name,
+                         wanted[key->kind]);
     }
     char *field = (char *)settings + key->offset;
     if (key->kind == TOML_INTEGER) {
         if (value->integer < key->min || value->integer > key->max) {
             return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
-                             "%s, line %d: [%s] %s = %lld is outside %lld .. %lld", name,
-                             value->line, key->section, key->name, (long long)value->integer,
-                             (long long)key->min, (long long)key->max);
+                             "%s: [%s] %s = %lld is outside %lld .. %lld", place, key->section,
+                             key->name, (long long)value->integer, (long long)key->min,
+                             (long long)key->max);
         }
         memcpy(field, &value->integer, sizeof(value->integer));
     } else if (key->kind == TOML_BOOLEAN) {
@@ -277,6 +289,16 @@ settings_is_loopback(const char *host)
     struct address address;
     return address_parse(host, &address) ? address_is_loopback(address)
                                          : strcmp(host, "localhost") == 0;
+}
+
+enum log_level
+settings_log_level(const struct settings *settings)
+{
+    const char *name = settings->logging_level;
+    return strcmp(name, "info") == 0    ? LOG_INFO
+           : strcmp(name, "warn") == 0  ? LOG_WARNING
+           : strcmp(name, "error") == 0 ? LOG_ERROR
+                                        : LOG_DEBUG;
 }
 
 bool
@@ -365,135 +387,106 @@ check_whole(const struct settings *settings, const char *name, struct diag *diag
             "%s: [instance] name must be 1 to 63 bytes without blanks and = : , / quotes",
             name);
     }
+    if (settings_log_level(settings) == LOG_DEBUG) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
+                         "%s: [logging] level must be \"info\", \"warn\" or \"error\"", name);
+    }
     TRY(check_tls(settings, name, diag));
     return check_ports(settings, name, diag);
 }
 
 static enum status
-apply_text(struct settings *settings, const char *name, struct slice text, struct arena *arena,
+apply_text(struct settings *settings, const struct settings_text *text, struct arena *arena,
            struct diag *diag)
 {
     struct toml_document document;
-    enum status status = toml_parse(text, arena, &document, diag);
+    enum status status = toml_parse(text->bytes, arena, &document, diag);
     if (status != STATUS_OK) {
-        diag_while(diag, "reading %s", name);
+        diag_while(diag, "reading %s", text->name);
         return status;
     }
     for (unsigned i = 0; i < document.count; i++) {
-        TRY(apply_value(settings, &document.values[i], name, diag));
+        const struct toml_value *value = &document.values[i];
+        TRY(apply_value(settings, value,
+                        arena_printf(arena, "%s, line %d", text->name, value->line), diag));
     }
     return STATUS_OK;
 }
 
-struct config_texts {
-    const char *name; /* of `main` */
-    struct slice main, overrides;
-};
-
-static enum status
-parse_texts(const char *home, const struct config_texts *texts, struct arena *arena,
-            struct settings *settings_out, struct diag *diag)
+const char *
+settings_variable(const char *section, const char *key, struct arena *arena)
 {
-    const char *name = texts->name;
+    char *name = arena_printf(arena, "RUSTYDB_%s_%s", section, key);
+    for (char *at = name; *at != '\0'; at++) {
+        *at = (char)toupper((unsigned char)*at);
+    }
+    return name;
+}
+
+/* A variable holds a text without quotes, and any other value as TOML writes it. */
+static enum status
+apply_variable(struct settings *settings, const struct key *key, struct arena *arena,
+               struct diag *diag)
+{
+    const char *name = settings_variable(key->section, key->name, arena), *text = getenv(name);
+    struct toml_document document;
+    if (text == NULL) {
+        return STATUS_OK;
+    }
+    struct toml_value value = {.kind = TOML_STRING, .string = arena_strdup(arena, text)};
+    struct slice line = slice_from_text(arena_printf(arena, "value = %s", text));
+    if (key->kind != TOML_STRING && toml_parse(line, arena, &document, NULL) == STATUS_OK &&
+        document.count == 1) {
+        value = document.values[0];
+    }
+    value.section = key->section;
+    value.key = key->name;
+    return apply_value(settings, &value, name, diag);
+}
+
+static void
+make_paths_absolute(struct settings *settings, struct arena *arena)
+{
+    const char *conf = below_home(settings->home, "conf", arena);
+    const struct {
+        const char **path, *base;
+    } paths[] = {{&settings->paths_data_dir, settings->home},
+                 {&settings->paths_install_dir, settings->home},
+                 {&settings->paths_logs_dir, settings->home},
+                 {&settings->paths_run_dir, settings->home},
+                 {&settings->tls_ca_path, conf},
+                 {&settings->tls_cert_path, conf},
+                 {&settings->tls_key_path, conf}};
+    const char **optional[] = {&settings->clustering_secret_file,
+                               &settings->storage_encryption_key_file};
+    for (size_t i = 0; i < ARRAY_SIZE(paths); i++) {
+        *paths[i].path = below_home(paths[i].base, *paths[i].path, arena);
+    }
+    for (size_t i = 0; i < ARRAY_SIZE(optional); i++) {
+        if ((*optional[i])[0] != '\0') {
+            *optional[i] = below_home(settings->home, *optional[i], arena);
+        }
+    }
+}
+
+enum status
+settings_parse(const char *home, const struct settings_text *texts, unsigned count,
+               struct arena *arena, struct settings *settings_out, struct diag *diag)
+{
+    const char *name = texts[0].name;
     memset(settings_out, 0, sizeof(*settings_out));
     set_defaults(settings_out);
     settings_out->home = arena_strdup(arena, home);
-    TRY(apply_text(settings_out, name, texts->main, arena, diag));
-    if (texts->overrides.size > 0) {
-        TRY(apply_text(settings_out, SETTINGS_OVERRIDES_NAME, texts->overrides, arena, diag));
-        name = arena_printf(arena, "%s with %s", name, SETTINGS_OVERRIDES_NAME);
+    for (unsigned i = 0; i < count; i++) {
+        TRY(apply_text(settings_out, &texts[i], arena, diag));
+        if (i > 0 && texts[i].bytes.size > 0) {
+            name = arena_printf(arena, "%s with its overrides", texts[0].name);
+        }
+    }
+    for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
+        TRY(apply_variable(settings_out, &keys[i], arena, diag));
     }
     TRY(check_whole(settings_out, name, diag));
-    settings_out->paths_data_dir = below_home(home, settings_out->paths_data_dir, arena);
-    settings_out->paths_install_dir = below_home(home, settings_out->paths_install_dir, arena);
-    settings_out->paths_logs_dir = below_home(home, settings_out->paths_logs_dir, arena);
-    settings_out->paths_run_dir = below_home(home, settings_out->paths_run_dir, arena);
-    const char *conf = below_home(home, "conf", arena);
-    settings_out->tls_ca_path = below_home(conf, settings_out->tls_ca_path, arena);
-    settings_out->tls_cert_path = below_home(conf, settings_out->tls_cert_path, arena);
-    settings_out->tls_key_path = below_home(conf, settings_out->tls_key_path, arena);
-    if (settings_out->clustering_secret_file[0] != '\0') {
-        settings_out->clustering_secret_file =
-            below_home(home, settings_out->clustering_secret_file, arena);
-    }
-    if (settings_out->storage_encryption_key_file[0] != '\0') {
-        settings_out->storage_encryption_key_file =
-            below_home(home, settings_out->storage_encryption_key_file, arena);
-    }
+    make_paths_absolute(settings_out, arena);
     return STATUS_OK;
-}
-
-enum status
-settings_parse(const char *home, const char *name, struct slice text, struct arena *arena,
-               struct settings *settings_out, struct diag *diag)
-{
-    return parse_texts(home, &(struct config_texts){.name = name, .main = text}, arena,
-                       settings_out, diag);
-}
-
-static enum status
-read_text(struct vfs *vfs, const char *path, struct arena *arena, struct slice *text_out,
-          struct diag *diag)
-{
-    struct vfs_file *file = NULL;
-    uint64_t size = 0;
-    TRY(vfs_open(vfs, path, VFS_READ, &file, diag));
-    enum status status = vfs_size(file, &size, diag);
-    if (status == STATUS_OK && size > CONFIG_BYTES_MAX) {
-        status = diag_fail(diag, STATUS_LIMIT, SQLSTATE_CONFIG_FILE_ERROR,
-                           "\"%s\" is larger than 1 MiB", path);
-    }
-    uint8_t *text = status == STATUS_OK ? arena_alloc(arena, (size_t)size + 1) : NULL;
-    if (status == STATUS_OK) {
-        status = vfs_read(file, 0, text, (size_t)size, diag);
-    }
-    vfs_close(file);
-    *text_out = slice_make(text, (size_t)size);
-    return status;
-}
-
-enum status
-settings_read_overrides(struct vfs *vfs, const char *home, struct arena *arena,
-                        struct slice *text_out, struct diag *diag)
-{
-    const char *path = arena_printf(arena, "%s/conf/%s", home, SETTINGS_OVERRIDES_NAME);
-    enum status status = read_text(vfs, path, arena, text_out, diag);
-    if (status == STATUS_NOT_FOUND) {
-        diag_clear(diag);
-        *text_out = slice_from_text("");
-        return STATUS_OK;
-    }
-    return status;
-}
-
-static const char *
-main_path(const char *home, struct arena *arena)
-{
-    return arena_printf(arena, "%s/conf/rustydb.toml", home);
-}
-
-enum status
-settings_load_with(struct vfs *vfs, const char *home, struct slice overrides,
-                   struct arena *arena, struct settings *settings_out, struct diag *diag)
-{
-    struct config_texts texts = {.name = main_path(home, arena), .overrides = overrides};
-    TRY(read_text(vfs, texts.name, arena, &texts.main, diag));
-    return parse_texts(home, &texts, arena, settings_out, diag);
-}
-
-enum status
-settings_load_file(struct vfs *vfs, const char *home, const char *path, struct arena *arena,
-                   struct settings *settings_out, struct diag *diag)
-{
-    struct config_texts texts = {.name = path};
-    TRY(read_text(vfs, path, arena, &texts.main, diag));
-    TRY(settings_read_overrides(vfs, home, arena, &texts.overrides, diag));
-    return parse_texts(home, &texts, arena, settings_out, diag);
-}
-
-enum status
-settings_load(struct vfs *vfs, const char *home, struct arena *arena,
-              struct settings *settings_out, struct diag *diag)
-{
-    return settings_load_file(vfs, home, main_path(home, arena), arena, settings_out, diag);
 }

@@ -1,5 +1,7 @@
 /* settings.h: what an operator configured: conf/rustydb.toml under the instance's home.
  *
+ *   defaults < rustydb.toml < overrides.d/NAME.toml by name < rustydb.auto.toml < environment
+ *
  * Promises: every key of settings.def has a value in its range; paths are absolute. An unknown
  *           key is refused with its line and the nearest known one.
  * Owns:     texts lie in the arena given to settings_load().
@@ -8,6 +10,7 @@
 #pragma once
 
 #include "base/arena.h"
+#include "base/log.h"
 #include "base/status.h"
 #include "base/vfs.h"
 
@@ -36,6 +39,8 @@ void settings_take(struct settings *settings, const struct settings *fresh,
                    settings_stays_fn stays, void *arg);
 /* Is this name or address of this machine only? */
 bool settings_is_loopback(const char *host);
+/* The lowest level that is logged; LOG_DEBUG for a name that is not valid. */
+enum log_level settings_log_level(const struct settings *settings);
 /* Does the node listen beyond loopback, and is not `insecure`? */
 bool settings_guards_network(const struct settings *settings);
 /* F0000 if a host beyond loopback would be used without TLS. `what` names it in the message. */
@@ -44,6 +49,8 @@ MUST_CHECK enum status settings_check_host(const struct settings *settings, cons
 /* Appends "section.key=value; " for each key that is not at its default. Commands are
  * withheld, because they may contain a token. */
 void settings_describe(const struct settings *settings, struct buf *text_out);
+/* Appends a line "section.key=value" for every key. Commands are withheld here, too. */
+void settings_list(const struct settings *settings, struct buf *text_out);
 #define SETTINGS_OVERRIDES_NAME "rustydb.auto.toml" /* in conf/; ALTER SYSTEM writes it */
 /* The text of that file; empty if there is none. */
 MUST_CHECK enum status settings_read_overrides(struct vfs *vfs, const char *home,
@@ -60,7 +67,15 @@ MUST_CHECK enum status settings_load(struct vfs *vfs, const char *home, struct a
 MUST_CHECK enum status settings_load_file(struct vfs *vfs, const char *home, const char *path,
                                           struct arena *arena, struct settings *settings_out,
                                           struct diag *diag);
-/* The same of a text, for --check-config and tests; `name` is for messages. */
-MUST_CHECK enum status settings_parse(const char *home, const char *name, struct slice text,
-                                      struct arena *arena, struct settings *settings_out,
-                                      struct diag *diag);
+
+struct settings_text {
+    const char *name; /* for messages */
+    struct slice bytes;
+};
+
+/* The same of at least one text. A later text overrides an earlier one. */
+MUST_CHECK enum status settings_parse(const char *home, const struct settings_text *texts,
+                                      unsigned count, struct arena *arena,
+                                      struct settings *settings_out, struct diag *diag);
+/* The name of the environment variable that overrides a key: RUSTYDB_SECTION_KEY. */
+const char *settings_variable(const char *section, const char *key, struct arena *arena);

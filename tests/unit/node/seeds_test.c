@@ -13,9 +13,11 @@ read_seeds(const char *config, struct member *founders, unsigned *count, struct 
     arena_init(&arena);
     diag_clear(diag);
     *count = 0;
-    assert_int_equal(settings_parse("/home", "rustydb.toml", slice_from_text(config), &arena,
-                                    &settings, diag),
-                     STATUS_OK);
+    assert_int_equal(
+        settings_parse("/home",
+                       &(struct settings_text){"rustydb.toml", slice_from_text(config)}, 1,
+                       &arena, &settings, diag),
+        STATUS_OK);
     enum status status = seeds_read(&settings, founders, count, diag);
     arena_deinit(&arena);
     return status;

@@ -9,8 +9,9 @@ static enum status
 parse(const char *text, struct arena *arena, struct settings *settings, struct diag *diag)
 {
     diag_clear(diag);
-    return settings_parse("/home", "rustydb.toml", slice_from_text(text), arena, settings,
-                          diag);
+    return settings_parse("/home",
+                          &(struct settings_text){"rustydb.toml", slice_from_text(text)}, 1,
+                          arena, settings, diag);
 }
 
 /* Keys that are not set have their defaults, and relative paths are below the home. */
@@ -65,6 +66,9 @@ settings_parse__wrong_setting__refused(void **state)
          "rustydb.toml, line 2: [server] listen_port must be an integer", ""},
         {"[server]\nlisten_port = 70000", SQLSTATE_CONFIG_FILE_ERROR,
          "rustydb.toml, line 2: [server] listen_port = 70000 is outside 1 .. 65535", ""},
+        {"[storage]\nfsync = false", SQLSTATE_CONFIG_FILE_ERROR,
+         "rustydb.toml, line 2: [storage] fsync is not supported with this value",
+         "Remove the line. A commit is always on disk before it is acknowledged."},
         {"[storage]\npage_size = 5000", SQLSTATE_CONFIG_FILE_ERROR,
          "rustydb.toml: [storage] page_size must be a power of 2", ""},
         {"[server]\nlisten_host = \"0.0.0.0\"", SQLSTATE_CONFIG_FILE_ERROR,

@@ -1,0 +1,49 @@
+#!/usr/bin/env bash
+# configuration_test.sh: the sources of the configuration override each other in their order, and each key of the
+# template (tests/guide/template.toml) is a key of the server or is refused by name.
+source "$(dirname "$0")/lib.sh"
+up 1
+HOME_DIR=$DIR/n1
+OVERRIDES=$HOME_DIR/conf/overrides.d
+server() { "$BIN/rusty-db-server" --home "$HOME_DIR" "$@"; }
+connections() { server --show-config "$@" | sed -n 's/^server.max_connections=//p'; }
+# refused PATTERN ARGUMENTS...
+refused() {
+    local said
+    said=$(server "${@:2}" 2>&1)
+    [ $? = 2 ] && grep -qE -- "$1" <<<"${said//$'\n'/ }" || fail "${*:2}: expected \"$1\", got \"$said\""
+}
+
+mkdir "$OVERRIDES"
+for file in 20-late.toml:120 10-early.toml:110 30-late.toml.bak:130; do
+    printf '[server]\nmax_connections = %d\n' "${file#*:}" >"$OVERRIDES/${file%:*}"
+done
+equal "overrides.d" 120 "$(connections)"
+must "$P" "ALTER SYSTEM SET max_connections = 140" 2>/dev/null
+equal "ALTER SYSTEM" 140 "$(connections)"
+equal "the environment" 150 "$(RUSTYDB_SERVER_MAX_CONNECTIONS=150 connections)"
+equal "an option" 160 "$(RUSTYDB_SERVER_MAX_CONNECTIONS=150 connections --max-connections 160)"
+equal "--config" "$HOME_DIR/conf/rustydb.toml" "$("$BIN/rusty-db-server" --config "$HOME_DIR/conf/rustydb.toml" --show-config-path)"
+refused 'RUSTYDB_SERVER_LISTEN_PORT: .*must be an integer' --port x --validate
+refused 'level must be "info"' --log-level loud --validate
+printf '\n[server]\nlanes = 99\n' >"$OVERRIDES/40-wrong.toml"
+refused '40-wrong.toml, line 3: .*outside 0 .. 16' --check-config
+rm "$OVERRIDES/40-wrong.toml"
+
+# A running server has these values. ALTER SYSTEM refuses a key that it could not change.
+cluster local stop n1 >/dev/null || fail "stop"
+: >"$HOME_DIR/logs/rustydb.log"
+RUSTYDB_LOGGING_LEVEL=warn RUSTYDB_SERVER_MAX_CONNECTIONS=150 up_again
+equal "max_connections" 150 "$(must "$P" "SHOW max_connections")"
+equal "ALTER SYSTEM against the environment" 22023 "$(sqlstate_of "$P" "ALTER SYSTEM SET max_connections = 170")"
+! grep ' INFO ' "$HOME_DIR/logs/rustydb.log" || fail "lines below the level"
+
+while read -r line; do
+    case $line in
+    '#'* | '') continue ;;
+    '['*) section=$line && continue ;;
+    esac
+    printf '%s\n%s\n' "$section" "$line" >"$WORK/one.toml"
+    said=$(server --check-config "$WORK/one.toml" 2>&1) || [[ $said == *"$section ${line%% *} is not supported"*"Remove the line. "* ]] ||
+        fail "$section $line: $said"
+done <"$ROOT/tests/guide/template.toml"
