@@ -117,6 +117,7 @@ program(rusty-db-cluster cli/cluster_main.c rustydb_cli)
 program(rusty-db-backup backup/backup_main.c rustydb_backup)
 program(rusty-db-restore backup/restore_main.c rustydb_backup)
 program(rusty-db-export backup/export_main.c rustydb_backup)
+configure_file(cli/diag.sh ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/rusty-db-diag COPYONLY)
 
 if(CMOCKA_FOUND)
     enable_testing()

@@ -12,12 +12,15 @@ OUT=${3:-$SOURCE/build/packages}
 
 die() { printf 'package: %s\n' "$*" >&2; exit 1; }
 
+is_script() { [ "$(head -c 2 "$1")" = '#!' ]; }
+
 # stage_release FOLDER. The programs keep their symbols, for stack traces.
 stage_release() {
     local program
     mkdir -p "$1"/{bin,conf,docs,deploy/systemd}
     for program in "$BIN"/rusty-db-*; do
-        strip --strip-debug -o "$1/bin/${program##*/}" "$program"
+        cp "$program" "$1/bin"
+        is_script "$program" || strip --strip-debug "$1/bin/${program##*/}"
     done
     cp "$SOURCE/LICENSE" "$1"
     cp -r "$SOURCE/docs/ops" "$1/docs"

@@ -32,7 +32,7 @@
 
 enum exit_code { EXIT_OK = 0, EXIT_GENERAL = 1, EXIT_CONFIG = 2, EXIT_OPEN = 3 };
 
-/* An option sets the key's environment variable, which SIGHUP and a restart in place read again. */
+/* An option sets the key's environment variable, so that it also outlasts a SIGHUP. */
 static const struct key_option {
     const char *name, *section, *key;
 } key_options[] = {

@@ -5,7 +5,7 @@
 #include "base/toml.h"
 
 /* STATUS_OK if the value says what RustyDB does anyway. STATUS_INVALID (F0000), with a hint on
- * what to do instead, if it asks for something else. STATUS_NOT_FOUND, without a message, if the
- * key is not in the table. `place` begins the message. */
+ * what to do instead, if it asks for something else. STATUS_NOT_FOUND, without a message, if
+ * the key is not in the table. `place` begins the message. */
 MUST_CHECK enum status settings_check_fixed(const struct toml_value *value, const char *place,
                                             struct diag *diag);

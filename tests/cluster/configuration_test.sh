@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # configuration_test.sh: the sources of the configuration override each other in their order, and each key of the
-# template (tests/guide/template.toml) is a key of the server or is refused by name.
+# template (tests/guide/template.toml) is a key of the server or is refused by name. Also rusty-db-diag.
 source "$(dirname "$0")/lib.sh"
 up 1
 HOME_DIR=$DIR/n1
@@ -47,3 +47,17 @@ while read -r line; do
     said=$(server --check-config "$WORK/one.toml" 2>&1) || [[ $said == *"$section ${line%% *} is not supported"*"Remove the line. "* ]] ||
         fail "$section $line: $said"
 done <"$ROOT/tests/guide/template.toml"
+
+# rusty-db-diag withholds commands, and also works without a server.
+printf '[wal]\narchive_command = "upload --token hush %%p"\n' >"$OVERRIDES/archive.toml"
+# diag NAME: unpacks a new file into $WORK/NAME.
+diag() {
+    "$BIN/rusty-db-diag" --home "$HOME_DIR" --output "$WORK/$1.tar.gz" >/dev/null && mkdir "$WORK/$1" &&
+        tar -C "$WORK/$1" --strip-components 1 -xzf "$WORK/$1.tar.gz" || fail "rusty-db-diag"
+}
+diag up
+grep -q '^n1,.*primary' "$WORK/up/views/v_cluster_nodes.csv" || fail "the views of rusty-db-diag"
+! grep -r -e '^rusty-db-diag: ' -e hush "$WORK/up" || fail "a part that is missing, or a secret"
+cluster local stop n1 >/dev/null || fail "stop"
+diag down 2>/dev/null
+grep -qx 'wal.archive_command=...' "$WORK/down/configuration" && grep -q ' wal/' "$WORK/down/machine/files" || fail "without a server"
