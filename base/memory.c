@@ -53,13 +53,19 @@ group_limit(const char *path)
 }
 
 size_t
-memory_budget_default(void)
+memory_of_machine(void)
 {
     long count = sysconf(_SC_PHYS_PAGES), size = sysconf(_SC_PAGESIZE);
     size_t machine = count <= 0 || size <= 0 ? (size_t)1 << 30 : (size_t)count * (size_t)size;
     size_t group = MIN(group_limit("/sys/fs/cgroup/memory.max"),
                        group_limit("/sys/fs/cgroup/memory/memory.limit_in_bytes"));
-    return MIN(machine, group) / MACHINE_SHARE;
+    return MIN(machine, group);
+}
+
+size_t
+memory_budget_default(void)
+{
+    return memory_of_machine() / MACHINE_SHARE;
 }
 
 void

@@ -31,8 +31,9 @@ struct memory_budget {
 
 struct memory_account;
 
-/* A quarter of what the machine has, or of what the process's control group may use. */
-size_t memory_budget_default(void);
+/* The bytes that the machine has, or that the process's control group may use. */
+size_t memory_of_machine(void);
+size_t memory_budget_default(void); /* a quarter of them */
 void memory_budget_init(struct memory_budget *budget, size_t limit_bytes);
 
 /* NULL when the budget has no room for one more. The budget must outlive it. */

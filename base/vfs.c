@@ -148,13 +148,17 @@ vfs_remove(struct vfs *vfs, const char *path, struct diag *diag)
     return vfs->ops->remove(vfs, path, diag);
 }
 
+bool
+vfs_space(struct vfs *vfs, const char *path, struct vfs_space *space_out)
+{
+    return vfs->ops->space != NULL && vfs->ops->space(vfs, path, space_out) == STATUS_OK;
+}
+
 uint64_t
 vfs_free_bytes(struct vfs *vfs, const char *path)
 {
-    uint64_t bytes = 0;
-    return vfs->ops->free_bytes != NULL && vfs->ops->free_bytes(vfs, path, &bytes) == STATUS_OK
-               ? bytes
-               : UINT64_MAX;
+    struct vfs_space space;
+    return vfs_space(vfs, path, &space) ? space.free_bytes : UINT64_MAX;
 }
 
 enum status

@@ -35,6 +35,11 @@ struct vfs {
 /* Called once for each name in a directory, "." and ".." left out, in sorted order. */
 typedef void (*vfs_name_fn)(void *arg, const char *name);
 
+/* Of a file system. Blocks that are reserved for root count as neither, as in df. */
+struct vfs_space {
+    uint64_t used_bytes, free_bytes;
+};
+
 struct vfs_ops {
     enum status (*open)(struct vfs *, const char *path, unsigned flags, struct vfs_file **out,
                         struct diag *);
@@ -60,7 +65,7 @@ struct vfs_ops {
     enum status (*remove)(struct vfs *, const char *path, struct diag *);
     enum status (*sync_dir)(struct vfs *, const char *path, struct diag *);
     /* Of the file system that holds the path; NULL: there is no end to it. */
-    enum status (*free_bytes)(struct vfs *, const char *path, uint64_t *bytes_out);
+    enum status (*space)(struct vfs *, const char *path, struct vfs_space *space_out);
 };
 
 /* The machine's file system; a constant. */
@@ -68,6 +73,8 @@ struct vfs *vfs_system(void);
 
 /* What a file system has left for us; UINT64_MAX where that cannot be known. */
 uint64_t vfs_free_bytes(struct vfs *vfs, const char *path);
+/* False where it cannot be known. */
+bool vfs_space(struct vfs *vfs, const char *path, struct vfs_space *space_out);
 
 MUST_CHECK enum status vfs_open(struct vfs *vfs, const char *path, unsigned flags,
                                 struct vfs_file **file_out, struct diag *diag);

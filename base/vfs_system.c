@@ -278,14 +278,15 @@ system_sync_dir(struct vfs *vfs, const char *path, struct diag *diag)
 }
 
 static enum status
-system_free_bytes(struct vfs *vfs, const char *path, uint64_t *bytes_out)
+system_space(struct vfs *vfs, const char *path, struct vfs_space *space_out)
 {
     UNUSED(vfs);
     struct statvfs stat;
     if (statvfs(path, &stat) != 0) {
         return STATUS_IO;
     }
-    *bytes_out = (uint64_t)stat.f_bavail * stat.f_frsize;
+    space_out->used_bytes = (uint64_t)(stat.f_blocks - stat.f_bfree) * stat.f_frsize;
+    space_out->free_bytes = (uint64_t)stat.f_bavail * stat.f_frsize;
     return STATUS_OK;
 }
 
@@ -311,7 +312,7 @@ vfs_system(void)
         .rename = system_rename,
         .remove = system_remove,
         .sync_dir = system_sync_dir,
-        .free_bytes = system_free_bytes,
+        .space = system_space,
     };
     static struct vfs system = {.ops = &ops}; /* stateless */
     return &system;

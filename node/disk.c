@@ -14,18 +14,28 @@
 #define LOOK_NEAR_NS (LOOK_NS / 20)
 
 /* The log and the pages may each have a volume of their own. */
+bool
+disk_space(const struct node *node, struct vfs_space *space_out)
+{
+    static const char *const folders[] = {"", "/wal", "/pages"};
+    *space_out = (struct vfs_space){.free_bytes = UINT64_MAX};
+    for (size_t i = 0; i < ARRAY_SIZE(folders); i++) {
+        char path[PATH_MAX];
+        struct vfs_space space;
+        snprintf(path, sizeof(path), "%s%s", node->settings.paths_data_dir, folders[i]);
+        if (vfs_space(node->env.vfs, path, &space) &&
+            space.free_bytes < space_out->free_bytes) {
+            *space_out = space;
+        }
+    }
+    return space_out->free_bytes != UINT64_MAX;
+}
+
 static uint64_t
 least_free_bytes(const struct node *node)
 {
-    static const char *const folders[] = {"", "/wal", "/pages"};
-    uint64_t least = UINT64_MAX;
-    for (size_t i = 0; i < ARRAY_SIZE(folders); i++) {
-        char path[PATH_MAX];
-        snprintf(path, sizeof(path), "%s%s", node->settings.paths_data_dir, folders[i]);
-        uint64_t bytes = vfs_free_bytes(node->env.vfs, path);
-        least = MIN(least, bytes);
-    }
-    return least;
+    struct vfs_space space;
+    return disk_space(node, &space) ? space.free_bytes : UINT64_MAX;
 }
 
 static uint64_t

@@ -401,6 +401,7 @@ node_init(struct node *node, const struct node_world *world)
     logins_init(&node->logins);
     state_hashes_init(&node->state_hashes);
     integrity_init(&node->integrity);
+    measurements_init(&node->measurements, world == NULL);
     mutex_init(&node->lead_mu, LOCK_RANK_NODE);
     mutex_init(&node->stop_mu, LOCK_RANK_LEAF);
     cond_init(&node->stop_cond);
@@ -493,6 +494,7 @@ node_free(struct node *node)
     logins_deinit(&node->logins);
     state_hashes_deinit(&node->state_hashes);
     integrity_deinit(&node->integrity);
+    measurements_deinit(&node->measurements);
     applied_waits_deinit(&node->applied_waits);
     if (node->cluster_runs) { /* else the log may be another server's */
         log_info(&node->log, "node", "stopped");

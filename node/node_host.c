@@ -79,6 +79,7 @@ leadership(void *arg, uint64_t term, bool leader)
     log_info(&node->log, "node", "%s in term %llu", leader ? "primary" : "standby",
              (unsigned long long)term);
     if (leader) {
+        atomic_fetch_add(&node->measurements.elections_won, 1);
         history_note_primary(node, term);
         upkeep_want_bootstrap(node);
     } else if (node->engine != NULL) {
@@ -233,6 +234,7 @@ node_host_init(struct node *node)
                                    .alter_node_key = overrides_alter,
                                    .vacuum = vacuum,
                                    .txn_outcome = txn_outcome,
+                                   .terminate_relayed = relayed_terminate,
                                    .slow_statement = slow_log_write,
                                    .audit = node->audit != NULL ? audit_statement : NULL,
                                    .server_version = server_version};

@@ -15,6 +15,7 @@
 #include "node/integrity/integrity.h"
 #include "node/lane.h"
 #include "node/log_files.h"
+#include "node/metrics/metrics.h"
 #include "node/node.h"
 #include "node/overrides.h"
 #include "node/settings.h"
@@ -35,6 +36,7 @@ enum upkeep_duty {
     UPKEEP_CHECKPOINT,
     UPKEEP_VACUUM,
     UPKEEP_FILL,
+    UPKEEP_SAMPLES,
     UPKEEP_SCRUB,
     UPKEEP_HASHES,
     UPKEEP_ROWS,
@@ -87,6 +89,7 @@ struct node {
     struct state_hashes state_hashes;
     struct integrity integrity;
     struct upkeep upkeep;
+    struct measurements measurements;
     struct overrides overrides;
     struct rest *rest;
     struct history *history;
@@ -97,7 +100,7 @@ struct node {
     _Atomic(bool) switching;                      /* a switchover is under way: one at a time */
     _Atomic(bool) upgrading;                      /* a step of an upgrade is under way here */
     _Atomic(bool) restarts;                       /* as another version; set under stop_mu */
-    bool disk_is_low;                             /* upkeep thread */
+    _Atomic(bool) disk_is_low;                    /* written by the upkeep thread */
     int64_t away_ns;         /* upkeep thread: when it last tried to hand the role over */
     int64_t expiry_warned_s; /* upkeep thread: when it last warned of the certificate */
     int64_t started_ns;      /* monotonic */
@@ -161,6 +164,9 @@ bool node_has_caught_up(struct node *node);
 const struct host_view *node_views(void *host_arg, unsigned *count_out);
 /* "healthy", "degraded" or "unhealthy", as v$cluster_nodes shows this node. */
 const char *node_own_health(struct node *node);
+/* Of the standby that is furthest behind, as far as this node knows; 0 without standbys. */
+void node_worst_lag(struct node *node, const struct cluster_state *cluster, double *seconds_out,
+                    double *bytes_out);
 const char *node_member_health(struct node *node, const struct cluster_state *cluster,
                                unsigned member_no);
 
@@ -188,6 +194,8 @@ struct silent_members {
 /* Upkeep, each turn: ends sessions of nodes that have been silent for long. `last` is its
  * memory from turn to turn, zero at first. */
 void relayed_look(struct node *node, struct silent_members *last);
+/* sql_host.terminate_relayed */
+void relayed_terminate(void *host_arg, uint64_t router_id, uint64_t session_no);
 
 /* ---- switchover.c ---- */
 struct switchover_request {
@@ -215,6 +223,8 @@ void slow_log_write(void *host_arg, const struct slow_statement *slow);
 unsigned descriptors_for_clients(const struct settings *settings);
 
 /* ---- disk.c ---- */
+/* Of the node's file system that has the least room. False: it cannot be known. */
+bool disk_space(const struct node *node, struct vfs_space *space_out);
 /* Upkeep: admits or refuses growth by what is left; when to look again. */
 int64_t disk_look(struct node *node);
 /* May more of a fetched checkpoint be written? Half the reserve stays, for log and votes. */

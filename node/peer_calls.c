@@ -45,20 +45,25 @@ ignore_reply(void *arg, enum status status, struct slice reply)
 }
 
 void
+peer_tell(struct node *node, uint64_t member_id, enum peer_call_kind kind, struct slice body)
+{
+    struct buf request = BUF_EMPTY;
+    buf_u8(&request, (uint8_t)kind);
+    buf_append(&request, body.data, body.size);
+    cluster_ask(node->cluster, member_id, buf_slice(&request), 0, ignore_reply, NULL);
+    buf_deinit(&request);
+}
+
+void
 peer_tell_all(struct node *node, enum peer_call_kind kind, struct slice body)
 {
     struct cluster_state state;
-    struct buf request = BUF_EMPTY;
     cluster_state(node->cluster, &state);
-    buf_u8(&request, (uint8_t)kind);
-    buf_append(&request, body.data, body.size);
     for (unsigned i = 0; i < state.member_count; i++) {
         if (state.members[i].connected && !state.members[i].self) {
-            cluster_ask(node->cluster, state.members[i].member.id, buf_slice(&request), 0,
-                        ignore_reply, NULL);
+            peer_tell(node, state.members[i].member.id, kind, body);
         }
     }
-    buf_deinit(&request);
 }
 
 /* ---- asking ---- */

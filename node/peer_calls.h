@@ -31,7 +31,10 @@ void peer_reply(struct node *node, struct peer_caller caller, struct slice reply
 void peer_calls_dispatch(void *arg, uint64_t from_id, uint64_t request_no,
                          struct slice request);
 
-/* Sends a request to the other connected members, and wants no reply. Never blocks. */
+/* Sends a request to one member, or to the other connected ones, and wants no reply. Never
+ * blocks. */
+void peer_tell(struct node *node, uint64_t member_id, enum peer_call_kind kind,
+               struct slice body);
 void peer_tell_all(struct node *node, enum peer_call_kind kind, struct slice body);
 
 struct peer_call {

@@ -4,6 +4,7 @@
  * The duties of node/integrity/ have threads here, too.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/process.h"
 #include "node/backup/sources.h"
 #include "node/certificate.h"
 #include "node/node_internal.h"
@@ -12,8 +13,6 @@
 
 #include <malloc.h>
 #include <stdatomic.h>
-#include <stdio.h>
-#include <unistd.h>
 
 #define TURN_NS ((int64_t)1000 * 1000 * 1000)
 #define BUSY_TURN_NS (TURN_NS / 10)
@@ -192,21 +191,6 @@ turn_by_writes(struct node *node, uint64_t *writes_io)
     return is_busy ? BUSY_TURN_NS : TURN_NS;
 }
 
-/* 0: unknown. */
-static uint64_t
-resident_bytes(void)
-{
-    unsigned long long pages = 0;
-    FILE *file = fopen("/proc/self/statm", "re");
-    if (file != NULL) {
-        if (fscanf(file, "%*u %llu", &pages) != 1) {
-            pages = 0;
-        }
-        fclose(file);
-    }
-    return pages * (uint64_t)sysconf(_SC_PAGESIZE);
-}
-
 struct kept_memory {
     uint64_t resident_bytes; /* after the last trim, less what clients have freed since */
     uint64_t client_bytes;   /* that clients held at the last look */
@@ -218,7 +202,7 @@ struct kept_memory {
 static void
 give_memory_back(struct node *node, struct kept_memory *kept)
 {
-    uint64_t resident = resident_bytes(),
+    uint64_t resident = process_resident_bytes(),
              clients = atomic_load(&node->client_memory.used_bytes);
     uint64_t freed = kept->client_bytes - MIN(clients, kept->client_bytes);
     kept->client_bytes = clients;
@@ -226,7 +210,7 @@ give_memory_back(struct node *node, struct kept_memory *kept)
     if (resident > kept->resident_bytes + FREE_BYTES_MAX &&
         mallinfo2().fordblks > FREE_BYTES_MAX) {
         UNUSED(malloc_trim(0));
-        kept->resident_bytes = resident_bytes();
+        kept->resident_bytes = process_resident_bytes();
     }
     kept->resident_bytes = MIN(kept->resident_bytes, resident);
 }
@@ -365,6 +349,7 @@ upkeep_start(struct node *node, struct diag *diag)
                   [UPKEEP_CHECKPOINT] = {"checkpoint", checkpoint_run},
                   [UPKEEP_VACUUM] = {"vacuum", vacuum_run},
                   [UPKEEP_FILL] = {"index fill", fill_run},
+                  [UPKEEP_SAMPLES] = {"samples", samples_run},
                   [UPKEEP_SCRUB] = {"scrub", scrub_run},
                   [UPKEEP_HASHES] = {"hash watch", hash_watch_run},
                   [UPKEEP_ROWS] = {"rows out", rows_serve_run},

@@ -80,6 +80,8 @@ struct sql_host {
     /* committed, aborted, in progress, unknown: asks other nodes if it must. */
     enum status (*txn_outcome)(void *host_arg, struct waiter *waiter, struct gtid gtid,
                                enum txn_outcome *outcome_out, struct diag *diag);
+    /* pg_terminate_backend() of a session that has a router_id. Never blocks. */
+    void (*terminate_relayed)(void *host_arg, uint64_t router_id, uint64_t session_no);
     void (*slow_statement)(void *host_arg,
                            const struct slow_statement *slow); /* NULL is fine */
     /* NULL: nothing is audited. */

@@ -60,6 +60,7 @@ struct sql_session_options {
     void *arg;
     uint64_t session_no; /* pg_backend_pid() */
     struct sql_end client, server;
+    uint64_t router_id; /* of the replica whose client this is; 0: it is this node's */
 };
 /* 28000 for an unknown user, 3D000 for an unknown database. */
 MUST_CHECK enum status sql_session_open(struct sql_engine *engine,

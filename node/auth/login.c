@@ -314,5 +314,8 @@ login_record(const struct login *login, const struct diag *failure)
                                                           .session_no = login->session_no});
     if (is_worth_a_line(failure)) {
         log_failure(login, host, status, why);
+        atomic_fetch_add(&login->node->measurements.failed_logins, 1);
+    } else if (failure != NULL && failure->status == STATUS_LIMIT) {
+        atomic_fetch_add(&login->node->measurements.refused_connections, 1);
     }
 }

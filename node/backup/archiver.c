@@ -290,6 +290,12 @@ archiver_stop(struct node *node)
 }
 
 uint64_t
+archiver_failures(const struct node *node)
+{
+    return node->archiver != NULL ? atomic_load(&node->archiver->failure_count) : 0;
+}
+
+uint64_t
 archiver_position(const struct node *node)
 {
     return node->archiver != NULL ? atomic_load(&node->archiver->position) : UINT64_MAX;

@@ -19,5 +19,7 @@ MUST_CHECK enum status archiver_check_settings(const struct settings *settings,
 MUST_CHECK enum status archiver_start(struct node *node, struct diag *diag);
 /* Archives what is left, for a few seconds at most. The cluster has stopped. */
 void archiver_stop(struct node *node);
+/* How often the command has failed since its last success. */
+uint64_t archiver_failures(const struct node *node);
 /* The log up to here is archived; UINT64_MAX without a command. */
 uint64_t archiver_position(const struct node *node);

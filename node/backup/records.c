@@ -21,6 +21,7 @@ struct backup_records {
     struct mutex mu;       /* the fields below change under both, and are read under either */
     struct backup_record *list; /* oldest first */
     unsigned count;
+    _Atomic(int64_t) heard_us; /* the newest end of a backup that another member announced */
 };
 
 /* ---- bytes ---- */
@@ -215,6 +216,7 @@ backup_records_end(struct node *node, uint64_t id, const struct backup_outcome *
                  : diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
                              "this node does not know backup %s", backup_id_text(id).text);
     mutex_unlock(&records->write_mu);
+    backup_records_announce(node);
     return status;
 }
 
@@ -248,6 +250,52 @@ backup_records_find_base(struct node *node, enum backup_type type, uint64_t id,
                 type == BACKUP_INCREMENTAL ? "" : "full ");
     diag_hint(diag, "Take a backup with --type full from this node first.");
     return STATUS_NOT_FOUND;
+}
+
+/* ---- the newest backup of the cluster ---- */
+
+static int64_t
+newest_here_us(struct backup_records *records)
+{
+    int64_t end_us = 0;
+    mutex_lock(&records->mu);
+    for (unsigned i = 0; i < records->count; i++) {
+        if (records->list[i].outcome.status == BACKUP_COMPLETED) {
+            end_us = MAX(end_us, records->list[i].end_us);
+        }
+    }
+    mutex_unlock(&records->mu);
+    return end_us;
+}
+
+int64_t
+backup_records_newest_us(struct node *node)
+{
+    int64_t here_us = newest_here_us(node->backup_records);
+    int64_t heard_us = atomic_load(&node->backup_records->heard_us);
+    return MAX(here_us, heard_us);
+}
+
+void
+backup_records_announce(struct node *node)
+{
+    uint8_t body[8];
+    int64_t end_us = newest_here_us(node->backup_records);
+    if (end_us != 0) {
+        put_u64(body, (uint64_t)end_us);
+        peer_tell_all(node, PEER_CALL_BACKUP_ENDED, slice_make(body, sizeof(body)));
+    }
+}
+
+void
+backup_records_hear(struct node *node, struct peer_caller caller, struct slice body)
+{
+    struct reader in = reader_make(body);
+    int64_t end_us = read_time(&in);
+    UNUSED(caller);
+    if (!in.failed && end_us > atomic_load(&node->backup_records->heard_us)) {
+        atomic_store(&node->backup_records->heard_us, end_us);
+    }
 }
 
 /* ---- v$backup_history ---- */

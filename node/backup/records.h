@@ -36,6 +36,12 @@ struct backup_record {
 void backup_records_open(struct node *node);
 void backup_records_close(struct node *node); /* fine if they were never opened */
 
+/* When the newest completed backup of the cluster ended, as far as this node has heard; 0: it
+ * knows of none. Never blocks. */
+int64_t backup_records_newest_us(struct node *node);
+/* Tells the other members when the newest backup from this node ended. Never blocks. */
+void backup_records_announce(struct node *node);
+
 /* Sets record->pages_id. */
 MUST_CHECK enum status backup_records_add(struct node *node, struct backup_record *record,
                                           struct diag *diag);

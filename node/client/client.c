@@ -13,6 +13,7 @@
 #include "node/node_internal.h"
 #include "node/router/relay.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 #define READ_BYTES ((size_t)16 << 10)
@@ -424,6 +425,7 @@ turn_away(struct node *node, struct stream *stream, const char *sqlstate, const 
     struct diag diag = {0};
     struct buf out = BUF_EMPTY;
     size_t wrote = 0;
+    atomic_fetch_add(&node->measurements.refused_connections, 1);
     UNUSED(diag_fail(&diag, STATUS_LIMIT, sqlstate, "%s", reason));
     wire_report(&out, 'E', "FATAL", &diag);
     STATUS_IGNORED(
@@ -457,6 +459,7 @@ client_accept_logged_in(struct node *node, struct stream *stream, uint32_t role_
     client->memory = memory;
     client->stream = stream;
     client->rest_role_id = role_id;
+    snprintf(client->peer, sizeof(client->peer), "%s", stream_peer_name(stream));
     client->lane = &node->lanes[node->next_lane++ % node->lane_count];
     list_init(&client->link);
     list_init(&client->ready_link);

@@ -16,6 +16,7 @@
 #include "node/client/clients.h"
 #include "node/lane.h"
 #include "node/wire.h"
+#include "sql/monitor.h"
 #include "sql/sql_text.h"
 
 #define CLIENT_OUT_BYTES_MAX ((size_t)1 << 20)
@@ -103,6 +104,7 @@ struct client {
     uint64_t role_changes_told;
     bool keeps_told;             /* to it: sql_session_keeps() */
     _Atomic(uint64_t) router_id; /* whose; any thread reads it */
+    char peer[80];               /* stream_peer_name(), for the runner */
     struct relay *relay; /* to the primary, when this node is a replica; NULL: none yet */
 
     /* guarded by mu */

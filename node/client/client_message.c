@@ -38,6 +38,7 @@ ready_for_query(struct client *client, bool failed)
     client->waiter.limit_ns = WAIT_FOREVER;
     relay_tell_position(client);
     wire_ready(&client->out, sql_txn_status(client->session));
+    sql_activity_end(client->session, sql_txn_status(client->session));
 }
 
 static void
@@ -721,6 +722,9 @@ client_step(struct client *client)
         next_of_script(client);
     } else {
         go_on = step_input(client);
+    }
+    if (client->relay != NULL) {
+        relay_note_activity(client);
     }
     if (is_at_rest(client)) {
         hold_leave(client);

@@ -16,6 +16,8 @@ struct startup {
     const char *user, *database, *replication;
     uint64_t router_id; /* of the node whose router this is; 0: a client of ours */
     uint32_t role_id;   /* with router_id: as which the client logged in there */
+    uint32_t pid;       /* with router_id: of the client there; 0: the router did not tell */
+    const char *peer;   /* with pid: the client's "host:port" */
     unsigned option_count;
     struct {
         const char *name, *value;
@@ -29,6 +31,8 @@ client_fail(struct client *client, const char *severity, const struct diag *diag
     wire_report(&client->out, 'E', fatal ? "FATAL" : severity, diag);
     if (fatal) {
         client_move(client, CLIENT_ON_FATAL);
+    } else if (client->session != NULL) {
+        sql_activity_error(client->session, diag);
     }
 }
 
@@ -67,7 +71,9 @@ read_parameters(struct slice body, struct startup *startup, struct diag *diag)
         } else if (strcmp(name, "rustydb.relay") == 0) {
             char *end = NULL;
             startup->router_id = strtoull(value, &end, 10);
-            startup->role_id = (uint32_t)strtoul(end, NULL, 10);
+            startup->role_id = (uint32_t)strtoul(end, &end, 10);
+            startup->pid = (uint32_t)strtoul(end, &end, 10) & INT32_MAX;
+            startup->peer = end + strspn(end, " ");
         } else if (strcmp(name, "replication") == 0) {
             startup->replication = value;
         } else if (strncmp(name, "_pq_.", 5) != 0) {
@@ -274,8 +280,13 @@ open_session(struct client *client, const struct startup *startup, struct diag *
                                           .terminate = client_terminate,
                                           .arg = client,
                                           .session_no = client->pid,
-                                          .client = end_named(stream_peer_name(client->stream)),
+                                          .client = end_named(client->peer),
                                           .server = own_end(&client->node->settings)};
+    if (startup->router_id != 0 && startup->pid != 0) { /* one identity on both nodes */
+        options.router_id = startup->router_id;
+        options.session_no = startup->pid;
+        options.client = end_named(startup->peer);
+    }
     TRY(sql_session_open(client->node->engine, &options, &client->session, diag));
     client->is_relayed = startup->router_id != 0;
     atomic_store(&client->router_id, startup->router_id);
@@ -286,6 +297,7 @@ open_session(struct client *client, const struct startup *startup, struct diag *
     send_parameters(client);
     wire_key_data(&client->out, client->pid, client->secret);
     wire_ready(&client->out, SQL_TXN_IDLE);
+    sql_activity_end(client->session, SQL_TXN_IDLE);
     client_move(client, CLIENT_ON_SESSION);
     return STATUS_OK;
 }
@@ -318,7 +330,7 @@ begin_login(struct client *client, uint32_t code, struct slice body, struct diag
     /* Long names are cut once, here, so that rules and catalogs see the same ones. */
     snprintf(client->user, sizeof(client->user), "%s", startup->user);
     snprintf(client->database, sizeof(client->database), "%s", startup->database);
-    struct sql_end peer = end_named(stream_peer_name(client->stream));
+    struct sql_end peer = end_named(client->peer);
     client_login_describe(client, peer.host, startup->router_id != 0);
     TRY(check_serving(client, diag));
     return startup->router_id != 0 ? client_login_begin_relayed(client, startup->role_id, diag)

@@ -114,6 +114,15 @@ clients_count(struct clients *clients)
     return count;
 }
 
+unsigned
+clients_count_in(struct clients *clients, enum client_place place)
+{
+    mutex_lock(&clients->mu);
+    unsigned count = clients->place_count[place];
+    mutex_unlock(&clients->mu);
+    return count;
+}
+
 /* Under mu. */
 static enum status
 check_limits(const struct clients *clients, const struct client *client,
@@ -187,6 +196,17 @@ clients_cancel(struct clients *clients, uint32_t pid, uint32_t secret)
     unsigned slot = slot_of(clients, pid);
     if (slot < clients->slot_count && clients->slots[slot]->secret == secret) {
         waiter_cancel(&clients->slots[slot]->waiter);
+    }
+    mutex_unlock(&clients->mu);
+}
+
+void
+clients_end(struct clients *clients, uint32_t pid)
+{
+    mutex_lock(&clients->mu);
+    unsigned slot = slot_of(clients, pid);
+    if (slot < clients->slot_count) {
+        client_terminate(clients->slots[slot]);
     }
     mutex_unlock(&clients->mu);
 }

@@ -39,6 +39,9 @@ void clients_set_rank(struct clients *clients, unsigned rank);
 void clients_add(struct clients *clients, struct client *client);
 void clients_remove(struct clients *clients, struct client *client);
 unsigned clients_count(struct clients *clients);
+unsigned clients_count_in(struct clients *clients, enum client_place place);
+/* Ends the client with this pid; nothing if there is none. */
+void clients_end(struct clients *clients, uint32_t pid);
 /* Ends the sessions that serve clients of that node; how many they are. */
 unsigned clients_end_of(struct clients *clients, uint64_t router_id);
 struct admission {

@@ -467,7 +467,7 @@ send_startup(struct relay *relay)
 {
     struct client *client = relay->client;
     struct buf packet = BUF_EMPTY;
-    char id[40];
+    char id[sizeof(client->peer) + 48];
     buf_be32(&packet, 0);
     buf_be32(&packet, WIRE_PROTOCOL_3);
     wire_cstring(&packet, "user");
@@ -475,8 +475,8 @@ send_startup(struct relay *relay)
     wire_cstring(&packet, "database");
     wire_cstring(&packet, client->database);
     wire_cstring(&packet, "rustydb.relay");
-    snprintf(id, sizeof(id), "%llu %u", (unsigned long long)client->node->identity.id,
-             client->role_id);
+    snprintf(id, sizeof(id), "%llu %u %u %s", (unsigned long long)client->node->identity.id,
+             client->role_id, client->pid, client->peer);
     wire_cstring(&packet, id);
     sql_each_startup_setting(client->session, startup_setting, &packet);
     buf_u8(&packet, 0);

@@ -35,6 +35,8 @@ void relay_parse_named(struct client *client, const struct wire_message *message
 bool relay_step(struct client *client, const struct wire_message *message);
 /* Runner: the session has a block on the primary, or a COPY or half a unit under way. */
 bool relay_in_block(const struct client *client);
+/* Runner, after each step: ends the session's activity if the primary has answered it. */
+void relay_note_activity(struct client *client);
 /* Lane, client not busy: how long the session may be idle in its block, by the setting on the
  * node that has the block; 0: for ever, or there is no block. */
 int64_t relay_idle_timeout_ns(const struct client *client);

@@ -31,6 +31,7 @@ struct relay {
     struct buf sent_own;      /* a byte for each message of the unit there; 1: we added it */
     uint64_t unit_no;         /* counts the units and parts sent */
     bool parses_here;         /* the Parse that runs here is the router's own */
+    bool shows_activity;      /* sql_activity_begin() was called for a unit there */
     bool copy_unchecked;      /* COPY data was sent, and may have failed there */
     struct buf batch;         /* extended messages up to Sync or Flush */
     struct sql_text bound;    /* of the Bind that relay_there.c asks about */

@@ -139,6 +139,18 @@ relay_in_block(const struct client *client)
                              relay->there != THERE_NOTHING || relay->here != HERE_NOTHING);
 }
 
+void
+relay_note_activity(struct client *client)
+{
+    struct relay *relay = client->relay;
+    if (relay->shows_activity && relay->there == THERE_NOTHING) {
+        relay->shows_activity = false;
+        sql_activity_end(client->session, relay->txn_status != SQL_TXN_IDLE
+                                              ? (enum sql_txn_status)relay->txn_status
+                                              : sql_txn_status(client->session));
+    }
+}
+
 int64_t
 relay_idle_timeout_ns(const struct client *client)
 {

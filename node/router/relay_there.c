@@ -577,6 +577,25 @@ try_unit(struct client *client, struct slice unit)
     return UNIT_TOLD;
 }
 
+/* Shows the unit's first text as what the session works on. */
+static void
+show_activity(struct client *client, struct slice unit)
+{
+    struct unit_reader reader = {unit};
+    struct wire_message message;
+    struct slice whole;
+    const char *text = NULL;
+    while (text == NULL && relay__next_message(&reader, &message, &whole)) {
+        const struct relay_statement *bound =
+            message.type == 'B'
+                ? relay__find_statement(client->relay, relay__statement_named(&message))
+                : NULL;
+        text = bound != NULL ? bound->text : relay__text_in(&message);
+    }
+    sql_activity_begin(client->session, text, ACTIVITY_RELAYS);
+    client->relay->shows_activity = true;
+}
+
 bool
 relay__run_there(struct client *client, struct slice unit)
 {
@@ -584,6 +603,7 @@ relay__run_there(struct client *client, struct slice unit)
     waiter_reset_cancel(&client->waiter); /* a cancel that came too late hits nothing */
     client->relay->patience_end_ns = client_patience_end(client);
     client->relay->lost_count = 0;
+    show_activity(client, unit);
     while ((verdict = try_unit(client, unit)) == UNIT_AGAIN) {
         struct diag diag = {0};
         if (relay_rest(client->relay, client->relay->patience_end_ns, &diag) != STATUS_OK) {
@@ -593,6 +613,9 @@ relay__run_there(struct client *client, struct slice unit)
         }
     }
     relay__set_text(client, &client->relay->bound, NULL);
+    if (verdict == UNIT_HERE) {
+        client->relay->shows_activity = false; /* ReadyForQuery of this node ends it */
+    }
     return verdict != UNIT_HERE;
 }
 

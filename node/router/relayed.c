@@ -1,4 +1,4 @@
-/* relayed.c: sessions that serve clients of another node end when that node hangs.
+/* relayed.c: how sessions end that serve clients of another node.
  *
  * The router of a node that hangs, or has lost its power, does not close its connections: what
  * its clients had locked here would stay locked. A silence counts when it is seen twice, a turn
@@ -6,6 +6,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/client/client.h"
 #include "node/node_internal.h"
+#include "node/peer_calls.h"
 
 #define SILENCE_NS ((int64_t)4 * 1000 * 1000 * 1000)
 
@@ -42,4 +43,22 @@ relayed_look(struct node *node, struct silent_members *last)
         }
     }
     *last = now;
+}
+
+/* A router takes the end of the session here for a change of primary, and would run the
+ * statement again. So its node ends the client, which closes the connection to this one. */
+void
+relayed_terminate(void *host_arg, uint64_t router_id, uint64_t session_no)
+{
+    uint8_t body[4];
+    put_u32(body, (uint32_t)session_no);
+    peer_tell(host_arg, router_id, PEER_CALL_TERMINATE, slice_make(body, sizeof(body)));
+}
+
+void
+relayed_hear_terminate(struct node *node, struct peer_caller caller, struct slice body)
+{
+    struct reader in = reader_make(body);
+    UNUSED(caller);
+    clients_end(&node->clients, read_u32(&in));
 }

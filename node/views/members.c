@@ -36,6 +36,31 @@ look_at(struct node *node, const struct cluster_state *cluster, unsigned member_
     return view;
 }
 
+/* As look_at(), with lag_bytes, which needs the log's lock. */
+static struct view_of_member
+measure(struct node *node, const struct cluster_state *cluster, unsigned member_no)
+{
+    struct view_of_member view = look_at(node, cluster, member_no);
+    if (view.state->log_index != 0) {
+        view.lag_bytes = (int64_t)cluster_log_bytes_after(node->cluster, view.state->log_index);
+    }
+    return view;
+}
+
+void
+node_worst_lag(struct node *node, const struct cluster_state *cluster, double *seconds_out,
+               double *bytes_out)
+{
+    *seconds_out = *bytes_out = 0;
+    for (unsigned i = 0; i < cluster->member_count; i++) {
+        struct view_of_member view = measure(node, cluster, i);
+        if (!view.primary) {
+            *seconds_out = MAX(*seconds_out, view.lag_known ? view.lag_seconds : 0);
+            *bytes_out = MAX(*bytes_out, (double)view.lag_bytes);
+        }
+    }
+}
+
 static const char *
 health(const struct view_of_member *view, const struct cluster_state *cluster)
 {
@@ -85,15 +110,10 @@ member_rows(struct node *node, struct view_writer *out, bool standbys_only,
     cluster_state(node->cluster, cluster);
     qsort(cluster->members, cluster->member_count, sizeof(cluster->members[0]), by_name);
     for (unsigned i = 0; i < cluster->member_count; i++) {
-        struct view_of_member view = look_at(node, cluster, i);
-        if (standbys_only && view.primary) {
-            continue;
+        struct view_of_member view = measure(node, cluster, i);
+        if (!standbys_only || !view.primary) {
+            fill(out, &view, cluster);
         }
-        if (view.state->log_index != 0) {
-            view.lag_bytes =
-                (int64_t)cluster_log_bytes_after(node->cluster, view.state->log_index);
-        }
-        fill(out, &view, cluster);
     }
     return STATUS_OK;
 }
@@ -210,4 +230,25 @@ const struct view_definition replication_lag_view = {
     .columns = "standby_name text, lag_seconds float8, lag_bytes int8, last_wal_receive_time "
                "timestamptz, last_wal_replay_time timestamptz",
     .rows = replication_lag_rows,
+};
+
+/* PostgreSQL's view: on the primary, a row for each connected standby. A position is the number
+ * of a log entry, so the difference of two counts entries and not bytes. */
+const struct view_definition pg_stat_replication_view = {
+    .columns =
+        "pid int4, usesysid oid, usename name, application_name text, client_addr inet, "
+        "client_hostname text, client_port int4, backend_start timestamptz, backend_xmin "
+        "xid, state text, sent_lsn pg_lsn, write_lsn pg_lsn, flush_lsn pg_lsn, "
+        "replay_lsn pg_lsn, write_lag interval, flush_lag interval, replay_lag interval, "
+        "sync_priority int4, sync_state text, reply_time timestamptz",
+    .query =
+        "SELECT NULL::int4, NULL::oid, NULL::name, node_name, CASE WHEN host ~ '^[0-9.]+$|:' "
+        "THEN host::inet END, host, peer_port, NULL::timestamptz, NULL::xid, CASE r.status "
+        "WHEN "
+        "'streaming' THEN 'streaming' ELSE 'catchup' END, NULL::pg_lsn, '0/0'::pg_lsn + "
+        "log_position::numeric, NULL::pg_lsn, '0/0'::pg_lsn + applied_position::numeric, "
+        "NULL::interval, NULL::interval, lag_seconds * interval '1 s', (membership = "
+        "'voter')::int4, CASE membership WHEN 'voter' THEN 'quorum' ELSE 'async' END, "
+        "last_heartbeat FROM v$cluster_nodes JOIN v$replication_status r ON standby_name = "
+        "node_name WHERE r.status <> 'disconnected' AND NOT pg_is_in_recovery()",
 };

@@ -38,6 +38,8 @@ struct func_session_hooks {
     /* pg_cancel_backend(), pg_terminate_backend(): is there such a session, and was it told? */
     enum status (*interrupt)(struct sql_context *cx, uint64_t session_no, bool terminates,
                              bool *found_out);
+    /* pg_blocking_pids(): as sql_list_locks(). */
+    void (*list_locks)(struct sql_engine *engine, struct buf *locks_out);
     /* pg_sleep(): without the lane, until a cancel (57014). */
     enum status (*sleep)(struct sql_context *cx, int64_t duration_ns);
     /* *done_out: the lock was taken, or released. */

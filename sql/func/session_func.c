@@ -9,6 +9,7 @@
 #include "sql/host.h"
 #include "sql/sql.h"
 #include "sql/types/array.h"
+#include "storage/txn/lock_list.h"
 
 #define SLEEP_SECONDS_MAX 1e9 /* 30 years: what nanoseconds hold */
 
@@ -173,6 +174,36 @@ DEFINE_ROWS(cancel_backend, 1)
 DEFINE_ROWS(terminate_backend, 1)
 {
     return interrupt_backend(call, v[0].i32, true, out);
+}
+static bool
+is_blocker_of(const struct lock_report *report, uint64_t pid)
+{
+    return !report->granted && report->owner == pid;
+}
+DEFINE_ROWS(blocking_pids, 1)
+{
+    const struct func_session_hooks *hooks = hooks_of(call);
+    if (hooks->list_locks == NULL) {
+        return func__unsupported(call, "to list locks");
+    }
+    struct buf locks = BUF_EMPTY;
+    struct array_builder pids;
+    uint64_t pid = (uint64_t)v[0].i32;
+    hooks->list_locks(call->cx->engine, &locks);
+    const struct lock_report *reports = (const void *)locks.data;
+    array_begin(&pids, TYPE_INT4);
+    for (size_t i = 0; i < locks.size / sizeof(*reports); i++) {
+        bool is_new = is_blocker_of(&reports[i], pid);
+        for (size_t j = i; is_new && j > 0 && is_blocker_of(&reports[j - 1], pid); j--) {
+            is_new = reports[j - 1].blocker != reports[i].blocker;
+        }
+        if (is_new) {
+            array_add(&pids, &(struct value){.i32 = (int32_t)reports[i].blocker});
+        }
+    }
+    out->bytes = array_finish(&pids, call->arena);
+    buf_deinit(&locks);
+    return STATUS_OK;
 }
 DEFINE_ROWS(sleep_seconds, 1)
 {

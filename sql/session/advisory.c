@@ -15,6 +15,8 @@
 struct advisory_lock {
     struct named named;
     char key[KEY_TEXT_BYTES];
+    struct advisory_request request; /* the first one, for its key */
+    struct list link;                /* in advisory_locks.all */
     struct list holds, queue;
 };
 
@@ -32,6 +34,7 @@ advisory_locks_init(struct advisory_locks *locks)
 {
     mutex_init(&locks->mu, LOCK_RANK_SESSIONS);
     names_init(&locks->locks);
+    list_init(&locks->all);
     list_init(&locks->waiting);
 }
 
@@ -43,8 +46,9 @@ advisory_locks_deinit(struct advisory_locks *locks)
 }
 
 void
-advisory_owner_init(struct advisory_owner *owner, struct waiter *waiter)
+advisory_owner_init(struct advisory_owner *owner, struct waiter *waiter, uint64_t session_no)
 {
+    owner->session_no = session_no;
     list_init(&owner->of_session);
     list_init(&owner->of_transaction);
     owner->waiter = waiter;
@@ -141,6 +145,8 @@ find_or_add_lock(struct advisory_locks *locks, const struct advisory_request *re
     }
     struct advisory_lock *lock = memory_zalloc_anyway(sizeof(*lock));
     lock->named.name = memcpy(lock->key, key, sizeof(key));
+    lock->request = *request;
+    list_push_back(&locks->all, &lock->link);
     list_init(&lock->holds);
     list_init(&lock->queue);
     names_add(&locks->locks, &lock->named);
@@ -160,6 +166,7 @@ settle(struct advisory_locks *locks, struct advisory_lock *lock)
     }
     if (list_empty(&lock->holds) && list_empty(&lock->queue)) {
         names_remove(&locks->locks, &lock->named);
+        list_remove(&lock->link);
         memory_free(lock);
     }
 }
@@ -247,6 +254,7 @@ acquire(struct sql_context *cx, const struct advisory_request *request, bool *do
     mutex_lock(&locks->mu);
     struct advisory_lock *lock = owner->wanted = find_or_add_lock(locks, request);
     owner->wants_shared = request->shared;
+    owner->wanted_since_us = clock_wall_us(cx->engine->options.env->clock);
     list_push_back(&lock->queue, &owner->queue_link);
     list_push_back(&locks->waiting, &owner->waiting_link);
     while (status == STATUS_OK && request->verb == ADVISORY_LOCK &&
@@ -354,4 +362,63 @@ advisory_run(struct sql_context *cx, const struct advisory_request *request, boo
     }
     return diag_fail(cx->diag, STATUS_NOT_LEADER, SQLSTATE_READ_ONLY_SQL_TRANSACTION,
                      "cannot take an advisory lock: this node is not the primary");
+}
+
+/* ---- for sql/monitor.h ---- */
+static struct lock_report
+report_of(const struct advisory_lock *lock, const struct advisory_owner *owner, bool shared)
+{
+    return (struct lock_report){.owner = owner->session_no,
+                                .kind = lock->request.is_pair ? LOCK_OF_KEY_PAIR : LOCK_OF_KEY,
+                                .number = lock->request.key,
+                                .mode = shared ? TABLE_LOCK_SHARE : TABLE_LOCK_EXCLUSIVE};
+}
+
+static void
+list_wait(struct advisory_locks *locks, const struct advisory_owner *owner,
+          struct buf *reports_out)
+{
+    struct lock_report report = report_of(owner->wanted, owner, owner->wants_shared);
+    struct deadlock_walk walk = {.locks = locks, .mark = ++locks->walk_count};
+    (void)visit_blockers(owner, &walk);
+    report.waits_since_us = owner->wanted_since_us;
+    for (const struct advisory_owner *it = walk.pending; it != NULL; it = it->walk_next) {
+        report.blocker = it->session_no;
+        buf_append(reports_out, &report, sizeof(report));
+    }
+}
+
+void
+advisory_list(struct advisory_locks *locks, struct buf *reports_out)
+{
+    mutex_lock(&locks->mu);
+    LIST_EACH(link, &locks->all)
+    {
+        const struct advisory_lock *lock = LIST_ITEM(link, struct advisory_lock, link);
+        LIST_EACH(it, &lock->holds)
+        {
+            const struct advisory_hold *hold = LIST_ITEM(it, struct advisory_hold, lock_link);
+            struct lock_report report = report_of(lock, hold->owner, hold->shared);
+            report.granted = true;
+            buf_append(reports_out, &report, sizeof(report));
+        }
+    }
+    LIST_EACH(it, &locks->waiting)
+    {
+        list_wait(locks, LIST_ITEM(it, struct advisory_owner, waiting_link), reports_out);
+    }
+    mutex_unlock(&locks->mu);
+}
+
+unsigned
+advisory_count_waiting(struct advisory_locks *locks)
+{
+    unsigned count = 0;
+    mutex_lock(&locks->mu);
+    LIST_EACH(it, &locks->waiting)
+    {
+        count++;
+    }
+    mutex_unlock(&locks->mu);
+    return count;
 }

@@ -17,6 +17,7 @@
 struct advisory_locks {
     struct mutex mu; /* rank SESSIONS; guards all locks, and owners but for their lists */
     struct names locks;
+    struct list all;     /* the same, as a list */
     struct list waiting; /* the owners in all queues */
     uint64_t walk_count;
 };
@@ -28,6 +29,8 @@ struct advisory_owner {
     struct waiter *waiter;
     struct advisory_lock *wanted; /* that it queues for; NULL: none */
     bool wants_shared;
+    int64_t wanted_since_us; /* wall clock */
+    uint64_t session_no;
     struct list queue_link, waiting_link;
     uint64_t walk_mark; /* of the search for a deadlock */
     struct advisory_owner *walk_next;
@@ -35,10 +38,14 @@ struct advisory_owner {
 
 void advisory_locks_init(struct advisory_locks *locks);
 void advisory_locks_deinit(struct advisory_locks *locks);
-void advisory_owner_init(struct advisory_owner *owner, struct waiter *waiter);
+void advisory_owner_init(struct advisory_owner *owner, struct waiter *waiter,
+                         uint64_t session_no);
 /* func_session_hooks.advisory */
 MUST_CHECK enum status advisory_run(struct sql_context *cx,
                                     const struct advisory_request *request, bool *done_out);
 /* Releases the transaction's locks that were taken since the savepoint; 0: all of them. */
 void advisory_release_since(struct sql_session *session, uint64_t savepoint);
 void advisory_release_session(struct sql_session *session);
+/* Any thread. The first appends as locks_list() does. */
+void advisory_list(struct advisory_locks *locks, struct buf *reports_out);
+unsigned advisory_count_waiting(struct advisory_locks *locks);

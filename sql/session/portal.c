@@ -393,6 +393,7 @@ sql_portal_run(struct sql_session *session, const char *portal_name, uint64_t ro
         return;
     }
     if (portal->cursor != NULL) {
+        sql_activity_begin(session, NULL, ACTIVITY_RUNS);
         cursor__run_portal(session, portal, row_limit, sink, result);
         return;
     }
@@ -403,6 +404,7 @@ sql_portal_run(struct sql_session *session, const char *portal_name, uint64_t ro
     if (!portal->run.started && session->read_gate == READ_GATE_SHUT) {
         waiter_reset_cancel(session->waiter);
     }
+    sql_activity_begin(session, portal->run.prepared->text, ACTIVITY_RUNS);
     bool begins = begins_pipeline(portal->run.compiled->ast); /* VACUUM ends the portal */
     run__step(session, &portal->run, row_limit, sink, result);
     session->read_gate = READ_GATE_SHUT;

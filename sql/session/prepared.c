@@ -643,6 +643,7 @@ enum status
 sql_prepare(struct sql_session *session, const char *name, const char *text,
             const uint32_t *param_types, unsigned param_count, struct diag *diag)
 {
+    sql_activity_begin(session, text, ACTIVITY_RUNS);
     sql_start_clock(session);
     enum status status = prepare(session, name, text, param_types, param_count, diag);
     sql_stop_clock(session);

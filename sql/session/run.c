@@ -470,7 +470,7 @@ text_for_log(const struct sql_prepared *prepared)
     for (unsigned i = 0; i < prepared->count; i++) {
         enum ast_statement_kind kind = prepared->statements[i].ast->kind;
         if (kind == AST_CREATE_ROLE || kind == AST_ALTER_ROLE || kind == AST_UNSUPPORTED) {
-            return "(withheld: the text may contain a password)";
+            return TEXT_WITHHELD;
         }
     }
     return prepared->owner != NULL ? text_for_log(prepared->owner) : prepared->text;
@@ -594,6 +594,9 @@ run__step(struct sql_session *session, struct run *run, uint64_t row_limit,
     if (!run->started && session__must_ask(session, run->compiled->ast)) {
         result->state = SQL_READING;
         return;
+    }
+    if (!run->started && !run->is_inner) {
+        activity_note_statement(&session->activity);
     }
     session->read_awaited = session->read_awaited && run->is_inner;
     int64_t begin_ns = start_clock(session);

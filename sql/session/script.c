@@ -20,6 +20,7 @@ sql_text_open_script(struct sql_text *text, struct sql_script **script_out, stru
     struct sql_session *session = text->session;
     struct sql_script *script = &session->script;
     ASSERT(!script->open);
+    sql_activity_begin(session, text->chars, ACTIVITY_RUNS);
     sql_start_clock(session);
     /* A simple query drops the unnamed statement, as PostgreSQL's does. */
     sql_prepared_close(session, "");
@@ -127,4 +128,5 @@ sql_script_close(struct sql_script *script)
     if (session->block == BLOCK_IMPLICIT && session->commit == NULL) {
         session__abort(session, BLOCK_NONE); /* left before its end */
     }
+    sql_activity_end(session, sql_txn_status(session));
 }

@@ -91,11 +91,13 @@ sql_session_open(struct sql_engine *engine, const struct sql_session_options *op
     session->node_arg = options->arg;
     session->client = options->client;
     session->server = options->server;
+    session->activity.login_us = clock_wall_us(engine->options.env->clock);
+    session->activity.router_id = options->router_id;
     arena_init(&session->statement);
     arena_init(&session->txn_arena);
     list_init(&session->open_runs);
     list_init(&session->texts);
-    advisory_owner_init(&session->advisory, session->waiter);
+    advisory_owner_init(&session->advisory, session->waiter, session->session_no);
     names_init(&session->names);
     names_init(&session->portals);
     rng_seed(&session->rng, engine->options.env->seed ^ hash_word(options->session_no + 1) ^
@@ -135,6 +137,7 @@ sql_session_close(struct sql_session *session)
     ASSERT(session->commit == NULL);
     mutex_lock(&session->engine->sessions_mu);
     list_remove(&session->link);
+    activity_retire(session);
     mutex_unlock(&session->engine->sessions_mu);
     sql_script_close(&session->script);
     session__abort(session, BLOCK_NONE);
@@ -393,8 +396,12 @@ hook_interrupt(struct sql_context *cx, uint64_t session_no, bool terminates, boo
                   : check_interrupt(cx, role, terminates)); /* it may wait for pages */
     mutex_lock(&engine->sessions_mu);
     session = find_session(engine, session_no);
-    *found_out =
-        session != NULL && session->login_role == role && interrupt(session, terminates);
+    *found_out = session != NULL && session->login_role == role;
+    if (*found_out && terminates && session->activity.router_id != 0) {
+        cx->host->terminate_relayed(cx->host_arg, session->activity.router_id, session_no);
+    } else if (*found_out) {
+        *found_out = interrupt(session, terminates);
+    }
     mutex_unlock(&engine->sessions_mu);
     return STATUS_OK;
 }
@@ -419,12 +426,14 @@ hook_sleep(struct sql_context *cx, int64_t duration_ns)
 {
     struct waiter *waiter = cx->session->waiter;
     int64_t end_ns = clock_monotonic_ns(cx->engine->options.env->clock) + duration_ns;
+    activity_note_wait(cx->session, ACTIVITY_SLEEPS);
     waiter_arm(waiter);
     enum status status;
     do {
         status = waiter_wait(waiter, end_ns);
         waiter_arm(waiter);
     } while (status == STATUS_OK); /* woken for something else */
+    activity_note_wait(cx->session, ACTIVITY_RUNS);
     if (status == STATUS_CANCELLED) {
         return waiter_report_cancel(waiter, cx->diag);
     }
@@ -452,6 +461,7 @@ session__hooks(void)
         .set_setting = hook_set_setting,
         .in_recovery = session__in_recovery,
         .interrupt = hook_interrupt,
+        .list_locks = sql_list_locks,
         .sleep = hook_sleep,
         .advisory = advisory_run,
         .end = hook_end,

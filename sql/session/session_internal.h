@@ -24,6 +24,7 @@
 #include "sql/exec/key_events.h"
 #include "sql/func/value_text.h"
 #include "sql/parse/parse.h"
+#include "sql/session/activity.h"
 #include "sql/session/advisory.h"
 #include "sql/session/commit.h"
 #include "sql/settings/settings.h"
@@ -35,6 +36,7 @@
 #define TEXT_CACHE_MAX 32u         /* statements of a session kept by their text */
 #define TEXT_CACHE_BYTES_MAX 4096u /* longer texts are not kept */
 #define RESTARTS_MAX 16u /* of a statement whose tables changed while it waited for a lock */
+#define TEXT_WITHHELD "(withheld: the text may contain a password)"
 
 struct sql_engine {
     struct sql_options options;
@@ -43,6 +45,7 @@ struct sql_engine {
     struct advisory_locks advisory;
     struct mutex sessions_mu; /* rank SESSIONS; below it: sessions */
     struct list sessions;
+    uint64_t retired_counters[SQL_COUNTERS]; /* of sessions that have ended */
     struct list left;    /* pending_commit that a late call may still name */
     _Atomic(bool) ready; /* catalogs seen; never unset */
 };
@@ -202,6 +205,7 @@ struct sql_session {
     void *node_arg; /* of the three */
     struct sql_end client, server;
     struct rng rng;
+    struct activity activity;
 
     bool met_primary; /* a primary has served it: session__read_level() */
 

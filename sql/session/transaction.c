@@ -89,6 +89,7 @@ session__begin(struct sql_session *session, enum block block, struct diag *diag)
             session->repeatable_read ? ISOLATION_REPEATABLE_READ : ISOLATION_READ_COMMITTED,
         .read_only = session->settings.read_only,
         .waiter = session->waiter,
+        .owner = session->session_no,
     };
     TRY(txn_begin(session->cx.store, &options, &session->txn, diag));
     txn_set_lock_timeout(session->txn, session->settings.lock_timeout_ns);
@@ -97,6 +98,7 @@ session__begin(struct sql_session *session, enum block block, struct diag *diag)
     session->cx.txn = session->txn;
     session->cx.txn_start_us = now_us(session);
     session->cx.statement_start_us = session->cx.txn_start_us;
+    activity_note_transaction(&session->activity, session->cx.txn_start_us + EPOCH_2000_US);
     return STATUS_OK;
 }
 
@@ -245,6 +247,7 @@ session__abort(struct sql_session *session, enum block block_after)
     portal__settle_held(session, false);
     if (session->txn != NULL) {
         txn_abort(session->txn);
+        activity_note_transaction_end(&session->activity, false);
     }
     settings_rollback(&session->settings, 0);
     audited_transaction_end(session, "rolled back");
@@ -333,6 +336,7 @@ session__commit(struct sql_session *session, const char *tag, struct diag *diag)
         portal__settle_held(session, true);
         settings_commit(&session->settings);
         audited_transaction_end(session, "committed");
+        activity_note_transaction_end(&session->activity, true);
         forget_transaction(session, BLOCK_NONE);
         return start_next_of_chain(session, diag);
     }
@@ -353,6 +357,7 @@ session__commit(struct sql_session *session, const char *tag, struct diag *diag)
         session__abort(session, BLOCK_NONE);
         return SQL_FAILED;
     }
+    activity_note_wait(session, ACTIVITY_COMMITS);
     return SQL_COMMITTING;
 }
 
@@ -434,6 +439,8 @@ sql_commit_finish(struct sql_session *session, struct sql_sink *sink, struct sql
     } else {
         finish_known(session, commit, result);
     }
+    activity_note_wait(session, ACTIVITY_RUNS);
+    activity_note_transaction_end(&session->activity, result->state == SQL_DONE);
     portal__settle_held(session, result->state == SQL_DONE);
     if (result->state == SQL_DONE) {
         settings_commit(&session->settings);

@@ -240,6 +240,7 @@ note_change(struct settings *settings)
         (struct session_roles){role_in(set_value(settings, SETTING_SESSION_AUTHORIZATION)).id,
                                current_role(settings).id};
     settings->search_path = value_of(settings, SETTING_SEARCH_PATH);
+    settings->change_count++;
     note_style(settings);
 }
 

@@ -65,6 +65,7 @@ struct settings {
      * style of texts. A plan made before such a change is made anew. */
     uint64_t meaning_changes;
     uint64_t role_changes;
+    uint64_t change_count; /* rises when any value may have changed */
     /* read on every statement */
     struct session_roles roles;
     const char *search_path; /* borrowed from its slot */

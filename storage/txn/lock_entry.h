@@ -16,6 +16,29 @@ struct lock_entry {
     bool strong; /* counted in store->strong */
 };
 
+/* One transaction's hold at one savepoint depth. */
+struct lock_holder {
+    struct list entry_link, txn_link;
+    struct lock_entry *entry;
+    struct txn *txn;
+    unsigned modes;    /* bits */
+    unsigned arriving; /* the one of them that still waits for weak holders; 0: none */
+    unsigned depth;
+    struct lock_holder *free_next;
+};
+
+struct lock_request {
+    struct list link;
+    struct lock_table *locks;
+    struct lock_entry *entry;
+    struct txn *txn;
+    unsigned mode;
+    unsigned held; /* bits: what the transaction has of the entry already */
+    bool own;      /* row_lock_own() */
+    bool passes;   /* goes in front of those that are arriving: let_pass() */
+    bool granted;
+};
+
 /* NULL: there is none. */
 struct lock_entry *lock_entry__find(struct lock_table *locks, uint32_t table, uint64_t row);
 struct lock_entry *lock_entry__find_or_add(struct lock_table *locks, uint32_t table,
@@ -34,3 +57,11 @@ lock_entry__counter(const struct lock_table *locks, uint32_t table, uint64_t row
 {
     return &locks->used[lock_entry__hash(table, row) & (locks->used_count - 1)];
 }
+
+/* ---- locks.c; all three lock mutexes are held ---- */
+typedef void (*txn_visit_fn)(void *arg, const struct txn *txn);
+/* The holders that keep a queued request from being granted, and who queues in front of it. */
+void locks__visit_in_the_way(const struct lock_request *request, txn_visit_fn visit, void *arg);
+/* The transactions whose ends an arriving holder waits for. */
+void locks__visit_before_arrival(const struct lock_holder *holder, txn_visit_fn visit,
+                                 void *arg);

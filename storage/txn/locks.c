@@ -27,29 +27,6 @@
 
 #include <stdlib.h>
 
-/* One transaction's hold at one savepoint depth. */
-struct lock_holder {
-    struct list entry_link, txn_link;
-    struct lock_entry *entry;
-    struct txn *txn;
-    unsigned modes;    /* bits */
-    unsigned arriving; /* the one of them that still waits for weak holders; 0: none */
-    unsigned depth;
-    struct lock_holder *free_next;
-};
-
-struct lock_request {
-    struct list link;
-    struct lock_table *locks;
-    struct lock_entry *entry;
-    struct txn *txn;
-    unsigned mode;
-    unsigned held; /* bits: what the transaction has of the entry already */
-    bool own;      /* row_lock_own() */
-    bool passes;   /* goes in front of those that are arriving: let_pass() */
-    bool granted;
-};
-
 #define BIT(mode) ((uint16_t)(1u << (mode)))
 #define AS BIT(TABLE_LOCK_ACCESS_SHARE)
 #define RS BIT(TABLE_LOCK_ROW_SHARE)
@@ -760,6 +737,51 @@ locks__move_up(struct txn *txn, unsigned depth)
     move_up_slow(txn, &txn->store->table_locks, depth);
 }
 
+/* ---- for lock_list.c ---- */
+
+static void
+visit_holders(const struct lock_request *request, txn_visit_fn visit, void *arg)
+{
+    LIST_EACH(it, &request->entry->holders)
+    {
+        const struct lock_holder *holder = LIST_ITEM(it, struct lock_holder, entry_link);
+        if (holder_conflicts(request, holder)) {
+            visit(arg, holder->txn);
+        }
+    }
+}
+
+void
+locks__visit_in_the_way(const struct lock_request *request, txn_visit_fn visit, void *arg)
+{
+    visit_holders(request, visit, arg);
+    for (struct list *it = request->entry->queue.next; it != &request->link; it = it->next) {
+        const struct lock_request *other = LIST_ITEM(it, struct lock_request, link);
+        if (request_conflicts(request, other)) {
+            visit(arg, other->txn);
+        }
+    }
+}
+
+void
+locks__visit_before_arrival(const struct lock_holder *holder, txn_visit_fn visit, void *arg)
+{
+    struct txn *txn = holder->txn;
+    struct lock_entry *entry = holder->entry;
+    struct lock_request request = {.locks = &txn->store->table_locks,
+                                   .entry = entry,
+                                   .txn = txn,
+                                   .mode = holder->arriving,
+                                   .passes = true};
+    visit_holders(&request, visit, arg);
+    for (struct txn *it = atomic_load(&txn->store->txns.all); it != NULL; it = it->all_next) {
+        if (it != txn && it->in_use && txn__alive(it) &&
+            (fast_modes(it, entry->table) & table_conflicts[holder->arriving]) != 0) {
+            visit(arg, it);
+        }
+    }
+}
+
 /* ---- deadlocks ----
  * A cycle closes with the last sleeper that joins it, so each looks once, before it sleeps: is
  * it reachable from itself? Edges: the transaction whose end it sleeps for; the holders of what
@@ -878,6 +900,7 @@ deadlock_check(struct txn *txn, struct diag *diag)
         found = find_cycle(store, txn, &walk);
     }
     txn->sleeps = !found;
+    txn->sleeps_since_us = clock_wall_us(store->env->clock);
     mutex_unlock(&store->txns.mu);
     mutex_unlock(&store->row_locks.mu);
     mutex_unlock(&store->table_locks.mu);

@@ -83,6 +83,7 @@ txn_begin(struct store *store, const struct txn_options *options, struct txn **t
     }
     txn->in_use = true;
     txn->waiter = options->waiter;
+    txn->owner = options->owner;
     atomic_store(&txn->state, TXN_RUNNING);
     mutex_unlock(&store->txns.mu);
     txn->isolation = options->isolation;
@@ -327,6 +328,7 @@ add_xid(struct txn *txn, struct txn_level *level)
         (struct txn_xid){.xid = level->xid, .number = level->number, .depth = txn->depth};
     if (!txn->in_running) {
         txn->in_running = true;
+        txn->first_xid = level->xid;
         list_push_back(&txns->writers, &txn->running_link);
     }
     if (txn->gtid.number == 0) {

@@ -34,6 +34,7 @@ struct txn_options {
     enum isolation isolation;
     bool read_only;
     struct waiter *waiter; /* borrowed until txn_submit() succeeds or the transaction ends */
+    uint64_t owner;        /* for lock_list.h: the number of its session; 0: none */
 };
 
 enum txn_state { TXN_RUNNING, TXN_SUBMITTED, TXN_COMMITTED, TXN_ABORTED };

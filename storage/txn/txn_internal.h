@@ -122,6 +122,8 @@ struct txn {
     struct txn *number_next;
     struct list running_link; /* txns.writers, from the first xid on */
     bool in_running;
+    struct xid first_xid; /* while in_running; names the transaction in lists of locks */
+    uint64_t owner;
     struct list end_waiters;
     struct txn *free_next;
     txn_done_fn done;
@@ -131,6 +133,7 @@ struct txn {
     struct txn *waits_for;         /* txns.mu: sleeps until that one ends */
     struct lock_request *requests; /* the lock it queues for, or NULL; that lock table's mu */
     bool sleeps;                   /* deadlock_check() let it: its edges are in the graph */
+    int64_t sleeps_since_us;       /* wall clock */
     uint64_t walk_mark;            /* of the deadlock walk */
     struct txn *walk_next, *walk_from;
     bool walk_by_turn; /* walk_from waits for it by the order of a queue alone */

@@ -1,0 +1,20 @@
+/* health.h: a verdict on each component of a node, with a sentence that gives the reason.
+ * Thread: as metrics_read().
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "base/status.h"
+
+struct node;
+
+enum health { HEALTH_HEALTHY, HEALTH_DEGRADED, HEALTH_UNHEALTHY }; /* a greater one is worse */
+const char *health_name(enum health health);                       /* "healthy" .. */
+
+#define HEALTH_CHECKS 9U
+
+struct health_check {
+    const char *component; /* "database", "storage", "replication" .. */
+    enum health health;
+    char message[DIAG_TEXT_MAX];
+};
+void health_check_all(struct node *node, struct health_check checks_out[HEALTH_CHECKS]);

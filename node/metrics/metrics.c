@@ -1,0 +1,143 @@
+/* metrics.c: the readers of metrics.def. SPDX-License-Identifier: Apache-2.0 */
+#include "node/metrics/metrics.h"
+#include "base/process.h"
+#include "base/tls.h"
+#include "node/backup/archiver.h"
+#include "node/backup/records.h"
+#include "node/node_internal.h"
+
+#include <math.h>
+#include <stddef.h>
+
+/* What the parts of the node say; each is asked once for all rows. */
+struct sources {
+    double uptime_seconds;
+    struct sql_totals sql;
+    struct pages_stats pages;
+    struct process_usage process;
+    struct vfs_space disk;
+    bool knows_disk;
+    struct cluster_state cluster;
+    double lag_seconds, lag_bytes;
+};
+
+static void
+ask_sources(struct node *node, struct sources *s)
+{
+    s->uptime_seconds = (double)(clock_monotonic_ns(node->env.clock) - node->started_ns) / 1e9;
+    sql_totals(node->engine, &s->sql);
+    store_stats(node->store, &s->pages);
+    s->process = process_usage();
+    s->knows_disk = disk_space(node, &s->disk);
+    cluster_state(node->cluster, &s->cluster);
+    node_worst_lag(node, &s->cluster, &s->lag_seconds, &s->lag_bytes);
+}
+
+/* NAN for the time 0. */
+static double
+age_seconds(const struct metrics *m, int64_t wall_us)
+{
+    return wall_us == 0 ? NAN : (double)(m->time_us - wall_us) / 1e6;
+}
+
+/* Of the requests between two samples; NAN without any. Requests are taken to be spread evenly
+ * within a bucket, as Prometheus does. */
+static double
+latency_quantile(const struct metrics *m, const struct metrics *before, double quantile)
+{
+    double counts[LATENCY_BUCKETS], total = 0, lower_us = 0;
+    for (unsigned i = 0; i < LATENCY_BUCKETS; i++) {
+        counts[i] = (double)(m->latency_counts[i] - before->latency_counts[i]);
+        total += counts[i];
+    }
+    if (total == 0) {
+        return NAN;
+    }
+    double rank = quantile * total;
+    for (unsigned i = 0; i < LATENCY_BUCKETS - 1; i++) {
+        double upper_us = (double)latency_bounds_us[i];
+        if (rank <= counts[i]) {
+            return (lower_us + (upper_us - lower_us) * rank / counts[i]) / 1e6;
+        }
+        rank -= counts[i];
+        lower_us = upper_us;
+    }
+    return lower_us / 1e6;
+}
+
+static unsigned
+count_unhealthy(struct node *node, const struct cluster_state *cluster)
+{
+    unsigned count = 0;
+    for (unsigned i = 0; i < cluster->member_count; i++) {
+        count += strcmp(node_member_health(node, cluster, i), "unhealthy") == 0;
+    }
+    return count;
+}
+
+static unsigned
+count_troubled(const struct cluster_state *cluster, unsigned trouble)
+{
+    unsigned count = 0;
+    for (unsigned i = 0; i < cluster->member_count; i++) {
+        count += (cluster->members[i].trouble & trouble) != 0;
+    }
+    return count;
+}
+
+static void
+run_readers(struct node *node, const struct sources *s, const struct metrics *before,
+            struct metrics *m)
+{
+    double interval_seconds = fmax(s->uptime_seconds - before->uptime_seconds, 1e-3);
+#define PER_SECOND(counter) ((m->counter - before->counter) / interval_seconds)
+#define OF_PROCESS(value) (node->measurements.is_of_process ? (double)(value) : NAN)
+#define METRIC(name, kind, unit, help, reader) m->name = (double)(reader);
+#include "node/metrics/metrics.def"
+#undef METRIC
+#undef OF_PROCESS
+#undef PER_SECOND
+}
+
+void
+metrics_read(struct node *node, struct metrics *metrics_out)
+{
+    struct sources sources;
+    struct metrics before;
+    int64_t uptime_ns = clock_monotonic_ns(node->env.clock) - node->started_ns;
+    /* The baseline comes first, so that none of its counters is above the sources'. */
+    samples_baseline(&node->measurements, (double)uptime_ns / 1e9, &before);
+    ask_sources(node, &sources);
+    metrics_out->time_us = clock_wall_us(node->env.clock);
+    memcpy(metrics_out->latency_counts, &sources.sql.counters[COUNTER_LATENCY],
+           sizeof(metrics_out->latency_counts));
+    metrics_out->latency_sum_seconds = (double)sources.sql.counters[COUNTER_LATENCY_US] / 1e6;
+    run_readers(node, &sources, &before, metrics_out);
+}
+
+const struct metric *
+metrics_table(unsigned *count_out)
+{
+    static const struct metric table[] = {
+#define METRIC(name, kind, unit, help, reader)                                                 \
+    {#name, (unit), (help), METRIC_##kind, offsetof(struct metrics, name)},
+#include "node/metrics/metrics.def"
+#undef METRIC
+    };
+    *count_out = ARRAY_SIZE(table);
+    return table;
+}
+
+double
+metric_value(const struct metric *metric, const struct metrics *metrics)
+{
+    double value;
+    memcpy(&value, (const char *)metrics + metric->offset, sizeof(value));
+    return value;
+}
+
+const char *
+metric_kind_name(const struct metric *metric)
+{
+    return metric->kind == METRIC_COUNTER ? "counter" : "gauge";
+}

@@ -1,0 +1,79 @@
+/* samples.c: the thread that reads all measurements every ten seconds, and the last hour of its
+ * samples.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "node/backup/records.h"
+#include "node/node_internal.h"
+
+#include <stdlib.h>
+
+#define SECOND_NS INT64_C(1000000000)
+
+void
+measurements_init(struct measurements *measurements, bool is_of_process)
+{
+    measurements->is_of_process = is_of_process;
+    mutex_init(&measurements->mu, LOCK_RANK_LEAF);
+    measurements->samples = calloc(SAMPLES_MAX, sizeof(*measurements->samples));
+    ASSERT(measurements->samples != NULL);
+}
+
+void
+measurements_deinit(struct measurements *measurements)
+{
+    free(measurements->samples);
+    mutex_deinit(&measurements->mu);
+}
+
+struct metrics *
+samples_copy(struct measurements *measurements, struct arena *arena, unsigned *count_out)
+{
+    struct metrics *copies = arena_array(arena, struct metrics, SAMPLES_MAX);
+    mutex_lock(&measurements->mu);
+    unsigned count = (unsigned)MIN(measurements->sample_count, (uint64_t)SAMPLES_MAX);
+    for (unsigned i = 0; i < count; i++) {
+        copies[i] =
+            measurements->samples[(measurements->sample_count - count + i) % SAMPLES_MAX];
+    }
+    mutex_unlock(&measurements->mu);
+    *count_out = count;
+    return copies;
+}
+
+void
+samples_baseline(struct measurements *measurements, double uptime_seconds,
+                 struct metrics *sample_out)
+{
+    *sample_out = (struct metrics){0};
+    mutex_lock(&measurements->mu);
+    uint64_t count = measurements->sample_count;
+    for (uint64_t back = 1; back <= MIN(count, (uint64_t)SAMPLES_MAX); back++) {
+        const struct metrics *sample = &measurements->samples[(count - back) % SAMPLES_MAX];
+        if (uptime_seconds - sample->uptime_seconds >= SAMPLE_INTERVAL_S / 2.0) {
+            *sample_out = *sample;
+            break;
+        }
+    }
+    mutex_unlock(&measurements->mu);
+}
+
+static void
+keep(struct measurements *measurements, const struct metrics *sample)
+{
+    mutex_lock(&measurements->mu);
+    measurements->samples[measurements->sample_count++ % SAMPLES_MAX] = *sample;
+    mutex_unlock(&measurements->mu);
+}
+
+/* The first sample is taken after a second, so that the history is not empty for long. */
+void
+samples_run(void *arg)
+{
+    struct node *node = arg;
+    for (int64_t wait_ns = SECOND_NS; upkeep_next_turn(node, UPKEEP_SAMPLES, wait_ns);
+         wait_ns = SAMPLE_INTERVAL_S * SECOND_NS) {
+        struct metrics sample;
+        metrics_read(node, &sample);
+        keep(&node->measurements, &sample);
+        backup_records_announce(node);
+    }
+}

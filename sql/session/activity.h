@@ -1,0 +1,41 @@
+/* activity.h: the part of a session that other threads read for sql/monitor.h.
+ *
+ * Promises: only the session's thread writes, with plain stores and without a lock.
+ * Thread:   the session's.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/monitor.h"
+
+#include <stdatomic.h>
+
+struct activity {
+    _Atomic(uint64_t) counters[SQL_COUNTERS];
+    _Atomic(int64_t) transaction_us, request_us, change_us, running_us;
+    _Atomic(bool) is_active;
+    _Atomic(enum sql_txn_status) status;
+    _Atomic(enum activity_wait) wait;
+    /* Odd while one of the two texts is written. A reader that sees it change reads again. */
+    _Atomic(uint32_t) text_version;
+    _Atomic(uint64_t) application[ACTIVITY_NAME_BYTES / sizeof(uint64_t)];
+    _Atomic(uint64_t) text[ACTIVITY_TEXT_BYTES / sizeof(uint64_t)];
+
+    /* fixed before the session is listed */
+    int64_t login_us;
+    uint64_t router_id;
+
+    /* not read by others */
+    uint64_t setting_changes; /* settings.change_count when `application` was written */
+    bool request_has_run, transaction_has_run; /* a statement */
+    int64_t waited_us, wait_began_us;          /* of the request under way */
+};
+
+/* A statement of the client begins to run. */
+void activity_note_statement(struct activity *activity);
+void activity_note_transaction(struct activity *activity, int64_t start_us);
+/* A transaction counts only if a statement ran in it; a login's look-ups do not. */
+void activity_note_transaction_end(struct activity *activity, bool committed);
+/* The request under way waits for something else now, or runs again. */
+void activity_note_wait(struct sql_session *session, enum activity_wait wait);
+/* Adds the counters of a session that ends to the engine's. The caller holds sessions_mu. */
+void activity_retire(struct sql_session *session);

@@ -1,0 +1,91 @@
+#!/usr/bin/env bash
+# activity_test: a client of a replica is one session on both nodes, with one pid and its own address, and can be
+# cancelled and ended on both. The measurements count each transaction once, on the node that ran it.
+# shellcheck source=tests/cluster/lib.sh
+. "$(dirname "$0")/lib.sh"
+
+up 3
+wait_for 30 all_healthy
+PRIMARY=$(port_of "$(primary_name)")
+REPLICA_NAME=$(node_names | grep -vx "$(primary_name)" | head -n 1)
+REPLICA=$(port_of "$REPLICA_NAME")
+must "$PRIMARY" "CREATE TABLE seat (id int); INSERT INTO seat VALUES (1)"
+
+shows() { [ "$(sql "$1" "$2")" = "$3" ]; }
+activity() { echo "SELECT state, wait_event, query FROM pg_stat_activity WHERE pid = $1"; }
+pid_of() { ask "$1" "SELECT pg_backend_pid() AS pid \\gset"$'\n'"\\echo :pid"$'\n' && echo "$GOT"; }
+
+say "a relayed session has the pid and the address of its client"
+open_session 1 "$REPLICA"
+open_session 2 "$REPLICA"
+HOLDER=$(pid_of 1) WAITER=$(pid_of 2)
+expect 1 "BEGIN; UPDATE seat SET id = 2" "BEGIN; UPDATE 1"
+equal "the pid inside a block" "$HOLDER" "$(pid_of 1)"
+expect 1 "UPDATE seat SET id = 3" "UPDATE 1"
+WHO="SELECT client_addr, client_port, client_node, application_name FROM rustydb_sessions WHERE pid = $HOLDER"
+equal "the client on the primary" "$(must "$REPLICA" "$WHO")" "$(must "$PRIMARY" "$WHO")"
+send 2 "UPDATE seat SET id = 4"
+wait_for 30 shows "$PRIMARY" "SELECT blocked_session, blocker_session, table_name IS NULL OR table_name = 'seat', blocked_query
+    FROM v_lock_waits" "$WAITER|$HOLDER|t|UPDATE seat SET id = 4;"
+for port in "$PRIMARY" "$REPLICA"; do
+    wait_for 30 shows "$port" "$(activity "$HOLDER")" "idle in transaction|ClientRead|UPDATE seat SET id = 3;"
+done
+equal "the waiter on its own node" "active|Primary|UPDATE seat SET id = 4;" "$(must "$REPLICA" "$(activity "$WAITER")")"
+equal "v_active_sessions" "active|$REPLICA_NAME|t" \
+    "$(must "$PRIMARY" "SELECT status, client_node, execution_time_ms >= 0 FROM v_active_sessions WHERE session_id = $WAITER")"
+equal "measurements" "1,1" "$(must "$PRIMARY" "SELECT string_agg(value::text, ',') FROM v_metrics
+    WHERE name IN ('blocked_sessions', 'idle_in_transaction_sessions')")"
+
+say "it can be cancelled and ended on either node"
+for port in "$PRIMARY" "$REPLICA"; do
+    equal "pg_cancel_backend" t "$(must "$port" "SELECT pg_cancel_backend($WAITER)")"
+    answer 2
+    [[ $GOT == *57014* ]] || fail "the cancelled statement said \"$GOT\""
+    wait_for 30 shows "$REPLICA" "SELECT state FROM pg_stat_activity WHERE pid = $WAITER" idle
+    send 2 "UPDATE seat SET id = 4"
+    wait_for 30 shows "$PRIMARY" "SELECT pg_blocking_pids($WAITER)" "{$HOLDER}"
+done
+equal "pg_terminate_backend" t "$(must "$PRIMARY" "SELECT pg_terminate_backend($WAITER)")"
+exec 12>&- # psql ends with its input
+last_words 2
+[[ $GOT == *FATAL*57P01* ]] || fail "the ended session said \"$GOT\""
+equal "pg_terminate_backend" t "$(must "$REPLICA" "SELECT pg_terminate_backend($HOLDER)")"
+for port in "$PRIMARY" "$REPLICA"; do
+    wait_for 30 shows "$port" "SELECT count(*) FROM pg_stat_activity WHERE pid IN ($HOLDER, $WAITER)" 0
+done
+equal "neither has changed the row" 1 "$(must "$PRIMARY" "SELECT id FROM seat")"
+
+say "a password is not shown"
+open_session 3 "$REPLICA"
+expect 3 "CREATE ROLE clerk PASSWORD 'not for others'" "CREATE ROLE"
+for port in "$PRIMARY" "$REPLICA"; do
+    equal "texts" "1|0" "$(must "$port" "SELECT count(*) FILTER (WHERE query ~ '^.withheld'), count(*) FILTER (WHERE query ~ 'not.for')
+        FROM pg_stat_activity WHERE pid <> pg_backend_pid()")"
+done
+
+say "transactions count where they run, also after their session has ended"
+counts() {
+    must "$1" "SELECT string_agg(value::text, ' ' ORDER BY name) FROM v_metrics
+        WHERE name IN ('commits_total', 'queries_total', 'rollbacks_total')"
+}
+rise() { paste -d' ' <(echo "$2") <(counts "$1") | awk '{ print $4 - $1 - 1, $5 - $2 - 1, $6 - $3 }'; }
+ON_PRIMARY=$(counts "$PRIMARY") ON_REPLICA=$(counts "$REPLICA")
+printf '%s\n' "BEGIN;" "INSERT INTO seat VALUES (5);" "ROLLBACK;" "INSERT INTO seat VALUES (6);" "SELECT 1;" >"$WORK/script"
+for mode in simple prepared; do bench "$mode" -M "$mode" -t 5 -f "$WORK/script" -p "$REPLICA"; done
+equal "on the primary" "10 40 10" "$(rise "$PRIMARY" "$ON_PRIMARY")"
+equal "on the replica" "10 10 0" "$(rise "$REPLICA" "$ON_REPLICA")"
+
+say "views of the node"
+wait_for 30 shows "$PRIMARY" "SELECT count(*) > 0 FROM v_performance_history" t
+equal "pg_stat_replication" "2" "$(must "$PRIMARY" "SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'quorum'")"
+equal "pg_stat_replication of a standby" "" "$(must "$REPLICA" "SELECT * FROM pg_stat_replication")"
+equal "limits" "buffer_pool=32768 connections=500" "$(must "$REPLICA" "SELECT string_agg(resource_type || '=' || limit_value, ' ')
+    FROM v_resource_usage WHERE resource_type IN ('buffer_pool', 'connections')")"
+equal "the pool" t "$(must "$REPLICA" "SELECT buffer_hit_ratio BETWEEN 0 AND 1 AND page_hits > 0 FROM v_buffer_pool_stats")"
+AILING="SELECT string_agg(component, ' ') FROM v_database_health WHERE status <> 'healthy' AND component <> 'disk'"
+equal "health" "backup" "$(must "$PRIMARY" "$AILING")"
+must "$PRIMARY" "ALTER SYSTEM SET maintenance_mode = 'read_only'" 2>/dev/null
+kill_node "$REPLICA_NAME"
+wait_for 30 shows "$PRIMARY" "$AILING" "replication backup maintenance_mode"
+close_session 1
+close_session 3
