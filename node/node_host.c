@@ -226,6 +226,7 @@ node_host_init(struct node *node)
                                         release_text(release_running()->version).text);
     node->host = (struct sql_host){.propose_commit = propose_commit,
                                    .reads_at_once = node_reads_at_once,
+                                   .is_lately_confirmed = node_is_lately_confirmed,
                                    .confirm_term = confirm_term,
                                    .await_read = node_await_read,
                                    .is_primary = is_primary,

@@ -151,6 +151,7 @@ MUST_CHECK enum status node_read_barrier(struct node *node, struct waiter *waite
                                          struct diag *diag);
 /* The same without waiting; false: it must be asked for. */
 bool node_reads_at_once(void *host_arg);
+bool node_is_lately_confirmed(void *host_arg);
 /* Asks for it: client_read_answered() will be called, on any thread. */
 void node_ask_read(struct node *node, struct client *client);
 /* sql_host.await_read */

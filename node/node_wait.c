@@ -215,6 +215,15 @@ node_reads_at_once(void *host_arg)
            store_applied_index(node->store) >= index;
 }
 
+bool
+node_is_lately_confirmed(void *host_arg)
+{
+    struct node *node = host_arg;
+    int64_t staleness_ns = 0;
+    return cluster_staleness_ns(node->cluster, &staleness_ns) &&
+           staleness_ns / 1000000 < node->settings.clustering_election_timeout_ms / 2;
+}
+
 enum status
 node_read_barrier(struct node *node, struct waiter *waiter, struct diag *diag)
 {

@@ -58,6 +58,9 @@ struct sql_host {
     /* May a strong read take its snapshot now, without asking the other voters? False: the
      * statement answers SQL_READING. NULL: always. Never blocks. */
     bool (*reads_at_once)(void *host_arg);
+    /* Have the voters confirmed this primary too recently to have elected another one since?
+     * This relies on clocks that keep running. NULL: always. Never blocks. */
+    bool (*is_lately_confirmed)(void *host_arg);
     /* Asks the voters, and waits: has this node been the primary of `term` until now? If not,
      * STATUS_NOT_LEADER (40001). NULL: it always has. */
     enum status (*confirm_term)(void *host_arg, struct waiter *waiter, uint64_t term,

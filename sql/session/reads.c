@@ -86,6 +86,17 @@ run__reads_for_client(const struct ast_statement *ast)
            ast->kind == AST_EXPLAIN || (ast->kind == AST_COPY && !ast->copy.from);
 }
 
+/* A transaction that has written cannot commit on a former primary, so it saves the round trip.
+ * It still asks when the voters have been silent, because its client may act on what it reads. */
+static bool
+is_checked_by_commit(const struct sql_session *session)
+{
+    const struct sql_options *options = &session->engine->options;
+    return session->txn != NULL && txn_has_redo(session->txn) &&
+           (options->host->is_lately_confirmed == NULL ||
+            options->host->is_lately_confirmed(options->host_arg));
+}
+
 bool
 session__must_ask(struct sql_session *session, const struct ast_statement *ast)
 {
@@ -94,8 +105,7 @@ session__must_ask(struct sql_session *session, const struct ast_statement *ast)
            session__read_level(session) == SETTINGS_READS_STRONG &&
            !session__in_recovery(&session->cx) && options->host->reads_at_once != NULL &&
            session->block != BLOCK_FAILED && !keeps_snapshot(session) &&
-           !(session->txn != NULL && txn_has_redo(session->txn)) &&
-           !options->host->reads_at_once(options->host_arg);
+           !options->host->reads_at_once(options->host_arg) && !is_checked_by_commit(session);
 }
 
 void

@@ -5,6 +5,8 @@
 #include "tests/lib/unit.h"
 #include "tests/world/sim_member.h"
 
+#include <stdlib.h>
+
 #define MEMBERS 3U
 #define CLIENT_HOST 10U
 #define S INT64_C(1000000000)
@@ -13,6 +15,8 @@
 struct asked {
     struct sim_world *world;
     struct sim_member *members;
+    const char *before; /* runs before the cut */
+    uint32_t pause_us;  /* between the cut and the read */
     enum sim_answer answer;
     char sqlstate[6];
     int64_t took_ns;
@@ -42,7 +46,7 @@ read_behind_a_cut(void *arg)
     client.patience_ns = 60 * S;
     unsigned primary = find_primary(asked);
     while (!sim_client_connect(&client, primary, SIM_SQL_PORT) ||
-           sim_client_query(&client, "SELECT 1") != SIM_DONE) {
+           sim_client_query(&client, asked->before) != SIM_DONE) {
         thread_sleep_us(100000);
         primary = find_primary(asked);
     }
@@ -51,12 +55,27 @@ read_behind_a_cut(void *arg)
             sim_world_cut(asked->world, primary, i, true);
         }
     }
+    thread_sleep_us(asked->pause_us);
     int64_t begin_ns = sim_world_now_ns(asked->world);
     asked->answer = sim_client_query(&client, "SELECT 1");
     asked->took_ns = sim_world_now_ns(asked->world) - begin_ns;
     memcpy(asked->sqlstate, client.sqlstate, sizeof(asked->sqlstate));
     sim_client_deinit(&client);
     asked->done = true;
+}
+
+static struct asked
+ask_behind_a_cut(const char *before, uint32_t pause_us)
+{
+    struct asked asked = {.world = sim_world_new(7), .before = before, .pause_us = pause_us};
+    asked.members = calloc(MEMBERS, sizeof(asked.members[0])); /* they outlive the test */
+    assert_non_null(asked.members);
+    sim_members_found(asked.members, MEMBERS, asked.world);
+    sim_world_start(asked.world, CLIENT_HOST, "client", read_behind_a_cut, &asked);
+    while (!asked.done && sim_world_step(asked.world, 120 * S)) {
+    }
+    assert_true(asked.done);
+    return asked;
 }
 
 /* A read that begins while the node still takes itself for the primary waits for the voters,
@@ -66,17 +85,20 @@ static void
 read__primary_cut_off__is_answered_in_time(void **state)
 {
     UNUSED(state);
-    static struct sim_member members[MEMBERS];
-    struct sim_world *world = sim_world_new(7);
-    struct asked asked = {.world = world, .members = members};
-    sim_members_found(members, MEMBERS, world);
-    sim_world_start(world, CLIENT_HOST, "client", read_behind_a_cut, &asked);
-    while (!asked.done && sim_world_step(world, 120 * S)) {
-    }
-    assert_true(asked.done);
+    struct asked asked = ask_behind_a_cut("SELECT 1", 0);
     assert_int_equal(asked.answer, SIM_ERROR);
     assert_string_equal(asked.sqlstate, "57P03");
     assert_in_range(asked.took_ns, 1, ANSWER_NS_MAX);
+}
+
+/* The election timeout is 250 ms. */
+static void
+read__after_a_write_and_the_voters_silent__gives_no_rows(void **state)
+{
+    UNUSED(state);
+    struct asked asked = ask_behind_a_cut("BEGIN; CREATE TABLE t (n int)", 150000);
+    assert_int_equal(asked.answer, SIM_ERROR);
+    assert_string_equal(asked.sqlstate, "40001");
 }
 
 int
@@ -84,6 +106,7 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(read__primary_cut_off__is_answered_in_time),
+        cmocka_unit_test(read__after_a_write_and_the_voters_silent__gives_no_rows),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
