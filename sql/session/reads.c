@@ -87,7 +87,7 @@ run__reads_for_client(const struct ast_statement *ast)
 }
 
 /* A transaction that has written cannot commit on a former primary, so it saves the round trip.
- * It still asks when the voters have been silent, because its client may act on what it reads. */
+ * It still asks when the voters have been silent, as its client may act on what it reads. */
 static bool
 is_checked_by_commit(const struct sql_session *session)
 {
