@@ -122,6 +122,26 @@ log_files_reopen(struct node *node)
     }
 }
 
+void
+log_files_tail(struct node *node, size_t bytes_max, struct buf *out)
+{
+    int fd = node->logs.fds[LOG_FILE_SERVER];
+    struct stat status;
+    if (fstat(fd, &status) != 0 || !S_ISREG(status.st_mode)) {
+        return;
+    }
+    size_t size = MIN((size_t)status.st_size, bytes_max);
+    uint8_t *bytes = buf_reserve(out, size);
+    ssize_t got = pread(fd, bytes, size, status.st_size - (off_t)size);
+    size_t end = (size_t)MAX(got, 0), first = 0;
+    if (size < (size_t)status.st_size) {
+        while (first < end && bytes[first++] != '\n') {
+        }
+    }
+    memmove(bytes, bytes + first, end - first);
+    out->size += end - first;
+}
+
 /* ---- rotation ---- */
 
 /* The file's first line says when the file began, also after a restart. */

@@ -9,6 +9,7 @@
 #pragma once
 
 #include "base/lock.h"
+#include "base/slice.h"
 #include "base/status.h"
 
 struct node;
@@ -27,5 +28,7 @@ void log_files_deinit(struct log_files *files);
 MUST_CHECK enum status log_files_open(struct node *node, struct diag *diag);
 /* Opens both files again by name, after an operator has moved them away. Logs a failure. */
 void log_files_reopen(struct node *node);
+/* Appends the whole lines among the last `bytes_max` bytes of rustydb.log. */
+void log_files_tail(struct node *node, size_t bytes_max, struct buf *out);
 /* Rotates each file that is too large or a day old. One thread only; logs a failure. */
 void log_files_rotate(struct node *node);

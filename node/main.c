@@ -188,7 +188,8 @@ reload(struct server *server)
 {
     pthread_mutex_lock(&server->mu);
     if (server->node != NULL) {
-        node_reload(server->node);
+        struct diag diag = {0};
+        STATUS_IGNORED(node_reload(server->node, &diag)); /* it is logged */
     }
     pthread_mutex_unlock(&server->mu);
 }

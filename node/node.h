@@ -33,8 +33,9 @@ MUST_CHECK enum status node_open_in(const struct node_world *world, const char *
 /* Lets transactions in progress go, checkpoints, closes. Takes node. False: a statement did not
  * end in time, its thread still uses the node, and the process must end without freeing it. */
 MUST_CHECK bool node_close(struct node *node);
-/* Opens the log files anew, and takes over what of the configuration may change meanwhile. */
-void node_reload(struct node *node);
+/* Opens the log files anew, and takes over what of the configuration may change meanwhile. A
+ * configuration that is refused changes nothing, and is logged. Any thread that may block. */
+MUST_CHECK enum status node_reload(struct node *node, struct diag *diag);
 /* Sleeps until one of them: node_request_stop(); damage; a checkpoint of another member has
  * come, with which the node is to be closed and opened again; an upgrade, for which it is to
  * be closed so that another binary can take its place (installed.h). */

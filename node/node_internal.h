@@ -20,6 +20,7 @@
 #include "node/overrides.h"
 #include "node/settings.h"
 #include "node/state_hashes.h"
+#include "node/switchover_relay.h"
 #include "sql/sql.h"
 #include "storage/page/pins.h"
 
@@ -41,6 +42,7 @@ enum upkeep_duty {
     UPKEEP_HASHES,
     UPKEEP_ROWS,
     UPKEEP_REPAIR,
+    UPKEEP_SWITCHOVER,
     UPKEEP_DUTIES
 };
 
@@ -91,6 +93,7 @@ struct node {
     struct upkeep upkeep;
     struct measurements measurements;
     struct overrides overrides;
+    struct switchover_relay switchover_relay;
     struct rest *rest;
     struct history *history;
     struct backup_records *backup_records;
@@ -98,6 +101,7 @@ struct node {
     struct archiver *archiver;                    /* NULL: the log is not archived */
     bool clients_made, upkeep_runs, cluster_runs; /* how far node_open() came */
     _Atomic(bool) switching;                      /* a switchover is under way: one at a time */
+    _Atomic(bool) reloading;                      /* one reload at a time */
     _Atomic(bool) upgrading;                      /* a step of an upgrade is under way here */
     _Atomic(bool) restarts;                       /* as another version; set under stop_mu */
     _Atomic(bool) disk_is_low;                    /* written by the upkeep thread */
@@ -208,7 +212,7 @@ struct switchover_request {
     bool allows_older; /* the target may run an older binary than the primary */
 };
 /* Hands the primary role over; blocks. `report_out` (of `report_size`) gets a sentence in any
- * case. Thread: HTTP. */
+ * case. STATUS_NOT_FOUND: the target is no member. STATUS_AGAIN: it is not fit to lead now. */
 MUST_CHECK enum status switchover_run(struct node *node,
                                       const struct switchover_request *request,
                                       char *report_out, size_t report_size, struct diag *diag);

@@ -4,6 +4,8 @@
 #include "node/data_key.h"
 #include "node/node_internal.h"
 
+#define TURN_POLL_US 1000
+
 static void
 note_stays(void *arg, const char *section, const char *key)
 {
@@ -12,10 +14,9 @@ note_stays(void *arg, const char *section, const char *key)
                 section, key);
 }
 
-void
-node_reload(struct node *node)
+static void
+reload(struct node *node, struct diag *diag)
 {
-    struct diag diag = {0};
     struct settings fresh;
     struct arena arena;
     STATUS_IGNORED(vfs_make_dir(node->env.vfs, node->settings.paths_logs_dir, NULL));
@@ -24,15 +25,26 @@ node_reload(struct node *node)
     audit_reopen(node->audit);
     data_key_rewrap(&node->env, &node->settings);
     arena_init(&arena);
-    if (settings_load(node->env.vfs, node->settings.home, &arena, &fresh, &diag) == STATUS_OK &&
-        logins_set_rules(node, fresh.auth_rules, &diag) == STATUS_OK) {
+    if (settings_load(node->env.vfs, node->settings.home, &arena, &fresh, diag) == STATUS_OK &&
+        logins_set_rules(node, fresh.auth_rules, diag) == STATUS_OK) {
         audit_settings(node->audit, "reload", &fresh);
         log_info(&node->log, "node", "reloaded");
         settings_take(&node->settings, &fresh, note_stays, node);
     } else {
         audit_write(node->audit,
-                    &(struct audit_event){.action = "reload", .status = diag.sqlstate});
-        log_warning(&node->log, "node", "the configuration stays as it was: %s", diag.message);
+                    &(struct audit_event){.action = "reload", .status = diag->sqlstate});
+        log_warning(&node->log, "node", "the configuration stays as it was: %s", diag->message);
     }
     arena_deinit(&arena);
+}
+
+enum status
+node_reload(struct node *node, struct diag *diag)
+{
+    while (atomic_exchange(&node->reloading, true)) {
+        thread_sleep_us(TURN_POLL_US);
+    }
+    reload(node, diag);
+    atomic_store(&node->reloading, false);
+    return diag->status;
 }

@@ -39,6 +39,14 @@ refuse(struct diag *diag, const char *name, const char *what)
                      "node \"%s\" %s", name, what);
 }
 
+/* The same for a target that may be fit to lead later. */
+static enum status
+refuse_for_now(struct diag *diag, const char *name, const char *what)
+{
+    refuse(diag, name, what);
+    return STATUS_AGAIN;
+}
+
 static bool
 is_older(const struct member_state *member)
 {
@@ -62,7 +70,8 @@ check_target(struct node *node, const struct switchover_request *request, struct
         return STATUS_INVALID;
     }
     if (target == NULL) {
-        return refuse(diag, request->to, "is not in the cluster");
+        refuse(diag, request->to, "is not in the cluster");
+        return STATUS_NOT_FOUND;
     }
     if (target->self) {
         return refuse(diag, request->to, "is the primary already");
@@ -73,13 +82,13 @@ check_target(struct node *node, const struct switchover_request *request, struct
         return STATUS_INVALID;
     }
     if (!target->connected) {
-        return refuse(diag, request->to, "cannot be reached");
+        return refuse_for_now(diag, request->to, "cannot be reached");
     }
     if ((target->trouble & TROUBLE_STOPPING) != 0) {
-        return refuse(diag, request->to, "is about to stop");
+        return refuse_for_now(diag, request->to, "is about to stop");
     }
     if ((target->trouble & TROUBLE_LOG) != 0) {
-        return refuse(diag, request->to, "has a disk that hangs");
+        return refuse_for_now(diag, request->to, "has a disk that hangs");
     }
     if ((target->trouble & TROUBLE_UNSOUND) != 0) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
@@ -112,7 +121,7 @@ wait_for_catch_up(struct node *node, const char *name, struct diag *diag)
             return STATUS_OK;
         }
         if (now_ms(node) > deadline_ms) {
-            return refuse(diag, name, "did not catch up in time");
+            return refuse_for_now(diag, name, "did not catch up in time");
         }
         thread_sleep_us(POLL_US);
     }

@@ -352,6 +352,7 @@ upkeep_start(struct node *node, struct diag *diag)
                   [UPKEEP_SAMPLES] = {"samples", samples_run},
                   [UPKEEP_SCRUB] = {"scrub", scrub_run},
                   [UPKEEP_HASHES] = {"hash watch", hash_watch_run},
+                  [UPKEEP_SWITCHOVER] = {"switchover", switchover_serve_run},
                   [UPKEEP_ROWS] = {"rows out", rows_serve_run},
                   [UPKEEP_REPAIR] = {"repair", repair_run}};
     struct upkeep *upkeep = &node->upkeep;

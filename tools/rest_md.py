@@ -12,7 +12,7 @@ HEAD = """# REST calls
 `tools/rest_md.py` writes this page from `node/rest/calls.def`.
 
 A node serves these calls on `[server] api_port`, by HTTPS if `[tls] enabled`. A role logs in as [security.md](security.md) says.
-The fields of a GET stand in its query string. Other methods take a JSON object of at most 256 KiB with
+The fields of a GET or DELETE stand in its query string. POST and PUT take a JSON object of at most 256 KiB with
 `Content-Type: application/json`. An [error](#errors) is a JSON object.
 
 A call that runs SQL has a session of its own, as the role that has logged in. The statement is cancelled when the caller hangs up.
@@ -23,7 +23,8 @@ ERRORS_HEAD = """
 ## Errors
 An error has `code`, `sqlstate`, `message`, `details`, `hint` and `timestamp`, and `position` if it is about a place in a statement.
 The first row fits whose SQLSTATE begins the error's. A request that is too large has 413 and `NET_MESSAGE_TOO_LARGE`, and one beyond
-`[server] api_requests_per_second` has 429 and `NET_RATE_LIMIT_EXCEEDED`.
+`[server] api_requests_per_second` has 429 and `NET_RATE_LIMIT_EXCEEDED`. Calls about the cluster also answer 404 with
+`CLU_NODE_NOT_FOUND`, and 503 with `CLU_STANDBY_NOT_READY` or `CLU_LEADER_NOT_FOUND`.
 
 | SQLSTATE | HTTP | code |
 |---|---|---|
@@ -39,7 +40,7 @@ def section(row):
     return "\n".join(lines).replace('\\"', '"') + "\n"
 
 
-rows = re.sub(r'"\n\s*"', "", (ROOT / "node/rest/calls.def").read_text()).split("\nCALL(")[1:]
+rows = re.split(r"\n(?:CALL|QUERY)\(", re.sub(r'"\n\s*"', "", (ROOT / "node/rest/calls.def").read_text()))[1:]
 errors = re.findall(rf"^ERROR\({TEXT}, (\d+), {TEXT}", (ROOT / "node/rest/errors.def").read_text(), re.M)
 page = HEAD + "".join(map(section, rows)) + ERRORS_HEAD
 page += "".join(f"| {sqlstate or 'any other'} | {http} | `{code}` |\n" for sqlstate, http, code in errors)

@@ -50,6 +50,25 @@ rest__set_error(struct rest_call *call, const struct diag *diag)
                   (json_int_t)(clock_wall_us(call->node->env.clock) / 1000000));
 }
 
+/* The console's pages run and load nothing but this node's files, cannot turn a text into
+ * markup, and cannot be framed. No other site may embed an answer. */
+static void
+add_browser_headers(struct MHD_Response *response)
+{
+    static const char *const headers[][2] = {
+        {"Content-Security-Policy",
+         "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; "
+         "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "
+         "require-trusted-types-for 'script'; trusted-types 'none'"},
+        {"X-Content-Type-Options", "nosniff"},
+        {"Cross-Origin-Resource-Policy", "same-origin"},
+        {"Referrer-Policy", "same-origin"},
+        {"Cache-Control", "no-store"}};
+    for (size_t i = 0; i < ARRAY_SIZE(headers); i++) {
+        MHD_add_response_header(response, headers[i][0], headers[i][1]);
+    }
+}
+
 enum MHD_Result
 rest__send(struct rest_call *call, struct MHD_Connection *connection)
 {
@@ -70,9 +89,12 @@ rest__send(struct rest_call *call, struct MHD_Connection *connection)
     }
     if (call->text != NULL || call->bytes.size > 0) {
         MHD_add_response_header(response, "Content-Type",
-                                call->text != NULL ? call->type : "application/octet-stream");
+                                call->type != NULL ? call->type : "application/octet-stream");
     }
-    if (call->code == MHD_HTTP_UNAUTHORIZED) {
+    add_browser_headers(response);
+    /* The console has its own form. The challenge would open the browser's dialog over it. */
+    if (call->code == MHD_HTTP_UNAUTHORIZED &&
+        MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "X-Requested-With") == NULL) {
         MHD_add_response_header(response, "WWW-Authenticate", "Basic realm=\"RustyDB\"");
     }
     enum MHD_Result result = MHD_queue_response(connection, call->code, response);

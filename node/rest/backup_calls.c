@@ -1,9 +1,11 @@
-/* backup_calls.c: the calls by which rusty-db-backup reads a backup (node/backup/sources.h).
+/* backup_calls.c: the calls by which rusty-db-backup reads a backup (node/backup/sources.h),
+ * and the one by which the node writes a backup itself.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "node/backup/sources.h"
 #include "node/rest/rest_internal.h"
 
+#include <limits.h>
 #include <openssl/crypto.h>
 #include <stdio.h>
 
@@ -39,6 +41,15 @@ copy_text(char copy[BACKUP_TEXT_BYTES], const char *text)
     snprintf(copy, BACKUP_TEXT_BYTES, "%.*s", (int)size, text);
 }
 
+static void
+audit_backup(const struct rest_call *call, uint64_t id)
+{
+    audit_write(call->node->audit, &(struct audit_event){.action = "backup",
+                                                         .status = "ok",
+                                                         .user = call->user,
+                                                         .detail = backup_id_text(id).text});
+}
+
 enum status
 rest__backup_begin(struct rest_call *call, struct diag *diag)
 {
@@ -56,11 +67,7 @@ rest__backup_begin(struct rest_call *call, struct diag *diag)
     request.rate_mb = (int64_t)rate_mb;
     TRY(read_id(call, "base_id", &request.base_id, diag));
     TRY(backup_source_begin(call->node, &request, &head, &key, diag));
-    audit_write(call->node->audit,
-                &(struct audit_event){.action = "backup",
-                                      .status = "ok",
-                                      .user = call->user,
-                                      .detail = backup_id_text(head.id).text});
+    audit_backup(call, head.id);
     backup_head_encode(&head, &call->bytes);
     buf_append(&call->bytes, key.bytes, BACKUP_KEY_BYTES);
     OPENSSL_cleanse(&key, sizeof(key));
@@ -92,4 +99,49 @@ rest__backup_end(struct rest_call *call, struct diag *diag)
     copy_text(outcome.location, rest_text(call, "location", ""));
     copy_text(outcome.failure, failure != NULL ? failure : "");
     return backup_source_end(call->node, id, &outcome, diag);
+}
+
+/* ---- into a file of the node ---- */
+
+static enum status
+check_backup_options(const struct rest_call *call, struct diag *diag)
+{
+    if (json_object_get(call->fields, "retention_days") != NULL) {
+        diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "\"retention_days\" is not supported: the node deletes no backup");
+        diag_hint(diag, "Leave the field out, and delete old files yourself.");
+        return STATUS_UNSUPPORTED;
+    }
+    if (rest_flag(call, "encryption") && !call->node->settings.storage_encryption_enabled) {
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                  "\"encryption\" needs a key, and this node is not encrypted");
+        diag_hint(diag, "Use `rusty-db-backup --encrypt --key-file FILE`.");
+        return STATUS_INVALID;
+    }
+    return STATUS_OK;
+}
+
+enum status
+rest__backup(struct rest_call *call, struct diag *diag)
+{
+    char default_dir[PATH_MAX];
+    snprintf(default_dir, sizeof(default_dir), "%s/backup", call->node->settings.home);
+    struct local_backup_start start;
+    struct local_backup_request request = {
+        .type = backup_type_named(rest_text(call, "backup_type", "")),
+        .dir = rest_text(call, "destination", default_dir),
+        .compresses = rest_flag(call, "compression"),
+        .waiter = &call->waiter};
+    if (request.type == 0) {
+        return refuse_field("backup_type", "full, incremental or differential", diag);
+    }
+    TRY(check_backup_options(call, diag));
+    TRY(local_backup_start(&call->node->rest->backup, &request, &start, diag));
+    audit_backup(call, start.id);
+    call->code = MHD_HTTP_ACCEPTED;
+    call->answer = json_pack(
+        "{s:s, s:s, s:I, s:n, s:n, s:o}", "backup_id", backup_id_text(start.id).text, "status",
+        "in_progress", "started_at", (json_int_t)(start.started_us / 1000000), "completed_at",
+        "size_bytes", "location", rest__string(start.path));
+    return STATUS_OK;
 }

@@ -18,20 +18,21 @@ struct node;
 
 struct rest_call {
     struct node *node;
-    char user[DIAG_NAME_MAX];     /* empty without a login */
-    char database[DIAG_NAME_MAX]; /* of the login: the field "database", or postgres */
-    uint32_t role_id;             /* 0 without a login */
-    json_t *fields;               /* an object; borrowed */
-    struct waiter waiter;         /* cancelled when the node stops */
-    int caller_fd;                /* only to see that the caller hangs up */
+    const struct rest_route *route;
+    char user[DIAG_NAME_MAX]; /* empty without a login */
+    uint32_t role_id;         /* 0 without a login */
+    json_t *fields;           /* an object; borrowed */
+    struct waiter waiter;     /* cancelled when the node stops */
+    int caller_fd;            /* only to see that the caller hangs up */
     struct sockaddr_storage caller_address;
+    json_t *settings; /* for the next session, names and values; borrowed; NULL: none */
     struct rest_session *session; /* sql_session.c; NULL: none is open */
     /* Set by the handler, freed by the server. */
     const char *error_code; /* a literal; NULL: that of errors.def */
     unsigned code;          /* HTTP status, 200 at first */
     json_t *answer;         /* NULL: `text` */
     char *text;             /* from malloc(); NULL: `bytes` */
-    const char *type;       /* Content-Type of `text` */
+    const char *type;       /* Content-Type of `text` or `bytes` */
     struct buf bytes;       /* may be empty */
 };
 
@@ -57,5 +58,11 @@ rest_flag(const struct rest_call *call, const char *field)
 
 #define CALL(method, path, access, handler, summary, fields)                                   \
     enum status handler(struct rest_call *call, struct diag *diag);
+#define QUERY(...)
 #include "node/rest/calls.def"
 #undef CALL
+#undef QUERY
+
+/* The handlers of QUERY rows. They answer an array of all rows, or the first row. */
+enum status rest__rows(struct rest_call *call, struct diag *diag);
+enum status rest__row(struct rest_call *call, struct diag *diag);

@@ -24,32 +24,66 @@ copy_field(const struct rest_call *call, const char *field, char *out, size_t si
     return STATUS_OK;
 }
 
-static enum status
-check_range(const struct rest_call *call, const char *field, int min, int max,
-            struct diag *diag)
+/* "" if none is known. */
+static void
+name_primary(struct node *node, char name_out[NODE_NAME_MAX])
 {
-    double value = rest_number(call, field, min);
-    return value >= min && value <= max
-               ? STATUS_OK
-               : diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
-                           "%s takes %d to %d", field, min, max);
+    struct cluster_state state;
+    cluster_state(node->cluster, &state);
+    name_out[0] = '\0';
+    for (unsigned i = 0; i < state.member_count; i++) {
+        if (state.members[i].leader) {
+            snprintf(name_out, NODE_NAME_MAX, "%s", state.members[i].member.name);
+        }
+    }
+}
+
+/* ---- roles ---- */
+
+static enum status
+switch_over(struct rest_call *call, struct switchover_request *request, struct diag *diag)
+{
+    char report[DIAG_TEXT_MAX];
+    TRY(rest__check_range(call, "drain_seconds", 0, DRAIN_SECONDS_MAX, diag));
+    request->drain_seconds = rest_number(call, "drain_seconds", DRAIN_SECONDS);
+    request->dry_run = rest_flag(call, "dry_run");
+    request->allows_older = rest_flag(call, "allow_older");
+    request->user = call->user;
+    enum status status = switchover_ask(call->node, request, &call->waiter, report, diag);
+    if (status == STATUS_NOT_FOUND) {
+        call->code = MHD_HTTP_NOT_FOUND;
+        call->error_code = "CLU_NODE_NOT_FOUND";
+    } else if (status == STATUS_AGAIN) {
+        call->code = MHD_HTTP_SERVICE_UNAVAILABLE;
+        call->error_code = "CLU_STANDBY_NOT_READY";
+    }
+    TRY(status);
+    call->answer = json_pack("{s:s}", "message", report);
+    return STATUS_OK;
 }
 
 enum status
 rest__switchover(struct rest_call *call, struct diag *diag)
 {
-    struct switchover_request request = {.drain_seconds =
-                                             rest_number(call, "drain_seconds", DRAIN_SECONDS),
-                                         .dry_run = rest_flag(call, "dry_run"),
-                                         .allows_older = rest_flag(call, "allow_older"),
-                                         .user = call->user};
-    char report[DIAG_TEXT_MAX];
+    struct switchover_request request = {0};
     TRY(copy_field(call, "from", request.from, sizeof(request.from), diag));
     TRY(copy_field(call, "to", request.to, sizeof(request.to), diag));
-    TRY(check_range(call, "drain_seconds", 0, DRAIN_SECONDS_MAX, diag));
-    TRY(switchover_run(call->node, &request, report, sizeof(report), diag));
-    call->answer = json_pack("{s:s}", "message", report);
-    return STATUS_OK;
+    return switch_over(call, &request, diag);
+}
+
+enum status
+rest__failover(struct rest_call *call, struct diag *diag)
+{
+    struct switchover_request request = {0};
+    TRY(copy_field(call, "target_node", request.to, sizeof(request.to), diag));
+    name_primary(call->node, request.from);
+    if (request.from[0] == '\0') {
+        call->error_code = "CLU_LEADER_NOT_FOUND";
+        diag_fail(diag, STATUS_NOT_LEADER, SQLSTATE_CANNOT_CONNECT_NOW, "there is no primary");
+        diag_hint(diag, "A majority elects one by itself. See `rusty-db-cluster status`.");
+        return STATUS_NOT_LEADER;
+    }
+    return switch_over(call, &request, diag);
 }
 
 /* ---- members ---- */
@@ -72,19 +106,6 @@ read_change(const struct rest_call *call, struct member_change *change, struct d
     return copy_field(call, "site", member->site, sizeof(member->site), diag);
 }
 
-/* "" if none is known. */
-static json_t *
-primary_name(struct node *node)
-{
-    struct cluster_state state;
-    const char *name = "";
-    cluster_state(node->cluster, &state);
-    for (unsigned i = 0; i < state.member_count; i++) {
-        name = state.members[i].leader ? state.members[i].member.name : name;
-    }
-    return json_string(name);
-}
-
 /* `outcome` goes on from "node n4 is". */
 static enum status
 answer_change(struct rest_call *call, struct member_change change, const char *outcome,
@@ -92,11 +113,15 @@ answer_change(struct rest_call *call, struct member_change change, const char *o
 {
     struct change_outcome result;
     TRY(read_change(call, &change, diag));
-    TRY(operate_change(call->node, change, call->user, &result, diag));
+    enum status status = operate_change(call->node, change, call->user, &result, diag);
+    call->error_code = status == STATUS_NOT_FOUND ? "CLU_NODE_NOT_FOUND" : NULL;
+    TRY(status);
     if (result.needs_hand_over && !change.dry_run) {
+        char primary[NODE_NAME_MAX];
+        name_primary(call->node, primary);
         call->code = MHD_HTTP_ACCEPTED;
-        call->answer = json_pack("{s:s, s:o}", "message", "the primary has handed over",
-                                 "repeat_at", primary_name(call->node));
+        call->answer = json_pack("{s:s, s:s}", "message", "the primary has handed over",
+                                 "repeat_at", primary);
         return STATUS_OK;
     }
     const struct member *member = &result.member;
@@ -115,6 +140,18 @@ enum status
 rest__remove_node(struct rest_call *call, struct diag *diag)
 {
     return answer_change(call, (struct member_change){.kind = CHANGE_REMOVE}, "removed", diag);
+}
+
+enum status
+rest__delete_node(struct rest_call *call, struct diag *diag)
+{
+    if (strcmp(rest_text(call, "name", ""), call->node->settings.instance_name) == 0) {
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
+                  "a node cannot remove itself by this call");
+        diag_hint(diag, "Use `rusty-db-cluster remove-node`.");
+        return STATUS_INVALID;
+    }
+    return rest__remove_node(call, diag);
 }
 
 enum status
@@ -146,7 +183,7 @@ invite(struct rest_call *call, enum change_kind kind, struct diag *diag)
     struct invitation *invitation = &change.member.invitation;
     struct cluster_state state;
     char secret[INVITATION_TEXT_SIZE];
-    TRY(check_range(call, "token_seconds", 1, TOKEN_SECONDS_MAX, diag));
+    TRY(rest__check_range(call, "token_seconds", 1, TOKEN_SECONDS_MAX, diag));
     invite_draw(secret);
     invite_draw(invitation->key);
     invite_digest(secret, invitation->digest);
@@ -193,8 +230,8 @@ redeem(struct rest_call *call, struct arena *arena, struct diag *diag)
     struct member_change change = {.kind = CHANGE_REDEEM, .dry_run = true};
     struct change_outcome result;
     TRY(copy_field(call, "name", change.member.name, sizeof(change.member.name), diag));
-    TRY(check_range(call, "sql_port", 1, UINT16_MAX, diag));
-    TRY(check_range(call, "api_port", 1, UINT16_MAX, diag));
+    TRY(rest__check_range(call, "sql_port", 1, UINT16_MAX, diag));
+    TRY(rest__check_range(call, "api_port", 1, UINT16_MAX, diag));
     invite_digest(rest_text(call, "secret", ""), change.member.invitation.digest);
     TRY(operate_change(node, change, NULL, &result, diag));
     result.member.sql_port = (uint16_t)rest_number(call, "sql_port", 0);

@@ -1,30 +1,30 @@
-/* query_call.c: a statement of the caller's own. SPDX-License-Identifier: Apache-2.0 */
+/* query_call.c: calls that are one statement: of a QUERY row, or the caller's own.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "node/rest/rest_internal.h"
 #include "node/rest/sql_session.h"
 
 #include <stdlib.h>
 
-/* Each option is a setting of the session, such as statement_timeout. */
-static enum status
-apply_options(struct rest_call *call, struct diag *diag)
+/* A strong read would fail on a primary without a majority, when these calls matter most. */
+enum status
+rest__rows(struct rest_call *call, struct diag *diag)
 {
-    json_t *options = json_object_get(call->fields, "options");
-    for (void *at = json_object_iter(options); at != NULL;
-         at = json_object_iter_next(options, at)) {
-        json_t *params =
-            json_pack("[s, O]", json_object_iter_key(at), json_object_iter_value(at));
-        json_t *result = NULL;
-        enum status status = rest_sql(call, "SELECT pg_catalog.set_config($1, $2, false)",
-                                      params, &result, diag);
-        json_decref(params);
-        json_decref(result);
-        if (status != STATUS_OK) {
-            call->code = MHD_HTTP_BAD_REQUEST;
-            diag_hint(diag, "Options are settings, as in {\"statement_timeout\": \"5s\"}.");
-            return status;
-        }
-    }
+    call->settings = json_pack("{s:s}", "rustydb.read_consistency", "session");
+    enum status status = rest_sql_rows(call, call->route->sql, NULL, &call->answer, diag);
+    json_decref(call->settings);
+    call->settings = NULL;
+    return status;
+}
+
+enum status
+rest__row(struct rest_call *call, struct diag *diag)
+{
+    TRY(rest__rows(call, diag));
+    json_t *rows = call->answer;
+    call->answer =
+        json_array_size(rows) > 0 ? json_incref(json_array_get(rows, 0)) : json_object();
+    json_decref(rows);
     return STATUS_OK;
 }
 
@@ -41,7 +41,7 @@ rest__query(struct rest_call *call, struct diag *diag)
 {
     struct clock *clock = call->node->env.clock;
     json_t *data = NULL;
-    TRY(apply_options(call, diag));
+    call->settings = json_object_get(call->fields, "options");
     int64_t began_ns = clock_monotonic_ns(clock);
     TRY(rest_sql(call, rest_text(call, "sql", ""), json_object_get(call->fields, "params"),
                  &data, diag));

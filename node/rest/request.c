@@ -1,4 +1,4 @@
-/* request.c: the way of a request: rate, route, body, origin, fields, login, handler.
+/* request.c: the way of a request: rate, route, body, origin, login, fields, handler.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "node/rest/rest_internal.h"
@@ -14,7 +14,6 @@ struct request {
     struct rest *rest;
     struct MHD_Connection *connection;
     struct visitor *visitor;
-    const struct rest_route *route;
     struct rest_call call;
     struct diag diag;
     struct thread thread;
@@ -29,12 +28,6 @@ static const char *
 header(const struct request *request, const char *name)
 {
     return MHD_lookup_connection_value(request->connection, MHD_HEADER_KIND, name);
-}
-
-static bool
-has_body(const struct request *request)
-{
-    return strcmp(request->route->method, "GET") != 0;
 }
 
 static enum status
@@ -74,8 +67,8 @@ admit_head(struct request *request, const char *method, const char *path)
         return refuse(request, MHD_HTTP_CONTENT_TOO_LARGE, SQLSTATE_INVALID_PARAMETER_VALUE,
                       "the body is too large", "Send 256 KiB at most.");
     }
-    request->route = rest__route(strcmp(method, "HEAD") == 0 ? "GET" : method, path);
-    if (request->route == NULL) {
+    request->call.route = rest__route(strcmp(method, "HEAD") == 0 ? "GET" : method, path);
+    if (request->call.route == NULL) {
         bool is_known = rest__route(NULL, path) != NULL;
         return refuse(request, is_known ? MHD_HTTP_METHOD_NOT_ALLOWED : MHD_HTTP_NOT_FOUND,
                       SQLSTATE_UNDEFINED_OBJECT,
@@ -89,17 +82,17 @@ static enum status
 admit_caller(struct request *request)
 {
     struct rest_call *call = &request->call;
-    if (!rest__needs_login(request->route->access)) {
+    if (!rest__needs_login(request->call.route->access)) {
         return STATUS_OK;
     }
-    const char *hint =
-        rest__foreign_page_hint(call->node, request->connection, has_body(request));
+    const char *hint = rest__foreign_page_hint(call->node, request->connection,
+                                               rest__has_body(request->call.route));
     if (hint != NULL) {
         return refuse(request, MHD_HTTP_FORBIDDEN, SQLSTATE_INSUFFICIENT_PRIVILEGE,
                       "the request may come from a foreign web page", hint);
     }
     call->code =
-        rest__log_in(call, request->connection, request->route->access, &request->diag);
+        rest__log_in(call, request->connection, request->call.route->access, &request->diag);
     return call->code == MHD_HTTP_OK ? STATUS_OK : STATUS_INVALID;
 }
 
@@ -109,20 +102,24 @@ take_argument(void *arg, enum MHD_ValueKind kind, const char *name, const char *
     struct request *request = arg;
     UNUSED(kind);
     json_object_set_new(request->call.fields, name,
-                        rest__query_value(request->route, name, text != NULL ? text : ""));
+                        rest__query_value(request->call.route, name, text != NULL ? text : ""));
     return MHD_YES;
 }
 
 static void
-read_fields(struct request *request)
+read_fields(struct request *request, const char *path)
 {
-    request->call.fields = has_body(request) && request->body.size > 0
+    request->call.fields = rest__has_body(request->call.route) && request->body.size > 0
                                ? json_loadb((char *)request->body.data, request->body.size,
                                             JSON_REJECT_DUPLICATES, NULL)
                                : json_object();
-    if (!has_body(request)) {
+    if (!rest__has_body(request->call.route)) {
         MHD_get_connection_values(request->connection, MHD_GET_ARGUMENT_KIND, take_argument,
                                   request);
+    }
+    const char *name = rest__path_field(request->call.route);
+    if (name != NULL) {
+        json_object_set_new(request->call.fields, name, rest__string(strrchr(path, '/') + 1));
     }
 }
 
@@ -131,7 +128,7 @@ read_fields(struct request *request)
 static void
 run_handler(struct request *request)
 {
-    if (request->route->handler(&request->call, &request->diag) != STATUS_OK) {
+    if (request->call.route->handler(&request->call, &request->diag) != STATUS_OK) {
         rest__set_error(&request->call, &request->diag);
     }
     rest_sql_close(&request->call);
@@ -191,13 +188,13 @@ join_thread(struct request *request)
 }
 
 static enum status
-run(struct request *request)
+run(struct request *request, const char *path)
 {
     request->has_run = true;
-    read_fields(request); /* the login needs the database */
     TRY(admit_caller(request));
-    TRY(rest__check_fields(request->route, request->call.fields, &request->diag));
-    if (request->route->access != REST_ANYBODY) {
+    read_fields(request, path);
+    TRY(rest__check_fields(request->call.route, request->call.fields, &request->diag));
+    if (request->call.route->access != REST_ANYBODY) {
         return start_thread(request);
     }
     run_handler(request);
@@ -251,7 +248,7 @@ rest__handle(void *rest, struct MHD_Connection *connection, const char *url, con
         *upload_size = 0;
         return MHD_YES;
     }
-    enum status status = request->has_run ? STATUS_OK : run(request);
+    enum status status = request->has_run ? STATUS_OK : run(request, url);
     if (status != STATUS_OK) {
         return status == STATUS_AGAIN ? MHD_YES : send_error(request);
     }

@@ -117,6 +117,7 @@ rest_start(struct node *node, struct diag *diag)
     rest->requests.seed = node->env.seed;
     mutex_init(&rest->mu, LOCK_RANK_NODE);
     list_init(&rest->visitors);
+    local_backup_init(&rest->backup, node);
     node->rest = rest;
     rest__write_operator_key(rest);
     enum status status = start_daemon(rest, diag);
@@ -153,6 +154,7 @@ rest_stop(struct node *node)
             end_calls(node->rest);
             MHD_stop_daemon(node->rest->daemon);
         }
+        local_backup_deinit(&node->rest->backup);
         rest__certificate_unref(node->rest->certificate);
         mutex_deinit(&node->rest->mu);
         free(node->rest);

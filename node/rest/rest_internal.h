@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "node/backup/local_backup.h"
 #include "node/node_internal.h"
 #include "node/rest/call.h"
 
@@ -19,6 +20,7 @@ struct rest {
     struct node *node;
     struct MHD_Daemon *daemon;
     struct throttle requests;
+    struct local_backup backup;
     char operator_digest[INVITATION_TEXT_SIZE]; /* of the key in run/operator.json */
     struct mutex mu;
     struct rest_certificate *certificate; /* guarded by mu; NULL without TLS */
@@ -44,10 +46,17 @@ struct rest_route {
     enum rest_access access;
     enum status (*handler)(struct rest_call *call, struct diag *diag);
     const struct rest_field *fields;
+    const char *sql; /* of a QUERY row, else NULL */
 };
 
 /* NULL if there is none. A NULL method stands for any. */
 const struct rest_route *rest__route(const char *method, const char *path);
+bool rest__has_body(const struct rest_route *route);
+/* The field that is the last segment of the path; NULL: there is none. */
+const char *rest__path_field(const struct rest_route *route);
+/* 22023 if the number is given and is not within these bounds. */
+MUST_CHECK enum status rest__check_range(const struct rest_call *call, const char *field,
+                                         int min, int max, struct diag *diag);
 /* A value of the query string in the type of its field; JSON's null if it is malformed. */
 json_t *rest__query_value(const struct rest_route *route, const char *name, const char *text);
 MUST_CHECK enum status rest__check_fields(const struct rest_route *route, json_t *fields,
@@ -89,8 +98,9 @@ bool rest__has_certificate_of(struct tls *tls, struct MHD_Connection *connection
                               const char *user);
 
 /* ---- rest_login.c ---- */
+#define REST_DATABASE "postgres" /* for the rules, and of the session */
 struct address rest__address(struct MHD_Connection *connection);
-/* Logs in, and sets the user, database and role_id of the call. MHD_HTTP_OK if the role has
+/* Logs in, and sets the user and role_id of the call. MHD_HTTP_OK if the role has
  * this access; else the status to answer, and `diag`. */
 unsigned rest__log_in(struct rest_call *call, struct MHD_Connection *connection,
                       enum rest_access access, struct diag *diag);

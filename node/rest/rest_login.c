@@ -7,7 +7,6 @@
 #include <stdio.h>
 
 #define DEFAULT_USER "postgres"
-#define DEFAULT_DATABASE "postgres"
 
 struct address
 rest__address(struct MHD_Connection *connection)
@@ -68,9 +67,6 @@ rest__log_in(struct rest_call *call, struct MHD_Connection *connection, enum res
              struct diag *diag)
 {
     struct node *node = call->node;
-    const char *database = rest_text(call, "database", "");
-    snprintf(call->database, sizeof(call->database), "%s",
-             database[0] != '\0' ? database : DEFAULT_DATABASE);
     char *password = NULL;
     char *named = MHD_basic_auth_get_username_password(connection, &password);
     snprintf(call->user, sizeof(call->user), "%s", named != NULL ? named : DEFAULT_USER);
@@ -81,7 +77,7 @@ rest__log_in(struct rest_call *call, struct MHD_Connection *connection, enum res
                           .waiter = &waiter,
                           .service = "rest",
                           .user = call->user,
-                          .database = call->database,
+                          .database = REST_DATABASE,
                           .address = rest__address(connection),
                           .encrypted = tls != NULL,
                           .has_certificate = tls != NULL && rest__has_certificate_of(

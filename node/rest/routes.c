@@ -25,21 +25,48 @@ struct rest_field {
 #define REQUIRED(name, type, meaning) {name, meaning, FIELD_##type, true},
 #define OPTIONAL(name, type, meaning) {name, meaning, FIELD_##type, false},
 #define CALL(method, path, access, handler, summary, fields)                                   \
-    {#method, path, summary, REST_##access, handler, (const struct rest_field[]){fields{0}}},
+    {#method, path, summary, REST_##access, handler, (const struct rest_field[]){fields{0}},   \
+     NULL},
+#define QUERY(method, path, access, handler, summary, sql)                                     \
+    {#method, path, summary, REST_##access, handler, (const struct rest_field[]){{0}}, sql},
 static const struct rest_route routes[] = {
 #include "node/rest/calls.def"
 };
+
+/* A pattern that ends with "{field}" matches any last segment that is not empty. */
+static bool
+matches(const char *pattern, const char *path)
+{
+    size_t fixed = strcspn(pattern, "{");
+    if (pattern[fixed] == '\0') {
+        return strcmp(pattern, path) == 0;
+    }
+    return strncmp(pattern, path, fixed) == 0 && path[fixed] != '\0' &&
+           strchr(path + fixed, '/') == NULL;
+}
 
 const struct rest_route *
 rest__route(const char *method, const char *path)
 {
     for (size_t i = 0; i < ARRAY_SIZE(routes); i++) {
-        if (strcmp(routes[i].path, path) == 0 &&
+        if (matches(routes[i].path, path) &&
             (method == NULL || strcmp(routes[i].method, method) == 0)) {
             return &routes[i];
         }
     }
     return NULL;
+}
+
+bool
+rest__has_body(const struct rest_route *route)
+{
+    return strcmp(route->method, "POST") == 0 || strcmp(route->method, "PUT") == 0;
+}
+
+const char *
+rest__path_field(const struct rest_route *route)
+{
+    return strchr(route->path, '{') != NULL ? route->fields[0].name : NULL;
 }
 
 /* ---- validation ---- */
@@ -109,6 +136,17 @@ rest__check_fields(const struct rest_route *route, json_t *fields, struct diag *
     return STATUS_OK;
 }
 
+enum status
+rest__check_range(const struct rest_call *call, const char *field, int min, int max,
+                  struct diag *diag)
+{
+    double value = rest_number(call, field, min);
+    return value >= min && value <= max
+               ? STATUS_OK
+               : diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                           "%s takes %d to %d", field, min, max);
+}
+
 /* ---- OpenAPI ---- */
 
 static json_t *
@@ -126,9 +164,11 @@ describe_query(const struct rest_route *route)
 {
     json_t *parameters = json_array();
     for (const struct rest_field *field = route->fields; field->name != NULL; field++) {
-        json_array_append_new(parameters, json_pack("{s:s, s:s, s:b, s:o}", "name", field->name,
-                                                    "in", "query", "required", field->required,
-                                                    "schema", describe_field(field)));
+        json_array_append_new(
+            parameters,
+            json_pack("{s:s, s:s, s:b, s:o}", "name", field->name, "in",
+                      field->name == rest__path_field(route) ? "path" : "query", "required",
+                      field->required, "schema", describe_field(field)));
     }
     return parameters;
 }
@@ -151,10 +191,10 @@ describe_body(const struct rest_route *route)
 static json_t *
 describe_route(const struct rest_route *route)
 {
-    bool is_get = strcmp(route->method, "GET") == 0;
+    bool has_body = rest__has_body(route);
     return json_pack("{s:s, s:o, s:o, s:{s:{s:s}, s:{s:s}}}", "summary", route->summary,
-                     is_get ? "parameters" : "requestBody",
-                     is_get ? describe_query(route) : describe_body(route), "security",
+                     has_body ? "requestBody" : "parameters",
+                     has_body ? describe_body(route) : describe_query(route), "security",
                      rest__needs_login(route->access) ? json_pack("[{s:[]}]", "role")
                                                       : json_array(),
                      "responses", "2XX", "description", "The result.", "default", "description",

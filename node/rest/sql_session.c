@@ -118,21 +118,55 @@ exchange(struct rest_call *call, const char *last, struct result_builder *result
     }
 }
 
+/* A string as its text, and any other value as its JSON text. The caller frees it. */
+static char *
+text_of(const json_t *value)
+{
+    char *text =
+        json_is_string(value)
+            ? strdup(json_string_value(value))
+            : json_dumps(value, JSON_ENCODE_ANY | JSON_REAL_PRECISION(REST_REAL_DIGITS));
+    ASSERT(text != NULL);
+    return text;
+}
+
+/* In `options` a backslash takes the meaning of a blank away. */
+static void
+write_escaped(struct buf *out, const char *text)
+{
+    for (; *text != '\0'; text++) {
+        if (strchr(" \t\n\\", *text) != NULL) {
+            buf_u8(out, '\\');
+        }
+        buf_u8(out, (uint8_t)*text);
+    }
+}
+
+/* Settings go into `options`, where a name such as "user" has no meaning of its own. */
 static void
 write_startup(struct buf *out, const struct rest_call *call)
 {
-    const char *const texts[] = {
-        "user",          call->user, "database", call->database, "application_name",
-        "rusty-db-rest", ""};
+    const char *const texts[] = {"user",        call->user,         "database",
+                                 REST_DATABASE, "application_name", "rusty-db-rest",
+                                 "options"};
     buf_be32(out, 0);
     buf_be32(out, WIRE_PROTOCOL_3);
     for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
         wire_cstring(out, texts[i]);
     }
+    for (void *at = json_object_iter(call->settings); at != NULL;
+         at = json_object_iter_next(call->settings, at)) {
+        char *value = text_of(json_object_iter_value(at));
+        buf_append_text(out, " -c ");
+        write_escaped(out, json_object_iter_key(at));
+        buf_u8(out, '=');
+        write_escaped(out, value);
+        free(value);
+    }
+    buf_be16(out, 0); /* the ends of the options and of the list */
     put_be32(out->data, (uint32_t)out->size);
 }
 
-/* A string is sent as its text, null as NULL, and any other value as its JSON text. */
 static void
 write_parameter(struct buf *out, const json_t *value)
 {
@@ -140,12 +174,10 @@ write_parameter(struct buf *out, const json_t *value)
         buf_be32(out, UINT32_MAX);
         return;
     }
-    char *dumped = json_dumps(value, JSON_ENCODE_ANY | JSON_REAL_PRECISION(REST_REAL_DIGITS));
-    const char *text = json_is_string(value) ? json_string_value(value) : dumped;
-    ASSERT(text != NULL);
+    char *text = text_of(value);
     buf_be32(out, (uint32_t)strlen(text));
     buf_append_text(out, text);
-    free(dumped);
+    free(text);
 }
 
 /* Statement and portal are the unnamed ones, and all formats are text. */

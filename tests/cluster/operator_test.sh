@@ -34,7 +34,7 @@ equal "a form" 403 "$(post)"
 equal "a foreign page" 403 "$(post -H 'Content-Type: application/json' -H 'Origin: http://evil.example')"
 equal "a foreign name" 403 "$(post -H 'Content-Type: application/json' -H 'Host: 127.0.0.1.evil.example')"
 equal "a foreign name behind an address" 403 "$(post -H 'Content-Type: application/json' -H 'Host: [::1].evil.example')"
-equal "an operator" 409 "$(post -H 'Content-Type: application/json')"
+equal "an operator" 404 "$(post -H 'Content-Type: application/json')"
 
 # Every call is validated by its row, and every error is JSON with a code and a hint.
 error_of() { curl -sm 10 -H 'Content-Type: application/json' "$rest$1" "${@:2}" | python3 -c '

@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
-# rest_test.sh: the REST calls that run SQL, through a replica: values, errors, limits, roles, cancel.
+# rest_test.sh: the REST calls through a replica: SQL (values, errors, limits, roles, cancel), statistics,
+# configuration, backups, members and the switchover.
 source "$(dirname "$0")/lib.sh"
 up 3
 primary=$(primary_name)
 replica=$(node_names | grep -vx "$primary" | head -n 1)
 primary_port=$(port_of "$primary")
-api=http://127.0.0.1:$(($(port_of "$replica") + 1000))/api/v1
+api_of() { echo "http://127.0.0.1:$(($(port_of "$1") + 1000))/api/v1"; }
+api=$(api_of "$replica")
 
 # call PATH FILTER [options of curl]: the HTTP status, and what jq's filter makes of the answer.
 call() {
@@ -39,8 +41,9 @@ fails "INSERT INTO t VALUES (1, '')" '409 DB_UNIQUE_VIOLATION'
 fails 'INSERT INTO t VALUES (3, NULL)' '422 DB_NOT_NULL_VIOLATION'
 fails 'DELETE FROM t' '403 DB_READ_ONLY' '{options: {default_transaction_read_only: true}}'
 fails 'SELECT pg_sleep(60)' '408 TXN_TIMEOUT' '{options: {statement_timeout: "500ms"}}'
-fails 'SELECT 1' '400 NOT_FOUND' '{options: {none_such: 1}}'
-fails 'SELECT 1' '404 NOT_FOUND' '{database: "none_such"}'
+fails 'SELECT 1' '404 NOT_FOUND' '{options: {none_such: 1}}'
+fails 'SELECT 1' '404 NOT_FOUND' '{options: {user: "postgres"}}'
+equal "an option" '200 [["a -c b\\"]]' "$(query 'SHOW application_name' .data.rows '{options: {application_name: "a -c b\\"}}')"
 fails 'BEGIN' '501 NOT_SUPPORTED'
 fails 'COPY t FROM STDIN' '501 NOT_SUPPORTED'
 fails 'COPY t TO STDOUT' '501 NOT_SUPPORTED'
@@ -57,6 +60,78 @@ fails 'SELECT 1' '403 FORBIDDEN' '' -H 'Origin: http://127.0.0.1:1'
 fails 'SELECT 1' '403 FORBIDDEN' '' -H 'Origin: http://evil.example' -H 'Host: evil.example'
 fails 'SELECT 1' '403 FORBIDDEN' '' -H 'Sec-Fetch-Site: same-site'
 equal "the node's own page" '200 true' "$(query 'SELECT 1' .success '' -H "Origin: ${api%/api/v1}")"
+
+# ---- calls that only read ----
+
+says() { [ "$(call "${@:2}")" = "$1" ]; }
+wait_for 30 all_healthy
+equal "performance" '200 [9,true,true]' \
+    "$(call stats/performance '[(map(numbers) | length), .memory_usage_bytes > 1e6, .cache_hit_ratio <= 1]')"
+equal "health" '200 ["healthy","number",true]' \
+    "$(call admin/health '[.checks.database.status, (.uptime_seconds | type), (.version | length > 0)]')"
+equal "sessions" '200 true' "$(call stats/sessions 'any(.username == "postgres" and .status == "active")')"
+equal "the buffer pool" '200 true' "$(call storage/buffer-pool '.used_pages > 0')"
+equal "roles" '200 [true,false]' "$(call admin/roles '.[] | select(.role_name == "reader") | [.can_login, .superuser]')"
+equal "a login" "200 {\"username\":\"reader\",\"superuser\":false,\"node_name\":\"$replica\"}" "$(call auth/login . -X POST -u reader:)"
+equal "the log" '200 [2,true]' "$(call 'logs?limit=2' '[length, all(test("^2[0-9]{3}-"))]')"
+equal "the log for a role" '403 FORBIDDEN' "$(call logs .code -u reader:)"
+equal "a GET after DNS rebinding" '403 FORBIDDEN' "$(call logs .code -H 'Host: evil.example')"
+equal "nodes" "200 [3,\"$primary\"]" "$(call cluster/nodes '[length, (.[] | select(.role == "leader") | .node_id)]')"
+equal "topology" "200 [\"$primary\",2,3,3]" "$(call cluster/topology '[.leader_node, .quorum_size, .total_nodes, (.nodes | length)]')"
+wait_for 30 says '200 ["synchronous",["streaming","streaming"]]' cluster/replication '[.sync_state, [.replicas[].state]]'
+equal "a checkpoint" '200 {}' "$(call storage/checkpoint . -X POST)"
+equal "a checkpoint for a role" '403 FORBIDDEN' "$(call storage/checkpoint .code -X POST -u reader:)"
+for path in $(curl -s "$api/openapi.json" | jq -r '.paths | to_entries[] | select(.value.get) | .key | ltrimstr("/api/v1/")' | grep -v ^/); do
+    equal "GET $path" '200 true' "$(call "$path" true)"
+done
+
+# ---- configuration ----
+
+put() { call "$1" "$2" -X PUT -d "$3"; }
+equal "a change" '200 3' "$(put admin/config '.outcomes.scrub_rate_mb | length' '{"settings": {"scrub_rate_mb": 17}}')"
+equal "the changed key" '200 17' "$(call admin/config '.settings["storage.scrub_rate_mb"]')"
+equal "a reset" '200 3' "$(put admin/config '.outcomes.scrub_rate_mb | length' '{"settings": {"scrub_rate_mb": null}}')"
+equal "the reset key" '200 16' "$(call admin/config '.settings["storage.scrub_rate_mb"]')"
+for wrong in '"max_connections": 0' '"none_such": 1' '"page_size": 8192' '"a\"; DROP TABLE t; --": 1' "\"work_mem\": \"'; --\""; do
+    equal "$wrong" '400 INVALID_INPUT' "$(put admin/config .code "{\"settings\": {$wrong}}")"
+done
+equal "the cluster's timers" '200 ["clustering.heartbeat_ms"]' "$(put cluster/config '.outcomes | keys' '{"heartbeat_interval_ms": 40}')"
+equal "the cluster's configuration" '200 [true,3]' "$(call cluster/config '[.sync_replication, .replication_factor]')"
+mkdir -p "$DIR/$replica/conf/overrides.d"
+printf '[storage]\nscrub_rate_mb = 0\n' >"$DIR/$replica/conf/overrides.d/rate.toml"
+equal "a reload that is refused" '400 true' "$(call admin/config/reload '.message | contains("scrub_rate_mb")' -X POST)"
+sed -i 's/= 0/= 18/' "$DIR/$replica/conf/overrides.d/rate.toml"
+equal "a reload" '200 reloaded' "$(call admin/config/reload .message -X POST)"
+equal "the reloaded key" '200 18' "$(call admin/config '.settings["storage.scrub_rate_mb"]')"
+
+# ---- backups ----
+
+for type in full incremental; do
+    equal "a backup" '202 in_progress' "$(call admin/backup .status -d "{\"backup_type\": \"$type\", \"compression\": true}")"
+    file=$(jq -r .location "$WORK/answer")
+    wait_for 60 says "200 $type completed $file" admin/backups '.[0] | "\(.backup_type) \(.status) \(.location)"'
+done
+"$BIN/rusty-db-backup" --verify "$file" >"$WORK/verified" 2>&1 || fail "the backup: $(cat "$WORK/verified")"
+for wrong in '"destination": "here"' '"destination": "/dev/null/x"' '"encryption": true'; do
+    equal "$wrong" '400 INVALID_INPUT' "$(call admin/backup .code -d "{\"backup_type\": \"full\", $wrong}")"
+done
+equal "retention" '501 NOT_SUPPORTED' "$(call admin/backup .code -d '{"backup_type": "full", "retention_days": 7}')"
+
+# ---- members and roles ----
+
+at_primary() { api=$(api_of "$primary") call "$@"; }
+equal "a new node" '200 n4' "$(at_primary cluster/nodes .name -d '{"name": "n4", "address": "127.0.0.1:9"}')"
+equal "its removal" '200 n4' "$(at_primary cluster/nodes/n4 .name -X DELETE)"
+equal "an unknown node" '404 CLU_NODE_NOT_FOUND' "$(at_primary cluster/nodes/n4 .code -X DELETE)"
+equal "the local node" '403 FORBIDDEN' "$(at_primary "cluster/nodes/$primary" .code -X DELETE)"
+equal "an unknown target" '404 CLU_NODE_NOT_FOUND' "$(call cluster/failover .code -d '{"target_node": "n9"}')"
+third=$(node_names | grep -vx -e "$primary" -e "$replica")
+equal "a switchover through a replica" '200 true' "$(call cluster/failover '.message | contains("is the primary now")' -d "{\"target_node\": \"$third\"}")"
+wait_for 30 primary_is "$third"
+primary=$third
+primary_port=$(port_of "$primary")
+
+# ---- calls that end early ----
 
 # The statement of a caller that hangs up ends, on the primary too, and gives up its lock.
 locking_says() { [ "$(sqlstate_of "$primary_port" 'SELECT FROM t FOR UPDATE NOWAIT')" = "$1" ]; }
@@ -76,3 +151,9 @@ hold_lock
 timeout 60 "$BIN/rusty-db-cluster" local stop "$replica" --dir "$DIR" >/dev/null || fail "stopping $replica"
 wait_for 30 locking_says ok
 equal "rows of cancelled calls" 2 "$(must "$primary_port" 'SELECT count(*) FROM t')"
+wait_for 30 eval '[ "$(at_primary cluster/failover .code -d "{\"target_node\": \"$replica\", \"dry_run\": true}")" = "503 CLU_STANDBY_NOT_READY" ]'
+
+# Without a majority a node still describes the cluster.
+kill_node "$(node_names | grep -vx -e "$primary" -e "$replica")"
+api=$(api_of "$primary")
+wait_for 30 says '200 2' cluster/nodes 'map(select(.status == "unhealthy")) | length'
