@@ -69,7 +69,9 @@ struct log_survey {
     uint64_t told_index;       /* the most that another member has called agreed */
     uint64_t primary_heard_us; /* wall clock; 0: not since this node started */
 };
-void cluster_survey(struct cluster *cluster, struct log_survey *survey_out);
+/* `done` is called once: at once, or later by a thread that has read the log. */
+typedef void (*log_survey_fn)(void *arg, const struct log_survey *survey);
+void cluster_survey(struct cluster *cluster, log_survey_fn done, void *arg);
 /* Makes this member the only voter, with all of its log. Others get a vote when they have
  * caught up: those of `site`, or with "" those that were to vote before. Refused if a primary
  * is known or the log does not end at `last_index` any more. */

@@ -46,6 +46,7 @@ cluster_new(const struct cluster_options *options)
     mutex_init(&cluster->batch_mu, LOCK_RANK_BATCH);
     list_init(&cluster->units);
     list_init(&cluster->tasks);
+    list_init(&cluster->tail_readings);
     reads_init(&cluster->reads);
     asks_init(&cluster->asks);
     loop_call_init(&cluster->durable_call, cluster__durable, cluster);
@@ -338,6 +339,7 @@ cluster_stop(struct cluster *cluster)
     mutex_unlock(&cluster->batch_mu);
     loops_stop(cluster->driver);
     cluster->driver = NULL;
+    cluster__end_readings(cluster, true);
     if (cluster->taker != NULL) {
         taker_stop(cluster->taker);
         givers_stop(cluster->givers);

@@ -331,6 +331,8 @@ received_from_fellow(struct cluster *cluster, uint64_t from_id,
 {
     if (message->kind == PEER_READ) {
         cluster__handle_read(cluster, from_id, message->number);
+    } else if (message->kind == PEER_APPEND && atomic_load(&cluster->listing_count) > 0) {
+        return; /* it would overwrite the commits that are being listed */
     } else if (message->kind == PEER_READ_INDEX) {
         cluster__handle_read_index(cluster, from_id, message);
     } else if (message->term <=

@@ -150,6 +150,8 @@ struct cluster {
     struct read_question question;
     struct asks asks;
     struct transfer transfer;
+    struct list tail_readings; /* threads of cluster_tail.c, the oldest first */
+    atomic_uint listing_count; /* of those that list; no append is taken meanwhile */
     uint64_t led_term;         /* 0: not leading */
     uint64_t term_start_index; /* of led_term */
     unsigned tick_count;
@@ -251,6 +253,18 @@ void cluster__admit(struct cluster *cluster); /* each tick */
 void cluster__change_agreed(struct cluster *cluster, const struct members *before,
                             uint64_t index);
 void cluster__abandon_change(struct cluster *cluster);
+
+/* ---- cluster_tail.c ---- */
+/* Writes lost-commits.TIMELINE: the commits behind entry `shared`, as far as the log still has
+ * them. 0 stands for a fork that is unknown, and lists none. Not on the cluster loop. */
+MUST_CHECK enum status cluster__list_lost_commits(struct cluster *cluster, uint64_t timeline,
+                                                  uint64_t shared, struct diag *diag);
+void cluster__start_listing(struct cluster *cluster, uint64_t timeline, uint64_t shared);
+/* Completes a copy of `survey` by its uncertain_count. */
+void cluster__count_uncertain(struct cluster *cluster, const struct log_survey *survey,
+                              log_survey_fn done, void *arg);
+/* Frees the readings that have ended. If it `waits`, those are all. */
+void cluster__end_readings(struct cluster *cluster, bool waits);
 
 /* ---- cluster_recovery.c ---- */
 /* This member has logged a forced list, which is not agreed yet. */

@@ -16,69 +16,25 @@
 #include "cluster/membership/rewind.h"
 
 #include <inttypes.h>
-#include <stdio.h>
-
-#define READ_ITEMS 256U
-#define READ_BYTES ((size_t)4 << 20)
-
-/* ---- commits in the log ---- */
-
-static uint64_t
-commits_of(const struct wal_item *item, struct buf *lines)
-{
-    struct entry_view entry;
-    struct txn_record record;
-    uint64_t count = 0;
-    if (item->type != CORE_COMMAND || entry_decode(item->bytes, &entry, NULL) != STATUS_OK ||
-        entry.kind != ENTRY_TXNS) {
-        return 0;
-    }
-    for (struct reader reader = reader_make(entry.payload);
-         txn_record_decode(&reader, &record, NULL) == STATUS_OK; count++) {
-        if (lines != NULL) {
-            char gtid[GTID_TEXT_MAX];
-            gtid_format(record.gtid, gtid);
-            buf_printf(lines, "%" PRIu64 " %s %s\n", item->index,
-                       wall_time_text((int64_t)record.commit_time_us).text, gtid);
-        }
-    }
-    return count;
-}
-
-/* Counts the commits behind entry `index`, and gives each a line unless `lines` is NULL. */
-static uint64_t
-commits_behind(struct wal *wal, uint64_t index, struct buf *lines)
-{
-    struct wal_item *items[READ_ITEMS];
-    uint64_t count = 0;
-    for (unsigned got = 0;
-         wal_read(wal, index + 1, READ_ITEMS, READ_BYTES, items, &got, NULL) == STATUS_OK;
-         index += got) {
-        for (unsigned i = 0; i < got; i++) {
-            count += commits_of(items[i], lines);
-            wal_item_unref(items[i]);
-        }
-    }
-    return count;
-}
 
 /* ---- the survivor ---- */
 
 void
-cluster_survey(struct cluster *cluster, struct log_survey *survey_out)
+cluster_survey(struct cluster *cluster, log_survey_fn done, void *arg)
 {
     uint64_t last = wal_last_index(cluster->wal);
-    *survey_out =
-        (struct log_survey){.leader_id = core_leader_id(cluster->core),
-                            .timeline = core_members(cluster->core)->timeline.count,
-                            .last_term = wal_term_of(cluster->wal, last),
-                            .last_index = last,
-                            .agreed_index = cluster__agreed_index(cluster),
-                            .told_index = cluster->told_agreed_index,
-                            .primary_heard_us = (uint64_t)cluster->shown.last_primary.heard_us};
-    if (survey_out->leader_id == 0) { /* then nobody waits for this loop */
-        survey_out->uncertain_count =
-            commits_behind(cluster->wal, survey_out->agreed_index, NULL);
+    struct log_survey survey = {.leader_id = core_leader_id(cluster->core),
+                                .timeline = core_members(cluster->core)->timeline.count,
+                                .last_term = wal_term_of(cluster->wal, last),
+                                .last_index = last,
+                                .agreed_index = cluster__agreed_index(cluster),
+                                .told_index = cluster->told_agreed_index,
+                                .primary_heard_us =
+                                    (uint64_t)cluster->shown.last_primary.heard_us};
+    if (survey.leader_id == 0) {
+        cluster__count_uncertain(cluster, &survey, done, arg);
+    } else {
+        done(arg, &survey);
     }
 }
 
@@ -151,29 +107,6 @@ shared_index(struct cluster *cluster, const struct timeline *line, uint64_t agre
     return MIN(index, agreed);
 }
 
-/* Lists the commits behind entry `shared` as far as the log still has them. 0 stands for a fork
- * that is unknown, and lists none. */
-static enum status
-list_lost_commits(struct cluster *cluster, const struct timeline *line, uint64_t shared,
-                  struct diag *diag)
-{
-    char name[48];
-    struct buf lines = BUF_EMPTY;
-    uint64_t last_kept = MAX(shared, wal_first_index(cluster->wal) - 1);
-    uint64_t count = shared == 0 ? 0 : commits_behind(cluster->wal, last_kept, &lines);
-    enum status status = STATUS_OK;
-    snprintf(name, sizeof(name), "lost-commits.%" PRIu64, line->count);
-    if (count > 0) {
-        status = vfs_write_file(cluster->env->vfs, cluster->options.data_dir, name, lines.data,
-                                lines.size, diag);
-        log_warning(cluster->env->log, "cluster",
-                    "%" PRIu64 " commits are given up; %s/%s lists them", count,
-                    cluster->options.data_dir, name);
-    }
-    buf_deinit(&lines);
-    return status;
-}
-
 /* After a crash, a member's log may hold acknowledged commits that the member does not know as
  * agreed. The new primary will overwrite them, and this log may be their last copy. */
 static void
@@ -181,7 +114,9 @@ list_overwritten_commits(struct cluster *cluster, const struct timeline *line)
 {
     bool is_of_parent = line->parent_term == cluster->newest.members.timeline.term &&
                         wal_term_of(cluster->wal, wal_last_index(cluster->wal)) < line->term;
-    STATUS_IGNORED(list_lost_commits(cluster, line, is_of_parent ? line->fork_index : 0, NULL));
+    if (is_of_parent && wal_last_index(cluster->wal) > line->fork_index) {
+        cluster__start_listing(cluster, line->count, line->fork_index);
+    }
 }
 
 bool
@@ -221,7 +156,7 @@ cluster__enter_timeline(struct cluster *cluster, const struct membership *member
         return false;
     }
     /* The rewind lists them again, but a node without an old root never gets that far. */
-    STATUS_IGNORED(list_lost_commits(cluster, line, mark.range.last, NULL));
+    cluster__start_listing(cluster, line->count, mark.range.last);
     if (cluster->options.members != NULL) {
         cluster->options.members->must_rewind(cluster->options.arg);
     }
@@ -238,7 +173,8 @@ cluster__rewind_log(struct cluster *cluster, struct diag *diag)
     if (status != STATUS_OK) {
         return status == STATUS_NOT_FOUND ? STATUS_OK : status;
     }
-    TRY(list_lost_commits(cluster, &mark.membership.members.timeline, mark.range.last, diag));
+    TRY(cluster__list_lost_commits(cluster, mark.membership.members.timeline.count,
+                                   mark.range.last, diag));
     TRY(wal_rewind(cluster->wal, MIN(mark.range.last, wal_last_index(cluster->wal)), diag));
     TRY(membership_write(vfs, cluster->raft_dir, &mark.membership, diag));
     cluster->membership = mark.membership;

@@ -8,6 +8,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #define ANSWER_MS 10000
 #define POLL_MS 10
@@ -24,19 +25,34 @@
 
 /* ---- on the node that is asked ---- */
 
-void
-recovery_answer_survey(struct node *node, struct peer_caller caller, struct slice body)
+struct surveyor {
+    struct node *node;
+    struct peer_caller caller;
+};
+
+/* log_survey_fn; it frees the surveyor. */
+static void
+send_survey(void *arg, const struct log_survey *survey)
 {
-    struct log_survey log;
+    struct surveyor *surveyor = arg;
     struct buf reply = BUF_EMPTY;
-    UNUSED(body);
-    cluster_survey(node->cluster, &log);
-    const uint64_t *fields[] = SURVEY_FIELDS(&log);
+    const uint64_t *fields[] = SURVEY_FIELDS(survey);
     for (size_t i = 0; i < ARRAY_SIZE(fields); i++) {
         buf_u64(&reply, *fields[i]);
     }
-    peer_reply(node, caller, buf_slice(&reply));
+    peer_reply(surveyor->node, surveyor->caller, buf_slice(&reply));
     buf_deinit(&reply);
+    free(surveyor);
+}
+
+void
+recovery_answer_survey(struct node *node, struct peer_caller caller, struct slice body)
+{
+    struct surveyor *surveyor = malloc(sizeof(*surveyor));
+    ASSERT(surveyor != NULL);
+    UNUSED(body);
+    *surveyor = (struct surveyor){node, caller};
+    cluster_survey(node->cluster, send_survey, surveyor);
 }
 
 /* The reply is empty, or says why not. */

@@ -118,6 +118,7 @@ old_follower__crashed_before_a_checkpoint__lists_lost_commits(void **state)
     OPERATED_WAIT(cluster,
                   cluster->members[1].state == SIM_UP &&
                       sim_member_list(&cluster->members[1])->members.timeline.count == 1);
+    operated_run_for(cluster, OPERATED_S);
     assert_false(sim_member_must_rewind(&cluster->members[1]));
     assert_lists_lost_commits(&cluster->members[1]);
 }
