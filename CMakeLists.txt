@@ -84,8 +84,8 @@ layer(proto LINK rustydb_base rustydb_messages)
 layer(storage/page LINK rustydb_base)
 layer(storage/buffer LINK rustydb_storage_page)
 layer(storage/checkpoint LINK rustydb_storage_buffer)
-layer(storage SUBFOLDERS txn temp btree heap vacuum verify repair LINK rustydb_storage_checkpoint rustydb_proto
-      PkgConfig::LZ4)
+layer(storage SUBFOLDERS txn temp btree heap vacuum verify repair snapshot LINK rustydb_storage_checkpoint
+      rustydb_proto PkgConfig::LZ4)
 layer(cluster/log LINK rustydb_proto)
 layer(cluster/transport LINK rustydb_proto PkgConfig::CRYPTO)
 layer(cluster/membership LINK rustydb_cluster_log rustydb_cluster_transport)

@@ -10,6 +10,7 @@
 #include "node/node_internal.h"
 #include "node/operate/operate.h"
 #include "node/operate/upgrade.h"
+#include "storage/snapshot/named_snapshot.h"
 
 #include <malloc.h>
 #include <stdatomic.h>
@@ -102,7 +103,8 @@ checkpoint_is_due(struct node *node, int64_t last_ns)
     bool changed = behind > 0 || pages_have_changed(store_pages(node->store));
     return (changed && age_ms >= node->settings.wal_checkpoint_interval_ms) ||
            behind > CHECKPOINT_ENTRIES_MAX || bytes > bytes_max ||
-           pages_want_checkpoint(store_pages(node->store)) || rewind_lacks_root(node);
+           pages_want_checkpoint(store_pages(node->store)) || rewind_lacks_root(node) ||
+           named_snapshots_await_checkpoint(node->store);
 }
 
 /* Busy tables ask for a vacuum each second: only one that took its time is worth a line. */
@@ -264,6 +266,7 @@ checkpoint_run(void *arg)
     while (upkeep_next_turn(node, UPKEEP_CHECKPOINT, turn_by_writes(node, &writes))) {
         rewind_release_roots(node);
         backup_sources_expire(node);
+        named_snapshots_tidy(node->store);
         if (atomic_exchange(&upkeep->bootstrap_wanted, false) &&
             !bootstrap(node, &upkeep->workers[UPKEEP_CHECKPOINT].waiter)) {
             atomic_store(&upkeep->bootstrap_wanted, true); /* at the next turn */

@@ -237,7 +237,7 @@ read_effect_body(struct reader *reader, struct effect *effect)
     case EFFECT_NEW_GENERATION:
         effect->reason = (enum generation_reason)read_u8(reader);
         effect->bytes = read_bytes(reader);
-        if (effect->reason < GENERATION_CREATE || effect->reason > GENERATION_ALTER) {
+        if (effect->reason < GENERATION_CREATE || effect->reason > GENERATION_SNAPSHOT) {
             reader->failed = true;
         }
         break;

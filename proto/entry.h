@@ -61,7 +61,8 @@ enum generation_reason {
     GENERATION_CREATE = 1,
     GENERATION_TRUNCATE = 2,
     GENERATION_REWRITE = 3,
-    GENERATION_ALTER = 4, /* a new definition over the same rows */
+    GENERATION_ALTER = 4,    /* a new definition over the same rows */
+    GENERATION_SNAPSHOT = 5, /* the object is a new named snapshot */
 };
 
 struct effect {

@@ -17,6 +17,7 @@
 #include "base/log.h"
 #include "base/thread.h"
 #include "storage/page/pages_versions.h"
+#include "storage/snapshot/snapshot_internal.h"
 
 #include <inttypes.h>
 
@@ -302,6 +303,7 @@ changes_catalog(const struct txn_delta *deltas, size_t count)
 /* What the entry changes besides rows of tables that users made. */
 struct entry_scope {
     bool ddl, catalog; /* catalog: definitions that more than one session sees */
+    bool snapshots;    /* named ones */
 };
 
 static bool
@@ -320,6 +322,9 @@ widen(struct entry_scope *scope, const struct ddl_list *ddl, const struct txn_de
       size_t delta_count)
 {
     scope->ddl = scope->ddl || ddl->count > 0;
+    for (size_t i = 0; i < ddl->count; i++) {
+        scope->snapshots |= ddl->items[i].generation->kind == OBJECT_SNAPSHOT;
+    }
     scope->catalog =
         scope->catalog || changes_definitions(ddl) || changes_catalog(deltas, delta_count);
 }
@@ -360,6 +365,9 @@ one_step(struct store *store, uint64_t index, uint64_t term) NO_THREAD_SAFETY_AN
     }
     commit_others(store, (struct csn){index});
     move_tables(store, index, term);
+    if (scope.snapshots) {
+        snapshots__commit(store, (struct csn){index});
+    }
     mutex_unlock(&store->state_mu);
     if (scope.ddl) {
         mutex_unlock(&store->objects.mu);

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/fault.h"
+#include "storage/snapshot/snapshot_internal.h"
 #include "storage/store_apply.h"
 
 #include <inttypes.h>
@@ -147,6 +148,8 @@ apply_generation(struct store *store, const struct effect *effect, struct diag *
     case GENERATION_ALTER:
         return objects_alter_table(store, NULL, a->into->xid, effect->object, effect->bytes,
                                    diag);
+    case GENERATION_SNAPSHOT:
+        return snapshots__add(store, NULL, a->into->xid, effect, diag);
     }
     return STATUS_CORRUPT; /* the decoder lets no other through */
 }

@@ -42,7 +42,9 @@ struct txns {
     struct txn *by_number[TXN_BUCKETS]; /* those with a gtid */
     struct txn *free;
     uint64_t next_number;
-    struct list writers; /* transactions with an xid, until they are released */
+    struct list writers;       /* transactions with an xid, until they are released */
+    struct txn *only_writer;   /* txn_shut_out_writers(); or NULL */
+    uint64_t writers_from_csn; /* the commit of the last such transaction */
     /* every txn struct ever made; pushed under mu, walked by anyone (rule 7) */
     _Atomic(struct txn *) all;
 };
@@ -62,6 +64,14 @@ struct lock_table {
     unsigned used_count;     /* a power of 2 */
 };
 
+/* Named snapshots: storage/snapshot/. */
+struct snapshots {
+    _Atomic(uint64_t) hold_csn; /* of the oldest that awaits a pin; 0: none. Under objects.mu */
+    struct mutex mu;            /* SNAPSHOTS */
+    struct list pasts;          /* guarded by mu: those that are open for reading */
+    struct past *self;          /* of a store that shows a snapshot; else NULL */
+};
+
 #define STORE_PATH_BYTES 1024u
 
 struct store {
@@ -72,6 +82,7 @@ struct store {
     struct xids xids;
     struct objects objects;
     struct txns txns;
+    struct snapshots snapshots;
     struct lock_table table_locks, row_locks;
     /* tables that someone wants or holds in a strong mode, by hash: weak lockers look first */
     _Atomic(uint32_t) strong[STRONG_COUNTERS];
@@ -128,6 +139,11 @@ MUST_CHECK enum status store__refuse_under_repair(const struct store *store, str
 /* store_checkpoint() without that refusal; no other one runs. */
 MUST_CHECK enum status
 store__checkpoint(struct store *store, struct checkpoint_result *result_out, struct diag *diag);
+
+/* A store that only reads a pinned root of `present`. Both that store and the pin must outlive
+ * it. */
+MUST_CHECK enum status store__open_pinned(struct store *present, uint64_t pin_id,
+                                          struct store **store_out, struct diag *diag);
 
 /* Cuts the table of xids where no page and no reader can need it. Before each checkpoint. */
 void store__forget_xids(struct store *store);

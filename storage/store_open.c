@@ -5,6 +5,7 @@
 #include "base/vfs.h"
 #include "storage/page/pins.h"
 #include "storage/page/spaces.h"
+#include "storage/snapshot/snapshot_internal.h"
 #include "storage/store_apply.h"
 #include "storage/txn/txn_internal.h"
 
@@ -13,6 +14,7 @@
 #include <stdlib.h>
 
 #define META_VERSION 5
+#define PINNED_POOL_PAGES 1024u
 
 /* ---- meta: what a root says besides pages ---- */
 
@@ -97,7 +99,7 @@ match_owner(void *arg, struct generation *g)
 {
     struct owner_search *search = arg;
     const struct body *bodies[] = {g->body, body_pieces(g->body)};
-    for (unsigned i = 0; g->kind != OBJECT_SEQUENCE && i < ARRAY_SIZE(bodies); i++) {
+    for (unsigned i = 0; object_kind_has_pages(g->kind) && i < ARRAY_SIZE(bodies); i++) {
         const struct body *body = bodies[i];
         if (body != NULL &&
             (body->heap.v == search->space.v ||
@@ -167,6 +169,7 @@ store_new(const struct store_options *options)
     objects_init(store);
     txns_init(store);
     locks_init(store);
+    snapshots__init(store);
     gtids_init(&store->gtids);
     store->xids_kept_max = XIDS_KEPT_MAX;
     store->index_pages_at_once = INDEX_PAGES_AT_ONCE;
@@ -182,6 +185,7 @@ store_close(struct store *store)
     if (store == NULL) {
         return;
     }
+    snapshots__deinit(store);
     txns_deinit(store);
     objects_deinit(store);
     locks_deinit(store);
@@ -255,6 +259,7 @@ store_open(const struct store_options *options, struct store **store_out, struct
     } else {
         sequences_create_builtin(store);
     }
+    snapshots__open(store);
     atomic_store(&store->catalog_csn, store->applied_index);
     atomic_store(&store->visible_csn, store->applied_index);
     atomic_store(&store->checkpoint_index, store->applied_index);
@@ -263,6 +268,26 @@ store_open(const struct store_options *options, struct store **store_out, struct
     return STATUS_OK;
 fail:
     store_close(store);
+    return status;
+}
+
+enum status
+store__open_pinned(struct store *present, uint64_t pin_id, struct store **store_out,
+                   struct diag *diag)
+{
+    struct store_options options = {.env = present->env,
+                                    .page_size = present->options.page_size,
+                                    .pool_pages = PINNED_POOL_PAGES};
+    struct store *store = store_new(&options);
+    struct root_info root;
+    enum status status = pages_open_pinned(present->pages, pin_id, options.pool_pages,
+                                           &store->pages, &root, diag);
+    if (status == STATUS_OK) {
+        status = load_meta(store, root.meta, diag);
+        pages_root_forget(store->pages);
+    }
+    *store_out = status == STATUS_OK ? store : NULL;
+    store_close(status == STATUS_OK ? NULL : store);
     return status;
 }
 
@@ -320,7 +345,7 @@ store__checkpoint(struct store *store, struct checkpoint_result *result_out, str
     TRY(pages_checkpoint(store->pages, cut, log_durable, store, result_out, diag));
     atomic_store(&store->checkpoint_needs, store->cut_needs);
     atomic_store(&store->checkpoint_index, store->cut_index);
-    return STATUS_OK;
+    return snapshots__pin(store, store->cut_index, diag);
 }
 
 enum status

@@ -213,7 +213,8 @@ authorize_range(struct authorizer *a, struct query *query, unsigned no, bool is_
                    : diag_fail(a->cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
                                "relation \"%s\" was concurrently replaced", range->table->name);
     }
-    if (range->table == NULL || (role_of(a, query) == BOOTSTRAP_ROLE && query->view == NULL)) {
+    if (range->table == NULL || range->table->as_of != NULL || /* checked at its look-up */
+        (role_of(a, query) == BOOTSTRAP_ROLE && query->view == NULL)) {
         return STATUS_OK;
     }
 

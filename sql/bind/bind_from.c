@@ -2,6 +2,7 @@
  * visible.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/catalog/as_of.h"
 
 #include <stdlib.h>
 
@@ -130,6 +131,11 @@ bind__table(struct binder *b, const struct ast_relation *relation,
             diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
                       "cross-database references are not implemented: \"%s.%s.%s\"",
                       relation->database, relation->schema, relation->name));
+    }
+    if (relation->snapshot != NULL) {
+        const struct as_of_name name = {relation->snapshot, relation->schema, relation->name};
+        enum status status = as_of_get_table(b->cx, &name, table_out);
+        return status == STATUS_OK ? status : bind__fail_at(b, relation->position, status);
     }
     enum status status = catalog_get_table(b->cx, relation->schema, relation->name, table_out);
     if (status != STATUS_OK) {
@@ -625,7 +631,8 @@ bind_item(struct binder *b, struct scope *scope, const struct ast_from *ast, str
         TRY(bind__from_function(b, scope, ast, &range_no));
         break;
     case AST_FROM_TABLE: {
-        struct with_entry *entry = bind__find_with(scope, &ast->table);
+        struct with_entry *entry =
+            ast->table.snapshot == NULL ? bind__find_with(scope, &ast->table) : NULL;
         if (entry != NULL) {
             TRY(bind__from_with(b, scope, ast, entry, &range_no));
             break;

@@ -185,7 +185,8 @@ row_of_table(struct binder *b, const struct scope *scope, const struct visible_t
             lacks |= may_lack(query->from[i], first->column.range_no, false);
         }
     }
-    if (range != NULL && range->table != NULL && relation_has_row_type(range->table->id)) {
+    if (range != NULL && range->table != NULL && range->table->as_of == NULL &&
+        relation_has_row_type(range->table->id)) {
         TRY(catalog_type_by_oid(b->cx, range->table->id.v, &type));
     } else if (range != NULL && range->call_count == 1 &&
                type_oid(range->call_rows[0]) != TYPE_RECORD->oid) {

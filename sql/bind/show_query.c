@@ -7,6 +7,7 @@
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/show_internal.h"
 #include "sql/bind/tree_walk.h"
+#include "sql/catalog/as_of.h"
 
 #include <limits.h>
 
@@ -221,6 +222,14 @@ show_column_names(struct shower *s, const struct range *range)
 static enum status
 show_table(struct shower *s, const struct range *range)
 {
+    if (range->table->as_of != NULL && s->takes_params) { /* the text is only compared */
+        buf_printf(s->out, "%u AS OF %u", range->table->id.v, range->table->as_of->id.v);
+        return STATUS_OK;
+    }
+    if (range->table->as_of != NULL) {
+        return diag_fail(s->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "AS OF SNAPSHOT is not supported in views and policies");
+    }
     if (s->form == EXPR_TEXT_STORED) {
         note_need(s, range->table->id, 0);
         if (range->by_key) {

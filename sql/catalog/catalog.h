@@ -152,6 +152,8 @@ struct table_def {
     bool is_unlogged; /* as declared; its changes go through the log all the same */
     /* DISABLE TRIGGER ALL: changes of this table ignore foreign keys with ids up to this. */
     uint32_t disabled_keys;
+    /* The table is read AS OF this snapshot (as_of.h), and has no indexes; else NULL. */
+    const struct named_snapshot *as_of;
 };
 
 static inline bool

@@ -114,6 +114,7 @@ struct catalog {
     uint64_t version;
     struct csn csn;           /* shared ones: the catalog CSN it holds for */
     bool is_private;          /* of one transaction; not in catalogs->current */
+    bool is_past;             /* private: of a named snapshot */
     bool has_changes;         /* private: the transaction has changed definitions */
     struct catalog *previous; /* private: what the transaction used before it; a reference */
     /* Where a session with temporary objects has all other definitions; a reference. NULL: they
@@ -446,7 +447,7 @@ void catalog__cached_free(struct cached_table *table);
 
 /* The engine's object for a type. Of the names in `of` only `name` is read. `labels`: of an
  * enum, else NULL. */
-const struct type *catalog__know_type(struct catalogs *catalogs,
+const struct type *catalog__know_type(const struct catalog *catalog,
                                       const struct type_description *of,
                                       const struct enum_labels *labels);
 /* An object in `arena`, to be listed and not compared. */

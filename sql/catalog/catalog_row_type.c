@@ -39,7 +39,7 @@ catalog_row_type(struct sql_context *cx, const struct table_def *table)
                 column->name, column->type, column->typmod, column->attribute_no};
         }
     }
-    return catalog__know_type(cx->catalog->catalogs, &of, NULL);
+    return catalog__know_type(cx->catalog, &of, NULL);
 }
 
 enum status

@@ -135,20 +135,28 @@ is_as_described(const struct type *type, const struct type_description *of)
     return same;
 }
 
+/* What a named snapshot says of a type changes nothing for those who read the present. */
 const struct type *
-catalog__know_type(struct catalogs *catalogs, const struct type_description *of,
+catalog__know_type(const struct catalog *catalog, const struct type_description *of,
                    const struct enum_labels *labels)
 {
+    struct catalogs *catalogs = catalog->catalogs;
     mutex_lock(&catalogs->mu);
     struct known_type **first = &catalogs->types[of->oid % CATALOG_BUCKETS], **at = first;
     while (*at != NULL && !is_as_described(&(*at)->type, of)) {
         at = &(*at)->next;
     }
     struct known_type *known = *at != NULL ? *at : make_known(&catalogs->type_arena, of);
-    *at = known->next;
-    known->next = *first; /* catalog_known_type() finds the form that was met last */
-    *first = known;
-    if (labels != NULL && !same_labels(atomic_load(&known->labels), labels)) {
+    const struct enum_labels *before = atomic_load(&known->labels);
+    if (catalog->is_past) {
+        *at = known;
+        labels = before == NULL ? labels : NULL;
+    } else {
+        *at = known->next;
+        known->next = *first; /* catalog_known_type() finds the form that was met last */
+        *first = known;
+    }
+    if (labels != NULL && !same_labels(before, labels)) {
         set_labels(&catalogs->type_arena, known, labels);
     }
     mutex_unlock(&catalogs->mu);

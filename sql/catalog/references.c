@@ -359,6 +359,16 @@ references_check_others(struct sql_context *cx, uint32_t object, unsigned attrib
     return STATUS_INVALID;
 }
 
+bool
+references_are_published(struct sql_context *cx)
+{
+    struct catalogs *catalogs = cx->catalog->catalogs;
+    mutex_lock(&catalogs->mu);
+    bool any = !list_empty(&catalogs->referring);
+    mutex_unlock(&catalogs->mu);
+    return any;
+}
+
 /* ---- values inside other types ---- */
 
 static enum status

@@ -23,7 +23,13 @@ static enum status
 load(const struct decoder *decoder, struct node *node, struct long_cell *cell, unsigned row)
 {
     struct column_value value = cell->value;
-    TRY(stored_value_load(node->ex->cx, decoder->source, &value, &node->scratch.arena));
+    struct sql_context *cx = node->ex->cx, then;
+    if (UNLIKELY(decoder->past != NULL)) {
+        then = *cx;
+        then.txn = decoder->past;
+        cx = &then;
+    }
+    TRY(stored_value_load(cx, decoder->source, &value, &node->scratch.arena));
     ((struct slice *)node->out.columns[cell->slot].data)[row] = value.bytes;
     cell->loaded = true;
     return STATUS_OK;

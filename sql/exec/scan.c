@@ -2,6 +2,7 @@
  * share. Only the columns wanted are decoded; bytes are borrowed from the pinned page.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/scan.h"
+#include "sql/catalog/as_of.h"
 #include "sql/catalog/temporary.h"
 
 #define COPIED_BYTES_MAX ((size_t)64 << 10) /* of a batch that is made of several pages */
@@ -228,6 +229,8 @@ seq_scan_stop(struct node *node)
     struct seq_scan_node *scan = (struct seq_scan_node *)node;
     table_scan_close(scan->scan);
     scan->scan = NULL;
+    named_snapshot_end(scan->decoder.past);
+    scan->decoder.past = NULL;
     scan->view_count = scan->next_view = 0;
 }
 
@@ -246,7 +249,8 @@ open_copy(struct seq_scan_node *scan)
 {
     struct execution *ex = scan->node.ex;
     struct object_id table = scan->node.plan->scan.table->id;
-    bool may_have_copy = table.v < CATALOG_OBJECT_ID_END && scan->decoder.source.v == table.v;
+    bool may_have_copy = table.v < CATALOG_OBJECT_ID_END && scan->decoder.source.v == table.v &&
+                         scan->decoder.past == NULL;
     struct object_id copy =
         may_have_copy ? temporary_copy_of(ex->cx, table) : (struct object_id){0};
     scan->ended = copy.v == 0;
@@ -303,6 +307,20 @@ seq_scan_fill(struct seq_scan_node *scan)
 }
 
 static enum status
+open_table(struct seq_scan_node *scan)
+{
+    struct sql_context *cx = scan->node.ex->cx;
+    const struct table_def *table = scan->node.plan->scan.table;
+    struct decoder *decoder = &scan->decoder;
+    decoder->source = table->id;
+    if (UNLIKELY(table->as_of != NULL) && decoder->past == NULL) {
+        TRY(as_of_begin(cx, table->as_of, &decoder->past));
+    }
+    return table_scan_open(decoder->past != NULL ? decoder->past : cx->txn, table->id,
+                           &scan->scan, cx->diag);
+}
+
+static enum status
 seq_scan_next(struct node *node, struct batch **batch_out)
 {
     struct seq_scan_node *scan = (struct seq_scan_node *)node;
@@ -311,8 +329,7 @@ seq_scan_next(struct node *node, struct batch **batch_out)
     while (!any && !scan->ended) {
         TRY(txn_check(ex->cx->txn, ex->cx->diag));
         if (scan->scan == NULL) {
-            scan->decoder.source = node->plan->scan.table->id;
-            TRY(table_scan_open(ex->cx->txn, scan->decoder.source, &scan->scan, ex->cx->diag));
+            TRY(open_table(scan));
         }
         scratch__reset(&node->scratch);
         TRY(seq_scan_fill(scan));

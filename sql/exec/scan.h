@@ -26,6 +26,7 @@ struct decoder {
     struct value *missing;    /* by column: its value in rows that are older than it */
     int row_slot, tuple_slot; /* -1: not wanted */
     struct object_id source;  /* whose rows they are: the table's, or a session's copy of it */
+    struct txn *past;         /* reads a table AS OF SNAPSHOT; else NULL */
     /* of the batch in hand; in its arena */
     struct long_cell *cells;
     unsigned cell_count, cell_capacity;

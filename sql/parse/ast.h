@@ -43,6 +43,7 @@ struct ast_relation {
         /* set by REFRESH alone: the materialized view may be changed, and an INSERT takes the
          * rows of its query */
         is_refreshed;
+    const char *snapshot; /* in FROM: AS OF SNAPSHOT name; else NULL */
     const char *alias;
     struct ast_name_list column_aliases;
     int position;
@@ -916,6 +917,11 @@ struct statement_kind {
 };
 const struct statement_kind *statement_kind(enum ast_statement_kind kind);
 
+struct ast_snapshot {
+    const char *name;
+    bool is_conditional; /* IF NOT EXISTS, IF EXISTS */
+};
+
 struct ast_statement {
     enum ast_statement_kind kind;
     const char *tag;                 /* a constant: "DROP TABLE" */
@@ -972,6 +978,7 @@ struct ast_statement {
         struct ast_deallocate deallocate;
         struct ast_discard discard;
         struct ast_lock lock;
+        struct ast_snapshot snapshot;
         const struct diag *unsupported; /* copy it: *diag = *statement->unsupported */
     };
 };

@@ -15,21 +15,21 @@ struct own_form {
     bool is_verbose;
 };
 
-static bool
-is_word(struct slice token, const char *word)
+bool
+parse__is_word(struct slice token, const char *word)
 {
     return token.size == strlen(word) &&
            strncasecmp((const char *)token.data, word, token.size) == 0;
 }
 
-static bool
-is_end(struct slice token)
+bool
+parse__is_end(struct slice token)
 {
     return token.size == 0 || token.data[0] == ';';
 }
 
-static bool
-is_name(struct slice token)
+bool
+parse__is_name(struct slice token)
 {
     if (token.size > 0 && token.data[0] == '"') {
         return token.size > 2 && token.data[token.size - 1] == '"';
@@ -44,22 +44,22 @@ static bool
 read_form(struct slice text, struct own_form *form)
 {
     struct slice token = parse_next_token(&text);
-    if (!is_word(token, "analyze") && !is_word(token, "analyse")) {
+    if (!parse__is_word(token, "analyze") && !parse__is_word(token, "analyse")) {
         return false;
     }
     *form = (struct own_form){.from = text.data};
     token = parse_next_token(&text);
-    if (is_word(token, "schema")) {
+    if (parse__is_word(token, "schema")) {
         form->schema = parse_next_token(&text);
     }
-    if (!is_word(token, "all") && !is_name(form->schema)) {
+    if (!parse__is_word(token, "all") && !parse__is_name(form->schema)) {
         return false;
     }
     token = parse_next_token(&text);
-    form->is_verbose = is_word(token, "verbose");
+    form->is_verbose = parse__is_word(token, "verbose");
     token = form->is_verbose ? parse_next_token(&text) : token;
     form->to = token.data;
-    return is_end(token);
+    return parse__is_end(token);
 }
 
 const char *
@@ -76,16 +76,15 @@ parse__without_own_forms(const char *text, struct arena *arena)
             memset(plain + ((const char *)form.from - text), ' ',
                    (size_t)(form.to - form.from));
         }
-        while (!is_end(parse_next_token(&rest))) {
+        while (!parse__is_end(parse_next_token(&rest))) {
             continue;
         }
     }
     return plain;
 }
 
-/* A name without its quotes, or in lower case. */
-static const char *
-name_of(struct slice token, struct arena *arena)
+const char *
+parse__name_of(struct slice token, struct arena *arena)
 {
     char *name = arena_zalloc(arena, token.size + 1), *to = name;
     size_t quotes = token.data[0] == '"';
@@ -104,7 +103,7 @@ parse__add_own_form(const char *text, struct arena *arena, struct ast_statement 
     if (!read_form(slice_make(text + statement->text_offset, statement->text_size), &form)) {
         return;
     }
-    statement->vacuum.schema = form.schema.size > 0 ? name_of(form.schema, arena) : NULL;
+    statement->vacuum.schema = form.schema.size > 0 ? parse__name_of(form.schema, arena) : NULL;
     if (form.is_verbose) {
         statement->vacuum.options.count = 1;
         statement->vacuum.options.items = arena_new(arena, struct ast_option);

@@ -483,12 +483,15 @@ parse_script(const char *text, struct arena *arena, struct parsed_script *script
     struct grammar grammar = {0};
     enum status status = grammar_read(&reader, &grammar);
     const char *plain = status == STATUS_INVALID ? parse__without_own_forms(text, arena) : NULL;
+    struct snapshot_forms *snapshot_forms =
+        status == STATUS_INVALID ? parse__without_snapshot_forms(text, arena, &plain) : NULL;
     if (plain != NULL) {
         if (diag != NULL) {
             diag_clear(diag);
         }
         arena_deinit(&grammar.scratch);
         reader = reader_of(plain, arena, diag);
+        reader.snapshot_forms = snapshot_forms;
         status = grammar_read(&reader, &grammar);
     }
     if (status != STATUS_OK) {
@@ -507,6 +510,7 @@ parse_script(const char *text, struct arena *arena, struct parsed_script *script
         }
         if (status == STATUS_OK && plain != NULL) {
             parse__add_own_form(text, arena, statement);
+            status = parse__add_snapshot_form(&reader, statement);
         }
     }
 done:

@@ -23,6 +23,7 @@ struct reader {
     struct arena *arena;
     struct diag *diag;
     int counted_bytes, counted_characters;
+    struct snapshot_forms *snapshot_forms; /* NULL: the text has none */
 };
 
 /* Where the reader goes one level down: 54001 without stack, 53200 when the tree has grown
@@ -38,6 +39,24 @@ const char *parse__without_own_forms(const char *text, struct arena *arena);
 /* Completes a statement of that copy by what the original `text` says at its place. */
 void parse__add_own_form(const char *text, struct arena *arena,
                          struct ast_statement *statement);
+/* Of tokens of parse_next_token(). */
+bool parse__is_word(struct slice token, const char *word);
+bool parse__is_end(struct slice token); /* of a statement */
+bool parse__is_name(struct slice token);
+/* The name without its quotes, or in lower case. */
+const char *parse__name_of(struct slice token, struct arena *arena);
+
+/* ---- snapshot_forms.c ---- */
+/* For a text that the grammar has refused. *plain_io is NULL or a copy of it from own_forms.c,
+ * and becomes a copy that the grammar can read. NULL: the text has no such form. */
+struct snapshot_forms *parse__without_snapshot_forms(const char *text, struct arena *arena,
+                                                     const char **plain_io);
+/* The snapshot that follows the table name at byte `location`; NULL: none. */
+const char *parse__snapshot_of_table(struct reader *reader, int location);
+/* Completes a statement of the copy. 42601 for a malformed or misplaced form. */
+MUST_CHECK enum status parse__add_snapshot_form(struct reader *reader,
+                                                struct ast_statement *statement);
+
 /* Byte offset to 1-based character position; below 0: 0. */
 int parse__position(struct reader *reader, int location);
 MUST_CHECK enum status parse__unsupported(struct reader *reader, const char *what,

@@ -157,6 +157,7 @@ read_from(struct reader *reader, const PgQuery__Node *node, struct ast_from **fr
     case PG_QUERY__NODE__NODE_RANGE_VAR:
         from->kind = AST_FROM_TABLE;
         TRY(parse__relation(reader, node->range_var, &from->table));
+        from->table.snapshot = parse__snapshot_of_table(reader, node->range_var->location);
         from->alias = from->table.alias;
         from->column_aliases = from->table.column_aliases;
         from->position = from->table.position;

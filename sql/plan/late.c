@@ -36,6 +36,7 @@ defer_scan(struct plan_node *node, struct late *late)
         struct scan_column *column = &node->scan.columns[i];
         late->is[i] = late->is[i] && column->column_no < COLUMN_NO_ROW_ID &&
                       column_kind_size(table->storage.kinds[column->column_no]) == 0 &&
+                      table->as_of == NULL &&
                       table->id.v >= CATALOG_OBJECT_ID_END; /* those may be of a copy */
         late->tables[i] = table->id;
         column->late = late->is[i];

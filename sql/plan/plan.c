@@ -69,6 +69,15 @@ visit_used(void *arg, struct expr *expr, unsigned depth)
     }
 }
 
+static enum status
+refuse_lock_of_past(struct planner *pl, const struct table_def *table)
+{
+    diag_fail(pl->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "cannot lock rows of \"%s\" AS OF SNAPSHOT", table->name);
+    diag_hint(pl->cx->diag, "Name the present tables in FOR UPDATE OF.");
+    return STATUS_UNSUPPORTED;
+}
+
 enum status
 plan__note_ranges(struct planner *pl)
 {
@@ -97,6 +106,10 @@ plan__note_ranges(struct planner *pl)
             return STATUS_INVALID;
         }
         bool locked = query__locks_range(query, range);
+        if (range->table->as_of != NULL) { /* nobody changes it */
+            TRY(locked ? refuse_lock_of_past(pl, range->table) : STATUS_OK);
+            continue;
+        }
         pl->needs_id[i] = pl->needs_row[i] = locked || (changed && query->kind != QUERY_INSERT);
         plan__lock_table(pl, range->table->id,
                          changed  ? TABLE_LOCK_ROW_EXCLUSIVE

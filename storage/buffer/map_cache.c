@@ -58,7 +58,7 @@ read_from_disk(struct pages *pages, struct page_identity identity, struct page_r
         return STATUS_OK;
     }
     atomic_fetch_add(&pages->read_count, 1);
-    TRY(slots_read(&pages->slots, ref.slot, image, diag));
+    TRY(slots_read(pages->read_slots, ref.slot, image, diag));
     return page_verify(image, pages->page_size, identity, ref.sum, diag);
 }
 

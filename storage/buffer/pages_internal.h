@@ -63,6 +63,7 @@ struct pages {
     struct cond run_over;         /* running became false */
     bool running;                 /* a checkpoint or a check is: one at a time */
     struct slots slots;
+    struct slots *read_slots; /* `slots`; of a pinned root, those of the pages that pin it */
     struct spaces spaces;
     struct owners owners;
     struct pool pool;

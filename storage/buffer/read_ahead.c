@@ -46,13 +46,13 @@ ask_for(struct pages *pages, uint32_t space, uint32_t from, uint32_t to)
             break;
         }
         if (ref.slot != first + count) {
-            slots_read_ahead(&pages->slots, first, count);
+            slots_read_ahead(pages->read_slots, first, count);
             first = ref.slot;
             count = 0;
         }
         count++;
     }
-    slots_read_ahead(&pages->slots, first, count);
+    slots_read_ahead(pages->read_slots, first, count);
 }
 
 void
@@ -67,9 +67,10 @@ enum status
 pages__read_page(struct pages *pages, uint64_t key, uint32_t slot, void *data,
                  struct diag *diag)
 {
-    struct read_run *run = pages->slots.vfs->ops->read_ahead == NULL ? NULL : join_run(key);
+    struct read_run *run =
+        pages->read_slots->vfs->ops->read_ahead == NULL ? NULL : join_run(key);
     if (run != NULL && run->length > 1 && key >= run->asked_to) {
-        if (slots_read_cached(&pages->slots, slot, data)) {
+        if (slots_read_cached(pages->read_slots, slot, data)) {
             return STATUS_OK;
         }
         TRY(waiter_before_io(diag));
@@ -79,5 +80,5 @@ pages__read_page(struct pages *pages, uint64_t key, uint32_t slot, void *data,
         ask_for(pages, space, no + 1, (uint32_t)MIN(no + window, count));
         run->asked_to = key + window;
     }
-    return slots_read(&pages->slots, slot, data, diag);
+    return slots_read(pages->read_slots, slot, data, diag);
 }

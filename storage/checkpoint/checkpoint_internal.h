@@ -43,6 +43,7 @@ struct pages_versions versions__cut(struct pages *pages);
 MUST_CHECK enum status pins__open(struct pages *pages, struct diag *diag);
 MUST_CHECK enum status pins__record(struct pages *pages, uint64_t id,
                                     struct root_record *record_out, struct diag *diag);
+struct slice pins__directory(const struct pin_view *view); /* borrowed */
 
 /* ---- survey.c ---- */
 /* Slots below a bad map page whose own pages were bad, too: the next root gives them up. */

@@ -69,6 +69,7 @@ new_pages(const struct pages_options *options)
     pages->page_size = options->page_size;
     pages->aside_max = MAX(options->pool_pages / 4, 1u);
     slots_init(&pages->slots, options->env, pages->dir, options->page_size);
+    pages->read_slots = &pages->slots;
     spaces_init(&pages->spaces, &pages->slots);
     owners_init(&pages->owners, &pages->slots);
     pages->directory.root.space = SPACE_DIRECTORY;
@@ -170,6 +171,58 @@ pages_open(const struct pages_options *options, struct pages **pages_out,
         return status;
     }
     atomic_store(&pages->epoch, placed_epoch(&pages->spaces.placed));
+    *pages_out = pages;
+    return STATUS_OK;
+}
+
+/* A bad page of a pinned root is damage of the files that hold it. */
+static void
+pass_damage_on(void *origin, const struct diag *diag)
+{
+    struct diag copy = *diag;
+    STATUS_IGNORED(pages__note_read(origin, STATUS_CORRUPT, &copy));
+}
+
+static enum status
+read_pinned_root(struct pages *pages, struct pages *origin, uint64_t pin_id, struct diag *diag)
+{
+    struct pin_view *view = NULL;
+    TRY(pins__record(origin, pin_id, &pages->record, diag));
+    TRY(pin_view_open(origin, pin_id, &view, diag));
+    struct slice directory = pins__directory(view), meta = pin_view_meta(view);
+    buf_append(&pages->directory.bytes, directory.data, directory.size);
+    buf_append(&pages->root_meta, meta.data, meta.size);
+    pin_view_close(view);
+    versions__open(pages);
+    spaces_begin(&pages->spaces, pages->record.epoch + 1, pages->record.next_space_id);
+    return read_spaces(pages, diag);
+}
+
+enum status
+pages_open_pinned(struct pages *origin, uint64_t id, uint32_t pool_pages,
+                  struct pages **pages_out, struct root_info *root_out, struct diag *diag)
+{
+    struct pages_options options = {.env = origin->env,
+                                    .dir = origin->dir,
+                                    .page_size = origin->page_size,
+                                    .pool_pages = pool_pages,
+                                    .on_damage = pass_damage_on,
+                                    .arg = origin};
+    struct pages *pages = new_pages(&options);
+    pages->read_slots = &origin->slots;
+    *pages_out = NULL;
+    enum status status = pool_init(&pages->pool, pages, pool_pages, pages->page_size, diag);
+    if (status == STATUS_OK) {
+        status = read_pinned_root(pages, origin, id, diag);
+    }
+    if (status != STATUS_OK) {
+        pages_close(pages);
+        return status;
+    }
+    *root_out = (struct root_info){.found = true,
+                                   .applied_index = pages->record.applied_index,
+                                   .applied_term = pages->record.applied_term,
+                                   .meta = buf_slice(&pages->root_meta)};
     *pages_out = pages;
     return STATUS_OK;
 }

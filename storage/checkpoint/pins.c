@@ -389,6 +389,12 @@ pin_view_meta(const struct pin_view *view)
     return buf_slice(&view->meta);
 }
 
+struct slice
+pins__directory(const struct pin_view *view)
+{
+    return buf_slice(&view->directory);
+}
+
 /* Entries of the directory are sorted by space. NULL: the root does not have it. */
 static const uint8_t *
 find_space(const struct pin_view *view, uint32_t space)

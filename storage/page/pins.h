@@ -47,6 +47,12 @@ uint32_t pin_view_page_count(const struct pin_view *view, struct space_id space)
 MUST_CHECK enum status pin_view_read(struct pin_view *view, struct space_id space,
                                      struct page_no no, uint8_t *page, struct diag *diag);
 
+/* The pinned root as pages.h shows a newest one, for many threads and with a pool of its own.
+ * Nothing may be changed through them. `origin` and the pin outlive them; pages_close(). */
+MUST_CHECK enum status pages_open_pinned(struct pages *origin, uint64_t id, uint32_t pool_pages,
+                                         struct pages **pages_out, struct root_info *root_out,
+                                         struct diag *diag);
+
 /* ---- what changed ---- */
 /* A page that was written since. Before those of a space it is told once with PAGE_NO_NONE,
  * changed or not: spaces that are not told of are gone or empty, and so are pages from

@@ -46,7 +46,7 @@ body_create(struct store *store, enum object_kind kind, bool temporary)
     body->first_xid = atomic_load(&store->xids.next);
     /* who ended before writes nothing here */
     atomic_store(&body->oldest_xid, xids_first_running(&store->xids).v);
-    if (kind != OBJECT_SEQUENCE) {
+    if (object_kind_has_pages(kind)) {
         body->heap = make(store->pages);
     }
     if (kind == OBJECT_TABLE) {
@@ -79,7 +79,7 @@ body_make_pieces(struct store *store, struct body *body)
 void
 body_drop_spaces(struct store *store, struct body *body)
 {
-    if (body->kind != OBJECT_SEQUENCE) {
+    if (object_kind_has_pages(body->kind)) {
         space_drop(store->pages, body->heap);
     }
     if (body->kind == OBJECT_TABLE) {
@@ -138,6 +138,10 @@ body_save(const struct body *body, struct buf *out)
         buf_varint(out, atomic_load(&body->changed_since));
     } else if (body->kind == OBJECT_SEQUENCE) {
         sequence_state_save(body->sequence, out);
+    } else if (body->kind == OBJECT_SNAPSHOT) {
+        buf_u64(out, body->snapshot.hash.low);
+        buf_u64(out, body->snapshot.hash.high);
+        buf_u8(out, body->snapshot.awaits_pin);
     }
 }
 
@@ -159,6 +163,10 @@ body_load(enum object_kind kind, struct slice definition, struct reader *in)
     } else if (kind == OBJECT_SEQUENCE) {
         body->sequence = sequence_state_load(definition, in);
         in->failed = in->failed || body->sequence == NULL;
+    } else if (kind == OBJECT_SNAPSHOT) {
+        body->snapshot.hash.low = read_u64(in);
+        body->snapshot.hash.high = read_u64(in);
+        body->snapshot.awaits_pin = read_u8(in) != 0;
     }
     return body;
 }

@@ -560,19 +560,17 @@ objects_create_index(struct store *store, struct txn *txn, struct xid xid,
 }
 
 enum status
-objects_create_sequence(struct store *store, struct txn *txn, struct xid xid,
-                        struct object_id id, struct slice definition, int64_t last,
-                        struct diag *diag)
+objects_create_unpaged(struct store *store, struct txn *txn, struct xid xid,
+                       struct object_id id, struct slice definition, struct body *body,
+                       struct diag *diag)
 {
-    struct sequence_state *state = sequence_state_new(definition, last);
-    if (state == NULL) {
-        return diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
-                         "unreadable definition of sequence %" PRIu32, id.v);
+    enum status status =
+        create(store, txn, xid, generation_new(body->kind, id, id, definition), body, diag);
+    if (status != STATUS_OK) {
+        body->reference_count = 1;
+        body_unref(body);
     }
-    struct body *body = body_new(OBJECT_SEQUENCE);
-    body->sequence = state;
-    return create(store, txn, xid, generation_new(OBJECT_SEQUENCE, id, id, definition), body,
-                  diag);
+    return status;
 }
 
 static struct generation *

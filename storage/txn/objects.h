@@ -23,7 +23,19 @@
 
 #include <stdatomic.h>
 
-enum object_kind { OBJECT_TABLE = 1, OBJECT_INDEX = 2, OBJECT_SEQUENCE = 3 }; /* stored */
+/* Numbers are stored. */
+enum object_kind {
+    OBJECT_TABLE = 1,
+    OBJECT_INDEX = 2,
+    OBJECT_SEQUENCE = 3,
+    OBJECT_SNAPSHOT = 4
+};
+
+static inline bool
+object_kind_has_pages(enum object_kind kind)
+{
+    return kind == OBJECT_TABLE || kind == OBJECT_INDEX;
+}
 
 /* Of an index on this node; rule 8. Saved as flags (objects.c). */
 enum index_state {
@@ -60,6 +72,10 @@ struct body {
     _Atomic(uint32_t) last_leaf; /* indexes: see struct btree */
     struct hash128 hash;         /* under store.state_mu: sum over the live rows */
     struct sequence_state *sequence;
+    struct { /* of a named snapshot, under the directory's mutex: snapshot/pinning.c */
+        struct hash128 hash;
+        bool awaits_pin;
+    } snapshot;
     struct table_memory *memory; /* tables: what the heap keeps beside the pages */
     /* tables: the heap of their long values' pieces; NULL: there was none yet. Set once. */
     _Atomic(struct body *) pieces;

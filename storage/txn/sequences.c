@@ -437,6 +437,21 @@ sequence_read(struct txn *txn, struct object_id sequence, int64_t *last_value_ou
 
 /* ---- making ---- */
 
+/* `txn` NULL: at apply. Inside the gate. */
+static enum status
+add_generation(struct store *store, struct txn *txn, struct xid xid, struct object_id id,
+               struct slice definition, int64_t last, struct diag *diag)
+{
+    struct sequence_state *state = sequence_state_new(definition, last);
+    if (state == NULL) {
+        return diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
+                         "unreadable definition of sequence %" PRIu32, id.v);
+    }
+    struct body *body = body_new(OBJECT_SEQUENCE);
+    body->sequence = state;
+    return objects_create_unpaged(store, txn, xid, id, definition, body, diag);
+}
+
 enum status
 sequence_create(struct txn *txn, struct object_id sequence,
                 const struct sequence_definition *definition, struct diag *diag)
@@ -448,8 +463,8 @@ sequence_create(struct txn *txn, struct object_id sequence,
     gate_enter(store->pages);
     enum status status = txn_write_xid(txn, &xid, diag);
     if (status == STATUS_OK) {
-        status = objects_create_sequence(store, txn, xid, sequence, buf_slice(&bytes),
-                                         definition->start, diag);
+        status = add_generation(store, txn, xid, sequence, buf_slice(&bytes), definition->start,
+                                diag);
     }
     if (status == STATUS_OK) {
         txn_log_effect(txn, &(struct effect){.kind = EFFECT_SEQUENCE_SET,
@@ -506,6 +521,50 @@ sequences_log_final(struct txn *txn)
     }
 }
 
+/* ---- RESTORE SNAPSHOT ---- */
+
+/* Has `now` given out all values that `then` had? */
+static bool
+is_ahead(const struct sequence_state *now, const struct sequence_state *then)
+{
+    if (now->value == then->value) {
+        return now->called || !then->called;
+    }
+    return (now->value > then->value) == (then->definition.increment > 0);
+}
+
+bool
+sequence_continues(struct store *store, const struct generation *now,
+                   const struct generation *then)
+{
+    const struct sequence_definition *a = &now->body->sequence->definition,
+                                     *b = &then->body->sequence->definition;
+    mutex_lock(&store->sequences_mu);
+    bool continues = a->start == b->start && a->increment == b->increment && a->min == b->min &&
+                     a->max == b->max && a->cycle == b->cycle && a->cache == b->cache &&
+                     is_ahead(now->body->sequence, then->body->sequence);
+    mutex_unlock(&store->sequences_mu);
+    return continues;
+}
+
+enum status
+sequence_restore(struct txn *txn, const struct generation *now, const struct generation *then,
+                 struct diag *diag)
+{
+    const struct sequence_state *old = then->body->sequence;
+    const struct sequence_definition *d = &old->definition;
+    mutex_lock(&txn->store->sequences_mu);
+    const struct sequence_state *further = now == NULL ? old : now->body->sequence;
+    if (!is_ahead(further, old) || further->value < d->min || further->value > d->max) {
+        further = old;
+    }
+    int64_t value = further->value;
+    bool called = further->called;
+    mutex_unlock(&txn->store->sequences_mu);
+    TRY(sequence_create(txn, then->id, d, diag));
+    return sequence_set(txn, then->id, value, called, diag);
+}
+
 /* ---- apply ---- */
 
 /* Waiting for another node's mark would be pointless: a range of an older term is void. */
@@ -540,8 +599,8 @@ sequence_apply_set(struct store *store, struct xid xid, const struct effect *eff
         g != NULL && g->created_by.v == xid.v ? g->body->sequence : NULL;
     mutex_unlock(&store->objects.mu);
     if (state == NULL) {
-        return objects_create_sequence(store, NULL, xid, effect->object, effect->bytes,
-                                       (int64_t)effect->number, diag);
+        return add_generation(store, NULL, xid, effect->object, effect->bytes,
+                              (int64_t)effect->number, diag);
     }
     struct sequence_state *fresh = sequence_state_new(effect->bytes, (int64_t)effect->number);
     if (fresh == NULL) {
@@ -570,8 +629,8 @@ sequences_create_builtin(struct store *store)
     struct buf bytes = BUF_EMPTY;
     definition_encode(&bytes, &definition, false);
     gate_enter(store->pages);
-    ASSERT(objects_create_sequence(store, NULL, (struct xid){0}, OBJECT_ID_SEQUENCE,
-                                   buf_slice(&bytes), definition.start, NULL) == STATUS_OK);
+    ASSERT(add_generation(store, NULL, (struct xid){0}, OBJECT_ID_SEQUENCE, buf_slice(&bytes),
+                          definition.start, NULL) == STATUS_OK);
     mutex_lock(&store->objects.mu);
     struct hash128 gone = ddl_commit(store, store__apply_ddl(store), (struct csn){0});
     ASSERT(gone.low == 0 && gone.high == 0);

@@ -103,6 +103,8 @@ struct csn
 store_horizon(struct store *store)
 {
     uint64_t horizon = atomic_load(&store->visible_csn);
+    uint64_t hold = atomic_load(&store->snapshots.hold_csn); /* set before its CSN is visible */
+    horizon = hold != 0 ? MIN(horizon, hold) : horizon;
     for (struct txn *txn = atomic_load_explicit(&store->txns.all, memory_order_acquire);
          txn != NULL; txn = txn->all_next) {
         uint64_t announced = atomic_load(&txn->announced);

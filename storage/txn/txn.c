@@ -313,12 +313,19 @@ txn__claim_term(struct txn *txn, struct diag *diag)
     return STATUS_OK;
 }
 
-static void
-add_xid(struct txn *txn, struct txn_level *level)
+static enum status
+add_xid(struct txn *txn, struct txn_level *level, struct diag *diag)
 {
     struct txns *txns = &txn->store->txns;
-    level->xid = xids_assign(&txn->store->xids);
+    struct xid xid = xids_assign(&txn->store->xids);
     mutex_lock(&txns->mu);
+    enum status status = txn->in_running ? STATUS_OK : txn__admit_writer(txn, diag);
+    if (status != STATUS_OK) {
+        mutex_unlock(&txns->mu);
+        xids_set(&txn->store->xids, xid, XID_VALUE_ABORTED);
+        return status;
+    }
+    level->xid = xid;
     if (txn->xid_count == txn->xid_capacity) {
         txn->xid_capacity = txn->xid_capacity * 2 + 2;
         txn->xids = realloc(txn->xids, txn->xid_capacity * sizeof(*txn->xids));
@@ -335,6 +342,7 @@ add_xid(struct txn *txn, struct txn_level *level)
         assign_gtid(txn);
     }
     mutex_unlock(&txns->mu);
+    return STATUS_OK;
 }
 
 enum status
@@ -348,7 +356,7 @@ txn_write_xid(struct txn *txn, struct xid *xid_out, struct diag *diag)
     TRY(txn__claim_term(txn, diag));
     struct txn_level *level = &txn->levels[txn->depth];
     if (UNLIKELY(level->xid.v == 0)) {
-        add_xid(txn, level);
+        TRY(add_xid(txn, level, diag));
     }
     *xid_out = level->xid;
     return STATUS_OK;
@@ -489,6 +497,9 @@ void
 txn__release(struct txn *txn)
 {
     struct txns *txns = &txn->store->txns;
+    if (UNLIKELY(txn->is_only_writer)) { /* first, for those who wake up next */
+        txn__readmit_writers(txn);
+    }
     locks__release(txn, 0);
     if (txn->in_running || txn->gtid.number != 0) {
         mutex_lock(&txns->mu);

@@ -68,6 +68,11 @@ bool txn_read_only(const struct txn *txn);
 struct waiter *txn_waiter(struct txn *txn);
 void txn_set_lock_timeout(struct txn *txn, int64_t timeout_ns); /* 0: none */
 
+/* Until this transaction ends, the first write of any other fails with 40001. After its commit
+ * so does a first write by a snapshot from before. Waits for the transactions that have written
+ * already: 40P01, 55P03, 57014. */
+MUST_CHECK enum status txn_shut_out_writers(struct txn *txn, struct diag *diag);
+
 /* Savepoints nest; numbers rise from 1 in a transaction. */
 uint64_t txn_savepoint(struct txn *txn);
 void txn_rollback_to(struct txn *txn, uint64_t savepoint); /* it stays, empty */

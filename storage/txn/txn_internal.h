@@ -124,6 +124,7 @@ struct txn {
     bool in_running;
     struct xid first_xid; /* while in_running; names the transaction in lists of locks */
     uint64_t owner;
+    bool is_only_writer; /* read without the mutex by whoever ends the transaction */
     struct list end_waiters;
     struct txn *free_next;
     txn_done_fn done;
@@ -159,6 +160,11 @@ void txns_deinit(struct store *store);
 /* The submitted transaction of this gtid, or NULL; txns.mu held. */
 struct txn *txn__by_number(struct store *store, uint64_t number);
 int64_t txn__deadline(const struct txn *txn);
+
+/* ---- only_writer.c ---- */
+/* Before a transaction's first write; txns.mu held. */
+MUST_CHECK enum status txn__admit_writer(struct txn *txn, struct diag *diag);
+void txn__readmit_writers(struct txn *txn); /* the only writer has ended */
 
 /* ---- redo.c ---- */
 void txn__delta(struct txn *txn, struct body *body, struct hash128 hash, int64_t rows);
@@ -197,10 +203,11 @@ struct generation *objects__find(struct store *store, struct txn *txn, struct xi
                                  enum view_mode mode, struct object_id id);
 /* The first of its generations, whoever sees it; NULL: there is none. objects.mu held. */
 struct generation *objects__newest(struct store *store, struct object_id id);
-MUST_CHECK enum status objects_create_sequence(struct store *store, struct txn *txn,
-                                               struct xid xid, struct object_id id,
-                                               struct slice definition, int64_t last,
-                                               struct diag *diag);
+/* A sequence or a named snapshot, as objects_create_table(). Takes body. */
+MUST_CHECK enum status objects_create_unpaged(struct store *store, struct txn *txn,
+                                              struct xid xid, struct object_id id,
+                                              struct slice definition, struct body *body,
+                                              struct diag *diag);
 void objects__foreach(struct store *store, void (*each)(void *arg, struct generation *),
                       void *arg);
 
@@ -219,6 +226,14 @@ void sequence_state_save(const struct sequence_state *state, struct buf *out);
 struct sequence_state *sequence_state_load(struct slice definition, struct reader *in);
 /* At submit: the final state of the sequences that this transaction made, as effects. */
 void sequences_log_final(struct txn *txn);
+/* `then` is the generation in a named snapshot. Has `now` its definition, and has it given out
+ * at least its values? */
+bool sequence_continues(struct store *store, const struct generation *now,
+                        const struct generation *then);
+/* A new generation with the definition of `then`, at the further one of the two positions.
+ * `now` may be NULL. The caller holds ACCESS EXCLUSIVE. */
+MUST_CHECK enum status sequence_restore(struct txn *txn, const struct generation *now,
+                                        const struct generation *then, struct diag *diag);
 /* An applied mark. Inside the gate. */
 void sequence_raise(struct store *store, const struct sequence_mark *mark);
 /* EFFECT_SEQUENCE_SET at apply. Inside the gate. */

@@ -1,5 +1,6 @@
 /* fake_catalog.c: see fake_catalog.h. SPDX-License-Identifier: Apache-2.0 */
 #include "tests/unit/sql/bind/fake_catalog.h"
+#include "sql/catalog/as_of.h"
 #include "sql/catalog/catalog_change.h"
 
 #include "base/errors.h"
@@ -229,6 +230,15 @@ catalog_domain(struct sql_context *cx, const struct type *domain,
     UNUSED(domain);
     *def_out = NULL; /* there are none */
     return STATUS_OK;
+}
+
+enum status
+as_of_get_table(struct sql_context *cx, const struct as_of_name *name,
+                const struct table_def **table_out)
+{
+    *table_out = NULL; /* there are no snapshots */
+    return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                     "snapshot \"%s\" does not exist", name->snapshot);
 }
 
 enum status

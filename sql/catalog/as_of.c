@@ -1,0 +1,211 @@
+/* as_of.c: see as_of.h. `now` is the statement's context, and `then` one that reads the
+ * catalogs of the snapshot.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/as_of.h"
+#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/search_path.h"
+
+enum status
+as_of_begin(struct sql_context *cx, const struct named_snapshot *snapshot,
+            struct txn **past_out)
+{
+    *past_out = NULL;
+    if (named_snapshots_await_checkpoint(cx->store)) {
+        TRY(cx->host->checkpoint(cx->host_arg, txn_waiter(cx->txn), cx->diag));
+    }
+    return named_snapshot_begin(cx->txn, snapshot, past_out, cx->diag);
+}
+
+/* ---- finding ---- */
+
+static enum status
+find_in_schema(struct sql_context *then, const char *schema, const char *name,
+               const struct table_def **table_out)
+{
+    uint32_t id = 0;
+    TRY(catalog_schema_id(then, schema, &id));
+    return id == 0 ? STATUS_OK : catalog_find_table_in(then, id, name, table_out);
+}
+
+static enum status
+find_table(struct sql_context *now, struct sql_context *then, const struct as_of_name *name,
+           const struct table_def **table_out)
+{
+    if (name->schema != NULL) {
+        return find_in_schema(then, name->schema, name->table, table_out);
+    }
+    struct search_path_walk walk;
+    TRY(search_path_first(now, &walk));
+    while (walk.schema != 0 && *table_out == NULL) {
+        TRY(find_in_schema(then, walk.name, name->table, table_out));
+        TRY(search_path_next(now, &walk));
+    }
+    return STATUS_OK;
+}
+
+static enum status
+check_kind(struct sql_context *cx, const struct as_of_name *name, const struct table_def *table)
+{
+    if (table == NULL) {
+        diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_TABLE,
+                  "relation \"%s\" does not exist in snapshot \"%s\"", name->table,
+                  name->snapshot);
+        diag_hint(cx->diag, "Use the name and the schema that the table had then. "
+                            "pg_class AS OF SNAPSHOT lists them.");
+        return STATUS_NOT_FOUND;
+    }
+    if (!relation_stores_rows(table)) {
+        diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                  "\"%s\" has no rows of its own in snapshot \"%s\"", name->table,
+                  name->snapshot);
+        diag_hint(cx->diag, "Name the tables of a view, or the partitions of a table.");
+        return STATUS_INVALID;
+    }
+    return STATUS_OK;
+}
+
+/* ---- privileges ---- */
+
+/* `when` ends a sentence. Policies are not applied: they may not fit the old rows. */
+static enum status
+require_reader(struct sql_context *cx, const struct table_def *table, uint32_t right,
+               const char *when)
+{
+    uint32_t role = sql_role(cx), on_table = 0, on_schema = RIGHT_USAGE;
+    bool has_policies = false;
+    TRY(access_rights(cx, role, (struct object_ref){ACL_RELATION, table->id.v, 0}, &on_table));
+    if (table->schema != SCHEMA_PG_CATALOG) {
+        TRY(access_rights(cx, role, (struct object_ref){ACL_SCHEMA, table->schema, 0},
+                          &on_schema));
+    }
+    TRY(policies_apply(cx, role, table, &has_policies));
+    if ((on_table & right) != 0 && (on_schema & RIGHT_USAGE) != 0 && !has_policies) {
+        return STATUS_OK;
+    }
+    access_deny(cx, "permission denied for table %s AS OF SNAPSHOT", table->name);
+    diag_detail(cx->diag,
+                has_policies ? "Row-level security restricts the role %s."
+                : right == RIGHT_OWNER
+                    ? "The table was dropped, and the role is not its owner %s."
+                    : "The role may not read the whole table %s.",
+                when);
+    diag_hint(cx->diag, "A superuser can copy the rows with CREATE TABLE AS.");
+    return STATUS_INVALID;
+}
+
+static enum status
+check_privileges(struct sql_context *now, struct sql_context *then,
+                 const struct table_def *table)
+{
+    bool is_superuser = false;
+    TRY(access_has_attribute(now, sql_role(now), ROLE_SUPERUSER, &is_superuser));
+    if (is_superuser) {
+        return STATUS_OK;
+    }
+    TRY(require_reader(then, table, RIGHT_SELECT, "in the snapshot"));
+    struct value key = value_oid(table->id.v), *row = NULL;
+    TRY(catalog__read_row(now, CLASS_OID_INDEX, &key, 1, &row));
+    if (row == NULL) {
+        return require_reader(then, table, RIGHT_OWNER, "in the snapshot");
+    }
+    const struct table_def *present = NULL;
+    TRY(catalog_table_by_id(now, table->id, &present));
+    return require_reader(now, present, RIGHT_SELECT, "now");
+}
+
+/* ---- the definition ---- */
+
+/* The rest of the statement knows only present types. A domain that is gone is read as its
+ * base type. */
+static enum status
+keep_type(struct sql_context *now, const struct table_def *table, struct column_def *column)
+{
+    for (const struct type *type = column->type; type != NULL; type = type->base) {
+        const struct type *present = type;
+        if (type->oid >= CATALOG_OBJECT_ID_END) {
+            TRY(catalog_type_by_oid(now, type->oid, &present));
+        }
+        if (present == type) {
+            column->type = type;
+            return STATUS_OK;
+        }
+    }
+    diag_fail(now->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "cannot read table \"%s\" AS OF SNAPSHOT", table->name);
+    diag_detail(now->diag, "Type %s of column \"%s\" was changed or dropped since.",
+                column->type->sql_name, column->name);
+    diag_hint(now->diag, "RESTORE SNAPSHOT brings back the table with its types.");
+    return STATUS_UNSUPPORTED;
+}
+
+static struct slice
+keep_bytes(struct arena *arena, struct slice bytes)
+{
+    return bytes.data == NULL
+               ? bytes
+               : slice_make(arena_strndup(arena, bytes.data, bytes.size), bytes.size);
+}
+
+/* Only what a sequential scan needs, in the statement's memory. */
+static enum status
+keep_table(struct sql_context *now, const struct table_def *from, struct table_def *to)
+{
+    struct arena *arena = now->arena;
+    to->id = from->id;
+    to->name = arena_strdup(arena, from->name);
+    to->schema = from->schema;
+    to->schema_name = arena_strdup(arena, from->schema_name);
+    to->kind = from->kind;
+    to->is_unpopulated = from->is_unpopulated;
+    to->storage = from->storage;
+    to->storage.missing = keep_bytes(arena, from->storage.missing);
+    to->column_count = from->column_count;
+    to->columns = arena_array(arena, struct column_def, from->column_count + 1);
+    for (unsigned i = 0; i < from->column_count; i++) {
+        const struct column_def *column = &from->columns[i];
+        to->columns[i] = (struct column_def){.name = arena_strdup(arena, column->name),
+                                             .type = column->type,
+                                             .typmod = column->typmod,
+                                             .attribute_no = column->attribute_no,
+                                             .not_null = column->not_null,
+                                             .dropped = column->dropped,
+                                             .missing = keep_bytes(arena, column->missing)};
+        TRY(keep_type(now, to, &to->columns[i]));
+    }
+    return STATUS_OK;
+}
+
+static enum status
+read_table(struct sql_context *now, struct sql_context *then, const struct as_of_name *name,
+           struct table_def *kept)
+{
+    const struct table_def *table = NULL;
+    TRY(find_table(now, then, name, &table));
+    TRY(check_kind(now, name, table));
+    TRY(check_privileges(now, then, table));
+    kept->row_count = (double)table_size(then->txn, table->id).live_rows;
+    return keep_table(now, table, kept);
+}
+
+enum status
+as_of_get_table(struct sql_context *cx, const struct as_of_name *name,
+                const struct table_def **table_out)
+{
+    struct named_snapshot *snapshot = arena_new(cx->arena, struct named_snapshot);
+    struct table_def *table = arena_new(cx->arena, struct table_def);
+    struct sql_context then = *cx;
+    *table_out = NULL;
+    TRY(named_snapshot_find(cx->txn, name->snapshot, snapshot, cx->diag));
+    TRY(as_of_begin(cx, snapshot, &then.txn));
+    then.store = txn_store(then.txn);
+    then.catalog = catalogs_private(cx->catalog->catalogs, NULL);
+    then.catalog->is_past = true;
+    then.temporary = NULL;
+    then.access_cache = NULL;
+    table->as_of = snapshot;
+    enum status status = read_table(cx, &then, name, table);
+    catalog_unref(then.catalog);
+    named_snapshot_end(then.txn);
+    *table_out = status == STATUS_OK ? table : NULL;
+    return status;
+}

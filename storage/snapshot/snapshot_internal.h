@@ -1,0 +1,40 @@
+/* snapshot_internal.h: what the store and the files of this folder ask of each other.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "storage/page/pins.h"
+#include "storage/snapshot/named_snapshot.h"
+#include "storage/txn/txn_internal.h"
+
+/* ---- list.c ---- */
+/* GENERATION_SNAPSHOT; `txn` NULL: at apply. Inside the gate. */
+MUST_CHECK enum status snapshots__add(struct store *store, struct txn *txn, struct xid xid,
+                                      const struct effect *effect, struct diag *diag);
+/* Its creation is committed, and its drop is not. */
+bool snapshots__exists(struct store *store, struct object_id id);
+
+/* ---- pinning.c ---- */
+/* In the last step of an entry that creates snapshots; objects.mu and state_mu held. */
+void snapshots__commit(struct store *store, struct csn csn);
+/* The objects are loaded: vacuum is held back for those that the root has not pinned yet. */
+void snapshots__open(struct store *store);
+/* The root of `index` has just become the newest. */
+MUST_CHECK enum status snapshots__pin(struct store *store, uint64_t index, struct diag *diag);
+/* 0: this node has no pin of the snapshot. */
+uint64_t snapshots__pin_id(struct store *store, struct object_id id);
+
+/* ---- past.c ---- */
+void snapshots__init(struct store *store);
+void snapshots__deinit(struct store *store);
+/* Closes the stores of dropped and of idle snapshots. */
+void snapshots__close_unused(struct store *store);
+bool snapshots__is_open(struct store *store, struct object_id id);
+
+/* ---- restore_rows.c ---- */
+/* What the rows and long values of a table that `past` sees add to the state hash. */
+MUST_CHECK enum status restore__hash_rows(struct txn *past, struct generation *table,
+                                          struct hash128 *hash_out, struct diag *diag);
+/* Copies them, with their numbers, into the table that `txn` has just created with that id. */
+MUST_CHECK enum status restore__copy_rows(struct txn *txn, struct txn *past,
+                                          struct generation *table, uint64_t *row_count_out,
+                                          struct diag *diag);
