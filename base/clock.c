@@ -22,10 +22,20 @@ system_wall_us(struct clock *clock)
     return (int64_t)now.tv_sec * 1000000 + now.tv_nsec / 1000;
 }
 
+static int64_t
+system_thread_cpu_ns(struct clock *clock)
+{
+    (void)clock;
+    struct timespec now = {0};
+    clock_gettime(CLOCK_THREAD_CPUTIME_ID, &now);
+    return (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
+}
+
 struct clock *
 clock_system(void)
 {
-    static struct clock system = {system_monotonic_ns, system_wall_us}; /* stateless */
+    static struct clock system = {system_monotonic_ns, system_wall_us,
+                                  system_thread_cpu_ns}; /* stateless */
     return &system;
 }
 

@@ -11,6 +11,7 @@
 #include "base/side_call.h"
 #include "base/thread.h"
 #include "cluster/membership/restore_mark.h"
+#include "node/accounting/keeper.h"
 #include "node/backup/archiver.h"
 #include "node/backup/sources.h"
 #include "node/certificate.h"
@@ -296,6 +297,7 @@ open_engine(struct node *node, struct diag *diag)
         .env = &node->env,
         .cluster_name = node->settings.clustering_cluster_name,
         .node_name = node->settings.instance_name,
+        .origin = node->identity.id,
         .reserved_connections = (unsigned)node->settings.server_superuser_reserved_connections,
         .max_connections = (unsigned)node->settings.server_max_connections};
     return sql_engine_open(&options, &node->engine, diag);
@@ -362,6 +364,7 @@ open_parts(struct node *node, struct diag *diag)
     TRY(open_store(node, diag));
     TRY(open_cluster(node, diag));
     TRY(open_engine(node, diag));
+    keeper_open(node);
     backup_records_open(node);
     backup_sources_open(node);
     TRY(archiver_start(node, diag));
@@ -464,6 +467,7 @@ end_work(struct node *node)
         !store_is_under_repair(node->store)) {
         struct diag diag = {0};
         STATUS_IGNORED(upkeep_checkpoint(node, &diag)); /* logged; the log has it all */
+        keeper_save(node);
     }
     return quiet;
 }
@@ -482,6 +486,7 @@ node_free(struct node *node)
     if (node->cluster != NULL) {
         cluster_close(node->cluster);
     }
+    keeper_close(node);
     history_close(node);
     backup_records_close(node);
     tls_close(node->env.tls);

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/release.h"
+#include "node/accounting/keeper.h"
 #include "node/node_internal.h"
 #include "node/operate/history.h"
 #include "storage/page/pages_versions.h"
@@ -166,6 +167,16 @@ checkpoint(void *host_arg, struct waiter *waiter, struct diag *diag)
     return upkeep_checkpoint(host_arg, diag);
 }
 
+enum status
+node_leave_lane(struct waiter *waiter, struct diag *diag)
+{
+    enum status status =
+        waiter->about_to_block == NULL ? STATUS_OK : waiter->about_to_block(waiter);
+    return status == STATUS_OK ? STATUS_OK
+                               : diag_fail(diag, status, SQLSTATE_OUT_OF_MEMORY,
+                                           "no thread is left to wait on");
+}
+
 static enum status
 vacuum(void *host_arg, struct waiter *waiter, struct object_id table, struct diag *diag)
 {
@@ -174,7 +185,19 @@ vacuum(void *host_arg, struct waiter *waiter, struct object_id table, struct dia
     if (waiter->about_to_block != NULL) {
         TRY(waiter->about_to_block(waiter)); /* it reads pages for long */
     }
-    return store_vacuum(node->store, table, waiter, &result, diag);
+    TRY(store_vacuum(node->store, table, waiter, &result, diag));
+    accounting_note_vacuum(sql_engine_accounting(node->engine), table, false);
+    return STATUS_OK;
+}
+
+static enum status
+reload(void *host_arg, struct waiter *waiter, struct diag *diag)
+{
+    TRY(node_leave_lane(waiter, diag)); /* it reads files, and may run a command */
+    struct memory_account *client = memory_swap_account(NULL);
+    enum status status = node_reload(host_arg, diag);
+    (void)memory_swap_account(client);
+    return status;
 }
 
 /* The local answer, on the primary unless a READ ONLY block of a replica asks
@@ -234,6 +257,8 @@ node_host_init(struct node *node)
                                    .checkpoint = checkpoint,
                                    .alter_node_key = overrides_alter,
                                    .vacuum = vacuum,
+                                   .reload = reload,
+                                   .reset_counts = keeper_reset,
                                    .txn_outcome = txn_outcome,
                                    .terminate_relayed = relayed_terminate,
                                    .slow_statement = slow_log_write,

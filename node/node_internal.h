@@ -41,6 +41,8 @@ enum upkeep_duty {
     UPKEEP_SCRUB,
     UPKEEP_HASHES,
     UPKEEP_ROWS,
+    UPKEEP_COUNTS,
+    UPKEEP_COUNTS_OUT,
     UPKEEP_REPAIR,
     UPKEEP_SWITCHOVER,
     UPKEEP_DUTIES
@@ -73,6 +75,7 @@ struct node {
     struct audit *audit;        /* NULL: off */
     struct vfs_file *data_lock; /* the data directory */
     struct cluster_identity identity;
+    struct keeper *keeper; /* node/accounting/keeper.h */
     struct cluster *cluster;
     struct store *store;
     struct sql_engine *engine;
@@ -130,6 +133,8 @@ void node_request_restart(struct node *node);
 
 /* ---- node_host.c: sql's and cluster's tables of functions ---- */
 void node_host_init(struct node *node);
+/* Before a statement blocks on the disk for long: its lane goes to a spare thread. */
+MUST_CHECK enum status node_leave_lane(struct waiter *waiter, struct diag *diag);
 void node_tell_versions(struct node *node); /* of the store, to the cluster */
 extern const struct apply_ops node_apply_ops;
 void node_store_damaged(void *node, const struct diag *diag); /* store_options.on_damage */

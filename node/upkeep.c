@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/process.h"
+#include "node/accounting/keeper.h"
 #include "node/backup/sources.h"
 #include "node/certificate.h"
 #include "node/node_internal.h"
@@ -135,6 +136,7 @@ vacuum_where_due(struct node *node, struct waiter *waiter)
         enum status status =
             store_vacuum_if_free(node->store, tables[i], waiter, &result, &diag);
         if (status == STATUS_OK) {
+            accounting_note_vacuum(sql_engine_accounting(node->engine), tables[i], true);
             log_vacuum(node, tables[i], &result,
                        clock_monotonic_ns(node->env.clock) - begun_ns);
         } else if (status != STATUS_CANCELLED && status != STATUS_NOT_FOUND &&
@@ -357,6 +359,8 @@ upkeep_start(struct node *node, struct diag *diag)
                   [UPKEEP_HASHES] = {"hash watch", hash_watch_run},
                   [UPKEEP_SWITCHOVER] = {"switchover", switchover_serve_run},
                   [UPKEEP_ROWS] = {"rows out", rows_serve_run},
+                  [UPKEEP_COUNTS] = {"counts", keeper_run},
+                  [UPKEEP_COUNTS_OUT] = {"counts out", keeper_answer_run},
                   [UPKEEP_REPAIR] = {"repair", repair_run}};
     struct upkeep *upkeep = &node->upkeep;
     mutex_init(&upkeep->mu, LOCK_RANK_LEAF);

@@ -20,6 +20,7 @@ struct sql_host;
 struct key_events;
 struct temporary;
 struct access_cache;
+struct tally_writer;
 struct func_session_hooks; /* sql/func/func_session.h */
 struct func_catalog_hooks; /* sql/func/func_catalog.h */
 
@@ -70,6 +71,7 @@ struct sql_context {
     struct temporary *temporary;   /* its temporary objects: sql/catalog/temporary.h; or NULL */
     struct object_id off_path;     /* a new table that must not hide its source; 0: none */
     struct object_id refilled;     /* a table whose rows the statement writes anew; 0: none */
+    struct tally_writer *advice;   /* sql/exec/advice.h; NULL: scans are not counted */
     struct key_events *key_events; /* sql/exec/key_events.h; NULL: foreign keys do not count */
 };
 

@@ -44,6 +44,7 @@ sql_engine_open(const struct sql_options *options, struct sql_engine **engine_ou
     catalogs_set_index_keys(engine->catalogs, stored_show_index_key);
     catalogs_set_keys(engine->catalogs, index_key_text);
     catalogs_set_views(engine->catalogs, stored_show_view, bind_view_is_updatable);
+    engine->accounting = accounting_new(options->env->clock, options->origin);
     engine->zones = zones_open(vfs_system(), ZONE_DIRECTORY);
     mutex_init(&engine->sessions_mu, LOCK_RANK_SESSIONS);
     list_init(&engine->sessions);
@@ -66,9 +67,16 @@ sql_engine_close(struct sql_engine *engine)
     }
     catalogs_close(engine->catalogs);
     zones_close(engine->zones);
+    accounting_delete(engine->accounting);
     advisory_locks_deinit(&engine->advisory);
     mutex_deinit(&engine->sessions_mu);
     free(engine);
+}
+
+struct accounting *
+sql_engine_accounting(struct sql_engine *engine)
+{
+    return engine->accounting;
 }
 
 bool

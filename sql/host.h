@@ -80,6 +80,11 @@ struct sql_host {
     /* Vacuum of one table on this node. */
     enum status (*vacuum)(void *host_arg, struct waiter *waiter, struct object_id table,
                           struct diag *diag);
+    /* pg_stat_statements_reset(), or else pg_stat_reset(): on all nodes. May be NULL. */
+    enum status (*reset_counts)(void *host_arg, struct waiter *waiter, bool of_statements,
+                                struct diag *diag);
+    /* As SIGHUP, on this node. May be NULL. */
+    enum status (*reload)(void *host_arg, struct waiter *waiter, struct diag *diag);
     /* committed, aborted, in progress, unknown: asks other nodes if it must. */
     enum status (*txn_outcome)(void *host_arg, struct waiter *waiter, struct gtid gtid,
                                enum txn_outcome *outcome_out, struct diag *diag);

@@ -25,6 +25,7 @@ struct sql_options {
     void *host_arg;
     struct env *env;
     const char *cluster_name, *node_name;
+    uint64_t origin;                                /* the Raft id of this node */
     unsigned max_connections, reserved_connections; /* to be shown */
 };
 

@@ -123,6 +123,9 @@ typedef enum status (*catalog_each_fn)(void *arg, struct sql_context *cx,
                                        const struct table_def *table);
 MUST_CHECK enum status catalog_each_table(struct sql_context *cx, catalog_each_fn each,
                                           void *arg);
+/* The same for the built-in relations. */
+MUST_CHECK enum status catalog_each_builtin(struct sql_context *cx, catalog_each_fn each,
+                                            void *arg);
 
 /* ---- changes ---- */
 struct new_column {

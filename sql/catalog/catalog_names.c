@@ -224,6 +224,16 @@ catalog_relation_name(struct sql_context *cx, uint32_t id, const char **schema_o
 }
 
 enum status
+catalog_each_builtin(struct sql_context *cx, catalog_each_fn each, void *arg)
+{
+    const struct catalogs *catalogs = cx->catalog->catalogs;
+    for (unsigned i = 0; i < catalogs->builtin_count; i++) {
+        TRY(each(arg, cx, &catalogs->builtins[i]));
+    }
+    return STATUS_OK;
+}
+
+enum status
 catalog_each_table(struct sql_context *cx, catalog_each_fn each, void *arg)
 {
     /* Ids first: reading a definition would scan the same pages again under the scan's pins. */

@@ -672,6 +672,7 @@ sql_copy_end(struct sql_session *session, const char *failure, struct sql_sink *
     snprintf(result->tag, sizeof(result->tag), "COPY %llu",
              (unsigned long long)run->copy_in->row_count);
     result->state = SQL_DONE;
+    accounted_copy_end(session, run, result);
     copy__close_in(run->copy_in);
     run->copy_in = NULL;
     run->finished = true;

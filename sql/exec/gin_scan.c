@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/scan.h"
 #include "storage/heap/term_scan.h"
+#include "storage/txn/usage.h"
 
 #define SEARCH_ROWS_MAX 128U /* in a batch */
 
@@ -131,6 +132,8 @@ fetch_views(struct fetch_node *fetch, const struct batch *ids)
                 .tuple = arena_copy(&fetch->tuples.arena, buf_slice(&fetch->tuple))};
         }
     }
+    usage_add(cx->txn, fetch->node.plan->scan.index->id, USAGE_TUPLES_FETCHED,
+              fetch->view_count);
     return STATUS_OK;
 }
 

@@ -4,6 +4,7 @@
 #include "sql/exec/scan.h"
 #include "sql/catalog/as_of.h"
 #include "sql/catalog/temporary.h"
+#include "sql/exec/advice.h"
 
 #define COPIED_BYTES_MAX ((size_t)64 << 10) /* of a batch that is made of several pages */
 
@@ -211,6 +212,7 @@ struct seq_scan_node {
     struct row_view *views; /* PAGE_ROWS_MAX */
     unsigned view_count, next_view;
     unsigned target; /* rows wanted in a batch: few at first, LIMIT may stop us */
+    struct advised_scan advised;
     bool ended;
 };
 
@@ -227,6 +229,7 @@ static void
 seq_scan_stop(struct node *node)
 {
     struct seq_scan_node *scan = (struct seq_scan_node *)node;
+    advice_end_scan(&scan->advised, node->plan->scan.table->id, &node->plan->scan.wanted);
     table_scan_close(scan->scan);
     scan->scan = NULL;
     named_snapshot_end(scan->decoder.past);
@@ -330,10 +333,15 @@ seq_scan_next(struct node *node, struct batch **batch_out)
         TRY(txn_check(ex->cx->txn, ex->cx->diag));
         if (scan->scan == NULL) {
             TRY(open_table(scan));
+            bool is_advised = node->plan->scan.wanted.count > 0 && scan->decoder.past == NULL;
+            scan->advised.writer = is_advised ? ex->cx->advice : NULL;
+            scan->advised.start_us = ex->cx->statement_start_us;
         }
         scratch__reset(&node->scratch);
         TRY(seq_scan_fill(scan));
+        scan->advised.rows_read += node->out.row_count;
         TRY(decoder__filter(&scan->decoder, node, &any));
+        scan->advised.rows_kept += any ? node->out.row_count : 0;
     }
     if (any) {
         *batch_out = &node->out;

@@ -282,8 +282,39 @@ DEFINE_ROWS(cast_timestamptz_date, 1)
 
 /* ---- names of relations ---- */
 
+/* `text` as "schema"."name", split at its first dot. */
+static struct slice
+quote_both_names(struct arena *arena, struct slice text, const uint8_t *dot)
+{
+    struct buf quoted = BUF_EMPTY;
+    func__quote_identifier(slice_make(text.data, (size_t)(dot - text.data)), &quoted);
+    buf_u8(&quoted, '.');
+    func__quote_identifier(slice_make(dot + 1, (size_t)(text.data + text.size - dot - 1)),
+                           &quoted);
+    struct slice copy = arena_copy(arena, buf_slice(&quoted));
+    buf_deinit(&quoted);
+    return copy;
+}
+
+/* Operators write pg_relation_size(schemaname || '.' || tablename), which PostgreSQL fails as
+ * soon as one table is named "Orders". Where it fails, the names are taken as they stand. */
 DEFINE_ROWS(cast_text_regclass, 1)
 {
     struct value_source source = {TYPE_REGCLASS, -1, number_text_trim(v[0].bytes)};
-    return value_read(call->cx, &source, call->arena, out, call->diag);
+    enum status status = value_read(call->cx, &source, call->arena, out, call->diag);
+    bool is_unknown = status == STATUS_NOT_FOUND || status == STATUS_INVALID;
+    const uint8_t *dot = is_unknown && v[0].bytes.size > 0
+                             ? memchr(v[0].bytes.data, '.', v[0].bytes.size)
+                             : NULL;
+    if (dot == NULL) {
+        return status;
+    }
+    struct diag first = *call->diag;
+    diag_clear(call->diag);
+    source.text = quote_both_names(call->arena, v[0].bytes, dot);
+    if (value_read(call->cx, &source, call->arena, out, call->diag) == STATUS_OK) {
+        return STATUS_OK;
+    }
+    *call->diag = first;
+    return status;
 }

@@ -544,9 +544,3 @@ no_log_positions(FUNC_PARAMETERS)
     return func__unsupported(call, "a function of PostgreSQL's write-ahead log (see the v$ "
                                    "views)");
 }
-enum status
-no_reload(FUNC_PARAMETERS)
-{
-    FUNC_UNUSED();
-    return func__unsupported(call, "pg_reload_conf()");
-}

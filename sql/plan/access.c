@@ -431,6 +431,10 @@ plan__scan_table(struct planner *pl, unsigned range_no, const struct conjunct *c
     node->scan.cursor = cursor;
     node->range = range;
     node->scan.index = path.index;
+    if (node->kind == PLAN_SEQ_SCAN && range->table->id.v >= CATALOG_OBJECT_ID_END &&
+        !object_is_temporary(range->table->id)) {
+        node->scan.wanted = plan__wanted_index(&request);
+    }
     *rel_out = (struct rel){
         .mask = UINT64_C(1) << range_no,
         .node = node,

@@ -27,6 +27,9 @@ bool key_match__equal(const struct scan_request *request, const struct expr *exp
 /* Is it "key IN (..)" or "key = ANY (..)"? */
 bool key_match__list(const struct scan_request *request, const struct expr *expr,
                      const struct index_key *key);
+/* Does it bound the key from below or from above? */
+bool key_match__bound(const struct scan_request *request, const struct expr *expr,
+                      const struct index_key *key);
 struct key_side {
     unsigned count;
     const struct expr *values[INDEX_COLUMNS_MAX];
@@ -36,6 +39,9 @@ struct key_side {
 bool key_match__side(const struct scan_request *request, const struct expr *expr,
                      const struct index_keys *keys, unsigned first, char side,
                      struct key_side *out);
+
+/* ---- wanted_index.c ---- */
+struct wanted_index plan__wanted_index(const struct scan_request *request);
 
 /* ---- gin_path.c ---- */
 /* False: the GIN index answers none of the conditions; in a loop, none on the outer row. */

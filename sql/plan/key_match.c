@@ -105,6 +105,14 @@ read_side(const struct scan_request *request, const struct expr *expr,
                      : (struct key_comparison){0};
 }
 
+bool
+key_match__bound(const struct scan_request *request, const struct expr *expr,
+                 const struct index_key *key)
+{
+    return read_side(request, expr, key, '>').sign != 0 ||
+           read_side(request, expr, key, '<').sign != 0;
+}
+
 /* A row comparison gives as many values as its fields follow the index in one direction: with
  * an index on (a, c), (a, b) > (1, 2) gives a >= 1. */
 bool

@@ -23,6 +23,14 @@ MUST_CHECK enum status plan_check_allowed(const struct plan *plan, struct diag *
 /* Does it lock, and so read or change, this table? */
 bool plan_locks(const struct plan *plan, struct object_id table);
 
+/* The columns (from 0) of an index that could answer the conditions of a sequential scan: those
+ * compared for equality, then at most one with a range. */
+#define WANTED_COLUMNS_MAX 4U
+struct wanted_index {
+    unsigned count, equal_count;
+    uint16_t columns[WANTED_COLUMNS_MAX];
+};
+
 /* What an operator did in a run. */
 struct plan_counts {
     uint64_t loops, rows;       /* times started; rows given out in all of them */

@@ -279,6 +279,7 @@ struct plan_node {
             struct index_bounds *bounds;
             const struct gin_search *search; /* GIN_SEARCH, GIN_FETCH */
             struct scan_column *columns;     /* column_count */
+            struct wanted_index wanted;      /* SEQ_SCAN */
         } scan;
         /* FUNCTION_SCAN, PROJECT_SET: columns are those of the input, then of each call. */
         struct {

@@ -29,6 +29,7 @@ run__init(struct run *run, struct sql_session *session, struct sql_prepared *pre
     run->started = run->finished = run->sent_columns = run->looks_at_keys = false;
     run->is_inner = false;
     run->row_count = 0;
+    run->spent_ns = 0;
     run->copy_in = NULL;
 }
 
@@ -441,8 +442,7 @@ static int64_t
 start_clock(struct sql_session *session)
 {
     const struct settings *settings = &session->settings;
-    bool timed = settings->statement_timeout_ns != 0 || settings->slow_statement_ns >= 0;
-    int64_t begin_ns = timed ? now_ns(session) : 0;
+    int64_t begin_ns = now_ns(session);
     session->waiter->limit_ns = settings->statement_timeout_ns == 0
                                     ? WAIT_FOREVER
                                     : begin_ns + settings->statement_timeout_ns;
@@ -454,7 +454,11 @@ sql_start_clock(struct sql_session *session)
 {
     waiter_reset_cancel(session->waiter);
     session->read_awaited = false;
-    (void)start_clock(session);
+    if (session->settings.statement_timeout_ns != 0) {
+        (void)start_clock(session);
+    } else {
+        sql_stop_clock(session);
+    }
 }
 
 void
@@ -477,16 +481,12 @@ text_for_log(const struct sql_prepared *prepared)
 }
 
 static void
-report_slow(struct sql_session *session, const struct sql_prepared *prepared, int64_t begin_ns,
-            const struct sql_result *result)
+report_slow(struct sql_session *session, const struct sql_prepared *prepared,
+            int64_t duration_ns, const struct sql_result *result)
 {
     const struct sql_options *options = &session->engine->options;
     int64_t limit_ns = session->settings.slow_statement_ns;
-    if (limit_ns < 0 || begin_ns == 0 || options->host->slow_statement == NULL) {
-        return;
-    }
-    int64_t duration_ns = now_ns(session) - begin_ns;
-    if (duration_ns >= limit_ns) {
+    if (limit_ns >= 0 && duration_ns >= limit_ns && options->host->slow_statement != NULL) {
         struct slow_statement slow = {.user = session->user,
                                       .database = session->database,
                                       .text = text_for_log(prepared),
@@ -599,6 +599,8 @@ run__step(struct sql_session *session, struct run *run, uint64_t row_limit,
         activity_note_statement(&session->activity);
     }
     session->read_awaited = session->read_awaited && run->is_inner;
+    struct accounted_step accounted;
+    accounted_step_begin(session, run, &accounted);
     int64_t begin_ns = start_clock(session);
     struct sql_prepared *prepared = prepared__ref(run->prepared); /* DEALLOCATE, VACUUM */
     const struct ast_statement *ast = run->compiled->ast;
@@ -607,7 +609,9 @@ run__step(struct sql_session *session, struct run *run, uint64_t row_limit,
     step(session, run, row_limit, sink, result);
     audited_statement(session, prepared, ast, result);
     session->sink = outer_sink;
-    report_slow(session, prepared, begin_ns, result);
+    int64_t duration_ns = now_ns(session) - begin_ns;
+    accounted_step_end(session, &accounted, duration_ns, result);
+    report_slow(session, prepared, duration_ns, result);
     prepared__unref(prepared);
     if (result->state != SQL_COPY_IN) {
         sql_stop_clock(session);

@@ -60,6 +60,7 @@ fill_context(struct sql_session *session)
         .temporary = &session->temporary,
         .roles = &session->settings.roles,
         .access_cache = &session->access_cache,
+        .advice = &session->accounts.writers[BOOK_ADVICE],
         .database = session->database,
         .search_path = &session->settings.search_path,
         .style = &session->settings.style,
@@ -116,6 +117,7 @@ sql_session_open(struct sql_engine *engine, const struct sql_session_options *op
     };
     settings_init(&session->settings, &facts);
     fill_context(session);
+    accounted_session_open(session);
     mutex_lock(&engine->sessions_mu);
     list_push_back(&engine->sessions, &session->link);
     mutex_unlock(&engine->sessions_mu);
@@ -153,6 +155,7 @@ sql_session_close(struct sql_session *session)
     catalog_unref(session->cx.catalog);
     references_withdraw(session->engine->catalogs, &session->temporary);
     temporary_close(&session->temporary, session->cx.store);
+    accounted_session_close(session);
     buf_deinit(&session->on_commit);
     buf_deinit(&session->configured);
     zones_close(session->settings.facts.zones);

@@ -24,6 +24,7 @@
 #include "sql/exec/key_events.h"
 #include "sql/func/value_text.h"
 #include "sql/parse/parse.h"
+#include "sql/session/accounted.h"
 #include "sql/session/activity.h"
 #include "sql/session/advisory.h"
 #include "sql/session/commit.h"
@@ -42,6 +43,7 @@ struct sql_engine {
     struct sql_options options;
     struct catalogs *catalogs;
     struct zones *zones;
+    struct accounting *accounting;
     struct advisory_locks advisory;
     struct mutex sessions_mu; /* rank SESSIONS; below it: sessions */
     struct list sessions;
@@ -73,6 +75,7 @@ struct plan_unit {
 struct compiled {
     const struct ast_statement *ast;
     struct bind_params params; /* types in the owner's arena, once bound */
+    uint64_t fingerprint;      /* of its normalized text; 0: not computed yet */
     bool described;            /* columns of a utility statement are known */
     struct plan_unit *unit;    /* of the query, or of the one that EXPLAIN shows; else NULL */
     unsigned column_count;     /* of utility statements that return rows */
@@ -119,6 +122,7 @@ struct run {
     bool is_inner;      /* of EXECUTE, whose own run fails the transaction */
     bool looks_at_keys; /* its rows are changed, and foreign keys are being looked at */
     uint64_t row_count;
+    int64_t spent_ns; /* in its earlier steps */
     struct copy_in *copy_in;
 };
 
@@ -245,6 +249,7 @@ struct sql_session {
     struct buf key_timing; /* of SET CONSTRAINTS: struct key_timing, the newest counts */
     struct key_statement key_statements[KEY_STATEMENTS];
     struct access_cache access_cache;
+    struct session_accounts accounts;
 
     struct list texts; /* sql_prepared by text, newest first */
     unsigned text_count;

@@ -85,6 +85,7 @@ take_rows(struct sql_context *cx, const struct table_def *table, struct sample *
     unsigned count = 0;
     double next = 0;
     TRY(table_scan_open(cx->txn, table->id, &scan, cx->diag));
+    table_scan_leave_uncounted(scan);
     enum status status = STATUS_OK;
     do {
         status = table_scan_next(scan, rows, ARRAY_SIZE(rows), &count, cx->diag);

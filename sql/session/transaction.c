@@ -90,13 +90,15 @@ session__begin(struct sql_session *session, enum block block, struct diag *diag)
         .read_only = session->settings.read_only,
         .waiter = session->waiter,
         .owner = session->session_no,
+        .usage = &session->accounts.writers[BOOK_RELATIONS],
+        .start_us = now_us(session) + EPOCH_2000_US,
     };
     TRY(txn_begin(session->cx.store, &options, &session->txn, diag));
     txn_set_lock_timeout(session->txn, session->settings.lock_timeout_ns);
     session->block = block;
     session->snapshot_taken = false;
     session->cx.txn = session->txn;
-    session->cx.txn_start_us = now_us(session);
+    session->cx.txn_start_us = options.start_us - EPOCH_2000_US;
     session->cx.statement_start_us = session->cx.txn_start_us;
     activity_note_transaction(&session->activity, session->cx.txn_start_us + EPOCH_2000_US);
     return STATUS_OK;
@@ -221,6 +223,13 @@ session__refresh_latest(struct sql_session *session, struct diag *diag)
     return session__snapshot(session, diag);
 }
 
+static void
+count_transaction(struct sql_session *session, bool committed)
+{
+    accounted_transaction_end(session, committed);
+    activity_note_transaction_end(&session->activity, committed);
+}
+
 /* The transaction is over, one way or the other. */
 static void
 forget_transaction(struct sql_session *session, enum block block_after)
@@ -247,7 +256,7 @@ session__abort(struct sql_session *session, enum block block_after)
     portal__settle_held(session, false);
     if (session->txn != NULL) {
         txn_abort(session->txn);
-        activity_note_transaction_end(&session->activity, false);
+        count_transaction(session, false);
     }
     settings_rollback(&session->settings, 0);
     audited_transaction_end(session, "rolled back");
@@ -336,7 +345,7 @@ session__commit(struct sql_session *session, const char *tag, struct diag *diag)
         portal__settle_held(session, true);
         settings_commit(&session->settings);
         audited_transaction_end(session, "committed");
-        activity_note_transaction_end(&session->activity, true);
+        count_transaction(session, true);
         forget_transaction(session, BLOCK_NONE);
         return start_next_of_chain(session, diag);
     }
@@ -440,7 +449,7 @@ sql_commit_finish(struct sql_session *session, struct sql_sink *sink, struct sql
         finish_known(session, commit, result);
     }
     activity_note_wait(session, ACTIVITY_RUNS);
-    activity_note_transaction_end(&session->activity, result->state == SQL_DONE);
+    count_transaction(session, result->state == SQL_DONE);
     portal__settle_held(session, result->state == SQL_DONE);
     if (result->state == SQL_DONE) {
         settings_commit(&session->settings);

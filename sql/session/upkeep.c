@@ -59,6 +59,7 @@ analyze_table(const struct analyzing *a, const struct task *task)
     if (a->verbose) {
         report(a, table, pages, &size, &counts);
     }
+    accounting_note_analyze(cx->engine->accounting, table->id, false);
     return catalog_set_counts(cx, table->id, (double)counts.rows,
                               (int32_t)MIN(pages, (uint64_t)INT32_MAX));
 }

@@ -28,6 +28,8 @@ struct index_scan {
     struct key_source key_source;
     struct remembered *remembered; /* NULL until a long chain was met */
     struct snapshot remembered_for;
+    struct scan_usage usage;
+    struct page_counts all_pages; /* of the index and of the table */
 };
 
 bool
@@ -82,6 +84,7 @@ index_scan_open(struct txn *txn, struct object_id index, const struct index_rang
     generation_pin(scan->table);
     scan->heap = heap_of(txn_store(txn), scan->table);
     scan->tree = btree_of(txn_store(txn), found);
+    scan->usage = usage_begin_scan(txn);
     btree_cursor_init(&scan->cursor);
     start(scan, range);
     *scan_out = scan;
@@ -92,6 +95,7 @@ enum status
 index_scan_restart(struct index_scan *scan, const struct index_range *range, struct diag *diag)
 {
     UNUSED(diag);
+    scan->usage.scans++;
     start(scan, range);
     return STATUS_OK;
 }
@@ -199,6 +203,16 @@ place_rows(struct index_scan *scan, struct row_view *rows, unsigned count)
     }
 }
 
+static enum status
+next_leaf(struct index_scan *scan, struct diag *diag)
+{
+    struct page_counts before = pages_counts_of_thread();
+    scan->next_entry = 0;
+    TRY(btree_cursor_next(&scan->cursor, diag));
+    page_counts_add_since(&scan->usage.pages, before);
+    return STATUS_OK;
+}
+
 enum status
 index_scan_next(struct index_scan *scan, struct row_view *rows, unsigned capacity,
                 unsigned *count_out, struct diag *diag)
@@ -212,13 +226,13 @@ index_scan_next(struct index_scan *scan, struct row_view *rows, unsigned capacit
         forget(scan);
         scan->remembered_for = snapshot;
     }
+    struct page_counts pages_before = pages_counts_of_thread();
     while (count < capacity) {
         if (scan->next_entry == scan->cursor.count) {
             if (count > 0 && !scan->cursor.done) {
                 break; /* a leaf at a time is enough */
             }
-            scan->next_entry = 0;
-            TRY(btree_cursor_next(&scan->cursor, diag));
+            TRY(next_leaf(scan, diag));
             if (scan->cursor.count == 0) {
                 break;
             }
@@ -226,6 +240,7 @@ index_scan_next(struct index_scan *scan, struct row_view *rows, unsigned capacit
         struct btree_entry entry = btree_cursor_entry(&scan->cursor, scan->next_entry++);
         size_t before = scan->tuples.size;
         bool taken = false;
+        scan->usage.read++;
         TRY(take_row(scan, entry, &taken, diag));
         if (taken) {
             rows[count].row = entry.row;
@@ -233,14 +248,27 @@ index_scan_next(struct index_scan *scan, struct row_view *rows, unsigned capacit
         }
     }
     place_rows(scan, rows, count);
+    scan->usage.fetched += count;
+    page_counts_add_since(&scan->all_pages, pages_before);
     *count_out = count;
     return STATUS_OK;
+}
+
+static void
+count_usage(const struct index_scan *scan)
+{
+    struct page_counts all = scan->all_pages, own = scan->usage.pages;
+    usage_end_scan(&scan->usage, scan->index->id);
+    usage_add_pages(&scan->usage, scan->table->id,
+                    (struct page_counts){.hits = all.hits - MIN(all.hits, own.hits),
+                                         .reads = all.reads - MIN(all.reads, own.reads)});
 }
 
 void
 index_scan_close(struct index_scan *scan)
 {
     if (scan != NULL) {
+        count_usage(scan);
         btree_cursor_deinit(&scan->cursor);
         buf_deinit(&scan->tuples);
         buf_deinit(&scan->key);

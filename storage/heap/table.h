@@ -113,6 +113,8 @@ MUST_CHECK enum status table_scan_open(struct txn *txn, struct object_id table,
 MUST_CHECK enum status table_scan_next(struct table_scan *scan, struct row_view *rows,
                                        unsigned capacity, unsigned *count_out,
                                        struct diag *diag);
+/* For ANALYZE, which is no use of the table (txn/usage.h). */
+void table_scan_leave_uncounted(struct table_scan *scan);
 void table_scan_close(struct table_scan *scan); /* takes scan; NULL is fine */
 
 /* Bounds are encoded keys (index_key_encode) of a prefix of the index's columns: a row is in

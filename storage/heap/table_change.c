@@ -674,6 +674,16 @@ table_check_current(struct txn *txn, struct object_id table, struct diag *diag)
                : STATUS_OK;
 }
 
+static void
+count_usage(const struct change *change, struct object_id table)
+{
+    bool updates = change->kind == CHANGE_UPDATE;
+    usage_add(change->txn, table, updates ? USAGE_UPDATED : USAGE_DELETED, 1);
+    if (updates && change->keys_changed == 0) {
+        usage_add(change->txn, table, USAGE_HOT_UPDATED, 1);
+    }
+}
+
 static enum status
 run(struct change *change, struct object_id table, struct row_id row, struct buf *newest_out,
     struct change_result *result, struct diag *diag)
@@ -711,6 +721,9 @@ run(struct change *change, struct object_id table, struct row_id row, struct buf
     page_unpin(change->map_page);
     page_unpin(change->target);
     warm_release(&change->warm);
+    if (status == STATUS_OK && change->claimed) {
+        count_usage(change, table);
+    }
     if (ended.size > 0) {
         status =
             heap_values_end(change->txn, &change->heap, buf_slice(&ended), change->tuple, diag);

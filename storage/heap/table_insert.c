@@ -214,12 +214,13 @@ insert(struct insertion *in, struct object_id table, struct slice tuple,
     in->version =
         (struct version){.cmin = txn_command_id(txn), .prev = VERSION_AT_NONE, .tuple = tuple};
     TRY(find_taken(in, result_out, diag));
-    if (LIKELY(row_is_small(tuple))) {
-        return insert_small(in, tuple, result_out, diag);
-    }
-    TRY(check_own(in, tuple, diag));
-    return row_can_shrink(txn, in->view, tuple) ? insert_long(in, tuple, result_out, diag)
-                                                : insert_small(in, tuple, result_out, diag);
+    bool is_small = row_is_small(tuple);
+    TRY(LIKELY(is_small) ? STATUS_OK : check_own(in, tuple, diag));
+    TRY(!is_small && row_can_shrink(txn, in->view, tuple)
+            ? insert_long(in, tuple, result_out, diag)
+            : insert_small(in, tuple, result_out, diag));
+    usage_add(txn, table, USAGE_INSERTED, 1);
+    return STATUS_OK;
 }
 
 enum status

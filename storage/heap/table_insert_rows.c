@@ -52,6 +52,8 @@ table_insert_rows(struct txn *txn, struct object_id table, const struct slice *t
     }
     if (status != STATUS_OK) { /* they lie there, for vacuum */
         atomic_fetch_add_explicit(&heap.body->dead_rows, count, memory_order_relaxed);
+    } else {
+        usage_add(txn, table, USAGE_INSERTED, count);
     }
     *first_out = rows.first;
     *failed_out = rows.failed;

@@ -15,6 +15,7 @@
 #include "storage/heap/heap_page.h"
 #include "storage/heap/table_apply.h"
 #include "storage/store_internal.h"
+#include "storage/txn/usage.h"
 
 /* ---- one generation of a table, as the heap needs it; a value ---- */
 struct heap {

@@ -132,6 +132,7 @@ index_create(struct txn *txn, const struct index_definition *definition,
     *result_out = (struct change_result){.outcome = ROW_DONE};
     struct generation *index = NULL;
     TRY(announce_index(txn, definition, &index, diag));
+    usage_note_new_index(txn, definition->index);
     const struct table_view *view = objects_table_write(txn, definition->table);
     if (view == NULL) {
         return diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_TABLE,

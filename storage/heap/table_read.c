@@ -18,6 +18,7 @@ struct table_scan {
     uint32_t next_page;
     unsigned pin_flags;
     struct page *page; /* what the rows lent lie on */
+    struct scan_usage usage;
     unsigned found_count, found_next;
     struct row_view found[]; /* of that page */
 };
@@ -42,7 +43,8 @@ table_scan_open(struct txn *txn, struct object_id table, struct table_scan **sca
     size_t rows = heap_page_rows_max(pages_page_size(store->pages));
     struct table_scan *scan = malloc(sizeof(*scan) + rows * sizeof(scan->found[0]));
     ASSERT(scan != NULL);
-    *scan = (struct table_scan){.txn = txn, .generation = view->table};
+    *scan = (struct table_scan){
+        .txn = txn, .generation = view->table, .usage = usage_begin_scan(txn)};
     generation_pin(scan->generation);
     scan->heap = heap_of(store, scan->generation);
     scan->page_count = space_page_count(scan->heap.pages, scan->heap.space);
@@ -81,7 +83,9 @@ next_page(struct table_scan *scan, struct diag *diag)
         return STATUS_OK;
     }
     struct page_no no = {scan->next_page++};
+    struct page_counts before = pages_counts_of_thread();
     TRY(page_pin(scan->heap.pages, scan->heap.space, no, scan->pin_flags, &scan->page, diag));
+    page_counts_add_since(&scan->usage.pages, before);
     struct version_test visible = {is_visible, scan->txn};
     scan->found_count = heap_collect(&scan->heap, scan->page, visible, scan->found);
     scan->found_next = 0;
@@ -106,8 +110,15 @@ table_scan_next(struct table_scan *scan, struct row_view *rows, unsigned capacit
     unsigned count = MIN(capacity, scan->found_count - scan->found_next);
     memcpy(rows, scan->found + scan->found_next, count * sizeof(rows[0]));
     scan->found_next += count;
+    scan->usage.read += count;
     *count_out = count;
     return STATUS_OK;
+}
+
+void
+table_scan_leave_uncounted(struct table_scan *scan)
+{
+    scan->usage.writer = NULL;
 }
 
 enum status
@@ -121,6 +132,7 @@ void
 table_scan_close(struct table_scan *scan)
 {
     if (scan != NULL) {
+        usage_end_scan(&scan->usage, scan->generation->id);
         page_unpin(scan->page);
         generation_unpin(scan->generation);
         free(scan);

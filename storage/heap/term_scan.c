@@ -36,6 +36,7 @@ struct term_scan {
     struct term_set overflow_term;
     uint64_t last;               /* the row given last */
     struct table_scan *all_rows; /* used if there is no group */
+    struct scan_usage usage;
 };
 
 /* ---- opening ---- */
@@ -78,6 +79,7 @@ term_scan_open(struct txn *txn, struct object_id index, const struct term_query 
     struct term_scan *scan = memory_zalloc_anyway(sizeof(*scan));
     arena_init(&scan->arena);
     scan->index = found;
+    scan->usage = usage_begin_scan(txn);
     scan->tree = btree_of(txn_store(txn), found);
     term_set_add(&scan->overflow_term, TERM_OVERFLOW);
     scan->overflow = make_group(&scan->arena, &scan->overflow_term, 0, 1);
@@ -99,6 +101,7 @@ void
 term_scan_close(struct term_scan *scan)
 {
     if (scan != NULL) {
+        usage_end_scan(&scan->usage, scan->index->id);
         table_scan_close(scan->all_rows);
         generation_unpin(scan->index);
         term_set_deinit(&scan->overflow_term);
@@ -179,9 +182,12 @@ term_scan_next(struct term_scan *scan, struct row_id *row_out, struct diag *diag
         return STATUS_OK;
     }
     uint64_t matching = scan->last + 1, overflowing = scan->last + 1;
+    struct page_counts before = pages_counts_of_thread();
     TRY(seek_all_groups(scan, &matching, diag));
     TRY(seek_group(&scan->tree, scan->overflow, &overflowing, diag));
+    page_counts_add_since(&scan->usage.pages, before);
     if (MIN(matching, overflowing) != BTREE_ROWS_END) {
+        scan->usage.read++;
         row_out->v = scan->last = MIN(matching, overflowing);
     }
     return STATUS_OK;

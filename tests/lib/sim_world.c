@@ -180,7 +180,7 @@ node_init(struct sim_world *world, unsigned number, uint64_t seed)
     struct sim_node *node = &world->nodes[number];
     node->world = world;
     node->number = number;
-    node->clock = (struct clock){sim_monotonic_ns, sim_wall_us};
+    node->clock = (struct clock){.monotonic_ns = sim_monotonic_ns, .wall_us = sim_wall_us};
     node->sync_ns_most = NS_PER_MS;
     list_init(&node->streams);
     list_init(&node->listeners);

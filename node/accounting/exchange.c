@@ -1,0 +1,177 @@
+/* exchange.c: the counts of other members, by a peer call. An answer that is too long for one
+ * reply stays with its node under a number, and is fetched piece by piece.
+ *
+ *   request:  u8 book, u64 number (0: a new question), u32 offset, the question
+ *   reply:    u64 number, u32 size of the whole answer, a piece. Empty: there is no answer.
+ *
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "node/accounting/keeper_internal.h"
+#include "node/peer_calls.h"
+
+#define ANSWER_MS 3000
+#define PIECE_BYTES_MAX ((size_t)512 << 10)
+#define REQUESTS_BYTES_MAX ((size_t)256 << 10)
+#define IDLE_TURN_NS ((int64_t)3600 * 1000 * 1000 * 1000)
+
+/* ---- answering ---- */
+
+void
+keeper_receive(struct node *node, struct peer_caller caller, struct slice body)
+{
+    struct keeper *keeper = node->keeper;
+    mutex_lock(&keeper->mu);
+    bool is_taken = keeper->requests.size + body.size <= REQUESTS_BYTES_MAX &&
+                    !store_is_under_repair(node->store);
+    if (is_taken) {
+        buf_u64(&keeper->requests, caller.id);
+        buf_u64(&keeper->requests, caller.request_no);
+        buf_bytes(&keeper->requests, body);
+    }
+    mutex_unlock(&keeper->mu);
+    if (is_taken) {
+        upkeep_call(node, UPKEEP_COUNTS_OUT);
+    } else {
+        peer_reply(node, caller, slice_from_text(""));
+    }
+}
+
+static void
+make_reply(struct keeper *keeper, struct slice body, struct buf *reply)
+{
+    struct reader in = reader_make(body);
+    unsigned book = read_u8(&in);
+    uint64_t number = read_u64(&in);
+    size_t offset = read_u32(&in);
+    if (in.failed || book >= BOOK_COUNT) {
+        return;
+    }
+    struct long_answer fresh = {0}, *answer = &keeper->answers[number % LONG_ANSWERS_MAX];
+    if (number == 0) {
+        answer = &fresh;
+        accounting_answer(keeper->accounting, (enum book)book,
+                          read_slice(&in, reader_left(&in)), &fresh.bytes);
+        offset = 0;
+    }
+    if (fresh.bytes.size > PIECE_BYTES_MAX) {
+        fresh.number = number = ++keeper->answer_count;
+        answer = &keeper->answers[number % LONG_ANSWERS_MAX];
+        buf_deinit(&answer->bytes);
+        *answer = fresh;
+    }
+    if (answer->number == number && offset < answer->bytes.size) {
+        size_t size = MIN(answer->bytes.size - offset, PIECE_BYTES_MAX);
+        buf_u64(reply, number);
+        buf_u32(reply, (uint32_t)answer->bytes.size);
+        buf_append(reply, answer->bytes.data + offset, size);
+        if (offset + size == answer->bytes.size) {
+            buf_deinit(&answer->bytes);
+        }
+    }
+}
+
+void
+keeper_answer_run(void *arg)
+{
+    struct node *node = arg;
+    struct keeper *keeper = node->keeper;
+    while (upkeep_next_turn(node, UPKEEP_COUNTS_OUT, IDLE_TURN_NS)) {
+        mutex_lock(&keeper->mu);
+        struct buf requests = keeper->requests;
+        keeper->requests = BUF_EMPTY;
+        mutex_unlock(&keeper->mu);
+        for (struct reader in = reader_make(buf_slice(&requests)); reader_left(&in) > 0;) {
+            struct buf reply = BUF_EMPTY;
+            struct peer_caller caller = {.id = read_u64(&in)};
+            caller.request_no = read_u64(&in);
+            make_reply(keeper, read_bytes(&in), &reply);
+            peer_reply(node, caller, buf_slice(&reply));
+            buf_deinit(&reply);
+        }
+        buf_deinit(&requests);
+    }
+}
+
+/* ---- asking ---- */
+
+struct fetching {
+    struct node *node;
+    enum book book;
+    struct peer_call call;
+    struct buf request;
+};
+
+static void
+begin_request(struct fetching *fetching, uint64_t number, size_t offset)
+{
+    buf_clear(&fetching->request);
+    buf_u8(&fetching->request, (uint8_t)fetching->book);
+    buf_u64(&fetching->request, number);
+    buf_u32(&fetching->request, (uint32_t)offset);
+    fetching->call.body = buf_slice(&fetching->request);
+}
+
+/* `reply` holds the first piece. A member that stops answering is no failure. */
+static enum status
+hear_member(struct fetching *fetching, uint64_t member_id, struct buf *reply, struct diag *diag)
+{
+    struct buf answer = BUF_EMPTY;
+    enum status status = STATUS_OK;
+    while (status == STATUS_OK) {
+        struct reader in = reader_make(buf_slice(reply));
+        uint64_t number = read_u64(&in);
+        size_t size = read_u32(&in);
+        if (in.failed || reader_left(&in) == 0) {
+            break;
+        }
+        buf_append(&answer, in.next, reader_left(&in));
+        if (answer.size >= size) {
+            accounting_hear(fetching->node->keeper->accounting, fetching->book,
+                            buf_slice(&answer));
+            break;
+        }
+        begin_request(fetching, number, answer.size);
+        status = peer_call(fetching->node, member_id, &fetching->call, reply, diag);
+    }
+    buf_deinit(&answer);
+    return status == STATUS_TIMEOUT ? STATUS_OK : status;
+}
+
+/* The connected members but this node. */
+static void
+list_others(struct node *node, struct cluster_state *state_out)
+{
+    unsigned count = 0;
+    cluster_state(node->cluster, state_out);
+    for (unsigned i = 0; i < state_out->member_count; i++) {
+        if (state_out->members[i].connected && !state_out->members[i].self) {
+            state_out->members[count++] = state_out->members[i];
+        }
+    }
+    state_out->member_count = count;
+}
+
+enum status
+keeper_exchange(struct node *node, enum book book, struct waiter *waiter, struct diag *diag)
+{
+    struct cluster_state others;
+    struct peer_replies replies;
+    struct fetching fetching = {
+        .node = node,
+        .book = book,
+        .call = {.kind = PEER_CALL_COUNTS, .timeout_ms = ANSWER_MS, .waiter = waiter}};
+    list_others(node, &others);
+    if (others.member_count == 0) {
+        return STATUS_OK;
+    }
+    begin_request(&fetching, 0, 0);
+    accounting_ask(node->keeper->accounting, book, &fetching.request);
+    fetching.call.body = buf_slice(&fetching.request);
+    enum status status = peer_call_all(node, &others, &fetching.call, &replies, diag);
+    for (unsigned i = 0; status == STATUS_OK && i < others.member_count; i++) {
+        status =
+            hear_member(&fetching, others.members[i].member.id, &replies.of[i].bytes, diag);
+    }
+    peer_replies_deinit(&replies);
+    buf_deinit(&fetching.request);
+    return status;
+}

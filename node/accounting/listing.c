@@ -1,0 +1,54 @@
+/* listing.c: see listing.h. SPDX-License-Identifier: Apache-2.0 */
+#include "node/accounting/listing.h"
+
+static enum status
+visit(void *arg, struct sql_context *cx, const struct table_def *table)
+{
+    const struct listing *listing = arg;
+    UNUSED(cx);
+    if (relation_stores_rows(table)) {
+        listing->put_rows(listing, table);
+    }
+    return STATUS_OK;
+}
+
+enum status
+listing_run(struct node *node, struct view_writer *out, struct listing_options options)
+{
+    struct listing listing = {.out = out, .put_rows = options.put_rows};
+    enum status status = STATUS_OK;
+    if (options.scope == ACCOUNTING_OF_CLUSTER) {
+        TRY(keeper_read(node, BOOK_RELATIONS, out->cx, &listing.counts));
+    } else {
+        listing.counts =
+            accounting_read(sql_engine_accounting(node->engine), BOOK_RELATIONS, options.scope);
+    }
+    if ((options.tables & LISTED_CATALOGS) != 0) {
+        status = catalog_each_builtin(out->cx, visit, &listing);
+    }
+    if (status == STATUS_OK && (options.tables & LISTED_USERS) != 0) {
+        status = catalog_each_table(out->cx, visit, &listing);
+    }
+    tally_set_clear(&listing.counts);
+    return status;
+}
+
+struct object_size
+listing_size(const struct listing *listing, struct object_id relation)
+{
+    struct object_size size;
+    STATUS_IGNORED(object_size(listing->out->cx->store, relation, &size, NULL));
+    return size;
+}
+
+void
+listing_put_index_sum(const struct listing *listing, const struct table_def *table,
+                      unsigned counter)
+{
+    uint64_t sum = 0;
+    for (unsigned i = 0; i < table->index_count; i++) {
+        sum += listing_counts(listing, table->indexes[i].id)[counter];
+    }
+    view_put(listing->out,
+             (struct value){.is_null = table->index_count == 0, .i64 = (int64_t)sum});
+}

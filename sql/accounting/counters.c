@@ -1,0 +1,29 @@
+/* counters.c: see counters.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/accounting/counters.h"
+
+#define DAY_US (UINT64_C(86400) * 1000 * 1000)
+
+/* The least recently used statement goes first. A flood of statements that run once must not
+ * push out the slow ones of the last week, nor those that run every day. */
+static uint64_t
+statement_worth(const struct tally *statement)
+{
+    const uint64_t *values = statement->values;
+    uint64_t days = values[STATEMENT_SLOW_CALLS] > 0 ? 8 : values[STATEMENT_CALLS] > 1 ? 1 : 0;
+    return values[STATEMENT_LAST_US] + days * DAY_US;
+}
+
+const struct tally_layout statement_layout = {
+    .rules = {[STATEMENT_SQUARES] = TALLY_REAL_SUM,
+              [STATEMENT_MIN_NS] = TALLY_MIN,
+              [STATEMENT_MAX_NS] = TALLY_MAX,
+              [STATEMENT_LAST_US] = TALLY_MAX,
+              [STATEMENT_FINGERPRINT] = TALLY_MAX,
+              [STATEMENT_ROLE] = TALLY_MAX},
+    .slot_count = 64,
+    .count_max = 5000,
+    .text_bytes_max = (size_t)2 << 20,
+    .worth = statement_worth,
+};
+
+const struct tally_layout database_layout = {.slot_count = 1};

@@ -1,0 +1,42 @@
+/* counters.h: what is counted of each statement, and of a node's sessions together.
+ * Numbers are stored. Points in time are microseconds since 1970.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "base/tally.h"
+
+/* A tally for each fingerprint and role. Its label is the normalized text; its detail is the
+ * plan of the slowest slow execution. */
+enum statement_counter {
+    STATEMENT_CALLS,
+    STATEMENT_TOTAL_NS,
+    STATEMENT_SQUARES, /* the sum of the squares of the durations in ns, a double */
+    STATEMENT_MIN_NS,
+    STATEMENT_MAX_NS,
+    STATEMENT_ROWS,
+    STATEMENT_LAST_US,
+    STATEMENT_PAGES_HIT,
+    STATEMENT_PAGES_READ,
+    STATEMENT_SAMPLED_NS, /* the duration of the executions whose CPU time was taken */
+    STATEMENT_SAMPLED_CPU_NS,
+    STATEMENT_SLOW_CALLS,
+    STATEMENT_FINGERPRINT,
+    STATEMENT_ROLE,
+};
+extern const struct tally_layout statement_layout;
+
+/* An execution is slow from here on, or from a lower log_min_duration_statement on. */
+#define STATEMENT_SLOW_NS ((int64_t)100 * 1000 * 1000)
+
+#define DATABASE_KEY 1U /* of the only tally */
+enum database_counter {
+    DATABASE_COMMITS,
+    DATABASE_ROLLBACKS,
+    DATABASE_ACTIVE_NS,
+    DATABASE_PAGES_HIT,
+    DATABASE_PAGES_READ,
+    DATABASE_DEADLOCKS,
+    DATABASE_SESSIONS,
+    DATABASE_SESSION_US, /* of those that have ended */
+};
+extern const struct tally_layout database_layout;

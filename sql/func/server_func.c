@@ -1,0 +1,46 @@
+/* server_func.c: functions that act on the server: resets of statistics, pg_reload_conf().
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/func_internal.h"
+#include "sql/host.h"
+
+static enum status
+reset_counts(struct func_call *call, bool of_statements, struct value *out)
+{
+    struct sql_context *cx = call->cx;
+    out->bytes = slice_make(NULL, 0); /* void */
+    if (cx->host == NULL || cx->host->reset_counts == NULL) {
+        return func__unsupported(call, "a reset of statistics");
+    }
+    return cx->host->reset_counts(cx->host_arg, txn_waiter(cx->txn), of_statements, call->diag);
+}
+
+DEFINE_ROWS(stat_reset, 0)
+{
+    UNUSED(v);
+    return reset_counts(call, false, out);
+}
+
+DEFINE_ROWS(stat_statements_reset, 0)
+{
+    UNUSED(v);
+    return reset_counts(call, true, out);
+}
+
+/* Zeros stand for all roles, databases and statements. */
+DEFINE_ROWS(stat_statements_reset_some, 3)
+{
+    return v[0].u32 == 0 && v[1].u32 == 0 && v[2].i64 == 0
+               ? reset_counts(call, true, out)
+               : func__unsupported(call, "pg_stat_statements_reset() of single statements");
+}
+
+DEFINE_ROWS(reload_configuration, 0)
+{
+    struct sql_context *cx = call->cx;
+    UNUSED(v);
+    out->b = true;
+    if (cx->host == NULL || cx->host->reload == NULL) {
+        return func__unsupported(call, "pg_reload_conf()");
+    }
+    return cx->host->reload(cx->host_arg, txn_waiter(cx->txn), call->diag);
+}

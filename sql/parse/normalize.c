@@ -1,0 +1,234 @@
+/* normalize.c: see normalize.h.
+ *
+ * A text that is not prepared is fingerprinted at each execution, so words, numbers and signs
+ * are read here, in short loops. Quotes and comments are left to parse_next_token().
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/parse/normalize.h"
+#include "base/codec.h"
+#include "base/hash.h"
+#include "sql/parse/parse_limits.h"
+
+#define FNV_PRIME UINT64_C(0x100000001b3)
+#define CUT_MARK "..."
+
+enum token_kind { TOKEN_END, TOKEN_WORD, TOKEN_SIGN, TOKEN_NUMBER, TOKEN_STRING, TOKEN_PARAM };
+
+struct lexer {
+    const uint8_t *at, *end;
+    const uint8_t *token; /* the newest one; it ends at `at` */
+    uint64_t hash;        /* of that token, if it is a word or a sign */
+    bool after_operand;   /* a minus here subtracts */
+};
+
+static inline bool
+is_digit(uint8_t byte)
+{
+    return (uint8_t)(byte - '0') < 10;
+}
+
+static inline bool
+is_letter(uint8_t byte)
+{
+    return (uint8_t)((byte | 0x20) - 'a') < 26 || byte == '_' || byte >= 0x80;
+}
+
+static inline uint8_t
+peek(const struct lexer *lexer, size_t offset)
+{
+    return offset < (size_t)(lexer->end - lexer->at) ? lexer->at[offset] : 0;
+}
+
+static inline void
+read_word(struct lexer *lexer)
+{
+    const uint8_t *at = lexer->at;
+    uint64_t hash = 0;
+    do {
+        hash = (hash ^ (*at++ | 0x20)) * FNV_PRIME;
+    } while (at < lexer->end && (is_letter(*at) || is_digit(*at) || *at == '$'));
+    lexer->at = at;
+    lexer->hash = hash;
+}
+
+static inline void
+read_number(struct lexer *lexer)
+{
+    for (lexer->at++; lexer->at < lexer->end; lexer->at++) {
+        uint8_t byte = *lexer->at;
+        bool in_exponent = (byte == '+' || byte == '-') && (lexer->at[-1] | 0x20) == 'e';
+        if (!is_digit(byte) && byte != '.' && (byte | 0x20) != 'e' && !in_exponent) {
+            break;
+        }
+    }
+}
+
+/* A string, a quoted name or a parameter. */
+static enum token_kind
+read_quoted(struct lexer *lexer)
+{
+    struct slice rest = slice_make(lexer->at, (size_t)(lexer->end - lexer->at));
+    struct slice token = parse_next_token(&rest);
+    lexer->at = rest.data;
+    if (*lexer->token == '"') {
+        lexer->hash = hash64(token, 0);
+        return TOKEN_WORD;
+    }
+    return *lexer->token == '$' && token.size > 1 && is_digit(token.data[1]) ? TOKEN_PARAM
+                                                                             : TOKEN_STRING;
+}
+
+static void
+skip_comments(struct lexer *lexer)
+{
+    struct slice rest = slice_make(lexer->at, (size_t)(lexer->end - lexer->at));
+    lexer->at = parse_next_token(&rest).data;
+}
+
+static inline enum token_kind
+read_token(struct lexer *lexer)
+{
+    uint8_t first = *lexer->at, second = peek(lexer, 1);
+    lexer->token = lexer->at;
+    if (is_letter(first) && second != '\'') {
+        read_word(lexer);
+        return TOKEN_WORD;
+    }
+    if (is_digit(first) ||
+        (is_digit(second) && (first == '.' || (first == '-' && !lexer->after_operand)))) {
+        read_number(lexer);
+        return TOKEN_NUMBER;
+    }
+    if (is_letter(first)) { /* E'..' has escapes; B, N and X are prefixes of plain strings */
+        lexer->at += (first | 0x20) != 'e';
+        return read_quoted(lexer);
+    }
+    if (first == '\'' || first == '"' || first == '$') {
+        return read_quoted(lexer);
+    }
+    lexer->hash = *lexer->at++;
+    return TOKEN_SIGN;
+}
+
+static inline enum token_kind
+next_token(struct lexer *lexer)
+{
+    while (lexer->at < lexer->end) {
+        uint8_t byte = *lexer->at;
+        if (byte <= ' ') {
+            lexer->at++;
+        } else if (UNLIKELY((byte == '-' && peek(lexer, 1) == '-') ||
+                            (byte == '/' && peek(lexer, 1) == '*'))) {
+            skip_comments(lexer);
+        } else {
+            enum token_kind kind = read_token(lexer);
+            lexer->after_operand = kind != TOKEN_SIGN || byte == ')' || byte == ']';
+            return kind;
+        }
+    }
+    return TOKEN_END;
+}
+
+static struct lexer
+lexer_of(struct slice text)
+{
+    return (struct lexer){.at = text.data, .end = text.data + text.size};
+}
+
+static struct slice
+token_of(const struct lexer *lexer)
+{
+    return slice_make(lexer->token, (size_t)(lexer->at - lexer->token));
+}
+
+/* The numbers of ORDER BY 1, 2 are no constants. *in_list_io: the tokens since BY are these. */
+static inline bool
+is_constant(const struct normalizing *statement, const struct lexer *lexer,
+            enum token_kind kind, bool *in_list_io)
+{
+    if (kind == TOKEN_WORD) {
+        *in_list_io = lexer->hash == (('b' * FNV_PRIME) ^ 'y') * FNV_PRIME;
+        return false;
+    }
+    if (kind == TOKEN_SIGN) {
+        *in_list_io = *in_list_io && *lexer->token == ',';
+        return false;
+    }
+    return kind != TOKEN_NUMBER || !(*in_list_io || statement->is_utility);
+}
+
+uint64_t
+normalize_fingerprint(const struct normalizing *statement)
+{
+    struct lexer lexer = lexer_of(statement->text);
+    uint64_t hash = 0;
+    bool in_list = false;
+    for (enum token_kind kind; (kind = next_token(&lexer)) != TOKEN_END;) {
+        uint64_t part = is_constant(statement, &lexer, kind, &in_list) ? '?'
+                        : kind == TOKEN_NUMBER ? hash64(token_of(&lexer), 0)
+                                               : lexer.hash;
+        hash = ((hash << 23 | hash >> 41) ^ part) * FNV_PRIME;
+    }
+    return hash_word(hash);
+}
+
+/* A text that is too long is cut between two characters. */
+static void
+end_text(struct buf *out, size_t start, size_t size_max)
+{
+    if (out->size - start >= size_max) {
+        out->size = start + size_max - sizeof(CUT_MARK);
+        while (out->size > start && (out->data[out->size] & 0xc0) == 0x80) {
+            out->size--;
+        }
+        buf_append_text(out, CUT_MARK);
+    }
+    buf_u8(out, 0);
+}
+
+void
+normalize_text(const struct normalizing *statement, size_t size_max, struct buf *out)
+{
+    struct lexer lexer = lexer_of(statement->text);
+    const uint8_t *last_end = NULL;
+    size_t start = out->size;
+    unsigned param_no = statement->param_count;
+    bool in_list = false;
+    for (enum token_kind kind;
+         out->size - start < size_max && (kind = next_token(&lexer)) != TOKEN_END;
+         last_end = lexer.at) {
+        struct slice token = token_of(&lexer);
+        buf_append_text(out, last_end != NULL && last_end != lexer.token ? " " : "");
+        if (!is_constant(statement, &lexer, kind, &in_list) || kind == TOKEN_PARAM) {
+            buf_append(out, token.data, MIN(token.size, size_max));
+        } else if (statement->is_utility) {
+            buf_append_text(out, "'...'");
+        } else {
+            buf_printf(out, "$%u", ++param_no);
+        }
+    }
+    end_text(out, start, size_max);
+}
+
+void
+normalize_plan(struct slice plan, size_t size_max, struct buf *out)
+{
+    struct lexer lexer = lexer_of(plan);
+    const uint8_t *last_end = lexer.at;
+    size_t start = out->size;
+    bool in_detail = false; /* "Filter: ..": numbers elsewhere are costs and row counts */
+    for (enum token_kind kind;
+         out->size - start < size_max && (kind = next_token(&lexer)) != TOKEN_END;
+         last_end = lexer.at) {
+        for (; last_end < lexer.token && *last_end <= ' '; last_end++) {
+            buf_u8(out, *last_end);
+            in_detail = in_detail && *last_end != '\n';
+        }
+        struct slice token = token_of(&lexer);
+        if (kind == TOKEN_STRING || (kind == TOKEN_NUMBER && in_detail)) {
+            token = slice_from_text("?");
+        }
+        buf_append(out, token.data, MIN(token.size, size_max));
+        in_detail = in_detail || (kind == TOKEN_SIGN && *lexer.token == ':');
+    }
+    end_text(out, start, size_max);
+}

@@ -1,0 +1,268 @@
+/* accounted.c: see accounted.h. SPDX-License-Identifier: Apache-2.0 */
+#include "base/env.h"
+#include "sql/accounting/counters.h"
+#include "sql/parse/normalize.h"
+#include "sql/session/session_internal.h"
+#include "storage/txn/usage.h"
+
+#define TEXT_BYTES_MAX 2048U
+#define SAMPLED_FIRST_CALLS 4U
+#define SAMPLED_EVERY 256U
+#define SAMPLED_ALWAYS_NS 500000U /* from this mean on, two system calls cost a thousandth */
+
+static struct clock *
+clock_of(const struct sql_session *session)
+{
+    return session->engine->options.env->clock;
+}
+
+static struct tally_slot *
+database_slot(struct sql_session *session)
+{
+    return tally_slot(&session->accounts.writers[BOOK_DATABASE], DATABASE_KEY);
+}
+
+/* ---- sessions and transactions ---- */
+
+void
+accounted_session_open(struct sql_session *session)
+{
+    for (unsigned i = 0; i < BOOK_COUNT; i++) {
+        tally_writer_init(&session->accounts.writers[i],
+                          accounting_book(session->engine->accounting, (enum book)i));
+    }
+    session->accounts.opened_us = clock_wall_us(clock_of(session));
+    tally_add(database_slot(session), DATABASE_SESSIONS, 1);
+}
+
+void
+accounted_session_close(struct sql_session *session)
+{
+    int64_t lived_us = clock_wall_us(clock_of(session)) - session->accounts.opened_us;
+    tally_add(database_slot(session), DATABASE_SESSION_US, (uint64_t)MAX(lived_us, 0));
+    for (unsigned i = 0; i < BOOK_COUNT; i++) {
+        tally_writer_deinit(&session->accounts.writers[i]);
+    }
+}
+
+void
+accounted_transaction_end(struct sql_session *session, bool committed)
+{
+    tally_add(database_slot(session), committed ? DATABASE_COMMITS : DATABASE_ROLLBACKS,
+              session->activity.transaction_has_run);
+}
+
+/* ---- which statement ---- */
+
+/* A statement of PREPARE goes by the whole text of that PREPARE, as in PostgreSQL. */
+static struct normalizing
+statement_of(const struct accounted_step *step)
+{
+    const struct ast_statement *ast = step->compiled->ast, *whole = ast;
+    const struct sql_prepared *owner = step->prepared->owner;
+    for (unsigned i = 0; owner != NULL && i < owner->count; i++) {
+        const struct ast_statement *other = owner->statements[i].ast;
+        whole = other->kind == AST_PREPARE && other->prepare.statement == ast ? other : whole;
+    }
+    return (struct normalizing){
+        .text = slice_make(step->prepared->text + whole->text_offset, whole->text_size),
+        .is_utility = statement__query(ast) == NULL && ast->kind != AST_CREATE_AS &&
+                      ast->kind != AST_COPY,
+        .param_count = step->compiled->params.count};
+}
+
+static bool
+samples_cpu(const struct tally_slot *slot)
+{
+    uint64_t calls = slot == NULL ? 0 : tally_get(slot, STATEMENT_CALLS);
+    return calls < SAMPLED_FIRST_CALLS || calls % SAMPLED_EVERY == 0 ||
+           tally_get(slot, STATEMENT_TOTAL_NS) >= calls * SAMPLED_ALWAYS_NS;
+}
+
+/* EXECUTE is counted as the statement that it runs. */
+static bool
+is_counted(const struct ast_statement *ast)
+{
+    return ast->kind != AST_EXECUTE && ast->kind != AST_PREPARE && ast->kind != AST_DEALLOCATE;
+}
+
+void
+accounted_step_begin(struct sql_session *session, struct run *run,
+                     struct accounted_step *step_out)
+{
+    struct compiled *compiled = run->compiled;
+    *step_out = (struct accounted_step){.run = run,
+                                        .prepared = run->prepared,
+                                        .compiled = compiled,
+                                        .role = session->settings.roles.current,
+                                        .earlier_ns = run->spent_ns,
+                                        .pages_before = pages_counts_of_thread()};
+    if (compiled->fingerprint == 0) {
+        if (!is_counted(compiled->ast)) {
+            return;
+        }
+        struct normalizing statement = statement_of(step_out);
+        compiled->fingerprint = normalize_fingerprint(&statement);
+    }
+    step_out->key = tally_key(compiled->fingerprint, step_out->role);
+    if (UNLIKELY(samples_cpu(
+            tally_find(&session->accounts.writers[BOOK_STATEMENTS], step_out->key)))) {
+        step_out->begin_cpu_ns = clock_thread_cpu_ns(clock_of(session));
+    }
+}
+
+static struct tally
+describe(const struct accounted_step *step, struct buf *text)
+{
+    struct normalizing statement = statement_of(step);
+    normalize_text(&statement, TEXT_BYTES_MAX, text);
+    return (struct tally){.key = step->key,
+                          .label = (const char *)text->data,
+                          .values = {[STATEMENT_FINGERPRINT] = step->compiled->fingerprint,
+                                     [STATEMENT_ROLE] = step->role}};
+}
+
+static NOINLINE struct tally_slot *
+open_slot(struct tally_writer *writer, const struct accounted_step *step)
+{
+    struct buf text = BUF_EMPTY;
+    struct tally first = describe(step, &text);
+    struct tally_slot *slot = tally_open(writer, &first);
+    buf_deinit(&text);
+    return slot;
+}
+
+/* ---- what it took ---- */
+
+/* A plan that cannot be written is left out; the statement has succeeded. */
+static NOINLINE void
+keep_plan(struct sql_session *session, const struct accounted_step *step, uint64_t total_ns)
+{
+    const struct plan_unit *unit = step->run->unit;
+    struct explain_output out = {.format = EXPLAIN_TEXT};
+    struct buf text = BUF_EMPTY, plan = BUF_EMPTY;
+    struct diag ignored = {0};
+    struct arena arena;
+    struct sql_context cx = step->run->cx;
+    arena_init(&arena);
+    cx.arena = &arena;
+    cx.diag = &ignored;
+    cx.catalog = unit->catalog;
+    explain_begin(&out);
+    if (plan_explain(&cx, unit->plan, &(struct explain_options){.costs = true}, &out) ==
+        STATUS_OK) {
+        explain_end(&out);
+        normalize_plan(buf_slice(&out.text), TALLY_TEXT_BYTES_MAX, &plan);
+        struct tally tally = describe(step, &text);
+        tally.detail = (const char *)plan.data;
+        tally.detail_rank = total_ns;
+        tally_book_merge(session->accounts.writers[BOOK_STATEMENTS].book, &tally);
+    }
+    buf_deinit(&plan);
+    buf_deinit(&text);
+    buf_deinit(&out.text);
+    arena_deinit(&arena);
+}
+
+static bool
+is_slow(const struct sql_session *session, int64_t duration_ns)
+{
+    int64_t logged_ns = session->settings.slow_statement_ns;
+    return duration_ns >= STATEMENT_SLOW_NS || (logged_ns >= 0 && duration_ns >= logged_ns);
+}
+
+/* A command tag ends with its count of rows, if it has one. */
+static uint64_t
+rows_of_tag(const char *tag)
+{
+    uint64_t rows = 0;
+    for (; *tag != '\0'; tag++) {
+        rows = *tag >= '0' && *tag <= '9' ? rows * 10 + (uint64_t)(*tag - '0') : 0;
+    }
+    return rows;
+}
+
+static void
+count_duration(struct tally_slot *slot, const struct accounted_step *step, int64_t duration_ns)
+{
+    double added = (double)duration_ns * (double)(duration_ns + 2 * step->earlier_ns);
+    uint64_t total_ns = (uint64_t)(step->earlier_ns + duration_ns);
+    tally_add(slot, STATEMENT_CALLS, step->earlier_ns == 0);
+    tally_add(slot, STATEMENT_TOTAL_NS, (uint64_t)duration_ns);
+    tally_put(slot, STATEMENT_SQUARES,
+              tally_of_real(tally_real(tally_get(slot, STATEMENT_SQUARES)) + added));
+    if (total_ns > tally_get(slot, STATEMENT_MAX_NS)) {
+        tally_put(slot, STATEMENT_MAX_NS, total_ns);
+    }
+}
+
+static void
+count_statement(struct sql_session *session, const struct accounted_step *step,
+                int64_t duration_ns, struct page_counts pages, const struct sql_result *result)
+{
+    struct tally_writer *writer = &session->accounts.writers[BOOK_STATEMENTS];
+    int64_t cpu_ns = step->begin_cpu_ns == 0 ? 0 : clock_thread_cpu_ns(clock_of(session));
+    struct tally_slot *slot = tally_find(writer, step->key);
+    slot = LIKELY(slot != NULL) ? slot : open_slot(writer, step);
+    int64_t total_ns = step->earlier_ns + duration_ns;
+    bool is_query = step->compiled->unit != NULL && statement__is_query(step->compiled->ast);
+    bool is_slowest = (uint64_t)total_ns > tally_get(slot, STATEMENT_MAX_NS);
+    count_duration(slot, step, duration_ns);
+    tally_add(slot, STATEMENT_ROWS,
+              result->state == SQL_SUSPENDED ? step->run->row_count : rows_of_tag(result->tag));
+    tally_add(slot, STATEMENT_PAGES_HIT, pages.hits);
+    tally_add(slot, STATEMENT_PAGES_READ, pages.reads);
+    tally_put(slot, STATEMENT_LAST_US,
+              (uint64_t)(session->cx.statement_start_us + EPOCH_2000_US));
+    if (UNLIKELY(result->state == SQL_SUSPENDED || result->state == SQL_COPY_IN)) {
+        step->run->spent_ns = total_ns;
+    } else if ((uint64_t)total_ns <= tally_get(slot, STATEMENT_MIN_NS) - 1) { /* 0: none yet */
+        tally_put(slot, STATEMENT_MIN_NS, (uint64_t)total_ns);
+    }
+    if (UNLIKELY(cpu_ns != 0)) {
+        tally_add(slot, STATEMENT_SAMPLED_NS, (uint64_t)duration_ns);
+        tally_add(slot, STATEMENT_SAMPLED_CPU_NS,
+                  (uint64_t)MIN(MAX(cpu_ns - step->begin_cpu_ns, 0), duration_ns));
+    }
+    if (UNLIKELY(is_slow(session, total_ns))) {
+        tally_add(slot, STATEMENT_SLOW_CALLS,
+                  step->earlier_ns == 0 || !is_slow(session, step->earlier_ns));
+        if (is_slowest && is_query) {
+            keep_plan(session, step, (uint64_t)total_ns);
+        }
+    }
+}
+
+void
+accounted_step_end(struct sql_session *session, const struct accounted_step *step,
+                   int64_t duration_ns, const struct sql_result *result)
+{
+    if (step->key == 0) {
+        return;
+    }
+    struct page_counts pages = {0};
+    struct tally_slot *database = database_slot(session);
+    page_counts_add_since(&pages, step->pages_before);
+    duration_ns = MAX(duration_ns, 1); /* 0 stands for "no step yet" */
+    tally_add(database, DATABASE_ACTIVE_NS, (uint64_t)duration_ns);
+    tally_add(database, DATABASE_PAGES_HIT, pages.hits);
+    tally_add(database, DATABASE_PAGES_READ, pages.reads);
+    if (LIKELY(result->state != SQL_FAILED)) {
+        count_statement(session, step, duration_ns, pages, result);
+    } else if (strcmp(result->diag.sqlstate, SQLSTATE_DEADLOCK_DETECTED) == 0) {
+        tally_add(database, DATABASE_DEADLOCKS, 1);
+    }
+}
+
+/* The input was taken on several threads, so its pages and CPU time are not known. */
+void
+accounted_copy_end(struct sql_session *session, struct run *run,
+                   const struct sql_result *result)
+{
+    struct accounted_step step;
+    int64_t since_us =
+        clock_wall_us(clock_of(session)) - EPOCH_2000_US - session->cx.statement_start_us;
+    accounted_step_begin(session, run, &step);
+    step.begin_cpu_ns = 0;
+    accounted_step_end(session, &step, since_us * 1000 - run->spent_ns, result);
+}

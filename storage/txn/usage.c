@@ -1,0 +1,116 @@
+/* usage.c: see usage.h. SPDX-License-Identifier: Apache-2.0 */
+#include "storage/txn/usage.h"
+#include "storage/store_internal.h"
+#include "storage/txn/txn_internal.h"
+
+#include <stdlib.h>
+
+#define TABLES_MAX 65536U
+#define INDEXES_MAX 256U
+
+/* Each node vacuums for itself, so those counters are not added up over a cluster. */
+const struct tally_layout usage_layout = {
+    .rules = {[USAGE_LAST_SCAN_US] = TALLY_MAX,
+              [USAGE_COUNTED_SINCE_US] = TALLY_MIN,
+              [USAGE_VACUUMS] = TALLY_SUM | TALLY_LOCAL,
+              [USAGE_LAST_VACUUM_US] = TALLY_MAX | TALLY_LOCAL,
+              [USAGE_AUTOVACUUMS] = TALLY_SUM | TALLY_LOCAL,
+              [USAGE_LAST_AUTOVACUUM_US] = TALLY_MAX | TALLY_LOCAL,
+              [USAGE_INSERTED_AT_VACUUM] = TALLY_MAX | TALLY_LOCAL,
+              [USAGE_LAST_ANALYZE_US] = TALLY_MAX,
+              [USAGE_LAST_AUTOANALYZE_US] = TALLY_MAX,
+              [USAGE_CHANGED_AT_ANALYZE] = TALLY_MAX},
+    .slot_count = 64,
+};
+
+struct scan_usage
+usage_begin_scan(const struct txn *txn)
+{
+    return (struct scan_usage){.writer = txn->usage, .start_us = txn->start_us, .scans = 1};
+}
+
+static void
+add_pages(struct tally_slot *slot, struct page_counts pages)
+{
+    tally_add(slot, USAGE_PAGES_HIT, pages.hits);
+    tally_add(slot, USAGE_PAGES_READ, pages.reads);
+}
+
+void
+usage_end_scan(const struct scan_usage *scan, struct object_id object)
+{
+    if (scan->writer != NULL) {
+        struct tally_slot *slot = tally_slot(scan->writer, object.v);
+        tally_add(slot, USAGE_SCANS, scan->scans);
+        tally_add(slot, USAGE_TUPLES_READ, scan->read);
+        tally_add(slot, USAGE_TUPLES_FETCHED, scan->fetched);
+        tally_put(slot, USAGE_LAST_SCAN_US, (uint64_t)scan->start_us);
+        add_pages(slot, scan->pages);
+    }
+}
+
+void
+usage_add_pages(const struct scan_usage *scan, struct object_id table, struct page_counts pages)
+{
+    if (scan->writer != NULL) {
+        add_pages(tally_slot(scan->writer, table.v), pages);
+    }
+}
+
+void
+usage_add(const struct txn *txn, struct object_id object, enum usage_counter counter,
+          uint64_t amount)
+{
+    if (txn->usage != NULL) {
+        tally_add(tally_slot(txn->usage, object.v), counter, amount);
+    }
+}
+
+static void
+note_counted_since(struct tally_book *book, struct object_id index, int64_t now_us)
+{
+    tally_book_merge(book, &(struct tally){.key = index.v,
+                                           .values[USAGE_COUNTED_SINCE_US] = (uint64_t)now_us});
+}
+
+void
+usage_note_new_index(const struct txn *txn, struct object_id index)
+{
+    if (txn->usage != NULL) {
+        note_counted_since(txn->usage->book, index, txn->start_us);
+    }
+}
+
+/* An object that a running transaction has made is there, too. */
+static bool
+is_gone(void *arg, const struct tally *tally)
+{
+    struct store *store = arg;
+    if (tally->key > UINT32_MAX) {
+        return false;
+    }
+    mutex_lock(&store->objects.mu);
+    bool gone = objects__newest(store, (struct object_id){(uint32_t)tally->key}) == NULL;
+    mutex_unlock(&store->objects.mu);
+    return gone;
+}
+
+void
+usage_follow_objects(struct store *store, struct tally_book *book, uint64_t heir,
+                     int64_t now_us)
+{
+    ASSERT(heir > UINT32_MAX);
+    tally_book_remove(book, is_gone, store, heir);
+    struct object_id *tables = malloc(TABLES_MAX * sizeof(tables[0]));
+    ASSERT(tables != NULL);
+    unsigned table_count = objects_tables(store, tables, TABLES_MAX);
+    for (unsigned t = 0; t < MIN(table_count, TABLES_MAX); t++) {
+        struct generation *indexes[INDEXES_MAX];
+        unsigned count = objects_pin_indexes(store, tables[t], indexes, INDEXES_MAX);
+        for (unsigned i = 0; i < count; i++) {
+            note_counted_since(book, indexes[i]->id, now_us);
+            generation_unpin(indexes[i]);
+        }
+    }
+    free(tables);
+}

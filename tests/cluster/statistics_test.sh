@@ -1,0 +1,87 @@
+#!/usr/bin/env bash
+# statistics_test: the maintenance guide's queries for slow statements, unused and missing indexes, dead rows and sizes give
+# the rows that the work before them calls for. Roles see only their own texts, and no text shows a constant.
+# shellcheck source=tests/cluster/lib.sh
+. "$(dirname "$0")/lib.sh"
+
+up 1
+block() { cat "$ROOT/tests/guide/$1"-*; }
+run() { timeout 60 psql -XAtq -v ON_ERROR_STOP=1 -p "$P" "$@" || fail "psql $*"; }
+has() { grep -qE -- "$2" <<<"$3" || fail "$1: no line matches \"$2\" in: $3"; }
+lacks() { ! grep -qE -- "$2" <<<"$3" || fail "$1: a line matches \"$2\" in: $3"; }
+profile() { must "$P" "SELECT $1 FROM v_query_profile WHERE query_text = \$\$$2\$\$"; }
+
+run >/dev/null <<'SQL'
+CREATE TABLE customers (id int PRIMARY KEY, email varchar(50), country int, born int);
+CREATE INDEX idx_unused_index ON customers (born, id);
+CREATE TABLE "Mixed Case" (id int);
+CREATE TABLE orders_2025 (id int PRIMARY KEY);
+INSERT INTO customers SELECT i, 'user' || i, i % 2, i FROM generate_series(1, 3000) i;
+INSERT INTO orders_2025 SELECT generate_series(1, 100);
+ANALYZE;
+SELECT email FROM customers WHERE id = 1;
+select email from customers where id=2; -- the same statement
+SELECT id FROM customers WHERE email = 'user7';
+SELECT id FROM customers WHERE 'user8' = email;
+SELECT count(*) FROM customers WHERE country = 1;
+SELECT pg_sleep(0.11) FROM orders_2025 WHERE id = 1 AND id::text <> 'secret';
+CREATE ROLE clerk LOGIN PASSWORD 'secret' /* secret */;
+CREATE EXTENSION IF NOT EXISTS pg_stat_statements;
+PREPARE one (int) AS SELECT $1 + 1;
+EXECUTE one (1);
+EXECUTE one (2);
+COPY "Mixed Case" FROM STDIN;
+1
+2
+\.
+SQL
+
+say "statements"
+equal "two spellings" "2|2|t|t" "$(profile "calls, rows, min_time <= max_time AND stddev_time <= max_time, pages_hit > 0" 'SELECT email FROM customers WHERE id = $1')"
+equal "a prepared statement" 2 "$(profile calls 'PREPARE one (int) AS SELECT $1 + $2')"
+equal "COPY" "1|2" "$(profile "calls, rows" 'COPY "Mixed Case" FROM STDIN')"
+has "block 25" '\|SELECT pg_sleep\(\$1\) FROM orders_2025 .*\|1\|[0-9]{3,}' "$(block 25 | run)"
+has "block 06" '\|SELECT pg_sleep\(\$1\) FROM orders_2025 .*\|[0-9]{3,}[0-9.]*\|1\|[0-9.]+$' "$(block 06 | run)"
+equal "a sleep's processor time" t "$(must "$P" "SELECT total_cpu_time_ms < avg_execution_time_ms - 50 FROM v_slow_queries WHERE query_text ~ 'pg_sleep'")"
+has "the plan" 'Scan.* on orders_2025' "$(must "$P" "SELECT plan FROM v_slow_queries WHERE query_text ~ 'pg_sleep'")"
+lacks "texts and plans" 'secret|user7' "$(must "$P" 'SELECT * FROM v$query_profile')"
+equal "PostgreSQL's view" "2|postgres" "$(must "$P" "SELECT calls, userid::regrole FROM pg_stat_statements WHERE query LIKE 'PREPARE%'")"
+equal "another extension" 0A000 "$(sqlstate_of "$P" "CREATE EXTENSION postgis")"
+
+say "what a role sees"
+SEEN=$(run -U clerk -c "SELECT 1 AS own" -c "SELECT DISTINCT query_text, query_id IS NULL FROM v_query_profile ORDER BY 1")
+equal "its own text alone" $'1\n<insufficient privilege>|t\nSELECT $1 AS own|f' "$SEEN"
+equal "plans of others" 0 "$(run -U clerk -c "SELECT count(plan) FROM v_query_profile WHERE username <> 'clerk'")"
+equal "its reset" 42501 "$(PGUSER=clerk sqlstate_of "$P" "SELECT pg_stat_statements_reset()")"
+must "$P" "GRANT pg_monitor TO clerk"
+has "a monitor" pg_sleep "$(run -U clerk -c "SELECT query FROM pg_stat_statements")"
+
+say "indexes"
+has "block 21" '^public\|customers\|customers_pkey\|[0-9]+ kB\|2\|2\|2$' "$(block 21 | run)"
+has "block 29" '^public\|customers\|idx_unused_index\|0\|[0-9]+ kB$' "$(block 29 | run)"
+lacks "block 29" customers_pkey "$(block 29 | run)"
+lacks "block 06 with a new index" idx_unused_index "$(block 06 | run)"
+has "block 06, with its 30 days over" '^customers\|idx_unused_index\|0\|$' "$(block 06 | sed "s/'30 days'/'0 days'/" | run)"
+missing() { block 27 | sed '/^-- Create/,$d' | run; }
+equal "block 27: half of all rows are no case for an index" "customers|email|99|2" "$(missing | sed 's/\.[0-9]*//')"
+must "$P" "CREATE INDEX ON customers (email)"
+equal "block 27 with the index" "" "$(missing)"
+
+say "dead rows and sizes"
+must "$P" "INSERT INTO orders_2025 SELECT generate_series(101, 10200)"
+open_session 1 "$P"
+expect 1 "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1" BEGIN # keeps vacuum from the rows
+must "$P" "DELETE FROM orders_2025 WHERE id > 100"
+equal "block 11" "public|orders_2025|10100|100|99.02" "$(block 11 | sed -n '/^SELECT/,/^ORDER/p' | run)"
+close_session 1
+equal "v\$table_statistics" "100|100|t" "$(must "$P" "SELECT row_count, stale_percent, total_size_bytes = pg_total_relation_size('orders_2025') FROM v_table_statistics WHERE table_name = 'orders_2025'")"
+has "block 38" '^public\|orders_2025\|[0-9]+ kB$' "$(block 38 | run)"
+has "block 50" '^postgres\|[0-9]+ kB$' "$(block 50 | run)"
+has "block 51" '^public\|Mixed Case\|[0-9]+ [a-zA-Z]+\|' "$(block 51 | run)"
+
+say "a reset, and a reload"
+must "$P" "SELECT pg_stat_statements_reset()" >/dev/null
+equal "statements after the reset" "0|t" "$(must "$P" "SELECT count(*), (SELECT stats_reset <= now() FROM pg_stat_statements_info) FROM pg_stat_statements WHERE query ~ 'customers'")"
+equal "tables after that reset" 3000 "$(must "$P" "SELECT n_tup_ins FROM pg_stat_user_tables WHERE relname = 'customers'")"
+equal "pg_reload_conf()" t "$(must "$P" "SELECT pg_reload_conf()")"
+grep -q reloaded "$DIR"/*/logs/rustydb.log || fail "no reload in the log"
