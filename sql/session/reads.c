@@ -105,7 +105,7 @@ session__must_ask(struct sql_session *session, const struct ast_statement *ast)
            session__read_level(session) == SETTINGS_READS_STRONG &&
            !session__in_recovery(&session->cx) && options->host->reads_at_once != NULL &&
            session->block != BLOCK_FAILED && !keeps_snapshot(session) &&
-           !options->host->reads_at_once(options->host_arg) && !is_checked_by_commit(session);
+           !is_checked_by_commit(session) && !options->host->reads_at_once(options->host_arg);
 }
 
 void
