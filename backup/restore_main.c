@@ -9,7 +9,9 @@ static const char usage[] =
     "Usage: rusty-db-restore --input FILE --data-dir DIR [--force] [options]\n"
     "       rusty-db-restore --input FILE --table T --output FILE.sql [options]\n\n"
     "      --force                 replace the database that DIR holds\n"
-    "      --verify                check rows and indexes first\n"
+    "      --verify                check rows and indexes first; also --integrity-check\n"
+    "                              and --verify-encryption\n"
+    "      --no-start              start no server afterwards; a restore never does\n"
     "      --key-file FILE         master keys for the files, instead of the instance's\n"
     "      --home DIR              the instance (the folder above --data-dir)\n"
     "      --archive-dir DIR       apply the archived log: all of it, or up to one of\n"
@@ -65,11 +67,15 @@ main(int argc, char **argv)
     struct table_options table = {.user = "postgres"};
     struct diag diag = {0};
     const char *time = NULL, *position = NULL, *scratch_dir = NULL;
+    bool never_starts = true;
     const struct tool_option options[] = {
         {"input", .text = &o.input},
         {"data-dir", .text = &o.data_dir},
         {"force", .flag = &o.force},
         {"verify", .flag = &o.verify},
+        {"integrity-check", .flag = &o.verify},
+        {"verify-encryption", .flag = &o.verify},
+        {"no-start", .flag = &never_starts},
         {"key-file", .text = &o.key_file},
         {"home", .text = &o.home},
         {"archive-dir", .text = &o.archive_dir},

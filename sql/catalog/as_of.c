@@ -10,7 +10,7 @@ as_of_begin(struct sql_context *cx, const struct named_snapshot *snapshot,
             struct txn **past_out)
 {
     *past_out = NULL;
-    if (named_snapshots_await_checkpoint(cx->store)) {
+    if (snapshot->is_new && named_snapshots_await_checkpoint(cx->store)) {
         TRY(cx->host->checkpoint(cx->host_arg, txn_waiter(cx->txn), cx->diag));
     }
     return named_snapshot_begin(cx->txn, snapshot, past_out, cx->diag);

@@ -31,7 +31,8 @@ add_if_seen(void *arg, struct generation *g)
     struct named_snapshot snapshot = {.id = g->id,
                                       .created_us = (int64_t)read_u64(&in),
                                       .position = g->created_csn.v,
-                                      .hash = g->body->snapshot.hash};
+                                      .hash = g->body->snapshot.hash,
+                                      .is_new = g->body->snapshot.awaits_pin};
     memcpy(snapshot.name, in.next, MIN(reader_left(&in), sizeof(snapshot.name) - 1));
     buf_append(&listing->found, &snapshot, sizeof(snapshot));
 }

@@ -22,6 +22,7 @@ struct named_snapshot {
     int64_t created_us;  /* the primary's wall clock */
     uint64_t position;   /* 0: its transaction has not committed */
     struct hash128 hash; /* of the state there; zero: this node was under repair then */
+    bool is_new;         /* it awaited a checkpoint when it was looked up */
 };
 
 /* ---- the list, as the transaction sees it ---- */

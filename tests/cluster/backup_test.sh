@@ -2,9 +2,10 @@
 # backup_test.sh: on one node, the guide's backup and rollback blocks work; full, incremental and differential backups
 # restore to their state hash; what is wrong with a file or a directory is refused and harms nothing.
 source "$(dirname "$0")/backup_lib.sh"
+source "$(dirname "$0")/guide_lib.sh"
 up 1
 HOME1=$DIR/n1 DATA=$DIR/n1/data
-history() { must "$P" "SELECT $1 FROM v_backup_history WHERE ${2:-true} ORDER BY start_time"; }
+history() { must "$P" "SELECT $1 FROM v\$backup_history WHERE ${2:-true} ORDER BY start_time"; }
 restores() {
     stop_all
     ok rusty-db-restore --input "$B/$1" --data-dir "$DATA" --force
@@ -13,9 +14,9 @@ restores() {
 }
 # The blocks name the folders of a real installation; sudo stands for the steps around them.
 block() {
-    sed "s|/backups|$B|; s|/var/lib/rustydb/instances/default|$HOME1|; s/v\$\([a-z]\)/v_\1/" "$ROOT/tests/guide/$1" |
+    sed "s|/backups|$B|; s|/var/lib/rustydb/instances/default|$HOME1|" "$ROOT/tests/guide/$1" |
         grep -E "$2" >"$WORK/block"
-    (cd "$WORK" && ok bash -e block) || exit 1
+    (cd "$WORK" && ok env BASH_ENV="$WORK/profile.sh" bash -e block) || exit 1
 }
 sudo() {
     case $* in
@@ -100,17 +101,20 @@ ok rusty-db-restore --input "$first" --data-dir "$DATA" --force
 up_again
 ok rusty-db-backup --type full --output "$B/base"
 must "$P" "CREATE TABLE ballast AS SELECT v || g FROM long_values, generate_series(1, 600) g"
+must "$P" "CREATE SNAPSHOT s"
+must "$P" "DELETE FROM t"
+must "$P" "RESTORE SNAPSHOT s" 2>/dev/null # the replay below must pass it
 must "$P" CHECKPOINT
 hash=$(state_hash "$P")
-equal "archived" t "$(must "$P" "SELECT archived_position < $(info "$B/base" log_position) FROM v_archive_status")"
+equal "archived" t "$(must "$P" "SELECT archived_position < $(info "$B/base" log_position) FROM v\$archive_status")"
 mkdir "$B/log"
 must "$P" CHECKPOINT
 stop_all
 up_again
-lets_go() { [ "$(sql "$P" "SELECT first_index > $(info "$B/base" log_position) + 9 FROM v_raft_status")" = t ]; }
+lets_go() { [ "$(sql "$P" "SELECT first_index > $(info "$B/base" log_position) + 9 FROM v\$raft_status")" = t ]; }
 wait_for 60 lets_go
 stop_all
-ok rusty-db-restore --input "$B/base" --data-dir "$DATA" --force --archive-dir "$B/log"
+ok rusty-db-restore --input "$B/base" --data-dir "$DATA" --force --archive-dir "$B/log" --no-start --integrity-check
 said "$hash"
 
 if [ "$(id -u)" = 0 ]; then

@@ -26,6 +26,7 @@ ALL=$(node_names | sort | paste -sd' ')
 killed_during() {
     local names victims client
     read -ra names <<<"$ALL"
+    wait_for 60 answers "$P"
     case $((RANDOM % 3)) in
     0) victims=("$(primary_name)") ;;
     1) victims=("${names[RANDOM % 3]}") ;;
@@ -57,21 +58,25 @@ equal "answers of the nodes" 1 "$(sort -u "$WORK/seen" | wc -l)"
 ledger_end
 must "$P" "DROP SNAPSHOT busy"
 
-begun=${EPOCHREALTIME/[.,]/}
-must "$P" "CREATE SNAPSHOT timed"
+# These times only spread the kills.
+ms_of() {
+    local begun=${EPOCHREALTIME/[.,]/}
+    must "$P" "$1" 2>/dev/null
+    echo $(((${EPOCHREALTIME/[.,]/} - begun) / 1000 + 1))
+}
+create_ms=$(ms_of "CREATE SNAPSHOT timed") || exit 1
 change 0
-must "$P" "RESTORE SNAPSHOT timed" 2>/dev/null
-most_ms=$(((${EPOCHREALTIME/[.,]/} - begun) / 1000)) # only spreads the kills
+restore_ms=$(ms_of "RESTORE SNAPSHOT timed") || exit 1
 must "$P" "DROP SNAPSHOT timed"
 
 for round in $(seq "$ROUNDS"); do
     then=$(content "$P")
-    killed_during "$most_ms" "CREATE SNAPSHOT s"
+    killed_during $((2 * create_ms)) "CREATE SNAPSHOT s"
     [ $ACKNOWLEDGED = yes ] || must "$P" "CREATE SNAPSHOT IF NOT EXISTS s" 2>/dev/null
     change "$round"
     now=$(content "$P")
     wait_for 30 holders_are s "$ALL"
-    killed_during "$most_ms" "RESTORE SNAPSHOT s"
+    killed_during "$restore_ms" "RESTORE SNAPSHOT s"
     found=$(content "$P")
     [ "$found" = "$then" ] || [ "$found/$ACKNOWLEDGED" = "$now/no" ] || fail "round $round: half a restore, or a lost one"
     expect_one_hash
