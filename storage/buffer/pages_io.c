@@ -33,6 +33,9 @@ pages__note_read(struct pages *pages, enum status status, struct diag *diag)
 enum status
 pages__note(struct pages *pages, enum status status, struct diag *diag)
 {
+    if (pages->read_slots != &pages->slots) { /* a pinned root: only this read fails */
+        return status;
+    }
     if (status == STATUS_CORRUPT) { /* only a read fails so */
         note_bad_page(pages);
     }

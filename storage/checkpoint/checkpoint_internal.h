@@ -39,11 +39,13 @@ struct pages_versions versions__cut(struct pages *pages);
 
 /* ---- pins.c ---- */
 /* Reads the list of pinned roots, and marks the slots that only they need. Behind the newest
- * root. */
+ * root. STATUS_AGAIN: one with a bad page was taken off the list; open the pages anew. */
 MUST_CHECK enum status pins__open(struct pages *pages, struct diag *diag);
 MUST_CHECK enum status pins__record(struct pages *pages, uint64_t id,
                                     struct root_record *record_out, struct diag *diag);
-struct slice pins__directory(const struct pin_view *view); /* borrowed */
+/* Directory and meta bytes of pages->record, into empty buffers. */
+MUST_CHECK enum status pins__read_strings(struct pages *pages, struct buf *directory_out,
+                                          struct buf *meta_out, struct diag *diag);
 
 /* ---- survey.c ---- */
 /* Slots below a bad map page whose own pages were bad, too: the next root gives them up. */

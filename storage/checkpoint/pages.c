@@ -9,6 +9,7 @@
 #include "base/log.h"
 #include "storage/checkpoint/checkpoint_internal.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -148,9 +149,10 @@ open_root(struct pages *pages, struct root_info *root_out, struct diag *diag)
     return STATUS_OK;
 }
 
-enum status
-pages_open(const struct pages_options *options, struct pages **pages_out,
-           struct root_info *root_out, struct diag *diag)
+/* STATUS_AGAIN: a pin was given up, and what was read of it must be forgotten. */
+static enum status
+try_open(const struct pages_options *options, struct pages **pages_out,
+         struct root_info *root_out, struct diag *diag)
 {
     *pages_out = NULL;
     *root_out = (struct root_info){0};
@@ -175,24 +177,32 @@ pages_open(const struct pages_options *options, struct pages **pages_out,
     return STATUS_OK;
 }
 
-/* A bad page of a pinned root is damage of the files that hold it. */
-static void
-pass_damage_on(void *origin, const struct diag *diag)
+enum status
+pages_open(const struct pages_options *options, struct pages **pages_out,
+           struct root_info *root_out, struct diag *diag)
 {
-    struct diag copy = *diag;
-    STATUS_IGNORED(pages__note_read(origin, STATUS_CORRUPT, &copy));
+    enum status status;
+    while ((status = try_open(options, pages_out, root_out, diag)) == STATUS_AGAIN) {
+        if (diag != NULL) {
+            diag_clear(diag);
+        }
+    }
+    return status;
+}
+
+static void
+describe_pinned(void *arg, struct space_id space, char *text, size_t size)
+{
+    UNUSED(arg);
+    UNUSED(space);
+    snprintf(text, size, "as a snapshot has it");
 }
 
 static enum status
 read_pinned_root(struct pages *pages, struct pages *origin, uint64_t pin_id, struct diag *diag)
 {
-    struct pin_view *view = NULL;
     TRY(pins__record(origin, pin_id, &pages->record, diag));
-    TRY(pin_view_open(origin, pin_id, &view, diag));
-    struct slice directory = pins__directory(view), meta = pin_view_meta(view);
-    buf_append(&pages->directory.bytes, directory.data, directory.size);
-    buf_append(&pages->root_meta, meta.data, meta.size);
-    pin_view_close(view);
+    TRY(pins__read_strings(pages, &pages->directory.bytes, &pages->root_meta, diag));
     versions__open(pages);
     spaces_begin(&pages->spaces, pages->record.epoch + 1, pages->record.next_space_id);
     return read_spaces(pages, diag);
@@ -206,8 +216,7 @@ pages_open_pinned(struct pages *origin, uint64_t id, uint32_t pool_pages,
                                     .dir = origin->dir,
                                     .page_size = origin->page_size,
                                     .pool_pages = pool_pages,
-                                    .on_damage = pass_damage_on,
-                                    .arg = origin};
+                                    .describe = describe_pinned};
     struct pages *pages = new_pages(&options);
     pages->read_slots = &origin->slots;
     *pages_out = NULL;

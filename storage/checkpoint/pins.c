@@ -10,6 +10,7 @@
 #include "base/crc.h"
 #include "base/env.h"
 #include "base/errors.h"
+#include "base/log.h"
 #include "storage/checkpoint/checkpoint_internal.h"
 
 #include <stdio.h>
@@ -141,6 +142,23 @@ claim_slot(void *arg, const struct walk_item *item)
            item->identity.kind == PAGE_KIND_MAP;
 }
 
+/* A bad map page hides which slots the pin needs. That costs the pin, not the node. */
+static enum status
+claim_slots(struct pages *pages, unsigned no, struct diag *diag)
+{
+    const struct root_pin *pin = &pages->owners.pins[no];
+    struct claim claim = {.pages = pages, .pin = no};
+    enum status status = walk__root(pages, &pin->record, false, claim_slot, &claim, diag);
+    if (status != STATUS_CORRUPT) {
+        return status;
+    }
+    log_warning(pages->env->log, "storage",
+                "the pinned checkpoint \"%s\" has a bad page and is released: %s",
+                pin->info.name, diag->message);
+    TRY(write_pins(pages, pin->info.id, diag));
+    return STATUS_AGAIN;
+}
+
 enum status
 pins__open(struct pages *pages, struct diag *diag)
 {
@@ -157,9 +175,7 @@ pins__open(struct pages *pages, struct diag *diag)
         status = decode_pin(pages, bytes.data + at, &quiet);
     }
     for (unsigned i = pages->owners.pin_count; status == STATUS_OK && i-- > 0;) {
-        struct claim claim = {.pages = pages, .pin = i};
-        status =
-            walk__root(pages, &pages->owners.pins[i].record, false, claim_slot, &claim, &quiet);
+        status = claim_slots(pages, i, &quiet);
     }
     buf_deinit(&bytes);
     if (status != STATUS_OK) {
@@ -389,10 +405,15 @@ pin_view_meta(const struct pin_view *view)
     return buf_slice(&view->meta);
 }
 
-struct slice
-pins__directory(const struct pin_view *view)
+enum status
+pins__read_strings(struct pages *pages, struct buf *directory_out, struct buf *meta_out,
+                   struct diag *diag)
 {
-    return buf_slice(&view->directory);
+    struct pin_view view = {.pages = pages, .record = pages->record};
+    enum status status = read_blobs(&view, diag);
+    *directory_out = view.directory;
+    *meta_out = view.meta;
+    return status;
 }
 
 /* Entries of the directory are sorted by space. NULL: the root does not have it. */

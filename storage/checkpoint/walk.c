@@ -14,7 +14,7 @@ walk__read(struct pages *pages, const struct walk_item *item, uint8_t *image, st
         }
         return STATUS_OK;
     }
-    TRY(slots_read(&pages->slots, item->ref.slot, image, diag));
+    TRY(slots_read(pages->read_slots, item->ref.slot, image, diag));
     return page_verify(image, pages->page_size, item->identity, item->ref.sum, diag);
 }
 

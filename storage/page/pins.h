@@ -48,7 +48,8 @@ MUST_CHECK enum status pin_view_read(struct pin_view *view, struct space_id spac
                                      struct page_no no, uint8_t *page, struct diag *diag);
 
 /* The pinned root as pages.h shows a newest one, for many threads and with a pool of its own.
- * Nothing may be changed through them. `origin` and the pin outlive them; pages_close(). */
+ * Nothing may be changed through them. `origin` and the pin outlive them; pages_close(). A bad
+ * page fails the read that meets it, and latches nothing. */
 MUST_CHECK enum status pages_open_pinned(struct pages *origin, uint64_t id, uint32_t pool_pages,
                                          struct pages **pages_out, struct root_info *root_out,
                                          struct diag *diag);

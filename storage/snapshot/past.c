@@ -126,7 +126,7 @@ refuse_lacking(const struct named_snapshot *snapshot, struct diag *diag)
 {
     diag_fail(diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
               "this node does not have the pages of snapshot \"%s\"", snapshot->name);
-    diag_detail(diag, "Its data directory was copied, restored or repaired after the snapshot "
+    diag_detail(diag, "Its data directory was copied, restored or damaged after the snapshot "
                       "was created.");
     diag_hint(diag, "v$snapshots names the nodes that have them. Make one of those the primary "
                     "with rusty-db-cluster switchover.");

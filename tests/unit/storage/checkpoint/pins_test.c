@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/cipher.h"
 #include "base/codec.h"
+#include "storage/buffer/map_cache.h"
 #include "storage/buffer/pages_internal.h"
 #include "storage/page/pages_copy.h"
 #include "tests/unit/storage/checkpoint/fixture.h"
@@ -205,6 +206,64 @@ pins__reopened__are_all_there_or_damage(void **state)
     assert_int_equal(fixture_try_open(f, 64, &diag), STATUS_CORRUPT);
 }
 
+static void
+spoil(struct fixture *f, struct page_ref ref)
+{
+    sim_vfs_corrupt(f->sim, FIXTURE_DIR "/slots.0000",
+                    (uint64_t)ref.slot * FIXTURE_PAGE_BYTES + 2000, 1);
+}
+
+static enum status
+try_pinned_page(struct pages *pinned, struct space_id space, uint32_t no)
+{
+    struct page *page = NULL;
+    enum status status = page_pin(pinned, space, (struct page_no){no}, 0, &page, NULL);
+    page_unpin(page);
+    return status;
+}
+
+/* A bad page that only a pin has costs the read; a bad map page costs the pin. Neither is
+ * damage of the node. Method: a space is dropped behind a pin, and its pages are spoiled. */
+static void
+pins__bad_page_of_their_own__spares_the_node(void **state)
+{
+    struct fixture *f = *state;
+    struct page_ref data, none;
+    struct map_root map;
+    struct pages *pinned = NULL;
+    struct root_info root;
+    fixture_open(f, 64);
+    struct space_id kept = fixture_space(f);
+    assert_int_equal(fixture_append(f, kept, 3, 1), STATUS_OK);
+    fixture_next_checkpoint(f);
+    uint64_t older = pin(f, "older", true).id;
+    struct space_id space = fixture_space(f);
+    assert_int_equal(fixture_append(f, space, 3, 1), STATUS_OK);
+    fixture_next_checkpoint(f);
+    uint64_t id = pin(f, "newer", true).id;
+    assert_int_equal(pages__find(f->pages, space.v, 1, &data, NULL), STATUS_OK);
+    assert_int_equal(spaces_find(&f->pages->spaces, space.v, 1, &none, &map, NULL), STATUS_OK);
+    gate_enter(f->pages);
+    space_drop(f->pages, kept);
+    space_drop(f->pages, space);
+    gate_leave(f->pages);
+    fixture_next_checkpoint(f);
+
+    spoil(f, data);
+    assert_int_equal(pages_open_pinned(f->pages, id, 16, &pinned, &root, NULL), STATUS_OK);
+    assert_int_equal(try_pinned_page(pinned, space, 1), STATUS_CORRUPT);
+    assert_int_equal(try_pinned_page(pinned, space, 2), STATUS_OK);
+    pages_close(pinned);
+    assert_false(pages_damaged(f->pages));
+
+    spoil(f, map.top);
+    fixture_crash(f, 64);
+    assert_int_equal(pages_pins(f->pages, NULL, 0), 1);
+    assert_int_equal(fixture_append(f, fixture_space(f), 50, 9), STATUS_OK);
+    fixture_next_checkpoint(f);
+    assert_int_equal(read_pinned(f, older, kept, 2), 3);
+}
+
 /* Carries answers until nothing is asked for, `most` at most; true: the copy is complete. */
 static bool
 carry(struct fixture *f, struct pages_copy *copy, unsigned most)
@@ -367,6 +426,7 @@ main(void)
         TEST(pins__for_this_process__end_with_it),
         TEST(pins__changes__are_the_pages_written_since),
         TEST(pins__reopened__are_all_there_or_damage),
+        TEST(pins__bad_page_of_their_own__spares_the_node),
         TEST(copy__broken_off__goes_on_and_is_the_root),
         TEST(copy__between_keys__opens_with_its_own),
         TEST(copy__wrong_answer__is_refused),
