@@ -4,6 +4,7 @@
 #include "backup/take.h"
 #include "backup/chain.h"
 #include "base/errors.h"
+#include "base/thread.h"
 #include "cli/http.h"
 #include "storage/page/pages_stream.h"
 
@@ -173,6 +174,41 @@ refuse_replacing_base(struct taking *taking, struct diag *diag)
     return STATUS_CONFLICT;
 }
 
+/* A piece of the backup that one thread writes while the node reads the next. */
+struct piece {
+    struct backup_writer *writer;
+    struct buf bytes;
+    enum status status;
+    struct diag diag;
+};
+
+static void
+write_piece(void *arg)
+{
+    struct piece *piece = arg;
+    piece->status = backup_writer_write(piece->writer, buf_slice(&piece->bytes), &piece->diag);
+}
+
+/* Writes the piece, and replaces it with the next one. That is empty at the end. */
+static enum status
+pass_piece(struct taking *taking, struct piece *piece, struct diag *diag)
+{
+    struct thread thread;
+    TRY(thread_start(&thread, THREAD_BACKGROUND, "backup", write_piece, piece, diag));
+    enum status status =
+        call(taking, "/api/v1/backups/read",
+             json_pack("{s:s}", "id", backup_id_text(taking->head.id).text), diag);
+    thread_join(&thread);
+    if (piece->status != STATUS_OK) {
+        *diag = piece->diag;
+        return piece->status;
+    }
+    struct buf spare = piece->bytes;
+    piece->bytes = taking->answer;
+    taking->answer = spare;
+    return status;
+}
+
 static enum status
 write_pages(struct taking *taking, struct diag *diag)
 {
@@ -182,11 +218,13 @@ write_pages(struct taking *taking, struct diag *diag)
                                        BACKUP_FRAME_BYTES_MAX / record_bytes * record_bytes,
                                    .thread_count = taking->options->thread_count};
     TRY(backup_writer_begin(&writer, &taking->head, &taking->key, diag));
+    struct piece piece = {.writer = &writer};
+    enum status status;
     do {
-        TRY(call(taking, "/api/v1/backups/read",
-                 json_pack("{s:s}", "id", backup_id_text(taking->head.id).text), diag));
-        TRY(backup_writer_write(&writer, buf_slice(&taking->answer), diag));
-    } while (taking->answer.size > 0);
+        status = pass_piece(taking, &piece, diag);
+    } while (status == STATUS_OK && piece.bytes.size > 0);
+    buf_deinit(&piece.bytes);
+    TRY(status);
     TRY(backup_writer_end(&writer, diag));
     taking->size_bytes = writer.size_bytes;
     return STATUS_OK;
