@@ -24,6 +24,7 @@ stage_release() {
     done
     cp "$SOURCE/LICENSE" "$1"
     cp -r "$SOURCE/docs/ops" "$1/docs"
+    cp -r "$SOURCE/deploy/monitoring" "$1/deploy"
     cp "$SOURCE/deploy/rustydb.toml" "$1/conf"
     cp "$SOURCE"/deploy/systemd/* "$1/deploy/systemd"
     sed 's/%i/default/g' "$SOURCE/deploy/systemd/rustydb@.service" >"$1/deploy/systemd/rustydb.service"

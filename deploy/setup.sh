@@ -177,6 +177,14 @@ install_raft() {
     raft_is_there || die "the archives have no libraft $RAFT_MIN or newer"
 }
 
+# The tests need only promtool, but its package would start a server. One that is installed already is left alone.
+mask_prometheus() {
+    [ -n "$(missing_of prometheus)" ] || return 0
+    say "masking prometheus.service; systemctl unmask undoes it"
+    as_root mkdir -p /etc/systemd/system
+    as_root ln -sf /dev/null /etc/systemd/system/prometheus.service
+}
+
 main() {
     local packages=(gcc libc6-dev binutils cmake ninja-build pkg-config protobuf-c-compiler
         libuv1-dev libprotobuf-c-dev libpg-query-dev libmicrohttpd-dev libxxhash-dev
@@ -185,6 +193,7 @@ main() {
     case "${1:-}" in
     '') ;;
     --tests)
+        packages+=(prometheus libfaketime)
         packages+=(libcmocka-dev postgresql-15 postgresql-contrib clang-14
             clang-format-14 clang-tidy-14 cppcheck libclang-rt-14-dev strace ccache python3 procps
             openssl curl iproute2 jq dpkg-dev systemd)
@@ -197,6 +206,7 @@ main() {
         [ -z "$(dpkg --audit)" ] || as_root env DEBIAN_FRONTEND=noninteractive dpkg --configure -a >/dev/null </dev/null ||
             say "dpkg --configure -a did not succeed; going on"
         update_lists || say "apt-get update did not succeed; going on with the lists that are here"
+        [ "${1:-}" != --tests ] || mask_prometheus
         install_packages "${packages[@]}"
         install_raft
     fi

@@ -16,6 +16,8 @@
 #include "node/backup/sources.h"
 #include "node/certificate.h"
 #include "node/data_key.h"
+#include "node/metrics/capacity.h"
+#include "node/metrics/login_history.h"
 #include "node/node_internal.h"
 #include "node/operate/operate.h"
 #include "node/operate/upgrade.h"
@@ -365,6 +367,8 @@ open_parts(struct node *node, struct diag *diag)
     TRY(open_cluster(node, diag));
     TRY(open_engine(node, diag));
     keeper_open(node);
+    capacity_open(node);
+    login_history_open(node);
     backup_records_open(node);
     backup_sources_open(node);
     TRY(archiver_start(node, diag));
@@ -489,6 +493,8 @@ node_free(struct node *node)
     keeper_close(node);
     history_close(node);
     backup_records_close(node);
+    login_history_close(node);
+    capacity_close(node);
     tls_close(node->env.tls);
     audit_close(node->audit);
     cipher_delete(node->env.cipher);

@@ -10,6 +10,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#define USUAL_API_PORT 8080
+#define USUAL_METRICS_PORT 9100
+
 struct key {
     const char *section, *name;
     enum toml_kind kind;
@@ -321,7 +324,40 @@ settings_check_host(const struct settings *settings, const char *host, const cha
     return STATUS_INVALID;
 }
 
-/* All three listen on one host. */
+/* An instance whose REST port was moved is probably not the only one on its machine. */
+uint16_t
+settings_metrics_port(const struct settings *settings)
+{
+    if (!settings->metrics_enabled) {
+        return 0;
+    }
+    if (settings->metrics_listen_port != 0) {
+        return (uint16_t)settings->metrics_listen_port;
+    }
+    return settings->server_api_port == USUAL_API_PORT ? USUAL_METRICS_PORT : 0;
+}
+
+static enum status
+check_metrics(const struct settings *settings, const char *name, struct diag *diag)
+{
+    if (settings->metrics_path[0] != '/') {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
+                         "%s: [metrics] path must begin with a slash", name);
+    }
+    if (!settings->metrics_enabled || settings->server_insecure ||
+        settings_is_loopback(settings->metrics_listen_host)) {
+        return STATUS_OK;
+    }
+    UNUSED(diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
+                     "%s: [metrics] listen_host is beyond loopback, and that port has neither "
+                     "authentication nor TLS",
+                     name));
+    diag_hint(diag,
+              "Scrape /api/v1/metrics of the REST port, or set [server] insecure = true.");
+    return STATUS_INVALID;
+}
+
+/* The ports may all be on one host. */
 static enum status
 check_ports(const struct settings *settings, const char *name, struct diag *diag)
 {
@@ -330,7 +366,8 @@ check_ports(const struct settings *settings, const char *name, struct diag *diag
         int64_t port;
     } ports[] = {{"[server] listen_port", settings->server_listen_port},
                  {"[server] api_port", settings->server_api_port},
-                 {"[clustering] listen_port", settings->clustering_listen_port}};
+                 {"[clustering] listen_port", settings->clustering_listen_port},
+                 {"[metrics] listen_port", settings_metrics_port(settings)}};
     for (size_t i = 0; i < ARRAY_SIZE(ports); i++) {
         for (size_t j = 0; j < i; j++) {
             if (ports[i].port == ports[j].port) {
@@ -392,6 +429,7 @@ check_whole(const struct settings *settings, const char *name, struct diag *diag
                          "%s: [logging] level must be \"info\", \"warn\" or \"error\"", name);
     }
     TRY(check_tls(settings, name, diag));
+    TRY(check_metrics(settings, name, diag));
     return check_ports(settings, name, diag);
 }
 

@@ -41,6 +41,8 @@ void settings_take(struct settings *settings, const struct settings *fresh,
 bool settings_is_loopback(const char *host);
 /* The lowest level that is logged; LOG_DEBUG for a name that is not valid. */
 enum log_level settings_log_level(const struct settings *settings);
+/* The port for Prometheus; 0: none. */
+uint16_t settings_metrics_port(const struct settings *settings);
 /* Does the node listen beyond loopback, and is not `insecure`? */
 bool settings_guards_network(const struct settings *settings);
 /* F0000 if a host beyond loopback would be used without TLS. `what` names it in the message. */

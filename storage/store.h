@@ -167,6 +167,11 @@ MUST_CHECK enum status store_pinned_state(struct store *store, uint64_t pin_id,
                                           struct hash128 *hash_out, int64_t *commit_time_us_out,
                                           struct diag *diag);
 void store_stats(struct store *store, struct pages_stats *stats_out);
+/* Of all committed tables and indexes, also of pages that are only in memory so far. */
+struct store_sizes {
+    uint64_t table_bytes, index_bytes;
+};
+struct store_sizes store_sizes(struct store *store);
 bool store_damaged(struct store *store);
 bool store_is_under_repair(const struct store *store); /* as it was opened */
 /* What a space holds, and so who could replace a page of it. */

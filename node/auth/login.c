@@ -2,6 +2,7 @@
 #include "node/auth/login.h"
 #include "base/errors.h"
 #include "node/auth/scram.h"
+#include "node/metrics/login_history.h"
 #include "node/node_internal.h"
 
 #include <stdio.h>
@@ -295,6 +296,26 @@ log_failure(const struct login *login, const char *host, const char *sqlstate, c
                 printable(why, reason, sizeof(reason)));
 }
 
+/* A password that the throttle kept from being checked counts as a failed attempt, too. */
+static void
+count_outcome(const struct login *login, const char *host, const struct diag *failure)
+{
+    struct node *node = login->node;
+    if (failure == NULL) {
+        login_history_note_success(node, login->role.role_id);
+    } else if (is_worth_a_line(failure) ||
+               (failure->status == STATUS_LIMIT &&
+                strcmp(failure->sqlstate, SQLSTATE_INVALID_PASSWORD) == 0)) {
+        atomic_fetch_add(&node->measurements.failed_logins, 1);
+        login_history_note_failure(node, &(struct failed_login){.user = login->user,
+                                                                .address = host,
+                                                                .service = login->service,
+                                                                .sqlstate = failure->sqlstate});
+    } else if (failure->status == STATUS_LIMIT) {
+        atomic_fetch_add(&node->measurements.refused_connections, 1);
+    }
+}
+
 void
 login_record(const struct login *login, const struct diag *failure)
 {
@@ -314,8 +335,6 @@ login_record(const struct login *login, const struct diag *failure)
                                                           .session_no = login->session_no});
     if (is_worth_a_line(failure)) {
         log_failure(login, host, status, why);
-        atomic_fetch_add(&login->node->measurements.failed_logins, 1);
-    } else if (failure != NULL && failure->status == STATUS_LIMIT) {
-        atomic_fetch_add(&login->node->measurements.refused_connections, 1);
     }
+    count_outcome(login, host, failure);
 }

@@ -319,6 +319,7 @@ status_rows(void *arg, struct view_writer *out)
     return STATUS_OK;
 }
 
+/* How far this node has archived the log; no row without `[wal] archive_command`. */
 const struct view_definition archive_status_view = {
     .columns = "node_name text, archived_position int8, applied_position int8, "
                "last_archived_time timestamptz, last_failed_time timestamptz, "

@@ -353,6 +353,7 @@ history_rows(void *arg, struct view_writer *out)
     return STATUS_OK;
 }
 
+/* The [backups](backup.md) from all members that answer. Needs `pg_read_all_stats`. */
 const struct view_definition backup_history_view = {
     .columns = "backup_id text, backup_type text, status text, start_time timestamptz, "
                "end_time timestamptz, node_name text, location text, size_bytes int8, "

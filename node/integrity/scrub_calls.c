@@ -102,6 +102,7 @@ scrub_status_rows(void *arg, struct view_writer *out)
     return STATUS_OK;
 }
 
+/* The running or last pass of the [scrubber](damage.md) on each member. */
 const struct view_definition scrub_status_view = {
     .columns = "node_name text, state text, started_at timestamptz, finished_at timestamptz, "
                "pages_read int8, bad_pages int8, result text, detail text",

@@ -1,5 +1,4 @@
-/* health.c: see health.h. The limits are those of deploy/monitoring/alerts.yml.
- * SPDX-License-Identifier: Apache-2.0 */
+/* health.c: see health.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/metrics/health.h"
 #include "node/node_internal.h"
 
@@ -62,8 +61,8 @@ check_storage(struct examination *e)
     } else if (e->m.checkpoint_failing != 0) {
         say(e, HEALTH_UNHEALTHY, "The newest checkpoint failed; read the node's log.");
     } else {
-        say(e, HEALTH_HEALTHY, "Pages take %.1f MiB, and no damage is known.",
-            e->m.data_bytes / MIB);
+        say(e, HEALTH_HEALTHY, "Tables and indexes take %.1f MiB, and no damage is known.",
+            (e->m.data_bytes + e->m.index_bytes) / MIB);
     }
 }
 

@@ -14,6 +14,7 @@ struct sources {
     double uptime_seconds;
     struct sql_totals sql;
     struct pages_stats pages;
+    struct store_sizes sizes;
     struct process_usage process;
     struct vfs_space disk;
     bool knows_disk;
@@ -27,6 +28,7 @@ ask_sources(struct node *node, struct sources *s)
     s->uptime_seconds = (double)(clock_monotonic_ns(node->env.clock) - node->started_ns) / 1e9;
     sql_totals(node->engine, &s->sql);
     store_stats(node->store, &s->pages);
+    s->sizes = store_sizes(node->store);
     s->process = process_usage();
     s->knows_disk = disk_space(node, &s->disk);
     cluster_state(node->cluster, &s->cluster);

@@ -41,14 +41,16 @@ const char *metric_kind_name(const struct metric *metric); /* "counter" or "gaug
 struct measurements {
     bool is_of_process; /* the node is no simulated one */
     _Atomic(uint64_t) failed_logins, refused_connections, elections_won;
-    struct mutex mu;         /* LEAF */
-    struct metrics *samples; /* guarded by mu: a ring of SAMPLES_MAX */
-    uint64_t sample_count;   /* guarded by mu: ever taken */
+    struct capacity *capacity;    /* capacity.h */
+    struct login_history *logins; /* login_history.h */
+    struct mutex mu;              /* LEAF */
+    struct metrics *samples;      /* guarded by mu: a ring of SAMPLES_MAX */
+    uint64_t sample_count;        /* guarded by mu: ever taken */
 };
 void measurements_init(struct measurements *measurements, bool is_of_process);
 void measurements_deinit(struct measurements *measurements);
 
-/* The duty of upkeep that takes the samples. It returns when the node stops. */
+/* The duty of upkeep that takes samples and saves the histories, until the node stops. */
 void samples_run(void *node);
 /* Copies the samples into `arena`, oldest first. */
 struct metrics *samples_copy(struct measurements *measurements, struct arena *arena,

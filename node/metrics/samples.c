@@ -2,6 +2,8 @@
  * samples.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/backup/records.h"
+#include "node/metrics/capacity.h"
+#include "node/metrics/login_history.h"
 #include "node/node_internal.h"
 
 #include <stdlib.h>
@@ -64,16 +66,34 @@ keep(struct measurements *measurements, const struct metrics *sample)
     mutex_unlock(&measurements->mu);
 }
 
-/* The first sample is taken after a second, so that the history is not empty for long. */
+/* A full disk would be logged at each sample, so only the first of a row of failures is. */
+static void
+save_histories(struct node *node, bool is_last, bool *fails_io)
+{
+    struct diag diag = {0};
+    bool fails = capacity_save(node, is_last, &diag) != STATUS_OK;
+    fails |= login_history_save(node, is_last, &diag) != STATUS_OK;
+    if (fails && !*fails_io) {
+        log_warning(&node->log, "node", "the history of capacity or logins was not saved: %s",
+                    diag.message);
+    }
+    *fails_io = fails;
+}
+
+/* The first sample is taken after a second, and the last when the node stops. So also a short
+ * run leaves a record of its day. */
 void
 samples_run(void *arg)
 {
     struct node *node = arg;
-    for (int64_t wait_ns = SECOND_NS; upkeep_next_turn(node, UPKEEP_SAMPLES, wait_ns);
-         wait_ns = SAMPLE_INTERVAL_S * SECOND_NS) {
+    bool goes_on = true, fails = false;
+    for (int64_t wait_ns = SECOND_NS; goes_on; wait_ns = SAMPLE_INTERVAL_S * SECOND_NS) {
         struct metrics sample;
+        goes_on = upkeep_next_turn(node, UPKEEP_SAMPLES, wait_ns);
         metrics_read(node, &sample);
         keep(&node->measurements, &sample);
+        capacity_note(node, &sample);
+        save_histories(node, !goes_on, &fails);
         backup_records_announce(node);
     }
 }

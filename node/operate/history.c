@@ -294,6 +294,7 @@ history_rows(void *arg, struct view_writer *out)
     return STATUS_OK;
 }
 
+/* Changes of the primary, the members and the versions, and repairs, of the whole cluster. */
 const struct view_definition cluster_history_view = {
     .columns = "event_time timestamptz, kind text, node_name text, event text, reason text, "
                "cost text, pause_ms int8",

@@ -155,6 +155,7 @@ cluster_status_rows(void *arg, struct view_writer *out)
     return STATUS_OK;
 }
 
+/* Whether the cluster survives a failure, and what to do next. */
 const struct view_definition cluster_status_view = {
     .columns = "cluster_name text, status text, primary_name text, nodes int8, voters int8, "
                "available_voters int8, failure_tolerance int8, summary text",
@@ -183,6 +184,7 @@ raft_status_rows(void *arg, struct view_writer *out)
     return STATUS_OK;
 }
 
+/* This node's state in the consensus. */
 const struct view_definition raft_status_view = {
     .columns = "node_name text, state text, leader_name text, timeline int8, term int8, "
                "first_index int8, last_index int8, durable_index int8, commit_index int8, "

@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/rest/rest.h"
 #include "base/errors.h"
+#include "node/rest/metrics_port.h"
 #include "node/rest/rest_internal.h"
 
 #include <stdlib.h>
@@ -123,8 +124,10 @@ rest_start(struct node *node, struct diag *diag)
     enum status status = start_daemon(rest, diag);
     if (status != STATUS_OK) {
         rest_stop(node);
+        return status;
     }
-    return status;
+    rest->metrics_port = metrics_port_open(node);
+    return STATUS_OK;
 }
 
 /* MHD must not be stopped while a connection is suspended. */
@@ -150,6 +153,7 @@ void
 rest_stop(struct node *node)
 {
     if (node->rest != NULL) {
+        metrics_port_close(node->rest->metrics_port);
         if (node->rest->daemon != NULL) {
             end_calls(node->rest);
             MHD_stop_daemon(node->rest->daemon);

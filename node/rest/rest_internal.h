@@ -19,6 +19,7 @@ struct visitor {
 struct rest {
     struct node *node;
     struct MHD_Daemon *daemon;
+    struct MHD_Daemon *metrics_port; /* may be NULL */
     struct throttle requests;
     struct local_backup backup;
     char operator_digest[INVITATION_TEXT_SIZE]; /* of the key in run/operator.json */

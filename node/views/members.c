@@ -159,6 +159,8 @@ cluster_nodes_rows(void *node, struct view_writer *out)
     return member_rows(node, out, false, fill_cluster_node);
 }
 
+/* Each member, as this node sees it. `replication_lag_seconds` is the `lag_seconds` of
+ * `v$replication_status`. */
 const struct view_definition cluster_nodes_view = {
     .columns =
         "node_name text, version text, status text, node_id text, role text, last_heartbeat "
@@ -201,6 +203,8 @@ replication_status_rows(void *node, struct view_writer *out)
     return member_rows(node, out, true, fill_replication_status);
 }
 
+/* Each standby, as this node sees it. `lag_seconds` is for how long it has not applied what was
+ * agreed, and `lag_bytes` is the log that it lacks. */
 const struct view_definition replication_status_view = {
     .columns =
         "standby_name text, lag_seconds float8, status text, lag_bytes int8, last_receive_time "
@@ -226,6 +230,7 @@ replication_lag_rows(void *node, struct view_writer *out)
     return member_rows(node, out, true, fill_replication_lag);
 }
 
+/* A part of `v$replication_status`, with other names. */
 const struct view_definition replication_lag_view = {
     .columns = "standby_name text, lag_seconds float8, lag_bytes int8, last_wal_receive_time "
                "timestamptz, last_wal_replay_time timestamptz",

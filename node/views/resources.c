@@ -112,7 +112,7 @@ resource_rows(void *node, struct view_writer *out)
         const char *name, *unit, *key;
         double used, limit;
     } resources[] = {
-        {"cpu", "processors", NULL, m.cpu_usage_percent * m.cpu_count / 100, m.cpu_count},
+        {"cpu", "processors", NULL, m.cpu_usage_percent * m.cpus / 100, m.cpus},
         {"memory", "MiB", NULL, m.memory_usage_bytes / MIB, m.memory_limit_bytes / MIB},
         {"buffer_pool", "pages", "[storage] buffer_pool_pages", m.buffer_pool_used_pages,
          m.buffer_pool_pages},

@@ -22,6 +22,7 @@ state_hash_rows(void *node, struct view_writer *out)
     return STATUS_OK;
 }
 
+/* Each member's hash of all rows at one position of the log. Equal hashes mean equal rows. */
 const struct view_definition state_hash_view = {
     .columns = "node_name text, log_position int8, state_hash text",
     .rows = state_hash_rows,

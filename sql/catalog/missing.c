@@ -1,5 +1,5 @@
-/* missing.c: PostgreSQL 15's system relations that are not built: asking for one is 0A000, not
- * 42P01. The list is asked only after a look-up has failed.
+/* missing.c: system relations of PostgreSQL 15, and v$ views, that are not built: asking for
+ * one is 0A000, not 42P01. The list is asked only after a look-up has failed.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/catalog_internal.h"
 
@@ -57,6 +57,11 @@ static const char *const missing[] = {
     "pg_stats_ext_exprs",
     "pg_subscription_rel",
     "pg_timezone_abbrevs",
+    "v$file_io_stats",
+    "v$memory_leaks",
+    "v$split_brain_detection",
+    "v$suspicious_queries",
+    "v$transaction_log",
 };
 
 static int

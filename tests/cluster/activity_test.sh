@@ -75,7 +75,24 @@ for mode in simple prepared; do bench "$mode" -M "$mode" -t 5 -f "$WORK/script" 
 equal "on the primary" "10 40 10" "$(rise "$PRIMARY" "$ON_PRIMARY")"
 equal "on the replica" "10 10 0" "$(rise "$REPLICA" "$ON_REPLICA")"
 
+say "logins are those of the whole cluster"
+must "$PRIMARY" "ALTER ROLE clerk LOGIN"
+wait_for 30 env PGUSER=clerk psql -Xc "SELECT 1" -p "$REPLICA"
+PGUSER=stranger sql "$REPLICA" "SELECT 1" 2>/dev/null && fail "a stranger came in"
+equal "last login" t "$(must "$PRIMARY" "SELECT last_login IS NOT NULL FROM v_users WHERE username = 'clerk'")"
+equal "failed login" "$REPLICA_NAME" "$(must "$PRIMARY" "SELECT node_name FROM v_failed_logins WHERE username = 'stranger'")"
+
 say "views of the node"
+for port in "$PRIMARY" "$REPLICA"; do
+    sed -n 's/^VIEW([0-9]*, \(".*"\),.*/SELECT * FROM \1;/p' "$ROOT/node/views/views.def" |
+        psql -Xq -v ON_ERROR_STOP=1 -p "$port" >/dev/null || fail "a view cannot be read"
+done
+equal "v_instance" "$REPLICA_NAME|f|t" "$(must "$REPLICA" "SELECT instance_name, is_primary, in_recovery FROM v_instance, v_recovery_status")"
+wait_for 30 shows "$REPLICA" "SELECT count(*) FROM v_data_integrity_check WHERE (check_name, status) = ('state hash', 'clean')" 3
+equal "v_upgrade_history" t "$(must "$REPLICA" "SELECT count(*) > 0 FROM v_upgrade_history")"
+equal "v_memory_usage" 128 "$(must "$REPLICA" "SELECT total_mb FROM v_memory_usage WHERE component = 'buffer_pool'")"
+equal "v_connection_pools" "t|500" "$(must "$REPLICA" "SELECT active_connections > 0, max_connections FROM v_connection_pools")"
+equal "a view that is not built" 0A000 "$(sqlstate_of "$REPLICA" 'SELECT * FROM v$memory_leaks')"
 wait_for 30 shows "$PRIMARY" "SELECT count(*) > 0 FROM v_performance_history" t
 equal "pg_stat_replication" "2" "$(must "$PRIMARY" "SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'quorum'")"
 equal "pg_stat_replication of a standby" "" "$(must "$REPLICA" "SELECT * FROM pg_stat_replication")"

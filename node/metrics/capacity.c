@@ -1,0 +1,209 @@
+/* capacity.c: see capacity.h; and v$capacity_metrics.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "node/metrics/capacity.h"
+#include "node/record_file.h"
+#include "node/views/views.h"
+
+#include <math.h>
+
+#define DAY_US (INT64_C(86400) * 1000000)
+#define SAVE_SECONDS 600.0
+#define GIB (1024.0 * 1024.0 * 1024.0)
+
+/* The order is that of the file. Sizes and limits are those of the day's last sample. */
+enum figure {
+    DATA_BYTES,
+    INDEX_BYTES,
+    LOG_BYTES,
+    DISK_USED_BYTES,
+    DISK_BYTES,
+    PEAK_CONNECTIONS,
+    MAX_CONNECTIONS,
+    PEAK_MEMORY_BYTES,
+    MEMORY_BYTES,
+    TRANSACTIONS,
+    SECONDS, /* for which the node ran */
+    FIGURES
+};
+
+struct day {
+    int32_t number; /* since 1970-01-01 */
+    double figures[FIGURES];
+};
+
+struct capacity {
+    struct record_file file;
+    struct mutex mu;                    /* LEAF; guards all below */
+    struct day days[CAPACITY_DAYS_MAX]; /* oldest first */
+    unsigned count;
+    double noted_uptime, noted_transactions; /* of the newest sample */
+    double saved_uptime;                     /* of the newest sample in the file; 0: none */
+    bool has_new_day;                        /* that the file lacks */
+};
+
+/* The clock may have been set back, so a new day need not be the last. */
+static struct day *
+find_or_add(struct capacity *capacity, int32_t number)
+{
+    unsigned at = capacity->count;
+    while (at > 0 && capacity->days[at - 1].number > number) {
+        at--;
+    }
+    if (at > 0 && capacity->days[at - 1].number == number) {
+        return &capacity->days[at - 1];
+    }
+    if (capacity->count == CAPACITY_DAYS_MAX) {
+        memmove(capacity->days, capacity->days + 1, --capacity->count * sizeof(struct day));
+        at -= at > 0;
+    }
+    struct day *day = &capacity->days[at];
+    memmove(day + 1, day, (capacity->count++ - at) * sizeof(*day));
+    *day = (struct day){.number = number};
+    capacity->has_new_day = true;
+    return day;
+}
+
+void
+capacity_note(struct node *node, const struct metrics *sample)
+{
+    struct capacity *capacity = node->measurements.capacity;
+    if (!sql_engine_ready(node->engine) || !node_has_caught_up(node)) {
+        return; /* the sizes would be those of an older checkpoint */
+    }
+    mutex_lock(&capacity->mu);
+    if (sample->uptime_seconds > capacity->noted_uptime) { /* else a newer one came first */
+        double *figures = find_or_add(capacity, (int32_t)(sample->time_us / DAY_US))->figures;
+        figures[DATA_BYTES] = sample->data_bytes;
+        figures[INDEX_BYTES] = sample->index_bytes;
+        figures[LOG_BYTES] = sample->wal_size_bytes;
+        figures[DISK_USED_BYTES] = sample->disk_used_bytes;
+        figures[DISK_BYTES] = sample->disk_used_bytes + sample->disk_free_bytes;
+        figures[PEAK_CONNECTIONS] = fmax(figures[PEAK_CONNECTIONS], sample->active_connections);
+        figures[MAX_CONNECTIONS] = sample->max_connections;
+        figures[PEAK_MEMORY_BYTES] =
+            fmax(figures[PEAK_MEMORY_BYTES], sample->memory_usage_bytes);
+        figures[MEMORY_BYTES] = sample->memory_limit_bytes;
+        figures[TRANSACTIONS] += sample->transactions_total - capacity->noted_transactions;
+        figures[SECONDS] += sample->uptime_seconds - capacity->noted_uptime;
+        capacity->noted_transactions = sample->transactions_total;
+        capacity->noted_uptime = sample->uptime_seconds;
+    }
+    mutex_unlock(&capacity->mu);
+}
+
+/* ---- the file ---- */
+
+static void
+encode(const struct day *day, struct buf *out)
+{
+    size_t start = file_record_begin(out);
+    buf_u32(out, (uint32_t)day->number);
+    for (unsigned i = 0; i < FIGURES; i++) {
+        uint64_t bits;
+        memcpy(&bits, &day->figures[i], sizeof(bits));
+        buf_u64(out, bits);
+    }
+    file_record_end(out, start);
+}
+
+enum status
+capacity_save(struct node *node, bool is_last, struct diag *diag)
+{
+    struct capacity *capacity = node->measurements.capacity;
+    struct buf records = BUF_EMPTY;
+    mutex_lock(&capacity->mu);
+    double unsaved_seconds = capacity->noted_uptime - capacity->saved_uptime;
+    if (unsaved_seconds > 0 &&
+        (is_last || capacity->has_new_day || unsaved_seconds >= SAVE_SECONDS)) {
+        for (unsigned i = 0; i < capacity->count; i++) {
+            encode(&capacity->days[i], &records);
+        }
+        capacity->saved_uptime = capacity->noted_uptime;
+        capacity->has_new_day = false;
+    }
+    mutex_unlock(&capacity->mu);
+    enum status status = records.size == 0
+                             ? STATUS_OK
+                             : record_file_write(&capacity->file, buf_slice(&records), diag);
+    buf_deinit(&records);
+    return status;
+}
+
+void
+capacity_open(struct node *node)
+{
+    struct capacity *capacity = arena_new(&node->arena, struct capacity);
+    struct buf records = BUF_EMPTY;
+    struct reader fields;
+    capacity->file =
+        (struct record_file){&node->env, node->settings.paths_data_dir, "capacity", "RDBCAPA1"};
+    mutex_init(&capacity->mu, LOCK_RANK_LEAF);
+    record_file_read(&capacity->file, &records);
+    for (struct reader in = reader_make(buf_slice(&records)); file_record_next(&in, &fields);) {
+        struct day *day = find_or_add(capacity, (int32_t)read_u32(&fields));
+        for (unsigned i = 0; i < FIGURES; i++) {
+            uint64_t bits = read_u64(&fields);
+            memcpy(&day->figures[i], &bits, sizeof(bits));
+        }
+    }
+    capacity->has_new_day = false;
+    buf_deinit(&records);
+    node->measurements.capacity = capacity;
+}
+
+void
+capacity_close(struct node *node)
+{
+    if (node->measurements.capacity != NULL) {
+        mutex_deinit(&node->measurements.capacity->mu);
+    }
+}
+
+/* ---- v$capacity_metrics ---- */
+
+static void
+put_day(struct view_writer *out, const struct day *day)
+{
+    const double *figures = day->figures;
+    view_put(out, (struct value){.i32 = day->number - (int32_t)(EPOCH_2000_US / DAY_US)});
+    view_put_float(out, figures[DATA_BYTES] / GIB);
+    view_put_float(out, figures[INDEX_BYTES] / GIB);
+    view_put_float(out, figures[LOG_BYTES] / GIB);
+    view_put_int(out, llround(figures[PEAK_CONNECTIONS]));
+    view_put_float(out, figures[TRANSACTIONS] / figures[SECONDS]);
+    view_put_int(out, llround(figures[MAX_CONNECTIONS]));
+    view_put_float(out, figures[DISK_USED_BYTES] / GIB);
+    view_put_float(out, figures[DISK_BYTES] / GIB);
+    view_put_float(out, figures[PEAK_MEMORY_BYTES] / GIB);
+    view_put_float(out, figures[MEMORY_BYTES] / GIB);
+}
+
+static enum status
+capacity_rows(void *arg, struct view_writer *out)
+{
+    struct node *node = arg;
+    struct capacity *capacity = node->measurements.capacity;
+    struct day *days = arena_array(out->cx->arena, struct day, CAPACITY_DAYS_MAX);
+    struct metrics now;
+    metrics_read(node, &now);
+    capacity_note(node, &now);
+    mutex_lock(&capacity->mu);
+    unsigned count = capacity->count;
+    memcpy(days, capacity->days, count * sizeof(*days));
+    mutex_unlock(&capacity->mu);
+    for (unsigned i = 0; i < count; i++) {
+        put_day(out, &days[i]);
+    }
+    return STATUS_OK;
+}
+
+/* A row for each of the last 400 days (UTC) on which this node ran, today included. Sizes are
+ * those at the end of the day, in GiB; data is tables without their indexes.
+ * `total_connections` is the highest number that a sample saw. */
+const struct view_definition capacity_metrics_view = {
+    .columns = "metric_date date, total_data_size_gb float8, total_index_size_gb float8, "
+               "total_log_size_gb float8, total_connections int8, avg_transactions_per_second "
+               "float8, max_connections int8, disk_used_gb float8, disk_size_gb float8, "
+               "peak_memory_gb float8, memory_size_gb float8",
+    .rows = capacity_rows,
+};

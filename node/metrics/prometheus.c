@@ -1,0 +1,54 @@
+/* prometheus.c: see prometheus.h. SPDX-License-Identifier: Apache-2.0 */
+#include "node/metrics/prometheus.h"
+#include "base/release.h"
+#include "node/node_internal.h"
+
+#include <inttypes.h>
+#include <math.h>
+
+#define HISTOGRAM "query_duration_seconds"
+
+static void
+write_head(struct buf *out, const char *name, const char *kind, const char *help)
+{
+    buf_printf(out, "# HELP rustydb_%s %s\n# TYPE rustydb_%s %s\n", name, help, name, kind);
+}
+
+static void
+write_histogram(struct buf *out, const struct metrics *metrics)
+{
+    uint64_t count = 0;
+    write_head(out, HISTOGRAM, "histogram",
+               "Requests that ran a statement on this node, from the first message to the "
+               "answer, commit included.");
+    for (unsigned i = 0; i < LATENCY_BUCKETS - 1; i++) {
+        count += metrics->latency_counts[i];
+        buf_printf(out, "rustydb_" HISTOGRAM "_bucket{le=\"%g\"} %" PRIu64 "\n",
+                   (double)latency_bounds_us[i] / 1e6, count);
+    }
+    count += metrics->latency_counts[LATENCY_BUCKETS - 1];
+    buf_printf(out, "rustydb_" HISTOGRAM "_bucket{le=\"+Inf\"} %" PRIu64 "\n", count);
+    buf_printf(out, "rustydb_" HISTOGRAM "_sum %.6f\n", metrics->latency_sum_seconds);
+    buf_printf(out, "rustydb_" HISTOGRAM "_count %" PRIu64 "\n", count);
+}
+
+void
+prometheus_write(struct node *node, struct buf *out)
+{
+    struct metrics metrics;
+    unsigned count = 0;
+    const struct metric *table = metrics_table(&count);
+    metrics_read(node, &metrics);
+    write_head(out, "info", "gauge", "The name and the version of this node.");
+    /* A node's name has no quotes or backslashes. */
+    buf_printf(out, "rustydb_info{node=\"%s\",version=\"%s\"} 1\n",
+               node->settings.instance_name, release_text(release_running()->version).text);
+    for (unsigned i = 0; i < count; i++) {
+        double value = metric_value(&table[i], &metrics);
+        if (!isnan(value)) {
+            write_head(out, table[i].name, metric_kind_name(&table[i]), table[i].help);
+            buf_printf(out, "rustydb_%s %.15g\n", table[i].name, value);
+        }
+    }
+    write_histogram(out, &metrics);
+}

@@ -1,0 +1,119 @@
+/* instance.c: views of this node: its configuration, and other forms of what is measured.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "node/views/views.h"
+
+static enum status
+configuration_rows(void *arg, struct view_writer *out)
+{
+    struct node *node = arg;
+    struct settings settings = node->settings;
+    struct buf text = BUF_EMPTY;
+    settings.auth_rules = logins_rule_lines(&node->logins, out->cx->arena);
+    settings_list(&settings, &text);
+    buf_u8(&text, 0);
+    for (char *rest = (char *)text.data, *value; (value = strsep(&rest, "\n")) != NULL;) {
+        char *key = strsep(&value, "="), *section = strsep(&key, ".");
+        if (key != NULL && value != NULL) {
+            view_put_text(out, section);
+            view_put_text(out, key);
+            view_put_text(out, value);
+        }
+    }
+    buf_deinit(&text);
+    return STATUS_OK;
+}
+
+/* The [keys](configuration.md) in force on this node. Commands are withheld. `pg_settings` has
+ * the settings of sessions. Needs `pg_read_all_stats`. */
+const struct view_definition configuration_view = {
+    .columns = "section text, name text, value text",
+    .rows = configuration_rows,
+    .for_monitors = true,
+};
+
+/* clang-format off */
+#define METRIC(name) "sum(value) FILTER (WHERE name = '" name "')"
+
+/* This node. */
+const struct view_definition instance_view = {
+    .columns = "instance_name text, is_primary bool, role text, status text, version text, "
+               "host_name text, startup_time timestamptz",
+    .query =
+        "SELECT node_name, role = 'primary', role, status, version, host, "
+        "    date_trunc('second', clock_timestamp() - value * interval '1 s') "
+        "FROM v$raft_status JOIN v$cluster_nodes USING (node_name), v$metrics "
+        "WHERE name = 'uptime_seconds'",
+};
+
+/* `v$database_health` without the messages. */
+const struct view_definition component_health_view = {
+    .columns = "component text, status text, last_check_time timestamptz",
+    .query = "SELECT component, status, last_check_time FROM v$database_health",
+};
+
+/* How far this node has replayed the log. `in_recovery` is true on a standby. */
+const struct view_definition recovery_status_view = {
+    .columns = "node_name text, in_recovery bool, timeline int8, received_position int8, "
+               "agreed_position int8, applied_position int8, entries_to_apply int8, "
+               "last_replay_time timestamptz",
+    .query =
+        "SELECT node_name, pg_is_in_recovery(), timeline, last_index, commit_index, "
+        "    applied_index, greatest(commit_index - applied_index, 0), last_replay_time "
+        "FROM v$raft_status LEFT JOIN v$replication_status ON standby_name = node_name",
+};
+
+/* The memory of the buffer pool, of all sessions, and of the whole server, which includes both.
+ * `allocated_bytes` and `total_mb` are the limit. */
+const struct view_definition memory_usage_view = {
+    .columns = "component text, allocated_bytes int8, used_bytes int8, allocated_mb float8, "
+               "used_mb float8, free_mb float8, total_mb float8, usage_percent float8",
+    .query =
+        "SELECT component, size, used, size / 1048576, used / 1048576, "
+        "    (size - used) / 1048576, "
+        "    size / 1048576, round(10000 * used / size) / 100 "
+        "FROM (SELECT ARRAY['buffer_pool', 'sessions', 'server'] AS components, ARRAY["
+        METRIC("buffer_pool_pages") " * " METRIC("page_size_bytes") ", "
+        METRIC("client_memory_limit_bytes") ", " METRIC("memory_limit_bytes") "] AS sizes, "
+        "    ARRAY["
+        METRIC("buffer_pool_used_pages") " * " METRIC("page_size_bytes") ", "
+        METRIC("client_memory_bytes") ", " METRIC("memory_usage_bytes") "] AS uses "
+        "FROM v$metrics) m, unnest(components, sizes, uses) u (component, size, used)",
+};
+
+/* The connections of this node's clients, as one pool. `waiting_connections` wait for a lock,
+ * and `wait_queue_depth` counts those that have not logged in yet. A connection beyond the
+ * limit is refused and does not wait. */
+const struct view_definition connection_pools_view = {
+    .columns = "pool_name text, active_connections int8, idle_connections int8, "
+               "max_connections int8, waiting_connections int8, wait_queue_depth int8, "
+               "refused_connections int8",
+    .query =
+        "SELECT 'default', " METRIC("active_sessions") ", greatest("
+        METRIC("active_connections") " + " METRIC("relayed_connections") " - "
+        METRIC("active_sessions") ", 0), " METRIC("max_connections") ", "
+        METRIC("blocked_sessions") ", " METRIC("connections_logging_in") ", "
+        METRIC("refused_connections_total") " FROM v$metrics",
+};
+
+/* For each member, the last pass of the [scrubber](damage.md) and the comparison of state
+ * hashes. Reading this view starts no pass. */
+const struct view_definition data_integrity_check_view = {
+    .columns = "node_name text, check_name text, status text, detail text, "
+               "checked_at timestamptz",
+    .query =
+        "SELECT node_name, 'page checksums', coalesce(result, state), detail, finished_at "
+        "FROM v$scrub_status "
+        "UNION ALL "
+        "SELECT node_name, 'state hash', CASE WHEN state_hash IS NULL THEN 'unknown' "
+        "    WHEN 2 * count(*) OVER (PARTITION BY state_hash) > count(state_hash) OVER () "
+        "    THEN 'clean' ELSE 'differs' END, state_hash || ' at position ' || log_position, "
+        "    now() FROM v$state_hash",
+};
+
+/* Each version that a member has begun to run, and each rise of the cluster version. */
+const struct view_definition upgrade_history_view = {
+    .columns = "event_time timestamptz, node_name text, event text, reason text",
+    .query = "SELECT event_time, node_name, event, reason FROM v$cluster_history "
+             "WHERE kind = 'version'",
+};
+/* clang-format on */
