@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/env.h"
 #include "base/lock.h"
+#include "sql/bind/bind_partition.h"
 #include "sql/bind/stored.h"
 #include "sql/bind/stored_index.h"
 #include "sql/cursor/cursor.h"
@@ -42,6 +43,7 @@ sql_engine_open(const struct sql_options *options, struct sql_engine **engine_ou
     catalogs_set_cursors(engine->catalogs, cursors__list);
     catalogs_set_expressions(engine->catalogs, stored_show);
     catalogs_set_index_keys(engine->catalogs, stored_show_index_key);
+    catalogs_set_partitions(engine->catalogs, stored_show_partition);
     catalogs_set_keys(engine->catalogs, index_key_text);
     catalogs_set_views(engine->catalogs, stored_show_view, bind_view_is_updatable);
     engine->accounting = accounting_new(options->env->clock, options->origin);

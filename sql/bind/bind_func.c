@@ -22,6 +22,8 @@ bind__clause_name(enum clause clause)
         [CLAUSE_RETURNING] = "RETURNING",
         [CLAUSE_DEFAULT] = "DEFAULT expressions",
         [CLAUSE_TABLE_EXPR] = "index expressions",
+        [CLAUSE_PARTITION_KEY] = "partition key expressions",
+        [CLAUSE_PARTITION_BOUND] = "partition bound",
         [CLAUSE_INDEX_WHERE] = "index predicates",
         [CLAUSE_CHECK] = "check constraints",
         [CLAUSE_GENERATED] = "column generation expressions",

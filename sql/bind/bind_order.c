@@ -381,9 +381,8 @@ is_grouped(const struct query *query, const struct expr *expr)
 static bool
 is_grouped_column(const struct query *query, unsigned range_no, unsigned column_no)
 {
-    struct expr column = {.kind = EXPR_COLUMN,
-                          .type = query->ranges[range_no].columns[column_no].type,
-                          .typmod = query->ranges[range_no].columns[column_no].typmod};
+    const struct range_column *def = range_column(&query->ranges[range_no], column_no);
+    struct expr column = {.kind = EXPR_COLUMN, .type = def->type, .typmod = def->typmod};
     column.column.range_no = range_no;
     column.column.column_no = column_no;
     return is_grouped(query, &column);
@@ -447,13 +446,13 @@ check_column(struct group_check *check, const struct expr *expr, bool in_subquer
     if (in_subquery) {
         check->status = diag_fail(diag, STATUS_INVALID, SQLSTATE_GROUPING_ERROR,
                                   "subquery uses ungrouped column \"%s.%s\" from outer query",
-                                  range->alias, range->columns[column_no].name);
+                                  range->alias, range_column(range, column_no)->name);
     } else {
         check->status =
             diag_fail(diag, STATUS_INVALID, SQLSTATE_GROUPING_ERROR,
                       "column \"%s.%s\" must appear in the GROUP BY clause or be used in an "
                       "aggregate function",
-                      range->alias, range->columns[column_no].name);
+                      range->alias, range_column(range, column_no)->name);
     }
     check->status = bind__fail_at(check->b, expr->position, check->status);
 }

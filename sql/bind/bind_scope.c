@@ -202,6 +202,24 @@ tells_rows_apart(const struct table_def *table, unsigned column_no)
                               strcmp(table->columns[column_no].name, "oid") == 0));
 }
 
+/* Only the rows that a statement scans or changes know their partition. */
+static enum status
+bind_partition_oid(struct binder *b, const struct query *query, unsigned range_no,
+                   unsigned level, int position, struct expr **expr_out)
+{
+    if (query->from_count == 0 && query->table == NULL && level == 0) {
+        return bind__fail_at(
+            b, position,
+            diag_fail(b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                      "tableoid of a partitioned table is not supported here"));
+    }
+    *expr_out = bind__new(b, EXPR_COLUMN, TYPE_OID, position);
+    (*expr_out)->column.level = level;
+    (*expr_out)->column.range_no = range_no;
+    (*expr_out)->column.column_no = COLUMN_NO_PARTITION;
+    return STATUS_OK;
+}
+
 /* t.tableoid: the table's number, NULL where an outer join has no row of it. A column that is
  * never NULL in a row tells. */
 static enum status
@@ -212,6 +230,10 @@ bind_tableoid(struct binder *b, const struct query *query, const struct visible_
         const struct expr *column = table->columns[i].expr;
         const struct range *range =
             column->kind == EXPR_COLUMN ? &query->ranges[column->column.range_no] : NULL;
+        if (range != NULL && range->kind == RANGE_TABLE && range->table->partitioning != NULL) {
+            return bind_partition_oid(b, query, column->column.range_no, level, position,
+                                      expr_out);
+        }
         if (range == NULL || !tells_rows_apart(range->table, column->column.column_no)) {
             continue;
         }
@@ -361,6 +383,12 @@ bind__column(struct binder *b, struct scope *scope, const struct ast_expr *ast,
 {
     if (b->stored_query && ast->column.names[0][0] == '$') {
         return stored_column(b, scope, ast->column.names[0], expr_out);
+    }
+    if (scope != NULL && scope->clause == CLAUSE_PARTITION_BOUND) {
+        return bind__fail_at(
+            b, ast->position,
+            diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                      "cannot use column reference in partition bound expression"));
     }
     if (scope != NULL && scope->clause == CLAUSE_DEFAULT) {
         return bind__fail_at(b, ast->position,

@@ -47,7 +47,8 @@ note_origin(const struct query *query, struct target *target)
 {
     const struct expr *expr = target->expr;
     if (expr->kind != EXPR_COLUMN || expr->column.level != 0 ||
-        expr->column.range_no >= query->range_count) {
+        expr->column.range_no >= query->range_count ||
+        expr->column.column_no == COLUMN_NO_PARTITION) {
         return;
     }
     const struct range *range = &query->ranges[expr->column.range_no];

@@ -88,6 +88,8 @@ bind_inner_query(struct binder *b, struct scope *scope, const struct ast_expr *a
         [CLAUSE_DEFAULT] = "DEFAULT expression",
         [CLAUSE_TABLE_EXPR] = "index expression",
         [CLAUSE_CHECK] = "check constraint",
+        [CLAUSE_PARTITION_KEY] = "partition key expression",
+        [CLAUSE_PARTITION_BOUND] = "partition bound",
         [CLAUSE_INDEX_WHERE] = "index predicate",
         [CLAUSE_TRANSFORM] = "transform expression",
         [CLAUSE_GENERATED] = "column generation expression",

@@ -247,7 +247,7 @@ bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *as
     }
     if (scope != NULL &&
         (scope->clause == CLAUSE_TABLE_EXPR || scope->clause == CLAUSE_INDEX_WHERE ||
-         scope->clause == CLAUSE_GENERATED)) {
+         scope->clause == CLAUSE_GENERATED || scope->clause == CLAUSE_PARTITION_KEY)) {
         return diag_fail(b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "user-defined functions in %s are not supported",
                          bind__clause_name(scope->clause));

@@ -145,6 +145,13 @@ show__typed_constant(struct shower *s, const struct expr *expr)
     return STATUS_OK;
 }
 
+enum status
+constant_show_bare(struct sql_context *cx, const struct expr *constant, struct buf *out)
+{
+    struct shower s = {.cx = cx, .form = EXPR_TEXT_PLAIN, .out = out};
+    return show_constant(&s, constant, TYPE_INVALID);
+}
+
 /* ---- parentheses ---- */
 static const char *
 sign_of(const struct expr *expr)

@@ -25,6 +25,9 @@ enum expr_text {
 MUST_CHECK enum status expr_show(struct sql_context *cx, const struct expr *expr,
                                  enum expr_text form, const struct table_def *table,
                                  struct buf *out, bool *shown_out);
+/* A constant without its type, as in the bound of a partition. */
+MUST_CHECK enum status constant_show_bare(struct sql_context *cx, const struct expr *constant,
+                                          struct buf *out);
 /* A SELECT. `names`: of its columns, where they are not its targets' own (those of a view);
  * NULL: its own. In EXPR_TEXT_STORED a relation is "$"."16390", and a column "$0.1.3": of the
  * query (0: the one that names it, 1: the next outwards), its range, the column (both from 0),

@@ -133,6 +133,10 @@ show__range_column(struct shower *s, const struct expr *expr)
     ASSERT(frame != NULL);
     unsigned range_no = expr->column.range_no, no = expr->column.column_no;
     const struct range *range = &frame->query->ranges[range_no];
+    if (no == COLUMN_NO_PARTITION) {
+        s->shown = false;
+        return STATUS_OK;
+    }
     if (range->kind == RANGE_AGGREGATES) {
         return show__expr(s, expr_move(s->cx->arena, range->calls[no], (int)expr->column.level),
                           true);
@@ -179,7 +183,8 @@ static const char *
 given_name(const struct range *range, unsigned no)
 {
     if (range->table != NULL) {
-        return range->table->columns[no].name;
+        return no == COLUMN_NO_PARTITION ? range_column(range, no)->name
+                                         : range->table->columns[no].name;
     }
     switch (range->kind) {
     case RANGE_WITH:
@@ -230,6 +235,7 @@ show_table(struct shower *s, const struct range *range)
         return diag_fail(s->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "AS OF SNAPSHOT is not supported in views and policies");
     }
+    buf_append_text(s->out, range->is_only ? "ONLY " : "");
     if (s->form == EXPR_TEXT_STORED) {
         note_need(s, range->table->id, 0);
         if (range->by_key) {

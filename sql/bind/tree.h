@@ -12,6 +12,8 @@
 
 /* EXPR_COLUMN of a table: its row id, an int8. */
 #define COLUMN_NO_ROW_ID 0xfffffff0U
+/* Of a partitioned table: the oid of the partition that has the row. */
+#define COLUMN_NO_PARTITION 0xfffffff2U
 
 enum expr_kind {
     EXPR_CONST,
@@ -197,6 +199,7 @@ struct range {
     struct expr *policy; /* TABLE: only rows that fit exist for the query; NULL: all */
     bool lateral;
     bool has_alias; /* TABLE: `alias` was written */
+    bool is_only;   /* TABLE: ONLY was written, and the table is partitioned */
     bool by_key;    /* TABLE: columns are read beside GROUP BY, as its primary key is grouped */
     bool is_unlocked; /* FOR UPDATE OF names others */
     bool is_tested;   /* the planner's: of EXISTS or IN; FOR UPDATE does not lock its rows */
@@ -210,6 +213,20 @@ struct range {
     struct expr ***rows;           /* VALUES: row_count rows of column_count */
     unsigned row_count;
 };
+
+/* Also of COLUMN_NO_PARTITION. */
+static inline const struct range_column *
+range_column(const struct range *range, unsigned no)
+{
+    static const struct range_column partition = {"tableoid", TYPE_OID, -1};
+    return no == COLUMN_NO_PARTITION ? &partition : &range->columns[no];
+}
+
+static inline bool
+range_has_partitions(const struct range *range)
+{
+    return range->kind == RANGE_TABLE && range->table->partitioning != NULL && !range->is_only;
+}
 
 enum join_kind {
     JOIN_INNER,

@@ -54,11 +54,17 @@ check_kind(struct sql_context *cx, const struct as_of_name *name, const struct t
                             "pg_class AS OF SNAPSHOT lists them.");
         return STATUS_NOT_FOUND;
     }
+    if (table->partitioning != NULL) {
+        diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "AS OF SNAPSHOT of partitioned table \"%s\" is not supported", name->table);
+        diag_hint(cx->diag, "Name its partitions.");
+        return STATUS_UNSUPPORTED;
+    }
     if (!relation_stores_rows(table)) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                   "\"%s\" has no rows of its own in snapshot \"%s\"", name->table,
                   name->snapshot);
-        diag_hint(cx->diag, "Name the tables of a view, or the partitions of a table.");
+        diag_hint(cx->diag, "Name the tables of a view.");
         return STATUS_INVALID;
     }
     return STATUS_OK;

@@ -33,6 +33,7 @@ enum relation_kind { /* pg_class.relkind */
 #define SCHEMA_INFORMATION 13000
 
 struct column_stats; /* sql/catalog/statistics.h */
+struct partitioning; /* sql/catalog/partition.h */
 
 struct column_def {
     const char *name;
@@ -76,7 +77,9 @@ struct constraint_def {
     const char *name;
     enum constraint_kind kind;
     bool validated, no_inherit, deferrable, deferred;
-    const char *condition; /* CHECK: as sql/bind/stored.h keeps expressions */
+    bool is_inherited;       /* a partition has it from its parent */
+    struct object_id parent; /* of an inherited foreign key: the parent's */
+    const char *condition;   /* CHECK: as sql/bind/stored.h keeps expressions */
     unsigned column_count;
     uint16_t *columns; /* attribute numbers; CHECK: those that it reads */
     /* FOREIGN KEY */
@@ -100,6 +103,9 @@ struct index_def {
     struct object_id constraint_id;
     bool deferred; /* INITIALLY DEFERRED */
     bool marks[MARK_COUNT];
+    struct object_id
+        parent;            /* of a partition: the parent's index that it is attached to, or 0 */
+    bool lacks_partitions; /* of a partitioned table: made ON ONLY, and not yet complete */
     const struct operator_class *classes[INDEX_COLUMNS_MAX]; /* NULL in indexes of catalogs */
     /* What is computed, as sql/bind/stored_index.h keeps it; NULL: nothing. */
     const char *expressions; /* of the columns that are COLUMN_COMPUTED, in order */
@@ -154,6 +160,10 @@ struct table_def {
     uint32_t disabled_keys;
     /* The table is read AS OF this snapshot (as_of.h), and has no indexes; else NULL. */
     const struct named_snapshot *as_of;
+    /* A partitioned table, else NULL. It is a table that stays empty, as do its indexes. */
+    struct partitioning *partitioning;
+    struct object_id parent; /* of a partition; else 0 */
+    const char *bound;       /* of a partition, as it is stored; else NULL */
 };
 
 static inline bool

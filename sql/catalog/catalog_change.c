@@ -220,6 +220,10 @@ catalog_add_column(struct sql_context *cx, const struct table_def *table,
     struct value key = value_oid(table->id.v);
     TRY(catalog__edit_row(cx, CLASS_OID_INDEX, &key, 1, edit_natts, &no));
     TRY(catalog__add_attribute_row(cx, table->id.v, no, column));
+    if (table->parent.v != 0) {
+        txn_next_command(cx->txn);
+        TRY(catalog__link_column(cx, table->id, no, true));
+    }
     if (column->default_sql != NULL) {
         TRY(add_default_row(cx, table->id.v, no, column));
     }
@@ -529,6 +533,7 @@ catalog_add_index(struct sql_context *cx, const struct table_def *table,
     const struct operator_class *classes[INDEX_COLUMNS_MAX];
     memcpy(definition.columns, index->columns, sizeof(definition.columns));
     TRY(resolve_classes(cx, table, index, &definition, classes));
+    TRY(table->partitioning == NULL ? STATUS_OK : catalog__check_unique_key(cx, table, index));
     for (unsigned i = 0; i < index->column_count; i++) {
         const struct type *type = new_key_type(table, index, &index->columns[i], i);
         TRY(catalog__check_key_type(cx, type));
@@ -569,6 +574,7 @@ catalog_add_index(struct sql_context *cx, const struct table_def *table,
     *id_out = definition.index;
     txn_next_command(cx->txn);
     TRY(securable_set_owner(cx, (struct object_ref){ACL_RELATION, id_out->v, 0}, table->owner));
+    TRY(table->partitioning == NULL ? STATUS_OK : catalog__mark_partitioned(cx, *id_out));
     return table->is_unlogged ? catalog_set_unlogged(cx, definition.index, true)
                               : catalog__finish_change(cx);
 }
@@ -698,6 +704,7 @@ catalog_drop_relation(struct sql_context *cx, const struct table_def *table)
         return catalog_drop_type(cx, catalog_row_type(cx, table));
     }
     ASSERT(relation_stores_rows(table));
+    TRY(catalog__drop_partitions(cx, table));
     TRY(object_drop(cx->txn, table->id, cx->diag)); /* takes its indexes along */
     for (unsigned i = 0; i < table->index_count; i++) {
         TRY(delete_index_rows(cx, table->indexes[i].id.v));
@@ -713,6 +720,7 @@ enum status
 catalog_drop_index(struct sql_context *cx, const struct table_def *table,
                    const struct index_def *index)
 {
+    TRY(catalog__drop_attached_indexes(cx, table, index));
     if (index->constraint != CONSTRAINT_NONE) {
         struct value keys[] = {value_oid(table->id.v), value_oid(0),
                                value_text(index->constraint_name)};

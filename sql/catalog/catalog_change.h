@@ -94,6 +94,11 @@ void catalog_release_previous(struct catalog *catalog);
 MUST_CHECK enum status catalog_check_unchanged(struct sql_context *cx,
                                                const struct table_def *table);
 
+/* The same in any isolation level, for a partition that is locked while a statement runs. Its
+ * indexes may have changed, for storage keeps up those that there are. */
+MUST_CHECK enum status catalog_check_rules_unchanged(struct sql_context *cx,
+                                                     const struct table_def *table);
+
 /* ---- look-ups beside catalog.h ---- */
 /* 0: no such schema. */
 MUST_CHECK enum status catalog_schema_id(struct sql_context *cx, const char *name,

@@ -55,6 +55,8 @@ read_row(struct arena *arena, const struct value *v, struct constraint_def *out)
         .kind = (enum constraint_kind)v[COL_PG_CONSTRAINT_CONTYPE].b,
         .validated = v[COL_PG_CONSTRAINT_CONVALIDATED].b != 0,
         .no_inherit = v[COL_PG_CONSTRAINT_CONNOINHERIT].b != 0,
+        .is_inherited = v[COL_PG_CONSTRAINT_CONINHCOUNT].i32 > 0,
+        .parent = {v[COL_PG_CONSTRAINT_CONPARENTID].u32},
         .deferrable = v[COL_PG_CONSTRAINT_CONDEFERRABLE].b != 0,
         .deferred = v[COL_PG_CONSTRAINT_CONDEFERRED].b != 0,
         .condition = keep_text(arena, &v[COL_PG_CONSTRAINT_CONBIN]),
@@ -168,7 +170,8 @@ load_reference(struct sql_context *cx, struct cached_table *table, struct object
     bool found = false;
     enum status status = catalog__scan_next(cx, &scan, &found);
     if (status == STATUS_OK && found &&
-        scan.values[COL_PG_CONSTRAINT_CONFRELID].u32 == table->def.id.v) {
+        scan.values[COL_PG_CONSTRAINT_CONFRELID].u32 == table->def.id.v &&
+        scan.values[COL_PG_CONSTRAINT_CONPARENTID].u32 == 0) { /* the parent's stands for it */
         read_row(
             &table->arena, scan.values,
             add_constraint(&table->arena, &table->def.references, &table->def.reference_count));
@@ -212,6 +215,44 @@ catalog__load_constraints(struct sql_context *cx, struct cached_table *table)
     return load_references(cx, table);
 }
 
+/* The key or foreign key of a partition that belongs to that of its parent; else 0. */
+static uint32_t
+inherited_id(const struct table_def *parent, uint32_t id, const struct table_def *partition)
+{
+    for (unsigned i = 0; i < partition->constraint_count; i++) {
+        if (partition->constraints[i].parent.v == id) {
+            return partition->constraints[i].id.v;
+        }
+    }
+    for (unsigned i = 0; i < parent->index_count; i++) {
+        for (unsigned k = 0;
+             parent->indexes[i].constraint_id.v == id && k < partition->index_count; k++) {
+            if (partition->indexes[k].parent.v == parent->indexes[i].id.v) {
+                return partition->indexes[k].constraint_id.v;
+            }
+        }
+    }
+    return 0;
+}
+
+/* Appends the constraint, and what the partitions of its table have of it. */
+static enum status
+add_named(struct sql_context *cx, struct object_id table_id, struct named_constraint one,
+          struct buf *found_out)
+{
+    const struct table_def *table = NULL;
+    buf_append(found_out, &one, sizeof(one));
+    TRY(one.deferrable ? catalog_table_by_id(cx, table_id, &table) : STATUS_OK);
+    const struct partitioning *p = table == NULL ? NULL : table->partitioning;
+    for (unsigned i = 0; p != NULL && i < p->count; i++) {
+        const struct table_def *partition;
+        TRY(catalog_table_by_id(cx, p->partitions[i].table, &partition));
+        struct named_constraint below = {inherited_id(table, one.id, partition), true};
+        TRY(below.id == 0 ? STATUS_OK : add_named(cx, partition->id, below, found_out));
+    }
+    return STATUS_OK;
+}
+
 enum status
 catalog_constraints_named(struct sql_context *cx, uint32_t schema, const char *name,
                           struct buf *found_out)
@@ -227,7 +268,8 @@ catalog_constraints_named(struct sql_context *cx, uint32_t schema, const char *n
             struct named_constraint one = {
                 .id = scan.values[COL_PG_CONSTRAINT_OID].u32,
                 .deferrable = scan.values[COL_PG_CONSTRAINT_CONDEFERRABLE].b != 0};
-            buf_append(found_out, &one, sizeof(one));
+            struct object_id table = {scan.values[COL_PG_CONSTRAINT_CONRELID].u32};
+            status = add_named(cx, table, one, found_out);
         }
     }
     catalog__scan_close(&scan);
@@ -375,6 +417,7 @@ catalog_drop_constraint(struct sql_context *cx, const struct table_def *table,
                         const struct constraint_def *constraint)
 {
     struct value key = value_oid(constraint->id.v);
+    TRY(table->kind == RELATION_DOMAIN ? STATUS_OK : catalog__drop_inherited(cx, constraint));
     TRY(catalog__delete_where(cx, CONSTRAINT_ID_INDEX, &key, 1));
     TRY(catalog__delete_where(cx, DEPEND_OBJECT_INDEX, &key, 1));
     TRY(catalog__drop_comments(cx, constraint->id.v));

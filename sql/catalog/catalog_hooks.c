@@ -436,6 +436,7 @@ find_stored_text(struct sql_context *cx, struct slice text, bool *found_out)
                   {RUSTYDB_TYPE_OID, COL_RUSTYDB_TYPE_TYPDEFAULTBIN},
                   {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONBIN},
                   {PG_INDEX_OID, COL_PG_INDEX_INDEXPRS},
+                  {PARTITION_KEY_OID, COL_RUSTYDB_PARTITION_KEY_PARTEXPRS},
                   {PG_INDEX_OID, COL_PG_INDEX_INDPRED}};
     enum status status = STATUS_OK;
     *found_out = false;
@@ -469,7 +470,12 @@ expression_text(struct sql_context *cx, struct slice stored, uint32_t oid, bool 
                 struct buf *out, bool *found_out)
 {
     const struct table_def *table = NULL;
+    const char *text = arena_strndup(cx->arena, stored.data, stored.size);
     *found_out = false;
+    if (catalog__table_of_bound(text) !=
+        0) { /* the values come from the catalog, not from it */
+        return catalog__partition_bound_text(cx, catalog__table_of_bound(text), out, found_out);
+    }
     if (oid != 0) {
         const char *schema, *name;
         TRY(catalog_relation_name(cx, oid, &schema, &name));
@@ -480,8 +486,7 @@ expression_text(struct sql_context *cx, struct slice stored, uint32_t oid, bool 
     }
     *found_out = true;
     TRY(check_genuine(cx, stored));
-    return cx->catalog->catalogs->show_expression(
-        cx, table, arena_strndup(cx->arena, stored.data, stored.size), pretty, out);
+    return cx->catalog->catalogs->show_expression(cx, table, text, pretty, out);
 }
 
 static enum status
@@ -649,6 +654,9 @@ catalog_func_hooks(void)
         .constraint_definition = constraint_definition,
         .expression_text = expression_text,
         .view_definition = view_definition,
+        .partition_key = catalog__partition_key_text,
+        .partition_constraint = catalog__partition_constraint_text,
+        .partition_member = catalog__partition_member,
         .column_is_updatable = catalog__column_is_updatable,
         .comment = comment,
         .serial_sequence = serial_sequence,

@@ -8,9 +8,11 @@
 #include "sql/catalog/access.h"
 #include "sql/catalog/catalog_change.h"
 #include "sql/catalog/columns.h"
+#include "sql/catalog/partition.h"
 #include "sql/catalog/policy.h"
 #include "sql/catalog/references.h"
 #include "sql/catalog/temporary.h"
+#include "sql/func/func_catalog.h"
 #include "sql/host.h"
 
 #include <stdatomic.h>
@@ -33,6 +35,8 @@
 #define DEFAULT_ACL_OID 9035u
 #define RUSTYDB_POLICY_OID 9038u
 #define ROLE_SETTING_OID 9041u
+#define INHERIT_OID 9068u
+#define PARTITION_KEY_OID 9071u
 #define PG_DATABASE_OID 1262u
 #define PG_ATTRDEF_OID 2604u
 #define PG_CONSTRAINT_OID 2606u
@@ -88,6 +92,9 @@ MUST_CHECK enum status catalog__describe_keys(struct sql_context *cx, unsigned *
 #define POLICY_OID_INDEX 9039u
 #define POLICY_TABLE_INDEX 9040u
 #define ROLE_SETTING_INDEX 9042u
+#define INHERIT_INDEX 9069u
+#define INHERIT_PARENT_INDEX 9070u
+#define PARTITION_KEY_INDEX 9072u
 #define DATABASE_NAME_INDEX 2671u
 #define DATABASE_OID_INDEX 2672u
 #define DEPEND_OBJECT_INDEX 2673u
@@ -139,6 +146,7 @@ struct catalogs {
     catalog_index_key_fn show_index_key;
     catalog_key_fn show_key;
     catalog_view_fn show_view;
+    catalog_partition_fn show_partition;
     catalog_updatable_fn view_is_updatable;
     _Atomic(uint64_t) next_version;
     struct mutex mu; /* rank LEAF; below it: all that follows */
@@ -425,6 +433,52 @@ MUST_CHECK enum status catalog__drop_constraints(struct sql_context *cx,
                                                  struct object_id table);
 /* An int2[]. */
 struct value catalog__numbers(struct arena *arena, const uint16_t *numbers, unsigned count);
+
+/* ---- partitions (partition.c, partition_change.c) ---- */
+#define RELKIND_PARTITIONED_TABLE 'p'
+#define RELKIND_PARTITIONED_INDEX 'I'
+/* Of a row of pg_class. Partitioned tables and indexes count as tables and indexes. */
+static inline enum relation_kind
+catalog__kind_of(const struct value *class_row)
+{
+    uint8_t kind = class_row[COL_PG_CLASS_RELKIND].b;
+    return kind == RELKIND_PARTITIONED_TABLE   ? RELATION_TABLE
+           : kind == RELKIND_PARTITIONED_INDEX ? RELATION_INDEX
+                                               : (enum relation_kind)kind;
+}
+MUST_CHECK enum status catalog__load_partitions(struct sql_context *cx,
+                                                struct cached_table *table);
+MUST_CHECK enum status catalog__parent_of(struct sql_context *cx, struct object_id relation,
+                                          struct object_id *parent_out);
+/* pg_class.relpartbound, and the partition that such a text names; 0: it is another text. */
+const char *catalog__bound_text(struct arena *arena, const struct partitioning *p,
+                                const struct partition *partition);
+uint32_t catalog__table_of_bound(const char *text);
+MUST_CHECK enum status catalog__mark_partitioned(struct sql_context *cx,
+                                                 struct object_id relation);
+MUST_CHECK enum status catalog__link_column(struct sql_context *cx, struct object_id table,
+                                            unsigned attribute_no, bool is_inherited);
+/* 0A000 if equal keys of a new unique index could lie in different partitions. */
+MUST_CHECK enum status catalog__check_unique_key(struct sql_context *cx,
+                                                 const struct table_def *table,
+                                                 const struct new_index *index);
+/* These precede the drop of a table, an index and a constraint. They drop what the partitions
+ * have of it, and its link to the parent. */
+MUST_CHECK enum status catalog__drop_partitions(struct sql_context *cx,
+                                                const struct table_def *table);
+MUST_CHECK enum status catalog__drop_attached_indexes(struct sql_context *cx,
+                                                      const struct table_def *table,
+                                                      const struct index_def *index);
+MUST_CHECK enum status catalog__drop_inherited(struct sql_context *cx,
+                                               const struct constraint_def *constraint);
+/* Hooks of sql/func/func_catalog.h. */
+typedef enum status partition_text_fn(struct sql_context *cx, uint32_t oid, struct buf *out,
+                                      bool *found_out);
+partition_text_fn catalog__partition_key_text, catalog__partition_bound_text,
+    catalog__partition_constraint_text;
+MUST_CHECK enum status catalog__partition_member(struct sql_context *cx, uint32_t oid,
+                                                 struct partition_member *out,
+                                                 struct buf *children);
 
 /* ---- built-in relations (catalog_upgrade.c) ---- */
 /* What storage keeps of it, with its indexes; a view has nothing there. */

@@ -164,6 +164,8 @@ read_index_row(struct cached_table *table, const struct value *values, struct in
     index->storage.unique =
         values[COL_PG_INDEX_INDISUNIQUE].b != 0 && !index->storage.deferrable;
     index->storage.nulls_not_distinct = values[COL_PG_INDEX_INDNULLSNOTDISTINCT].b != 0;
+    index->lacks_partitions =
+        table->def.partitioning != NULL && values[COL_PG_INDEX_INDISVALID].b == 0;
     index->marks[MARK_CLUSTERED] = values[COL_PG_INDEX_INDISCLUSTERED].b != 0;
     index->marks[MARK_REPLICA_IDENTITY] = values[COL_PG_INDEX_INDISREPLIDENT].b != 0;
     index->constraint =
@@ -324,6 +326,9 @@ load_rest(struct sql_context *cx, struct cached_table *table, struct cached_tabl
     if (status == STATUS_OK && table->def.kind == RELATION_TABLE) {
         status = catalog__load_policies(cx, table);
     }
+    if (status == STATUS_OK) {
+        status = catalog__load_partitions(cx, table);
+    }
     if (status == STATUS_OK &&
         (table->def.kind == RELATION_VIEW || table->def.kind == RELATION_MATERIALIZED)) {
         status = catalog__load_view(cx, table);
@@ -349,7 +354,11 @@ table_from_class_row(const struct value *values)
     def->owner = values[COL_PG_CLASS_RELOWNER].u32;
     def->row_security = values[COL_PG_CLASS_RELROWSECURITY].b != 0;
     def->forces_row_security = values[COL_PG_CLASS_RELFORCEROWSECURITY].b != 0;
-    def->kind = (enum relation_kind)values[COL_PG_CLASS_RELKIND].b;
+    def->kind = catalog__kind_of(values);
+    def->bound = keep_text(&arena, &values[COL_PG_CLASS_RELPARTBOUND]);
+    if (values[COL_PG_CLASS_RELKIND].b == RELKIND_PARTITIONED_TABLE) {
+        def->partitioning = arena_new(&arena, struct partitioning);
+    }
     def->column_count = (unsigned)MAX(values[COL_PG_CLASS_RELNATTS].i16, 0);
     if (def->column_count > TUPLE_COLUMNS_MAX) {
         def->column_count = TUPLE_COLUMNS_MAX;
@@ -402,7 +411,7 @@ load_by_key(struct sql_context *cx, uint32_t index_id, const struct value *keys,
     bool found = false;
     enum status status = catalog__scan_next(cx, &scan, &found);
     struct cached_table *table = NULL;
-    if (status == STATUS_OK && found && scan.values[COL_PG_CLASS_RELKIND].b != RELATION_INDEX &&
+    if (status == STATUS_OK && found && catalog__kind_of(scan.values) != RELATION_INDEX &&
         !is_of_other_version(scan.values)) {
         table = table_from_class_row(scan.values);
     }

@@ -244,8 +244,7 @@ catalog_each_table(struct sql_context *cx, catalog_each_fn each, void *arg)
     enum status status = STATUS_OK;
     while (status == STATUS_OK && found) {
         status = catalog__scan_next(cx, &scan, &found);
-        if (status == STATUS_OK && found &&
-            scan.values[COL_PG_CLASS_RELKIND].b != RELATION_INDEX &&
+        if (status == STATUS_OK && found && catalog__kind_of(scan.values) != RELATION_INDEX &&
             scan.values[COL_PG_CLASS_OID].u32 >= CATALOG_OBJECT_ID_END) {
             buf_append(&ids, &scan.values[COL_PG_CLASS_OID].u32, sizeof(uint32_t));
         }

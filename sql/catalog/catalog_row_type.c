@@ -53,8 +53,7 @@ catalog__row_type_by_oid(struct sql_context *cx, uint32_t oid, const struct type
     TRY(thread_check_stack(cx->diag)); /* loading a relation loads the types of its columns */
     TRY(catalog__scan(cx, CLASS_OID_INDEX, &key, 1, &scan));
     enum status status = catalog__scan_next(cx, &scan, &found);
-    found = found && catalog__has_row_type(
-                         key.u32, (enum relation_kind)scan.values[COL_PG_CLASS_RELKIND].b);
+    found = found && catalog__has_row_type(key.u32, catalog__kind_of(scan.values));
     catalog__scan_close(&scan);
     if (status != STATUS_OK || !found) {
         return status;
@@ -82,8 +81,7 @@ catalog__each_row_type(struct sql_context *cx,
         const struct value *v = scan.values;
         status = catalog__scan_next(cx, &scan, &found);
         if (status == STATUS_OK && found &&
-            catalog__has_row_type(v[COL_PG_CLASS_OID].u32,
-                                  (enum relation_kind)v[COL_PG_CLASS_RELKIND].b)) {
+            catalog__has_row_type(v[COL_PG_CLASS_OID].u32, catalog__kind_of(v))) {
             struct slice name = v[COL_PG_CLASS_RELNAME].bytes;
             struct type_description of = describe(
                 v[COL_PG_CLASS_OID].u32, arena_strndup(cx->arena, name.data, name.size), &none);

@@ -70,7 +70,7 @@ catalog_index_definition(struct sql_context *cx, const struct table_def *table,
 {
     buf_append_text(out, index_is_unique(index) ? "CREATE UNIQUE INDEX " : "CREATE INDEX ");
     catalog_quote_identifier(index->name, out);
-    buf_append_text(out, " ON ");
+    buf_append_text(out, table->partitioning != NULL && !pretty ? " ON ONLY " : " ON ");
     catalog_quote_identifier(table->schema_name, out);
     buf_append_text(out, ".");
     catalog_quote_identifier(table->name, out);

@@ -20,6 +20,7 @@ static const struct reference_column {
     const struct object_kind *kind;
 } columns[] = {
     {DEFAULT_ACL_OID, COL_RUSTYDB_DEFAULT_ACL_DEFACLNAMESPACE, &schema_kind},
+    {INHERIT_OID, COL_RUSTYDB_INHERIT_INHPARENT, &relation_kind},
     {PG_ATTRIBUTE_OID, COL_PG_ATTRIBUTE_ATTTYPID, &type_kind},
     {PG_CLASS_OID, COL_PG_CLASS_RELNAMESPACE, &schema_kind},
     {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONTYPID, &type_kind},
@@ -121,7 +122,7 @@ static bool
 takes_type_name(uint32_t table, const struct value *values)
 {
     return table == RUSTYDB_TYPE_OID ||
-           (table == PG_CLASS_OID && values[COL_PG_CLASS_RELKIND].b != RELATION_INDEX &&
+           (table == PG_CLASS_OID && catalog__kind_of(values) != RELATION_INDEX &&
             values[COL_PG_CLASS_RELKIND].b != RELATION_SEQUENCE);
 }
 

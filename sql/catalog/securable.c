@@ -72,7 +72,7 @@ load_relation(struct sql_context *cx, struct securable *object)
     TRY(catalog__read_row(cx, CLASS_OID_INDEX, &key, 1, &row));
     if (row != NULL) {
         object->owner = row[COL_PG_CLASS_RELOWNER].u32;
-        object->relation_kind = (enum relation_kind)row[COL_PG_CLASS_RELKIND].b;
+        object->relation_kind = catalog__kind_of(row);
     }
     if (is_relation(object->ref)) {
         object->ref.kind =

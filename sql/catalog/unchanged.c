@@ -88,6 +88,20 @@ stands(const struct table_def *seen, const struct table_def *now, bool own_chang
     return true;
 }
 
+/* Does each row still belong where `seen` puts it? A new partition takes rows only from the
+ * default one. */
+static bool
+partitions_stand(const struct table_def *seen, const struct table_def *now)
+{
+    const struct partitioning *p = seen->partitioning;
+    bool stand = seen->parent.v == now->parent.v && same_text(seen->bound, now->bound);
+    for (unsigned i = 0; stand && p != NULL && i < p->count; i++) {
+        stand = partition_no(now->partitioning, p->partitions[i].table) != PARTITION_NONE;
+    }
+    return stand && (p == NULL || p->default_no == PARTITION_NONE ||
+                     p->count == now->partitioning->count);
+}
+
 /* The same of the domains of a table's columns, which are read as tables of one column. */
 static enum status
 domains_stand(struct sql_context *cx, struct sql_context *now_cx, const struct table_def *table,
@@ -119,8 +133,9 @@ same_properties(const struct table_def *a, const struct table_def *b)
 
 static enum status
 compare_with(struct sql_context *cx, struct sql_context *now_cx, const struct table_def *table,
-             bool own_changes)
+             bool any_indexes)
 {
+    bool own_changes = cx->catalog->has_changes;
     const struct table_def *now = NULL;
     enum status status = catalog_table_by_id(now_cx, table->id, &now);
     if (status == STATUS_NOT_FOUND) {
@@ -131,9 +146,12 @@ compare_with(struct sql_context *cx, struct sql_context *now_cx, const struct ta
     }
     TRY(status);
     bool all_stand =
-        stands(table, now, own_changes) &&
+        stands(table, now, own_changes || any_indexes) &&
         (same_properties(table, now) ||
-         (own_changes && table_lock_held(cx->txn, table->id, TABLE_LOCK_ACCESS_EXCLUSIVE)));
+         (own_changes && table_lock_held(cx->txn, table->id, TABLE_LOCK_ACCESS_EXCLUSIVE))) &&
+        (partitions_stand(table, now) ||
+         (own_changes &&
+          table_lock_held(cx->txn, table->id, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE)));
     TRY(domains_stand(cx, now_cx, now, &all_stand));
     if (!all_stand) {
         status = diag_fail(now_cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
@@ -144,8 +162,8 @@ compare_with(struct sql_context *cx, struct sql_context *now_cx, const struct ta
     return status;
 }
 
-enum status
-catalog_check_unchanged(struct sql_context *cx, const struct table_def *table)
+static enum status
+check_unchanged(struct sql_context *cx, const struct table_def *table, bool any_indexes)
 {
     if (store_catalog_csn(cx->store) <= txn_snapshot_csn(cx->txn).v) {
         return STATUS_OK;
@@ -157,8 +175,20 @@ catalog_check_unchanged(struct sql_context *cx, const struct table_def *table)
     TRY(txn_begin(cx->store, &options, &now.txn, cx->diag));
     txn_take_snapshot(now.txn); /* the table is locked: what changed it is visible by now */
     now.catalog = catalogs_private(cx->catalog->catalogs, NULL);
-    enum status status = compare_with(cx, &now, table, cx->catalog->has_changes);
+    enum status status = compare_with(cx, &now, table, any_indexes);
     catalog_unref(now.catalog);
     txn_end_read_only(now.txn);
     return status;
+}
+
+enum status
+catalog_check_unchanged(struct sql_context *cx, const struct table_def *table)
+{
+    return check_unchanged(cx, table, false);
+}
+
+enum status
+catalog_check_rules_unchanged(struct sql_context *cx, const struct table_def *table)
+{
+    return check_unchanged(cx, table, true);
 }

@@ -213,6 +213,12 @@ table_query(struct sql_session *session, const struct ast_copy *statement,
         }
         return STATUS_INVALID;
     }
+    if (table->partitioning != NULL) {
+        diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                  "cannot copy from partitioned table \"%s\"", table->name);
+        diag_hint(cx->diag, "Try the COPY (SELECT ...) TO variant.");
+        return STATUS_INVALID;
+    }
     unsigned *numbers, count;
     TRY(copy__columns(cx, table, &statement->columns, &numbers, &count));
     TRY(copy__check_forced(cx, table, numbers, count, &options->force_quote, "FORCE_QUOTE"));

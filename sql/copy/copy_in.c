@@ -57,6 +57,10 @@ check_after_response(struct sql_context *cx, const struct table_def *table, bool
         }
         return STATUS_INVALID;
     }
+    if (freeze && table->partitioning != NULL) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "cannot perform COPY FREEZE on a partitioned table");
+    }
     if (freeze && !table_is_new_in(cx->txn, table->id)) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
                          "cannot perform COPY FREEZE because the table was not created or "

@@ -7,6 +7,7 @@
 #include "sql/bind/stored.h"
 #include "sql/bind/stored_index.h"
 #include "sql/define/dependents.h"
+#include "sql/define/partition.h"
 #include "sql/define/remarks.h"
 #include "sql/exec/rewrite.h"
 #include "sql/parse/parse.h"
@@ -80,7 +81,9 @@ ddl__drop_column(struct sql_session *session, struct object_id table_id,
     }
     TRY(ddl__find_column(session, table_id, command->name, &table, &no));
     struct dependents dependents = {.session = session, .cascade = command->cascade};
+    TRY(partition__check_not_key(cx, table, no, "drop"));
     TRY(ddl__check_field_unindexed(cx, table));
+    TRY(dependents__spare_partitions(&dependents, table));
     TRY(dependents__add_column(&dependents, table, no));
     for (unsigned i = 0; i < table->index_count; i++) {
         bool goes;
@@ -355,7 +358,11 @@ restore_constraints(struct type_change *change, struct sql_sink *sink)
 {
     struct sql_context *cx = &change->session->cx;
     for (unsigned i = 0; i < change->key_count && !change->keeps_values; i++) {
-        TRY(ddl__restore_foreign_key(change->session, change->keys[i]));
+        const struct constraint_def *key = change->keys[i];
+        TRY(ddl__restore_foreign_key(change->session, key));
+        TRY(key->table.v == change->old->id.v
+                ? STATUS_OK /* its partitions change later */
+                : partition__pass_down(change->session, key->table, false));
     }
     for (unsigned i = 0; i < change->old->constraint_count; i++) {
         const struct constraint_def *old = &change->old->constraints[i];
@@ -465,6 +472,7 @@ change_type(struct type_change *change, struct object_id table_id,
     struct sql_session *session = change->session;
     struct sql_context *cx = &session->cx;
     TRY(ddl__find_column(session, table_id, command->name, &change->old, &change->no));
+    TRY(partition__check_not_key(cx, change->old, change->no, "alter"));
     TRY(refuse_views(cx, change->old, change->no));
     TRY(refuse_policies(cx, change->old, change->no));
     TRY(ddl__check_field_unused(cx, change->old, change->no));

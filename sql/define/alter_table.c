@@ -9,6 +9,7 @@
 #include "sql/bind/relation_kinds.h"
 #include "sql/bind/stored.h"
 #include "sql/bind/tree_walk.h"
+#include "sql/define/partition.h"
 #include "sql/exec/rewrite.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/session_internal.h"
@@ -445,6 +446,10 @@ static const struct {
     [AST_ALTER_RESET_OPTIONS] = {PASS_COLUMN, NULL, "rmvi", "RESET"},
     [AST_ALTER_TABLESPACE] = {PASS_COLUMN, NULL, "rmi", "SET TABLESPACE"},
     [AST_ALTER_OWNER] = {PASS_COLUMN, change_owner, "rmviS", "OWNER TO"},
+    [AST_ALTER_ATTACH] = {PASS_PROPERTY, NULL, "ri", "ATTACH PARTITION"},
+    [AST_ALTER_DETACH] = {PASS_PROPERTY, NULL, "r", "DETACH PARTITION"},
+    [AST_ALTER_ADD_PARTITION] = {PASS_PROPERTY, NULL, "r", "ADD PARTITION"},
+    [AST_ALTER_DROP_PARTITION] = {PASS_PROPERTY, NULL, "r", "DROP PARTITION"},
 };
 
 /* A default goes before the column's type changes, and comes after it. */
@@ -538,15 +543,42 @@ run_command(struct sql_session *session, const struct altered_relation *relation
     }
 }
 
-enum status
-statement__alter_table(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                       struct sql_result *result)
+static enum status
+run_passes(struct sql_session *session, const struct altered_relation *relation,
+           const struct ast_alter_table *statement, struct sql_sink *sink)
 {
-    UNUSED(result);
-    const struct ast_alter_table *statement = &run->compiled->ast->alter_table;
+    for (unsigned pass = 0; pass < PASS_COUNT; pass++) {
+        if (pass == PASS_TYPE) {
+            TRY(ddl__alter_types(session, relation->id, statement, sink));
+            continue;
+        }
+        for (unsigned i = 0; i < statement->command_count; i++) {
+            if (pass_of(&statement->commands[i]) == pass) {
+                TRY(run_command(session, relation, &statement->commands[i], sink));
+            }
+        }
+    }
+    return STATUS_OK;
+}
+
+enum status
+ddl__run_commands(struct sql_session *session, struct object_id table,
+                  const struct ast_alter_table *statement, struct sql_sink *sink)
+{
+    const struct altered_relation relation = {.id = table, .kind = RELATION_TABLE};
+    return run_passes(session, &relation, statement, sink);
+}
+
+enum status
+ddl__alter_table(struct sql_session *session, const struct ast_alter_table *statement,
+                 struct sql_sink *sink)
+{
     struct altered_relation relation;
     struct object_id locked = {0};
     TRY(find_altered(&session->cx, statement, &relation));
+    if (relation.table != NULL && partition__is_command(statement)) {
+        return partition__run_command(session, statement, relation.table, relation.id, sink);
+    }
     /* After a wait for the lock, the name may be that of another relation. */
     while (relation.table != NULL && relation.table->id.v != locked.v) {
         locked = relation.table->id;
@@ -564,16 +596,18 @@ statement__alter_table(struct sql_session *session, struct run *run, struct sql_
             TRY(check_using(&session->cx, statement->commands[i].expr, statement->commands, i));
         }
     }
-    for (unsigned pass = 0; pass < PASS_COUNT; pass++) {
-        if (pass == PASS_TYPE) {
-            TRY(ddl__alter_types(session, relation.id, statement, sink));
-            continue;
-        }
-        for (unsigned i = 0; i < statement->command_count; i++) {
-            if (pass_of(&statement->commands[i]) == pass) {
-                TRY(run_command(session, &relation, &statement->commands[i], sink));
-            }
-        }
+    if (relation.kind != RELATION_TABLE) {
+        return run_passes(session, &relation, statement, sink);
     }
-    return STATUS_OK;
+    TRY(partition__check_alter(&session->cx, relation.table, statement));
+    TRY(run_passes(session, &relation, statement, sink));
+    return partition__alter_below(session, relation.id, statement);
+}
+
+enum status
+statement__alter_table(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                       struct sql_result *result)
+{
+    UNUSED(result);
+    return ddl__alter_table(session, &run->compiled->ast->alter_table, sink);
 }

@@ -1,5 +1,6 @@
 /* ddl.c: CREATE TABLE, TRUNCATE. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored.h"
+#include "sql/define/partition.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/locked_names.h"
 #include "sql/session/session_internal.h"
@@ -301,13 +302,49 @@ add_constraints(struct sql_session *session, const struct ast_create_table *stat
     return STATUS_OK;
 }
 
-enum status
-statement__create_table(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                        struct sql_result *result)
+/* The table with its columns and their sequences. */
+static enum status
+add_table(struct sql_session *session, const struct ast_create_table *statement,
+          uint32_t schema, struct object_id *table_out)
 {
-    UNUSED(result);
-    const struct ast_create_table *statement = &run->compiled->ast->create_table;
-    struct ast_create_table with_likes;
+    struct sql_context *cx = &session->cx;
+    const char *options;
+    TRY(storage_options(cx, &statement->options, OPTIONS_OF_TABLE, &options));
+    struct new_column *columns =
+        arena_array(cx->arena, struct new_column, statement->column_count + 1);
+    for (unsigned i = 0; i < statement->column_count; i++) {
+        TRY(ddl__bind_columns(session, &statement->columns[i], &columns[i]));
+    }
+    struct object_id *sequences =
+        arena_array(cx->arena, struct object_id, statement->column_count + 1);
+    TRY(ddl__add_serial_sequences(session, statement, schema, columns, sequences));
+    mark_primary_columns(statement, columns);
+    TRY(catalog_add_table(cx, schema, statement->table.name, columns, statement->column_count,
+                          options, table_out));
+    struct object_id table = *table_out;
+    TRY(ddl__note_unlogged(cx, &statement->table, table));
+    temporary__note(session, table, statement->on_commit);
+    TRY(table_lock(cx->txn, table, TABLE_LOCK_ACCESS_EXCLUSIVE, LOCK_WAIT, cx->diag));
+    for (unsigned i = 0; i < statement->column_count; i++) {
+        if (sequences[i].v != 0) {
+            TRY(catalog_own_sequence(cx, sequences[i], table, i + 1, columns[i].identity != 0));
+        }
+    }
+    for (unsigned i = 0; i < statement->column_count; i++) {
+        if (statement->columns[i].generated != NULL) {
+            const struct table_def *made;
+            TRY(catalog_table_by_id(cx, table, &made));
+            TRY(ddl__generate_column(cx, statement->columns[i].generated, made, i));
+        }
+    }
+    return STATUS_OK;
+}
+
+enum status
+ddl__create_table(struct sql_session *session, const struct ast_create_table *statement,
+                  struct sql_sink *sink)
+{
+    struct ast_create_table with_likes, with_parent;
     struct sql_context *cx = &session->cx;
     TRY(refuse_table_features(cx, statement));
     uint32_t schema;
@@ -329,38 +366,25 @@ statement__create_table(struct sql_session *session, struct run *run, struct sql
         statement = &with_likes;
     }
     TRY(check_duplicates(cx, statement));
+    if (statement->partition_of != NULL) {
+        TRY(partition__begin_create(session, statement, schema, &with_parent));
+        statement = &with_parent;
+    }
     TRY(check_primary_keys(cx, statement));
-    const char *options;
-    TRY(storage_options(cx, &statement->options, OPTIONS_OF_TABLE, &options));
-    struct new_column *columns =
-        arena_array(cx->arena, struct new_column, statement->column_count + 1);
-    for (unsigned i = 0; i < statement->column_count; i++) {
-        TRY(ddl__bind_columns(session, &statement->columns[i], &columns[i]));
-    }
-    struct object_id *sequences =
-        arena_array(cx->arena, struct object_id, statement->column_count + 1);
-    TRY(ddl__add_serial_sequences(session, statement, schema, columns, sequences));
-    mark_primary_columns(statement, columns);
     struct object_id table;
-    TRY(catalog_add_table(cx, schema, statement->table.name, columns, statement->column_count,
-                          options, &table));
-    TRY(ddl__note_unlogged(cx, &statement->table, table));
-    temporary__note(session, table, statement->on_commit);
-    TRY(table_lock(cx->txn, table, TABLE_LOCK_ACCESS_EXCLUSIVE, LOCK_WAIT, cx->diag));
-    for (unsigned i = 0; i < statement->column_count; i++) {
-        if (sequences[i].v != 0) {
-            TRY(catalog_own_sequence(cx, sequences[i], table, i + 1, columns[i].identity != 0));
-        }
-    }
-    for (unsigned i = 0; i < statement->column_count; i++) {
-        if (statement->columns[i].generated != NULL) {
-            const struct table_def *made;
-            TRY(catalog_table_by_id(cx, table, &made));
-            TRY(ddl__generate_column(cx, statement->columns[i].generated, made, i));
-        }
-    }
+    TRY(add_table(session, statement, schema, &table));
+    TRY(partition__create(session, statement, table));
     TRY(add_constraints(session, statement, table, sink));
-    return ddl__finish_likes(session, statement, table, sink);
+    TRY(ddl__finish_likes(session, statement, table, sink));
+    return partition__add(session, table, statement->partitions, statement->partition_count);
+}
+
+enum status
+statement__create_table(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                        struct sql_result *result)
+{
+    UNUSED(result);
+    return ddl__create_table(session, &run->compiled->ast->create_table, sink);
 }
 
 /* ---- TRUNCATE ---- */
@@ -401,8 +425,8 @@ is_emptied(const struct emptied *emptied, struct object_id table)
     return false;
 }
 
-static enum status
-lock_emptied(struct emptied *emptied, struct object_id table)
+static void
+note_emptied(struct emptied *emptied, struct object_id table)
 {
     struct object_id *grown =
         arena_array(emptied->session->cx.arena, struct object_id, emptied->count + 1);
@@ -411,6 +435,49 @@ lock_emptied(struct emptied *emptied, struct object_id table)
     }
     grown[emptied->count++] = table;
     emptied->tables = grown;
+}
+
+static void
+tell_cascade(const struct emptied *emptied, const struct table_def *table)
+{
+    session__notice(emptied->session, emptied->sink, "NOTICE", SQLSTATE_SUCCESS,
+                    "truncate cascades to table \"%s\"", table->name);
+}
+
+/* The privilege on a partitioned table counts for its partitions. */
+static enum status
+add_partitions(struct emptied *emptied, const struct table_def *table, bool by_cascade)
+{
+    struct partition_tree tree;
+    TRY(catalog_partition_tree(&emptied->session->cx, table, &tree));
+    for (unsigned i = 1; i < tree.count; i++) {
+        TRY(ddl__check_idle(emptied->session, tree.tables[i], "TRUNCATE"));
+        if (is_emptied(emptied, tree.tables[i]->id)) {
+            continue;
+        }
+        note_emptied(emptied, tree.tables[i]->id);
+        if (by_cascade) {
+            tell_cascade(emptied, tree.tables[i]);
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
+refuse_only(struct sql_context *cx)
+{
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+              "cannot truncate only a partitioned table");
+    diag_hint(
+        cx->diag,
+        "Do not specify the ONLY keyword, or use TRUNCATE ONLY on the partitions directly.");
+    return STATUS_INVALID;
+}
+
+static enum status
+lock_emptied(struct emptied *emptied, struct object_id table)
+{
+    note_emptied(emptied, table);
     TRY(access_require(&emptied->session->cx, ACL_RELATION, table.v, RIGHT_TRUNCATE));
     return ddl__lock(emptied->session, table, TABLE_LOCK_ACCESS_EXCLUSIVE);
 }
@@ -444,10 +511,11 @@ add_referring(struct emptied *emptied)
             if (!emptied->cascade) {
                 return refuse_referenced(cx, child, parent);
             }
-            session__notice(emptied->session, emptied->sink, "NOTICE", SQLSTATE_SUCCESS,
-                            "truncate cascades to table \"%s\"", child->name);
+            tell_cascade(emptied, child);
             TRY(lock_emptied(emptied, id));
+            TRY(catalog_table_by_id(cx, id, &child));
             TRY(ddl__check_idle(emptied->session, child, "TRUNCATE"));
+            TRY(add_partitions(emptied, child, true));
             TRY(catalog_table_by_id(cx, emptied->tables[i], &parent));
         }
     }
@@ -476,6 +544,9 @@ statement__truncate(struct sql_session *session, struct run *run, struct sql_sin
         }
         TRY(ddl__find_table(session, relation, "TRUNCATE", &table));
         TRY(ddl__check_idle(session, table, "TRUNCATE"));
+        TRY(relation->only && table->partitioning != NULL
+                ? refuse_only(cx)
+                : add_partitions(&emptied, table, false));
     }
     TRY(add_referring(&emptied));
     for (unsigned i = 0; i < emptied.count; i++) {

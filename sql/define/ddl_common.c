@@ -1,6 +1,8 @@
 /* ddl_common.c: what definitions share: finding and locking tables, making names.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/thread.h"
 #include "sql/catalog/search_path.h"
+#include "sql/define/partition.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/locked_names.h"
 #include "sql/session/session_internal.h"
@@ -89,7 +91,7 @@ ddl__lock_object(struct sql_session *session, uint32_t object, enum table_lock_m
 
 /* Locks and looks again: the definition may have changed while we waited. */
 enum status
-ddl__lock(struct sql_session *session, struct object_id table, enum table_lock_mode mode)
+ddl__lock_alone(struct sql_session *session, struct object_id table, enum table_lock_mode mode)
 {
     struct sql_context *cx = &session->cx;
     TRY(table_lock(cx->txn, table, mode, LOCK_WAIT, cx->diag));
@@ -99,6 +101,22 @@ ddl__lock(struct sql_session *session, struct object_id table, enum table_lock_m
         TRY(catalog_check_unchanged(cx, seen));
     }
     return ddl__lock_object(session, table.v, mode);
+}
+
+enum status
+ddl__lock(struct sql_session *session, struct object_id id, enum table_lock_mode mode)
+{
+    struct sql_context *cx = &session->cx;
+    struct buf partitions = BUF_EMPTY;
+    TRY(thread_check_stack(cx->diag));
+    TRY(ddl__lock_alone(session, id, mode));
+    enum status status =
+        mode < TABLE_LOCK_SHARE ? STATUS_OK : catalog_partitions_of(cx, id, &partitions);
+    for (size_t at = 0; status == STATUS_OK && at < partitions.size; at += sizeof(id)) {
+        status = ddl__lock(session, (struct object_id){get_u32(partitions.data + at)}, mode);
+    }
+    buf_deinit(&partitions);
+    return status;
 }
 
 enum status

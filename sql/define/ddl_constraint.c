@@ -205,6 +205,11 @@ add_check(struct sql_session *session, struct object_id table_id,
     TRY(catalog_table_by_id(cx, table_id, &table));
     struct expr *condition = NULL;
     struct stored_expr stored;
+    if (constraint->no_inherit && table->partitioning != NULL) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,
+                         "cannot add NO INHERIT constraint to partitioned table \"%s\"",
+                         table->name);
+    }
     TRY(bind_check(cx, constraint->check, table, &condition));
     TRY(stored_make(cx, condition, table, &stored));
     struct constraint_def added = {.table = table_id,

@@ -5,6 +5,7 @@
 #include "sql/define/dependents.h"
 #include "sql/define/drop_absent.h"
 #include "sql/define/function.h"
+#include "sql/define/partition.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/locked_names.h"
 #include "sql/session/session_internal.h"
@@ -83,6 +84,7 @@ drop_index(struct sql_session *session, const struct ast_drop *statement,
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
                          "permission denied: \"%s\" is a system catalog", index->name);
     }
+    TRY(partition__check_drop_index(cx, index));
     if (index->constraint != CONSTRAINT_NONE) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
                   "cannot drop index %s because constraint %s on table %s requires it",
@@ -150,9 +152,13 @@ find_relation(struct sql_session *session, const struct ast_drop *statement,
                          "permission denied: \"%s\" is a system catalog", table->name);
     }
     TRY(access_require_drop(cx, ACL_RELATION, table->id.v, table->schema));
-    TRY(ddl__lock(session, table->id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    struct object_id id = table->id;
+    TRY(table->parent.v == 0
+            ? STATUS_OK
+            : ddl__lock_object(session, table->parent.v, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(ddl__lock(session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
     bool moved;
-    TRY(ddl__name_moved(cx, relation, table->id, &moved));
+    TRY(ddl__name_moved(cx, relation, id, &moved));
     if (moved) {
         return find_relation(session, statement, relation, sink, table_out);
     }
@@ -187,9 +193,9 @@ check_not_identity(struct sql_context *cx, const struct table_def *sequence)
 }
 
 /* All are found before the first one goes: each may need another one. */
-static enum status
-drop_relations(struct sql_session *session, const struct ast_drop *statement,
-               struct sql_sink *sink)
+enum status
+ddl__drop_relations(struct sql_session *session, const struct ast_drop *statement,
+                    struct sql_sink *sink)
 {
     struct sql_context *cx = &session->cx;
     unsigned count = 0;
@@ -215,7 +221,9 @@ drop_relations(struct sql_session *session, const struct ast_drop *statement,
     }
     TRY(release(session, statement, found, count, sink));
     for (unsigned i = 0; i < count; i++) {
-        TRY(catalog_drop_relation(cx, found[i]));
+        const char *schema, *name; /* NULL: it went with its parent */
+        TRY(catalog_relation_name(cx, found[i]->id.v, &schema, &name));
+        TRY(name == NULL ? STATUS_OK : catalog_drop_relation(cx, found[i]));
     }
     return STATUS_OK;
 }
@@ -251,7 +259,7 @@ statement__drop(struct sql_session *session, struct run *run, struct sql_sink *s
         return ddl__drop_schemas(session, statement, sink);
     }
     if (statement->object != AST_OBJECT_INDEX) {
-        return drop_relations(session, statement, sink);
+        return ddl__drop_relations(session, statement, sink);
     }
     for (unsigned i = 0; i < statement->names.count; i++) {
         TRY(drop_index(session, statement, &statement->names.items[i], sink));

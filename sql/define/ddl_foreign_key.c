@@ -356,6 +356,12 @@ find_parent(struct key_maker *m, struct object_id child)
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
                          "permission denied: \"%s\" is a system catalog", m->parent->name);
     }
+    if (m->parent->partitioning != NULL) {
+        diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "a foreign key that references a partitioned table is not supported");
+        diag_hint(cx->diag, "Reference a partition, or a table that is not partitioned.");
+        return STATUS_UNSUPPORTED;
+    }
     struct object_id parent = m->parent->id;
     if (parent.v != child.v) {
         TRY(ddl__lock(m->session, parent, TABLE_LOCK_SHARE_ROW_EXCLUSIVE));

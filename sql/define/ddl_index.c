@@ -1,6 +1,7 @@
 /* ddl_index.c: CREATE INDEX. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind.h"
 #include "sql/bind/stored_index.h"
+#include "sql/define/partition.h"
 #include "sql/exec/key_program.h"
 #include "sql/session/locked_names.h"
 #include "sql/session/session_internal.h"
@@ -238,7 +239,12 @@ statement__create_index(struct sql_session *session, struct run *run, struct sql
                         struct sql_result *result)
 {
     UNUSED(result);
-    return ddl__create_index(session, &run->compiled->ast->create_index, sink);
+    const struct ast_create_index *statement = &run->compiled->ast->create_index;
+    const struct table_def *table;
+    TRY(ddl__create_index(session, statement, sink));
+    TRY(catalog_get_table(&session->cx, statement->table.schema, statement->table.name,
+                          &table));
+    return partition__pass_down(session, table->id, statement->table.only);
 }
 
 enum status

@@ -3,6 +3,7 @@
 #include "base/thread.h"
 #include "sql/bind/relation_kinds.h"
 #include "sql/catalog/check_mentions.h"
+#include "sql/define/partition.h"
 
 #include <limits.h>
 
@@ -36,9 +37,21 @@ push(struct dependents *d, const struct dependent *dependent)
     d->items[d->count++] = *dependent;
 }
 
+struct going_tree {
+    const struct going_tree *next;
+    struct partition_tree tree;
+};
+
 static void
 add(struct dependents *d, const struct dependent *dependent)
 {
+    for (const struct going_tree *at = d->trees; at != NULL; at = at->next) {
+        for (unsigned i = 0; i < at->tree.count; i++) {
+            if (at->tree.tables[i]->id.v == dependent->table.v) {
+                return;
+            }
+        }
+    }
     for (unsigned i = 0; i < d->going_count; i++) {
         if (d->going[i].v == dependent->table.v) {
             return;
@@ -289,14 +302,58 @@ dependents__add_views(struct dependents *d, const struct table_def *const *relat
     return STATUS_OK;
 }
 
-enum status
-dependents__add_relation(struct dependents *d, const struct table_def *table)
+static enum status
+add_holders(struct dependents *d, const struct table_def *table)
 {
     struct sql_context *cx = &d->session->cx;
     const char *needs = with_kind(cx, table);
     TRY(add_defaults(d, table, ANY_COLUMN));
     for (unsigned i = 0; i < table->reference_count; i++) {
         TRY(add_reference(d, &table->references[i], needs));
+    }
+    return STATUS_OK;
+}
+
+/* Partitions go with their parent without being named, but what needs them is. */
+enum status
+dependents__add_relation(struct dependents *d, const struct table_def *table)
+{
+    if (table->partitioning == NULL) {
+        return add_holders(d, table);
+    }
+    struct going_tree *going = arena_new(d->session->cx.arena, struct going_tree);
+    TRY(catalog_partition_tree(&d->session->cx, table, &going->tree));
+    going->next = d->trees;
+    d->trees = going;
+    for (unsigned i = 0; i < going->tree.count; i++) {
+        TRY(ddl__check_idle(d->session, going->tree.tables[i], "DROP TABLE"));
+        TRY(add_holders(d, going->tree.tables[i]));
+    }
+    return dependents__add_views(d, going->tree.tables + 1, going->tree.count - 1);
+}
+
+enum status
+dependents__spare_partitions(struct dependents *d, const struct table_def *table)
+{
+    struct going_tree *going = arena_new(d->session->cx.arena, struct going_tree);
+    TRY(catalog_partition_tree(&d->session->cx, table, &going->tree));
+    going->tree.tables++;
+    going->tree.count--;
+    going->next = d->trees;
+    d->trees = going;
+    return STATUS_OK;
+}
+
+/* The same of the indexes that are attached to it. */
+static enum status
+add_attached(struct dependents *d, const struct table_def *table, const struct index_def *index)
+{
+    for (unsigned i = 0; table->partitioning != NULL && i < table->partitioning->count; i++) {
+        const struct table_def *partition;
+        TRY(catalog_table_by_id(&d->session->cx, table->partitioning->partitions[i].table,
+                                &partition));
+        const struct index_def *attached = partition_index(partition, index->id);
+        TRY(attached == NULL ? STATUS_OK : dependents__add_index(d, partition, attached));
     }
     return STATUS_OK;
 }
@@ -319,7 +376,7 @@ dependents__add_index(struct dependents *d, const struct table_def *table,
     }
     TRY(walk_views(d, index->id, 0, needs));
     turn_around(d->items + first, d->count - first);
-    return STATUS_OK;
+    return add_attached(d, table, index);
 }
 
 enum status
@@ -437,6 +494,20 @@ add_checks(void *arg, struct sql_context *cx, const struct table_def *table)
     return STATUS_OK;
 }
 
+/* A partitioned table cannot lose its key: it goes as a whole. */
+static bool
+key_needs_type(const struct type_mentions *names, const struct table_def *table)
+{
+    const struct partitioning *p = table->partitioning;
+    bool needs = p != NULL && names_type(names, p->expressions);
+    for (unsigned i = 0; p != NULL && i < p->key_count; i++) {
+        uint16_t no = p->keys[i].column_no;
+        needs |= type_named(no == COLUMN_COMPUTED ? p->keys[i].type
+                                                  : table->columns[no].type) == names->type;
+    }
+    return needs;
+}
+
 static enum status
 add_users_of_type(void *arg, struct sql_context *cx, const struct table_def *table)
 {
@@ -457,6 +528,13 @@ add_users_of_type(void *arg, struct sql_context *cx, const struct table_def *tab
             add_columns_of_type(names, table); /* their defaults */
         }
         return STATUS_OK;
+    }
+    if (key_needs_type(names, table) && !is_known(names->d, table->id)) {
+        one.text = with_kind(cx, table);
+        one.is_relation = true;
+        push(names->d, &one);
+        TRY(dependents__add_relation(names->d, table));
+        return dependents__add_views(names->d, &table, 1);
     }
     add_columns_of_type(names, table);
     for (const struct policy_def *policy = table->policies; policy != NULL;

@@ -31,6 +31,7 @@ struct dependents {
     bool cascade;
     unsigned going_count; /* relations that are dropped: what is theirs goes with them */
     struct object_id *going;
+    const struct going_tree *trees; /* of the partitioned tables that are dropped */
     unsigned count, capacity;
     struct dependent *items;
 };
@@ -48,6 +49,9 @@ MUST_CHECK enum status dependents__add_views(struct dependents *d,
 MUST_CHECK enum status dependents__add_index(struct dependents *d,
                                              const struct table_def *table,
                                              const struct index_def *index);
+/* What is the partitions' own is not named: each of them loses the same next. */
+MUST_CHECK enum status dependents__spare_partitions(struct dependents *d,
+                                                    const struct table_def *table);
 /* Foreign keys that refer to a column (from 0), defaults that need a sequence of its. */
 MUST_CHECK enum status dependents__add_column(struct dependents *d,
                                               const struct table_def *table, unsigned no);

@@ -1,6 +1,7 @@
 /* reindex.c: REINDEX. An index gets a new generation under its old id, as from CREATE INDEX;
  * the log makes every other node build its own. Older snapshots keep the old generation.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/define/partition.h"
 #include "sql/session/session_internal.h"
 #include "sql/settings/options.h"
 
@@ -92,8 +93,25 @@ find_target(const struct reindexing *r, const struct table_def **table_out,
     return (*table_out)->id.v < CATALOG_OBJECT_ID_END ? refuse_catalogs(cx) : STATUS_OK;
 }
 
+/* With the partitions' indexes: all, or those that are attached to `only`. */
 static enum status
-reindex_relation(const struct reindexing *r)
+rebuild_tree(struct reindexing *r, const struct table_def *table, const struct index_def *only)
+{
+    const struct partitioning *p = table->partitioning;
+    TRY(rebuild(r, table, only));
+    for (unsigned i = 0; p != NULL && i < p->count; i++) {
+        const struct table_def *partition;
+        TRY(catalog_table_by_id(&r->session->cx, p->partitions[i].table, &partition));
+        const struct index_def *attached =
+            only == NULL ? NULL : partition_index(partition, only->id);
+        TRY(only != NULL && attached == NULL ? STATUS_OK
+                                             : rebuild_tree(r, partition, attached));
+    }
+    return STATUS_OK;
+}
+
+static enum status
+reindex_relation(struct reindexing *r)
 {
     const struct table_def *table;
     const struct index_def *index;
@@ -108,7 +126,7 @@ reindex_relation(const struct reindexing *r)
         session__notice(r->session, r->session->sink, "NOTICE", SQLSTATE_SUCCESS,
                         "table \"%s\" has no indexes to reindex", table->name);
     }
-    return rebuild(r, table, index);
+    return rebuild_tree(r, table, index);
 }
 
 /* ---- SCHEMA ---- */

@@ -1,6 +1,7 @@
 /* rename.c: ALTER .. RENAME. Nothing else changes: definitions know numbers, not names.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/relation_kinds.h"
+#include "sql/define/partition.h"
 #include "sql/session/locked_names.h"
 #include "sql/session/session_internal.h"
 
@@ -72,6 +73,7 @@ rename_column(struct sql_session *session, const struct ast_rename *ast,
                          "column \"%s\" of relation \"%s\" already exists", ast->new_name,
                          table->name);
     }
+    TRY(partition__rename_below(cx, table, ast));
     return catalog_rename_column(cx, table->id, no + 1, ast->new_name);
 }
 
@@ -83,6 +85,7 @@ rename_constraint(struct sql_session *session, const struct ast_rename *ast,
     for (unsigned i = 0; i < table->constraint_count; i++) {
         if (strcmp(table->constraints[i].name, ast->name) == 0) {
             TRY(ddl__check_constraint_name(cx, table, ast->new_name));
+            TRY(partition__rename_below(cx, table, ast));
             return catalog_rename_constraint(cx, table->id, ast->name, ast->new_name);
         }
     }

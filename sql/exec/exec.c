@@ -18,6 +18,7 @@ exec__ops_of(enum plan_kind kind)
         [PLAN_GIN_SEARCH] = &exec__gin_search_ops,
         [PLAN_GIN_FETCH] = &exec__gin_fetch_ops,
         [PLAN_CURSOR_ROW] = &exec__cursor_row_ops,
+        [PLAN_APPEND] = &exec__append_ops,
         [PLAN_VIEW_SCAN] = &exec__view_scan_ops,
         [PLAN_FUNCTION_SCAN] = &exec__set_calls_ops,
         [PLAN_VALUES_SCAN] = &exec__values_ops,
@@ -225,10 +226,9 @@ execution_close(struct execution *ex)
     free(ex);
 }
 
-enum status
-execution_restart(struct execution *ex, struct sql_context *cx)
+void
+execution__renew(struct execution *ex, struct sql_context *cx)
 {
-    execution_stop(ex);
     ex->cx = cx;
     ex->changed = 0;
     ex->run_no++;
@@ -242,6 +242,13 @@ execution_restart(struct execution *ex, struct sql_context *cx)
         memset(ex->func_states, 0, sizeof(void *) * ex->plan->state_count);
     }
     arena_reset(&ex->run_arena);
+}
+
+enum status
+execution_restart(struct execution *ex, struct sql_context *cx)
+{
+    execution_stop(ex);
+    execution__renew(ex, cx);
     TRY(lock_tables(ex));
     exec__restart(ex->root);
     ex->done = false;

@@ -48,3 +48,8 @@ MUST_CHECK enum status row_inserter_flush(struct row_inserter *inserter);
 /* After a failure: the number of the row that it is about, from 0. */
 uint64_t row_inserter_refused(const struct row_inserter *inserter);
 void row_inserter_close(struct row_inserter *inserter);
+
+/* Do all rows that a partition stores, the newest ones too, lie within its bounds and those of
+ * its ancestors? The caller keeps writers out. */
+MUST_CHECK enum status partition_rows_fit(struct sql_context *cx,
+                                          const struct table_def *partition, bool *all_fit_out);

@@ -134,6 +134,8 @@ exec__set_param(struct execution *ex, unsigned param_no, const struct vector *ve
 }
 /* An execution of a scalar's subqueries and functions only. */
 struct execution *execution__make(struct sql_context *cx, const struct plan *plan);
+/* Begins its next run: it forgets what functions and subqueries have kept. */
+void execution__renew(struct execution *ex, struct sql_context *cx);
 
 /* ---- long_cells.c ---- */
 /* As exec__next(ex->root), with long values loaded that the plan left for last. */
@@ -340,7 +342,14 @@ struct row_checks {
 };
 struct row_writer {
     const struct table_def *table;
-    bool updates;                /* its rows replace others */
+    bool updates; /* its rows replace others */
+    /* The table whose stored row it has loaded, and where its long values lie. */
+    const struct table_def *source;
+    struct row_writer *target;       /* it has encoded the last row: itself, or a partition's */
+    struct partition_router *router; /* NULL: the table is not partitioned, and no partition */
+    const struct row_writer
+        *routed_from;            /* of a partition: the statement's writer; else NULL */
+    bool is_upsert;              /* it updates for ON CONFLICT, and must not move a row */
     struct column_value *values; /* by column_no */
     struct buf tuple;
     struct row_checks checks;
@@ -348,7 +357,7 @@ struct row_writer {
 void row_writer__init(struct row_writer *writer, const struct table_def *table,
                       struct arena *arena);
 void row_writer__deinit(struct row_writer *writer);
-/* Rows are checked from now on. Borrows `checks`. */
+/* Rows are checked and routed to partitions from now on. Borrows `checks`. */
 void row_writer__set_checks(struct row_writer *writer, struct execution *ex,
                             const struct plan_check *checks, unsigned count);
 void row_writer__set(struct row_writer *writer, unsigned column_no, const struct vector *vector,
@@ -359,12 +368,21 @@ void row_writer__set_value(struct row_writer *writer, unsigned column_no,
 bool row_writer__generates(const struct row_writer *writer);
 void row_writer__lend_generated(const struct row_writer *writer, unsigned column_no,
                                 struct arena *arena, struct vector *out);
-/* The row as a batch of one, by column_no, that borrows from the writer. */
+/* The row as a batch of one, by column_no, that borrows from the writer. It has room for one
+ * more column. */
 void row_writer__lend(const struct row_writer *writer, struct arena *arena,
                       struct batch *row_out);
+/* One column; a long value is loaded into `arena`. */
+MUST_CHECK enum status row_writer__value(const struct row_writer *writer,
+                                         struct sql_context *cx, unsigned column_no,
+                                         struct arena *arena, struct value *value_out);
 /* All columns from a stored row; those it does not hold are NULL. */
 void row_writer__load(struct row_writer *writer, struct slice tuple);
-/* Generated columns are computed, NOT NULL is checked (23502), then CHECK (23514). */
+/* The same of a row of `source`, which is the writer's table or one of its partitions. */
+MUST_CHECK enum status row_writer__load_from(struct row_writer *writer, struct object_id source,
+                                             struct slice tuple);
+/* Generated columns are computed, NOT NULL is checked (23502), then CHECK (23514). The tuple is
+ * one of writer->target, which is where it must be stored. */
 MUST_CHECK enum status row_writer__encode(struct row_writer *writer, struct sql_context *cx,
                                           struct slice *tuple_out);
 /* WITH CHECK OPTION (44000), of the row that was encoded last, once it is written. */
@@ -396,6 +414,9 @@ row_batch__is_full(const struct row_batch *batch)
  * table at once, behind all others. */
 MUST_CHECK enum status row_batch__add(struct row_batch *batch, struct sql_context *cx,
                                       struct slice tuple);
+/* The next rows are those of another writer: rows that wait are inserted first. */
+MUST_CHECK enum status row_batch__switch(struct row_batch *batch, struct sql_context *cx,
+                                         struct row_writer *writer);
 MUST_CHECK enum status row_batch__flush(struct row_batch *batch, struct sql_context *cx);
 
 /* ---- upsert.c: INSERT .. ON CONFLICT ---- */
@@ -418,6 +439,15 @@ MUST_CHECK enum status change__try_row(struct node *node, const struct batch *ro
                                        enum row_outcome *outcome_out, struct slice *newest_out);
 
 /* ---- newer.c: a row that another transaction changed first ---- */
+/* The table that stores a row: for a partitioned table, its partition. */
+static inline struct object_id
+row_slots__table(const struct row_slots *slots, const struct batch *in, unsigned row)
+{
+    return slots->table->partitioning == NULL
+               ? slots->table->id
+               : (struct object_id){
+                     VECTOR_AT(&in->columns[slots->partition_slot], uint32_t, row)};
+}
 /* Row `row` of `in` with the newest version of one range in it, as a batch of one row. */
 MUST_CHECK enum status row__newer(struct sql_context *cx, const struct batch *in, unsigned row,
                                   const struct row_slots *slots, struct slice newest,
@@ -430,4 +460,4 @@ extern const struct node_ops exec__result_ops, exec__filter_ops, exec__project_o
     exec__set_operation_ops, exec__lock_rows_ops, exec__insert_ops, exec__update_ops,
     exec__delete_ops, exec__merge_ops, exec__cursor_row_ops, exec__window_ops,
     exec__recursive_ops, exec__working_scan_ops;
-extern const struct node_ops exec__gin_search_ops, exec__gin_fetch_ops;
+extern const struct node_ops exec__gin_search_ops, exec__gin_fetch_ops, exec__append_ops;

@@ -75,6 +75,7 @@ insert_row(struct row_writer *writer, struct sql_context *cx)
     struct slice tuple;
     struct change_result result = {0};
     TRY(row_writer__encode(writer, cx, &tuple));
+    writer = writer->target;
     enum status status = table_insert(cx->txn, writer->table->id, tuple, &result, cx->diag);
     return status == STATUS_OK ? key_events__inserted(cx, writer->table, result.row, tuple)
                                : row_writer__refused(writer, cx, &result, status);
@@ -102,8 +103,8 @@ insert_batched(struct insert_node *insert)
     if (status != STATUS_OK) {
         return check_those_before(insert, status);
     }
-    if (row_batch__is_full(&insert->rows)) {
-        TRY(row_batch__flush(&insert->rows, cx));
+    if (row_batch__is_full(&insert->rows) || insert->rows.writer != insert->writer.target) {
+        TRY(row_batch__switch(&insert->rows, cx, insert->writer.target));
     }
     return row_batch__add(&insert->rows, cx, tuple);
 }
@@ -118,6 +119,11 @@ return_row(struct insert_node *insert, const struct row_writer *writer)
     }
     struct batch row;
     row_writer__lend(writer, &node->scratch.arena, &row);
+    if (writer->table->partitioning != NULL) { /* tableoid follows the columns */
+        vector_set_constant(&row.columns[row.column_count++], TYPE_OID,
+                            &(struct value){.u32 = writer->target->table->id.v},
+                            &node->scratch.arena);
+    }
     return returning__add(&insert->returning, node, &row);
 }
 
@@ -143,7 +149,8 @@ insert_batch(struct insert_node *insert, const struct batch *in)
     struct node *node = &insert->node;
     struct execution *ex = node->ex;
     const struct table_def *table = node->plan->modify.table;
-    bool by_row = node->plan->column_count > 0 && row_writer__generates(&insert->writer);
+    bool by_row = node->plan->column_count > 0 &&
+                  (row_writer__generates(&insert->writer) || table->partitioning != NULL);
     scratch__reset(&node->scratch);
     TRY(eval_columns(insert, in));
     for (unsigned row = 0; row < in->row_count; row++) {
@@ -364,6 +371,10 @@ row_inserter_insert(struct row_inserter *inserter, const struct value *values, b
         return STATUS_OK;
     }
     TRY(row_writer__encode(&inserter->writer, cx, &tuple));
+    if (inserter->rows.writer != inserter->writer.target) {
+        TRY(row_inserter_flush(inserter));
+        TRY(row_batch__switch(&inserter->rows, cx, inserter->writer.target));
+    }
     uint64_t before = inserter->rows.count;
     TRY(row_batch__add(&inserter->rows, cx, tuple));
     if (inserter->rows.count == 0) { /* it had long values */

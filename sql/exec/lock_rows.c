@@ -67,7 +67,7 @@ lock_range(struct lock_rows_node *lock, const struct row_slots *slots, const str
     }
     struct row_id id = {(uint64_t)VECTOR_AT(ids, int64_t, *row)};
     struct change_result result = {0};
-    TRY(table_lock_row(cx->txn, slots->table->id, id, node->plan->lock.mode,
+    TRY(table_lock_row(cx->txn, row_slots__table(slots, *in, *row), id, node->plan->lock.mode,
                        node->plan->lock.wait, &lock->newest, &result, cx->diag));
     if (result.outcome == ROW_DONE) {
         return STATUS_OK;

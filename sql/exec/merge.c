@@ -13,13 +13,20 @@ struct merge_node {
     struct row_hash hash;
 };
 
+/* A row of a partitioned table is known by its id and its partition. */
+static unsigned
+id_column_count(const struct plan_node *plan)
+{
+    return plan->modify.table->partitioning != NULL ? 2 : 1;
+}
+
 static enum status
 merge_open(struct node *node)
 {
-    static const struct type *const id_type = TYPE_INT8;
+    static const struct type *const id_types[] = {TYPE_INT8, TYPE_OID};
     struct merge_node *merge = (struct merge_node *)node;
     unsigned count = node->plan->modify.action_count;
-    rows__init(&merge->changed, node->ex, &id_type, 1);
+    rows__init(&merge->changed, node->ex, id_types, id_column_count(node->plan));
     merge->changes = arena_array(&node->ex->arena, struct node *, count);
     for (unsigned i = 0; i < count; i++) {
         const struct plan_node *change = node->plan->modify.actions[i].change;
@@ -82,11 +89,14 @@ merge_matched(struct merge_node *merge, struct batch row, bool *matched)
 {
     struct node *node = &merge->node, *change;
     const struct row_slots *slots = &node->plan->modify.slots;
-    const struct vector *id = &row.columns[slots->row_slot];
+    unsigned count = id_column_count(node->plan);
+    const struct vector id[] = {
+        row.columns[slots->row_slot],
+        row.columns[count > 1 ? slots->partition_slot : slots->row_slot]};
     struct sql_context *cx = node->ex->cx;
     uint64_t hash;
     uint32_t number;
-    struct hashed_keys key = hashed_keys__make(id, 1, 1, &hash);
+    struct hashed_keys key = hashed_keys__make(id, count, 1, &hash);
     while (*matched) {
         enum row_outcome outcome;
         struct slice newest;

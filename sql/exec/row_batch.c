@@ -88,3 +88,11 @@ row_batch__flush(struct row_batch *batch, struct sql_context *cx)
     buf_clear(&batch->tuples);
     return STATUS_OK;
 }
+
+enum status
+row_batch__switch(struct row_batch *batch, struct sql_context *cx, struct row_writer *writer)
+{
+    TRY(row_batch__flush(batch, cx));
+    batch->writer = writer;
+    return STATUS_OK;
+}

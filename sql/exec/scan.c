@@ -28,13 +28,15 @@ decoder__init(struct decoder *decoder, const struct plan_node *plan, struct aren
 {
     const struct table_def *table = plan->scan.table;
     decoder->source = table->id;
-    decoder->row_slot = decoder->tuple_slot = -1;
+    decoder->row_slot = decoder->tuple_slot = decoder->partition_slot = -1;
     for (unsigned i = 0; i < plan->column_count; i++) {
         unsigned column_no = plan->scan.columns[i].column_no;
         if (column_no == COLUMN_NO_ROW_ID) {
             decoder->row_slot = (int)i;
         } else if (column_no == COLUMN_NO_TUPLE) {
             decoder->tuple_slot = (int)i;
+        } else if (column_no == COLUMN_NO_PARTITION) {
+            decoder->partition_slot = (int)i;
         } else {
             decoder->count = MAX(decoder->count, column_no + 1);
         }
@@ -141,6 +143,10 @@ decoder__begin(struct decoder *decoder, const struct plan_node *plan, unsigned c
     decoder->cell_bytes = 0;
     for (unsigned i = 0; i < plan->column_count; i++) {
         vector_init(&columns[i], plan->types[i], capacity, arena);
+    }
+    if (decoder->partition_slot >= 0) {
+        vector_set_constant(&columns[decoder->partition_slot], TYPE_OID,
+                            &(struct value){.u32 = decoder->source.v}, arena);
     }
 }
 

@@ -23,10 +23,10 @@ struct long_cell {
 struct decoder {
     unsigned count; /* leading columns that are looked at */
     struct decode_step *steps;
-    struct value *missing;    /* by column: its value in rows that are older than it */
-    int row_slot, tuple_slot; /* -1: not wanted */
-    struct object_id source;  /* whose rows they are: the table's, or a session's copy of it */
-    struct txn *past;         /* reads a table AS OF SNAPSHOT; else NULL */
+    struct value *missing; /* by column: its value in rows that are older than it */
+    int row_slot, tuple_slot, partition_slot; /* -1: not wanted */
+    struct object_id source; /* whose rows they are: the table's, or a session's copy of it */
+    struct txn *past;        /* reads a table AS OF SNAPSHOT; else NULL */
     /* of the batch in hand; in its arena */
     struct long_cell *cells;
     unsigned cell_count, cell_capacity;

@@ -56,16 +56,41 @@ eval_values(struct change_node *change, const struct batch *in, struct vector *v
                         plan->modify.by_row, in, &change->node.scratch.arena, values);
 }
 
+/* Tells foreign keys what was done to row `row` of `in`. */
 static enum status
-note_keys(struct change_node *change, const struct batch *in, unsigned row, struct slice tuple)
+note_keys(struct change_node *change, const struct batch *in, unsigned row,
+          const struct change_result *result)
 {
     const struct row_slots *slots = &change->node.plan->modify.slots;
+    const struct row_writer *target = change->writer.target;
+    const struct table_def *source = change->writer.source;
     struct sql_context *cx = change->node.ex->cx;
     struct row_id id = {(uint64_t)VECTOR_AT(&in->columns[slots->row_slot], int64_t, row)};
     struct slice old = VECTOR_AT(&in->columns[slots->tuple_slot], struct slice, row);
-    return change->node.plan->kind == PLAN_DELETE
-               ? key_events__deleted(cx, slots->table, old)
-               : key_events__updated(cx, slots->table, id, old, tuple);
+    if (change->node.plan->kind == PLAN_DELETE) {
+        return key_events__deleted(cx, source, old);
+    }
+    if (target->table == source) {
+        return key_events__updated(cx, source, id, old, buf_slice(&target->tuple));
+    }
+    TRY(key_events__deleted(cx, source, old));
+    return key_events__inserted(cx, target->table, result->row, buf_slice(&target->tuple));
+}
+
+/* The row that the writer has encoded belongs in another partition. */
+static enum status
+move_row(struct change_node *change, struct row_id id, struct slice tuple,
+         struct change_result *result)
+{
+    struct sql_context *cx = change->node.ex->cx;
+    const struct row_writer *target = change->writer.target;
+    TRY(table_move_out(cx->txn, change->writer.source->id, id, &change->newest, result,
+                       cx->diag));
+    if (result->outcome != ROW_DONE) {
+        return STATUS_OK;
+    }
+    enum status status = table_insert(cx->txn, target->table->id, tuple, result, cx->diag);
+    return status == STATUS_OK ? STATUS_OK : row_writer__refused(target, cx, result, status);
 }
 
 /* One try at row `row` of `in`. */
@@ -75,23 +100,29 @@ try_change(struct change_node *change, const struct batch *in, unsigned row,
 {
     const struct plan_node *plan = change->node.plan;
     struct sql_context *cx = change->node.ex->cx;
+    struct row_writer *writer = &change->writer;
     const struct row_slots *slots = &plan->modify.slots;
+    struct object_id table = row_slots__table(slots, in, row);
     struct row_id id = {(uint64_t)VECTOR_AT(&in->columns[slots->row_slot], int64_t, row)};
+    struct slice tuple = VECTOR_AT(&in->columns[slots->tuple_slot], struct slice, row);
     *result = (struct change_result){0};
+    if (plan->kind == PLAN_UPDATE || slots->table->partitioning != NULL) { /* sets its source */
+        TRY(row_writer__load_from(writer, table, tuple));
+    }
     if (plan->kind == PLAN_DELETE) {
-        return table_delete(cx->txn, slots->table->id, id, &change->newest, result, cx->diag);
+        return table_delete(cx->txn, table, id, &change->newest, result, cx->diag);
     }
-    struct slice tuple;
-    row_writer__load(&change->writer,
-                     VECTOR_AT(&in->columns[slots->tuple_slot], struct slice, row));
     for (unsigned i = 0; i < plan->modify.value_count; i++) {
-        row_writer__set(&change->writer, plan->modify.column_nos[i], &values[i], row);
+        row_writer__set(writer, plan->modify.column_nos[i], &values[i], row);
     }
-    TRY(row_writer__encode(&change->writer, cx, &tuple));
+    TRY(row_writer__encode(writer, cx, &tuple));
+    if (writer->target->table != writer->source) {
+        return move_row(change, id, tuple, result);
+    }
     enum status status =
-        table_update(cx->txn, slots->table->id, id, tuple, &change->newest, result, cx->diag);
+        table_update(cx->txn, table, id, tuple, &change->newest, result, cx->diag);
     return status == STATUS_OK ? STATUS_OK
-                               : row_writer__refused(&change->writer, cx, result, status);
+                               : row_writer__refused(writer->target, cx, result, status);
 }
 
 static enum status
@@ -121,6 +152,10 @@ add_returning(struct change_node *change, const struct batch *in, unsigned row,
                                        &one.columns[slots->columns[i].slot]);
         }
     }
+    if (node->plan->kind == PLAN_UPDATE && slots->table->partitioning != NULL) {
+        vector_set_constant(&one.columns[slots->partition_slot], TYPE_OID,
+                            &(struct value){.u32 = change->writer.target->table->id.v}, arena);
+    }
     return returning__add(&change->returning, node, &one);
 }
 
@@ -136,7 +171,7 @@ change_row(struct change_node *change, const struct batch *in, unsigned row)
         if (result.outcome == ROW_DONE) {
             node->ex->changed++;
             TRY(row_writer__check_views(&change->writer, node->ex->cx));
-            TRY(note_keys(change, in, row, buf_slice(&change->writer.tuple)));
+            TRY(note_keys(change, in, row, &result));
             return add_returning(change, in, row, values);
         }
         if (result.outcome != ROW_CHANGED) {
@@ -179,7 +214,7 @@ change__try_row(struct node *node, const struct batch *row, enum row_outcome *ou
         return STATUS_OK;
     }
     node->ex->changed++;
-    return note_keys(change, row, 0, buf_slice(&change->writer.tuple));
+    return note_keys(change, row, 0, &result);
 }
 
 static enum status

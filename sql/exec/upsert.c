@@ -14,13 +14,14 @@
 #include "sql/catalog/stored_value.h"
 #include "sql/exec/exec_internal.h"
 #include "sql/exec/key_events.h"
+#include "sql/exec/partition_route.h"
 
 void
 upsert__init(struct upsert *upsert, struct node *node)
 {
     upsert->plan = node->plan->modify.conflict;
     row_writer__init(&upsert->writer, node->plan->modify.table, &node->ex->arena);
-    upsert->writer.updates = true;
+    upsert->writer.updates = upsert->writer.is_upsert = true;
     row_writer__set_checks(&upsert->writer, node->ex, node->plan->modify.checks,
                            node->plan->modify.check_count);
 }
@@ -48,8 +49,8 @@ check_visible(const struct sql_context *cx, const struct change_result *result)
  * or has changed and may have another key now. In the latter case it becomes *locked_io, and
  * counts when the key leads to it again. */
 static enum status
-lock_existing(struct upsert *upsert, struct sql_context *cx, const struct change_result *found,
-              struct row_id *locked_io, bool *there_out)
+lock_existing(struct upsert *upsert, struct sql_context *cx, struct object_id table,
+              const struct change_result *found, struct row_id *locked_io, bool *there_out)
 {
     if (found->conflicting_is_new) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_CARDINALITY_VIOLATION,
@@ -63,7 +64,6 @@ lock_existing(struct upsert *upsert, struct sql_context *cx, const struct change
     if (*there_out) {
         return STATUS_OK;
     }
-    struct object_id table = upsert->writer.table->id;
     struct change_result result = {0};
     TRY(table_lock_row(cx->txn, table, found->conflicting_row, ROW_LOCK_NO_KEY_UPDATE,
                        LOCK_WAIT, &upsert->existing, &result, cx->diag));
@@ -100,8 +100,9 @@ update_existing(struct upsert *upsert, struct node *node, const struct row_write
     struct arena *arena = &node->scratch.arena;
     struct batch both;
     struct slice existing = arena_copy(arena, buf_slice(&upsert->existing)), tuple;
-    row_writer__load(&upsert->writer, existing);
-    TRY(stored_values_load(cx, upsert->writer.table->id, upsert->writer.values,
+    const struct table_def *table = new->target->table;
+    TRY(row_writer__load_from(&upsert->writer, table->id, existing));
+    TRY(stored_values_load(cx, table->id, upsert->writer.values,
                            upsert->writer.table->column_count, arena));
     join_rows(&upsert->writer, new, arena, &both);
     uint16_t kept;
@@ -122,12 +123,12 @@ update_existing(struct upsert *upsert, struct node *node, const struct row_write
     }
     TRY(row_writer__encode(&upsert->writer, cx, &tuple));
     struct change_result result = {0};
-    enum status status = table_update(cx->txn, upsert->writer.table->id, row, tuple,
-                                      &upsert->existing, &result, cx->diag);
+    enum status status =
+        table_update(cx->txn, table->id, row, tuple, &upsert->existing, &result, cx->diag);
     *changed_out = result.outcome == ROW_DONE;
     return status == STATUS_OK
-               ? key_events__updated(cx, upsert->writer.table, row, existing, tuple)
-               : row_writer__refused(&upsert->writer, cx, &result, status);
+               ? key_events__updated(cx, table, row, existing, tuple)
+               : row_writer__refused(upsert->writer.target, cx, &result, status);
 }
 
 enum status
@@ -140,23 +141,25 @@ upsert__row(struct upsert *upsert, struct node *node, struct row_writer *writer,
     struct row_id locked = {0};
     *row_out = NULL;
     TRY(row_writer__encode(writer, cx, &tuple));
+    struct row_writer *target = writer->target;
+    const struct object_id *arbiters = plan->arbiters;
+    TRY(target == writer ? STATUS_OK : partition_router__arbiters(target, plan, &arbiters));
     for (;;) {
         struct change_result result;
-        enum status status =
-            table_insert_or_find(cx->txn, writer->table->id, tuple, plan->arbiters,
-                                 plan->arbiter_count, &result, cx->diag);
+        enum status status = table_insert_or_find(cx->txn, target->table->id, tuple, arbiters,
+                                                  plan->arbiter_count, &result, cx->diag);
         if (status != STATUS_OK) {
-            return row_writer__refused(writer, cx, &result, status);
+            return row_writer__refused(target, cx, &result, status);
         }
         if (result.outcome == ROW_DONE) {
             *row_out = writer;
-            return key_events__inserted(cx, writer->table, result.row, tuple);
+            return key_events__inserted(cx, target->table, result.row, tuple);
         }
         if (!plan->updates) {
             return check_visible(cx, &result);
         }
         bool there = false, changed = false;
-        TRY(lock_existing(upsert, cx, &result, &locked, &there));
+        TRY(lock_existing(upsert, cx, target->table->id, &result, &locked, &there));
         if (there) {
             TRY(update_existing(upsert, node, writer, result.conflicting_row, &changed));
             *row_out = changed ? &upsert->writer : NULL;

@@ -5,6 +5,7 @@
 #include "sql/catalog/stored_value.h"
 #include "sql/exec/exec_internal.h"
 #include "sql/exec/key_text.h"
+#include "sql/exec/partition_route.h"
 
 #include <stdio.h>
 
@@ -13,7 +14,7 @@
 void
 row_writer__init(struct row_writer *writer, const struct table_def *table, struct arena *arena)
 {
-    *writer = (struct row_writer){.table = table};
+    *writer = (struct row_writer){.table = table, .source = table, .target = writer};
     writer->values = arena_array(arena, struct column_value, MAX(table->column_count, 1U));
     for (unsigned i = 0; i < table->column_count; i++) {
         writer->values[i].is_null = true;
@@ -23,6 +24,7 @@ row_writer__init(struct row_writer *writer, const struct table_def *table, struc
 void
 row_writer__deinit(struct row_writer *writer)
 {
+    partition_router__delete(writer->router);
     buf_deinit(&writer->tuple);
     scratch__deinit(&writer->checks.scratch);
 }
@@ -79,6 +81,29 @@ row_writer__load(struct row_writer *writer, struct slice tuple)
     }
 }
 
+enum status
+row_writer__load_from(struct row_writer *writer, struct object_id source, struct slice tuple)
+{
+    if (writer->table->partitioning != NULL) {
+        return partition_router__load(writer->router, source, tuple);
+    }
+    row_writer__load(writer, tuple);
+    return STATUS_OK;
+}
+
+enum status
+row_writer__value(const struct row_writer *writer, struct sql_context *cx, unsigned column_no,
+                  struct arena *arena, struct value *value_out)
+{
+    struct column_value column = writer->values[column_no];
+    *value_out = (struct value){.is_null = true};
+    if (!column.is_null) {
+        TRY(stored_value_load(cx, writer->source->id, &column, arena));
+        value_from_column(writer->table->columns[column_no].type, &column, value_out);
+    }
+    return STATUS_OK;
+}
+
 void
 row_writer__lend(const struct row_writer *writer, struct arena *arena, struct batch *row_out)
 {
@@ -86,7 +111,7 @@ row_writer__lend(const struct row_writer *writer, struct arena *arena, struct ba
     struct value *values = arena_array(arena, struct value, MAX(count, 1U));
     *row_out = (struct batch){.row_count = 1,
                               .column_count = count,
-                              .columns = arena_array(arena, struct vector, MAX(count, 1U))};
+                              .columns = arena_array(arena, struct vector, count + 1)};
     for (unsigned i = 0; i < count; i++) {
         const struct type *type = writer->table->columns[i].type;
         values[i].is_null = writer->values[i].is_null;
@@ -111,7 +136,7 @@ append_value(const struct row_writer *writer, struct sql_context *cx, unsigned c
     struct sql_context quiet = *cx;
     quiet.diag = &ignored;
     diag_clear(&ignored);
-    if (stored_value_load(&quiet, writer->table->id, &column, cx->arena) != STATUS_OK) {
+    if (stored_value_load(&quiet, writer->source->id, &column, cx->arena) != STATUS_OK) {
         buf_append_text(out, "...");
         return;
     }
@@ -120,11 +145,13 @@ append_value(const struct row_writer *writer, struct sql_context *cx, unsigned c
     value_to_text(type, &value, out);
 }
 
-/* "Failing row contains (1, abc, null)." */
+/* "Failing row contains (1, abc, null).", by the columns of the statement's table. */
 static void
 describe_row(const struct row_writer *writer, struct sql_context *cx)
 {
     struct diag *diag = cx->diag;
+    const struct table_def *refusing = writer->table;
+    writer = writer->routed_from != NULL ? writer->routed_from : writer;
     const struct table_def *table = writer->table;
     struct buf row = BUF_EMPTY, names = BUF_EMPTY;
     for (unsigned i = 0; i < table->column_count; i++) {
@@ -153,7 +180,7 @@ describe_row(const struct row_writer *writer, struct sql_context *cx)
     buf_deinit(&names);
     buf_deinit(&row);
     if (diag != NULL) {
-        catalog_name_table(diag, table);
+        catalog_name_table(diag, refusing);
     }
 }
 
@@ -183,6 +210,10 @@ row_writer__set_checks(struct row_writer *writer, struct execution *ex,
     writer->checks.ex = ex;
     writer->checks.checks = checks;
     writer->checks.count = count;
+    if ((writer->table->partitioning != NULL || writer->table->parent.v != 0) &&
+        writer->routed_from == NULL) {
+        writer->router = partition_router__new(writer, ex);
+    }
     if (count > 0 && writer->checks.values == NULL) {
         writer->checks.values = arena_array(&ex->arena, struct value, column_count);
         writer->checks.row =
@@ -197,13 +228,8 @@ static enum status
 set_checked_column(struct row_writer *writer, struct sql_context *cx, unsigned no)
 {
     struct row_checks *checks = &writer->checks;
-    struct column_value column = writer->values[no];
     const struct type *type = writer->table->columns[no].type;
-    checks->values[no] = (struct value){.is_null = true};
-    if (!column.is_null) {
-        TRY(stored_value_load(cx, writer->table->id, &column, &checks->scratch.arena));
-        value_from_column(type, &column, &checks->values[no]);
-    }
+    TRY(row_writer__value(writer, cx, no, &checks->scratch.arena, &checks->values[no]));
     checks->row.columns[no] = vector__borrow(type, &checks->values[no]);
     return STATUS_OK;
 }
@@ -328,14 +354,65 @@ row_writer__lend_generated(const struct row_writer *writer, unsigned column_no,
     *out = vector__borrow(type, value);
 }
 
+/* ---- partitions ---- */
+static enum status
+refuse_move(struct sql_context *cx)
+{
+    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "invalid ON UPDATE specification");
+    diag_detail(
+        cx->diag,
+        "The result tuple would appear in a different partition than the original tuple.");
+    return STATUS_UNSUPPORTED;
+}
+
+static enum status
+check_bounds(struct row_writer *writer, struct sql_context *cx)
+{
+    bool admits;
+    TRY(partition_router__admits(writer->router, &admits));
+    if (admits) {
+        return STATUS_OK;
+    }
+    if (writer->is_upsert) {
+        return refuse_move(cx);
+    }
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_CHECK_VIOLATION,
+              "new row for relation \"%s\" violates partition constraint", writer->table->name);
+    describe_row(writer, cx);
+    return STATUS_INVALID;
+}
+
+/* The partition has all constraints of the table, and maybe more. A row that moves there cannot
+ * refer to the long values of the partition that it leaves. */
+static enum status
+encode_in_partition(struct row_writer *writer, struct sql_context *cx, struct slice *tuple_out)
+{
+    TRY(check_bounds(writer, cx));
+    TRY(partition_router__route(writer->router, &writer->target));
+    struct row_writer *target = writer->target;
+    if (writer->updates && target->table != writer->source) {
+        TRY(writer->is_upsert ? refuse_move(cx) : STATUS_OK);
+        TRY(stored_values_load(cx, writer->source->id, target->values,
+                               target->table->column_count, &writer->checks.scratch.arena));
+    }
+    return row_writer__encode(target, cx, tuple_out);
+}
+
+/* As in PostgreSQL, the bounds of a partition come before other constraints in an UPDATE, and
+ * after them in an INSERT. */
 enum status
 row_writer__encode(struct row_writer *writer, struct sql_context *cx, struct slice *tuple_out)
 {
     const struct table_def *table = writer->table;
     unsigned first_check = 0;
-    if (writer->checks.count > 0) {
+    if (writer->checks.count > 0 || writer->router != NULL) {
         TRY(generate_columns(writer, cx, &first_check));
         TRY(run_policies(writer, cx, first_check));
+        if (writer->router != NULL && table->partitioning != NULL) {
+            return encode_in_partition(writer, cx, tuple_out);
+        }
+        TRY(writer->router != NULL && writer->updates ? check_bounds(writer, cx) : STATUS_OK);
     }
     for (unsigned i = 0; i < table->column_count; i++) {
         if (UNLIKELY(writer->values[i].is_null && table->columns[i].not_null &&
@@ -344,6 +421,7 @@ row_writer__encode(struct row_writer *writer, struct sql_context *cx, struct sli
         }
     }
     TRY(run_checks(writer, cx, first_check));
+    TRY(writer->router != NULL && !writer->updates ? check_bounds(writer, cx) : STATUS_OK);
     buf_clear(&writer->tuple);
     tuple_encode(&writer->tuple, table->storage.kinds, writer->values, table->column_count);
     *tuple_out = buf_slice(&writer->tuple);

@@ -93,6 +93,7 @@ void
 key_text__write(const struct key_tables *t, enum key_text kind, struct buf *out)
 {
     unsigned first_param = 1;
+    const char *only = t->child->partitioning == NULL ? "ONLY " : "";
     switch (kind) {
     case KEY_TEXT_FIND_PARENT:
     case KEY_TEXT_FIND_AGAIN:
@@ -101,12 +102,12 @@ key_text__write(const struct key_tables *t, enum key_text kind, struct buf *out)
         buf_append_text(out, " x");
         break;
     case KEY_TEXT_FIND_CHILD:
-        buf_append_text(out, "SELECT 1 FROM ONLY ");
+        buf_printf(out, "SELECT 1 FROM %s", only);
         append_relation(t->child, out);
         buf_append_text(out, " x");
         break;
     case KEY_TEXT_CASCADE_DELETE:
-        buf_append_text(out, "DELETE FROM ONLY ");
+        buf_printf(out, "DELETE FROM %s", only);
         append_relation(t->child, out);
         break;
     case KEY_TEXT_CASCADE_UPDATE:
@@ -114,7 +115,7 @@ key_text__write(const struct key_tables *t, enum key_text kind, struct buf *out)
         /* fall through */
     case KEY_TEXT_SET_DELETED:
     case KEY_TEXT_SET_UPDATED:
-        buf_append_text(out, "UPDATE ONLY ");
+        buf_printf(out, "UPDATE %s", only);
         append_relation(t->child, out);
         append_set(t, kind, out);
         break;

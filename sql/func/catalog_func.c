@@ -361,7 +361,17 @@ DEFINE_ROWS(obj_description_any, 1)
 {
     return comment_text(call, v[0].u32, 0, 0, out);
 }
-/* There are no partitions, rules, triggers and extended statistics, so none has such a text. */
+DEFINE_ROWS(get_partkeydef, 1)
+{
+    return definition(call, hooks_of(call)->partition_key, "pg_get_partkeydef()", v[0].u32,
+                      out);
+}
+DEFINE_ROWS(get_partition_constraintdef, 1)
+{
+    return definition(call, hooks_of(call)->partition_constraint,
+                      "pg_get_partition_constraintdef()", v[0].u32, out);
+}
+/* There are no rules, triggers and extended statistics, so none has such a text. */
 DEFINE_ROWS(no_description_one, 1)
 {
     UNUSED(call);

@@ -35,6 +35,12 @@ struct privilege_inquiry {
     const char *privileges;
 };
 
+/* The place of a table or an index in a tree of partitions. */
+struct partition_member {
+    uint32_t parent; /* 0: it is no partition */
+    bool is_partitioned;
+};
+
 struct func_catalog_hooks {
     /* regclass input: "t", "s.t", "\"T\""; 42P01 with PostgreSQL's message if there is none,
      * unless `missing_ok`: then *oid_out is 0. */
@@ -101,6 +107,14 @@ struct func_catalog_hooks {
     /* What COMMENT ON said; `class_id` 0: of whatever the object is. */
     enum status (*comment)(struct sql_context *cx, uint32_t object, uint32_t class_id,
                            unsigned attribute_no, struct buf *out, bool *found_out);
+    /* pg_get_partkeydef(), pg_get_partition_constraintdef() */
+    enum status (*partition_key)(struct sql_context *cx, uint32_t oid, struct buf *out,
+                                 bool *found_out);
+    enum status (*partition_constraint)(struct sql_context *cx, uint32_t oid, struct buf *out,
+                                        bool *found_out);
+    /* Appends the oids of its partitions to `children`, unless that is NULL. */
+    enum status (*partition_member)(struct sql_context *cx, uint32_t oid,
+                                    struct partition_member *out, struct buf *children);
     /* pg_get_viewdef() */
     enum status (*view_definition)(struct sql_context *cx, uint32_t oid, bool pretty,
                                    struct buf *out, bool *found_out);

@@ -316,17 +316,6 @@ options_to_table(SET_PARAMETERS)
     return STATUS_OK;
 }
 
-/* ---- partitions, of which there are none: psql asks on behalf of foreign keys ---- */
-
-static enum status
-partition_ancestors(SET_PARAMETERS)
-{
-    UNUSED(call);
-    UNUSED(result);
-    *count_out = 0;
-    return STATUS_OK;
-}
-
 #define SET_FUNC(oid_, name_, result_, next_, strict_, arg_count_, ...)                        \
     {                                                                                          \
         .func = {.oid = oid_,                                                                  \
@@ -365,6 +354,9 @@ static const struct set_func set_funcs[] = {
              TYPE_TIMESTAMPTZ, TYPE_INTERVAL),
     SET_FUNC_OF(3425, "pg_partition_ancestors", REGCLASS, partition_ancestors, TYPE_REGCLASS, 1,
                 {"relid", TYPE_REGCLASS}),
+    SET_FUNC_OF(3423, "pg_partition_tree", RECORD, partition_tree, TYPE_REGCLASS, 4,
+                {"relid", TYPE_REGCLASS}, {"parentrelid", TYPE_REGCLASS}, {"isleaf", TYPE_BOOL},
+                {"level", TYPE_INT4}),
     SET_FUNC_OF(1689, "aclexplode", RECORD, acl_explode, TYPE_TEXT_ARRAY, 4,
                 {"grantor", TYPE_OID}, {"grantee", TYPE_OID}, {"privilege_type", TYPE_TEXT},
                 {"is_grantable", TYPE_BOOL}),

@@ -15,6 +15,9 @@ MUST_CHECK enum status set__next_elements(SET_PARAMETERS);
 enum status regexp_matches(SET_PARAMETERS);
 enum status regexp_split_to_table(SET_PARAMETERS);
 
+enum status partition_tree(SET_PARAMETERS);
+enum status partition_ancestors(SET_PARAMETERS);
+
 enum status string_to_table(SET_PARAMETERS);
 MUST_CHECK enum status acl_explode(struct set_func_call *call, struct vector *result,
                                    unsigned *count_out);

@@ -445,6 +445,8 @@ struct ast_like { /* LIKE t INCLUDING .. */
     bool comments, constraints, defaults, generated, identity, indexes;
 };
 
+#include "sql/parse/ast_partition.h"
+
 struct ast_create_table {
     struct ast_relation table;
     bool if_not_exists;
@@ -457,6 +459,10 @@ struct ast_create_table {
     struct ast_option_list options;
     enum ast_on_commit on_commit;
     const char *tablespace;
+    struct ast_partition_key *partition_by; /* or NULL */
+    struct ast_partition *partition_of;     /* or NULL; then `columns` have no types */
+    unsigned partition_count;               /* those that are listed behind PARTITION BY */
+    struct ast_partition *partitions;
 };
 
 struct ast_create_index {
@@ -635,6 +641,10 @@ enum ast_alter_kind {
     AST_ALTER_UNLOGGED,
     AST_ALTER_CONSTRAINT, /* `constraint` says whether it is deferrable and deferred */
     AST_ALTER_TABLESPACE, /* `name` */
+    AST_ALTER_ATTACH,     /* `partition`, as of the next two */
+    AST_ALTER_DETACH,
+    AST_ALTER_ADD_PARTITION,
+    AST_ALTER_DROP_PARTITION, /* `name` */
 };
 struct ast_alter_command {
     enum ast_alter_kind kind;
@@ -649,6 +659,7 @@ struct ast_alter_command {
     struct ast_column_def column;     /* ADD_COLUMN, COLUMN_TYPE */
     unsigned constraint_count;        /* ADD_COLUMN: the column's own constraints */
     struct ast_constraint *constraints;
+    struct ast_partition partition;
 };
 struct ast_alter_table {
     enum ast_object_kind object; /* TABLE: a relation of any kind */

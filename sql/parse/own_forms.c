@@ -3,8 +3,8 @@
  * refused, so that no statement of PostgreSQL's changes its meaning. The grammar then reads the
  * text again with each of them blanked to a plain ANALYZE, which keeps all positions.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/parse/own_forms.h"
 #include "sql/parse/parse_limits.h"
-#include "sql/parse/pg_query_adapter.h"
 
 #include <string.h>
 #include <strings.h>
@@ -65,14 +65,17 @@ read_form(struct slice text, struct own_form *form)
 const char *
 parse__without_own_forms(const char *text, struct arena *arena)
 {
-    char *plain = NULL;
     struct slice rest = slice_from_text(text);
-    bool may_have = strcasestr(text, "analy") != NULL &&
-                    parse_limits_check(rest, NULL, &(struct diag){0}) == STATUS_OK;
+    bool may_have =
+        (strcasestr(text, "analy") != NULL || strcasestr(text, "partition") != NULL) &&
+        parse_limits_check(rest, NULL, &(struct diag){0}) == STATUS_OK;
+    char *plain = may_have ? arena_strdup(arena, text) : NULL;
+    bool found = false;
     while (may_have && rest.size > 0) {
+        found |= parse__blank_partitions(rest, plain + ((const char *)rest.data - text));
         struct own_form form;
         if (read_form(rest, &form)) {
-            plain = plain != NULL ? plain : arena_strdup(arena, text);
+            found = true;
             memset(plain + ((const char *)form.from - text), ' ',
                    (size_t)(form.to - form.from));
         }
@@ -80,7 +83,7 @@ parse__without_own_forms(const char *text, struct arena *arena)
             continue;
         }
     }
-    return plain;
+    return found ? plain : NULL;
 }
 
 const char *

@@ -8,6 +8,7 @@
  * on every path. The unpacked tree lies in an arena of its own, which goes when the parse ends.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/side_call.h"
+#include "sql/parse/own_forms.h"
 #include "sql/parse/parse_limits.h"
 #include "sql/parse/pg_query_adapter.h"
 
@@ -510,6 +511,11 @@ parse_script(const char *text, struct arena *arena, struct parsed_script *script
         if (status == STATUS_OK && plain != NULL) {
             parse__add_own_form(text, arena, statement);
             status = parse__add_snapshot_form(&reader, statement);
+        }
+        if (status == STATUS_OK && plain != NULL) {
+            status = parse__add_partitions(
+                &reader, slice_make(text + statement->text_offset, statement->text_size),
+                statement);
         }
     }
 done:

@@ -162,6 +162,14 @@ MUST_CHECK enum status parse__column_def(struct column_reader *cr,
 MUST_CHECK enum status parse__constraint(struct reader *reader, const PgQuery__Constraint *node,
                                          struct ast_constraint *constraint_out);
 
+/* pg_query_partition.c */
+MUST_CHECK enum status parse__partitioning(struct reader *reader,
+                                           const PgQuery__CreateStmt *node,
+                                           struct ast_create_table *create);
+MUST_CHECK enum status parse__partition_command(struct reader *reader,
+                                                const PgQuery__PartitionCmd *node,
+                                                struct ast_partition *partition);
+
 /* pg_query_alter.c */
 MUST_CHECK enum status parse__alter_table(struct reader *reader,
                                           const PgQuery__AlterTableStmt *node,

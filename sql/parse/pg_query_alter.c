@@ -1,19 +1,6 @@
 /* pg_query_alter.c: ALTER TABLE. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/parse/pg_query_adapter.h"
 
-static const char *
-alter_name(PgQuery__AlterTableType type)
-{
-    switch (type) {
-    case PG_QUERY__ALTER_TABLE_TYPE__AT_AttachPartition:
-        return "ALTER TABLE .. ATTACH PARTITION";
-    case PG_QUERY__ALTER_TABLE_TYPE__AT_DetachPartition:
-        return "ALTER TABLE .. DETACH PARTITION";
-    default:
-        return "this form of ALTER TABLE";
-    }
-}
-
 static enum status
 read_add_column(struct reader *reader, const PgQuery__ColumnDef *node, const char *table_name,
                 struct ast_alter_command *command)
@@ -118,13 +105,15 @@ read_alter_kind(struct reader *reader, const PgQuery__AlterTableCmd *node,
         {PG_QUERY__ALTER_TABLE_TYPE__AT_SetUnLogged, AST_ALTER_UNLOGGED},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_AlterConstraint, AST_ALTER_CONSTRAINT},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_SetTableSpace, AST_ALTER_TABLESPACE},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_AttachPartition, AST_ALTER_ATTACH},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_DetachPartition, AST_ALTER_DETACH},
     };
     size_t i = 0;
     while (i < ARRAY_SIZE(kinds) && kinds[i].type != node->subtype) {
         i++;
     }
     if (i == ARRAY_SIZE(kinds)) {
-        return parse__unsupported(reader, alter_name(node->subtype), -1);
+        return parse__unsupported(reader, "this form of ALTER TABLE", -1);
     }
     command->kind = kinds[i].kind;
     return STATUS_OK;
@@ -174,6 +163,9 @@ read_alter_command(struct reader *reader, const PgQuery__AlterTableCmd *node,
         command->constraint.deferrable = node->def->constraint->deferrable;
         command->constraint.deferred = node->def->constraint->initdeferred;
         return STATUS_OK;
+    case AST_ALTER_ATTACH:
+    case AST_ALTER_DETACH:
+        return parse__partition_command(reader, node->def->partition_cmd, &command->partition);
     case AST_ALTER_OWNER:
         command->name = parse__role_name(reader, node->newowner);
         return STATUS_OK;

@@ -287,11 +287,10 @@ parse__column_def(struct column_reader *cr, const PgQuery__ColumnDef *node)
     struct reader *reader = cr->reader;
     column->name = parse__text(reader, node->colname);
     column->position = parse__position(reader, node->location);
-    if (node->type_name == NULL) {
-        return parse__unsupported(reader, "a column without a type", node->location);
+    if (node->type_name != NULL) { /* a partition's columns have their parent's types */
+        TRY(parse__type(reader, node->type_name, &column->type));
+        find_serial(column);
     }
-    TRY(parse__type(reader, node->type_name, &column->type));
-    find_serial(column);
     if (parse__text(reader, node->compression) != NULL &&
         strcmp(node->compression, "default") != 0) {
         return strcmp(node->compression, "pglz") == 0 || strcmp(node->compression, "lz4") == 0

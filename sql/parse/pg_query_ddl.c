@@ -92,13 +92,7 @@ parse__relations(struct reader *reader, size_t count, PgQuery__Node **nodes,
 static enum status
 refuse_table_features(struct reader *reader, const PgQuery__CreateStmt *node)
 {
-    if (node->partspec != NULL) {
-        return parse__unsupported(reader, "PARTITION BY", node->partspec->location);
-    }
-    if (node->partbound != NULL) {
-        return parse__unsupported(reader, "PARTITION OF", node->relation->location);
-    }
-    if (node->n_inh_relations > 0) {
+    if (node->n_inh_relations > 0 && node->partbound == NULL) {
         return parse__unsupported(reader, "INHERITS", node->relation->location);
     }
     if (node->of_typename != NULL) {
@@ -204,6 +198,7 @@ read_create_table(struct reader *reader, const PgQuery__CreateStmt *node,
     create->tablespace = parse__text(reader, node->tablespacename);
     create->on_commit = on_commit_of(node->oncommit);
     TRY(read_table_elements(reader, node, create));
+    TRY(parse__partitioning(reader, node, create));
     return parse__options(reader, node->n_options, node->options, &create->options);
 }
 

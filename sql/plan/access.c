@@ -15,8 +15,8 @@
 #define RANGE_OF_ROW 0.005 /* the same if the outer row of a loop gives both */
 #define FLAG_UNKNOWN 0.5   /* IS NULL or a boolean, without statistics */
 
-static double
-table_rows(struct planner *pl, const struct table_def *table)
+double
+access__table_rows(struct planner *pl, const struct table_def *table)
 {
     if (table->row_count >= 0) {
         return MAX(table->row_count, 1.0);
@@ -352,7 +352,7 @@ scan_columns(struct planner *pl, unsigned range_no, struct plan_node *node,
 {
     const struct range *range = &pl->query->ranges[range_no];
     node->scan.columns =
-        arena_array(pl->cx->arena, struct scan_column, range->column_count + 2);
+        arena_array(pl->cx->arena, struct scan_column, range->column_count + 3);
     for (unsigned i = 0; i < range->column_count; i++) {
         if (pl->used[range_no][i]) {
             node->scan.columns[layout->count] =
@@ -360,11 +360,16 @@ scan_columns(struct planner *pl, unsigned range_no, struct plan_node *node,
             layout__add(pl, layout, (struct slot_ref){.range_no = range_no, .column_no = i});
         }
     }
-    static const struct scan_column row_columns[2] = {
+    static const struct scan_column row_columns[] = {
         {.column_no = COLUMN_NO_ROW_ID, .type = TYPE_INT8},
-        {.column_no = COLUMN_NO_TUPLE, .type = TYPE_BYTEA}};
-    unsigned more = pl->needs_row[range_no] ? 2 : pl->needs_id[range_no];
-    for (unsigned i = 0; i < more; i++) {
+        {.column_no = COLUMN_NO_TUPLE, .type = TYPE_BYTEA},
+        {.column_no = COLUMN_NO_PARTITION, .type = TYPE_OID}};
+    const bool needed[] = {pl->needs_id[range_no] || pl->needs_row[range_no],
+                           pl->needs_row[range_no], pl->needs_partition[range_no]};
+    for (unsigned i = 0; i < ARRAY_SIZE(row_columns); i++) {
+        if (!needed[i]) {
+            continue;
+        }
         node->scan.columns[layout->count] = row_columns[i];
         layout__add(
             pl, layout,
@@ -400,49 +405,45 @@ scan_filter(const struct scan_request *request, const struct scan_path *path, co
     return status;
 }
 
-enum status
-plan__scan_table(struct planner *pl, unsigned range_no, const struct conjunct *conjuncts,
-                 unsigned count, uint64_t outer_mask, bool *index_used_out, bool *taken,
-                 struct rel *rel_out)
+struct plan_node *
+access__begin_scan(const struct scan_request *request, enum plan_kind kind, struct rel *rel)
 {
-    const struct range *range = &pl->query->ranges[range_no];
-    struct scan_request request = {
-        .pl = pl,
-        .range_no = range_no,
-        .table = range->table,
-        .conjuncts = conjuncts,
-        .count = count,
-        .outer_mask = outer_mask,
-        .table_rows = table_rows(pl, range->table),
+    struct plan_node *node = plan__node(request->pl, kind);
+    node->scan.table = request->table;
+    node->range = &request->pl->query->ranges[request->range_no];
+    *rel = (struct rel){
+        .mask = UINT64_C(1) << request->range_no,
+        .node = node,
+        .loop = rel->loop,
+        .is_leaf = true,
+        .range_no = request->range_no,
     };
-    memset(taken, 0, count * sizeof(*taken));
-    pl->total_rows[range_no] = request.table_rows;
-    const char *cursor = range_no == 0 ? pl->query->current_of : NULL;
+    scan_columns(request->pl, request->range_no, node, &rel->layout);
+    return node;
+}
+
+enum status
+access__scan(const struct scan_request *request, bool *taken, struct rel *rel_out)
+{
+    struct planner *pl = request->pl;
+    memset(taken, 0, request->count * sizeof(*taken));
+    const char *cursor = request->range_no == 0 ? pl->query->current_of : NULL;
     struct scan_path path =
         cursor != NULL ? (struct scan_path){.low = -1, .high = -1, .rows = 1, .cost = 1}
-                       : best_path(&request);
-    *index_used_out = path.index != NULL;
-    struct plan_node *node = plan__node(pl, range->table->view_rows != NULL ? PLAN_VIEW_SCAN
-                                            : cursor != NULL                ? PLAN_CURSOR_ROW
-                                            : path.is_gin                   ? PLAN_GIN_FETCH
-                                            : path.index != NULL            ? PLAN_INDEX_SCAN
-                                                                            : PLAN_SEQ_SCAN);
-    node->scan.table = range->table;
+                       : best_path(request);
+    enum plan_kind kind = request->table->view_rows != NULL ? PLAN_VIEW_SCAN
+                          : cursor != NULL                  ? PLAN_CURSOR_ROW
+                          : path.is_gin                     ? PLAN_GIN_FETCH
+                          : path.index != NULL              ? PLAN_INDEX_SCAN
+                                                            : PLAN_SEQ_SCAN;
+    struct plan_node *node = access__begin_scan(request, kind, rel_out);
     node->scan.cursor = cursor;
-    node->range = range;
     node->scan.index = path.index;
-    if (node->kind == PLAN_SEQ_SCAN && range->table->id.v >= CATALOG_OBJECT_ID_END &&
-        !object_is_temporary(range->table->id)) {
-        node->scan.wanted = plan__wanted_index(&request);
+    if (kind == PLAN_SEQ_SCAN && request->table->id.v >= CATALOG_OBJECT_ID_END &&
+        !object_is_temporary(request->table->id)) {
+        node->scan.wanted = plan__wanted_index(request);
     }
-    *rel_out = (struct rel){
-        .mask = UINT64_C(1) << range_no,
-        .node = node,
-        .is_leaf = true,
-        .range_no = range_no,
-        .ordered = path.ordered,
-    };
-    scan_columns(pl, range_no, node, &rel_out->layout);
+    rel_out->ordered = path.ordered;
     node->rows = path.rows;
     node->cost = path.cost;
     if (path.index != NULL) {
@@ -450,22 +451,49 @@ plan__scan_table(struct planner *pl, unsigned range_no, const struct conjunct *c
         struct outer_refs *loop = pl->loop;
         pl->loop = &rel_out->loop;
         enum status status = path.is_gin
-                                 ? gin_path__plan(&request, path.keys, taken, rel_out)
-                                 : make_bounds(&request, &path, taken, node->scan.bounds);
+                                 ? gin_path__plan(request, path.keys, taken, rel_out)
+                                 : make_bounds(request, &path, taken, node->scan.bounds);
         pl->loop = loop;
         TRY(status);
     }
     if (rel_out->loop.count > 0) {
-        rel_out->depends = outer_mask;
+        rel_out->depends = request->outer_mask;
     }
     struct px *filter = NULL;
-    TRY(scan_filter(&request, &path, taken, &rel_out->layout, &node->rows, &filter));
+    TRY(scan_filter(request, &path, taken, &rel_out->layout, &node->rows, &filter));
     if (!path.is_gin) {
         node->filter = filter;
     } else if (filter != NULL) { /* it must not see rows that fail the recheck */
         rel_out->node = plan__filter_above(pl, node, filter);
     }
     return STATUS_OK;
+}
+
+enum status
+plan__scan_table(struct planner *pl, unsigned range_no, const struct conjunct *conjuncts,
+                 unsigned count, uint64_t outer_mask, bool *taken, struct rel *rel_out)
+{
+    const struct range *range = &pl->query->ranges[range_no];
+    const struct scan_request request = {
+        .pl = pl,
+        .range_no = range_no,
+        .table = range->table,
+        .conjuncts = conjuncts,
+        .count = count,
+        .outer_mask = outer_mask,
+        .table_rows = access__table_rows(pl, range->table),
+    };
+    pl->total_rows[range_no] = request.table_rows;
+    rel_out->loop = (struct outer_refs){0};
+    if (!range_has_partitions(range)) {
+        return access__scan(&request, taken, rel_out);
+    }
+    if (range_no == 0 && pl->query->current_of != NULL) {
+        return diag_fail(pl->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "WHERE CURRENT OF on a partitioned table is not supported");
+    }
+    memset(taken, 0, count * sizeof(*taken));
+    return append__plan(request, rel_out);
 }
 
 /* ---- a scan for each row of a loop ---- */
@@ -492,6 +520,19 @@ all_conditions(struct planner *pl, const struct rel *right, const struct conjunc
 }
 
 bool
+access__look_up_cost(const struct scan_request *request, double *cost_out)
+{
+    struct scan_path path = best_path(request);
+    bool uses_outer =
+        path.is_gin || reads_outer(request, path.low) || reads_outer(request, path.high);
+    for (unsigned i = 0; i < path.equal_count; i++) {
+        uses_outer = uses_outer || reads_outer(request, path.equal[i]);
+    }
+    *cost_out = path.cost;
+    return path.index != NULL && uses_outer;
+}
+
+bool
 plan__look_up_cost(struct planner *pl, const struct rel *right, const struct conjunct *conds,
                    unsigned count, uint64_t outer_mask, double *cost_out)
 {
@@ -510,29 +551,24 @@ plan__look_up_cost(struct planner *pl, const struct rel *right, const struct con
         .table_rows = pl->total_rows[right->range_no],
     };
     pl->wants_order = ORDER_ANY;
-    struct scan_path path = best_path(&request);
+    bool has_index = range_has_partitions(range)
+                         ? append__look_up_cost(&request, right->node, cost_out)
+                         : access__look_up_cost(&request, cost_out);
     pl->wants_order = order;
-    bool uses_outer =
-        path.is_gin || reads_outer(&request, path.low) || reads_outer(&request, path.high);
-    for (unsigned i = 0; i < path.equal_count; i++) {
-        uses_outer = uses_outer || reads_outer(&request, path.equal[i]);
-    }
-    *cost_out = path.cost;
-    return path.index != NULL && uses_outer;
+    return has_index;
 }
 
 enum status
 plan__look_up(struct planner *pl, const struct rel *right, const struct conjunct *conds,
               unsigned count, uint64_t outer_mask, bool **taken_out, struct rel *rel_out)
 {
-    bool index_used;
     unsigned all = right->own.count + count;
     enum wanted_order order = pl->wants_order;
     *taken_out = arena_array(pl->cx->arena, bool, MAX(all, 1U));
     pl->wants_order = ORDER_ANY;
     enum status status =
         plan__scan_table(pl, right->range_no, all_conditions(pl, right, conds, count), all,
-                         outer_mask, &index_used, *taken_out, rel_out);
+                         outer_mask, *taken_out, rel_out);
     pl->wants_order = order;
     return status;
 }
@@ -551,12 +587,11 @@ plan__order_range(const struct planner *pl)
 enum status
 plan__scan_in_order(struct planner *pl, const struct rel *part, struct rel *rel_out)
 {
-    bool index_used;
     enum wanted_order order = pl->wants_order;
     bool *taken = arena_array(pl->cx->arena, bool, MAX(part->own.count, 1U));
     pl->wants_order = ORDER_NEEDED;
     enum status status = plan__scan_table(pl, part->range_no, part->own.list, part->own.count,
-                                          0, &index_used, taken, rel_out);
+                                          0, taken, rel_out);
     pl->wants_order = order;
     rel_out->own = part->own;
     return status;
@@ -711,9 +746,8 @@ plan__leaf(struct planner *pl, unsigned range_no, struct conjuncts *conjuncts,
     }
     if (range->kind == RANGE_TABLE) {
         bool *taken = arena_array(pl->cx->arena, bool, MAX(conjuncts->count, 1U));
-        bool index_used;
-        TRY(plan__scan_table(pl, range_no, conjuncts->list, conjuncts->count, 0, &index_used,
-                             taken, rel_out));
+        TRY(plan__scan_table(pl, range_no, conjuncts->list, conjuncts->count, 0, taken,
+                             rel_out));
         rel_out->own = *conjuncts;
         return STATUS_OK;
     }

@@ -20,6 +20,31 @@ struct scan_request {
     double table_rows;
 };
 
+/* ---- access.c ---- */
+double access__table_rows(struct planner *pl, const struct table_def *table);
+/* These two fill in all of *rel_io but its `loop`, to which the second adds. The first gives a
+ * node with its columns; the second the best scan, and in `taken` what its bounds say. */
+struct plan_node *access__begin_scan(const struct scan_request *request, enum plan_kind kind,
+                                     struct rel *rel_io);
+MUST_CHECK enum status access__scan(const struct scan_request *request, bool *taken,
+                                    struct rel *rel_io);
+/* As plan__look_up_cost(). */
+bool access__look_up_cost(const struct scan_request *request, double *cost_out);
+
+/* ---- append.c: the same for a partitioned table ---- */
+/* Conditions on the range alone are applied. A join must ask its own ones again. */
+MUST_CHECK enum status append__plan(struct scan_request request, struct rel *rel_io);
+/* `planned`: its scan without the join's conditions. */
+bool append__look_up_cost(const struct scan_request *request, const struct plan_node *planned,
+                          double *cost_out);
+
+/* ---- prune_steps.c ---- */
+/* `table` is the request's, or a partition below it. */
+struct prune_step;
+MUST_CHECK enum status prune_steps__make(const struct scan_request *request,
+                                         const struct table_def *table,
+                                         struct prune_step **step_out);
+
 /* ---- key_match.c: all values are known before the scan starts ---- */
 /* Is the condition true for exactly one value of the key? *value_out NULL: it is IS NULL. */
 bool key_match__equal(const struct scan_request *request, const struct expr *expr,

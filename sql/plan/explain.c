@@ -2,6 +2,7 @@
  * sub-queries.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/explain_internal.h"
+#include "sql/plan/prune.h"
 
 static const struct explain_group plans_group = {.name = "Plans", .is_list = true};
 
@@ -151,6 +152,12 @@ add_children(struct children *children, const struct plan_node *top)
     for (const struct plan_node *at = top; at != node->left; at = at->left) {
         add_with(children, children->e->plan->with, at);
         add_subplans_of_node(children, at);
+    }
+    const struct plan_append *append = node->kind == PLAN_APPEND ? node->scan.append : NULL;
+    for (unsigned i = 0; append != NULL && i < append->count; i++) {
+        const struct plan_node *scan =
+            append->scans[append->backward ? append->count - 1 - i : i];
+        add_child(children, &(struct child_plan){.top = scan, .relationship = "Member"});
     }
     if (node->left != NULL) {
         add_child(children,

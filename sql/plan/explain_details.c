@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/catalog_change.h"
 #include "sql/plan/explain_internal.h"
+#include "sql/plan/prune.h"
 
 struct text_list {
     unsigned count, capacity;
@@ -268,6 +269,11 @@ explain__details(struct explainer *e, const struct plan_node *top)
         write_recheck(e, node, &bounds);
     } else if (node->kind == PLAN_NEST_LOOP || node->kind == PLAN_HASH_JOIN) {
         write_join(e, node);
+    } else if (node->kind == PLAN_APPEND) {
+        explain_text(e->out, "Pruning",
+                     node->scan.append->count == 0       ? "no partition is left"
+                     : node->scan.append->levels != NULL ? "at run time"
+                                                         : NULL);
     } else if (node->kind == PLAN_INSERT && node->modify.conflict != NULL) {
         write_conflict(e, node);
     } else {

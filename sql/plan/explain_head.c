@@ -20,6 +20,7 @@ static const char *const node_types[] = {
     [PLAN_GIN_SEARCH] = "Bitmap Index Scan",
     [PLAN_GIN_FETCH] = "Bitmap Heap Scan",
     [PLAN_CURSOR_ROW] = "Tid Scan",
+    [PLAN_APPEND] = "Append",
     [PLAN_VIEW_SCAN] = "View Scan",
     [PLAN_FUNCTION_SCAN] = "Function Scan",
     [PLAN_VALUES_SCAN] = "Values Scan",
@@ -87,6 +88,9 @@ name_object(const struct plan_node *node, bool verbose, struct operator_head *he
     if (node->kind == PLAN_GIN_SEARCH) {
         head->object_kind = "Index Name";
         head->object = node->scan.index->name;
+        return;
+    }
+    if (node->kind == PLAN_APPEND) {
         return;
     }
     head->alias = explain__alias(node);

@@ -154,11 +154,12 @@ range_output(struct explainer *e, const struct plan_node *node, unsigned column_
              bool qualified)
 {
     const struct range *range = node->range;
-    const char *name = column_no == COLUMN_NO_ROW_ID  ? "row_id"
-                       : column_no == COLUMN_NO_TUPLE ? "stored_row"
-                       : range != NULL && column_no < range->column_count
-                           ? range->columns[column_no].name
-                           : "?column?";
+    const char *name =
+        column_no == COLUMN_NO_ROW_ID  ? "row_id"
+        : column_no == COLUMN_NO_TUPLE ? "stored_row"
+        : range != NULL && (column_no < range->column_count || column_no == COLUMN_NO_PARTITION)
+            ? range_column(range, column_no)->name
+            : "?column?";
     return explain__column(e, explain__alias(node), name, qualified);
 }
 
@@ -192,6 +193,7 @@ explain__output(struct explainer *e, const struct plan_node *node, unsigned slot
     case PLAN_INDEX_SCAN:
     case PLAN_GIN_FETCH:
     case PLAN_CURSOR_ROW:
+    case PLAN_APPEND:
     case PLAN_VIEW_SCAN:
         return range_output(e, node, node->scan.columns[slot].column_no, qualified);
     case PLAN_FUNCTION_SCAN:
@@ -214,6 +216,7 @@ explain__output(struct explainer *e, const struct plan_node *node, unsigned slot
                    : set_call_output(e, node, slot - node->left->column_count, &row);
     case PLAN_INSERT:
         row.table = node->modify.table;
+        row.rest = "tableoid";
         /* fall through */
     case PLAN_UPDATE:
     case PLAN_DELETE:

@@ -2,86 +2,92 @@
  * lower(name) finds the index on it, and a partial index serves only those who ask for no more
  * rows than it has.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/bind_partition.h"
 #include "sql/bind/implied.h"
 #include "sql/bind/stored_index.h"
 #include "sql/bind/tree_walk.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
-struct moved {
-    struct arena *arena;
+/* The indexes of `table`, whose column n is column map[n] of the range; NULL: column n. */
+struct key_source {
+    const struct table_def *table;
+    const uint16_t *map;
     unsigned range_no;
 };
 
-/* Stored expressions are over range 0. */
-static struct expr *
-move_column(void *arg, const struct expr *expr, unsigned depth)
-{
-    const struct moved *moved = arg;
-    if (expr->kind != EXPR_COLUMN || expr->column.level != depth) {
-        return NULL;
-    }
-    struct expr *column = arena_new(moved->arena, struct expr);
-    *column = *expr;
-    column->column.range_no = moved->range_no;
-    return column;
-}
-
 /* False: its text cannot be bound, and nobody uses it. */
 static bool
-load_computed(struct planner *pl, unsigned range_no, const struct index_def *index,
-              struct index_keys *keys)
+load_computed(struct planner *pl, const struct key_source *source, struct index_keys *keys)
 {
+    const struct index_def *index = keys->index;
+    struct arena *arena = pl->cx->arena;
     struct index_exprs exprs;
     struct diag ignored;
     struct sql_context quiet = *pl->cx;
     diag_clear(&ignored);
     quiet.diag = &ignored;
-    const struct table_def *table = pl->query->ranges[range_no].table;
-    if (stored_bind_index(&quiet, table, index, &exprs) != STATUS_OK) {
+    if (stored_bind_index(&quiet, source->table, index, &exprs) != STATUS_OK) {
         return false;
     }
-    struct moved moved = {pl->cx->arena, range_no};
-    const struct tree_copy copy = {pl->cx->arena, move_column, &moved};
     unsigned next = 0;
     for (unsigned i = 0; i < index->storage.column_count; i++) {
         if (index->storage.columns[i].column_no == COLUMN_COMPUTED) {
-            keys->columns[i].expr = expr_copy(&copy, exprs.exprs[next++], 0);
+            keys->columns[i].expr =
+                expr_map_columns(arena, exprs.exprs[next++], source->map, source->range_no);
         }
     }
     if (exprs.condition != NULL) {
-        keys->condition = expr__factor(pl->cx->arena, expr_copy(&copy, exprs.condition, 0));
+        keys->condition = expr__factor(
+            arena, expr_map_columns(arena, exprs.condition, source->map, source->range_no));
     }
     return true;
 }
 
-const struct index_keys *
-plan__index_keys(struct planner *pl, unsigned range_no, unsigned index_no)
+static struct index_keys *
+make_keys(struct planner *pl, const struct key_source *source, unsigned index_no)
 {
-    const struct table_def *table = pl->query->ranges[range_no].table;
-    if (pl->index_keys[range_no] == NULL) {
-        pl->index_keys[range_no] =
-            arena_array(pl->cx->arena, struct index_keys *, table->index_count);
-    }
-    struct index_keys *keys = pl->index_keys[range_no][index_no];
-    if (keys != NULL) {
-        return keys;
-    }
+    const struct table_def *table = source->table;
     const struct index_def *index = &table->indexes[index_no];
-    keys = arena_new(pl->cx->arena, struct index_keys);
-    pl->index_keys[range_no][index_no] = keys;
+    struct index_keys *keys = arena_new(pl->cx->arena, struct index_keys);
     keys->index = index;
     keys->columns =
         arena_array(pl->cx->arena, struct index_key, MAX(index->storage.column_count, 1U));
     for (unsigned i = 0; i < index->storage.column_count; i++) {
         uint16_t no = index->storage.columns[i].column_no;
-        keys->columns[i] = (struct index_key){.column_no = no,
-                                              .type = index_key_type(table, index, i),
-                                              .not_null = no != COLUMN_COMPUTED &&
-                                                          table->columns[no].not_null};
+        bool is_column = no != COLUMN_COMPUTED;
+        keys->columns[i] = (struct index_key){
+            .column_no = is_column && source->map != NULL ? source->map[no] : no,
+            .type = index_key_type(table, index, i),
+            .not_null = is_column && table->columns[no].not_null};
     }
-    keys->is_known = index_is_plain(index) || load_computed(pl, range_no, index, keys);
+    keys->is_known = index_is_plain(index) || load_computed(pl, source, keys);
     return keys;
+}
+
+const struct index_keys *
+plan__index_keys(struct planner *pl, unsigned range_no, unsigned index_no)
+{
+    const struct key_source source = {pl->query->ranges[range_no].table, NULL, range_no};
+    if (pl->index_keys[range_no] == NULL) {
+        pl->index_keys[range_no] =
+            arena_array(pl->cx->arena, struct index_keys *, source.table->index_count);
+    }
+    struct index_keys **keys = &pl->index_keys[range_no][index_no];
+    *keys = *keys != NULL ? *keys : make_keys(pl, &source, index_no);
+    return *keys;
+}
+
+void
+plan__take_index_keys(struct planner *pl, unsigned range_no, const struct table_def *partition,
+                      const uint16_t *map)
+{
+    const struct key_source source = {partition, map, range_no};
+    pl->index_keys[range_no] =
+        arena_array(pl->cx->arena, struct index_keys *, partition->index_count + 1);
+    for (unsigned i = 0; i < partition->index_count; i++) {
+        pl->index_keys[range_no][i] = make_keys(pl, &source, i);
+    }
 }
 
 bool

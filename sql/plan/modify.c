@@ -18,6 +18,7 @@ plan__row_slots(struct planner *pl, unsigned range_no, const struct layout *layo
     slots_out->table = range->table;
     slots_out->row_slot = (unsigned)row;
     slots_out->tuple_slot = (unsigned)tuple;
+    slots_out->partition_slot = (unsigned)layout__find(layout, range_no, COLUMN_NO_PARTITION);
     slots_out->columns =
         arena_alloc(pl->cx->arena, MAX(layout->count, 1U) * sizeof(*slots_out->columns));
     slots_out->column_count = 0;
@@ -128,6 +129,9 @@ plan_insert(struct planner *pl, struct plan_node *node)
     node->modify.by_row = px__needs_order(node->modify.values, table->column_count);
     TRY(plan_conflict(pl, node));
     struct layout row = plan__row_layout(pl, table);
+    if (table->partitioning != NULL) {
+        layout__add(pl, &row, (struct slot_ref){.column_no = COLUMN_NO_PARTITION});
+    }
     return plan_returning(pl, &row, node);
 }
 

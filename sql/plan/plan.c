@@ -46,13 +46,22 @@ plan__lock_table(struct planner *pl, struct object_id table, enum table_lock_mod
             return;
         }
     }
-    struct plan_lock *grown =
-        arena_array(pl->cx->arena, struct plan_lock, plan->lock_count + 1);
-    if (plan->lock_count > 0) {
-        memcpy(grown, plan->locks, plan->lock_count * sizeof(*grown));
+    unsigned count = plan->lock_count++;
+    if ((count & (count - 1)) == 0) { /* its capacity is a power of two */
+        struct plan_lock *grown =
+            arena_array(pl->cx->arena, struct plan_lock, MAX(2 * count, 1U));
+        plan->locks = count == 0 ? grown : memcpy(grown, plan->locks, count * sizeof(*grown));
     }
-    grown[plan->lock_count++] = (struct plan_lock){table, mode};
-    plan->locks = grown;
+    plan->locks[count] = (struct plan_lock){table, mode};
+}
+
+enum table_lock_mode
+plan__lock_mode(const struct planner *pl, unsigned range_no)
+{
+    const struct query *query = pl->query;
+    return query->table != NULL && range_no == 0                 ? TABLE_LOCK_ROW_EXCLUSIVE
+           : query__locks_range(query, &query->ranges[range_no]) ? TABLE_LOCK_ROW_SHARE
+                                                                 : TABLE_LOCK_ACCESS_SHARE;
 }
 
 static void
@@ -63,6 +72,10 @@ visit_used(void *arg, struct expr *expr, unsigned depth)
         ASSERT(expr->column.range_no < pl->query->range_count);
         if (expr->column.column_no == COLUMN_NO_ROW_ID) {
             pl->needs_id[expr->column.range_no] = true;
+            return;
+        }
+        if (expr->column.column_no == COLUMN_NO_PARTITION) {
+            pl->needs_partition[expr->column.range_no] = true;
             return;
         }
         pl->used[expr->column.range_no][expr->column.column_no] = true;
@@ -89,6 +102,7 @@ plan__note_ranges(struct planner *pl)
     pl->used = arena_array(pl->cx->arena, bool *, MAX(query->range_count, 1U));
     pl->needs_row = arena_array(pl->cx->arena, bool, MAX(query->range_count, 1U));
     pl->needs_id = arena_array(pl->cx->arena, bool, MAX(query->range_count, 1U));
+    pl->needs_partition = arena_array(pl->cx->arena, bool, MAX(query->range_count, 1U));
     pl->index_keys =
         arena_array(pl->cx->arena, struct index_keys **, MAX(query->range_count, 1U));
     pl->total_rows = arena_array(pl->cx->arena, double, MAX(query->range_count, 1U));
@@ -111,10 +125,9 @@ plan__note_ranges(struct planner *pl)
             continue;
         }
         pl->needs_id[i] = pl->needs_row[i] = locked || (changed && query->kind != QUERY_INSERT);
-        plan__lock_table(pl, range->table->id,
-                         changed  ? TABLE_LOCK_ROW_EXCLUSIVE
-                         : locked ? TABLE_LOCK_ROW_SHARE
-                                  : TABLE_LOCK_ACCESS_SHARE);
+        pl->needs_partition[i] = pl->needs_row[i] && range->table->partitioning != NULL;
+        pl->shares_subqueries |= range_has_partitions(range);
+        plan__lock_table(pl, range->table->id, plan__lock_mode(pl, i));
     }
     pl->plan->range_count += query->range_count;
     query_walk(query, 0, visit_used, pl);

@@ -103,6 +103,7 @@ enum plan_kind {
     PLAN_GIN_SEARCH, /* ids of the rows that a GIN index has for some conditions */
     PLAN_GIN_FETCH,  /* these rows; its filter rechecks the conditions */
     PLAN_CURSOR_ROW, /* the row where a cursor stands */
+    PLAN_APPEND,     /* the scans of a partitioned table */
     PLAN_VIEW_SCAN,
     PLAN_FUNCTION_SCAN,
     PLAN_VALUES_SCAN,
@@ -230,7 +231,8 @@ struct plan_sort_key {
 struct row_slots {
     const struct table_def *table;
     unsigned row_slot, tuple_slot;
-    unsigned column_count; /* its columns among the slots */
+    unsigned partition_slot; /* if `table` is partitioned */
+    unsigned column_count;   /* its columns among the slots */
     struct {
         unsigned slot, column_no;
     } * columns;
@@ -280,6 +282,7 @@ struct plan_node {
             const struct gin_search *search; /* GIN_SEARCH, GIN_FETCH */
             struct scan_column *columns;     /* column_count */
             struct wanted_index wanted;      /* SEQ_SCAN */
+            struct plan_append *append;      /* APPEND: sql/plan/prune.h */
         } scan;
         /* FUNCTION_SCAN, PROJECT_SET: columns are those of the input, then of each call. */
         struct {

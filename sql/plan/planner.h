@@ -108,6 +108,7 @@ struct planner {
     bool **used;             /* [range][column] */
     bool *needs_id;          /* [range]: row id is wanted */
     bool *needs_row;         /* [range]: and the stored row, too */
+    bool *needs_partition;   /* [range]: COLUMN_NO_PARTITION is wanted */
     double *total_rows;      /* [range]: before any condition; once its leaf is planned */
     struct index_keys ***index_keys; /* [range][index]; made when they are asked for */
     enum wanted_order wants_order;
@@ -115,6 +116,8 @@ struct planner {
     bool runs_once;         /* in an execution; else it may be started again */
     struct with_plan *with; /* [query->with_count] */
     unsigned round_of;      /* as that of a plan_with */
+    struct planned_subquery *subqueries; /* that all scans of partitions share: scalar.c */
+    bool shares_subqueries;
 };
 
 /* ---- walk.c ---- */
@@ -221,6 +224,9 @@ MUST_CHECK enum status plan__child(struct planner *pl, const struct query *query
 MUST_CHECK enum status plan__proceed(struct planner *pl, uint64_t steps);
 void plan__lock_table(struct planner *pl, struct object_id table, enum table_lock_mode mode);
 
+/* Of the table of a range, and of its partitions. */
+enum table_lock_mode plan__lock_mode(const struct planner *pl, unsigned range_no);
+
 /* ---- prefix.c ---- */
 struct prefix_range {
     const struct expr *low, *high; /* with the first, without the second */
@@ -244,6 +250,9 @@ const struct column_stats *plan__column_stats(const struct planner *pl,
 /* ---- index_keys.c ---- */
 const struct index_keys *plan__index_keys(struct planner *pl, unsigned range_no,
                                           unsigned index_no);
+/* From now on the range has the indexes of `partition`, whose column n is its column map[n]. */
+void plan__take_index_keys(struct planner *pl, unsigned range_no,
+                           const struct table_def *partition, const uint16_t *map);
 /* The part of `expr` that is the key; NULL: it is none. */
 const struct expr *plan__find_key(const struct expr *expr, unsigned range_no,
                                   const struct index_key *key);
@@ -269,8 +278,7 @@ MUST_CHECK enum status plan__scan_in_order(struct planner *pl, const struct rel 
                                            struct rel *rel_out);
 MUST_CHECK enum status plan__scan_table(struct planner *pl, unsigned range_no,
                                         const struct conjunct *conjuncts, unsigned count,
-                                        uint64_t outer_mask, bool *index_used_out, bool *taken,
-                                        struct rel *rel_out);
+                                        uint64_t outer_mask, bool *taken, struct rel *rel_out);
 /* `conjuncts`: conditions on it alone; all are applied. */
 MUST_CHECK enum status plan__leaf(struct planner *pl, unsigned range_no,
                                   struct conjuncts *conjuncts, struct rel *rel_out);

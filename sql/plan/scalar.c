@@ -136,6 +136,10 @@ compile_column(struct planner *pl, const struct expr *expr, const struct layout 
         *px_out = plan__slot(pl, (unsigned)slot, expr->type, expr->typmod);
         return STATUS_OK;
     }
+    if (level == 0 && pl->loop == NULL && expr->column.column_no == COLUMN_NO_PARTITION) {
+        return diag_fail(pl->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "tableoid of a partitioned table is not supported here");
+    }
     if (level > 0) {
         *px_out = executor_param(pl, &pl->outer, expr, level);
         return STATUS_OK;
@@ -188,10 +192,35 @@ plan__param_sets(struct planner *pl, const struct outer_refs *refs, const struct
     return STATUS_OK;
 }
 
+/* A sub-query that reads no outer row runs once, also if a condition with it is compiled for
+ * each partition of a table. */
+struct planned_subquery {
+    struct planned_subquery *next;
+    const struct expr *expr;
+    struct subplan *subplan;
+};
+
+static struct subplan *
+find_planned(const struct planner *pl, const struct expr *expr)
+{
+    for (const struct planned_subquery *at = pl->subqueries; at != NULL; at = at->next) {
+        if (at->expr == expr) {
+            return at->subplan;
+        }
+    }
+    return NULL;
+}
+
 static enum status
 compile_subquery(struct planner *pl, const struct expr *expr, const struct layout *layout,
                  struct px *px)
 {
+    px->is_safe = false;
+    px->subplan = find_planned(pl, expr);
+    if (px->subplan != NULL) {
+        px->is_volatile = false;
+        return STATUS_OK;
+    }
     struct planner child;
     struct subplan *subplan = arena_new(pl->cx->arena, struct subplan);
     const struct query *query = expr->op.subquery;
@@ -208,7 +237,11 @@ compile_subquery(struct planner *pl, const struct expr *expr, const struct layou
     TRY(plan__param_sets(pl, &child.outer, layout, &subplan->set_count, &subplan->sets));
     px->subplan = subplan;
     px->is_volatile = !subplan->is_constant && query__is_volatile(query);
-    px->is_safe = false;
+    if (subplan->is_constant && pl->shares_subqueries) {
+        struct planned_subquery *planned = arena_new(pl->cx->arena, struct planned_subquery);
+        *planned = (struct planned_subquery){pl->subqueries, expr, subplan};
+        pl->subqueries = planned;
+    }
     return STATUS_OK;
 }
 

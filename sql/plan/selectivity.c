@@ -28,7 +28,7 @@ plan__column_stats(const struct planner *pl, const struct expr *expr)
         expr = expr->args[0];
     }
     if (expr->kind != EXPR_COLUMN || expr->column.level != 0 ||
-        expr->column.column_no == COLUMN_NO_ROW_ID) {
+        expr->column.column_no >= COLUMN_NO_ROW_ID) {
         return NULL;
     }
     const struct range *range = &pl->query->ranges[expr->column.range_no];

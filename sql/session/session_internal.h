@@ -511,6 +511,9 @@ MUST_CHECK enum status ddl__find_relation(struct sql_context *cx,
                                           const struct index_def **index_out);
 MUST_CHECK enum status ddl__lock(struct sql_session *session, struct object_id table,
                                  enum table_lock_mode mode);
+/* ddl__lock() from SHARE on locks the partitions, too. This locks no other table. */
+MUST_CHECK enum status ddl__lock_alone(struct sql_session *session, struct object_id table,
+                                       enum table_lock_mode mode);
 /* The same for any object, by its id. Afterwards the snapshot shows all that depends on it;
  * 40001 under REPEATABLE READ if it does not. */
 MUST_CHECK enum status ddl__lock_object(struct sql_session *session, uint32_t object,
@@ -535,6 +538,19 @@ MUST_CHECK enum status ddl__make_constraint_name(struct sql_session *session,
 const char *ddl__column_names(struct arena *arena, const struct table_def *table,
                               const struct index_column *columns, unsigned count);
 MUST_CHECK enum status ddl__check_key_size(struct sql_context *cx, unsigned count);
+MUST_CHECK enum status ddl__create_table(struct sql_session *session,
+                                         const struct ast_create_table *statement,
+                                         struct sql_sink *sink);
+MUST_CHECK enum status ddl__alter_table(struct sql_session *session,
+                                        const struct ast_alter_table *statement,
+                                        struct sql_sink *sink);
+/* The commands of the statement, on a table that is locked and takes them. */
+MUST_CHECK enum status ddl__run_commands(struct sql_session *session, struct object_id table,
+                                         const struct ast_alter_table *statement,
+                                         struct sql_sink *sink);
+MUST_CHECK enum status ddl__drop_relations(struct sql_session *session,
+                                           const struct ast_drop *statement,
+                                           struct sql_sink *sink);
 MUST_CHECK enum status ddl__create_index(struct sql_session *session,
                                          const struct ast_create_index *statement,
                                          struct sql_sink *sink);

@@ -1,4 +1,5 @@
 /* upkeep.c: ANALYZE and VACUUM. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/partition.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/statistics.h"
 #include "sql/settings/options.h"
@@ -146,6 +147,27 @@ find_table(struct sql_session *session, const struct ast_relation *relation, con
     return STATUS_OK;
 }
 
+/* Whoever may maintain a partitioned table may do so with its partitions. */
+static enum status
+collect_partitions(struct sql_context *cx, const struct table_def *table,
+                   const struct ast_name_list *columns, struct buf *tasks)
+{
+    struct partition_tree tree;
+    TRY(catalog_partition_tree(cx, table, &tree));
+    for (unsigned i = 1; i < tree.count; i++) {
+        struct task task = {.table = tree.tables[i]->id};
+        if (columns->count > 0) {
+            task.columns = calloc(tree.tables[i]->column_count, sizeof(bool));
+            ASSERT(task.columns != NULL);
+        }
+        for (unsigned k = 0; k < columns->count; k++) {
+            task.columns[ddl__column_no(tree.tables[i], columns->items[k].name)] = true;
+        }
+        buf_append(tasks, &task, sizeof(task));
+    }
+    return STATUS_OK;
+}
+
 /* The tables named, or all. */
 static enum status
 collect_tables(struct sql_session *session, const struct ast_vacuum *vacuum, const char *verb,
@@ -186,6 +208,7 @@ collect_tables(struct sql_session *session, const struct ast_vacuum *vacuum, con
                                  columns->items[k].name, table->name);
             }
         }
+        TRY(collect_partitions(cx, table, columns, tasks));
     }
     return STATUS_OK;
 }

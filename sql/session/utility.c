@@ -1,6 +1,7 @@
 /* utility.c: statements that are neither queries nor transaction control.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
+#include "sql/catalog/partition.h"
 #include "sql/session/locked_names.h"
 #include "sql/session/session_internal.h"
 #include "sql/settings/options.h"
@@ -403,6 +404,33 @@ rights_for_lock(int mode)
                      (mode == TABLE_LOCK_ROW_EXCLUSIVE ? RIGHT_INSERT : 0);
 }
 
+static enum status
+lock_one(struct sql_context *cx, const struct ast_lock *lock, const struct table_def *table)
+{
+    enum status status = table_lock(cx->txn, table->id, (enum table_lock_mode)lock->mode,
+                                    lock->nowait ? LOCK_NOWAIT : LOCK_WAIT, cx->diag);
+    if (status == STATUS_CONFLICT && lock->nowait) {
+        diag_clear(cx->diag); /* storage knows no names */
+        return diag_fail(cx->diag, status, SQLSTATE_LOCK_NOT_AVAILABLE,
+                         "could not obtain lock on relation \"%s\"", table->name);
+    }
+    return status;
+}
+
+static enum status
+lock_partitions(struct sql_session *session, const struct ast_lock *lock, struct object_id id)
+{
+    struct sql_context *cx = &session->cx;
+    const struct table_def *table;
+    struct partition_tree tree;
+    TRY(catalog_table_by_id(cx, id, &table));
+    TRY(catalog_partition_tree(cx, table, &tree));
+    for (unsigned i = 1; i < tree.count; i++) {
+        TRY(lock_one(cx, lock, tree.tables[i]));
+    }
+    return STATUS_OK;
+}
+
 enum status
 statement__lock(struct sql_session *session, struct run *run, struct sql_sink *sink,
                 struct sql_result *result)
@@ -430,14 +458,7 @@ statement__lock(struct sql_session *session, struct run *run, struct sql_sink *s
                              "\"%s\" is not a table", table->name);
         }
         TRY(access_require(cx, ACL_RELATION, table->id.v, rights_for_lock(lock->mode)));
-        enum status status = table_lock(cx->txn, table->id, (enum table_lock_mode)lock->mode,
-                                        lock->nowait ? LOCK_NOWAIT : LOCK_WAIT, cx->diag);
-        if (status == STATUS_CONFLICT && lock->nowait) {
-            diag_clear(cx->diag); /* storage knows no names */
-            return diag_fail(cx->diag, status, SQLSTATE_LOCK_NOT_AVAILABLE,
-                             "could not obtain lock on relation \"%s\"", table->name);
-        }
-        TRY(status);
+        TRY(lock_one(cx, lock, table));
         struct object_id locked = table->id;
         TRY(session__snapshot(session, cx->diag));
         bool moved;
@@ -445,6 +466,7 @@ statement__lock(struct sql_session *session, struct run *run, struct sql_sink *s
         if (moved) {
             return statement__lock(session, run, sink, result);
         }
+        TRY(relation->only ? STATUS_OK : lock_partitions(session, lock, locked));
     }
     if (is_first) { /* REPEATABLE READ: what comes next sees the tables as they were locked */
         session__forget_snapshot(session);

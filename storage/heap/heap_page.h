@@ -21,6 +21,7 @@ enum version_flags {                          /* stored */
                          4, /* xmax deletes the row; else it superseded this version */
                      VERSION_DEAD = 8, /* undone by its own statement: nobody ever sees it */
                      VERSION_KEYS_SAME = 16, /* has the index keys of `prev` */
+                     VERSION_MOVED = 32,     /* DELETED by table_move_out(), on this node */
 };
 
 struct version {

@@ -210,6 +210,11 @@ MUST_CHECK enum status table_update(struct txn *txn, struct object_id table, str
 MUST_CHECK enum status table_delete(struct txn *txn, struct object_id table, struct row_id row,
                                     struct buf *newest_out, struct change_result *result_out,
                                     struct diag *diag);
+/* table_delete() of a row that the caller inserts into another partition. A writer that still
+ * sees the row here gets 40001 instead of ROW_GONE, for its change would be lost. */
+MUST_CHECK enum status table_move_out(struct txn *txn, struct object_id table,
+                                      struct row_id row, struct buf *newest_out,
+                                      struct change_result *result_out, struct diag *diag);
 /* SELECT .. FOR UPDATE and friends. */
 MUST_CHECK enum status table_lock_row(struct txn *txn, struct object_id table,
                                       struct row_id row, enum row_lock_mode mode,

@@ -96,7 +96,7 @@ mark_old(struct applying *a, struct xid xid)
     ASSERT(there && old.row.v == a->effect->row.v);
     old.xmax = xid.v;
     old.cmax = 0;
-    old.flags &= (uint8_t) ~(VERSION_XMAX_IS_CSN | VERSION_DELETED);
+    old.flags &= (uint8_t) ~(VERSION_XMAX_IS_CSN | VERSION_DELETED | VERSION_MOVED);
     if (a->effect->kind == EFFECT_DELETE) {
         old.flags |= VERSION_DELETED;
     }

@@ -30,6 +30,7 @@ struct change {
     enum lock_wait wait;
     enum row_lock_mode row_locked; /* what row_lock() gave in this call; 0: nothing */
     bool locked_before;            /* READ COMMITTED: an earlier call answered ROW_CHANGED */
+    bool moves;                    /* DELETE: the row goes on in another table */
     bool own;                      /* the transaction wrote the newest version */
     bool is_shrunk;                /* long values of the tuple were written for it */
     uint64_t keys_changed;         /* by index; the last bit stands for all from 63 on */
@@ -44,6 +45,7 @@ enum verdict {
     VERDICT_CHANGED, /* committed above the snapshot */
     VERDICT_GONE,
     VERDICT_DELETED, /* by a transaction above the snapshot */
+    VERDICT_MOVED,   /* the same, into another table */
     VERDICT_WAIT,    /* for an xid */
     VERDICT_LOCKED,  /* a row lock is in the way */
     VERDICT_RESTART, /* not the newest any more */
@@ -80,7 +82,9 @@ judge_xmax(const struct change *change, const struct version *version, struct xi
     if ((version->flags & VERSION_DELETED) == 0) {
         return VERDICT_RESTART;
     }
-    return csn.v <= txn_snapshot_csn(change->txn).v ? VERDICT_GONE : VERDICT_DELETED;
+    return csn.v <= txn_snapshot_csn(change->txn).v ? VERDICT_GONE
+           : (version->flags & VERSION_MOVED) != 0  ? VERDICT_MOVED
+                                                    : VERDICT_DELETED;
 }
 
 /* A change goes by the transaction's own snapshot, also while it looks through a newer one. */
@@ -146,9 +150,9 @@ mark_old(struct change *change, uint8_t *data, struct version *old)
 {
     old->xmax = change->xid.v;
     old->cmax = txn_command_id(change->txn);
-    old->flags &= (uint8_t) ~(VERSION_XMAX_IS_CSN | VERSION_DELETED);
+    old->flags &= (uint8_t) ~(VERSION_XMAX_IS_CSN | VERSION_DELETED | VERSION_MOVED);
     if (change->kind == CHANGE_DELETE) {
-        old->flags |= VERSION_DELETED;
+        old->flags |= change->moves ? VERSION_DELETED | VERSION_MOVED : VERSION_DELETED;
     }
     old->lock_mode = (uint8_t)change->mode;
     heap_page_write_header(data, change->old_at.line, old);
@@ -433,6 +437,11 @@ answer(struct change *change, enum verdict verdict, struct xid wait_for, struct 
         result->outcome = ROW_GONE;
         *done_out = true;
         return STATUS_OK;
+    case VERDICT_MOVED:
+        return read_committed ? diag_fail(diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
+                                          "tuple to be locked was already moved to another "
+                                          "partition due to concurrent update")
+                              : serialization_failure(diag, "update");
     case VERDICT_DELETED:
         result->outcome = ROW_GONE;
         *done_out = true;
@@ -844,6 +853,19 @@ table_delete(struct txn *txn, struct object_id table, struct row_id row, struct 
     TRY(txn_ship_if_large(txn, diag));
     struct change change = {
         .kind = CHANGE_DELETE, .txn = txn, .mode = ROW_LOCK_UPDATE, .wait = LOCK_WAIT};
+    return run(&change, table, row, newest_out, result_out, diag);
+}
+
+enum status
+table_move_out(struct txn *txn, struct object_id table, struct row_id row,
+               struct buf *newest_out, struct change_result *result_out, struct diag *diag)
+{
+    TRY(txn_ship_if_large(txn, diag));
+    struct change change = {.kind = CHANGE_DELETE,
+                            .txn = txn,
+                            .mode = ROW_LOCK_UPDATE,
+                            .wait = LOCK_WAIT,
+                            .moves = true};
     return run(&change, table, row, newest_out, result_out, diag);
 }
 

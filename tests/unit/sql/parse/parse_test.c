@@ -103,7 +103,7 @@ parse_script__statements_of_the_goal__have_their_kind(void **state)
         {"lock table t in share mode nowait", AST_LOCK, false},
         {"create view v as select 1", AST_CREATE_VIEW, false},
         {"create table t(a int check (a > 1))", AST_CREATE_TABLE, false},
-        {"create table t(a int) partition by range (a)", AST_UNSUPPORTED, false},
+        {"create table t(a int) partition by range (a)", AST_CREATE_TABLE, false},
         {"select sum(a) over () from t", AST_SELECT, true},
         {"insert into t values (1) on conflict do nothing", AST_INSERT, false},
         {"with recursive r as (select 1) select * from r", AST_SELECT, true},

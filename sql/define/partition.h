@@ -1,0 +1,89 @@
+/* partition.h: the definitions of partitioned tables and their partitions.
+ *
+ * Promises: a partition has its parent's columns, NOT NULL, CHECKs, foreign keys and indexes,
+ *           each as an object of its own. A statement first changes the table that it names,
+ *           and then gives the partitions what they lack. What is dropped leaves them, too
+ *           (sql/catalog).
+ * Locks:    a parent is locked before its partitions. ddl__lock() locks the whole tree.
+ * Thread:   the session's.
+ * See:      docs/adr/0068-partitioning.md.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/catalog/partition.h"
+#include "sql/session/session_internal.h"
+
+/* ---- partition_key.c ---- */
+/* PARTITION BY of a table that was just created. */
+MUST_CHECK enum status partition__set_key(struct sql_context *cx, struct object_id table,
+                                          const struct ast_create_table *statement);
+/* 42P16 if the key reads the column (from 0). `verb`: "drop", "alter". */
+MUST_CHECK enum status partition__check_not_key(struct sql_context *cx,
+                                                const struct table_def *table,
+                                                unsigned column_no, const char *verb);
+
+/* ---- partition_bound.c ---- */
+/* Computes the bound of the new partition `name`; 42P17 if it overlaps another one. */
+MUST_CHECK enum status partition__make_bound(struct sql_context *cx,
+                                             const struct table_def *parent, const char *name,
+                                             const struct ast_partition_bound *ast,
+                                             struct partition_bound *bound_out);
+
+/* ---- partition_attach.c ---- */
+/* For PARTITION OF: locks the parent, and gives the statement with the parent's columns. */
+MUST_CHECK enum status partition__begin_create(struct sql_session *session,
+                                               const struct ast_create_table *statement,
+                                               uint32_t schema, struct ast_create_table *out);
+/* PARTITION BY and PARTITION OF, once the table has its columns. */
+MUST_CHECK enum status partition__create(struct sql_session *session,
+                                         const struct ast_create_table *statement,
+                                         struct object_id table);
+/* Creates partitions in the schema of their parent. */
+MUST_CHECK enum status partition__add(struct sql_session *session, struct object_id parent,
+                                      const struct ast_partition *partitions, unsigned count);
+/* Is it ATTACH, DETACH, ADD or DROP PARTITION? Such a command stands alone in its statement. */
+bool partition__is_command(const struct ast_alter_table *statement);
+/* Runs it on a table or index that the current role owns; `table` is that of the index. */
+MUST_CHECK enum status partition__run_command(struct sql_session *session,
+                                              const struct ast_alter_table *statement,
+                                              const struct table_def *table,
+                                              struct object_id altered, struct sql_sink *sink);
+/* The columns of `parent` as CREATE TABLE would have them, with their defaults. */
+MUST_CHECK enum status partition__columns_of(struct sql_session *session,
+                                             const struct table_def *parent,
+                                             struct ast_create_table *out);
+
+/* ---- partition_inherit.c: the tables are locked ---- */
+/* Gives a new partition, and those below it, the constraints and indexes of its parent. */
+MUST_CHECK enum status partition__inherit(struct sql_session *session,
+                                          const struct table_def *parent,
+                                          struct object_id table);
+/* Gives all partitions what the table has gained; nothing happens for another table. With
+ * `only` a new index becomes incomplete instead, and a new constraint is refused. */
+MUST_CHECK enum status partition__pass_down(struct sql_session *session, struct object_id table,
+                                            bool only);
+/* 42804 unless `table` has the CHECKs of `parent`. */
+MUST_CHECK enum status partition__require_checks(struct sql_context *cx,
+                                                 const struct table_def *parent,
+                                                 const struct table_def *table);
+/* ALTER INDEX .. ATTACH PARTITION */
+MUST_CHECK enum status partition__attach_index(struct sql_session *session,
+                                               struct object_id index,
+                                               const struct ast_relation *attached);
+
+/* ---- partition_alter.c: ALTER TABLE of a table that is locked ---- */
+/* Refuses commands that would let a partition differ from its parent. */
+MUST_CHECK enum status partition__check_alter(struct sql_context *cx,
+                                              const struct table_def *table,
+                                              const struct ast_alter_table *statement);
+/* After the statement has changed the table: changes its partitions likewise. */
+MUST_CHECK enum status partition__alter_below(struct sql_session *session,
+                                              struct object_id table,
+                                              const struct ast_alter_table *statement);
+/* Before a column or constraint of the table is renamed: renames those of its partitions. */
+MUST_CHECK enum status partition__rename_below(struct sql_context *cx,
+                                               const struct table_def *table,
+                                               const struct ast_rename *rename);
+/* 2BP01 for an index that is attached to another one. */
+MUST_CHECK enum status partition__check_drop_index(struct sql_context *cx,
+                                                   const struct index_def *index);

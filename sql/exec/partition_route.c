@@ -1,0 +1,419 @@
+/* partition_route.c: see partition_route.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/exec/partition_route.h"
+#include "sql/bind/bind_partition.h"
+#include "sql/bind/stored.h"
+#include "sql/catalog/access.h"
+#include "sql/catalog/catalog_change.h"
+#include "sql/catalog/stored_value.h"
+#include "storage/txn/snapshot.h"
+
+#define VALIDATED_ROWS_AT_ONCE 64
+
+/* A table of the tree that a row has come to. */
+struct route {
+    struct row_writer writer; /* of a partition that stores rows */
+    struct partition_router *router;
+    const struct table_def *table;
+    struct route *older;  /* all routes of the router */
+    struct execution *ex; /* of `exprs` */
+    struct px **exprs;    /* its key over the router's row, or its checks over its own row */
+    uint64_t run_no;      /* in which it was last locked */
+    struct route *parent, **partitions;
+    const uint16_t *columns; /* its own, by those of the router's table */
+    struct object_id *arbiters;
+};
+
+struct partition_router {
+    struct row_writer *writer;
+    struct execution *ex;
+    struct arena arena;
+    struct scratch scratch; /* of one row */
+    struct route *root, *newest, *loaded;
+};
+
+struct partition_router *
+partition_router__new(struct row_writer *writer, struct execution *ex)
+{
+    struct partition_router *router = arena_new(&ex->arena, struct partition_router);
+    router->writer = writer;
+    router->ex = ex;
+    arena_init(&router->arena);
+    return router;
+}
+
+void
+partition_router__delete(struct partition_router *router)
+{
+    if (router == NULL) {
+        return;
+    }
+    for (struct route *route = router->newest; route != NULL; route = route->older) {
+        row_writer__deinit(&route->writer);
+        execution_close(route->ex);
+    }
+    scratch__deinit(&router->scratch);
+    arena_deinit(&router->arena);
+}
+
+/* ---- routes ---- */
+/* All expressions share one plan, for the states of their functions. */
+static enum status
+plan_exprs(struct sql_context *cx, struct route *route, const struct table_def *over,
+           struct expr **exprs, unsigned count)
+{
+    const struct expr all = {.kind = EXPR_COALESCE,
+                             .type = TYPE_TEXT,
+                             .typmod = -1,
+                             .arg_count = count,
+                             .args = exprs};
+    struct px_scope scope;
+    TRY(plan_over_row(cx, over, &all, &scope));
+    route->exprs = scope.px->args;
+    route->ex = execution__make(route->router->ex->cx, scope.plan);
+    return STATUS_OK;
+}
+
+static enum status
+plan_key(struct sql_context *cx, struct route *route)
+{
+    const struct table_def *over = route->router->writer->table;
+    const struct partitioning *p = route->table->partitioning;
+    const uint16_t *map = partition_column_map(route->table, over, cx->arena);
+    struct expr **keys;
+    TRY(stored_bind_partition_key(cx, route->table, &keys));
+    for (unsigned i = 0; i < p->key_count; i++) {
+        keys[i] = expr_map_columns(cx->arena, keys[i], map, 0);
+    }
+    route->partitions = arena_array(cx->arena, struct route *, p->count + 1);
+    return plan_exprs(cx, route, over, keys, p->key_count);
+}
+
+/* The router's writer has computed the generated columns. */
+static enum status
+plan_writer(struct sql_context *cx, struct route *route)
+{
+    struct row_check *bound;
+    unsigned bound_count, count = 0;
+    route->columns =
+        partition_column_map(route->router->writer->table, route->table, cx->arena);
+    row_writer__init(&route->writer, route->table, cx->arena);
+    route->writer.routed_from = route->router->writer;
+    TRY(stored_bind_checks(cx, route->table, &bound, &bound_count));
+    struct expr **conditions = arena_array(cx->arena, struct expr *, bound_count + 1);
+    struct plan_check *checks = arena_array(cx->arena, struct plan_check, bound_count + 1);
+    for (unsigned i = 0; i < bound_count; i++) {
+        if (bound[i].constraint != NULL) {
+            checks[count].constraint = bound[i].constraint;
+            conditions[count++] = bound[i].condition;
+        }
+    }
+    TRY(count == 0 ? STATUS_OK : plan_exprs(cx, route, route->table, conditions, count));
+    for (unsigned i = 0; i < count; i++) {
+        checks[i].condition = route->exprs[i];
+    }
+    row_writer__set_checks(&route->writer, route->ex, checks, count);
+    return STATUS_OK;
+}
+
+static enum status
+open_route(struct partition_router *router, struct object_id id, struct route **route_out)
+{
+    struct sql_context lasting = *router->ex->cx;
+    struct route *route = arena_new(&router->arena, struct route);
+    lasting.arena = &router->arena;
+    *route = (struct route){.router = router, .older = router->newest};
+    router->newest = route;
+    TRY(catalog_table_by_id(router->ex->cx, id, &route->table));
+    if (route->table->partitioning != NULL) {
+        TRY(plan_key(&lasting, route));
+    } else if (id.v != router->writer->table->id.v) {
+        TRY(plan_writer(&lasting, route));
+    }
+    *route_out = route;
+    return STATUS_OK;
+}
+
+/* Others may have changed the table since the statement read its definition. The lock of the
+ * router's own table keeps its ancestors from such changes as would matter to it. */
+static enum status
+hold(const struct route *route, bool is_ancestor)
+{
+    struct sql_context *cx = route->router->ex->cx;
+    if (is_ancestor) {
+        return txn_isolation(cx->txn) == ISOLATION_REPEATABLE_READ
+                   ? catalog_check_rules_unchanged(cx, route->table)
+                   : STATUS_OK;
+    }
+    TRY(table_lock(cx->txn, route->table->id, TABLE_LOCK_ROW_EXCLUSIVE, LOCK_WAIT, cx->diag));
+    TRY(catalog_check_rules_unchanged(cx, route->table));
+    return table_check_current(cx->txn, route->table->id, cx->diag);
+}
+
+/* Makes the route to a table ready for this run. */
+static enum status
+enter(struct partition_router *router, struct object_id id, bool is_ancestor,
+      struct route **route_io)
+{
+    TRY(*route_io != NULL ? STATUS_OK : open_route(router, id, route_io));
+    struct route *route = *route_io;
+    if (route->run_no != router->ex->run_no) {
+        TRY(route == router->root ? STATUS_OK : hold(route, is_ancestor));
+        if (route->ex != NULL) {
+            execution__renew(route->ex, router->ex->cx);
+        }
+        route->run_no = router->ex->run_no;
+    }
+    return STATUS_OK;
+}
+
+static enum status
+enter_partition(struct route **route_io, int no)
+{
+    struct route *route = *route_io;
+    struct object_id id = route->table->partitioning->partitions[no].table;
+    TRY(enter(route->router, id, false, &route->partitions[no]));
+    *route_io = route->partitions[no];
+    return STATUS_OK;
+}
+
+/* ---- keys ---- */
+static enum status
+compute_key(const struct route *route, struct value *key)
+{
+    struct partition_router *router = route->router;
+    struct arena *arena = &router->scratch.arena;
+    scratch__reset(&router->scratch);
+    for (unsigned i = 0; i < route->table->partitioning->key_count; i++) {
+        const struct px *px = route->exprs[i];
+        struct batch row = {.row_count = 1,
+                            .column_count = router->writer->table->column_count};
+        struct vector result;
+        if (px->kind == EXPR_COLUMN) {
+            TRY(row_writer__value(router->writer, router->ex->cx, px->no, arena, &key[i]));
+            continue;
+        }
+        row.columns = arena_array(arena, struct vector, row.column_count);
+        for (unsigned k = 0; k < px->slot_count; k++) {
+            struct value *value = arena_new(arena, struct value);
+            unsigned no = px->slots[k];
+            TRY(row_writer__value(router->writer, router->ex->cx, no, arena, value));
+            row.columns[no] = vector__borrow(router->writer->table->columns[no].type, value);
+        }
+        TRY(px__eval(route->ex, px, &row, arena, &result));
+        vector_get(&result, 0, &key[i]);
+    }
+    return STATUS_OK;
+}
+
+static bool
+may_show_key(struct sql_context *cx, const struct table_def *table)
+{
+    const struct partitioning *p = table->partitioning;
+    bool may = true;
+    for (unsigned i = 0; i < p->key_count; i++) { /* 0, for an expression: the whole table */
+        may &= access_may_show(cx, table, (uint16_t)(p->keys[i].column_no + 1));
+    }
+    return may;
+}
+
+static enum status
+report_no_partition(struct sql_context *cx, const struct table_def *table,
+                    const struct value *key)
+{
+    const struct partitioning *p = table->partitioning;
+    struct buf text = BUF_EMPTY;
+    bool is_shown =
+        may_show_key(cx, table) && partition_show_key(cx, table, true, &text) == STATUS_OK;
+    for (unsigned i = 0; is_shown && i < p->key_count; i++) {
+        buf_append_text(&text, i == 0 ? ") = (" : ", ");
+        if (key[i].is_null) {
+            buf_append_text(&text, "null");
+        } else {
+            value_to_text(p->keys[i].type, &key[i], &text);
+        }
+    }
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_CHECK_VIOLATION,
+              "no partition of relation \"%s\" found for row", table->name);
+    if (is_shown) {
+        diag_detail(cx->diag, "Partition key of the failing row contains (%.*s).",
+                    (int)text.size, (const char *)text.data);
+    }
+    catalog_name_table(cx->diag, table);
+    buf_deinit(&text);
+    return STATUS_INVALID;
+}
+
+/* ---- rows ---- */
+enum status
+partition_router__admits(struct partition_router *router, bool *admits_out)
+{
+    struct value key[PARTITION_KEYS_MAX];
+    *admits_out = true;
+    TRY(enter(router, router->writer->table->id, false, &router->root));
+    for (struct route *route = router->root; *admits_out && route->table->parent.v != 0;
+         route = route->parent) {
+        TRY(enter(router, route->table->parent, true, &route->parent));
+        TRY(compute_key(route->parent, key));
+        const struct partitioning *p = route->parent->table->partitioning;
+        int no = partition_find(p, key);
+        *admits_out = no != PARTITION_NONE && p->partitions[no].table.v == route->table->id.v;
+    }
+    return STATUS_OK;
+}
+
+enum status
+partition_router__route(struct partition_router *router, struct row_writer **partition_out)
+{
+    const struct row_writer *writer = router->writer;
+    struct value key[PARTITION_KEYS_MAX];
+    TRY(enter(router, writer->table->id, false, &router->root));
+    struct route *route = router->root;
+    while (route->table->partitioning != NULL) {
+        TRY(compute_key(route, key));
+        int no = partition_find(route->table->partitioning, key);
+        if (no == PARTITION_NONE) {
+            return report_no_partition(router->ex->cx, route->table, key);
+        }
+        TRY(enter_partition(&route, no));
+    }
+    for (unsigned i = 0; i < writer->table->column_count; i++) {
+        if (route->columns[i] != COLUMN_ABSENT) {
+            route->writer.values[route->columns[i]] = writer->values[i];
+        }
+    }
+    route->writer.source = writer->source;
+    *partition_out = &route->writer;
+    return STATUS_OK;
+}
+
+static enum status
+enter_by_id(struct partition_router *router, struct object_id id, struct route **route_out)
+{
+    const struct table_def *table;
+    if (id.v == router->writer->table->id.v) {
+        TRY(enter(router, id, false, &router->root));
+        *route_out = router->root;
+        return STATUS_OK;
+    }
+    TRY(thread_check_stack(router->ex->cx->diag));
+    TRY(catalog_table_by_id(router->ex->cx, id, &table));
+    TRY(enter_by_id(router, table->parent, route_out));
+    return enter_partition(route_out, partition_no((*route_out)->table->partitioning, id));
+}
+
+enum status
+partition_router__load(struct partition_router *router, struct object_id partition,
+                       struct slice tuple)
+{
+    struct row_writer *writer = router->writer;
+    struct route *route = router->loaded;
+    if (route == NULL || route->table->id.v != partition.v ||
+        route->run_no != router->ex->run_no) {
+        TRY(enter_by_id(router, partition, &route));
+        router->loaded = route;
+    }
+    row_writer__load(&route->writer, tuple);
+    for (unsigned i = 0; i < writer->table->column_count; i++) {
+        if (route->columns[i] != COLUMN_ABSENT) {
+            writer->values[i] = route->writer.values[route->columns[i]];
+        }
+    }
+    writer->source = route->table;
+    return STATUS_OK;
+}
+
+/* The index of `table` that is attached, through all levels, to `index` of `root`. */
+static enum status
+find_attached(struct sql_context *cx, const struct table_def *table, struct object_id root,
+              struct object_id *index_io)
+{
+    const struct table_def *parent;
+    if (table->id.v == root.v) {
+        return STATUS_OK;
+    }
+    TRY(catalog_table_by_id(cx, table->parent, &parent));
+    TRY(find_attached(cx, parent, root, index_io));
+    const struct index_def *index = partition_index(table, *index_io);
+    if (index == NULL) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_COLUMN_REFERENCE,
+                         "partition \"%s\" has no index for the ON CONFLICT specification",
+                         table->name);
+    }
+    *index_io = index->id;
+    return STATUS_OK;
+}
+
+enum status
+partition_router__arbiters(struct row_writer *partition, const struct plan_conflict *conflict,
+                           const struct object_id **arbiters_out)
+{
+    struct route *route = CONTAINER_OF(partition, struct route, writer);
+    struct partition_router *router = route->router;
+    if (route->arbiters == NULL) {
+        struct object_id *ids =
+            arena_array(&router->arena, struct object_id, conflict->arbiter_count + 1);
+        for (unsigned i = 0; i < conflict->arbiter_count; i++) {
+            ids[i] = conflict->arbiters[i];
+            TRY(find_attached(router->ex->cx, route->table, router->writer->table->id,
+                              &ids[i]));
+        }
+        route->arbiters = ids;
+    }
+    *arbiters_out = route->arbiters;
+    return STATUS_OK;
+}
+
+/* ---- ATTACH ---- */
+static enum status
+admit_rows(struct partition_router *router, struct table_scan *scan, bool *all_fit_io)
+{
+    struct sql_context *cx = router->ex->cx;
+    struct row_view rows[VALIDATED_ROWS_AT_ONCE];
+    unsigned count;
+    do {
+        TRY(txn_check(cx->txn, cx->diag));
+        TRY(table_scan_next(scan, rows, ARRAY_SIZE(rows), &count, cx->diag));
+        for (unsigned i = 0; *all_fit_io && i < count; i++) {
+            row_writer__load(router->writer, rows[i].tuple);
+            TRY(partition_router__admits(router, all_fit_io));
+        }
+    } while (*all_fit_io && count > 0);
+    return STATUS_OK;
+}
+
+/* Definitions are read with the session's own snapshot, before the scan takes the newest. */
+static enum status
+enter_ancestors(struct partition_router *router)
+{
+    TRY(enter(router, router->writer->table->id, false, &router->root));
+    for (struct route *route = router->root; route->table->parent.v != 0;
+         route = route->parent) {
+        TRY(enter(router, route->table->parent, true, &route->parent));
+    }
+    return STATUS_OK;
+}
+
+enum status
+partition_rows_fit(struct sql_context *cx, const struct table_def *partition, bool *all_fit_out)
+{
+    static const struct plan no_plan = {0};
+    struct execution *ex = execution__make(cx, &no_plan);
+    struct table_scan *scan = NULL;
+    struct row_writer writer;
+    *all_fit_out = true;
+    row_writer__init(&writer, partition, &ex->arena);
+    row_writer__set_checks(&writer, ex, NULL, 0);
+    enum status status = enter_ancestors(writer.router);
+    txn_look_at_newest(cx->txn);
+    if (status == STATUS_OK) {
+        status = table_scan_open(cx->txn, partition->id, &scan, cx->diag);
+    }
+    if (status == STATUS_OK) {
+        status = admit_rows(writer.router, scan, all_fit_out);
+    }
+    table_scan_close(scan);
+    txn_look_again(cx->txn);
+    row_writer__deinit(&writer);
+    execution_close(ex);
+    return status;
+}

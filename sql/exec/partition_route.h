@@ -1,0 +1,31 @@
+/* partition_route.h: the partition in which a new row belongs (sql/exec only).
+ *
+ * Picture:  a statement has one row writer, for the table that it names. If that is
+ *           partitioned, the writer hands each row to the writer of a partition, which checks
+ *           and encodes it. If it is a partition, each ancestor must route the row to it.
+ * Promises: a partition is read, locked and planned when its first row comes, so that a
+ *           statement pays only for the partitions that it writes.
+ * Owns:     the writers of the partitions.
+ * Thread:   the session's.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/exec/exec_internal.h"
+
+/* Borrows `writer`, and of `ex` the context and the number of the run. */
+struct partition_router *partition_router__new(struct row_writer *writer, struct execution *ex);
+void partition_router__delete(struct partition_router *router); /* NULL is fine */
+
+/* Is the writer's row within the bounds of its table and of all ancestors? */
+MUST_CHECK enum status partition_router__admits(struct partition_router *router,
+                                                bool *admits_out);
+/* Gives the writer's row to the writer of its partition. 23514 if there is none. */
+MUST_CHECK enum status partition_router__route(struct partition_router *router,
+                                               struct row_writer **partition_out);
+/* The writer takes a stored row of a partition. */
+MUST_CHECK enum status partition_router__load(struct partition_router *router,
+                                              struct object_id partition, struct slice tuple);
+/* The indexes of a partition that stand for the arbiters of ON CONFLICT. */
+MUST_CHECK enum status partition_router__arbiters(struct row_writer *partition,
+                                                  const struct plan_conflict *conflict,
+                                                  const struct object_id **arbiters_out);

@@ -1,0 +1,305 @@
+/* append.c: the scan of a partitioned table: an APPEND of one scan for each partition that
+ * pruning leaves (prune.h).
+ *
+ * A partition may have other column numbers than the table that the query names. It is planned
+ * as a stand-in for that table: its own statistics and indexes under the query's numbers. So
+ * the conditions stay as they are, and only the finished scan gets the partition's numbers.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/plan/access.h"
+#include "sql/plan/explain_internal.h"
+#include "sql/plan/prune.h"
+#include "sql/plan/rewrite.h"
+
+/* The partitions with rows that a request leaves, in the order of their bounds. */
+struct leaves {
+    unsigned count, capacity;
+    const struct table_def **tables;
+    const struct prune_level *levels;
+};
+
+static void
+add_leaf(struct arena *arena, struct leaves *leaves, const struct table_def *table)
+{
+    if (leaves->count == leaves->capacity) {
+        leaves->capacity = 2 * leaves->capacity + 8;
+        const struct table_def **grown =
+            arena_array(arena, const struct table_def *, leaves->capacity);
+        leaves->tables = leaves->count == 0
+                             ? grown
+                             : memcpy(grown, leaves->tables, leaves->count * sizeof(*grown));
+    }
+    leaves->tables[leaves->count++] = table;
+}
+
+static enum status
+find_leaves(const struct scan_request *request, const struct table_def *table,
+            struct leaves *leaves)
+{
+    struct sql_context *cx = request->pl->cx;
+    const struct partitioning *p = table->partitioning;
+    struct prune_step *step;
+    bool *kept;
+    TRY(prune_steps__make(request, table, &step));
+    TRY(prune_partitions(&(struct pruner){.partitioning = p, .arena = cx->arena}, step, &kept));
+    unsigned *first_scans = arena_array(cx->arena, unsigned, p->count + 1);
+    for (unsigned i = 0; i < p->count; i++) {
+        const struct table_def *partition;
+        first_scans[i] = leaves->count;
+        if (!kept[i]) {
+            continue;
+        }
+        TRY(catalog_table_by_id(cx, p->partitions[i].table, &partition));
+        plan__lock_table(request->pl, partition->id,
+                         plan__lock_mode(request->pl, request->range_no));
+        if (partition->partitioning != NULL) {
+            TRY(find_leaves(request, partition, leaves));
+        } else {
+            add_leaf(cx->arena, leaves, partition);
+        }
+    }
+    first_scans[p->count] = leaves->count;
+    if (step != NULL && step->varies) {
+        struct prune_level *level = arena_new(cx->arena, struct prune_level);
+        *level = (struct prune_level){leaves->levels, p, step, first_scans};
+        leaves->levels = level;
+    }
+    return STATUS_OK;
+}
+
+/* ---- a partition in the place of the query's table ---- */
+struct stand_in {
+    struct scan_request request; /* about the partition */
+    const struct query *query;   /* the planner's own, as are `keys` */
+    struct index_keys **keys;
+    const struct table_def *parent;
+    const uint16_t *columns; /* the partition's, by those of `parent` */
+};
+
+static void
+stand_in_begin(struct stand_in *s, const struct scan_request *request)
+{
+    struct planner *pl = request->pl;
+    *s = (struct stand_in){.request = *request,
+                           .query = pl->query,
+                           .keys = pl->index_keys[request->range_no],
+                           .parent = request->table};
+    struct query *query = arena_new(pl->cx->arena, struct query);
+    *query = *pl->query;
+    query->ranges = memcpy(arena_array(pl->cx->arena, struct range, query->range_count),
+                           query->ranges, query->range_count * sizeof(*query->ranges));
+    pl->query = query;
+}
+
+static void
+stand_in_take(struct stand_in *s, const struct table_def *partition)
+{
+    struct planner *pl = s->request.pl;
+    struct arena *arena = pl->cx->arena;
+    unsigned range_no = s->request.range_no, count = s->parent->column_count;
+    bool is_alike = partition->column_count == count;
+    s->columns = partition_column_map(s->parent, partition, arena);
+    for (unsigned i = 0; i < count; i++) {
+        is_alike &= s->columns[i] == i || s->columns[i] == COLUMN_ABSENT;
+    }
+    s->request.table = partition;
+    if (!is_alike) {
+        struct table_def *copy = arena_new(arena, struct table_def);
+        *copy = *partition;
+        copy->column_count = count;
+        copy->columns = arena_array(arena, struct column_def, count);
+        for (unsigned i = 0; i < count; i++) {
+            copy->columns[i] = s->columns[i] == COLUMN_ABSENT
+                                   ? s->parent->columns[i]
+                                   : partition->columns[s->columns[i]];
+        }
+        s->request.table = copy;
+    }
+    s->request.table_rows = access__table_rows(pl, partition);
+    pl->query->ranges[range_no].table = s->request.table;
+    plan__take_index_keys(pl, range_no, partition,
+                          is_alike ? NULL : partition_column_map(partition, s->parent, arena));
+}
+
+static void
+stand_in_end(const struct stand_in *s)
+{
+    s->request.pl->query = s->query;
+    s->request.pl->index_keys[s->request.range_no] = s->keys;
+}
+
+/* Gives the nodes of a scan the partition's own definition and column numbers. */
+static void
+become_partition(const struct stand_in *s, const struct table_def *partition, const char *alias,
+                 struct plan_node *node)
+{
+    struct arena *arena = s->request.pl->cx->arena;
+    struct range *range = arena_new(arena, struct range);
+    *range = (struct range){.kind = RANGE_TABLE, .alias = alias, .table = partition};
+    range->column_count = partition->column_count;
+    range->columns = arena_array(arena, struct range_column, range->column_count + 1);
+    for (unsigned i = 0; i < range->column_count; i++) {
+        range->columns[i].name = partition->columns[i].name;
+    }
+    for (; node != NULL; node = node->left) {
+        if (node->kind == PLAN_FILTER) {
+            continue;
+        }
+        node->scan.table = partition;
+        node->range = range;
+        for (unsigned i = 0; i < node->scan.wanted.count; i++) {
+            node->scan.wanted.columns[i] = s->columns[node->scan.wanted.columns[i]];
+        }
+        for (unsigned i = 0; node->kind != PLAN_GIN_SEARCH && i < node->column_count; i++) {
+            unsigned *no = &node->scan.columns[i].column_no;
+            *no = *no < COLUMN_NO_ROW_ID ? s->columns[*no] : *no;
+        }
+    }
+}
+
+/* ---- the APPEND ---- */
+/* Is all of one partition before all of the next in ORDER BY's order, or the reverse? */
+static bool
+follow_in_order(const struct scan_request *request, const struct leaves *leaves)
+{
+    const struct query *query = request->pl->query;
+    const struct partitioning *p = request->table->partitioning;
+    if (request->pl->wants_order == ORDER_ANY || leaves->count <= 1) {
+        return leaves->count <= 1;
+    }
+    const struct expr *first = query->targets[query->sort_keys[0].target_no].expr;
+    const struct index_key key = {.column_no = p->keys[0].column_no};
+    bool follow = p->strategy == PARTITION_BY_RANGE && p->key_count == 1 &&
+                  plan__find_key(first, request->range_no, &key) == first;
+    for (unsigned i = 0; follow && i < leaves->count; i++) {
+        const struct table_def *leaf = leaves->tables[i];
+        follow = leaf->parent.v == request->table->id.v &&
+                 (p->default_no == PARTITION_NONE ||
+                  p->partitions[p->default_no].table.v != leaf->id.v);
+    }
+    return follow;
+}
+
+static enum status
+add_scans(struct stand_in *s, const struct leaves *leaves, struct rel *rel)
+{
+    struct planner *pl = s->request.pl;
+    struct plan_node *node = rel->node;
+    struct plan_append *append = node->scan.append;
+    bool *taken = arena_array(pl->cx->arena, bool, s->request.count + 1);
+    for (unsigned i = 0; i < leaves->count; i++) {
+        struct rel scan = {.loop = rel->loop}; /* all scans share the parameters of a loop */
+        const char *alias = leaves->count == 1 ? node->range->alias
+                                               : arena_printf(pl->cx->arena, "%s_%u",
+                                                              node->range->alias, i + 1);
+        TRY(plan__proceed(pl, s->parent->column_count));
+        stand_in_take(s, leaves->tables[i]);
+        TRY(access__scan(&s->request, taken, &scan));
+        become_partition(s, leaves->tables[i], alias, scan.node);
+        append->scans[append->count++] = scan.node;
+        rel->loop = scan.loop;
+        rel->ordered &= scan.ordered;
+        node->rows += scan.node->rows;
+        node->cost += scan.node->cost;
+        pl->total_rows[s->request.range_no] += s->request.table_rows;
+    }
+    return STATUS_OK;
+}
+
+/* Takes the volatile conditions on this range out of the request: one filter above all scans
+ * asks them, so that a LIMIT can pace it. */
+static struct conjuncts
+take_volatile(struct scan_request *request)
+{
+    struct conjunct *rest =
+        arena_array(request->pl->cx->arena, struct conjunct, request->count + 1);
+    struct conjuncts taken = {0};
+    unsigned count = 0;
+    for (unsigned i = 0; i < request->count; i++) {
+        const struct conjunct *one = &request->conjuncts[i];
+        if ((one->mask & ~(UINT64_C(1) << request->range_no)) == 0 &&
+            expr__is_volatile(one->expr)) {
+            conjuncts__add(request->pl, &taken, one->expr);
+        } else {
+            rest[count++] = *one;
+        }
+    }
+    request->conjuncts = rest;
+    request->count = count;
+    return taken;
+}
+
+enum status
+append__plan(struct scan_request request, struct rel *rel)
+{
+    struct planner *pl = request.pl;
+    struct conjuncts above = take_volatile(&request);
+    struct leaves leaves = {0};
+    struct stand_in stand_in;
+    struct outer_refs *loop = pl->loop;
+    pl->loop = &rel->loop;
+    enum status status = find_leaves(&request, request.table, &leaves);
+    pl->loop = loop;
+    TRY(status);
+    struct plan_node *node = access__begin_scan(&request, PLAN_APPEND, rel);
+    struct plan_append *append = node->scan.append =
+        arena_new(pl->cx->arena, struct plan_append);
+    append->scans = arena_array(pl->cx->arena, struct plan_node *, leaves.count + 1);
+    append->levels = leaves.levels;
+    enum wanted_order order = pl->wants_order;
+    rel->ordered = order != ORDER_ANY && follow_in_order(&request, &leaves);
+    pl->wants_order = rel->ordered ? order : ORDER_ANY;
+    pl->total_rows[request.range_no] = 0;
+    stand_in_begin(&stand_in, &request);
+    status = add_scans(&stand_in, &leaves, rel);
+    stand_in_end(&stand_in);
+    pl->wants_order = order;
+    TRY(status);
+    append->backward = rel->ordered && pl->query->sort_keys[0].descending;
+    node->rows = MAX(node->rows, 1);
+    pl->total_rows[request.range_no] = MAX(pl->total_rows[request.range_no], 1);
+    if (append->count == 1 && append->levels == NULL) {
+        rel->node = append->scans[0];
+    }
+    rel->depends = rel->loop.count > 0 ? request.outer_mask : 0;
+    TRY(plan__filter(pl, above.list, above.count, rel));
+    rel->is_leaf = true; /* it can be planned again from the same conditions */
+    return STATUS_OK;
+}
+
+/* ---- in a loop ---- */
+/* Does an outer row name one partition? */
+static bool
+is_pruned_by_outer_row(const struct scan_request *request)
+{
+    const struct partitioning *p = request->table->partitioning;
+    const struct index_key key = {.column_no = p->keys[0].column_no, .type = p->keys[0].type};
+    const struct expr *value;
+    for (unsigned i = 0; p->key_count == 1 && i < request->count; i++) {
+        if (key_match__equal(request, request->conjuncts[i].expr, &key, &value)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
+append__look_up_cost(const struct scan_request *request, const struct plan_node *planned,
+                     double *cost_out)
+{
+    planned = explain__shown_node(planned);
+    bool is_append = planned->kind == PLAN_APPEND, uses_index = false;
+    unsigned count = is_append ? planned->scan.append->count : 1;
+    struct stand_in stand_in;
+    *cost_out = 0;
+    stand_in_begin(&stand_in, request);
+    for (unsigned i = 0; i < count; i++) {
+        double cost;
+        const struct plan_node *scan = is_append ? planned->scan.append->scans[i] : planned;
+        stand_in_take(&stand_in, explain__shown_node(scan)->scan.table);
+        uses_index |= access__look_up_cost(&stand_in.request, &cost);
+        *cost_out += cost;
+    }
+    stand_in_end(&stand_in);
+    *cost_out /= is_pruned_by_outer_row(request) ? MAX(count, 1U) : 1;
+    return uses_index;
+}

@@ -1,0 +1,49 @@
+/* prune.h: which partitions may hold rows that meet the conditions of a scan.
+ *
+ * Promises: a partition that is left out has no such row. The planner asks with the values that
+ *           are constants, and the executor again with all of them, at each start of the scan.
+ * Owns:     steps lie in the plan's arena.
+ * Thread:   read by any.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/catalog/partition.h"
+#include "sql/plan/plan_internal.h"
+
+/* What conditions say about the key of one partitioned table. A NULL step says nothing. */
+struct prune_step {
+    enum { PRUNE_AND, PRUNE_OR, PRUNE_COMPARE, PRUNE_ANY, PRUNE_NULL, PRUNE_NOT_NULL } kind;
+    bool varies;    /* a value in it is only known to the executor */
+    unsigned count; /* of `steps` or `values` */
+    struct prune_step **steps;
+    struct px **values; /* as in struct key_condition; ANY: the last one is an array */
+    char sign;
+    bool inclusive;
+};
+
+/* A partitioned table below an APPEND whose step varies. */
+struct prune_level {
+    const struct prune_level *next;
+    const struct partitioning *partitioning;
+    const struct prune_step *step;
+    unsigned *first_scans; /* by partition, and one more: its scans end where the next begin */
+};
+
+struct plan_append {
+    unsigned count;
+    struct plan_node **scans; /* each gives the columns of the APPEND */
+    bool backward;            /* the last scan runs first */
+    const struct prune_level *levels;
+};
+
+struct pruner {
+    const struct partitioning *partitioning;
+    struct arena *arena; /* for the result, and for what is needed meanwhile */
+    const struct zone *zone;
+    /* Computes a value. NULL while planning. */
+    enum status (*evaluate)(void *arg, const struct px *px, struct value *value_out);
+    void *arg;
+};
+/* *kept_out has a flag for each partition. */
+MUST_CHECK enum status prune_partitions(const struct pruner *pruner,
+                                        const struct prune_step *step, bool **kept_out);

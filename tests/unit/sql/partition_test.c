@@ -1,0 +1,174 @@
+/* partition_test.c: of partitioned tables what PostgreSQL cannot be asked: the guide's forms,
+ * the text of plans, and what is refused.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "tests/unit/sql/cases.h"
+
+#define ORDERS                                                                                 \
+    "CREATE TABLE orders (id bigint, day date NOT NULL) PARTITION BY RANGE (day) ("            \
+    "PARTITION orders_2020 VALUES LESS THAN ('2021-01-01'), "                                  \
+    "PARTITION orders_2024 VALUES LESS THAN ('2025-01-01'), "                                  \
+    "PARTITION orders_2025 VALUES LESS THAN ('2026-01-01'))"
+#define BOUNDS                                                                                 \
+    "SELECT relname, pg_get_expr(relpartbound, oid) FROM pg_class WHERE relispartition ORDER " \
+    "BY 1"
+
+static void
+less_than__listed_added_dropped__are_ranges(void **state)
+{
+    static const struct sql_case cases[] = {
+        {ORDERS, ""},
+        {"INSERT INTO orders VALUES (1, '1999-01-01'), (2, '2021-01-01'), (3, '2025-12-31')",
+         ""},
+        {"INSERT INTO orders VALUES (4, '2026-01-01')",
+         "ERROR 23514: no partition of relation \"orders\" found for row (Partition key of the "
+         "failing row contains (day) = (2026-01-01).)"},
+        {"ALTER TABLE orders ADD PARTITION orders_2026 VALUES LESS THAN ('2027-01-01')", ""},
+        {"ALTER TABLE orders ADD PARTITION later VALUES LESS THAN (MAXVALUE)", ""},
+        {"INSERT INTO orders VALUES (4, '2026-01-01'), (5, 'infinity')", ""},
+        {"SELECT tableoid::regclass::text, id FROM orders ORDER BY id",
+         "orders_2020|1\norders_2024|2\norders_2025|3\norders_2026|4\nlater|5\n"},
+        {"ALTER TABLE orders DETACH PARTITION orders_2020", ""},
+        {"ALTER TABLE orders DROP PARTITION orders_2025", ""},
+        {BOUNDS, "later|FOR VALUES FROM ('2027-01-01') TO (MAXVALUE)\n"
+                 "orders_2024|FOR VALUES FROM ('2021-01-01') TO ('2025-01-01')\n"
+                 "orders_2026|FOR VALUES FROM ('2026-01-01') TO ('2027-01-01')\n"},
+        {"SELECT count(*), (SELECT count(*) FROM orders_2020) FROM orders", "3|1\n"},
+    };
+    struct fixture *f = *state;
+    f->a.brief = true;
+    EXPECT_ALL(&f->a, cases);
+    lab_disconnect(&f->a);
+    lab_disconnect(&f->b);
+    lab_restart(&f->lab);
+    lab_connect(&f->lab, &f->a);
+    lab_connect(&f->lab, &f->b);
+    f->a.brief = true;
+    expect(&f->a, "SELECT id FROM orders WHERE day > '2025-01-01' ORDER BY day", "4\n5\n");
+}
+
+static void
+less_than__wrong__refused_and_nothing_left(void **state)
+{
+    static const struct sql_case cases[] = {
+        {ORDERS, NULL},
+        {"ALTER TABLE orders ADD PARTITION p VALUES LESS THAN ('2026-01-01')", "42P17"},
+        {"ALTER TABLE orders ADD PARTITION orders_2020 VALUES LESS THAN (MAXVALUE)", "42P07"},
+        {"ALTER TABLE orders ADD PARTITION p VALUES LESS THAN ('soon')", "22007"},
+        {"ALTER TABLE orders ADD PARTITION p VALUES LESS THAN", "42601"},
+        {"ALTER TABLE orders DROP PARTITION nosuch", "42P01"},
+        {"CREATE TABLE plain (a int)", NULL},
+        {"ALTER TABLE orders DROP PARTITION plain", "42P01"},
+        {"ALTER TABLE plain ADD PARTITION p VALUES LESS THAN (1)", "42P17"},
+        {"CREATE TABLE t (a int) PARTITION BY RANGE (a) (PARTITION t2 VALUES LESS THAN (2), "
+         "PARTITION t1 VALUES LESS THAN (1))",
+         "42P17"},
+        {"TABLE t2", "42P01"},
+        {"ALTER TABLE plain ADD partition int", NULL}, /* a column, as in PostgreSQL */
+        {"ALTER TABLE plain DROP partition", NULL},
+    };
+    struct fixture *f = *state;
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        expect_state(&f->a, cases[i].text, cases[i].answer);
+    }
+}
+
+static void
+explain__conditions_on_the_key__leave_partitions_out(void **state)
+{
+    static const struct sql_case cases[] = {
+        {ORDERS, ""},
+        {"EXPLAIN (COSTS OFF) SELECT id FROM orders WHERE day = '2022-02-02'",
+         "Seq Scan on orders_2024 orders\n  Filter: (day = '2022-02-02'::date)\n"},
+        {"EXPLAIN (COSTS OFF) SELECT id FROM orders WHERE day < '2025-01-01'",
+         "Append\n"
+         "  ->  Seq Scan on orders_2020 orders_1\n"
+         "        Filter: (day < '2025-01-01'::date)\n"
+         "  ->  Seq Scan on orders_2024 orders_2\n"
+         "        Filter: (day < '2025-01-01'::date)\n"},
+        {"EXPLAIN (COSTS OFF) DELETE FROM orders WHERE day IN ('2026-01-01', '2027-01-01')",
+         "Delete on orders\n  ->  Append\n        Pruning: no partition is left\n"},
+        {"PREPARE q (date) AS SELECT id FROM orders WHERE day = $1", ""},
+        {"EXPLAIN (ANALYZE, COSTS OFF, TIMING OFF, SUMMARY OFF) EXECUTE q ('2025-05-05')",
+         "Append (actual rows=0 loops=1)\n"
+         "  Pruning: at run time\n"
+         "  ->  Seq Scan on orders_2020 orders_1 (never executed)\n"
+         "        Filter: (day = $1)\n"
+         "  ->  Seq Scan on orders_2024 orders_2 (never executed)\n"
+         "        Filter: (day = $1)\n"
+         "  ->  Seq Scan on orders_2025 orders_3 (actual rows=0 loops=1)\n"
+         "        Filter: (day = $1)\n"},
+    };
+    struct fixture *f = *state;
+    f->a.brief = true;
+    EXPECT_ALL(&f->a, cases);
+}
+
+static void
+maintenance__of_the_parent__reaches_partitions(void **state)
+{
+    struct fixture *f = *state;
+    expect_state(&f->a, ORDERS, NULL);
+    expect_state(&f->a, "CREATE INDEX ON orders (id); CREATE INDEX own ON orders_2020 (day)",
+                 NULL);
+    expect_state(&f->a, "INSERT INTO orders VALUES (1, '2020-01-01'), (2, '2022-01-01')", NULL);
+    const char *answer = lab_run(&f->a, "REINDEX (VERBOSE) INDEX orders_id_idx");
+    assert_non_null(strstr(answer, "\"orders_2025_id_idx\" was reindexed"));
+    assert_null(strstr(answer, "\"own\""));
+    assert_non_null(strstr(lab_run(&f->a, "REINDEX (VERBOSE) TABLE orders"), "\"own\""));
+    unsigned before = f->lab.vacuum_count;
+    expect_state(&f->a, "VACUUM ANALYZE orders (id)", NULL);
+    assert_int_equal(f->lab.vacuum_count - before, 4);
+    f->a.brief = true;
+    expect(&f->a,
+           "SELECT tablename, attname FROM pg_stats WHERE tablename ~ '^orders_' ORDER BY 1",
+           "orders_2020|id\norders_2024|id\n");
+}
+
+static void
+combinations__not_built__0A000(void **state)
+{
+    static const char *const texts[] = {
+        "CREATE TABLE r (a int REFERENCES p)",
+        "CREATE TEMP TABLE t (a int) PARTITION BY LIST (a)",
+        "ALTER TABLE p DETACH PARTITION p1 CONCURRENTLY",
+        "CREATE INDEX CONCURRENTLY ON p (a)",
+        "CREATE TABLE t (a text) PARTITION BY RANGE (a COLLATE \"C\")",
+        "CREATE TABLE t (a text) PARTITION BY RANGE (a text_pattern_ops)",
+        "CREATE TABLE t (a int) PARTITION BY RANGE (twice(a))",
+        "CREATE TABLE t (a float8) PARTITION BY HASH (a)",
+        "CREATE VIEW v AS SELECT tableoid AS t FROM p",
+        "ALTER TABLE p1 PARTITION BY RANGE (a) (PARTITION x VALUES LESS THAN (1))",
+        "ALTER TABLE p SPLIT PARTITION p1 AT (5) INTO (PARTITION x, PARTITION y)",
+        "ALTER TABLE p TRUNCATE PARTITION p1",
+        "SELECT * FROM p AS OF SNAPSHOT s",
+        "DECLARE c CURSOR FOR SELECT * FROM p FOR UPDATE; FETCH c; DELETE FROM p WHERE CURRENT "
+        "OF c",
+    };
+    struct fixture *f = *state;
+    expect_state(
+        &f->a,
+        "CREATE TABLE p (a int PRIMARY KEY) PARTITION BY RANGE (a); "
+        "CREATE TABLE p1 PARTITION OF p FOR VALUES FROM (0) TO (10); "
+        "CREATE FUNCTION twice(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT 2 * $1'; "
+        "INSERT INTO p VALUES (1)",
+        NULL);
+    expect_state(&f->a, "CREATE SNAPSHOT s", NULL);
+    for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
+        expect_state(&f->a, texts[i], "0A000");
+    }
+}
+
+#define CASE(name) cmocka_unit_test_setup_teardown(name, fixture_open, fixture_close)
+
+int
+main(void)
+{
+    const struct CMUnitTest tests[] = {
+        CASE(less_than__listed_added_dropped__are_ranges),
+        CASE(less_than__wrong__refused_and_nothing_left),
+        CASE(explain__conditions_on_the_key__leave_partitions_out),
+        CASE(maintenance__of_the_parent__reaches_partitions),
+        CASE(combinations__not_built__0A000),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
