@@ -241,6 +241,34 @@ cluster__change_agreed(struct cluster *cluster, const struct members *before, ui
     }
 }
 
+static bool
+voters_have_applied(struct cluster *cluster, uint64_t index)
+{
+    struct cluster_state state;
+    int64_t now_ns = clock_monotonic_ns(cluster->env->clock);
+    cluster_state(cluster, &state);
+    for (unsigned i = 0; i < state.member_count; i++) {
+        const struct member_state *row = &state.members[i];
+        if (row->member.voter && member_is_reached(row, now_ns) && row->applied_index < index) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Members call a new address only when they know the move as agreed. The operator restarts the
+ * node there next, so the voters must know it by then, even if this primary fails. */
+static void
+wait_until_move_is_known(struct cluster *cluster)
+{
+    struct cluster_state state;
+    cluster_state(cluster, &state);
+    for (unsigned i = 0;
+         i < BUSY_POLLS_MAX && !voters_have_applied(cluster, state.members_index); i++) {
+        thread_sleep_us(POLL_US);
+    }
+}
+
 /* Any other thread. A step that takes milliseconds is waited for. */
 enum status
 cluster_change_members(struct cluster *cluster, const struct member_change *change,
@@ -253,6 +281,9 @@ cluster_change_members(struct cluster *cluster, const struct member_change *chan
         do {
             thread_sleep_us(POLL_US);
         } while (!atomic_load(&job.ended));
+        if (job.status == STATUS_OK && change->kind == CHANGE_MOVE && !change->dry_run) {
+            wait_until_move_is_known(cluster);
+        }
         if (job.status != STATUS_AGAIN) {
             return job.status;
         }

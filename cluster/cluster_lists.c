@@ -147,6 +147,17 @@ is_news(struct cluster *cluster, const struct peer_hello *hello, const struct me
             core_leader_id(cluster->core) == 0);
 }
 
+/* A node that was added or replaced learns its invitation from the first member that calls it
+ * at its address. The machine that it replaces has the same name and may have lost its list,
+ * but nobody calls that machine. */
+static bool
+knows_invitation(const struct membership *told, const struct member *member)
+{
+    const struct member *own = members_find_name(&told->members, member->name);
+    return member->invitation.key[0] == '\0' ||
+           (own != NULL && strcmp(own->invitation.key, member->invitation.key) == 0);
+}
+
 const char *
 cluster__introduced(void *arg, const struct peer_hello *hello)
 {
@@ -171,6 +182,10 @@ cluster__introduced(void *arg, const struct peer_hello *hello)
         members_find_name(cluster__agreed_list(cluster), hello->node_name);
     if (member != NULL && member_is_invited(member)) {
         return "it has not redeemed its join token";
+    }
+    if (!hello->fetches && member != NULL && !knows_invitation(&told, member)) {
+        return "no member has reached it at its address yet, so it may be the machine that was "
+               "replaced";
     }
     if (!hello->fetches &&
         told.members.timeline.term != cluster->newest.members.timeline.term) {

@@ -2,6 +2,7 @@
 #include "node/seeds.h"
 #include "base/errors.h"
 #include "base/toml.h"
+#include "cluster/membership/members.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -47,7 +48,7 @@ read_seed(const char *seed, struct member *member, struct diag *diag)
     return why == NULL ? STATUS_OK : refuse(seed, why, diag);
 }
 
-/* Differs from those before it, and is as this node listens if it is this node. */
+/* Differs from those before it. */
 static enum status
 check_seed(const struct settings *settings, const char *seed, const struct member *founders,
            unsigned no, struct diag *diag)
@@ -62,10 +63,6 @@ check_seed(const struct settings *settings, const char *seed, const struct membe
             return refuse(seed, "has the address of another member", diag);
         }
     }
-    if (strcmp(member->name, settings->instance_name) == 0 &&
-        member->peer_port != settings->clustering_listen_port) {
-        return refuse(seed, "is this instance, whose [clustering] listen_port differs", diag);
-    }
     return settings_check_host(settings, member->host, "[clustering] seeds", diag);
 }
 
@@ -79,9 +76,10 @@ only_myself(const struct settings *settings, struct member *member)
     member->voter = true;
 }
 
-enum status
-seeds_read(const struct settings *settings, struct member *founders_out, unsigned *count_out,
-           struct diag *diag)
+/* `may_have_moved`: the seed of this node may name a port that the node has left. */
+static enum status
+read_seeds(const struct settings *settings, bool may_have_moved, struct member *founders_out,
+           unsigned *count_out, struct diag *diag)
 {
     const struct text_list *seeds = &settings->clustering_seeds;
     if (seeds->count == 0) {
@@ -97,7 +95,13 @@ seeds_read(const struct settings *settings, struct member *founders_out, unsigne
     for (unsigned i = 0; i < seeds->count; i++) {
         TRY(read_seed(seeds->texts[i], &founders_out[i], diag));
         TRY(check_seed(settings, seeds->texts[i], founders_out, i, diag));
-        found_myself |= strcmp(founders_out[i].name, settings->instance_name) == 0;
+        bool is_myself = strcmp(founders_out[i].name, settings->instance_name) == 0;
+        if (is_myself && !may_have_moved &&
+            founders_out[i].peer_port != settings->clustering_listen_port) {
+            return refuse(seeds->texts[i],
+                          "is this instance, whose [clustering] listen_port differs", diag);
+        }
+        found_myself |= is_myself;
     }
     if (!found_myself) {
         return refuse(settings->instance_name, "(this instance) is not among them", diag);
@@ -106,7 +110,23 @@ seeds_read(const struct settings *settings, struct member *founders_out, unsigne
     return STATUS_OK;
 }
 
+enum status
+seeds_read(const struct settings *settings, struct member *founders_out, unsigned *count_out,
+           struct diag *diag)
+{
+    return read_seeds(settings, false, founders_out, count_out, diag);
+}
+
 /* ---- today's members ---- */
+
+/* A member goes by the list in its data directory. It may have been moved while it was down. */
+static bool
+is_member(struct vfs *vfs, const struct settings *settings, struct arena *arena)
+{
+    struct membership membership;
+    return membership_read(vfs, arena_printf(arena, "%s/raft", settings->paths_data_dir),
+                           &membership, NULL) != STATUS_NOT_FOUND;
+}
 
 /* False: there is no such file, or it does not name this node. */
 static bool
@@ -140,8 +160,11 @@ seeds_load(struct vfs *vfs, const struct settings *settings, struct member *foun
     struct arena arena;
     arena_init(&arena);
     bool is_saved = read_saved(vfs, settings, &arena, founders_out, count_out);
+    enum status status = is_saved ? STATUS_OK
+                                  : read_seeds(settings, is_member(vfs, settings, &arena),
+                                               founders_out, count_out, diag);
     arena_deinit(&arena);
-    return is_saved ? STATUS_OK : seeds_read(settings, founders_out, count_out, diag);
+    return status;
 }
 
 void

@@ -12,7 +12,7 @@ MUST_CHECK enum status seeds_read(const struct settings *settings, struct member
                                   unsigned *count_out, struct diag *diag);
 /* The same, but HOME/members.toml comes first. It outlives the data directory: a founder that
  * was alone, and loses its disk after the cluster has grown, must not found a second
- * cluster. */
+ * cluster. A node that is a member already may listen on another port than its seed says. */
 MUST_CHECK enum status seeds_load(struct vfs *vfs, const struct settings *settings,
                                   struct member *founders_out, unsigned *count_out,
                                   struct diag *diag);
