@@ -42,7 +42,7 @@ usage(FILE *to)
         "Usage: rusty-db-cluster resync NODE [--dir DIR] [--force] [--discard]\n"
         "                               [--wait SECONDS] [-o json]\n\n"
         "Gives a damaged node of a local cluster a new data directory, starts it, and waits\n"
-        "until it has caught up and votes again. Its old data is set aside.\n"
+        "until it has caught up, and votes again if it did. Its old data is set aside.\n"
         "  --force    also if the node runs, or is not known to be damaged\n"
         "  --discard  removes the old data instead\n"
         "  --wait S   for how long to wait; 0: not at all (3600)\n"
@@ -149,7 +149,8 @@ others_are_enough(const struct local_cluster *cluster, const struct local_node *
         "SELECT sum(CASE WHEN membership = 'voter' THEN 1 ELSE 0 END), "
         "sum(CASE WHEN membership = 'voter' AND status = 'healthy' AND node_name <> $1 THEN 1 "
         "ELSE 0 END), "
-        "sum(CASE WHEN role = 'primary' AND node_name <> $1 THEN 1 ELSE 0 END) "
+        "sum(CASE WHEN role = 'primary' AND node_name <> $1 THEN 1 ELSE 0 END), "
+        "sum(CASE WHEN role = 'primary' AND node_name = $1 THEN 1 ELSE 0 END) "
         "FROM v_cluster_nodes");
     if (result == NULL) {
         fprintf(stderr, "no other node answers: what \"%s\" has may be the last copy\n",
@@ -157,8 +158,16 @@ others_are_enough(const struct local_cluster *cluster, const struct local_node *
         return false;
     }
     long voters = number_at(result, 0), healthy = number_at(result, 1);
-    bool primary = number_at(result, 2) == 1;
+    bool primary = number_at(result, 2) == 1, leads = number_at(result, 3) == 1;
     PQclear(result);
+    if (leads) {
+        fprintf(
+            stderr,
+            "node \"%s\" is the primary\nHINT: First run `rusty-db-cluster switchover --from "
+            "%s --to NODE`.\n",
+            node->name, node->name);
+        return false;
+    }
     if (healthy < voters / 2 + 1 || !primary) {
         fprintf(
             stderr,
@@ -170,13 +179,14 @@ others_are_enough(const struct local_cluster *cluster, const struct local_node *
     return true;
 }
 
+#define COUNT_IF(condition)                                                                    \
+    "SELECT count(*) FROM v_cluster_nodes WHERE node_name = $1 AND " condition
+
 static bool
-votes_again(const struct local_cluster *cluster, const struct local_node *node)
+others_confirm(const struct local_cluster *cluster, const struct local_node *node,
+               const char *count_if)
 {
-    PGresult *result =
-        ask_others(cluster, node,
-                   "SELECT sum(CASE WHEN membership = 'voter' AND status = 'healthy' THEN 1 "
-                   "ELSE 0 END) FROM v_cluster_nodes WHERE node_name = $1");
+    PGresult *result = ask_others(cluster, node, count_if);
     bool good = result != NULL && number_at(result, 0) == 1;
     PQclear(result);
     return good;
@@ -352,13 +362,16 @@ be_the_only_resync(const struct local_cluster *cluster)
 
 /* Seconds it took; below 0: the time was up, or the node has ended. */
 static double
-wait_for_vote(const struct local_cluster *cluster, const struct local_node *node,
-              long wait_seconds)
+wait_until_back(const struct local_cluster *cluster, const struct local_node *node,
+                bool is_learner, long wait_seconds)
 {
     struct timespec begun, now;
     clock_gettime(CLOCK_MONOTONIC, &begun);
     for (;;) {
-        bool good = votes_again(cluster, node);
+        bool good = others_confirm(
+            cluster, node,
+            is_learner ? COUNT_IF("status = 'healthy' AND applied_position > 0")
+                       : COUNT_IF("status = 'healthy' AND membership = 'voter'"));
         clock_gettime(CLOCK_MONOTONIC, &now);
         double seconds =
             (double)(now.tv_sec - begun.tv_sec) + (double)(now.tv_nsec - begun.tv_nsec) / 1e9;
@@ -370,20 +383,21 @@ wait_for_vote(const struct local_cluster *cluster, const struct local_node *node
 }
 
 static int
-report(const struct request *request, const char *aside, double seconds)
+report(const struct request *request, const char *aside, bool is_learner, double seconds)
 {
     bool good = seconds >= 0, waited = request->wait_seconds > 0;
     if (request->json) {
         json_t *object =
-            json_pack("{s:s, s:b, s:o, s:o}", "node", request->node, "voter", (int)good,
-                      "seconds", good ? json_real(seconds) : json_null(), "old_data",
-                      *aside == '\0' ? json_null() : json_string(aside));
+            json_pack("{s:s, s:b, s:o, s:o}", "node", request->node, "voter",
+                      good && !is_learner, "seconds", good ? json_real(seconds) : json_null(),
+                      "old_data", *aside == '\0' ? json_null() : json_string(aside));
         json_dumpf(object, stdout, JSON_INDENT(2) | JSON_REAL_PRECISION(4));
         putchar('\n');
         json_decref(object);
     } else {
         if (good) {
-            printf("%s votes again after %.1f s\n", request->node, seconds);
+            printf("%s %s again after %.1f s\n", request->node,
+                   is_learner ? "follows" : "votes", seconds);
         } else if (!waited) {
             printf("%s was started, and catches up\n", request->node);
         }
@@ -393,7 +407,7 @@ report(const struct request *request, const char *aside, double seconds)
     }
     if (!good && waited) {
         fprintf(stderr,
-                "%s does not vote: it is still catching up, or has ended (`rusty-db-cluster "
+                "%s is not back: it is still catching up, or has ended (`rusty-db-cluster "
                 "--status`, logs/rustydb.log)\n",
                 request->node);
     }
@@ -420,6 +434,7 @@ resync_main(int argc, char **argv)
         return 2;
     }
     struct local_node launched = *node;
+    bool is_learner = others_confirm(&cluster, node, COUNT_IF("membership = 'learner'"));
     if (!be_the_only_resync(&cluster) || !find_data(&cluster, node, data) ||
         !(request.discard || can_move(data)) ||
         !may_give_up(&cluster, node, data, request.force) || !stop(&cluster, node) ||
@@ -427,7 +442,8 @@ resync_main(int argc, char **argv)
         return 1;
     }
     local_wait_known(&cluster, &launched);
-    return report(
-        &request, aside,
-        request.wait_seconds == 0 ? -1 : wait_for_vote(&cluster, node, request.wait_seconds));
+    return report(&request, aside, is_learner,
+                  request.wait_seconds == 0
+                      ? -1
+                      : wait_until_back(&cluster, node, is_learner, request.wait_seconds));
 }

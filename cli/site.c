@@ -9,6 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#define SAFE_VOTERS 3
 #define PROOF_TRIES 50
 #define PROOF_RETRY_US 100000
 
@@ -77,6 +78,24 @@ prove(PGconn *connection, const char *from, const char *to)
     return proof;
 }
 
+/* NULL if the site has enough voters to survive the loss of one. */
+static json_t *
+warn_of_few_voters(const struct move *move)
+{
+    int count = 0;
+    for (size_t i = 0; i < json_array_size(move->nodes); i++) {
+        const json_t *node = json_array_get(move->nodes, i);
+        count += verb_has(node, "site", move->site) &&
+                 (verb_has(node, "status", "healthy") || verb_has(node, "membership", "voter"));
+    }
+    return count >= SAFE_VOTERS
+               ? NULL
+               : json_sprintf(
+                     "With %d voter%s the cluster does not survive the loss of one. Start "
+                     "or add nodes of site %s, and run the command again.",
+                     count, count == 1 ? "" : "s", move->site);
+}
+
 static int
 report(const struct move *move, PGconn *connection, const char *from, const char *to)
 {
@@ -94,8 +113,8 @@ report(const struct move *move, PGconn *connection, const char *from, const char
                            move->site, from, to, verb_text(proof, "state_hash"),
                            json_integer_value(json_object_get(proof, "log_position")));
     int status = compares && proof == NULL ? EXIT_FAILED : EXIT_DONE;
-    json_t *answer =
-        json_pack("{s:o, s:O, s:o*}", "message", message, "steps", move->steps, "proof", proof);
+    json_t *answer = json_pack("{s:o, s:O, s:o*, s:o*}", "message", message, "steps",
+                               move->steps, "proof", proof, "hint", warn_of_few_voters(move));
     verb_print(move->verb, answer, status == EXIT_DONE ? stdout : stderr);
     json_decref(answer);
     return status;

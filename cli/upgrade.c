@@ -187,9 +187,10 @@ check_all(const struct rollout *rollout, const json_t *nodes)
     for (size_t i = 0; i < json_array_size(nodes); i++) {
         const char *name = verb_text(json_array_get(nodes, i), "node_name");
         if (verb_has(json_array_get(nodes, i), "status", "unhealthy")) {
-            return give_up(
-                rollout, json_sprintf("node \"%s\" is unhealthy", name),
-                json_sprintf("Start it, or run `rusty-db-cluster remove-node %s`.", name));
+            return give_up(rollout, json_sprintf("node \"%s\" is unhealthy", name),
+                           json_sprintf("Do what `rusty-db-cluster status` says, or run "
+                                        "`rusty-db-cluster remove-node %s`.",
+                                        name));
         }
     }
     int status = EXIT_DONE;

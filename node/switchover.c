@@ -60,15 +60,6 @@ check_target(struct node *node, const struct switchover_request *request, struct
     cluster_state(node->cluster, &state);
     const struct member_state *target = cluster_find(&state, request->to);
     const char *self = node->settings.instance_name;
-    if (!node_is_primary(node)) {
-        return refuse(diag, self, "is not the primary");
-    }
-    if (strcmp(request->from, self) != 0) {
-        refuse(diag, request->from, "is not the primary");
-        diag_hint(diag, "Run `rusty-db-cluster switchover --from %s --to %s`.", self,
-                  request->to);
-        return STATUS_INVALID;
-    }
     if (target == NULL) {
         refuse(diag, request->to, "is not in the cluster");
         return STATUS_NOT_FOUND;
@@ -109,19 +100,43 @@ check_target(struct node *node, const struct switchover_request *request, struct
 }
 
 static enum status
-wait_for_catch_up(struct node *node, const char *name, struct diag *diag)
+check_source(struct node *node, const struct switchover_request *request, struct diag *diag)
 {
+    const char *self = node->settings.instance_name;
+    if (!node_is_primary(node)) {
+        return refuse(diag, self, "is not the primary");
+    }
+    if (strcmp(request->from, self) == 0) {
+        return STATUS_OK;
+    }
+    refuse(diag, request->from, "is not the primary");
+    if (strcmp(request->to, self) == 0) {
+        diag_hint(diag, "Nothing is left to do: node \"%s\" is the primary already.", self);
+    } else if (check_target(node, request, &(struct diag){0}) == STATUS_OK) {
+        diag_hint(diag, "Run `rusty-db-cluster switchover --from %s --to %s`.", self,
+                  request->to);
+    }
+    return STATUS_INVALID;
+}
+
+/* The target must also be heard anew: in an idle cluster a node that hangs does not lag. */
+static enum status
+wait_for_target(struct node *node, const struct switchover_request *request, struct diag *diag)
+{
+    int64_t start_ns = clock_monotonic_ns(node->env.clock);
     int64_t deadline_ms = now_ms(node) + CATCH_UP_MS;
     for (;;) {
         struct cluster_state state;
+        TRY(check_source(node, request, diag));
+        TRY(check_target(node, request, diag));
         cluster_state(node->cluster, &state);
-        const struct member_state *target = cluster_find(&state, name);
-        if (target != NULL &&
+        const struct member_state *target = cluster_find(&state, request->to);
+        if (target != NULL && target->heard_ns >= start_ns &&
             member_behind_ns(&state, target, clock_monotonic_ns(node->env.clock)) < NEAR_NS) {
             return STATUS_OK;
         }
         if (now_ms(node) > deadline_ms) {
-            return refuse_for_now(diag, name, "did not catch up in time");
+            return refuse_for_now(diag, request->to, "did not catch up in time");
         }
         thread_sleep_us(POLL_US);
     }
@@ -271,13 +286,10 @@ static enum status
 check(struct node *node, const struct switchover_request *request, struct diag *diag)
 {
     char other[NODE_NAME_MAX];
-    enum status status = check_target(node, request, diag);
-    if (status == STATUS_OK) {
-        status = wait_for_catch_up(node, request->to, diag);
-    }
+    enum status status = wait_for_target(node, request, diag);
     if (status != STATUS_OK && node_is_primary(node) && find_successor(node, false, other)) {
         diag_hint(diag, "`rusty-db-cluster switchover --from %s --to %s` would work.",
-                  request->from, other);
+                  node->settings.instance_name, other);
     }
     return status;
 }

@@ -12,14 +12,25 @@ struct outlook {
     const struct member_state *learner; /* a healthy one of the primary's site */
     const char *standby_site;           /* one with a healthy member; or NULL */
     int voters, able_voters;
-    int spare_voters; /* beyond a quorum; negative: missing */
-    int64_t now_ns;
+    int spare_voters;      /* beyond a quorum; negative: missing */
+    int tolerance;         /* how many voters may fail, so that a quorum and a primary remain */
+    int64_t now_ns, now_s; /* monotonic, and by the wall clock */
 };
+
+/* A voter whose rows are wrong still counts for the quorum. */
+static bool
+acknowledges(const struct member_state *row, const struct outlook *outlook)
+{
+    return row->member.voter && member_is_reached(row, outlook->now_ns) && !row->expelled &&
+           (row->trouble & TROUBLE_LOG) == 0 && !(row->self && outlook->state.damaged);
+}
 
 static void
 look(struct node *node, struct outlook *out)
 {
-    *out = (struct outlook){.now_ns = clock_monotonic_ns(node->env.clock)};
+    int sound_voters = 0;
+    *out = (struct outlook){.now_ns = clock_monotonic_ns(node->env.clock),
+                            .now_s = clock_wall_us(node->env.clock) / 1000000};
     cluster_state(node->cluster, &out->state);
     for (unsigned i = 0; i < out->state.member_count; i++) {
         out->primary = out->state.members[i].leader ? &out->state.members[i] : out->primary;
@@ -29,7 +40,8 @@ look(struct node *node, struct outlook *out)
         const struct member *member = &row->member;
         const char *health = node_member_health(node, &out->state, i);
         out->voters += member->voter;
-        out->able_voters += member->voter && strcmp(health, "unhealthy") != 0;
+        out->able_voters += acknowledges(row, out);
+        sound_voters += acknowledges(row, out) && (row->trouble & TROUBLE_UNSOUND) == 0;
         if (strcmp(health, "healthy") != 0 || (!member->voter && !member->stays_learner)) {
             out->ailing = out->ailing == NULL || (member->voter && !out->ailing->member.voter)
                               ? row
@@ -42,16 +54,25 @@ look(struct node *node, struct outlook *out)
         }
     }
     out->spare_voters = out->able_voters - (out->voters / 2 + 1);
+    out->tolerance = MAX(MIN(out->spare_voters, sound_voters - 1), 0);
 }
 
 static const char *
-remedy(const struct member_state *row, int64_t now_ns, struct arena *arena)
+remedy(const struct outlook *outlook, struct arena *arena)
 {
+    const struct member_state *row = outlook->ailing;
     const char *name = row->member.name;
+    if (member_is_invited(&row->member) && row->member.invitation.expires_s <= outlook->now_s) {
+        return arena_printf(
+            arena,
+            "the join token of %s has expired, so run `rusty-db-cluster replace "
+            "%s` or `remove-node %s`",
+            name, name, name);
+    }
     if (member_is_invited(&row->member)) {
         return arena_printf(arena, "run `rusty-db-cluster join` on the machine of %s", name);
     }
-    if (!member_is_reached(row, now_ns)) {
+    if (!member_is_reached(row, outlook->now_ns)) {
         return arena_printf(
             arena, "start %s, or run `rusty-db-cluster replace %s` if it is lost", name, name);
     }
@@ -79,7 +100,7 @@ static const char *
 next_step(const struct outlook *outlook, struct arena *arena)
 {
     if (outlook->ailing != NULL) {
-        return remedy(outlook->ailing, outlook->now_ns, arena);
+        return remedy(outlook, arena);
     }
     if (outlook->voters >= 3) {
         return "nothing needs to be done";
@@ -101,10 +122,12 @@ without_quorum(const struct outlook *outlook, struct arena *arena)
                                   : arena_printf(arena, "%s, %s", names, row->member.name);
         }
     }
-    return arena_printf(arena,
-                        "The cluster has no quorum and takes no writes; start %d of %s, or run "
-                        "`rusty-db-cluster recover` or `promote-site` if they are lost.",
-                        -outlook->spare_voters, names != NULL ? names : "the voters");
+    return arena_printf(
+        arena,
+        "The cluster has no quorum that this node can reach, and takes no writes "
+        "here; start or reconnect %d of %s, or run "
+        "`rusty-db-cluster recover` or `promote-site` if they are lost.",
+        -outlook->spare_voters, names != NULL ? names : "the voters");
 }
 
 static const char *
@@ -118,10 +141,10 @@ summary(const struct outlook *outlook, struct arena *arena)
     }
     return arena_printf(
         arena, "The cluster %s%s; %s.",
-        outlook->spare_voters == 0
+        outlook->tolerance == 0
             ? "does not survive the loss of a voter"
             : arena_printf(arena, "survives the loss of any %d of its %d voters",
-                           outlook->spare_voters, outlook->voters),
+                           outlook->tolerance, outlook->voters),
         outlook->standby_site == NULL
             ? ""
             : arena_printf(arena, ", and site %s can take over", outlook->standby_site),
@@ -150,7 +173,7 @@ cluster_status_rows(void *arg, struct view_writer *out)
     view_put_count(out, outlook.state.member_count);
     view_put_int(out, outlook.voters);
     view_put_int(out, outlook.able_voters);
-    view_put_int(out, MAX(outlook.spare_voters, 0));
+    view_put_int(out, outlook.tolerance);
     view_put_text(out, summary(&outlook, out->cx->arena));
     return STATUS_OK;
 }

@@ -86,7 +86,7 @@ done
 says 2 'switchover needs --from' "$CLUSTER" --switchover --to a --dir "$DIR"
 primary=$(primary_name)
 standby=$(node_names | grep -vx "$primary" | head -n 1)
-says 1 "switchover --from $primary --to" "$CLUSTER" --switchover --from "$standby" --to a --dir "$DIR"
+says 1 "switchover --from $primary --to" "$CLUSTER" --switchover --from "$standby" --to "$standby" --dir "$DIR"
 says 1 'nosuch' "$CLUSTER" --switchover --from "$primary" --to nosuch --dir "$DIR"
 says 0 . "$CLUSTER" switchover --from "$primary" --to "$standby" --dir "$DIR"
 equal "after the switchover" "$standby" "$(primary_name)"

@@ -39,6 +39,8 @@ for verb in remove-node promote demote replace; do
     refuses 'node "nosuch" is not in the cluster' "rusty-db-cluster status" $verb nosuch
 done
 refuses 'is not the primary' "switchover --from n1 --to n3" switchover --from n2 --to n3
+refuses 'is not the primary' '"n1" is the primary already' switchover --from n2 --to n1
+refuses 'is not the primary' "switchover --from n1 --to n[23]" switchover --from n2 --to nosuch
 refuses 'is not in the cluster' "switchover --from n1 --to n" switchover --from n1 --to nosuch
 refuses 'is a member already' "replace n2" add-node n2 --address "$(peer 3)"
 refuses 'has this address' "replace n2" add-node n4 --address "$(peer 1)"
@@ -53,6 +55,7 @@ wait_for 30 membership_is n4 invited
 has_expired() { ! cluster join --token "$expired" --dry-run; }
 wait_for 30 has_expired
 refuses 'has expired' "replace n4" join --token "$expired"
+wait_for 30 summary_has 'has expired, so run `rusty-db-cluster replace n4`'
 token=$(token_of replace n4) || exit 1
 refuses 'is not valid' "add-node" join --token "$expired"
 refuses 'is not a whole join token' "add-node" join --token "${token:0:40}"
@@ -76,8 +79,9 @@ change --demote n1 -p "$(port_of n4)"
 wait_for 30 membership_is n1 learner
 primary=$(primary_name)
 refuses 'is a learner and cannot lead' "promote n1" switchover --from "$primary" --to n1
-change move-node n1 --address "$(peer 5)"
 change local stop n1
+rm -f "$DIR/n1/members.toml" # as on a founder that has seen no change: its seeds name the old port
+change move-node n1 --address "$(peer 5)"
 sed -i "s/^listen_port = $((P + 2000))\$/listen_port = $((P + 2005))/" "$DIR/n1/conf/rustydb.toml"
 change local start n1
 change wait --timeout 60

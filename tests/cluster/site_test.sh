@@ -16,9 +16,13 @@ grep -q "site dr can take over" "$WORK/summary" || fail "status: $(cat "$WORK/su
 equal "voters" "n1 n2 n3" "$(voters)"
 equal "the guide's check" 2 "$(must "$P" "SELECT count(lag_seconds) FROM v_replication_status WHERE standby_name LIKE 'dr-%'")"
 
+cluster resync dr-1 --force --wait 30 >/dev/null || fail "resync of a learner"
+whole
+
 say "a planned change of site, there and back"
 load_start "$(port_of dr-2)"
-cluster promote-site dr --dry-run >/dev/null && equal "voters after a dry run" "n1 n2 n3" "$(voters)"
+[[ $(cluster promote-site dr --dry-run) == *"HINT: With 2 voters"* ]] || fail "no warning of two voters"
+equal "voters after a dry run" "n1 n2 n3" "$(voters)"
 cluster promote-site dr -o json | jq -e .proof.state_hash >/dev/null || fail "promote-site dr"
 equal "voters" "dr-1 dr-2" "$(voters)"
 cluster promote-site main | grep -q "lost nothing" || fail "promote-site main"

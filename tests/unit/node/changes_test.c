@@ -1,5 +1,6 @@
 /* changes_test.c: changes of members at their worst moments (rule 13), with whole nodes.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "node/node_internal.h"
 #include "tests/unit/node/operated.h"
 
 /* libraft keeps a follower's progress by its place in the list, and must not take the old
@@ -125,6 +126,81 @@ switchover__target_still_writes__takes_no_election_timeout(void **state)
     }
 }
 
+/* A voter that did not know the move as agreed would go on calling the old address. */
+static void
+move__primary_dies_after_its_answer__the_others_elect(void **state)
+{
+    UNUSED(state);
+    struct operated *cluster = operated_found(3);
+    struct sim_errand move = sim_errand_of_change(CHANGE_MOVE, 2, 0);
+    move.change.member.peer_port++;
+    assert_int_equal(operated_errand(cluster, 0, &move), STATUS_OK);
+    sim_member_configure(&cluster->members[2], &sim_member_list(&cluster->members[0])->members);
+    sim_member_power_off(&cluster->members[0]);
+    sim_member_power_off(&cluster->members[2]);
+    sim_member_start(&cluster->members[2]);
+    operated_sql(cluster, 1, "INSERT INTO t VALUES (1)");
+}
+
+/* The machine of n3 gives way to another one with the same port. It comes back with an empty
+ * disk, so it has no list that would show it as replaced. */
+static void
+replace__old_machine_returns_empty__does_not_take_the_seat(void **state)
+{
+    UNUSED(state);
+    struct operated *cluster = operated_found(3);
+    struct sim_member *old = &cluster->members[2];
+    struct sim_errand replacement = sim_errand_of_change(CHANGE_REPLACE, 2, 0);
+    strcpy(replacement.change.member.host, "127.0.0.4");
+    sim_member_power_off(old);
+    assert_int_equal(operated_errand(cluster, 0, &replacement), STATUS_OK);
+    operated_change(cluster, 0, CHANGE_REDEEM, 2);
+    sim_member_lose_disk(old);
+    sim_member_start(old);
+    operated_run_for(cluster, 2 * OPERATED_S);
+    struct cluster_state seen;
+    cluster_state(cluster->members[0].node->cluster, &seen);
+    assert_false(cluster_find(&seen, "n3")->connected);
+}
+
+static void
+assert_switchover_to_n2_is_refused(struct operated *cluster, const char *message)
+{
+    struct sim_errand errand = sim_errand_of_change(CHANGE_MOVE, 1, 0);
+    errand.kind = SIM_SWITCHOVER;
+    uint64_t term = sim_member_applied_term(&cluster->members[0]);
+    assert_int_equal(operated_errand(cluster, 0, &errand), STATUS_AGAIN);
+    assert_string_equal(errand.diag.message, message);
+    assert_string_equal(errand.diag.hint,
+                        "`rusty-db-cluster switchover --from n1 --to n3` would work.");
+    assert_true(sim_member_is_primary(&cluster->members[0]));
+    assert_int_equal(sim_member_applied_term(&cluster->members[0]), term);
+}
+
+/* Apply is held on n2 by the means of a repair, which the node does not announce. */
+static void
+switchover__target_lags__is_refused_and_names_another(void **state)
+{
+    UNUSED(state);
+    struct operated *cluster = operated_found(3);
+    cluster->members[1].node->integrity.note.pending = true;
+    operated_sql(cluster, 0, "INSERT INTO t VALUES (1)");
+    operated_run_for(cluster, OPERATED_S);
+    assert_switchover_to_n2_is_refused(cluster, "node \"n2\" did not catch up in time");
+}
+
+/* In an idle cluster a node that hangs does not lag. Clients must not be held for it. */
+static void
+switchover__target_has_just_hung__is_refused_and_names_another(void **state)
+{
+    UNUSED(state);
+    struct operated *cluster = operated_found(3);
+    operated_run_for(cluster, OPERATED_S);
+    operated_cut(cluster, 1, true);
+    operated_run_for(cluster, OPERATED_S / 100);
+    assert_switchover_to_n2_is_refused(cluster, "node \"n2\" cannot be reached");
+}
+
 int
 main(void)
 {
@@ -136,6 +212,10 @@ main(void)
         cmocka_unit_test(removal__of_the_primary__hands_over_and_the_node_stops),
         cmocka_unit_test(member__away_while_all_others_change__follows_the_new_primary),
         cmocka_unit_test(switchover__target_still_writes__takes_no_election_timeout),
+        cmocka_unit_test(move__primary_dies_after_its_answer__the_others_elect),
+        cmocka_unit_test(replace__old_machine_returns_empty__does_not_take_the_seat),
+        cmocka_unit_test(switchover__target_lags__is_refused_and_names_another),
+        cmocka_unit_test(switchover__target_has_just_hung__is_refused_and_names_another),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
