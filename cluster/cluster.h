@@ -237,6 +237,8 @@ enum member_trouble {
     TROUBLE_HASH_DIFFERS = 16,  /* its state hash is not that of the majority */
     TROUBLE_HASH_DISPUTED = 32, /* nor that of another voter, and there is no majority */
     TROUBLE_LOG = 64,           /* its disk does not finish a write of the log */
+    TROUBLE_LACKS_ROWS = 128,   /* its repair waits for rows of another member */
+    TROUBLE_GIVES_ROWS = 256,   /* its repair is put off, and it gives rows to such a member */
 };
 /* Its rows cannot be trusted: it does not serve as the primary even if no other member can, and
  * nobody copies from it. */

@@ -206,7 +206,7 @@ open_store(struct node *node, struct diag *diag)
                                     .on_damage = node_store_damaged,
                                     .damage_arg = node,
                                     .key_programs = &sql_key_programs,
-                                    .for_repair = node->integrity.note.pending};
+                                    .for_repair = repair_is_due(&node->integrity.note)};
     enum status status = store_open(&options, &node->store, diag);
     if (status == STATUS_CORRUPT && options.for_repair) {
         cluster_mark_damaged(&node->env, node->integrity.dir, diag); /* beyond repair */
@@ -468,7 +468,7 @@ end_work(struct node *node)
     backup_sources_close(node);
     archiver_stop(node);
     if (node->store != NULL && node->cluster_runs && !node->damaged && !node->renewed &&
-        !store_is_under_repair(node->store)) {
+        !node->integrity.note.pending) {
         struct diag diag = {0};
         STATUS_IGNORED(upkeep_checkpoint(node, &diag)); /* logged; the log has it all */
         keeper_save(node);

@@ -26,7 +26,7 @@ static enum status
 apply(void *arg, uint64_t index, uint64_t term, struct slice bytes, struct diag *diag)
 {
     struct node *node = arg;
-    if (UNLIKELY(node->integrity.note.pending)) {
+    if (UNLIKELY(repair_is_due(&node->integrity.note))) {
         return apply_under_repair(node, index, term, bytes, diag);
     }
     TRY(store_apply(node->store, index, term, bytes, diag));
@@ -252,6 +252,7 @@ node_host_init(struct node *node)
                                    .is_lately_confirmed = node_is_lately_confirmed,
                                    .confirm_term = confirm_term,
                                    .await_read = node_await_read,
+                                   .check_rows = hash_watch_check_rows,
                                    .is_primary = is_primary,
                                    .views = node_views,
                                    .checkpoint = checkpoint,

@@ -337,11 +337,14 @@ upkeep_stop(struct node *node)
     }
 }
 
-/* A node under repair runs the repair and the watch. Any other runs all but the repair. */
+/* A node under repair runs the repair and the watch, and may give rows first. Any other node
+ * runs all but the repair. */
 static bool
 is_wanted(const struct node *node, enum upkeep_duty duty)
 {
-    return duty == UPKEEP_WATCH || (duty == UPKEEP_REPAIR) == node->integrity.note.pending;
+    const struct repair_note *note = &node->integrity.note;
+    return duty == UPKEEP_WATCH || (duty == UPKEEP_REPAIR) == note->pending ||
+           (duty == UPKEEP_ROWS && note->gives_first);
 }
 
 enum status

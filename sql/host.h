@@ -70,6 +70,9 @@ struct sql_host {
      * Fails with 57P03 or 57014. NULL: there is nothing to wait for. */
     enum status (*await_read)(void *host_arg, struct waiter *waiter, int64_t max_staleness_ns,
                               struct diag *diag);
+    /* Fails if this node knows that its rows are wrong. Asked before a statement reads a table
+     * of a user; views of the node stay readable. Never blocks. NULL: the rows are right. */
+    enum status (*check_rows)(void *host_arg, struct diag *diag);
     bool (*is_primary)(void *host_arg);
     /* All host views. */
     const struct host_view *(*views)(void *host_arg, unsigned *count_out);

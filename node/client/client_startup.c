@@ -199,7 +199,7 @@ check_serving(const struct client *client, struct diag *diag)
         return diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
                          "the database system is shutting down");
     }
-    if (store_is_under_repair(node->store)) {
+    if (node->integrity.note.pending) {
         UNUSED(diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
                          "this node is repairing its pages"));
         diag_hint(diag, "Connect to another node, or try again later.");

@@ -4,9 +4,12 @@
  *   a majority of the voters has another hash      --> "differs": marked, and does not lead
  *   no majority, and an unmarked voter has another --> "disputed": an alarm, and no more
  *
+ * A majority counts only if one of its voters is not marked: a marked node that is left as the
+ * only voter must neither clear itself nor condemn the others.
  * Without a majority nobody can tell which node is right, and to bar both would stop the
  * cluster. The mark is data/raft/diverged, so that it holds from the start of the next run.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/errors.h"
 #include "cluster/log/durable_file.h"
 #include "node/node_internal.h"
 #include "node/operate/history.h"
@@ -38,18 +41,35 @@ hash_watch_load(struct node *node)
     buf_deinit(&bytes);
 }
 
+enum status
+hash_watch_check_rows(void *arg, struct diag *diag)
+{
+    struct node *node = arg;
+    if (LIKELY(!atomic_load_explicit(&node->integrity.hash_differs, memory_order_relaxed))) {
+        return STATUS_OK;
+    }
+    diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
+              "the rows of this node differ from the majority's");
+    diag_hint(diag, "Connect to another node, and run `rusty-db-cluster resync %s --force`.",
+              node->settings.instance_name);
+    return STATUS_AGAIN;
+}
+
 /* ---- the verdict ---- */
 
 static bool
 has_majority(const struct comparison *c, struct hash128 hash)
 {
-    unsigned voters = 0, count = 0;
+    unsigned voters = 0, count = 0, unmarked_count = 0;
     for (unsigned i = 0; i < c->state.member_count; i++) {
-        bool votes = c->state.members[i].member.voter;
-        voters += votes;
-        count += votes && c->of[i].known && hash128_equal(c->of[i].hash, hash);
+        const struct member_state *member = &c->state.members[i];
+        bool agrees =
+            member->member.voter && c->of[i].known && hash128_equal(c->of[i].hash, hash);
+        voters += member->member.voter;
+        count += agrees;
+        unmarked_count += agrees && (member->trouble & TROUBLE_HASH_DIFFERS) == 0;
     }
-    return count > voters / 2;
+    return count > voters / 2 && unmarked_count > 0;
 }
 
 static enum verdict

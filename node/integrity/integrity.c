@@ -30,6 +30,7 @@ void
 integrity_announce(struct node *node)
 {
     cluster_note_trouble(node->cluster, TROUBLE_REPAIR, node->integrity.note.pending);
+    cluster_note_trouble(node->cluster, TROUBLE_GIVES_ROWS, node->integrity.note.gives_first);
     cluster_note_trouble(node->cluster, TROUBLE_HASH_DIFFERS, node->integrity.hash_differs);
 }
 

@@ -33,10 +33,18 @@ struct scrub_pass {
 /* data/raft/repair. */
 struct repair_note {
     bool pending;
+    bool gives_first;            /* the pending repair is put off for one run: see repair.c */
     uint32_t recent_count;       /* repairs that began since recent_us */
     int64_t recent_us, noted_us; /* wall clock */
     char reason[DIAG_TEXT_MAX];
 };
+
+/* Does this run open its store for a repair? */
+static inline bool
+repair_is_due(const struct repair_note *note)
+{
+    return note->pending && !note->gives_first;
+}
 
 struct rows_request {
     uint64_t member_id, request_no;
@@ -47,9 +55,10 @@ struct integrity {
     const char *dir;         /* data/raft */
     struct repair_note note; /* as the node found it when it was opened */
     atomic_bool noted;       /* this run has asked for a repair */
-    /* While note.pending: apply may go as far as the one, and has come as far as the other. */
+    /* While a repair is due: how far apply may go, and how far it has come. */
     _Atomic(uint64_t) apply_limit, applied;
-    bool hash_differs, hash_disputed; /* the thread that compares hashes */
+    atomic_bool hash_differs; /* written by the thread that compares hashes */
+    bool hash_disputed;       /* that thread */
 
     struct mutex mu;         /* LEAF */
     struct scrub_pass scrub; /* guarded by mu, as all below */
@@ -69,7 +78,7 @@ const char *integrity_alarm(unsigned trouble);
 
 /* ---- repair.c ---- */
 MUST_CHECK enum status repair_load(struct node *node, struct diag *diag);
-/* Makes the next run of this node a repair, durably. False: this run is one, there were too
+/* Makes the next run of this node a repair, durably. False: this run repairs, there were too
  * many lately, or the note cannot be written. Any thread, also under latches. */
 bool repair_request(struct node *node, const char *reason);
 /* Apply thread, around each entry of a run that is a repair. */
@@ -113,4 +122,6 @@ MUST_CHECK enum status scrub_start(struct node *node, const struct cluster_state
 
 /* ---- hash_watch.c ---- */
 void hash_watch_load(struct node *node);
+/* sql_host.check_rows: 57P03 while this node is marked. */
+MUST_CHECK enum status hash_watch_check_rows(void *node, struct diag *diag);
 void hash_watch_run(void *node);

@@ -31,8 +31,10 @@ rows_peer_choose(struct node *node, const struct cluster_state *state, uint64_t 
     int64_t now_ns = clock_monotonic_ns(node->env.clock);
     for (unsigned i = 0; i < state->member_count; i++) {
         const struct member_state *member = &state->members[i];
-        bool able = !member->self && member_is_reached(member, now_ns) &&
-                    (member->trouble & (TROUBLE_UNSOUND | TROUBLE_STOPPING)) == 0;
+        unsigned bars = TROUBLE_HASH_DIFFERS | TROUBLE_STOPPING |
+                        ((member->trouble & TROUBLE_GIVES_ROWS) != 0 ? 0U : TROUBLE_REPAIR);
+        bool able =
+            !member->self && member_is_reached(member, now_ns) && (member->trouble & bars) == 0;
         if (able && (best == NULL || rank_of(member, avoided_id) < rank_of(best, avoided_id))) {
             best = member;
         }

@@ -9,10 +9,16 @@
  * Such a run votes and keeps the log, but serves no client and does not lead. A crash at any
  * step leaves the note, and the next run begins again.
  *
- * data/raft/repair: u8 pending | u32 recent_count | u64 recent_us | u64 noted_us | reason.
+ * A store under repair gives no rows, so members that all lack rows would wait for each other.
+ * One of them, chosen by chance, then gives first: its next run opens the old checkpoint as
+ * usual, serves no client, and gives rows. Other members seldom lack just those of its bad
+ * pages. Its repair begins again when nobody waits any more, or when it meets a bad page.
+ *
+ * data/raft/repair: u8 next_run | u32 recent_count | u64 recent_us | u64 noted_us | reason.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/repair/repair.h"
 #include "base/errors.h"
+#include "base/rng.h"
 #include "cluster/log/durable_file.h"
 #include "node/node_internal.h"
 #include "node/operate/history.h"
@@ -29,6 +35,10 @@
 #define RETRY_NS (NS_PER_S / 5)
 #define TRIES_PER_WARNING 50U
 #define POLLS_PER_SIGN_OF_LIFE 100U
+#define TRIES_PER_GIVING 10U /* on average; the other members learn of it much sooner */
+#define GIVER_IDLE_TRIES 10U /* a member that waits has said so by then */
+
+enum next_run { NEXT_SERVES = 0, NEXT_REPAIRS = 1, NEXT_GIVES_FIRST = 2 }; /* stored */
 
 /* ---- the note ---- */
 
@@ -36,7 +46,9 @@ static enum status
 write_note(struct node *node, const struct repair_note *note, struct diag *diag)
 {
     struct buf bytes = BUF_EMPTY;
-    buf_u8(&bytes, note->pending);
+    buf_u8(&bytes, note->gives_first ? NEXT_GIVES_FIRST
+                   : note->pending   ? NEXT_REPAIRS
+                                     : NEXT_SERVES);
     buf_u32(&bytes, note->recent_count);
     buf_u64(&bytes, (uint64_t)note->recent_us);
     buf_u64(&bytes, (uint64_t)note->noted_us);
@@ -57,13 +69,20 @@ repair_load(struct node *node, struct diag *diag)
                                            NOTE_MAGIC, &bytes, &met);
     if (status == STATUS_OK) {
         struct reader in = reader_make(buf_slice(&bytes));
-        note->pending = read_u8(&in) != 0;
+        uint8_t next_run = read_u8(&in);
+        note->pending = next_run != NEXT_SERVES;
+        note->gives_first = next_run == NEXT_GIVES_FIRST;
         note->recent_count = read_u32(&in);
         note->recent_us = (int64_t)read_u64(&in);
         note->noted_us = (int64_t)read_u64(&in);
         snprintf(note->reason, sizeof(note->reason), "%.*s", (int)reader_left(&in), in.next);
     }
     buf_deinit(&bytes);
+    if (note->gives_first) { /* however this run ends, the next one repairs */
+        struct repair_note next = *note;
+        next.gives_first = false;
+        TRY(write_note(node, &next, diag));
+    }
     return status == STATUS_OK || status == STATUS_NOT_FOUND
                ? STATUS_OK
                : diag_fail(diag, status, met.sqlstate, "%s", met.message);
@@ -75,7 +94,8 @@ repair_request(struct node *node, const char *reason)
     struct repair_note note = node->integrity.note;
     struct diag diag = {0};
     if (note.pending) {
-        return false;
+        atomic_store(&node->integrity.noted, note.gives_first);
+        return note.gives_first;
     }
     note.pending = true;
     note.noted_us = clock_wall_us(node->env.clock);
@@ -166,11 +186,53 @@ refuse_alone(const struct repair *repair, struct diag *diag)
                      repair->lacking_table.v, repair->lacking_rows, repair->first_bad);
 }
 
+/* Is there another member within reach that has this trouble? */
+static bool
+another_has(struct node *node, enum member_trouble trouble)
+{
+    struct cluster_state state;
+    int64_t now_ns = clock_monotonic_ns(node->env.clock);
+    cluster_state(node->cluster, &state);
+    for (unsigned i = 0; i < state.member_count; i++) {
+        const struct member_state *member = &state.members[i];
+        if (!member->self && member_is_reached(member, now_ns) &&
+            (member->trouble & trouble) != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Giving first counts as a repair, so members that all lack the same rows come to rest. */
+static bool
+may_give_first(struct node *node)
+{
+    struct cluster_state state;
+    cluster_state(node->cluster, &state);
+    return !node->integrity.hash_differs &&
+           node->integrity.note.recent_count + 1 < RECENT_REPAIRS_MAX &&
+           rows_peer_choose(node, &state, 0) == NULL && another_has(node, TROUBLE_LACKS_ROWS);
+}
+
+/* STATUS_CANCELLED: this run ends. */
+static enum status
+put_repair_off(struct node *node, struct diag *diag)
+{
+    struct repair_note note = node->integrity.note;
+    note.gives_first = true;
+    note.recent_count++;
+    TRY(write_note(node, &note, diag));
+    node_request_renewal(node, "other members lack rows, too, so it gives its rows first");
+    return STATUS_CANCELLED;
+}
+
 /* Waits for a member as long as it takes: there is no other way to the rows. */
 static enum status
 fetch_rows(struct repair *repair, struct rows_peer *peer, struct diag *diag)
 {
     struct node *node = peer->node;
+    struct rng rng;
+    rng_seed(&rng, node->identity.id + node->identity.incarnation);
     for (unsigned tries = 1;; tries++) {
         if (is_only_member(node)) {
             return refuse_alone(repair, diag);
@@ -183,6 +245,9 @@ fetch_rows(struct repair *repair, struct rows_peer *peer, struct diag *diag)
             log_warning(&node->log, "repair", "waits for rows: %s", diag->message);
         }
         diag_clear(diag);
+        if (may_give_first(node) && rng_below(&rng, TRIES_PER_GIVING) == 0) {
+            return put_repair_off(node, diag);
+        }
         if (!upkeep_next_turn(node, UPKEEP_REPAIR, RETRY_NS)) {
             return STATUS_CANCELLED;
         }
@@ -231,7 +296,9 @@ repair_store(struct node *node, struct diag *diag)
     if (repair.lacking_table.v != 0) {
         log_info(&node->log, "repair", "%" PRIu64 " rows are lacking, first of table %u",
                  repair.lacking_rows, repair.lacking_table.v);
+        cluster_note_trouble(node->cluster, TROUBLE_LACKS_ROWS, true);
         TRY(fetch_rows(&repair, &peer, diag));
+        cluster_note_trouble(node->cluster, TROUBLE_LACKS_ROWS, false);
     }
     TRY(store_repair_finish(&repair, diag));
     done.pending = false;
@@ -240,14 +307,28 @@ repair_store(struct node *node, struct diag *diag)
     return STATUS_OK;
 }
 
+/* The rows are given by rows_serve_run() meanwhile. */
+static enum status
+wait_while_others_lack_rows(struct node *node)
+{
+    for (unsigned idle_tries = 0; idle_tries < GIVER_IDLE_TRIES;) {
+        if (!upkeep_next_turn(node, UPKEEP_REPAIR, RETRY_NS)) {
+            return STATUS_CANCELLED;
+        }
+        idle_tries = another_has(node, TROUBLE_LACKS_ROWS) ? 0 : idle_tries + 1;
+    }
+    return STATUS_OK;
+}
+
 void
 repair_run(void *arg)
 {
     struct node *node = arg;
     struct diag diag = {0}, failure = {0};
-    enum status status = repair_store(node, &diag);
+    bool gives = node->integrity.note.gives_first;
+    enum status status = gives ? wait_while_others_lack_rows(node) : repair_store(node, &diag);
     if (status == STATUS_OK) {
-        node_request_renewal(node, "the repair is done");
+        node_request_renewal(node, gives ? "no other member lacks rows" : "the repair is done");
     } else if (status != STATUS_CANCELLED) { /* lasting, unless it is a full disk */
         diag_fail(&failure, status, diag.sqlstate, "the pages cannot be repaired: %s",
                   diag.message);

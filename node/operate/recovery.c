@@ -95,12 +95,25 @@ is_better(const struct log_survey *log, const struct log_survey *best, bool wins
     return log->last_index + wins_ties > best->last_index;
 }
 
+/* Such nodes never serve as the primary, so a recovery would give commits up for nothing. */
+static enum status
+refuse_unsound(struct diag *diag)
+{
+    diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+              "no node with sound rows is within reach");
+    diag_detail(diag, "Those within reach repair their pages, or their state hash differs.");
+    diag_hint(diag,
+              "Start another node, wait for the repair, or restore a backup. To go on with "
+              "rows that differ, restart their node without data/raft/diverged.");
+    return STATUS_CONFLICT;
+}
+
 static enum status
 choose_survivor(const struct cluster_state *state, const struct peer_replies *replies,
                 struct recovery_plan *plan, struct diag *diag)
 {
     unsigned voters = 0, reached_voters = 0;
-    bool has_primary = false, site_is_reached = false;
+    bool has_primary = false, site_is_reached = false, has_sound_rows = false;
     uint64_t told_index = 0, heard_us = 0;
     for (unsigned i = 0; i < state->member_count; i++) {
         const struct member *member = &state->members[i].member;
@@ -115,6 +128,7 @@ choose_survivor(const struct cluster_state *state, const struct peer_replies *re
         reached_voters += member->voter && member->id == id;
         has_primary |= log.leader_id != 0;
         site_is_reached |= in_site || plan->site[0] == '\0';
+        has_sound_rows |= (state->members[i].trouble & TROUBLE_UNSOUND) == 0;
         told_index = MAX(told_index, log.told_index);
         heard_us = MAX(heard_us, log.primary_heard_us);
         if (is_better(&log, &plan->log, plan->site[0] != '\0' ? in_site : member->voter)) {
@@ -140,7 +154,7 @@ choose_survivor(const struct cluster_state *state, const struct peer_replies *re
         diag_hint(diag, "Start one; `rusty-db-cluster status` lists nodes and sites.");
         return STATUS_NOT_FOUND;
     }
-    return STATUS_OK;
+    return has_sound_rows ? STATUS_OK : refuse_unsound(diag);
 }
 
 static void

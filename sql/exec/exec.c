@@ -5,6 +5,7 @@
  * until close, so that a prepared statement runs again without allocating.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/exec_internal.h"
+#include "sql/host.h"
 
 #include <stdlib.h>
 
@@ -111,8 +112,13 @@ execution__make(struct sql_context *cx, const struct plan *plan)
 static enum status
 lock_tables(struct execution *ex)
 {
+    const struct sql_host *host = ex->cx->host;
     for (unsigned i = 0; i < ex->plan->lock_count; i++) {
         const struct plan_lock *lock = &ex->plan->locks[i];
+        if (lock->table.v >= CATALOG_OBJECT_ID_END && host != NULL &&
+            host->check_rows != NULL) {
+            TRY(host->check_rows(ex->cx->host_arg, ex->cx->diag));
+        }
         TRY(table_lock(ex->cx->txn, lock->table, lock->mode, LOCK_WAIT, ex->cx->diag));
     }
     return STATUS_OK;

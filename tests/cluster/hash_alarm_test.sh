@@ -29,6 +29,9 @@ said=$(RUSTYDB_HOME=$WORK/no-instance "$BIN/rusty-db-backup" --port "$(port_of $
     fail "the odd node gives a backup"
 [[ $said == *"differ from the majority's"* ]] || fail "the backup says: $said"
 
+equal "a read on the odd node" 57P03 "$(sqlstate_of "$P" "SELECT * FROM t")"
+wait_for 30 says "$P" "SELECT failure_tolerance FROM v_cluster_status" 1
+
 say "it does not lead again: not by switchover, and not with the best log after a restart"
 primary=$(primary_name)
 other=$(node_names | grep -vx -e $odd -e "$primary")
@@ -44,7 +47,15 @@ wait_for 60 says "$(port_of "$other")" "SELECT node_name, (SELECT sum(n) FROM t)
 grep -q 'this one must not lead' "$DIR/$odd/logs/rustydb.log" || fail "the odd node has not won the election"
 grep -q 'primary in term' "$DIR/$odd/logs/rustydb.log" && fail "the odd node has served as the primary"
 
+wait_for 30 says "$(port_of "$other")" "SELECT status FROM v_cluster_status" degraded
+
+say "it is not the one to go on after a lost quorum"
+kill_node "$other"
+refuses_recovery() { [[ $(cluster recover --dry-run 2>&1) == *'no node with sound rows is within reach'* ]]; }
+wait_for 30 refuses_recovery
+
 say "a resync ends the alarm"
+launch "$other"
 launch "$primary"
 wait_for 30 says "$(port_of "$other")" "SELECT count(*) FROM v_cluster_nodes WHERE status = 'healthy'" 2
 cluster resync $odd --force >/dev/null || fail "resync"

@@ -92,7 +92,20 @@ close_session 1
 refuses() { [[ $(content "$(port_of "$second")" 2>&1) == *'FATAL:  this node is repairing its pages'* ]]; }
 wait_for 30 refuses
 kill_node "$second"
+cp "$DIR/$second/data/raft/repair" "$WORK/note"
 for name in $(node_names); do launch "$name"; done
 expect_repair "$second" 3 "[1-9][0-9]* rows fetched from n"
 all_agree
+
+say "all members lack rows at once, each other ones: a member gives its rows before it repairs"
+for name in $(node_names); do must "$(port_of "$name")" CHECKPOINT; done
+cluster local down >/dev/null || fail "local down"
+for i in 1 2 3; do
+    spoil n$i page "row number ${i}502."
+    cp "$WORK/note" "$DIR/n$i/data/raft/repair" # as if a statement had met the page
+done
+for name in $(node_names); do launch "$name"; done
+wait_for 90 all_healthy
+all_agree
+grep -q 'gives its rows first' "$DIR"/*/logs/rustydb.log || fail "no member has given its rows first"
 [ -z "$(ls "$DIR"/*/data/raft/damaged 2>/dev/null)" ] || fail "a node is marked as damaged"
