@@ -290,6 +290,23 @@ restore__sequence_restarted_or_dropped__gives_no_value_twice(void **state)
 }
 
 static void
+snapshot__partitioned_table__is_read_by_partition_and_restored(void **state)
+{
+    struct fixture *f = with_snapshot(state);
+    run(&f->a, "CREATE TABLE p (a int PRIMARY KEY) PARTITION BY RANGE (a);"
+               "CREATE TABLE low PARTITION OF p FOR VALUES FROM (0) TO (10);"
+               "CREATE TABLE high PARTITION OF p FOR VALUES FROM (10) TO (20);"
+               "INSERT INTO p VALUES (1), (11); CREATE SNAPSHOT u");
+    struct hash128 before = state_hash(f);
+    run(&f->a, "DROP TABLE low; ALTER TABLE p DETACH PARTITION high");
+    expect_state(&f->a, "TABLE p AS OF SNAPSHOT u", "0A000");
+    expect(&f->a, "TABLE low AS OF SNAPSHOT u", "1\n");
+    run(&f->a, "RESTORE SNAPSHOT u");
+    assert_true(hash128_equal(state_hash(f), before));
+    expect(&f->a, "INSERT INTO p VALUES (2); TABLE p ORDER BY a", "1\n2\n11\n");
+}
+
+static void
 restore__in_maintenance_mode__leaves_the_mode_alone(void **state)
 {
     struct fixture *f = with_snapshot(state);
@@ -346,6 +363,7 @@ main(void)
         TEST(drop__while_a_cursor_reads__releases_the_pin_afterwards),
         TEST(restore__after_changes_of_every_kind__gives_the_state_hash_back),
         TEST(restore__sequence_restarted_or_dropped__gives_no_value_twice),
+        TEST(snapshot__partitioned_table__is_read_by_partition_and_restored),
         TEST(restore__in_maintenance_mode__leaves_the_mode_alone),
         TEST(restore__beside_other_transactions__waits_or_refuses_them),
     };
