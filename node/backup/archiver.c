@@ -35,7 +35,8 @@ struct archiver {
     atomic_bool is_stopping;
     _Atomic(uint64_t) position;
     _Atomic(int64_t) success_us, failure_us;
-    _Atomic(uint64_t) failure_count; /* in a row */
+    _Atomic(uint64_t) failure_count;                /* in a row */
+    _Atomic(uint64_t) archived_total, failed_total; /* since the node started */
     /* the thread's: */
     struct buf entries; /* from `first` to `last`, as the file will have them */
     uint64_t first, last, last_term;
@@ -212,11 +213,13 @@ take_turn(struct archiver *archiver)
     if (status == STATUS_OK) {
         atomic_store(&archiver->success_us, clock_wall_us(node->env.clock));
         atomic_store(&archiver->failure_count, 0);
+        atomic_fetch_add(&archiver->archived_total, 1);
         return 0;
     }
     log_warning(&node->log, "backup", "the log is kept until it can be archived: %s",
                 diag.message);
     atomic_store(&archiver->failure_us, clock_wall_us(node->env.clock));
+    atomic_fetch_add(&archiver->failed_total, 1);
     uint64_t count = atomic_fetch_add(&archiver->failure_count, 1) + 1;
     return (int64_t)MIN(count, (uint64_t)RETRY_TIMES_MAX) * RETRY_MS;
 }
@@ -325,4 +328,29 @@ const struct view_definition archive_status_view = {
                "last_archived_time timestamptz, last_failed_time timestamptz, "
                "consecutive_failures int8",
     .rows = status_rows,
+};
+
+/* ---- pg_stat_archiver; the names of the files are not kept ---- */
+
+static enum status
+stat_rows(void *arg, struct view_writer *out)
+{
+    static const struct archiver idle;
+    const struct node *node = arg;
+    const struct archiver *archiver = node->archiver != NULL ? node->archiver : &idle;
+    view_put_count(out, atomic_load(&archiver->archived_total));
+    view_put_null(out);
+    view_put_time(out, atomic_load(&archiver->success_us));
+    view_put_count(out, atomic_load(&archiver->failed_total));
+    view_put_null(out);
+    view_put_time(out, atomic_load(&archiver->failure_us));
+    view_put_null(out);
+    return STATUS_OK;
+}
+
+const struct view_definition stat_archiver_view = {
+    .columns = "archived_count int8, last_archived_wal text, last_archived_time timestamptz, "
+               "failed_count int8, last_failed_wal text, last_failed_time timestamptz, "
+               "stats_reset timestamptz",
+    .rows = stat_rows,
 };

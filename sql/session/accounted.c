@@ -175,9 +175,10 @@ is_slow(const struct sql_session *session, int64_t duration_ns)
 static uint64_t
 rows_of_tag(const char *tag)
 {
-    uint64_t rows = 0;
-    for (; *tag != '\0'; tag++) {
-        rows = *tag >= '0' && *tag <= '9' ? rows * 10 + (uint64_t)(*tag - '0') : 0;
+    uint64_t rows = 0, place = 1;
+    for (size_t at = strlen(tag); at > 0 && tag[at - 1] >= '0' && tag[at - 1] <= '9'; at--) {
+        rows += place * (uint64_t)(tag[at - 1] - '0');
+        place *= 10;
     }
     return rows;
 }
@@ -205,7 +206,6 @@ count_statement(struct sql_session *session, const struct accounted_step *step,
     struct tally_slot *slot = tally_find(writer, step->key);
     slot = LIKELY(slot != NULL) ? slot : open_slot(writer, step);
     int64_t total_ns = step->earlier_ns + duration_ns;
-    bool is_query = step->compiled->unit != NULL && statement__is_query(step->compiled->ast);
     bool is_slowest = (uint64_t)total_ns > tally_get(slot, STATEMENT_MAX_NS);
     count_duration(slot, step, duration_ns);
     tally_add(slot, STATEMENT_ROWS,
@@ -227,7 +227,7 @@ count_statement(struct sql_session *session, const struct accounted_step *step,
     if (UNLIKELY(is_slow(session, total_ns))) {
         tally_add(slot, STATEMENT_SLOW_CALLS,
                   step->earlier_ns == 0 || !is_slow(session, step->earlier_ns));
-        if (is_slowest && is_query) {
+        if (is_slowest && statement__is_query(step->compiled->ast)) {
             keep_plan(session, step, (uint64_t)total_ns);
         }
     }

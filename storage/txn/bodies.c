@@ -97,7 +97,7 @@ body_settle_pending(struct body *body, int64_t rows, bool committed)
     body_add_pending(body, -rows);
     if (committed) {
         atomic_fetch_add(&body->live_rows, rows);
-    } else if (rows > 0) {
+    } else { /* its inserts are dead now, and the rows that it deleted are not */
         atomic_fetch_add_explicit(&body->dead_rows, rows, memory_order_relaxed);
     }
 }
@@ -129,8 +129,8 @@ body_save(const struct body *body, struct buf *out)
     buf_varint(out, atomic_load(&body->next_row));
     buf_varint(out, (uint64_t)atomic_load(&body->live_rows));
     /* A start from this checkpoint aborts all that is running now (rule 10). */
-    int64_t pending = atomic_load(&body->pending_rows);
-    buf_varint(out, (uint64_t)(atomic_load(&body->dead_rows) + MAX(pending, 0)));
+    int64_t dead = atomic_load(&body->dead_rows) + atomic_load(&body->pending_rows);
+    buf_varint(out, (uint64_t)MAX(dead, 0));
     buf_u64(out, body->hash.low);
     buf_u64(out, body->hash.high);
     if (body->kind == OBJECT_TABLE) {

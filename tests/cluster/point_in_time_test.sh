@@ -45,6 +45,7 @@ IFS='|' read -r position hash < <(must "$other" 'SELECT DISTINCT log_position, s
 rows=$(count "$other")
 must "$other" "TRUNCATE ledger"
 wait_for 60 archive_says "$other" 'archived_position = applied_position'
+equal pg_stat_archiver t "$(must "$other" "SELECT archived_count > 0 AND failed_count > 0 FROM pg_stat_archiver")"
 stop_all
 
 mv "$DIR" "$WORK/old"

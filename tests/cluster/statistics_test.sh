@@ -72,6 +72,7 @@ must "$P" "INSERT INTO orders_2025 SELECT generate_series(101, 10200)"
 open_session 1 "$P"
 expect 1 "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1" BEGIN # keeps vacuum from the rows
 must "$P" "DELETE FROM orders_2025 WHERE id > 100"
+must "$P" "VACUUM orders_2025" # counts anew; a vacuum beside the DELETE may have counted rows twice
 equal "block 11" "public|orders_2025|10100|100|99.02" "$(block 11 | sed -n '/^SELECT/,/^ORDER/p' | run)"
 close_session 1
 equal "v\$table_statistics" "100|100|t" "$(must "$P" "SELECT row_count, stale_percent, total_size_bytes = pg_total_relation_size('orders_2025') FROM v_table_statistics WHERE table_name = 'orders_2025'")"

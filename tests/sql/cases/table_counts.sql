@@ -24,6 +24,9 @@ UPDATE "Unindexed" SET id = 4 WHERE id = 3;
 BEGIN;
 INSERT INTO "Unindexed" VALUES (5), (6);
 ROLLBACK;
+BEGIN;
+DELETE FROM "Unindexed";
+ROLLBACK;
 SELECT pg_sleep(1.1);
 SELECT schemaname, relname, seq_tup_read, n_tup_ins, n_tup_upd, n_tup_hot_upd, n_tup_del, n_dead_tup,
        last_vacuum, last_analyze IS NOT NULL AS analyzed, analyze_count
@@ -37,6 +40,8 @@ SELECT idx_blks_hit + idx_blks_read > 0 AS read FROM pg_statio_user_indexes WHER
 SELECT count(*) FROM pg_stat_sys_tables WHERE relname IN ('pg_class', 'counted');
 SELECT numbackends > 0, xact_commit > 0, xact_rollback > 0, tup_inserted > 2000, blks_hit > 0
 FROM pg_stat_database WHERE datname = current_database();
+SELECT archived_count, failed_count, last_failed_time FROM pg_stat_archiver;
+SELECT confl_snapshot FROM pg_stat_database_conflicts WHERE datname = current_database();
 VACUUM "Unindexed";
 SELECT n_live_tup, n_dead_tup, n_ins_since_vacuum, vacuum_count, last_vacuum <= clock_timestamp() AS vacuumed
 FROM pg_stat_user_tables WHERE relname = 'Unindexed';

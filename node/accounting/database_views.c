@@ -1,4 +1,4 @@
-/* database_view.c: pg_stat_database, of this node alone: monitors ask each node, and would
+/* database_views.c: pg_stat_database, of this node alone: monitors ask each node, and would
  * count a sum several times.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/accounting/listing.h"
@@ -71,4 +71,11 @@ const struct view_definition stat_database_view = {
         "sessions int8, sessions_abandoned int8, sessions_fatal int8, "
         "sessions_killed int8, stats_reset timestamptz",
     .rows = database_rows,
+};
+
+/* A replica never cancels a query for what it applies. */
+const struct view_definition stat_database_conflicts_view = {
+    .columns = "datid oid, datname name, confl_tablespace int8, confl_lock int8, "
+               "confl_snapshot int8, confl_bufferpin int8, confl_deadlock int8",
+    .query = "SELECT oid, datname, 0, 0, 0, 0, 0 FROM pg_database",
 };
