@@ -21,7 +21,7 @@ keeper_receive(struct node *node, struct peer_caller caller, struct slice body)
     struct keeper *keeper = node->keeper;
     mutex_lock(&keeper->mu);
     bool is_taken = keeper->requests.size + body.size <= REQUESTS_BYTES_MAX &&
-                    !store_is_under_repair(node->store);
+                    !node->integrity.note.pending;
     if (is_taken) {
         buf_u64(&keeper->requests, caller.id);
         buf_u64(&keeper->requests, caller.request_no);

@@ -54,7 +54,7 @@ check_database(struct examination *e)
 static void
 check_storage(struct examination *e)
 {
-    if (store_damaged(e->node->store) || store_is_under_repair(e->node->store)) {
+    if (store_damaged(e->node->store) || e->node->integrity.note.pending) {
         say(e, HEALTH_UNHEALTHY, "The node has found damaged data; read its log.");
     } else if (e->m.state_hash_alarms > 0) {
         say(e, HEALTH_UNHEALTHY, "State hashes of members differ; see v$cluster_nodes.alarm.");
