@@ -93,6 +93,7 @@ snapshots_rows(void *arg, struct view_writer *out)
     return STATUS_OK;
 }
 
+/* The named [snapshots](snapshots.md). */
 const struct view_definition snapshots_view = {
     .columns = "snapshot_name text, created_at timestamptz, log_position int8, "
                "state_hash text, bytes_held int8, nodes text, nodes_without text",

@@ -91,6 +91,7 @@ advice_rows(void *node, struct view_writer *out)
     return status;
 }
 
+/* Indexes that would have spared scans: [more](statistics.md). */
 const struct view_definition missing_indexes_view = {
     .columns = "table_name text, column_names text, estimated_improvement float8, "
                "query_count int8, schema_name text, rows_read int8, rows_kept int8, "

@@ -94,4 +94,5 @@ put_usage(const struct listing *listing, const struct table_def *table)
     }
 }
 
+/* How often and when each index was used: [more](statistics.md). */
 LISTING_VIEW(index_usage_view, USAGE_COLUMNS, LISTED_USERS, ACCOUNTING_OF_CLUSTER, put_usage)

@@ -78,6 +78,7 @@ profile_rows(void *node, struct view_writer *out)
     return status;
 }
 
+/* Where the time of statements goes: [more](statistics.md). */
 const struct view_definition query_profile_view = {
     .columns =
         "query_id int8, query_text text, user_id oid, username text, calls int8, "
@@ -87,6 +88,7 @@ const struct view_definition query_profile_view = {
     .rows = profile_rows,
 };
 
+/* A part of `v$query_profile`, with the names of the maintenance guide. */
 const struct view_definition guide_statements_view = {
     .columns =
         "query_id int8, query_text text, calls int8, total_time float8, mean_time float8, "
@@ -96,6 +98,7 @@ const struct view_definition guide_statements_view = {
         "min_time, rows, username FROM v$query_profile",
 };
 
+/* The statements that have been slow, with their plans: [more](statistics.md). */
 const struct view_definition slow_queries_view = {
     .columns =
         "query_id int8, query_text text, avg_execution_time_ms float8, "

@@ -126,5 +126,6 @@ put_statistics(const struct listing *listing, const struct table_def *table)
         out, MAX(tally->values[USAGE_LAST_VACUUM_US], tally->values[USAGE_LAST_AUTOVACUUM_US]));
 }
 
+/* Rows, sizes and the age of the planner's statistics of each table: [more](statistics.md). */
 LISTING_VIEW(table_statistics_view, STATISTICS_COLUMNS, LISTED_USERS, ACCOUNTING_OF_CLUSTER,
              put_statistics)

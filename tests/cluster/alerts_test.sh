@@ -67,7 +67,7 @@ send 1 "SELECT 1 FROM pg_advisory_xact_lock(2)"
 wait_for 30 measures n1 blocked_sessions 'v == 1'
 expect 2 "SELECT 1 FROM pg_advisory_xact_lock(1)" "ERROR:  40P01"
 expect 7 "INSERT INTO t VALUES ('for the archive', 3)" INSERT
-echo +2d >"$WORK/clock"
+echo +2d >"$WORK/clock.new" && mv "$WORK/clock.new" "$WORK/clock"
 for session in 3 4 5 6; do answer "$session"; done
 for name in n1 n2 n3; do wait_for 30 measures "$name" last_backup_age_seconds 'v > 86400'; done
 wait_for 30 measures n1 archive_failures 'v > 0'
@@ -98,10 +98,11 @@ id=$(must "$P" "SELECT cluster_id FROM v_cluster_nodes")
 restart_with n1 metrics "listen_port = $(metrics_port n1)"
 must "$P" "CREATE TABLE t AS SELECT md5(n::text) FROM generate_series(1, 30000) n"
 resize() { "${as_root[@]}" mount -o "remount,size=$1" "$DIR"; }
-leave_no_room() { resize "$(df --output=used "$DIR" | tail -n 1 | tr -d ' ')k"; }
-wait_for 30 leave_no_room
-must "$P" "DELETE FROM t"
-sql "$P" CHECKPOINT 2>/dev/null && fail "a checkpoint without room"
+# The node may take or free room meanwhile, so this is tried until it works.
+checkpoint_lacks_room() {
+    resize "$(df --output=used "$DIR" | tail -n 1 | tr -d ' ')k" && sql "$P" "DELETE FROM t WHERE random() < 0.1" && ! sql "$P" CHECKPOINT
+}
+wait_for 30 checkpoint_lacks_room
 wait_for 30 measures n1 disk_refuses_growth 'v == 1'
 caused DiskFilling DiskFull CheckpointFailing
 resize 4g || fail "remount"

@@ -89,12 +89,41 @@ settings_parse__wrong_setting__refused(void **state)
     arena_deinit(&arena);
 }
 
+/* Only an instance with the usual REST port takes 9100 unasked. -1: the text is refused. */
+static void
+settings_metrics_port__by_keys__chosen_or_refused(void **state)
+{
+    UNUSED(state);
+    static const struct port_case {
+        const char *text;
+        int port;
+    } cases[] = {{"", 9100},
+                 {"[server]\napi_port = 8081", 0},
+                 {"[server]\napi_port = 8081\n[metrics]\nlisten_port = 9101", 9101},
+                 {"[metrics]\nenabled = false", 0},
+                 {"[metrics]\nmode = \"pull\"", 9100},
+                 {"[metrics]\nmode = \"push\"", -1},
+                 {"[metrics]\nlisten_port = 8080", -1},
+                 {"[metrics]\npath = \"metrics\"", -1},
+                 {"[metrics]\nlisten_host = \"0.0.0.0\"", -1}};
+    struct arena arena;
+    struct settings settings;
+    struct diag diag;
+    arena_init(&arena);
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        bool is_taken = parse(cases[i].text, &arena, &settings, &diag) == STATUS_OK;
+        assert_int_equal(is_taken ? settings_metrics_port(&settings) : -1, cases[i].port);
+    }
+    arena_deinit(&arena);
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(settings_parse__few_keys__others_have_defaults),
         cmocka_unit_test(settings_parse__wrong_setting__refused),
+        cmocka_unit_test(settings_metrics_port__by_keys__chosen_or_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
