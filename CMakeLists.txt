@@ -78,6 +78,7 @@ endif()
 include(cmake/layers.cmake)
 include(cmake/third_party.cmake)
 include(cmake/catalog_columns.cmake)
+include(cmake/web_files.cmake)
 
 layer(base LINK PkgConfig::UV PkgConfig::SSL PkgConfig::XXHASH Threads::Threads m)
 layer(proto LINK rustydb_base rustydb_messages)
@@ -109,6 +110,8 @@ layer(cli LINK rustydb_proto PkgConfig::LIBPQ PkgConfig::JANSSON MAIN
       cli_main.c cluster_main.c)
 layer(cli/console LINK rustydb_cli PkgConfig::EDIT)
 layer(backup LINK rustydb_node rustydb_cli MAIN backup_main.c export_main.c restore_main.c)
+
+target_link_libraries(rustydb_node PRIVATE rustydb_web_files)
 
 program(rusty-db-server node/main.c rustydb_node)
 program(rusty-db-upgrade node/upgrade_main.c rustydb_node)

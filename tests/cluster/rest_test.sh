@@ -71,7 +71,10 @@ equal "health" '200 ["healthy","number",true]' \
     "$(call admin/health '[.checks.database.status, (.uptime_seconds | type), (.version | length > 0)]')"
 equal "sessions" '200 true' "$(call stats/sessions 'any(.username == "postgres" and .status == "active")')"
 equal "the buffer pool" '200 true' "$(call storage/buffer-pool '.used_pages > 0')"
+equal "pools" '200 500' "$(call pools '.[0].max_connections')"
 equal "roles" '200 [true,false]' "$(call admin/roles '.[] | select(.role_name == "reader") | [.can_login, .superuser]')"
+equal "users" '200 true' "$(call admin/users '.[] | select(.username == "reader") | .enabled')"
+wait_for 30 says '200 true' stats/queries 'any(.query_text | contains("current_user"))'
 equal "a login" "200 {\"username\":\"reader\",\"superuser\":false,\"node_name\":\"$replica\"}" "$(call auth/login . -X POST -u reader:)"
 equal "the log" '200 [2,true]' "$(call 'logs?limit=2' '[length, all(test("^2[0-9]{3}-"))]')"
 equal "the log for a role" '403 FORBIDDEN' "$(call logs .code -u reader:)"

@@ -1,0 +1,60 @@
+// table_pages.js: the pages about tables and their upkeep.
+import {el} from "./dom.js";
+import {bytes, meter, number, status, time} from "./format.js";
+import {table} from "./panels.js";
+
+const qualified = (name, {schema_name}) => (schema_name === "public" ? name : [el("span.muted", `${schema_name}.`), name]);
+
+// A small table with a high share of dead rows is normal, so it gets no colour.
+const bloat = (share, {dead_rows}) => (dead_rows < 1000 ? meter() : meter(20, 50))(share);
+
+export const tables = {
+  id: "tables", title: "Tables", refreshSeconds: 60,
+  panels: () => [
+    table({title: "Tables", note: "largest first; bloat is the share of dead rows, which VACUUM removes", filter: true,
+      sql: `SELECT t.*, seq_scan, idx_scan FROM v$table_statistics t
+        JOIN pg_stat_user_tables ON schemaname = schema_name AND relname = table_name
+        ORDER BY total_size_bytes DESC, table_name LIMIT 5000`,
+      empty: ["There is no table yet. Create one with any PostgreSQL client, or with:",
+        "rusty-db-cli --command 'CREATE TABLE notes (id bigint PRIMARY KEY, body text)'"],
+      columns: [
+        {label: "Table", key: "table_name", kind: "name", format: qualified},
+        {label: "Rows", key: "row_count", kind: "number", format: number},
+        {label: "Size", key: "size_bytes", kind: "number", format: bytes},
+        {label: "Indexes", key: "index_size_bytes", kind: "number", format: bytes},
+        {label: "Bloat", key: "dead_percent", kind: "number", format: bloat},
+        {label: "Table scans", key: "seq_scan", kind: "number", format: number},
+        {label: "Index scans", key: "idx_scan", kind: "number", format: number},
+        {label: "Vacuumed", key: "last_vacuumed", kind: "number", format: time, none: "never"},
+        {label: "Analyzed", key: "last_analyzed", kind: "number", format: time, none: "never"}]}),
+    table({title: "Indexes", note: "largest first; many bytes a row for a short key are bloat, which REINDEX removes", filter: true,
+      sql: `SELECT i.*, i.size_mb * 1048576 AS size_bytes,
+        CASE WHEN row_count >= 1000 THEN i.size_mb * 1048576 / row_count END AS row_bytes
+        FROM v$index_usage i JOIN v$table_statistics USING (schema_name, table_name)
+        ORDER BY i.size_mb DESC, index_name LIMIT 5000`,
+      empty: ["There is no index. The page Queries says which ones would help."],
+      columns: [
+        {label: "Index", key: "index_name", kind: "name", format: qualified},
+        {label: "Table", key: "table_name", kind: "prose"},
+        {label: "Unique", key: "is_unique", format: (isUnique) => (isUnique ? "yes" : "no")},
+        {label: "Size", key: "size_bytes", kind: "number", format: bytes},
+        {label: "Bytes a row", key: "row_bytes", kind: "number", format: number},
+        {label: "Scans", key: "scans", kind: "number", format: number},
+        {label: "Last used", key: "last_used", kind: "number", format: time, none: "never"}]}),
+  ],
+};
+
+export const maintenance = {
+  id: "maintenance", title: "Maintenance",
+  panels: () => [
+    table({title: "Scrubber", note: "reads every page and checks it", sql: "SELECT * FROM v$scrub_status", empty: ["No node answers."],
+      columns: [
+        {label: "Node", key: "node_name", kind: "name"},
+        {label: "State", key: "state", format: status, none: "no answer"},
+        {label: "Last pass", key: "finished_at", format: time, none: "none yet"},
+        {label: "Result", key: "result", format: status},
+        {label: "Pages read", key: "pages_read", kind: "number", format: number},
+        {label: "Bad pages", key: "bad_pages", kind: "number"},
+        {label: "Detail", key: "detail", kind: "prose"}]}),
+  ],
+};
