@@ -77,11 +77,13 @@ rest__send(struct rest_call *call, struct MHD_Connection *connection)
         call->text =
             json_dumps(call->answer, JSON_COMPACT | JSON_REAL_PRECISION(REST_REAL_DIGITS));
         call->type = "application/json";
+        json_decref(call->answer); /* the caller may read slowly */
+        call->answer = NULL;
     }
-    /* The bytes are freed when the request has ended, so they need no copy. */
+    /* Text and bytes are freed when the request has ended, so they need no copy. */
     struct MHD_Response *response =
         call->text != NULL ? MHD_create_response_from_buffer(strlen(call->text), call->text,
-                                                             MHD_RESPMEM_MUST_COPY)
+                                                             MHD_RESPMEM_PERSISTENT)
                            : MHD_create_response_from_buffer(call->bytes.size, call->bytes.data,
                                                              MHD_RESPMEM_PERSISTENT);
     if (response == NULL) {

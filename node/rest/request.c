@@ -8,7 +8,8 @@
 #include <stdlib.h>
 
 #define BODY_BYTES_MAX ((size_t)256 << 10)
-#define RUNNING_MAX 16U
+#define RUNNING_MAX 24U
+#define RUNNING_RESERVED 8U /* of them: statements of any role must not keep a switchover out */
 
 struct request {
     struct rest *rest;
@@ -157,8 +158,10 @@ static enum status
 start_thread(struct request *request)
 {
     struct rest *rest = request->rest;
+    unsigned count_max =
+        RUNNING_MAX - (request->call.route->access == REST_ROLE ? RUNNING_RESERVED : 0);
     mutex_lock(&rest->mu);
-    bool has_room = !rest->stopping && atomic_load(&rest->running_count) < RUNNING_MAX;
+    bool has_room = !rest->stopping && atomic_load(&rest->running_count) < count_max;
     if (has_room) {
         atomic_fetch_add(&rest->running_count, 1);
         request->visitor->running = &request->call;

@@ -74,6 +74,27 @@ value_of(const struct type *type, const char *text)
     return value != NULL ? value : rest__string(text);
 }
 
+/* At least the number of values that `text` becomes. */
+static size_t
+count_values(const struct type *type, const char *text)
+{
+    size_t count = 1;
+    if (type == TYPE_JSON || type == TYPE_JSONB) {
+        for (; *text != '\0'; text++) {
+            count += *text == ',' || *text == '[' || *text == '{';
+        }
+    }
+    return count;
+}
+
+static enum status
+count_bytes(struct result_builder *result, size_t size, struct diag *diag)
+{
+    result->size_bytes += size;
+    return result->size_bytes <= REST_SQL_RESULT_BYTES_MAX ? STATUS_OK
+                                                           : rest__result_too_large(diag);
+}
+
 /* ---- messages ---- */
 
 static void
@@ -92,26 +113,25 @@ take_columns(struct result_builder *result, struct reader *body)
     }
 }
 
-static void
-take_row(struct result_builder *result, struct reader *body)
+static enum status
+take_row(struct result_builder *result, struct reader *body, struct diag *diag)
 {
     json_t *row = json_array();
     struct reader oids = reader_make(buf_slice(&result->type_oids));
+    append(result, "rows", row);
     for (unsigned left = read_be16(body); left > 0; left--) {
         const struct type *type = type_by_oid(read_u32(&oids));
         uint32_t size = read_be32(body);
-        result->size_bytes += REST_SQL_VALUE_BYTES;
-        if (size == UINT32_MAX) {
-            json_array_append_new(row, json_null());
-            continue;
-        }
-        struct slice bytes = read_slice(body, size);
+        bool is_null = size == UINT32_MAX;
+        struct slice bytes = read_slice(body, is_null ? 0 : size);
         buf_clear(&result->text);
         buf_append(&result->text, bytes.data, bytes.size);
         buf_u8(&result->text, 0);
-        json_array_append_new(row, value_of(type, (const char *)result->text.data));
+        const char *text = (const char *)result->text.data;
+        TRY(count_bytes(result, count_values(type, text) * REST_SQL_VALUE_BYTES, diag));
+        json_array_append_new(row, is_null ? json_null() : value_of(type, text));
     }
-    append(result, "rows", row);
+    return STATUS_OK;
 }
 
 static enum status
@@ -131,18 +151,14 @@ rest__result_take(struct result_builder *result, const struct wire_message *mess
 {
     struct reader body = reader_make(message->body);
     if (message->type == 'D' || message->type == 'N') {
-        result->size_bytes += REST_SQL_VALUE_BYTES + message->body.size;
-        if (result->size_bytes > REST_SQL_RESULT_BYTES_MAX) {
-            return rest__result_too_large(diag);
-        }
+        TRY(count_bytes(result, REST_SQL_VALUE_BYTES + message->body.size, diag));
     }
     switch (message->type) {
     case 'T':
         take_columns(result, &body);
         break;
     case 'D':
-        take_row(result, &body);
-        break;
+        return take_row(result, &body, diag);
     case 'C':
         json_object_set_new(result->object, "command", json_string(read_cstring(&body)));
         break;

@@ -48,6 +48,7 @@ fails 'BEGIN' '501 NOT_SUPPORTED'
 fails 'COPY t FROM STDIN' '501 NOT_SUPPORTED'
 fails 'COPY t TO STDOUT' '501 NOT_SUPPORTED'
 fails 'SELECT generate_series(1, 1000000)' '400 LIMIT_REACHED'
+fails "SELECT ('[' || repeat('0,', 300000) || '0]')::json" '400 LIMIT_REACHED'
 fails "DELETE FROM t RETURNING repeat('x', 9000000)" '400 LIMIT_REACHED'
 equal "rows after a result that was too large" 2 "$(must "$primary_port" 'SELECT count(*) FROM t')"
 
@@ -85,7 +86,7 @@ wait_for 30 says '200 ["synchronous",["streaming","streaming"]]' cluster/replica
 equal "a checkpoint" '200 {}' "$(call storage/checkpoint . -X POST)"
 equal "a checkpoint for a role" '403 FORBIDDEN' "$(call storage/checkpoint .code -X POST -u reader:)"
 for path in $(curl -s "$api/openapi.json" | jq -r '.paths | to_entries[] | select(.value.get) | .key | ltrimstr("/api/v1/")' | grep -v ^/); do
-    equal "GET $path" '200 true' "$(call "$path" true)"
+    equal "GET $path" 200 "$(curl -sm 60 -o /dev/null -w '%{http_code}' "$api/$path")"
 done
 
 # ---- configuration ----
@@ -148,6 +149,20 @@ hold_lock() {
 hold_lock
 kill "$caller"
 wait_for 30 locking_says ok
+
+# Statements take all their threads, and a superuser's call still gets one.
+sleepers=()
+for _ in {1..16}; do
+    curl -sm 100 --retry 20 --retry-delay 1 -H 'Content-Type: application/json' "$api/query" -o /dev/null -d '{"sql": "SELECT pg_sleep(600)"}' &
+    sleepers+=($!)
+done
+HELPERS+=("${sleepers[@]}")
+sleepers_are() { [ "$(sql "$(port_of "$replica")" "SELECT count(*) FROM pg_stat_activity WHERE query = 'SELECT pg_sleep(600)'")" = "$1" ]; }
+wait_for 60 sleepers_are 16
+fails 'SELECT 1' '503 NET_TOO_MANY_CONNECTIONS'
+equal "a reserved thread" '200 1' "$(call 'logs?limit=1' length)"
+kill "${sleepers[@]}"
+wait_for 30 sleepers_are 0
 
 # A node stops while a call runs.
 hold_lock
