@@ -45,6 +45,7 @@ struct waiter {
     void (*breathe)(struct waiter *waiter); /* NULL, or: a statement has run for a while */
     void *owner;                            /* for the hooks */
     struct side_calls *side_calls;          /* NULL: none; see side_call.h */
+    struct progress *progress;              /* NULL: nobody watches; see progress.h */
 };
 
 void waiter_init(struct waiter *waiter);

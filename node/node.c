@@ -16,6 +16,7 @@
 #include "node/backup/sources.h"
 #include "node/certificate.h"
 #include "node/data_key.h"
+#include "node/maintenance/jobs.h"
 #include "node/metrics/capacity.h"
 #include "node/metrics/login_history.h"
 #include "node/node_internal.h"
@@ -372,6 +373,7 @@ open_parts(struct node *node, struct diag *diag)
     backup_records_open(node);
     backup_sources_open(node);
     TRY(archiver_start(node, diag));
+    jobs_open(node);
     TRY(upkeep_start(node, diag));
     node->upkeep_runs = true;
     TRY(lanes_start(node, diag));
@@ -460,6 +462,7 @@ end_work(struct node *node)
     rest_stop(node);
     bool quiet = !node->cluster_runs || lanes_shut_clients(node, STOP_PATIENCE_NS);
     if (node->upkeep_runs) {
+        jobs_stop(node);
         upkeep_stop(node);
     }
     if (node->cluster_runs) {
@@ -491,6 +494,7 @@ node_free(struct node *node)
         cluster_close(node->cluster);
     }
     keeper_close(node);
+    jobs_close(node);
     history_close(node);
     backup_records_close(node);
     login_history_close(node);

@@ -3,6 +3,7 @@
 #include "base/errors.h"
 #include "base/release.h"
 #include "node/accounting/keeper.h"
+#include "node/maintenance/jobs.h"
 #include "node/node_internal.h"
 #include "node/operate/history.h"
 #include "storage/page/pages_versions.h"
@@ -158,15 +159,6 @@ is_primary(void *host_arg)
     return node_is_primary(host_arg);
 }
 
-static enum status
-checkpoint(void *host_arg, struct waiter *waiter, struct diag *diag)
-{
-    if (waiter != NULL && waiter->about_to_block != NULL) {
-        TRY(waiter->about_to_block(waiter));
-    }
-    return upkeep_checkpoint(host_arg, diag);
-}
-
 enum status
 node_leave_lane(struct waiter *waiter, struct diag *diag)
 {
@@ -178,16 +170,10 @@ node_leave_lane(struct waiter *waiter, struct diag *diag)
 }
 
 static enum status
-vacuum(void *host_arg, struct waiter *waiter, struct object_id table, struct diag *diag)
+checkpoint(void *host_arg, struct waiter *waiter, struct diag *diag)
 {
-    struct node *node = host_arg;
-    struct vacuum_result result;
-    if (waiter->about_to_block != NULL) {
-        TRY(waiter->about_to_block(waiter)); /* it reads pages for long */
-    }
-    TRY(store_vacuum(node->store, table, waiter, &result, diag));
-    accounting_note_vacuum(sql_engine_accounting(node->engine), table, false);
-    return STATUS_OK;
+    TRY(node_leave_lane(waiter, diag));
+    return upkeep_checkpoint(host_arg, diag);
 }
 
 static enum status
@@ -256,8 +242,8 @@ node_host_init(struct node *node)
                                    .is_primary = is_primary,
                                    .views = node_views,
                                    .checkpoint = checkpoint,
+                                   .jobs = &node_job_ops,
                                    .alter_node_key = overrides_alter,
-                                   .vacuum = vacuum,
                                    .reload = reload,
                                    .reset_counts = keeper_reset,
                                    .txn_outcome = txn_outcome,

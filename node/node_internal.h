@@ -38,6 +38,7 @@ enum upkeep_duty {
     UPKEEP_VACUUM,
     UPKEEP_FILL,
     UPKEEP_SAMPLES,
+    UPKEEP_JOBS,
     UPKEEP_SCRUB,
     UPKEEP_HASHES,
     UPKEEP_ROWS,
@@ -99,6 +100,7 @@ struct node {
     struct switchover_relay switchover_relay;
     struct rest *rest;
     struct history *history;
+    struct jobs *jobs;
     struct backup_records *backup_records;
     struct backup_sources *backup_sources;
     struct archiver *archiver;                    /* NULL: the log is not archived */

@@ -8,6 +8,7 @@
 #include "base/errors.h"
 #include "base/memory.h"
 #include "base/toml.h"
+#include "node/interval.h"
 #include "node/node_internal.h"
 
 #include <errno.h>
@@ -274,6 +275,10 @@ read_value(const struct key *key, const char *text, int64_t *value_out)
         return *value_out != 0 || strcasecmp(text, "false") == 0 ||
                strcasecmp(text, "off") == 0;
     }
+    if (interval_is_key(key->name)) {
+        return interval_read(text, value_out) && *value_out >= key->min &&
+               *value_out <= key->max;
+    }
     char *end = NULL;
     errno = 0;
     *value_out = strtoll(text, &end, 10);
@@ -308,6 +313,8 @@ make_request(const struct node_key_change *change, struct override_request *requ
                          change->value));
         if (key->kind == TOML_BOOLEAN) {
             diag_hint(diag, "Write true or false.");
+        } else if (interval_is_key(key->name)) {
+            diag_hint(diag, INTERVAL_HINT);
         } else {
             diag_hint(diag, "Write an integer from %" PRId64 " to %" PRId64 ", without a unit.",
                       key->min, key->max);

@@ -3,6 +3,7 @@
 #include "base/address.h"
 #include "base/errors.h"
 #include "base/toml.h"
+#include "node/interval.h"
 #include "node/settings_fixed.h"
 
 #include <ctype.h>
@@ -57,7 +58,8 @@ set_defaults(struct settings *settings)
 static bool
 may_change(const struct key *key)
 {
-    return strcmp(key->name, "authentication_timeout_ms") == 0 ||
+    return strcmp(key->section, "maintenance") == 0 ||
+           strcmp(key->name, "authentication_timeout_ms") == 0 ||
            strcmp(key->name, "scrub_interval_s") == 0 ||
            strcmp(key->name, "scrub_rate_mb") == 0 ||
            strcmp(key->name, "checkpoint_interval_ms") == 0 ||
@@ -94,10 +96,12 @@ settings_take(struct settings *settings, const struct settings *fresh, settings_
         if (is_same(&keys[i], field, wanted) || field == &settings->auth_rules) {
             continue; /* logins_set_rules() takes the rules */
         }
-        if (may_change(&keys[i])) { /* integers, which other threads read meanwhile */
-            __atomic_store_n((int64_t *)field, *(const int64_t *)wanted, __ATOMIC_RELAXED);
-        } else {
+        if (!may_change(&keys[i])) {
             stays(arg, keys[i].section, keys[i].name);
+        } else if (keys[i].kind == TOML_BOOLEAN) { /* other threads read them meanwhile */
+            __atomic_store_n((bool *)field, *(const bool *)wanted, __ATOMIC_RELAXED);
+        } else {
+            __atomic_store_n((int64_t *)field, *(const int64_t *)wanted, __ATOMIC_RELAXED);
         }
     }
 }
@@ -254,6 +258,17 @@ apply_value(struct settings *settings, const struct toml_value *value, const cha
     if (key == NULL) {
         enum status status = settings_check_fixed(value, place, diag);
         return status == STATUS_NOT_FOUND ? refuse_unknown(value, place, diag) : status;
+    }
+    struct toml_value seconds = {.kind = TOML_INTEGER, .line = value->line};
+    if (interval_is_key(key->name) && value->kind == TOML_STRING) {
+        if (!interval_read(value->string, &seconds.integer)) {
+            UNUSED(diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
+                             "%s: [%s] %s = \"%s\" is no interval", place, key->section,
+                             key->name, value->string));
+            diag_hint(diag, INTERVAL_HINT);
+            return STATUS_INVALID;
+        }
+        value = &seconds;
     }
     if (key->kind != value->kind) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,

@@ -1,13 +1,14 @@
 /* upkeep.c: the node's background threads. Checkpoints (with the catalogs of a new cluster),
  * vacuum and the filling of indexes may each take long, and have a thread each. A fourth one
  * watches the disk, silent members and free memory, which must not wait for any of those.
- * The duties of node/integrity/ have threads here, too.
+ * The duties of node/integrity/ and node/maintenance/ have threads here, too.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/process.h"
 #include "node/accounting/keeper.h"
 #include "node/backup/sources.h"
 #include "node/certificate.h"
+#include "node/maintenance/jobs.h"
 #include "node/node_internal.h"
 #include "node/operate/operate.h"
 #include "node/operate/upgrade.h"
@@ -21,7 +22,6 @@
 #define BUSY_PAGES 1024        /* written during a turn */
 #define AWAY_NS (10 * TURN_NS) /* between two tries to hand the primary's role over */
 #define CHECKPOINT_RETRY_MS 900
-#define VACUUM_TABLES_MAX 16
 #define FREE_BYTES_MAX ((size_t)64 << 20)         /* kept for the next statements */
 #define CHECKPOINT_ENTRIES_MAX ((uint64_t)200000) /* bounds replay when entries are small */
 
@@ -35,6 +35,10 @@ take_checkpoint(struct node *node, struct diag *diag)
     rewind_keep_root(node);
     enum status status = store_checkpoint(node->store, &result, diag);
     atomic_store(&node->upkeep.checkpoint_failed, status != STATUS_OK);
+    const char *failure = status == STATUS_OK ? NULL
+                          : diag == NULL      ? status_name(status)
+                                              : diag->message;
+    jobs_note_checkpoint(node, failure);
     if (status == STATUS_OK) {
         atomic_store(&node->upkeep.log_bytes_in_root, log_bytes);
         log_info(
@@ -44,8 +48,7 @@ take_checkpoint(struct node *node, struct diag *diag)
             (unsigned long long)result.bytes_written, (double)result.total_ns / 1e6,
             (double)result.gate_closed_ns / 1e6);
     } else {
-        log_error(&node->log, "storage", "checkpoint did not succeed: %s",
-                  diag == NULL ? status_name(status) : diag->message);
+        log_error(&node->log, "storage", "checkpoint did not succeed: %s", failure);
     }
     return status;
 }
@@ -106,45 +109,6 @@ checkpoint_is_due(struct node *node, int64_t last_ns)
            behind > CHECKPOINT_ENTRIES_MAX || bytes > bytes_max ||
            pages_want_checkpoint(store_pages(node->store)) || rewind_lacks_root(node) ||
            named_snapshots_await_checkpoint(node->store);
-}
-
-/* Busy tables ask for a vacuum each second: only one that took its time is worth a line. */
-static void
-log_vacuum(struct node *node, struct object_id table, const struct vacuum_result *result,
-           int64_t ns)
-{
-    if (ns < TURN_NS) {
-        return;
-    }
-    log_info(&node->log, "storage",
-             "vacuum of object %u: %llu pages read, %llu versions and %llu index entries "
-             "removed, %.1f s",
-             table.v, (unsigned long long)result->pages_scanned,
-             (unsigned long long)result->versions_removed,
-             (unsigned long long)result->index_entries_removed, (double)ns / 1e9);
-}
-
-static void
-vacuum_where_due(struct node *node, struct waiter *waiter)
-{
-    struct object_id tables[VACUUM_TABLES_MAX];
-    unsigned count = store_vacuum_candidates(node->store, tables, VACUUM_TABLES_MAX);
-    for (unsigned i = 0; i < count; i++) {
-        struct vacuum_result result;
-        struct diag diag = {0};
-        int64_t begun_ns = clock_monotonic_ns(node->env.clock);
-        enum status status =
-            store_vacuum_if_free(node->store, tables[i], waiter, &result, &diag);
-        if (status == STATUS_OK) {
-            accounting_note_vacuum(sql_engine_accounting(node->engine), tables[i], true);
-            log_vacuum(node, tables[i], &result,
-                       clock_monotonic_ns(node->env.clock) - begun_ns);
-        } else if (status != STATUS_CANCELLED && status != STATUS_NOT_FOUND &&
-                   status != STATUS_CONFLICT) {
-            log_warning(&node->log, "storage", "vacuum of object %u put off: %s", tables[i].v,
-                        diag.message);
-        }
-    }
 }
 
 static bool
@@ -249,6 +213,7 @@ watch_run(void *arg)
     while (upkeep_next_turn(node, UPKEEP_WATCH, disk_look(node))) {
         upkeep_call(node, UPKEEP_CHECKPOINT); /* more often when room is short */
         overrides_serve(node);
+        jobs_watch(node);
         leave_failing_disk(node);
         operate_watch(node, &listed_index);
         relayed_look(node, &silent);
@@ -288,7 +253,7 @@ vacuum_run(void *arg)
     uint64_t writes = 0;
     do {
         store_free_dropped(node->store);
-        vacuum_where_due(node, &node->upkeep.workers[UPKEEP_VACUUM].waiter);
+        jobs_vacuum_where_due(node, &node->upkeep.workers[UPKEEP_VACUUM].waiter);
     } while (upkeep_next_turn(node, UPKEEP_VACUUM, turn_by_writes(node, &writes)));
 }
 
@@ -308,7 +273,7 @@ fill_run(void *arg)
         struct diag diag = {0};
         enum status status = STATUS_OK;
         if (store_fill_wanted(node->store)) {
-            status = store_fill_indexes(node->store, waiter, &diag);
+            status = jobs_fill_indexes(node, waiter, &diag);
         }
         if (status != STATUS_OK && status != STATUS_CANCELLED) {
             log_warning(&node->log, "storage", "building an index is put off: %s",
@@ -358,6 +323,7 @@ upkeep_start(struct node *node, struct diag *diag)
                   [UPKEEP_VACUUM] = {"vacuum", vacuum_run},
                   [UPKEEP_FILL] = {"index fill", fill_run},
                   [UPKEEP_SAMPLES] = {"samples", samples_run},
+                  [UPKEEP_JOBS] = {"job runner", jobs_run},
                   [UPKEEP_SCRUB] = {"scrub", scrub_run},
                   [UPKEEP_HASHES] = {"hash watch", hash_watch_run},
                   [UPKEEP_SWITCHOVER] = {"switchover", switchover_serve_run},

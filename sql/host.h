@@ -4,6 +4,7 @@
 #pragma once
 
 #include "sql/context.h"
+#include "sql/job.h"
 
 /* The host's clock counts from 1970, and SQL's timestamps from 2000. */
 #define EPOCH_2000_US INT64_C(946684800000000)
@@ -76,13 +77,12 @@ struct sql_host {
     bool (*is_primary)(void *host_arg);
     /* All host views. */
     const struct host_view *(*views)(void *host_arg, unsigned *count_out);
+    /* Of this node alone; the statement CHECKPOINT is a job. */
     enum status (*checkpoint)(void *host_arg, struct waiter *waiter, struct diag *diag);
+    const struct job_ops *jobs; /* maintenance statements */
     /* STATUS_NOT_FOUND leaves the diag alone: the name is no such key. NULL: none is. */
     enum status (*alter_node_key)(void *host_arg, struct waiter *waiter,
                                   const struct node_key_change *change, struct diag *diag);
-    /* Vacuum of one table on this node. */
-    enum status (*vacuum)(void *host_arg, struct waiter *waiter, struct object_id table,
-                          struct diag *diag);
     /* pg_stat_statements_reset(), or else pg_stat_reset(): on all nodes. May be NULL. */
     enum status (*reset_counts)(void *host_arg, struct waiter *waiter, bool of_statements,
                                 struct diag *diag);

@@ -62,6 +62,9 @@ struct sql_session_options {
     uint64_t session_no; /* pg_backend_pid() */
     struct sql_end client, server;
     uint64_t router_id; /* of the replica whose client this is; 0: it is this node's */
+    /* The node's own: it acts as the first superuser, even if that role may not log in, and
+     * takes no stored settings. `user` is only shown. */
+    bool is_of_node;
 };
 /* 28000 for an unknown user, 3D000 for an unknown database. */
 MUST_CHECK enum status sql_session_open(struct sql_engine *engine,

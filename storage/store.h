@@ -118,6 +118,7 @@ void store_forget_temporary(struct store *store, const struct object_id *objects
 /* Frees dropped and truncated objects that no snapshot needs. Vacuum and checkpoints do it,
  * too, but temporary tables cause neither. */
 void store_free_dropped(struct store *store);
+bool store_keeps_dropped(struct store *store); /* some are not freed yet */
 
 /* ---- upkeep ---- */
 MUST_CHECK enum status
@@ -139,6 +140,9 @@ MUST_CHECK enum status store_vacuum_if_free(struct store *store, struct object_i
                                             struct waiter *waiter,
                                             struct vacuum_result *result_out,
                                             struct diag *diag);
+/* The share of dead rows among live and dead ones at which a table asks for a vacuum, 20 at
+ * first. 0: only old xids make it ask. Any thread. */
+void store_set_vacuum_threshold(struct store *store, unsigned percent);
 /* Tables that ask for a vacuum, by their dead versions or their old xids, the neediest first;
  * for the background worker. */
 unsigned store_vacuum_candidates(struct store *store, struct object_id *tables_out,
@@ -150,6 +154,16 @@ unsigned store_vacuum_candidates(struct store *store, struct object_id *tables_o
 bool store_fill_wanted(struct store *store);
 MUST_CHECK enum status store_fill_indexes(struct store *store, struct waiter *waiter,
                                           struct diag *diag);
+/* Builds this node's tree of the index anew from the table's rows, beside readers, writers and
+ * apply. An invalid index becomes usable. The log is not involved; the old tree is freed after
+ * the next entry. STATUS_NOT_FOUND: the index was dropped or replaced, and the diag is left
+ * alone. Any thread that may block. */
+MUST_CHECK enum status store_rebuild_index(struct store *store, struct object_id index,
+                                           struct waiter *waiter, struct diag *diag);
+/* Waits until the index is no longer being filled. XX002 if it is invalid here;
+ * STATUS_NOT_FOUND as above. */
+MUST_CHECK enum status store_await_index(struct store *store, struct object_id index,
+                                         struct waiter *waiter, struct diag *diag);
 /* Rises whenever an index becomes usable or ceases to be: plans look again. A load. */
 uint64_t store_index_changes(struct store *store);
 

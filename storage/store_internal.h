@@ -19,6 +19,7 @@
 #define ROW_LOCK_BUCKETS 16384u
 #define ROW_LOCKS_FEW 16384u              /* store_has_many_locks() */
 #define ROW_LOCKS_MAX ((uint64_t)4 << 20) /* beyond: 53200 */
+#define VACUUM_PERCENT_AT_FIRST 20u
 #define INDEX_PAGES_AT_ONCE 64u           /* a few milliseconds */
 #define XIDS_KEPT_MAX ((uint64_t)8 << 20) /* 64 MiB of outcomes */
 
@@ -113,7 +114,8 @@ struct store {
         uint64_t oldest;           /* 0: nothing proposed */
         uint64_t after;            /* CSN that every snapshot must have passed */
     } xid_cut;
-    struct gtids_image gtids_image; /* the checkpoint's */
+    _Atomic(unsigned) vacuum_percent; /* store_set_vacuum_threshold() */
+    struct gtids_image gtids_image;   /* the checkpoint's */
 
     /* index_fill.c */
     _Atomic(bool) builds_wanted;     /* there is an index to fill */

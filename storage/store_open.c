@@ -171,6 +171,7 @@ store_new(const struct store_options *options)
     locks_init(store);
     snapshots__init(store);
     gtids_init(&store->gtids);
+    store->vacuum_percent = VACUUM_PERCENT_AT_FIRST;
     store->xids_kept_max = XIDS_KEPT_MAX;
     store->index_pages_at_once = INDEX_PAGES_AT_ONCE;
     mutex_init(&store->state_mu, LOCK_RANK_LEAF);

@@ -476,7 +476,8 @@ build_index(struct sql_context *cx, const struct table_def *table,
             const struct index_definition *definition, const struct new_index *index)
 {
     struct change_result result = {0};
-    enum status status = index_create(cx->txn, definition, &result, cx->diag);
+    enum status status = (index->concurrently ? index_create_concurrently : index_create)(
+        cx->txn, definition, &result, cx->diag);
     if (status == STATUS_CONFLICT &&
         strcmp(cx->diag->sqlstate, SQLSTATE_UNIQUE_VIOLATION) == 0) {
         diag_clear(cx->diag);

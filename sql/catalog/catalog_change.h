@@ -285,6 +285,7 @@ struct new_index {
     const char *name;
     const char *options; /* for pg_class.reloptions; NULL: none */
     bool unique, nulls_not_distinct;
+    bool concurrently;               /* index_create_concurrently() builds it */
     bool deferrable, deferred;       /* of its constraint */
     enum constraint_kind constraint; /* PRIMARY, UNIQUE: a pg_constraint row of the same name */
     unsigned column_count;

@@ -55,6 +55,33 @@ wrong_kind(struct sql_session *session, const char *name, enum ast_object_kind w
 }
 
 static enum status
+check_concurrently(struct sql_session *session, const struct ast_drop *statement)
+{
+    struct diag *diag = session->cx.diag;
+    TRY(session__forbid_block(session, "DROP INDEX CONCURRENTLY", diag));
+    if (statement->names.count == 1 && !statement->cascade) {
+        return STATUS_OK;
+    }
+    return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                     "DROP INDEX CONCURRENTLY does not support %s",
+                     statement->names.count > 1 ? "dropping multiple objects" : "CASCADE");
+}
+
+/* Readers keep the index of their snapshot, so CONCURRENTLY needs only an instant without
+ * writers. */
+static enum status
+lock_for_drop(struct sql_session *session, const struct ast_drop *statement,
+              struct object_id table)
+{
+    if (!statement->concurrently) {
+        return ddl__lock(session, table, TABLE_LOCK_ACCESS_EXCLUSIVE);
+    }
+    TRY(ddl__lock(session, table, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE));
+    TRY(table_lock_gently(session->txn, table, NULL, NULL, session->cx.diag));
+    return session__refresh_latest(session, session->cx.diag);
+}
+
+static enum status
 drop_index(struct sql_session *session, const struct ast_drop *statement,
            const struct ast_relation *relation, struct sql_sink *sink)
 {
@@ -69,12 +96,12 @@ drop_index(struct sql_session *session, const struct ast_drop *statement,
         }
         return wrong_kind(session, relation->name, AST_OBJECT_INDEX, table->kind);
     }
-    if (statement->concurrently) {
-        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "DROP INDEX CONCURRENTLY is not supported");
-    }
     TRY(access_require_drop(cx, ACL_RELATION, index->id.v, table->schema));
-    TRY(ddl__lock(session, table->id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    if (statement->concurrently && table->partitioning != NULL) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "cannot drop partitioned index \"%s\" concurrently", index->name);
+    }
+    TRY(lock_for_drop(session, statement, table->id));
     TRY(catalog_find_index(cx, relation->schema, relation->name, &table, &index));
     if (index == NULL) {
         return report_missing(session, statement, relation, sink);
@@ -261,6 +288,7 @@ statement__drop(struct sql_session *session, struct run *run, struct sql_sink *s
     if (statement->object != AST_OBJECT_INDEX) {
         return ddl__drop_relations(session, statement, sink);
     }
+    TRY(statement->concurrently ? check_concurrently(session, statement) : STATUS_OK);
     for (unsigned i = 0; i < statement->names.count; i++) {
         TRY(drop_index(session, statement, &statement->names.items[i], sink));
     }

@@ -4,7 +4,7 @@
 #include "sql/define/partition.h"
 #include "sql/exec/key_program.h"
 #include "sql/session/locked_names.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/maintenance.h"
 #include "sql/settings/options.h"
 
 struct index_maker {
@@ -37,16 +37,6 @@ check_method(struct sql_context *cx, const struct ast_create_index *statement,
     return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                      "access method \"%s\" does not support %s", index_methods[method].name,
                      what);
-}
-
-static enum status
-refuse_index_features(struct sql_context *cx, const struct ast_create_index *statement)
-{
-    TRY(ddl__check_tablespace(cx, statement->tablespace));
-    return !statement->concurrently
-               ? STATUS_OK
-               : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                           "CREATE INDEX CONCURRENTLY: not supported");
 }
 
 /* A column's second time counts: "a_a1". */
@@ -234,29 +224,18 @@ choose_name(struct index_maker *m)
                           &m->index.name);
 }
 
-enum status
-statement__create_index(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                        struct sql_result *result)
-{
-    UNUSED(result);
-    const struct ast_create_index *statement = &run->compiled->ast->create_index;
-    const struct table_def *table;
-    TRY(ddl__create_index(session, statement, sink));
-    TRY(catalog_get_table(&session->cx, statement->table.schema, statement->table.name,
-                          &table));
-    return partition__pass_down(session, table->id, statement->table.only);
-}
-
-enum status
-ddl__create_index(struct sql_session *session, const struct ast_create_index *statement,
-                  struct sql_sink *sink)
+/* `job` is given for CONCURRENTLY, and gets the work of the other nodes. */
+static enum status
+create_index(struct sql_session *session, const struct ast_create_index *statement,
+             struct sql_sink *sink, struct maintenance *job)
 {
     struct sql_context *cx = &session->cx;
-    TRY(refuse_index_features(cx, statement));
+    TRY(ddl__check_tablespace(cx, statement->tablespace));
     struct index_maker *m = arena_new(cx->arena, struct index_maker);
     *m = (struct index_maker){.session = session, .statement = statement};
     m->index = (struct new_index){.name = statement->name,
                                   .unique = statement->unique,
+                                  .concurrently = job != NULL,
                                   .nulls_not_distinct =
                                       statement->unique && statement->nulls_not_distinct,
                                   .column_count = statement->column_count};
@@ -269,11 +248,12 @@ ddl__create_index(struct sql_session *session, const struct ast_create_index *st
     TRY(ddl__check_key_size(cx, statement->column_count + statement->include.count));
     TRY(ddl__find_table(session, &statement->table, "CREATE INDEX", &m->table));
     TRY(access_require(&session->cx, ACL_SCHEMA, m->table->schema, RIGHT_CREATE));
-    TRY(ddl__lock(session, m->table->id, TABLE_LOCK_SHARE));
+    TRY(ddl__lock(session, m->table->id,
+                  job != NULL ? TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE : TABLE_LOCK_SHARE));
     bool moved;
     TRY(ddl__name_moved(cx, &statement->table, m->table->id, &moved));
     if (moved) {
-        return ddl__create_index(session, statement, sink);
+        return create_index(session, statement, sink, job);
     }
     TRY(ddl__find_table(session, &statement->table, "CREATE INDEX", &m->table));
     m->exprs.exprs = arena_array(cx->arena, struct expr *, statement->column_count);
@@ -291,6 +271,60 @@ ddl__create_index(struct sql_session *session, const struct ast_create_index *st
     if (taken) {
         return STATUS_OK;
     }
-    struct object_id id;
-    return catalog_add_index(cx, m->table, &m->index, &id);
+    struct work work = {.kind = WORK_BUILD_INDEX_CONCURRENTLY, .table = m->table->id};
+    if (job == NULL) {
+        return catalog_add_index(cx, m->table, &m->index, &work.index);
+    }
+    maintenance_begin_work(job, work);
+    TRY(catalog_add_index(cx, m->table, &m->index, &work.index));
+    maintenance_add(job, (struct work){WORK_AWAIT_INDEX, work.table, work.index});
+    return STATUS_OK;
+}
+
+enum status
+ddl__create_index(struct sql_session *session, const struct ast_create_index *statement,
+                  struct sql_sink *sink)
+{
+    return statement->concurrently
+               ? diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_ACTIVE_SQL_TRANSACTION,
+                           "CREATE INDEX CONCURRENTLY cannot be part of another statement")
+               : create_index(session, statement, sink, NULL);
+}
+
+static enum status
+create_concurrently(struct maintenance *job, const struct ast_create_index *statement)
+{
+    struct sql_session *session = job->session;
+    TRY(session__forbid_block(session, "CREATE INDEX CONCURRENTLY", session->cx.diag));
+    const struct table_def *table;
+    TRY(ddl__find_table(session, &statement->table, "CREATE INDEX", &table));
+    if (table->partitioning != NULL) {
+        diag_fail(session->cx.diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "cannot create index on partitioned table \"%s\" concurrently", table->name);
+        diag_hint(session->cx.diag,
+                  "Create it on each partition first, and then on the table.");
+        return STATUS_UNSUPPORTED;
+    }
+    TRY(maintenance_begin(job, "CREATE INDEX CONCURRENTLY",
+                          maintenance_name(session->cx.arena, &statement->table), 2));
+    maintenance_begin_stage(job, 1);
+    TRY(create_index(session, statement, session->sink, job));
+    return maintenance_commit_indexes(job);
+}
+
+enum status
+statement__create_index(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                        struct sql_result *result)
+{
+    UNUSED(result);
+    const struct ast_create_index *statement = &run->compiled->ast->create_index;
+    if (statement->concurrently) {
+        struct maintenance job = {.session = session};
+        return maintenance_end(&job, create_concurrently(&job, statement));
+    }
+    const struct table_def *table;
+    TRY(create_index(session, statement, sink, NULL));
+    TRY(catalog_get_table(&session->cx, statement->table.schema, statement->table.name,
+                          &table));
+    return partition__pass_down(session, table->id, statement->table.only);
 }

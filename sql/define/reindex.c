@@ -1,43 +1,39 @@
 /* reindex.c: REINDEX. An index gets a new generation under its old id, as from CREATE INDEX;
  * the log makes every other node build its own. Older snapshots keep the old generation.
+ * CONCURRENTLY takes no lock and logs nothing: one node after the other replaces its own tree.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/partition.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/maintenance.h"
 #include "sql/settings/options.h"
 
 struct reindexing {
     struct sql_session *session;
     const struct ast_reindex *ast;
-    bool verbose;
-    uint32_t schema;   /* of REINDEX SCHEMA */
-    struct buf tables; /* struct object_id: those of the schema */
+    bool verbose, concurrently;
+    struct maintenance maintenance;
+    uint32_t schema;    /* of REINDEX SCHEMA */
+    struct buf tables;  /* struct object_id: those of the schema */
+    size_t index_count; /* of these tables */
 };
 
 static enum status
 read_options(struct reindexing *r)
 {
     struct sql_context *cx = &r->session->cx;
-    bool concurrently = false;
     for (unsigned i = 0; i < r->ast->options.count; i++) {
         const struct ast_option *option = &r->ast->options.items[i];
         if (strcmp(option->name, "verbose") == 0) {
             TRY(option_bool(cx, option, &r->verbose));
         } else if (strcmp(option->name, "concurrently") == 0) {
-            TRY(option_bool(cx, option, &concurrently));
+            TRY(option_bool(cx, option, &r->concurrently));
         } else if (strcmp(option->name, "tablespace") == 0) {
             TRY(ddl__check_tablespace(cx, option->value));
         } else {
             return option_unknown(cx, option, "REINDEX");
         }
     }
-    if (concurrently) {
-        diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                  "REINDEX CONCURRENTLY is not supported");
-        diag_hint(cx->diag,
-                  "Leave out CONCURRENTLY: reads go on, and writers of the table wait.");
-        return STATUS_UNSUPPORTED;
-    }
-    return STATUS_OK;
+    return r->concurrently ? session__forbid_block(r->session, "REINDEX CONCURRENTLY", cx->diag)
+                           : STATUS_OK;
 }
 
 static enum status
@@ -47,17 +43,24 @@ refuse_catalogs(struct sql_context *cx)
                      "REINDEX of system catalogs is not supported");
 }
 
-/* `only` NULL: all indexes. The table is locked. */
+/* `only` NULL: all indexes. The table is locked, unless it is done CONCURRENTLY. */
 static enum status
-rebuild(const struct reindexing *r, const struct table_def *table, const struct index_def *only)
+rebuild(struct reindexing *r, const struct table_def *table, const struct index_def *only)
 {
     struct sql_session *session = r->session;
+    struct maintenance *m = &r->maintenance;
     TRY(ddl__check_idle(session, table, "REINDEX"));
     for (unsigned i = 0; i < table->index_count; i++) {
         const struct index_def *index = &table->indexes[i];
         if (only != NULL && only->id.v != index->id.v) {
             continue;
         }
+        if (r->concurrently) {
+            maintenance_add(m, (struct work){WORK_REBUILD_INDEX, table->id, index->id});
+            continue;
+        }
+        maintenance_add(m, (struct work){WORK_AWAIT_INDEX, table->id, index->id});
+        maintenance_begin_work(m, (struct work){WORK_BUILD_INDEX, table->id, index->id});
         TRY(index_rebuild(session->cx.txn, table->id, index->id, session->cx.diag));
         if (r->verbose) {
             session__notice(session, session->sink, "INFO", SQLSTATE_SUCCESS,
@@ -117,7 +120,7 @@ reindex_relation(struct reindexing *r)
     const struct index_def *index;
     struct object_id locked = {0};
     TRY(find_target(r, &table, &index));
-    while (table->id.v != locked.v) { /* the name may have moved during the wait */
+    while (!r->concurrently && table->id.v != locked.v) { /* the name may have moved */
         locked = table->id;
         TRY(ddl__lock(r->session, locked, TABLE_LOCK_SHARE));
         TRY(find_target(r, &table, &index));
@@ -126,6 +129,7 @@ reindex_relation(struct reindexing *r)
         session__notice(r->session, r->session->sink, "NOTICE", SQLSTATE_SUCCESS,
                         "table \"%s\" has no indexes to reindex", table->name);
     }
+    maintenance_begin_stage(&r->maintenance, index != NULL ? 1 : table->index_count);
     return rebuild_tree(r, table, index);
 }
 
@@ -139,6 +143,7 @@ collect_table(void *arg, struct sql_context *cx, const struct table_def *table)
     UNUSED(cx);
     if (table->schema == r->schema && table->index_count > 0) {
         buf_append(&r->tables, &table->id, sizeof(table->id));
+        r->index_count += table->index_count;
     }
     return STATUS_OK;
 }
@@ -158,15 +163,40 @@ reindex_schema(struct reindexing *r)
         return refuse_catalogs(cx);
     }
     TRY(catalog_each_table(cx, collect_table, r));
+    maintenance_begin_stage(&r->maintenance, r->index_count);
     for (size_t at = 0; at < r->tables.size; at += sizeof(struct object_id)) {
         struct object_id id;
         const struct table_def *table;
         memcpy(&id, r->tables.data + at, sizeof(id));
-        TRY(ddl__lock_object(r->session, id.v, TABLE_LOCK_SHARE));
+        TRY(r->concurrently ? STATUS_OK : ddl__lock_object(r->session, id.v, TABLE_LOCK_SHARE));
         TRY(catalog_table_by_id(cx, id, &table));
         TRY(table == NULL ? STATUS_OK : rebuild(r, table, NULL)); /* NULL: dropped meanwhile */
     }
     return STATUS_OK;
+}
+
+/* ---- the statement ---- */
+
+static enum status
+reindex(struct reindexing *r)
+{
+    struct sql_session *session = r->session;
+    struct maintenance *m = &r->maintenance;
+    bool of_schema = r->ast->kind == AST_REINDEX_SCHEMA;
+    bool is_alone = maintenance_is_alone(session);
+    TRY(read_options(r));
+    m->verbose = r->verbose && r->concurrently;
+    TRY(maintenance_begin(m, r->concurrently ? "REINDEX CONCURRENTLY" : "REINDEX",
+                          of_schema
+                              ? arena_printf(session->cx.arena, "schema %s", r->ast->schema)
+                              : maintenance_name(session->cx.arena, &r->ast->relation),
+                          1U + (is_alone && !r->concurrently)));
+    TRY(of_schema ? reindex_schema(r) : reindex_relation(r));
+    if (r->concurrently) {
+        TRY(maintenance_commit(m)); /* lets the snapshot go */
+        return maintenance_on_each_node(m);
+    }
+    return is_alone ? maintenance_commit_indexes(m) : STATUS_OK;
 }
 
 enum status
@@ -175,10 +205,10 @@ statement__reindex(struct sql_session *session, struct run *run, struct sql_sink
 {
     UNUSED(sink);
     UNUSED(result);
-    struct reindexing r = {.session = session, .ast = &run->compiled->ast->reindex};
-    TRY(read_options(&r));
-    enum status status =
-        r.ast->kind == AST_REINDEX_SCHEMA ? reindex_schema(&r) : reindex_relation(&r);
+    struct reindexing r = {.session = session,
+                           .ast = &run->compiled->ast->reindex,
+                           .maintenance.session = session};
+    enum status status = reindex(&r);
     buf_deinit(&r.tables);
-    return status;
+    return maintenance_end(&r.maintenance, status);
 }

@@ -1,4 +1,4 @@
-/* rewrite.h: all rows of a table written anew, because a column of theirs is another one now.
+/* rewrite.h: all rows of a table written anew: for a change of a column, or for VACUUM FULL.
  *
  *   rewrite_begin() -- the table is empty, its definition changes -- rewrite_rows()
  *

@@ -536,7 +536,7 @@ step(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
      struct sql_result *result)
 {
     const struct ast_statement *ast = run->compiled->ast;
-    const bool is_vacuum = ast->kind == AST_VACUUM;
+    const bool commits_itself = statement__commits_itself(ast);
     const bool resumes = run->started;
     enum status status = resumes ? STATUS_OK : start(session, ast, result);
     refresh_context(session, run, result);
@@ -561,14 +561,14 @@ step(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
                 status = STATUS_INVALID;
             }
         }
-        if (!is_vacuum && !resumes) {
+        if (!commits_itself && !resumes) {
             status = session__confirm_snapshot(session, ast, status, &result->diag);
         }
     }
     if (status != STATUS_OK) {
         ASSERT(result->diag.status != STATUS_OK);
         result->state = SQL_FAILED;
-        if (is_vacuum) { /* it ended the first transaction, and the portal may be gone */
+        if (commits_itself) { /* the portal may be gone with its transaction */
             session__fail(session);
             return;
         }

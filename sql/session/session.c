@@ -33,13 +33,15 @@ log_in(struct sql_session *session, struct diag *diag)
 {
     struct role role;
     TRY(begin_startup(session, diag));
-    TRY(catalog_check_login(&session->cx, session->user, session->database, &role));
+    TRY(session->is_of_node
+            ? catalog_role_by_id(&session->cx, BOOTSTRAP_ROLE, &role)
+            : catalog_check_login(&session->cx, session->user, session->database, &role));
     mutex_lock(&session->engine->sessions_mu);
     session->login_role = role.id;
     mutex_unlock(&session->engine->sessions_mu);
     TRY(settings_set_role(&session->settings, SETTING_SESSION_AUTHORIZATION, &role,
                           SCOPE_STARTUP, diag));
-    return session__apply_role_settings(session);
+    return session->is_of_node ? STATUS_OK : session__apply_role_settings(session);
 }
 
 static void
@@ -85,6 +87,7 @@ sql_session_open(struct sql_engine *engine, const struct sql_session_options *op
     session->database = strdup(options->database);
     ASSERT(session->user != NULL && session->database != NULL);
     session->session_no = options->session_no;
+    session->is_of_node = options->is_of_node;
     session->waiter = options->waiter;
     session->committed = options->committed;
     session->submitting = options->submitting;

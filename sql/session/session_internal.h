@@ -211,6 +211,7 @@ struct sql_session {
     struct rng rng;
     struct activity activity;
 
+    bool is_of_node;  /* as in its options */
     bool met_primary; /* a primary has served it: session__read_level() */
 
     uint64_t maintenance_seen; /* catalog CSN of settings.in_maintenance; 0: not read */
@@ -299,6 +300,10 @@ MUST_CHECK enum status session__forbid_maintenance(struct sql_session *session,
 MUST_CHECK enum status session__check_maintenance(struct sql_session *session,
                                                   const struct ast_statement *ast);
 
+/* ---- maintenance.c ---- */
+/* May the statement end its transaction, and so its own portal, before it returns? */
+bool statement__commits_itself(const struct ast_statement *ast);
+
 /* ---- roles/role_setting.c ---- */
 /* Checks the privileges and the value, and stores the setting for later logins. */
 MUST_CHECK enum status roles_store_setting(struct sql_session *session,
@@ -341,6 +346,10 @@ bool session__definitions_moved(const struct sql_session *session);
 /* Ends the transaction: SQL_DONE, SQL_COMMITTING (session->commit_tag is the tag), SQL_FAILED.
  */
 enum sql_state session__commit(struct sql_session *session, const char *tag, struct diag *diag);
+/* The same, but `committed` is called in the place of the session's. */
+enum sql_state session__commit_telling(struct sql_session *session, const char *tag,
+                                       void (*committed)(void *arg), void *arg,
+                                       struct diag *diag);
 void session__abort(struct sql_session *session, enum block block_after);
 /* A statement failed: what is left of its transaction. */
 void session__fail(struct sql_session *session);

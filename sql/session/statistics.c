@@ -4,6 +4,7 @@
  * table with fewer rows than a sample is taken whole, and its figures are exact.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/statistics.h"
+#include "base/progress.h"
 #include "sql/catalog/catalog_change.h"
 #include "sql/catalog/statistics.h"
 #include "sql/func/func.h"
@@ -98,6 +99,7 @@ take_rows(struct sql_context *cx, const struct table_def *table, struct sample *
             }
         }
         if (status == STATUS_OK) {
+            progress_reach(txn_waiter(cx->txn), sample->seen);
             status = txn_check(cx->txn, cx->diag);
         }
     } while (status == STATUS_OK && count > 0);
@@ -362,6 +364,7 @@ statistics_collect(struct sql_context *cx, const struct table_def *table, const 
                 arena_array(&sample.arena, struct sampled, sample.capacity);
         }
     }
+    progress_begin(txn_waiter(cx->txn), PHASE_SAMPLING, size.live_rows);
     enum status status = take_rows(cx, table, &sample);
     if (status == STATUS_OK) {
         status = write_columns(cx, table, &sample);

@@ -321,6 +321,13 @@ start_next_of_chain(struct sql_session *session, struct diag *diag)
 enum sql_state
 session__commit(struct sql_session *session, const char *tag, struct diag *diag)
 {
+    return session__commit_telling(session, tag, session->committed, session->node_arg, diag);
+}
+
+enum sql_state
+session__commit_telling(struct sql_session *session, const char *tag,
+                        void (*committed)(void *arg), void *arg, struct diag *diag)
+{
     ASSERT(session->txn != NULL);
     ASSERT(session->commit == NULL);
     bool held = cursors__hold(session, diag) == STATUS_OK;
@@ -359,8 +366,8 @@ session__commit(struct sql_session *session, const char *tag, struct diag *diag)
     if (session->submitting != NULL) {
         session->submitting(session->node_arg);
     }
-    if (commit_start(session->commit, session->engine, txn, session->committed,
-                     session->node_arg, diag) != STATUS_OK) {
+    if (commit_start(session->commit, session->engine, txn, committed, arg, diag) !=
+        STATUS_OK) {
         session->spare_commit = session->commit;
         session->commit = NULL;
         session__abort(session, BLOCK_NONE);

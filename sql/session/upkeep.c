@@ -1,6 +1,7 @@
 /* upkeep.c: ANALYZE and VACUUM. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/partition.h"
-#include "sql/session/session_internal.h"
+#include "sql/exec/rewrite.h"
+#include "sql/session/maintenance.h"
 #include "sql/session/statistics.h"
 #include "sql/settings/options.h"
 
@@ -21,6 +22,8 @@ struct analyzing {
     struct sql_session *session;
     struct sql_sink *sink;
     bool verbose;
+    const struct maintenance *maintenance;
+    bool commits; /* after each table, so that one at a time is locked */
 };
 
 static void
@@ -60,7 +63,7 @@ analyze_table(const struct analyzing *a, const struct task *task)
     if (a->verbose) {
         report(a, table, pages, &size, &counts);
     }
-    accounting_note_analyze(cx->engine->accounting, table->id, false);
+    accounting_note_analyze(cx->engine->accounting, table->id, a->session->is_of_node);
     return catalog_set_counts(cx, table->id, (double)counts.rows,
                               (int32_t)MIN(pages, (uint64_t)INT32_MAX));
 }
@@ -239,9 +242,16 @@ free_tasks(struct buf *tasks)
 static enum status
 analyze_tables(const struct analyzing *a, const struct buf *tasks)
 {
+    maintenance_begin_stage(a->maintenance, task_count(tasks));
     for (unsigned i = 0; i < task_count(tasks); i++) {
         const struct task task = task_at(tasks, i);
+        maintenance_begin_work(a->maintenance,
+                               (struct work){.kind = WORK_ANALYZE, .table = task.table});
         TRY(analyze_table(a, &task));
+        bool is_last = i + 1 == task_count(tasks);
+        if (a->commits && (is_last || task.table.v >= CATALOG_OBJECT_ID_END)) {
+            TRY(maintenance_commit(a->maintenance));
+        }
     }
     return STATUS_OK;
 }
@@ -283,18 +293,31 @@ check_meaning(struct sql_context *cx, const struct ast_option *option, enum mean
     return fits ? STATUS_OK : option_unsupported(cx, option, statement);
 }
 
+struct vacuum_options {
+    bool analyze, full, verbose;
+};
+
+/* NULL: the option is none of these, or not one of this statement. */
+static bool *
+flag_of(struct vacuum_options *options, const char *name, bool is_vacuum)
+{
+    return strcmp(name, "verbose") == 0   ? &options->verbose
+           : !is_vacuum                   ? NULL
+           : strcmp(name, "analyze") == 0 ? &options->analyze
+           : strcmp(name, "full") == 0    ? &options->full
+                                          : NULL;
+}
+
 static enum status
 check_options(struct sql_context *cx, const struct ast_vacuum *vacuum, bool is_vacuum,
-              bool *analyze_out, bool *verbose_out)
+              struct vacuum_options *options_out)
 {
     static const struct {
         const char *name;
         enum meaning meaning;
         bool of_analyze;
     } known[] = {
-        {"verbose", FALSE_ONLY, true}, /* of ANALYZE: see below */
         {"skip_locked", FALSE_ONLY, true},
-        {"full", FALSE_ONLY, false},
         {"freeze", TAKEN, false},                /* no version needs it later */
         {"disable_page_skipping", TAKEN, false}, /* no page is skipped */
         {"index_cleanup", TRUE_ONLY, false},     /* done as far as there are dead rows */
@@ -302,29 +325,26 @@ check_options(struct sql_context *cx, const struct ast_vacuum *vacuum, bool is_v
         {"truncate", FALSE_ONLY, false},         /* free pages stay the table's */
     };
     const char *statement = is_vacuum ? "VACUUM" : "ANALYZE";
-    *analyze_out = *verbose_out = false;
+    *options_out = (struct vacuum_options){0};
     for (unsigned i = 0; i < vacuum->options.count; i++) {
         const struct ast_option *option = &vacuum->options.items[i];
+        bool *flag = flag_of(options_out, option->name, is_vacuum);
         unsigned k = 0;
         while (k < ARRAY_SIZE(known) && (strcmp(known[k].name, option->name) != 0 ||
                                          !(is_vacuum || known[k].of_analyze))) {
             k++;
         }
         if (k < ARRAY_SIZE(known)) {
-            bool tells = strcmp(option->name, "verbose") == 0 && !is_vacuum;
-            TRY(check_meaning(cx, option, tells ? TAKEN : known[k].meaning, statement));
-            if (tells) {
-                TRY(option_bool(cx, option, verbose_out));
-            }
-        } else if (is_vacuum && strcmp(option->name, "analyze") == 0) {
-            TRY(option_bool(cx, option, analyze_out));
+            TRY(check_meaning(cx, option, known[k].meaning, statement));
+        } else if (flag != NULL) {
+            TRY(option_bool(cx, option, flag));
         } else if (is_vacuum && strcmp(option->name, "parallel") == 0) {
             TRY(check_parallel(cx, option));
         } else {
             return option_unknown(cx, option, statement);
         }
     }
-    for (unsigned i = 0; is_vacuum && !*analyze_out && i < vacuum->table_count; i++) {
+    for (unsigned i = 0; is_vacuum && !options_out->analyze && i < vacuum->table_count; i++) {
         if (vacuum->tables[i].columns.count > 0) {
             return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                              "ANALYZE option must be specified when a column list is provided");
@@ -333,49 +353,124 @@ check_options(struct sql_context *cx, const struct ast_vacuum *vacuum, bool is_v
     return STATUS_OK;
 }
 
-/* Vacuum runs outside any transaction: the statement's own snapshot would hold dead rows back.
- * The portal that runs this may be gone after that. */
+/* ---- the statements ---- */
+
+#define TARGET_NAMES_MAX 8U
+
+static const char *
+target_of(struct arena *arena, const struct ast_vacuum *vacuum)
+{
+    if (vacuum->table_count == 0) {
+        return vacuum->schema == NULL ? "all tables"
+                                      : arena_printf(arena, "schema %s", vacuum->schema);
+    }
+    const char *names = maintenance_name(arena, &vacuum->tables[0].table);
+    for (unsigned i = 1; i < MIN(vacuum->table_count, TARGET_NAMES_MAX); i++) {
+        names = arena_printf(arena, "%s, %s", names,
+                             maintenance_name(arena, &vacuum->tables[i].table));
+    }
+    return vacuum->table_count > TARGET_NAMES_MAX ? arena_printf(arena, "%s, ...", names)
+                                                  : names;
+}
+
+/* Writes the live rows into a new generation of the table, as one transaction of the log. That
+ * fills the indexes row by row, so each node packs its own afterwards. */
+static enum status
+rewrite_table(struct maintenance *m, struct object_id id)
+{
+    struct sql_context *cx = &m->session->cx;
+    const struct table_def *table;
+    struct rewrite *rewrite = NULL;
+    txn_set_read_only(cx->txn, false); /* no row changes */
+    TRY(ddl__lock(m->session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(catalog_table_by_id(cx, id, &table));
+    if (table == NULL) {
+        return STATUS_OK; /* dropped meanwhile */
+    }
+    maintenance_add_indexes(m, WORK_REBUILD_INDEX, table);
+    enum status status = rewrite_begin(cx, table, &rewrite);
+    if (status == STATUS_OK) {
+        status = rewrite_rows(rewrite, table,
+                              arena_array(cx->arena, struct expr *, table->column_count + 1));
+    }
+    rewrite_end(rewrite);
+    return status;
+}
+
+/* One table at a time is locked. Catalogs get a plain vacuum only, because every session reads
+ * them without a lock. */
+static enum status
+rewrite_tables(struct maintenance *m, const struct buf *tasks)
+{
+    maintenance_begin_stage(m, task_count(tasks));
+    for (unsigned i = 0; i < task_count(tasks); i++) {
+        struct object_id table = task_at(tasks, i).table;
+        maintenance_begin_work(m, (struct work){.kind = WORK_REWRITE, .table = table});
+        if (table.v >= CATALOG_OBJECT_ID_END) {
+            TRY(rewrite_table(m, table));
+            TRY(maintenance_commit(m));
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
+announce_tables(struct sql_session *session, const struct buf *tasks)
+{
+    for (unsigned i = 0; i < task_count(tasks); i++) {
+        const struct table_def *table;
+        TRY(catalog_table_by_id(&session->cx, task_at(tasks, i).table, &table));
+        session__notice(session, session->sink, "INFO", SQLSTATE_SUCCESS,
+                        "vacuuming \"%s.%s.%s\"", session->database, table->schema_name,
+                        table->name);
+    }
+    return STATUS_OK;
+}
+
+static enum status
+vacuum_tables(struct maintenance *m, const struct ast_vacuum *vacuum, struct buf *tasks)
+{
+    static const char *const operations[2][2] = {{"VACUUM", "VACUUM ANALYZE"},
+                                                 {"VACUUM FULL", "VACUUM FULL ANALYZE"}};
+    struct sql_session *session = m->session;
+    struct vacuum_options options;
+    TRY(check_options(&session->cx, vacuum, true, &options));
+    TRY(collect_tables(session, vacuum, "vacuum", session->sink, tasks));
+    TRY(options.verbose ? announce_tables(session, tasks) : STATUS_OK);
+    m->verbose = options.verbose;
+    TRY(maintenance_begin(m, operations[options.full][options.analyze],
+                          target_of(session->cx.arena, vacuum),
+                          1U + options.full + options.analyze));
+    TRY(maintenance_commit(m)); /* the statement's own snapshot would hold dead rows back */
+    TRY(options.full ? rewrite_tables(m, tasks) : STATUS_OK);
+    for (unsigned i = 0; i < task_count(tasks); i++) {
+        maintenance_add(m,
+                        (struct work){.kind = WORK_VACUUM, .table = task_at(tasks, i).table});
+    }
+    if (options.full) {
+        maintenance_add(m, (struct work){.kind = WORK_RELEASE_SPACE});
+    }
+    TRY(maintenance_on_each_node(m));
+    const struct analyzing a = {session, session->sink, options.verbose, m, true};
+    return options.analyze ? analyze_tables(&a, tasks) : STATUS_OK;
+}
+
 enum status
 statement__vacuum(struct sql_session *session, struct run *run, struct sql_sink *sink,
                   struct sql_result *result)
 {
-    const struct ast_vacuum *vacuum = &run->compiled->ast->vacuum;
-    struct sql_context *cx = &session->cx;
-    struct buf tasks = BUF_EMPTY;
-    bool analyze = false, verbose = false;
+    UNUSED(sink);
     UNUSED(result);
-    enum status status = session__forbid_block(session, "VACUUM", cx->diag);
-    if (status == STATUS_OK && txn_has_writes(session->txn)) {
-        status = diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_ACTIVE_SQL_TRANSACTION,
-                           "VACUUM cannot run inside a transaction block");
+    TRY(session__forbid_block(session, "VACUUM", session->cx.diag));
+    if (txn_has_writes(session->txn)) {
+        return diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_ACTIVE_SQL_TRANSACTION,
+                         "VACUUM cannot run inside a transaction block");
     }
-    if (status == STATUS_OK) {
-        status = check_options(cx, vacuum, true, &analyze, &verbose);
-    }
-    if (status == STATUS_OK) {
-        status = collect_tables(session, vacuum, "vacuum", sink, &tasks);
-    }
-    if (status != STATUS_OK) {
-        free_tasks(&tasks);
-        return status;
-    }
-    (void)session__commit(session, "", cx->diag); /* has no writes: done at once */
-    arena_reset(&session->statement);
-    cx->arena = &session->statement;
-    const struct sql_host *host = cx->host;
-    for (unsigned i = 0; status == STATUS_OK && i < task_count(&tasks); i++) {
-        status =
-            host->vacuum(cx->host_arg, session->waiter, task_at(&tasks, i).table, cx->diag);
-    }
-    if (status == STATUS_OK && analyze) {
-        status = session__begin(session, BLOCK_IMPLICIT, cx->diag);
-        if (status == STATUS_OK) {
-            const struct analyzing a = {session, sink, verbose};
-            status = analyze_tables(&a, &tasks);
-        }
-    }
+    struct maintenance m = {.session = session};
+    struct buf tasks = BUF_EMPTY;
+    enum status status = vacuum_tables(&m, &run->compiled->ast->vacuum, &tasks);
     free_tasks(&tasks);
-    return status;
+    return maintenance_end(&m, status);
 }
 
 enum status
@@ -384,14 +479,19 @@ statement__analyze(struct sql_session *session, struct run *run, struct sql_sink
 {
     UNUSED(result);
     const struct ast_vacuum *analyze = &run->compiled->ast->vacuum;
-    struct analyzing a = {.session = session, .sink = sink};
-    bool ignored;
-    TRY(check_options(&session->cx, analyze, false, &ignored, &a.verbose));
+    struct vacuum_options options;
+    TRY(check_options(&session->cx, analyze, false, &options));
+    struct maintenance m = {.session = session};
     struct buf tasks = BUF_EMPTY;
     enum status status = collect_tables(session, analyze, "analyze", sink, &tasks);
     if (status == STATUS_OK) {
+        status = maintenance_begin(&m, "ANALYZE", target_of(session->cx.arena, analyze), 1);
+    }
+    if (status == STATUS_OK) {
+        const struct analyzing a = {session, sink, options.verbose, &m,
+                                    maintenance_is_alone(session)};
         status = analyze_tables(&a, &tasks);
     }
     free_tasks(&tasks);
-    return status;
+    return maintenance_end(&m, status);
 }

@@ -474,26 +474,6 @@ statement__lock(struct sql_session *session, struct run *run, struct sql_sink *s
     return STATUS_OK;
 }
 
-/* ---- CHECKPOINT ---- */
-enum status
-statement__checkpoint(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                      struct sql_result *result)
-{
-    UNUSED(run);
-    UNUSED(sink);
-    UNUSED(result);
-    struct sql_context *cx = &session->cx;
-    bool is_first, may;
-    TRY(session__begin_lookup(session, &is_first));
-    TRY(access_is_member(cx, sql_role(cx), MEMBERSHIP_INHERITED, ROLE_CHECKPOINT_OID, &may));
-    session__end_lookup(session, is_first);
-    if (!may) {
-        return access_deny(
-            cx, "must be superuser or have privileges of pg_checkpoint to do CHECKPOINT");
-    }
-    return cx->host->checkpoint(cx->host_arg, session->waiter, cx->diag);
-}
-
 /* ---- all of them ---- */
 enum status
 session__forbid_read_only(struct sql_session *session, const char *command)
@@ -551,7 +531,7 @@ utility__run(struct sql_session *session, struct run *run, struct sql_sink *sink
     if (status == STATUS_OK && (statement_kind(ast->kind)->flags & STATEMENT_ANY_ROLE) == 0) {
         status = require_superuser(session, ast->tag);
     }
-    bool may_end_run = ast->kind == AST_VACUUM; /* it may free `run` */
+    bool may_end_run = statement__commits_itself(ast); /* it may free `run` */
     if (status == STATUS_OK) {
         status = run_function(ast->kind)(session, run, sink, result);
     }

@@ -16,6 +16,7 @@ struct table_memory {
     _Atomic(bool) looked, vacuuming, fill_wanted;
     struct free_space free_space;
     struct key_claims claims;
+    struct page_watch watch;
 };
 
 struct table_memory *
@@ -24,6 +25,7 @@ table_memory_new(void)
     struct table_memory *memory = calloc(1, sizeof(*memory));
     ASSERT(memory != NULL);
     key_claims_init(&memory->claims);
+    page_watch_init(&memory->watch);
     free_space_init(&memory->free_space);
     for (unsigned i = 0; i < TARGETS; i++) {
         atomic_init(&memory->targets[i].page, PAGE_NO_NONE);
@@ -36,6 +38,7 @@ table_memory_delete(struct table_memory *memory)
 {
     if (memory != NULL) {
         free_space_deinit(&memory->free_space);
+        page_watch_deinit(&memory->watch);
         key_claims_deinit(&memory->claims);
         free(memory);
     }
@@ -49,6 +52,7 @@ heap_set_body(struct heap *heap, struct body *body)
     heap->free_map = body->free_map;
     heap->body = body;
     heap->memory = body->memory;
+    heap->watch = &body->memory->watch;
     heap->free_space = &body->memory->free_space;
 }
 
@@ -70,7 +74,7 @@ btree_of(struct store *store, const struct generation *index)
 {
     ASSERT(index->kind == OBJECT_INDEX);
     return (struct btree){.pages = store->pages,
-                          .space = index->body->heap,
+                          .space = body_tree(index->body),
                           .page_size = pages_page_size(store->pages),
                           .last_leaf = &index->body->last_leaf};
 }

@@ -5,6 +5,7 @@
 #include "base/env.h"
 #include "base/errors.h"
 #include "base/log.h"
+#include "base/progress.h"
 #include "storage/btree/key_sorter.h"
 #include "storage/heap/long_value.h"
 
@@ -19,11 +20,13 @@ struct building {
     const struct index_build *build;
     struct btree tree;
     struct key_sorter keys;
-    struct buf key;        /* of the row at hand */
-    struct term_set terms; /* the same, in an inverted index */
-    struct row_view *rows; /* of the page in hand */
-    bool misses_rows;      /* that the builder's snapshot sees */
-    uint64_t merged;       /* entries that went from the sorter to the tree */
+    struct buf key;         /* of the row at hand */
+    struct term_set terms;  /* the same, in an inverted index */
+    struct row_view *rows;  /* of the page in hand */
+    bool misses_rows;       /* that the builder's snapshot sees */
+    struct page_no page;    /* in hand */
+    uint64_t added, merged; /* entries that went to the sorter, and from there to the tree */
+    struct waiter *watched; /* takes the reports of progress; may be NULL */
 };
 
 /* Is somebody still waiting for the index? */
@@ -45,8 +48,16 @@ check_wanted(const struct index_build *build, struct diag *diag)
 static enum status
 add_terms(struct building *in, struct row_id row, struct slice tuple, struct diag *diag)
 {
-    TRY(terms_from_tuple(&in->terms, in->build->index->index_def, in->build->heap->definition,
-                         tuple, diag));
+    bool may_fail = in->build->skips_failing_keys;
+    struct diag ignored;
+    diag_clear(&ignored);
+    enum status status =
+        terms_from_tuple(&in->terms, in->build->index->index_def, in->build->heap->definition,
+                         tuple, may_fail ? &ignored : diag);
+    if (status != STATUS_OK) {
+        return may_fail ? STATUS_OK : status;
+    }
+    in->added += in->terms.count;
     for (size_t i = 0; i < in->terms.count; i++) {
         struct btree_entry entry = {.key = term_set_key(&in->terms, i), .row = row};
         key_sorter_add(&in->keys, entry, false);
@@ -61,10 +72,17 @@ add_key(struct building *in, struct row_id row, struct slice tuple, struct diag 
     if (index_is_inverted(in->build->index->index_def)) {
         return add_terms(in, row, tuple, diag);
     }
+    const struct index_definition *definition = in->build->index->index_def;
+    const struct heap *heap = in->build->heap;
     enum key_form form;
-    TRY(key_from_tuple(&in->key, in->build->index->index_def, in->build->heap->definition,
-                       tuple, &form, diag));
+    if (in->build->skips_failing_keys) {
+        form = key_of_version(&in->key, definition, heap->definition, tuple);
+        form = in->key.size > btree_key_max(heap->page_size) ? KEY_ABSENT : form;
+    } else {
+        TRY(key_from_tuple(&in->key, definition, heap->definition, tuple, &form, diag));
+    }
     if (form != KEY_ABSENT) {
+        in->added++;
         struct btree_entry entry = {.key = buf_slice(&in->key), .row = row};
         key_sorter_add(&in->keys, entry, form == KEY_HAS_NULL);
     }
@@ -73,8 +91,8 @@ add_key(struct building *in, struct row_id row, struct slice tuple, struct diag 
 
 /* ---- from sorted keys to the tree ---- */
 
-static enum status
-duplicate(const struct index_build *build, struct row_id row, struct diag *diag)
+enum status
+index_build_duplicate(const struct index_build *build, struct row_id row, struct diag *diag)
 {
     build->result->conflicting = build->index->id;
     build->result->conflicting_row = row;
@@ -83,73 +101,91 @@ duplicate(const struct index_build *build, struct row_id row, struct diag *diag)
                      build->index->id.v);
 }
 
-/* Before each entry. */
 static enum status
-check_merge(struct building *in, struct diag *diag)
+each_entry(struct building *in, index_entry_fn each, void *arg, struct diag *diag)
 {
-    return in->merged++ % MERGE_BATCH == 0 ? check_wanted(in->build, diag) : STATUS_OK;
-}
-
-/* The tree is nobody's yet: it grows from its leaves. `last`: the key before the one in hand,
- * kept where the index must be unique. */
-static enum status
-build_up(struct building *in, struct btree_build *tree, struct buf *last, struct diag *diag)
-{
-    const struct index_definition *definition = in->build->index->index_def;
-    bool unique = in->build->txn != NULL && (definition->unique || definition->deferrable);
-    for (;;) {
+    progress_begin(in->watched, PHASE_LOADING, in->added);
+    TRY(key_sorter_finish(&in->keys, diag));
+    for (;; in->merged++) {
         struct btree_entry entry;
         bool has_null;
-        TRY(check_merge(in, diag));
+        if (in->merged % MERGE_BATCH == 0) {
+            progress_reach(in->watched, in->merged);
+            TRY(check_wanted(in->build, diag));
+        }
         enum status status = key_sorter_next(&in->keys, &entry, &has_null, diag);
-        if (status == STATUS_NOT_FOUND) {
-            return btree_build_finish(tree, diag);
-        }
-        TRY(status);
-        if (unique && !has_null) {
-            if (slice_equal(buf_slice(last), entry.key)) { /* no key is empty */
-                return duplicate(in->build, entry.row, diag);
-            }
-            buf_clear(last);
-            buf_append(last, entry.key.data, entry.key.size);
-        }
-        TRY(btree_build_add(tree, entry, diag));
-    }
-}
-
-/* Writers know the tree already: the entries join theirs. */
-static enum status
-join(struct building *in, struct warm *warm, struct diag *diag)
-{
-    const struct btree_hooks hooks = {.warm = warm};
-    for (;;) {
-        struct btree_entry entry;
-        bool ignored;
-        TRY(check_merge(in, diag));
-        enum status status = key_sorter_next(&in->keys, &entry, &ignored, diag);
         if (status == STATUS_NOT_FOUND) {
             return STATUS_OK;
         }
         TRY(status);
-        TRY(btree_insert(&in->tree, entry, &hooks, diag));
+        TRY(each(arg, entry, has_null, diag));
     }
+}
+
+/* The tree is nobody's yet: it grows from its leaves. */
+struct growing {
+    const struct index_build *build;
+    struct btree_build *tree;
+    bool is_unique;
+    /* The entry before the one in hand, kept where a key may come twice. No key is empty. */
+    struct buf last_key;
+    struct row_id last_row;
+};
+
+static enum status
+grow(void *arg, struct btree_entry entry, bool has_null, struct diag *diag)
+{
+    struct growing *up = arg;
+    if (up->is_unique || up->build->takes != NULL) {
+        bool repeats = slice_equal(buf_slice(&up->last_key), entry.key);
+        if (repeats && up->last_row.v == entry.row.v) {
+            return STATUS_OK; /* two versions of one row */
+        }
+        if (repeats && up->is_unique && !has_null) {
+            return index_build_duplicate(up->build, entry.row, diag);
+        }
+        buf_clear(&up->last_key);
+        buf_append(&up->last_key, entry.key.data, entry.key.size);
+        up->last_row = entry.row;
+    }
+    return btree_build_add(up->tree, entry, diag);
+}
+
+static enum status
+build_up(struct building *in, struct diag *diag)
+{
+    const struct index_definition *definition = in->build->index->index_def;
+    struct growing up = {.build = in->build,
+                         .tree = btree_build_new(&in->tree, in->keys.longest_key),
+                         .is_unique = in->build->txn != NULL &&
+                                      (definition->unique || definition->deferrable)};
+    enum status status = each_entry(in, grow, &up, diag);
+    if (status == STATUS_OK) {
+        status = btree_build_finish(up.tree, diag);
+    }
+    btree_build_delete(up.tree);
+    buf_deinit(&up.last_key);
+    return status;
+}
+
+enum status
+index_join(void *arg, struct btree_entry entry, bool has_null, struct diag *diag)
+{
+    struct index_joining *joining = arg;
+    UNUSED(has_null);
+    return btree_insert(&joining->tree, entry, &(struct btree_hooks){.warm = &joining->warm},
+                        diag);
 }
 
 static enum status
 make_tree(struct building *in, struct diag *diag)
 {
-    TRY(key_sorter_finish(&in->keys, diag));
-    if (in->build->beside_writers) {
-        struct warm warm = {0};
-        enum status status = join(in, &warm, diag);
-        warm_release(&warm);
-        return status;
+    if (!in->build->beside_writers) {
+        return build_up(in, diag);
     }
-    struct buf last = BUF_EMPTY;
-    struct btree_build *tree = btree_build_new(&in->tree, in->keys.longest_key);
-    enum status status = build_up(in, tree, &last, diag);
-    btree_build_delete(tree);
-    buf_deinit(&last);
+    struct index_joining joining = {.tree = in->tree}; /* writers know the tree already */
+    enum status status = each_entry(in, index_join, &joining, diag);
+    warm_release(&joining.warm);
     return status;
 }
 
@@ -173,6 +209,9 @@ static bool
 admit(void *arg, const struct version *version)
 {
     struct building *in = arg;
+    if (in->build->takes != NULL) {
+        return in->build->takes(in->build->takes_arg, in->page, version);
+    }
     if (belongs(in->build, version)) {
         return true;
     }
@@ -213,18 +252,27 @@ add_page(struct building *in, struct page *page, struct diag *diag)
 }
 
 static enum status
-scan_table(struct building *in, struct diag *diag)
+scan_page(struct building *in, struct page_no no, struct diag *diag)
 {
     const struct heap *heap = in->build->heap;
-    uint32_t page_count = space_page_count(heap->pages, heap->space);
+    struct page *page = NULL;
+    TRY(check_wanted(in->build, diag));
+    TRY(page_pin(heap->pages, heap->space, no, PIN_SCAN, &page, diag));
+    in->page = no;
+    enum status status = add_page(in, page, diag);
+    page_unpin(page);
+    TRY(status);
+    return key_sorter_make_room(&in->keys, diag);
+}
+
+static enum status
+scan_table(struct building *in, struct diag *diag)
+{
+    uint32_t page_count = space_page_count(in->build->heap->pages, in->build->heap->space);
+    progress_begin(in->watched, PHASE_READING, page_count);
     for (uint32_t no = 0; no < page_count; no++) {
-        struct page *page = NULL;
-        TRY(check_wanted(in->build, diag));
-        TRY(page_pin(heap->pages, heap->space, (struct page_no){no}, PIN_SCAN, &page, diag));
-        enum status status = add_page(in, page, diag);
-        page_unpin(page);
-        TRY(status);
-        TRY(key_sorter_make_room(&in->keys, diag));
+        TRY(scan_page(in, (struct page_no){no}, diag));
+        progress_reach(in->watched, no + 1);
     }
     return STATUS_OK;
 }
@@ -249,22 +297,53 @@ index_settle(struct store *store, struct generation *index, enum status status,
     return STATUS_OK;
 }
 
+static void
+building_init(struct building *in, const struct index_build *build)
+{
+    struct store *store = build->heap->store;
+    *in = (struct building){.build = build, .tree = btree_of(store, build->index)};
+    in->rows = malloc(heap_page_rows_max(build->heap->page_size) * sizeof(in->rows[0]));
+    ASSERT(in->rows != NULL);
+    key_sorter_init(&in->keys, &store->temp_files,
+                    store->sort_bytes == 0 ? SORT_BYTES_MAX : store->sort_bytes);
+}
+
+static void
+building_deinit(struct building *in)
+{
+    key_sorter_deinit(&in->keys);
+    buf_deinit(&in->key);
+    term_set_deinit(&in->terms);
+    free(in->rows);
+}
+
 enum status
 index_build_run(const struct index_build *build, struct diag *diag)
 {
-    struct store *store = build->heap->store;
-    struct building in = {.build = build, .tree = btree_of(store, build->index)};
-    in.rows = malloc(heap_page_rows_max(build->heap->page_size) * sizeof(in.rows[0]));
-    ASSERT(in.rows != NULL);
-    key_sorter_init(&in.keys, &store->temp_files,
-                    store->sort_bytes == 0 ? SORT_BYTES_MAX : store->sort_bytes);
+    struct building in;
+    building_init(&in, build);
+    in.watched = build->txn != NULL ? txn_waiter(build->txn) : build->waiter;
     enum status status = scan_table(&in, diag);
     if (status == STATUS_OK) {
         status = make_tree(&in, diag);
     }
-    key_sorter_deinit(&in.keys);
-    buf_deinit(&in.key);
-    term_set_deinit(&in.terms);
-    free(in.rows);
+    building_deinit(&in);
+    return status;
+}
+
+enum status
+index_build_visit(const struct index_build *build, struct slice pages, index_entry_fn each,
+                  void *arg, struct diag *diag)
+{
+    struct building in;
+    enum status status = STATUS_OK;
+    building_init(&in, build);
+    for (size_t at = 0; at < pages.size && status == STATUS_OK; at += sizeof(struct page_no)) {
+        status = scan_page(&in, *(const struct page_no *)(pages.data + at), diag);
+    }
+    if (status == STATUS_OK) {
+        status = each_entry(&in, each, arg, diag);
+    }
+    building_deinit(&in);
     return status;
 }

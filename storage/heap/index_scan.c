@@ -59,6 +59,7 @@ start(struct index_scan *scan, const struct index_range *range)
 {
     struct btree_bound low = {.key = range->low, .inclusive = range->low_inclusive};
     struct btree_bound high = {.key = range->high, .inclusive = range->high_inclusive};
+    scan->tree = btree_of(scan->heap.store, scan->index); /* a rebuild may have replaced it */
     btree_cursor_start(&scan->cursor, &scan->tree, low, high, range->backward);
     scan->next_entry = 0;
 }
@@ -83,7 +84,6 @@ index_scan_open(struct txn *txn, struct object_id index, const struct index_rang
     scan->table = view->table;
     generation_pin(scan->table);
     scan->heap = heap_of(txn_store(txn), scan->table);
-    scan->tree = btree_of(txn_store(txn), found);
     scan->usage = usage_begin_scan(txn);
     btree_cursor_init(&scan->cursor);
     start(scan, range);

@@ -60,6 +60,7 @@ place_more(const struct placing *placing, struct version version, unsigned from,
             .page = at[0].page,
             .line = (uint16_t)heap_page_add(data, heap->page_size, &version)};
     }
+    page_watch_note(heap->watch, at[0].page);
     page_unlatch(placing->target);
     return done;
 }

@@ -126,6 +126,7 @@ add_to_target(const struct heap *heap, const struct version *version, struct pag
         page_dirty(page);
         at_out->line = (uint16_t)heap_page_add(data, heap->page_size, version);
         at_out->page = page_number(page);
+        page_watch_note(heap->watch, at_out->page);
     } else {
         /* what a pin keeps from compaction is no room now: vacuum will note it */
         free_space_note(heap, page_number(page), heap_page_room(data, heap->page_size));
@@ -146,6 +147,7 @@ add_to_new_page(const struct heap *heap, struct warm *warm, const struct version
     at_out->line = (uint16_t)heap_page_add(page_data(*target), heap->page_size, version);
     heap_memory_set_target(heap->memory, at_out->page);
     page_unlatch(*target);
+    page_watch_note(heap->watch, at_out->page);
     return STATUS_OK;
 }
 

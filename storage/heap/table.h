@@ -233,6 +233,13 @@ MUST_CHECK enum status object_drop(struct txn *txn, struct object_id object, str
  * SHARE. */
 MUST_CHECK enum status index_create(struct txn *txn, const struct index_definition *definition,
                                     struct change_result *result_out, struct diag *diag);
+/* The same while others write the table. The caller holds SHARE UPDATE EXCLUSIVE, has a
+ * snapshot and has not written the table. It gets a new snapshot, which shows the row of a
+ * duplicate, too. After a success it holds SHARE and should commit. */
+MUST_CHECK enum status index_create_concurrently(struct txn *txn,
+                                                 const struct index_definition *definition,
+                                                 struct change_result *result_out,
+                                                 struct diag *diag);
 /* Gives the index a new generation, built as by index_create() without a look at the old one.
  * The caller holds SHARE. */
 MUST_CHECK enum status index_rebuild(struct txn *txn, struct object_id table,

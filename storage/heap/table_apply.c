@@ -122,6 +122,7 @@ place_beside(struct applying *a)
         page_dirty(page);
         (void)heap_page_swing(page_data(page), a->heap.page_size, a->walk.at.line, &a->version,
                               true);
+        page_watch_note(a->heap.watch, page_number(page));
         done = true;
     }
     page_unlatch(page);

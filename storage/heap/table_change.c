@@ -247,6 +247,7 @@ claim(struct change *change, struct version *old)
     struct page *page = change->walk.page;
     page_dirty(page);
     mark_old(change, page_data(page), old);
+    page_watch_note(change->heap.watch, page_number(page));
     if (change->kind == CHANGE_UPDATE) {
         place_beside(change, page); /* may compact the page */
     }

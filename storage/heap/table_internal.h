@@ -13,6 +13,7 @@
 #include "storage/btree/key.h"
 #include "storage/btree/terms.h"
 #include "storage/heap/heap_page.h"
+#include "storage/heap/page_watch.h"
 #include "storage/heap/table_apply.h"
 #include "storage/store_internal.h"
 #include "storage/txn/usage.h"
@@ -27,6 +28,7 @@ struct heap {
     struct body *body;
     struct table_memory *memory;
     struct free_space *free_space; /* free_space.h */
+    struct page_watch *watch;
     const struct table_definition *definition;
 };
 struct heap heap_of(struct store *store, struct generation *table);
@@ -116,6 +118,12 @@ enum xid_state version_writer_state(struct store *store, uint64_t value, bool is
 bool version_expired(struct store *store, const struct version *version, struct csn horizon);
 /* Its writer has committed, and it was not superseded or deleted at or below `moment`. */
 bool version_outlives(struct store *store, const struct version *version, struct csn moment);
+/* Does a snapshot at `moment` see it, leaving aside the snapshot's own writes? */
+bool version_lives_at(struct store *store, const struct version *version, struct csn moment);
+/* Was it written, or ended, by a transaction that runs or has committed after `moment`? */
+bool version_begins_after(struct store *store, const struct version *version,
+                          struct csn moment);
+bool version_ends_after(struct store *store, const struct version *version, struct csn moment);
 /* Live for a builder: not undone, not superseded by what committed or is the builder's own. */
 typedef bool (*version_own_fn)(const void *arg, struct xid xid);
 bool version_live(struct store *store, const struct version *version, version_own_fn own,

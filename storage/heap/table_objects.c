@@ -125,8 +125,8 @@ announce_index(struct txn *txn, const struct index_definition *definition,
     return status;
 }
 
-enum status
-index_create(struct txn *txn, const struct index_definition *definition,
+static enum status
+create_index(struct txn *txn, const struct index_definition *definition, bool concurrently,
              struct change_result *result_out, struct diag *diag)
 {
     *result_out = (struct change_result){.outcome = ROW_DONE};
@@ -145,7 +145,22 @@ index_create(struct txn *txn, const struct index_definition *definition,
                                 .own_arg = txn,
                                 .txn = txn,
                                 .result = result_out};
-    return index_build_run(&build, diag);
+    return concurrently ? index_build_concurrently(build, diag) : index_build_run(&build, diag);
+}
+
+enum status
+index_create(struct txn *txn, const struct index_definition *definition,
+             struct change_result *result_out, struct diag *diag)
+{
+    return create_index(txn, definition, false, result_out, diag);
+}
+
+enum status
+index_create_concurrently(struct txn *txn, const struct index_definition *definition,
+                          struct change_result *result_out, struct diag *diag)
+{
+    ASSERT(!definition->deferrable);
+    return create_index(txn, definition, true, result_out, diag);
 }
 
 enum status
@@ -177,7 +192,7 @@ add_index_sizes(struct store *store, struct object_id table, struct object_size 
     struct generation *indexes[256];
     unsigned count = objects_pin_indexes(store, table, indexes, ARRAY_SIZE(indexes));
     for (unsigned i = 0; i < count; i++) {
-        size->index_bytes += space_bytes(store->pages, indexes[i]->body->heap);
+        size->index_bytes += space_bytes(store->pages, body_tree(indexes[i]->body));
         generation_unpin(indexes[i]);
     }
 }
@@ -221,7 +236,7 @@ object_size(struct store *store, struct object_id object, struct object_size *si
     }
     struct body *body = generation->body;
     if (generation->kind == OBJECT_INDEX) {
-        size_out->index_bytes = space_bytes(store->pages, body->heap);
+        size_out->index_bytes = space_bytes(store->pages, body_tree(body));
     } else if (generation->kind == OBJECT_TABLE) {
         measure_table(store, body, size_out);
         add_index_sizes(store, object, size_out);

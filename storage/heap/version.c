@@ -79,6 +79,37 @@ version_outlives(struct store *store, const struct version *version, struct csn 
 }
 
 bool
+version_lives_at(struct store *store, const struct version *version, struct csn moment)
+{
+    return version_outlives(store, version, moment) &&
+           !version_begins_after(store, version, moment);
+}
+
+static bool
+comes_after(struct store *store, uint64_t value, bool is_csn, struct csn moment)
+{
+    struct csn csn;
+    enum xid_state state = version_writer_state(store, value, is_csn, &csn);
+    return state == XID_RUNNING || (state == XID_COMMITTED && csn.v > moment.v);
+}
+
+bool
+version_begins_after(struct store *store, const struct version *version, struct csn moment)
+{
+    return (version->flags & VERSION_DEAD) == 0 &&
+           comes_after(store, version->xmin, (version->flags & VERSION_XMIN_IS_CSN) != 0,
+                       moment);
+}
+
+bool
+version_ends_after(struct store *store, const struct version *version, struct csn moment)
+{
+    return version->xmax != 0 &&
+           comes_after(store, version->xmax, (version->flags & VERSION_XMAX_IS_CSN) != 0,
+                       moment);
+}
+
+bool
 version_live(struct store *store, const struct version *version, version_own_fn own,
              const void *arg)
 {

@@ -38,6 +38,13 @@ enum table_lock_mode {
 MUST_CHECK enum status table_lock(struct txn *txn, struct object_id table,
                                   enum table_lock_mode mode, enum lock_wait wait,
                                   struct diag *diag);
+/* Takes SHARE so that writers hardly wait behind the request. It first waits outside the queue
+ * for the writers that are there, calls `prepare` (NULL is fine), and then stands in the queue
+ * for 25 ms only. Each further try stands there twice as long, so that it comes through among
+ * long transactions, too. */
+MUST_CHECK enum status table_lock_gently(struct txn *txn, struct object_id table,
+                                         enum status (*prepare)(void *arg, struct diag *diag),
+                                         void *arg, struct diag *diag);
 /* Waits until nobody's lock would keep ACCESS SHARE from this transaction; takes nothing. */
 MUST_CHECK enum status table_lock_pass(struct txn *txn, struct object_id table,
                                        struct diag *diag);

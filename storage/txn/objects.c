@@ -573,8 +573,8 @@ objects_create_unpaged(struct store *store, struct txn *txn, struct xid xid,
     return status;
 }
 
-static struct generation *
-copy_generation(struct store *store, const struct generation *from, struct diag *diag)
+struct generation *
+objects__copy(struct store *store, const struct generation *from, struct diag *diag)
 {
     struct generation *g = generation_new(from->kind, from->id, from->table, from->definition);
     ASSERT(decode_definition(store, g, diag) == STATUS_OK); /* it was decoded once */
@@ -595,12 +595,12 @@ objects_replace_table(struct store *store, struct txn *txn, struct xid xid,
         mutex_unlock(&store->objects.mu);
         return unknown_object(table, diag);
     }
-    link_generation(store, txn, xid, copy_generation(store, now, diag),
+    link_generation(store, txn, xid, objects__copy(store, now, diag),
                     body_create(store, OBJECT_TABLE, object_is_temporary(table)));
     for (struct object *index = object->first_index; index != NULL; index = index->next_index) {
         struct generation *g = find_in(store, txn, xid, mode, index);
         if (g != NULL) {
-            link_generation(store, txn, xid, copy_generation(store, g, diag),
+            link_generation(store, txn, xid, objects__copy(store, g, diag),
                             body_create(store, OBJECT_INDEX, object_is_temporary(table)));
         }
     }
@@ -737,9 +737,8 @@ ddl_undo(struct store *store, struct ddl_list *list, size_t first)
 static bool
 is_garbage(const struct generation *g, struct csn horizon)
 {
-    bool dead = g->created_aborted || (g->dropped_by.v == 0 && g->dropped_csn.v != 0 &&
-                                       g->dropped_csn.v <= horizon.v);
-    return dead && atomic_load(&g->pin_count) == 0;
+    bool dead = g->created_aborted || (g->dropped_by.v == 0 && g->dropped_csn.v != 0);
+    return dead && g->dropped_csn.v <= horizon.v && atomic_load(&g->pin_count) == 0;
 }
 
 static void
@@ -804,17 +803,6 @@ objects_collect(struct store *store)
     changed(store);
     mutex_unlock(&store->objects.mu);
     gate_leave(store->pages);
-}
-
-void
-store_free_dropped(struct store *store)
-{
-    mutex_lock(&store->objects.mu);
-    bool any = store->objects.garbage_count > 0;
-    mutex_unlock(&store->objects.mu);
-    if (any) {
-        objects_collect(store);
-    }
 }
 
 /* ---- checkpoint ---- */

@@ -96,6 +96,13 @@ struct generation {
     struct index_definition *index_def; /* indexes */
 };
 
+/* Of an index: objects_swap_trees() may change it at any moment. */
+static inline struct space_id
+body_tree(const struct body *body)
+{
+    return (struct space_id){__atomic_load_n(&body->heap.v, __ATOMIC_SEQ_CST)};
+}
+
 static inline struct body *
 body_pieces(const struct body *body)
 {
@@ -180,6 +187,15 @@ int64_t txn_added_rows(const struct txn *txn, const struct body *body);
 /* Was the current generation of the table made by this transaction, at its present savepoint?
  */
 bool objects_is_new_in(struct txn *txn, struct object_id table);
+
+/* ---- spares.c: a second tree for an index, on this node alone ---- */
+/* Makes a generation with an empty tree, pinned, that no view shows. It counts as aborted, so
+ * it is freed once it is unpinned, and after a crash. Outside the gate. */
+struct generation *objects_make_spare(struct store *store, struct generation *index);
+/* The two exchange their trees. The spare keeps the old one until every snapshot is newer than
+ * this moment. Inside the gate, under the directory's mutex. */
+void objects_swap_trees(struct store *store, struct generation *index,
+                        struct generation *spare);
 
 /* Frees the generations (and spaces) that nobody can need: aborted, or dropped at or below the
  * horizon, and not pinned. Enters the gate itself. */

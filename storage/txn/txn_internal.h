@@ -210,6 +210,9 @@ MUST_CHECK enum status objects_create_unpaged(struct store *store, struct txn *t
                                               struct xid xid, struct object_id id,
                                               struct slice definition, struct body *body,
                                               struct diag *diag);
+/* A generation of the same definition, without a body and not linked. */
+struct generation *objects__copy(struct store *store, const struct generation *from,
+                                 struct diag *diag);
 void objects__foreach(struct store *store, void (*each)(void *arg, struct generation *),
                       void *arg);
 
@@ -248,6 +251,8 @@ void sequences_create_builtin(struct store *store);
 void locks_init(struct store *store);
 void locks_deinit(struct store *store);
 void locks__release(struct txn *txn, unsigned depth); /* taken at that depth or deeper */
+/* Does `holder` write the table? Under table_locks.mu; any thread. */
+bool locks__writes(const struct txn *holder, struct object_id table);
 void locks__move_up(struct txn *txn, unsigned depth); /* RELEASE SAVEPOINT */
 /* 40P01 when `txn`, about to sleep, would close a cycle of sleepers; else it is one from here
  * on, until it clears `sleeps`. Takes the three mutexes. */

@@ -4,19 +4,28 @@
 #include <stdlib.h>
 
 #define CANDIDATE_ROWS 50
-#define CANDIDATE_SHARE 5
 #define TABLES_MAX 65536
 
-/* As PostgreSQL's autovacuum: 50 rows and a fifth of the table are 1. What the last vacuum had
- * to leave counts again once no snapshot is left that it was left for. */
-static double
-need_by_dead_rows(const struct body *body, struct csn horizon)
+void
+store_set_vacuum_threshold(struct store *store, unsigned percent)
 {
+    ASSERT(percent < 100);
+    atomic_store(&store->vacuum_percent, percent);
+}
+
+/* The need is 1 when `percent` of the live and dead rows are dead, and 50 rows more. What the
+ * last vacuum had to leave counts again once no snapshot is left that it was left for. */
+static double
+need_by_dead_rows(const struct body *body, unsigned percent, struct csn horizon)
+{
+    if (percent == 0) {
+        return 0;
+    }
     int64_t dead = atomic_load(&body->dead_rows), live = atomic_load(&body->live_rows);
     if (horizon.v <= atomic_load(&body->vacuumed_to)) {
         dead -= atomic_load(&body->dead_left);
     }
-    return (double)dead / (CANDIDATE_ROWS + (double)MAX(live, 0) / CANDIDATE_SHARE);
+    return (double)dead / (CANDIDATE_ROWS + (double)MAX(live, 0) * percent / (100 - percent));
 }
 
 /* A table that nobody changes keeps old xids, and with them the table of xids. Not again soon
@@ -40,7 +49,7 @@ vacuum_need(struct store *store, struct object_id table, struct csn horizon)
     }
     double need = 0;
     for (const struct body *body = generation->body; body != NULL; body = body_pieces(body)) {
-        need = MAX(need, need_by_dead_rows(body, horizon));
+        need = MAX(need, need_by_dead_rows(body, atomic_load(&store->vacuum_percent), horizon));
         need = MAX(need, need_by_old_xids(store, body));
     }
     generation_unpin(generation);

@@ -9,6 +9,7 @@
  * was here, and had nothing left to do then, need none.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/progress.h"
 #include "base/thread.h"
 #include "storage/buffer/changed_pages.h"
 #include "storage/heap/free_space.h"
@@ -296,6 +297,7 @@ visit_changed(struct vacuum *vacuum, struct changed_pages *changed, struct diag 
             return finish_pages(vacuum, diag);
         }
         advance_horizon(vacuum);
+        vacuum->reached = no.v + 1;
         TRY(visit(vacuum, no, epoch, first_look, diag));
         TRY(finish_if_many(vacuum, diag));
         if (vacuum->sweep_rows.count * sizeof(struct row_id) > COLLECTED_BYTES_MAX) {
@@ -309,6 +311,7 @@ visit_changed(struct vacuum *vacuum, struct changed_pages *changed, struct diag 
 enum status
 vacuum__check_cancel(const struct vacuum *vacuum, struct diag *diag)
 {
+    progress_reach(vacuum->waiter, vacuum->reached);
     return vacuum->waiter != NULL && waiter_check(vacuum->waiter)
                ? waiter_report_cancel(vacuum->waiter, diag)
                : STATUS_OK;
@@ -337,6 +340,8 @@ vacuum_heap(struct vacuum *vacuum, struct diag *diag)
     struct store *store = vacuum->store;
     struct body *body = vacuum->heap.body;
     struct changed_pages changed;
+    progress_begin(vacuum->waiter, PHASE_VACUUMING,
+                   space_page_count(store->pages, vacuum->heap.space));
     vacuum->changed_since = pages_epoch(store->pages);
     vacuum->oldest_xid = vacuum->first_running;
     vacuum->dead_before = atomic_load(&body->dead_rows);

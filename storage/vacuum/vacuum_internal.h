@@ -37,7 +37,8 @@ struct vacuum {
     uint64_t advanced_at;   /* pages scanned when the horizon was taken */
     uint64_t first_running; /* xid: those below had ended when the vacuum began */
     struct waiter *waiter;
-    bool waits; /* for another vacuum or a fill that has the table */
+    uint32_t reached; /* pages before this one have had their first look */
+    bool waits;       /* for another vacuum or a fill that has the table */
     struct warm warm;
     struct vacuum_result *result;
 
@@ -144,4 +145,5 @@ MUST_CHECK enum status vacuum__remove_terms(struct vacuum *vacuum,
 MUST_CHECK enum status vacuum__unlink(struct vacuum *vacuum, const struct dead *dead,
                                       struct diag *diag);
 
+/* Also reports the progress, which may rest: nothing is latched. */
 MUST_CHECK enum status vacuum__check_cancel(const struct vacuum *vacuum, struct diag *diag);

@@ -26,7 +26,6 @@ for port in "$primary" "$replica"; do
 done
 expect 1 "SELECT a FROM t WHERE a = 11" "a; 11"
 expect 1 "INSERT INTO t VALUES (0)" "ERROR:  40001: "
-equal "CONCURRENTLY" 0A000 "$(sqlstate_of "$primary" "REINDEX TABLE CONCURRENTLY t")"
 close_session 1
 close_session 2
 

@@ -242,15 +242,59 @@ checkpoint(void *arg, struct waiter *waiter, struct diag *diag)
     return store_checkpoint(lab->store, &result, diag);
 }
 
+/* A job is the lab itself: one node, which only counts its vacuums. */
 static enum status
-vacuum(void *arg, struct waiter *waiter, struct object_id table, struct diag *diag)
+begin_job(void *arg, const struct job_request *request, struct job **job_out, struct diag *diag)
 {
-    UNUSED(waiter);
-    UNUSED(table);
+    UNUSED(request);
     UNUSED(diag);
-    ((struct lab *)arg)->vacuum_count++;
+    *job_out = arg;
     return STATUS_OK;
 }
+
+static void
+begin_stage(struct job *job, size_t work_count)
+{
+    UNUSED(job);
+    UNUSED(work_count);
+}
+
+static void
+begin_work(struct job *job, struct work work)
+{
+    UNUSED(job);
+    UNUSED(work);
+}
+
+static enum status
+on_each_node(struct job *job, const struct job_tour *tour, struct diag *diag)
+{
+    struct lab *lab = (struct lab *)job;
+    struct waiter waiter;
+    enum status status = STATUS_OK;
+    waiter_init(&waiter);
+    for (size_t i = 0; i < tour->count && status == STATUS_OK; i++) {
+        struct work work = tour->works[i];
+        if (work.kind == WORK_VACUUM) {
+            lab->vacuum_count++;
+        } else if (work.kind == WORK_CHECKPOINT) {
+            status = checkpoint(lab, &waiter, diag);
+        } else if (work.kind == WORK_REBUILD_INDEX) {
+            status = store_rebuild_index(lab->store, work.index, &waiter, diag);
+        }
+    }
+    waiter_deinit(&waiter);
+    return status;
+}
+
+static void
+end_job(struct job *job, const struct diag *failure)
+{
+    UNUSED(job);
+    UNUSED(failure);
+}
+
+static const struct job_ops jobs = {begin_job, begin_stage, begin_work, on_each_node, end_job};
 
 static enum status
 txn_outcome(void *arg, struct waiter *waiter, struct gtid gtid, enum txn_outcome *outcome_out,
@@ -324,7 +368,7 @@ lab_open(struct lab *lab)
                                   .is_primary = is_primary,
                                   .views = views,
                                   .checkpoint = checkpoint,
-                                  .vacuum = vacuum,
+                                  .jobs = &jobs,
                                   .txn_outcome = txn_outcome,
                                   .server_version = server_version};
     open_all(lab);

@@ -158,8 +158,8 @@ vacuum__in_and_out_of_blocks__counts_rows(void **state)
         {"VACUUM ANALYZE t", "VACUUM\n"},
         {"SELECT reltuples FROM pg_class WHERE relname = 't'", "[reltuples]\n3\nSELECT 1\n"},
         {"VACUUM nosuch", "ERROR 42P01: relation \"nosuch\" does not exist\n"},
-        {"VACUUM (FULL) t", "ERROR 0A000: VACUUM option \"full\" is not supported\n"},
-        {"VACUUM (VERBOSE) t", "ERROR 0A000: VACUUM option \"verbose\" is not supported\n"},
+        {"VACUUM (FULL) t", "VACUUM\n"},
+        {"VACUUM (TRUNCATE) t", "ERROR 0A000: VACUUM option \"truncate\" is not supported\n"},
         {"BEGIN; ANALYZE; COMMIT", "BEGIN\nANALYZE\nCOMMIT\n"},
         {"ANALYZE ALL;", "ANALYZE\n"},
         {" analyze schema public ; ", "ANALYZE\n"},
@@ -176,7 +176,7 @@ vacuum__in_and_out_of_blocks__counts_rows(void **state)
     };
     struct fixture *f = *state;
     EXPECT_ALL(&f->a, cases);
-    assert_int_equal(f->lab.vacuum_count, 1);
+    assert_int_equal(f->lab.vacuum_count, 2);
 }
 
 static const char *

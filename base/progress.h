@@ -1,0 +1,52 @@
+/* progress.h: how far a long piece of work has come, for whoever watches it.
+ *
+ * Promises: work reports through the waiter that cancels it, at the cost of one test when
+ *           nobody watches. The watcher may slow the work down at each report.
+ * Thread:   reports come from the waiter's thread, which holds no latch and is outside the
+ *           gate. Any thread reads the fields.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "base/wait.h"
+
+#include <stdatomic.h>
+
+enum progress_phase {
+    PHASE_STARTING,
+    PHASE_VACUUMING,   /* counts pages of the table */
+    PHASE_SAMPLING,    /* counts rows */
+    PHASE_REWRITING,   /* counts rows */
+    PHASE_READING,     /* an index build; counts pages of the table */
+    PHASE_LOADING,     /* an index build; counts entries */
+    PHASE_CATCHING_UP, /* an index build, with what writers have changed meanwhile */
+    PHASE_WAITING,     /* for transactions that write the table */
+    PHASE_COUNT,
+};
+
+struct progress {
+    _Atomic(int) phase; /* enum progress_phase */
+    _Atomic(uint64_t) done, total;
+    void (*yield)(struct progress *progress); /* may sleep; NULL: the work never rests */
+};
+
+/* In both calls `waiter` may be NULL. */
+static inline void
+progress_begin(struct waiter *waiter, enum progress_phase phase, uint64_t total)
+{
+    if (waiter != NULL && waiter->progress != NULL) {
+        atomic_store(&waiter->progress->done, 0);
+        atomic_store(&waiter->progress->total, total);
+        atomic_store(&waiter->progress->phase, (int)phase);
+    }
+}
+
+static inline void
+progress_reach(struct waiter *waiter, uint64_t done)
+{
+    if (waiter != NULL && waiter->progress != NULL) {
+        atomic_store_explicit(&waiter->progress->done, done, memory_order_relaxed);
+        if (waiter->progress->yield != NULL) {
+            waiter->progress->yield(waiter->progress);
+        }
+    }
+}

@@ -1,0 +1,374 @@
+/* jobs.c: the jobs of this node: their life, their progress, and their pace.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "node/maintenance/jobs_internal.h"
+#include "sql/types/utf8.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#define ENDED_JOBS_MAX 64U
+#define WORK_SLICE_NS (JOB_SECOND_NS / 2000)
+#define REST_NS_MAX (JOB_SECOND_NS / 50)
+#define RESTS_PER_WORK 3
+#define BUSY_NS (JOB_SECOND_NS / 20) /* after an entry of the log */
+
+void
+job__copy_text(char copy[JOB_TEXT_BYTES], const char *text)
+{
+    snprintf(copy, JOB_TEXT_BYTES, "%.*s", JOB_TEXT_BYTES - 1, text);
+    UNUSED(utf8_mend(copy));
+}
+
+/* ---- pace ---- */
+
+/* Work that holds writers up, or that keeps up with them, never rests. */
+static bool
+may_rest(const struct job *job)
+{
+    if (job->origin == JOB_OF_NODE) { /* writers on a primary may wait for a fill */
+        return job->work.kind == WORK_BUILD_INDEX && !node_is_primary(job->node);
+    }
+    return job->work.kind == WORK_VACUUM || job->work.kind == WORK_REBUILD_INDEX ||
+           job->work.kind == WORK_BUILD_INDEX_CONCURRENTLY;
+}
+
+/* While transactions commit, a job takes a quarter of one processor, in short slices. */
+static void
+rest_if_busy(struct progress *progress)
+{
+    struct job *job = CONTAINER_OF(progress, struct job, progress);
+    struct clock *clock = job->node->env.clock;
+    int64_t now_ns = clock_monotonic_ns(clock), worked_ns = now_ns - job->rested_ns;
+    if (worked_ns < WORK_SLICE_NS) {
+        return;
+    }
+    uint64_t index = store_applied_index(job->node->store);
+    if (index != job->seen_index) {
+        job->seen_index = index;
+        job->busy_ns = now_ns + BUSY_NS;
+    }
+    if (now_ns < job->busy_ns && may_rest(job)) {
+        thread_sleep_us(MIN(worked_ns * RESTS_PER_WORK, REST_NS_MAX) / 1000);
+    }
+    job->rested_ns = clock_monotonic_ns(clock);
+}
+
+/* ---- progress ---- */
+
+double
+job__work_share(const struct job *job)
+{
+    static const struct {
+        double from, to;
+    } shares[PHASE_COUNT] = {[PHASE_VACUUMING] = {0, 1},        [PHASE_SAMPLING] = {0, 0.9},
+                             [PHASE_REWRITING] = {0, 1},        [PHASE_READING] = {0, 0.6},
+                             [PHASE_LOADING] = {0.6, 0.95},     [PHASE_WAITING] = {0.95, 0.95},
+                             [PHASE_CATCHING_UP] = {0.95, 0.95}};
+    int phase = atomic_load(&job->progress.phase);
+    double done = (double)atomic_load(&job->progress.done);
+    double total = (double)atomic_load(&job->progress.total);
+    return shares[phase].from +
+           (shares[phase].to - shares[phase].from) * (total == 0 ? 0 : MIN(done / total, 1));
+}
+
+/* `inner` is the share of the thing that is under way. */
+static double
+share_of(struct job_step step, double inner)
+{
+    return step.begun == 0
+               ? 0
+               : ((double)(step.begun - 1) + inner) / (double)MAX(step.count, step.begun);
+}
+
+double
+job__own_share(struct job *job)
+{
+    struct job_part *own = &job->parts[0];
+    if (own->status == JOB_RUNNING) {
+        double work = job->work.kind == WORK_NONE ? 1 : job__work_share(job);
+        own->share =
+            MAX(own->share,
+                share_of(job->statement, share_of(job->stage, share_of(job->piece, work))));
+    }
+    return own->share;
+}
+
+void
+job__begin_stage(struct job *job, size_t work_count)
+{
+    mutex_lock(&job->node->jobs->mu);
+    job->stage.begun++;
+    job->piece = (struct job_step){.count = work_count};
+    mutex_unlock(&job->node->jobs->mu);
+}
+
+void
+job__begin_work(struct job *job, struct work work)
+{
+    mutex_lock(&job->node->jobs->mu);
+    job->work = work;
+    job->piece.begun += work.kind != WORK_NONE;
+    progress_begin(job->waiter, PHASE_STARTING, 0);
+    mutex_unlock(&job->node->jobs->mu);
+}
+
+/* ---- life ---- */
+
+/* Ids rise with the time. The last three digits tell nodes apart. */
+static uint64_t
+next_id(struct node *node)
+{
+    struct jobs *jobs = node->jobs;
+    jobs->last_ms = MAX(jobs->last_ms + 1, (uint64_t)clock_wall_us(node->env.clock) / 1000);
+    return jobs->last_ms * 1000 +
+           hash128(slice_from_text(node->settings.instance_name), 0).low % 1000;
+}
+
+struct job *
+job__add(struct node *node, enum job_origin origin, const char *operation, const char *target)
+{
+    ASSERT(mutex_held(&node->jobs->mu));
+    struct job *job = calloc(1, sizeof(*job));
+    ASSERT(job != NULL);
+    job->progress.yield = rest_if_busy;
+    job->node = node;
+    job->origin = origin;
+    job->id = next_id(node);
+    job->statement = (struct job_step){.begun = 1, .count = 1};
+    job->part_count = 1;
+    job->parts[0].status = JOB_RUNNING;
+    snprintf(job->operation, sizeof(job->operation), "%s", operation);
+    job__copy_text(job->target, target);
+    snprintf(job->parts[0].node, NODE_NAME_MAX, "%s", node->settings.instance_name);
+    list_push_back(&node->jobs->all, &job->link);
+    return job;
+}
+
+void
+job__start(struct job *job, struct waiter *waiter)
+{
+    struct node *node = job->node;
+    job->rested_ns = clock_monotonic_ns(node->env.clock);
+    job->seen_index = store_applied_index(node->store);
+    waiter->progress = &job->progress;
+    mutex_lock(&node->jobs->mu);
+    job->waiter = waiter;
+    job->parts[0].started_us = clock_wall_us(node->env.clock);
+    mutex_unlock(&node->jobs->mu);
+}
+
+struct job *
+job__start_work(struct node *node, enum job_origin origin, const char *operation,
+                const char *target, struct waiter *waiter, struct work work)
+{
+    mutex_lock(&node->jobs->mu);
+    struct job *job = job__add(node, origin, operation, target);
+    mutex_unlock(&node->jobs->mu);
+    job__start(job, waiter);
+    job__begin_stage(job, 1);
+    job__begin_work(job, work);
+    return job;
+}
+
+void
+job__end_part(const struct job *job, struct job_part *part, enum job_status status,
+              const char *message)
+{
+    ASSERT(mutex_held(&job->node->jobs->mu));
+    part->status = status;
+    part->ended_us = clock_wall_us(job->node->env.clock);
+    part->share = status == JOB_COMPLETED ? 1 : part->share;
+    if (message != NULL) {
+        job__copy_text(part->message, message);
+    }
+}
+
+static void
+delete_job(struct job *job)
+{
+    list_remove(&job->link);
+    buf_deinit(&job->statements);
+    free(job);
+}
+
+static void
+forget_oldest(struct jobs *jobs)
+{
+    struct job *oldest = NULL;
+    unsigned count = 0;
+    LIST_EACH(it, &jobs->all)
+    {
+        struct job *job = LIST_ITEM(it, struct job, link);
+        if (job->parts[0].ended_us != 0) {
+            count++;
+            oldest = oldest == NULL || job->parts[0].ended_us < oldest->parts[0].ended_us
+                         ? job
+                         : oldest;
+        }
+    }
+    if (count > ENDED_JOBS_MAX) {
+        delete_job(oldest);
+    }
+}
+
+/* Busy tables are vacuumed each second, which would push the users' jobs out of the list. */
+static bool
+is_worth_keeping(const struct job *job)
+{
+    const struct job_part *own = &job->parts[0];
+    return job->origin == JOB_OF_USER ||
+           (job->origin == JOB_OF_NODE &&
+            own->ended_us - own->started_us >= JOB_SECOND_NS / 1000);
+}
+
+void
+job__finish(struct job *job, const struct diag *failure)
+{
+    struct jobs *jobs = job->node->jobs;
+    enum job_status status = failure == NULL                       ? JOB_COMPLETED
+                             : failure->status == STATUS_CANCELLED ? JOB_CANCELLED
+                                                                   : JOB_FAILED;
+    job->waiter->progress = NULL;
+    mutex_lock(&jobs->mu);
+    UNUSED(job__own_share(job));
+    job->waiter = NULL;
+    job->work = (struct work){0};
+    buf_deinit(&job->statements);
+    job__end_part(job, &job->parts[0], status, failure == NULL ? NULL : failure->message);
+    for (unsigned i = 1; i < job->part_count; i++) {
+        if (job->parts[i].status <= JOB_RUNNING) {
+            job__end_part(job, &job->parts[i], JOB_CANCELLED, "the job has ended");
+        }
+    }
+    if (is_worth_keeping(job)) {
+        forget_oldest(jobs);
+    } else {
+        delete_job(job);
+    }
+    mutex_unlock(&jobs->mu);
+}
+
+/* ---- for sql ---- */
+
+/* The statements of the runner's session belong to the job that the runner has started. */
+static enum status
+begin(void *host_arg, const struct job_request *request, struct job **job_out,
+      struct diag *diag)
+{
+    struct node *node = host_arg;
+    struct waiter *waiter = request->waiter;
+    TRY(node_leave_lane(waiter, diag));
+    bool is_new = waiter->progress == NULL;
+    mutex_lock(&node->jobs->mu);
+    struct job *job = is_new ? job__add(node, JOB_OF_USER, request->operation, request->target)
+                             : CONTAINER_OF(waiter->progress, struct job, progress);
+    job->session_no = request->session_no;
+    job->stage = (struct job_step){.count = request->stage_count};
+    if (job->cancel_wanted) { /* each statement begins with a waiter that is not cancelled */
+        waiter_cancel(waiter);
+    }
+    mutex_unlock(&node->jobs->mu);
+    if (is_new) {
+        job__start(job, waiter);
+    }
+    *job_out = job;
+    return STATUS_OK;
+}
+
+static void
+end(struct job *job, const struct diag *failure)
+{
+    if (job->statements.size == 0) {
+        job__finish(job, failure);
+    }
+}
+
+const struct job_ops node_job_ops = {.begin = begin,
+                                     .begin_stage = job__begin_stage,
+                                     .begin_work = job__begin_work,
+                                     .on_each_node = tour__run,
+                                     .end = end};
+
+/* ---- cancel: the request is the id, the reply one byte that says "found" ---- */
+
+void
+jobs_answer_cancel(struct node *node, struct peer_caller caller, struct slice body)
+{
+    struct reader in = reader_make(body);
+    uint64_t id = read_u64(&in);
+    uint8_t found = 0;
+    mutex_lock(&node->jobs->mu);
+    LIST_EACH(it, &node->jobs->all)
+    {
+        struct job *job = LIST_ITEM(it, struct job, link);
+        if (job->id == id && job->origin == JOB_OF_USER &&
+            job->parts[0].status <= JOB_RUNNING) {
+            found = 1;
+            job->cancel_wanted = true;
+            if (job->waiter != NULL) {
+                waiter_cancel(job->waiter);
+            } else if (job->parts[0].status == JOB_QUEUED) {
+                buf_deinit(&job->statements);
+                job__end_part(job, &job->parts[0], JOB_CANCELLED, "cancelled before its start");
+            }
+        }
+    }
+    forget_oldest(node->jobs);
+    mutex_unlock(&node->jobs->mu);
+    peer_reply(node, caller, slice_make(&found, 1));
+}
+
+enum status
+jobs_cancel(struct node *node, uint64_t id, struct waiter *waiter, struct diag *diag)
+{
+    struct cluster_state state;
+    struct peer_replies replies;
+    uint8_t body[8];
+    put_u64(body, id);
+    cluster_state(node->cluster, &state);
+    const struct peer_call call = {PEER_CALL_JOB_CANCEL, slice_make(body, sizeof(body)),
+                                   JOB_ANSWER_MS, waiter};
+    TRY(peer_call_all(node, &state, &call, &replies, diag));
+    bool found = false;
+    for (unsigned i = 0; i < state.member_count; i++) {
+        found = found || (replies.of[i].bytes.size > 0 && replies.of[i].bytes.data[0] != 0);
+    }
+    peer_replies_deinit(&replies);
+    return found ? STATUS_OK : STATUS_NOT_FOUND;
+}
+
+/* ---- the node's life ---- */
+
+void
+jobs_open(struct node *node)
+{
+    node->jobs = calloc(1, sizeof(*node->jobs));
+    ASSERT(node->jobs != NULL);
+    mutex_init(&node->jobs->mu, LOCK_RANK_MAILBOX);
+    cond_init(&node->jobs->has_order);
+    list_init(&node->jobs->all);
+    schedule__load(node);
+}
+
+void
+jobs_stop(struct node *node)
+{
+    waiter_cancel_for(&node->upkeep.workers[UPKEEP_JOBS].waiter, CANCEL_SHUTDOWN);
+    workers__stop(node);
+}
+
+void
+jobs_close(struct node *node)
+{
+    if (node->jobs == NULL) {
+        return;
+    }
+    LIST_EACH(it, &node->jobs->all)
+    {
+        delete_job(LIST_ITEM(it, struct job, link));
+    }
+    cond_deinit(&node->jobs->has_order);
+    mutex_deinit(&node->jobs->mu);
+    free(node->jobs);
+    node->jobs = NULL;
+}

@@ -1,0 +1,41 @@
+/* jobs.h: maintenance jobs, for the rest of the node. See README.md.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "base/slice.h"
+#include "sql/job.h"
+
+struct node;
+
+extern const struct job_ops node_job_ops;
+
+/* ---- the node's life ---- */
+void jobs_open(struct node *node);
+/* Cancels the runner's job, ends the workers, and takes no more work. Before upkeep stops. */
+void jobs_stop(struct node *node);
+void jobs_close(struct node *node); /* fine if they were not opened */
+
+/* ---- duties of upkeep ---- */
+void jobs_run(void *node);          /* the runner's thread */
+void jobs_watch(struct node *node); /* each turn: stops work that nobody asks about */
+/* One turn of auto-vacuum. */
+void jobs_vacuum_where_due(struct node *node, struct waiter *waiter);
+/* store_fill_indexes() as a job. */
+MUST_CHECK enum status jobs_fill_indexes(struct node *node, struct waiter *waiter,
+                                         struct diag *diag);
+/* For v$scheduled_jobs: a checkpoint has ended. `failure` is NULL after a success. */
+void jobs_note_checkpoint(struct node *node, const char *failure);
+
+/* ---- for REST; these block ---- */
+struct job_order {
+    const char *operation, *target; /* as in struct job_request */
+    const char *user;               /* who runs the statements */
+    struct slice statements;        /* maintenance statements, each with a final zero byte */
+};
+/* Queues the job on the primary. 57P03 if there is none, 53000 if its queue is full. */
+MUST_CHECK enum status jobs_submit(struct node *node, const struct job_order *order,
+                                   struct waiter *waiter, uint64_t *id_out, struct diag *diag);
+/* Asks the job to stop. STATUS_NOT_FOUND leaves the diag alone: no node that answers has such a
+ * job queued or running. */
+MUST_CHECK enum status jobs_cancel(struct node *node, uint64_t id, struct waiter *waiter,
+                                   struct diag *diag);

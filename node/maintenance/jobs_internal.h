@@ -1,0 +1,168 @@
+/* jobs_internal.h: what the files of this folder share.
+ *
+ *   QUEUED --runner--> RUNNING --> COMPLETED | FAILED | CANCELLED
+ *
+ * The status of a job is that of its first part, which is this node's. The parts of other nodes
+ * are QUEUED until their turn comes.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "base/errors.h"
+#include "base/progress.h"
+#include "node/maintenance/jobs.h"
+#include "node/node_internal.h"
+
+#define JOB_TEXT_BYTES 256
+#define WORKERS_MAX 4
+#define JOB_SECOND_NS ((int64_t)1000 * 1000 * 1000)
+#define JOB_ANSWER_MS 2000
+
+enum job_status { JOB_QUEUED, JOB_RUNNING, JOB_COMPLETED, JOB_FAILED, JOB_CANCELLED };
+
+enum job_origin {
+    JOB_OF_USER,  /* a statement or a REST call */
+    JOB_OF_NODE,  /* it began by itself; kept only if it took a second */
+    JOB_OF_OTHER, /* a piece of another node's job; never listed here */
+};
+
+struct job_part {
+    char node[NODE_NAME_MAX];
+    enum job_status status;
+    int64_t started_us, ended_us; /* wall clock; 0: not yet */
+    double share;                 /* of its work that is done: 0 to 1, never falling */
+    char message[JOB_TEXT_BYTES];
+};
+
+/* The nth of so many things is under way. */
+struct job_step {
+    size_t begun, count;
+};
+
+struct job {
+    struct progress progress; /* the waiter's, while the job runs */
+    struct node *node;
+    enum job_origin origin;
+    /* guarded by jobs.mu */
+    struct list link;
+    uint64_t id, session_no;
+    char operation[32], target[JOB_TEXT_BYTES];
+    struct waiter *waiter; /* NULL unless it runs */
+    bool cancel_wanted;
+    struct work work; /* in hand on this node */
+    struct job_step statement, stage, piece;
+    unsigned part_count;
+    struct job_part parts[CLUSTER_MEMBERS_MAX];
+    /* of a job for the runner; set before it is queued */
+    char user[DIAG_NAME_MAX]; /* "": the node itself */
+    struct buf statements;
+    /* its own thread: see rest_if_busy() */
+    int64_t rested_ns, busy_ns;
+    uint64_t seen_index;
+};
+
+/* What a piece of work has done. */
+struct work_result {
+    uint64_t versions, entries; /* that a vacuum has removed */
+    uint64_t position;          /* of a checkpoint */
+    bool keeps_space;           /* older snapshots still need what was dropped */
+};
+
+enum work_state { WORK_UNKNOWN, WORK_RUNS, WORK_DONE, WORK_FAILED }; /* sent as numbers */
+
+/* A piece of work for another node. */
+struct work_order {
+    uint64_t job_id, piece_no; /* together they name it */
+    uint64_t position;         /* of the log: to be applied first */
+    struct work work;
+};
+
+struct work_report {
+    enum work_state state;
+    double share;
+    struct work_result result;
+    char failure[JOB_TEXT_BYTES];
+};
+
+struct job_worker {
+    struct node *node;
+    struct thread thread;
+    struct waiter waiter;
+    /* guarded by jobs.mu */
+    bool is_started;
+    struct work_order order;
+    struct work_report report;
+    struct job *job;           /* while the work runs */
+    struct peer_caller caller; /* waits for the end */
+    int64_t asked_ns;
+};
+
+enum routine { ROUTINE_VACUUM, ROUTINE_ANALYZE, ROUTINE_CHECKPOINT, ROUTINE_COUNT };
+struct routine_state {
+    bool runs;
+    int64_t last_us;              /* wall clock, when it last ended; 0: never */
+    char failure[JOB_TEXT_BYTES]; /* of that run */
+};
+
+struct jobs {
+    struct mutex mu; /* MAILBOX */
+    struct cond has_order;
+    /* guarded by mu */
+    bool stopping;
+    struct list all;  /* struct job, oldest first */
+    uint64_t last_ms; /* in the newest id */
+    struct job_worker workers[WORKERS_MAX];
+    struct routine_state routines[ROUTINE_COUNT];
+    int64_t analyze_from_us; /* wall clock: the interval of auto-analyze counts from here */
+    bool schedule_is_stored; /* the runner's */
+};
+
+/* ---- jobs.c ---- */
+/* Lists a new job as RUNNING. Under jobs.mu. */
+struct job *job__add(struct node *node, enum job_origin origin, const char *operation,
+                     const char *target);
+/* The calling thread runs the job from here on, until job__finish(). */
+void job__start(struct job *job, struct waiter *waiter);
+/* job__add() and job__start() for a single piece of work. */
+struct job *job__start_work(struct node *node, enum job_origin origin, const char *operation,
+                            const char *target, struct waiter *waiter, struct work work);
+void job__begin_stage(struct job *job, size_t work_count);
+void job__begin_work(struct job *job, struct work work);
+void job__finish(struct job *job, const struct diag *failure); /* takes job */
+/* Under jobs.mu: how much of the work in hand is done, and of this node's part. */
+double job__work_share(const struct job *job);
+double job__own_share(struct job *job);
+void job__end_part(const struct job *job, struct job_part *part, enum job_status status,
+                   const char *message);
+/* Cuts a long text, and keeps it valid UTF-8. */
+void job__copy_text(char copy[JOB_TEXT_BYTES], const char *text);
+
+/* ---- work.c ---- */
+/* On the job's thread. An object that has been dropped is no failure. */
+MUST_CHECK enum status work__run(struct job *job, struct work work,
+                                 struct work_result *result_out, struct diag *diag);
+
+/* ---- tour.c ---- */
+MUST_CHECK enum status tour__run(struct job *job, const struct job_tour *tour,
+                                 struct diag *diag);
+
+/* ---- workers.c ---- */
+/* Has the member do the work, and waits for its end. `watch` is given the share that is done.
+ * A failure there is in *report_out; this call fails only when the waiter does. */
+struct work_watcher {
+    struct waiter *waiter;
+    void (*watch)(void *arg, double share);
+    void *arg;
+};
+MUST_CHECK enum status workers__ask(struct node *node, uint64_t member_id,
+                                    const struct work_order *order,
+                                    const struct work_watcher *watcher,
+                                    struct work_report *report_out, struct diag *diag);
+void workers__stop(struct node *node);
+
+/* ---- runner.c ---- */
+/* Runs a queued job on the runner's thread. Takes job. */
+MUST_CHECK enum status runner__run(struct job *job, struct diag *diag);
+
+/* ---- schedule.c ---- */
+void schedule__load(struct node *node);
+void schedule__analyze_if_due(struct node *node); /* the runner's thread */

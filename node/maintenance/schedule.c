@@ -1,0 +1,272 @@
+/* schedule.c: what a node starts by itself, and v$scheduled_jobs.
+ *
+ * Each node counts the interval of auto-analyze, but only the primary runs it. So a new primary
+ * does not begin with an ANALYZE of everything.
+ * The file "schedule" has one record: u64 the start of the interval | u64 the last run.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "node/maintenance/jobs_internal.h"
+#include "node/record_file.h"
+#include "node/views/views.h"
+#include "sql/accounting/accounting.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#define VACUUM_TABLES_MAX 16
+#define SECOND_US ((int64_t)1000 * 1000)
+#define STORE_AFTER_US (600 * SECOND_US) /* a short-lived node writes no file */
+
+static void
+note_begin(struct node *node, enum routine routine)
+{
+    mutex_lock(&node->jobs->mu);
+    node->jobs->routines[routine].runs = true;
+    mutex_unlock(&node->jobs->mu);
+}
+
+/* `ran` false: nothing was done after all. */
+static void
+note_end(struct node *node, enum routine routine, bool ran, const char *failure)
+{
+    struct routine_state *state = &node->jobs->routines[routine];
+    mutex_lock(&node->jobs->mu);
+    state->runs = false;
+    if (ran) {
+        state->last_us = clock_wall_us(node->env.clock);
+        job__copy_text(state->failure, failure == NULL ? "" : failure);
+    }
+    mutex_unlock(&node->jobs->mu);
+}
+
+void
+jobs_note_checkpoint(struct node *node, const char *failure)
+{
+    note_end(node, ROUTINE_CHECKPOINT, true, failure);
+}
+
+/* ---- vacuum and fill ---- */
+
+/* Busy tables ask for a vacuum each second: only one that took its time is worth a line. */
+static void
+log_vacuum(struct node *node, struct object_id table, const struct vacuum_result *result,
+           int64_t ns)
+{
+    if (ns < JOB_SECOND_NS) {
+        return;
+    }
+    log_info(&node->log, "storage",
+             "vacuum of object %u: %llu pages read, %llu versions and %llu index entries "
+             "removed, %.1f s",
+             table.v, (unsigned long long)result->pages_scanned,
+             (unsigned long long)result->versions_removed,
+             (unsigned long long)result->index_entries_removed, (double)ns / 1e9);
+}
+
+static void
+vacuum_table(struct node *node, struct object_id table, struct waiter *waiter)
+{
+    struct vacuum_result result;
+    struct diag diag = {0};
+    char target[32];
+    snprintf(target, sizeof(target), "oid %" PRIu32, table.v);
+    int64_t begun_ns = clock_monotonic_ns(node->env.clock);
+    struct job *job = job__start_work(node, JOB_OF_NODE, "AUTO VACUUM", target, waiter,
+                                      (struct work){.kind = WORK_VACUUM, .table = table});
+    note_begin(node, ROUTINE_VACUUM);
+    enum status status = store_vacuum_if_free(node->store, table, waiter, &result, &diag);
+    bool failed = status != STATUS_OK && status != STATUS_CANCELLED &&
+                  status != STATUS_NOT_FOUND && status != STATUS_CONFLICT;
+    note_end(node, ROUTINE_VACUUM, status == STATUS_OK || failed, failed ? diag.message : NULL);
+    job__finish(job, status == STATUS_OK ? NULL : &diag);
+    if (status == STATUS_OK) {
+        accounting_note_vacuum(sql_engine_accounting(node->engine), table, true);
+        log_vacuum(node, table, &result, clock_monotonic_ns(node->env.clock) - begun_ns);
+    } else if (failed) {
+        log_warning(&node->log, "storage", "vacuum of object %u put off: %s", table.v,
+                    diag.message);
+    }
+}
+
+void
+jobs_vacuum_where_due(struct node *node, struct waiter *waiter)
+{
+    const struct settings *settings = &node->settings;
+    struct object_id tables[VACUUM_TABLES_MAX];
+    store_set_vacuum_threshold(
+        node->store,
+        __atomic_load_n(&settings->maintenance_auto_vacuum, __ATOMIC_RELAXED)
+            ? (unsigned)__atomic_load_n(&settings->maintenance_vacuum_threshold_percent,
+                                        __ATOMIC_RELAXED)
+            : 0);
+    unsigned count = store_vacuum_candidates(node->store, tables, VACUUM_TABLES_MAX);
+    for (unsigned i = 0; i < count; i++) {
+        vacuum_table(node, tables[i], waiter);
+    }
+}
+
+enum status
+jobs_fill_indexes(struct node *node, struct waiter *waiter, struct diag *diag)
+{
+    struct job *job = job__start_work(node, JOB_OF_NODE, "BUILD INDEX", "indexes from the log",
+                                      waiter, (struct work){.kind = WORK_BUILD_INDEX});
+    enum status status = store_fill_indexes(node->store, waiter, diag);
+    job__finish(job, status == STATUS_OK ? NULL : diag);
+    return status;
+}
+
+/* ---- analyze ---- */
+
+static struct record_file
+schedule_file(struct node *node)
+{
+    return (struct record_file){&node->env, node->settings.paths_data_dir, "schedule",
+                                "RDBSCHED"};
+}
+
+void
+schedule__load(struct node *node)
+{
+    struct jobs *jobs = node->jobs;
+    const struct record_file file = schedule_file(node);
+    struct buf bytes = BUF_EMPTY;
+    record_file_read(&file, &bytes);
+    struct reader records = reader_make(buf_slice(&bytes)), fields;
+    jobs->analyze_from_us = clock_wall_us(node->env.clock);
+    jobs->schedule_is_stored = file_record_next(&records, &fields);
+    if (jobs->schedule_is_stored) {
+        int64_t from_us = (int64_t)read_u64(&fields);
+        jobs->analyze_from_us = MIN(jobs->analyze_from_us, from_us);
+        jobs->routines[ROUTINE_ANALYZE].last_us = (int64_t)read_u64(&fields);
+    }
+    buf_deinit(&bytes);
+}
+
+/* Only the runner writes the two fields. A lost file only moves the next run. */
+static void
+store_schedule(struct node *node)
+{
+    const struct record_file file = schedule_file(node);
+    struct buf bytes = BUF_EMPTY;
+    size_t start = file_record_begin(&bytes);
+    buf_u64(&bytes, (uint64_t)node->jobs->analyze_from_us);
+    buf_u64(&bytes, (uint64_t)node->jobs->routines[ROUTINE_ANALYZE].last_us);
+    file_record_end(&bytes, start);
+    STATUS_IGNORED(record_file_write(&file, buf_slice(&bytes), &(struct diag){0}));
+    node->jobs->schedule_is_stored = true;
+    buf_deinit(&bytes);
+}
+
+static bool
+analyzes(const struct node *node)
+{
+    return __atomic_load_n(&node->settings.maintenance_auto_statistics_gather,
+                           __ATOMIC_RELAXED);
+}
+
+static int64_t
+analyze_interval_s(const struct node *node)
+{
+    return __atomic_load_n(&node->settings.maintenance_statistics_gather_interval,
+                           __ATOMIC_RELAXED);
+}
+
+static void
+analyze_all(struct node *node)
+{
+    static const char statement[] = "ANALYZE";
+    struct diag diag = {0};
+    mutex_lock(&node->jobs->mu);
+    struct job *job = job__add(node, JOB_OF_USER, "AUTO ANALYZE", "all tables");
+    buf_append(&job->statements, statement, sizeof(statement));
+    mutex_unlock(&node->jobs->mu);
+    note_begin(node, ROUTINE_ANALYZE);
+    enum status status = runner__run(job, &diag);
+    note_end(node, ROUTINE_ANALYZE, true, status == STATUS_OK ? NULL : diag.message);
+}
+
+void
+schedule__analyze_if_due(struct node *node)
+{
+    struct jobs *jobs = node->jobs;
+    int64_t waited_us = clock_wall_us(node->env.clock) - jobs->analyze_from_us;
+    /* A node that has just started does not know yet whether it will be the primary. */
+    bool is_due = analyzes(node) && waited_us >= analyze_interval_s(node) * SECOND_US &&
+                  sql_engine_ready(node->engine) && node_has_caught_up(node) &&
+                  (node_is_primary(node) || cluster_leader_id(node->cluster) != 0);
+    if (is_due) {
+        if (node_is_primary(node)) {
+            analyze_all(node);
+        }
+        mutex_lock(&jobs->mu);
+        jobs->analyze_from_us = clock_wall_us(node->env.clock);
+        mutex_unlock(&jobs->mu);
+    }
+    if (is_due || (!jobs->schedule_is_stored && waited_us >= STORE_AFTER_US)) {
+        store_schedule(node);
+    }
+}
+
+/* ---- v$scheduled_jobs ---- */
+
+struct scheduled {
+    const char *name, *schedule;
+    const char *idle; /* its status while it does not run, unless it has failed */
+    int64_t next_us;  /* 0: unknown */
+};
+
+static void
+put_routine(struct view_writer *out, const struct node *node, const struct scheduled *row,
+            const struct routine_state *state)
+{
+    bool failed = state->failure[0] != '\0';
+    view_put_text(out, row->name);
+    view_put_text(out, node->settings.instance_name);
+    view_put_text(out, row->schedule);
+    view_put_text(out, state->runs                                     ? "running"
+                       : failed && strcmp(row->idle, "scheduled") == 0 ? "failed"
+                                                                       : row->idle);
+    view_put_time(out, state->last_us);
+    view_put_time(out, row->next_us);
+    view_put_text(out, failed ? state->failure : NULL);
+}
+
+static enum status
+scheduled_rows(void *arg, struct view_writer *out)
+{
+    struct node *node = arg;
+    const struct settings *settings = &node->settings;
+    struct arena *arena = out->cx->arena;
+    struct routine_state states[ROUTINE_COUNT];
+    mutex_lock(&node->jobs->mu);
+    memcpy(states, node->jobs->routines, sizeof(states));
+    int64_t next_us = node->jobs->analyze_from_us + analyze_interval_s(node) * SECOND_US;
+    mutex_unlock(&node->jobs->mu);
+    bool analyzes_here = analyzes(node) && node_is_primary(node);
+    const struct scheduled rows[ROUTINE_COUNT] = {
+        [ROUTINE_VACUUM] = {"auto_vacuum",
+                            arena_printf(arena, "at %" PRId64 " %% dead rows",
+                                         settings->maintenance_vacuum_threshold_percent),
+                            settings->maintenance_auto_vacuum ? "scheduled" : "disabled", 0},
+        [ROUTINE_ANALYZE] = {"auto_analyze",
+                             arena_printf(arena, "every %" PRId64 " s",
+                                          analyze_interval_s(node)),
+                             analyzes_here    ? "scheduled"
+                             : analyzes(node) ? "standby"
+                                              : "disabled",
+                             analyzes_here ? next_us : 0},
+        [ROUTINE_CHECKPOINT] = {"checkpoint",
+                                arena_printf(arena, "every %" PRId64 " ms, after changes",
+                                             settings->wal_checkpoint_interval_ms),
+                                "scheduled", 0}};
+    for (unsigned i = 0; i < ROUTINE_COUNT; i++) {
+        put_routine(out, node, &rows[i], &states[i]);
+    }
+    return STATUS_OK;
+}
+
+const struct view_definition scheduled_jobs_view = {
+    .columns = "job_name text, node_name text, schedule text, status text, "
+               "last_run timestamptz, next_run timestamptz, error_message text",
+    .rows = scheduled_rows,
+    .for_monitors = true,
+};

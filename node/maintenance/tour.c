@@ -1,0 +1,212 @@
+/* tour.c: a stage of a job on every node: this one first, then the others, one at a time.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "node/maintenance/jobs_internal.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+/* One node's turn. */
+struct visit {
+    struct job *job;
+    const struct job_tour *tour;
+    struct job_part *part;
+    uint64_t member_id; /* 0: this node */
+    size_t piece_no;
+    unsigned counts[WORK_CHECKPOINT + 1]; /* of the pieces that are done, by kind */
+    struct work_result sum;
+    bool keeps_old_trees;
+    char failure[JOB_TEXT_BYTES]; /* of another node; "": none */
+};
+
+/* ---- what a node has done ---- */
+
+static void
+add_result(struct visit *visit, struct work work, const struct work_result *result)
+{
+    visit->counts[work.kind]++;
+    visit->sum.versions += result->versions;
+    visit->sum.entries += result->entries;
+    visit->sum.position = result->position;
+    visit->sum.keeps_space = result->keeps_space;
+    visit->keeps_old_trees = visit->keeps_old_trees || work.kind == WORK_REBUILD_INDEX;
+}
+
+static void
+describe(const struct visit *visit, struct buf *text)
+{
+    const unsigned *counts = visit->counts;
+    if (counts[WORK_VACUUM] > 0) {
+        buf_printf(text,
+                   "; vacuumed %u table%s, removed %" PRIu64 " row versions and %" PRIu64
+                   " index entries",
+                   counts[WORK_VACUUM], counts[WORK_VACUUM] == 1 ? "" : "s",
+                   visit->sum.versions, visit->sum.entries);
+    }
+    unsigned built = counts[WORK_REBUILD_INDEX] + counts[WORK_AWAIT_INDEX];
+    if (built > 0) {
+        buf_printf(text, "; built %u index%s", built, built == 1 ? "" : "es");
+    }
+    if (counts[WORK_RELEASE_SPACE] > 0) {
+        buf_append_text(text, visit->sum.keeps_space
+                                  ? "; frees the old pages when older transactions have ended"
+                                  : "; freed the old pages");
+    }
+    if (counts[WORK_CHECKPOINT] > 0) {
+        buf_printf(text, "; checkpoint at position %" PRIu64, visit->sum.position);
+    }
+    buf_append_text(text, text->size == 0 ? "; nothing to do" : "");
+    buf_u8(text, 0);
+}
+
+static void
+report(const struct visit *visit, bool is_alone)
+{
+    struct job *job = visit->job;
+    struct buf text = BUF_EMPTY;
+    describe(visit, &text);
+    const struct node_outcome outcome = {
+        .node = visit->part->node,
+        .succeeded = visit->failure[0] == '\0',
+        .sentence = visit->failure[0] != '\0' ? visit->failure : (const char *)text.data + 2,
+        .is_alone = is_alone};
+    mutex_lock(&job->node->jobs->mu);
+    if (visit->member_id == 0) {
+        job__copy_text(visit->part->message, outcome.sentence);
+    } else if (visit->part->status != JOB_FAILED) { /* in an earlier statement of the job */
+        bool has_more = job->statement.begun < job->statement.count;
+        job__end_part(job, visit->part,
+                      !outcome.succeeded ? JOB_FAILED
+                      : has_more         ? JOB_QUEUED
+                                         : JOB_COMPLETED,
+                      outcome.sentence);
+        visit->part->ended_us = visit->part->status == JOB_QUEUED ? 0 : visit->part->ended_us;
+    }
+    mutex_unlock(&job->node->jobs->mu);
+    visit->tour->tell(visit->tour->arg, &outcome);
+    buf_deinit(&text);
+}
+
+/* ---- one node ---- */
+
+static void
+note_share(void *arg, double share)
+{
+    struct visit *visit = arg;
+    struct job *job = visit->job;
+    struct job_part *part = visit->part;
+    double of_tour = ((double)visit->piece_no + share) / (double)visit->tour->count;
+    mutex_lock(&job->node->jobs->mu);
+    part->status = part->status == JOB_QUEUED ? JOB_RUNNING : part->status;
+    part->started_us =
+        part->started_us != 0 ? part->started_us : clock_wall_us(job->node->env.clock);
+    part->share = MAX(part->share, ((double)(job->statement.begun - 1) + of_tour) /
+                                       (double)job->statement.count);
+    mutex_unlock(&job->node->jobs->mu);
+}
+
+static enum status
+run_there(struct visit *visit, struct work work, struct diag *diag)
+{
+    struct job *job = visit->job;
+    const struct work_order order = {
+        .job_id = job->id,
+        .piece_no = (uint64_t)job->statement.begun << 32 | visit->piece_no,
+        .position = work.kind == WORK_CHECKPOINT ? 0 : store_applied_index(job->node->store),
+        .work = work};
+    const struct work_watcher watcher = {job->waiter, note_share, visit};
+    struct work_report answer;
+    note_share(visit, 0);
+    TRY(workers__ask(job->node, visit->member_id, &order, &watcher, &answer, diag));
+    if (answer.state == WORK_DONE) {
+        add_result(visit, work, &answer.result);
+    } else {
+        job__copy_text(visit->failure, answer.failure);
+    }
+    return STATUS_OK;
+}
+
+static enum status
+run_here(struct visit *visit, struct work work, struct diag *diag)
+{
+    struct work_result result;
+    job__begin_work(visit->job, work);
+    TRY(work__run(visit->job, work, &result, diag));
+    job__begin_work(visit->job, (struct work){0});
+    add_result(visit, work, &result);
+    return STATUS_OK;
+}
+
+/* A replaced tree is freed after the next entry of the log, which an idle cluster lacks. */
+static void
+let_old_trees_go(struct visit *visit)
+{
+    struct node *node = visit->job->node;
+    if (visit->keeps_old_trees && node_is_primary(node)) {
+        STATUS_IGNORED(
+            node_commit_barrier(node, store_writer_term(node->store), &(struct diag){0}));
+    }
+    visit->keeps_old_trees = false;
+}
+
+static enum status
+visit_node(struct visit *visit, struct diag *diag)
+{
+    for (; visit->piece_no < visit->tour->count && visit->failure[0] == '\0';
+         visit->piece_no++) {
+        struct work work = visit->tour->works[visit->piece_no];
+        if (work.kind == WORK_RELEASE_SPACE) {
+            let_old_trees_go(visit);
+        }
+        if (visit->member_id == 0) {
+            TRY(run_here(visit, work, diag));
+        } else if (!object_is_temporary(work.table)) {
+            TRY(run_there(visit, work, diag));
+        }
+    }
+    let_old_trees_go(visit);
+    return STATUS_OK;
+}
+
+/* ---- all nodes ---- */
+
+/* NULL: the members have changed so often that the job has no room for another one. */
+static struct job_part *
+part_of(struct job *job, const char *name)
+{
+    mutex_lock(&job->node->jobs->mu);
+    unsigned no = 1;
+    while (no < job->part_count && strcmp(job->parts[no].node, name) != 0) {
+        no++;
+    }
+    if (no == job->part_count && no < CLUSTER_MEMBERS_MAX) {
+        snprintf(job->parts[job->part_count++].node, NODE_NAME_MAX, "%s", name);
+    }
+    mutex_unlock(&job->node->jobs->mu);
+    return no < CLUSTER_MEMBERS_MAX ? &job->parts[no] : NULL;
+}
+
+enum status
+tour__run(struct job *job, const struct job_tour *tour, struct diag *diag)
+{
+    struct cluster_state state;
+    struct job_part *parts[CLUSTER_MEMBERS_MAX] = {0};
+    cluster_state(job->node->cluster, &state);
+    for (unsigned i = 0; i < state.member_count; i++) {
+        parts[i] = state.members[i].self ? NULL : part_of(job, state.members[i].member.name);
+    }
+    struct visit own = {.job = job, .tour = tour, .part = &job->parts[0]};
+    job__begin_stage(job, tour->count);
+    TRY(visit_node(&own, diag));
+    report(&own, state.member_count <= 1);
+    for (unsigned i = 0; i < state.member_count; i++) {
+        struct visit visit = {.job = job,
+                              .tour = tour,
+                              .part = parts[i],
+                              .member_id = state.members[i].member.id};
+        if (parts[i] != NULL) {
+            TRY(visit_node(&visit, diag));
+            report(&visit, false);
+        }
+    }
+    return STATUS_OK;
+}

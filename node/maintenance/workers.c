@@ -1,0 +1,339 @@
+/* workers.c: work that one node does for the job of another, and how that node asks for it.
+ *
+ * RUN starts the work unless it is known, and is answered when the work has ended. When that
+ * takes a while, LOOK tells how far it is; then RUN is sent again.
+ * Request: u8 verb | varints: job, piece, position, kind, table, index.
+ * Reply:   u8 state | varints: share in 1/1000, versions, entries, position | u8 keeps space |
+ *          the failure with a zero byte.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "node/maintenance/jobs_internal.h"
+
+#define RUN_ANSWER_MS 250
+#define SILENCE_NS (10 * JOB_SECOND_NS) /* of a node that is heard of otherwise */
+#define LEASE_NS (15 * JOB_SECOND_NS)
+#define STALL_NS (10 * JOB_SECOND_NS) /* without an applied entry */
+
+enum verb { VERB_RUN = 1, VERB_LOOK = 2, VERB_STOP = 3 };
+
+static void
+encode_order(enum verb verb, const struct work_order *order, struct buf *out)
+{
+    buf_clear(out);
+    buf_u8(out, (uint8_t)verb);
+    buf_varint(out, order->job_id);
+    buf_varint(out, order->piece_no);
+    buf_varint(out, order->position);
+    buf_varint(out, order->work.kind);
+    buf_varint(out, order->work.table.v);
+    buf_varint(out, order->work.index.v);
+}
+
+static void
+decode_order(struct reader *in, struct work_order *order)
+{
+    order->job_id = read_varint(in);
+    order->piece_no = read_varint(in);
+    order->position = read_varint(in);
+    order->work.kind = (enum work_kind)(uint8_t)read_varint(in);
+    order->work.table.v = (uint32_t)read_varint(in);
+    order->work.index.v = (uint32_t)read_varint(in);
+}
+
+static void
+send_report(struct node *node, struct peer_caller caller, const struct work_report *report)
+{
+    struct buf out = BUF_EMPTY;
+    buf_u8(&out, (uint8_t)report->state);
+    buf_varint(&out, (uint64_t)(report->share * 1000));
+    buf_varint(&out, report->result.versions);
+    buf_varint(&out, report->result.entries);
+    buf_varint(&out, report->result.position);
+    buf_u8(&out, report->result.keeps_space);
+    buf_append(&out, report->failure, strlen(report->failure) + 1);
+    peer_reply(node, caller, buf_slice(&out));
+    buf_deinit(&out);
+}
+
+static bool
+decode_report(struct slice bytes, struct work_report *report)
+{
+    struct reader in = reader_make(bytes);
+    report->state = (enum work_state)read_u8(&in);
+    report->share = (double)read_varint(&in) / 1000;
+    report->result.versions = read_varint(&in);
+    report->result.entries = read_varint(&in);
+    report->result.position = read_varint(&in);
+    report->result.keeps_space = read_u8(&in) != 0;
+    const char *failure = read_cstring(&in);
+    job__copy_text(report->failure, failure == NULL ? "" : failure);
+    return !in.failed && report->state <= WORK_FAILED;
+}
+
+/* ---- the job's node ---- */
+
+/* STATUS_TIMEOUT: no usable answer came. */
+static enum status
+ask(struct node *node, uint64_t member_id, enum verb verb, const struct work_order *order,
+    struct waiter *waiter, struct work_report *report_out, struct diag *diag)
+{
+    struct buf body = BUF_EMPTY, reply = BUF_EMPTY;
+    encode_order(verb, order, &body);
+    const struct peer_call call = {PEER_CALL_WORK, buf_slice(&body),
+                                   verb == VERB_RUN ? RUN_ANSWER_MS : JOB_ANSWER_MS, waiter};
+    enum status status = peer_call(node, member_id, &call, &reply, diag);
+    if (status == STATUS_OK && !decode_report(buf_slice(&reply), report_out)) {
+        status = STATUS_TIMEOUT;
+    }
+    buf_deinit(&body);
+    buf_deinit(&reply);
+    return status;
+}
+
+static bool
+is_reached(struct node *node, uint64_t member_id)
+{
+    struct cluster_state state;
+    cluster_state(node->cluster, &state);
+    for (unsigned i = 0; i < state.member_count; i++) {
+        if (state.members[i].member.id == member_id) {
+            return member_is_reached(&state.members[i], clock_monotonic_ns(node->env.clock));
+        }
+    }
+    return false;
+}
+
+static void
+tell_stop(struct node *node, const struct work_order *order)
+{
+    struct buf body = BUF_EMPTY;
+    encode_order(VERB_STOP, order, &body);
+    peer_tell_all(node, PEER_CALL_WORK, buf_slice(&body));
+    buf_deinit(&body);
+}
+
+enum status
+workers__ask(struct node *node, uint64_t member_id, const struct work_order *order,
+             const struct work_watcher *watcher, struct work_report *report_out,
+             struct diag *diag)
+{
+    int64_t heard_ns = clock_monotonic_ns(node->env.clock);
+    enum status status = STATUS_TIMEOUT;
+    for (unsigned turn = 0;
+         (status == STATUS_OK || status == STATUS_TIMEOUT) && is_reached(node, member_id) &&
+         clock_monotonic_ns(node->env.clock) - heard_ns < SILENCE_NS;
+         turn++) {
+        status = ask(node, member_id, turn % 2 == 0 ? VERB_RUN : VERB_LOOK, order,
+                     watcher->waiter, report_out, diag);
+        if (status == STATUS_OK && report_out->state >= WORK_DONE) {
+            return STATUS_OK;
+        }
+        if (status == STATUS_OK) {
+            heard_ns = clock_monotonic_ns(node->env.clock);
+            watcher->watch(watcher->arg, MIN(report_out->share, 1));
+        }
+    }
+    tell_stop(node, order);
+    *report_out =
+        (struct work_report){.state = WORK_FAILED,
+                             .failure = "did not answer; repeat the statement when it is back"};
+    return status == STATUS_TIMEOUT ? STATUS_OK : status;
+}
+
+/* ---- a worker's thread ---- */
+
+/* For as long as this node gets on with the log. */
+static enum status
+catch_up(struct job_worker *worker, uint64_t position, struct diag *diag)
+{
+    struct node *node = worker->node;
+    uint64_t before;
+    enum status status;
+    do {
+        before = store_applied_index(node->store);
+        diag_clear(diag);
+        status = node_wait_applied(node, position, &worker->waiter,
+                                   clock_monotonic_ns(node->env.clock) + STALL_NS, diag);
+    } while (status != STATUS_OK && !waiter_cancelled(&worker->waiter) &&
+             store_applied_index(node->store) > before);
+    return status;
+}
+
+static void
+carry_out(struct job_worker *worker, struct work_order order)
+{
+    struct node *node = worker->node;
+    struct work_report report = {.state = WORK_DONE, .share = 1};
+    struct diag diag = {0};
+    struct job *job = job__start_work(node, JOB_OF_OTHER, "", "", &worker->waiter, order.work);
+    mutex_lock(&node->jobs->mu);
+    worker->job = job;
+    mutex_unlock(&node->jobs->mu);
+    if (catch_up(worker, order.position, &diag) != STATUS_OK ||
+        work__run(job, order.work, &report.result, &diag) != STATUS_OK) {
+        report.state = WORK_FAILED;
+        job__copy_text(report.failure, diag.message[0] != '\0' ? diag.message : "failed");
+    }
+    mutex_lock(&node->jobs->mu);
+    worker->job = NULL;
+    mutex_unlock(&node->jobs->mu);
+    job__finish(job, NULL);
+    mutex_lock(&node->jobs->mu);
+    worker->report = report;
+    struct peer_caller caller = worker->caller;
+    mutex_unlock(&node->jobs->mu);
+    send_report(node, caller, &report);
+}
+
+static void
+worker_run(void *arg)
+{
+    struct job_worker *worker = arg;
+    struct jobs *jobs = worker->node->jobs;
+    mutex_lock(&jobs->mu);
+    while (!jobs->stopping) {
+        if (worker->report.state == WORK_RUNS) {
+            struct work_order order = worker->order;
+            mutex_unlock(&jobs->mu);
+            carry_out(worker, order);
+            mutex_lock(&jobs->mu);
+        } else {
+            cond_wait(&jobs->has_order, &jobs->mu);
+        }
+    }
+    mutex_unlock(&jobs->mu);
+}
+
+/* ---- the cluster loop; under jobs.mu ---- */
+
+static struct job_worker *
+find_worker(struct jobs *jobs, const struct work_order *order)
+{
+    for (unsigned i = 0; i < WORKERS_MAX; i++) {
+        struct job_worker *worker = &jobs->workers[i];
+        if (worker->is_started && worker->order.job_id == order->job_id &&
+            worker->order.piece_no == order->piece_no) {
+            return worker;
+        }
+    }
+    return NULL;
+}
+
+/* A worker keeps its result for a while, in case the job's node has missed the reply. */
+static bool
+is_free(const struct job_worker *worker, const struct work_order *order, int64_t now_ns)
+{
+    return worker->report.state != WORK_RUNS &&
+           (worker->order.job_id == order->job_id || now_ns - worker->asked_ns > JOB_SECOND_NS);
+}
+
+/* NULL: all are busy, and the job's node will ask again. */
+static struct job_worker *
+choose_worker(struct node *node, const struct work_order *order)
+{
+    struct job_worker *idle = NULL;
+    for (unsigned i = 0; i < WORKERS_MAX; i++) {
+        struct job_worker *worker = &node->jobs->workers[i];
+        if (!worker->is_started ||
+            is_free(worker, order, clock_monotonic_ns(node->env.clock))) {
+            return worker;
+        }
+        bool is_older = idle == NULL || worker->asked_ns < idle->asked_ns;
+        idle = worker->report.state != WORK_RUNS && is_older ? worker : idle;
+    }
+    return idle;
+}
+
+static struct job_worker *
+assign(struct node *node, const struct work_order *order)
+{
+    struct job_worker *worker = node->jobs->stopping ? NULL : choose_worker(node, order);
+    if (worker != NULL && !worker->is_started) {
+        worker->node = node;
+        waiter_init(&worker->waiter);
+        worker->is_started = thread_start(&worker->thread, THREAD_BACKGROUND, "maintenance",
+                                          worker_run, worker, &(struct diag){0}) == STATUS_OK;
+        if (!worker->is_started) {
+            waiter_deinit(&worker->waiter);
+            return NULL;
+        }
+    }
+    if (worker != NULL) {
+        worker->order = *order;
+        worker->report = (struct work_report){.state = WORK_RUNS};
+        waiter_reset_cancel(&worker->waiter);
+        cond_broadcast(&node->jobs->has_order);
+    }
+    return worker;
+}
+
+void
+workers_answer(struct node *node, struct peer_caller caller, struct slice body)
+{
+    struct reader in = reader_make(body);
+    enum verb verb = (enum verb)read_u8(&in);
+    struct work_order order;
+    struct work_report report = {.state = WORK_UNKNOWN};
+    decode_order(&in, &order);
+    if (in.failed) {
+        return;
+    }
+    mutex_lock(&node->jobs->mu);
+    struct job_worker *worker = find_worker(node->jobs, &order);
+    if (worker == NULL && verb == VERB_RUN) {
+        worker = assign(node, &order);
+    }
+    if (worker != NULL) {
+        worker->asked_ns = clock_monotonic_ns(node->env.clock);
+        worker->caller = verb == VERB_RUN ? caller : worker->caller;
+        report = worker->report;
+        report.share = worker->job != NULL ? job__work_share(worker->job) : report.share;
+        if (verb == VERB_STOP) {
+            waiter_cancel(&worker->waiter);
+        }
+    }
+    mutex_unlock(&node->jobs->mu);
+    if (verb == VERB_LOOK || (verb == VERB_RUN && report.state >= WORK_DONE)) {
+        send_report(node, caller, &report);
+    }
+}
+
+/* ---- upkeep ---- */
+
+void
+jobs_watch(struct node *node)
+{
+    int64_t now_ns = clock_monotonic_ns(node->env.clock);
+    mutex_lock(&node->jobs->mu);
+    for (unsigned i = 0; i < WORKERS_MAX; i++) {
+        struct job_worker *worker = &node->jobs->workers[i];
+        if (worker->report.state == WORK_RUNS && now_ns - worker->asked_ns > LEASE_NS) {
+            waiter_cancel(&worker->waiter);
+        }
+    }
+    mutex_unlock(&node->jobs->mu);
+}
+
+void
+workers__stop(struct node *node)
+{
+    struct jobs *jobs = node->jobs;
+    bool started[WORKERS_MAX];
+    mutex_lock(&jobs->mu);
+    jobs->stopping = true;
+    cond_broadcast(&jobs->has_order);
+    for (unsigned i = 0; i < WORKERS_MAX; i++) {
+        started[i] = jobs->workers[i].is_started;
+        jobs->workers[i].is_started = false;
+    }
+    mutex_unlock(&jobs->mu);
+    for (unsigned i = 0; i < WORKERS_MAX; i++) {
+        if (started[i]) {
+            waiter_cancel_for(&jobs->workers[i].waiter, CANCEL_SHUTDOWN);
+            thread_join(&jobs->workers[i].thread);
+            mutex_lock(&jobs->mu);
+            jobs->workers[i].report.state = WORK_UNKNOWN;
+            mutex_unlock(&jobs->mu);
+            waiter_deinit(&jobs->workers[i].waiter);
+        }
+    }
+}

@@ -1,0 +1,202 @@
+/* maintenance.c: see maintenance.h; and CHECKPOINT. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/maintenance.h"
+#include "base/thread.h"
+
+#define CALLBACK_POLL_US 20
+
+/* ---- the job ---- */
+
+static const struct job_ops *
+ops_of(const struct maintenance *m)
+{
+    return m->session->cx.host->jobs;
+}
+
+enum status
+maintenance_begin(struct maintenance *m, const char *operation, const char *target,
+                  unsigned stage_count)
+{
+    struct sql_session *session = m->session;
+    const struct job_request request = {.operation = operation,
+                                        .target = target,
+                                        .stage_count = stage_count,
+                                        .session_no = session->session_no,
+                                        .waiter = session->waiter};
+    return ops_of(m)->begin(session->cx.host_arg, &request, &m->job, session->cx.diag);
+}
+
+enum status
+maintenance_end(struct maintenance *m, enum status status)
+{
+    if (m->job != NULL) {
+        ops_of(m)->end(m->job, status == STATUS_OK ? NULL : m->session->cx.diag);
+        m->job = NULL;
+    }
+    buf_deinit(&m->works);
+    return status;
+}
+
+void
+maintenance_begin_stage(const struct maintenance *m, size_t work_count)
+{
+    ops_of(m)->begin_stage(m->job, work_count);
+}
+
+void
+maintenance_begin_work(const struct maintenance *m, struct work work)
+{
+    ops_of(m)->begin_work(m->job, work);
+}
+
+const char *
+maintenance_name(struct arena *arena, const struct ast_relation *relation)
+{
+    return relation->schema == NULL
+               ? relation->name
+               : arena_printf(arena, "%s.%s", relation->schema, relation->name);
+}
+
+/* ---- work on each node ---- */
+
+void
+maintenance_add(struct maintenance *m, struct work work)
+{
+    buf_append(&m->works, &work, sizeof(work));
+}
+
+void
+maintenance_add_indexes(struct maintenance *m, enum work_kind kind,
+                        const struct table_def *table)
+{
+    for (unsigned i = 0; i < table->index_count; i++) {
+        maintenance_add(m, (struct work){kind, table->id, table->indexes[i].id});
+    }
+}
+
+/* A single node is as silent as PostgreSQL. */
+static void
+tell_outcome(void *arg, const struct node_outcome *outcome)
+{
+    const struct maintenance *m = arg;
+    if (!outcome->succeeded) {
+        session__notice(m->session, m->session->sink, "WARNING", SQLSTATE_WARNING, "%s: %s",
+                        outcome->node, outcome->sentence);
+    } else if (m->verbose || !outcome->is_alone) {
+        session__notice(m->session, m->session->sink, m->verbose ? "INFO" : "NOTICE",
+                        SQLSTATE_SUCCESS, "%s: %s", outcome->node, outcome->sentence);
+    }
+}
+
+enum status
+maintenance_on_each_node(struct maintenance *m)
+{
+    const struct job_tour tour = {.works = (const struct work *)m->works.data,
+                                  .count = m->works.size / sizeof(struct work),
+                                  .tell = tell_outcome,
+                                  .arg = m};
+    return ops_of(m)->on_each_node(m->job, &tour, m->session->cx.diag);
+}
+
+/* ---- commits ---- */
+
+bool
+statement__commits_itself(const struct ast_statement *ast)
+{
+    return ast->kind == AST_VACUUM || ast->kind == AST_REINDEX ||
+           (ast->kind == AST_CREATE_INDEX && ast->create_index.concurrently);
+}
+
+bool
+maintenance_is_alone(const struct sql_session *session)
+{
+    return session->script.open && !session__in_block(session) && !session->in_pipeline;
+}
+
+struct commit_wait {
+    struct waiter *waiter;
+    atomic_bool is_told; /* the callback is through with this struct and with the waiter */
+};
+
+static void
+wake_committer(void *arg)
+{
+    struct commit_wait *wait = arg;
+    waiter_wake(wait->waiter);
+    atomic_store(&wait->is_told, true);
+}
+
+/* A cancel leaves the commit in doubt, as for any other commit. */
+static void
+await_fate(struct sql_session *session, struct commit_wait *wait)
+{
+    struct csn csn;
+    while (commit_fate(session->commit, &csn) == COMMIT_PENDING) {
+        if (waiter_wait(wait->waiter, WAIT_FOREVER) != STATUS_OK &&
+            sql_commit_give_up(session)) {
+            return;
+        }
+    }
+    while (!atomic_load(&wait->is_told)) {
+        thread_sleep_us(CALLBACK_POLL_US);
+    }
+}
+
+enum status
+maintenance_commit(const struct maintenance *m)
+{
+    struct sql_session *session = m->session;
+    struct sql_context *cx = &session->cx;
+    struct commit_wait wait = {.waiter = session->waiter};
+    enum sql_state state =
+        session__commit_telling(session, "", wake_committer, &wait, cx->diag);
+    arena_reset(&session->statement);
+    cx->arena = &session->statement;
+    if (state == SQL_COMMITTING) {
+        struct sql_result result;
+        await_fate(session, &wait);
+        sql_commit_finish(session, NULL, &result);
+        state = result.state;
+        *cx->diag = result.diag;
+    }
+    return state == SQL_DONE ? session__begin(session, BLOCK_IMPLICIT, cx->diag)
+                             : cx->diag->status;
+}
+
+enum status
+maintenance_commit_indexes(struct maintenance *m)
+{
+    struct sql_session *session = m->session;
+    TRY(maintenance_commit(m));
+    enum status status = m->works.size == 0 ? STATUS_OK : maintenance_on_each_node(m);
+    if (status == STATUS_CANCELLED) {
+        diag_clear(session->cx.diag);
+        session__notice(session, session->sink, "WARNING", SQLSTATE_WARNING,
+                        "the statement is committed; the other nodes go on building");
+        return STATUS_OK;
+    }
+    return status;
+}
+
+/* ---- CHECKPOINT ---- */
+
+enum status
+statement__checkpoint(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                      struct sql_result *result)
+{
+    UNUSED(run);
+    UNUSED(sink);
+    UNUSED(result);
+    struct sql_context *cx = &session->cx;
+    bool is_first, may;
+    TRY(session__begin_lookup(session, &is_first));
+    TRY(access_is_member(cx, sql_role(cx), MEMBERSHIP_INHERITED, ROLE_CHECKPOINT_OID, &may));
+    session__end_lookup(session, is_first);
+    if (!may) {
+        return access_deny(
+            cx, "must be superuser or have privileges of pg_checkpoint to do CHECKPOINT");
+    }
+    struct maintenance m = {.session = session};
+    TRY(maintenance_begin(&m, "CHECKPOINT", "", 1));
+    maintenance_add(&m, (struct work){.kind = WORK_CHECKPOINT});
+    return maintenance_end(&m, maintenance_on_each_node(&m));
+}

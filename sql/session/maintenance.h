@@ -1,0 +1,45 @@
+/* maintenance.h: what VACUUM, ANALYZE, REINDEX, CHECKPOINT and CREATE INDEX CONCURRENTLY share:
+ * their job (sql/job.h), and commits in the middle of the statement.
+ *
+ * Thread: the session's.
+ * Fails:  in session->cx.diag.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/session/session_internal.h"
+
+struct maintenance {
+    struct sql_session *session;
+    bool verbose;     /* the outcome of a node is told even if there is no other node */
+    struct job *job;  /* NULL: not begun */
+    struct buf works; /* struct work: for the next maintenance_on_each_node() */
+};
+
+MUST_CHECK enum status maintenance_begin(struct maintenance *m, const char *operation,
+                                         const char *target, unsigned stage_count);
+/* Also if it has not begun. Gives `status` back. */
+enum status maintenance_end(struct maintenance *m, enum status status);
+void maintenance_begin_stage(const struct maintenance *m, size_t work_count);
+void maintenance_begin_work(const struct maintenance *m, struct work work);
+
+void maintenance_add(struct maintenance *m, struct work work);
+/* Adds work of that kind for each index of the table. */
+void maintenance_add_indexes(struct maintenance *m, enum work_kind kind,
+                             const struct table_def *table);
+/* Has each node do what was added, and tells the client the outcomes. */
+MUST_CHECK enum status maintenance_on_each_node(struct maintenance *m);
+
+/* Is the statement certain to be the only one of its transaction? In the extended protocol,
+ * later ones may join it. */
+bool maintenance_is_alone(const struct sql_session *session);
+/* Commits the statement's transaction, waits for the log, and begins one that has no snapshot
+ * yet. The statement's run and all that lay in its arena may be gone afterwards; its tree and
+ * the definitions that it has looked up stay. Only for one that is alone, or for which
+ * statement__commits_itself(). */
+MUST_CHECK enum status maintenance_commit(const struct maintenance *m);
+/* Commits new indexes, and waits while each node does the work that was added. A cancel of that
+ * wait is only a warning, because the statement has taken effect. */
+MUST_CHECK enum status maintenance_commit_indexes(struct maintenance *m);
+
+/* The name as it was written, for the target of a job. */
+const char *maintenance_name(struct arena *arena, const struct ast_relation *relation);

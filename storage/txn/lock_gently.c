@@ -1,0 +1,70 @@
+/* lock_gently.c: table_lock_gently() of locks.h. A request that stands in the queue keeps all
+ * later writers out, so it must not stand there behind a long transaction.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/errors.h"
+#include "base/progress.h"
+#include "storage/txn/txn_internal.h"
+
+#include <string.h>
+
+#define FIRST_PATIENCE_NS ((int64_t)25 * 1000 * 1000)
+
+/* For the analysis: txn__sleep_until_end() gives the mutex back. */
+static enum status
+await_writer(struct txn *txn, struct txn *other, struct object_id table, int64_t deadline_ns,
+             struct diag *diag) NO_THREAD_SAFETY_ANALYSIS
+{
+    struct store *store = txn->store;
+    mutex_lock(&store->table_locks.mu);
+    mutex_lock(&store->txns.mu);
+    atomic_store(&other->has_end_waiters, true); /* before the look at its locks */
+    bool writes = other->in_use && txn__alive(other) && locks__writes(other, table);
+    mutex_unlock(&store->table_locks.mu);
+    if (writes) {
+        return txn__sleep_until_end(txn, other, deadline_ns, diag);
+    }
+    mutex_unlock(&store->txns.mu);
+    return STATUS_OK;
+}
+
+static enum status
+await_writers(struct txn *txn, struct object_id table, struct diag *diag)
+{
+    int64_t deadline_ns = txn__deadline(txn);
+    progress_begin(txn->waiter, PHASE_WAITING, 0);
+    for (struct txn *it = atomic_load(&txn->store->txns.all); it != NULL; it = it->all_next) {
+        TRY(it == txn ? STATUS_OK : await_writer(txn, it, table, deadline_ns, diag));
+    }
+    return STATUS_OK;
+}
+
+/* STATUS_AGAIN: the patience has ended, but not the transaction's own lock timeout. */
+static enum status
+try_lock(struct txn *txn, struct object_id table, int64_t patience_ns, struct diag *diag)
+{
+    int64_t own_ns = txn->lock_timeout_ns;
+    bool is_last = own_ns != 0 && own_ns <= patience_ns;
+    txn->lock_timeout_ns = is_last ? own_ns : patience_ns;
+    enum status status = table_lock(txn, table, TABLE_LOCK_SHARE, LOCK_WAIT, diag);
+    txn->lock_timeout_ns = own_ns;
+    if (status == STATUS_CONFLICT && !is_last &&
+        strcmp(diag->sqlstate, SQLSTATE_LOCK_NOT_AVAILABLE) == 0) {
+        diag_clear(diag);
+        return STATUS_AGAIN;
+    }
+    return status;
+}
+
+enum status
+table_lock_gently(struct txn *txn, struct object_id table,
+                  enum status (*prepare)(void *arg, struct diag *diag), void *arg,
+                  struct diag *diag)
+{
+    enum status status = STATUS_AGAIN;
+    for (int64_t patience_ns = FIRST_PATIENCE_NS; status == STATUS_AGAIN; patience_ns *= 2) {
+        TRY(await_writers(txn, table, diag));
+        TRY(prepare == NULL ? STATUS_OK : prepare(arg, diag));
+        status = try_lock(txn, table, patience_ns, diag);
+    }
+    return status;
+}

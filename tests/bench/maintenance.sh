@@ -1,0 +1,85 @@
+#!/usr/bin/env bash
+# maintenance.sh [--nodes N (3)] [--scale N (10)] [--clients N (4)] [--rate N (0: none)] [--window SECONDS (5)] [--only TEXT]:
+# what maintenance costs the clients. pgbench runs TPC-B throughout; each command is preceded by a quiet window. A row
+# compares the transactions that ran during the command with those of that window. The aim is a median of at most 1.4 times,
+# a 99th percentile of at most 3 times, and no pause above 500 ms. A pause is the longest transaction.
+source "$(dirname "$0")/../cluster/lib.sh"
+
+nodes=3 scale=10 clients=4 rate=0 window=5 only=
+while [ $# -gt 0 ]; do
+    case $1 in
+    --nodes | --scale | --clients | --rate | --window | --only) declare "${1#--}=$2" && shift ;;
+    *) sed -n '2,5p' "$0" >&2; exit 2 ;;
+    esac
+    shift
+done
+
+run() { PGOPTIONS='-c client_min_messages=warning' psql -XAtq -v ON_ERROR_STOP=1 -p "$port" -c "$1"; }
+backup() { "$BIN/rusty-db-backup" --home "$DIR/$primary" --type full --output "$WORK/full.backup" >/dev/null; }
+commands=(
+    "run 'VACUUM pgbench_accounts'"
+    "run 'CREATE INDEX CONCURRENTLY by_balance ON pgbench_accounts (bid, abalance)'"
+    "run 'DROP INDEX CONCURRENTLY IF EXISTS by_balance'"
+    "run 'REINDEX TABLE CONCURRENTLY pgbench_accounts'"
+    "run CHECKPOINT"
+    "run 'CREATE SNAPSHOT under_load'"
+    backup
+)
+
+up "$nodes"
+primary=$(primary_name)
+port=$(port_of "$primary")
+pgbench -i -q -s "$scale" -p "$port" >"$WORK/init.log" 2>&1 || fail "pgbench -i: $(tail -n 3 "$WORK/init.log")"
+run CHECKPOINT
+pace=()
+[ "$rate" = 0 ] || pace=(-R "$rate")
+pgbench -n -M prepared -c "$clients" "${pace[@]}" -T 86400 -l --log-prefix "$WORK/times" -p "$port" >"$WORK/load.log" 2>&1 &
+load=$!
+HELPERS+=("$load")
+
+now_us() { echo "${EPOCHREALTIME/[.,]/}"; }
+sleep 1
+for command in "${commands[@]}"; do
+    [[ $command == *"$only"* ]] || continue
+    quiet=$(now_us)
+    sleep "$window"
+    begun=$(now_us)
+    if eval "$command"; then
+        echo "$quiet $begun $(now_us) ${command#run }" >>"$WORK/spans"
+    else
+        say "failed, and left out: $command"
+    fi
+done
+sleep 1
+kill -ALRM "$load" # as at the end of its time
+wait "$load"
+bench_clean "$WORK/load.log"
+
+python3 - "$WORK" <<'PY'
+import glob, sys
+work = sys.argv[1]
+runs = []  # begin and end of each transaction, in microseconds
+for path in glob.glob(work + "/times.*"):
+    for fields in map(str.split, open(path)):
+        end = int(fields[4]) * 10**6 + int(fields[5])
+        runs.append((end - int(fields[2]), end))
+
+def latencies_ms(start, stop):
+    return sorted((end - begin) / 1000 for begin, end in runs if end > start and begin < stop)
+
+def at(values, share):
+    return values[min(int(len(values) * share), len(values) - 1)]
+
+print(f"{'command':44} {'s':>6} {'txns':>6}  {'median ms':>20}  {'p99 ms':>22} {'pause ms':>8}")
+for line in open(work + "/spans"):
+    quiet, begun, ended, name = line.strip().split(None, 3)
+    before, during = latencies_ms(int(quiet), int(begun)), latencies_ms(int(begun), int(ended))
+    head = f"{name.strip(chr(39))[:44]:44} {(int(ended) - int(begun)) / 1e6:6.2f} {len(during):6}"
+    if not during:
+        print(head)
+        continue
+    (m0, m1), (p0, p1) = [(at(before, share), at(during, share)) for share in (0.5, 0.99)]
+    meets = m1 <= 1.4 * m0 and p1 <= 3 * p0 and during[-1] <= 500
+    print(f"{head}  {m0:6.2f} {m1:6.2f} {m1 / m0:5.2f}x  {p0:7.2f} {p1:7.2f} {p1 / p0:5.2f}x {during[-1]:8.1f}",
+          "" if meets else " misses the aim")
+PY

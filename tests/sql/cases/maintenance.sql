@@ -1,0 +1,56 @@
+-- VACUUM FULL keeps all that a table has; the forms with CONCURRENTLY, and what they refuse.
+CREATE TABLE parent (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, gone int, name text UNIQUE, long text,
+                     twice int GENERATED ALWAYS AS (id * 2) STORED);
+CREATE TABLE child (parent int REFERENCES parent, tags int[]);
+CREATE INDEX child_tags ON child USING gin (tags);
+INSERT INTO parent (name, long)
+    SELECT 'n' || g, (SELECT string_agg(md5((g * i)::text), '') FROM generate_series(1, 300) i) FROM generate_series(1, 20) g;
+INSERT INTO child SELECT g, ARRAY[g, g + 1] FROM generate_series(2, 20, 2) g;
+DELETE FROM parent WHERE id % 2 = 1;
+ALTER TABLE parent DROP gone, ADD later text NOT NULL DEFAULT 'added';
+CREATE MATERIALIZED VIEW filled AS SELECT id FROM parent;
+CREATE MATERIALIZED VIEW unfilled AS SELECT id FROM parent WITH NO DATA;
+CREATE TABLE no_columns ();
+INSERT INTO no_columns DEFAULT VALUES;
+CREATE TEMPORARY TABLE own (a int PRIMARY KEY);
+INSERT INTO own VALUES (1);
+VACUUM FULL parent;
+VACUUM FULL ANALYZE child, filled, unfilled, no_columns, own, pg_catalog.pg_class;
+VACUUM (FULL false, ANALYZE) parent (name);
+SELECT id, name, md5(long), twice, later FROM parent ORDER BY id;
+SELECT parent FROM child WHERE tags @> '{5}';
+SELECT (SELECT count(*) FROM filled) AS filled, (SELECT count(*) FROM no_columns) AS no_columns, (TABLE own) AS own;
+SELECT reltuples FROM pg_class WHERE relname = 'child';
+INSERT INTO parent (name) VALUES ('n2');
+DELETE FROM parent WHERE id = 2;
+SET default_transaction_read_only = on;
+VACUUM FULL parent;
+RESET default_transaction_read_only;
+
+CREATE INDEX CONCURRENTLY ON parent (lower(name)) WHERE id > 2;
+CREATE INDEX CONCURRENTLY IF NOT EXISTS parent_lower_idx ON parent (id);
+CREATE INDEX CONCURRENTLY parent_lower_idx ON parent (id);
+CREATE UNIQUE INDEX CONCURRENTLY own_again ON own (a);
+SELECT indisvalid, pg_get_indexdef(indexrelid) FROM pg_index WHERE indexrelid = 'parent_lower_idx'::regclass;
+REINDEX INDEX CONCURRENTLY parent_lower_idx;
+REINDEX TABLE CONCURRENTLY child;
+REINDEX (CONCURRENTLY) TABLE own;
+REINDEX SCHEMA CONCURRENTLY public;
+REINDEX TABLE CONCURRENTLY nosuch;
+SELECT id FROM parent WHERE lower(name) = 'n4' AND id > 2;
+BEGIN;
+CREATE INDEX CONCURRENTLY ON parent (twice);
+ROLLBACK;
+BEGIN;
+REINDEX TABLE CONCURRENTLY parent;
+ROLLBACK;
+BEGIN;
+DROP INDEX CONCURRENTLY parent_lower_idx;
+ROLLBACK;
+DROP INDEX CONCURRENTLY parent_lower_idx, child_tags;
+DROP INDEX CONCURRENTLY parent_lower_idx CASCADE;
+DROP INDEX CONCURRENTLY parent_name_key;
+DROP INDEX CONCURRENTLY parent_lower_idx;
+DROP INDEX CONCURRENTLY IF EXISTS parent_lower_idx;
+DROP MATERIALIZED VIEW filled, unfilled;
+DROP TABLE child, parent, no_columns, own;
