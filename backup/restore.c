@@ -5,10 +5,9 @@
 #include "cluster/membership/restore_mark.h"
 #include "cluster/resync/arrival.h"
 #include "node/data_key.h"
+#include "node/owner.h"
 
 #include <errno.h>
-#include <grp.h>
-#include <pwd.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -58,25 +57,6 @@ read_settings(struct restoring *r, struct diag *diag)
     return STATUS_INVALID;
 }
 
-/* The files must belong to the server's user, and a command from that user's configuration must
- * not run as root. */
-static enum status
-become_owner(struct restoring *r, struct diag *diag)
-{
-    const char *dir = r->options->data_dir;
-    struct stat owner;
-    if (geteuid() != 0 ||
-        (stat(dir, &owner) != 0 && stat(tool_parent(r->tool, dir), &owner) != 0) ||
-        owner.st_uid == 0) {
-        return STATUS_OK;
-    }
-    const struct passwd *user = getpwuid(owner.st_uid);
-    return (user != NULL ? initgroups(user->pw_name, owner.st_gid) : setgroups(0, NULL)) == 0 &&
-                   setgid(owner.st_gid) == 0 && setuid(owner.st_uid) == 0
-               ? STATUS_OK
-               : diag_errno(diag, errno, "act as the owner of \"%s\"", dir);
-}
-
 /* The backups and --key-file are opened first, so they may be readable by root alone. */
 static enum status
 open_inputs(struct restoring *r, struct diag *diag)
@@ -87,7 +67,8 @@ open_inputs(struct restoring *r, struct diag *diag)
     const struct backup_head *head = &r->chain.files[0].head;
     TRY(replay_check_target(head, options->target, diag));
     TRY(tool_read_keys(r->tool, options->key_file, options->key_home, &r->masters, diag));
-    TRY(become_owner(r, diag));
+    const char *dir = options->data_dir;
+    TRY(owner_become(access(dir, F_OK) == 0 ? dir : tool_parent(r->tool, dir), diag));
     TRY(read_settings(r, diag));
     TRY(has_own_keys ? STATUS_OK : master_keys_read(&r->settings, &r->masters, diag));
     for (size_t i = 0; i < r->chain.count; i++) {

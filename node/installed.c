@@ -117,23 +117,10 @@ is_this_program(const char *path)
            own.st_dev == other.st_dev && own.st_ino == other.st_ino;
 }
 
-bool
-installed_other_is_chosen(const char *home)
+static void
+make_way_for(const char *folder, char **argv)
 {
-    struct file_path link = join(home, LINK_NAME), folder = {0};
-    if (readlink(link.text, folder.text, sizeof(folder.text) - 1) <= 0 ||
-        is_this_program(join(link.text, SERVER).text)) {
-        return false;
-    }
-    const char *slash = strrchr(folder.text, '/');
-    return release_parse(slash == NULL ? "" : slash + 1) != release_running()->version &&
-           made_ns(link.text) >= made_ns(join(dirname(folder.text), LINK_NAME).text);
-}
-
-void
-installed_exec(const char *home, char **argv)
-{
-    struct file_path server = join(join(home, LINK_NAME).text, SERVER);
+    struct file_path server = join(folder, SERVER);
     char *own_name = argv[0];
     fprintf(stderr, "RustyDB %s makes way for %s\n",
             release_text(release_running()->version).text, server.text);
@@ -141,4 +128,77 @@ installed_exec(const char *home, char **argv)
     (void)execv(server.text, argv);
     argv[0] = own_name;
     fprintf(stderr, "rusty-db-server: cannot run %s: %s\n", server.text, strerror(errno));
+}
+
+void
+installed_exec(const char *home, char **argv)
+{
+    make_way_for(join(home, LINK_NAME).text, argv);
+}
+
+/* Is HOME/current at least as new as the operator's link? `version_out` is what it names. */
+static bool
+home_link_counts(const char *home, uint32_t *version_out)
+{
+    struct file_path link = join(home, LINK_NAME), folder = {0};
+    if (readlink(link.text, folder.text, sizeof(folder.text) - 1) <= 0) {
+        return false;
+    }
+    const char *slash = strrchr(folder.text, '/');
+    *version_out = release_parse(slash == NULL ? "" : slash + 1);
+    return made_ns(link.text) >= made_ns(join(dirname(folder.text), LINK_NAME).text);
+}
+
+struct misplaced_link {
+    struct file_path current; /* INSTALL_DIR/current */
+    struct file_path newest;  /* empty: there is none */
+    int64_t newest_ns;
+};
+
+/* vfs_name_fn */
+static void
+note_misplaced(void *arg, const char *name)
+{
+    struct misplaced_link *search = arg;
+    struct file_path link = join(search->current.text, name);
+    if (release_parse(name) != 0 && made_ns(link.text) > search->newest_ns &&
+        access(join(link.text, SERVER).text, X_OK) == 0) {
+        search->newest = link;
+        search->newest_ns = made_ns(link.text);
+    }
+}
+
+/* `ln -sf INSTALL_DIR/0.6.0 INSTALL_DIR/current`, without -n, leaves `current` as it is and
+ * makes the link current/0.6.0. The maintenance guide rolls back with that command. */
+static void
+follow_misplaced_link(char **argv)
+{
+    struct file_path own;
+    if (realpath("/proc/self/exe", own.text) == NULL) {
+        return;
+    }
+    struct misplaced_link search = {.current =
+                                        join(dirname(dirname(dirname(own.text))), LINK_NAME)};
+    search.newest_ns = made_ns(search.current.text);
+    if (is_this_program(join(search.current.text, SERVER).text) &&
+        vfs_list(vfs_system(), search.current.text, note_misplaced, &search, NULL) ==
+            STATUS_OK &&
+        search.newest.text[0] != '\0' &&
+        !is_this_program(join(search.newest.text, SERVER).text)) {
+        fprintf(stderr, "%s was not moved, because ln lacked -n; run `ln -sfn` for the tools\n",
+                search.current.text);
+        make_way_for(search.newest.text, argv);
+    }
+}
+
+void
+installed_follow_links(const char *home, char **argv)
+{
+    uint32_t version = 0;
+    if (!home_link_counts(home, &version)) {
+        follow_misplaced_link(argv);
+    } else if (version != release_running()->version &&
+               !is_this_program(join(join(home, LINK_NAME).text, SERVER).text)) {
+        installed_exec(home, argv);
+    }
 }

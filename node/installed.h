@@ -20,8 +20,9 @@ MUST_CHECK enum status installed_check(const struct settings *settings, uint32_t
 /* Points HOME/current to `version`, durably. */
 MUST_CHECK enum status installed_choose(const struct settings *settings, uint32_t version,
                                         struct diag *diag);
-/* Does HOME/current name another version than this one, and does that link count? */
-bool installed_other_is_chosen(const char *home);
+/* Replaces this process by the server that the links choose. Returns if that is this server, or
+ * if the other one cannot be run. */
+void installed_follow_links(const char *home, char **argv);
 /* Replaces this process by the server of HOME/current. Returns only if that fails, after a
  * line on standard error. */
 void installed_exec(const char *home, char **argv);

@@ -313,9 +313,7 @@ run_node(struct server *server)
 static int
 serve(const char *home, char **argv)
 {
-    if (installed_other_is_chosen(home)) {
-        installed_exec(home, argv); /* if that version is gone, this one tries */
-    }
+    installed_follow_links(home, argv);
     struct server *server = calloc(1, sizeof(*server)); /* the taker's until the very end */
     if (server == NULL || pthread_mutex_init(&server->mu, NULL) != 0) {
         return EXIT_GENERAL;

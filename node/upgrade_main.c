@@ -7,6 +7,7 @@
 #include "base/errors.h"
 #include "base/release.h"
 #include "node/data_key.h"
+#include "node/owner.h"
 #include "storage/page/pages_versions.h"
 
 #include <getopt.h>
@@ -86,6 +87,7 @@ open_pages(struct conversion *run, struct diag *diag)
     struct settings settings;
     struct root_info root;
     const char *conf = dirname(arena_strdup(&run->arena, run->config));
+    TRY(owner_become(run->data_dir, diag));
     TRY(settings_load_file(run->env.vfs, arena_printf(&run->arena, "%s/..", conf), run->config,
                            &run->arena, &settings, diag));
     settings.paths_data_dir = run->data_dir;
