@@ -65,11 +65,12 @@ build_deb() {
 }
 
 make_deb() {
-    local release=$STAGE/rustydb-release/opt/rustydb/$VERSION
+    local release=$STAGE/rustydb-release/opt/rustydb/$VERSION program programs
     command -v dpkg-shlibdeps >/dev/null || die "dpkg-shlibdeps is missing: install dpkg-dev"
     stage_release "$release"
     stage_service "$STAGE/rustydb" "$release"
-    LIBRARIES=$(libraries_of "$release"/bin/*)
+    mapfile -t programs < <(for program in "$release"/bin/*; do is_script "$program" || echo "$program"; done)
+    LIBRARIES=$(libraries_of "${programs[@]}")
     build_deb rustydb-release
     build_deb rustydb
 }
