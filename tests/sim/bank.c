@@ -72,6 +72,19 @@ note_end(struct simulation *simulation, uint64_t id, enum transfer_state state,
     }
 }
 
+/* A forced recovery agrees on the commits that wait on its survivor. Their positions lie beyond
+ * the top of the timeline on which they began. */
+static void
+note_later_timeline(struct simulation *simulation, uint64_t id, uint64_t timeline)
+{
+    struct stamp *told = &simulation->transfers[id].told;
+    const struct stamp *top = &simulation->branches[timeline].top;
+    if (timeline > told->timeline && top->index > told->index) {
+        told->index = top->index;
+        told->term = top->term;
+    }
+}
+
 static uint64_t
 new_transfer(struct simulation *simulation, uint64_t timeline)
 {
@@ -193,6 +206,7 @@ learn(struct simulation *simulation, struct sim_client *client, uint64_t id,
     uint64_t timeline = simulation->transfers[id].timeline;
     if (answer == SIM_DONE) {
         note_end(simulation, id, TRANSFER_COMMITTED, timeline);
+        note_later_timeline(simulation, id, timeline_of(simulation, client));
         simulation->result->commit_count++;
     } else if (answer == SIM_ERROR && strncmp(client->sqlstate, "40", 2) == 0) {
         note_end(simulation, id, TRANSFER_REFUSED, timeline);
