@@ -154,6 +154,7 @@ def check_tables():
 
 def check_upkeep():
     go_to("Maintenance")
+    equal("the job", True, "VACUUM" in page.row("Jobs", "Target", "orders")["Operation"])
     go_to("Backups")
     equal("the backup", "completed", page.row("Backups", "File or failure", "first.backup")["Status"])
     go_to("Storage")

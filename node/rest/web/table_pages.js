@@ -1,6 +1,6 @@
 // table_pages.js: the pages about tables and their upkeep.
 import {el} from "./dom.js";
-import {bytes, meter, number, status, time} from "./format.js";
+import {bytes, meter, number, seconds, status, time} from "./format.js";
 import {table} from "./panels.js";
 
 const qualified = (name, {schema_name}) => (schema_name === "public" ? name : [el("span.muted", `${schema_name}.`), name]);
@@ -47,6 +47,27 @@ export const tables = {
 export const maintenance = {
   id: "maintenance", title: "Maintenance",
   panels: () => [
+    table({title: "Jobs", note: "newest first, with a row for each node", filter: true,
+      sql: `SELECT *, extract(epoch FROM coalesce(end_time, clock_timestamp()) - start_time)::float8 AS duration_seconds
+        FROM v$maintenance_jobs ORDER BY job_id DESC, node_name`,
+      empty: ["No job has run lately. Auto-vacuum is listed only if it takes a second. To start a job:", "rusty-db-cli --command 'VACUUM ANALYZE'"],
+      columns: [
+        {label: "Operation", key: "operation", kind: "name"},
+        {label: "Target", key: "target", kind: "wrap"},
+        {label: "Node", key: "node_name"},
+        {label: "Status", key: "status", format: status},
+        {label: "Progress", key: "progress_percent", format: meter()},
+        {label: "Started", key: "start_time", kind: "number", format: time},
+        {label: "Took", key: "duration_seconds", kind: "number", format: seconds},
+        {label: "Outcome", key: "message", kind: "prose"}]}),
+    table({title: "Schedule", sql: "SELECT * FROM v$scheduled_jobs", empty: ["No job is scheduled."],
+      columns: [
+        {label: "Job", key: "job_name", kind: "name"},
+        {label: "Node", key: "node_name"},
+        {label: "Schedule", key: "schedule", kind: "prose"},
+        {label: "Status", key: "status", format: (word, row) => [status(word), row.error_message && `: ${row.error_message}`], kind: "wrap"},
+        {label: "Last run", key: "last_run", kind: "number", format: time},
+        {label: "Next run", key: "next_run", kind: "number", format: time}]}),
     table({title: "Scrubber", note: "reads every page and checks it", sql: "SELECT * FROM v$scrub_status", empty: ["No node answers."],
       columns: [
         {label: "Node", key: "node_name", kind: "name"},
