@@ -18,7 +18,7 @@ static const struct operation {
     {"analyze", "ANALYZE", "ANALYZE ", "ANALYZE", NULL},
     {"reindex", "REINDEX CONCURRENTLY", "REINDEX TABLE CONCURRENTLY ",
      "REINDEX SCHEMA CONCURRENTLY ",
-     "SELECT quote_ident(nspname) AS name FROM pg_namespace "
+     "SELECT pg_catalog.quote_ident(nspname) AS name FROM pg_namespace "
      "WHERE nspname !~ '^pg_' AND nspname <> 'information_schema' ORDER BY 1"},
     {"checkpoint", "CHECKPOINT", NULL, "CHECKPOINT", NULL},
 };
@@ -37,7 +37,9 @@ struct order_texts {
     struct buf statements, target;
 };
 
-/* Adds a statement for each row that the query gives; its column "name" is quoted. */
+/* Adds a statement for each row that the query gives; its column "name" is quoted. The query
+ * runs with a superuser's search path, so it must name the schema of each function whose
+ * arguments need a cast: any role's function with the exact types would be preferred. */
 static enum status
 add_for_rows(struct rest_call *call, const char *query, json_t *params, const char *statement,
              struct order_texts *texts, struct diag *diag)
@@ -61,8 +63,8 @@ add_table(struct rest_call *call, const struct operation *operation, json_t *nam
     size_t size_before = texts->statements.size;
     enum status status =
         add_for_rows(call,
-                     "SELECT format('%I.%I', nspname, relname) AS name FROM pg_class c "
-                     "JOIN pg_namespace n ON n.oid = relnamespace "
+                     "SELECT pg_catalog.format('%I.%I', nspname, relname) AS name "
+                     "FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace "
                      "WHERE c.oid = to_regclass($1::text) AND relkind IN ('r', 'm', 'p')",
                      params, operation->of_one, texts, diag);
     json_decref(params);

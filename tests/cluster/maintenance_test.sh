@@ -100,8 +100,12 @@ job() {
     call "/job?job_id=${started#* }" '[.status, (.nodes[] | "\(.status) \(.progress_percent)")] | join(", ")'
 }
 all_done="200 completed, completed 100, completed 100, completed 100"
+# Any role that may create a function could have these run as the superuser.
+must "$primary" "CREATE FUNCTION public.format(text, name, name) RETURNS text LANGUAGE sql AS 'SELECT current_user::text';
+    CREATE FUNCTION public.quote_ident(name) RETURNS text LANGUAGE sql AS 'SELECT current_user::text'" >/dev/null
 equal "vacuum" "$all_done" "$(job '{"operation":"vacuum","tables":["customers","public.orders"]}')"
 equal "reindex" "$all_done" "$(job '{"operation":"reindex"}')"
+must "$primary" "DROP FUNCTION public.format(text, name, name), public.quote_ident(name)" >/dev/null
 equal "checkpoint" "$all_done" "$(job '{"operation":"checkpoint"}')"
 must "$primary" "INSERT INTO orders VALUES (1), (2), (3)"
 equal "analyze" "200 completed, completed 100" "$(job '{"operation":"analyze","tables":[]}')"
