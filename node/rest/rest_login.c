@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 #define DEFAULT_USER "postgres"
+#define FREE_ITERATIONS_MAX (10 * VERIFIER_ITERATIONS)
 
 struct address
 rest__address(struct MHD_Connection *connection)
@@ -29,9 +30,14 @@ check_password(struct login *login, const char *password, struct diag *diag)
         return MHD_HTTP_TOO_MANY_REQUESTS;
     }
     struct verifier verifier = login_verifier(login);
-    return login_judge_password(login, verifier_matches(&verifier, password), diag) == STATUS_OK
-               ? MHD_HTTP_OK
-               : MHD_HTTP_UNAUTHORIZED;
+    if (login_judge_password(login, verifier_matches(&verifier, password), diag) != STATUS_OK) {
+        return MHD_HTTP_UNAUTHORIZED;
+    }
+    /* Any role can give itself a slow verifier, and health checks need these threads, too. */
+    if (verifier.iterations > FREE_ITERATIONS_MAX && !login->role.is_superuser) {
+        login_count_failure(login);
+    }
+    return MHD_HTTP_OK;
 }
 
 static unsigned

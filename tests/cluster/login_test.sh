@@ -8,7 +8,9 @@ restart_with n1 auth 'failure_delay_ms = 200'
 restart_with n2 auth 'failure_delay_ms = 600000'
 must "$P" "CREATE TABLE t (who text); CREATE ROLE staff; CREATE ROLE bare LOGIN; ALTER ROLE postgres PASSWORD 'top';
     CREATE ROLE ann LOGIN SUPERUSER PASSWORD 'apple' IN ROLE staff; CREATE ROLE bob LOGIN PASSWORD 'bean';
-    CREATE ROLE old LOGIN PASSWORD 'o' VALID UNTIL '2001-01-01'; CREATE ROLE shut SUPERUSER PASSWORD 's'"
+    CREATE ROLE old LOGIN PASSWORD 'o' VALID UNTIL '2001-01-01'; CREATE ROLE shut SUPERUSER PASSWORD 's';
+    CREATE ROLE slow LOGIN PASSWORD
+    'SCRAM-SHA-256\$50000:MDEyMzQ1Njc4OWFiY2RlZg==\$SPYq/50tShnT9a0ZUpmKqfC0j2nrTMGFpUpD9aaEVy4=:86Ebf8yvcp6l/NXn/kzZj40ihsunMdLytBRwNpkCqFU='"
 wait_for 30 sql $((P + 1)) "TABLE t"
 replica=$(port_of "$(node_names | grep -vx "$(primary_name)")")
 # as USER PASSWORD [TEXT [PORT]]
@@ -49,6 +51,8 @@ done
 guesses() { for word in 1 2 3 4 5 apple; do post "$rest" --interface 127.0.0.9 -u "ann:$word" && echo; done; }
 equal "guesses" "401 401 401 401 401 429" "$(guesses | xargs)"
 equal "another address" 400 "$(post "$rest" -u ann:apple)"
+slow_logins() { for _ in 1 2 3 4 5 6; do http "$rest/api/v1/cluster/config" --interface 127.0.0.10 -u slow:apple && echo; done; }
+equal "a verifier that is slow to check" "200 200 200 200 200 429" "$(slow_logins | xargs)"
 equal "a long body" 413 "$(post "$rest" -d @<(seq 60000))"
 
 say "tools"
