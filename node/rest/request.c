@@ -10,6 +10,7 @@
 #define BODY_BYTES_MAX ((size_t)256 << 10)
 #define RUNNING_MAX 24U
 #define RUNNING_RESERVED 8U /* of them: statements of any role must not keep a switchover out */
+#define LARGE_ANSWER_BYTES ((size_t)1 << 20)
 
 struct request {
     struct rest *rest;
@@ -20,6 +21,7 @@ struct request {
     struct thread thread;
     bool has_thread; /* that is not joined yet */
     bool has_run;
+    bool has_large_answer; /* counted in large_answer_count */
     struct buf body;
 };
 
@@ -158,10 +160,13 @@ static enum status
 start_thread(struct request *request)
 {
     struct rest *rest = request->rest;
-    unsigned count_max =
-        RUNNING_MAX - (request->call.route->access == REST_ROLE ? RUNNING_RESERVED : 0);
+    /* A large answer keeps its place until it is read, or slow readers could fill memory. */
+    unsigned withheld = request->call.route->access == REST_ROLE
+                            ? RUNNING_RESERVED + atomic_load(&rest->large_answer_count)
+                            : 0;
     mutex_lock(&rest->mu);
-    bool has_room = !rest->stopping && atomic_load(&rest->running_count) < count_max;
+    bool has_room =
+        !rest->stopping && atomic_load(&rest->running_count) + withheld < RUNNING_MAX;
     if (has_room) {
         atomic_fetch_add(&rest->running_count, 1);
         request->visitor->running = &request->call;
@@ -256,7 +261,12 @@ rest__handle(void *rest, struct MHD_Connection *connection, const char *url, con
         return status == STATUS_AGAIN ? MHD_YES : send_error(request);
     }
     join_thread(request);
-    return rest__send(&request->call, connection);
+    enum MHD_Result result = rest__send(&request->call, connection);
+    if (request->call.text != NULL && strlen(request->call.text) > LARGE_ANSWER_BYTES) {
+        request->has_large_answer = true;
+        atomic_fetch_add(&request->rest->large_answer_count, 1);
+    }
+    return result;
 }
 
 void
@@ -269,6 +279,7 @@ rest__request_ended(void *arg, struct MHD_Connection *connection, void **state,
     UNUSED(code);
     if (request != NULL) {
         join_thread(request);
+        atomic_fetch_sub(&request->rest->large_answer_count, request->has_large_answer);
         json_decref(request->call.fields);
         json_decref(request->call.answer);
         free(request->call.text);

@@ -29,6 +29,7 @@ struct rest {
     unsigned visitor_count;               /* guarded by mu */
     bool stopping;                        /* guarded by mu */
     atomic_uint running_count;            /* calls that have a thread; raised under mu */
+    atomic_uint large_answer_count;       /* that their callers have not read yet */
 };
 
 /* ---- routes.c ---- */

@@ -87,6 +87,18 @@ count_values(const struct type *type, const char *text)
     return count;
 }
 
+/* JSON writes a control character as \u0001. Tabs and line ends take only a byte more. */
+static size_t
+count_escape_bytes(struct slice text)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < text.size; i++) {
+        uint8_t byte = text.data[i];
+        count += byte < ' ' && byte != '\t' && byte != '\n' && byte != '\r' ? 5 : 0;
+    }
+    return count;
+}
+
 static enum status
 count_bytes(struct result_builder *result, size_t size, struct diag *diag)
 {
@@ -129,6 +141,7 @@ take_row(struct result_builder *result, struct reader *body, struct diag *diag)
         buf_u8(&result->text, 0);
         const char *text = (const char *)result->text.data;
         TRY(count_bytes(result, count_values(type, text) * REST_SQL_VALUE_BYTES, diag));
+        TRY(count_bytes(result, count_escape_bytes(bytes), diag));
         json_array_append_new(row, is_null ? json_null() : value_of(type, text));
     }
     return STATUS_OK;

@@ -49,6 +49,7 @@ fails 'COPY t FROM STDIN' '501 NOT_SUPPORTED'
 fails 'COPY t TO STDOUT' '501 NOT_SUPPORTED'
 fails 'SELECT generate_series(1, 1000000)' '400 LIMIT_REACHED'
 fails "SELECT ('[' || repeat('0,', 300000) || '0]')::json" '400 LIMIT_REACHED'
+fails 'SELECT repeat(chr(1), 3000000)' '400 LIMIT_REACHED'
 fails "DELETE FROM t RETURNING repeat('x', 9000000)" '400 LIMIT_REACHED'
 equal "rows after a result that was too large" 2 "$(must "$primary_port" 'SELECT count(*) FROM t')"
 
