@@ -86,7 +86,8 @@ equal "topology" "200 [\"$primary\",2,3,3]" "$(call cluster/topology '[.leader_n
 wait_for 30 says '200 ["synchronous",["streaming","streaming"]]' cluster/replication '[.sync_state, [.replicas[].state]]'
 equal "a checkpoint" '200 {}' "$(call storage/checkpoint . -X POST)"
 equal "a checkpoint for a role" '403 FORBIDDEN' "$(call storage/checkpoint .code -X POST -u reader:)"
-for path in $(curl -s "$api/openapi.json" | jq -r '.paths | to_entries[] | select(.value.get) | .key | ltrimstr("/api/v1/")' | grep -v ^/); do
+for path in $(curl -s "$api/openapi.json" | jq -r '.paths | to_entries[] | select(.value.get and all(.value.get.parameters[]; .required | not)) |
+        .key | ltrimstr("/api/v1/")' | grep -v ^/); do
     equal "GET $path" 200 "$(curl -sm 60 -o /dev/null -w '%{http_code}' "$api/$path")"
 done
 
