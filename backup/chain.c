@@ -151,14 +151,20 @@ chain_unlock(struct tool *tool, struct chain *chain, const char *key_file, const
 }
 
 static enum status
-import_files(struct chain *chain, struct pages_import *import, struct diag *diag)
+import_files(struct chain *chain, struct pages_import *import, struct mapping *mapping,
+             struct diag *diag)
 {
+    struct slice
+        first; /* of the newest file: it says which tablespaces the older ones fill, too */
+    TRY(backup_reader_next(&chain->files[0], &first, diag));
+    TRY(mapping != NULL ? mapping_make_folders(mapping, import, first, diag) : STATUS_OK);
     for (size_t i = chain->count; i-- > 0;) {
-        struct slice records;
-        do {
+        struct slice records = i == 0 ? first : slice_make(NULL, 0);
+        TRY(pages_import_write(import, records, diag));
+        for (bool goes_on = i > 0 || first.size > 0; goes_on; goes_on = records.size > 0) {
             TRY(backup_reader_next(&chain->files[i], &records, diag));
             TRY(pages_import_write(import, records, diag));
-        } while (records.size > 0);
+        }
         buf_deinit(&chain->files[i].stored);
         buf_deinit(&chain->files[i].content);
     }
@@ -171,7 +177,8 @@ import_files(struct chain *chain, struct pages_import *import, struct diag *diag
 }
 
 enum status
-chain_extract(struct chain *chain, struct env *env, const char *dir, struct diag *diag)
+chain_extract(struct chain *chain, struct env *env, const char *dir, struct mapping *mapping,
+              struct diag *diag)
 {
     const struct backup_head *head = &chain->files[0].head;
     struct pages_import *import = NULL;
@@ -180,7 +187,7 @@ chain_extract(struct chain *chain, struct env *env, const char *dir, struct diag
     enum status status = pages_import_open(
         env, pages_dir, slice_make(head->root, sizeof(head->root)), &import, diag);
     if (status == STATUS_OK) {
-        status = import_files(chain, import, diag);
+        status = import_files(chain, import, mapping, diag);
     } else {
         diag_hint(diag, "The backup was written by RustyDB %s: use its programs.",
                   head->version);
@@ -227,7 +234,7 @@ verify_in(struct chain *chain, struct env *env, const char *dir, struct diag *di
 {
     const struct backup_head *head = &chain->files[0].head;
     struct store *store = NULL;
-    TRY(chain_extract(chain, env, dir, diag));
+    TRY(chain_extract(chain, env, dir, NULL, diag));
     TRY(offline_store_open(
         (struct store_options){.env = env, .dir = dir, .page_size = head->page_size}, &store,
         diag));

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "backup/mapping.h"
 #include "backup/tool.h"
 #include "storage/store.h"
 
@@ -35,9 +36,10 @@ bool chain_is_encrypted(const struct chain *chain);
 /* Keys are read as by tool_read_keys(), and only if a file needs them. */
 MUST_CHECK enum status chain_unlock(struct tool *tool, struct chain *chain,
                                     const char *key_file, const char *home, struct diag *diag);
-/* Makes `dir`/pages, under the cipher of `env`: verified and durable. Once for each chain. */
+/* Makes `dir`/pages, under the cipher of `env`: verified and durable. Once for each chain.
+ * With `mapping` NULL the pages of tablespaces go to `dir`, too. */
 MUST_CHECK enum status chain_extract(struct chain *chain, struct env *env, const char *dir,
-                                     struct diag *diag);
+                                     struct mapping *mapping, struct diag *diag);
 
 /* ---- the data, without a server ---- */
 /* Completes `options`, of which the caller has set env, dir and page_size. */

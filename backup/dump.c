@@ -40,17 +40,19 @@ static enum status
 dump_to(struct tool *tool, const struct dump_options *options, const char *path,
         struct diag *diag)
 {
-    const char *const wishes[][2] = {{"pg_dump", ""},
-                                     {"--no-password", ""},
-                                     {"--rows-per-insert=", "100"},
-                                     {"--host=", options->host},
-                                     {"--port=", options->port},
-                                     {"--username=", options->user},
-                                     {"--dbname=", tool->connect.database},
-                                     {"--table=", options->table},
-                                     {"--file=", path},
-                                     {"--schema-only", options->schema_only ? "" : NULL},
-                                     {"--data-only", options->data_only ? "" : NULL}};
+    const char *const wishes[][2] = {
+        {"pg_dump", ""},
+        {"--no-password", ""},
+        {"--rows-per-insert=", "100"},
+        {"--host=", options->host},
+        {"--port=", options->port},
+        {"--username=", options->user},
+        {"--dbname=", tool->connect.database},
+        {"--table=", options->table},
+        {"--file=", path},
+        {"--no-tablespaces", options->with_tablespaces ? NULL : ""},
+        {"--schema-only", options->schema_only ? "" : NULL},
+        {"--data-only", options->data_only ? "" : NULL}};
     char *arguments[ARRAY_SIZE(wishes) + 1] = {0};
     for (size_t i = 0, count = 0; i < ARRAY_SIZE(wishes); i++) {
         if (wishes[i][1] != NULL) {

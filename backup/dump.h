@@ -12,6 +12,7 @@ struct dump_options {
     const char *table;  /* a pattern as for psql's \d; NULL: all */
     const char *output; /* NULL: standard output */
     bool schema_only, data_only;
+    bool with_tablespaces; /* the text then loads only where they exist */
 };
 
 MUST_CHECK enum status dump(struct tool *tool, const struct dump_options *options,

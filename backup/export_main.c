@@ -8,6 +8,7 @@ static const char usage[] =
     "Writes SQL that RustyDB and PostgreSQL load. It needs pg_dump.\n"
     "      --all                   definitions and rows (the default)\n"
     "      --table T               only the tables that match, as in psql's \\d\n"
+    "      --tablespaces           put relations into their tablespaces, which must exist\n"
     "      --output FILE           (standard output)\n";
 
 int
@@ -22,6 +23,7 @@ main(int argc, char **argv)
         {"schema-only", .flag = &o.schema_only},
         {"data-only", .flag = &o.data_only},
         {"table", .text = &o.table},
+        {"tablespaces", .flag = &o.with_tablespaces},
         {"output", .text = &o.output},
         {"input-dir", .refusal = "`rusty-db-restore --table T` exports from a backup"},
         {0}};

@@ -20,6 +20,7 @@ struct restoring {
     struct env env;           /* with the cipher of the new directory */
     struct settings settings; /* the instance's, or those of the key file */
     struct chain chain;
+    struct mapping mapping;
     struct master_keys masters; /* for the archive */
     struct log_archive *archive;
     struct vfs_file *lock;
@@ -63,6 +64,7 @@ open_inputs(struct restoring *r, struct diag *diag)
 {
     const struct restore_options *options = r->options;
     bool has_own_keys = options->key_file != NULL || options->key_home != NULL;
+    TRY(mapping_parse(options->tablespace_mapping, &r->tool->arena, &r->mapping, diag));
     TRY(chain_open(r->tool, options->input, &r->chain, diag));
     const struct backup_head *head = &r->chain.files[0].head;
     TRY(replay_check_target(head, options->target, diag));
@@ -153,13 +155,20 @@ work_on_store(struct restoring *r, struct restore_result *result, struct diag *d
     return status;
 }
 
+static enum status
+empty_stage(struct restoring *r, struct diag *diag)
+{
+    TRY(folder_links_remove(r->env.vfs, tool_join(r->tool, r->stage, "pages"), diag));
+    return remove_contents(r->stage, NULL, diag);
+}
+
 /* Without a replay the pages stay as the backup has them, so its own version can open them. */
 static enum status
 fill_stage(struct restoring *r, struct restore_result *result, struct diag *diag)
 {
     const struct backup_head *head = &r->chain.files[0].head;
     TRY(vfs_make_dir(r->env.vfs, r->stage, diag));
-    TRY(remove_contents(r->stage, NULL, diag));
+    TRY(empty_stage(r, diag));
     r->settings.paths_data_dir = r->stage;
     TRY(data_key_open(&r->env, &r->settings, &r->env.cipher, diag));
     *result = (struct restore_result){.position = head->position,
@@ -167,7 +176,8 @@ fill_stage(struct restoring *r, struct restore_result *result, struct diag *diag
                                       .state_hash = head->state_hash,
                                       .page_size = head->page_size,
                                       .is_encrypted = r->env.cipher != NULL};
-    TRY(chain_extract(&r->chain, &r->env, r->stage, diag));
+    TRY(chain_extract(&r->chain, &r->env, r->stage,
+                      r->options->without_tablespaces ? NULL : &r->mapping, diag));
     return r->archive != NULL || r->options->verify ? work_on_store(r, result, diag)
                                                     : STATUS_OK;
 }
@@ -179,6 +189,8 @@ remove_old_data(struct restoring *r, struct diag *diag)
 {
     static const char *const folders[] = {"pages", "wal", "raft", "temp", "meta", COMING_DIR};
     const char *dir = r->options->data_dir;
+    TRY(folder_links_remove(r->env.vfs, tool_join(r->tool, dir, "pages"), diag));
+    TRY(folder_links_remove(r->env.vfs, tool_join(r->tool, dir, COMING_DIR "/pages"), diag));
     for (size_t i = 0; i < ARRAY_SIZE(folders); i++) {
         TRY(remove_contents(tool_join(r->tool, dir, folders[i]), RESTORE_MARK_NAME, diag));
     }
@@ -215,7 +227,7 @@ run(struct restoring *r, struct restore_result *result, struct diag *diag)
         diag_hint(diag, "The new data is written beside the old: make room, or empty \"%s\".",
                   r->options->data_dir);
     }
-    if (remove_contents(r->stage, NULL, NULL) == STATUS_OK) {
+    if (empty_stage(r, NULL) == STATUS_OK) {
         (void)rmdir(r->stage);
     }
     return status;

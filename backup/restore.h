@@ -19,6 +19,8 @@ struct restore_options {
     const char *key_home; /* that instance, if it is not `home` */
     const char *archive_dir; /* NULL: no log is applied */
     struct replay_target target;
+    const char *tablespace_mapping; /* "OLD=NEW,OLD=NEW"; NULL: the locations stay */
+    bool without_tablespaces;       /* all pages go to data_dir */
     bool force, verify;
 };
 

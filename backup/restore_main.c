@@ -12,6 +12,9 @@ static const char usage[] =
     "      --verify                check rows and indexes first; also --integrity-check\n"
     "                              and --verify-encryption\n"
     "      --no-start              start no server afterwards; a restore never does\n"
+    "      --tablespace-mapping OLD=NEW[,OLD=NEW...]\n"
+    "                              restore the tablespaces at location OLD into NEW\n"
+    "      --no-tablespaces        restore their pages into the data directory\n"
     "      --key-file FILE         master keys for the files, instead of the instance's\n"
     "      --home DIR              the instance (the folder above --data-dir)\n"
     "      --archive-dir DIR       apply the archived log: all of it, or up to one of\n"
@@ -76,6 +79,8 @@ main(int argc, char **argv)
         {"integrity-check", .flag = &o.verify},
         {"verify-encryption", .flag = &o.verify},
         {"no-start", .flag = &never_starts},
+        {"tablespace-mapping", .text = &o.tablespace_mapping},
+        {"no-tablespaces", .flag = &o.without_tablespaces},
         {"key-file", .text = &o.key_file},
         {"home", .text = &o.home},
         {"archive-dir", .text = &o.archive_dir},
@@ -95,6 +100,10 @@ main(int argc, char **argv)
     o.target = read_target(&tool, time, position);
     if ((time != NULL || position != NULL) && o.archive_dir == NULL) {
         tool_misused(&tool, "a recovery target needs --archive-dir");
+    }
+    if (o.tablespace_mapping != NULL && (o.without_tablespaces || table.table != NULL)) {
+        tool_misused(&tool,
+                     "--tablespace-mapping goes with neither --no-tablespaces nor --table");
     }
     if (o.input == NULL || tool.argument != NULL ||
         (o.data_dir != NULL) == (table.table != NULL) ||

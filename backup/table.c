@@ -84,6 +84,7 @@ make_home(struct tool *tool, const char *input, const struct table_options *opti
         "[server]\nlisten_port = %u\napi_port = %u\n"
         "[clustering]\ncluster_name = \"" NAME "\"\nlisten_port = %u\n"
         "[storage]\npage_size = %u\nencryption_enabled = true\n"
+        "tablespaces_enabled = false\n"
         "encryption_key_command = \"echo $" KEY_VARIABLE "\"\n"
         "[wal]\nmax_segment_mb = 8\n"
         "[tls]\nenabled = true\nca_path = \"ca.crt\"\n"
@@ -102,6 +103,7 @@ serve_and_dump(struct tool *tool, const struct table_options *options, unsigned 
                                   .port = arena_printf(&tool->arena, "%u", port),
                                   .user = options->user,
                                   .table = options->table,
+                                  .with_tablespaces = true,
                                   .output = options->output};
     const char *address = arena_printf(&tool->arena, "host=" HOST " port=%u", port);
     signal(SIGPIPE, SIG_IGN);
@@ -126,6 +128,7 @@ restore_table(struct tool *tool, struct restore_options from,
     *result_out = (struct restore_result){0};
     from.key_home = verb_home(from.home);
     from.home = options->scratch;
+    from.without_tablespaces = true;
     from.data_dir = tool_join(tool, options->scratch, "data");
     TRY(scratch_open(options->scratch, &lock, diag));
     enum status status = make_home(tool, from.input, options, ports, diag);

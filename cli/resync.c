@@ -4,6 +4,7 @@
  * voters is healthy, and one of them is primary. That is asked before anything is touched, and
  * cannot be overruled. The old data is set aside; the rest is done by the servers (walk G).
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/folder_link.h"
 #include "base/toml.h"
 #include "cli/connect.h"
 #include "cli/local_internal.h"
@@ -289,6 +290,16 @@ static const char *const volumes[] = {"/wal", "/pages", ""}; /* each may be one 
 static bool
 discard_files(const char *data)
 {
+    static const char *const linking[] = {"pages", "coming/pages"}; /* to tablespaces */
+    for (size_t i = 0; i < ARRAY_SIZE(linking); i++) {
+        char path[PATH_BYTES];
+        struct diag diag = {0};
+        snprintf(path, sizeof(path), "%s/%s", data, linking[i]);
+        if (folder_links_remove(vfs_system(), path, &diag) != STATUS_OK) {
+            fprintf(stderr, "%s\n", diag.message);
+            return false;
+        }
+    }
     for (size_t i = 0; i < ARRAY_SIZE(volumes); i++) {
         char path[PATH_BYTES];
         snprintf(path, sizeof(path), "%s%s/.", data, volumes[i]);

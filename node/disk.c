@@ -44,6 +44,12 @@ reserve_bytes(const struct node *node)
     return RESERVE_SEGMENTS * ((uint64_t)node->settings.wal_max_segment_mb << 20);
 }
 
+uint64_t
+disk_reserve_for_move(const struct node *node)
+{
+    return 2 * reserve_bytes(node);
+}
+
 bool
 disk_takes_checkpoint(const struct node *node)
 {
@@ -82,5 +88,6 @@ disk_look(struct node *node)
                      (unsigned long long)(left >> 20));
         }
     }
-    return left < reserve * NEAR_FACTOR ? LOOK_NEAR_NS : LOOK_NS;
+    uint64_t elsewhere = pages_watch_tablespaces(store_pages(node->store));
+    return left < reserve * NEAR_FACTOR || elsewhere < reserve ? LOOK_NEAR_NS : LOOK_NS;
 }

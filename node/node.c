@@ -413,6 +413,7 @@ node_init(struct node *node, const struct node_world *world)
     measurements_init(&node->measurements, world == NULL);
     mutex_init(&node->lead_mu, LOCK_RANK_NODE);
     mutex_init(&node->stop_mu, LOCK_RANK_LEAF);
+    tablespaces_init(&node->tablespaces);
     cond_init(&node->stop_cond);
 }
 
@@ -517,6 +518,7 @@ node_free(struct node *node)
     logger_deinit(&node->log);
     log_files_deinit(&node->logs);
     cond_deinit(&node->stop_cond);
+    tablespaces_deinit(&node->tablespaces);
     mutex_deinit(&node->stop_mu);
     mutex_deinit(&node->lead_mu);
     arena_deinit(&node->arena);

@@ -21,6 +21,7 @@
 #include "node/settings.h"
 #include "node/state_hashes.h"
 #include "node/switchover_relay.h"
+#include "node/tablespaces.h"
 #include "sql/sql.h"
 #include "storage/page/pins.h"
 
@@ -39,6 +40,7 @@ enum upkeep_duty {
     UPKEEP_FILL,
     UPKEEP_SAMPLES,
     UPKEEP_JOBS,
+    UPKEEP_TABLESPACES,
     UPKEEP_SCRUB,
     UPKEEP_HASHES,
     UPKEEP_ROWS,
@@ -98,6 +100,7 @@ struct node {
     struct measurements measurements;
     struct overrides overrides;
     struct switchover_relay switchover_relay;
+    struct tablespaces tablespaces;
     struct rest *rest;
     struct history *history;
     struct jobs *jobs;
@@ -241,5 +244,7 @@ bool disk_space(const struct node *node, struct vfs_space *space_out);
 int64_t disk_look(struct node *node);
 /* May more of a fetched checkpoint be written? Half the reserve stays, for log and votes. */
 bool disk_takes_checkpoint(const struct node *node);
+/* What a move of pages into the data directory leaves free: it must not stop writers. */
+uint64_t disk_reserve_for_move(const struct node *node);
 /* Bytes that must be freed so that a last checkpoint fits besides the reserve; 0: it fits. */
 uint64_t disk_lacks_for_restart(const struct node *node);

@@ -48,7 +48,8 @@ static bool
 may_override(const struct key *key)
 {
     static const char *const fixed[] = {"listen_port",        "api_port", "page_size",
-                                        "encryption_enabled", "insecure", "audit_enabled"};
+                                        "encryption_enabled", "insecure", "audit_enabled",
+                                        "tablespaces_enabled"};
     bool may = (key->kind == TOML_INTEGER || key->kind == TOML_BOOLEAN) &&
                strcmp(key->section, "tls") != 0;
     for (size_t i = 0; i < ARRAY_SIZE(fixed); i++) {

@@ -5,6 +5,7 @@
 #include "sql/bind/bind_partition.h"
 #include "sql/bind/stored.h"
 #include "sql/bind/stored_index.h"
+#include "sql/catalog/tablespaces.h"
 #include "sql/cursor/cursor.h"
 #include "sql/exec/key_text.h"
 #include "sql/session/session_internal.h"
@@ -138,27 +139,51 @@ commit_and_wait(struct sql_engine *engine, struct txn *txn, struct waiter *waite
                            "the transaction was not committed: the primary changed");
 }
 
-enum status
-sql_engine_bootstrap(struct sql_engine *engine, struct waiter *waiter, struct diag *diag)
+/* A transaction and a catalog without a session. The caller ends the one and lets the other
+ * go. */
+static enum status
+open_context(struct sql_engine *engine, struct waiter *waiter, struct arena *arena,
+             struct sql_context *cx_out, struct diag *diag)
 {
-    bool exist = sql_engine_ready(engine);
     struct txn *txn = NULL;
     struct txn_options options = {.isolation = ISOLATION_READ_COMMITTED, .waiter = waiter};
     TRY(txn_begin(engine->options.store, &options, &txn, diag));
     txn_take_snapshot(txn);
-    struct arena arena;
-    arena_init(&arena);
-    struct sql_context cx = {
+    *cx_out = (struct sql_context){
         .engine = engine,
         .store = engine->options.store,
         .host = engine->options.host,
         .host_arg = engine->options.host_arg,
         .catalog = catalogs_private(engine->catalogs, NULL),
         .txn = txn,
-        .arena = &arena,
+        .arena = arena,
         .diag = diag,
         .database = "postgres",
     };
+    return STATUS_OK;
+}
+
+enum status
+sql_engine_tablespaces(struct sql_engine *engine, struct waiter *waiter, struct arena *arena,
+                       struct tablespace_list *list_out, struct diag *diag)
+{
+    struct sql_context cx;
+    TRY(open_context(engine, waiter, arena, &cx, diag));
+    enum status status = catalog_tablespaces(&cx, list_out);
+    catalog_unref(cx.catalog);
+    txn_abort(cx.txn);
+    return status;
+}
+
+enum status
+sql_engine_bootstrap(struct sql_engine *engine, struct waiter *waiter, struct diag *diag)
+{
+    bool exist = sql_engine_ready(engine);
+    struct arena arena;
+    struct sql_context cx;
+    arena_init(&arena); /* it takes no memory before its first use */
+    TRY(open_context(engine, waiter, &arena, &cx, diag));
+    struct txn *txn = cx.txn;
     unsigned changed = 1;
     enum status status = exist ? catalog_upgrade(&cx, &changed) : catalog_bootstrap(&cx);
     catalog_unref(cx.catalog);

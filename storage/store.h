@@ -121,6 +121,8 @@ void store_free_dropped(struct store *store);
 bool store_keeps_dropped(struct store *store); /* some are not freed yet */
 
 /* ---- upkeep ---- */
+/* Tells the spaces of committed SET TABLESPACE, so that pages_move_strays() finds them. */
+void store_place_objects(struct store *store);
 MUST_CHECK enum status
 store_checkpoint(struct store *store, struct checkpoint_result *result_out, struct diag *diag);
 /* The newest durable root's applied index: log up to it may go (minus retention). */

@@ -146,8 +146,7 @@ apply_generation(struct store *store, const struct effect *effect, struct diag *
     case GENERATION_REWRITE:
         return objects_replace_table(store, NULL, a->into->xid, effect->object, diag);
     case GENERATION_ALTER:
-        return objects_alter_table(store, NULL, a->into->xid, effect->object, effect->bytes,
-                                   diag);
+        return objects_alter(store, NULL, a->into->xid, effect->object, effect->bytes, diag);
     case GENERATION_SNAPSHOT:
         return snapshots__add(store, NULL, a->into->xid, effect, diag);
     }

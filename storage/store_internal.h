@@ -33,6 +33,7 @@ struct objects {
     struct object *buckets[OBJECT_BUCKETS]; /* guarded by mu */
     unsigned object_count, garbage_count;   /* guarded by mu; garbage: to be collected */
     unsigned temporary_count;               /* of object_count; guarded by mu */
+    bool has_misplaced;                     /* guarded by mu: see placement.c */
     uint32_t next_temporary;                /* guarded by mu */
     struct view_cache *apply_views;         /* apply only */
 };

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "cluster/resync/arrival.h"
 #include "base/codec.h"
+#include "base/folder_link.h"
 #include "base/log.h"
 #include "base/vfs.h"
 #include "cluster/log/durable_file.h"
@@ -135,6 +136,9 @@ arrival_move(struct env *env, const char *data_dir, const char *from, const char
 enum status
 arrival_empty(struct env *env, const char *data_dir, const char *folder, struct diag *diag)
 {
+    char path[CLUSTER_PATH_MAX];
+    snprintf(path, sizeof(path), "%s/%s", data_dir, folder);
+    TRY(folder_links_remove(env->vfs, path, diag));
     return arrival_move(env, data_dir, folder, NULL, diag);
 }
 

@@ -33,7 +33,8 @@ MUST_CHECK enum status arrival_note(struct env *env, const char *data_dir,
 /* Carries out what was noted; nothing else is open yet. Fine when nothing was. */
 MUST_CHECK enum status arrival_install(struct env *env, const char *data_dir,
                                        struct diag *diag);
-/* Removes the files of a folder below the data directory; fine when it is not there. */
+/* Removes the files of a folder below the data directory, and those that it has on other
+ * volumes (base/folder_link.h); fine when it is not there. */
 MUST_CHECK enum status arrival_empty(struct env *env, const char *data_dir, const char *folder,
                                      struct diag *diag);
 /* Moves the files of one such folder to another, durably; also to another volume. */

@@ -2,6 +2,7 @@
  * themselves, schemas, the role and the databases.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/tablespaces.h"
 
 static enum status
 add_namespace(struct sql_context *cx, uint32_t id, const char *name, uint32_t owner,
@@ -32,7 +33,7 @@ add_database(struct sql_context *cx, uint32_t id, const char *name, bool is_temp
     v[COL_PG_DATABASE_DATISTEMPLATE] = value_bool(is_template);
     v[COL_PG_DATABASE_DATALLOWCONN] = value_bool(allows_connections);
     v[COL_PG_DATABASE_DATCONNLIMIT] = value_i32(-1);
-    v[COL_PG_DATABASE_DATTABLESPACE] = value_oid(1663);
+    v[COL_PG_DATABASE_DATTABLESPACE] = value_oid(TABLESPACE_DEFAULT_OID);
     v[COL_PG_DATABASE_DATCOLLATE] = v[COL_PG_DATABASE_DATCTYPE] = value_text("C.UTF-8");
     v[COL_PG_DATABASE_DATACL] =
         value_array(cx->arena, TYPE_TEXT_ARRAY, is_template ? TEMPLATE_ACL : NULL);

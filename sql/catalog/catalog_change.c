@@ -147,11 +147,12 @@ add_default_row(struct sql_context *cx, uint32_t relation, unsigned no,
 enum status
 catalog_add_table(struct sql_context *cx, uint32_t schema, const char *name,
                   const struct new_column *columns, unsigned column_count, const char *options,
-                  struct object_id *id_out)
+                  uint32_t tablespace, struct object_id *id_out)
 {
     TRY(catalog__relation_id(cx, schema, id_out));
     struct table_definition *definition = arena_new(cx->arena, struct table_definition);
     definition->column_count = column_count;
+    definition->tablespace = tablespace;
     for (unsigned i = 0; i < column_count; i++) {
         definition->kinds[i] = columns[i].type->column_kind;
     }
@@ -165,7 +166,8 @@ catalog_add_table(struct sql_context *cx, uint32_t schema, const char *name,
             TRY(add_default_row(cx, id_out->v, i + 1, &columns[i]));
         }
     }
-    return catalog__finish_change(cx);
+    return tablespace != 0 ? catalog__note_tablespace(cx, *id_out, tablespace)
+                           : catalog__finish_change(cx);
 }
 
 enum status
@@ -527,6 +529,7 @@ catalog_add_index(struct sql_context *cx, const struct table_def *table,
                   const struct new_index *index, struct object_id *id_out)
 {
     struct index_definition definition = {.table = table->id,
+                                          .tablespace = index->tablespace,
                                           .unique = index->unique && !index->deferrable,
                                           .deferrable = index->deferrable,
                                           .nulls_not_distinct = index->nulls_not_distinct,
@@ -571,6 +574,9 @@ catalog_add_index(struct sql_context *cx, const struct table_def *table,
         key = value_oid(id);
         TRY(catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, COL_PG_CLASS_RELAM,
                                value_oid(index_methods[index->method].oid)));
+    }
+    if (index->tablespace != 0) {
+        TRY(catalog__note_tablespace(cx, definition.index, index->tablespace));
     }
     *id_out = definition.index;
     txn_next_command(cx->txn);

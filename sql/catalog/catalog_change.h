@@ -150,7 +150,7 @@ MUST_CHECK enum status catalog_add_schema(struct sql_context *cx, const char *na
 MUST_CHECK enum status catalog_add_table(struct sql_context *cx, uint32_t schema,
                                          const char *name, const struct new_column *columns,
                                          unsigned column_count, const char *options,
-                                         struct object_id *id_out);
+                                         uint32_t tablespace, struct object_id *id_out);
 /* `replaced` NULL: a new one. Else that view gets another query, and the columns beyond those
  * that it has. */
 struct new_view {
@@ -284,6 +284,7 @@ struct index_program {
 struct new_index {
     const char *name;
     const char *options; /* for pg_class.reloptions; NULL: none */
+    uint32_t tablespace; /* 0: pg_default */
     bool unique, nulls_not_distinct;
     bool concurrently;               /* index_create_concurrently() builds it */
     bool deferrable, deferred;       /* of its constraint */

@@ -662,6 +662,8 @@ catalog_func_hooks(void)
         .serial_sequence = serial_sequence,
         .relation_size = relation_size,
         .database_size = database_size,
+        .tablespace_size = catalog__tablespace_size,
+        .tablespace_location = catalog__tablespace_location,
     };
     return &hooks;
 }

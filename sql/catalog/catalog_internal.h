@@ -37,6 +37,7 @@
 #define ROLE_SETTING_OID 9041u
 #define INHERIT_OID 9068u
 #define PARTITION_KEY_OID 9071u
+#define RUSTYDB_TABLESPACE_OID 9081u
 #define PG_DATABASE_OID 1262u
 #define PG_ATTRDEF_OID 2604u
 #define PG_CONSTRAINT_OID 2606u
@@ -95,6 +96,8 @@ MUST_CHECK enum status catalog__describe_keys(struct sql_context *cx, unsigned *
 #define INHERIT_INDEX 9069u
 #define INHERIT_PARENT_INDEX 9070u
 #define PARTITION_KEY_INDEX 9072u
+#define TABLESPACE_OID_INDEX 9082u
+#define TABLESPACE_NAME_INDEX 9083u
 #define DATABASE_NAME_INDEX 2671u
 #define DATABASE_OID_INDEX 2672u
 #define DEPEND_OBJECT_INDEX 2673u
@@ -334,8 +337,19 @@ MUST_CHECK enum status catalog__add_index_row(struct sql_context *cx,
 /* With its columns and what it depends on. */
 MUST_CHECK enum status catalog__delete_relation_rows(struct sql_context *cx, uint32_t id);
 
+/* ---- tablespaces.c ---- */
+/* Writes pg_class alone: for a relation that storage has made in that tablespace. */
+MUST_CHECK enum status catalog__note_tablespace(struct sql_context *cx,
+                                                struct object_id relation, uint32_t tablespace);
+/* Hooks of sql/func/func_catalog.h. */
+MUST_CHECK enum status catalog__tablespace_size(struct sql_context *cx, const char *name,
+                                                uint32_t id, int64_t *bytes_out,
+                                                bool *found_out);
+MUST_CHECK enum status catalog__tablespace_location(struct sql_context *cx, uint32_t id,
+                                                    struct buf *out, bool *found_out);
+
 /* ---- owners and privileges ---- */
-/* Languages and tablespaces. The list ends with id 0. */
+/* Languages. The list ends with id 0. */
 extern const struct fixed_object {
     enum acl_kind kind;
     uint32_t id;

@@ -242,6 +242,8 @@ load_index_names(struct sql_context *cx, struct cached_table *table)
         if (status == STATUS_OK && found) {
             table->def.indexes[i].name =
                 keep_text(&table->arena, &scan.values[COL_PG_CLASS_RELNAME]);
+            table->def.indexes[i].storage.tablespace =
+                scan.values[COL_PG_CLASS_RELTABLESPACE].u32;
         }
         catalog__scan_close(&scan);
         TRY(status);
@@ -352,6 +354,7 @@ table_from_class_row(const struct value *values)
     def->name = keep_text(&arena, &values[COL_PG_CLASS_RELNAME]);
     def->schema = values[COL_PG_CLASS_RELNAMESPACE].u32;
     def->owner = values[COL_PG_CLASS_RELOWNER].u32;
+    def->storage.tablespace = values[COL_PG_CLASS_RELTABLESPACE].u32;
     def->row_security = values[COL_PG_CLASS_RELROWSECURITY].b != 0;
     def->forces_row_security = values[COL_PG_CLASS_RELFORCEROWSECURITY].b != 0;
     def->kind = catalog__kind_of(values);

@@ -12,6 +12,8 @@ static const struct object_kind schema_kind = {"schema", SQLSTATE_INVALID_SCHEMA
 static const struct object_kind type_kind = {"type", SQLSTATE_UNDEFINED_OBJECT, TYPE_OID_INDEX};
 static const struct object_kind relation_kind = {"relation", SQLSTATE_UNDEFINED_TABLE,
                                                  CLASS_OID_INDEX};
+static const struct object_kind tablespace_kind = {"tablespace", SQLSTATE_UNDEFINED_OBJECT,
+                                                   TABLESPACE_OID_INDEX};
 
 /* The columns of catalog tables that name an object which another transaction may drop. */
 static const struct reference_column {
@@ -23,6 +25,7 @@ static const struct reference_column {
     {INHERIT_OID, COL_RUSTYDB_INHERIT_INHPARENT, &relation_kind},
     {PG_ATTRIBUTE_OID, COL_PG_ATTRIBUTE_ATTTYPID, &type_kind},
     {PG_CLASS_OID, COL_PG_CLASS_RELNAMESPACE, &schema_kind},
+    {PG_CLASS_OID, COL_PG_CLASS_RELTABLESPACE, &tablespace_kind},
     {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONTYPID, &type_kind},
     {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONFRELID, &relation_kind},
     {PG_DEPEND_OID, COL_RUSTYDB_DEPEND_REFOBJID, &relation_kind},

@@ -2,14 +2,13 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/catalog_internal.h"
 #include "sql/catalog/functions.h"
+#include "sql/catalog/tablespaces.h"
 #include "sql/func/proc_name.h"
 #include "sql/func/value_text.h"
 
 const struct fixed_object catalog__fixed_objects[] = {
     {ACL_LANGUAGE, LANGUAGE_INTERNAL_OID, "internal"},
     {ACL_LANGUAGE, LANGUAGE_SQL_OID, "sql"},
-    {ACL_TABLESPACE, 1663, "pg_default"},
-    {ACL_TABLESPACE, 1664, "pg_global"},
     {0},
 };
 
@@ -91,6 +90,7 @@ securable_name(struct sql_context *cx, struct object_ref ref, const char **name_
 {
     struct value key = value_oid(ref.id), *row;
     const struct type *type;
+    const struct tablespace_def *tablespace;
     *name_out = NULL;
     switch (ref.kind) {
     case ACL_FUNCTION:
@@ -100,8 +100,11 @@ securable_name(struct sql_context *cx, struct object_ref ref, const char **name_
     case ACL_TYPE:
         TRY(catalog_type_by_oid(cx, ref.id, &type));
         return type == NULL ? STATUS_OK : show_id(cx, TYPE_REGTYPE, ref.id, name_out);
-    case ACL_LANGUAGE:
     case ACL_TABLESPACE:
+        TRY(catalog_find_tablespace(cx, NULL, ref.id, &tablespace));
+        *name_out = tablespace != NULL ? tablespace->name : NULL;
+        return STATUS_OK;
+    case ACL_LANGUAGE:
         for (const struct fixed_object *one = catalog__fixed_objects; one->id != 0; one++) {
             *name_out = one->kind == ref.kind && one->id == ref.id ? one->name : *name_out;
         }
@@ -151,6 +154,10 @@ securable_find(struct sql_context *cx, enum acl_kind kind, const char *name, uin
         sqlstate = SQLSTATE_INVALID_CATALOG_NAME;
         TRY(catalog__read_row(cx, DATABASE_NAME_INDEX, &key, 1, &row));
         *id_out = row == NULL ? 0 : row[COL_PG_DATABASE_OID].u32;
+    } else if (kind == ACL_TABLESPACE) {
+        const struct tablespace_def *tablespace;
+        TRY(catalog_find_tablespace(cx, name, 0, &tablespace));
+        *id_out = tablespace == NULL ? 0 : tablespace->id;
     }
     for (const struct fixed_object *one = catalog__fixed_objects; one->id != 0; one++) {
         *id_out = one->kind == kind && strcmp(one->name, name) == 0 ? one->id : *id_out;

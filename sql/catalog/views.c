@@ -269,25 +269,6 @@ view_shared_descriptions(const struct table_def *table, struct sql_context *cx,
 }
 
 enum status
-view_tablespaces(const struct table_def *table, struct sql_context *cx,
-                 struct value **values_out, unsigned *row_count_out)
-{
-    struct view_rows rows;
-    view_rows_init(&rows, table, cx);
-    for (const struct fixed_object *one = catalog__fixed_objects; one->id != 0; one++) {
-        if (one->kind == ACL_TABLESPACE) {
-            struct value *v = view_rows_add(&rows);
-            v[COL_PG_TABLESPACE_OID] = value_oid(one->id);
-            v[COL_PG_TABLESPACE_SPCNAME] = value_text(one->name);
-            TRY(catalog__show_securable(cx, (struct object_ref){one->kind, one->id, 0},
-                                        &v[COL_PG_TABLESPACE_SPCOWNER],
-                                        &v[COL_PG_TABLESPACE_SPCACL]));
-        }
-    }
-    return view_rows_give(&rows, values_out, row_count_out);
-}
-
-enum status
 view_languages(const struct table_def *table, struct sql_context *cx, struct value **values_out,
                unsigned *row_count_out)
 {

@@ -6,6 +6,7 @@
 #include "sql/bind/bind.h"
 #include "sql/bind/stored.h"
 #include "sql/bind/stored_index.h"
+#include "sql/catalog/tablespaces.h"
 #include "sql/define/dependents.h"
 #include "sql/define/partition.h"
 #include "sql/define/remarks.h"
@@ -303,6 +304,8 @@ restore_computed(struct type_change *change, const struct index_def *old, struct
     struct buf text = BUF_EMPTY;
     struct parsed_script script = {0};
     struct sql_context exact = sql_context_of_reread_text(cx);
+    const struct tablespace_def *tablespace;
+    TRY(catalog_find_tablespace(cx, NULL, old->storage.tablespace, &tablespace));
     enum status status = catalog_index_definition(&exact, change->old, old, false, &text);
     if (status == STATUS_OK) {
         status = parse_script(arena_strndup(cx->arena, text.data, text.size), cx->arena,
@@ -310,6 +313,8 @@ restore_computed(struct type_change *change, const struct index_def *old, struct
     }
     buf_deinit(&text);
     if (status == STATUS_OK) {
+        script.statements[0]->create_index.tablespace =
+            tablespace != NULL ? tablespace->name : "pg_default";
         status = ddl__create_index(change->session, &script.statements[0]->create_index, sink);
     }
     cx->diag->position = 0; /* it is in no text of the client's */
@@ -332,6 +337,7 @@ restore_indexes(struct type_change *change, struct sql_sink *sink)
             continue;
         }
         struct new_index index = {.name = old->name,
+                                  .tablespace = old->storage.tablespace,
                                   .include_count = old->include_count,
                                   .unique = index_is_unique(old),
                                   .nulls_not_distinct = old->storage.nulls_not_distinct,

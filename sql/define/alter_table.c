@@ -10,6 +10,7 @@
 #include "sql/bind/stored.h"
 #include "sql/bind/tree_walk.h"
 #include "sql/define/partition.h"
+#include "sql/define/tablespace.h"
 #include "sql/exec/rewrite.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/session_internal.h"
@@ -444,7 +445,7 @@ static const struct {
                                      "NO FORCE ROW SECURITY"},
     [AST_ALTER_SET_OPTIONS] = {PASS_COLUMN, NULL, "rmvi", "SET"},
     [AST_ALTER_RESET_OPTIONS] = {PASS_COLUMN, NULL, "rmvi", "RESET"},
-    [AST_ALTER_TABLESPACE] = {PASS_COLUMN, NULL, "rmi", "SET TABLESPACE"},
+    [AST_ALTER_SET_TABLESPACE] = {PASS_COLUMN, NULL, "rmi", "SET TABLESPACE"},
     [AST_ALTER_OWNER] = {PASS_COLUMN, change_owner, "rmviS", "OWNER TO"},
     [AST_ALTER_ATTACH] = {PASS_PROPERTY, NULL, "ri", "ATTACH PARTITION"},
     [AST_ALTER_DETACH] = {PASS_PROPERTY, NULL, "r", "DETACH PARTITION"},
@@ -528,6 +529,19 @@ check_using(struct sql_context *cx, const struct ast_expr *expr,
                        count);
 }
 
+/* An earlier command of the statement may have changed the definition. */
+static enum status
+set_tablespace(struct sql_session *session, const struct altered_relation *relation,
+               const char *name)
+{
+    const struct table_def *table;
+    const struct index_def *index = NULL;
+    TRY(relation->kind == RELATION_INDEX
+            ? catalog_index_by_id(&session->cx, relation->id.v, &table, &index)
+            : catalog_table_by_id(&session->cx, relation->id, &table));
+    return ddl__set_tablespace(session, table, index, name);
+}
+
 static enum status
 run_command(struct sql_session *session, const struct altered_relation *relation,
             const struct ast_alter_command *command, struct sql_sink *sink)
@@ -536,8 +550,8 @@ run_command(struct sql_session *session, const struct altered_relation *relation
     case AST_ALTER_SET_OPTIONS:
     case AST_ALTER_RESET_OPTIONS:
         return ddl__alter_options(&session->cx, relation->id, relation->kind, command);
-    case AST_ALTER_TABLESPACE:
-        return ddl__check_tablespace(&session->cx, command->name);
+    case AST_ALTER_SET_TABLESPACE:
+        return set_tablespace(session, relation, command->name);
     default:
         return commands[command->kind].run(session, relation->id, command, sink);
     }

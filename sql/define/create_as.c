@@ -1,5 +1,6 @@
 /* create_as.c: CREATE TABLE .. AS, SELECT INTO: a table like a query's result, and its rows.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/define/tablespace.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/locked_names.h"
 #include "sql/session/nested.h"
@@ -94,7 +95,10 @@ statement__create_as(struct sql_session *session, struct run *run, struct sql_si
     TRY(storage_options(cx, &ast->options, OPTIONS_OF_TABLE, &options));
     struct object_id table;
     uint64_t row_count = 0;
-    TRY(catalog_add_table(cx, schema, ast->table.name, columns, count, options, &table));
+    uint32_t tablespace;
+    TRY(ddl__choose_tablespace(session, ast->tablespace, schema, &tablespace));
+    TRY(catalog_add_table(cx, schema, ast->table.name, columns, count, options, tablespace,
+                          &table));
     TRY(ddl__note_unlogged(cx, &ast->table, table));
     temporary__note(session, table, ast->on_commit);
     TRY(table_lock(cx->txn, table, TABLE_LOCK_ACCESS_EXCLUSIVE, LOCK_WAIT, cx->diag));

@@ -1,6 +1,7 @@
 /* ddl.c: CREATE TABLE, TRUNCATE. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored.h"
 #include "sql/define/partition.h"
+#include "sql/define/tablespace.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/locked_names.h"
 #include "sql/session/session_internal.h"
@@ -138,7 +139,6 @@ ddl__bind_columns(struct sql_session *session, const struct ast_column_def *colu
 static enum status
 refuse_table_features(struct sql_context *cx, const struct ast_create_table *statement)
 {
-    TRY(ddl__check_tablespace(cx, statement->tablespace));
     if (statement->column_count > TUPLE_COLUMNS_MAX) {
         return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_TOO_MANY_COLUMNS,
                          "tables can have at most %d columns", TUPLE_COLUMNS_MAX);
@@ -319,8 +319,10 @@ add_table(struct sql_session *session, const struct ast_create_table *statement,
         arena_array(cx->arena, struct object_id, statement->column_count + 1);
     TRY(ddl__add_serial_sequences(session, statement, schema, columns, sequences));
     mark_primary_columns(statement, columns);
+    uint32_t tablespace;
+    TRY(ddl__choose_tablespace(session, statement->tablespace, schema, &tablespace));
     TRY(catalog_add_table(cx, schema, statement->table.name, columns, statement->column_count,
-                          options, table_out));
+                          options, tablespace, table_out));
     struct object_id table = *table_out;
     TRY(ddl__note_unlogged(cx, &statement->table, table));
     temporary__note(session, table, statement->on_commit);

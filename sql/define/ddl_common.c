@@ -172,17 +172,6 @@ ddl__append_table(const struct table_def *table, struct buf *out)
     catalog_quote_identifier(table->name, out);
 }
 
-/* There is one tablespace yet. */
-enum status
-ddl__check_tablespace(struct sql_context *cx, const char *name)
-{
-    if (name == NULL || strcmp(name, "pg_default") == 0) {
-        return STATUS_OK;
-    }
-    return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
-                     "tablespace \"%s\" does not exist", name);
-}
-
 /* As PostgreSQL's makeObjectName(): the longer of the two names is cut until all fits. */
 static const char *
 join_name(struct arena *arena, const char *name1, const char *name2, const char *label)

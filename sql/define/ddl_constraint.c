@@ -1,6 +1,7 @@
 /* ddl_constraint.c: constraints of tables. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored.h"
 #include "sql/define/dependents.h"
+#include "sql/define/tablespace.h"
 #include "sql/session/nested.h"
 #include "sql/session/session_internal.h"
 #include "sql/settings/options.h"
@@ -327,7 +328,6 @@ add_key(struct sql_session *session, struct object_id table_id,
     bool primary = constraint->kind == AST_CONSTRAINT_PRIMARY;
     const char *options;
     TRY(storage_options(cx, &constraint->options, OPTIONS_OF_BTREE, &options));
-    TRY(ddl__check_tablespace(cx, constraint->tablespace));
     for (unsigned i = 0; primary && i < table->index_count; i++) {
         if (table->indexes[i].constraint == CONSTRAINT_PRIMARY) {
             return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,
@@ -347,6 +347,8 @@ add_key(struct sql_session *session, struct object_id table_id,
         .deferred = constraint->deferred,
         .constraint = primary ? CONSTRAINT_PRIMARY : CONSTRAINT_UNIQUE,
     };
+    TRY(ddl__choose_tablespace(session, constraint->tablespace, table->schema,
+                               &index.tablespace));
     TRY(constraint_columns(cx, table, constraint, &index));
     if (index.name == NULL && primary) {
         TRY(ddl__make_name(session, table->schema, table->name, NULL, "pkey", &index.name));

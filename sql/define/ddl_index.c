@@ -2,6 +2,7 @@
 #include "sql/bind/bind.h"
 #include "sql/bind/stored_index.h"
 #include "sql/define/partition.h"
+#include "sql/define/tablespace.h"
 #include "sql/exec/key_program.h"
 #include "sql/session/locked_names.h"
 #include "sql/session/maintenance.h"
@@ -230,7 +231,6 @@ create_index(struct sql_session *session, const struct ast_create_index *stateme
              struct sql_sink *sink, struct maintenance *job)
 {
     struct sql_context *cx = &session->cx;
-    TRY(ddl__check_tablespace(cx, statement->tablespace));
     struct index_maker *m = arena_new(cx->arena, struct index_maker);
     *m = (struct index_maker){.session = session, .statement = statement};
     m->index = (struct new_index){.name = statement->name,
@@ -256,6 +256,8 @@ create_index(struct sql_session *session, const struct ast_create_index *stateme
         return create_index(session, statement, sink, job);
     }
     TRY(ddl__find_table(session, &statement->table, "CREATE INDEX", &m->table));
+    TRY(ddl__choose_tablespace(session, statement->tablespace, m->table->schema,
+                               &m->index.tablespace));
     m->exprs.exprs = arena_array(cx->arena, struct expr *, statement->column_count);
     for (unsigned i = 0; i < statement->column_count; i++) {
         TRY(add_column(m, i));

@@ -5,6 +5,7 @@
 #include "sql/bind/stored.h"
 #include "sql/catalog/references.h"
 #include "sql/define/partition.h"
+#include "sql/define/tablespace.h"
 #include "sql/exec/exec.h"
 #include "sql/session/locked_names.h"
 
@@ -136,6 +137,7 @@ partition__begin_create(struct sql_session *session, const struct ast_create_tab
     }
     TRY(schema_is_temporary(schema) ? refuse_temporary(cx, "create", parent) : STATUS_OK);
     *out = *statement;
+    TRY(ddl__inherit_tablespace(cx, parent->storage.tablespace, &out->tablespace));
     out->partition_of = arena_new(cx->arena, struct ast_partition);
     *out->partition_of = (struct ast_partition){
         {.schema = arena_strdup(cx->arena, parent->schema_name), .name = name->name},

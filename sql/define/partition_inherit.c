@@ -6,6 +6,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
 #include "sql/define/partition.h"
+#include "sql/define/tablespace.h"
 #include "sql/parse/parse.h"
 
 struct heir {
@@ -265,6 +266,8 @@ add_index(struct heir *h, const struct index_def *wanted)
     statement->create_index.name = NULL;
     statement->create_index.table =
         (struct ast_relation){.schema = h->table->schema_name, .name = h->table->name};
+    TRY(ddl__inherit_tablespace(cx, wanted->storage.tablespace,
+                                &statement->create_index.tablespace));
     TRY(ddl__create_index(h->session, &statement->create_index, NULL));
     return reload(h);
 }

@@ -3,6 +3,7 @@
  * CONCURRENTLY takes no lock and logs nothing: one node after the other replaces its own tree.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/partition.h"
+#include "sql/define/tablespace.h"
 #include "sql/session/maintenance.h"
 #include "sql/settings/options.h"
 
@@ -11,9 +12,10 @@ struct reindexing {
     const struct ast_reindex *ast;
     bool verbose, concurrently;
     struct maintenance maintenance;
-    uint32_t schema;    /* of REINDEX SCHEMA */
-    struct buf tables;  /* struct object_id: those of the schema */
-    size_t index_count; /* of these tables */
+    uint32_t schema;        /* of REINDEX SCHEMA */
+    struct buf tables;      /* struct object_id: those of the schema */
+    size_t index_count;     /* of these tables */
+    const char *tablespace; /* NULL: each index stays where it is */
 };
 
 static enum status
@@ -27,7 +29,7 @@ read_options(struct reindexing *r)
         } else if (strcmp(option->name, "concurrently") == 0) {
             TRY(option_bool(cx, option, &r->concurrently));
         } else if (strcmp(option->name, "tablespace") == 0) {
-            TRY(ddl__check_tablespace(cx, option->value));
+            r->tablespace = option->value;
         } else {
             return option_unknown(cx, option, "REINDEX");
         }
@@ -54,6 +56,15 @@ rebuild(struct reindexing *r, const struct table_def *table, const struct index_
         const struct index_def *index = &table->indexes[i];
         if (only != NULL && only->id.v != index->id.v) {
             continue;
+        }
+        if (r->tablespace != NULL && r->concurrently) {
+            diag_fail(session->cx.diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                      "REINDEX CONCURRENTLY with TABLESPACE is not supported");
+            diag_hint(session->cx.diag, "Use ALTER INDEX ... SET TABLESPACE.");
+            return STATUS_UNSUPPORTED;
+        }
+        if (r->tablespace != NULL) {
+            TRY(ddl__set_tablespace(session, table, index, r->tablespace));
         }
         if (r->concurrently) {
             maintenance_add(m, (struct work){WORK_REBUILD_INDEX, table->id, index->id});

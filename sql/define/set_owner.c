@@ -16,6 +16,9 @@ check_handover(struct sql_context *cx, struct object_ref ref, uint32_t schema,
         return access_require_attribute(cx, ROLE_CREATEDB,
                                         "permission denied to change owner of database");
     }
+    if (ref.kind == ACL_TABLESPACE) {
+        return STATUS_OK;
+    }
     if (ref.kind == ACL_SCHEMA) {
         return access_require(cx, ACL_DATABASE, DATABASE_POSTGRES_OID, RIGHT_CREATE);
     }

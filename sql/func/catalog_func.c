@@ -262,6 +262,26 @@ DEFINE_ROWS(tablespace_location, 1)
     }
     return definition(call, hook, "pg_tablespace_location()", v[0].u32, out);
 }
+static enum status
+tablespace_size(struct func_call *call, const char *name, uint32_t oid, struct value *out)
+{
+    bool found = false;
+    if (hooks_of(call)->tablespace_size == NULL) {
+        return func__unsupported(call, "the size of a tablespace");
+    }
+    TRY(hooks_of(call)->tablespace_size(call->cx, name, oid, &out->i64, &found));
+    out->is_null = !found;
+    return STATUS_OK;
+}
+DEFINE_ROWS(tablespace_size_by_oid, 1)
+{
+    return tablespace_size(call, NULL, v[0].u32, out);
+}
+DEFINE_ROWS(tablespace_size_by_name, 1)
+{
+    return tablespace_size(
+        call, arena_strndup(call->cx->arena, v[0].bytes.data, v[0].bytes.size), 0, out);
+}
 DEFINE_ROWS(get_serial_sequence, 2)
 {
     struct buf text = BUF_EMPTY;

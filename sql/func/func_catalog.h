@@ -128,6 +128,9 @@ struct func_catalog_hooks {
     enum status (*relation_size)(struct sql_context *cx, uint32_t oid, enum size_part part,
                                  int64_t *bytes_out, bool *found_out);
     enum status (*database_size)(struct sql_context *cx, int64_t *bytes_out);
+    /* By its name, or with `name` NULL by `oid`. */
+    enum status (*tablespace_size)(struct sql_context *cx, const char *name, uint32_t oid,
+                                   int64_t *bytes_out, bool *found_out);
     /* pg_tablespace_location(); without the hook: "", where the built-in ones lie. */
     enum status (*tablespace_location)(struct sql_context *cx, uint32_t oid, struct buf *out,
                                        bool *found_out);

@@ -9,6 +9,7 @@
 
 #include "base/status.h"
 #include "sql/parse/ast_role.h"
+#include "sql/parse/ast_tablespace.h"
 #include <stdint.h>
 
 #define TARGETS_MAX 1664u /* as PostgreSQL's MaxTupleAttributeNumber */
@@ -546,7 +547,6 @@ enum ast_object_kind {
 enum ast_drop_form {
     AST_DROP_NAME, /* it has no schema */
     AST_DROP_DATABASE,
-    AST_DROP_TABLESPACE,
     AST_DROP_LANGUAGE,
     AST_DROP_METHOD,
     AST_DROP_IN_SCHEMA,
@@ -639,9 +639,9 @@ enum ast_alter_kind {
     AST_ALTER_WITHOUT_CLUSTER,
     AST_ALTER_LOGGED,
     AST_ALTER_UNLOGGED,
-    AST_ALTER_CONSTRAINT, /* `constraint` says whether it is deferrable and deferred */
-    AST_ALTER_TABLESPACE, /* `name` */
-    AST_ALTER_ATTACH,     /* `partition`, as of the next two */
+    AST_ALTER_CONSTRAINT,     /* `constraint` says whether it is deferrable and deferred */
+    AST_ALTER_SET_TABLESPACE, /* `name` */
+    AST_ALTER_ATTACH,         /* `partition`, as of the next two */
     AST_ALTER_DETACH,
     AST_ALTER_ADD_PARTITION,
     AST_ALTER_DROP_PARTITION, /* `name` */
@@ -707,6 +707,7 @@ struct ast_create_as {
     bool is_materialized;         /* CREATE MATERIALIZED VIEW */
     struct ast_name_list columns; /* empty: as the query calls them */
     struct ast_option_list options;
+    const char *tablespace;
     enum ast_on_commit on_commit;
     struct ast_statement *query;
 };
@@ -964,6 +965,7 @@ struct ast_statement {
         struct ast_grant_role grant_role;
         struct ast_grant grant;
         struct ast_policy policy;
+        struct ast_tablespace tablespace;
         struct ast_owned_by owned_by;
         struct ast_set_schema set_schema;
         struct ast_create_schema create_schema;

@@ -130,7 +130,8 @@ static const struct unsupported_statement {
     {PG_QUERY__NODE__NODE_ALTER_SEQ_STMT, "ALTER SEQUENCE"},
     {PG_QUERY__NODE__NODE_CREATE_TRIG_STMT, "CREATE TRIGGER"},
     {PG_QUERY__NODE__NODE_ALTER_DATABASE_STMT, "ALTER DATABASE"},
-    {PG_QUERY__NODE__NODE_CREATE_TABLE_SPACE_STMT, "CREATE TABLESPACE"},
+    {PG_QUERY__NODE__NODE_ALTER_TABLE_SPACE_OPTIONS_STMT, "ALTER TABLESPACE with options"},
+    {PG_QUERY__NODE__NODE_ALTER_TABLE_MOVE_ALL_STMT, "ALL IN TABLESPACE"},
     {PG_QUERY__NODE__NODE_CREATE_PUBLICATION_STMT, "CREATE PUBLICATION"},
     {PG_QUERY__NODE__NODE_CREATE_SUBSCRIPTION_STMT, "CREATE SUBSCRIPTION"},
     {PG_QUERY__NODE__NODE_CREATE_STATS_STMT, "CREATE STATISTICS"},
@@ -187,6 +188,10 @@ static enum status
 read_supported(struct reader *reader, const PgQuery__Node *node,
                struct ast_statement *statement)
 {
+    enum status status = parse__tablespace_statement(reader, node, statement);
+    if (status != STATUS_NOT_FOUND) {
+        return status;
+    }
     switch (node->node_case) {
     case PG_QUERY__NODE__NODE_SELECT_STMT:
         if (node->select_stmt->into_clause != NULL) {
@@ -227,7 +232,7 @@ read_supported(struct reader *reader, const PgQuery__Node *node,
     default:
         break;
     }
-    enum status status = parse__session(reader, node, statement);
+    status = parse__session(reader, node, statement);
     if (status == STATUS_NOT_FOUND) {
         status = parse__role_statement(reader, node, statement);
     }
@@ -485,6 +490,10 @@ parse_script(const char *text, struct arena *arena, struct parsed_script *script
     const char *plain = status == STATUS_INVALID ? parse__without_own_forms(text, arena) : NULL;
     struct snapshot_forms *snapshot_forms =
         status == STATUS_INVALID ? parse__without_snapshot_forms(text, arena, &plain) : NULL;
+    if (status == STATUS_INVALID) {
+        const char *moved = parse__without_move_tablespace(plain != NULL ? plain : text, arena);
+        plain = moved != NULL ? moved : plain;
+    }
     if (plain != NULL) {
         if (diag != NULL) {
             diag_clear(diag);

@@ -95,6 +95,13 @@ MUST_CHECK enum status parse__privilege_statement(struct reader *reader,
 MUST_CHECK enum status parse__policy_statement(struct reader *reader, const PgQuery__Node *node,
                                                struct ast_statement *statement);
 
+/* pg_query_tablespace.c; STATUS_NOT_FOUND: the statement is not about a tablespace. */
+MUST_CHECK enum status parse__tablespace_statement(struct reader *reader,
+                                                   const PgQuery__Node *node,
+                                                   struct ast_statement *statement);
+/* A copy of the text with SET for each MOVE of MOVE TABLESPACE; NULL: it has none. */
+const char *parse__without_move_tablespace(const char *text, struct arena *arena);
+
 /* pg_query_window.c */
 MUST_CHECK enum status parse__window(struct reader *reader, const PgQuery__WindowDef *node,
                                      struct ast_window *window_out);

@@ -104,7 +104,7 @@ read_alter_kind(struct reader *reader, const PgQuery__AlterTableCmd *node,
         {PG_QUERY__ALTER_TABLE_TYPE__AT_SetLogged, AST_ALTER_LOGGED},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_SetUnLogged, AST_ALTER_UNLOGGED},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_AlterConstraint, AST_ALTER_CONSTRAINT},
-        {PG_QUERY__ALTER_TABLE_TYPE__AT_SetTableSpace, AST_ALTER_TABLESPACE},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_SetTableSpace, AST_ALTER_SET_TABLESPACE},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_AttachPartition, AST_ALTER_ATTACH},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_DetachPartition, AST_ALTER_DETACH},
     };

@@ -327,7 +327,6 @@ other_kind(PgQuery__ObjectType type)
         KIND(SUBSCRIPTION, "subscription", NAME),
         KIND(CONVERSION, "conversion", IN_SCHEMA),
         KIND(DATABASE, "database", DATABASE),
-        KIND(TABLESPACE, "tablespace", TABLESPACE),
         KIND(LANGUAGE, "language", LANGUAGE),
         TAGGED(ACCESS_METHOD, "ACCESS METHOD", "access method", METHOD),
         TAGGED(EVENT_TRIGGER, "EVENT TRIGGER", "event trigger", NAME),
@@ -493,10 +492,6 @@ read_drop_of_one(struct reader *reader, const PgQuery__Node *node,
         drop.remove_type = PG_QUERY__OBJECT_TYPE__OBJECT_DATABASE;
         drop.missing_ok = node->dropdb_stmt->missing_ok;
         name.sval = node->dropdb_stmt->dbname;
-    } else if (node->node_case == PG_QUERY__NODE__NODE_DROP_TABLE_SPACE_STMT) {
-        drop.remove_type = PG_QUERY__OBJECT_TYPE__OBJECT_TABLESPACE;
-        drop.missing_ok = node->drop_table_space_stmt->missing_ok;
-        name.sval = node->drop_table_space_stmt->tablespacename;
     } else if (node->node_case == PG_QUERY__NODE__NODE_DROP_USER_MAPPING_STMT) {
         drop.remove_type = PG_QUERY__OBJECT_TYPE__OBJECT_USER_MAPPING;
         drop.missing_ok = node->drop_user_mapping_stmt->missing_ok;
@@ -809,6 +804,7 @@ read_into(struct reader *reader, const PgQuery__IntoClause *into, struct ast_cre
     create->on_commit = on_commit_of(into->on_commit);
     create->columns = parse__names(reader, into->n_col_names, into->col_names);
     create->without_data = into->skip_data;
+    create->tablespace = parse__text(reader, into->table_space_name);
     return parse__options(reader, into->n_options, into->options, &create->options);
 }
 
@@ -908,7 +904,6 @@ parse__definition(struct reader *reader, const PgQuery__Node *node,
         return read_create_index(reader, node->index_stmt, &statement->create_index);
     case PG_QUERY__NODE__NODE_DROPDB_STMT:
     case PG_QUERY__NODE__NODE_DROP_USER_MAPPING_STMT:
-    case PG_QUERY__NODE__NODE_DROP_TABLE_SPACE_STMT:
     case PG_QUERY__NODE__NODE_DROP_SUBSCRIPTION_STMT:
         return read_drop_of_one(reader, node, statement);
     case PG_QUERY__NODE__NODE_DROP_STMT:

@@ -197,7 +197,8 @@ collect_owned(struct sql_session *session, uint32_t role, struct buf *owned)
         TRY(is_owned(object, role) ? lock_listed(session, object) : STATUS_OK);
         if (is_owned(object, role) && object->ref.kind == ACL_DEFAULTS) {
             TRY(default_acl_drop(cx, object->ref.id));
-        } else if (is_owned(object, role) && object->ref.kind != ACL_DATABASE) {
+        } else if (is_owned(object, role) && object->ref.kind != ACL_DATABASE &&
+                   object->ref.kind != ACL_TABLESPACE) {
             buf_append(owned, object, sizeof(*object));
         }
     }

@@ -234,6 +234,10 @@ struct sql_session {
     struct old_catalogs old_catalogs; /* what the statement under way had before */
     struct pending_commit *commit, *spare_commit;
     char commit_tag[96];
+    struct tablespace_change { /* the transaction's last one: its commit waits for the nodes */
+        const char *outcome;   /* "moved"; NULL: there was none */
+        uint32_t tablespace;
+    } tablespace_change;
     struct gtid doubt; /* of a commit given up; number 0: none */
     bool chain;        /* COMMIT AND CHAIN */
     enum isolation chain_isolation;
@@ -700,8 +704,6 @@ MUST_CHECK enum status ddl__alter_types(struct sql_session *session, struct obje
 MUST_CHECK enum status ddl__drop_schemas(struct sql_session *session,
                                          const struct ast_drop *statement,
                                          struct sql_sink *sink);
-/* 42704 unless it is the one there is; NULL is fine. */
-MUST_CHECK enum status ddl__check_tablespace(struct sql_context *cx, const char *name);
 /* 23502 if a row has none; `column_no` from 0. */
 MUST_CHECK enum status ddl__set_not_null(struct sql_session *session, struct object_id table,
                                          unsigned column_no);

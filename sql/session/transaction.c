@@ -12,6 +12,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/env.h"
 #include "sql/cursor/cursor.h"
+#include "sql/define/tablespace.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/audited.h"
 #include "sql/session/session_internal.h"
@@ -240,6 +241,7 @@ forget_transaction(struct sql_session *session, enum block block_after)
     session->snapshot_taken = false;
     session->in_pipeline = false;
     session->savepoints = NULL;
+    session->tablespace_change.outcome = NULL;
     session->temporary.others_changed = session->temporary.discarded = false;
     foreign_keys__forget(session);
     advisory_release_since(session, 0);
@@ -442,8 +444,8 @@ finish_known(struct sql_session *session, struct pending_commit *commit,
 void
 sql_commit_finish(struct sql_session *session, struct sql_sink *sink, struct sql_result *result)
 {
-    UNUSED(sink);
     struct pending_commit *commit = session->commit;
+    struct tablespace_change change = session->tablespace_change;
     session->commit = NULL;
     diag_clear(&result->diag);
     result->empty_query = false;
@@ -466,6 +468,9 @@ sql_commit_finish(struct sql_session *session, struct sql_sink *sink, struct sql
     audited_transaction_end(session,
                             result->state == SQL_DONE ? "committed" : result->diag.sqlstate);
     forget_transaction(session, BLOCK_NONE);
+    if (result->state == SQL_DONE && change.outcome != NULL) {
+        ddl__await_tablespaces(session, change, sink);
+    }
     if (result->state == SQL_DONE) {
         result->state = start_next_of_chain(session, &result->diag);
     }

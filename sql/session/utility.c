@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
 #include "sql/catalog/partition.h"
+#include "sql/define/tablespace.h"
 #include "sql/session/locked_names.h"
 #include "sql/session/session_internal.h"
 #include "sql/settings/options.h"
@@ -16,6 +17,7 @@ apply_setting(struct sql_session *session, const char *name, const char *value, 
 {
     const char *reported = NULL;
     bool is_first = false;
+    TRY(ddl__check_default_tablespace(session, name, value));
     TRY(session__guards_setting(name) ? session__begin_lookup(session, &is_first) : STATUS_OK);
     TRY(session__set(&session->cx, name, value, is_local ? SCOPE_LOCAL : SCOPE_SESSION,
                      &reported));

@@ -102,8 +102,7 @@ refuse_word(const struct setting *setting, const char *value, struct diag *diag)
 {
     char ignored[SETTING_VALUE_MAX];
     const char *words = words_of_hint(setting);
-    if (strcmp(setting->name, "default_tablespace") == 0 ||
-        find_choice(words, value, ignored)) {
+    if (find_choice(words, value, ignored)) {
         return not_supported(setting, value, diag);
     }
     char list[DIAG_TEXT_MAX];

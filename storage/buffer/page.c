@@ -209,12 +209,8 @@ say_where(struct pages *pages, struct page_identity identity, uint32_t slot, str
         pages->options.describe(pages->options.arg, (struct space_id){identity.space}, what,
                                 sizeof(what));
     }
-    uint64_t offset = (uint64_t)(slot % pages->slots.segment_slots) * pages->page_size;
-    diag_detail(diag,
-                "Page %u of space %u (%s), slot %u of tablespace pg_default: file slots.%04u, "
-                "offset %llu.",
-                identity.number, identity.space, what, slot, slot / pages->slots.segment_slots,
-                (unsigned long long)offset);
+    diag_detail(diag, "Page %u of space %u (%s), slot %u: %s.", identity.number, identity.space,
+                what, slot, slots_describe(pages->read_slots, slot).text);
 }
 
 static enum status

@@ -26,6 +26,7 @@
 #include "storage/page/owners.h"
 #include "storage/page/page_format.h"
 #include "storage/page/root.h"
+#include "storage/page/slot_areas.h"
 #include "storage/page/spaces.h"
 
 #define WRITE_BATCH_MAX SLOT_RUN_MAX /* pages written out in one go */

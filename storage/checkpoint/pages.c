@@ -162,10 +162,10 @@ try_open(const struct pages_options *options, struct pages **pages_out,
     enum status status =
         pool_init(&pages->pool, pages, options->pool_pages, options->page_size, diag);
     if (status == STATUS_OK) {
-        status = open_root(pages, root_out, diag);
+        status = slots_find_files(&pages->slots, diag);
     }
     if (status == STATUS_OK) {
-        status = slots_find_files(&pages->slots, diag);
+        status = open_root(pages, root_out, diag);
     }
     if (status != STATUS_OK) {
         pages_close(pages);
@@ -173,6 +173,9 @@ try_open(const struct pages_options *options, struct pages **pages_out,
         return status;
     }
     atomic_store(&pages->epoch, placed_epoch(&pages->spaces.placed));
+    if (slots_have_areas(&pages->slots)) { /* a move may have been interrupted */
+        spaces_suspect_all(&pages->spaces);
+    }
     *pages_out = pages;
     return STATUS_OK;
 }

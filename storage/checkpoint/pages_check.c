@@ -130,11 +130,11 @@ check_placed(const struct census *roots, struct diag *diag)
 {
     struct spaces *spaces = &roots->pages->spaces;
     for (unsigned tries = 0; tries < TRIES_MAX; tries++) {
-        uint64_t all = 0, free_count = 0, ended = atomic_load(&spaces->ended_count);
+        uint64_t ended = atomic_load(&spaces->ended_count);
+        uint64_t all = slots_end(&roots->pages->slots);
         struct diag mine;
         struct census census = *roots;
         diag_clear(&mine);
-        slots_counts(&roots->pages->slots, &all, &free_count);
         census.diag = &mine;
         census.seen = calloc(1, all / 8 + 1);
         ASSERT(census.seen != NULL);
@@ -157,8 +157,7 @@ check_placed(const struct census *roots, struct diag *diag)
 static bool
 check_owners(struct pages *pages, struct diag *diag)
 {
-    uint64_t all = 0, free_count = 0;
-    slots_counts(&pages->slots, &all, &free_count);
+    uint64_t all = slots_end(&pages->slots);
     struct census census = {
         .pages = pages, .good = true, .diag = diag, .slot_count = (uint32_t)all};
     census.seen = calloc(1, all / 8 + 1);

@@ -8,6 +8,7 @@
 #include "base/codec.h"
 #include "base/env.h"
 #include "base/errors.h"
+#include "base/log.h"
 #include "storage/checkpoint/checkpoint_internal.h"
 
 #include <stdlib.h>
@@ -27,6 +28,7 @@ pages_copy_record(struct pages *pages, uint64_t pin_id, struct buf *record_out,
     record.key_id = 0; /* pages travel decrypted: each node has a key of its own */
     buf_clear(record_out);
     root_record_encode(&record, buf_extend(record_out, ROOT_RECORD_BYTES));
+    slots_write_layout(&pages->slots, record_out);
     return STATUS_OK;
 }
 
@@ -85,13 +87,32 @@ copy__open_root(struct env *env, const char *dir, struct slice record,
                 struct root_record *record_out, struct diag *diag)
 {
     *record_out = (struct root_record){0};
-    if (record.size != ROOT_RECORD_BYTES) {
+    if (record.size < ROOT_RECORD_BYTES) {
         return diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
                          "the record of a checkpoint root has %zu bytes", record.size);
     }
     TRY(root_record_decode(record.data, record_out, diag));
     record_out->key_id = cipher_key_id(env->cipher);
     return vfs_make_dir(env->vfs, dir, diag);
+}
+
+/* A member must be able to join even if its volume is not ready. */
+static enum status
+take_layout(struct pages_copy *copy, struct slice layout, struct diag *diag)
+{
+    struct layout_area area;
+    struct reader in = reader_make(layout);
+    TRY(slots_find_files(&copy->slots, diag));
+    while (reader_left(&in) > 0) {
+        struct diag failure = {0};
+        TRY(layout_read_area(&in, &area, diag));
+        if (slots_adopt_area(&copy->slots, &area, &failure) != STATUS_OK) {
+            log_warning(copy->env->log, "storage",
+                        "the pages of tablespace %u go to the data directory: %s",
+                        area.tablespace, failure.message);
+        }
+    }
+    return STATUS_OK;
 }
 
 enum status
@@ -110,6 +131,13 @@ pages_copy_open(struct env *env, const char *dir, struct slice record,
     ASSERT(copy->dir != NULL && copy->image != NULL);
     slots_init(&copy->slots, env, copy->dir, decoded.page_size);
     root_walk_init(&copy->walk, &decoded);
+    enum status status = take_layout(
+        copy, slice_make(record.data + ROOT_RECORD_BYTES, record.size - ROOT_RECORD_BYTES),
+        diag);
+    if (status != STATUS_OK) {
+        pages_copy_close(copy);
+        return status;
+    }
     *copy_out = copy;
     return STATUS_OK;
 }

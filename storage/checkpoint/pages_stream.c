@@ -17,6 +17,7 @@ struct pages_export {
     struct pages *pages;
     uint64_t since_epoch;
     struct root_walk walk;
+    bool has_begun;
 };
 
 enum status
@@ -35,12 +36,33 @@ pages_export_open(struct pages *pages, uint64_t pin_id, uint64_t since_epoch,
     return STATUS_OK;
 }
 
+/* Each record has a u32 with the size of its piece, then the piece, then zeros. */
+static void
+export_layout(struct pages *pages, struct buf *out)
+{
+    struct buf layout = BUF_EMPTY;
+    slots_write_layout(&pages->slots, &layout);
+    for (size_t at = 0; at < layout.size;) {
+        size_t size = MIN(layout.size - at, pages->page_size - sizeof(uint32_t));
+        buf_u32(out, SLOT_NONE);
+        uint8_t *image = memset(buf_extend(out, pages->page_size), 0, pages->page_size);
+        put_u32(image, (uint32_t)size);
+        memcpy(image + sizeof(uint32_t), layout.data + at, size);
+        at += size;
+    }
+    buf_deinit(&layout);
+}
+
 enum status
 pages_export_read(struct pages_export *export, unsigned count_max, struct buf *out,
                   struct diag *diag)
 {
     struct pages *pages = export->pages;
     TRY(pages__refuse_damaged(pages, diag));
+    if (!export->has_begun) {
+        export->has_begun = true;
+        export_layout(pages, out);
+    }
     while (count_max > 0) {
         struct walk_item item;
         unsigned found = 0;
@@ -93,6 +115,43 @@ pages_import_open(struct env *env, const char *dir, struct slice record,
     return STATUS_OK;
 }
 
+/* The bytes of the layout's records at the start of `records`. */
+static size_t
+layout_records_size(const struct slots *slots, struct slice records)
+{
+    size_t at = 0, step = stream_record_bytes(slots->page_size);
+    while (at + step <= records.size && get_u32(records.data + at) == SLOT_NONE) {
+        at += step;
+    }
+    return at;
+}
+
+enum status
+pages_import_layout(struct pages_import *import, struct slice records, relocate_fn relocate,
+                    void *arg, struct diag *diag)
+{
+    struct slots *slots = &import->slots;
+    struct buf layout = BUF_EMPTY;
+    size_t end = layout_records_size(slots, records);
+    for (size_t at = 0; at < end; at += stream_record_bytes(slots->page_size)) {
+        const uint8_t *image = records.data + at + sizeof(uint32_t);
+        buf_append(&layout, image + sizeof(uint32_t),
+                   MIN(get_u32(image), slots->page_size - sizeof(uint32_t)));
+    }
+    enum status status = STATUS_OK;
+    struct reader in = reader_make(buf_slice(&layout));
+    while (status == STATUS_OK && reader_left(&in) > 0) {
+        struct layout_area area;
+        status = layout_read_area(&in, &area, diag);
+        if (status == STATUS_OK) {
+            relocate(arg, &area.location);
+            status = slots_adopt_area(slots, &area, diag);
+        }
+    }
+    buf_deinit(&layout);
+    return status;
+}
+
 /* Pages in consecutive slots are one write. */
 enum status
 pages_import_write(struct pages_import *import, struct slice records, struct diag *diag)
@@ -100,7 +159,7 @@ pages_import_write(struct pages_import *import, struct slice records, struct dia
     struct slots *slots = &import->slots;
     size_t step = stream_record_bytes(slots->page_size);
     struct iovec run[SLOT_RUN_MAX];
-    for (size_t at = 0; at < records.size;) {
+    for (size_t at = layout_records_size(slots, records); at < records.size;) {
         uint32_t first = records.size % step == 0 ? get_u32(records.data + at) : SLOT_NONE;
         if (first == SLOT_NONE || first / slots->segment_slots >= SLOT_SEGMENTS_MAX) {
             return diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,

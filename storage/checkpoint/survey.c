@@ -96,15 +96,13 @@ void
 bad_page_describe(struct pages *pages, const struct bad_page *bad, char *text, size_t size)
 {
     char what[64] = "the checkpoint's own records";
-    uint32_t slot = bad->ref.slot, segment_slots = pages->slots.segment_slots;
     if (!space_is_hidden(bad->identity.space) && pages->options.describe != NULL) {
         pages->options.describe(pages->options.arg, (struct space_id){bad->identity.space},
                                 what, sizeof(what));
     }
-    snprintf(text, size, "%s %u of space %u (%s): file slots.%04u, offset %llu",
+    snprintf(text, size, "%s %u of space %u (%s): %s",
              bad->identity.kind == PAGE_KIND_MAP ? "map page" : "page", bad->identity.number,
-             bad->identity.space, what, slot / segment_slots,
-             (unsigned long long)(slot % segment_slots) * pages->page_size);
+             bad->identity.space, what, slots_describe(&pages->slots, bad->ref.slot).text);
 }
 
 /* ---- the walk ---- */

@@ -10,6 +10,7 @@
 #define INDEX_VERSION_INVERTED 3  /* has terms, and a program that may be empty */
 #define INDEX_VERSION_KEY_FLAGS 4 /* as 2 with more flags; the program may be empty */
 #define INDEX_VERSION_WORDS 5     /* as 3, with TERMS_WORDS */
+#define DEFINITION_PLACED 128     /* a tablespace follows, then a definition of any version */
 
 enum { INDEX_UNIQUE = 1, INDEX_DEFERRABLE = 2, INDEX_NULLS_NOT_DISTINCT = 4, INDEX_FLAGS = 7 };
 enum { COLUMN_DESCENDING = 1, COLUMN_NULLS_FIRST = 2, COLUMN_TERMS_SHIFT = 2 };
@@ -23,6 +24,26 @@ check_version(const char *what, unsigned version, unsigned newest, struct diag *
                : diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                            "%s definition needs a reader of format %u, this binary reads %u",
                            what, version, newest);
+}
+
+static void
+put_tablespace(struct buf *out, uint32_t tablespace)
+{
+    if (tablespace != 0) {
+        buf_u8(out, DEFINITION_PLACED);
+        buf_u32(out, tablespace);
+    }
+}
+
+static unsigned
+read_version(struct reader *reader, uint32_t *tablespace_out)
+{
+    unsigned version = read_u8(reader);
+    if (version != DEFINITION_PLACED) {
+        return version;
+    }
+    *tablespace_out = read_u32(reader);
+    return *tablespace_out == 0 ? 0 : read_u8(reader); /* no definition has version 0 */
 }
 
 static bool
@@ -64,6 +85,7 @@ table_definition_encode(struct buf *out, const struct table_definition *definiti
     for (unsigned i = 0; i < definition->column_count; i++) {
         version = definition->storage_flags[i] != 0 ? TABLE_VERSION_FLAGS : version;
     }
+    put_tablespace(out, definition->tablespace);
     buf_u8(out, version);
     buf_u16(out, (uint16_t)definition->column_count);
     for (unsigned i = 0; i < definition->column_count; i++) {
@@ -83,7 +105,7 @@ table_definition_decode(struct slice bytes, struct table_definition *definition_
 {
     memset(definition_out, 0, sizeof(*definition_out));
     struct reader reader = reader_make(bytes);
-    unsigned version = read_u8(&reader);
+    unsigned version = read_version(&reader, &definition_out->tablespace);
     TRY(check_version("table", version, TABLE_VERSION_FLAGS, diag));
     unsigned count = read_u16(&reader);
     bool good = version >= DEFINITION_VERSION && count <= TUPLE_COLUMNS_MAX;
@@ -126,6 +148,7 @@ index_definition_encode(struct buf *out, const struct index_definition *definiti
     for (unsigned i = 0; i < definition->column_count; i++) {
         version = definition->columns[i].terms == TERMS_WORDS ? INDEX_VERSION_WORDS : version;
     }
+    put_tablespace(out, definition->tablespace);
     buf_u8(out, version);
     buf_u8(out, flags);
     buf_u32(out, definition->index.v);
@@ -216,7 +239,7 @@ index_definition_decode(struct slice bytes, struct index_definition *definition_
 {
     memset(definition_out, 0, sizeof(*definition_out));
     struct reader reader = reader_make(bytes);
-    unsigned version = read_u8(&reader);
+    unsigned version = read_version(&reader, &definition_out->tablespace);
     TRY(check_version("index", version, INDEX_VERSION_WORDS, diag));
     unsigned flags = read_u8(&reader);
     definition_out->unique = (flags & INDEX_UNIQUE) != 0;

@@ -27,6 +27,7 @@ struct table_definition {
     /* A plain tuple: what a column is in rows that were written before it was added. Empty:
      * NULL. Borrowed from the bytes that were decoded. */
     struct slice missing;
+    uint32_t tablespace; /* of its rows and long values; 0: the data directory */
 };
 /* The first `count` columns of a row; those that it does not hold come from `missing`. */
 void table_decode_row(const struct table_definition *definition, struct slice tuple,
@@ -57,6 +58,7 @@ struct index_column {
 
 struct index_definition {
     struct object_id index, table;
+    uint32_t tablespace; /* 0: the data directory */
     bool unique;
     /* In place of `unique`: the build refuses equal keys, but writers may add them and must
      * call table_check_key(). */
@@ -248,6 +250,9 @@ MUST_CHECK enum status index_rebuild(struct txn *txn, struct object_id table,
 MUST_CHECK enum status table_alter(struct txn *txn, struct object_id table,
                                    const struct table_definition *definition,
                                    struct diag *diag);
+/* Of a table or an index. Each node moves the pages after the commit (page/tablespaces.h). */
+MUST_CHECK enum status object_set_tablespace(struct txn *txn, struct object_id object,
+                                             uint32_t tablespace, struct diag *diag);
 /* Made or truncated by this transaction and, as COPY FREEZE wants it, not before the innermost
  * of its savepoints. */
 bool table_is_new_in(struct txn *txn, struct object_id table);

@@ -203,7 +203,7 @@ insert(struct insertion *in, struct object_id table, struct slice tuple,
 {
     struct txn *txn = in->txn;
     *result_out = (struct change_result){.outcome = ROW_DONE};
-    TRY(store__check_growth(txn_store(txn), diag));
+    TRY(table__check_growth(txn, table, diag));
     TRY(txn_ship_if_large(txn, diag));
     in->view = objects_table_write(txn, table);
     if (in->view == NULL) {

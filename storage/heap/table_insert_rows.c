@@ -31,7 +31,7 @@ table_insert_rows(struct txn *txn, struct object_id table, const struct slice *t
     ASSERT(count > 0 && count <= TABLE_ROWS_MAX);
     *result_out = (struct change_result){.outcome = ROW_DONE};
     *failed_out = 0;
-    TRY(store__check_growth(txn_store(txn), diag));
+    TRY(table__check_growth(txn, table, diag));
     TRY(txn_ship_if_large(txn, diag));
     const struct table_view *view = objects_table_write(txn, table);
     if (view == NULL) {

@@ -187,3 +187,7 @@ MUST_CHECK enum status key_insert(const struct key_writer *writer, struct genera
  * What it does not find may be there a moment later: key_insert() decides. */
 MUST_CHECK enum status key_find(const struct key_writer *writer, struct generation *index,
                                 struct diag *diag);
+
+/* 53100 while the disk is nearly full, or the tablespace of the table or of an index of it. */
+MUST_CHECK enum status table__check_growth(struct txn *txn, struct object_id table,
+                                           struct diag *diag);

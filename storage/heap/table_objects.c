@@ -4,6 +4,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "storage/heap/index_build.h"
+#include "storage/page/tablespaces.h"
+#include "storage/txn/txn_internal.h"
 
 /* Inside the gate; leaves it when the writer is refused. */
 static enum status
@@ -58,26 +60,72 @@ table_truncate(struct txn *txn, struct object_id table, struct diag *diag)
     return status;
 }
 
+static enum status
+alter(struct txn *txn, struct object_id object, struct slice definition, struct diag *diag)
+{
+    struct store *store = txn_store(txn);
+    struct xid xid;
+    TRY(enter_writing(txn, &xid, diag));
+    enum status status = objects_alter(store, txn, xid, object, definition, diag);
+    if (status == STATUS_OK) {
+        struct effect effect = {.kind = EFFECT_NEW_GENERATION,
+                                .object = object,
+                                .reason = GENERATION_ALTER,
+                                .bytes = definition};
+        txn_log_effect(txn, &effect);
+    }
+    gate_leave(store->pages);
+    return status;
+}
+
 enum status
 table_alter(struct txn *txn, struct object_id table, const struct table_definition *definition,
             struct diag *diag)
 {
-    struct store *store = txn_store(txn);
     struct buf bytes = BUF_EMPTY;
-    struct xid xid;
-    TRY(enter_writing(txn, &xid, diag));
     table_definition_encode(&bytes, definition);
-    enum status status = objects_alter_table(store, txn, xid, table, buf_slice(&bytes), diag);
-    if (status == STATUS_OK) {
-        struct effect effect = {.kind = EFFECT_NEW_GENERATION,
-                                .object = table,
-                                .reason = GENERATION_ALTER,
-                                .bytes = buf_slice(&bytes)};
-        txn_log_effect(txn, &effect);
-    }
-    gate_leave(store->pages);
+    enum status status = alter(txn, table, buf_slice(&bytes), diag);
     buf_deinit(&bytes);
     return status;
+}
+
+enum status
+object_set_tablespace(struct txn *txn, struct object_id object, uint32_t tablespace,
+                      struct diag *diag)
+{
+    const struct table_view *view = objects_table_write(txn, object);
+    if (view == NULL || !object_kind_has_pages(view->table->kind)) {
+        return diag_fail(diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
+                         "could not serialize access due to a concurrent drop of object %u",
+                         object.v);
+    }
+    if (view->table->kind == OBJECT_TABLE) {
+        struct table_definition definition = *view->table->table_def;
+        definition.tablespace = tablespace;
+        return table_alter(txn, object, &definition, diag);
+    }
+    struct buf bytes = BUF_EMPTY;
+    struct index_definition definition = *view->table->index_def;
+    definition.tablespace = tablespace;
+    index_definition_encode(&bytes, &definition);
+    enum status status = alter(txn, object, buf_slice(&bytes), diag);
+    buf_deinit(&bytes);
+    return status;
+}
+
+enum status
+table__check_growth(struct txn *txn, struct object_id table, struct diag *diag)
+{
+    struct store *store = txn_store(txn);
+    TRY(store__check_growth(store, diag));
+    const struct table_view *view = UNLIKELY(pages_any_tablespace_full(store->pages))
+                                        ? objects_table_write(txn, table)
+                                        : NULL;
+    for (unsigned i = 0; view != NULL && i <= view->index_count; i++) {
+        const struct generation *g = i == 0 ? view->table : view->indexes[i - 1];
+        TRY(pages_check_room(store->pages, generation_tablespace(g), diag));
+    }
+    return STATUS_OK;
 }
 
 enum status
@@ -183,7 +231,16 @@ index_rebuild(struct txn *txn, struct object_id table, struct object_id index,
 bool
 table_is_new_in(struct txn *txn, struct object_id table)
 {
-    return objects_is_new_in(txn, table);
+    const struct table_view *view = objects_table_write(txn, table);
+    if (view == NULL || view->table->created_by.v == 0) {
+        return false;
+    }
+    for (size_t i = txn->xid_count; i-- > 0;) {
+        if (txn->xids[i].xid.v == view->table->created_by.v) {
+            return txn->xids[i].depth == txn->depth;
+        }
+    }
+    return false;
 }
 
 static void

@@ -23,7 +23,7 @@
 #define COPY_PAGES_MAX 64u
 
 /* ---- where it comes from; the root is pinned until the copy is complete ---- */
-/* What the copy begins with. */
+/* What the copy begins with: the root record, then the layout of tablespaces (slot_areas.h). */
 MUST_CHECK enum status pages_copy_record(struct pages *pages, uint64_t pin_id,
                                          struct buf *record_out, struct diag *diag);
 MUST_CHECK enum status pages_answer(struct pages *pages, struct slice question,
@@ -35,7 +35,8 @@ struct copy_progress {
     uint64_t page_count, bytes; /* that came over, or were there already */
     uint64_t asked_count;       /* that had to be asked for */
 };
-/* Makes `dir` when it is missing. */
+/* Makes `dir` when it is missing, and a folder of its own for each tablespace of the source.
+ * Where that fails, the pages go to `dir`. */
 MUST_CHECK enum status pages_copy_open(struct env *env, const char *dir, struct slice record,
                                        struct pages_copy **copy_out, struct diag *diag);
 /* An empty question: all is there. */

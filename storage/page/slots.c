@@ -1,33 +1,32 @@
-/* slots.c: see slots.h. SPDX-License-Identifier: Apache-2.0 */
+/* slots.c: which slots are free. See slots.h; slot_files.c reads and writes them.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/page/slots.h"
-#include "base/cipher.h"
 #include "base/codec.h"
 #include "base/errors.h"
-#include "base/wait.h"
+#include "storage/page/slot_areas.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define PATH_BYTES 4096
-#define NAME_FORMAT "slots.%04u"
 #define PUNCH_RESERVE_EXTENTS 2u /* free extents that keep their space, for the next writes */
 #define FREE_SHARE_MAX 8u        /* the files grow only while less than 1/8 of them is free, */
 #define SMALL_EXTENTS 64u        /* or while they have fewer extents than this */
-#define WRITE_BACK_BYTES (2u << 20) /* of one file: then the device is set to work */
-#define FREED_AT_ONCE 4096u         /* extents */
+#define FREED_AT_ONCE 4096u      /* extents */
 
 void
 slots_init(struct slots *slots, const struct env *env, const char *dir, uint32_t page_size)
 {
     memset(slots, 0, sizeof(*slots));
+    slots->env = env;
     slots->vfs = env->vfs;
     slots->cipher = env->cipher;
     slots->dir = dir;
     slots->page_size = page_size;
     slots->segment_slots = (uint32_t)(SLOT_SEGMENT_BYTES / page_size);
     slots->segments = calloc(SLOT_SEGMENTS_MAX, sizeof(*slots->segments));
-    ASSERT(slots->segments != NULL);
+    slots->areas = calloc(SLOT_AREAS_MAX, sizeof(*slots->areas));
+    ASSERT(slots->segments != NULL && slots->areas != NULL);
+    atomic_init(&slots->area_end, 1);
     mutex_init(&slots->open_mu, LOCK_RANK_SLOTS);
     mutex_init(&slots->mu, LOCK_RANK_SLOTS);
     ASSERT(slots_mark_used(slots, SLOT_NONE));
@@ -39,7 +38,11 @@ slots_deinit(struct slots *slots)
     for (uint32_t i = 0; i < SLOT_SEGMENTS_MAX; i++) {
         vfs_close(atomic_load(&slots->segments[i].file));
     }
+    for (unsigned i = 0; i < SLOT_AREAS_MAX; i++) {
+        vfs_close(slots->areas[i].lock);
+    }
     free(slots->segments);
+    free(slots->areas);
     free(slots->used);
     free(slots->touched);
     mutex_deinit(&slots->open_mu);
@@ -57,6 +60,25 @@ grow_zeroed(void *old, size_t old_count, size_t count, size_t item)
     return grown;
 }
 
+static uint32_t
+segment_extents(const struct slots *slots)
+{
+    return slots->segment_slots / SLOT_EXTENT;
+}
+
+static struct slot_segment *
+segment_of(const struct slots *slots, uint32_t extent)
+{
+    return &slots->segments[extent / segment_extents(slots)];
+}
+
+static struct slot_area *
+area_of(const struct slots *slots, uint32_t extent)
+{
+    return &slots->areas[atomic_load(&segment_of(slots, extent)->area_no)];
+}
+
+/* The extents of its file up to this one are the area's from now on. */
 static void
 reach_extent(struct slots *slots, uint32_t extent)
 {
@@ -67,10 +89,22 @@ reach_extent(struct slots *slots, uint32_t extent)
         slots->touched = grow_zeroed(slots->touched, old, capacity, sizeof(uint64_t));
         slots->extent_capacity = capacity;
     }
-    if (extent >= slots->extent_count) {
-        slots->free_extent_count += extent + 1 - slots->extent_count;
-        slots->extent_count = extent + 1;
+    struct slot_segment *segment = segment_of(slots, extent);
+    uint32_t count = extent % segment_extents(slots) + 1;
+    if (count > segment->extent_count) {
+        area_of(slots, extent)->extent_count += count - segment->extent_count;
+        area_of(slots, extent)->free_extent_count += count - segment->extent_count;
+        segment->extent_count = count;
+        segment->is_assigned = true;
+        slots->extent_end = MAX(slots->extent_end, extent + 1);
     }
+}
+
+static bool
+area_has_extent(const struct slots *slots, const struct slot_area *area, uint32_t extent)
+{
+    return extent < slots->extent_end && area_of(slots, extent) == area &&
+           extent % segment_extents(slots) < segment_of(slots, extent)->extent_count;
 }
 
 static uint64_t
@@ -82,13 +116,14 @@ bits_in(uint64_t word)
 static void
 set_extent(struct slots *slots, uint32_t extent, uint64_t used, uint64_t touched)
 {
+    struct slot_area *area = area_of(slots, extent);
     uint64_t was_used = slots->used[extent], was_touched = slots->touched[extent];
     slots->used[extent] = used;
     slots->touched[extent] = touched;
-    slots->used_count += bits_in(used) - bits_in(was_used);
-    slots->touched_count += bits_in(touched) - bits_in(was_touched);
-    slots->free_extent_count += (uint32_t)((used == 0) - (was_used == 0));
-    slots->idle_count +=
+    area->used_count += bits_in(used) - bits_in(was_used);
+    area->touched_count += bits_in(touched) - bits_in(was_touched);
+    area->free_extent_count += (uint32_t)((used == 0) - (was_used == 0));
+    area->idle_count +=
         (uint32_t)((used == 0 && touched != 0) - (was_used == 0 && was_touched != 0));
 }
 
@@ -102,8 +137,7 @@ static bool
 is_used(const struct slots *slots, uint32_t slot)
 {
     uint32_t extent = slot / SLOT_EXTENT;
-    return extent < slots->extent_count &&
-           (slots->used[extent] >> (slot % SLOT_EXTENT) & 1) != 0;
+    return extent < slots->extent_end && (slots->used[extent] >> (slot % SLOT_EXTENT) & 1) != 0;
 }
 
 bool
@@ -143,12 +177,28 @@ slots_mark_all(struct slots *slots, struct slice bits)
     mutex_lock(&slots->mu);
     for (size_t extent = 0; extent < bits.size / 8 && alone; extent++) {
         uint64_t word = get_u64(bits.data + extent * 8);
-        reach_extent(slots, (uint32_t)extent);
-        alone = (slots->used[extent] & word) == 0;
-        set_used(slots, (uint32_t)extent, slots->used[extent] | word);
+        if (word != 0) {
+            reach_extent(slots, (uint32_t)extent);
+            alone = (slots->used[extent] & word) == 0;
+            set_used(slots, (uint32_t)extent, slots->used[extent] | word);
+        }
     }
     mutex_unlock(&slots->mu);
     return alone;
+}
+
+void
+slots_note_file(struct slots *slots, uint32_t segment_no, uint64_t size_bytes)
+{
+    uint64_t first = (uint64_t)segment_no * slots->segment_slots;
+    uint64_t end = first + MIN(size_bytes, SLOT_SEGMENT_BYTES) / slots->page_size;
+    mutex_lock(&slots->mu);
+    for (uint32_t extent = (uint32_t)(first / SLOT_EXTENT);
+         extent < MIN(end, slots_max(slots)) / SLOT_EXTENT; extent++) {
+        reach_extent(slots, extent);
+        set_extent(slots, extent, slots->used[extent], UINT64_MAX);
+    }
+    mutex_unlock(&slots->mu);
 }
 
 void
@@ -181,57 +231,102 @@ slots_free_all(struct slots *slots, struct slice bits)
 void
 slots_counts(struct slots *slots, uint64_t *all_out, uint64_t *free_out)
 {
+    uint64_t used = 0;
+    *all_out = 0;
     mutex_lock(&slots->mu);
-    *all_out = (uint64_t)slots->extent_count * SLOT_EXTENT;
-    *free_out = *all_out - slots->used_count;
+    for (unsigned i = 0; i < atomic_load(&slots->area_end); i++) {
+        *all_out += (uint64_t)slots->areas[i].extent_count * SLOT_EXTENT;
+        used += slots->areas[i].used_count;
+    }
     mutex_unlock(&slots->mu);
+    *free_out = *all_out - used;
+}
+
+uint64_t
+slots_end(struct slots *slots)
+{
+    mutex_lock(&slots->mu);
+    uint64_t end = (uint64_t)slots->extent_end * SLOT_EXTENT;
+    mutex_unlock(&slots->mu);
+    return end;
+}
+
+/* The area's first extent from this one on; the search wraps around. The area has one. */
+static uint32_t
+extent_from(const struct slots *slots, const struct slot_area *area, uint32_t extent)
+{
+    while (!area_has_extent(slots, area, extent)) {
+        uint32_t next_file = (extent / segment_extents(slots) + 1) * segment_extents(slots);
+        extent = extent >= slots->extent_end ? 0 : next_file;
+    }
+    return extent;
 }
 
 /* The next extent with at least `room` free slots that takes space on disk, or that takes none.
  * The caller knows that there is one. */
 static uint32_t
-next_with_room(struct slots *slots, unsigned room, bool touched)
+next_with_room(struct slots *slots, struct slot_area *area, unsigned room, bool touched)
 {
     for (uint32_t i = 0;; i++) {
-        ASSERT(i < slots->extent_count);
-        uint32_t extent = (slots->next_extent + i) % slots->extent_count;
+        ASSERT(i < area->extent_count);
+        uint32_t extent = extent_from(slots, area, area->next_extent + (i > 0));
+        area->next_extent = extent;
         if ((slots->touched[extent] != 0) == touched && bits_in(~slots->used[extent]) >= room) {
-            slots->next_extent = extent;
             return extent;
         }
     }
 }
 
+/* Lengthens the area's first file that has room, or gives the area another file. */
+static enum status
+add_extent(struct slots *slots, struct slot_area *area, uint32_t *extent_out, struct diag *diag)
+{
+    unsigned area_no = (unsigned)(area - slots->areas);
+    for (uint32_t no = 0; no < SLOT_SEGMENTS_MAX; no++) {
+        struct slot_segment *segment = &slots->segments[no];
+        uint32_t extent = no * segment_extents(slots) + segment->extent_count;
+        if (segment->extent_count < segment_extents(slots) &&
+            (!segment->is_assigned || atomic_load(&segment->area_no) == area_no) &&
+            ((uint64_t)extent + 1) * SLOT_EXTENT <= slots_max(slots)) {
+            atomic_store(&segment->area_no, (unsigned char)area_no);
+            reach_extent(slots, extent);
+            *extent_out = extent;
+            return STATUS_OK;
+        }
+    }
+    return diag_fail(diag, STATUS_LIMIT, SQLSTATE_DISK_FULL,
+                     "the slot files have reached their largest size");
+}
+
 /* Space that the files have comes first: a whole extent, then pieces if they add up to much. A
  * hole costs as much disk as a new extent does. */
 static enum status
-find_extent(struct slots *slots, uint32_t *extent_out, struct diag *diag)
+find_extent(struct slots *slots, struct slot_area *area, uint32_t *extent_out,
+            struct diag *diag)
 {
-    uint32_t holes = slots->free_extent_count - slots->idle_count;
-    uint64_t on_disk = (uint64_t)(slots->extent_count - holes) * SLOT_EXTENT;
-    if (slots->idle_count > 0) {
-        *extent_out = next_with_room(slots, SLOT_EXTENT, true);
+    uint32_t holes = area->free_extent_count - area->idle_count;
+    uint64_t on_disk = (uint64_t)(area->extent_count - holes) * SLOT_EXTENT;
+    if (area->idle_count > 0) {
+        *extent_out = next_with_room(slots, area, SLOT_EXTENT, true);
     } else if (on_disk > (uint64_t)SMALL_EXTENTS * SLOT_EXTENT &&
-               on_disk - slots->used_count > on_disk / FREE_SHARE_MAX) {
-        *extent_out = next_with_room(slots, SLOT_EXTENT / FREE_SHARE_MAX, true);
+               on_disk - area->used_count > on_disk / FREE_SHARE_MAX) {
+        *extent_out = next_with_room(slots, area, SLOT_EXTENT / FREE_SHARE_MAX, true);
     } else if (holes > 0) {
-        *extent_out = next_with_room(slots, SLOT_EXTENT, false);
-    } else if (on_disk + SLOT_EXTENT <= slots_max(slots)) {
-        *extent_out = slots->extent_count;
-        reach_extent(slots, slots->extent_count);
+        *extent_out = next_with_room(slots, area, SLOT_EXTENT, false);
     } else {
-        return diag_fail(diag, STATUS_LIMIT, SQLSTATE_DISK_FULL,
-                         "the slot files have reached their largest size");
+        return add_extent(slots, area, extent_out, diag);
     }
     return STATUS_OK;
 }
 
 static enum status
-take(struct slots *slots, uint32_t *hint, uint32_t *slot_out, struct diag *diag)
+take(struct slots *slots, struct slot_area *area, uint32_t *hint, uint32_t *slot_out,
+     struct diag *diag)
 {
     uint32_t extent = *hint;
-    if (extent >= slots->extent_count || slots->used[extent] == UINT64_MAX || extent == 0) {
-        TRY(find_extent(slots, &extent, diag));
+    if (!area_has_extent(slots, area, extent) || slots->used[extent] == UINT64_MAX ||
+        extent == 0) {
+        TRY(find_extent(slots, area, &extent, diag));
         *hint = extent;
     }
     unsigned bit = (unsigned)__builtin_ctzll(~slots->used[extent]);
@@ -241,254 +336,84 @@ take(struct slots *slots, uint32_t *hint, uint32_t *slot_out, struct diag *diag)
 }
 
 enum status
-slots_take(struct slots *slots, uint32_t *hint, uint32_t *slot_out, struct diag *diag)
+slots_take_in(struct slots *slots, uint32_t tablespace, uint32_t *hint, uint32_t *slot_out,
+              struct diag *diag)
 {
     *slot_out = SLOT_NONE;
     mutex_lock(&slots->mu);
-    enum status status = take(slots, hint, slot_out, diag);
+    unsigned area_no = slots_home(slots, tablespace);
+    area_no = slots_area_is_full(slots, area_no) ? 0 : area_no;
+    enum status status = take(slots, &slots->areas[area_no], hint, slot_out, diag);
     mutex_unlock(&slots->mu);
     return status;
 }
 
-/* ---- the files ---- */
-
-static enum status
-open_segment(struct slots *slots, uint32_t segment_no, unsigned flags,
-             struct vfs_file **file_out, struct diag *diag)
-{
-    struct slot_segment *segment = &slots->segments[segment_no];
-    *file_out = atomic_load_explicit(&segment->file, memory_order_acquire);
-    if (LIKELY(*file_out != NULL)) { /* pairs with the release below */
-        return STATUS_OK;
-    }
-    char path[PATH_BYTES];
-    int length = snprintf(path, sizeof(path), "%s/" NAME_FORMAT, slots->dir, segment_no);
-    ASSERT(length > 0 && (size_t)length < sizeof(path));
-    enum status status = STATUS_OK;
-    mutex_lock(&slots->open_mu);
-    *file_out = atomic_load(&segment->file);
-    if (*file_out == NULL) {
-        status = vfs_open(slots->vfs, path, VFS_READ | VFS_WRITE | flags, file_out, diag);
-        if ((flags & VFS_CREATE) != 0) { /* before others can write to it and rely on a sync */
-            atomic_store(&slots->names_dirty, true);
-        }
-        atomic_store_explicit(&segment->file, *file_out, memory_order_release);
-    }
-    mutex_unlock(&slots->open_mu);
-    return status;
-}
-
-static void
-count_files(void *arg, const char *name)
-{
-    char own[32];
-    uint32_t *count = arg;
-    unsigned no = (unsigned)strtoul(name + strcspn(name, "0123456789"), NULL, 10);
-    snprintf(own, sizeof(own), NAME_FORMAT, no);
-    if (no < SLOT_SEGMENTS_MAX && strcmp(name, own) == 0) {
-        *count = MAX(*count, no + 1);
-    }
-}
-
 enum status
-slots_find_files(struct slots *slots, struct diag *diag)
+slots_take(struct slots *slots, uint32_t *hint, uint32_t *slot_out, struct diag *diag)
 {
-    uint32_t count = 0;
-    uint64_t size = 0;
-    struct vfs_file *last = NULL;
-    TRY(vfs_list(slots->vfs, slots->dir, count_files, &count, diag));
-    if (count == 0) {
-        return STATUS_OK;
-    }
-    TRY(open_segment(slots, count - 1, 0, &last, diag));
-    TRY(vfs_size(last, &size, diag));
-    uint64_t end = (uint64_t)(count - 1) * slots->segment_slots + size / slots->page_size;
-    mutex_lock(&slots->mu);
-    for (uint32_t extent = 0; extent < MIN(end, slots_max(slots)) / SLOT_EXTENT; extent++) {
-        reach_extent(slots, extent);
-        set_extent(slots, extent, slots->used[extent], UINT64_MAX);
-    }
-    mutex_unlock(&slots->mu);
-    return STATUS_OK;
-}
-
-static uint64_t
-offset_of(const struct slots *slots, uint32_t slot)
-{
-    return (uint64_t)(slot % slots->segment_slots) * slots->page_size;
-}
-
-static void
-decrypt(const struct slots *slots, uint32_t slot, void *data)
-{
-    struct cipher_units page = {.area = CIPHER_AREA_SLOTS,
-                                .first = slot,
-                                .data = data,
-                                .size = slots->page_size,
-                                .count = 1};
-    cipher_decrypt(slots->cipher, &page);
-}
-
-bool
-slots_read_cached(struct slots *slots, uint32_t slot, void *data)
-{
-    struct vfs_file *file = NULL;
-    if (open_segment(slots, slot / slots->segment_slots, 0, &file, NULL) != STATUS_OK ||
-        vfs_read_cached(file, offset_of(slots, slot), data, slots->page_size) != STATUS_OK) {
-        return false;
-    }
-    decrypt(slots, slot, data);
-    return true;
-}
-
-void
-slots_read_ahead(struct slots *slots, uint32_t slot, uint32_t count)
-{
-    struct vfs_file *file = NULL;
-    if (slot_is_stored(slot) &&
-        open_segment(slots, slot / slots->segment_slots, 0, &file, NULL) == STATUS_OK) {
-        vfs_read_ahead(file, offset_of(slots, slot), (uint64_t)count * slots->page_size);
-    }
-}
-
-enum status
-slots_read(struct slots *slots, uint32_t slot, void *data, struct diag *diag)
-{
-    struct vfs_file *file = NULL;
-    enum status status = open_segment(slots, slot / slots->segment_slots, 0, &file, diag);
-    if (status == STATUS_NOT_FOUND) {
-        return STATUS_CORRUPT; /* the diag names the file that is missing */
-    }
-    TRY(status);
-    if (waiter_cares_about_io()) {
-        if (slots_read_cached(slots, slot, data)) {
-            return STATUS_OK;
-        }
-        TRY(waiter_before_io(diag));
-    }
-    TRY(vfs_read(file, offset_of(slots, slot), data, slots->page_size, diag));
-    decrypt(slots, slot, data);
-    return STATUS_OK;
-}
-
-/* Otherwise the kernel collects gigabytes. The sync of a checkpoint would write them all at
- * once, and commits would wait behind them. */
-static void
-note_written(struct slots *slots, struct slot_segment *segment, unsigned count)
-{
-    unsigned step = WRITE_BACK_BYTES / slots->page_size;
-    atomic_store(&segment->dirty, true);
-    if (atomic_fetch_add(&segment->write_count, count) % step + count >= step) {
-        vfs_write_back(atomic_load(&segment->file));
-    }
-}
-
-/* Encryption works on a copy, because the caller goes on using its pages. */
-static enum status
-write_run(const struct slots *slots, struct vfs_file *file, uint32_t slot,
-          const struct iovec *pages, unsigned count, struct diag *diag)
-{
-    if (slots->cipher == NULL) {
-        return vfs_write_parts(file, offset_of(slots, slot), pages, count, diag);
-    }
-    size_t size = slots->page_size;
-    struct cipher_units run = {.area = CIPHER_AREA_SLOTS,
-                               .first = slot,
-                               .data = malloc(count * size),
-                               .size = size,
-                               .stride = size,
-                               .count = count};
-    ASSERT(run.data != NULL);
-    for (unsigned i = 0; i < count; i++) {
-        ASSERT(pages[i].iov_len == size);
-        memcpy(run.data + i * size, pages[i].iov_base, size);
-    }
-    cipher_encrypt(slots->cipher, &run);
-    enum status status = vfs_write(file, offset_of(slots, slot), run.data, count * size, diag);
-    free(run.data);
-    return status;
-}
-
-enum status
-slots_write(struct slots *slots, uint32_t slot, const struct iovec *pages, unsigned count,
-            struct diag *diag)
-{
-    ASSERT(slot != SLOT_NONE);
-    ASSERT(count > 0 && count <= SLOT_RUN_MAX);
-    ASSERT(slot % slots->segment_slots + count <= slots->segment_slots);
-    struct vfs_file *file = NULL;
-    uint32_t segment = slot / slots->segment_slots;
-    enum status status = open_segment(slots, segment, VFS_CREATE, &file, diag);
-    if (status == STATUS_OK) {
-        status = write_run(slots, file, slot, pages, count, diag);
-        note_written(slots, &slots->segments[segment], count);
-    }
-    atomic_store(&slots->write_failed, status != STATUS_OK);
-    return status;
-}
-
-void
-slots_note_unsynced(struct slots *slots, uint32_t slot)
-{
-    atomic_store(&slots->segments[slot / slots->segment_slots].dirty, true);
-    atomic_store(&slots->names_dirty, true);
-}
-
-enum status
-slots_sync(struct slots *slots, struct diag *diag)
-{
-    for (uint32_t i = 0; i < SLOT_SEGMENTS_MAX; i++) {
-        if (atomic_load(&slots->segments[i].dirty) &&
-            atomic_exchange(&slots->segments[i].dirty, false)) {
-            TRY(vfs_sync(atomic_load(&slots->segments[i].file), diag));
-        }
-    }
-    if (atomic_exchange(&slots->names_dirty, false)) {
-        TRY(vfs_sync_dir(slots->vfs, slots->dir, diag));
-    }
-    return STATUS_OK;
+    return slots_take_in(slots, TABLESPACE_DEFAULT, hint, slot_out, diag);
 }
 
 /* ---- giving space back ---- */
 
 /* The reserves go by the data that is left, not by the size that the files once had. */
 static bool
-has_surplus_extents(const struct slots *slots)
+has_surplus_extents(const struct slot_area *area)
 {
-    uint64_t share = slots->used_count / SLOT_EXTENT / FREE_SHARE_MAX;
-    return slots->idle_count > MAX(PUNCH_RESERVE_EXTENTS, share);
+    uint64_t share = area->used_count / SLOT_EXTENT / FREE_SHARE_MAX;
+    return area->idle_count > MAX(PUNCH_RESERVE_EXTENTS, share);
 }
 
 /* Holes within extents cut a file into many pieces: they are made only where much is to
  * gain. */
-static bool
-has_surplus(const struct slots *slots)
+static struct slot_area *
+area_with_surplus(const struct slots *slots)
 {
-    return has_surplus_extents(slots) ||
-           slots->touched_count - slots->used_count >
-               (uint64_t)PUNCH_RESERVE_EXTENTS * SLOT_EXTENT + slots->used_count / 2;
+    for (unsigned i = 0; i < atomic_load(&slots->area_end); i++) {
+        struct slot_area *area = &slots->areas[i];
+        if (has_surplus_extents(area) ||
+            area->touched_count - area->used_count >
+                (uint64_t)PUNCH_RESERVE_EXTENTS * SLOT_EXTENT + area->used_count / 2) {
+            return area;
+        }
+    }
+    return NULL;
 }
 
 bool
 slots_have_surplus(struct slots *slots)
 {
     mutex_lock(&slots->mu);
-    bool surplus = has_surplus(slots);
+    bool surplus = area_with_surplus(slots) != NULL;
     mutex_unlock(&slots->mu);
     return surplus;
+}
+
+/* The area's last extent below `end`; the search wraps around. The area has one. */
+static uint32_t
+extent_below(const struct slots *slots, const struct slot_area *area, uint32_t end)
+{
+    for (;;) {
+        uint32_t last = (end > 0 ? end : slots->extent_end) - 1;
+        uint32_t first = last - last % segment_extents(slots); /* of its file */
+        if (area_has_extent(slots, area, first)) {
+            return MIN(last, first + segment_of(slots, first)->extent_count - 1);
+        }
+        end = first;
+    }
 }
 
 /* The free slots of an extent that has some to give back. They count as used until they are
  * holes, so that nobody writes them meanwhile. */
 static uint64_t
-hold_surplus(struct slots *slots, uint32_t *extent_out)
+hold_surplus(struct slots *slots, struct slot_area *area, uint32_t *extent_out)
 {
-    bool whole = has_surplus_extents(slots);
+    bool whole = has_surplus_extents(area);
     for (uint32_t i = 0;; i++) {
-        ASSERT(i < slots->extent_count);
-        uint32_t extent = (slots->punch_from > 0 ? slots->punch_from : slots->extent_count) - 1;
+        ASSERT(i < area->extent_count);
+        uint32_t extent = extent_below(slots, area, area->punch_from);
         uint64_t unused = ~slots->used[extent];
-        slots->punch_from = extent;
+        area->punch_from = extent;
         if ((slots->touched[extent] & unused) != 0 && (!whole || unused == UINT64_MAX)) {
             set_used(slots, extent, UINT64_MAX);
             *extent_out = extent;
@@ -502,10 +427,10 @@ punch(struct slots *slots, uint32_t extent, uint64_t bits, struct diag *diag)
 {
     struct vfs_file *file = NULL;
     uint32_t first = extent * SLOT_EXTENT;
-    TRY(open_segment(slots, first / slots->segment_slots, VFS_CREATE, &file, diag));
+    TRY(slots__open_file(slots, first / slots->segment_slots, VFS_CREATE, &file, diag));
     while (bits != 0) {
         uint64_t rest = bits & (bits + (bits & -bits)); /* without the lowest run of ones */
-        TRY(vfs_punch(file, offset_of(slots, first + (uint32_t)__builtin_ctzll(bits)),
+        TRY(vfs_punch(file, slots_offset_of(slots, first + (uint32_t)__builtin_ctzll(bits)),
                       bits_in(bits ^ rest) * slots->page_size, diag));
         bits = rest;
     }
@@ -517,7 +442,8 @@ slots_give_back(struct slots *slots, struct diag *diag)
 {
     uint32_t extent = 0;
     mutex_lock(&slots->mu);
-    uint64_t held = has_surplus(slots) ? hold_surplus(slots, &extent) : 0;
+    struct slot_area *area = area_with_surplus(slots);
+    uint64_t held = area != NULL ? hold_surplus(slots, area, &extent) : 0;
     mutex_unlock(&slots->mu);
     if (held == 0) {
         return STATUS_NOT_FOUND;

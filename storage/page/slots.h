@@ -3,8 +3,9 @@
  * Promises: a slot is given out to one owner until slots_free(). Slots of one hint come near
  * each other: each hint fills an extent of 64 slots before it asks for another. Free
  *           slots go back to the file system, but for a reserve.
+ *           A slot file stays in its area (slot_areas.h) until that area is removed.
  * Does not: know what lies in a slot or when it may be freed (spaces.h does).
- * Owns:     data/pages/slots.NNNN, 1 GiB each.  Borrows: dir, and the vfs and cipher of env.
+ * Owns:     the files slots.NNNN, 1 GiB each.  Borrows: dir, env.
  * Thread:   any; slots_sync() and giving space back: the checkpoint only. `hint` is guarded by
  *           its owner.
  * Fails:    STATUS_IO, STATUS_CORRUPT (short file), STATUS_LIMIT (53100).
@@ -15,6 +16,7 @@
 #include "base/lock.h"
 #include "base/slice.h"
 #include "base/vfs.h"
+#include "storage/page/tablespaces.h"
 #include <stdatomic.h>
 
 #define SLOT_NONE 0u /* slot 0 is never given out */
@@ -23,7 +25,8 @@
 #define SLOT_EXTENT 64u /* slots in an extent: one word of a bitmap */
 #define SLOT_SEGMENT_BYTES (1ull << 30)
 #define SLOT_SEGMENTS_MAX 16384u /* 16 TiB */
-#define SLOT_RUN_MAX 64u         /* pages in one write */
+#define SLOT_FILE_FORMAT "slots.%04u"
+#define SLOT_RUN_MAX 64u /* pages in one write */
 
 static inline bool
 slot_is_stored(uint32_t slot)
@@ -31,30 +34,50 @@ slot_is_stored(uint32_t slot)
     return slot != SLOT_NONE && slot != SLOT_ZEROS;
 }
 
-struct slot_segment {
+struct slot_segment {                /* one slot file */
     _Atomic(struct vfs_file *) file; /* opened at first use */
+    atomic_uint reader_count;        /* threads that may hold `file` without owning a slot */
     atomic_bool dirty;               /* written since its last sync */
     atomic_uint write_count;         /* pages; it may wrap around */
+    atomic_uchar area_no;            /* written under mu */
+    /* guarded by mu */
+    bool is_assigned;      /* to its area; if not, area_no is 0 and any area may take it */
+    uint32_t extent_count; /* that its area has reached */
 };
 
+/* The slot files of one tablespace. Area 0 is data/pages itself. */
+struct slot_area {
+    _Atomic(uint32_t) tablespace; /* 0 in another area than the first: not in use */
+    struct folder_path folder;    /* written under open_mu */
+    struct vfs_file *lock;        /* of the folder */
+    atomic_bool names_dirty;      /* a file was made since the last sync of the folder */
+    atomic_bool is_retired;
+    /* guarded by mu */
+    uint32_t extent_count, free_extent_count;
+    uint64_t used_count, touched_count;
+    uint32_t idle_count;  /* extents free and touched */
+    uint32_t next_extent; /* where the search for a free extent goes on */
+    uint32_t punch_from;  /* the same for giving space back, downwards */
+};
+#define SLOT_AREAS_MAX (TABLESPACES_MAX + 1)
+
 struct slots {
+    const struct env *env;
     struct vfs *vfs;
     const struct cipher *cipher; /* callers see only plain pages */
     const char *dir;
     uint32_t page_size, segment_slots;
     struct slot_segment *segments; /* SLOT_SEGMENTS_MAX */
-    struct mutex open_mu;          /* opening a segment */
-    atomic_bool names_dirty;       /* a segment was made since the last sync of the directory */
-    atomic_bool write_failed;      /* the newest write did */
-    struct mutex mu;               /* guards all below */
-    uint64_t *used;                /* bit = slot */
+    struct slot_area *areas;       /* SLOT_AREAS_MAX */
+    atomic_uint area_end;          /* no area from here on was ever in use */
+    /* bit = area that is full: its volume is low; a write failed since the last sync */
+    _Atomic(uint64_t) low_areas, failed_areas;
+    struct mutex open_mu;     /* opening a segment */
+    atomic_bool write_failed; /* the newest write did */
+    struct mutex mu;          /* guards all below */
+    uint64_t *used;           /* bit = slot */
     uint64_t *touched; /* bit = slot: may hold blocks of the file system; all used ones do */
-    uint32_t extent_count, extent_capacity;
-    uint32_t free_extent_count;
-    uint64_t used_count, touched_count;
-    uint32_t idle_count;  /* extents free and touched */
-    uint32_t next_extent; /* where the search for a free extent goes on */
-    uint32_t punch_from;  /* the same for giving space back, downwards */
+    uint32_t extent_end, extent_capacity; /* no area has an extent from extent_end on */
 };
 
 void slots_init(struct slots *slots, const struct env *env, const char *dir,
@@ -64,6 +87,9 @@ void slots_deinit(struct slots *slots);
 /* `hint` is the owner's extent, 0 at first; it moves on when the extent is full. */
 MUST_CHECK enum status slots_take(struct slots *slots, uint32_t *hint, uint32_t *slot_out,
                                   struct diag *diag);
+/* The same in a tablespace, or in the data directory if that one is full, retired or absent. */
+MUST_CHECK enum status slots_take_in(struct slots *slots, uint32_t tablespace, uint32_t *hint,
+                                     uint32_t *slot_out, struct diag *diag);
 void slots_free(struct slots *slots, uint32_t slot);
 /* Many, by bitmap; in pieces, so that nobody waits for long. */
 void slots_free_all(struct slots *slots, struct slice bits);
@@ -72,10 +98,12 @@ bool slots_is_used(struct slots *slots, uint32_t slot);
  * no file can have it. */
 bool slots_mark_used(struct slots *slots, uint32_t slot);
 bool slots_mark_all(struct slots *slots, struct slice bits);
-/* At the end of opening: all that is free within the files may take space since the last
- * run. */
-MUST_CHECK enum status slots_find_files(struct slots *slots, struct diag *diag);
+/* While opening: a file of this size is there. All that is free in it may take space since the
+ * last run. */
+void slots_note_file(struct slots *slots, uint32_t segment_no, uint64_t size_bytes);
 void slots_counts(struct slots *slots, uint64_t *all_out, uint64_t *free_out);
+/* No slot from this number on is used. */
+uint64_t slots_end(struct slots *slots);
 /* Do free slots take more space than the reserve for the next writes? */
 bool slots_have_surplus(struct slots *slots);
 /* Gives the space of one extent's free slots back. STATUS_NOT_FOUND: there is no surplus. */

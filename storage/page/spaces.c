@@ -1,7 +1,9 @@
 /* spaces.c: see spaces.h. SPDX-License-Identifier: Apache-2.0 */
 #include "storage/page/spaces.h"
+#include "base/codec.h"
 #include "base/errors.h"
 #include "base/hash.h"
+#include "storage/page/slot_areas.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -105,6 +107,7 @@ add(struct spaces *spaces, struct space_part *part, uint32_t id)
     ASSERT(space != NULL);
     space->id = id;
     space->root.space = id;
+    space->strays_from = PAGE_NO_NONE;
     space->created_epoch = placed_epoch(&spaces->placed);
     ASSERT(*place_of(part, id) == NULL);
     *place_of(part, id) = space;
@@ -332,7 +335,134 @@ spaces_truncate(struct spaces *spaces, uint32_t id, uint32_t page_count)
     }
 }
 
+/* ---- tablespaces ---- */
+
+/* Under the part's mutex; NULL is fine. */
+static void
+suspect(struct spaces *spaces, struct space *space, uint32_t no)
+{
+    if (space != NULL && no < space->page_count) {
+        space->strays_from = MIN(space->strays_from, no);
+        atomic_store(&spaces->has_strays, true);
+    }
+}
+
+void
+spaces_set_tablespace(struct spaces *spaces, uint32_t id, uint32_t tablespace)
+{
+    struct space_part *part = lock_part(spaces, id);
+    struct space *space = find_live(part, id);
+    if (space != NULL && space->tablespace != tablespace) {
+        space->tablespace = tablespace;
+        suspect(spaces, space, 0);
+    }
+    mutex_unlock(&part->mu);
+}
+
+uint32_t
+spaces_tablespace(struct spaces *spaces, uint32_t id)
+{
+    struct space_part *part = lock_part(spaces, id);
+    const struct space *space = find_live(part, id);
+    uint32_t tablespace = space == NULL ? TABLESPACE_DEFAULT : space->tablespace;
+    mutex_unlock(&part->mu);
+    return tablespace;
+}
+
+void
+spaces_suspect(struct spaces *spaces, uint32_t id, uint32_t no)
+{
+    struct space_part *part = lock_part(spaces, id);
+    suspect(spaces, find_live(part, id), no);
+    mutex_unlock(&part->mu);
+}
+
+void
+spaces_suspect_all(struct spaces *spaces)
+{
+    for (unsigned p = 0; p < SPACE_PARTS; p++) {
+        struct space_part *part = lock_part(spaces, p);
+        for (uint32_t i = 0; i < part->size; i++) {
+            suspect(spaces, part->table[i], 0);
+        }
+        mutex_unlock(&part->mu);
+    }
+}
+
+void
+spaces_list_suspects(struct spaces *spaces, struct buf *ids_out)
+{
+    if (!atomic_exchange(&spaces->has_strays, false)) {
+        return;
+    }
+    for (unsigned p = 0; p < SPACE_PARTS; p++) {
+        struct space_part *part = lock_part(spaces, p);
+        for (uint32_t i = 0; i < part->size; i++) {
+            if (part->table[i] != NULL && part->table[i]->strays_from != PAGE_NO_NONE) {
+                buf_u32(ids_out, part->table[i]->id);
+            }
+        }
+        mutex_unlock(&part->mu);
+    }
+}
+
+uint32_t
+spaces_take_suspects(struct spaces *spaces, uint32_t id, uint32_t most, uint32_t *first_out)
+{
+    uint32_t count = 0;
+    struct space_part *part = lock_part(spaces, id);
+    struct space *space = find_live(part, id);
+    *first_out = space == NULL ? PAGE_NO_NONE : space->strays_from;
+    if (space != NULL) {
+        count = MIN(most, space->page_count - MIN(*first_out, space->page_count));
+        space->strays_from = count > 0 ? *first_out + count : PAGE_NO_NONE;
+    }
+    mutex_unlock(&part->mu);
+    return count;
+}
+
+static bool
+is_stray(struct spaces *spaces, const struct space *space, uint32_t slot)
+{
+    return slots_area_of(spaces->slots, slot) != slots_home(spaces->slots, space->tablespace);
+}
+
+/* After the page's place is known to others: a move that began during the write has either seen
+ * that place, or hears of the page now. */
+static void
+note_if_stray(struct spaces *spaces, uint32_t id, uint32_t no, uint32_t slot)
+{
+    if (!slots_have_areas(spaces->slots) || !slot_is_stored(slot)) {
+        return;
+    }
+    struct space_part *part = lock_part(spaces, id);
+    struct space *space = find_live(part, id);
+    if (space != NULL && is_stray(spaces, space, slot)) {
+        suspect(spaces, space, no);
+    }
+    mutex_unlock(&part->mu);
+}
+
 /* ---- places ---- */
+
+/* `held` is a slot that no root needs and that has an older image of the page, or SLOT_NONE. */
+static enum status
+choose_slot(struct spaces *spaces, struct space *space, uint32_t held, bool zeros,
+            uint32_t *slot_out, struct diag *diag)
+{
+    if (slot_is_stored(held) && !zeros && !is_stray(spaces, space, held)) {
+        *slot_out = held;
+        return STATUS_OK;
+    }
+    if (slot_is_stored(held)) {
+        slots_free(spaces->slots, held);
+    }
+    if (zeros) {
+        *slot_out = SLOT_ZEROS;
+        return STATUS_OK;
+    }
+    return slots_take_in(spaces->slots, space->tablespace, &space->extent, slot_out, diag);
+}
 
 /* First the places since the newest root, then the map: when a checkpoint ends, its maps are
  * there before the places go. */
@@ -372,12 +502,7 @@ place_temporary(struct spaces *spaces, struct space *space, uint32_t no, bool ze
     }
     uint32_t slot = temporary_place(space, no).slot;
     put_temporary(space, no, (struct page_ref){0});
-    if (zeros && slot_is_stored(slot)) {
-        slots_free(spaces->slots, slot);
-    }
-    *slot_out = zeros ? SLOT_ZEROS : slot_is_stored(slot) ? slot : SLOT_NONE;
-    return *slot_out != SLOT_NONE ? STATUS_OK
-                                  : slots_take(spaces->slots, &space->extent, slot_out, diag);
+    return choose_slot(spaces, space, slot, zeros, slot_out, diag);
 }
 
 /* spaces_placed() of a temporary space: it may be gone, or shorter, since the write began. */
@@ -408,15 +533,8 @@ spaces_place(struct spaces *spaces, uint32_t id, uint32_t no, uint64_t epoch, bo
     if (space_is_temporary(id)) {
         status = place_temporary(spaces, space, no, zeros, slot_out, diag);
     } else if (!page_gone(space, no, placed_epoch(&spaces->placed) - (cut ? 1 : 0), cut)) {
-        *slot_out = placed_take_back(&spaces->placed, id, no, epoch);
-        if (zeros) {
-            if (*slot_out != SLOT_NONE) {
-                slots_free(spaces->slots, *slot_out);
-            }
-            *slot_out = SLOT_ZEROS;
-        } else if (*slot_out == SLOT_NONE) {
-            status = slots_take(spaces->slots, &space->extent, slot_out, diag);
-        }
+        uint32_t held = placed_take_back(&spaces->placed, id, no, epoch);
+        status = choose_slot(spaces, space, held, zeros, slot_out, diag);
     }
     mutex_unlock(&part->mu);
     atomic_fetch_add(&spaces->ended_count, *slot_out == SLOT_NONE ? 1 : 0);
@@ -436,6 +554,9 @@ spaces_placed(struct spaces *spaces, uint32_t id, uint32_t no, uint64_t epoch,
         }
     } else {
         slots_free(spaces->slots, ref.slot);
+    }
+    if (written) {
+        note_if_stray(spaces, id, no, ref.slot);
     }
     atomic_fetch_add(&spaces->ended_count, 1);
 }

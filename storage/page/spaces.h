@@ -54,7 +54,10 @@ struct space {
     uint32_t page_count, cut_page_count;
     uint64_t created_epoch, dropped_epoch; /* dropped: 0 = it lives */
     uint32_t extent;                       /* hint for slots_take() */
-    struct map_root root;                  /* what the newest durable root has of it */
+    uint32_t tablespace;                   /* where its pages belong */
+    uint32_t
+        strays_from; /* no page below it is a stray (tablespaces.h); PAGE_NO_NONE: none is */
+    struct map_root root; /* what the newest durable root has of it */
     /* the checkpoint's: */
     uint32_t map_extent;
     struct map_root next; /* what the root that is being made has of it */
@@ -79,7 +82,8 @@ struct spaces {
     struct slots *slots;
     struct placed placed;
     _Atomic(uint32_t) next_id, next_temporary_id;
-    atomic_bool changed; /* something the next root must say, since the last cut */
+    atomic_bool has_strays; /* a space may have some */
+    atomic_bool changed;    /* something the next root must say, since the last cut */
     _Atomic(uint64_t) begun_count,
         ended_count; /* writes of pages: checks need a quiet instant */
 };
@@ -118,6 +122,19 @@ MUST_CHECK enum status spaces_place(struct spaces *spaces, uint32_t id, uint32_t
                                     struct diag *diag);
 void spaces_placed(struct spaces *spaces, uint32_t id, uint32_t no, uint64_t epoch,
                    struct page_ref ref, bool written);
+
+/* ---- tablespaces ---- */
+void spaces_set_tablespace(struct spaces *spaces, uint32_t id, uint32_t tablespace);
+uint32_t spaces_tablespace(struct spaces *spaces, uint32_t id);
+/* Pages of the space from `no` on may be strays. */
+void spaces_suspect(struct spaces *spaces, uint32_t id, uint32_t no);
+/* Any page of any space may be one: tablespaces came or went. */
+void spaces_suspect_all(struct spaces *spaces);
+/* Appends the id of each space that may have strays, as u32, and clears `has_strays`. */
+void spaces_list_suspects(struct spaces *spaces, struct buf *ids_out);
+/* Hands the next pages that may be strays to the caller, `most` at most. Returns how many. */
+uint32_t spaces_take_suspects(struct spaces *spaces, uint32_t id, uint32_t most,
+                              uint32_t *first_out);
 
 /* ---- checkpoints ---- */
 /* Gate closed: begins a new epoch. placed_fold() came before it. */

@@ -9,6 +9,7 @@
 #include "base/log.h"
 #include "storage/heap/index_build.h"
 #include "storage/page/survey.h"
+#include "storage/page/tablespaces.h"
 #include "storage/repair/repair_internal.h"
 #include "storage/txn/txn_internal.h"
 
@@ -166,9 +167,9 @@ rewrite_heap(struct repair *repair, const struct survey *survey, const struct he
     int64_t stored_rows = atomic_load(&body->live_rows);
     struct heap fresh = *old;
     gate_enter(old->pages);
-    body->heap = space_create(old->pages);
-    body->row_map = space_create(old->pages);
-    body->free_map = space_create(old->pages);
+    body->heap = space_create_beside(old->pages, old->space);
+    body->row_map = space_create_beside(old->pages, old->space);
+    body->free_map = space_create_beside(old->pages, old->space);
     gate_leave(old->pages);
     heap_set_body(&fresh, body);
     add_to_sums(old->store, body, hash128_subtract((struct hash128){0}, stored), -stored_rows);
@@ -194,8 +195,9 @@ static void
 empty_index(struct store *store, struct generation *index)
 {
     gate_enter(store->pages);
-    space_drop(store->pages, index->body->heap);
-    index->body->heap = space_create(store->pages);
+    struct space_id old = index->body->heap;
+    index->body->heap = space_create_beside(store->pages, old);
+    space_drop(store->pages, old);
     gate_leave(store->pages);
     atomic_store(&index->body->last_leaf, 0);
     atomic_store(&index->index_state, INDEX_INVALID);

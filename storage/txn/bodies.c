@@ -69,6 +69,7 @@ body_make_pieces(struct store *store, struct body *body)
     if (pieces == NULL) {
         pieces = body_create(store, OBJECT_TABLE, body->is_temporary);
         pieces->reference_count = 1;
+        body_place(store, pieces, body->tablespace);
         atomic_store_explicit(&body->pieces, pieces, memory_order_release);
     }
     mutex_unlock(&store->objects.mu);

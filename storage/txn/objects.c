@@ -281,21 +281,6 @@ objects_index_read(struct txn *txn, struct object_id index)
     return view == NULL ? NULL : view->table;
 }
 
-bool
-objects_is_new_in(struct txn *txn, struct object_id table)
-{
-    const struct table_view *view = objects_table_write(txn, table);
-    if (view == NULL || view->table->created_by.v == 0) {
-        return false;
-    }
-    for (size_t i = txn->xid_count; i-- > 0;) {
-        if (txn->xids[i].xid.v == view->table->created_by.v) {
-            return txn->xids[i].depth == txn->depth;
-        }
-    }
-    return false;
-}
-
 /* ---- pins for workers ---- */
 
 struct generation *
@@ -474,7 +459,9 @@ link_generation(struct store *store, struct txn *txn, struct xid xid, struct gen
     }
     g->body = body;
     body->is_catalog = g->table.v < CATALOG_OBJECT_ID_END;
-    body->reference_count++;
+    if (body->reference_count++ == 0) {
+        body_place(store, body, generation_tablespace(g));
+    }
     g->created_by = xid;
     g->older = object->newest;
     object->newest = g;
@@ -609,19 +596,19 @@ objects_replace_table(struct store *store, struct txn *txn, struct xid xid,
 }
 
 enum status
-objects_alter_table(struct store *store, struct txn *txn, struct xid xid,
-                    struct object_id table, struct slice definition, struct diag *diag)
+objects_alter(struct store *store, struct txn *txn, struct xid xid, struct object_id id,
+              struct slice definition, struct diag *diag)
 {
     mutex_lock(&store->objects.mu);
-    struct generation *now =
-        objects__find(store, txn, xid, txn == NULL ? VIEW_APPLY : VIEW_WRITE, table);
-    struct body *body = now == NULL || now->kind != OBJECT_TABLE ? NULL : now->body;
+    const struct generation *now =
+        objects__find(store, txn, xid, txn == NULL ? VIEW_APPLY : VIEW_WRITE, id);
     mutex_unlock(&store->objects.mu);
-    if (body == NULL) {
-        return unknown_object(table, diag);
+    if (now == NULL || !object_kind_has_pages(now->kind)) {
+        return unknown_object(id, diag);
     }
-    return create(store, txn, xid, generation_new(OBJECT_TABLE, table, table, definition), body,
-                  diag);
+    struct generation *g = generation_new(now->kind, id, now->table, definition);
+    atomic_store(&g->index_state, generation_index_state(now));
+    return create(store, txn, xid, g, now->body, diag);
 }
 
 enum status
@@ -692,6 +679,7 @@ ddl_commit(struct store *store, struct ddl_list *list, struct csn csn)
             g->created_by.v = 0;
             g->created_csn = csn;
             want_build(store, g);
+            store->objects.has_misplaced |= g->body->tablespace != generation_tablespace(g);
         }
     }
     for (size_t i = 0; i < list->count; i++) {
@@ -952,7 +940,11 @@ load_generation(struct store *store, struct object *object, enum object_kind kin
     store->objects.garbage_count += g->created_aborted || dropped != 0;
     **tail = g;
     *tail = &g->older;
-    return decode_definition(store, g, diag);
+    TRY(decode_definition(store, g, diag));
+    if (!shares || (!g->created_aborted && dropped == 0)) {
+        body_place(store, body, generation_tablespace(g));
+    }
+    return STATUS_OK;
 }
 
 enum status

@@ -53,6 +53,7 @@ struct body {
     bool is_temporary;          /* no log, no hash and no checkpoint has it */
     bool lacks_rows;            /* only during a repair: apply may miss its targets */
     unsigned reference_count;   /* generations; under the directory's mutex */
+    uint32_t tablespace;        /* that its spaces were told; under the same mutex */
     struct space_id heap;       /* a table's versions, or an index's tree */
     struct space_id row_map;    /* tables only */
     struct space_id free_map;   /* tables only: heap/free_space.h */
@@ -123,6 +124,15 @@ body_add_pending(struct body *body, int64_t rows)
 }
 /* The transaction that added these pending rows has ended. */
 void body_settle_pending(struct body *body, int64_t rows, bool committed);
+static inline uint32_t
+generation_tablespace(const struct generation *generation)
+{
+    return generation->kind == OBJECT_TABLE   ? generation->table_def->tablespace
+           : generation->kind == OBJECT_INDEX ? generation->index_def->tablespace
+                                              : 0;
+}
+/* Its pages belong in that tablespace from now on. Under the directory's mutex. */
+void body_place(struct store *store, struct body *body, uint32_t tablespace);
 /* Makes it if need be. Outside the gate. */
 struct body *body_make_pieces(struct store *store, struct body *body);
 
@@ -172,10 +182,10 @@ MUST_CHECK enum status objects_create_table(struct store *store, struct txn *txn
 MUST_CHECK enum status objects_replace_table(struct store *store, struct txn *txn,
                                              struct xid xid, struct object_id table,
                                              struct diag *diag);
-/* ALTER: a new definition over the same body. */
-MUST_CHECK enum status objects_alter_table(struct store *store, struct txn *txn, struct xid xid,
-                                           struct object_id table, struct slice definition,
-                                           struct diag *diag);
+/* ALTER: a new definition over the same body. An index changes only its tablespace. */
+MUST_CHECK enum status objects_alter(struct store *store, struct txn *txn, struct xid xid,
+                                     struct object_id id, struct slice definition,
+                                     struct diag *diag);
 MUST_CHECK enum status objects_create_index(struct store *store, struct txn *txn,
                                             struct xid xid, struct slice definition,
                                             struct generation **out, struct diag *diag);
@@ -184,9 +194,6 @@ MUST_CHECK enum status objects_drop(struct store *store, struct txn *txn, struct
                                     struct object_id object, struct diag *diag);
 /* Rows that the transaction has inserted into `body`, less those that it has deleted. */
 int64_t txn_added_rows(const struct txn *txn, const struct body *body);
-/* Was the current generation of the table made by this transaction, at its present savepoint?
- */
-bool objects_is_new_in(struct txn *txn, struct object_id table);
 
 /* ---- spares.c: a second tree for an index, on this node alone ---- */
 /* Makes a generation with an empty tree, pinned, that no view shows. It counts as aborted, so

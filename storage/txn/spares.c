@@ -13,6 +13,7 @@ objects_make_spare(struct store *store, struct generation *index)
     mutex_lock(&store->objects.mu);
     spare->body = body_create(store, OBJECT_INDEX, index->body->is_temporary);
     spare->body->reference_count = 1;
+    body_place(store, spare->body, index->body->tablespace);
     spare->older = index->older;
     index->older = spare;
     store->objects.garbage_count++;

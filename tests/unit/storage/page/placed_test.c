@@ -103,7 +103,7 @@ placed__refused_checkpoint__is_folded(void **state)
     placed_fold(&f->placed);
     assert_int_equal(find(f, 1), newer);
     assert_int_equal(find(f, 2), kept);
-    assert_int_equal(f->slots.used_count, 2 + 1);
+    assert_int_equal(f->slots.areas[0].used_count, 2 + 1);
     assert_int_equal(write_page(f, 2, 1), kept); /* an image of the older epoch counts as new */
 }
 

@@ -1,5 +1,5 @@
 /* slots_test.c: which slots are given out. SPDX-License-Identifier: Apache-2.0 */
-#include "storage/page/slots.h"
+#include "storage/page/slot_areas.h"
 #include "tests/lib/sim_vfs.h"
 
 #include <setjmp.h>
@@ -78,15 +78,15 @@ slots__free_in_pieces__are_used_again(void **state)
         slots_free(&f->slots, slots[i]);
         assert_false(slots_is_used(&f->slots, slots[i]));
     }
-    uint32_t extents = f->slots.extent_count;
+    uint32_t extents = f->slots.areas[0].extent_count;
     for (unsigned i = 0; i < 32; i++) {
         uint32_t other = 0;
         for (unsigned k = 0; k < 100; k++) {
             take(f, &other);
         }
     }
-    assert_true(f->slots.extent_count < extents + extents / 3);
-    assert_int_equal(f->slots.used_count, 6400 + 1);
+    assert_true(f->slots.areas[0].extent_count < extents + extents / 3);
+    assert_int_equal(f->slots.areas[0].used_count, 6400 + 1);
 }
 
 /* Space goes back down to a reserve that fits the data left, and stays there.
@@ -107,7 +107,7 @@ slots__most_are_freed__space_goes_back_and_pieces_come_first(void **state)
     while (slots_have_surplus(&f->slots)) {
         assert_int_equal(slots_give_back(&f->slots, NULL), STATUS_OK);
     }
-    assert_true(f->slots.idle_count <= 8);
+    assert_true(f->slots.areas[0].idle_count <= 8);
     hint = 0;
     for (unsigned i = 0; i < 30 * SLOT_EXTENT; i++) {
         assert_true(take(f, &hint) < 108 * SLOT_EXTENT);
@@ -128,12 +128,12 @@ slots__by_bitmap__are_freed_and_marked(void **state)
             bits[slot / 8] |= (uint8_t)(1u << (slot % 8));
         }
     }
-    uint64_t used = f->slots.used_count;
+    uint64_t used = f->slots.areas[0].used_count;
     slots_free_all(&f->slots, slice_make(bits, sizeof(bits)));
     assert_false(slots_is_used(&f->slots, SLOT_EXTENT * 2 + 1));
-    assert_true(f->slots.used_count < used);
+    assert_true(f->slots.areas[0].used_count < used);
     assert_true(slots_mark_all(&f->slots, slice_make(bits, sizeof(bits))));
-    assert_int_equal(f->slots.used_count, used);
+    assert_int_equal(f->slots.areas[0].used_count, used);
     assert_false(slots_mark_all(&f->slots, slice_make(bits, sizeof(bits))));
 }
 

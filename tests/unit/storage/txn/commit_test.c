@@ -496,7 +496,7 @@ create__rolled_back__is_gone_and_collected(void **state)
     struct txn *txn = lab_begin(p);
     uint64_t savepoint = txn_savepoint(txn);
     assert_int_equal(table_create(txn, other, &definition, &p->diag), STATUS_OK);
-    assert_true(objects_is_new_in(txn, other));
+    assert_true(table_is_new_in(txn, other));
     txn_rollback_to(txn, savepoint);
     assert_null(objects_table_write(txn, other));
     assert_int_equal(table_create(txn, kept, &definition, &p->diag), STATUS_OK);

@@ -1,0 +1,186 @@
+/* folder_link.c: see folder_link.h. SPDX-License-Identifier: Apache-2.0 */
+#include "base/folder_link.h"
+#include "base/clock.h"
+#include "base/errors.h"
+#include "base/hash.h"
+
+#include <inttypes.h>
+#include <limits.h>
+#include <stdio.h>
+
+#define FOLDER_PREFIX "rustydb_"
+#define LOCK_NAME "lock"
+
+struct folder_path
+folder_location(const struct folder_path *folder)
+{
+    struct folder_path location = *folder;
+    char *slash = strrchr(location.text, '/');
+    slash[slash == location.text ? 1 : 0] = '\0';
+    return location;
+}
+
+enum status
+folder_lock(struct vfs *vfs, const struct folder_path *folder, struct vfs_file **lock_out,
+            struct diag *diag)
+{
+    char path[PATH_MAX];
+    snprintf(path, sizeof(path), "%s/" LOCK_NAME, folder->text);
+    TRY(vfs_open(vfs, path, VFS_READ | VFS_WRITE | VFS_CREATE, lock_out, diag));
+    enum status status = vfs_lock(*lock_out, diag);
+    if (status != STATUS_OK) {
+        vfs_close(*lock_out);
+        *lock_out = NULL;
+    }
+    return status;
+}
+
+/* ---- making ---- */
+
+/* `salt` tells apart the callers that have one seed and one clock. */
+static enum status
+make_folder(const struct env *env, const char *location, const char *salt,
+            struct folder_path *folder_out, struct diag *diag)
+{
+    if (location[0] != '/' || strlen(location) > FOLDER_LOCATION_MAX) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                         "\"%s\" is not an absolute path of at most %u bytes", location,
+                         FOLDER_LOCATION_MAX);
+    }
+    uint64_t number =
+        hash64(slice_from_text(salt), env->seed ^ (uint64_t)clock_wall_us(env->clock));
+    do {
+        snprintf(folder_out->text, sizeof(folder_out->text), "%s/" FOLDER_PREFIX "%016" PRIx64,
+                 location, number++);
+    } while (vfs_sync_dir(env->vfs, folder_out->text, NULL) == STATUS_OK); /* it exists */
+    return vfs_make_dir(env->vfs, folder_out->text, diag);
+}
+
+enum status
+folder_link_create(const struct env *env, const char *dir, const char *name,
+                   const char *location, struct folder_path *folder_out, struct diag *diag)
+{
+    char line[FOLDER_PATH_BYTES + 1];
+    TRY(make_folder(env, location, dir, folder_out, diag));
+    int length = snprintf(line, sizeof(line), "%s\n", folder_out->text);
+    enum status status = vfs_sync_dir(env->vfs, location, diag);
+    if (status == STATUS_OK) {
+        status = vfs_write_file(env->vfs, dir, name, line, (size_t)length, diag);
+    }
+    struct folder_path linked;
+    if (status != STATUS_OK &&
+        folder_link_read(env->vfs, dir, name, &linked, NULL) == STATUS_NOT_FOUND) {
+        STATUS_IGNORED(vfs_remove(env->vfs, folder_out->text, NULL)); /* it is empty */
+    }
+    return status;
+}
+
+enum status
+folder_link_read(struct vfs *vfs, const char *dir, const char *name,
+                 struct folder_path *folder_out, struct diag *diag)
+{
+    char path[PATH_MAX];
+    struct vfs_file *file = NULL;
+    size_t size = 0;
+    *folder_out = (struct folder_path){0};
+    snprintf(path, sizeof(path), "%s/%s", dir, name);
+    TRY(vfs_open(vfs, path, VFS_READ, &file, diag));
+    enum status status =
+        vfs_read_some(file, 0, folder_out->text, sizeof(folder_out->text) - 1, &size, diag);
+    vfs_close(file);
+    TRY(status);
+    folder_out->text[strcspn(folder_out->text, "\n")] = '\0';
+    if (folder_out->text[0] == '/' && strncmp(strrchr(folder_out->text, '/') + 1, FOLDER_PREFIX,
+                                              strlen(FOLDER_PREFIX)) == 0) {
+        return STATUS_OK;
+    }
+    diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
+              "\"%s\" does not name a folder of RustyDB", path);
+    diag_hint(diag,
+              "Write one line into it, like /mnt/data2/" FOLDER_PREFIX "0123456789abcdef.");
+    return STATUS_INVALID;
+}
+
+/* ---- removing ---- */
+
+struct removal {
+    struct vfs *vfs;
+    const char *dir;
+    enum status status;
+    struct diag *diag;
+};
+
+static void
+remove_file(void *arg, const char *name)
+{
+    struct removal *removal = arg;
+    char path[PATH_MAX];
+    snprintf(path, sizeof(path), "%s/%s", removal->dir, name);
+    if (removal->status == STATUS_OK) {
+        removal->status = vfs_remove(removal->vfs, path, removal->diag);
+    }
+}
+
+static enum status
+empty_folder(struct vfs *vfs, const struct folder_path *folder, struct diag *diag)
+{
+    struct removal removal = {.vfs = vfs, .dir = folder->text, .diag = diag};
+    TRY(vfs_list(vfs, folder->text, remove_file, &removal, diag));
+    TRY(removal.status);
+    return vfs_sync_dir(vfs, folder->text, diag);
+}
+
+enum status
+folder_try_location(const struct env *env, const char *location, struct diag *diag)
+{
+    struct folder_path folder;
+    TRY(make_folder(env, location, "trial", &folder, diag));
+    enum status status = vfs_write_file(env->vfs, folder.text, LOCK_NAME, "\n", 1, diag);
+    STATUS_IGNORED(empty_folder(env->vfs, &folder, NULL)); /* what stays does no harm */
+    STATUS_IGNORED(vfs_remove(env->vfs, folder.text, NULL));
+    return status;
+}
+
+/* The link goes after the files, so that a crash leaves no data without a link, and before the
+ * folder, so that a crash leaves no link that looks like a missing volume. */
+enum status
+folder_link_remove(struct vfs *vfs, const char *dir, const char *name, struct diag *diag)
+{
+    struct folder_path folder;
+    struct vfs_file *lock = NULL;
+    struct removal link = {.vfs = vfs, .dir = dir, .diag = diag};
+    bool is_ours = folder_link_read(vfs, dir, name, &folder, NULL) == STATUS_OK &&
+                   folder_lock(vfs, &folder, &lock, NULL) == STATUS_OK;
+    enum status status = is_ours ? empty_folder(vfs, &folder, diag) : STATUS_OK;
+    vfs_close(lock);
+    TRY(status);
+    remove_file(&link, name);
+    TRY(link.status);
+    TRY(vfs_sync_dir(vfs, dir, diag));
+    if (is_ours) {
+        STATUS_IGNORED(vfs_remove(vfs, folder.text, NULL)); /* it is empty */
+    }
+    return STATUS_OK;
+}
+
+static void
+remove_if_link(void *arg, const char *name)
+{
+    struct removal *removal = arg;
+    const char *suffix = strrchr(name, '.');
+    if (removal->status == STATUS_OK && suffix != NULL &&
+        strcmp(suffix, FOLDER_LINK_SUFFIX) == 0) {
+        removal->status = folder_link_remove(removal->vfs, removal->dir, name, removal->diag);
+    }
+}
+
+enum status
+folder_links_remove(struct vfs *vfs, const char *dir, struct diag *diag)
+{
+    struct removal removal = {.vfs = vfs, .dir = dir, .diag = diag};
+    struct diag listing = {0};
+    enum status status = vfs_list(vfs, dir, remove_if_link, &removal, &listing);
+    return status == STATUS_OK || status == STATUS_NOT_FOUND
+               ? removal.status
+               : diag_fail(diag, status, listing.sqlstate, "%s", listing.message);
+}

@@ -1,0 +1,297 @@
+/* tablespace.c: CREATE, ALTER and DROP TABLESPACE; see also tablespace.h.
+ *
+ * The statements change catalogs and definitions only. Each node then makes folders and moves
+ * pages by itself, and the session waits for that after its commit, holding no lock.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/define/tablespace.h"
+#include "sql/catalog/tablespaces.h"
+#include "storage/page/tablespaces.h"
+
+#include <inttypes.h>
+#include <strings.h>
+
+/* ---- the clauses ---- */
+
+static enum status
+find_usable(struct sql_context *cx, const char *name, uint32_t *tablespace_out)
+{
+    uint32_t id;
+    TRY(securable_find(cx, ACL_TABLESPACE, name, &id));
+    *tablespace_out = id == TABLESPACE_DEFAULT_OID ? 0 : id;
+    TRY(*tablespace_out == 0 ? STATUS_OK
+                             : access_require(cx, ACL_TABLESPACE, id, RIGHT_CREATE));
+    return id != TABLESPACE_GLOBAL_OID
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                           "only shared relations can be placed in pg_global tablespace");
+}
+
+/* As in PostgreSQL, a default that was dropped meanwhile counts as none, and temporary
+ * relations ignore it. */
+enum status
+ddl__choose_tablespace(struct sql_session *session, const char *name, uint32_t schema,
+                       uint32_t *tablespace_out)
+{
+    const char *preferred = settings_get(&session->settings, "default_tablespace");
+    *tablespace_out = 0;
+    if (name == NULL && preferred[0] != '\0' && !schema_is_temporary(schema)) {
+        const struct tablespace_def *found;
+        TRY(catalog_find_tablespace(&session->cx, preferred, 0, &found));
+        name = found != NULL ? found->name : NULL;
+    }
+    return name == NULL ? STATUS_OK : find_usable(&session->cx, name, tablespace_out);
+}
+
+enum status
+ddl__inherit_tablespace(struct sql_context *cx, uint32_t of_parent, const char **name_io)
+{
+    const struct tablespace_def *found = NULL;
+    if (*name_io == NULL && of_parent != 0) {
+        TRY(catalog_find_tablespace(cx, NULL, of_parent, &found));
+        *name_io = found != NULL ? found->name : NULL;
+    }
+    return STATUS_OK;
+}
+
+enum status
+ddl__check_default_tablespace(struct sql_session *session, const char *setting,
+                              const char *value)
+{
+    if (strcasecmp(setting, "default_tablespace") != 0 || value == NULL || value[0] == '\0') {
+        return STATUS_OK;
+    }
+    const struct tablespace_def *found;
+    bool is_first;
+    TRY(session__begin_lookup(session, &is_first));
+    TRY(catalog_find_tablespace(&session->cx, value, 0, &found));
+    session__end_lookup(session, is_first);
+    if (found != NULL) {
+        return STATUS_OK;
+    }
+    diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+              "invalid value for parameter \"default_tablespace\": \"%s\"", value);
+    diag_detail(session->cx.diag, "Tablespace \"%s\" does not exist.", value);
+    return STATUS_INVALID;
+}
+
+/* Only this node's volume is asked. Another node that lacks the room says so after the commit,
+ * and moves the rest when it has. */
+static enum status
+check_fits(struct sql_context *cx, uint32_t tablespace, const char *name, uint64_t bytes)
+{
+    struct tablespace_info info;
+    if (!pages_tablespace(store_pages(cx->store), tablespace, &info) ||
+        info.free_bytes >= bytes + 2 * TABLESPACE_RESERVE_BYTES) {
+        return STATUS_OK;
+    }
+    diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_DISK_FULL,
+              "tablespace \"%s\" has no room for the relation", name);
+    diag_detail(cx->diag, "It takes %" PRIu64 " MiB, and \"%s\" has %" PRIu64 " MiB left.",
+                (bytes + 2 * TABLESPACE_RESERVE_BYTES) >> 20, info.folder.text,
+                info.free_bytes >> 20);
+    diag_hint(cx->diag, "Free space on that volume, or choose another tablespace.");
+    return STATUS_LIMIT;
+}
+
+enum status
+ddl__set_tablespace(struct sql_session *session, const struct table_def *table,
+                    const struct index_def *index, const char *name)
+{
+    struct sql_context *cx = &session->cx;
+    struct object_id relation = index != NULL ? index->id : table->id;
+    uint32_t tablespace;
+    TRY(find_usable(cx, name, &tablespace));
+    if (tablespace == (index != NULL ? index->storage.tablespace : table->storage.tablespace)) {
+        return STATUS_OK;
+    }
+    TRY(check_fits(cx, tablespace, name, catalog_relation_bytes(cx, relation, index != NULL)));
+    if (!object_is_temporary(relation)) {
+        session->tablespace_change = (struct tablespace_change){"moved", tablespace};
+    }
+    return catalog_set_tablespace(cx, relation, tablespace);
+}
+
+/* ---- after the commit ---- */
+
+struct outcomes {
+    struct sql_session *session;
+    struct sql_sink *sink;
+    const char *success;
+};
+
+static void
+tell_outcome(void *arg, const char *node, const char *problem)
+{
+    const struct outcomes *outcomes = arg;
+    session__notice(outcomes->session, outcomes->sink, problem == NULL ? "NOTICE" : "WARNING",
+                    problem == NULL ? SQLSTATE_SUCCESS : SQLSTATE_WARNING, "%s: %s", node,
+                    problem == NULL ? outcomes->success : problem);
+}
+
+void
+ddl__await_tablespaces(struct sql_session *session, struct tablespace_change change,
+                       struct sql_sink *sink)
+{
+    const struct sql_context *cx = &session->cx;
+    struct outcomes outcomes = {session, sink, change.outcome};
+    if (cx->host->await_tablespace != NULL) {
+        cx->host->await_tablespace(cx->host_arg, session->waiter, change.tablespace,
+                                   tell_outcome, &outcomes);
+    }
+}
+
+/* ---- CREATE ---- */
+
+static enum status
+check_name(struct sql_context *cx, const char *name)
+{
+    const struct tablespace_def *other;
+    if (strncmp(name, "pg_", 3) == 0) {
+        diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_RESERVED_NAME,
+                  "unacceptable tablespace name \"%s\"", name);
+        diag_detail(cx->diag, "The prefix \"pg_\" is reserved for system tablespaces.");
+        return STATUS_INVALID;
+    }
+    TRY(catalog_find_tablespace(cx, name, 0, &other));
+    return other == NULL ? STATUS_OK
+                         : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
+                                     "tablespace \"%s\" already exists", name);
+}
+
+/* Drops slashes that are doubled or at the end. */
+static enum status
+read_location(struct sql_context *cx, const char *written, const char **location_out)
+{
+    char *location = arena_zalloc(cx->arena, strlen(written) + 1), *to = location;
+    for (const char *at = written; *at != '\0'; at++) {
+        if (*at != '/' || (at[1] != '/' && (at[1] != '\0' || to == location))) {
+            *to++ = *at;
+        }
+    }
+    *location_out = location;
+    if (strpbrk(location, "'\n") != NULL) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_NAME,
+                         "tablespace location cannot contain %s",
+                         strchr(location, '\'') != NULL ? "single quotes" : "line breaks");
+    }
+    if (location[0] != '/') {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_OBJECT_DEFINITION,
+                         "tablespace location must be an absolute path");
+    }
+    return strlen(location) <= FOLDER_LOCATION_MAX
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_OBJECT_DEFINITION,
+                           "tablespace location \"%s\" is too long", location);
+}
+
+static enum status
+check_beside_others(struct sql_context *cx, const char *location)
+{
+    struct tablespace_list list;
+    TRY(catalog_tablespaces(cx, &list));
+    for (unsigned i = 0; i < list.count; i++) {
+        if (strcmp(list.items[i].location, location) == 0) {
+            return diag_fail(cx->diag, STATUS_CONFLICT, SQLSTATE_OBJECT_IN_USE,
+                             "directory \"%s\" already in use as a tablespace", location);
+        }
+    }
+    if (list.count < TABLESPACES_BUILTIN + TABLESPACES_MAX) {
+        return STATUS_OK;
+    }
+    diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_PROGRAM_LIMIT_EXCEEDED,
+              "a cluster can have at most %u tablespaces", TABLESPACES_MAX);
+    diag_hint(cx->diag, "Drop one, or enlarge the volume of one.");
+    return STATUS_LIMIT;
+}
+
+/* Statements about tablespaces take turns, so that each sees all names and locations. */
+static enum status
+lock_list(struct sql_session *session)
+{
+    return ddl__lock_object(session, TABLESPACE_DEFAULT_OID, TABLE_LOCK_EXCLUSIVE);
+}
+
+enum status
+statement__create_tablespace(struct sql_session *session, struct run *run,
+                             struct sql_sink *sink, struct sql_result *result)
+{
+    UNUSED(sink);
+    UNUSED(result);
+    const struct ast_tablespace *ast = &run->compiled->ast->tablespace;
+    struct sql_context *cx = &session->cx;
+    struct role owner = {.id = sql_role(cx)};
+    const char *location;
+    bool is_superuser;
+    TRY(session__forbid_block(session, "CREATE TABLESPACE", cx->diag));
+    TRY(access_has_attribute(cx, sql_role(cx), ROLE_SUPERUSER, &is_superuser));
+    if (!is_superuser) {
+        diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
+                  "permission denied to create tablespace \"%s\"", ast->name);
+        diag_hint(cx->diag, "Must be superuser to create a tablespace.");
+        return STATUS_INVALID;
+    }
+    TRY(ast->has_owner ? catalog_named_role(cx, ast->owner, &owner) : STATUS_OK);
+    TRY(read_location(cx, ast->location, &location));
+    TRY(lock_list(session));
+    TRY(check_name(cx, ast->name));
+    TRY(check_beside_others(cx, location));
+    if (cx->host->check_location != NULL) {
+        TRY(cx->host->check_location(cx->host_arg, session->waiter, location, cx->diag));
+    }
+    session->tablespace_change.outcome = "created";
+    return catalog_add_tablespace(cx, ast->name, location, owner.id,
+                                  &session->tablespace_change.tablespace);
+}
+
+/* ---- ALTER and DROP ---- */
+
+enum status
+statement__alter_tablespace(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                            struct sql_result *result)
+{
+    UNUSED(sink);
+    UNUSED(result);
+    const struct ast_tablespace *ast = &run->compiled->ast->tablespace;
+    struct sql_context *cx = &session->cx;
+    struct object_ref ref = {.kind = ACL_TABLESPACE};
+    TRY(lock_list(session));
+    TRY(securable_find(cx, ACL_TABLESPACE, ast->name, &ref.id));
+    if (ast->has_owner) {
+        return ddl__change_owner(cx, ref, 0, ast->owner);
+    }
+    uint32_t rights;
+    TRY(access_rights(cx, sql_role(cx), ref, &rights));
+    TRY((rights & RIGHT_OWNER) != 0 ? STATUS_OK : access_refuse(cx, ref, RIGHT_CREATE));
+    TRY(check_name(cx, ast->new_name));
+    return ref.id >= CATALOG_OBJECT_ID_END
+               ? catalog_rename_tablespace(cx, ref.id, ast->new_name)
+               : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                           "another name for a built-in tablespace is not supported");
+}
+
+enum status
+statement__drop_tablespace(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                           struct sql_result *result)
+{
+    UNUSED(result);
+    const struct ast_tablespace *ast = &run->compiled->ast->tablespace;
+    struct sql_context *cx = &session->cx;
+    const struct tablespace_def *tablespace;
+    uint32_t id;
+    TRY(session__forbid_block(session, "DROP TABLESPACE", cx->diag));
+    TRY(lock_list(session));
+    TRY(catalog_find_tablespace(cx, ast->name, 0, &tablespace));
+    if (tablespace == NULL && ast->if_exists) {
+        session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                        "tablespace \"%s\" does not exist, skipping", ast->name);
+        return STATUS_OK;
+    }
+    TRY(securable_find(cx, ACL_TABLESPACE, ast->name, &id));
+    TRY(access_require(cx, ACL_TABLESPACE, id, RIGHT_OWNER));
+    if (id < CATALOG_OBJECT_ID_END) {
+        return access_refuse(cx, (struct object_ref){ACL_TABLESPACE, id, 0}, RIGHT_CREATE);
+    }
+    TRY(ddl__lock_object(session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    session->tablespace_change = (struct tablespace_change){"dropped", id};
+    return catalog_drop_tablespace(cx, tablespace);
+}

@@ -1,0 +1,28 @@
+/* tablespace.h: the TABLESPACE clauses of other statements, and the wait that follows a commit.
+ *
+ * Tablespaces are given as pg_class has them: 0 is pg_default.
+ * See: docs/ops/tablespaces.md.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/session/session_internal.h"
+
+/* For a new relation in `schema`. `name` NULL: default_tablespace decides. Checks the right to
+ * create in it. */
+MUST_CHECK enum status ddl__choose_tablespace(struct sql_session *session, const char *name,
+                                              uint32_t schema, uint32_t *tablespace_out);
+/* A partition, or its index, goes to the tablespace of its parent, unless *name_io names
+ * one. */
+MUST_CHECK enum status ddl__inherit_tablespace(struct sql_context *cx, uint32_t of_parent,
+                                               const char **name_io);
+/* SET TABLESPACE of `table`, or of `index` if that is not NULL. The table is locked. */
+MUST_CHECK enum status ddl__set_tablespace(struct sql_session *session,
+                                           const struct table_def *table,
+                                           const struct index_def *index, const char *name);
+/* 22023 if `setting` is default_tablespace and `value` names none. */
+MUST_CHECK enum status ddl__check_default_tablespace(struct sql_session *session,
+                                                     const char *setting, const char *value);
+/* After a commit that made `change`: waits until the nodes have carried it out, and tells each
+ * one's outcome. It cannot fail, for the transaction has committed. */
+void ddl__await_tablespaces(struct sql_session *session, struct tablespace_change change,
+                            struct sql_sink *sink);
