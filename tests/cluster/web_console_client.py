@@ -109,6 +109,7 @@ def check_performance():
     points = "return Chart.getChart(document.querySelector(`[aria-label='Chart of ${arguments[0]}']`) ?? '')?.data.datasets[0].data"
     for chart in ("Throughput", "Latency"):
         page.wait(chart, lambda: any(point["y"] for point in page.js(points, chart) or []), refresh=True)
+    equal("a value that the node does not have", False, "undefined" in page.text("#panels"))
     first = sql("SELECT floor(1000 * extract(epoch FROM min(sample_time))) FROM v$performance_history")
     equal("the time of the first sample", int(first), page.js(points, "Throughput")[0]["x"])
 

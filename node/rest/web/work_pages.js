@@ -32,7 +32,7 @@ function performanceTiles(rows) {
     {label: "Median latency", value: orNull(seconds, now.latency_p50_seconds), note: now.latency_p99_seconds != null && `p99 ${seconds(now.latency_p99_seconds)}`},
     {label: "Connections", value: number(now.active_connections), note: `of ${number(now.max_connections)}`},
     {label: "Cache hits", value: orNull(percent, 100 * now.cache_hit_ratio), note: "since the start"},
-    {label: "Processor", value: orNull(percent, now.cpu_usage_percent), note: `of ${now.cpu_count} cores`},
+    {label: "Processor", value: orNull(percent, now.cpu_usage_percent), note: `of ${now.cpus} cores`},
     {label: "Memory", value: orNull(bytes, now.memory_usage_bytes), note: `of ${bytes(now.memory_limit_bytes)}`},
   ];
 }
