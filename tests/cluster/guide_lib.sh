@@ -10,8 +10,16 @@ run_script() {
         >"$WORK/block.out" 2>&1 </dev/null || { cat "$WORK/block.out" >&2; fail "${1##*/}"; }
 }
 
-# run_block NUMBER: byte for byte.
-run_block() { run_script "$ROOT"/tests/guide/"$1"-*.sh; }
+# run_block NUMBER [SHELL OPTIONS]: byte for byte. A block of SQL is the input of rusty-db-cli.
+run_block() {
+    local file
+    file=$(echo "$ROOT"/tests/guide/"$1"-*)
+    if [[ $file == *.sh ]]; then
+        run_script "$file" "${2:--eu}"
+    else
+        timeout 120 "$BIN/rusty-db-cli" <"$file" >"$WORK/block.out" 2>&1 || { cat "$WORK/block.out" >&2; fail "${file##*/}"; }
+    fi
+}
 
 # block_shows PATTERN...: each extended pattern is in what the last block printed.
 block_shows() {
