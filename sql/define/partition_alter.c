@@ -196,17 +196,40 @@ reaches_partitions(enum ast_alter_kind kind)
     }
 }
 
-/* A new column is added as the parent has it now: a serial one with the parent's sequence. */
+static bool
+sets_default(const struct ast_alter_table *statement, const char *column)
+{
+    for (unsigned i = 0; i < statement->command_count; i++) {
+        const struct ast_alter_command *command = &statement->commands[i];
+        if (command->kind == AST_ALTER_COLUMN_DEFAULT && strcmp(command->name, column) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A new column is added as the parent has it now: a serial one with the parent's sequence. But
+ * existing rows get the default that ADD COLUMN names, not that of a SET DEFAULT behind it. */
 static enum status
 take_new_column(struct sql_session *session, const struct table_def *parent,
-                struct ast_alter_command *command)
+                const struct ast_alter_table *statement, struct ast_alter_command *command)
 {
+    const struct ast_column_def written = command->column;
+    bool has_other_default = sets_default(statement, written.name);
     struct ast_create_table all;
+    if (has_other_default && written.serial_bytes != 0) {
+        return refuse(&session->cx, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                      "adding a serial column to a partitioned table and changing its default "
+                      "in one statement is not supported");
+    }
     TRY(partition__columns_of(session, parent, &all));
     for (unsigned i = 0; i < all.column_count; i++) {
         if (strcmp(all.columns[i].name, command->column.name) == 0) {
             command->column = all.columns[i];
         }
+    }
+    if (has_other_default) {
+        command->column.default_expr = written.default_expr;
     }
     command->constraint_count = 0;
     return STATUS_OK;
@@ -224,7 +247,7 @@ make_statement(struct sql_session *session, const struct table_def *parent,
             struct ast_alter_command *command = &out->commands[out->command_count++];
             *command = statement->commands[i];
             TRY(command->kind == AST_ALTER_ADD_COLUMN
-                    ? take_new_column(session, parent, command)
+                    ? take_new_column(session, parent, statement, command)
                     : STATUS_OK);
         }
     }

@@ -5,6 +5,7 @@
  * like.c does: so it is checked, built and named as any other.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
+#include "sql/catalog/references.h"
 #include "sql/define/partition.h"
 #include "sql/define/tablespace.h"
 #include "sql/parse/parse.h"
@@ -335,6 +336,9 @@ partition__pass_down(struct sql_session *session, struct object_id table, bool o
     struct heir h = {.session = session, .only = only};
     TRY(catalog_table_by_id(&session->cx, table, &h.parent));
     const struct partitioning *p = h.parent->partitioning;
+    if (p != NULL && session->repeatable_read) { /* it would miss a newer partition */
+        TRY(references_check_seen(&session->cx, table));
+    }
     for (unsigned i = 0; p != NULL && i < p->count; i++) {
         h.id = p->partitions[i].table;
         TRY(without_position(&session->cx, inherit(&h)));

@@ -162,3 +162,12 @@ SET CONSTRAINTS later_a_key IMMEDIATE;
 INSERT INTO later VALUES (1), (1);
 ROLLBACK;
 DROP TABLE later;
+
+-- Existing rows get the default of ADD COLUMN, not that of a SET DEFAULT behind it.
+CREATE TABLE filled (a int) PARTITION BY LIST (a);
+CREATE TABLE filled1 PARTITION OF filled FOR VALUES IN (1, 2);
+INSERT INTO filled VALUES (1);
+ALTER TABLE filled ADD b int DEFAULT 5, ALTER b SET DEFAULT 6, ADD c int, ALTER c SET DEFAULT 7;
+INSERT INTO filled1 VALUES (2);
+SELECT * FROM filled ORDER BY a;
+DROP TABLE filled;

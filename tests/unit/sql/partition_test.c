@@ -125,6 +125,22 @@ maintenance__of_the_parent__reaches_partitions(void **state)
 }
 
 static void
+create_index__partition_newer_than_the_snapshot__40001(void **state)
+{
+    struct fixture *f = *state;
+    expect_state(&f->a, ORDERS, NULL);
+    expect_state(&f->b, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", NULL);
+    expect_state(&f->a, "ALTER TABLE orders ADD PARTITION later VALUES LESS THAN (MAXVALUE)",
+                 NULL);
+    expect_state(&f->b, "CREATE UNIQUE INDEX ON orders (day)", "40001");
+    expect_state(&f->b, "ROLLBACK", NULL);
+    expect_state(&f->b,
+                 "BEGIN ISOLATION LEVEL REPEATABLE READ; CREATE UNIQUE INDEX ON orders (day);"
+                 "COMMIT",
+                 NULL);
+}
+
+static void
 combinations__not_built__0A000(void **state)
 {
     static const char *const texts[] = {
@@ -140,6 +156,7 @@ combinations__not_built__0A000(void **state)
         "ALTER TABLE p1 PARTITION BY RANGE (a) (PARTITION x VALUES LESS THAN (1))",
         "ALTER TABLE p SPLIT PARTITION p1 AT (5) INTO (PARTITION x, PARTITION y)",
         "ALTER TABLE p TRUNCATE PARTITION p1",
+        "ALTER TABLE p ADD b serial, ALTER b SET DEFAULT 0",
         "SELECT * FROM p AS OF SNAPSHOT s",
         "DECLARE c CURSOR FOR SELECT * FROM p FOR UPDATE; FETCH c; DELETE FROM p WHERE CURRENT "
         "OF c",
@@ -168,6 +185,7 @@ main(void)
         CASE(less_than__wrong__refused_and_nothing_left),
         CASE(explain__conditions_on_the_key__leave_partitions_out),
         CASE(maintenance__of_the_parent__reaches_partitions),
+        CASE(create_index__partition_newer_than_the_snapshot__40001),
         CASE(combinations__not_built__0A000),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
