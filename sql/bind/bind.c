@@ -282,7 +282,8 @@ bind_as_cursor(struct sql_context *cx, struct query *query)
     query->targets = targets;
     for (unsigned i = 0; i < query->range_count; i++) {
         const struct range *range = &query->ranges[i];
-        if (range->kind != RANGE_TABLE || range->table->view_rows != NULL) {
+        if (range->kind != RANGE_TABLE || range->table->view_rows != NULL ||
+            range->table->as_of != NULL) { /* its row ids may be those of other rows now */
             continue;
         }
         struct expr *row_id = arena_new(cx->arena, struct expr);

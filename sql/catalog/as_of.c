@@ -2,6 +2,7 @@
  * catalogs of the snapshot.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/as_of.h"
+#include "base/thread.h"
 #include "sql/catalog/catalog_internal.h"
 #include "sql/catalog/search_path.h"
 
@@ -121,12 +122,73 @@ check_privileges(struct sql_context *now, struct sql_context *then,
 
 /* ---- the definition ---- */
 
+static enum status
+list_label_ids(struct sql_context *cx, const struct type *type, struct buf *ids)
+{
+    const struct value key = value_oid(type->oid);
+    struct catalog_scan scan;
+    bool found = true;
+    TRY(catalog__scan(cx, ENUM_TYPE_INDEX, &key, 1, &scan));
+    enum status status = STATUS_OK;
+    while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+        buf_append(ids, &scan.values[COL_PG_ENUM_OID].u32, sizeof(uint32_t));
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
+static enum status
+enum_labels_stand(struct sql_context *now, struct sql_context *then, const struct type *type,
+                  bool *stand_io)
+{
+    struct buf old = BUF_EMPTY, present = BUF_EMPTY;
+    enum status status = list_label_ids(then, type, &old);
+    status = status == STATUS_OK ? list_label_ids(now, type, &present) : status;
+    size_t kept_bytes = 0;
+    for (size_t at = 0; at < old.size; at += sizeof(uint32_t)) {
+        for (size_t k = 0; k < present.size; k += sizeof(uint32_t)) {
+            if (get_u32(present.data + k) == get_u32(old.data + at)) {
+                kept_bytes += sizeof(uint32_t);
+                break;
+            }
+        }
+    }
+    *stand_io &= kept_bytes == old.size;
+    buf_deinit(&old);
+    buf_deinit(&present);
+    return status;
+}
+
+/* Do the enums in `type` still have the labels of the snapshot? A restore of an earlier
+ * snapshot takes labels away, and a new label may get the stored value of such a one. */
+static enum status
+labels_stand(struct sql_context *now, struct sql_context *then, const struct type *type,
+             bool *stand_io)
+{
+    if (type == NULL || type->oid < CATALOG_OBJECT_ID_END) {
+        return STATUS_OK;
+    }
+    TRY(thread_check_stack(now->diag));
+    TRY(txn_check(now->txn, now->diag));
+    if (type->base != NULL || type->element_type != NULL) {
+        return labels_stand(now, then, type->base != NULL ? type->base : type->element_type,
+                            stand_io);
+    }
+    for (unsigned i = 0; i < type->field_count; i++) {
+        TRY(labels_stand(now, then, type->fields[i].type, stand_io));
+    }
+    return type->labels == NULL ? STATUS_OK : enum_labels_stand(now, then, type, stand_io);
+}
+
 /* The rest of the statement knows only present types. A domain that is gone is read as its
  * base type. */
 static enum status
-keep_type(struct sql_context *now, const struct table_def *table, struct column_def *column)
+keep_type(struct sql_context *now, struct sql_context *then, const struct table_def *table,
+          struct column_def *column)
 {
-    for (const struct type *type = column->type; type != NULL; type = type->base) {
+    bool stand = true;
+    TRY(labels_stand(now, then, column->type, &stand));
+    for (const struct type *type = column->type; stand && type != NULL; type = type->base) {
         const struct type *present = type;
         if (type->oid >= CATALOG_OBJECT_ID_END) {
             TRY(catalog_type_by_oid(now, type->oid, &present));
@@ -154,7 +216,8 @@ keep_bytes(struct arena *arena, struct slice bytes)
 
 /* Only what a sequential scan needs, in the statement's memory. */
 static enum status
-keep_table(struct sql_context *now, const struct table_def *from, struct table_def *to)
+keep_table(struct sql_context *now, struct sql_context *then, const struct table_def *from,
+           struct table_def *to)
 {
     struct arena *arena = now->arena;
     to->id = from->id;
@@ -176,7 +239,7 @@ keep_table(struct sql_context *now, const struct table_def *from, struct table_d
                                              .not_null = column->not_null,
                                              .dropped = column->dropped,
                                              .missing = keep_bytes(arena, column->missing)};
-        TRY(keep_type(now, to, &to->columns[i]));
+        TRY(keep_type(now, then, to, &to->columns[i]));
     }
     return STATUS_OK;
 }
@@ -190,7 +253,7 @@ read_table(struct sql_context *now, struct sql_context *then, const struct as_of
     TRY(check_kind(now, name, table));
     TRY(check_privileges(now, then, table));
     kept->row_count = (double)table_size(then->txn, table->id).live_rows;
-    return keep_table(now, table, kept);
+    return keep_table(now, then, table, kept);
 }
 
 enum status

@@ -167,6 +167,26 @@ as_of__tables_changed_since__shows_the_old_ones(void **state)
 }
 
 static void
+as_of__row_ids_or_labels_mean_something_else_now__is_refused(void **state)
+{
+    static const struct refusal cases[] = {
+        {"TRUNCATE quiet; INSERT INTO quiet VALUES (0)", NULL},
+        {"DECLARE c CURSOR FOR TABLE quiet AS OF SNAPSHOT s; FETCH c;"
+         "DELETE FROM quiet WHERE CURRENT OF c",
+         "24000"},
+        {"ALTER TYPE mood ADD VALUE 'new'; CREATE TABLE moods (m mood[]); CREATE SNAPSHOT u",
+         NULL},
+        {"ALTER TYPE mood RENAME VALUE 'new' TO 'newer'", NULL},
+        {"TABLE t AS OF SNAPSHOT u", NULL},
+        {"RESTORE SNAPSHOT s", NULL},
+        {"TABLE t AS OF SNAPSHOT u", "0A000"},
+        {"ALTER TYPE mood ADD VALUE 'other'", NULL},
+        {"TABLE moods AS OF SNAPSHOT u", "0A000"},
+    };
+    expect_states(&with_snapshot(state)->a, cases, ARRAY_SIZE(cases));
+}
+
+static void
 as_of__other_roles__need_the_right_then_and_now(void **state)
 {
 #define AS(role, table) "SET LOCAL ROLE " role "; TABLE " table " AS OF SNAPSHOT u"
@@ -358,6 +378,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         TEST(statements__wrong_input__is_refused),
         TEST(as_of__tables_changed_since__shows_the_old_ones),
+        TEST(as_of__row_ids_or_labels_mean_something_else_now__is_refused),
         TEST(as_of__other_roles__need_the_right_then_and_now),
         TEST(snapshot__restart_at_each_stage__keeps_its_rows),
         TEST(drop__while_a_cursor_reads__releases_the_pin_afterwards),
