@@ -36,6 +36,33 @@ run_pg_dump(char **arguments, struct diag *diag)
     return STATUS_IO;
 }
 
+#define PARTITIONS_QUERY                                                                       \
+    "SELECT relid FROM pg_catalog.pg_partition_tree(pg_catalog.to_regclass($1)) WHERE level "  \
+    "> 0"
+
+/* pg_dump takes a partitioned table without its partitions, and so without its rows. The caller
+ * clears the result. It has no rows for a pattern that is not the name of one table. */
+static enum status
+find_partitions(struct tool *tool, const struct dump_options *options, PGresult **names_out,
+                struct diag *diag)
+{
+    const char *const keys[] = {"host", "port", "user", "dbname", NULL};
+    const char *const values[] = {options->host, options->port, options->user,
+                                  tool->connect.database, NULL};
+    PGconn *node = PQconnectdbParams(keys, values, 1);
+    *names_out = PQexecParams(node, PARTITIONS_QUERY, 1, NULL, &options->table, NULL, NULL, 0);
+    const char *sqlstate = PQresultErrorField(*names_out, PG_DIAG_SQLSTATE);
+    enum status status = STATUS_OK;
+    if (PQresultStatus(*names_out) != PGRES_TUPLES_OK &&
+        (sqlstate == NULL || strncmp(sqlstate, "42", 2) != 0)) { /* 42: not a name */
+        status = diag_fail(diag, STATUS_IO, SQLSTATE_IO_ERROR,
+                           "could not look for partitions of \"%s\"", options->table);
+        diag_detail(diag, "%s", PQerrorMessage(node));
+    }
+    PQfinish(node);
+    return status;
+}
+
 static enum status
 dump_to(struct tool *tool, const struct dump_options *options, const char *path,
         struct diag *diag)
@@ -53,13 +80,22 @@ dump_to(struct tool *tool, const struct dump_options *options, const char *path,
         {"--no-tablespaces", options->with_tablespaces ? NULL : ""},
         {"--schema-only", options->schema_only ? "" : NULL},
         {"--data-only", options->data_only ? "" : NULL}};
-    char *arguments[ARRAY_SIZE(wishes) + 1] = {0};
-    for (size_t i = 0, count = 0; i < ARRAY_SIZE(wishes); i++) {
+    PGresult *partitions = NULL;
+    enum status status =
+        options->table == NULL ? STATUS_OK : find_partitions(tool, options, &partitions, diag);
+    size_t count = 0, room = ARRAY_SIZE(wishes) + (size_t)PQntuples(partitions) + 1;
+    char **arguments = arena_array(&tool->arena, char *, room);
+    for (size_t i = 0; i < ARRAY_SIZE(wishes); i++) {
         if (wishes[i][1] != NULL) {
             arguments[count++] = arena_printf(&tool->arena, "%s%s", wishes[i][0], wishes[i][1]);
         }
     }
-    return run_pg_dump(arguments, diag);
+    for (int i = 0; i < PQntuples(partitions); i++) {
+        arguments[count++] =
+            arena_printf(&tool->arena, "--table=%s", PQgetvalue(partitions, i, 0));
+    }
+    PQclear(partitions);
+    return status == STATUS_OK ? run_pg_dump(arguments, diag) : status;
 }
 
 enum status

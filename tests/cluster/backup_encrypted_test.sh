@@ -48,6 +48,11 @@ equal "rows" 102 "$(must "$P" 'SELECT count(*) FROM t')"
 must "$P" "INSERT INTO t (words) VALUES (E'its sequence; goes ''on''\n\\\\restrict')"
 
 say "export"
+must "$P" "CREATE TABLE parted (a text) PARTITION BY LIST (a); CREATE TABLE \"All rows\" PARTITION OF parted DEFAULT;
+    INSERT INTO parted VALUES ('in a partition')"
+ok rusty-db-export --table parted
+said 'in a partition'
+must "$P" "DROP TABLE parted"
 digest="SELECT md5(string_agg(t::text, '' ORDER BY id)), (SELECT md5(v) FROM long_values) FROM t"
 wanted=$(must "$P" "$digest")
 ok rusty-db-export --output "$WORK/all.sql"
