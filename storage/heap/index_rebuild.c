@@ -114,9 +114,28 @@ try_swap(struct rebuild *r)
     gate_enter(r->store->pages);
     mutex_lock(&r->store->objects.mu);
     bool swapped = page_watch_if_quiet(r->heap.watch, swap, r);
+    if (swapped) { /* a SET TABLESPACE during the build has placed the old tree only */
+        body_place(r->store, r->index->body, r->index->body->tablespace);
+    }
     mutex_unlock(&r->store->objects.mu);
     gate_leave(r->store->pages);
     return swapped;
+}
+
+/* SET TABLESPACE makes a new generation over the same tree, and older snapshots read that tree
+ * through the generations before. */
+static struct csn
+first_use_of_tree(const struct rebuild *r)
+{
+    struct csn first = r->index->created_csn;
+    mutex_lock(&r->store->objects.mu);
+    for (const struct generation *g = r->index->older; g != NULL; g = g->older) {
+        if (g->body == r->index->body && !g->created_aborted && g->created_by.v == 0) {
+            first = g->created_csn;
+        }
+    }
+    mutex_unlock(&r->store->objects.mu);
+    return first;
 }
 
 static enum status
@@ -124,7 +143,7 @@ build_and_swap(struct rebuild *r, struct diag *diag)
 {
     struct index_build build = build_of(r);
     build.takes = is_needed;
-    r->oldest.v = MAX(store_horizon(r->store).v, r->index->created_csn.v);
+    r->oldest.v = MAX(store_horizon(r->store).v, first_use_of_tree(r).v);
     r->covered.v = atomic_load(&r->store->visible_csn);
     TRY(index_build_run(&build, diag));
     while (!try_swap(r)) {

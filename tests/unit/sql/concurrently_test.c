@@ -204,6 +204,20 @@ reindex__invalid_index__works_again(void **state)
     }
 }
 
+static void
+reindex_concurrently__after_set_tablespace__older_snapshot_finds_its_rows(void **state)
+{
+    struct fixture *f = *state;
+    expect_state(&f->a, "CREATE TABLESPACE other LOCATION '/other'", NULL);
+    expect_state(&f->a, "CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (7)", NULL);
+    expect_state(&f->b, "SET enable_seqscan = off", NULL);
+    expect_state(&f->b, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", NULL);
+    expect_state(&f->a, "DELETE FROM t", NULL);
+    expect_state(&f->a, "ALTER INDEX t_pkey SET TABLESPACE other", NULL);
+    expect(&f->a, "REINDEX INDEX CONCURRENTLY t_pkey", "REINDEX\n");
+    expect(&f->b, "SELECT id FROM t WHERE id = 7", "[id]\n7\nSELECT 1\n");
+}
+
 static uint64_t
 index_bytes(struct fixture *f)
 {
@@ -252,6 +266,7 @@ main(void)
         CASE(concurrently__random_writers__indexes_are_whole),
         CASE(reindex_concurrently__open_writer__keeps_its_key),
         CASE(reindex__invalid_index__works_again),
+        CASE(reindex_concurrently__after_set_tablespace__older_snapshot_finds_its_rows),
         CASE(reindex_concurrently__bloated_index__shrinks),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
