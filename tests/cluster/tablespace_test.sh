@@ -152,6 +152,7 @@ equal "the old volume" lost+found "$(ls "$VOLUME")"
 say "DROP TABLESPACE removes the folders, once no snapshot needs them"
 wait_for 30 all_healthy
 tell "CREATE SNAPSHOT kept"
+tell CHECKPOINT # until one pins its pages, DROP TABLESPACE may move them out
 tell "DROP TABLE t"
 tell "DROP TABLESPACE data2"
 said 'n1: keeps the folder'
