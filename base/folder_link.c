@@ -2,6 +2,7 @@
 #include "base/folder_link.h"
 #include "base/clock.h"
 #include "base/errors.h"
+#include "base/folder_owner.h"
 #include "base/hash.h"
 
 #include <inttypes.h>
@@ -150,7 +151,8 @@ folder_link_remove(struct vfs *vfs, const char *dir, const char *name, struct di
     struct vfs_file *lock = NULL;
     struct removal link = {.vfs = vfs, .dir = dir, .diag = diag};
     bool is_ours = folder_link_read(vfs, dir, name, &folder, NULL) == STATUS_OK &&
-                   folder_lock(vfs, &folder, &lock, NULL) == STATUS_OK;
+                   folder_lock(vfs, &folder, &lock, NULL) == STATUS_OK &&
+                   folder_claim(lock, dir, name, &folder, NULL) == STATUS_OK;
     enum status status = is_ours ? empty_folder(vfs, &folder, diag) : STATUS_OK;
     vfs_close(lock);
     TRY(status);

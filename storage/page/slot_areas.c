@@ -1,6 +1,7 @@
 /* slot_areas.c: see slot_areas.h. SPDX-License-Identifier: Apache-2.0 */
 #include "storage/page/slot_areas.h"
 #include "base/errors.h"
+#include "base/folder_owner.h"
 
 #include <assert.h>
 #include <limits.h>
@@ -123,6 +124,13 @@ open_area(struct slots *slots, uint32_t tablespace, unsigned *area_no_out, struc
     TRY(folder_link_read(slots->vfs, slots->dir, link_name(tablespace).text, &folder, diag));
     if (folder_lock(slots->vfs, &folder, &area->lock, &cause) != STATUS_OK) {
         return refuse_folder(slots, tablespace, &folder, &cause, diag);
+    }
+    enum status status =
+        folder_claim(area->lock, slots->dir, link_name(tablespace).text, &folder, diag);
+    if (status != STATUS_OK) {
+        vfs_close(area->lock);
+        area->lock = NULL;
+        return status;
     }
     mutex_lock(&slots->open_mu);
     area->folder = folder;

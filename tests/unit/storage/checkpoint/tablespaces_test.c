@@ -188,6 +188,28 @@ open__folder_is_missing_or_held__refuses_and_names_the_fix(void **state)
 }
 
 static void
+link__is_a_copy__neither_opens_nor_removes_the_folder(void **state)
+{
+    struct fixture *f = *state;
+    struct space_id space = begin(f, FIRST);
+    struct pages_options options = {.env = &f->env,
+                                    .dir = "/copy",
+                                    .page_size = FIXTURE_PAGE_BYTES,
+                                    .pool_pages = POOL_PAGES};
+    struct diag diag = {0};
+    pages_close(f->pages);
+    mount_volume(f, "/copy");
+    assert_int_equal(vfs_copy(f->env.vfs, FIXTURE_DIR "/root", "/copy/root", NULL), STATUS_OK);
+    assert_int_equal(vfs_copy(f->env.vfs, FIXTURE_DIR "/20000.link", "/copy/20000.link", NULL),
+                     STATUS_OK);
+    assert_int_equal(pages_open(&options, &f->pages, &f->root, &diag), STATUS_INVALID);
+    assert_non_null(strstr(diag.message, "belongs to"));
+    assert_int_equal(folder_links_remove(f->env.vfs, "/copy", NULL), STATUS_OK);
+    fixture_open(f, POOL_PAGES);
+    expect_content(f, space);
+}
+
+static void
 write__location_is_absent__goes_to_the_data_directory_until_it_comes(void **state)
 {
     struct fixture *f = *state;
@@ -357,6 +379,7 @@ main(void)
         WITH_FIXTURE(move__there_and_back__bytes_follow_and_space_is_returned),
         WITH_FIXTURE(move__power_goes_at_any_step__loses_nothing_and_goes_on),
         WITH_FIXTURE(open__folder_is_missing_or_held__refuses_and_names_the_fix),
+        WITH_FIXTURE(link__is_a_copy__neither_opens_nor_removes_the_folder),
         WITH_FIXTURE(write__location_is_absent__goes_to_the_data_directory_until_it_comes),
         WITH_FIXTURE(write__volume_refuses__next_checkpoint_uses_the_data_directory),
         WITH_FIXTURE(drop__root_is_pinned__folder_stays_until_the_release),
