@@ -48,10 +48,10 @@ settings_parse__wrong_setting__refused(void **state)
         {"listen_port = 6000", SQLSTATE_CONFIG_FILE_ERROR,
          "rustydb.toml, line 1: unknown key \"listen_port\" before the first [section]",
          "The nearest known key is \"listen_port\" in [server]."},
-        {"[maintenance]\nauto_vacuum = true", SQLSTATE_CONFIG_FILE_ERROR,
-         "rustydb.toml, line 2: unknown key \"auto_vacuum\" in [maintenance]",
-         "The sections are auth, clustering, instance, logging, metrics, paths, server, "
-         "storage, tls, wal."},
+        {"[vacuum]\nnaptime = 1", SQLSTATE_CONFIG_FILE_ERROR,
+         "rustydb.toml, line 2: unknown key \"naptime\" in [vacuum]",
+         "The sections are auth, clustering, instance, logging, maintenance, metrics, paths, "
+         "server, storage, tls, wal."},
         {"[server]\nworkers = 4", SQLSTATE_CONFIG_FILE_ERROR,
          "rustydb.toml, line 2: unknown key \"workers\" in [server]",
          "[server] has the keys api_port, api_requests_per_second, authentication_timeout_ms, "
