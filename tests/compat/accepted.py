@@ -8,7 +8,7 @@ CALLS = [
     (r' \*[<=>]+ |text"? @@ |"age"\(c_xid|"length"\(\S*bytea"?, ', "42883", ".*", "not built"),
     (r'"(convert_from|convert_to|age|to_char|regexp_\w+)"\(', "0A000", ".*", "not built"),
     (r'"make_interval"|money', "2200[38]", "", "an overflow that PostgreSQL misses"),
-    (r'"overlay"|"regexp_', "22...", "22...", "another of several errors"),
+    (r'"overlay"|"regexp_|"date_part"\(\w+, c_date', "22...", "22...", "another of several errors"),
     (r'"to_char"', "", "22P02", "TH without a number"),
     (r'"acldefault"', "22023", "XX000", "an internal error of PostgreSQL"),
     (r"\"timezone\"\('(\d+|-?\d+\.\d+)'", "22023", "", "a bare number as a time zone"),
@@ -21,11 +21,15 @@ def sqlstate(rows):
 
 
 def reason(kind, query, ours, theirs, ask_postgres):
-    """The name of the accepted difference, or None. Two different sets of rows are never accepted."""
+    """The name of the accepted difference, or None. Different values are never accepted."""
     our_error, their_error = sqlstate(ours), sqlstate(theirs)
     for pattern, our_pattern, their_pattern, name in CALLS if kind == "calls" else []:
         if re.search(pattern, query) and re.fullmatch(our_pattern, our_error) and re.fullmatch(their_pattern, their_error):
             return name
+    if '"makeaclitem"' in query and sorted(ours) == sorted(row.replace("|aclitem", "|text") for row in theirs):
+        return "text for aclitem"
+    if their_error == "22003" and '"inet" - ' in query and any(row.startswith("-9223372036854775808|") for row in ours):
+        return "an overflow in PostgreSQL's negation"
     if our_error == "22023" and re.search('"timezone"|"date_trunc"', query) and any("infinity|" in row for row in theirs):
         return "a wrong zone for an infinite time"
     if kind == "types" and our_error.startswith("22") and not their_error and " IN (" in query:
