@@ -2,10 +2,10 @@
 #include "backup/restore.h"
 #include "backup/chain.h"
 #include "base/errors.h"
+#include "base/owner.h"
 #include "cluster/membership/restore_mark.h"
 #include "cluster/resync/arrival.h"
 #include "node/data_key.h"
-#include "node/owner.h"
 
 #include <errno.h>
 #include <sys/stat.h>

@@ -43,3 +43,5 @@ bool local_wait_gone(const struct local_cluster *cluster, const struct local_nod
 bool local_wait_serving(const struct local_cluster *cluster);
 /* Moves the primary to `node`, wherever it is. */
 bool local_move_primary(const struct local_cluster *cluster, const struct local_node *node);
+/* The server beside this program. */
+bool local_server_path(char *path, size_t size);

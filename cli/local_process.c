@@ -113,9 +113,8 @@ local_make_home(const struct local_cluster *cluster, const struct local_node *no
     return fclose(file) == 0;
 }
 
-/* The server beside this program. */
-static bool
-server_path(char *path, size_t size)
+bool
+local_server_path(char *path, size_t size)
 {
     ssize_t length = readlink("/proc/self/exe", path, size - 1);
     if (length <= 0) {
@@ -165,7 +164,7 @@ local_launch(const struct local_cluster *cluster, struct local_node *node)
     char server[4096], home[4096];
     int ends[2];
     snprintf(home, sizeof(home), "%s/%s", cluster->dir, node->name);
-    if (!server_path(server, sizeof(server)) || access(server, X_OK) != 0) {
+    if (!local_server_path(server, sizeof(server)) || access(server, X_OK) != 0) {
         fprintf(stderr, "no rusty-db-server beside this program\n");
         return false;
     }

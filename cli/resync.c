@@ -5,7 +5,7 @@
  * cannot be overruled. The old data is set aside; the rest is done by the servers (walk G).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/folder_link.h"
-#include "base/toml.h"
+#include "base/owner.h"
 #include "cli/connect.h"
 #include "cli/local_internal.h"
 #include "cli/verb.h"
@@ -17,11 +17,13 @@
 #include <jansson.h>
 #include <limits.h>
 #include <signal.h>
+#include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -31,6 +33,8 @@
 
 struct request {
     const char *dir, *node;
+    const char *home;               /* of an installed node; NULL: the local cluster in `dir` */
+    struct connect_options connect; /* with `home`: to another member */
     bool force, discard, json;
     long wait_seconds;
 };
@@ -41,13 +45,20 @@ usage(FILE *to)
     fprintf(
         to,
         "Usage: rusty-db-cluster resync NODE [--dir DIR] [--force] [--discard]\n"
-        "                               [--wait SECONDS] [-o json]\n\n"
+        "                               [--wait SECONDS] [-o json]\n"
+        "       rusty-db-cluster resync NODE --home DIR --host MEMBER [--port P] [--user U]\n"
+        "                               [--force] [--discard] [-o json]\n\n"
         "Gives a damaged node of a local cluster a new data directory, starts it, and waits\n"
         "until it has caught up, and votes again if it did. Its old data is set aside.\n"
+        "With --home, on the machine of an installed node: stop the service before, and start "
+        "it\n"
+        "afterwards. --host is another member, which is asked whether the data may be given "
+        "up.\n"
         "  --force    also if the node runs, or is not known to be damaged\n"
         "  --discard  removes the old data instead\n"
         "  --wait S   for how long to wait; 0: not at all (3600)\n"
-        "DIR defaults to $RUSTYDB_DIR.\n");
+        "--dir defaults to $RUSTYDB_DIR. Without either, the home is that of the default "
+        "instance.\n");
     return to == stdout ? 0 : 2;
 }
 
@@ -56,6 +67,10 @@ static int
 read_request(int argc, char **argv, struct request *request)
 {
     static const struct option options[] = {{"dir", required_argument, NULL, 'D'},
+                                            {"home", required_argument, NULL, 'm'},
+                                            {"host", required_argument, NULL, 'h'},
+                                            {"port", required_argument, NULL, 'p'},
+                                            {"user", required_argument, NULL, 'U'},
                                             {"force", no_argument, NULL, 'f'},
                                             {"discard", no_argument, NULL, 'd'},
                                             {"wait", required_argument, NULL, 'w'},
@@ -64,11 +79,23 @@ read_request(int argc, char **argv, struct request *request)
                                             {NULL, 0, NULL, 0}};
     *request =
         (struct request){.dir = getenv("RUSTYDB_DIR"), .wait_seconds = WAIT_SECONDS_DEFAULT};
-    for (int option; (option = getopt_long(argc, argv, "o:", options, NULL)) != -1;) {
+    connect_options_init(&request->connect);
+    request->connect.dir = NULL;
+    for (int option; (option = getopt_long(argc, argv, "o:h:p:U:", options, NULL)) != -1;) {
         char *end = NULL;
         switch (option) {
         case 'D':
             request->dir = optarg;
+            break;
+        case 'm':
+            request->home = optarg;
+            break;
+        case 'h':
+        case 'p':
+        case 'U':
+            if (!connect_option(&request->connect, option, optarg)) {
+                return 3;
+            }
             break;
         case 'f':
             request->force = true;
@@ -100,40 +127,40 @@ read_request(int argc, char **argv, struct request *request)
     if (request->node == NULL || optind < argc) {
         return usage(stderr) + 1;
     }
-    if (request->dir == NULL || request->dir[0] == '\0') {
-        fprintf(stderr, "--dir DIR (or $RUSTYDB_DIR) says where the cluster lives; for servers "
-                        "that were not started by `local up` see docs/ops/damage.md\n");
-        return 3;
-    }
     return 0;
 }
 
 /* ---- what the other nodes say ---- */
+
+/* Gives one row for the node `name`, or NULL. */
+static PGresult *
+ask(PGconn *connection, const char *name, const char *question)
+{
+    PGresult *result = PQexecParams(connection, question, 1, NULL, &name, NULL, NULL, 0);
+    if (PQresultStatus(result) == PGRES_TUPLES_OK && PQntuples(result) == 1) {
+        return result;
+    }
+    PQclear(result);
+    return NULL;
+}
 
 /* Of one that answers; NULL: none does. */
 static PGresult *
 ask_others(const struct local_cluster *cluster, const struct local_node *node,
            const char *question)
 {
-    for (unsigned i = 0; i < cluster->node_count; i++) {
+    PGresult *result = NULL;
+    for (unsigned i = 0; i < cluster->node_count && result == NULL; i++) {
         const struct local_node *other = &cluster->nodes[i];
         char port[8];
         snprintf(port, sizeof(port), "%d", other->sql_port);
         PGconn *connection = other == node || local_state(cluster, other) != LOCAL_RUNNING
                                  ? NULL
                                  : connect_try("127.0.0.1", port);
-        if (connection == NULL) {
-            continue;
-        }
-        const char *name = node->name;
-        PGresult *result = PQexecParams(connection, question, 1, NULL, &name, NULL, NULL, 0);
+        result = connection == NULL ? NULL : ask(connection, node->name, question);
         PQfinish(connection);
-        if (PQresultStatus(result) == PGRES_TUPLES_OK && PQntuples(result) == 1) {
-            return result;
-        }
-        PQclear(result);
     }
-    return NULL;
+    return result;
 }
 
 static long
@@ -142,20 +169,18 @@ number_at(const PGresult *result, int column)
     return strtol(PQgetvalue(result, 0, column), NULL, 10);
 }
 
+#define OTHERS                                                                                 \
+    "SELECT count(*) FILTER (WHERE membership = 'voter'), count(*) FILTER (WHERE membership "  \
+    "= 'voter' AND status = 'healthy' AND node_name <> $1), "                                  \
+    "count(*) FILTER (WHERE role = 'primary' AND node_name <> $1), "                           \
+    "count(*) FILTER (WHERE role = 'primary' AND node_name = $1) FROM v_cluster_nodes"
+
+/* Takes `result`, the answer to OTHERS; it may be NULL. */
 static bool
-others_are_enough(const struct local_cluster *cluster, const struct local_node *node)
+others_are_enough(PGresult *result, const char *name)
 {
-    PGresult *result = ask_others(
-        cluster, node,
-        "SELECT sum(CASE WHEN membership = 'voter' THEN 1 ELSE 0 END), "
-        "sum(CASE WHEN membership = 'voter' AND status = 'healthy' AND node_name <> $1 THEN 1 "
-        "ELSE 0 END), "
-        "sum(CASE WHEN role = 'primary' AND node_name <> $1 THEN 1 ELSE 0 END), "
-        "sum(CASE WHEN role = 'primary' AND node_name = $1 THEN 1 ELSE 0 END) "
-        "FROM v_cluster_nodes");
     if (result == NULL) {
-        fprintf(stderr, "no other node answers: what \"%s\" has may be the last copy\n",
-                node->name);
+        fprintf(stderr, "no other node answers: what \"%s\" has may be the last copy\n", name);
         return false;
     }
     long voters = number_at(result, 0), healthy = number_at(result, 1);
@@ -166,7 +191,7 @@ others_are_enough(const struct local_cluster *cluster, const struct local_node *
             stderr,
             "node \"%s\" is the primary\nHINT: First run `rusty-db-cluster switchover --from "
             "%s --to NODE`.\n",
-            node->name, node->name);
+            name, name);
         return false;
     }
     if (healthy < voters / 2 + 1 || !primary) {
@@ -174,7 +199,7 @@ others_are_enough(const struct local_cluster *cluster, const struct local_node *
             stderr,
             "without \"%s\" %ld of %ld voters are healthy, and there is %s primary: its copy "
             "may be needed\n",
-            node->name, healthy, voters, primary ? "a" : "no");
+            name, healthy, voters, primary ? "a" : "no");
         return false;
     }
     return true;
@@ -195,75 +220,78 @@ others_confirm(const struct local_cluster *cluster, const struct local_node *nod
 
 /* ---- the node ---- */
 
-/* The value of [paths] data_dir; NULL: the configuration cannot be read. */
-static const char *
-configured_data_dir(const char *path, struct arena *arena)
+/* The value of a key as the server would have it, from all of its sources. */
+static bool
+read_key(const char *home, const char *key, char value_out[PATH_MAX])
 {
-    struct toml_document document;
-    struct diag diag = {0};
-    char *text = NULL;
-    size_t capacity = 0;
-    FILE *file = fopen(path, "re");
-    if (file == NULL) {
-        return NULL;
+    char server[PATH_BYTES], line[PATH_BYTES];
+    const char *argv[] = {server, "--home", home, "--show-config", NULL};
+    posix_spawn_file_actions_t actions;
+    FILE *said = tmpfile();
+    pid_t child = 0;
+    bool found = false;
+    if (said == NULL) {
+        return false;
     }
-    ssize_t size = getdelim(&text, &capacity, '\0', file);
-    fclose(file);
-    bool good = size >= 0 && toml_parse(slice_make(text, (size_t)size), arena, &document,
-                                        &diag) == STATUS_OK;
-    free(text);
-    for (unsigned i = 0; good && i < document.count; i++) {
-        const struct toml_value *value = &document.values[i];
-        if (strcmp(value->section, "paths") == 0 && strcmp(value->key, "data_dir") == 0) {
-            return value->kind == TOML_STRING ? value->string : NULL;
-        }
+    posix_spawn_file_actions_init(&actions);
+    posix_spawn_file_actions_adddup2(&actions, fileno(said), STDOUT_FILENO);
+    if (local_server_path(server, sizeof(server)) &&
+        posix_spawn(&child, server, &actions, NULL, (char **)(uintptr_t)argv, environ) == 0) {
+        waitpid(child, NULL, 0);
     }
-    return good ? "data" : NULL;
+    posix_spawn_file_actions_destroy(&actions);
+    rewind(said);
+    for (size_t size = strlen(key); !found && fgets(line, sizeof(line), said) != NULL;) {
+        line[strcspn(line, "\n")] = '\0';
+        found = strncmp(line, key, size) == 0 && line[size] == '=' &&
+                snprintf(value_out, PATH_MAX, "%s", line + size + 1) < PATH_MAX;
+    }
+    fclose(said);
+    return found;
 }
 
 /* Symbolic links are followed: the new directory belongs on the volume that the old one is
  * on. */
 static bool
-find_data(const struct local_cluster *cluster, const struct local_node *node,
-          char data_out[PATH_MAX])
+find_data(const char *home, char data_out[PATH_MAX])
 {
-    struct arena arena;
-    arena_init(&arena);
-    const char *home = arena_printf(&arena, "%s/%s", cluster->dir, node->name);
-    const char *configuration = arena_printf(&arena, "%s/conf/rustydb.toml", home);
-    const char *data = configured_data_dir(configuration, &arena);
-    bool found = data != NULL;
-    if (found) {
-        data = data[0] == '/' ? data : arena_printf(&arena, "%s/%s", home, data);
-        if (realpath(data, data_out) == NULL) {
-            snprintf(data_out, PATH_MAX, "%s", data);
-        }
-    } else {
-        fprintf(stderr, "cannot read the data directory's name from \"%s\"\n", configuration);
+    char data[PATH_MAX];
+    if (!read_key(home, "paths.data_dir", data)) {
+        fprintf(stderr, "cannot read the data directory's name from \"%s/conf\"\n", home);
+        return false;
     }
-    arena_deinit(&arena);
-    return found;
+    if (realpath(data, data_out) == NULL) {
+        memcpy(data_out, data, PATH_MAX);
+    }
+    return true;
 }
 
 static bool
-may_give_up(const struct local_cluster *cluster, const struct local_node *node,
-            const char *data, bool force)
+is_damaged_or_forced(const struct request *request, const char *data)
 {
     char path[PATH_BYTES];
-    if (!force && local_state(cluster, node) != LOCAL_STOPPED) {
+    snprintf(path, sizeof(path), "%s/raft/damaged", data);
+    if (!request->force && access(path, F_OK) != 0) {
+        fprintf(stderr,
+                "node \"%s\" is not known to be damaged: a start may be all it needs; "
+                "--force gives its data up\n",
+                request->node);
+        return false;
+    }
+    return true;
+}
+
+static bool
+may_give_up(const struct request *request, const struct local_cluster *cluster,
+            const struct local_node *node, const char *data)
+{
+    if (!request->force && local_state(cluster, node) != LOCAL_STOPPED) {
         fprintf(stderr, "node \"%s\" runs: --force stops it, and gives its data up\n",
                 node->name);
         return false;
     }
-    snprintf(path, sizeof(path), "%s/raft/damaged", data);
-    if (!force && access(path, F_OK) != 0) {
-        fprintf(stderr,
-                "node \"%s\" is not known to be damaged: `local start %s` may be all it needs; "
-                "--force gives its data up\n",
-                node->name, node->name);
-        return false;
-    }
-    return others_are_enough(cluster, node);
+    return is_damaged_or_forced(request, data) &&
+           others_are_enough(ask_others(cluster, node, OTHERS), node->name);
 }
 
 static bool
@@ -357,15 +385,14 @@ set_aside(const char *data, bool discard, char *aside)
     return true;
 }
 
-/* Two at once would each count on the copy that the other gives up. The lock ends with the
- * process. */
+/* The lock ends with the process. `holder` says who else takes it. */
 static bool
-be_the_only_resync(const struct local_cluster *cluster)
+lock_folder(const char *path, const char *holder)
 {
-    int fd = open(cluster->dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (fd < 0 || flock(fd, LOCK_EX | LOCK_NB) != 0) {
-        fprintf(stderr, "cannot lock \"%s\": %s\n", cluster->dir,
-                errno == EWOULDBLOCK ? "another resync is under way" : strerror(errno));
+        fprintf(stderr, "cannot lock \"%s\": %s\n", path,
+                errno == EWOULDBLOCK ? holder : strerror(errno));
         return false;
     }
     return true;
@@ -396,7 +423,7 @@ wait_until_back(const struct local_cluster *cluster, const struct local_node *no
 static int
 report(const struct request *request, const char *aside, bool is_learner, double seconds)
 {
-    bool good = seconds >= 0, waited = request->wait_seconds > 0;
+    bool good = seconds >= 0, waited = request->wait_seconds > 0 && request->home == NULL;
     if (request->json) {
         json_t *object =
             json_pack("{s:s, s:b, s:o, s:o}", "node", request->node, "voter",
@@ -409,6 +436,10 @@ report(const struct request *request, const char *aside, bool is_learner, double
         if (good) {
             printf("%s %s again after %.1f s\n", request->node,
                    is_learner ? "follows" : "votes", seconds);
+        } else if (request->home != NULL) {
+            printf("%s has an empty data directory: start its service, and run "
+                   "`rusty-db-cluster wait`\n",
+                   request->node);
         } else if (!waited) {
             printf("%s was started, and catches up\n", request->node);
         }
@@ -425,36 +456,99 @@ report(const struct request *request, const char *aside, bool is_learner, double
     return good || !waited ? 0 : 1;
 }
 
+/* Two resyncs at once would each count on the copy that the other gives up. */
+static int
+resync_local(const struct request *request)
+{
+    struct local_cluster cluster;
+    char home[PATH_BYTES + 80], data[PATH_MAX], aside[PATH_BYTES];
+    if (!local_read(request->dir, &cluster)) {
+        fprintf(stderr, "there is no local cluster in \"%s\"\n", request->dir);
+        return 1;
+    }
+    const struct local_node *node = local_find(&cluster, request->node);
+    if (node == NULL) {
+        fprintf(stderr, "there is no node \"%s\" in \"%s\"\n", request->node, cluster.dir);
+        return 2;
+    }
+    snprintf(home, sizeof(home), "%s/%s", cluster.dir, node->name);
+    struct local_node launched = *node;
+    bool is_learner = others_confirm(&cluster, node, COUNT_IF("membership = 'learner'"));
+    if (!lock_folder(cluster.dir, "another resync is under way") || !find_data(home, data) ||
+        !(request->discard || can_move(data)) || !may_give_up(request, &cluster, node, data) ||
+        !stop(&cluster, node) || !set_aside(data, request->discard, aside) ||
+        !local_launch(&cluster, &launched)) {
+        return 1;
+    }
+    local_wait_known(&cluster, &launched);
+    return report(request, aside, is_learner,
+                  request->wait_seconds == 0
+                      ? -1
+                      : wait_until_back(&cluster, node, is_learner, request->wait_seconds));
+}
+
+/* Is the home the named node's, and is the server that was asked of that node's cluster? */
+static bool
+is_own_cluster(const struct request *request, PGconn *member)
+{
+    char name[PATH_MAX], cluster_name[PATH_MAX];
+    if (!read_key(request->home, "instance.name", name) ||
+        !read_key(request->home, "clustering.cluster_name", cluster_name) ||
+        strcmp(name, request->node) != 0) {
+        fprintf(stderr, "\"%s\" is not the home of node \"%s\"\n", request->home,
+                request->node);
+        return false;
+    }
+    PGresult *result =
+        ask(member, name,
+            "SELECT cluster_name FROM v_cluster_status, v_cluster_nodes WHERE node_name = $1");
+    bool is_own = result != NULL && strcmp(PQgetvalue(result, 0, 0), cluster_name) == 0;
+    PQclear(result);
+    if (!is_own) {
+        fprintf(stderr, "--host is no member of a cluster \"%s\" with a node \"%s\"\n",
+                cluster_name, name);
+    }
+    return is_own;
+}
+
+/* The service manager stops and starts such a node. It is stopped before the others are asked,
+ * so a resync on another machine soon stops counting on its copy. */
+static int
+resync_installed(const struct request *request)
+{
+    char data[PATH_MAX], aside[PATH_BYTES];
+    struct diag diag = {0};
+    PGconn *member = connect_open(&request->connect); /* with the caller's own credentials */
+    if (member == NULL) {
+        fprintf(stderr, "HINT: Name another member by --host and --port.\n");
+        return 1;
+    }
+    if (owner_become(request->home, &diag) != STATUS_OK) {
+        fprintf(stderr, "%s\n", diag.message);
+    }
+    bool is_done = diag.message[0] == '\0' && is_own_cluster(request, member) &&
+                   find_data(request->home, data) &&
+                   (access(data, F_OK) != 0 ||
+                    lock_folder(data, "the node runs; stop its service first")) &&
+                   (request->discard || can_move(data)) &&
+                   is_damaged_or_forced(request, data) &&
+                   others_are_enough(ask(member, request->node, OTHERS), request->node) &&
+                   set_aside(data, request->discard, aside);
+    PQfinish(member);
+    return is_done ? report(request, aside, false, -1) : 1;
+}
+
 int
 resync_main(int argc, char **argv)
 {
     struct request request;
-    struct local_cluster cluster;
-    char data[PATH_MAX], aside[PATH_BYTES];
     int end = read_request(argc, argv, &request);
     if (end != 0) {
         return end - 1;
     }
-    if (!local_read(request.dir, &cluster)) {
-        fprintf(stderr, "there is no local cluster in \"%s\"\n", request.dir);
-        return 1;
+    if (request.home == NULL && request.dir != NULL && request.dir[0] != '\0') {
+        return resync_local(&request);
     }
-    const struct local_node *node = local_find(&cluster, request.node);
-    if (node == NULL) {
-        fprintf(stderr, "there is no node \"%s\" in \"%s\"\n", request.node, cluster.dir);
-        return 2;
-    }
-    struct local_node launched = *node;
-    bool is_learner = others_confirm(&cluster, node, COUNT_IF("membership = 'learner'"));
-    if (!be_the_only_resync(&cluster) || !find_data(&cluster, node, data) ||
-        !(request.discard || can_move(data)) ||
-        !may_give_up(&cluster, node, data, request.force) || !stop(&cluster, node) ||
-        !set_aside(data, request.discard, aside) || !local_launch(&cluster, &launched)) {
-        return 1;
-    }
-    local_wait_known(&cluster, &launched);
-    return report(&request, aside, is_learner,
-                  request.wait_seconds == 0
-                      ? -1
-                      : wait_until_back(&cluster, node, is_learner, request.wait_seconds));
+    request.home = verb_home(request.home);
+    return resync_installed(&request);
 }

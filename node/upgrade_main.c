@@ -5,9 +5,9 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
 #include "base/errors.h"
+#include "base/owner.h"
 #include "base/release.h"
 #include "node/data_key.h"
-#include "node/owner.h"
 #include "storage/page/pages_versions.h"
 
 #include <getopt.h>

@@ -137,5 +137,13 @@ rusty-db-cluster switchover --from default --to standby-1 >/dev/null || fail "sw
 run_block 13 && block_shows '5 received' 'dr-dc2 *\| *[0-9]'
 routine_blocks
 block_shows 'dr-dc2 .*streaming'
+
+say "an installed node is resynchronised"
+resync() { rusty-db-cluster resync "$1" --home "$DIR/dr-dc2" --force >"$WORK/block.out" 2>&1; }
+! resync default && block_shows 'is not the home of node' || fail "resync in another node's home"
+! resync dr-dc2 && block_shows 'stop its service first' || fail "resync of a node that runs"
+systemctl stop rustydb@dr-dc2
+resync dr-dc2 && block_shows 'its old data is in' || fail "resync: $(cat "$WORK/block.out")"
+systemctl start rustydb@dr-dc2
 rusty-db-cluster wait --timeout 60 >/dev/null || fail "the state hashes differ"
 PASSED=yes

@@ -1,5 +1,5 @@
 /* owner.c: see owner.h. SPDX-License-Identifier: Apache-2.0 */
-#include "node/owner.h"
+#include "base/owner.h"
 
 #include <errno.h>
 #include <grp.h>
