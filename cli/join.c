@@ -5,6 +5,7 @@
  * in exchange for the secret. So a token that is used or has expired is worth nothing.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/arena.h"
+#include "base/owner.h"
 #include "base/rng.h"
 #include "cli/authority.h"
 #include "cli/http.h"
@@ -244,6 +245,11 @@ static bool
 prepare_home(struct joining *joining)
 {
     static const char *const folders[] = {".", "conf", "conf/secrets", "logs"};
+    struct diag diag = {0};
+    if (owner_become(joining->home, &diag) != STATUS_OK) {
+        fprintf(stderr, "%s\n", diag.message);
+        return false;
+    }
     for (const char *slash = joining->home; (slash = strchr(slash + 1, '/')) != NULL;) {
         mkdir(arena_strndup(&joining->arena, joining->home, (size_t)(slash - joining->home)),
               0755);
