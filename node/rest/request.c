@@ -128,11 +128,35 @@ read_fields(struct request *request, const char *path)
 
 /* ---- the handler ---- */
 
+/* Records who made a call that changes the node or the cluster, and from where. The fields are
+ * left out, because they may hold secrets. */
+static void
+audit_call(const struct rest_call *call, const char *status)
+{
+    const struct rest_route *route = call->route;
+    char host[INET6_ADDRSTRLEN], detail[DIAG_TEXT_MAX];
+    address_format(address_of_socket((const struct sockaddr *)&call->caller_address), host);
+    snprintf(detail, sizeof(detail), "%s %s%s", route->method, route->path,
+             rest_flag(call, "dry_run") ? " (dry run)" : "");
+    audit_write(call->node->audit,
+                &(struct audit_event){.action = "rest",
+                                      .status = status,
+                                      .user = call->role_id != 0 ? call->user : NULL,
+                                      .address = host,
+                                      .detail = detail});
+}
+
 static void
 run_handler(struct request *request)
 {
-    if (request->call.route->handler(&request->call, &request->diag) != STATUS_OK) {
+    const struct rest_route *route = request->call.route;
+    enum status status = route->handler(&request->call, &request->diag);
+    if (status != STATUS_OK) {
         rest__set_error(&request->call, &request->diag);
+    }
+    if ((route->access == REST_SUPERUSER || route->access == REST_KEY_HOLDER) &&
+        strcmp(route->method, "GET") != 0) {
+        audit_call(&request->call, status == STATUS_OK ? "ok" : request->diag.sqlstate);
     }
     rest_sql_close(&request->call);
 }

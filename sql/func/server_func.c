@@ -1,6 +1,7 @@
 /* server_func.c: functions that act on the server: resets of statistics, pg_reload_conf().
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/func_internal.h"
+#include "sql/func/func_session.h"
 #include "sql/host.h"
 
 static enum status
@@ -42,5 +43,15 @@ DEFINE_ROWS(reload_configuration, 0)
     if (cx->host == NULL || cx->host->reload == NULL) {
         return func__unsupported(call, "pg_reload_conf()");
     }
-    return cx->host->reload(cx->host_arg, txn_waiter(cx->txn), call->diag);
+    enum status status = cx->host->reload(cx->host_arg, txn_waiter(cx->txn), call->diag);
+    if (cx->host->audit != NULL && cx->session != NULL) {
+        const struct func_session_hooks *hooks = cx->session_hooks;
+        cx->host->audit(cx->host_arg,
+                        &(struct audited_statement){
+                            .user = hooks->setting(cx, "session_authorization"),
+                            .tag = "pg_reload_conf",
+                            .status = status == STATUS_OK ? "ok" : call->diag->sqlstate,
+                            .session_no = hooks->session_no(cx)});
+    }
+    return status;
 }

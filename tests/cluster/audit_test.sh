@@ -25,11 +25,16 @@ transaction|ok|ROLLBACK TO s
 transaction|rolled back|" "$(python3 -c '
 import json, sys
 for e in map(json.loads, sys.stdin):
-    if e.get("username") == "postgres" and e["action"] not in ("login", "switchover"):
+    if e.get("username") == "postgres" and e["action"] not in ("login", "rest", "switchover"):
         print(e["action"], e["status"], e.get("detail", ""), sep="|")' <"$log")"
 
 printf 'DROP TABLE %s behind_padding' "$(seq -f 'a_name_that_takes_up_room_%g,' 5000)" | psql -Xq -p "$P" 2>/dev/null
 has behind_padding
+
+must "$P" "SELECT pg_reload_conf()" >/dev/null
+has '"pg_reload_conf","status":"ok","username":"postgres"'
+cluster scrub n1 -p "$P" >/dev/null || fail "scrub"
+has '"rest","status":"ok","username":"postgres","address":"127.0.0.1","detail":"POST /api/v1/cluster/scrub"'
 
 mv "$log" "$log.1"
 sed -i '/^\[server\]/a authentication_timeout_ms = 50000' "$DIR/n1/conf/rustydb.toml"

@@ -72,6 +72,8 @@ equal "rows on the new node" 1000 "$(must "$(port_of n4)" "SELECT count(*) FROM 
 
 for action in join recover; do
     wait_for 30 grep -q "\"action\":\"$action\",\"status\":\"42501\"" "$DIR/n1/logs/audit.log"
+    grep -q "\"42501\",\"address\":\"127.0.0.1\",\"detail\":\"POST /api/v1/cluster/$action" "$DIR/n1/logs/audit.log" ||
+        fail "the audit log lacks the address of a refused $action"
 done
 
 say "a learner, and a new address"
@@ -103,6 +105,15 @@ say "a removed node that comes back stops"
 timeout 60 "$BIN/rusty-db-server" --home "$DIR/n2" >>"$DIR/n2/logs/server.out" 2>&1 || fail "the removed node ended with $?"
 logged n2 "was removed from its cluster"
 change wait --timeout 60
+
+if [ "$(id -u)" = 0 ]; then
+    say "a join by root leaves files of the home's owner"
+    chmod 711 "$WORK" && mkdir "$WORK/theirs" && chown nobody "$WORK/theirs"
+    token=$(token_of add-node n5 --learner --address "$(peer 4)") || exit 1
+    change join --token "$token" --home "$WORK/theirs"
+    equal "files of others" "" "$(find "$WORK/theirs" ! -user nobody)"
+    change remove-node n5
+fi
 
 say "history, on a node that joined later"
 history_has() { cluster history -o json -p "$(port_of n4)" | jq -e "any(.[]; $1)"; }
