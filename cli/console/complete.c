@@ -26,12 +26,11 @@ static const char relation_names[] =
     " AS name FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace"
     " WHERE ($1 <> '' OR n.nspname !~ '^(pg_catalog|information_schema)$')"
     " AND c.relkind <> 'i') r WHERE strpos(lower(name), lower($1)) = 1 ORDER BY 1";
-static const char column_names[] =
-    "SELECT DISTINCT quote_ident(a.attname) FROM pg_attribute a"
-    " JOIN pg_class c ON c.oid = a.attrelid JOIN pg_namespace n ON n.oid = c.relnamespace"
-    " WHERE (n.nspname !~ '^(pg_catalog|information_schema)$' OR c.relname LIKE 'v$%')"
-    " AND a.attnum > 0 AND NOT a.attisdropped"
-    " AND strpos(lower(quote_ident(a.attname)), lower($1)) = 1 ORDER BY 1";
+#define COLUMN_NAMES(relations)                                                                \
+    "SELECT DISTINCT quote_ident(a.attname) FROM pg_attribute a"                               \
+    " JOIN pg_class c ON c.oid = a.attrelid JOIN pg_namespace n ON n.oid = c.relnamespace"     \
+    " WHERE " relations " AND a.attnum > 0 AND NOT a.attisdropped"                             \
+    " AND strpos(lower(quote_ident(a.attname)), lower($1)) = 1 ORDER BY 1"
 
 struct offers {
     const char *typed;
@@ -80,6 +79,17 @@ offer_rows(struct offers *offers, struct console *console, const char *query)
         offer(offers, PQgetvalue(rows, row, 0), (size_t)PQgetlength(rows, row, 0));
     }
     PQclear(rows);
+}
+
+/* The v$ views have hundreds of columns, which would hide key words and the user's own. */
+static void
+offer_columns(struct offers *offers, struct console *console)
+{
+    offer_rows(offers, console,
+               COLUMN_NAMES("n.nspname !~ '^(pg_catalog|information_schema)$'"));
+    if (offers->count == 0) {
+        offer_rows(offers, console, COLUMN_NAMES("c.relname LIKE 'v$%'"));
+    }
 }
 
 static size_t
@@ -131,10 +141,10 @@ gather(struct offers *offers, struct console *console, const char *line)
         offer_rows(offers, console, relation_names);
     } else if (dot != NULL) {
         offers->typed = dot + 1;
-        offer_rows(offers, console, column_names);
+        offer_columns(offers, console);
     } else if (offers->typed[0] != '\0') {
-        offer_rows(offers, console, column_names);
         offer_words(offers, key_words);
+        offer_columns(offers, console);
     }
 }
 
