@@ -41,6 +41,19 @@ all_gone_home(struct simulation *simulation)
     return simulation->client_count == 0;
 }
 
+/* A node that was told to change its release still serves for half a second. */
+static bool
+some_node_restarts(struct simulation *simulation)
+{
+    bool restarts = false;
+    for (unsigned i = 0; i < simulation->machine_count; i++) {
+        const struct sim_member *member = &simulation->members[i];
+        restarts |= roster_find(simulation, i) != NULL &&
+                    (member->state != SIM_UP || sim_member_changes_release(member));
+    }
+    return restarts;
+}
+
 /* The operator ends the last operation; then each node becomes what the list says. */
 static bool
 members_settle(struct simulation *simulation)
@@ -48,7 +61,7 @@ members_settle(struct simulation *simulation)
     int64_t end_ns = sim_world_now_ns(simulation->world) + 2 * HEAL_NS;
     while (sim_world_now_ns(simulation->world) < end_ns) {
         if (!simulation->operator_is_busy && roster_unsettled(simulation) == 0 &&
-            roster_primary(simulation) != NULL) {
+            roster_primary(simulation) != NULL && !some_node_restarts(simulation)) {
             return true;
         }
         sleep_ns(20 * NS_PER_MS);
