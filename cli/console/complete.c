@@ -21,16 +21,17 @@ static const char words_before_relation[] =
 /* In both queries $1 is what was typed of the word. */
 static const char relation_names[] =
     "SELECT name FROM (SELECT CASE WHEN strpos($1, '.') > 0 OR NOT pg_table_is_visible(c.oid)"
-    " THEN quote_ident(n.nspname) || '.' ELSE '' END"
-    " || CASE WHEN c.relname LIKE 'v$%' THEN c.relname::text ELSE quote_ident(c.relname) END"
+    " THEN pg_catalog.quote_ident(n.nspname) || '.' ELSE '' END"
+    " || CASE WHEN c.relname LIKE 'v$%' THEN c.relname::text ELSE "
+    "pg_catalog.quote_ident(c.relname) END"
     " AS name FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace"
     " WHERE ($1 <> '' OR n.nspname !~ '^(pg_catalog|information_schema)$')"
     " AND c.relkind <> 'i') r WHERE strpos(lower(name), lower($1)) = 1 ORDER BY 1";
 #define COLUMN_NAMES(relations)                                                                \
-    "SELECT DISTINCT quote_ident(a.attname) FROM pg_attribute a"                               \
+    "SELECT DISTINCT pg_catalog.quote_ident(a.attname) FROM pg_attribute a"                    \
     " JOIN pg_class c ON c.oid = a.attrelid JOIN pg_namespace n ON n.oid = c.relnamespace"     \
     " WHERE " relations " AND a.attnum > 0 AND NOT a.attisdropped"                             \
-    " AND strpos(lower(quote_ident(a.attname)), lower($1)) = 1 ORDER BY 1"
+    " AND strpos(lower(pg_catalog.quote_ident(a.attname)), lower($1)) = 1 ORDER BY 1"
 
 struct offers {
     const char *typed;

@@ -3,9 +3,12 @@
 #include "base/codec.h"
 #include "cli/console/console_internal.h"
 
-/* $1 is a LIKE pattern. */
+/* These queries run with the user's search path. They name the schema of each function whose
+ * arguments need a cast, because any role's function with the exact types would be preferred.
+ *
+ * $1 is a LIKE pattern. */
 static const char matching_relations[] =
-    "SELECT c.oid, format('%I.%I', n.nspname, c.relname)"
+    "SELECT c.oid, pg_catalog.format('%I.%I', n.nspname, c.relname)"
     " FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace"
     " WHERE c.relname ILIKE $1 OR n.nspname || '.' || c.relname ILIKE $1 ORDER BY 2";
 
@@ -27,11 +30,11 @@ static const struct section {
 } sections[] = {
     {"Indexes", "SELECT pg_get_indexdef(indexrelid) FROM pg_index"
                 " WHERE $1::oid IN (indrelid, indexrelid) ORDER BY 1"},
-    {"Constraints", "SELECT format('%I %s', conname, pg_get_constraintdef(oid))"
+    {"Constraints", "SELECT pg_catalog.format('%I %s', conname, pg_get_constraintdef(oid))"
                     " FROM pg_constraint WHERE conrelid = $1::oid ORDER BY 1"},
-    {"Referenced by",
-     "SELECT format('%s %I %s', conrelid::regclass, conname, pg_get_constraintdef(oid))"
-     " FROM pg_constraint WHERE confrelid = $1::oid ORDER BY 1"},
+    {"Referenced by", "SELECT pg_catalog.format('%s %I %s', conrelid::regclass, conname, "
+                      "pg_get_constraintdef(oid))"
+                      " FROM pg_constraint WHERE confrelid = $1::oid ORDER BY 1"},
 };
 
 /* The rows of `query` for a pattern with * and ?. Double quotes in the pattern are ignored. */

@@ -35,8 +35,13 @@ equal "NULL and the empty text in CSV" ',""' "$(cli -t -o csv -c "SELECT NULL, '
 # ---- commands ----
 says 0 'public \| a_copy +\| materialized view.*a_view +\| view.*customers_id_seq \| sequence.*shop +\| Größe +\| table' '\d'
 says 0 'customers.*customs.*\(2 rows\).*Größe.*\(1 row\).*\(0 rows\)' $'\\dt CUSTOM*\n\\dt shop.*;\n\\dt custom_'
+# Any role that may create a function could have these run as the console's user.
+must "$P" "CREATE FUNCTION format(text, name, name) RETURNS text LANGUAGE sql AS 'SELECT (1 / 0)::text';
+    CREATE FUNCTION format(text, name, text) RETURNS text LANGUAGE sql AS 'SELECT (1 / 0)::text';
+    CREATE FUNCTION format(text, regclass, name, text) RETURNS text LANGUAGE sql AS 'SELECT (1 / 0)::text';
+    CREATE FUNCTION quote_ident(name) RETURNS text LANGUAGE sql AS 'SELECT (1 / 0)::text'"
 says 0 "surname \| text +\| not null \| 'x'.*Indexes:.*by_surname.*Constraints:.*PRIMARY KEY.*Referenced by: +customs" '\d customers'
-says 0 'by_surname.*a_view.*a_copy.*_seq.*twice +\| n integer \| integer.*shop.*postgres \| t.*Owner.*postgres' \
+says 0 'by_surname.*a_view.*a_copy.*_seq.*twice +\| n integer +\| integer.*shop.*postgres \| t.*Owner.*postgres' \
     "$(printf '\\%s\n' di dv dm ds df dn du l)"
 says 0 'v\$cluster_nodes \| view.*node_name +\| text' $'\\dv v$cl*nodes\n\\d v$cluster_nodes'
 says 0 'RECORD 1.*Time: [0-9.]+ ms.*"b": 2' $'\\x on\n\\timing on\nSELECT 1 a; \\format json\nSELECT 2 b'
