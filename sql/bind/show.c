@@ -368,6 +368,28 @@ show_subscript(struct shower *s, const struct expr *expr, bool is_slice)
     return STATUS_OK;
 }
 
+/* With its schema if the search path could lead to a user's function. Definitions are copied by
+ * reading their text again, and any role that may create a function could take the call. Only
+ * arguments of exactly the declared types rule out a better match. `args` NULL: unknown. */
+static enum status
+show_builtin_name(struct shower *s, const struct func *func, struct expr *const *args,
+                  unsigned count)
+{
+    struct user_function *rivals = NULL;
+    if (s->form != EXPR_TEXT_STORED) {
+        TRY(user_functions_find(s->cx, &(struct function_search){.name = func->name}, &rivals));
+    }
+    bool is_exact = args != NULL && count == func->arg_count && func->oid != 0;
+    for (unsigned i = 0; is_exact && i < count; i++) {
+        is_exact = args[i]->type == func->args[i];
+    }
+    const struct user_function *twin = user_function_like(rivals, func);
+    bool is_hidden = is_exact ? twin != NULL && twin->hides_builtin : rivals != NULL;
+    buf_append_text(s->out, is_hidden ? "pg_catalog." : "");
+    catalog_quote_identifier(func->name, s->out);
+    return STATUS_OK;
+}
+
 /* (f(x)).a: a column of the rows, which in FROM are whole. */
 static enum status
 show_set_call(struct shower *s, const struct expr *expr)
@@ -378,7 +400,7 @@ show_set_call(struct shower *s, const struct expr *expr)
     }
     bool is_column = function->column_count > 1 && expr->type != TYPE_RECORD;
     buf_append_text(s->out, is_column ? "(" : "");
-    catalog_quote_identifier(function->func.name, s->out);
+    TRY(show_builtin_name(s, &function->func, expr->args, expr->arg_count));
     buf_append_text(s->out, "(");
     TRY(show__list(s, expr->args, expr->arg_count));
     buf_append_text(s->out, ")");
@@ -393,7 +415,8 @@ static enum status
 show_variadic(struct shower *s, const struct expr *expr)
 {
     unsigned last = expr->arg_count - 1;
-    buf_printf(s->out, "%s(", func_by_oid(expr->args[0]->constant.u32)->name);
+    TRY(show_builtin_name(s, func_by_oid(expr->args[0]->constant.u32), NULL, 0));
+    buf_append_text(s->out, "(");
     TRY(show__list(s, expr->args + 1, last - 1));
     buf_append_text(s->out, last > 1 ? ", VARIADIC " : "VARIADIC ");
     TRY(show__expr(s, expr->args[last], true));
@@ -436,20 +459,6 @@ show_user_call(struct shower *s, const struct expr *expr)
     return STATUS_OK;
 }
 
-/* With its schema if the search path finds a user's function first. */
-static enum status
-show_builtin_name(struct shower *s, const struct func *func)
-{
-    struct user_function *rival = NULL;
-    if (s->form != EXPR_TEXT_STORED) {
-        TRY(user_functions_find(s->cx, &(struct function_search){.name = func->name}, &rival));
-    }
-    rival = user_function_like(rival, func);
-    buf_append_text(s->out, rival != NULL && rival->hides_builtin ? "pg_catalog." : "");
-    catalog_quote_identifier(func->name, s->out);
-    return STATUS_OK;
-}
-
 static enum status
 show_call(struct shower *s, const struct expr *expr)
 {
@@ -487,7 +496,7 @@ show_call(struct shower *s, const struct expr *expr)
     if (expr_calls(expr, "range_of_user") || expr_calls(expr, "multirange_of_user")) {
         TRY(show__type(s, expr->type, -1));
     } else {
-        TRY(show_builtin_name(s, expr->op.func));
+        TRY(show_builtin_name(s, expr->op.func, expr->args, expr->arg_count));
     }
     buf_append_text(s->out, "(");
     TRY(show__list(s, expr->args, expr->arg_count));

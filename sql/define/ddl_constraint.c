@@ -141,12 +141,12 @@ check_rows(struct sql_session *session, const struct table_def *table, const cha
            const char *name)
 {
     struct sql_context *cx = &session->cx;
-    struct sql_context stored = sql_context_of_stored_text(cx);
+    struct sql_context exact = sql_context_of_reread_text(cx);
     struct buf text = BUF_EMPTY;
     buf_append_text(&text, "SELECT 1 FROM ONLY ");
     ddl__append_table(table, &text);
     buf_append_text(&text, " WHERE (");
-    enum status status = stored_show(&stored, table, condition, false, &text);
+    enum status status = stored_show(&exact, table, condition, false, &text);
     buf_append_text(&text, ") IS FALSE LIMIT 1");
     struct nested_statement statement = {.text = arena_strndup(cx->arena, text.data, text.size),
                                          .newest = true,

@@ -28,7 +28,7 @@ static enum status
 write_query(struct sql_context *cx, const struct table_def *table, unsigned no,
             const char *condition, struct buf *text)
 {
-    struct sql_context stored = sql_context_of_stored_text(cx);
+    struct sql_context exact = sql_context_of_reread_text(cx);
     const struct column_def *column = &table->columns[no];
     struct column_def value = {
         .name = column->name, .type = type_without_domain(column->type), .typmod = -1};
@@ -38,7 +38,7 @@ write_query(struct sql_context *cx, const struct table_def *table, unsigned no,
     ddl__append_table(table, text);
     buf_append_text(text, " WHERE (");
     if (condition != NULL) {
-        TRY(stored_show(&stored, &row, condition, false, text));
+        TRY(stored_show(&exact, &row, condition, false, text));
     } else {
         catalog_quote_identifier(column->name, text);
         buf_append_text(text, " IS NOT NULL");
