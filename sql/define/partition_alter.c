@@ -120,12 +120,80 @@ check_constraint(struct sql_context *cx, const struct table_def *table,
     return STATUS_INVALID;
 }
 
+static bool
+reaches_partitions(enum ast_alter_kind kind)
+{
+    switch (kind) {
+    case AST_ALTER_ADD_COLUMN:
+    case AST_ALTER_DROP_COLUMN:
+    case AST_ALTER_COLUMN_TYPE:
+    case AST_ALTER_COLUMN_DEFAULT:
+    case AST_ALTER_DROP_NOT_NULL:
+    case AST_ALTER_DROP_EXPRESSION:
+    case AST_ALTER_STATISTICS:
+    case AST_ALTER_STORAGE:
+    case AST_ALTER_ENABLE_ALL_TRIGGERS:
+    case AST_ALTER_DISABLE_ALL_TRIGGERS:
+        return true;
+    default:
+        return false;
+    }
+}
+
+static bool
+is_check(const struct table_def *table, const char *name, bool *is_inherited_out)
+{
+    for (unsigned i = 0; i < table->constraint_count; i++) {
+        const struct constraint_def *constraint = &table->constraints[i];
+        if (constraint->kind == CONSTRAINT_CHECK && strcmp(constraint->name, name) == 0) {
+            *is_inherited_out = constraint->is_inherited;
+            return true;
+        }
+    }
+    return false;
+}
+
+/* As in PostgreSQL, keys and triggers need only the owner of the parent. */
+static bool
+changes_partitions(const struct table_def *table, const struct ast_alter_command *command)
+{
+    bool is_inherited;
+    switch (command->kind) {
+    case AST_ALTER_ADD_CONSTRAINT:
+        return command->constraint.kind == AST_CONSTRAINT_CHECK;
+    case AST_ALTER_DROP_CONSTRAINT:
+    case AST_ALTER_VALIDATE:
+        return is_check(table, command->name, &is_inherited);
+    case AST_ALTER_SET_NOT_NULL:
+        return true;
+    case AST_ALTER_ENABLE_ALL_TRIGGERS:
+    case AST_ALTER_DISABLE_ALL_TRIGGERS:
+        return false;
+    default:
+        return reaches_partitions(command->kind);
+    }
+}
+
+/* A default or a CHECK in the partition of another role would run as that role. */
+static enum status
+require_owner_below(struct sql_context *cx, const struct table_def *table)
+{
+    struct partition_tree tree;
+    TRY(catalog_partition_tree(cx, table, &tree));
+    for (unsigned i = 1; i < tree.count; i++) {
+        TRY(access_require(cx, ACL_RELATION, tree.tables[i]->id.v, RIGHT_OWNER));
+    }
+    return STATUS_OK;
+}
+
 static enum status
 check_partitioned(struct sql_context *cx, const struct table_def *table,
                   const struct ast_alter_command *command, bool only)
 {
     bool has_partitions = table->partitioning->count > 0;
     TRY(only && has_partitions ? check_only(cx, command) : STATUS_OK);
+    TRY(!only && changes_partitions(table, command) ? require_owner_below(cx, table)
+                                                    : STATUS_OK);
     switch (command->kind) {
     case AST_ALTER_ADD_CONSTRAINT:
         return check_constraint(cx, table, &command->constraint);
@@ -176,26 +244,6 @@ partition__check_drop_index(struct sql_context *cx, const struct index_def *inde
 }
 
 /* ---- what reaches the partitions ---- */
-static bool
-reaches_partitions(enum ast_alter_kind kind)
-{
-    switch (kind) {
-    case AST_ALTER_ADD_COLUMN:
-    case AST_ALTER_DROP_COLUMN:
-    case AST_ALTER_COLUMN_TYPE:
-    case AST_ALTER_COLUMN_DEFAULT:
-    case AST_ALTER_DROP_NOT_NULL:
-    case AST_ALTER_DROP_EXPRESSION:
-    case AST_ALTER_STATISTICS:
-    case AST_ALTER_STORAGE:
-    case AST_ALTER_ENABLE_ALL_TRIGGERS:
-    case AST_ALTER_DISABLE_ALL_TRIGGERS:
-        return true;
-    default:
-        return false;
-    }
-}
-
 static bool
 sets_default(const struct ast_alter_table *statement, const char *column)
 {
@@ -276,19 +324,6 @@ partition__alter_below(struct sql_session *session, struct object_id id,
 }
 
 /* ---- RENAME ---- */
-static bool
-is_check(const struct table_def *table, const char *name, bool *is_inherited_out)
-{
-    for (unsigned i = 0; i < table->constraint_count; i++) {
-        const struct constraint_def *constraint = &table->constraints[i];
-        if (constraint->kind == CONSTRAINT_CHECK && strcmp(constraint->name, name) == 0) {
-            *is_inherited_out = constraint->is_inherited;
-            return true;
-        }
-    }
-    return false;
-}
-
 enum status
 partition__rename_below(struct sql_context *cx, const struct table_def *table,
                         const struct ast_rename *rename)
@@ -311,6 +346,7 @@ partition__rename_below(struct sql_context *cx, const struct table_def *table,
     }
     for (unsigned i = 1; i < tree.count; i++) {
         const struct table_def *below = tree.tables[i];
+        TRY(access_require(cx, ACL_RELATION, below->id.v, RIGHT_OWNER));
         TRY(is_column ? STATUS_OK : ddl__check_constraint_name(cx, below, rename->new_name));
         TRY(is_column
                 ? catalog_rename_column(cx, below->id, ddl__column_no(below, rename->name) + 1,

@@ -1,0 +1,23 @@
+-- The owner of a partitioned table does not change a partition of another role.
+CREATE ROLE parent_owner;
+CREATE TABLE p (k int, t text, CONSTRAINT positive CHECK (k > 0)) PARTITION BY LIST (k);
+CREATE TABLE p1 PARTITION OF p FOR VALUES IN (1);
+ALTER TABLE p OWNER TO parent_owner;
+GRANT CREATE ON SCHEMA public TO parent_owner;
+SET ROLE parent_owner;
+ALTER TABLE p ADD z int;
+ALTER TABLE p ALTER t SET DEFAULT current_user;
+ALTER TABLE p ALTER t TYPE varchar;
+ALTER TABLE p ALTER t SET NOT NULL;
+ALTER TABLE p ADD CHECK (t <> '');
+ALTER TABLE p DROP CONSTRAINT positive;
+ALTER TABLE p RENAME t TO u;
+ALTER TABLE p RENAME CONSTRAINT positive TO other;
+ALTER TABLE p DROP t;
+ALTER TABLE ONLY p ALTER t SET DEFAULT 'x';
+ALTER TABLE p ADD CONSTRAINT one UNIQUE (k);
+ALTER TABLE p DROP CONSTRAINT one;
+RESET ROLE;
+DROP TABLE p;
+REVOKE CREATE ON SCHEMA public FROM parent_owner;
+DROP ROLE parent_owner;
