@@ -5,7 +5,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/views/views.h"
 #include "node/maintenance/jobs_internal.h"
-#include "sql/catalog/securable.h"
+#include "sql/catalog/access.h"
+#include "sql/monitor.h"
 
 /* ---- v$maintenance_jobs ---- */
 
@@ -102,27 +103,56 @@ struct work_in_hand {
     uint64_t session_no, done, total;
     struct work work;
     enum progress_phase phase;
+    bool is_shown;
 };
 
-static void
+/* As in PostgreSQL, only members of the session's role or of pg_read_all_stats see the work. */
+static enum status
+decide_shown(struct sql_context *cx, const struct buf *list, struct work_in_hand *hand)
+{
+    const struct session_report *sessions = (const void *)list->data;
+    TRY(access_is_member(cx, sql_role(cx), MEMBERSHIP_INHERITED, ROLE_READ_ALL_STATS_OID,
+                         &hand->is_shown));
+    for (size_t i = 0; !hand->is_shown && i < list->size / sizeof(*sessions); i++) {
+        if (sessions[i].session_no == hand->session_no) {
+            TRY(access_is_member(cx, sql_role(cx), MEMBERSHIP_INHERITED, sessions[i].role_id,
+                                 &hand->is_shown));
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
 each_work(struct node *node, struct view_writer *out,
           void (*put)(struct view_writer *out, const struct work_in_hand *hand))
 {
-    struct buf hands = BUF_EMPTY;
+    struct buf hands = BUF_EMPTY, sessions = BUF_EMPTY;
+    enum status status = STATUS_OK;
     mutex_lock(&node->jobs->mu);
     LIST_EACH(it, &node->jobs->all)
     {
         const struct job *job = LIST_ITEM(it, struct job, link);
-        struct work_in_hand hand = {job->session_no, atomic_load(&job->progress.done),
-                                    atomic_load(&job->progress.total), job->work,
-                                    (enum progress_phase)atomic_load(&job->progress.phase)};
+        struct work_in_hand hand = {job->session_no,
+                                    atomic_load(&job->progress.done),
+                                    atomic_load(&job->progress.total),
+                                    job->work,
+                                    (enum progress_phase)atomic_load(&job->progress.phase),
+                                    false};
         buf_append(&hands, &hand, sizeof(hand));
     }
     mutex_unlock(&node->jobs->mu);
-    for (size_t at = 0; at < hands.size; at += sizeof(struct work_in_hand)) {
-        put(out, (const struct work_in_hand *)(hands.data + at));
+    sql_list_sessions(node->engine, &sessions);
+    for (size_t at = 0; status == STATUS_OK && at < hands.size;
+         at += sizeof(struct work_in_hand)) {
+        struct work_in_hand *hand = (struct work_in_hand *)(hands.data + at);
+        status = decide_shown(out->cx, &sessions, hand);
+        if (status == STATUS_OK) {
+            put(out, hand);
+        }
     }
+    buf_deinit(&sessions);
     buf_deinit(&hands);
+    return status;
 }
 
 static void
@@ -145,13 +175,19 @@ put_nulls(struct view_writer *out, unsigned count)
 
 #define HEAD_COLUMNS "pid int4, datid oid, datname name, relid oid, "
 
-static void
+/* False: the work is not shown, and the row is complete. */
+static bool
 put_head(struct view_writer *out, const struct work_in_hand *hand)
 {
     put_unless_zero(out, hand->session_no);
     view_put_int(out, DATABASE_POSTGRES_OID);
     view_put_text(out, "postgres");
-    put_unless_zero(out, hand->work.table.v);
+    if (hand->is_shown) {
+        put_unless_zero(out, hand->work.table.v);
+    } else {
+        put_nulls(out, out->table->column_count - out->column_no);
+    }
+    return hand->is_shown;
 }
 
 /* Two columns, which count only in that phase. */
@@ -165,8 +201,7 @@ put_counts(struct view_writer *out, const struct work_in_hand *hand, enum progre
 static void
 put_vacuum(struct view_writer *out, const struct work_in_hand *hand)
 {
-    if (hand->work.kind == WORK_VACUUM) {
-        put_head(out, hand);
+    if (hand->work.kind == WORK_VACUUM && put_head(out, hand)) {
         view_put_text(out, hand->phase == PHASE_STARTING ? "initializing" : "scanning heap");
         put_counts(out, hand, PHASE_VACUUMING);
         put_nulls(out, 4);
@@ -188,8 +223,7 @@ put_index(struct view_writer *out, const struct work_in_hand *hand)
                           : kind != WORK_BUILD_INDEX              ? NULL
                           : hand->work.index.v != 0               ? "REINDEX"
                                                                   : "CREATE INDEX";
-    if (command != NULL) {
-        put_head(out, hand);
+    if (command != NULL && put_head(out, hand)) {
         view_put_int(out, hand->work.index.v);
         view_put_text(out, command);
         view_put_text(out, phases[hand->phase]);
@@ -203,8 +237,7 @@ put_index(struct view_writer *out, const struct work_in_hand *hand)
 static void
 put_analyze(struct view_writer *out, const struct work_in_hand *hand)
 {
-    if (hand->work.kind == WORK_ANALYZE) {
-        put_head(out, hand);
+    if (hand->work.kind == WORK_ANALYZE && put_head(out, hand)) {
         view_put_text(out, hand->phase == PHASE_STARTING ? "initializing"
                            : hand->done < hand->total    ? "acquiring sample rows"
                                                          : "computing statistics");
@@ -216,22 +249,19 @@ put_analyze(struct view_writer *out, const struct work_in_hand *hand)
 static enum status
 vacuum_rows(void *node, struct view_writer *out)
 {
-    each_work(node, out, put_vacuum);
-    return STATUS_OK;
+    return each_work(node, out, put_vacuum);
 }
 
 static enum status
 index_rows(void *node, struct view_writer *out)
 {
-    each_work(node, out, put_index);
-    return STATUS_OK;
+    return each_work(node, out, put_index);
 }
 
 static enum status
 analyze_rows(void *node, struct view_writer *out)
 {
-    each_work(node, out, put_analyze);
-    return STATUS_OK;
+    return each_work(node, out, put_analyze);
 }
 
 const struct view_definition progress_vacuum_view = {
