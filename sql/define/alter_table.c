@@ -143,6 +143,18 @@ add_filled_column(struct sql_session *session, const struct table_def *table,
     return not_null ? ddl__set_not_null(session, table_id, column_no) : STATUS_OK;
 }
 
+/* The index of a key is a new relation in the table's schema. */
+static enum status
+add_constraint_if_allowed(struct sql_session *session, const struct table_def *table,
+                          const struct ast_constraint *constraint, struct sql_sink *sink)
+{
+    if (constraint->kind != AST_CONSTRAINT_CHECK &&
+        constraint->kind != AST_CONSTRAINT_FOREIGN && constraint->using_index == NULL) {
+        TRY(access_require(&session->cx, ACL_SCHEMA, table->schema, RIGHT_CREATE));
+    }
+    return ddl__add_constraint(session, table->id, constraint, sink);
+}
+
 enum status
 ddl__add_column(struct sql_session *session, struct object_id table_id,
                 const struct ast_alter_command *command, struct sql_sink *sink)
@@ -172,7 +184,7 @@ ddl__add_column(struct sql_session *session, struct object_id table_id,
     TRY(add_filled_column(session, table, &command->column));
     for (unsigned i = 0; i < command->constraint_count; i++) {
         enum status status =
-            ddl__add_constraint(session, table_id, &command->constraints[i], sink);
+            add_constraint_if_allowed(session, table, &command->constraints[i], sink);
         cx->diag->position = 0; /* PostgreSQL shows no place here */
         TRY(status);
     }
@@ -197,7 +209,7 @@ alter_add_constraint(struct sql_session *session, struct object_id table_id,
                              table->name);
         }
     }
-    enum status status = ddl__add_constraint(session, table_id, constraint, sink);
+    enum status status = add_constraint_if_allowed(session, table, constraint, sink);
     if (constraint->using_index == NULL) {
         cx->diag->position = 0;
     }

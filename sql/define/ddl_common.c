@@ -352,6 +352,7 @@ ddl__add_sequence(struct sql_session *session, uint32_t schema, const char *name
 {
     static const struct ast_create_sequence none = {0};
     struct sequence_definition d = {.increment = 1, .cache = 1};
+    TRY(access_require(&session->cx, ACL_SCHEMA, schema, RIGHT_CREATE));
     TRY(ddl__sequence_options(&session->cx, options == NULL ? &none : options, NULL, type, &d));
     return catalog_add_sequence(&session->cx, schema, name, type, &d, id_out);
 }
