@@ -68,6 +68,11 @@ log_write(struct logger *logger, enum log_level level, const char *area, const c
     int text = vsnprintf(line + used, sizeof(line) - used - 1, format, args);
     va_end(args);
     used = MIN(used + (size_t)MAX(text, 0), sizeof(line) - 2);
+    for (size_t i = 0; i < used; i++) { /* a message may quote a client's names and values */
+        if ((uint8_t)line[i] < ' ') {
+            line[i] = ' ';
+        }
+    }
     line[used++] = '\n';
     mutex_lock(&logger->mu);
     write_line(logger, logger->fd, line, used);

@@ -4,6 +4,7 @@
 #include "node/auth/scram.h"
 #include "node/metrics/login_history.h"
 #include "node/node_internal.h"
+#include "sql/types/utf8.h"
 
 #include <stdio.h>
 
@@ -262,7 +263,8 @@ login_judge_password(struct login *login, bool matches, struct diag *diag)
 
 /* ---- outcomes ---- */
 
-/* A client's text must not be able to end its field or its line. */
+/* A client's text must not be able to end its field or its line. It must be UTF-8, too, or grep
+ * would take the log for a binary file and withhold the line. */
 static const char *
 printable(const char *text, char *out, size_t size)
 {
@@ -272,7 +274,7 @@ printable(const char *text, char *out, size_t size)
               : (uint8_t)*at < ' ' || *at == '\x7f' || *at == '\\' ? '?'
                                                                    : *at;
     }
-    return out;
+    return utf8_mend(out);
 }
 
 /* The audit log has all outcomes, the server's log only refused credentials. A node that is not

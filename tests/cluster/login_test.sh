@@ -19,6 +19,8 @@ as() { PGUSER=$1 PGPASSWORD=$2 sql "${4:-$P}" "${3:-SELECT current_user}"; }
 say "rules"
 rules n1 'host all bob,\"all\" all reject' 'host sameuser,samerole all all reject' 'host all all 10.0.0.0/8 trust' \
     'host postgres +staff localhost trust'
+PGDATABASE=$'\xff' refused "no pg_hba.conf entry" as ann -
+logged n1 'login failed .* user="ann" database="?"'
 equal "a member of the group" ann "$(as ann -)"
 refused "rejects connection" as bob bean
 PGDATABASE=ann refused "rejects connection" as ann -
