@@ -424,6 +424,47 @@ show_variadic(struct shower *s, const struct expr *expr)
     return STATUS_OK;
 }
 
+/* A context in which users' objects are shown with their schemas. */
+static struct sql_context
+without_path(const struct sql_context *cx)
+{
+    static const char *const path = "pg_catalog";
+    struct sql_context bare = *cx;
+    bare.search_path = &path;
+    return bare;
+}
+
+/* With its schema if defaults or named arguments let a function of another schema take the
+ * call; see show_builtin_name(). */
+static enum status
+show_user_name(struct shower *s, const struct user_function *function,
+               const struct user_call *call)
+{
+    struct sql_context bare = without_path(s->cx);
+    struct user_function *rival;
+    bool is_hidden = false;
+    TRY(user_functions_find(s->cx, &(struct function_search){.name = function->func.name},
+                            &rival));
+    for (; call != NULL && rival != NULL; rival = rival->next) {
+        is_hidden |= rival->schema != function->schema &&
+                     (rival->default_count > 0 || rival->variadic_element != NULL ||
+                      call->positional_count < function->func.arg_count);
+    }
+    return user_function_show(is_hidden ? &bare : s->cx, function, false, s->out);
+}
+
+/* With its schema if the search path has a function of that name, which would be preferred. */
+static enum status
+show_constructor_name(struct shower *s, const struct type *type)
+{
+    struct sql_context bare = without_path(s->cx);
+    struct user_function *rivals = NULL;
+    if (s->form != EXPR_TEXT_STORED) {
+        TRY(user_functions_find(s->cx, &(struct function_search){.name = type->name}, &rivals));
+    }
+    return rivals != NULL ? type_show(&bare, type, -1, s->out) : show__type(s, type, -1);
+}
+
 static enum status
 show_user_call(struct shower *s, const struct expr *expr)
 {
@@ -434,7 +475,7 @@ show_user_call(struct shower *s, const struct expr *expr)
     } else {
         struct user_function *function;
         TRY(user_function_get(s->cx, oid, &function));
-        TRY(user_function_show(s->cx, function, false, s->out));
+        TRY(show_user_name(s, function, expr->op.user_call));
     }
     buf_append_text(s->out, "(");
     const struct user_call *call = expr->op.user_call;
@@ -494,7 +535,7 @@ show_call(struct shower *s, const struct expr *expr)
         return show_subscript(s, expr, is_slice);
     }
     if (expr_calls(expr, "range_of_user") || expr_calls(expr, "multirange_of_user")) {
-        TRY(show__type(s, expr->type, -1));
+        TRY(show_constructor_name(s, expr->type));
     } else {
         TRY(show_builtin_name(s, expr->op.func, expr->args, expr->arg_count));
     }

@@ -27,3 +27,22 @@ DROP FUNCTION other.format(text, int2), other.concat(int[]), other.lower(text, i
 DROP TABLE p, r, u, copy;
 DROP DOMAIN d;
 DROP SCHEMA other;
+-- The same holds for users' functions and the constructors of their range types.
+CREATE SCHEMA other;
+CREATE FUNCTION other.f(a int, b int DEFAULT 0) RETURNS text LANGUAGE sql AS $$SELECT 'kept'$$;
+CREATE FUNCTION other.n(a int, b text) RETURNS text LANGUAGE sql AS $$SELECT 'kept'$$;
+CREATE FUNCTION other.e(a int) RETURNS text LANGUAGE sql AS $$SELECT 'kept'$$;
+CREATE TYPE other.span AS RANGE (SUBTYPE = int);
+CREATE TABLE t (f text DEFAULT f(1), n text DEFAULT n(b => 'x', a => 1), e text DEFAULT e(1),
+    s text DEFAULT span(1, 2)::text);
+CREATE FUNCTION public.f(a int) RETURNS text LANGUAGE sql AS $$SELECT 'taken'$$;
+CREATE FUNCTION public.n(b text, a int) RETURNS text LANGUAGE sql AS $$SELECT 'taken'$$;
+CREATE FUNCTION public.e(a int, b int DEFAULT 0) RETURNS text LANGUAGE sql AS $$SELECT 'taken'$$;
+CREATE FUNCTION public.span(int, int) RETURNS text LANGUAGE sql AS $$SELECT 'taken'$$;
+CREATE TABLE copy (LIKE t INCLUDING ALL);
+INSERT INTO copy DEFAULT VALUES RETURNING *;
+DROP FUNCTION public.f, public.n, public.e, public.span;
+DROP TABLE t, copy;
+DROP FUNCTION other.f, other.n, other.e;
+DROP TYPE other.span;
+DROP SCHEMA other;
