@@ -589,7 +589,9 @@ relation_size(struct sql_context *cx, uint32_t oid, enum size_part part, int64_t
     }
     const struct table_def *table;
     const struct index_def *index;
-    TRY(catalog_find_index(cx, schema, name, &table, &index));
+    /* A look-up by name needs USAGE on the schema, and the size does not. */
+    TRY(oid >= CATALOG_OBJECT_ID_END ? catalog_index_by_id(cx, oid, &table, &index)
+                                     : catalog_find_index(cx, schema, name, &table, &index));
     uint64_t own = index != NULL ? size.index_bytes : size.heap_bytes;
     uint64_t bytes = (part & SIZE_MAIN) != 0 ? own : 0;
     bytes += (part & SIZE_AUXILIARY) != 0 ? size.row_map_bytes + size.long_value_bytes : 0;
@@ -619,6 +621,11 @@ static enum status
 database_size(struct sql_context *cx, int64_t *bytes_out)
 {
     struct size_sum sum = {0};
+    bool is_monitor;
+    TRY(access_is_member(cx, sql_role(cx), MEMBERSHIP_INHERITED, ROLE_READ_ALL_STATS_OID,
+                         &is_monitor));
+    TRY(is_monitor ? STATUS_OK
+                   : access_require(cx, ACL_DATABASE, DATABASE_POSTGRES_OID, RIGHT_CONNECT));
     TRY(catalog_each_builtin(cx, add_size, &sum));
     TRY(catalog_each_table(cx, add_size, &sum));
     *bytes_out = sum.bytes;

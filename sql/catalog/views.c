@@ -348,7 +348,9 @@ catalog__column_is_updatable(struct sql_context *cx, uint32_t relation, unsigned
     const struct table_def *def = NULL;
     bool *columns;
     TRY(catalog_relation_name(cx, relation, &schema, &name));
-    TRY(name == NULL ? STATUS_OK : catalog_find_table(cx, schema, name, &def));
+    uint32_t schema_id = 0; /* information_schema also asks without USAGE on the schema */
+    TRY(name == NULL ? STATUS_OK : catalog_schema_id(cx, schema, &schema_id));
+    TRY(schema_id == 0 ? STATUS_OK : catalog_find_table_in(cx, schema_id, name, &def));
     *updatable_out = def != NULL && attribute_no <= def->column_count &&
                      is_updatable(cx, def, &columns) &&
                      (attribute_no == 0 || columns[attribute_no - 1]);
