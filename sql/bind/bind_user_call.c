@@ -6,6 +6,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/stored.h"
+#include "sql/types/span.h"
 
 #include <stdlib.h>
 
@@ -211,6 +212,22 @@ make_call(struct binder *b, struct scope *scope, const struct candidate *chosen,
     return STATUS_OK;
 }
 
+/* No function takes the place of the constructor of a range type in its own schema. */
+static enum status
+is_exact_constructor(struct binder *b, const struct ast_expr *ast,
+                     const struct type *const *args, bool *is_out)
+{
+    const struct type *type;
+    unsigned count = ast->args.count;
+    TRY(bind__constructed_type(b, ast, &type));
+    bool is_range = type != NULL && type_is_range(type);
+    *is_out = type != NULL && (!is_range || count == 2 || count == 3);
+    for (unsigned i = 0; *is_out && i < count; i++) {
+        *is_out = args[i] == (is_range && i == 2 ? TYPE_TEXT : type->element_type);
+    }
+    return STATUS_OK;
+}
+
 enum status
 bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                 const struct user_function *list, struct expr **args, struct expr **expr_out)
@@ -227,6 +244,13 @@ bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *as
         const struct ast_expr *arg = ast->args.items[i];
         TRY(bind__expr(b, scope, arg->kind == AST_NAMED ? arg->args.items[0] : arg, &args[i]));
         types[i] = args[i]->type;
+    }
+    if (ast->op.schema != NULL && !has_names) {
+        bool constructs;
+        TRY(is_exact_constructor(b, ast, types, &constructs));
+        if (constructs) {
+            return STATUS_OK;
+        }
     }
     choices.of_users = list_candidates(b, list, ast, args);
     if (ast->op.schema != NULL) { /* for messages */
