@@ -52,12 +52,13 @@ catalog_set_partition_key(struct sql_context *cx, struct object_id table,
     v[COL_RUSTYDB_PARTITION_KEY_PARTRELID] = value_oid(table.v);
     v[COL_RUSTYDB_PARTITION_KEY_PARTSTRAT] = value_char((char)p->strategy);
     v[COL_RUSTYDB_PARTITION_KEY_PARTATTRS] =
-        value_array(cx->arena, TYPE_INT2VECTOR, numbers + 1);
-    v[COL_RUSTYDB_PARTITION_KEY_PARTTYPES] = value_array(cx->arena, TYPE_OIDVECTOR, types + 1);
+        value_array(cx->arena, TYPE_INT2VECTOR, numbers + (*numbers != 0));
+    v[COL_RUSTYDB_PARTITION_KEY_PARTTYPES] =
+        value_array(cx->arena, TYPE_OIDVECTOR, types + (*types != 0));
     v[COL_RUSTYDB_PARTITION_KEY_PARTCLASS] =
-        value_array(cx->arena, TYPE_OIDVECTOR, classes + 1);
+        value_array(cx->arena, TYPE_OIDVECTOR, classes + (*classes != 0));
     v[COL_RUSTYDB_PARTITION_KEY_PARTCOLLATION] =
-        value_array(cx->arena, TYPE_OIDVECTOR, collations + 1);
+        value_array(cx->arena, TYPE_OIDVECTOR, collations + (*collations != 0));
     v[COL_RUSTYDB_PARTITION_KEY_PARTEXPRS] = value_text(p->expressions);
     TRY(catalog__insert(cx, PARTITION_KEY_OID, v));
     return catalog__mark_partitioned(cx, table);
