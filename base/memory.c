@@ -21,6 +21,7 @@
 #define MACHINE_SHARE 4 /* of the machine's memory, or of the budget: a quarter */
 #define HUGE_BYTES_MIN ((size_t)4 << 20) /* holds an aligned huge page wherever it lies */
 #define SIZE_LIMIT (SIZE_MAX / 4)
+#define PIECE_SIZE_MASK (SIZE_MAX >> 1)
 
 struct memory_account {
     struct memory_budget *budget;
@@ -31,7 +32,8 @@ struct memory_account {
 /* In front of each piece. */
 struct piece {
     struct memory_account *account; /* NULL: nobody counts it */
-    size_t size;
+    uint64_t size : 63;
+    uint64_t is_overdraft : 1;
 };
 static_assert(sizeof(struct piece) == 16, "pieces are aligned as malloc()'s");
 
@@ -74,6 +76,7 @@ memory_budget_init(struct memory_budget *budget, size_t limit_bytes)
     budget->limit_bytes = limit_bytes;
     budget->account_limit_bytes = 0;
     atomic_init(&budget->used_bytes, 0);
+    atomic_init(&budget->overdrawn_bytes, 0);
 }
 
 static size_t
@@ -82,15 +85,16 @@ blocks(size_t bytes)
     return (bytes + BLOCK_BYTES - 1) / BLOCK_BYTES;
 }
 
+/* The budget has never counted `uncounted_bytes` of the blocks that come free. */
 static void
-give_back(struct memory_account *account, size_t size)
+subtract(struct memory_account *account, size_t size, size_t uncounted_bytes)
 {
     struct memory_budget *budget = account->budget;
     size_t before = atomic_fetch_sub(&account->used_bytes, size);
     ASSERT(before >= size);
-    size_t freed = blocks(before) - blocks(before - size);
-    if (freed > 0) {
-        atomic_fetch_sub(&budget->used_bytes, freed * BLOCK_BYTES);
+    size_t freed_bytes = (blocks(before) - blocks(before - size)) * BLOCK_BYTES;
+    if (freed_bytes != uncounted_bytes) {
+        atomic_fetch_sub(&budget->used_bytes, freed_bytes - uncounted_bytes);
     }
     if (before == size) {
         free(account);
@@ -108,33 +112,39 @@ reserve_for_smaller(const struct memory_budget *budget, size_t held)
     return held > MEMORY_TINY_BYTES ? for_small / MACHINE_SHARE : 0;
 }
 
-/* False: it is beyond the limit, though it is counted now. */
+/* Counts `bytes` for an account that then holds `held`, unless they are beyond the limit. A
+ * refused request must not show in the counter even for a moment, or small requests of other
+ * threads would be refused in that moment. */
 static bool
-count(struct memory_account *account, size_t size)
+count(struct memory_budget *budget, size_t bytes, size_t held)
 {
-    struct memory_budget *budget = account->budget;
-    size_t before = atomic_fetch_add(&account->used_bytes, size);
-    size_t added = (blocks(before + size) - blocks(before)) * BLOCK_BYTES;
-    if (added == 0) {
-        return true;
+    if (budget->account_limit_bytes != 0 && held > budget->account_limit_bytes) {
+        return false;
     }
-    size_t used = atomic_fetch_add(&budget->used_bytes, added) + added;
-    return used <= budget->limit_bytes - reserve_for_smaller(budget, before + size) &&
-           (budget->account_limit_bytes == 0 || before + size <= budget->account_limit_bytes);
+    size_t allowed = budget->limit_bytes - reserve_for_smaller(budget, held);
+    size_t used = atomic_load(&budget->used_bytes);
+    do {
+        size_t excused = held <= MEMORY_SMALL_BYTES ? atomic_load(&budget->overdrawn_bytes) : 0;
+        if (used + bytes > allowed + excused) {
+            return false;
+        }
+    } while (!atomic_compare_exchange_weak(&budget->used_bytes, &used, used + bytes));
+    return true;
 }
 
 static bool
-take(struct memory_account *account, size_t size, bool anyway)
+take(struct memory_account *account, size_t size)
 {
-    if (account == NULL || count(account, size)) {
+    if (account == NULL) {
+        return true;
+    }
+    size_t before = atomic_fetch_add(&account->used_bytes, size);
+    size_t added_bytes = (blocks(before + size) - blocks(before)) * BLOCK_BYTES;
+    if (added_bytes == 0 || count(account->budget, added_bytes, before + size)) {
         return true;
     }
     atomic_store(&account->refused, true);
-    if (anyway) {
-        waiter_cancel_current(CANCEL_MEMORY);
-        return true;
-    }
-    give_back(account, size);
+    subtract(account, size, added_bytes);
     return false;
 }
 
@@ -146,7 +156,7 @@ memory_account_open(struct memory_budget *budget)
     struct memory_account *account = calloc(1, sizeof(*account));
     ASSERT(account != NULL);
     account->budget = budget;
-    if (!take(account, 1, false)) {
+    if (!take(account, 1)) {
         return NULL; /* giving its only byte back has freed it */
     }
     return account;
@@ -156,7 +166,7 @@ void
 memory_account_close(struct memory_account *account)
 {
     if (account != NULL) {
-        give_back(account, 1);
+        subtract(account, 1, 0);
     }
 }
 
@@ -193,21 +203,58 @@ piece_of(void *memory)
     return (struct piece *)memory - 1;
 }
 
+/* Adds `more` bytes to the size of `piece` and to its account. False: refused. */
+static bool
+grow(struct piece *piece, size_t more, bool anyway)
+{
+    struct memory_account *account = piece->account;
+    bool fits = take(account, more);
+    if (!fits && !anyway) {
+        return false;
+    }
+    piece->size = (piece->size + more) & PIECE_SIZE_MASK;
+    if (piece->is_overdraft || (!fits && piece->size >= MEMORY_TINY_BYTES)) {
+        atomic_fetch_add(&account->budget->overdrawn_bytes,
+                         piece->is_overdraft ? more : piece->size);
+        piece->is_overdraft = true;
+    }
+    if (!fits) {
+        size_t before = atomic_fetch_add(&account->used_bytes, more);
+        atomic_fetch_add(&account->budget->used_bytes,
+                         (blocks(before + more) - blocks(before)) * BLOCK_BYTES);
+        waiter_cancel_current(CANCEL_MEMORY);
+    }
+    return true;
+}
+
+static void
+shrink(struct piece *piece, size_t less)
+{
+    piece->size = (piece->size - less) & PIECE_SIZE_MASK;
+    if (piece->account == NULL || less == 0) {
+        return;
+    }
+    struct memory_budget *budget = piece->account->budget; /* the account may be freed next */
+    subtract(piece->account, less, 0);
+    if (piece->is_overdraft) {
+        atomic_fetch_sub(&budget->overdrawn_bytes, less);
+    }
+}
+
 static void *
 allocate(size_t size, bool anyway, bool zero)
 {
-    size_t whole = size + sizeof(struct piece);
-    if (size > SIZE_LIMIT || !take(current, whole, anyway)) {
+    struct piece head = {.account = current};
+    size_t whole = size + sizeof(head);
+    if (size > SIZE_LIMIT || !grow(&head, whole, anyway)) {
         return NULL;
     }
     struct piece *piece = zero ? calloc(1, whole) : malloc(whole);
     if (piece == NULL) {
-        if (current != NULL) {
-            give_back(current, whole);
-        }
+        shrink(&head, whole);
         return NULL;
     }
-    *piece = (struct piece){current, whole};
+    *piece = head;
     memory_prefer_huge_pages(piece, whole);
     return piece + 1;
 }
@@ -219,20 +266,16 @@ resize(void *memory, size_t size, bool anyway)
         return allocate(size, anyway, false);
     }
     struct piece *piece = piece_of(memory);
-    struct memory_account *account = piece->account;
     size_t whole = size + sizeof(*piece), old = piece->size;
-    if (size > SIZE_LIMIT || (whole > old && !take(account, whole - old, anyway))) {
+    if (size > SIZE_LIMIT || (whole > old && !grow(piece, whole - old, anyway))) {
         return NULL;
     }
     struct piece *moved = realloc(piece, whole);
-    size_t unused = moved == NULL ? MAX(whole, old) - old : MAX(whole, old) - whole;
-    if (account != NULL && unused > 0) {
-        give_back(account, unused);
-    }
     if (moved == NULL) {
+        shrink(piece, piece->size - old);
         return NULL;
     }
-    moved->size = whole;
+    shrink(moved, moved->size - whole);
     memory_prefer_huge_pages(moved, whole);
     return moved + 1;
 }
@@ -289,20 +332,16 @@ memory_free(void *memory)
     if (memory == NULL) {
         return;
     }
-    struct piece *piece = piece_of(memory);
-    struct memory_account *account = piece->account;
-    size_t size = piece->size;
-    free(piece); /* before others may take what it was counted for */
-    if (account != NULL) {
-        give_back(account, size);
-    }
+    struct piece head = *piece_of(memory);
+    free(piece_of(memory)); /* before others may take what it was counted for */
+    shrink(&head, head.size);
 }
 
 bool
 memory_claim_more(struct memory_claim *claim, size_t size)
 {
     struct memory_account *account = claim->size == 0 ? current : claim->account;
-    if (size > SIZE_LIMIT || !take(account, size, false)) {
+    if (size > SIZE_LIMIT || !take(account, size)) {
         return false;
     }
     *claim = (struct memory_claim){account, claim->size + size};
@@ -325,11 +364,17 @@ memory_has_room(size_t size)
     return has_room;
 }
 
+enum status
+memory_check_room(size_t size, struct diag *diag)
+{
+    return size < BLOCK_BYTES || memory_has_room(size) ? STATUS_OK : memory_report(diag);
+}
+
 void
 memory_unclaim(struct memory_claim *claim)
 {
     if (claim->account != NULL && claim->size > 0) {
-        give_back(claim->account, claim->size);
+        subtract(claim->account, claim->size, 0);
     }
     *claim = (struct memory_claim){0};
 }

@@ -7,7 +7,8 @@
  *           nothing (MEMORY_TINY_BYTES), so that sessions can begin and run a small statement.
  *           Small pieces whose taker cannot be refused (arena_alloc(), buf_append()) are given
  *           beyond the limit, too; then the statement that this thread runs is cancelled for it
- *           (CANCEL_MEMORY), and ends with 53200 at its next step.
+ *           (CANCEL_MEMORY), and ends with 53200 at its next step. A large piece of that kind
+ *           is an overdraft: it does not count against the accounts that hold little.
  * Does not: bound what one statement takes: rustydb.statement_memory does.
  * Owns:     each piece knows its account, which it belongs to until it is freed, on any thread.
  *           An account that was closed lives on until its last piece is freed.
@@ -25,8 +26,9 @@
 
 struct memory_budget {
     size_t limit_bytes;
-    size_t account_limit_bytes; /* of each account; 0, as at first: none */
-    _Atomic(size_t) used_bytes; /* in whole blocks of each account */
+    size_t account_limit_bytes;      /* of each account; 0, as at first: none */
+    _Atomic(size_t) used_bytes;      /* in whole blocks of each account */
+    _Atomic(size_t) overdrawn_bytes; /* the part of them that overdrafts have */
 };
 
 struct memory_account;
@@ -63,6 +65,8 @@ void memory_prefer_huge_pages(void *memory, size_t size);
 /* Would that much be given now? False counts as a refusal. To be asked before code that cannot
  * be refused takes a large piece. */
 MUST_CHECK bool memory_has_room(size_t size);
+/* The same with 53200. A small size passes without a look, so it is cheap for every value. */
+MUST_CHECK enum status memory_check_room(size_t size, struct diag *diag);
 
 /* What is taken by malloc() on a client's behalf, as by a library during a call. False:
  * refused. */

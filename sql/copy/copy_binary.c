@@ -109,6 +109,7 @@ read_value(struct copy_in *copy, unsigned no, struct slice bytes, struct value *
 {
     const struct column_def *column = &copy->table->columns[no];
     struct diag *diag = copy->session->cx.diag;
+    TRY(memory_check_room(bytes.size, diag));
     bytes = arena_copy(&copy->line_arena, bytes);
     enum status status = value_from_binary(type_without_domain(column->type),
                                            type_base_typmod(column->type, column->typmod),

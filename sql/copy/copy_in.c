@@ -274,6 +274,7 @@ read_value(struct copy_in *copy, struct slice line, unsigned no, struct slice te
     const struct column_def *column = &copy->table->columns[no];
     struct diag *diag = copy->session->cx.diag;
     if (column->type->physical == PHYSICAL_BYTES) {
+        TRY(memory_check_room(text.size, diag));
         text = arena_copy(&copy->line_arena, text); /* the field's buffer is used again */
     }
     struct value_source source = {type_without_domain(column->type),

@@ -169,6 +169,7 @@ read_param(struct sql_session *session, struct portal *portal, const struct type
         TRY(bind_renew_type(&session->cx, &type));
     }
     /* The bytes are the client's buffer: values keep a copy. */
+    TRY(memory_check_room(param->bytes.size, diag));
     struct value_source source = {type, -1, arena_copy(&portal->arena, param->bytes)};
     return param->binary
                ? value_from_binary(type, -1, source.text, &portal->arena, value_out, diag)

@@ -18,9 +18,6 @@ before=$(peak_mb)
 pgbench -n -M prepared -c 4 -T 600 -P 5 -p "$P" >"$WORK/bench" 2>&1 &
 bench=$!
 HELPERS+=("$bench")
-# Clients that are still preparing their statements may get 53200 beside the greedy ones.
-bench_runs() { [ "$(sql "$P" "SELECT count(*) > 200 FROM pgbench_history")" = t ]; }
-wait_for 60 bench_runs
 for way in ${WAYS:-line message parameter literal sort array}; do
     greedy=()
     for ((i = 0; i < clients; i++)); do

@@ -65,6 +65,35 @@ memory_alloc__many_small_accounts__leave_room_to_begin(void **state)
     assert_int_equal(atomic_load(&budget.used_bytes), 0);
 }
 
+/* A large piece that could not be refused harms no other client. Method: an account overdraws
+ * the budget, by a new piece and by a resize; a new account still gets its first pieces. */
+static void
+memory_alloc__beside_an_overdraft__small_accounts_go_on(void **state)
+{
+    UNUSED(state);
+    struct memory_budget budget;
+    memory_budget_init(&budget, 16 * MIB);
+    struct memory_account *greedy = memory_account_open(&budget);
+    UNUSED(memory_swap_account(greedy));
+    void *large = memory_alloc_anyway(20 * MIB);
+    void *grown = memory_resize_anyway(memory_alloc_anyway(10), 20 * MIB);
+    assert_null(memory_alloc(MIB));
+    struct memory_account *small = memory_account_open(&budget);
+    assert_non_null(small);
+    UNUSED(memory_swap_account(small));
+    void *little = memory_alloc(MIB);
+    assert_non_null(little);
+    assert_null(memory_alloc(8 * MIB));
+    UNUSED(memory_swap_account(NULL));
+    memory_account_close(greedy);
+    memory_account_close(small);
+    memory_free(little);
+    memory_free(large);
+    memory_free(memory_resize(grown, 10));
+    assert_int_equal(atomic_load(&budget.used_bytes), 0);
+    assert_int_equal(atomic_load(&budget.overdrawn_bytes), 0);
+}
+
 /* A piece belongs to the account that took it, also when it is resized or freed by others, and
  * when its client has gone. */
 static void
@@ -115,6 +144,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(memory_alloc__greedy_account__leaves_the_reserve),
         cmocka_unit_test(memory_alloc__many_small_accounts__leave_room_to_begin),
+        cmocka_unit_test(memory_alloc__beside_an_overdraft__small_accounts_go_on),
         cmocka_unit_test(memory_free__by_another_after_close__is_given_back),
         cmocka_unit_test(memory_report__after_refusal__says_so_once),
     };
