@@ -105,6 +105,7 @@ cluster__leave(struct cluster *cluster)
         cluster__heard(cluster, cluster->contacts[i].address.id, NULL);
     }
     cluster->has_left = true;
+    cluster__end_transfer(cluster, STATUS_CANCELLED, "this node has left the cluster");
 }
 
 /* The member that directory `id` was in an older list, if the newer one has removed or replaced
