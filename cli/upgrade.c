@@ -16,10 +16,12 @@
 #define SETTLE_S 10
 #define NODES "SELECT * FROM v_cluster_nodes WHERE membership <> 'invited' "
 #define IN_ORDER NODES "ORDER BY role = 'primary', membership = 'voter', node_name"
-/* Does every node that $1 names, NULL for all, serve? $2, unless NULL, is its version. */
+/* Does every node that $1 names, NULL for all, serve? $2, unless NULL, is its version. It must
+ * have been heard in the last $3 seconds. */
 #define SERVE                                                                                  \
     "SELECT bool_and(status = 'healthy' AND version = coalesce($2::text, version) AND "        \
-    "cluster_version IS NOT NULL AND coalesce(replication_lag_seconds < 3, false)) "           \
+    "cluster_version IS NOT NULL AND coalesce(replication_lag_seconds < 3, false) AND "        \
+    "last_heartbeat >= now() - $3::float8 * interval '1 s') "                                  \
     "FROM (" NODES ") n WHERE node_name = coalesce($1::text, node_name)"
 
 struct rollout {
@@ -60,18 +62,24 @@ ignore_notice(void *arg, const char *message)
     (void)message;
 }
 
-/* Connects anew whenever the node has ended the connection. False: the time is over. */
+/* Connects anew whenever the node has ended the connection. Only heartbeats from after the call
+ * count: an older one may come from a node that has since begun to stop. False: the time is
+ * over. */
 static bool
 wait_until_serving(PGconn *connection, const char *name, const char *version, double seconds)
 {
-    const char *values[] = {name, version};
-    int64_t end_ns = clock_monotonic_ns(clock_system()) + (int64_t)(seconds * 1e9);
+    char waited[32];
+    const char *values[] = {name, version, waited};
+    int64_t start_ns = clock_monotonic_ns(clock_system());
+    int64_t end_ns = start_ns + (int64_t)(seconds * 1e9);
     PQsetNoticeProcessor(connection, ignore_notice, NULL);
     for (;; usleep(POLL_US)) {
         if (PQstatus(connection) != CONNECTION_OK) {
             PQreset(connection);
         }
-        PGresult *result = PQexecParams(connection, SERVE, 2, NULL, values, NULL, NULL, 0);
+        snprintf(waited, sizeof(waited), "%.3f",
+                 (double)(clock_monotonic_ns(clock_system()) - start_ns) / 1e9);
+        PGresult *result = PQexecParams(connection, SERVE, 3, NULL, values, NULL, NULL, 0);
         bool serves =
             PQresultStatus(result) == PGRES_TUPLES_OK && PQgetvalue(result, 0, 0)[0] == 't';
         PQclear(result);

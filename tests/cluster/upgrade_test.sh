@@ -24,7 +24,7 @@ has_begun() { [ "$(restarts)" -gt 6 ]; }
 HELPERS+=($!)
 wait_for 60 has_begun
 { kill -9 $! && wait $!; } 2>/dev/null
-cluster --upgrade --to 0.6.1 -o json >"$WORK/repeated.json" || fail "the repeated upgrade"
+cluster --upgrade --to 0.6.1 -o json >"$WORK/repeated.json" || fail "the repeated upgrade: $(cat "$WORK/repeated.json")"
 grep -q '"cluster_version": "0.6.0"' "$WORK/repeated.json" || fail "-o json: $(cat "$WORK/repeated.json")"
 equal "restarts" 9 "$(restarts)"
 
