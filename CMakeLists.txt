@@ -55,6 +55,7 @@ if(RUSTYDB_WERROR)
 endif()
 if(RUSTYDB_SANITIZE)
     target_compile_options(rustydb_options INTERFACE -fsanitize=${RUSTYDB_SANITIZE} -fno-sanitize-recover=all)
+    target_compile_options(rustydb_options INTERFACE -g1) # reports need lines only, and it builds faster
     target_link_options(rustydb_options INTERFACE -fsanitize=${RUSTYDB_SANITIZE})
 endif()
 if(RUSTYDB_FUZZ) # what libFuzzer learns from: which code a text reaches

@@ -1,3 +1,7 @@
+# gold links the many unit tests in half the time.
+include(CheckLinkerFlag)
+check_linker_flag(C -fuse-ld=gold RUSTYDB_HAS_GOLD)
+
 # unit_test(FOLDER libs...): every tests/unit/FOLDER/*_test.c is one cmocka program.
 # Files there without _test in their name are shared helpers of that folder's tests.
 # The target unit_LAYER builds those of one layer: base, storage, cluster, ..
@@ -16,6 +20,7 @@ function(unit_tests folder)
         add_executable(${name} ${test} ${helpers})
         add_dependencies(unit_${layer} ${name})
         target_link_libraries(${name} PRIVATE rustydb_options ${ARGN} PkgConfig::CMOCKA)
+        target_link_options(${name} PRIVATE $<$<BOOL:${RUSTYDB_HAS_GOLD}>:-fuse-ld=gold>)
         set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
         add_test(NAME ${name} COMMAND ${name} WORKING_DIRECTORY ${CMAKE_BINARY_DIR})
         set_tests_properties(${name} PROPERTIES TIMEOUT 120)

@@ -51,19 +51,27 @@ try() {
     report "$1"
 }
 
-# start NAME COMMAND...: beside others, as many as there are processors; reported by finish.
+# start NAME COMMAND...: beside others, one for each processor and four at most; reported by finish.
+# Each of these places has ports of its own (RUSTYDB_PORTS of tests/cluster/lib.sh).
+places=$(($(nproc) < 4 ? $(nproc) : 4))
+running=() # the process id at each place
 started=()
 start() {
-    while [ "$(jobs -rp | wc -l)" -ge "$(nproc)" ]; do wait -n; done
-    run "$@" &
+    local place=0
+    while [ -n "${running[place]:-}" ] && kill -0 "${running[place]}" 2>/dev/null; do
+        place=$(((place + 1) % places))
+        [ $place != 0 ] || sleep 0.05
+    done
+    RUSTYDB_PORTS=$((15000 + place * 3000)) run "$@" &
+    running[place]=$!
     started+=("$1")
 }
 
 finish() {
     local name
-    wait
+    [ ${#running[@]} = 0 ] || wait "${running[@]}"
     for name in "${started[@]}"; do report "$name"; done
-    started=()
+    running=() started=()
 }
 
 # build PRESET [TARGET...]: all of it, or those targets.
@@ -76,8 +84,8 @@ build() {
 
 TSAN_TARGETS='unit_base unit_storage unit_cluster rusty-db-server rusty-db-cluster rusty-db-cli ledger sim_test'
 
-# Tests of real processes mostly wait. The static analysis and the builds of later stages run beside
-# them, at the lowest priority. With autogroups, that takes a session of its own.
+# Many tests mostly wait. The static analysis and the builds of later stages run beside them, at the
+# lowest priority. With autogroups, that takes a session of its own.
 use_idle_time() {
     local script='echo 19 >/proc/self/autogroup; renice -n 19 $$'
     ! is_wanted check || script+="; run tools/check tools/check"
@@ -104,7 +112,6 @@ unit_programs() {
             start "$(basename "$1")/$(basename "$program")" timeout 300 "$program"
         fi
     done
-    finish
     [ $found = yes ] || try "$(basename "$1")/tests" no_programs "$1"
 }
 
@@ -119,7 +126,6 @@ fuzz_programs() {
     for name in parse_fuzz bind_fuzz; do
         start "$(basename "$1")/$name" timeout 300 "$1/tests/$name" "$2" tests/sql/cases/*.sql tests/unit/sql/bind/bind_cases.sql
     done
-    finish
 }
 
 stage_setup() {
@@ -127,56 +133,66 @@ stage_setup() {
     try 'setup, by parts' tests/deploy/setup_test.sh
 }
 stage_check() {
+    end_idle_time
     [ -e "$(log_of tools/check).status" ] || run tools/check tools/check
     report tools/check
 }
-stage_release() { try 'build release' build release; }
+stage_release() { try 'build release' build release && use_idle_time; }
 stage_unit() { unit_programs build .; }
 stage_fuzz() { fuzz_programs build 20; }
 stage_sql() { try 'sql' tests/sql/run.sh; }
 stage_crash() {
-    try 'crash test' timeout 600 build/tests/crash_test
-    try 'pages model' timeout 300 build/tests/pages_model
+    start 'crash test' timeout 600 build/tests/crash_test
+    start 'pages model' timeout 300 build/tests/pages_model
 }
-stage_sim() { try 'simulation' timeout 900 build/tests/sim_test --runs 100 --seconds 10 --jobs 2; }
+# PLAN:SEED of simulations that have found a fault.
+PAST_FAILURES='sites:1080 upgrades:1006'
+stage_sim() {
+    local past
+    try 'simulation' timeout 900 build/tests/sim_test --runs 100 --seconds 10 --jobs 2
+    for past in $PAST_FAILURES; do
+        start "simulation $past" timeout 300 build/tests/sim_test --plan "${past%:*}" --seed "${past#*:}" --runs 1 --seconds 10
+    done
+}
 
 # process_tests BUILD TEST...: tests of real processes with the programs of that build folder.
 process_tests() {
     local folder=$1 test
     shift
     for test in "$@"; do
-        try "$folder/cluster $test" env RUSTYDB_BUILD="$PWD/$folder" timeout 600 bash "tests/cluster/${test}_test.sh"
+        start "$folder/cluster $test" env RUSTYDB_BUILD="$PWD/$folder" timeout 600 bash "tests/cluster/${test}_test.sh"
     done
 }
 
 stage_cluster() {
     local test
-    use_idle_time
     for test in tests/cluster/*_test.sh; do
         grep -q '^# Not a stage' "$test" ||
-            try "cluster $(basename "$test" _test.sh)" timeout 600 bash "$test"
+            start "cluster $(basename "$test" _test.sh)" timeout 600 bash "$test"
     done
-    try tests/trace/durability.sh timeout 600 bash tests/trace/durability.sh --commits 50
-    end_idle_time
+    start tests/trace/durability.sh timeout 600 bash tests/trace/durability.sh --commits 50
 }
 
 stage_asan() {
+    end_idle_time
     try 'build asan' build asan || return
     export ASAN_OPTIONS=detect_leaks=1 UBSAN_OPTIONS=print_stacktrace=1
-    unit_programs build-asan .
-    fuzz_programs build-asan 5
-    try 'build-asan/sql' env RUSTYDB_BIN=build-asan/bin tests/sql/run.sh
-    try 'build-asan/simulation' timeout 600 build-asan/tests/sim_test --runs 5 --seconds 10 --jobs 2
+    start 'build-asan/sql' env RUSTYDB_BIN=build-asan/bin tests/sql/run.sh
+    start 'build-asan/simulation' timeout 900 build-asan/tests/sim_test --runs 10 --seconds 10 --no-proof --jobs 1
     process_tests build-asan protocol kill_primary
+    fuzz_programs build-asan 5
+    unit_programs build-asan .
 }
 
 stage_tsan() { # unit tests: of the layers that have threads of their own
+    end_idle_time
     # shellcheck disable=SC2086
     try 'build tsan' build tsan $TSAN_TARGETS || return
-    unit_programs build-tsan 'unit_(base|storage|cluster)'
     export TSAN_OPTIONS="suppressions=$PWD/tests/tsan.supp report_thread_leaks=0" # the simulator ends without joining
-    try 'build-tsan/simulation' timeout 600 build-tsan/tests/sim_test --runs 2 --seconds 5 --jobs 2
+    start 'build-tsan/simulation' timeout 900 build-tsan/tests/sim_test --runs 5 --seconds 5 --no-proof --jobs 1
     process_tests build-tsan switchover kill_primary
+    unset TSAN_OPTIONS
+    unit_programs build-tsan 'unit_(base|storage|cluster)'
 }
 
 stages=("$@")
@@ -188,13 +204,14 @@ for stage in "${stages[@]}"; do
     begin=$SECONDS
     before=$failed
     "stage_$stage"
+    finish
     printf '%-10s %5d s  %s\n' "$stage" $((SECONDS - begin)) \
         "$([ "$failed" = "$before" ] && echo ok || echo FAILED)"
     if [ "$failed" != "$before" ] && [[ $stage =~ ^(setup|release)$ ]]; then
         break
     fi
 done
-sort -rn "$work/seconds" | head -n 10 | sed 's/^/slowest: /'
+sort -rn "$work/seconds" | head -n 20 | sed 's/^/slowest: /'
 [ ${#failures[@]} = 0 ] || printf 'failed: %s\n' "${failures[@]}"
 printf '%d passed, %d failed\n' "$passed" "$failed"
 [ "$failed" = 0 ]

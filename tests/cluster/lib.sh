@@ -87,12 +87,12 @@ trap 'exit 130' INT TERM
 
 port_is_free() { ! (exec 3<>"/dev/tcp/127.0.0.1/$1") 2>/dev/null; }
 
-# A base P of 15000, 15010, ... where SQL, REST and peer ports of five nodes are free. The search
+# A base P of 15000, 15010, ... (or from RUSTYDB_PORTS on) where SQL, REST and peer ports of five nodes are free. The search
 # begins at a place of this process: tests that start together do not find the same ports free.
 free_base() {
     local base offset i free turn
     for ((turn = 0; turn < 90; turn++)); do
-        base=$((15000 + (BASHPID + turn) % 90 * 10))
+        base=$((${RUSTYDB_PORTS:-15000} + (BASHPID + turn) % 90 * 10))
         free=yes
         for offset in 0 1000 2000; do
             for i in 0 1 2 3 4; do
