@@ -55,10 +55,9 @@ read_arguments(int argc, char **argv, struct arguments *arguments, int *exit_cod
                                             {"tuples-only", no_argument, NULL, 't'},
                                             {"version", no_argument, NULL, 'V'},
                                             {"expanded", no_argument, NULL, 'x'},
-                                            {"help", no_argument, NULL, '?'},
+                                            {"help", no_argument, NULL, 'H'},
                                             {NULL, 0, NULL, 0}};
     connect_options_init(&arguments->connect);
-    bool help_wanted = argc == 2 && strcmp(argv[1], "--help") == 0;
     for (int option;
          (option = getopt_long(argc, argv, "c:f:h:p:U:d:o:tx", options, NULL)) != -1;) {
         switch (option) {
@@ -84,8 +83,9 @@ read_arguments(int argc, char **argv, struct arguments *arguments, int *exit_cod
             printf("rusty-db-cli %s\n", release_text(release_running()->version).text);
             *exit_code = 0;
             return false;
+        case 'H':
         case '?':
-            *exit_code = usage(help_wanted ? stdout : stderr);
+            *exit_code = usage(option == 'H' ? stdout : stderr);
             return false;
         default:
             if (!connect_option(&arguments->connect, option, optarg)) {
@@ -107,9 +107,9 @@ read_arguments(int argc, char **argv, struct arguments *arguments, int *exit_cod
     return true;
 }
 
-/* Returns the exit status. A NULL text asks for the prompt. */
+/* Returns the exit status. Without a command or a file, the prompt is shown. */
 static int
-run(const struct arguments *arguments, const char *text)
+run(const struct arguments *arguments, FILE *file)
 {
     struct console console = {.connection = connect_open(&arguments->connect),
                               .style = arguments->style,
@@ -117,9 +117,11 @@ run(const struct arguments *arguments, const char *text)
     if (console.connection == NULL) {
         return 4;
     }
-    bool good = text == NULL ? console_prompt(&console) : console_run(&console, text);
+    bool good = file != NULL                 ? console_run_file(&console, file, arguments->file)
+                : arguments->command != NULL ? console_run(&console, arguments->command)
+                                             : console_prompt(&console);
     PQfinish(console.connection);
-    return good ? 0 : 1;
+    return good ? 0 : console.has_unreadable_file ? 2 : 1;
 }
 
 int
@@ -133,10 +135,14 @@ main(int argc, char **argv)
     (void)setlocale(LC_CTYPE, "C.UTF-8"); /* the server's one encoding */
     bool is_at_terminal = isatty(STDIN_FILENO) && isatty(STDOUT_FILENO);
     if (arguments.command != NULL || (arguments.file == NULL && is_at_terminal)) {
-        return run(&arguments, arguments.command);
+        return run(&arguments, NULL);
     }
-    char *text = console_read_file(arguments.file == NULL ? "-" : arguments.file);
-    exit_code = text == NULL ? 2 : run(&arguments, text);
-    free(text);
+    arguments.file = arguments.file != NULL ? arguments.file : "-";
+    FILE *file = console_open_file(arguments.file);
+    if (file == NULL) {
+        return 2;
+    }
+    exit_code = run(&arguments, file);
+    fclose(file);
     return exit_code;
 }

@@ -66,12 +66,15 @@ include(struct console *console, const struct command *command, const char *path
                 INCLUDE_DEPTH_MAX, path);
         return false;
     }
-    char *text = console_read_file(path);
+    FILE *file = console_open_file(path);
+    if (file == NULL) {
+        return false;
+    }
     console->include_depth++;
-    bool good = text != NULL && console_run(console, text);
+    bool good = console_run_file(console, file, path);
     console->include_depth--;
     console->restrict_key[0] = '\0'; /* a dump that failed has not reached its \unrestrict */
-    free(text);
+    fclose(file);
     return good;
 }
 

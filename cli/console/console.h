@@ -8,11 +8,14 @@
 
 #include "cli/console/output.h"
 
+#include <stdio.h>
+
 struct console {
     PGconn *connection;
     struct output_style style;
     bool shows_timing;
     bool has_quit;
+    bool has_unreadable_file;
     int interrupt_fd;       /* readable after Ctrl-C; -1: Ctrl-C ends the program */
     bool is_interrupted;    /* by Ctrl-C, since the last prompt */
     unsigned include_depth; /* of \i */
@@ -24,8 +27,11 @@ struct console {
 bool console_run(struct console *console, const char *text);
 /* Does the text end with a whole statement or command, or with nothing but comments? */
 bool console_text_is_complete(const char *text);
-/* The whole file, or standard input for "-"; free() it. NULL after a message. */
-char *console_read_file(const char *path);
+/* Standard input for "-". NULL after a message. */
+FILE *console_open_file(const char *path);
+/* As console_run(), but the rows of a COPY FROM STDIN follow their statement, as in a dump.
+ * Borrows `file`; `path` names it in messages. */
+bool console_run_file(struct console *console, FILE *file, const char *path);
 
 /* ---- prompt.c ---- */
 /* Talks to the terminal until \q or the end of input. False: it could not be set up. */

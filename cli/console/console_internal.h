@@ -6,9 +6,16 @@
 
 #include <histedit.h>
 
+/* ---- script.c ---- */
+struct script;
+/* Sends the lines that follow a COPY statement, up to the line \. or the end of the script.
+ * Returns why the COPY must fail, or NULL. */
+const char *console__copy_from_script(struct console *console, struct script *script);
+
 /* ---- execute.c ---- */
-/* Runs one statement and prints its results. COPY FROM STDIN reads standard input. */
-bool console__execute(struct console *console, const char *statement);
+/* Runs one statement and prints its results. COPY FROM STDIN reads `script`, or standard input
+ * if that is NULL. */
+bool console__execute(struct console *console, const char *statement, struct script *script);
 /* The rows of a query whose $1 is `parameter`; PQclear() them. NULL after a message. */
 PGresult *console__query(struct console *console, const char *query, const char *parameter);
 /* Waits until `fd` is readable. False: Ctrl-C came first, and is_interrupted is set. */

@@ -58,8 +58,9 @@ next_result(struct console *console)
     return PQgetResult(console->connection);
 }
 
-/* A terminal gives one line for each read, and the line \. ends the data there. */
-static bool
+/* A terminal gives one line for each read, and the line \. ends the data there. Returns why the
+ * COPY must fail, or NULL. */
+static const char *
 copy_from_stdin(struct console *console)
 {
     char chunk[65536];
@@ -76,8 +77,7 @@ copy_from_stdin(struct console *console)
         }
     }
     const char *failure = got < 0 ? strerror(errno) : NULL;
-    return PQputCopyEnd(console->connection,
-                        console->is_interrupted ? "canceled by user" : failure) == 1;
+    return console->is_interrupted ? "canceled by user" : failure;
 }
 
 static void
@@ -95,7 +95,7 @@ copy_to_stdout(struct console *console)
 }
 
 static bool
-take_result(struct console *console, PGresult *result)
+take_result(struct console *console, PGresult *result, struct script *script)
 {
     switch (PQresultStatus(result)) {
     case PGRES_TUPLES_OK:
@@ -109,7 +109,9 @@ take_result(struct console *console, PGresult *result)
     case PGRES_EMPTY_QUERY:
         return true;
     case PGRES_COPY_IN:
-        return copy_from_stdin(console);
+        return PQputCopyEnd(console->connection,
+                            script != NULL ? console__copy_from_script(console, script)
+                                           : copy_from_stdin(console)) == 1;
     case PGRES_COPY_OUT:
         copy_to_stdout(console);
         return true;
@@ -120,14 +122,14 @@ take_result(struct console *console, PGresult *result)
 }
 
 bool
-console__execute(struct console *console, const char *statement)
+console__execute(struct console *console, const char *statement, struct script *script)
 {
     PGconn *connection = console->connection;
     int64_t began_ns = clock_monotonic_ns(clock_system()), answered_ns = -1;
     bool good = PQsendQuery(connection, statement) == 1;
     for (PGresult *result; (result = next_result(console)) != NULL;) {
         answered_ns = clock_monotonic_ns(clock_system());
-        good = take_result(console, result) && good;
+        good = take_result(console, result, script) && good;
         PQclear(result);
         if (PQstatus(connection) != CONNECTION_OK) { /* libpq would stay in a COPY for ever */
             good = false;

@@ -60,4 +60,11 @@ cli -c 'SELECT 1' >/dev/full 2>"$WORK/said"
 equal "the status on a full disk" 1 $?
 equal "COPY from a pipe" "COPY 1" "$(echo 5 | cli -c 'COPY shop."Größe" FROM STDIN')"
 
+# A dump has its rows behind COPY. Statements, comments and rows of this one cross the borders of what is read at once.
+python3 -c 'print("-- " + "x;" * 40000 + "\nCREATE TEMP TABLE dumped (v text); INSERT INTO dumped VALUES ($$" + ";\n" * 90000 + "$$);")
+print("COPY dumped FROM stdin; -- rows\n" + "SELECT 1/0;\n" * 20000 + "\\\\.\n" + "y" * 150000 + "\n\\.")
+print("SELECT count(*), sum(length(v)) FROM dumped;\n\nSELECT\nnosuch;")' >"$WORK/dump.sql"
+equal "a dump" '20003,550002' "$(cli -t -o csv <"$WORK/dump.sql" 2>"$WORK/said")"
+grep -q 'stopped at line 110009 of' "$WORK/said" || fail "$(cat "$WORK/said")"
+
 HOME=$WORK timeout 300 python3 "$ROOT/tests/cluster/console_client.py" "$BIN" "$P" || fail "the terminal"
