@@ -89,8 +89,7 @@ change_settings(struct rest_call *call, json_t *settings, struct diag *diag)
         if (status == STATUS_OK) {
             continue;
         }
-        if (strcmp(diag->sqlstate, SQLSTATE_UNDEFINED_OBJECT) == 0 ||
-            strcmp(diag->sqlstate, SQLSTATE_CANT_CHANGE_RUNTIME_PARAM) == 0) {
+        if (strcmp(diag->sqlstate, SQLSTATE_UNDEFINED_OBJECT) == 0) {
             call->code = MHD_HTTP_BAD_REQUEST;
             call->error_code = "INVALID_INPUT";
         }

@@ -68,6 +68,9 @@ add_table(struct rest_call *call, const struct operation *operation, json_t *nam
                      "WHERE c.oid = to_regclass($1::text) AND relkind IN ('r', 'm', 'p')",
                      params, operation->of_one, texts, diag);
     json_decref(params);
+    if (status != STATUS_OK && strncmp(diag->sqlstate, "42", 2) == 0) {
+        diag_hint(diag, "Write each of \"tables\" as NAME or SCHEMA.NAME.");
+    }
     buf_printf(&texts->target, "%s%s", texts->target.size > 0 ? ", " : "",
                json_string_value(name));
     return status == STATUS_OK && texts->statements.size == size_before

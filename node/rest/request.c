@@ -109,21 +109,51 @@ take_argument(void *arg, enum MHD_ValueKind kind, const char *name, const char *
     return MHD_YES;
 }
 
-static void
+static enum status
+read_body(struct request *request)
+{
+    json_error_t error;
+    if (MHD_get_connection_values(request->connection, MHD_GET_ARGUMENT_KIND, NULL, NULL) > 0) {
+        return refuse(request, MHD_HTTP_BAD_REQUEST, SQLSTATE_INVALID_PARAMETER_VALUE,
+                      "this method takes no query string", "Give the fields as a JSON body.");
+    }
+    request->call.fields = request->body.size == 0
+                               ? json_object()
+                               : json_loadb((char *)request->body.data, request->body.size,
+                                            JSON_REJECT_DUPLICATES, &error);
+    if (request->call.fields != NULL) {
+        return STATUS_OK;
+    }
+    enum status status = refuse(request, MHD_HTTP_BAD_REQUEST, SQLSTATE_INVALID_PARAMETER_VALUE,
+                                "the body is not a JSON object", REST_HINT);
+    diag_detail(&request->diag, "Line %d, column %d: %s.", error.line, error.column,
+                error.text);
+    return status;
+}
+
+static enum status
+read_query_string(struct request *request)
+{
+    if (request->body.size > 0) {
+        return refuse(request, MHD_HTTP_BAD_REQUEST, SQLSTATE_INVALID_PARAMETER_VALUE,
+                      "this method takes no body", "Give the fields in the query string.");
+    }
+    request->call.fields = json_object();
+    MHD_get_connection_values(request->connection, MHD_GET_ARGUMENT_KIND, take_argument,
+                              request);
+    return STATUS_OK;
+}
+
+/* Fields in the wrong place are refused: an ignored `dry_run` would change the cluster. */
+static enum status
 read_fields(struct request *request, const char *path)
 {
-    request->call.fields = rest__has_body(request->call.route) && request->body.size > 0
-                               ? json_loadb((char *)request->body.data, request->body.size,
-                                            JSON_REJECT_DUPLICATES, NULL)
-                               : json_object();
-    if (!rest__has_body(request->call.route)) {
-        MHD_get_connection_values(request->connection, MHD_GET_ARGUMENT_KIND, take_argument,
-                                  request);
-    }
+    TRY(rest__has_body(request->call.route) ? read_body(request) : read_query_string(request));
     const char *name = rest__path_field(request->call.route);
     if (name != NULL) {
         json_object_set_new(request->call.fields, name, rest__string(strrchr(path, '/') + 1));
     }
+    return STATUS_OK;
 }
 
 /* ---- the handler ---- */
@@ -224,7 +254,7 @@ run(struct request *request, const char *path)
 {
     request->has_run = true;
     TRY(admit_caller(request));
-    read_fields(request, path);
+    TRY(read_fields(request, path));
     TRY(rest__check_fields(request->call.route, request->call.fields, &request->diag));
     if (request->call.route->access != REST_ANYBODY) {
         return start_thread(request);

@@ -32,6 +32,10 @@ equal "columns" '200 [{"name":"id","type":"int4"}]' "$(query 'SELECT id FROM t' 
 equal "a notice" '200 NOTICE' "$(query 'DROP TABLE IF EXISTS none_such' '.data.notices[0].severity')"
 equal "no statement" '200 []' "$(query '' .data.rows)"
 
+equal "a field beside a body" '400 this method takes no query string' "$(call 'query?dry_run=true' .message -d '{"sql": "SELECT 1"}')"
+equal "a body that would be ignored" '400 this method takes no body' "$(call cluster/nodes/nobody .message -X DELETE -d '{"dry_run": true}')"
+equal "broken JSON" '400 Line 1, column 8' "$(call query '.details[:16]' -d '{"sql": ')"
+
 fails() { equal "$1" "$2 true" "$(query "$1" '"\(.code) \(.hint | length > 0)"' "${@:3}")"; }
 fails 'SELEC 1' '400 SQL_PARSE_ERROR'
 fails 'SELECT 1; SELECT 2' '400 SQL_PARSE_ERROR'
