@@ -44,8 +44,13 @@ done
 [ -r "$home/conf/rustydb.toml" ] || die 2 "cannot read $home/conf/rustydb.toml; give --home, and run as the server's user"
 [ ! -e "$output" ] || die 1 "$output exists; give another --output"
 
-stage=$(mktemp -d) || exit 1
-trap 'rm -rf "$stage"' EXIT
+stage=$(mktemp -d) || die 1 "cannot make a temporary folder; set TMPDIR"
+unfinished=
+trap 'rm -rf -- "$stage" ${unfinished:+"$unfinished"}' EXIT
+set -o noclobber
+{ command exec 3>"$output"; } 2>/dev/null || die 1 "cannot create \"$output\"; give --output in a folder that you may write"
+set +o noclobber
+unfinished=$output
 out=$stage/$name
 mkdir -p "$out"/{logs,machine,views}
 
@@ -86,5 +91,6 @@ else
     echo "rusty-db-diag: the server does not answer, so the file has no views" >&2
 fi
 
-tar -C "$stage" -czf "$output" "$name" || die 1 "cannot write $output; give another --output"
+tar -C "$stage" -czf - "$name" >&3 || die 1 "cannot write $output; give another --output"
+unfinished=
 echo "$output"

@@ -344,16 +344,22 @@ lanes_start(struct node *node, struct diag *diag)
     for (unsigned i = 0; i < node->lane_count; i++) {
         TRY(lane_open(node, i, diag));
     }
-    TRY(net_listen(node->env.net, node->lanes[0].loop, node->settings.server_listen_host,
+    enum status status =
+        net_listen(node->env.net, node->lanes[0].loop, node->settings.server_listen_host,
                    (uint16_t)node->settings.server_listen_port, client_accept, node,
-                   &node->lanes[0].listener, diag));
+                   &node->lanes[0].listener, diag);
+    if (status != STATUS_OK) {
+        diag_hint(diag,
+                  "Stop what has the port, or change [server] listen_host or listen_port.");
+        return status;
+    }
     for (unsigned i = 0; i < node->lane_count; i++) {
         TRY(assign(node, &node->lanes[i], diag));
     }
     if (node->world != NULL) {
         return STATUS_OK; /* its time stands still while a statement runs */
     }
-    enum status status =
+    status =
         thread_start(&drivers->watch, THREAD_BACKGROUND, "lane-watch", watch_lanes, node, diag);
     drivers->watched = status == STATUS_OK;
     return status;

@@ -117,10 +117,18 @@ node_leave_clients(struct node *node)
 static enum status
 make_directories(struct node *node, struct diag *diag)
 {
-    struct vfs *vfs = node->env.vfs;
-    TRY(vfs_make_dir(vfs, node->settings.paths_data_dir, diag));
-    TRY(vfs_make_dir(vfs, node->settings.paths_logs_dir, diag));
-    return vfs_make_dir(vfs, node->settings.paths_run_dir, diag);
+    const char *const dirs[][2] = {{"data_dir", node->settings.paths_data_dir},
+                                   {"logs_dir", node->settings.paths_logs_dir},
+                                   {"run_dir", node->settings.paths_run_dir}};
+    for (size_t i = 0; i < ARRAY_SIZE(dirs); i++) {
+        enum status status = vfs_make_dir(node->env.vfs, dirs[i][1], diag);
+        if (status != STATUS_OK) {
+            diag_hint(diag, "Make this folder for the server's user, or change [paths] %s.",
+                      dirs[i][0]);
+            return status;
+        }
+    }
+    return STATUS_OK;
 }
 
 static enum status

@@ -5,14 +5,18 @@
 #include "base/toml.h"
 #include "node/interval.h"
 #include "node/settings_fixed.h"
+#include "sql/types/utf8.h"
 
 #include <ctype.h>
 #include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #define USUAL_API_PORT 8080
 #define USUAL_METRICS_PORT 9100
+#define VARIABLE_PREFIX "RUSTYDB_"
+#define VARIABLE_SLIPS_MAX 2U
 
 struct key {
     const char *section, *name;
@@ -275,6 +279,11 @@ apply_value(struct settings *settings, const struct toml_value *value, const cha
                          "%s: [%s] %s must be %s", place, key->section, key->name,
                          wanted[key->kind]);
     }
+    if (key->kind == TOML_STRING && key->text[0] != '\0' && value->string[0] == '\0') {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
+                         "%s: [%s] %s must not be empty; its default is \"%s\"", place,
+                         key->section, key->name, key->text);
+    }
     char *field = (char *)settings + key->offset;
     if (key->kind == TOML_INTEGER) {
         if (value->integer < key->min || value->integer > key->max) {
@@ -410,6 +419,38 @@ check_tls(const struct settings *settings, const char *name, struct diag *diag)
     return STATUS_OK;
 }
 
+/* Names appear in views, logs and the heads of backups, which hold 63 bytes of UTF-8. */
+static bool
+is_name(const char *text)
+{
+    char copy[64];
+    size_t size = (size_t)snprintf(copy, sizeof(copy), "%s", text);
+    bool is_printable = true;
+    for (const char *at = text; *at != '\0'; at++) {
+        is_printable &= (uint8_t)*at >= ' ';
+    }
+    return size > 0 && size < sizeof(copy) && is_printable &&
+           strcmp(utf8_mend(copy), text) == 0;
+}
+
+static enum status
+check_names(const struct settings *settings, const char *name, struct diag *diag)
+{
+    if (!is_name(settings->instance_name) ||
+        strpbrk(settings->instance_name, " =:,/\"'\\") != NULL) {
+        return diag_fail(
+            diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
+            "%s: [instance] name must be 1 to 63 bytes without blanks and = : , / quotes",
+            name);
+    }
+    if (!is_name(settings->clustering_cluster_name)) {
+        return diag_fail(
+            diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
+            "%s: [clustering] cluster_name must be 1 to 63 bytes of printable UTF-8", name);
+    }
+    return STATUS_OK;
+}
+
 /* What no single key can say. */
 static enum status
 check_whole(const struct settings *settings, const char *name, struct diag *diag)
@@ -432,13 +473,7 @@ check_whole(const struct settings *settings, const char *name, struct diag *diag
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
                          "%s: [storage] page_size must be a power of 2", name);
     }
-    if (settings->instance_name[0] == '\0' || strlen(settings->instance_name) > 63 ||
-        strpbrk(settings->instance_name, " =:,/\"'\\") != NULL) {
-        return diag_fail(
-            diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
-            "%s: [instance] name must be 1 to 63 bytes without blanks and = : , / quotes",
-            name);
-    }
+    TRY(check_names(settings, name, diag));
     if (settings_log_level(settings) == LOG_DEBUG) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
                          "%s: [logging] level must be \"info\", \"warn\" or \"error\"", name);
@@ -456,6 +491,9 @@ apply_text(struct settings *settings, const struct settings_text *text, struct a
     enum status status = toml_parse(text->bytes, arena, &document, diag);
     if (status != STATUS_OK) {
         diag_while(diag, "reading %s", text->name);
+        diag_hint(diag,
+                  "A line is [section] or key = value. A value is a text in double quotes, a "
+                  "whole number without a unit, true, false, or a list like [\"a\", \"b\"].");
         return status;
     }
     for (unsigned i = 0; i < document.count; i++) {
@@ -469,7 +507,7 @@ apply_text(struct settings *settings, const struct settings_text *text, struct a
 const char *
 settings_variable(const char *section, const char *key, struct arena *arena)
 {
-    char *name = arena_printf(arena, "RUSTYDB_%s_%s", section, key);
+    char *name = arena_printf(arena, VARIABLE_PREFIX "%s_%s", section, key);
     for (char *at = name; *at != '\0'; at++) {
         *at = (char)toupper((unsigned char)*at);
     }
@@ -495,6 +533,44 @@ apply_variable(struct settings *settings, const struct key *key, struct arena *a
     value.section = key->section;
     value.key = key->name;
     return apply_value(settings, &value, name, diag);
+}
+
+/* Other variables with our prefix are left alone: Kubernetes makes some for each service. */
+static enum status
+refuse_misspelt_variable(const char *name, struct arena *arena, struct diag *diag)
+{
+    const char *meant = NULL;
+    for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
+        const char *known = settings_variable(keys[i].section, keys[i].name, arena);
+        unsigned slips = distance(known, name);
+        if (slips == 0) {
+            return STATUS_OK;
+        }
+        meant = slips <= VARIABLE_SLIPS_MAX ? known : meant;
+    }
+    if (meant == NULL) {
+        return STATUS_OK;
+    }
+    UNUSED(diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
+                     "the environment variable %s sets no key", name));
+    diag_hint(diag, "The nearest known one is %s.", meant);
+    return STATUS_INVALID;
+}
+
+static enum status
+apply_environment(struct settings *settings, struct arena *arena, struct diag *diag)
+{
+    TRY(settings_check_fixed_variables(arena, diag));
+    for (char **at = environ; *at != NULL; at++) {
+        if (strncmp(*at, VARIABLE_PREFIX, strlen(VARIABLE_PREFIX)) == 0) {
+            TRY(refuse_misspelt_variable(arena_strndup(arena, *at, strcspn(*at, "=")), arena,
+                                         diag));
+        }
+    }
+    for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
+        TRY(apply_variable(settings, &keys[i], arena, diag));
+    }
+    return STATUS_OK;
 }
 
 static void
@@ -536,9 +612,7 @@ settings_parse(const char *home, const struct settings_text *texts, unsigned cou
             name = arena_printf(arena, "%s with its overrides", texts[0].name);
         }
     }
-    for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
-        TRY(apply_variable(settings_out, &keys[i], arena, diag));
-    }
+    TRY(apply_environment(settings_out, arena, diag));
     TRY(check_whole(settings_out, name, diag));
     make_paths_absolute(settings_out, arena);
     return STATUS_OK;

@@ -1,9 +1,11 @@
 /* settings_fixed.c: see settings_fixed.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/settings_fixed.h"
 #include "base/errors.h"
+#include "node/settings.h"
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 static const struct fixed_key {
     const char *section, *key, *value, *hint;
@@ -46,8 +48,24 @@ settings_check_fixed(const struct toml_value *value, const char *place, struct d
         UNUSED(diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
                          "%s: [%s] %s is not supported%s", place, value->section, value->key,
                          fixed->value != NULL ? " with this value" : ""));
-        diag_hint(diag, "Remove the line. %s", fixed->hint);
+        diag_hint(diag, "%s %s", value->line > 0 ? "Remove the line." : "Unset the variable.",
+                  fixed->hint);
         return STATUS_INVALID;
     }
     return STATUS_NOT_FOUND;
+}
+
+enum status
+settings_check_fixed_variables(struct arena *arena, struct diag *diag)
+{
+    for (size_t i = 0; i < ARRAY_SIZE(fixed_keys); i++) {
+        const struct fixed_key *fixed = &fixed_keys[i];
+        const char *name = settings_variable(fixed->section, fixed->key, arena);
+        struct toml_value value = {.section = fixed->section,
+                                   .key = fixed->key,
+                                   .kind = TOML_STRING,
+                                   .string = getenv(name)};
+        TRY(value.string != NULL ? settings_check_fixed(&value, name, diag) : STATUS_OK);
+    }
+    return STATUS_OK;
 }

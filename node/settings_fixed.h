@@ -9,3 +9,5 @@
  * the key is not in the table. `place` begins the message. */
 MUST_CHECK enum status settings_check_fixed(const struct toml_value *value, const char *place,
                                             struct diag *diag);
+/* The same for the environment variables of these keys. */
+MUST_CHECK enum status settings_check_fixed_variables(struct arena *arena, struct diag *diag);

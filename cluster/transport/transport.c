@@ -58,6 +58,8 @@ transport_new(const struct transport_options *options, struct transport **transp
         net_listen(options->env->net, options->loop, options->listen_host, options->port,
                    transport__accepted, transport, &transport->listener, diag);
     if (status != STATUS_OK) {
+        diag_hint(diag, "Stop what has the port, or change [server] listen_host or "
+                        "[clustering] listen_port.");
         transport_delete(transport);
         return status;
     }

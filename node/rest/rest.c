@@ -101,10 +101,13 @@ start_daemon(struct rest *rest, struct diag *diag)
         4 * VISITORS_MAX, MHD_OPTION_CONNECTION_TIMEOUT, silence_s, MHD_OPTION_THREAD_POOL_SIZE,
         2u, MHD_OPTION_NOTIFY_CONNECTION, note_visitor, rest, MHD_OPTION_NOTIFY_COMPLETED,
         rest__request_ended, NULL, MHD_OPTION_END);
-    return rest->daemon != NULL ? STATUS_OK
-                                : diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_IN_USE,
-                                            "could not listen for HTTP on %s:%u",
-                                            settings->server_listen_host, port);
+    if (rest->daemon != NULL) {
+        return STATUS_OK;
+    }
+    diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_IN_USE,
+              "could not listen for HTTP on %s:%u", settings->server_listen_host, port);
+    diag_hint(diag, "Stop what has the port, or change [server] api_port.");
+    return STATUS_CONFLICT;
 }
 
 enum status

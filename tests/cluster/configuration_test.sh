@@ -25,6 +25,9 @@ equal "the environment" 150 "$(RUSTYDB_SERVER_MAX_CONNECTIONS=150 connections)"
 equal "an option" 160 "$(RUSTYDB_SERVER_MAX_CONNECTIONS=150 connections --max-connections 160)"
 equal "--config" "$HOME_DIR/conf/rustydb.toml" "$("$BIN/rusty-db-server" --config "$HOME_DIR/conf/rustydb.toml" --show-config-path)"
 refused 'RUSTYDB_SERVER_LISTEN_PORT: .*must be an integer' --port x --validate
+RUSTYDB_AUTH_MODE=password refused 'RUSTYDB_AUTH_MODE: .*not supported.*Unset' --validate
+RUSTYDB_TLS_ENABLE=true refused 'nearest known one is RUSTYDB_TLS_ENABLED' --validate
+RUSTYDB_SERVER_PORT=tcp://10.0.0.1:5432 RUSTYDB_STORAGE_FSYNC=true server --validate >/dev/null || fail "harmless variables"
 refused 'level must be "info"' --log-level loud --validate
 printf '\n[server]\nlanes = 99\n' >"$OVERRIDES/40-wrong.toml"
 refused '40-wrong.toml, line 3: .*outside 0 .. 16' --check-config
@@ -50,10 +53,10 @@ done <"$ROOT/tests/guide/template.toml"
 
 # rusty-db-diag withholds commands, and also works without a server.
 printf '[wal]\narchive_command = "upload --token hush %%p"\n' >"$OVERRIDES/archive.toml"
-# diag NAME: unpacks a new file into $WORK/NAME.
+# diag NAME: unpacks a new file into $WORK/NAME. tar would take the name with its colon for another machine.
 diag() {
-    "$BIN/rusty-db-diag" --home "$HOME_DIR" --output "$WORK/$1.tar.gz" >/dev/null && mkdir "$WORK/$1" &&
-        tar -C "$WORK/$1" --strip-components 1 -xzf "$WORK/$1.tar.gz" || fail "rusty-db-diag"
+    (cd "$WORK" && "$BIN/rusty-db-diag" --home "$HOME_DIR" --output "$1-18:30.tar.gz" >/dev/null) && mkdir "$WORK/$1" &&
+        tar -C "$WORK/$1" --strip-components 1 -xzf "$WORK/$1-18:30.tar.gz" || fail "rusty-db-diag"
 }
 diag up
 grep -q '^n1,.*primary' "$WORK/up/views/v_cluster_nodes.csv" || fail "the views of rusty-db-diag"
