@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # backup_kill_test.sh [--rounds N]: kill -9 of a backup, of the node behind it, or of a restore at each of its steps
 # that change a name, leaves the old data, the new data or a refusal to start; and the command can be repeated.
-# The long form adds N kills at random moments.
+# The long form adds N kills at random moments of backups, and N of restores.
 source "$(dirname "$0")/backup_lib.sh"
 rounds=${2:-3}
 DATA=$DIR/n1/data
@@ -24,6 +24,27 @@ kill_node n1
 equal "files" "" "$(ls "$B")"
 up_again
 equal "history" "failed|2" "$(must "$P" 'SELECT status, count(*) FROM v_backup_history GROUP BY 1')"
+
+# Each round kills the program or its node. The file of the round before stays whole.
+backup=(rusty-db-backup --type full --output "$B/again" --compress --verify)
+[ $# = 0 ] || took_us ok "${backup[@]}"
+for ((kills = 0; kills < ${2:-0}; )); do
+    must "$P" "UPDATE t SET words = words || 'x' WHERE id % 7 = $((RANDOM % 7))"
+    "${backup[@]}" >/dev/null 2>&1 &
+    sleep_part_of "$TOOK_US"
+    if ((RANDOM % 2)); then
+        kill_was_in_time $! && kills=$((kills + 1))
+    else
+        ! kill -0 $! 2>/dev/null || kills=$((kills + 1))
+        kill_node n1
+        up_again
+        wait $!
+    fi
+    ok rusty-db-backup --verify "$B/again"
+    took_us ok "${backup[@]}"
+    equal "state hash" "$(state_hash "$P")" "$(info "$B/again" state_hash)"
+    equal "files" again "$(ls "$B")"
+done
 must "$P" "DROP TABLE ballast"
 ok rusty-db-backup --type full --output "$B/full"
 new=$(info "$B/full" state_hash)
@@ -68,15 +89,12 @@ done
 [ $steps -ge 8 ] || fail "only $steps steps were interrupted"
 
 say "and at $rounds random moments, after $steps steps"
-began=${EPOCHREALTIME/[.,]/}
-ok "${restore[@]}"
-lasts_us=$((${EPOCHREALTIME/[.,]/} - began))
-for ((n = 0; n < rounds; n++)); do
+took_us ok "${restore[@]}"
+for ((kills = 0; kills < rounds; )); do
     put_old_back
     "${restore[@]}" >/dev/null 2>&1 &
-    sleep "$((lasts_us * RANDOM / 32768))e-6"
-    kill -9 $! 2>/dev/null
-    wait $! 2>/dev/null
+    sleep_part_of "$TOOK_US"
+    if kill_was_in_time $! || [ $# = 0 ]; then kills=$((kills + 1)); fi
     starts_whole_or_refuses
     ok "${restore[@]}" --verify
 done

@@ -190,6 +190,20 @@ wait_for() {
     done
 }
 
+# took_us COMMAND...: runs it, and puts its duration into TOOK_US.
+took_us() {
+    local began=${EPOCHREALTIME/[.,]/}
+    "$@"
+    TOOK_US=$((${EPOCHREALTIME/[.,]/} - began))
+}
+# sleep_part_of MICROSECONDS: a random part.
+sleep_part_of() { sleep "$(($1 * RANDOM / 32768))e-6"; }
+# kill_was_in_time PID: kill -9 of a child; false if it had ended by itself.
+kill_was_in_time() {
+    { kill -9 "$1"; wait "$1"; } 2>/dev/null
+    [ $? = 137 ]
+}
+
 answers() { [ "$(sql "$1" 'SELECT 1')" = 1 ]; }
 
 stopped() { [ -z "$(node_pid "$1")" ]; }

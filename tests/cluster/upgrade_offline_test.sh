@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# upgrade_offline_test.sh: rusty-db-upgrade converts an encrypted node to the pages of 1.0.0, though it is killed on its way,
+# upgrade_offline_test.sh [--rounds N]: rusty-db-upgrade converts an encrypted node to the pages of 1.0.0, though it is killed on its way,
 # and refuses what is wrong. The node then serves beside 0.6.0, and cannot go back. No checkpoint is sent to a binary
-# that could not read it, and a checkpoint brings the cluster version along.
+# that could not read it, and a checkpoint brings the cluster version along. The long form adds N kills at random moments.
 source "$(dirname "$0")/upgrade_lib.sh"
 (umask 077 && openssl rand -hex 32 >"$WORK/master.key")
 up_installed 3
@@ -28,6 +28,28 @@ refused 'converts to 0.6.0, not to 1.0' "$BIN/rusty-db-upgrade" --from 0.6 --to 
 refused 'is no data directory' "$UPGRADE" --from 0.6 --to 1.0 "${where[@]}" --data-dir "$WORK"
 equal "the root after refusals" "$before" "$(root_sum)"
 
+digest="SELECT md5(string_agg(md5(filler), '' ORDER BY id)) FROM much"
+convert() { "$UPGRADE" --from 0.6 --to 1.0 "${where[@]}" >"$WORK/said" 2>&1 || fail "converting: $(cat "$WORK/said")"; }
+serves_its_rows() {
+    start_as n3 1.0.0
+    wait_for 60 answers "$(port_of n3)"
+    equal "rows of n3" "$(must "$P" "$digest")" "$(must "$(port_of n3)" "$digest")"
+    expect_one_hash
+    cluster local stop n3 >/dev/null || fail "stopping n3"
+}
+# The primary must not see n3 go back in its log, so nothing is written during these rounds.
+put_back() { rm -r "$DIR/n3/data" && cp -a "$WORK/unconverted" "$DIR/n3/data"; }
+[ $# = 0 ] || { cp -a "$DIR/n3/data" "$WORK/unconverted" && took_us convert && put_back; }
+for ((kills = 0; kills < ${2:-0}; )); do
+    "$UPGRADE" --from 0.6 --to 1.0 "${where[@]}" >/dev/null 2>&1 &
+    sleep_part_of "$TOOK_US"
+    kill_was_in_time $! && kills=$((kills + 1))
+    ((RANDOM % 2)) || serves_its_rows
+    convert
+    serves_its_rows
+    put_back
+done
+
 # It is killed behind its first root. (A unit test cuts the power at each sync.)
 "$UPGRADE" --from 0.6 --to 1.0 "${where[@]}" >"$WORK/killed.out" 2>&1 &
 while [ "$(root_sum)" = "$before" ] && kill -0 $! 2>/dev/null; do :; done
@@ -39,7 +61,6 @@ refused 'needs RustyDB 1.0.0 or newer' "$BIN/rusty-db-server" --home "$DIR/n3"
 start_as n3 1.0.0
 n3_is_converted() { [ "$(sql "$1" "SELECT version, cluster_version, page_format, status FROM v_cluster_nodes WHERE node_name = 'n3'")" = '1.0.0|0.6.0|2|healthy' ]; }
 for port in $(all_ports); do wait_for 60 n3_is_converted "$port"; done
-digest="SELECT md5(string_agg(md5(filler), '' ORDER BY id)) FROM much"
 equal "rows of n3" "$(must "$P" "$digest")" "$(must "$(port_of n3)" "$digest")"
 refused 'node "n3" has pages of format 2, which need RustyDB 1.0.0' "$BIN/rusty-db-cluster" upgrade --rollback
 
