@@ -17,12 +17,17 @@ static const char usage[] =
     "      --encrypt               with AES-256; always done for an encrypted node\n"
     "      --key-file FILE         master keys, instead of the node's\n"
     "      --home DIR              the instance whose master keys open files ($RUSTYDB_HOME)\n"
-    "      --threads N             that compress and encrypt (1)\n"
+    "      --threads N             that compress, encrypt and unpack (1)\n"
     "      --max-rate N            MiB a second ([clustering] checkpoint_rate_mb)\n"
     "      --base-backup FILE      the backup to build on (the node's newest)\n";
 
+#define RATE_MB_MAX 100000
+
+enum mode { TAKES = 1, VERIFIES = 2, DESCRIBES = 4 };
+
 struct arguments {
-    const char *type, *threads, *max_rate, *scratch_dir, *info, *list;
+    const char *type, *scratch_dir, *info, *list;
+    uint64_t threads, max_rate;
     bool verify;
     struct take_options take;
 };
@@ -123,6 +128,7 @@ verify_file(struct tool *tool, const struct arguments *arguments, struct diag *d
     printf("Verifying backup: %s\n", path);
     enum status status = chain_open(tool, path, &chain, diag);
     if (status == STATUS_OK) {
+        chain.thread_count = (unsigned)arguments->threads;
         printf("✓ Backup file exists and is readable\n✓ Backup metadata is valid\n");
         status =
             chain_unlock(tool, &chain, arguments->take.key_file, arguments->take.home, diag);
@@ -163,11 +169,11 @@ take(struct tool *tool, const struct arguments *arguments, struct diag *diag)
     if (options.base != NULL && options.type == BACKUP_FULL) {
         tool_misused(tool, "a full backup has no --base-backup");
     }
-    options.thread_count =
-        (unsigned)verb_number("threads", arguments->threads, 1, BACKUP_THREADS_MAX);
-    if (arguments->max_rate != NULL) {
-        options.rate_mb = (unsigned)verb_number("max-rate", arguments->max_rate, 1, 100000);
+    if (arguments->scratch_dir != NULL && !arguments->verify) {
+        tool_misused(tool, "--scratch-dir needs --verify");
     }
+    options.thread_count = (unsigned)arguments->threads;
+    options.rate_mb = (unsigned)arguments->max_rate;
     options.scratch =
         arguments->verify ? scratch_name(tool, arguments->scratch_dir, options.output) : NULL;
     return take_backup(tool, &options, diag);
@@ -177,22 +183,22 @@ int
 main(int argc, char **argv)
 {
     struct tool tool = {.name = "rusty-db-backup", .usage = usage, .connects = true};
-    struct arguments a = {.threads = "1"};
+    struct arguments a = {.threads = 1};
     struct diag diag = {0};
     const struct tool_option options[] = {
         {"type", .text = &a.type},
-        {"output", .text = &a.take.output},
-        {"base-backup", .text = &a.take.base},
-        {"compress", .flag = &a.take.compress},
-        {"encrypt", .flag = &a.take.encrypt},
-        {"key-file", .text = &a.take.key_file},
-        {"home", .text = &a.take.home},
-        {"threads", .text = &a.threads},
-        {"max-rate", .text = &a.max_rate},
-        {"verify", .flag = &a.verify},
-        {"scratch-dir", .text = &a.scratch_dir},
-        {"info", .text = &a.info},
-        {"list", .text = &a.list},
+        {"output", .text = &a.take.output, .modes = TAKES},
+        {"base-backup", .text = &a.take.base, .path = TOOL_FILE, .modes = TAKES},
+        {"compress", .flag = &a.take.compress, .modes = TAKES},
+        {"encrypt", .flag = &a.take.encrypt, .modes = TAKES},
+        {"key-file", .text = &a.take.key_file, .modes = TAKES | VERIFIES},
+        {"home", .text = &a.take.home, .path = TOOL_FOLDER},
+        {"threads", .number = &a.threads, .max = BACKUP_THREADS_MAX, .modes = TAKES | VERIFIES},
+        {"max-rate", .number = &a.max_rate, .max = RATE_MB_MAX, .modes = TAKES},
+        {"verify", .flag = &a.verify, .modes = TAKES | VERIFIES},
+        {"scratch-dir", .text = &a.scratch_dir, .path = TOOL_FOLDER, .modes = TAKES | VERIFIES},
+        {"info", .text = &a.info, .path = TOOL_FILE},
+        {"list", .text = &a.list, .path = TOOL_FILE_OR_FOLDER},
         {"database", .refusal = "a backup holds the whole cluster"},
         {0}};
     tool_start(&tool, argc, argv, options);
@@ -203,6 +209,12 @@ main(int argc, char **argv)
     }
     if ((a.type != NULL) + (a.info != NULL) + (a.list != NULL) + only_verifies != 1) {
         tool_misused(&tool, "give one of --type, --verify FILE, --info FILE and --list FILE");
+    }
+    if (only_verifies) {
+        tool_check_path(&tool, "verify", tool.argument, TOOL_FILE);
+        tool_check_mode(&tool, VERIFIES, "--verify FILE");
+    } else if (a.type == NULL) {
+        tool_check_mode(&tool, DESCRIBES, "--info and --list");
     }
     enum status status = a.type != NULL   ? take(&tool, &a, &diag)
                          : a.info != NULL ? print_info(&tool, a.info, &diag)

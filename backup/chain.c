@@ -1,5 +1,6 @@
 /* chain.c: see chain.h. SPDX-License-Identifier: Apache-2.0 */
 #include "backup/chain.h"
+#include "backup/unpack.h"
 #include "base/cipher.h"
 #include "base/errors.h"
 #include "sql/exec/key_program.h"
@@ -99,7 +100,7 @@ enum status
 chain_open(struct tool *tool, const char *path, struct chain *chain_out, struct diag *diag)
 {
     struct listing listing;
-    *chain_out = (struct chain){0};
+    *chain_out = (struct chain){.thread_count = 1};
     TRY(add_file(tool, chain_out, path, diag));
     if (chain_out->files[0].head.type == BACKUP_FULL) {
         return STATUS_OK;
@@ -159,14 +160,8 @@ import_files(struct chain *chain, struct pages_import *import, struct mapping *m
     TRY(backup_reader_next(&chain->files[0], &first, diag));
     TRY(mapping != NULL ? mapping_make_folders(mapping, import, first, diag) : STATUS_OK);
     for (size_t i = chain->count; i-- > 0;) {
-        struct slice records = i == 0 ? first : slice_make(NULL, 0);
-        TRY(pages_import_write(import, records, diag));
-        for (bool goes_on = i > 0 || first.size > 0; goes_on; goes_on = records.size > 0) {
-            TRY(backup_reader_next(&chain->files[i], &records, diag));
-            TRY(pages_import_write(import, records, diag));
-        }
-        buf_deinit(&chain->files[i].stored);
-        buf_deinit(&chain->files[i].content);
+        TRY(i == 0 ? pages_import_write(import, first, diag) : STATUS_OK);
+        TRY(unpack_file(&chain->files[i], import, chain->thread_count, diag));
     }
     enum status status = pages_import_finish(import, diag);
     if (status == STATUS_CORRUPT) {

@@ -27,6 +27,7 @@ MUST_CHECK enum status listing_read(struct tool *tool, const char *dir, const ch
 struct chain {
     struct backup_reader *files; /* the backup first, the full one last */
     size_t count;
+    unsigned thread_count; /* that unpack the files; the caller may raise it from 1 */
 };
 /* Opens the files, and reads their heads. Close the chain in any case. */
 MUST_CHECK enum status chain_open(struct tool *tool, const char *path, struct chain *chain_out,

@@ -3,111 +3,230 @@
 #include "base/errors.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <signal.h>
+#include <stdlib.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #define EXIT_NOT_STARTED 127
 
-/* pg_dump ends with this program, so that it never writes into the file of the next one. */
-static enum status
-run_pg_dump(char **arguments, struct diag *diag)
+/* ---- PostgreSQL's programs ---- */
+
+struct command_line {
+    struct arena *arena;
+    struct buf words;     /* of char *; the first is the program */
+    const char *left_out; /* a line of its output; NULL: none */
+};
+
+/* Adds nothing if `value` is NULL. */
+static void
+add_word(struct command_line *line, const char *start, const char *value)
 {
-    int exit_status = -1;
+    if (value != NULL) {
+        char *word = arena_printf(line->arena, "%s%s", start, value);
+        buf_append(&line->words, &word, sizeof(word));
+    }
+}
+
+static void
+add_flag(struct command_line *line, const char *flag, bool is_wanted)
+{
+    add_word(line, flag, is_wanted ? "" : NULL);
+}
+
+static struct command_line
+command_line_of(struct tool *tool, const char *program, const struct dump_options *options)
+{
+    struct command_line line = {.arena = &tool->arena};
+    add_word(&line, program, "");
+    add_word(&line, "--no-password", "");
+    add_word(&line, "--host=", options->host);
+    add_word(&line, "--port=", options->port);
+    add_word(&line, "--username=", options->user);
+    return line;
+}
+
+/* The program ends with this one. Returns its process id, or -1 with errno. */
+static pid_t
+start_program(char **words, FILE **text_out)
+{
+    int ends[2];
+    if (pipe2(ends, O_CLOEXEC) != 0) {
+        return -1;
+    }
     pid_t pid = fork();
     if (pid == 0) {
         prctl(PR_SET_PDEATHSIG, SIGKILL);
-        execvp(arguments[0], arguments);
+        dup2(ends[1], STDOUT_FILENO);
+        execvp(words[0], words);
         _exit(EXIT_NOT_STARTED);
     }
-    if (pid < 0 || waitpid(pid, &exit_status, 0) != pid) {
-        return diag_errno(diag, errno, "run pg_dump");
+    *text_out = fdopen(ends[0], "r");
+    ASSERT(*text_out != NULL);
+    close(ends[1]);
+    return pid;
+}
+
+static enum status
+copy_lines(FILE *from, const char *left_out, FILE *to, struct diag *diag)
+{
+    char *line = NULL;
+    size_t capacity = 0;
+    while (!ferror(to) && getline(&line, &capacity, from) > 0) {
+        if (left_out == NULL || strcmp(line, left_out) != 0) {
+            fputs(line, to);
+        }
     }
+    enum status status = STATUS_OK;
+    if (ferror(to) || !feof(from) || fflush(to) != 0) {
+        status = diag_errno(diag, errno, "write the SQL text");
+        diag_hint(diag, "Make room for it, or choose another --output.");
+    }
+    free(line);
+    return status;
+}
+
+/* The text passes through this process, because pg_dump ends with status 0 if the last write to
+ * its standard output fails. */
+static enum status
+run_program(struct command_line *line, FILE *output, struct diag *diag)
+{
+    char *end = NULL;
+    FILE *text = NULL;
+    int exit_status = -1;
+    buf_append(&line->words, &end, sizeof(end));
+    char **words = (void *)line->words.data;
+    pid_t pid = start_program(words, &text);
+    enum status status = pid < 0 ? diag_errno(diag, errno, "run %s", words[0])
+                                 : copy_lines(text, line->left_out, output, diag);
+    if (text != NULL) {
+        fclose(text); /* this ends a program that still writes */
+    }
+    if (pid > 0) {
+        waitpid(pid, &exit_status, 0);
+    }
+    TRY(status);
     if (exit_status == 0) {
         return STATUS_OK;
     }
     bool is_missing = WIFEXITED(exit_status) && WEXITSTATUS(exit_status) == EXIT_NOT_STARTED;
-    diag_fail(diag, STATUS_IO, SQLSTATE_IO_ERROR, "pg_dump %s",
+    diag_fail(diag, STATUS_IO, SQLSTATE_IO_ERROR, "%s %s", words[0],
               is_missing ? "was not found" : "failed");
-    if (is_missing) {
-        diag_hint(diag, "Install the package postgresql-client-15, or add pg_dump to PATH.");
-    }
+    diag_hint(diag, "%s",
+              is_missing ? "Install the package postgresql-client-15, or add it to PATH."
+                         : "Its message is above. Each --table must match a table, and the "
+                           "role must be allowed to read all rows.");
     return STATUS_IO;
 }
 
-#define PARTITIONS_QUERY                                                                       \
-    "SELECT relid FROM pg_catalog.pg_partition_tree(pg_catalog.to_regclass($1)) WHERE level "  \
-    "> 0"
+/* ---- roles ---- */
 
-/* pg_dump takes a partitioned table without its partitions, and so without its rows. The caller
- * clears the result. It has no rows for a pattern that is not the name of one table. */
 static enum status
-find_partitions(struct tool *tool, const struct dump_options *options, PGresult **names_out,
-                struct diag *diag)
+dump_roles(struct tool *tool, const struct dump_options *options, FILE *output,
+           struct diag *diag)
+{
+    struct command_line line = command_line_of(tool, "pg_dumpall", options);
+    line.left_out = "CREATE ROLE postgres;\n"; /* every server has that role */
+    add_word(&line, "--database=", tool->connect.database);
+    add_word(&line, "--roles-only", "");
+    add_flag(&line, "--no-role-passwords", !options->with_passwords);
+    enum status status = run_program(&line, output, diag);
+    buf_deinit(&line.words);
+    return status;
+}
+
+/* ---- definitions and rows ---- */
+
+static const char partitions_query[] =
+    "SELECT relid FROM pg_catalog.pg_partition_tree(pg_catalog.to_regclass($1)) WHERE level > "
+    "0";
+
+/* pg_dump takes a partitioned table without its partitions, and so without its rows. The query
+ * has no rows for a pattern that is not the name of one table. */
+static enum status
+add_table(struct command_line *line, PGconn *node, const char *table, struct diag *diag)
+{
+    PGresult *names = PQexecParams(node, partitions_query, 1, NULL, &table, NULL, NULL, 0);
+    const char *sqlstate = PQresultErrorField(names, PG_DIAG_SQLSTATE);
+    enum status status = STATUS_OK;
+    if (PQresultStatus(names) != PGRES_TUPLES_OK &&
+        (sqlstate == NULL || strncmp(sqlstate, "42", 2) != 0)) { /* 42: not a name */
+        status = diag_fail(diag, STATUS_IO, SQLSTATE_IO_ERROR,
+                           "could not look for partitions of \"%s\"", table);
+        diag_detail(diag, "%s", PQerrorMessage(node));
+        diag_hint(diag, "Give --table as NAME or SCHEMA.NAME.");
+    }
+    add_word(line, "--table=", table);
+    for (int i = 0; i < PQntuples(names); i++) {
+        add_word(line, "--table=", PQgetvalue(names, i, 0));
+    }
+    PQclear(names);
+    return status;
+}
+
+static enum status
+add_tables(struct tool *tool, const struct dump_options *options, struct command_line *line,
+           struct diag *diag)
 {
     const char *const keys[] = {"host", "port", "user", "dbname", NULL};
     const char *const values[] = {options->host, options->port, options->user,
                                   tool->connect.database, NULL};
     PGconn *node = PQconnectdbParams(keys, values, 1);
-    *names_out = PQexecParams(node, PARTITIONS_QUERY, 1, NULL, &options->table, NULL, NULL, 0);
-    const char *sqlstate = PQresultErrorField(*names_out, PG_DIAG_SQLSTATE);
     enum status status = STATUS_OK;
-    if (PQresultStatus(*names_out) != PGRES_TUPLES_OK &&
-        (sqlstate == NULL || strncmp(sqlstate, "42", 2) != 0)) { /* 42: not a name */
-        status = diag_fail(diag, STATUS_IO, SQLSTATE_IO_ERROR,
-                           "could not look for partitions of \"%s\"", options->table);
+    if (PQstatus(node) != CONNECTION_OK) {
+        status = diag_fail(diag, STATUS_IO, SQLSTATE_IO_ERROR, "role \"%s\" could not log in",
+                           options->user);
         diag_detail(diag, "%s", PQerrorMessage(node));
+        diag_hint(diag, "Name a role of this database that may log in and read the tables.");
+    }
+    for (unsigned i = 0; status == STATUS_OK && i < options->tables.count; i++) {
+        status = add_table(line, node, options->tables.texts[i], diag);
     }
     PQfinish(node);
     return status;
 }
 
 static enum status
-dump_to(struct tool *tool, const struct dump_options *options, const char *path,
-        struct diag *diag)
+dump_to(struct tool *tool, const struct dump_options *options, FILE *output, struct diag *diag)
 {
-    const char *const wishes[][2] = {
-        {"pg_dump", ""},
-        {"--no-password", ""},
-        {"--rows-per-insert=", "100"},
-        {"--host=", options->host},
-        {"--port=", options->port},
-        {"--username=", options->user},
-        {"--dbname=", tool->connect.database},
-        {"--table=", options->table},
-        {"--file=", path},
-        {"--no-tablespaces", options->with_tablespaces ? NULL : ""},
-        {"--schema-only", options->schema_only ? "" : NULL},
-        {"--data-only", options->data_only ? "" : NULL}};
-    PGresult *partitions = NULL;
+    TRY(options->with_roles ? dump_roles(tool, options, output, diag) : STATUS_OK);
+    struct command_line line = command_line_of(tool, "pg_dump", options);
+    add_word(&line, "--dbname=", tool->connect.database);
+    add_word(&line, "--strict-names", "");
+    add_flag(&line, "--no-tablespaces", !options->with_tablespaces);
+    add_flag(&line, "--schema-only", options->schema_only);
+    add_flag(&line, "--data-only", options->data_only);
     enum status status =
-        options->table == NULL ? STATUS_OK : find_partitions(tool, options, &partitions, diag);
-    size_t count = 0, room = ARRAY_SIZE(wishes) + (size_t)PQntuples(partitions) + 1;
-    char **arguments = arena_array(&tool->arena, char *, room);
-    for (size_t i = 0; i < ARRAY_SIZE(wishes); i++) {
-        if (wishes[i][1] != NULL) {
-            arguments[count++] = arena_printf(&tool->arena, "%s%s", wishes[i][0], wishes[i][1]);
-        }
+        options->tables.count > 0 ? add_tables(tool, options, &line, diag) : STATUS_OK;
+    status = status == STATUS_OK ? run_program(&line, output, diag) : status;
+    buf_deinit(&line.words);
+    return status;
+}
+
+static enum status
+dump_to_file(struct tool *tool, const struct dump_options *options, struct new_file *file,
+             struct diag *diag)
+{
+    TRY(new_file_open(tool, options->output, NEW_TEXT, file, diag));
+    FILE *output = fopen(file->partial_path, "r+e");
+    if (output == NULL) {
+        return diag_errno(diag, errno, "open \"%s\"", file->partial_path);
     }
-    for (int i = 0; i < PQntuples(partitions); i++) {
-        arguments[count++] =
-            arena_printf(&tool->arena, "--table=%s", PQgetvalue(partitions, i, 0));
-    }
-    PQclear(partitions);
-    return status == STATUS_OK ? run_pg_dump(arguments, diag) : status;
+    enum status status = dump_to(tool, options, output, diag);
+    fclose(output); /* it is flushed, and the sync reports other failures */
+    return status == STATUS_OK ? new_file_publish(tool, file, diag) : status;
 }
 
 enum status
 dump(struct tool *tool, const struct dump_options *options, struct diag *diag)
 {
-    struct new_file output;
+    struct new_file file;
     if (options->output == NULL) {
-        return dump_to(tool, options, NULL, diag);
+        return dump_to(tool, options, stdout, diag);
     }
-    enum status status = new_file_open(tool, options->output, &output, diag);
-    status = status == STATUS_OK ? dump_to(tool, options, output.partial_path, diag) : status;
-    status = status == STATUS_OK ? new_file_publish(tool, &output, diag) : status;
-    new_file_close(&output);
+    enum status status = dump_to_file(tool, options, &file, diag);
+    new_file_close(&file);
     return status;
 }

@@ -6,8 +6,11 @@ static const char usage[] =
     "Usage: rusty-db-export [--all | --schema-only | --data-only] [--table T] [--output "
     "FILE]\n\n"
     "Writes SQL that RustyDB and PostgreSQL load. It needs pg_dump.\n"
-    "      --all                   definitions and rows (the default)\n"
-    "      --table T               only the tables that match, as in psql's \\d\n"
+    "      --all                   roles, definitions and rows (the default)\n"
+    "      --table T               only the tables that match, as in psql's \\d; may be "
+    "repeated\n"
+    "      --no-roles              for a server that has the roles already\n"
+    "      --role-passwords        with the verifiers of the passwords; superusers only\n"
     "      --tablespaces           put relations into their tablespaces, which must exist\n"
     "      --output FILE           (standard output)\n";
 
@@ -17,12 +20,14 @@ main(int argc, char **argv)
     struct tool tool = {.name = "rusty-db-export", .usage = usage, .connects = true};
     struct dump_options o = {0};
     struct diag diag = {0};
-    bool all = false;
+    bool all = false, no_roles = false;
     const struct tool_option options[] = {
         {"all", .flag = &all},
         {"schema-only", .flag = &o.schema_only},
         {"data-only", .flag = &o.data_only},
-        {"table", .text = &o.table},
+        {"table", .list = &o.tables},
+        {"no-roles", .flag = &no_roles},
+        {"role-passwords", .flag = &o.with_passwords},
         {"tablespaces", .flag = &o.with_tablespaces},
         {"output", .text = &o.output},
         {"input-dir", .refusal = "`rusty-db-restore --table T` exports from a backup"},
@@ -33,6 +38,11 @@ main(int argc, char **argv)
     }
     if (all + o.schema_only + o.data_only > 1) {
         tool_misused(&tool, "give only one of --all, --schema-only and --data-only");
+    }
+    o.with_roles = !no_roles && !o.data_only && o.tables.count == 0;
+    if (o.with_passwords && !o.with_roles) {
+        tool_misused(&tool,
+                     "--role-passwords goes with none of --no-roles, --data-only and --table");
     }
     PGconn *node = NULL; /* it resolves --dir and the names of nodes */
     enum status status = tool_connect(&tool, &node, &diag);

@@ -54,11 +54,18 @@ replay_check_target(const struct backup_head *backup, struct replay_target targe
     return STATUS_INVALID;
 }
 
-/* An entry holds a batch of commits. If one of them is later than `time_us`, the result is
- * true, and *prefix gets an entry with those before it, or stays empty. An entry that cannot be
- * read is left for store_apply() to refuse. */
 static bool
-cut_at_time(struct slice bytes, int64_t time_us, struct buf *prefix)
+has_target(struct replay_target target)
+{
+    return target.position != 0 || target.time_us != 0 || target.transaction.origin != 0;
+}
+
+/* An entry holds a batch of commits. If the target lies in the batch, the result is true, and
+ * *prefix gets an entry with the commits up to the target, or stays empty. *time_us_io follows
+ * the commits that count. An entry that cannot be read is left for store_apply() to refuse. */
+static bool
+cut_at_target(struct slice bytes, struct replay_target target, struct buf *prefix,
+              int64_t *time_us_io)
 {
     struct entry_view entry;
     struct txn_record record;
@@ -67,16 +74,21 @@ cut_at_time(struct slice bytes, int64_t time_us, struct buf *prefix)
         return false;
     }
     struct reader in = reader_make(entry.payload);
-    for (size_t kept = 0; txn_record_decode(&in, &record, NULL) == STATUS_OK;
-         kept = entry.payload.size - reader_left(&in)) {
-        if ((int64_t)record.commit_time_us > time_us) {
-            if (kept > 0) {
-                entry_encode(prefix, ENTRY_TXNS, slice_make(entry.payload.data, kept));
-            }
-            return true;
+    size_t kept = 0;
+    bool is_reached = false;
+    while (!is_reached && txn_record_decode(&in, &record, NULL) == STATUS_OK) {
+        is_reached = target.time_us != 0 && (int64_t)record.commit_time_us > target.time_us;
+        if (!is_reached) {
+            kept = entry.payload.size - reader_left(&in);
+            *time_us_io = MAX(*time_us_io, (int64_t)record.commit_time_us);
+            is_reached =
+                target.transaction.origin != 0 && gtid_equal(record.gtid, target.transaction);
         }
     }
-    return false;
+    if (is_reached && kept > 0) {
+        entry_encode(prefix, ENTRY_TXNS, slice_make(entry.payload.data, kept));
+    }
+    return is_reached;
 }
 
 /* ---- applying ---- */
@@ -105,45 +117,57 @@ keep_up(struct store *store, struct diag *diag)
                : STATUS_OK;
 }
 
+static enum status
+apply(struct store *store, const struct archived_entry *entry, struct replay_end *end,
+      struct diag *diag)
+{
+    end->position = entry->index;
+    if (store == NULL) {
+        return STATUS_OK;
+    }
+    TRY(store_apply(store, entry->index, entry->term, entry->bytes, diag));
+    return entry->index % UPKEEP_ENTRIES == 0 ? keep_up(store, diag) : STATUS_OK;
+}
+
 /* STATUS_AGAIN: the archive has ended. */
 static enum status
 apply_entries(struct store *store, struct log_archive *archive, struct replay_target target,
-              struct diag *diag)
+              struct replay_end *end, struct diag *diag)
 {
-    while (target.position == 0 || store_applied_index(store) < target.position) {
+    while (target.position == 0 || end->position < target.position) {
         struct archived_entry entry;
         struct buf prefix = BUF_EMPTY;
         TRY(log_archive_next(archive, &entry, diag));
-        if (target.time_us != 0 && cut_at_time(entry.bytes, target.time_us, &prefix)) {
-            enum status status = prefix.size == 0 ? STATUS_OK
-                                                  : store_apply(store, entry.index, entry.term,
-                                                                buf_slice(&prefix), diag);
+        if (cut_at_target(entry.bytes, target, &prefix, &end->commit_time_us)) {
+            entry.bytes = buf_slice(&prefix);
+            enum status status = prefix.size == 0 ? STATUS_OK : apply(store, &entry, end, diag);
             buf_deinit(&prefix);
             return status;
         }
-        TRY(store_apply(store, entry.index, entry.term, entry.bytes, diag));
-        TRY(entry.index % UPKEEP_ENTRIES == 0 ? keep_up(store, diag) : STATUS_OK);
+        TRY(apply(store, &entry, end, diag));
     }
     return STATUS_OK;
 }
 
 enum status
 replay(struct store *store, struct log_archive *archive, struct replay_target target,
-       struct diag *diag)
+       struct replay_end *end_io, struct diag *diag)
 {
     struct checkpoint_result checkpoint;
-    enum status status = apply_entries(store, archive, target, diag);
-    if (status == STATUS_AGAIN && (target.position != 0 || target.time_us != 0)) {
+    enum status status = apply_entries(store, archive, target, end_io, diag);
+    if (status == STATUS_AGAIN && has_target(target)) {
         diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_PARAMETER_VALUE,
                   "the archive ends before the target: at position %" PRIu64
                   ", with a commit at %s",
-                  store_applied_index(store),
-                  wall_time_text(store_applied_commit_time_us(store)).text);
+                  end_io->position, wall_time_text(end_io->commit_time_us).text);
+        if (target.transaction.origin != 0) {
+            diag_detail(diag, "The transaction may also lie before the backup, or have "
+                              "committed no change.");
+        }
         diag_hint(diag,
                   "Bring the later files, or leave the target out to apply all of these.");
         return STATUS_NOT_FOUND;
     }
-    return status == STATUS_OK || status == STATUS_AGAIN
-               ? store_checkpoint(store, &checkpoint, diag)
-               : status;
+    TRY(status == STATUS_AGAIN ? STATUS_OK : status);
+    return store != NULL ? store_checkpoint(store, &checkpoint, diag) : STATUS_OK;
 }

@@ -1,18 +1,19 @@
-/* replay.h: applies archived log to a restored backup, up to a time or a position.
+/* replay.h: applies archived log to a restored backup, up to a time, a position or a commit.
  *
  * Promises: the result is the state after a prefix of the cluster's commits. With a time, the
- *           prefix ends before the first commit that is later. A target that the archive does
- *           not reach is an error.
+ *           prefix ends before the first commit that is later; with a transaction, behind its
+ *           commit. A target that the archive does not reach is an error.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
 #include "backup/log_archive.h"
 #include "storage/store.h"
 
-/* At most one is set; with neither, all of the archive is applied. */
+/* At most one is set; with none, all of the archive is applied. */
 struct replay_target {
     uint64_t position;
     int64_t time_us;
+    struct gtid transaction;
 };
 
 /* "2026-12-25 18:30:00.25+01": local time if it has no zone. False: it is no such text. */
@@ -20,6 +21,14 @@ bool replay_parse_time(const char *text, int64_t *time_us_out);
 /* Refuses a target that lies before the backup. */
 MUST_CHECK enum status replay_check_target(const struct backup_head *backup,
                                            struct replay_target target, struct diag *diag);
-/* Ends with a checkpoint. The store reads parts from the same archive. */
+
+/* How far a replay has come. */
+struct replay_end {
+    uint64_t position;
+    int64_t commit_time_us;
+};
+/* Goes on from *end_io, and ends with a checkpoint. The store reads parts from the same
+ * archive. With `store` NULL the archive is only read. */
 MUST_CHECK enum status replay(struct store *store, struct log_archive *archive,
-                              struct replay_target target, struct diag *diag);
+                              struct replay_target target, struct replay_end *end_io,
+                              struct diag *diag);

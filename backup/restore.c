@@ -1,6 +1,7 @@
 /* restore.c: see restore.h. SPDX-License-Identifier: Apache-2.0 */
 #include "backup/restore.h"
 #include "backup/chain.h"
+#include "backup/unpack.h"
 #include "base/errors.h"
 #include "base/owner.h"
 #include "cluster/membership/restore_mark.h"
@@ -63,12 +64,23 @@ static enum status
 open_inputs(struct restoring *r, struct diag *diag)
 {
     const struct restore_options *options = r->options;
-    bool has_own_keys = options->key_file != NULL || options->key_home != NULL;
+    bool has_own_keys = options->key_file != NULL || options->masters != NULL;
     TRY(mapping_parse(options->tablespace_mapping, &r->tool->arena, &r->mapping, diag));
     TRY(chain_open(r->tool, options->input, &r->chain, diag));
     const struct backup_head *head = &r->chain.files[0].head;
+    r->chain.thread_count = options->thread_count;
+    if (options->is_incremental && head->type == BACKUP_FULL) {
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE, "\"%s\" is a full backup",
+                  options->input);
+        diag_hint(diag, "Leave out --incremental.");
+        return STATUS_INVALID;
+    }
     TRY(replay_check_target(head, options->target, diag));
-    TRY(tool_read_keys(r->tool, options->key_file, options->key_home, &r->masters, diag));
+    if (options->masters != NULL) {
+        r->masters = *options->masters;
+    } else {
+        TRY(tool_read_keys(r->tool, options->key_file, NULL, &r->masters, diag));
+    }
     const char *dir = options->data_dir;
     TRY(owner_become(access(dir, F_OK) == 0 ? dir : tool_parent(r->tool, dir), diag));
     TRY(read_settings(r, diag));
@@ -84,7 +96,7 @@ open_inputs(struct restoring *r, struct diag *diag)
 /* ---- where it goes ---- */
 
 static enum status
-lock_directory(struct restoring *r, struct diag *diag)
+check_place(struct restoring *r, struct diag *diag)
 {
     const char *dir = r->options->data_dir;
     if (exists(r, dir, "conf/rustydb.toml")) {
@@ -93,6 +105,20 @@ lock_directory(struct restoring *r, struct diag *diag)
         diag_hint(diag, "Give --data-dir %s/data, or what [paths] data_dir says.", dir);
         return STATUS_INVALID;
     }
+    const char *folder = access(dir, F_OK) == 0 ? dir : tool_parent(r->tool, dir);
+    if (access(tool_join(r->tool, folder, "."), W_OK) != 0) {
+        enum status status = diag_errno(diag, errno, "write into \"%s\"", folder);
+        diag_hint(diag,
+                  "--data-dir must be a folder of the server's user, or a new name in one.");
+        return status;
+    }
+    return STATUS_OK;
+}
+
+static enum status
+lock_directory(struct restoring *r, struct diag *diag)
+{
+    const char *dir = r->options->data_dir;
     TRY(vfs_make_dir(r->env.vfs, dir, diag));
     TRY(vfs_sync_dir(r->env.vfs, tool_parent(r->tool, dir), diag));
     enum status status = open_locked(dir, VFS_READ, &r->lock, diag);
@@ -111,23 +137,45 @@ note_content(void *has_content, const char *name)
     *(bool *)has_content |= strcmp(name, "lost+found") != 0 && strcmp(name, "raft") != 0;
 }
 
-/* An empty directory is marked at once, or a server would found an empty cluster in it. */
+/* Refuses a directory whose content must not be replaced. */
 static enum status
-claim_directory(struct restoring *r, struct diag *diag)
+check_content(struct restoring *r, bool *is_empty_out, struct diag *diag)
 {
     const char *dir = r->options->data_dir;
     bool has_content = exists(r, dir, "raft/identity");
-    TRY(vfs_list(r->env.vfs, dir, note_content, &has_content, diag));
+    TRY(exists(r, dir, ".") ? vfs_list(r->env.vfs, dir, note_content, &has_content, diag)
+                            : STATUS_OK);
+    *is_empty_out = !has_content;
     if (!has_content) {
-        return restore_mark_write(&r->env, dir, RESTORE_UNFINISHED, diag);
+        return STATUS_OK;
     }
-    if (r->options->force || restore_mark_read(&r->env, dir) == RESTORE_UNFINISHED) {
+    if (!exists(r, dir, "pages") && !exists(r, dir, "wal") && !exists(r, dir, "raft")) {
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                  "\"%s\" is not empty, and is not a data directory of RustyDB", dir);
+        diag_hint(diag, "Name a data directory, an empty folder or a new one.");
+        return STATUS_INVALID;
+    }
+    enum restore_state state = restore_mark_read(&r->env, dir);
+    if (r->options->force || state == RESTORE_UNFINISHED ||
+        (r->options->is_incremental && state == RESTORE_COMPLETE)) {
         return STATUS_OK;
     }
     diag_fail(diag, STATUS_CONFLICT, SQLSTATE_DUPLICATE_OBJECT,
               "data directory \"%s\" is not empty", dir);
     diag_hint(diag, "Add --force to replace its database, or name an empty directory.");
     return STATUS_CONFLICT;
+}
+
+/* An empty directory is marked at once, or a server would found an empty cluster in it. */
+static enum status
+claim_directory(struct restoring *r, struct diag *diag)
+{
+    bool is_empty = false;
+    TRY(lock_directory(r, diag));
+    TRY(check_content(r, &is_empty, diag));
+    return is_empty
+               ? restore_mark_write(&r->env, r->options->data_dir, RESTORE_UNFINISHED, diag)
+               : STATUS_OK;
 }
 
 /* ---- the new data ---- */
@@ -144,9 +192,8 @@ work_on_store(struct restoring *r, struct restore_result *result, struct diag *d
     TRY(offline_store_open(options, &store, diag));
     enum status status = STATUS_OK;
     if (r->archive != NULL) {
-        status = replay(store, r->archive, r->options->target, diag);
-        store_state_hash(store, &result->position, &result->state_hash);
-        result->commit_time_us = store_applied_commit_time_us(store);
+        status = replay(store, r->archive, r->options->target, &result->end, diag);
+        store_state_hash(store, &result->end.position, &result->state_hash);
     }
     if (status == STATUS_OK && r->options->verify) {
         status = offline_store_verify(store, result->state_hash, diag);
@@ -166,16 +213,11 @@ empty_stage(struct restoring *r, struct diag *diag)
 static enum status
 fill_stage(struct restoring *r, struct restore_result *result, struct diag *diag)
 {
-    const struct backup_head *head = &r->chain.files[0].head;
     TRY(vfs_make_dir(r->env.vfs, r->stage, diag));
     TRY(empty_stage(r, diag));
     r->settings.paths_data_dir = r->stage;
     TRY(data_key_open(&r->env, &r->settings, &r->env.cipher, diag));
-    *result = (struct restore_result){.position = head->position,
-                                      .commit_time_us = head->commit_time_us,
-                                      .state_hash = head->state_hash,
-                                      .page_size = head->page_size,
-                                      .is_encrypted = r->env.cipher != NULL};
+    result->is_encrypted = r->env.cipher != NULL;
     TRY(chain_extract(&r->chain, &r->env, r->stage,
                       r->options->without_tablespaces ? NULL : &r->mapping, diag));
     return r->archive != NULL || r->options->verify ? work_on_store(r, result, diag)
@@ -214,11 +256,31 @@ install(struct restoring *r, struct diag *diag)
 
 /* ---- all of it ---- */
 
+/* It takes no lock, so it can be run before the server is stopped. */
+static enum status
+run_dry(struct restoring *r, struct restore_result *result, struct diag *diag)
+{
+    bool is_empty = false;
+    TRY(check_content(r, &is_empty, diag));
+    for (size_t i = 0; i < r->chain.count; i++) {
+        TRY(unpack_file(&r->chain.files[i], NULL, r->chain.thread_count, diag));
+    }
+    return r->archive != NULL ? replay(NULL, r->archive, r->options->target, &result->end, diag)
+                              : STATUS_OK;
+}
+
 static enum status
 run(struct restoring *r, struct restore_result *result, struct diag *diag)
 {
     TRY(open_inputs(r, diag));
-    TRY(lock_directory(r, diag));
+    const struct backup_head *head = &r->chain.files[0].head;
+    *result = (struct restore_result){.end = {head->position, head->commit_time_us},
+                                      .state_hash = head->state_hash,
+                                      .page_size = head->page_size};
+    TRY(check_place(r, diag));
+    if (r->options->is_dry_run) {
+        return run_dry(r, result, diag);
+    }
     TRY(claim_directory(r, diag));
     enum status status = fill_stage(r, result, diag);
     if (status == STATUS_OK) {

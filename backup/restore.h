@@ -16,18 +16,20 @@ struct restore_options {
     const char *input, *data_dir;
     const char *home;     /* whose configuration counts; NULL: the parent of data_dir, if any */
     const char *key_file; /* opens the files; NULL: the master keys of an instance do */
-    const char *key_home; /* that instance, if it is not `home` */
-    const char *archive_dir; /* NULL: no log is applied */
+    const struct master_keys *masters; /* of that instance, if it is not `home` */
+    const char *archive_dir;           /* NULL: no log is applied */
     struct replay_target target;
     const char *tablespace_mapping; /* "OLD=NEW,OLD=NEW"; NULL: the locations stay */
     bool without_tablespaces;       /* all pages go to data_dir */
+    unsigned thread_count;          /* that unpack the files */
     bool force, verify;
+    bool is_incremental; /* an earlier restore may be replaced if no server has run on it */
+    bool is_dry_run;     /* the files are read and checked, and nothing is written */
 };
 
 struct restore_result {
-    uint64_t position;
-    int64_t commit_time_us;
-    struct hash128 state_hash;
+    struct replay_end end;
+    struct hash128 state_hash; /* of a dry run: the backup's */
     uint32_t page_size;
     bool is_encrypted;
 };

@@ -9,6 +9,9 @@ static const char usage[] =
     "Usage: rusty-db-restore --input FILE --data-dir DIR [--force] [options]\n"
     "       rusty-db-restore --input FILE --table T --output FILE.sql [options]\n\n"
     "      --force                 replace the database that DIR holds\n"
+    "      --incremental           replace an earlier restore on which no server has run\n"
+    "      --dry-run               check the files, the keys and the target; write nothing\n"
+    "      --threads N             that unpack the files (1)\n"
     "      --verify                check rows and indexes first; also --integrity-check\n"
     "                              and --verify-encryption\n"
     "      --no-start              start no server afterwards; a restore never does\n"
@@ -20,45 +23,106 @@ static const char usage[] =
     "      --archive-dir DIR       apply the archived log: all of it, or up to one of\n"
     "      --recovery-target-time \"YYYY-MM-DD HH:MM:SS[.ffffff][+ZZ]\"\n"
     "      --recovery-target-position N\n"
-    "      --table T               write the tables that match as SQL; needs pg_dump\n"
+    "      --recovery-target-txid GTID   the last transaction, as rustydb_current_gtid() gave "
+    "it\n"
+    "      --table T               write the tables that match as SQL; may be repeated\n"
     "      --role NAME             of the backup, which reads them (postgres)\n"
     "      --scratch-dir DIR       where the backup is unpacked for that (beside the output)\n";
 
-static struct replay_target
-read_target(struct tool *tool, const char *time, const char *position)
+#define POSITION_MAX ((uint64_t)1 << 53)
+
+enum mode { DIRECTORY = 1, TABLES = 2, DRY_RUN = 4 };
+
+struct arguments {
+    struct restore_options restore;
+    struct table_options table;
+    const char *time, *transaction, *scratch_dir;
+    uint64_t threads;
+    bool never_starts;
+};
+
+static void
+read_target(struct tool *tool, struct arguments *a)
 {
-    struct replay_target target = {0};
-    if (time != NULL && position != NULL) {
-        tool_misused(tool, "give a time or a position as the target, not both");
+    struct replay_target *target = &a->restore.target;
+    int count = (a->time != NULL) + (a->transaction != NULL) + (target->position != 0);
+    if (count > 1) {
+        tool_misused(tool, "give only one recovery target");
     }
-    if (time != NULL && !replay_parse_time(time, &target.time_us)) {
+    if (count > 0 && a->restore.archive_dir == NULL) {
+        tool_misused(tool, "a recovery target needs --archive-dir");
+    }
+    if (a->time != NULL && !replay_parse_time(a->time, &target->time_us)) {
         tool_misused(tool,
                      "--recovery-target-time is like \"2026-12-25 18:30:00+01\", not \"%s\"",
-                     time);
+                     a->time);
     }
-    if (position != NULL) {
-        target.position =
-            (uint64_t)verb_number("recovery-target-position", position, 1, 0x1p53);
+    if (a->transaction != NULL && (!gtid_parse(a->transaction, &target->transaction) ||
+                                   target->transaction.origin == 0)) {
+        tool_misused(
+            tool, "--recovery-target-txid takes a result of rustydb_current_gtid(), not \"%s\"",
+            a->transaction);
     }
-    return target;
+}
+
+static void
+check_arguments(struct tool *tool, struct arguments *a)
+{
+    const struct restore_options *o = &a->restore;
+    bool is_table = a->table.tables.count > 0;
+    if (tool->argument != NULL) {
+        tool_misused(tool, "unexpected argument \"%s\"", tool->argument);
+    }
+    if (o->input == NULL || (o->data_dir != NULL) == is_table ||
+        is_table != (a->table.output != NULL)) {
+        tool_misused(tool,
+                     "give --input FILE, and either --data-dir DIR or --table T --output FILE");
+    }
+    if (is_table) {
+        tool_check_mode(tool, TABLES, "--table");
+    } else if (o->is_dry_run) {
+        tool_check_mode(tool, DRY_RUN, "--dry-run");
+    } else {
+        tool_check_mode(tool, DIRECTORY, "--data-dir");
+    }
+    if (o->tablespace_mapping != NULL && o->without_tablespaces) {
+        tool_misused(tool, "give --tablespace-mapping or --no-tablespaces, not both");
+    }
+    read_target(tool, a);
+}
+
+static void
+report(const struct arguments *a, const struct restore_result *result)
+{
+    bool is_table = a->table.tables.count > 0;
+    struct time_text commit = wall_time_text(result->end.commit_time_us);
+    if (a->restore.is_dry_run) {
+        printf("would restore into %s: log position %" PRIu64 ", last commit at %s\n"
+               "The files are whole. Nothing was written.\n",
+               a->restore.data_dir, result->end.position, commit.text);
+        return;
+    }
+    printf("restored into %s%s: log position %" PRIu64 ", state hash %s, last commit at %s\n",
+           is_table ? a->table.output : a->restore.data_dir,
+           result->is_encrypted && !is_table ? " (encrypted)" : "", result->end.position,
+           backup_hash_text(result->state_hash).text, commit.text);
+    puts(is_table ? "Load it with `rusty-db-cli --file`, after dropping the present table or "
+                    "moving it to another schema."
+                  : "Start this node. Other members must start with empty data directories.");
 }
 
 static enum status
-run(struct tool *tool, const struct restore_options *from, const struct table_options *table,
-    struct diag *diag)
+run(struct tool *tool, struct arguments *a, struct diag *diag)
 {
     struct restore_result result;
-    bool is_table = table->table != NULL;
-    TRY(is_table ? restore_table(tool, *from, table, &result, diag)
-                 : restore(tool, from, &result, diag));
-    printf("restored into %s%s: log position %" PRIu64 ", state hash %s, last commit at %s\n",
-           is_table ? table->output : from->data_dir,
-           result.is_encrypted && !is_table ? " (encrypted)" : "", result.position,
-           backup_hash_text(result.state_hash).text,
-           wall_time_text(result.commit_time_us).text);
-    puts(is_table ? "Load it with `rusty-db-cli --file`, after renaming or dropping the "
-                    "present table."
-                  : "Start this node. Other members must start with empty data directories.");
+    a->restore.thread_count = (unsigned)a->threads;
+    if (a->table.tables.count > 0) {
+        a->table.scratch = scratch_name(tool, a->scratch_dir, a->table.output);
+        TRY(restore_table(tool, a->restore, &a->table, &result, diag));
+    } else {
+        TRY(restore(tool, &a->restore, &result, diag));
+    }
+    report(a, &result);
     return STATUS_OK;
 }
 
@@ -66,51 +130,34 @@ int
 main(int argc, char **argv)
 {
     struct tool tool = {.name = "rusty-db-restore", .usage = usage};
-    struct restore_options o = {0};
-    struct table_options table = {.user = "postgres"};
+    struct arguments a = {.table.user = "postgres", .threads = 1};
+    struct restore_options *o = &a.restore;
     struct diag diag = {0};
-    const char *time = NULL, *position = NULL, *scratch_dir = NULL;
-    bool never_starts = true;
     const struct tool_option options[] = {
-        {"input", .text = &o.input},
-        {"data-dir", .text = &o.data_dir},
-        {"force", .flag = &o.force},
-        {"verify", .flag = &o.verify},
-        {"integrity-check", .flag = &o.verify},
-        {"verify-encryption", .flag = &o.verify},
-        {"no-start", .flag = &never_starts},
-        {"tablespace-mapping", .text = &o.tablespace_mapping},
-        {"no-tablespaces", .flag = &o.without_tablespaces},
-        {"key-file", .text = &o.key_file},
-        {"home", .text = &o.home},
-        {"archive-dir", .text = &o.archive_dir},
-        {"recovery-target-time", .text = &time},
-        {"recovery-target-position", .text = &position},
-        {"table", .text = &table.table},
-        {"output", .text = &table.output},
-        {"role", .text = &table.user},
-        {"scratch-dir", .text = &scratch_dir},
-        {"recovery-target-txid", .refusal = "give a time or a log position"},
-        {"incremental",
-         .refusal = "name the newest backup with --input, and its bases are found"},
-        {"dry-run", .refusal = "`rusty-db-backup --verify FILE` tries a restore"},
-        {"threads", .refusal = "a restore uses one thread"},
+        {"input", .text = &o->input, .path = TOOL_FILE},
+        {"data-dir", .text = &o->data_dir},
+        {"force", .flag = &o->force, .modes = DIRECTORY | DRY_RUN},
+        {"incremental", .flag = &o->is_incremental, .modes = DIRECTORY | DRY_RUN},
+        {"dry-run", .flag = &o->is_dry_run, .modes = DRY_RUN},
+        {"verify", .flag = &o->verify, .modes = DIRECTORY | TABLES},
+        {"integrity-check", .flag = &o->verify, .modes = DIRECTORY | TABLES},
+        {"verify-encryption", .flag = &o->verify, .modes = DIRECTORY | TABLES},
+        {"no-start", .flag = &a.never_starts},
+        {"threads", .number = &a.threads, .max = BACKUP_THREADS_MAX},
+        {"tablespace-mapping", .text = &o->tablespace_mapping, .modes = DIRECTORY | DRY_RUN},
+        {"no-tablespaces", .flag = &o->without_tablespaces},
+        {"key-file", .text = &o->key_file},
+        {"home", .text = &o->home, .path = TOOL_FOLDER},
+        {"archive-dir", .text = &o->archive_dir, .path = TOOL_FOLDER},
+        {"recovery-target-time", .text = &a.time},
+        {"recovery-target-position", .number = &o->target.position, .max = POSITION_MAX},
+        {"recovery-target-txid", .text = &a.transaction},
+        {"table", .list = &a.table.tables},
+        {"output", .text = &a.table.output},
+        {"role", .text = &a.table.user, .modes = TABLES},
+        {"scratch-dir", .text = &a.scratch_dir, .path = TOOL_FOLDER, .modes = TABLES},
         {0}};
     tool_start(&tool, argc, argv, options);
-    o.target = read_target(&tool, time, position);
-    if ((time != NULL || position != NULL) && o.archive_dir == NULL) {
-        tool_misused(&tool, "a recovery target needs --archive-dir");
-    }
-    if (o.tablespace_mapping != NULL && (o.without_tablespaces || table.table != NULL)) {
-        tool_misused(&tool,
-                     "--tablespace-mapping goes with neither --no-tablespaces nor --table");
-    }
-    if (o.input == NULL || tool.argument != NULL ||
-        (o.data_dir != NULL) == (table.table != NULL) ||
-        (table.table != NULL) != (table.output != NULL)) {
-        tool_misused(&tool,
-                     "give --input FILE, and either --data-dir DIR or --table T --output FILE");
-    }
-    table.scratch = table.table != NULL ? scratch_name(&tool, scratch_dir, table.output) : NULL;
-    return tool_end(&tool, run(&tool, &o, &table, &diag), &diag);
+    check_arguments(&tool, &a);
+    return tool_end(&tool, run(&tool, &a, &diag), &diag);
 }

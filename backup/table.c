@@ -42,14 +42,30 @@ find_ports(unsigned ports_out[PORT_COUNT], struct diag *diag)
     return error == 0 ? STATUS_OK : diag_errno(diag, error, "find free ports on loopback");
 }
 
+/* The variables of an instance would give the scratch node that instance's ports and data
+ * directory, and those of libpq would lead pg_dump elsewhere. */
+static void
+clear_environment(struct tool *tool)
+{
+    for (size_t i = 0; environ[i] != NULL;) {
+        const char *name = arena_strndup(&tool->arena, environ[i], strcspn(environ[i], "="));
+        bool is_ours = strncmp(name, "RUSTYDB_", 8) == 0 || strncmp(name, "PG", 2) == 0;
+        i += !is_ours || getenv(name) == NULL || unsetenv(name) != 0;
+    }
+    connect_options_init(&tool->connect);
+}
+
 static enum status
 make_secrets(struct tool *tool, const char *conf, const char *user, struct diag *diag)
 {
-    struct authority authority = {.dir = conf, .cluster_name = NAME, .days = 1};
+    struct authority authority = {
+        .dir = conf, .cluster_name = NAME, .days = 1, .is_quiet = true};
     if (!authority_choose_id(&authority, NULL) || !authority_create(&authority) ||
         !authority_issue(&authority, NAME, HOST) || !authority_issue(&authority, user, NULL)) {
-        return diag_fail(diag, STATUS_IO, SQLSTATE_IO_ERROR,
-                         "no certificates could be made in \"%s\"", conf);
+        diag_fail(diag, STATUS_IO, SQLSTATE_IO_ERROR, "no certificates could be made in \"%s\"",
+                  conf);
+        diag_hint(diag, "The scratch folder needs room, and --role a name without a slash.");
+        return STATUS_IO;
     }
     struct hash128 halves[] = {{backup_id_draw(), backup_id_draw()},
                                {backup_id_draw(), backup_id_draw()}};
@@ -61,7 +77,6 @@ make_secrets(struct tool *tool, const char *conf, const char *user, struct diag 
     setenv("PGSSLROOTCERT", tool_join(tool, conf, "ca.crt"), 1);
     setenv("PGSSLCERT", arena_printf(&tool->arena, "%s/user-%s/postgresql.crt", conf, user), 1);
     setenv("PGSSLKEY", arena_printf(&tool->arena, "%s/user-%s/postgresql.key", conf, user), 1);
-    unsetenv("PGHOSTADDR");
     return STATUS_OK;
 }
 
@@ -102,7 +117,7 @@ serve_and_dump(struct tool *tool, const struct table_options *options, unsigned 
     struct dump_options wanted = {.host = HOST,
                                   .port = arena_printf(&tool->arena, "%u", port),
                                   .user = options->user,
-                                  .table = options->table,
+                                  .tables = options->tables,
                                   .with_tablespaces = true,
                                   .output = options->output};
     const char *address = arena_printf(&tool->arena, "host=" HOST " port=%u", port);
@@ -118,23 +133,44 @@ serve_and_dump(struct tool *tool, const struct table_options *options, unsigned 
                                         "the scratch node did not stop");
 }
 
+static enum status
+restore_in_scratch(struct tool *tool, struct restore_options from,
+                   const struct table_options *options, struct restore_result *result_out,
+                   struct diag *diag)
+{
+    struct vfs_file *lock = NULL;
+    unsigned ports[PORT_COUNT] = {0};
+    from.home = options->scratch;
+    from.without_tablespaces = true;
+    from.data_dir = tool_join(tool, options->scratch, "data");
+    clear_environment(tool);
+    TRY(scratch_open(options->scratch, &lock, diag));
+    enum status status = make_home(tool, from.input, options, ports, diag);
+    status = status == STATUS_OK ? restore(tool, &from, result_out, diag) : status;
+    if (strcmp(diag->sqlstate, SQLSTATE_DISK_FULL) == 0) {
+        diag_hint(diag, "Name a folder with room for the whole database with --scratch-dir.");
+    }
+    status =
+        status == STATUS_OK ? serve_and_dump(tool, options, ports[PORT_SQL], diag) : status;
+    scratch_close(options->scratch, lock);
+    return status;
+}
+
 enum status
 restore_table(struct tool *tool, struct restore_options from,
               const struct table_options *options, struct restore_result *result_out,
               struct diag *diag)
 {
-    struct vfs_file *lock = NULL;
-    unsigned ports[PORT_COUNT] = {0};
+    struct new_file trial; /* a wrong --output is refused before the long work */
+    struct master_keys masters = {0};
     *result_out = (struct restore_result){0};
-    from.key_home = verb_home(from.home);
-    from.home = options->scratch;
-    from.without_tablespaces = true;
-    from.data_dir = tool_join(tool, options->scratch, "data");
-    TRY(scratch_open(options->scratch, &lock, diag));
-    enum status status = make_home(tool, from.input, options, ports, diag);
-    status = status == STATUS_OK ? restore(tool, &from, result_out, diag) : status;
-    status =
-        status == STATUS_OK ? serve_and_dump(tool, options, ports[PORT_SQL], diag) : status;
-    scratch_close(options->scratch, lock);
+    enum status status = new_file_open(tool, options->output, NEW_TEXT, &trial, diag);
+    new_file_close(&trial);
+    TRY(status);
+    status = tool_read_keys(tool, from.key_file, verb_home(from.home), &masters, diag);
+    from.masters = &masters;
+    status = status == STATUS_OK ? restore_in_scratch(tool, from, options, result_out, diag)
+                                 : status;
+    master_keys_wipe(&masters);
     return status;
 }

@@ -9,8 +9,9 @@
 #include "backup/restore.h"
 
 struct table_options {
-    const char *table, *output; /* as in dump.h */
-    const char *user;           /* a role of the backup that may read the table */
+    struct text_list tables; /* as in dump.h */
+    const char *output;
+    const char *user; /* a role of the backup that may read the table */
     const char *scratch;
 };
 

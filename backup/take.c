@@ -237,6 +237,7 @@ verify(struct taking *taking, struct diag *diag)
     struct chain chain;
     enum status status = chain_open(taking->tool, taking->output.partial_path, &chain, diag);
     if (status == STATUS_OK) {
+        chain.thread_count = options->thread_count;
         backup_reader_set_key(&chain.files[0], &taking->key);
         status = chain_unlock(taking->tool, &chain, options->key_file, options->home, diag);
     }
@@ -247,6 +248,23 @@ verify(struct taking *taking, struct diag *diag)
     return status;
 }
 
+/* The node chooses its newest backup as the base, which somebody may have written elsewhere or
+ * deleted. It is only a warning, because backups are also moved to other storage. */
+static void
+warn_of_missing_base(struct taking *taking)
+{
+    struct chain chain;
+    struct diag why = {0};
+    if (chain_open(taking->tool, taking->output.path, &chain, &why) != STATUS_OK) {
+        fflush(stdout);
+        fprintf(stderr,
+                "WARNING: %s\nHINT: If that backup is lost, take a full one, or name "
+                "another base with --base-backup.\n",
+                why.message);
+    }
+    chain_close(&chain);
+}
+
 static enum status
 make_file(struct taking *taking, struct diag *diag)
 {
@@ -254,7 +272,11 @@ make_file(struct taking *taking, struct diag *diag)
     bool verifies = taking->options->scratch != NULL;
     TRY(refuse_replacing_base(taking, diag));
     TRY(choose_key(taking, diag));
-    TRY(write_pages(taking, diag));
+    enum status status = write_pages(taking, diag);
+    if (status == STATUS_LIMIT) {
+        diag_hint(diag, "Make room for the file, add --compress, or choose another --output.");
+    }
+    TRY(status);
     TRY(verifies ? verify(taking, diag) : STATUS_OK);
     TRY(new_file_publish(taking->tool, &taking->output, diag));
     printf("%s backup %s of node %s is in %s: %" PRIu64 " bytes%s%s\n",
@@ -265,6 +287,7 @@ make_file(struct taking *taking, struct diag *diag)
            backup_hash_text(head->state_hash).text);
     if (head->base_id != 0) {
         printf("a restore also needs backup %s\n", backup_id_text(head->base_id).text);
+        warn_of_missing_base(taking);
     }
     return STATUS_OK;
 }
@@ -273,7 +296,7 @@ enum status
 take_backup(struct tool *tool, const struct take_options *options, struct diag *diag)
 {
     struct taking taking = {.tool = tool, .options = options};
-    enum status status = new_file_open(tool, options->output, &taking.output, diag);
+    enum status status = new_file_open(tool, options->output, NEW_BACKUP, &taking.output, diag);
     status = status == STATUS_OK ? connect_node(&taking, diag) : status;
     status = status == STATUS_OK ? begin(&taking, diag) : status;
     if (status == STATUS_OK) {

@@ -1,116 +1,34 @@
 /* tool.c: see tool.h. SPDX-License-Identifier: Apache-2.0 */
 #include "backup/tool.h"
-#include "base/clock.h"
 #include "base/errors.h"
-#include "base/release.h"
 #include "base/thread.h"
 
 #include <errno.h>
 #include <ftw.h>
-#include <getopt.h>
 #include <libgen.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define OPTIONS_MAX 32
-#define OWN_OPTION 256 /* getopt's value for the first option of a program */
 #define LOCK_PATIENCE_MS                                                                       \
     3000 /* a killed process keeps its lock until its last write has ended */
 #define LOCK_RETRY_MS 20
 
-/* ---- arguments and messages ---- */
-
-void
-tool_misused(const struct tool *tool, const char *format, ...)
-{
-    va_list arguments;
-    va_start(arguments, format);
-    fprintf(stderr, "%s: ", tool->name);
-    vfprintf(stderr, format, arguments);
-    va_end(arguments);
-    fprintf(stderr, "\nHINT: `%s --help` lists the options.\n", tool->name);
-    exit(EXIT_USAGE);
-}
-
-static _Noreturn void
-print_help(const struct tool *tool)
-{
-    printf("%s%s      --version, --help\n", tool->usage,
-           !tool->connects
-               ? ""
-               : "  -h, --host H, -p, --port P  the node (127.0.0.1, 5432)\n"
-                 "  -U, --user NAME             (postgres); password and certificates as for "
-                 "psql\n"
-                 "      --dir DIR               a local cluster's directory ($RUSTYDB_DIR)\n");
-    exit(EXIT_DONE);
-}
-
-static void
-take_option(struct tool *tool, const struct tool_option *options, int option)
-{
-    if (option == 'H') {
-        print_help(tool);
-    } else if (option == 'V') {
-        printf("%s %s\n", tool->name, release_text(release_running()->version).text);
-        exit(EXIT_DONE);
-    } else if (option < OWN_OPTION) {
-        if (!connect_option(&tool->connect, option, optarg)) {
-            tool_misused(tool, "the arguments are not valid");
-        }
-        return;
-    }
-    const struct tool_option *own = &options[option - OWN_OPTION];
-    if (own->refusal != NULL) {
-        tool_misused(tool, "--%s is not supported: %s", own->name, own->refusal);
-    } else if (own->text == NULL) {
-        *own->flag = true;
-    } else if (optarg[0] == '\0') {
-        tool_misused(tool, "--%s needs a value", own->name);
-    } else {
-        *own->text = optarg;
-    }
-}
-
-void
-tool_start(struct tool *tool, int argc, char **argv, const struct tool_option *options)
-{
-    static const struct option common[] = {
-        {"help", no_argument, NULL, 'H'},       {"version", no_argument, NULL, 'V'},
-        {"host", required_argument, NULL, 'h'}, {"port", required_argument, NULL, 'p'},
-        {"user", required_argument, NULL, 'U'}, {"dir", required_argument, NULL, 'D'}};
-    struct option all[OPTIONS_MAX + ARRAY_SIZE(common) + 1] = {0};
-    int count = 0;
-    for (; options[count].name != NULL; count++) {
-        ASSERT(count < OPTIONS_MAX);
-        int value =
-            options[count].refusal != NULL ? optional_argument : options[count].text != NULL;
-        all[count] = (struct option){options[count].name, value, NULL, OWN_OPTION + count};
-    }
-    memcpy(&all[count], common, tool->connects ? sizeof(common) : 2 * sizeof(common[0]));
-    connect_options_init(&tool->connect);
-    for (int option;
-         (option = getopt_long(argc, argv, tool->connects ? "h:p:U:" : "", all, NULL)) != -1;) {
-        take_option(tool, options, option);
-    }
-    if (optind + 1 < argc) {
-        tool_misused(tool, "unexpected argument \"%s\"", argv[optind + 1]);
-    }
-    tool->argument = argv[optind];
-    tool->env = (struct env){.vfs = vfs_system(), .clock = clock_system()};
-    arena_init(&tool->arena);
-    signal(SIGXFSZ, SIG_IGN); /* the write fails, and says so */
-}
+/* ---- messages and the connection ---- */
 
 int
 tool_end(struct tool *tool, enum status status, const struct diag *diag)
 {
     arena_deinit(&tool->arena);
+    bool is_written = fflush(stdout) == 0 && !ferror(stdout);
+    if (status == STATUS_OK && !is_written) {
+        fprintf(stderr, "%s: the work is done, but its report could not be written\n",
+                tool->name);
+        return EXIT_FAILED;
+    }
     if (status == STATUS_OK) {
         return EXIT_DONE;
     }
-    fflush(stdout);
     diag_print(diag, tool->name);
     return strcmp(diag->sqlstate, SQLSTATE_CONNECTION_FAILURE) == 0 ? EXIT_NO_CONNECTION
                                                                     : EXIT_FAILED;
@@ -147,7 +65,12 @@ tool_read_keys(struct tool *tool, const char *key_file, const char *home,
         access(tool_join(tool, home, "conf/rustydb.toml"), R_OK) == 0) {
         TRY(settings_load(tool->env.vfs, home, &tool->arena, &settings, diag));
     }
-    return master_keys_read(&settings, keys_out, diag);
+    enum status status = master_keys_read(&settings, keys_out, diag);
+    if (status != STATUS_OK && key_file != NULL) {
+        diag_hint(diag, "--key-file must name a file of mode 600 with keys as `openssl rand "
+                        "-hex 32` makes them.");
+    }
+    return status;
 }
 
 /* ---- files and folders ---- */
@@ -230,18 +153,41 @@ open_locked(const char *path, unsigned flags, struct vfs_file **file_out, struct
     }
 }
 
+/* A slip in --output must not cost a backup, a key or a file of the database. */
+static enum status
+refuse_replacing(struct tool *tool, const char *path, enum new_content content,
+                 struct diag *diag)
+{
+    struct backup_reader old;
+    enum status status = backup_reader_open(&old, tool->env.vfs, path, NULL);
+    bool is_wrong = content == NEW_BACKUP ? status == STATUS_INVALID && old.size_bytes > 0
+                                          : status == STATUS_OK;
+    backup_reader_close(&old);
+    if (!is_wrong) {
+        return STATUS_OK;
+    }
+    diag_fail(diag, STATUS_CONFLICT, SQLSTATE_DUPLICATE_OBJECT,
+              "--output would replace \"%s\", which is %s backup", path,
+              content == NEW_BACKUP ? "not a" : "a");
+    diag_hint(diag, "Choose another --output, or remove that file.");
+    return STATUS_CONFLICT;
+}
+
 enum status
-new_file_open(struct tool *tool, const char *path, struct new_file *new_out, struct diag *diag)
+new_file_open(struct tool *tool, const char *path, enum new_content content,
+              struct new_file *new_out, struct diag *diag)
 {
     struct stat there;
     *new_out = (struct new_file){
         .path = path, .partial_path = arena_printf(&tool->arena, "%s.partial", path)};
     if ((lstat(path, &there) == 0 && !S_ISREG(there.st_mode)) ||
         (lstat(new_out->partial_path, &there) == 0 && !S_ISREG(there.st_mode))) {
-        return diag_fail(diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
-                         "--output must name a regular file, and \"%s\" is something else",
-                         path);
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                  "--output must name a regular file, and \"%s\" is something else", path);
+        diag_hint(diag, "Give the name of a file, not of a folder, a link or a device.");
+        return STATUS_INVALID;
     }
+    TRY(refuse_replacing(tool, path, content, diag));
     enum status status =
         open_locked(new_out->partial_path, VFS_WRITE | VFS_CREATE, &new_out->file, diag);
     if (status == STATUS_CONFLICT) {

@@ -6,12 +6,20 @@
 #include "cli/verb.h"
 #include "node/backup/file.h"
 
-/* --NAME VALUE sets *text, --NAME sets *flag. An option with a `refusal` is known from other
- * products and not built; the text says what to do instead. A NULL name ends a list. */
+/* What the value of an option must name. */
+enum tool_path { TOOL_ANY_TEXT, TOOL_FILE, TOOL_FOLDER, TOOL_FILE_OR_FOLDER };
+
+/* --NAME VALUE sets *text or *number, or is added to *list; only the last kind may be repeated.
+ * --NAME sets *flag. An option with a `refusal` is known from other products and not built; the
+ * text says what to do instead. A NULL name ends a list. */
 struct tool_option {
     const char *name;
     const char **text;
+    uint64_t *number, max; /* a whole number from 1 to max */
+    struct text_list *list;
     bool *flag;
+    enum tool_path path;
+    unsigned modes; /* bits of the program's modes that take it; 0: all */
     const char *refusal;
 };
 
@@ -22,10 +30,17 @@ struct tool {
     const char *argument; /* the one that stands without an option; NULL: none */
     struct env env;       /* of this machine, without a cipher */
     struct arena arena;
+    const struct tool_option *options;
+    uint32_t given; /* a bit for each of them */
 };
 
 /* Ends the program on --help, --version and a mistake. */
 void tool_start(struct tool *tool, int argc, char **argv, const struct tool_option *options);
+/* Ends the program if an option was given that has no effect in `mode`, which `name` names. */
+void tool_check_mode(const struct tool *tool, unsigned mode, const char *name);
+/* Ends the program if `value`, of the option `name`, is not there or of another kind. */
+void tool_check_path(const struct tool *tool, const char *name, const char *value,
+                     enum tool_path kind);
 /* Ends the program with EXIT_USAGE. */
 _Noreturn void tool_misused(const struct tool *tool, const char *format, ...) PRINTF_LIKE(2, 3);
 /* Prints the error, if there is one, frees the tool's memory and returns the exit status. */
@@ -57,9 +72,12 @@ struct new_file {
     const char *path, *partial_path;
     struct vfs_file *file;
 };
-/* Takes over what a killed program has left. Close it in any case. */
+enum new_content { NEW_BACKUP, NEW_TEXT };
+/* Takes over what a killed program has left. A backup replaces only a backup or an empty file,
+ * and a text replaces no backup. Close it in any case. */
 MUST_CHECK enum status new_file_open(struct tool *tool, const char *path,
-                                     struct new_file *new_out, struct diag *diag);
+                                     enum new_content content, struct new_file *new_out,
+                                     struct diag *diag);
 MUST_CHECK enum status new_file_publish(struct tool *tool, struct new_file *new,
                                         struct diag *diag);
 void new_file_close(struct new_file *new); /* removes it unless it was published */

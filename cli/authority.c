@@ -182,11 +182,11 @@ load_root(const char *dir, struct credential *out)
 }
 
 static bool
-tell(bool good, const char *name, const char *dir)
+tell(const struct authority *authority, bool good, const char *name, const char *dir)
 {
-    if (good) {
+    if (good && !authority->is_quiet) {
         printf("%s: %s\n", name, dir);
-    } else {
+    } else if (!good) {
         fprintf(stderr, "could not make the certificate of \"%s\"\n", name);
         ERR_print_errors_fp(stderr);
     }
@@ -211,7 +211,7 @@ authority_create(const struct authority *authority)
                 save(authority->dir, "ca.key", root.key, NULL) &&
                 save(authority->dir, "ca.crt", NULL, root.certificate);
     credential_deinit(&root);
-    return tell(good, "authority", authority->dir);
+    return tell(authority, good, "authority", authority->dir);
 }
 
 bool
@@ -294,5 +294,5 @@ authority_issue(const struct authority *authority, const char *name, const char 
     bool good =
         join(authority->dir, kind->prefix, name, dir) && save_holder(kind, files, "", dir);
     json_decref(files);
-    return tell(good, name, dir);
+    return tell(authority, good, name, dir);
 }

@@ -15,7 +15,8 @@
 struct authority {
     const char *dir, *cluster_name;
     uint32_t cluster_id;
-    int days; /* for which the certificates of nodes and users are valid */
+    int days;      /* for which the certificates of nodes and users are valid */
+    bool is_quiet; /* it does not print where it has written the files */
 };
 
 /* Is there a key or a certificate of it? */

@@ -22,8 +22,9 @@ spawn(struct child child, int output, pid_t *pid_out)
     sigset_t signals;
     posix_spawn_file_actions_init(&actions);
     posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO);
-    if (child.with_errors) {
-        posix_spawn_file_actions_adddup2(&actions, output, STDERR_FILENO);
+    if (child.with_errors || child.error_fd > 0) {
+        posix_spawn_file_actions_adddup2(&actions, child.with_errors ? output : child.error_fd,
+                                         STDERR_FILENO);
     }
     posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1);
     if (child.dir != NULL) {

@@ -13,6 +13,7 @@ struct child {
     const char *const *argv;        /* argv[0] is the program's path */
     const char *dir;                /* to run in; NULL: the server's */
     bool with_errors;               /* its standard error goes to the output, too */
+    int error_fd;                   /* else it goes here; 0: to that of the server */
     int patience_ms;                /* 0: 20 s */
     const atomic_bool *timed_while; /* time counts only while this is true; NULL: always */
 };

@@ -1,5 +1,6 @@
 /* reload.c: logs and configuration of a running server, read or opened again (SIGHUP).
  * SPDX-License-Identifier: Apache-2.0 */
+#include "node/backup/archiver.h"
 #include "node/certificate.h"
 #include "node/data_key.h"
 #include "node/node_internal.h"
@@ -26,9 +27,11 @@ reload(struct node *node, struct diag *diag)
     data_key_rewrap(&node->env, &node->settings);
     arena_init(&arena);
     if (settings_load(node->env.vfs, node->settings.home, &arena, &fresh, diag) == STATUS_OK &&
+        archiver_check_settings(&fresh, diag) == STATUS_OK &&
         logins_set_rules(node, fresh.auth_rules, diag) == STATUS_OK) {
         audit_settings(node->audit, "reload", &fresh);
         log_info(&node->log, "node", "reloaded");
+        archiver_reload(node, &fresh);
         settings_take(&node->settings, &fresh, note_stays, node);
     } else {
         audit_write(node->audit,

@@ -16,6 +16,9 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <sys/mman.h>
+#include <unistd.h>
 
 #define NS_PER_MS ((int64_t)1000000)
 #define TURN_MS 200
@@ -23,6 +26,7 @@
 #define RETRY_TIMES_MAX 30 /* of RETRY_MS */
 #define STOP_MS 5000
 #define FILE_BYTES ((size_t)16 << 20)
+#define COMPLAINT_BYTES 160
 #define SPOOL_NAME "log-to-archive"
 #define MARK_NAME "archived"
 #define MARK_MAGIC "RDBARCH1"
@@ -37,6 +41,8 @@ struct archiver {
     _Atomic(int64_t) success_us, failure_us;
     _Atomic(uint64_t) failure_count;                /* in a row */
     _Atomic(uint64_t) archived_total, failed_total; /* since the node started */
+    struct mutex mu;
+    char *command; /* guarded by mu; from malloc() */
     /* the thread's: */
     struct buf entries; /* from `first` to `last`, as the file will have them */
     uint64_t first, last, last_term;
@@ -121,19 +127,21 @@ fill_file(struct archiver *archiver, struct vfs_file *file, struct backup_head *
     head->previous_term = cluster_term_of(archiver->node->cluster, archiver->first - 1);
     head->position = archiver->last;
     head->term = archiver->last_term;
-    TRY(vfs_truncate(file, 0, diag));
     TRY(backup_writer_begin(&writer, head, &key, diag));
     TRY(backup_writer_write(&writer, buf_slice(&archiver->entries), diag));
     return backup_writer_end(&writer, diag);
 }
 
+/* An earlier file is not written over: the command may have linked it into the archive. */
 static enum status
 write_file(struct archiver *archiver, struct diag *diag)
 {
     struct vfs_file *file = NULL;
     struct backup_head head;
-    TRY(vfs_open(archiver->node->env.vfs, archiver->spool_path, VFS_WRITE | VFS_CREATE, &file,
-                 diag));
+    STATUS_IGNORED(
+        vfs_remove(archiver->node->env.vfs, archiver->spool_path, NULL)); /* rarely there */
+    TRY(vfs_open(archiver->node->env.vfs, archiver->spool_path,
+                 VFS_WRITE | VFS_CREATE | VFS_EXCLUSIVE, &file, diag));
     enum status status = fill_file(archiver, file, &head, diag);
     vfs_close(file);
     TRY(status);
@@ -144,12 +152,12 @@ write_file(struct archiver *archiver, struct diag *diag)
 }
 
 /* The command runs in the data directory, so neither name needs quotes. */
-static enum status
-run_command(struct archiver *archiver, struct diag *diag)
+static struct buf
+expand_command(struct archiver *archiver)
 {
-    const struct settings *settings = &archiver->node->settings;
     struct buf text = BUF_EMPTY;
-    for (const char *at = settings->wal_archive_command; *at != '\0'; at++) {
+    mutex_lock(&archiver->mu);
+    for (const char *at = archiver->command; *at != '\0'; at++) {
         if (at[0] == '%' && at[1] != '\0' && strchr("pf%", at[1]) != NULL) {
             at++;
             buf_append_text(&text, *at == 'p' ? SPOOL_NAME : *at == 'f' ? archiver->name : "%");
@@ -157,17 +165,45 @@ run_command(struct archiver *archiver, struct diag *diag)
             buf_u8(&text, (uint8_t)*at);
         }
     }
+    mutex_unlock(&archiver->mu);
     buf_u8(&text, 0);
+    return text;
+}
+
+/* The end of what the command has written to the file `fd`, as one line of ASCII. */
+static void
+read_complaint(int fd, char text[COMPLAINT_BYTES + 1])
+{
+    off_t end = lseek(fd, 0, SEEK_END);
+    ssize_t size = pread(fd, text, COMPLAINT_BYTES, MAX(end - COMPLAINT_BYTES, (off_t)0));
+    size -= size > 0 && text[size - 1] == '\n';
+    for (ssize_t i = 0; i < size; i++) {
+        text[i] = text[i] >= ' ' && text[i] <= '~' ? text[i] : ' ';
+    }
+    text[MAX(size, (ssize_t)0)] = '\0';
+}
+
+static enum status
+run_command(struct archiver *archiver, struct diag *diag)
+{
+    char complaint[COMPLAINT_BYTES + 1] = "";
+    struct buf text = expand_command(archiver);
     const char *argv[] = {"/bin/sh", "-c", (const char *)text.data, NULL};
     struct child shell = {.argv = argv,
-                          .dir = settings->paths_data_dir,
+                          .dir = archiver->node->settings.paths_data_dir,
+                          .error_fd = memfd_create("archive_command", MFD_CLOEXEC),
                           .patience_ms = STOP_MS,
                           .timed_while = &archiver->is_stopping};
     const char *why = child_run(shell, NULL);
     buf_deinit(&text);
+    if (shell.error_fd >= 0) {
+        read_complaint(shell.error_fd, complaint);
+        close(shell.error_fd);
+    }
     return why == NULL ? STATUS_OK
                        : diag_fail(diag, STATUS_IO, SQLSTATE_IO_ERROR,
-                                   "[wal] archive_command for %s: %s", archiver->name, why);
+                                   "[wal] archive_command for %s: %s%s%s", archiver->name, why,
+                                   complaint[0] != '\0' ? ": " : "", complaint);
 }
 
 /* A directory that joins applies entries before it knows the id of its cluster. */
@@ -185,7 +221,9 @@ is_due(const struct archiver *archiver)
 static enum status
 archive_file(struct archiver *archiver, struct diag *diag)
 {
-    if (archiver->name[0] == '\0') {
+    /* A command that has failed may have moved the file away, as mv and gzip do. */
+    if (archiver->name[0] == '\0' || access(archiver->spool_path, F_OK) != 0) {
+        archiver->name[0] = '\0';
         TRY(collect(archiver, diag));
         TRY(is_due(archiver) ? write_file(archiver, diag) : STATUS_AGAIN);
     }
@@ -193,8 +231,8 @@ archive_file(struct archiver *archiver, struct diag *diag)
     /* The file is in the archive: a retry would make a command fail that never overwrites. */
     archiver->name[0] = '\0';
     buf_deinit(&archiver->entries);
-    STATUS_IGNORED(
-        vfs_remove(archiver->node->env.vfs, archiver->spool_path, NULL)); /* reused */
+    STATUS_IGNORED(vfs_remove(archiver->node->env.vfs, archiver->spool_path,
+                              NULL)); /* or the next turn does */
     return write_position(archiver, diag);
 }
 
@@ -255,6 +293,25 @@ archiver_check_settings(const struct settings *settings, struct diag *diag)
     return STATUS_INVALID;
 }
 
+static void
+set_command(struct archiver *archiver, const char *command)
+{
+    char *copy = strdup(command);
+    ASSERT(copy != NULL);
+    mutex_lock(&archiver->mu);
+    free(archiver->command);
+    archiver->command = copy;
+    mutex_unlock(&archiver->mu);
+}
+
+static void
+deinit(struct archiver *archiver)
+{
+    waiter_deinit(&archiver->waiter);
+    mutex_deinit(&archiver->mu);
+    free(archiver->command);
+}
+
 enum status
 archiver_start(struct node *node, struct diag *diag)
 {
@@ -270,10 +327,12 @@ archiver_start(struct node *node, struct diag *diag)
     archiver->last = read_position(archiver);
     atomic_store(&archiver->position, archiver->last);
     waiter_init(&archiver->waiter);
+    mutex_init(&archiver->mu, LOCK_RANK_LEAF);
+    set_command(archiver, node->settings.wal_archive_command);
     enum status status =
         thread_start(&archiver->thread, THREAD_BACKGROUND, "archiver", run, archiver, diag);
     if (status != STATUS_OK) {
-        waiter_deinit(&archiver->waiter);
+        deinit(archiver);
         return status;
     }
     node->archiver = archiver;
@@ -288,7 +347,16 @@ archiver_stop(struct node *node)
         atomic_store(&archiver->is_stopping, true);
         waiter_cancel(&archiver->waiter);
         thread_join(&archiver->thread);
-        waiter_deinit(&archiver->waiter);
+        deinit(archiver);
+    }
+}
+
+void
+archiver_reload(struct node *node, struct settings *fresh)
+{
+    if (node->archiver != NULL && fresh->wal_archive_command[0] != '\0') {
+        set_command(node->archiver, fresh->wal_archive_command);
+        fresh->wal_archive_command = node->settings.wal_archive_command;
     }
 }
 

@@ -19,6 +19,10 @@ MUST_CHECK enum status archiver_check_settings(const struct settings *settings,
 MUST_CHECK enum status archiver_start(struct node *node, struct diag *diag);
 /* Archives what is left, for a few seconds at most. The cluster has stopped. */
 void archiver_stop(struct node *node);
+/* A running archiver takes the command of `fresh`, which has passed the check; `fresh` then has
+ * the command of the node's start, so that it counts as unchanged. Archiving begins and ends
+ * only with a start of the node. */
+void archiver_reload(struct node *node, struct settings *fresh);
 /* How often the command has failed since its last success. */
 uint64_t archiver_failures(const struct node *node);
 /* The log up to here is archived; UINT64_MAX without a command. */

@@ -204,8 +204,7 @@ backup_reader_close(struct backup_reader *reader)
 {
     vfs_close(reader->file);
     free(reader->path);
-    buf_deinit(&reader->stored);
-    buf_deinit(&reader->content);
+    backup_frame_deinit(&reader->frame);
     OPENSSL_cleanse(reader, sizeof(*reader));
 }
 
@@ -237,67 +236,89 @@ backup_reader_unlock(struct backup_reader *reader, const struct master_keys *mas
 }
 
 static enum status
-refuse_frame(const struct backup_reader *reader, const char *fault, struct diag *diag)
+refuse_frame(const struct backup_reader *reader, const struct backup_frame *frame,
+             const char *fault, struct diag *diag)
 {
     diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED, "\"%s\" is %s at byte %" PRIu64,
-              reader->path, fault, reader->offset);
+              reader->path, fault, frame->offset);
     diag_hint(diag, "Copy the file again, or use another backup.");
     return STATUS_CORRUPT;
 }
 
-/* Appends the next `size` bytes of the frame to reader->stored. */
+/* Appends the next `size` bytes of the frame to frame->stored. */
 static enum status
-read_more(struct backup_reader *reader, size_t size, struct diag *diag)
+read_more(struct backup_reader *reader, struct backup_frame *frame, size_t size,
+          struct diag *diag)
 {
-    uint64_t at = reader->offset + reader->stored.size;
+    uint64_t at = frame->offset + frame->stored.size;
     return at + size > reader->size_bytes
-               ? refuse_frame(reader, "truncated", diag)
-               : vfs_read(reader->file, at, buf_extend(&reader->stored, size), size, diag);
+               ? refuse_frame(reader, frame, "truncated", diag)
+               : vfs_read(reader->file, at, buf_extend(&frame->stored, size), size, diag);
 }
 
-static enum status
-read_frame(struct backup_reader *reader, size_t tag_bytes, struct diag *diag)
+enum status
+backup_reader_fetch(struct backup_reader *reader, struct backup_frame *frame, struct diag *diag)
 {
-    struct buf *frame = &reader->stored;
-    buf_clear(frame);
-    TRY(read_more(reader, FRAME_HEAD_BYTES, diag));
-    size_t stored = get_u32(frame->data), size = get_u32(frame->data + 4);
+    size_t tag_bytes = reader->coding.is_encrypted ? TAG_BYTES : 0;
+    frame->offset = reader->offset;
+    frame->number = reader->frame_count;
+    buf_clear(&frame->stored);
+    TRY(read_more(reader, frame, FRAME_HEAD_BYTES, diag));
+    size_t stored = get_u32(frame->stored.data), size = get_u32(frame->stored.data + 4);
     if (size > BACKUP_FRAME_BYTES_MAX || stored < tag_bytes || stored > size + tag_bytes) {
-        return refuse_frame(reader, "damaged", diag);
+        return refuse_frame(reader, frame, "damaged", diag);
     }
-    TRY(read_more(reader, stored, diag));
-    bool is_sound =
-        get_u64(frame->data + SIZES_BYTES) ==
-            frame_checksum(&reader->coding, reader->frame_count, buf_slice(frame)) &&
-        (size > 0 || reader->offset + frame->size == reader->size_bytes);
-    return is_sound ? STATUS_OK : refuse_frame(reader, "damaged", diag);
+    TRY(read_more(reader, frame, stored, diag));
+    frame->is_last = size == 0;
+    reader->offset += frame->stored.size;
+    reader->frame_count++;
+    return !frame->is_last || reader->offset == reader->size_bytes
+               ? STATUS_OK
+               : refuse_frame(reader, frame, "damaged", diag);
+}
+
+enum status
+backup_reader_unpack(const struct backup_reader *reader, struct backup_frame *frame,
+                     struct slice *content_out, struct diag *diag)
+{
+    const struct frame_coding *coding = &reader->coding;
+    struct buf *stored = &frame->stored;
+    size_t tag_bytes = coding->is_encrypted ? TAG_BYTES : 0;
+    ASSERT(reader->has_key || !coding->is_encrypted);
+    *content_out = slice_make(NULL, 0);
+    if (get_u64(stored->data + SIZES_BYTES) !=
+        frame_checksum(coding, frame->number, buf_slice(stored))) {
+        return refuse_frame(reader, frame, "damaged", diag);
+    }
+    if (coding->is_encrypted && !frame_cipher(coding, frame->number, false, stored)) {
+        return refuse_frame(reader, frame, "not authentic", diag);
+    }
+    struct slice body = slice_make(stored->data + FRAME_HEAD_BYTES,
+                                   stored->size - FRAME_HEAD_BYTES - tag_bytes);
+    size_t size = get_u32(stored->data + 4);
+    if (body.size < size) {
+        char *content = (char *)buf_reserve(&frame->content, size);
+        if (LZ4_decompress_safe((const char *)body.data, content, (int)body.size, (int)size) !=
+            (int)size) {
+            return refuse_frame(reader, frame, "damaged", diag);
+        }
+        body = slice_make(content, size);
+    }
+    *content_out = body;
+    return STATUS_OK;
 }
 
 enum status
 backup_reader_next(struct backup_reader *reader, struct slice *content_out, struct diag *diag)
 {
-    const struct frame_coding *coding = &reader->coding;
-    struct buf *frame = &reader->stored;
-    size_t tag_bytes = coding->is_encrypted ? TAG_BYTES : 0;
-    ASSERT(reader->has_key || !coding->is_encrypted);
     *content_out = slice_make(NULL, 0);
-    TRY(read_frame(reader, tag_bytes, diag));
-    if (coding->is_encrypted && !frame_cipher(coding, reader->frame_count, false, frame)) {
-        return refuse_frame(reader, "not authentic", diag);
-    }
-    struct slice body =
-        slice_make(frame->data + FRAME_HEAD_BYTES, frame->size - FRAME_HEAD_BYTES - tag_bytes);
-    size_t size = get_u32(frame->data + 4);
-    if (body.size < size) {
-        char *content = (char *)buf_reserve(&reader->content, size);
-        if (LZ4_decompress_safe((const char *)body.data, content, (int)body.size, (int)size) !=
-            (int)size) {
-            return refuse_frame(reader, "damaged", diag);
-        }
-        body = slice_make(content, size);
-    }
-    reader->offset += frame->size;
-    reader->frame_count++;
-    *content_out = body;
-    return STATUS_OK;
+    TRY(backup_reader_fetch(reader, &reader->frame, diag));
+    return backup_reader_unpack(reader, &reader->frame, content_out, diag);
+}
+
+void
+backup_frame_deinit(struct backup_frame *frame)
+{
+    buf_deinit(&frame->stored);
+    buf_deinit(&frame->content);
 }

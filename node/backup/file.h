@@ -40,6 +40,13 @@ MUST_CHECK enum status backup_writer_write(struct backup_writer *writer, struct 
 MUST_CHECK enum status backup_writer_end(struct backup_writer *writer, struct diag *diag);
 
 /* ---- reading ---- */
+/* Zero at first. */
+struct backup_frame {
+    uint64_t offset, number;
+    bool is_last;
+    struct buf stored, content;
+};
+
 struct backup_reader {
     char *path;
     struct vfs_file *file;
@@ -47,7 +54,7 @@ struct backup_reader {
     struct frame_coding coding;
     bool has_key;
     uint64_t size_bytes, offset, frame_count;
-    struct buf stored, content;
+    struct backup_frame frame; /* of backup_reader_next() */
 };
 
 /* Reads the head. The reader must be closed in any case. */
@@ -62,3 +69,12 @@ void backup_reader_set_key(struct backup_reader *reader, const struct backup_key
 /* The content of the next frame, valid until the next call; empty at the end. */
 MUST_CHECK enum status backup_reader_next(struct backup_reader *reader,
                                           struct slice *content_out, struct diag *diag);
+
+/* The two halves of backup_reader_next(), for several threads with a frame each. They fetch one
+ * at a time until a frame is the last, and unpack at once. The content lies in the frame. */
+MUST_CHECK enum status backup_reader_fetch(struct backup_reader *reader,
+                                           struct backup_frame *frame, struct diag *diag);
+MUST_CHECK enum status backup_reader_unpack(const struct backup_reader *reader,
+                                            struct backup_frame *frame,
+                                            struct slice *content_out, struct diag *diag);
+void backup_frame_deinit(struct backup_frame *frame);

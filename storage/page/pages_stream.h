@@ -6,7 +6,7 @@
  *           after all its pages were read back and verified.
  * Layout:   records of u32 slot and the decrypted page. If the node has tablespaces, records
  *           of slot 0 come first, with the layout of slot_areas.h.
- * Thread:   one at a time for each export or import.
+ * Thread:   one at a time for each export or import; several may write records of one stream.
  * Fails:    an export answers STATUS_CORRUPT or STATUS_IO for a bad page, and latches no
  *           damage. An import answers STATUS_CORRUPT when the streams do not make up the root.
  * See:      docs/format/backup.md.

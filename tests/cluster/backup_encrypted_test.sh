@@ -40,7 +40,9 @@ up_again
 equal "the dropped table" 42P01 "$(sqlstate_of "$P" 'TABLE t')"
 
 say "one table"
-ok rusty-db-restore --input "$B/more" --key-file "$WORK/old.key" --table t --output "$WORK/t.sql" \
+# The variables of the running instance, as a container has them, must not reach the scratch node.
+ok env RUSTYDB_PATHS_DATA_DIR="$DATA" RUSTYDB_SERVER_LISTEN_PORT="$P" PGDATABASE=other \
+    rusty-db-restore --input "$B/more" --key-file "$WORK/old.key" --table t --output "$WORK/t.sql" \
     --archive-dir "$B/log" --recovery-target-time "$before_drop"
 [ ! -e "$WORK/t.sql.scratch" ] || fail "the scratch folder is left"
 ok rusty-db-cli --file "$WORK/t.sql"
@@ -50,13 +52,20 @@ must "$P" "INSERT INTO t (words) VALUES (E'its sequence; goes ''on''\n\\\\restri
 say "export"
 must "$P" "CREATE TABLE parted (a text) PARTITION BY LIST (a); CREATE TABLE \"All rows\" PARTITION OF parted DEFAULT;
     INSERT INTO parted VALUES ('in a partition')"
-ok rusty-db-export --table parted
+ok rusty-db-export --table parted --table t
 said 'in a partition'
+said 'confidential, too'
+refused 'No space left' sh -c 'rusty-db-export --table parted >/dev/full'
+refused 'no matching tables' rusty-db-export --table t --table nosuch
 must "$P" "DROP TABLE parted"
 digest="SELECT md5(string_agg(t::text, '' ORDER BY id)), (SELECT md5(v) FROM long_values) FROM t"
 wanted=$(must "$P" "$digest")
+must "$P" "CREATE ROLE clerk LOGIN PASSWORD 'secret'; ALTER TABLE t OWNER TO clerk; CREATE POLICY own ON t TO clerk USING (id > 1)"
 ok rusty-db-export --output "$WORK/all.sql"
-must "$P" "DROP TABLE t, long_values"
+! grep -q SCRAM "$WORK/all.sql" || fail "the export has a password's verifier"
+ok rusty-db-export --schema-only --role-passwords
+said SCRAM
+must "$P" "DROP TABLE t, long_values; DROP ROLE clerk"
 ok rusty-db-cli <"$WORK/all.sql"
 equal "rows in RustyDB" "$wanted" "$(must "$P" "$digest")"
 PG=/usr/lib/postgresql/15/bin

@@ -73,6 +73,18 @@ ok rusty-db-backup --verify "$B/d"
 said 'Verification completed successfully'
 mv "$B/i1" "$WORK"
 refused 'not in its folder' rusty-db-backup --verify "$B/i2"
+ok rusty-db-backup --type pitr-base --output "$WORK/elsewhere"
+ok rusty-db-backup --type incremental --output "$B/i3"
+said 'which is not in its folder'
+
+say "a full backup, then a differential one over it"
+ok rusty-db-restore --input "$B/d" --data-dir "$WORK/second" --dry-run
+said "log position $(info "$B/d" log_position)"
+[ ! -e "$WORK/second" ] || fail "a dry run has written"
+ok rusty-db-restore --input "$B/full" --data-dir "$WORK/second"
+refused --force rusty-db-restore --input "$B/d" --data-dir "$WORK/second" --dry-run
+ok rusty-db-restore --input "$B/d" --data-dir "$WORK/second" --incremental --threads 3 --verify
+refused --force rusty-db-restore --input "$B/d" --data-dir "$DATA" --incremental --dry-run
 
 say "refusals"
 must "$P" "CREATE ROLE reader LOGIN"
@@ -80,6 +92,14 @@ refused superuser rusty-db-backup --type full --output "$B/x" --user reader
 refused 'must exist' rusty-db-backup --type full --output "$B/no/x"
 refused 'needs a key' rusty-db-backup --type full --output "$B/x" --encrypt
 refused 'not supported' rusty-db-backup --type full --output "$B/x" --database postgres
+refused 'whole number' rusty-db-backup --type full --output "$B/x" --threads 1.5
+refused 'needs a value' rusty-db-backup --type full --output --verify
+refused 'only once' rusty-db-backup --type full --output "$B/x" --output "$B/y"
+refused 'no effect' rusty-db-backup --info "$first" --compress
+refused 'must name a file' rusty-db-restore --input "$B" --data-dir "$DATA"
+refused 'is not a backup' rusty-db-backup --type full --output "$HOME1/conf/rustydb.toml"
+refused 'is a backup' rusty-db-export --output "$first"
+refused 'not a data directory' rusty-db-restore --input "$first" --data-dir "$B" --force
 refused 'is running' rusty-db-restore --input "$first" --data-dir "$DATA" --force
 [ ! -e "$B/x" ] && [ ! -e "$B/x.partial" ] || fail "a refused backup left a file"
 equal "failed backups" 2 "$(history 'backup_id' "status = 'failed'" | wc -l)"
@@ -90,13 +110,15 @@ refused --force rusty-db-restore --input "$first" --data-dir "$DATA"
 refused 'home of an instance' rusty-db-restore --input "$first" --data-dir "$HOME1" --force
 head -c -1 "$first" >"$WORK/bad" && bad truncated
 cp "$first" "$WORK/bad" && flip "$WORK/bad" $((1000 + RANDOM * 20)) && bad "bad\" is "
+refused 'bad" is ' rusty-db-restore --input "$WORK/bad" --data-dir "$DATA" --force --dry-run --threads 2
 cp "$WORK/schema-0.6.sql" "$WORK/bad" && bad 'not a RustyDB backup'
 up_again
 wait_for 20 has_hash "$P" "$hash"
 
 say "the log stays until it is archived"
 stop_all
-configure n1 wal "archive_command = \"cp %p $B/log/%f\"" 'keep_mb = 64' 'max_segment_mb = 8'
+# This command fails, and takes the file away.
+configure n1 wal "archive_command = \"rm %p; cp $B/nothing %f\"" 'keep_mb = 64' 'max_segment_mb = 8'
 ok rusty-db-restore --input "$first" --data-dir "$DATA" --force
 up_again
 ok rusty-db-backup --type full --output "$B/base"
@@ -107,9 +129,13 @@ must "$P" "RESTORE SNAPSHOT s" 2>/dev/null # the replay below must pass it
 must "$P" CHECKPOINT
 hash=$(state_hash "$P")
 equal "archived" t "$(must "$P" "SELECT archived_position < $(info "$B/base" log_position) FROM v\$archive_status")"
+wait_for 60 grep -q "archive_command for .*cp: .*$B/nothing" "$HOME1/logs/rustydb.log"
 mkdir "$B/log"
+sed -i "s|^archive_command.*|archive_command = \"cp %p $B/log/%f\"|" "$HOME1/conf/rustydb.toml"
+ok curl -fsX POST -H 'Content-Type: application/json' "http://127.0.0.1:$((P + 1000))/api/v1/admin/config/reload"
 must "$P" CHECKPOINT
 stop_all
+[ -n "$(ls "$B/log")" ] || fail "the new command was not taken"
 up_again
 lets_go() { [ "$(sql "$P" "SELECT first_index > $(info "$B/base" log_position) + 9 FROM v\$raft_status")" = t ]; }
 wait_for 60 lets_go

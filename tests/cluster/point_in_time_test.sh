@@ -43,6 +43,7 @@ to_us=$(now_us)
 ledger_end
 IFS='|' read -r position hash < <(must "$other" 'SELECT DISTINCT log_position, state_hash FROM v_state_hash')
 rows=$(count "$other")
+gtid=$(must "$other" "BEGIN; DELETE FROM large; SELECT rustydb_current_gtid(); COMMIT")
 must "$other" "TRUNCATE ledger"
 wait_for 60 archive_says "$other" 'archived_position = applied_position'
 equal pg_stat_archiver t "$(must "$other" "SELECT archived_count > 0 AND failed_count > 0 FROM pg_stat_archiver")"
@@ -52,6 +53,15 @@ mv "$DIR" "$WORK/old"
 up 1
 stop_all
 restore=(rusty-db-restore --input "$B/base" --data-dir "$DIR/n1/data" --force --archive-dir "$B/log")
+
+say "to a transaction"
+ok "${restore[@]}" --recovery-target-txid "$gtid" --dry-run
+end=$(grep -o 'log position [0-9]*' "$WORK/said")
+ok "${restore[@]}" --recovery-target-txid "$gtid"
+said "$end,"
+up_again
+equal "rows" "$rows|0" "$(must "$P" 'SELECT count(*), (SELECT count(*) FROM large) FROM ledger')"
+stop_all
 
 say "to a position"
 ok "${restore[@]}" --recovery-target-position "$position" --verify
@@ -89,3 +99,4 @@ for file in "${files[@]:1}"; do truncate -s -1 "$file"; done
 ok "${restore[@]}" --recovery-target-position $position
 truncate -s -1 "${files[0]}"
 refused 'has a gap' "${restore[@]}"
+refused 'has a gap' "${restore[@]}" --dry-run
