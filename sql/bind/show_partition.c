@@ -2,6 +2,7 @@
  * that its rows meet, as PostgreSQL writes them. The condition is only shown: rows are checked
  * by routing them.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/arena_text.h"
 #include "base/thread.h"
 #include "sql/bind/bind_partition.h"
 #include "sql/bind/show.h"
@@ -91,7 +92,8 @@ struct condition_writer {
 
 /* The operands of one AND or OR. */
 struct terms {
-    const char *word, *text;
+    const char *word;
+    struct arena_text text;
     unsigned count;
 };
 
@@ -99,9 +101,10 @@ static void
 add_term(struct condition_writer *w, struct terms *terms, const char *term)
 {
     if (term != NULL) {
-        terms->text = terms->count++ == 0 ? term
-                                          : arena_printf(w->cx->arena, "%s %s %s", terms->text,
-                                                         terms->word, term);
+        if (terms->count++ > 0) {
+            arena_text_add(w->cx->arena, &terms->text, " %s ", terms->word);
+        }
+        arena_text_add(w->cx->arena, &terms->text, "%s", term);
     }
 }
 
@@ -109,7 +112,8 @@ add_term(struct condition_writer *w, struct terms *terms, const char *term)
 static const char *
 joined(struct condition_writer *w, const struct terms *terms)
 {
-    return terms->count > 1 ? arena_printf(w->cx->arena, "(%s)", terms->text) : terms->text;
+    const char *text = terms->text.data;
+    return terms->count > 1 ? arena_printf(w->cx->arena, "(%s)", text) : text;
 }
 
 static const char *
@@ -208,19 +212,20 @@ add_list(struct condition_writer *w, const struct partition_bound *bound, struct
 {
     const struct partitioning *p = w->p;
     struct terms either = {.word = "OR"};
-    const char *values = NULL;
+    struct arena_text list = {0};
     unsigned count = 0;
     bool has_null = bound->is_default && p->owners[p->segment_count - 1] != PARTITION_NONE;
     for (unsigned i = 0; i < (bound->is_default ? p->point_count : bound->count); i++) {
         const struct bound_value *value = bound->is_default ? p->points[i] : &bound->values[i];
         has_null |= value->value.is_null;
         if (!value->value.is_null) {
-            const char *text = value_text(w, 0, value);
-            values = count++ == 0 ? text : arena_printf(w->cx->arena, "%s, %s", values, text);
+            arena_text_add(w->cx->arena, &list, "%s%s", count++ == 0 ? "" : ", ",
+                           value_text(w, 0, value));
         }
     }
     add_term(w, has_null ? &either : all,
              null_test(w, 0, has_null ? "IS NULL" : "IS NOT NULL"));
+    const char *values = arena_text_get(&list);
     if (count > 1) {
         values = arena_printf(w->cx->arena, "ANY (ARRAY[%s])", values);
     }
@@ -277,7 +282,7 @@ stored_show_partition(struct sql_context *cx, const struct table_def *table,
                       enum partition_text what, struct buf *out)
 {
     const struct table_def *parent;
-    struct terms all = {.word = "AND", .text = ""};
+    struct terms all = {.word = "AND"};
     if (what == PARTITION_TEXT_KEY) {
         return table->partitioning == NULL ? STATUS_OK : show_key(cx, table, out);
     }
@@ -289,6 +294,6 @@ stored_show_partition(struct sql_context *cx, const struct table_def *table,
         return show_bound(cx, parent->partitioning, bound_in(parent, table), out);
     }
     TRY(add_condition(cx, table, &all));
-    buf_printf(out, all.count > 1 ? "(%s)" : "%s", all.text);
+    buf_printf(out, all.count > 1 ? "(%s)" : "%s", arena_text_get(&all.text));
     return STATUS_OK;
 }

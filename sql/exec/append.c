@@ -57,8 +57,12 @@ prune(struct append_node *append)
     append->has_pruned = true;
     memset(append->is_pruned, false, plan->count);
     for (const struct prune_level *level = plan->levels; level != NULL; level = level->next) {
-        const struct pruner pruner = {level->partitioning, &node->scratch.arena,
-                                      plan_zone(node->ex->cx), evaluate, node};
+        const struct pruner pruner = {.partitioning = level->partitioning,
+                                      .arena = &node->scratch.arena,
+                                      .diag = node->ex->cx->diag,
+                                      .zone = plan_zone(node->ex->cx),
+                                      .evaluate = evaluate,
+                                      .arg = node};
         const unsigned *first = level->first_scans;
         bool *kept;
         scratch__reset(&node->scratch);

@@ -331,6 +331,7 @@ find_attached(struct sql_context *cx, const struct table_def *table, struct obje
     if (table->id.v == root.v) {
         return STATUS_OK;
     }
+    TRY(thread_check_stack(cx->diag));
     TRY(catalog_table_by_id(cx, table->parent, &parent));
     TRY(find_attached(cx, parent, root, index_io));
     const struct index_def *index = partition_index(table, *index_io);

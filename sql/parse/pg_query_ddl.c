@@ -1,4 +1,5 @@
 /* pg_query_ddl.c: CREATE, DROP, TRUNCATE. SPDX-License-Identifier: Apache-2.0 */
+#include "base/arena_text.h"
 #include "sql/parse/pg_query_adapter.h"
 
 #include <stdio.h>
@@ -36,14 +37,14 @@ option_text(struct reader *reader, const PgQuery__Node *node, const char **text_
     }
     case PG_QUERY__NODE__NODE_LIST: {
         const PgQuery__List *list = node->list;
-        const char *text = "";
+        struct arena_text text = {0};
         for (size_t i = 0; i < list->n_items; i++) {
             const char *item = NULL;
             TRY(option_text(reader, list->items[i], &item));
-            text = arena_printf(reader->arena, "%s%s%s", text, i == 0 ? "" : ",",
-                                item == NULL ? "" : item);
+            arena_text_add(reader->arena, &text, "%s%s", i == 0 ? "" : ",",
+                           item == NULL ? "" : item);
         }
-        *text_out = text;
+        *text_out = arena_text_get(&text);
         return STATUS_OK;
     }
     default:
@@ -363,17 +364,17 @@ parse__last_names(struct reader *reader, size_t count, PgQuery__Node **names,
 static const char *
 show_arguments(struct reader *reader, const PgQuery__ObjectWithArgs *function)
 {
-    const char *text = "(";
+    struct arena_text text = {0};
     for (size_t i = 0; i < function->n_objargs; i++) {
         const PgQuery__TypeName *type = function->objargs[i]->type_name;
-        text = arena_printf(reader->arena, "%s%s", text, i == 0 ? "" : ",");
+        arena_text_add(reader->arena, &text, "%s", i == 0 ? "" : ",");
         for (size_t k = 0; k < type->n_names; k++) {
-            text = arena_printf(reader->arena, "%s%s%s", text, k == 0 ? "" : ".",
-                                parse__string(reader, type->names[k]));
+            arena_text_add(reader->arena, &text, "%s%s", k == 0 ? "" : ".",
+                           parse__string(reader, type->names[k]));
         }
-        text = arena_printf(reader->arena, "%s%s", text, type->n_array_bounds > 0 ? "[]" : "");
+        arena_text_add(reader->arena, &text, "%s", type->n_array_bounds > 0 ? "[]" : "");
     }
-    return arena_printf(reader->arena, "%s)", text);
+    return arena_printf(reader->arena, "(%s)", arena_text_get(&text));
 }
 
 static void

@@ -40,7 +40,9 @@ find_leaves(const struct scan_request *request, const struct table_def *table,
     struct prune_step *step;
     bool *kept;
     TRY(prune_steps__make(request, table, &step));
-    TRY(prune_partitions(&(struct pruner){.partitioning = p, .arena = cx->arena}, step, &kept));
+    TRY(prune_partitions(
+        &(struct pruner){.partitioning = p, .arena = cx->arena, .diag = cx->diag}, step,
+        &kept));
     unsigned *first_scans = arena_array(cx->arena, unsigned, p->count + 1);
     for (unsigned i = 0; i < p->count; i++) {
         const struct table_def *partition;

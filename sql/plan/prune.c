@@ -3,6 +3,8 @@
 #include "sql/plan/prune.h"
 #include "sql/types/array.h"
 
+#define SEARCH_STEPS 50U /* of one search among the bounds, as waiter_work() counts */
+
 static enum status mark(const struct pruner *pruner, const struct prune_step *step,
                         bool *segments);
 
@@ -33,6 +35,7 @@ mark_compared(const struct pruner *pruner, const struct prune_step *step, bool *
     struct array array = array_open(condition.types[last], condition.values[last].bytes);
     condition.types[last] = condition.types[last]->element_type;
     while (array_next(&array, &condition.values[last])) {
+        TRY(waiter_progress(SEARCH_STEPS, pruner->diag));
         if (!condition.values[last].is_null) {
             partition_mark_segments(pruner->partitioning, &condition, segments);
         }
@@ -40,11 +43,12 @@ mark_compared(const struct pruner *pruner, const struct prune_step *step, bool *
     return STATUS_OK;
 }
 
+/* `common` has room for two sets. */
 static enum status
-mark_common(const struct pruner *pruner, const struct prune_step *step, bool *segments)
+intersect(const struct pruner *pruner, const struct prune_step *step, bool *common)
 {
     unsigned count = pruner->partitioning->segment_count;
-    bool *common = arena_array(pruner->arena, bool, 2 * (size_t)count), *one = common + count;
+    bool *one = common + count;
     TRY(mark(pruner, step->steps[0], common));
     for (unsigned i = 1; i < step->count; i++) {
         memset(one, false, count);
@@ -53,10 +57,21 @@ mark_common(const struct pruner *pruner, const struct prune_step *step, bool *se
             common[k] &= one[k];
         }
     }
+    return STATUS_OK;
+}
+
+/* The sets are freed at once: an OR may have thousands of such arms. */
+static enum status
+mark_common(const struct pruner *pruner, const struct prune_step *step, bool *segments)
+{
+    unsigned count = pruner->partitioning->segment_count;
+    bool *common = memory_zalloc_anyway(2 * (size_t)count);
+    enum status status = intersect(pruner, step, common);
     for (unsigned k = 0; k < count; k++) {
         segments[k] |= common[k];
     }
-    return STATUS_OK;
+    memory_free(common);
+    return status;
 }
 
 /* Adds the segments in which the step may be true. */
@@ -64,6 +79,7 @@ static enum status
 mark(const struct pruner *pruner, const struct prune_step *step, bool *segments)
 {
     const struct partitioning *p = pruner->partitioning;
+    TRY(waiter_progress(SEARCH_STEPS + p->segment_count, pruner->diag));
     if (step == NULL || (step->values != NULL && step->varies && pruner->evaluate == NULL)) {
         memset(segments, true, p->segment_count);
         return STATUS_OK;

@@ -38,7 +38,8 @@ struct plan_append {
 
 struct pruner {
     const struct partitioning *partitioning;
-    struct arena *arena; /* for the result, and for what is needed meanwhile */
+    struct arena *arena; /* for the result */
+    struct diag *diag;
     const struct zone *zone;
     /* Computes a value. NULL while planning. */
     enum status (*evaluate)(void *arg, const struct px *px, struct value *value_out);

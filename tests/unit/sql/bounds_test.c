@@ -115,6 +115,47 @@ statement__grown_text__costs_only_itself(void **state)
     }
 }
 
+/* Work on a list of 4,000 items once took memory in the square of that. In `item`, %u
+ * stands for the item's number. */
+static const struct long_list {
+    const char *head, *item, *tail, *sqlstate;
+} long_lists[] = {
+    {"DROP FUNCTION IF EXISTS f(int", ", type_number_%u", ")", NULL},
+    {"COPY (SELECT) TO STDOUT (format (a", ", option_number_%u", "))", "22023"},
+    {"CREATE TABLE l1 PARTITION OF l FOR VALUES IN (''", ", 'value number %u'",
+     "); SELECT pg_get_partition_constraintdef('l1'::regclass)", NULL},
+    {"SELECT FROM h WHERE false", " OR (a = %u AND a = -1)", "", NULL},
+};
+
+static void
+statement__long_list__takes_memory_in_proportion(void **state)
+{
+    struct fixture *f = *state;
+    static struct memory_budget budget; /* the session keeps memory that counts for it */
+    expect_state(&f->a,
+                 "CREATE TABLE l (a text) PARTITION BY LIST (a);"
+                 "CREATE TABLE h (a int) PARTITION BY HASH (a);"
+                 "CREATE TABLE h1 PARTITION OF h FOR VALUES WITH (MODULUS 16384, REMAINDER 0)",
+                 NULL);
+    memory_budget_init(&budget, (size_t)96 << 20);
+    for (const struct long_list *it = long_lists; it < long_lists + ARRAY_SIZE(long_lists);
+         it++) {
+        struct buf text = BUF_EMPTY;
+        buf_append_text(&text, it->head);
+        for (unsigned no = 0; no < 4000; no++) {
+            const char *number = strstr(it->item, "%u");
+            buf_printf(&text, "%.*s%u%s", (int)(number - it->item), it->item, no, number + 2);
+        }
+        buf_printf(&text, "%s%c", it->tail, 0);
+        struct memory_account *account = memory_account_open(&budget);
+        UNUSED(memory_swap_account(account));
+        expect_state(&f->a, (const char *)text.data, it->sqlstate);
+        UNUSED(memory_swap_account(NULL));
+        memory_account_close(account);
+        buf_deinit(&text);
+    }
+}
+
 /* What a transaction piles up counts for the node's budget. */
 static void
 transaction__repeats_a_statement__is_refused_at_last(void **state)
@@ -203,6 +244,7 @@ main(void)
         CASE(index_scan__list_for_each_outer_row__frees_its_keys),
         CASE(copy__line_without_end__is_refused),
         CASE(statement__grown_text__costs_only_itself),
+        CASE(statement__long_list__takes_memory_in_proportion),
         CASE(transaction__repeats_a_statement__is_refused_at_last),
         CASE(time_zones__one_session_makes_up_many__others_have_theirs),
         CASE(drop_type__uncommitted_table_has_it__waits),
