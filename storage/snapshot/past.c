@@ -10,6 +10,7 @@
 #include <stdlib.h>
 
 #define IDLE_NS_MAX ((int64_t)30 * 1000 * 1000 * 1000)
+#define OPEN_MAX 32U /* bounds the memory of their buffer pools */
 
 /* Guarded by snapshots.mu of the present store. */
 struct past {
@@ -91,22 +92,49 @@ snapshots__is_open(struct store *store, struct object_id id)
     return is_open;
 }
 
-/* *opened_out: its store, or NULL. */
+/* Is there room for one more? To make room, the one that is idle longest moves to `unused`. */
+static bool
+make_room(struct store *store, struct list *unused)
+{
+    struct past *idlest = NULL;
+    unsigned count = 0;
+    LIST_EACH(it, &store->snapshots.pasts)
+    {
+        struct past *past = LIST_ITEM(it, struct past, link);
+        count++;
+        if (past->reader_count == 0 && (idlest == NULL || past->used_ns < idlest->used_ns)) {
+            idlest = past;
+        }
+    }
+    if (count == OPEN_MAX && idlest != NULL) {
+        list_remove(&idlest->link);
+        list_push_back(unused, &idlest->link);
+        count--;
+    }
+    return count < OPEN_MAX;
+}
+
+/* NULL: too many are being read. *opened_out: its store, or NULL. */
 static struct past *
 acquire(struct store *store, struct object_id id, struct store **opened_out)
 {
+    struct list unused;
+    list_init(&unused);
     mutex_lock(&store->snapshots.mu);
     struct past *past = find_past(store, id);
-    if (past == NULL) {
+    if (past == NULL && make_room(store, &unused)) {
         past = calloc(1, sizeof(*past));
         ASSERT(past != NULL);
         *past = (struct past){.present = store, .snapshot = id};
         list_init(&past->link);
         list_push_back(&store->snapshots.pasts, &past->link);
     }
-    past->reader_count++;
-    *opened_out = past->store;
+    if (past != NULL) {
+        past->reader_count++;
+        *opened_out = past->store;
+    }
     mutex_unlock(&store->snapshots.mu);
+    close_all(&unused);
     return past;
 }
 
@@ -185,6 +213,13 @@ named_snapshot_begin(struct txn *present, const struct named_snapshot *snapshot,
     struct store *opened = NULL;
     struct past *past = acquire(present->store, snapshot->id, &opened);
     *past_out = NULL;
+    if (past == NULL) {
+        diag_fail(diag, STATUS_LIMIT, SQLSTATE_OUT_OF_MEMORY,
+                  "this node reads at most %u snapshots at a time", OPEN_MAX);
+        diag_hint(diag,
+                  "Name fewer snapshots in the statement, or close cursors that read them.");
+        return STATUS_LIMIT;
+    }
     enum status status = begin_reader(past, opened, snapshot, present->waiter, past_out, diag);
     if (status != STATUS_OK) {
         release(past);

@@ -257,6 +257,29 @@ drop__while_a_cursor_reads__releases_the_pin_afterwards(void **state)
 }
 
 static void
+as_of__many_snapshots__only_so_many_are_open(void **state)
+{
+    struct fixture *f = with_snapshot(state);
+    char text[128];
+    for (unsigned no = 0; no < 32; no++) {
+        snprintf(text, sizeof(text), "CREATE SNAPSHOT s%u", no);
+        run(&f->a, text);
+    }
+    run(&f->b, "BEGIN");
+    for (unsigned no = 0; no < 32; no++) {
+        snprintf(text, sizeof(text),
+                 "DECLARE c%u CURSOR FOR TABLE quiet AS OF SNAPSHOT s%u; FETCH c%u", no, no,
+                 no);
+        run(&f->b, text);
+    }
+    expect_state(&f->a, "SELECT count(*) FROM quiet AS OF SNAPSHOT s", "53200");
+    run(&f->b, "CLOSE c7");
+    expect(&f->a, "SELECT count(*) FROM quiet AS OF SNAPSHOT s", "500\n");
+    expect(&f->a, "SELECT count(*) FROM quiet AS OF SNAPSHOT s7", "500\n");
+    expect(&f->b, "FETCH c0; COMMIT", "2\n");
+}
+
+static void
 restore__after_changes_of_every_kind__gives_the_state_hash_back(void **state)
 {
     static const struct sql_case restored[] = {
@@ -382,6 +405,7 @@ main(void)
         TEST(as_of__other_roles__need_the_right_then_and_now),
         TEST(snapshot__restart_at_each_stage__keeps_its_rows),
         TEST(drop__while_a_cursor_reads__releases_the_pin_afterwards),
+        TEST(as_of__many_snapshots__only_so_many_are_open),
         TEST(restore__after_changes_of_every_kind__gives_the_state_hash_back),
         TEST(restore__sequence_restarted_or_dropped__gives_no_value_twice),
         TEST(snapshot__partitioned_table__is_read_by_partition_and_restored),
