@@ -216,8 +216,8 @@ change_plan(const struct member_change *change, const struct change_scene *scene
     bool leaves_address =
         member->voter && members_voter_count(members) > 1 &&
         (member->peer_port != before.peer_port || strcmp(member->host, before.host) != 0);
-    if (member->voter != before.voter ||
-        (change->kind == CHANGE_ADD && !member->stays_learner)) {
+    bool invites = change->kind == CHANGE_ADD || change->kind == CHANGE_REPLACE;
+    if (member->voter != before.voter || (invites && !member->stays_learner)) {
         TRY(check_none_joins(members, member, scene, diag));
     }
     TRY(check_quorum(members, leaves_address ? member : NULL, scene, diag));

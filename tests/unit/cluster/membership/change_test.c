@@ -144,6 +144,21 @@ voters__while_a_node_joins__do_not_change(void **state)
 }
 
 static void
+replace__of_an_invited_node_while_another_joins__is_refused(void **state)
+{
+    struct fixture *f = *state;
+    struct member_change renew = change_of(CHANGE_REPLACE, "d");
+    renew.member.invitation.key[0] = '2';
+    make(f, change_of(CHANGE_ADD, "d"), "is invited");
+    members_edit(&f->members, "d")->invitation.expires_s = NOW_S;
+    f->scene.reached[3] = false;
+    make(f, change_of(CHANGE_ADD, "e"), "is invited");
+    refuse(f, renew, "is still joining", "remove-node e");
+    make(f, change_of(CHANGE_REMOVE, "e"), "is removed");
+    make(f, renew, "is to be replaced");
+}
+
+static void
 change__that_would_lose_the_quorum__is_refused(void **state)
 {
     struct fixture *f = *state;
@@ -185,6 +200,7 @@ main(void)
         CASE(add__in_another_site__stays_a_learner_until_all_seats_are_taken),
         CASE(redeem__only_once_in_time_and_with_the_secret),
         CASE(voters__while_a_node_joins__do_not_change),
+        CASE(replace__of_an_invited_node_while_another_joins__is_refused),
         CASE(change__that_would_lose_the_quorum__is_refused),
         CASE(change__of_the_primary__asks_for_a_hand_over),
     };
