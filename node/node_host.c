@@ -172,8 +172,7 @@ node_leave_lane(struct waiter *waiter, struct diag *diag)
 static enum status
 checkpoint(void *host_arg, struct waiter *waiter, struct diag *diag)
 {
-    TRY(node_leave_lane(waiter, diag));
-    return upkeep_checkpoint(host_arg, diag);
+    return checkpoint_wait(host_arg, waiter, diag);
 }
 
 static enum status

@@ -10,6 +10,7 @@
 #include "cluster/cluster.h"
 #include "node/audit.h"
 #include "node/auth/login.h"
+#include "node/checkpoint_wait.h"
 #include "node/client/clients.h"
 #include "node/hold.h"
 #include "node/integrity/integrity.h"
@@ -66,6 +67,7 @@ struct upkeep {
     struct mutex checkpoint_mu;  /* one checkpoint at a time; NODE rank is not held below it */
     _Atomic(uint64_t) log_bytes; /* of entries applied */
     _Atomic(uint64_t) log_bytes_in_root; /* of those that the newest checkpoint has */
+    struct checkpoint_waits checkpoint_waits;
 };
 
 struct node {
@@ -194,6 +196,7 @@ void upkeep_call(struct node *node, enum upkeep_duty duty); /* its next turn is 
 void upkeep_want_bootstrap(struct node *node);
 void upkeep_want_watch(struct node *node); /* overrides_serve() has work */
 void upkeep_want_fill(struct node *node);  /* the log brought an index of a large table */
+/* On this thread, and to its end. A statement uses checkpoint_wait(). */
 MUST_CHECK enum status upkeep_checkpoint(struct node *node, struct diag *diag);
 /* Takes a checkpoint and pins it, for this process. *needs_out: the oldest log entry that it
  * needs besides those behind it; 0: none. */

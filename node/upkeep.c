@@ -239,9 +239,11 @@ checkpoint_run(void *arg)
             !bootstrap(node, &upkeep->workers[UPKEEP_CHECKPOINT].waiter)) {
             atomic_store(&upkeep->bootstrap_wanted, true); /* at the next turn */
         }
-        if (checkpoint_is_due(node, last_ns)) {
+        if (checkpoint_waits_begin(&upkeep->checkpoint_waits) ||
+            checkpoint_is_due(node, last_ns)) {
             struct diag diag = {0}; /* it is logged, and storage latches what is damage */
-            STATUS_IGNORED(upkeep_checkpoint(node, &diag));
+            enum status status = upkeep_checkpoint(node, &diag);
+            checkpoint_waits_end(&upkeep->checkpoint_waits, status, &diag);
             last_ns = clock_monotonic_ns(node->env.clock);
         }
     }
@@ -336,6 +338,7 @@ upkeep_start(struct node *node, struct diag *diag)
     struct upkeep *upkeep = &node->upkeep;
     mutex_init(&upkeep->mu, LOCK_RANK_LEAF);
     mutex_init(&upkeep->checkpoint_mu, LOCK_RANK_CONTROL);
+    checkpoint_waits_init(&upkeep->checkpoint_waits);
     for (unsigned i = 0; i < UPKEEP_DUTIES; i++) {
         cond_init(&upkeep->workers[i].changed);
         waiter_init(&upkeep->workers[i].waiter);

@@ -17,10 +17,10 @@ vacuum(struct job *job, struct object_id table, struct work_result *result, stru
 }
 
 static enum status
-checkpoint(struct node *node, struct work_result *result, struct diag *diag)
+checkpoint(struct job *job, struct work_result *result, struct diag *diag)
 {
-    TRY(upkeep_checkpoint(node, diag));
-    result->position = store_checkpoint_index(node->store);
+    TRY(checkpoint_wait(job->node, job->waiter, diag));
+    result->position = store_checkpoint_index(job->node->store);
     return STATUS_OK;
 }
 
@@ -35,7 +35,7 @@ release_space(struct job *job, struct work_result *result, struct diag *diag)
         store_free_dropped(node->store);
         result->keeps_space = store_keeps_dropped(node->store);
         if (!result->keeps_space || clock_monotonic_ns(node->env.clock) > deadline_ns) {
-            return checkpoint(node, result, diag);
+            return checkpoint(job, result, diag);
         }
         if (waiter_check(job->waiter)) {
             return waiter_report_cancel(job->waiter, diag);
@@ -58,7 +58,7 @@ dispatch(struct job *job, struct work work, struct work_result *result, struct d
     case WORK_RELEASE_SPACE:
         return release_space(job, result, diag);
     case WORK_CHECKPOINT:
-        return checkpoint(job->node, result, diag);
+        return checkpoint(job, result, diag);
     default:
         return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "its version does not have this kind of maintenance");

@@ -10,6 +10,21 @@ cat "$WORK/said"
 late=$(awk -v most="${1:-1000}" '$1 > most || $3 != "57014"' "$WORK/said")
 [ -z "$late" ] || fail "ended late, or before the cancel: $late"
 
+say "statements that wait for a checkpoint, which hangs in its first sync"
+task=$(dirname "$(grep -lx '.*checkpoint' "/proc/$(node_pid n1)"/task/*/comm)")
+strace -qq -o "$WORK/syncs" -e trace=fdatasync -e inject=fdatasync:delay_enter=100s -p "${task##*/}" &
+TRACER=$!
+HELPERS+=("$TRACER")
+wait_for 20 grep -q '^TracerPid:.[1-9]' "$task/status"
+must "$P" "CREATE SNAPSHOT s"
+wait_for 20 grep -q fdatasync "$WORK/syncs"
+for text in CHECKPOINT "TABLE held AS OF SNAPSHOT s" "RESTORE SNAPSHOT s"; do
+    equal "$text" 57014 "$(PGOPTIONS='-c statement_timeout=100' sqlstate_of "$P" "$text")"
+done
+kill -9 "$TRACER"
+wait "$TRACER" 2>/dev/null
+equal "the snapshot afterwards" 0 "$(must "$P" "TABLE held AS OF SNAPSHOT s")"
+
 equal "ranges that take long to compile" 2201B "$(sqlstate_of "$P" "SELECT 'a' ~* repeat('[\u0100-\U0010ffff]', 20000)")"
 
 # The syntax error at the end of this text shows only if the parser does not obey the timeout.

@@ -1,0 +1,89 @@
+/* checkpoint_wait.c: see checkpoint_wait.h. SPDX-License-Identifier: Apache-2.0 */
+#include "node/checkpoint_wait.h"
+#include "base/errors.h"
+#include "node/node_internal.h"
+
+/* On the stack of the thread that waits; guarded by the lists' mutex. */
+struct request {
+    struct list link;
+    struct waiter *waiter;
+    bool is_done;
+    enum status status;
+    struct diag diag;
+};
+
+void
+checkpoint_waits_init(struct checkpoint_waits *waits)
+{
+    mutex_init(&waits->mu, LOCK_RANK_NODE);
+    list_init(&waits->asking);
+    list_init(&waits->served);
+}
+
+bool
+checkpoint_waits_begin(struct checkpoint_waits *waits)
+{
+    mutex_lock(&waits->mu);
+    list_move_all(&waits->served, &waits->asking);
+    bool is_wanted = !list_empty(&waits->served);
+    mutex_unlock(&waits->mu);
+    return is_wanted;
+}
+
+void
+checkpoint_waits_end(struct checkpoint_waits *waits, enum status status,
+                     const struct diag *diag)
+{
+    mutex_lock(&waits->mu);
+    LIST_EACH(it, &waits->served)
+    {
+        struct request *request = LIST_ITEM(it, struct request, link);
+        list_remove(&request->link);
+        request->is_done = true;
+        request->status = status;
+        request->diag = *diag;
+        waiter_wake(request->waiter);
+    }
+    mutex_unlock(&waits->mu);
+}
+
+/* The request is in no list afterwards. */
+static enum status
+await(struct checkpoint_waits *waits, struct request *request)
+{
+    enum status status = STATUS_OK;
+    mutex_lock(&waits->mu);
+    while (status == STATUS_OK && !request->is_done) {
+        mutex_unlock(&waits->mu);
+        status = waiter_wait(request->waiter, WAIT_FOREVER);
+        mutex_lock(&waits->mu);
+    }
+    list_remove(&request->link);
+    mutex_unlock(&waits->mu);
+    return status;
+}
+
+enum status
+checkpoint_wait(struct node *node, struct waiter *waiter, struct diag *diag)
+{
+    struct checkpoint_waits *waits = &node->upkeep.checkpoint_waits;
+    struct request request = {.waiter = waiter};
+    if (node->integrity.note.pending) { /* such a run has no checkpoint thread */
+        return diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
+                         "the node is being repaired");
+    }
+    TRY(node_leave_lane(waiter, diag));
+    list_init(&request.link);
+    waiter_arm(waiter);
+    mutex_lock(&waits->mu);
+    list_push_back(&waits->asking, &request.link);
+    mutex_unlock(&waits->mu);
+    upkeep_call(node, UPKEEP_CHECKPOINT);
+    if (await(waits, &request) != STATUS_OK) {
+        return waiter_report_cancel(waiter, diag);
+    }
+    if (request.status != STATUS_OK) {
+        *diag = request.diag;
+    }
+    return request.status;
+}
