@@ -24,7 +24,11 @@ durable_file_write(struct vfs *vfs, const char *dir, const char *name, const cha
                    struct slice content, struct diag *diag)
 {
     struct buf bytes = BUF_EMPTY;
-    ASSERT(content.size <= CONTENT_BYTES_MAX);
+    if (content.size > CONTENT_BYTES_MAX) {
+        return diag_fail(diag, STATUS_LIMIT, SQLSTATE_PROGRAM_LIMIT_EXCEEDED,
+                         "\"%s/%s\" would be larger than %zu bytes", dir, name,
+                         CONTENT_BYTES_MAX);
+    }
     buf_append(&bytes, magic, 8);
     buf_u32(&bytes, (uint32_t)content.size);
     buf_u32(&bytes, checksum(magic, content));

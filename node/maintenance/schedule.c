@@ -120,7 +120,7 @@ static struct record_file
 schedule_file(struct node *node)
 {
     return (struct record_file){&node->env, node->settings.paths_data_dir, "schedule",
-                                "RDBSCHED"};
+                                "RDBSCHD1"};
 }
 
 void

@@ -73,11 +73,29 @@ record_file__plain_and_encrypted__read_back_or_empty(void **state)
     sim_vfs_delete(sim);
 }
 
+/* Clients decide how many tables there are to count. */
+static void
+record_file__too_large__is_refused_and_the_old_one_stays(void **state)
+{
+    struct sim_vfs *sim = sim_vfs_new(1);
+    struct env env = {.vfs = sim_vfs_base(sim)};
+    struct record_file file = {.env = &env, .dir = ".", .name = "records", .magic = "RDBTEST1"};
+    struct buf records = BUF_EMPTY;
+    UNUSED(state);
+    write_two(&file);
+    memset(buf_extend(&records, 64U << 20), 0, 64U << 20);
+    assert_int_equal(record_file_write(&file, buf_slice(&records), NULL), STATUS_LIMIT);
+    assert_int_equal(count_records(&file), 2);
+    buf_deinit(&records);
+    sim_vfs_delete(sim);
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(record_file__plain_and_encrypted__read_back_or_empty),
+        cmocka_unit_test(record_file__too_large__is_refused_and_the_old_one_stays),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
