@@ -239,6 +239,7 @@ enum member_trouble {
     TROUBLE_LOG = 64,           /* its disk does not finish a write of the log */
     TROUBLE_LACKS_ROWS = 128,   /* its repair waits for rows of another member */
     TROUBLE_GIVES_ROWS = 256,   /* its repair is put off, and it gives rows to such a member */
+    TROUBLE_BAD_PAGES = 512,    /* its scrubber has left bad pages unrepaired */
 };
 /* Its rows cannot be trusted: it does not serve as the primary even if no other member can, and
  * nobody copies from it. */

@@ -32,6 +32,8 @@ integrity_announce(struct node *node)
     cluster_note_trouble(node->cluster, TROUBLE_REPAIR, node->integrity.note.pending);
     cluster_note_trouble(node->cluster, TROUBLE_GIVES_ROWS, node->integrity.note.gives_first);
     cluster_note_trouble(node->cluster, TROUBLE_HASH_DIFFERS, node->integrity.hash_differs);
+    cluster_note_trouble(node->cluster, TROUBLE_BAD_PAGES,
+                         node->integrity.scrub.result == SCRUB_UNREPAIRED);
 }
 
 const char *
@@ -40,5 +42,6 @@ integrity_alarm(unsigned trouble)
     return (trouble & TROUBLE_HASH_DIFFERS) != 0    ? "state hash differs"
            : (trouble & TROUBLE_HASH_DISPUTED) != 0 ? "state hash disputed"
            : (trouble & TROUBLE_REPAIR) != 0        ? "repairing pages"
+           : (trouble & TROUBLE_BAD_PAGES) != 0     ? "bad pages"
                                                     : NULL;
 }

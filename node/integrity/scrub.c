@@ -257,6 +257,9 @@ run_pass(struct node *node, struct scrub_pass pass)
     pass.runs = false;
     pass.finished_us = clock_wall_us(node->env.clock);
     report(node, &pass);
+    if (pass.result != SCRUB_FAILED) {
+        cluster_note_trouble(node->cluster, TROUBLE_BAD_PAGES, pass.result == SCRUB_UNREPAIRED);
+    }
     publish(node, &pass);
     if (pass.result == SCRUB_REPAIR) {
         node_request_renewal(node, "the scrubber has found bad pages");
@@ -265,13 +268,17 @@ run_pass(struct node *node, struct scrub_pass pass)
 
 /* ---- when ---- */
 
+/* `has_run`: there was a pass since the node started. */
 static bool
-is_due(struct node *node, const struct scrub_pass *last)
+is_due(struct node *node, const struct scrub_pass *last, bool has_run)
 {
     int64_t interval_s = node->settings.storage_scrub_interval_s;
     int64_t age_s = (clock_wall_us(node->env.clock) - last->finished_us) / US_PER_S;
     if (last->result == SCRUB_NONE) {
         age_s = (clock_monotonic_ns(node->env.clock) - node->started_ns) / TURN_NS;
+    }
+    if (last->result == SCRUB_UNREPAIRED && !has_run) {
+        return true; /* a repair or a new checkpoint may have replaced the pages */
     }
     bool settled = last->result != SCRUB_NONE && last->result != SCRUB_FAILED &&
                    last->result != SCRUB_UNREPAIRED;
@@ -282,6 +289,7 @@ void
 scrub_run(void *arg)
 {
     struct node *node = arg;
+    bool has_run = false;
     while (upkeep_next_turn(node, UPKEEP_SCRUB, TURN_NS)) {
         struct scrub_pass pass = current_pass(node);
         if (atomic_load(&node->integrity.noted)) {
@@ -289,7 +297,8 @@ scrub_run(void *arg)
         }
         if (pass.runs) {
             run_pass(node, pass);
-        } else if (is_due(node, &pass)) {
+            has_run = true;
+        } else if (is_due(node, &pass, has_run)) {
             scrub_request(node);
         }
     }

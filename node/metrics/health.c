@@ -58,6 +58,8 @@ check_storage(struct examination *e)
         say(e, HEALTH_UNHEALTHY, "The node has found damaged data; read its log.");
     } else if (e->m.state_hash_alarms > 0) {
         say(e, HEALTH_UNHEALTHY, "State hashes of members differ; see v$cluster_nodes.alarm.");
+    } else if (e->m.members_with_bad_pages > 0) {
+        say(e, HEALTH_DEGRADED, "Bad pages are left unrepaired; see v$scrub_status.");
     } else if (e->m.checkpoint_failing != 0) {
         say(e, HEALTH_UNHEALTHY, "The newest checkpoint failed; read the node's log.");
     } else {

@@ -89,6 +89,18 @@ remedy(const struct outlook *outlook, struct arena *arena)
     if ((row->trouble & TROUBLE_REPAIR) != 0) {
         return arena_printf(arena, "wait until %s has repaired its pages", name);
     }
+    if ((row->trouble & TROUBLE_BAD_PAGES) != 0) {
+        return outlook->state.member_count == 1
+                   ? arena_printf(
+                         arena,
+                         "%s has bad pages, which v$scrub_status names, so restore a backup",
+                         name)
+                   : arena_printf(
+                         arena,
+                         "%s has bad pages, so run `rusty-db-cluster scrub %s` while another "
+                         "node is healthy, or `resync %s --force` if they stay",
+                         name, name, name);
+    }
     if ((row->trouble & TROUBLE_DISK) != 0) {
         return arena_printf(arena, "make room on the disk of %s", name);
     }

@@ -42,6 +42,9 @@ spoil n1 page 'row number 3001.'
 up_again
 said=$(cluster scrub --wait) && fail "scrub succeeds: $said"
 [[ $said == 'n1: unrepaired; '*'1 bad; page '*'(heap of table '* ]] || fail "scrub says: $said"
+wait_for 30 says "$P" "SELECT status, alarm FROM v_cluster_nodes" 'degraded|bad pages'
+said=$(cluster --status)
+[[ $said == *'n1 has bad pages'*'restore a backup'* ]] || fail "status says: $said"
 equal "a row of another page" 'row number 9.' "$(must "$P" 'SELECT what FROM t WHERE id = 9')"
 table=$(must "$P" "SELECT 't'::regclass::oid")
 equal "the statement's error" XX001 "$(sqlstate_of "$P" 'SELECT what FROM t WHERE id = 3001')"
