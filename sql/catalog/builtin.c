@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/hash.h"
 #include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/foreign.h"
 #include "sql/catalog/view_writer.h"
 #include "sql/catalog/views.h"
 
@@ -89,6 +90,12 @@ static const struct builtin_index indexes[] = {
      {COL_RUSTYDB_POLICY_OID}},
     {POLICY_TABLE_INDEX, RUSTYDB_POLICY_OID, "rustydb_policy_index", false, 2,
      {COL_RUSTYDB_POLICY_POLRELID, COL_RUSTYDB_POLICY_POLNAME}},
+    {FOREIGN_OID_INDEX, RUSTYDB_FOREIGN_OID, "rustydb_foreign_oid_index", true, 1,
+     {COL_RUSTYDB_FOREIGN_OID}},
+    {FOREIGN_NAME_INDEX, RUSTYDB_FOREIGN_OID, "rustydb_foreign_name_index", false, 3,
+     {COL_RUSTYDB_FOREIGN_KIND, COL_RUSTYDB_FOREIGN_NAME, COL_RUSTYDB_FOREIGN_OID}},
+    {FOREIGN_PARENT_INDEX, RUSTYDB_FOREIGN_OID, "rustydb_foreign_parent_index", false, 2,
+     {COL_RUSTYDB_FOREIGN_PARENT, COL_RUSTYDB_FOREIGN_OID}},
     {ROLE_SETTING_INDEX, ROLE_SETTING_OID, "rustydb_role_setting_index", true, 3,
      {COL_RUSTYDB_ROLE_SETTING_SETROLE, COL_RUSTYDB_ROLE_SETTING_SETDATABASE,
       COL_RUSTYDB_ROLE_SETTING_NAME}},

@@ -1,6 +1,7 @@
 /* securable.c: see securable.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/foreign.h"
 #include "sql/func/func.h"
 
 #include <stdlib.h>
@@ -49,7 +50,15 @@ place_of(struct object_ref ref, struct value keys_out[2])
     return &places[0];
 }
 
-/* Everybody may read the built-in relations, except those with passwords or users' values. */
+/* The built-in relations with passwords or users' values. Everybody may read the others. */
+static bool
+is_confidential(uint32_t relation)
+{
+    return relation == PG_AUTHID_OID || relation == PG_SHADOW_OID ||
+           relation == PG_STATISTIC_OID || relation == RUSTYDB_FOREIGN_OID ||
+           relation == PG_USER_MAPPING_OID;
+}
+
 static struct acl
 initial_acl(struct sql_context *cx, struct object_ref ref, uint32_t owner)
 {
@@ -58,8 +67,7 @@ initial_acl(struct sql_context *cx, struct object_ref ref, uint32_t owner)
     if (func != NULL && func_is_restricted(func)) {
         acl_remove(&acl, (struct acl_item){ROLE_PUBLIC, owner, RIGHT_EXECUTE});
     }
-    if (is_relation(ref) && ref.id < CATALOG_OBJECT_ID_END && ref.id != PG_AUTHID_OID &&
-        ref.id != PG_SHADOW_OID && ref.id != PG_STATISTIC_OID) {
+    if (is_relation(ref) && ref.id < CATALOG_OBJECT_ID_END && !is_confidential(ref.id)) {
         acl_add(cx->arena, &acl, (struct acl_item){ROLE_PUBLIC, owner, RIGHT_SELECT});
     }
     return acl;

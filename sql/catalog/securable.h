@@ -52,6 +52,8 @@ MUST_CHECK enum status securables_of_role(struct sql_context *cx, uint32_t role,
                                           struct securable_list *list_out);
 
 /* ---- securable_name.c ---- */
+/* As "does not exist" and dependencies call the kind: "server", not "foreign server". */
+const char *securable_kind_name(enum acl_kind kind);
 /* "table", "view" .. */
 const char *securable_noun(const struct securable *object);
 /* The bare name; of a column that of its relation. NULL: there is no such object. */
@@ -61,7 +63,7 @@ MUST_CHECK enum status securable_name(struct sql_context *cx, struct object_ref 
 MUST_CHECK enum status securable_describe(struct sql_context *cx,
                                           const struct securable *object,
                                           const char **text_out);
-/* Finds a schema, database, language or tablespace, or fails. */
+/* Finds a schema, database, language, tablespace, wrapper or server, or fails. */
 MUST_CHECK enum status securable_find(struct sql_context *cx, enum acl_kind kind,
                                       const char *name, uint32_t *id_out);
 

@@ -1,6 +1,7 @@
 /* securable_name.c: the names of objects that have privileges.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/foreign.h"
 #include "sql/catalog/functions.h"
 #include "sql/catalog/tablespaces.h"
 #include "sql/func/proc_name.h"
@@ -17,6 +18,12 @@ noun_of(enum acl_kind kind)
 {
     const struct acl_class *class = acl_class_of((int)kind);
     return class != NULL ? class->noun : "role";
+}
+
+const char *
+securable_kind_name(enum acl_kind kind)
+{
+    return kind == ACL_SERVER ? "server" : noun_of(kind);
 }
 
 const char *
@@ -85,6 +92,23 @@ defaults_name(struct sql_context *cx, uint32_t id, const char **name_out)
     return STATUS_OK;
 }
 
+static enum status
+foreign_name(struct sql_context *cx, uint32_t id, const char **name_out)
+{
+    struct foreign_object *object;
+    struct role user = {.name = "public"};
+    const char *server = NULL;
+    TRY(catalog_foreign_by_id(cx, id, &object));
+    if (object == NULL || object->kind != ACL_USER_MAPPING) {
+        *name_out = object != NULL ? object->name : NULL;
+        return STATUS_OK;
+    }
+    TRY(object->role == ROLE_PUBLIC ? STATUS_OK : catalog_role_by_id(cx, object->role, &user));
+    TRY(foreign_name(cx, object->parent, &server));
+    *name_out = arena_printf(cx->arena, "for %s on server %s", user.name, server);
+    return STATUS_OK;
+}
+
 enum status
 securable_name(struct sql_context *cx, struct object_ref ref, const char **name_out)
 {
@@ -97,6 +121,10 @@ securable_name(struct sql_context *cx, struct object_ref ref, const char **name_
         return function_name(cx, ref.id, name_out);
     case ACL_DEFAULTS:
         return defaults_name(cx, ref.id, name_out);
+    case ACL_WRAPPER:
+    case ACL_SERVER:
+    case ACL_USER_MAPPING:
+        return foreign_name(cx, ref.id, name_out);
     case ACL_TYPE:
         TRY(catalog_type_by_oid(cx, ref.id, &type));
         return type == NULL ? STATUS_OK : show_id(cx, TYPE_REGTYPE, ref.id, name_out);
@@ -130,8 +158,10 @@ securable_describe(struct sql_context *cx, const struct securable *object,
     TRY(object->relation_kind != 0 ? show_id(cx, TYPE_REGCLASS, ref.id, &name)
         : ref.kind == ACL_FUNCTION ? show_id(cx, TYPE_REGPROCEDURE, ref.id, &name)
                                    : securable_name(cx, ref, &name));
-    *text_out =
-        arena_printf(cx->arena, "%s %s", securable_noun(object), name != NULL ? name : "?");
+    *text_out = arena_printf(cx->arena, "%s %s",
+                             ref.kind == ACL_SERVER ? securable_kind_name(ref.kind)
+                                                    : securable_noun(object),
+                             name != NULL ? name : "?");
     if (ref.kind == ACL_COLUMN) {
         const struct table_def *table;
         TRY(catalog_table_by_id(cx, (struct object_id){ref.id}, &table));
@@ -158,11 +188,16 @@ securable_find(struct sql_context *cx, enum acl_kind kind, const char *name, uin
         const struct tablespace_def *tablespace;
         TRY(catalog_find_tablespace(cx, name, 0, &tablespace));
         *id_out = tablespace == NULL ? 0 : tablespace->id;
+    } else if (acl_kind_is_foreign(kind)) {
+        struct foreign_object *object;
+        TRY(catalog_foreign_by_name(cx, kind, name, &object));
+        *id_out = object == NULL ? 0 : object->id;
     }
     for (const struct fixed_object *one = catalog__fixed_objects; one->id != 0; one++) {
         *id_out = one->kind == kind && strcmp(one->name, name) == 0 ? one->id : *id_out;
     }
-    return *id_out != 0 ? STATUS_OK
-                        : diag_fail(cx->diag, STATUS_NOT_FOUND, sqlstate,
-                                    "%s \"%s\" does not exist", noun_of(kind), name);
+    return *id_out != 0
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_NOT_FOUND, sqlstate, "%s \"%s\" does not exist",
+                           securable_kind_name(kind), name);
 }

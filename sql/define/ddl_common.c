@@ -79,6 +79,19 @@ ddl__get_owned(struct sql_context *cx, const struct ast_relation *name,
 }
 
 enum status
+ddl__require_newest_catalog(struct sql_session *session)
+{
+    struct sql_context *cx = &session->cx;
+    if (session->repeatable_read &&
+        store_catalog_csn(cx->store) > txn_snapshot_csn(cx->txn).v) {
+        return diag_fail(
+            cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
+            "could not serialize access due to a concurrent change of definitions");
+    }
+    return STATUS_OK;
+}
+
+enum status
 ddl__lock_object(struct sql_session *session, uint32_t object, enum table_lock_mode mode)
 {
     struct sql_context *cx = &session->cx;

@@ -1,4 +1,5 @@
-/* dependents.c: see dependents.h. SPDX-License-Identifier: Apache-2.0 */
+/* dependents.c: finds the objects that depend on another; see dependents.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/dependents.h"
 #include "base/thread.h"
 #include "sql/bind/relation_kinds.h"
@@ -25,8 +26,8 @@ dependents__name(struct sql_context *cx, const struct table_def *table)
     return name;
 }
 
-static void
-push(struct dependents *d, const struct dependent *dependent)
+void
+dependents__push(struct dependents *d, const struct dependent *dependent)
 {
     if (d->count == d->capacity) {
         d->capacity = MAX(2 * d->capacity, 8U);
@@ -57,7 +58,7 @@ add(struct dependents *d, const struct dependent *dependent)
             return;
         }
     }
-    push(d, dependent);
+    dependents__push(d, dependent);
 }
 
 /* Does the default of another column need a sequence that this one owns? */
@@ -156,8 +157,8 @@ dependents__column_name(struct sql_context *cx, const struct table_def *table, u
                         with_kind(cx, table));
 }
 
-static void
-turn_around(struct dependent *items, unsigned count)
+void
+dependents__turn_around(struct dependent *items, unsigned count)
 {
     for (unsigned i = 0; i < count / 2; i++) {
         struct dependent one = items[i];
@@ -219,7 +220,7 @@ walk_views(struct dependents *d, struct object_id relation, unsigned attribute_n
     for (; policy != NULL; policy = policy->next) {
         TRY(add_policy(d, policy, needs));
     }
-    turn_around(d->items + first, d->count - first);
+    dependents__turn_around(d->items + first, d->count - first);
     enum status status = catalog_view_users(cx, relation, attribute_no, &views);
     for (size_t i = views.size / sizeof(struct object_id); status == STATUS_OK && i > 0; i--) {
         struct object_id id;
@@ -240,8 +241,9 @@ walk_views(struct dependents *d, struct object_id relation, unsigned attribute_n
             if (status == STATUS_OK) {
                 status = add_row_users(d, view, ANY_COLUMN, NULL);
             }
-            push(d, &(struct dependent){
-                        .text = text, .needs = needs, .table = id, .is_relation = true});
+            dependents__push(
+                d, &(struct dependent){
+                       .text = text, .needs = needs, .table = id, .is_relation = true});
         }
     }
     buf_deinit(&views);
@@ -290,7 +292,7 @@ dependents__add_views(struct dependents *d, const struct table_def *const *relat
     for (unsigned i = 0; i < count; i++) {
         TRY(walk_views(d, relations[i]->id, 0, with_kind(&d->session->cx, relations[i])));
     }
-    turn_around(d->items + first, d->count - first);
+    dependents__turn_around(d->items + first, d->count - first);
     for (unsigned i = 0; i < count; i++) {
         TRY(add_row_users(d, relations[i], ANY_COLUMN, NULL));
         TRY(add_constant_users(d, relations[i]));
@@ -375,7 +377,7 @@ dependents__add_index(struct dependents *d, const struct table_def *table,
                              dependents__name(cx, table));
     }
     TRY(walk_views(d, index->id, 0, needs));
-    turn_around(d->items + first, d->count - first);
+    dependents__turn_around(d->items + first, d->count - first);
     return add_attached(d, table, index);
 }
 
@@ -401,7 +403,7 @@ dependents__add_column(struct dependents *d, const struct table_def *table, unsi
     }
     unsigned first = d->count;
     TRY(walk_views(d, table->id, no + 1, needs));
-    turn_around(d->items + first, d->count - first);
+    dependents__turn_around(d->items + first, d->count - first);
     for (unsigned i = 0; i < table->reference_count; i++) {
         const struct constraint_def *key = &table->references[i];
         for (unsigned k = 0; k < key->column_count; k++) {
@@ -522,7 +524,7 @@ add_users_of_type(void *arg, struct sql_context *cx, const struct table_def *tab
         one.is_relation = true;
         if (uses && !is_known(names->d, table->id)) {
             TRY(walk_views(names->d, table->id, 0, one.text));
-            push(names->d, &one);
+            dependents__push(names->d, &one);
             TRY(add_row_users(names->d, table, ANY_COLUMN, NULL));
         } else if (!is_known(names->d, table->id)) {
             add_columns_of_type(names, table); /* their defaults */
@@ -532,7 +534,7 @@ add_users_of_type(void *arg, struct sql_context *cx, const struct table_def *tab
     if (key_needs_type(names, table) && !is_known(names->d, table->id)) {
         one.text = with_kind(cx, table);
         one.is_relation = true;
-        push(names->d, &one);
+        dependents__push(names->d, &one);
         TRY(dependents__add_relation(names->d, table));
         return dependents__add_views(names->d, &table, 1);
     }
@@ -570,8 +572,9 @@ add_going_type(struct dependents *d, const struct type *type, const char *needs)
     }
     TRY(thread_check_stack(cx->diag));
     TRY(ddl__lock_object(d->session, type->oid, TABLE_LOCK_ACCESS_EXCLUSIVE));
-    push(d, &(struct dependent){
-                .text = dependents__type_name(cx, type), .needs = needs, .type = type->oid});
+    dependents__push(d, &(struct dependent){.text = dependents__type_name(cx, type),
+                                            .needs = needs,
+                                            .type = type->oid});
     return dependents__add_type(d, type);
 }
 
@@ -672,7 +675,7 @@ add_functions(const struct type_mentions *names, uint32_t schema)
         if (goes) {
             struct dependent going = {.needs = names->needs, .function = one->func.oid};
             TRY(dependents__function_name(&d->session->cx, one, &going.text));
-            push(d, &going);
+            dependents__push(d, &going);
             TRY(dependents__add_callers(d, going.function, going.text));
         }
     }
@@ -763,230 +766,7 @@ dependents__add_member(struct dependents *d, const struct table_def *table)
         .table = table->id,
         .is_relation = true,
     };
-    push(d, &one);
+    dependents__push(d, &one);
     TRY(dependents__add_relation(d, table));
     return dependents__add_views(d, &table, 1);
-}
-
-/* The lines that fit into a detail, and how many do not. */
-static void
-describe(const struct dependents *d, bool with_needs, struct buf *text)
-{
-    static const char more[] = "\nand 4294967295 other objects";
-    unsigned shown = 0;
-    for (; shown < d->count; shown++) {
-        const struct dependent *one = &d->items[shown];
-        const char *line =
-            with_needs
-                ? arena_printf(d->session->cx.arena, "%s depends on %s", one->text, one->needs)
-                : arena_printf(d->session->cx.arena, "drop cascades to %s", one->text);
-        if (text->size + strlen(line) + sizeof(more) > DIAG_TEXT_MAX) {
-            break;
-        }
-        buf_printf(text, "%s%s", shown == 0 ? "" : "\n", line);
-    }
-    if (shown < d->count) {
-        buf_printf(text, "\nand %u other object%s", d->count - shown,
-                   d->count - shown == 1 ? "" : "s");
-    }
-}
-
-static enum status
-refuse(const struct dependents *d, const char *what)
-{
-    struct diag *diag = d->session->cx.diag;
-    struct buf text = BUF_EMPTY;
-    describe(d, true, &text);
-    diag_fail(diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
-              what != NULL
-                  ? "cannot drop %s because other objects depend on it"
-                  : "cannot drop desired object(s) because other objects depend on them",
-              what);
-    diag_detail(diag, "%.*s", (int)text.size, (const char *)text.data);
-    diag_hint(diag, "Use DROP ... CASCADE to drop the dependent objects too.");
-    buf_deinit(&text);
-    return STATUS_INVALID;
-}
-
-static void
-tell(const struct dependents *d, struct sql_sink *sink)
-{
-    if (d->count == 1) {
-        session__notice(d->session, sink, "NOTICE", SQLSTATE_SUCCESS, "drop cascades to %s",
-                        d->items[0].text);
-        return;
-    }
-    struct buf text = BUF_EMPTY;
-    describe(d, false, &text);
-    struct notice notice = {.severity = "NOTICE",
-                            .sqlstate = SQLSTATE_SUCCESS,
-                            .detail =
-                                arena_strndup(d->session->cx.arena, text.data, text.size)};
-    buf_deinit(&text);
-    session__notice_detail(d->session, sink, &notice, "drop cascades to %u other objects",
-                           d->count);
-}
-
-static enum status
-drop_constraint(struct sql_context *cx, const struct table_def *table,
-                const struct dependent *one)
-{
-    for (unsigned i = 0; i < table->constraint_count && one->constraint != NULL; i++) {
-        if (strcmp(table->constraints[i].name, one->constraint) == 0) {
-            return catalog_drop_constraint(cx, table, &table->constraints[i]);
-        }
-    }
-    return STATUS_OK; /* another one was faster */
-}
-
-static enum status
-drop_of_domain(const struct dependents *d, const struct dependent *one)
-{
-    struct sql_context *cx = &d->session->cx;
-    const struct type *type;
-    const struct table_def *domain;
-    TRY(ddl__lock_object(d->session, one->table.v, TABLE_LOCK_EXCLUSIVE));
-    TRY(catalog_type_by_oid(cx, one->table.v, &type));
-    if (type == NULL) {
-        return STATUS_OK;
-    }
-    TRY(catalog_domain(cx, type, &domain));
-    return drop_constraint(cx, domain, one);
-}
-
-static enum status
-drop(const struct dependents *d, const struct dependent *one)
-{
-    struct sql_context *cx = &d->session->cx;
-    const struct table_def *table;
-    const char *schema, *name;
-    if (one->function != 0) {
-        return STATUS_OK; /* see drop_all() */
-    }
-    TRY(txn_check(cx->txn, cx->diag));
-    TRY(catalog_relation_name(cx, one->table.v, &schema, &name));
-    if (name == NULL) {
-        return STATUS_OK; /* it went with an earlier dependent */
-    }
-    TRY(ddl__lock(d->session, one->table, TABLE_LOCK_ACCESS_EXCLUSIVE));
-    TRY(catalog_table_by_id(cx, one->table, &table));
-    if (one->policy.v != 0) {
-        return catalog_drop_policy(cx, one->policy);
-    }
-    if (one->column != NULL) {
-        const struct ast_alter_command command = {.name = one->column, .cascade = true};
-        return ddl__column_no(table, one->column) == table->column_count
-                   ? STATUS_OK
-                   : ddl__drop_column(d->session, one->table, &command, NULL);
-    }
-    if (one->is_relation) {
-        TRY(ddl__check_idle(d->session, table, "DROP TABLE"));
-        return catalog_drop_relation(cx, table);
-    }
-    if (one->attribute_no != 0) {
-        static const struct new_column none = {0};
-        return catalog_set_default(cx, table, one->attribute_no, &none);
-    }
-    for (unsigned i = 0; i < table->index_count && one->index.v != 0; i++) {
-        if (table->indexes[i].id.v == one->index.v) {
-            return catalog_drop_index(cx, table, &table->indexes[i]);
-        }
-    }
-    return drop_constraint(cx, table, one);
-}
-
-/* Definitions cannot be read without their types, nor a domain without its base: so all types
- * are looked up first, and go last, with the functions. */
-static enum status
-drop_all(const struct dependents *d)
-{
-    struct sql_context *cx = &d->session->cx;
-    const struct type **types = arena_array(cx->arena, const struct type *, d->count);
-    for (unsigned i = 0; i < d->count; i++) {
-        TRY(catalog_type_by_oid(cx, d->items[i].type, &types[i]));
-        TRY(d->items[i].is_of_domain ? drop_of_domain(d, &d->items[i]) : STATUS_OK);
-    }
-    for (unsigned i = 0; i < d->count; i++) {
-        const struct dependent *one = &d->items[i];
-        TRY(one->type != 0 || one->is_of_domain || one->is_relation ? STATUS_OK : drop(d, one));
-    }
-    for (unsigned i = 0; i < d->count; i++) { /* the others may have named their row types */
-        TRY(d->items[i].is_relation ? drop(d, &d->items[i]) : STATUS_OK);
-    }
-    for (unsigned i = 0; i < d->count; i++) {
-        uint32_t function = d->items[i].function;
-        TRY(function == 0 ? STATUS_OK : catalog_drop_function(cx, function));
-        TRY(types[i] == NULL ? STATUS_OK : catalog_drop_type(cx, types[i]));
-    }
-    return STATUS_OK;
-}
-
-enum status
-dependents__release(struct dependents *d, const char *what, struct sql_sink *sink)
-{
-    if (d->count == 0) {
-        return STATUS_OK;
-    }
-    if (!d->cascade) {
-        return refuse(d, what);
-    }
-    if (sink != NULL) {
-        tell(d, sink);
-    }
-    return drop_all(d);
-}
-
-static enum status
-add_dependents_of(struct dependents *d, struct dependent one)
-{
-    struct sql_context *cx = &d->session->cx;
-    const struct table_def *table;
-    const struct type *type;
-    if (one.function != 0) {
-        return dependents__add_callers(d, one.function, one.text);
-    }
-    if (one.type != 0) {
-        TRY(catalog_type_by_oid(cx, one.type, &type));
-        return dependents__add_type(d, type);
-    }
-    TRY(catalog_table_by_id(cx, one.table, &table));
-    TRY(dependents__add_relation(d, table));
-    return dependents__add_views(d, &table, 1);
-}
-
-enum status
-dependents__drop_together(struct dependents *d, const struct securable_list *list,
-                          struct sql_sink *sink)
-{
-    struct sql_context *cx = &d->session->cx;
-    d->going = arena_array(cx->arena, struct object_id, list->count + 1);
-    for (size_t i = list->count; i > 0; i--) {
-        const struct securable *object = &list->items[i - 1];
-        struct object_ref ref = object->ref;
-        struct dependent one = {
-            .table = {ref.id},
-            .function = ref.kind == ACL_FUNCTION ? ref.id : 0,
-            .type = ref.kind == ACL_TYPE || object->relation_kind == RELATION_COMPOSITE ? ref.id
-                                                                                        : 0,
-            .is_relation = object->relation_kind != 0};
-        if (ref.kind != ACL_SCHEMA) {
-            TRY(securable_describe(cx, object, &one.text));
-            push(d, &one);
-            d->going[d->going_count++] = one.table;
-        }
-    }
-    for (unsigned i = 0; i < d->going_count; i++) {
-        TRY(add_dependents_of(d, d->items[i]));
-    }
-    if (d->count > d->going_count) {
-        struct dependents others = *d;
-        others.items += d->going_count;
-        others.count -= d->going_count;
-        if (!d->cascade) {
-            return refuse(&others, d->going_count == 1 ? d->items[0].text : NULL);
-        }
-        tell(&others, sink);
-        turn_around(d->items, d->count); /* the others go first */
-    }
-    return drop_all(d);
 }

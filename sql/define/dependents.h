@@ -22,6 +22,7 @@ struct dependent {
     const char *column;      /* a column; else NULL */
     uint32_t type;           /* else 0 */
     uint32_t function;       /* else 0 */
+    uint32_t foreign;        /* a wrapper, server or user mapping; else 0 */
     struct object_id policy; /* else 0 */
     struct object_id index;  /* else 0 */
 };
@@ -36,6 +37,9 @@ struct dependents {
     struct dependent *items;
 };
 
+/* Appends to the list, whatever else is dropped. */
+void dependents__push(struct dependents *d, const struct dependent *dependent);
+void dependents__turn_around(struct dependent *items, unsigned count);
 /* As messages show it: with its schema if that is not in the search path. */
 const char *dependents__name(struct sql_context *cx, const struct table_def *table);
 MUST_CHECK enum status dependents__add_relation(struct dependents *d,
@@ -80,8 +84,8 @@ MUST_CHECK enum status dependents__add_types_of(struct dependents *d, uint32_t s
 /* `what` is dropped: "table p"; NULL: several things. */
 MUST_CHECK enum status dependents__release(struct dependents *d, const char *what,
                                            struct sql_sink *sink);
-/* Drops the relations, types and functions of the list, which are locked. They may depend on
- * each other. */
+/* Drops the relations, types, functions and foreign objects of the list, which are locked. They
+ * may depend on each other. */
 MUST_CHECK enum status dependents__drop_together(struct dependents *d,
                                                  const struct securable_list *list,
                                                  struct sql_sink *sink);

@@ -3,7 +3,6 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/drop_absent.h"
 #include "sql/catalog/operator_class.h"
-#include "sql/catalog/roles.h"
 #include "sql/catalog/securable.h"
 #include "sql/define/function.h"
 
@@ -108,7 +107,7 @@ describe_absent(struct sql_context *cx, const struct ast_drop_kind *kind,
     return STATUS_OK;
 }
 
-/* ---- objects that types, an access method or a role identify ---- */
+/* ---- objects that types or an access method identify ---- */
 
 /* The functions below leave *notice_out NULL if what they look for exists. */
 static enum status
@@ -226,21 +225,6 @@ find_of_method(struct sql_context *cx, const struct ast_drop_kind *kind,
     return STATUS_OK;
 }
 
-/* NULL and "" stand for roles of the session. */
-static enum status
-find_role(struct sql_context *cx, const char *name, const char **notice_out)
-{
-    struct role role;
-    if (name == NULL || name[0] == '\0' || strcmp(name, "public") == 0) {
-        return STATUS_OK;
-    }
-    TRY(catalog_role_by_name(cx, name, &role));
-    if (role.id == 0) {
-        *notice_out = arena_printf(cx->arena, "role \"%s\" does not exist", name);
-    }
-    return STATUS_OK;
-}
-
 /* ---- all kinds ---- */
 
 static enum status
@@ -251,8 +235,7 @@ find_object(struct sql_context *cx, const struct ast_drop *statement, unsigned n
     const struct ast_relation *name = &statement->names.items[no];
     const char *detail = statement->details[no], *what;
     bool exists;
-    TRY(kind->form == AST_DROP_USER_MAPPING ? find_role(cx, detail, notice_out)
-                                            : find_schema(cx, name->schema, notice_out));
+    TRY(find_schema(cx, name->schema, notice_out));
     if (*notice_out != NULL) {
         return STATUS_OK;
     }

@@ -33,8 +33,9 @@ acl_class_of(int kind)
         {ACL_LANGUAGE, "language", RIGHT_USAGE, RIGHT_USAGE},
         {ACL_TABLESPACE, "tablespace", RIGHT_CREATE, 0},
         {ACL_DEFAULTS, "default privileges", 0, 0},
-        {'F', "foreign-data wrapper", RIGHT_USAGE, 0},
-        {'S', "foreign server", RIGHT_USAGE, 0},
+        {ACL_WRAPPER, "foreign-data wrapper", RIGHT_USAGE, 0},
+        {ACL_SERVER, "foreign server", RIGHT_USAGE, 0},
+        {ACL_USER_MAPPING, "user mapping", 0, 0},
         {'L', "large object", RIGHT_SELECT | RIGHT_UPDATE, 0},
         {'p', "parameter", RIGHT_SET | RIGHT_ALTER_SYSTEM, 0},
     };

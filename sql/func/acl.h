@@ -42,8 +42,11 @@ enum acl_kind {
     ACL_TYPE = 'T',
     ACL_LANGUAGE = 'l',
     ACL_TABLESPACE = 't',
-    ACL_DEFAULTS = 'D', /* an entry of ALTER DEFAULT PRIVILEGES */
-    ACL_ROLE = 'R',     /* has members instead of an ACL */
+    ACL_WRAPPER = 'F', /* a foreign-data wrapper */
+    ACL_SERVER = 'S',
+    ACL_USER_MAPPING = 'U', /* has an owner, but no privileges */
+    ACL_DEFAULTS = 'D',     /* an entry of ALTER DEFAULT PRIVILEGES */
+    ACL_ROLE = 'R',         /* has members instead of an ACL */
 };
 
 struct acl_class {

@@ -8,6 +8,7 @@
 #pragma once
 
 #include "base/status.h"
+#include "sql/parse/ast_foreign.h"
 #include "sql/parse/ast_role.h"
 #include "sql/parse/ast_tablespace.h"
 #include <stdint.h>
@@ -555,12 +556,11 @@ enum ast_drop_form {
     AST_DROP_FUNCTION, /* `details`: "(pg_catalog.int4)" */
     AST_DROP_OF_TABLE, /* of the relation named; `details`: the name of the trigger */
     /* Those below are identified by more than a name. */
-    AST_DROP_CAST,         /* `types`: source and target */
-    AST_DROP_OPERATOR,     /* `types`: left and right */
-    AST_DROP_TRANSFORM,    /* the name is the language's; `types`: the first */
-    AST_DROP_CLASS,        /* `details`: the access method */
-    AST_DROP_FAMILY,       /* likewise */
-    AST_DROP_USER_MAPPING, /* the name is the server's; `details`: the role */
+    AST_DROP_CAST,      /* `types`: source and target */
+    AST_DROP_OPERATOR,  /* `types`: left and right */
+    AST_DROP_TRANSFORM, /* the name is the language's; `types`: the first */
+    AST_DROP_CLASS,     /* `details`: the access method */
+    AST_DROP_FAMILY,    /* likewise */
 };
 struct ast_drop_kind {
     const char *tag, *what; /* "DROP FUNCTION", "function" */
@@ -965,6 +965,7 @@ struct ast_statement {
         struct ast_grant_role grant_role;
         struct ast_grant grant;
         struct ast_policy policy;
+        struct ast_foreign foreign;
         struct ast_tablespace tablespace;
         struct ast_owned_by owned_by;
         struct ast_set_schema set_schema;

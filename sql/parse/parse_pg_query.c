@@ -132,6 +132,8 @@ static const struct unsupported_statement {
     {PG_QUERY__NODE__NODE_ALTER_DATABASE_STMT, "ALTER DATABASE"},
     {PG_QUERY__NODE__NODE_ALTER_TABLE_SPACE_OPTIONS_STMT, "ALTER TABLESPACE with options"},
     {PG_QUERY__NODE__NODE_ALTER_TABLE_MOVE_ALL_STMT, "ALL IN TABLESPACE"},
+    {PG_QUERY__NODE__NODE_CREATE_FOREIGN_TABLE_STMT, "CREATE FOREIGN TABLE"},
+    {PG_QUERY__NODE__NODE_IMPORT_FOREIGN_SCHEMA_STMT, "IMPORT FOREIGN SCHEMA"},
     {PG_QUERY__NODE__NODE_CREATE_PUBLICATION_STMT, "CREATE PUBLICATION"},
     {PG_QUERY__NODE__NODE_CREATE_SUBSCRIPTION_STMT, "CREATE SUBSCRIPTION"},
     {PG_QUERY__NODE__NODE_CREATE_STATS_STMT, "CREATE STATISTICS"},
@@ -189,6 +191,8 @@ read_supported(struct reader *reader, const PgQuery__Node *node,
                struct ast_statement *statement)
 {
     enum status status = parse__tablespace_statement(reader, node, statement);
+    status =
+        status == STATUS_NOT_FOUND ? parse__foreign_statement(reader, node, statement) : status;
     if (status != STATUS_NOT_FOUND) {
         return status;
     }

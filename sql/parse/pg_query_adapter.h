@@ -95,6 +95,11 @@ MUST_CHECK enum status parse__privilege_statement(struct reader *reader,
 MUST_CHECK enum status parse__policy_statement(struct reader *reader, const PgQuery__Node *node,
                                                struct ast_statement *statement);
 
+/* pg_query_foreign.c; STATUS_NOT_FOUND: the statement is not about foreign data. */
+MUST_CHECK enum status parse__foreign_statement(struct reader *reader,
+                                                const PgQuery__Node *node,
+                                                struct ast_statement *statement);
+
 /* pg_query_tablespace.c; STATUS_NOT_FOUND: the statement is not about a tablespace. */
 MUST_CHECK enum status parse__tablespace_statement(struct reader *reader,
                                                    const PgQuery__Node *node,

@@ -321,7 +321,6 @@ other_kind(PgQuery__ObjectType type)
         KIND(TRANSFORM, "transform", TRANSFORM),
         TAGGED(OPCLASS, "OPERATOR CLASS", "operator class", CLASS),
         TAGGED(OPFAMILY, "OPERATOR FAMILY", "operator family", FAMILY),
-        TAGGED(USER_MAPPING, "USER MAPPING", "server", USER_MAPPING),
         KIND(COLLATION, "collation", IN_SCHEMA),
         KIND(EXTENSION, "extension", NAME),
         KIND(PUBLICATION, "publication", NAME),
@@ -331,8 +330,6 @@ other_kind(PgQuery__ObjectType type)
         KIND(LANGUAGE, "language", LANGUAGE),
         TAGGED(ACCESS_METHOD, "ACCESS METHOD", "access method", METHOD),
         TAGGED(EVENT_TRIGGER, "EVENT TRIGGER", "event trigger", NAME),
-        TAGGED(FDW, "FOREIGN DATA WRAPPER", "foreign-data wrapper", NAME),
-        TAGGED(FOREIGN_SERVER, "SERVER", "server", NAME),
         TAGGED(FOREIGN_TABLE, "FOREIGN TABLE", "foreign table", RELATION),
         TAGGED(STATISTIC_EXT, "STATISTICS", "statistics object", IN_SCHEMA),
         TAGGED(TSCONFIGURATION, "TEXT SEARCH CONFIGURATION", "text search configuration",
@@ -485,7 +482,6 @@ static enum status
 read_drop_of_one(struct reader *reader, const PgQuery__Node *node,
                  struct ast_statement *statement)
 {
-    const char *role = NULL;
     PgQuery__String name = {0};
     PgQuery__Node object = {.node_case = PG_QUERY__NODE__NODE_STRING, .string = &name};
     PgQuery__DropStmt drop = {.n_objects = 1, .objects = (PgQuery__Node *[]){&object}};
@@ -493,11 +489,6 @@ read_drop_of_one(struct reader *reader, const PgQuery__Node *node,
         drop.remove_type = PG_QUERY__OBJECT_TYPE__OBJECT_DATABASE;
         drop.missing_ok = node->dropdb_stmt->missing_ok;
         name.sval = node->dropdb_stmt->dbname;
-    } else if (node->node_case == PG_QUERY__NODE__NODE_DROP_USER_MAPPING_STMT) {
-        drop.remove_type = PG_QUERY__OBJECT_TYPE__OBJECT_USER_MAPPING;
-        drop.missing_ok = node->drop_user_mapping_stmt->missing_ok;
-        name.sval = node->drop_user_mapping_stmt->servername;
-        role = parse__role_name(reader, node->drop_user_mapping_stmt->user);
     } else {
         drop.remove_type = PG_QUERY__OBJECT_TYPE__OBJECT_SUBSCRIPTION;
         drop.missing_ok = node->drop_subscription_stmt->missing_ok;
@@ -505,7 +496,6 @@ read_drop_of_one(struct reader *reader, const PgQuery__Node *node,
     }
     statement->kind = AST_DROP;
     TRY(read_other_drop(reader, &drop, &statement->drop));
-    statement->drop.details[0] = role;
     statement->tag = statement->drop.other->tag;
     return STATUS_OK;
 }
@@ -904,7 +894,6 @@ parse__definition(struct reader *reader, const PgQuery__Node *node,
         statement->kind = AST_CREATE_INDEX;
         return read_create_index(reader, node->index_stmt, &statement->create_index);
     case PG_QUERY__NODE__NODE_DROPDB_STMT:
-    case PG_QUERY__NODE__NODE_DROP_USER_MAPPING_STMT:
     case PG_QUERY__NODE__NODE_DROP_SUBSCRIPTION_STMT:
         return read_drop_of_one(reader, node, statement);
     case PG_QUERY__NODE__NODE_DROP_STMT:

@@ -24,6 +24,10 @@ kind_letter(PgQuery__ObjectType type)
         return 'l';
     case PG_QUERY__OBJECT_TYPE__OBJECT_TABLESPACE:
         return 't';
+    case PG_QUERY__OBJECT_TYPE__OBJECT_FDW:
+        return 'F';
+    case PG_QUERY__OBJECT_TYPE__OBJECT_FOREIGN_SERVER:
+        return 'S';
     default:
         return 0;
     }

@@ -2,6 +2,7 @@
  * being dropped.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/dependents.h"
+#include "sql/define/foreign.h"
 #include "sql/roles/roles_internal.h"
 
 enum status
@@ -10,12 +11,7 @@ roles__lock_objects(struct sql_session *session, uint32_t role, struct securable
     struct sql_context *cx = &session->cx;
     *list_out = (struct securable_list){0};
     TRY(ddl__lock_object(session, role, TABLE_LOCK_ACCESS_EXCLUSIVE));
-    if (session->repeatable_read &&
-        store_catalog_csn(cx->store) > txn_snapshot_csn(cx->txn).v) {
-        return diag_fail(
-            cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
-            "could not serialize access due to a concurrent change of definitions");
-    }
+    TRY(ddl__require_newest_catalog(session));
     return securables_of_role(cx, role, list_out);
 }
 
@@ -91,7 +87,9 @@ static enum status
 lock_listed(struct sql_session *session, struct securable *object)
 {
     const char *name;
-    TRY(ddl__lock_object(session, object->ref.id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(acl_kind_is_foreign(object->ref.kind)
+            ? foreign__lock(session)
+            : ddl__lock_object(session, object->ref.id, TABLE_LOCK_ACCESS_EXCLUSIVE));
     TRY(securable_load(&session->cx, object->ref, object));
     TRY(securable_name(&session->cx, object->ref, &name));
     object->owner = name == NULL ? 0 : object->owner;
@@ -104,6 +102,10 @@ static enum status
 reassign(struct sql_context *cx, const struct securable *object, const char *owner)
 {
     uint32_t schema = 0, id = object->ref.id;
+    if (acl_kind_is_foreign(object->ref.kind)) { /* a mapping stays with its role */
+        return object->ref.kind == ACL_USER_MAPPING ? STATUS_OK
+                                                    : foreign__change_owner(cx, id, owner);
+    }
     if (object->relation_kind != 0) {
         const struct table_def *table;
         TRY(catalog_table_by_id(cx, (struct object_id){id}, &table));

@@ -219,7 +219,7 @@ may_set_password(const char *text)
     return strcasestr(text, "password") != NULL &&
            (strcasestr(text, "create") != NULL || strcasestr(text, "alter") != NULL) &&
            (strcasestr(text, "role") != NULL || strcasestr(text, "user") != NULL ||
-            strcasestr(text, "group") != NULL);
+            strcasestr(text, "group") != NULL || strcasestr(text, "options") != NULL);
 }
 
 static void

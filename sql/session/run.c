@@ -473,7 +473,8 @@ text_for_log(const struct sql_prepared *prepared)
 {
     for (unsigned i = 0; i < prepared->count; i++) {
         enum ast_statement_kind kind = prepared->statements[i].ast->kind;
-        if (kind == AST_CREATE_ROLE || kind == AST_ALTER_ROLE || kind == AST_UNSUPPORTED) {
+        if (kind == AST_CREATE_ROLE || kind == AST_ALTER_ROLE || kind == AST_CREATE_FOREIGN ||
+            kind == AST_ALTER_FOREIGN || kind == AST_UNSUPPORTED) {
             return TEXT_WITHHELD;
         }
     }

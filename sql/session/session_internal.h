@@ -531,6 +531,8 @@ MUST_CHECK enum status ddl__lock_alone(struct sql_session *session, struct objec
  * 40001 under REPEATABLE READ if it does not. */
 MUST_CHECK enum status ddl__lock_object(struct sql_session *session, uint32_t object,
                                         enum table_lock_mode mode);
+/* 40001 under REPEATABLE READ if any definition has changed since the snapshot. */
+MUST_CHECK enum status ddl__require_newest_catalog(struct sql_session *session);
 /* Finds a type, locks it, and looks again; *type_out NULL: there is none. */
 MUST_CHECK enum status ddl__lock_type(struct sql_session *session,
                                       const struct ast_relation *name,
