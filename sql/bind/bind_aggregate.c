@@ -279,9 +279,8 @@ bind__aggregate(struct binder *b, struct scope *scope, const struct ast_expr *as
     }
     const struct type *given = arg_count > 0 ? args[0]->type : TYPE_INVALID;
     struct func_match match;
-    struct expr *cast;
-    TRY(bind__resolve_call(b, ast, args, arg_count, &match, &cast));
-    ASSERT(match.kind == FUNC_KIND_AGGREGATE && cast == NULL);
+    TRY(bind__resolve_aggregate(b, ast, args, arg_count, &match));
+    ASSERT(match.kind == FUNC_KIND_AGGREGATE);
     for (unsigned i = 0; ast->op.distinct && i < arg_count; i++) {
         TRY(bind__check_comparable(b, args[i], false, args[i]->position));
     }

@@ -208,18 +208,17 @@ bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast
         strncmp(ast->op.name, "row_", 4) == 0) {
         return bind__stored_row(b, scope, ast, expr_out);
     }
-    struct user_function *of_users = NULL;
-    if (ast->op.over == NULL) {
-        TRY(bind__user_functions(b, ast, &of_users));
-    }
-    if (of_users == NULL) {
+    struct user_function *of_users;
+    TRY(bind__user_functions(b, ast, &of_users));
+    bool is_user_aggregate = bind__means_user_aggregate(of_users, ast);
+    if (of_users == NULL || (ast->op.over != NULL && !is_user_aggregate)) {
         TRY(check_schema(b, ast));
         TRY(bind__order_args(b, scope, ast, &ast));
     }
     if (ast->op.over != NULL) {
         return bind__window_call(b, scope, ast, expr_out);
     }
-    if (func_is_aggregate(ast->op.name)) {
+    if (is_user_aggregate || func_is_aggregate(ast->op.name)) {
         return bind__aggregate(b, scope, ast, expr_out);
     }
     struct expr **args = arena_array(b->arena, struct expr *, ast->args.count);

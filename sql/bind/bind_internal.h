@@ -175,6 +175,14 @@ MUST_CHECK enum status bind__user_call(struct binder *b, struct scope *scope,
 /* The $n that "a" or "f.a" means in the body of f; NULL: none. */
 const struct ast_expr *bind__named_parameter(struct binder *b, const struct ast_expr *column);
 
+/* ---- bind_user_aggregate.c ---- */
+/* `list`: from bind__user_functions(). */
+bool bind__means_user_aggregate(const struct user_function *list, const struct ast_expr *ast);
+/* bind__resolve_call() where the call may mean an aggregate of a user. */
+MUST_CHECK enum status bind__resolve_aggregate(struct binder *b, const struct ast_expr *ast,
+                                               struct expr **args, unsigned count,
+                                               struct func_match *match_out);
+
 /* ---- bind_type.c: types and conversions ---- */
 MUST_CHECK enum status bind__fail_at(struct binder *b, int position, enum status status);
 const char *bind__type_text(struct binder *b, const struct type *type);

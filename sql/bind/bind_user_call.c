@@ -141,7 +141,7 @@ list_candidates(struct binder *b, const struct user_function *list, const struct
     struct candidate *all = NULL;
     bool has_exact = false;
     for (struct candidate **end = &all; list != NULL; list = list->next) {
-        *end = make_candidate(b, list, ast, args);
+        *end = list->kind == ROUTINE_AGGREGATE ? NULL : make_candidate(b, list, ast, args);
         if (*end != NULL) {
             has_exact |= (*end)->is_exact;
             end = &(*end)->next;

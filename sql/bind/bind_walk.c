@@ -1,6 +1,7 @@
 /* bind_walk.c: questions about bound expressions; whether two are the same.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/func/user_aggregate.h"
 
 unsigned
 bind__visible_count(const struct query *query)
@@ -163,11 +164,14 @@ op_equal(const struct expr *a, const struct expr *b)
     bool same_query = a->op.subquery == b->op.subquery ||
                       (a->op.subquery_text != NULL && b->op.subquery_text != NULL &&
                        strcmp(a->op.subquery_text, b->op.subquery_text) == 0);
-    return same_filter && order_equal(a, b) && a->op.func == b->op.func &&
-           a->op.aggregate == b->op.aggregate && a->op.window_no == b->op.window_no &&
-           a->op.window_func == b->op.window_func && a->op.set_func == b->op.set_func &&
-           a->op.set_column == b->op.set_column && a->op.negated == b->op.negated &&
-           a->op.distinct == b->op.distinct && same_query && may_cut(a) == may_cut(b);
+    bool same_aggregate = a->op.aggregate == b->op.aggregate ||
+                          (aggregate_is_of_user(a->op.aggregate) && b->op.aggregate != NULL &&
+                           a->op.aggregate->oid == b->op.aggregate->oid);
+    return same_filter && order_equal(a, b) && a->op.func == b->op.func && same_aggregate &&
+           a->op.window_no == b->op.window_no && a->op.window_func == b->op.window_func &&
+           a->op.set_func == b->op.set_func && a->op.set_column == b->op.set_column &&
+           a->op.negated == b->op.negated && a->op.distinct == b->op.distinct && same_query &&
+           may_cut(a) == may_cut(b);
 }
 
 bool

@@ -477,8 +477,7 @@ bind__window_call(struct binder *b, struct scope *scope, const struct ast_expr *
     }
     TRY(status);
     struct func_match match;
-    struct expr *cast;
-    TRY(bind__resolve_call(b, ast, call->args, ast->args.count, &match, &cast));
+    TRY(bind__resolve_aggregate(b, ast, call->args, ast->args.count, &match));
     TRY(check_call(b, ast, &match));
     TRY(check_place(b, outer, ast->position));
     call->type = match.result;

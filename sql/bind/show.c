@@ -465,18 +465,24 @@ show_constructor_name(struct shower *s, const struct type *type)
     return rivals != NULL ? type_show(&bare, type, -1, s->out) : show__type(s, type, -1);
 }
 
-static enum status
-show_user_call(struct shower *s, const struct expr *expr)
+enum status
+show__routine(struct shower *s, uint32_t oid, const struct user_call *call)
 {
-    uint32_t oid = expr->args[0]->constant.u32;
     if (s->form == EXPR_TEXT_STORED) {
         TRY(s->cx->catalog_hooks->hold_function(s->cx, oid));
         buf_printf(s->out, STORED_FUNCTION_FORMAT, oid);
     } else {
         struct user_function *function;
         TRY(user_function_get(s->cx, oid, &function));
-        TRY(show_user_name(s, function, expr->op.user_call));
+        TRY(show_user_name(s, function, call));
     }
+    return STATUS_OK;
+}
+
+static enum status
+show_user_call(struct shower *s, const struct expr *expr)
+{
+    TRY(show__routine(s, expr->args[0]->constant.u32, expr->op.user_call));
     buf_append_text(s->out, "(");
     const struct user_call *call = expr->op.user_call;
     if (call == NULL) { /* EXPLAIN shows all arguments by position */

@@ -2,6 +2,7 @@
  * all of them are ordered by.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/show_internal.h"
+#include "sql/func/user_aggregate.h"
 
 /* ---- keys ---- */
 
@@ -43,12 +44,24 @@ show_filter(struct shower *s, const struct expr *call)
     return STATUS_OK;
 }
 
+static enum status
+show_name(struct shower *s, const struct expr *call)
+{
+    const struct aggregate *aggregate = call->op.aggregate;
+    if (aggregate_is_of_user(aggregate)) {
+        return show__routine(s, aggregate->oid, NULL);
+    }
+    catalog_quote_identifier(aggregate != NULL ? aggregate->name : call->op.window_func->name,
+                             s->out);
+    return STATUS_OK;
+}
+
 enum status
 show__aggregate(struct shower *s, const struct expr *expr)
 {
     bool within_group = expr->op.aggregate->kind != AGGREGATE_PLAIN;
     unsigned hidden = within_group ? expr->op.order_count : expr->op.order_only_count;
-    catalog_quote_identifier(expr->op.aggregate->name, s->out);
+    TRY(show_name(s, expr));
     buf_append_text(s->out, expr->op.distinct ? "(DISTINCT " : "(");
     buf_append_text(s->out, expr->arg_count == 0 ? "*" : "");
     TRY(show__list(s, expr->args, expr->arg_count - hidden));
@@ -138,8 +151,7 @@ show__window_call(struct shower *s, const struct expr *expr)
 {
     const struct window *window = s->frames->query->windows[expr->op.window_no];
     bool is_aggregate = expr->op.aggregate != NULL;
-    catalog_quote_identifier(
-        is_aggregate ? expr->op.aggregate->name : expr->op.window_func->name, s->out);
+    TRY(show_name(s, expr));
     buf_append_text(s->out, is_aggregate && expr->arg_count == 0 ? "(*" : "(");
     TRY(show__list(s, expr->args, expr->arg_count));
     buf_append_text(s->out, ")");

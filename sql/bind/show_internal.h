@@ -59,3 +59,6 @@ MUST_CHECK enum status show__functions(struct shower *s, const struct range *ran
                                        const char *alias, bool *has_columns_out);
 /* Of a CASE that orders_rows. */
 MUST_CHECK enum status show__row_order(struct shower *s, const struct expr *order);
+/* The name of a user's function or aggregate; `call` may be NULL. */
+MUST_CHECK enum status show__routine(struct shower *s, uint32_t oid,
+                                     const struct user_call *call);

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/hash.h"
 #include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/functions.h"
 
 #define ALL_RIGHTS UINT32_MAX
 /* The rights on an ACL_ROLE are the asking role's attributes, followed by its memberships. */
@@ -156,10 +157,15 @@ access_refuse(struct sql_context *cx, struct object_ref ref, uint32_t rights)
     struct securable object;
     const char *name;
     TRY(securable_load(cx, ref, &object));
+    struct user_function *routine = NULL;
     TRY(securable_name(cx, ref, &name));
+    TRY(ref.kind == ACL_FUNCTION && ref.id >= CATALOG_OBJECT_ID_END
+            ? catalog_find_functions(cx, &(struct function_search){.oid = ref.id}, &routine)
+            : STATUS_OK);
     return access_deny(
         cx, "%s %s %s", rights == RIGHT_OWNER ? "must be owner of" : "permission denied for",
-        securable_noun(&object), name != NULL ? name : arena_printf(cx->arena, "%u", ref.id));
+        routine != NULL ? routine_kind_name((int)routine->kind) : securable_noun(&object),
+        name != NULL ? name : arena_printf(cx->arena, "%u", ref.id));
 }
 
 static enum status

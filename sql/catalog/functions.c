@@ -42,6 +42,17 @@ read_parameters(struct sql_context *cx, const struct value *v, struct user_funct
 }
 
 static enum status
+read_steps(struct sql_context *cx, const struct value *v, struct aggregate_steps *steps)
+{
+    const struct value *initial = &v[COL_RUSTYDB_FUNCTION_AGGINITVAL];
+    steps->transition = v[COL_RUSTYDB_FUNCTION_AGGTRANSFN].u32;
+    steps->final = v[COL_RUSTYDB_FUNCTION_AGGFINALFN].u32;
+    steps->initial = initial->is_null ? NULL : copy_text(cx, initial);
+    return catalog__named_type(cx, v[COL_RUSTYDB_FUNCTION_AGGTRANSTYPE].u32,
+                               &steps->state_type);
+}
+
+static enum status
 read_function(struct sql_context *cx, const struct value *v, struct user_function *out)
 {
     struct func *func = &out->func;
@@ -59,6 +70,10 @@ read_function(struct sql_context *cx, const struct value *v, struct user_functio
     out->body = copy_text(cx, &v[COL_RUSTYDB_FUNCTION_PROSRC]);
     out->returns_set =
         !v[COL_RUSTYDB_FUNCTION_PRORETSET].is_null && v[COL_RUSTYDB_FUNCTION_PRORETSET].b;
+    out->kind = v[COL_RUSTYDB_FUNCTION_PROKIND].is_null
+                    ? ROUTINE_FUNCTION
+                    : (enum routine_kind)v[COL_RUSTYDB_FUNCTION_PROKIND].b;
+    TRY(out->kind == ROUTINE_AGGREGATE ? read_steps(cx, v, &out->steps) : STATUS_OK);
     TRY(read_parameters(cx, v, out));
     TRY(catalog__named_type(cx, v[COL_RUSTYDB_FUNCTION_PRORETTYPE].u32, &func->result));
     return catalog__schema_name(cx, out->schema, cx->arena, &out->schema_name);
@@ -187,6 +202,12 @@ catalog_parameter_arrays(struct arena *arena, const struct user_function *functi
     };
 }
 
+uint32_t
+catalog_language_of(const struct user_function *function)
+{
+    return function->kind == ROUTINE_AGGREGATE ? LANGUAGE_INTERNAL_OID : LANGUAGE_SQL_OID;
+}
+
 static enum status
 delete_row(struct sql_context *cx, uint32_t oid)
 {
@@ -217,7 +238,7 @@ catalog_put_function(struct sql_context *cx, struct user_function *function)
         [COL_RUSTYDB_FUNCTION_PROARGTYPES] = {.bytes = array_finish(&types, cx->arena)},
         [COL_RUSTYDB_FUNCTION_PROARGNAMES] = arrays.names,
         [COL_RUSTYDB_FUNCTION_PRORETTYPE] = value_oid(func->result->oid),
-        [COL_RUSTYDB_FUNCTION_PROLANG] = value_oid(LANGUAGE_SQL_OID),
+        [COL_RUSTYDB_FUNCTION_PROLANG] = value_oid(catalog_language_of(function)),
         [COL_RUSTYDB_FUNCTION_PROVOLATILE] = value_char("isv"[func->volatility]),
         [COL_RUSTYDB_FUNCTION_PROPARALLEL] = value_char(function->parallel),
         [COL_RUSTYDB_FUNCTION_PROISSTRICT] = value_bool(func->strict),
@@ -228,6 +249,11 @@ catalog_put_function(struct sql_context *cx, struct user_function *function)
         [COL_RUSTYDB_FUNCTION_PROARGMODES] = arrays.modes,
         [COL_RUSTYDB_FUNCTION_PROARGDEFAULTS] = arrays.defaults,
         [COL_RUSTYDB_FUNCTION_PRORETSET] = value_bool(function->returns_set),
+        [COL_RUSTYDB_FUNCTION_PROKIND] = value_char((char)function->kind),
+        [COL_RUSTYDB_FUNCTION_AGGTRANSFN] = value_oid(function->steps.transition),
+        [COL_RUSTYDB_FUNCTION_AGGFINALFN] = value_oid(function->steps.final),
+        [COL_RUSTYDB_FUNCTION_AGGTRANSTYPE] = value_oid(type_oid(function->steps.state_type)),
+        [COL_RUSTYDB_FUNCTION_AGGINITVAL] = value_text(function->steps.initial),
     };
     TRY(catalog__insert(cx, RUSTYDB_FUNCTION_OID, row));
     for (unsigned i = 0; i < function->parameter_count; i++) {

@@ -7,7 +7,6 @@
 #include <string.h>
 
 static const char *const missing[] = {
-    "pg_aggregate",
     "pg_available_extension_versions",
     "pg_available_extensions",
     "pg_backend_memory_contexts",

@@ -12,6 +12,8 @@ static const struct object_kind schema_kind = {"schema", SQLSTATE_INVALID_SCHEMA
 static const struct object_kind type_kind = {"type", SQLSTATE_UNDEFINED_OBJECT, TYPE_OID_INDEX};
 static const struct object_kind relation_kind = {"relation", SQLSTATE_UNDEFINED_TABLE,
                                                  CLASS_OID_INDEX};
+static const struct object_kind function_kind = {"function", SQLSTATE_UNDEFINED_FUNCTION,
+                                                 FUNCTION_OID_INDEX};
 static const struct object_kind tablespace_kind = {"tablespace", SQLSTATE_UNDEFINED_OBJECT,
                                                    TABLESPACE_OID_INDEX};
 
@@ -33,6 +35,9 @@ static const struct reference_column {
     {PG_INDEX_OID, COL_PG_INDEX_INDRELID, &relation_kind},
     {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_PRONAMESPACE, &schema_kind},
     {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_PRORETTYPE, &type_kind},
+    {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_AGGTRANSFN, &function_kind},
+    {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_AGGFINALFN, &function_kind},
+    {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_AGGTRANSTYPE, &type_kind},
     {RUSTYDB_TYPE_OID, COL_RUSTYDB_TYPE_TYPBASETYPE, &type_kind},
     {RUSTYDB_TYPE_OID, COL_RUSTYDB_TYPE_TYPNAMESPACE, &schema_kind},
     {RUSTYDB_TYPE_OID, COL_RUSTYDB_TYPE_TYPSUBTYPE, &type_kind},
@@ -197,9 +202,7 @@ references_hold_type(struct sql_context *cx, const struct type *type)
 enum status
 references_hold_function(struct sql_context *cx, uint32_t oid)
 {
-    static const struct object_kind kind = {"function", SQLSTATE_UNDEFINED_FUNCTION,
-                                            FUNCTION_OID_INDEX};
-    return hold(cx, &kind, (struct reference){.object = oid});
+    return hold(cx, &function_kind, (struct reference){.object = oid});
 }
 
 static bool

@@ -63,7 +63,7 @@ add_proc(struct view_rows *rows, const struct user_function *one, char kind)
     v[COL_PG_PROC_PROARGMODES] = arrays.modes;
     v[COL_PG_PROC_PROARGNAMES] = arrays.names;
     v[COL_PG_PROC_PROARGDEFAULTS] = default_list(rows->arena, one);
-    v[COL_PG_PROC_PROSRC] = value_text(kind == 'a' ? "aggregate_dummy" : one->body);
+    v[COL_PG_PROC_PROSRC] = value_text(one->body);
     return v;
 }
 
@@ -89,7 +89,7 @@ add_user_functions(struct sql_context *cx, struct view_rows *rows)
     struct user_function *one;
     TRY(catalog_find_functions(cx, &(struct function_search){0}, &one));
     for (; one != NULL; one = one->next) {
-        struct value *v = add_proc(rows, one, 'f');
+        struct value *v = add_proc(rows, one, (char)one->kind);
         v[COL_PG_PROC_PRONAMESPACE] = value_oid(one->schema);
         if (one->search_path != NULL) {
             struct value item =
@@ -103,8 +103,8 @@ add_user_functions(struct sql_context *cx, struct view_rows *rows)
         v[COL_PG_PROC_PROSECDEF] = value_bool(one->security_definer);
         TRY(catalog__show_securable(cx, (struct object_ref){ACL_FUNCTION, one->func.oid, 0},
                                     &v[COL_PG_PROC_PROOWNER], &v[COL_PG_PROC_PROACL]));
-        v[COL_PG_PROC_PROLANG] = value_oid(LANGUAGE_SQL_OID);
-        v[COL_PG_PROC_PROCOST].f32 = 100;
+        v[COL_PG_PROC_PROLANG] = value_oid(catalog_language_of(one));
+        v[COL_PG_PROC_PROCOST].f32 = one->kind == ROUTINE_AGGREGATE ? 1 : 100;
     }
     return STATUS_OK;
 }

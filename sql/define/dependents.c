@@ -643,6 +643,21 @@ dependents__function_name(struct sql_context *cx, const struct user_function *fu
     return status;
 }
 
+/* A routine that goes, too, and what calls it in turn. */
+static enum status
+add_going_routine(struct dependents *d, const struct user_function *routine, const char *needs)
+{
+    struct dependent going = {.needs = needs, .function = routine->func.oid};
+    for (unsigned i = 0; i < d->count; i++) {
+        if (d->items[i].function == going.function) {
+            return STATUS_OK;
+        }
+    }
+    TRY(dependents__function_name(&d->session->cx, routine, &going.text));
+    dependents__push(d, &going);
+    return dependents__add_callers(d, going.function, going.text);
+}
+
 enum status
 dependents__add_callers(struct dependents *d, uint32_t function, const char *needs)
 {
@@ -650,6 +665,12 @@ dependents__add_callers(struct dependents *d, uint32_t function, const char *nee
     const char *call = arena_printf(cx->arena, STORED_FUNCTION_FORMAT, function);
     struct type_mentions names = {.d = d, .needs = needs, .numbers = {call, call}};
     TRY(ddl__lock_object(d->session, function, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    struct user_function *one;
+    TRY(catalog_find_functions(cx, &(struct function_search){0}, &one));
+    for (; one != NULL; one = one->next) {
+        bool calls = one->steps.transition == function || one->steps.final == function;
+        TRY(calls ? add_going_routine(d, one, needs) : STATUS_OK);
+    }
     TRY(catalog_each_type(cx, add_domain_of_type, &names));
     return catalog_each_table(cx, add_users_of_type, &names);
 }
@@ -664,20 +685,14 @@ add_functions(const struct type_mentions *names, uint32_t schema)
     struct user_function *one;
     TRY(catalog_find_functions(&d->session->cx, &(struct function_search){0}, &one));
     for (; one != NULL; one = one->next) {
-        bool goes = one->schema == schema || type_named(one->func.result) == type;
+        bool goes =
+            one->schema == schema || type_named(one->func.result) == type ||
+            (one->kind == ROUTINE_AGGREGATE && type_named(one->steps.state_type) == type);
         for (unsigned i = 0; type != NULL && i < one->parameter_count; i++) {
             goes |= type_named(one->parameters[i].type) == type ||
                     names_type(names, one->parameters[i].default_sql);
         }
-        for (unsigned i = 0; goes && i < d->count; i++) {
-            goes = d->items[i].function != one->func.oid;
-        }
-        if (goes) {
-            struct dependent going = {.needs = names->needs, .function = one->func.oid};
-            TRY(dependents__function_name(&d->session->cx, one, &going.text));
-            dependents__push(d, &going);
-            TRY(dependents__add_callers(d, going.function, going.text));
-        }
+        TRY(goes ? add_going_routine(d, one, names->needs) : STATUS_OK);
     }
     return STATUS_OK;
 }

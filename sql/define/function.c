@@ -1,7 +1,9 @@
-/* function.c: CREATE FUNCTION, DROP FUNCTION. SPDX-License-Identifier: Apache-2.0 */
+/* function.c: CREATE FUNCTION, and what all routines share: names, parameters, DROP.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/function.h"
 #include "sql/bind/stored.h"
 #include "sql/define/dependents.h"
+#include "sql/func/builtin_proc.h"
 #include "sql/session/function_call.h"
 
 static enum status
@@ -11,17 +13,23 @@ unsupported(struct sql_context *cx, const char *what)
                      "a function %s is not supported", what);
 }
 
+enum status
+ddl__refuse_pseudo_type(struct sql_context *cx, const struct type *type)
+{
+    const struct type *named = type_named(type);
+    return named->category == 'P' || named == TYPE_UNKNOWN
+               ? unsupported(cx,
+                             arena_printf(cx->arena, "over pseudo-type %s", named->sql_name))
+               : STATUS_OK;
+}
+
 static enum status
 read_type(struct sql_context *cx, const struct ast_type_name *name,
           const struct type **type_out)
 {
     int32_t ignored;
     TRY(bind_type_name(cx, name, type_out, &ignored));
-    const struct type *named = type_named(*type_out);
-    return named->category == 'P' || named == TYPE_UNKNOWN
-               ? unsupported(cx,
-                             arena_printf(cx->arena, "over pseudo-type %s", named->sql_name))
-               : STATUS_OK;
+    return ddl__refuse_pseudo_type(cx, *type_out);
 }
 
 static enum status
@@ -169,12 +177,41 @@ check_replacement(struct sql_context *cx, const struct user_function *old,
                   const struct user_function *new)
 {
     const char *name;
+    if (old->kind != new->kind) {
+        diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                  "cannot change routine kind");
+        diag_detail(cx->diag, "\"%s\" is %s.", old->func.name,
+                    old->kind == ROUTINE_AGGREGATE   ? "an aggregate function"
+                    : old->kind == ROUTINE_PROCEDURE ? "a procedure"
+                                                     : "a function");
+        return STATUS_INVALID;
+    }
     TRY(dependents__function_name(cx, old, &name));
     enum status status = compare_signatures(cx, old, new);
     if (status != STATUS_OK) {
-        diag_hint(cx->diag, "Use DROP FUNCTION %s first.", name + strlen("function "));
+        diag_hint(cx->diag, "Use DROP %s %s first.",
+                  old->kind == ROUTINE_AGGREGATE   ? "AGGREGATE"
+                  : old->kind == ROUTINE_PROCEDURE ? "PROCEDURE"
+                                                   : "FUNCTION",
+                  name + strlen("function "));
     }
     return status;
+}
+
+/* A call tells an aggregate from another routine by its name and number of arguments alone. */
+static enum status
+check_namesakes(struct sql_context *cx, const struct user_function *all,
+                const struct user_function *new)
+{
+    for (const struct user_function *one = all; one != NULL; one = one->next) {
+        if (one->schema == new->schema && strcmp(one->func.name, new->func.name) == 0 &&
+            one->func.arg_count == new->func.arg_count &&
+            (one->kind == ROUTINE_AGGREGATE) != (new->kind == ROUTINE_AGGREGATE)) {
+            return unsupported(cx,
+                               "with the name and the number of parameters of an aggregate");
+        }
+    }
+    return STATUS_OK;
 }
 
 /* Gives `function` the oid of the function that it replaces, if there is one. */
@@ -182,15 +219,16 @@ static enum status
 find_replaced(struct sql_session *session, bool may_replace, struct user_function *function)
 {
     struct sql_context *cx = &session->cx;
-    struct user_function *old;
-    TRY(catalog_find_functions(cx, &(struct function_search){0}, &old));
+    struct user_function *all;
+    TRY(catalog_find_functions(cx, &(struct function_search){0}, &all));
+    struct user_function *old = all;
     while (
         (old = user_function_like(old, &function->func)) != NULL &&
         (old->schema != function->schema || strcmp(old->func.name, function->func.name) != 0)) {
         old = old->next;
     }
     if (old == NULL) {
-        return STATUS_OK;
+        return check_namesakes(cx, all, function);
     }
     if (!may_replace) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_FUNCTION,
@@ -217,14 +255,60 @@ check_body(struct sql_session *session, const struct user_function *function)
     return status;
 }
 
-static enum status
-check_usage(struct sql_context *cx, const struct func *func)
+enum status
+ddl__store_routine(struct sql_session *session, bool may_replace,
+                   struct user_function *function)
 {
-    TRY(access_require(cx, ACL_LANGUAGE, LANGUAGE_SQL_OID, RIGHT_USAGE));
+    struct sql_context *cx = &session->cx;
+    const struct func *func = &function->func;
     for (unsigned i = 0; i < func->arg_count; i++) {
         TRY(access_require_type(cx, func->args[i], RIGHT_USAGE));
     }
-    return access_require_type(cx, func->result, RIGHT_USAGE);
+    TRY(access_require_type(cx, func->result, RIGHT_USAGE));
+    TRY(find_replaced(session, may_replace, function));
+    return catalog_put_function(cx, function);
+}
+
+/* builtin_proc_visit: forgets the name if a built-in function has it. */
+static void
+forget_if_taken(void *name_io, const struct builtin_proc *proc)
+{
+    const char **name = name_io;
+    *name = *name != NULL && strcmp(*name, proc->func.name) == 0 ? NULL : *name;
+}
+
+/* The binder looks at these names before it looks at types. */
+static enum status
+check_name(struct sql_context *cx, const struct ast_signature *ast)
+{
+    const char *name = ast->name.name;
+    if (ast->kind != ROUTINE_AGGREGATE) {
+        return func_is_aggregate(name) || func_parameters(name) != NULL
+                   ? unsupported(cx, "named like an aggregate, or like a built-in function "
+                                     "with named parameters,")
+                   : STATUS_OK;
+    }
+    builtin_procs_each(forget_if_taken, &name);
+    return name != NULL && type_by_name(name) == NULL
+               ? STATUS_OK
+               : diag_fail(
+                     cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                     "an aggregate named like a built-in function or type is not supported");
+}
+
+enum status
+ddl__begin_routine(struct sql_session *session, const struct ast_create_function *ast,
+                   struct user_function *function_out)
+{
+    struct sql_context *cx = &session->cx;
+    *function_out = (struct user_function){.kind = (enum routine_kind)ast->signature.kind,
+                                           .parallel = ast->parallel};
+    TRY(ddl__schema(session, &ast->signature.name, &function_out->schema));
+    if (schema_is_temporary(function_out->schema)) {
+        return unsupported(cx, "in a temporary schema");
+    }
+    TRY(check_name(cx, &ast->signature));
+    return read_signature(cx, &ast->signature, ast->modes, function_out);
 }
 
 enum status
@@ -235,28 +319,63 @@ statement__create_function(struct sql_session *session, struct run *run, struct 
     UNUSED(result);
     const struct ast_create_function *ast = &run->compiled->ast->create_function;
     struct sql_context *cx = &session->cx;
-    struct user_function function = {.body = ast->body, .parallel = ast->parallel};
+    struct user_function function;
+    TRY(ddl__begin_routine(session, ast, &function));
+    function.body = ast->body;
     function.func.strict = ast->strict;
     function.security_definer = ast->security_definer;
     function.search_path =
         ast->search_path == NULL ? NULL : utility__set_text(cx->arena, ast->search_path);
     function.func.volatility = volatility_of_letter(ast->volatility);
-    TRY(ddl__schema(session, &ast->signature.name, &function.schema));
-    if (schema_is_temporary(function.schema)) {
-        return unsupported(cx, "in a temporary schema");
-    }
-    if (func_is_aggregate(ast->signature.name.name) ||
-        func_parameters(ast->signature.name.name) != NULL) {
-        return unsupported(
-            cx, "named like an aggregate, or like a built-in function with named parameters,");
-    }
-    TRY(read_signature(cx, &ast->signature, ast->modes, &function));
     TRY(read_result(cx, ast, &function));
-    TRY(check_usage(cx, &function.func));
-    TRY(find_replaced(session, ast->or_replace, &function));
-    TRY(catalog_put_function(cx, &function)); /* first, because the body may call it */
+    TRY(access_require(cx, ACL_LANGUAGE, LANGUAGE_SQL_OID, RIGHT_USAGE));
+    TRY(ddl__store_routine(session, ast->or_replace, &function)); /* the body may call it */
     bool checks = strcmp(settings_get(&session->settings, "check_function_bodies"), "on") == 0;
     return checks ? check_body(session, &function) : STATUS_OK;
+}
+
+/* "f(integer, text)" */
+static const char *
+written_signature(struct sql_context *cx, const struct ast_signature *ast,
+                  const struct func *func)
+{
+    const char *types = ast->kind == ROUTINE_AGGREGATE && func->arg_count == 0 ? "*" : "";
+    for (unsigned i = 0; i < func->arg_count; i++) {
+        types = arena_printf(cx->arena, "%s%s%s", types, i == 0 ? "" : ", ",
+                             func->args[i]->sql_name);
+    }
+    return arena_printf(cx->arena, "%s(%s)", ast->name.name, types);
+}
+
+/* The word FUNCTION names aggregates, too. */
+static bool
+is_of_kind(const struct user_function *function, char kind)
+{
+    return kind == 0 || kind == (char)function->kind ||
+           (kind == ROUTINE_FUNCTION && function->kind == ROUTINE_AGGREGATE);
+}
+
+static enum status
+find_by_name(struct sql_context *cx, const struct ast_signature *ast, bool missing_ok,
+             struct user_function **function_io)
+{
+    const char *noun = routine_kind_name(ast->kind != 0 ? ast->kind : ROUTINE_FUNCTION);
+    struct user_function *one = *function_io;
+    for (*function_io = NULL; one != NULL; one = one->next) {
+        if (is_of_kind(one, ast->kind) && *function_io != NULL) {
+            noun = routine_kind_name(ast->kind);
+            diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_AMBIGUOUS_FUNCTION,
+                      "%s name \"%s\" is not unique", noun, ast->name.name);
+            diag_hint(cx->diag, "Specify the argument list to select the %s unambiguously.",
+                      noun);
+            return STATUS_INVALID;
+        }
+        *function_io = is_of_kind(one, ast->kind) ? one : *function_io;
+    }
+    return *function_io != NULL || missing_ok
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_FUNCTION,
+                           "could not find a %s named \"%s\"", noun, ast->name.name);
 }
 
 enum status
@@ -269,28 +388,24 @@ ddl__find_function(struct sql_context *cx, const struct ast_signature *ast, bool
     if (*function_out == NULL && missing_ok) {
         return STATUS_OK;
     }
-    if (!ast->is_name_only) {
-        TRY(read_signature(cx, ast, NULL, &wanted));
-        *function_out = user_function_like(*function_out, &wanted.func);
-        if (*function_out != NULL || missing_ok) {
-            return STATUS_OK;
-        }
-        enum status status =
-            func_is_missing(search.name, wanted.func.args, wanted.func.arg_count, cx->diag);
-        cx->diag->hint[0] = '\0'; /* casts do not help here */
-        return status;
+    if (ast->is_name_only) {
+        return find_by_name(cx, ast, missing_ok, function_out);
     }
+    TRY(read_signature(cx, ast, NULL, &wanted));
+    *function_out = user_function_like(*function_out, &wanted.func);
+    if (*function_out == NULL ? missing_ok : is_of_kind(*function_out, ast->kind)) {
+        return STATUS_OK;
+    }
+    const char *noun = routine_kind_name(ast->kind != 0 ? ast->kind : ROUTINE_FUNCTION);
+    const char *written = written_signature(cx, ast, &wanted.func);
     if (*function_out == NULL) {
-        return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_FUNCTION,
-                         "could not find a function named \"%s\"", search.name);
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_FUNCTION,
+                         "%s %s does not exist", noun, written);
     }
-    if ((*function_out)->next != NULL) {
-        diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_AMBIGUOUS_FUNCTION,
-                  "function name \"%s\" is not unique", search.name);
-        diag_hint(cx->diag, "Specify the argument list to select the function unambiguously.");
-        return STATUS_INVALID;
-    }
-    return STATUS_OK;
+    return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                     ast->kind == ROUTINE_AGGREGATE ? "function %s is not an %s"
+                                                    : "%s is not a %s",
+                     written, noun);
 }
 
 enum status
@@ -306,6 +421,13 @@ ddl__drop_function(struct sql_session *session, const struct ast_drop *statement
         return STATUS_OK;
     }
     TRY(access_require_drop(cx, ACL_FUNCTION, function->func.oid, function->schema));
+    if (statement->signatures[no].kind == ROUTINE_FUNCTION &&
+        function->kind == ROUTINE_AGGREGATE) {
+        diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                  "\"%s\" is an aggregate function", function->func.name);
+        diag_hint(cx->diag, "Use DROP AGGREGATE to drop aggregate functions.");
+        return STATUS_INVALID;
+    }
     struct dependents dependents = {.session = session, .cascade = statement->cascade};
     TRY(dependents__function_name(cx, function, &name));
     TRY(dependents__add_callers(&dependents, function->func.oid, name));

@@ -6,7 +6,8 @@
 #include "sql/catalog/functions.h"
 #include "sql/session/session_internal.h"
 
-/* 42883 if no user has made such a function; with `missing_ok`, *function_out is NULL. */
+/* 42809 if the routine is not of the kind that `ast` says. 42883 if no user has made it;
+ * with `missing_ok`, *function_out is NULL. */
 MUST_CHECK enum status ddl__find_function(struct sql_context *cx,
                                           const struct ast_signature *ast, bool missing_ok,
                                           struct user_function **function_out);
@@ -15,3 +16,12 @@ MUST_CHECK enum status ddl__drop_function(struct sql_session *session,
                                           const struct ast_drop *statement, unsigned no,
                                           struct sql_sink *sink, bool *found_out);
 bool ddl__is_builtin_function(const char *name);
+/* 0A000 for a pseudo-type. */
+MUST_CHECK enum status ddl__refuse_pseudo_type(struct sql_context *cx, const struct type *type);
+/* The two ends of CREATE of any routine. The first fills kind, name, schema and parameters. The
+ * second checks privileges and what it replaces. */
+MUST_CHECK enum status ddl__begin_routine(struct sql_session *session,
+                                          const struct ast_create_function *ast,
+                                          struct user_function *function_out);
+MUST_CHECK enum status ddl__store_routine(struct sql_session *session, bool may_replace,
+                                          struct user_function *function);

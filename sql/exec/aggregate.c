@@ -250,7 +250,8 @@ update_states(struct aggregate_node *agg, unsigned no, const uint32_t *groups,
                              .typmod = -1,
                              .state = ex->func_states[one->state_no],
                              .state_arena = is_late ? &agg->late.arena : &agg->arena,
-                             .order = one->order};
+                             .order = one->order,
+                             .aggregate = one->aggregate};
     enum status status =
         one->aggregate->update(&call, states_of(agg, one, groups, count), args, count);
     ex->func_states[one->state_no] = is_late ? NULL : call.state;
@@ -473,7 +474,8 @@ finish(struct aggregate_node *agg, unsigned no, unsigned count, struct vector *o
                              .diag = node->ex->cx->diag,
                              .result_type = one->type,
                              .typmod = -1,
-                             .state_arena = &agg->arena};
+                             .state_arena = &agg->arena,
+                             .aggregate = one->aggregate};
     vector_init(out, one->type, count, arena);
     if (one->aggregate == NULL) {
         finish_grouping(agg, one, count, out);

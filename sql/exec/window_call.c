@@ -42,6 +42,7 @@ call_of(struct window_call *call, struct arena *arena)
         .typmod = -1,
         .state = call->func_state,
         .state_arena = &call->arena,
+        .aggregate = call->plan->aggregate,
     };
 }
 

@@ -213,12 +213,14 @@ builtin_proc_describe(const struct builtin_proc *proc, struct arena *arena)
                                                proc->set->columns[i].type, PARAMETER_OUT, NULL};
     }
     struct user_function *function = arena_new(arena, struct user_function);
-    *function = (struct user_function){.func = *func,
-                                       .schema_name = "pg_catalog",
-                                       .body = proc->kind == 'a' ? NULL : func->name,
-                                       .returns_set = proc->set != NULL,
-                                       .aggregate_kind = proc->aggregate_kind,
-                                       .parallel = proc->parallel};
+    *function =
+        (struct user_function){.func = *func,
+                               .schema_name = "pg_catalog",
+                               .kind = proc->kind == 'a' ? ROUTINE_AGGREGATE : ROUTINE_FUNCTION,
+                               .body = proc->kind == 'a' ? "aggregate_dummy" : func->name,
+                               .returns_set = proc->set != NULL,
+                               .aggregate_kind = proc->aggregate_kind,
+                               .parallel = proc->parallel};
     user_function_set_parameters(function, all, count, arena);
     if (func->variadic && func->args[func->arg_count - 1] == TYPE_ANY) {
         function->variadic_element = TYPE_ANY;

@@ -19,7 +19,7 @@ struct builtin_proc {
 typedef void builtin_proc_visit(void *arg, const struct builtin_proc *proc);
 void builtin_procs_each(builtin_proc_visit *visit, void *arg);
 bool builtin_proc_find(uint32_t oid, struct builtin_proc *proc_out);
-/* As a user's function, with names, modes and defaults. An aggregate has no body. */
+/* As a user's function, with names, modes and defaults. */
 struct user_function *builtin_proc_describe(const struct builtin_proc *proc,
                                             struct arena *arena);
 /* A type that has no values and only occurs in signatures, such as cstring; else NULL. */

@@ -8,8 +8,8 @@
 #include "sql/func/value_text.h"
 #include "sql/types/name_list.h"
 
-/* Describes any function or aggregate of pg_proc in the form of a user's function. An aggregate
- * has no body. *proc_out NULL: there is none. */
+/* Describes any function or aggregate of pg_proc in the form of a user's function.
+ * *proc_out NULL: there is none. */
 static enum status
 find_proc(struct sql_context *cx, uint32_t oid, struct user_function **proc_out)
 {
@@ -122,7 +122,7 @@ static enum status
 append_definition(struct sql_context *cx, const struct user_function *proc, struct buf *out)
 {
     static const char *const volatilities[] = {" IMMUTABLE", " STABLE", ""};
-    if (proc->body == NULL) {
+    if (proc->kind == ROUTINE_AGGREGATE) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "\"%s\" is an aggregate function", proc->func.name);
     }

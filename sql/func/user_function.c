@@ -6,6 +6,15 @@
 #include "sql/func/value_text.h"
 #include "sql/types/array.h"
 
+const char *
+routine_kind_name(int kind)
+{
+    return kind == ROUTINE_FUNCTION    ? "function"
+           : kind == ROUTINE_AGGREGATE ? "aggregate"
+           : kind == ROUTINE_PROCEDURE ? "procedure"
+                                       : "routine";
+}
+
 void
 user_function_set_parameters(struct user_function *function, struct user_parameter *parameters,
                              unsigned count, struct arena *arena)

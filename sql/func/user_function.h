@@ -1,4 +1,4 @@
-/* user_function.h: a function that CREATE FUNCTION has made, as the catalog gives it out.
+/* user_function.h: a function or aggregate of a user, as the catalog gives it out.
  * Owns: nothing; definitions lie in the arena of the look-up.
  * See:  ADR 0043.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -33,9 +33,27 @@ parameter_is_output(enum parameter_mode mode)
     return mode != PARAMETER_IN && mode != PARAMETER_VARIADIC;
 }
 
+enum routine_kind { /* pg_proc.prokind */
+                    ROUTINE_FUNCTION = 'f',
+                    ROUTINE_AGGREGATE = 'a',
+                    ROUTINE_PROCEDURE = 'p',
+};
+
+/* "function", "aggregate", "procedure"; for 0 "routine". */
+const char *routine_kind_name(int kind);
+
+/* How an aggregate of a user is computed (user_aggregate.h). */
+struct aggregate_steps {
+    uint32_t transition, final; /* functions; `final` may be 0 */
+    const struct type *state_type;
+    const char *initial; /* the text of the first state; NULL: it is NULL */
+};
+
 struct user_function {
     struct user_function *next; /* of the same look-up */
     struct func func;           /* without `run` */
+    enum routine_kind kind;
+    struct aggregate_steps steps; /* zero unless it is an aggregate of a user */
     uint32_t schema;
     const char *schema_name;
     unsigned parameter_count;

@@ -566,22 +566,8 @@ struct ast_drop_kind {
     const char *tag, *what; /* "DROP FUNCTION", "function" */
     enum ast_drop_form form;
 };
-/* A function by its name and parameters. */
-struct ast_signature {
-    struct ast_relation name;
-    struct ast_field_list parameters; /* a name may be NULL */
-    bool is_name_only;
-};
 
-struct ast_create_function {
-    struct ast_signature signature;
-    char *modes;                 /* of each parameter, as pg_proc.proargmodes */
-    struct ast_type_name result; /* without a name: left out */
-    const char *body;
-    char volatility, parallel; /* the first letter of the word */
-    bool or_replace, strict, returns_set, security_definer;
-    struct ast_set *search_path; /* NULL: none is set */
-};
+#include "sql/parse/ast_routine.h"
 
 /* ALTER .. OWNER TO of what is no relation. */
 struct ast_set_owner {
@@ -599,7 +585,7 @@ struct ast_drop {
     enum ast_object_kind object;
     const struct ast_drop_kind *other; /* OTHER only; a constant */
     const char **details;              /* of each name */
-    struct ast_signature *signatures;  /* DROP FUNCTION, ROUTINE: of each name; else NULL */
+    struct ast_signature *signatures;  /* of routines: of each name; else NULL */
     struct ast_type_name (*types)[2];  /* of each name; one without a name is absent */
     struct ast_relation_list names;
     bool if_exists, cascade, concurrently;

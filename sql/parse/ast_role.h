@@ -55,8 +55,9 @@ struct ast_privilege {
 
 /* GRANT and REVOKE of privileges, and ALTER DEFAULT PRIVILEGES */
 struct ast_grant {
-    char kind;       /* as the letters of acldefault() */
-    bool of_domains; /* ON DOMAIN */
+    char kind;         /* as the letters of acldefault() */
+    bool of_domains;   /* ON DOMAIN */
+    char routine_kind; /* as in struct ast_signature */
     unsigned object_count;
     struct ast_signature *objects; /* only functions have parameters */
     struct ast_name_list *schemas; /* IN SCHEMA; or NULL */

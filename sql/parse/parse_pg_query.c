@@ -151,6 +151,15 @@ unsupported_name(PgQuery__Node__NodeCase node_case)
     return "this kind of statement";
 }
 
+static const char *
+routine_tag(char kind)
+{
+    return kind == 'f'   ? "ALTER FUNCTION"
+           : kind == 'a' ? "ALTER AGGREGATE"
+           : kind == 'p' ? "ALTER PROCEDURE"
+                         : "ALTER ROUTINE";
+}
+
 static enum status
 read_set_owner(struct reader *reader, const PgQuery__AlterOwnerStmt *node,
                struct ast_statement *statement)
@@ -178,9 +187,13 @@ read_set_owner(struct reader *reader, const PgQuery__AlterOwnerStmt *node,
                           &set->object.name);
         return STATUS_OK;
     case PG_QUERY__OBJECT_TYPE__OBJECT_FUNCTION:
-        statement->tag = "ALTER FUNCTION";
+    case PG_QUERY__OBJECT_TYPE__OBJECT_AGGREGATE:
+    case PG_QUERY__OBJECT_TYPE__OBJECT_PROCEDURE:
+    case PG_QUERY__OBJECT_TYPE__OBJECT_ROUTINE:
+        statement->tag = routine_tag(parse__routine_kind(node->object_type));
         set->kind = AST_OWNED_FUNCTION;
-        return parse__signature(reader, node->object->object_with_args, &set->object);
+        return parse__signature(reader, node->object_type, node->object->object_with_args,
+                                &set->object);
     default:
         return parse__unsupported(reader, "OWNER TO of this kind of object", -1);
     }

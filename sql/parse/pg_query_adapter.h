@@ -213,6 +213,18 @@ bool parse__moved_type(struct reader *reader, PgQuery__ObjectType kind,
 MUST_CHECK enum status parse__create_function(struct reader *reader,
                                               const PgQuery__CreateFunctionStmt *node,
                                               struct ast_create_function *create);
-MUST_CHECK enum status parse__signature(struct reader *reader,
+MUST_CHECK enum status parse__parameters(struct reader *reader, size_t count,
+                                         PgQuery__Node **nodes,
+                                         struct ast_create_function *create);
+MUST_CHECK enum status parse__parallel(struct reader *reader, const char *word,
+                                       struct ast_create_function *create);
+/* ast_signature.kind for the statement's word; 0 also if the object is no routine. */
+char parse__routine_kind(PgQuery__ObjectType type);
+MUST_CHECK enum status parse__signature(struct reader *reader, PgQuery__ObjectType type,
                                         const PgQuery__ObjectWithArgs *node,
                                         struct ast_signature *signature_out);
+
+/* pg_query_aggregate.c */
+MUST_CHECK enum status parse__create_aggregate(struct reader *reader,
+                                               const PgQuery__DefineStmt *node,
+                                               struct ast_create_function *create);

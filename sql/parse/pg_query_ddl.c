@@ -444,14 +444,13 @@ read_other_object(struct reader *reader, const PgQuery__Node *node, struct ast_d
     }
 }
 
-/* But for types and functions, none of these kinds can be made. IF EXISTS has an answer. */
+/* But for types and routines, none of these kinds can be made. IF EXISTS has an answer. */
 static enum status
 read_other_drop(struct reader *reader, const PgQuery__DropStmt *node, struct ast_drop *drop)
 {
     const struct ast_drop_kind *kind = other_kind(node->remove_type);
     bool is_type = kind != NULL && kind->form == AST_DROP_TYPE;
-    bool is_function = node->remove_type == PG_QUERY__OBJECT_TYPE__OBJECT_FUNCTION ||
-                       node->remove_type == PG_QUERY__OBJECT_TYPE__OBJECT_ROUTINE;
+    bool is_function = kind != NULL && kind->form == AST_DROP_FUNCTION;
     if (kind == NULL || (!node->missing_ok && !is_type && !is_function)) {
         return parse__unsupported(reader,
                                   kind != NULL ? kind->tag : "DROP of this kind of object", -1);
@@ -470,7 +469,7 @@ read_other_drop(struct reader *reader, const PgQuery__DropStmt *node, struct ast
     if (is_function) {
         drop->signatures = arena_array(reader->arena, struct ast_signature, node->n_objects);
         for (size_t i = 0; i < node->n_objects; i++) {
-            TRY(parse__signature(reader, node->objects[i]->object_with_args,
+            TRY(parse__signature(reader, node->remove_type, node->objects[i]->object_with_args,
                                  &drop->signatures[i]));
         }
     }
@@ -926,6 +925,12 @@ parse__definition(struct reader *reader, const PgQuery__Node *node,
     case PG_QUERY__NODE__NODE_CREATE_SEQ_STMT:
         statement->kind = AST_CREATE_SEQUENCE;
         return read_create_sequence(reader, node->create_seq_stmt, &statement->create_sequence);
+    case PG_QUERY__NODE__NODE_DEFINE_STMT:
+        statement->kind = AST_CREATE_AGGREGATE;
+        return node->define_stmt->kind == PG_QUERY__OBJECT_TYPE__OBJECT_AGGREGATE
+                   ? parse__create_aggregate(reader, node->define_stmt,
+                                             &statement->create_function)
+                   : STATUS_NOT_FOUND;
     case PG_QUERY__NODE__NODE_COMPOSITE_TYPE_STMT:
     case PG_QUERY__NODE__NODE_CREATE_RANGE_STMT:
         return parse__create_type(reader, node, statement);

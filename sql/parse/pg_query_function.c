@@ -4,12 +4,22 @@
 
 #include <string.h>
 
+char
+parse__routine_kind(PgQuery__ObjectType type)
+{
+    return type == PG_QUERY__OBJECT_TYPE__OBJECT_FUNCTION    ? 'f'
+           : type == PG_QUERY__OBJECT_TYPE__OBJECT_AGGREGATE ? 'a'
+           : type == PG_QUERY__OBJECT_TYPE__OBJECT_PROCEDURE ? 'p'
+                                                             : 0;
+}
+
 enum status
-parse__signature(struct reader *reader, const PgQuery__ObjectWithArgs *node,
-                 struct ast_signature *signature_out)
+parse__signature(struct reader *reader, PgQuery__ObjectType type,
+                 const PgQuery__ObjectWithArgs *node, struct ast_signature *signature_out)
 {
     struct ast_field_list *list = &signature_out->parameters;
     parse__last_names(reader, node->n_objname, node->objname, &signature_out->name);
+    signature_out->kind = parse__routine_kind(type);
     signature_out->is_name_only = node->args_unspecified;
     list->count = (unsigned)node->n_objargs;
     list->items = arena_array(reader->arena, struct ast_column_def, list->count + 1);
@@ -36,16 +46,16 @@ mode_letter(PgQuery__FunctionParameterMode mode)
     }
 }
 
-static enum status
-read_parameters(struct reader *reader, const PgQuery__CreateFunctionStmt *node,
-                struct ast_create_function *create)
+enum status
+parse__parameters(struct reader *reader, size_t count, PgQuery__Node **nodes,
+                  struct ast_create_function *create)
 {
     struct ast_field_list *list = &create->signature.parameters;
-    create->modes = arena_array(reader->arena, char, node->n_parameters + 1);
-    list->count = (unsigned)node->n_parameters;
+    create->modes = arena_array(reader->arena, char, count + 1);
+    list->count = (unsigned)count;
     list->items = arena_array(reader->arena, struct ast_column_def, list->count + 1);
     for (unsigned i = 0; i < list->count; i++) {
-        const PgQuery__FunctionParameter *one = node->parameters[i]->function_parameter;
+        const PgQuery__FunctionParameter *one = nodes[i]->function_parameter;
         create->modes[i] = mode_letter(one->mode);
         TRY(parse__expr(reader, one->defexpr, &list->items[i].default_expr));
         list->items[i].name = parse__text(reader, one->name);
@@ -59,6 +69,18 @@ invalid(struct reader *reader, const char *message)
 {
     return diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION, "%s",
                      message);
+}
+
+enum status
+parse__parallel(struct reader *reader, const char *word, struct ast_create_function *create)
+{
+    if (strcmp(word, "safe") != 0 && strcmp(word, "restricted") != 0 &&
+        strcmp(word, "unsafe") != 0) {
+        return diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+                         "parameter \"parallel\" must be SAFE, RESTRICTED, or UNSAFE");
+    }
+    create->parallel = word[0];
+    return STATUS_OK;
 }
 
 static enum status
@@ -76,13 +98,7 @@ read_option(struct reader *reader, const PgQuery__DefElem *option,
     } else if (strcmp(name, "strict") == 0) {
         create->strict = option->arg->boolean->boolval;
     } else if (strcmp(name, "parallel") == 0) {
-        const char *word = parse__string(reader, option->arg);
-        if (strcmp(word, "safe") != 0 && strcmp(word, "restricted") != 0 &&
-            strcmp(word, "unsafe") != 0) {
-            return diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
-                             "parameter \"parallel\" must be SAFE, RESTRICTED, or UNSAFE");
-        }
-        create->parallel = word[0];
+        return parse__parallel(reader, parse__string(reader, option->arg), create);
     } else if (strcmp(name, "set") == 0 && option->arg->variable_set_stmt->n_args > 0 &&
                strcmp(option->arg->variable_set_stmt->name, "search_path") == 0) {
         create->search_path = arena_new(reader->arena, struct ast_set);
@@ -142,9 +158,9 @@ parse__create_function(struct reader *reader, const PgQuery__CreateFunctionStmt 
     }
     TRY(check_language(reader, node));
     *create = (struct ast_create_function){
-        .or_replace = node->replace, .volatility = 'v', .parallel = 'u'};
+        .signature.kind = 'f', .or_replace = node->replace, .volatility = 'v', .parallel = 'u'};
     parse__last_names(reader, node->n_funcname, node->funcname, &create->signature.name);
-    TRY(read_parameters(reader, node, create));
+    TRY(parse__parameters(reader, node->n_parameters, node->parameters, create));
     for (size_t i = 0; i < node->n_options; i++) {
         TRY(check_repetition(reader, node->options, i));
         TRY(read_option(reader, node->options[i]->def_elem, create));

@@ -42,13 +42,14 @@ read_names(struct reader *reader, size_t count, PgQuery__Node **nodes)
 }
 
 static enum status
-read_object(struct reader *reader, const PgQuery__Node *node, struct ast_signature *object)
+read_object(struct reader *reader, PgQuery__ObjectType type, const PgQuery__Node *node,
+            struct ast_signature *object)
 {
     switch (node->node_case) {
     case PG_QUERY__NODE__NODE_RANGE_VAR:
         return parse__relation(reader, node->range_var, &object->name);
     case PG_QUERY__NODE__NODE_OBJECT_WITH_ARGS:
-        return parse__signature(reader, node->object_with_args, object);
+        return parse__signature(reader, type, node->object_with_args, object);
     case PG_QUERY__NODE__NODE_LIST:
         parse__last_names(reader, node->list->n_items, node->list->items, &object->name);
         return STATUS_OK;
@@ -64,6 +65,7 @@ read_grant(struct reader *reader, const PgQuery__GrantStmt *node, struct ast_gra
     *grant = (struct ast_grant){
         .kind = kind_letter(node->objtype),
         .of_domains = node->objtype == PG_QUERY__OBJECT_TYPE__OBJECT_DOMAIN,
+        .routine_kind = parse__routine_kind(node->objtype),
         .objects = arena_array(reader->arena, struct ast_signature, node->n_objects + 1),
         .privilege_count = (unsigned)node->n_privileges,
         .privileges = arena_array(reader->arena, struct ast_privilege, node->n_privileges + 1),
@@ -87,7 +89,7 @@ read_grant(struct reader *reader, const PgQuery__GrantStmt *node, struct ast_gra
     }
     grant->object_count = (unsigned)node->n_objects;
     for (size_t i = 0; i < node->n_objects; i++) {
-        TRY(read_object(reader, node->objects[i], &grant->objects[i]));
+        TRY(read_object(reader, node->objtype, node->objects[i], &grant->objects[i]));
     }
     return STATUS_OK;
 }

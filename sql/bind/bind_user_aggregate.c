@@ -1,0 +1,78 @@
+/* bind_user_aggregate.c: which aggregate of a user a call means.
+ *
+ * The arguments of an aggregate are bound by other rules than those of a function. So the name
+ * and the number of arguments decide between the two, before any type is known.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/bind_internal.h"
+#include "sql/func/user_aggregate.h"
+
+bool
+bind__means_user_aggregate(const struct user_function *list, const struct ast_expr *ast)
+{
+    while (list != NULL && list->func.arg_count != ast->args.count) {
+        list = list->next;
+    }
+    return list != NULL && list->kind == ROUTINE_AGGREGATE;
+}
+
+struct aggregate_candidate {
+    struct user_function seen; /* without domains */
+    const struct user_function *function;
+};
+
+/* An aggregate whose parameters have exactly the types, domains included, has no rivals. */
+static const struct user_function *
+list_candidates(struct binder *b, const struct user_function *list,
+                const struct type *const *types, unsigned count)
+{
+    struct user_function *first = NULL;
+    for (; list != NULL; list = list->next) {
+        if (list->kind != ROUTINE_AGGREGATE || list->func.arg_count != count) {
+            continue;
+        }
+        struct aggregate_candidate *one = arena_new(b->arena, struct aggregate_candidate);
+        bool is_exact = true;
+        *one = (struct aggregate_candidate){*list, list};
+        for (unsigned i = 0; i < count; i++) {
+            is_exact &= list->func.args[i] == types[i];
+            one->seen.func.args[i] = type_without_domain(list->func.args[i]);
+        }
+        one->seen.next = is_exact ? NULL : first;
+        first = &one->seen;
+        if (is_exact) {
+            break;
+        }
+    }
+    return first;
+}
+
+enum status
+bind__resolve_aggregate(struct binder *b, const struct ast_expr *ast, struct expr **args,
+                        unsigned count, struct func_match *match_out)
+{
+    struct user_function *list;
+    struct expr *cast;
+    TRY(bind__user_functions(b, ast, &list));
+    if (func_is_aggregate(ast->op.name) || !bind__means_user_aggregate(list, ast)) {
+        return bind__resolve_call(b, ast, args, count, match_out, &cast);
+    }
+    const struct type **types = arena_array(b->arena, const struct type *, count + 1);
+    for (unsigned i = 0; i < count; i++) {
+        types[i] = args[i]->type;
+    }
+    const struct func_choices choices = {.name = ast->op.name,
+                                         .of_users = list_candidates(b, list, types, count)};
+    enum status status = func_resolve_among(&choices, types, count, match_out, b->cx->diag);
+    if (status != STATUS_OK) {
+        return bind__fail_at(b, ast->position, status);
+    }
+    const struct user_function *function =
+        CONTAINER_OF(match_out->func, const struct aggregate_candidate, seen.func)->function;
+    for (unsigned i = 0; i < count; i++) {
+        TRY(bind__coerce(b, args[i], function->func.args[i], -1, CAST_IMPLICIT, ast->position,
+                         &args[i]));
+    }
+    match_out->kind = FUNC_KIND_AGGREGATE;
+    match_out->result = function->func.result;
+    return user_aggregate_prepare(b->cx, function, &match_out->aggregate);
+}

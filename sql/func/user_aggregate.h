@@ -1,0 +1,29 @@
+/* user_aggregate.h: an aggregate that CREATE AGGREGATE has made, in the form that the executor
+ * runs: a transition function is called for each row, and a final function for each group.
+ *
+ * Promises: PostgreSQL's rules for strict functions, NULL and the initial state.
+ * Owns:     nothing; the result lies in cx->arena.
+ * Thread:   the session's.
+ * See:      ADR 0075.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/context.h"
+#include "sql/func/user_function.h"
+
+/* Finds the transition or final function that takes exactly these types. 42883 if there is
+ * none, 42804 if an argument would need a conversion. `schema` NULL: along the search path. */
+MUST_CHECK enum status user_aggregate_find_step(struct sql_context *cx, const char *schema,
+                                                const struct func *wanted,
+                                                struct func *step_out);
+/* The parameters of the aggregate's transition function, or of its final function. */
+struct func user_aggregate_step_signature(const struct user_function *function, bool is_final);
+MUST_CHECK enum status user_aggregate_prepare(struct sql_context *cx,
+                                              const struct user_function *function,
+                                              const struct aggregate **aggregate_out);
+
+static inline bool
+aggregate_is_of_user(const struct aggregate *aggregate)
+{
+    return aggregate != NULL && aggregate->oid >= CATALOG_OBJECT_ID_END;
+}

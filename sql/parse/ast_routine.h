@@ -1,0 +1,29 @@
+/* ast_routine.h: functions and aggregates, as they are written. A part of ast.h, which includes
+ * it.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* A function by its name and parameters. */
+struct ast_signature {
+    struct ast_relation name;
+    struct ast_field_list parameters; /* a name may be NULL */
+    bool is_name_only;
+    char kind; /* the statement's word for it, as pg_proc.prokind; 0: ROUTINE */
+};
+
+struct ast_aggregate {
+    struct ast_relation transition, final; /* without a name: there is no final function */
+    struct ast_type_name state_type;
+    const char *initial; /* INITCOND; NULL: none */
+};
+
+struct ast_create_function {
+    struct ast_signature signature;
+    char *modes;                 /* of each parameter, as pg_proc.proargmodes */
+    struct ast_type_name result; /* without a name: left out */
+    const char *body;
+    char volatility, parallel; /* the first letter of the word */
+    bool or_replace, strict, returns_set, security_definer;
+    struct ast_set *search_path;    /* NULL: none is set */
+    struct ast_aggregate aggregate; /* of CREATE AGGREGATE */
+};

@@ -1,0 +1,112 @@
+/* pg_query_aggregate.c: reads CREATE AGGREGATE. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/parse/pg_query_adapter.h"
+
+#include <strings.h>
+
+/* The grammar reads a bare word as the name of a type, and a quoted one as a string. */
+static enum status
+read_name(struct reader *reader, const PgQuery__DefElem *option, struct ast_relation *name_out)
+{
+    const PgQuery__Node *node = option->arg;
+    if (node->node_case == PG_QUERY__NODE__NODE_TYPE_NAME) {
+        parse__last_names(reader, node->type_name->n_names, node->type_name->names, name_out);
+    } else if (node->node_case == PG_QUERY__NODE__NODE_STRING) {
+        name_out->name = parse__string(reader, node);
+    } else {
+        return diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+                         "argument of %s must be a name", option->defname);
+    }
+    return STATUS_OK;
+}
+
+static enum status
+read_type(struct reader *reader, const PgQuery__DefElem *option, struct ast_type_name *type_out)
+{
+    struct ast_relation name = {0};
+    if (option->arg->node_case == PG_QUERY__NODE__NODE_TYPE_NAME) {
+        return parse__type(reader, option->arg->type_name, type_out);
+    }
+    TRY(read_name(reader, option, &name));
+    *type_out = (struct ast_type_name){.name = name.name};
+    return STATUS_OK;
+}
+
+/* The old form has its one parameter as the option BASETYPE, where "any" means none. */
+static enum status
+read_base_type(struct reader *reader, const PgQuery__DefElem *option,
+               struct ast_create_function *create)
+{
+    struct ast_field_list *list = &create->signature.parameters;
+    list->items = arena_new(reader->arena, struct ast_column_def);
+    TRY(read_type(reader, option, &list->items->type));
+    list->count = strcasecmp(list->items->type.name, "any") != 0;
+    return STATUS_OK;
+}
+
+static enum status
+read_option(struct reader *reader, const PgQuery__DefElem *option, bool is_old_form,
+            struct ast_create_function *create)
+{
+    struct ast_aggregate *aggregate = &create->aggregate;
+    const char *name = option->defname;
+    struct ast_option_list text;
+    struct ast_relation word = {0};
+    bool has_value = option->arg != NULL;
+    if (has_value && (strcmp(name, "sfunc") == 0 || strcmp(name, "finalfunc") == 0)) {
+        return read_name(reader, option,
+                         name[0] == 's' ? &aggregate->transition : &aggregate->final);
+    }
+    if (has_value && strcmp(name, "stype") == 0) {
+        return read_type(reader, option, &aggregate->state_type);
+    }
+    if (has_value && is_old_form && strcmp(name, "basetype") == 0) {
+        return read_base_type(reader, option, create);
+    }
+    if (has_value && strcmp(name, "parallel") == 0) {
+        TRY(read_name(reader, option, &word));
+        return parse__parallel(reader, word.name, create);
+    }
+    if (has_value && strcmp(name, "initcond") == 0) {
+        PgQuery__Node node = {.node_case = PG_QUERY__NODE__NODE_DEF_ELEM,
+                              .def_elem = (PgQuery__DefElem *)(uintptr_t)option};
+        TRY(parse__options(reader, 1, (PgQuery__Node *[]){&node}, &text));
+        aggregate->initial = text.items[0].value;
+        return STATUS_OK;
+    }
+    return parse__unsupported(reader,
+                              arena_printf(reader->arena, "aggregate attribute \"%s\"", name),
+                              option->location);
+}
+
+static enum status
+require(struct reader *reader, bool is_given, const char *what)
+{
+    return is_given
+               ? STATUS_OK
+               : diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION,
+                           "aggregate %s must be specified", what);
+}
+
+enum status
+parse__create_aggregate(struct reader *reader, const PgQuery__DefineStmt *node,
+                        struct ast_create_function *create)
+{
+    *create = (struct ast_create_function){
+        .signature.kind = 'a', .or_replace = node->replace, .parallel = 'u'};
+    parse__last_names(reader, node->n_defnames, node->defnames, &create->signature.name);
+    /* args: the list of parameters, and how many precede ORDER BY or else -1 */
+    if (!node->oldstyle && node->args[1]->integer->ival >= 0) {
+        return parse__unsupported(reader, "an ordered-set aggregate of a user", -1);
+    }
+    if (!node->oldstyle && node->args[0]->node_case == PG_QUERY__NODE__NODE_LIST) {
+        const PgQuery__List *list = node->args[0]->list;
+        TRY(parse__parameters(reader, list->n_items, list->items, create));
+    }
+    for (size_t i = 0; i < node->n_definition; i++) {
+        TRY(read_option(reader, node->definition[i]->def_elem, node->oldstyle, create));
+    }
+    TRY(require(reader, create->aggregate.state_type.name != NULL, "stype"));
+    TRY(require(reader, create->aggregate.transition.name != NULL, "sfunc"));
+    return require(reader, !node->oldstyle || create->signature.parameters.items != NULL,
+                   "input type");
+}

@@ -1,0 +1,66 @@
+-- CREATE AGGREGATE: states, strictness, forms of calls, privileges, dependencies.
+CREATE TABLE t (g int, n int, s text);
+INSERT INTO t VALUES (1, 1, 'a'), (1, NULL, NULL), (1, 3, 'c'), (1, 3, 'c'), (2, NULL, NULL), (3, 7, '');
+CREATE AGGREGATE total(int) (sfunc = int4pl, stype = int4);
+CREATE AGGREGATE total(text) (sfunc = textcat, stype = text, initcond = '>');
+CREATE AGGREGATE wide (basetype = int, sfunc = int4_sum, stype = int8);
+CREATE AGGREGATE rows_seen(*) (sfunc = int8inc, stype = int8, initcond = 0);
+CREATE AGGREGATE gathered(int) (sfunc = array_append, stype = int[], initcond = '{}');
+CREATE FUNCTION weigh(numeric[], int, int) RETURNS numeric[] STRICT LANGUAGE sql AS 'SELECT ARRAY[$1[1] + $2 * $3, $1[2] + $3]';
+CREATE FUNCTION ratio(numeric[]) RETURNS numeric LANGUAGE sql AS 'SELECT round($1[1] / nullif($1[2], 0), 2)';
+CREATE AGGREGATE weighted(n int, weight int) (sfunc = weigh, stype = numeric[], finalfunc = ratio, initcond = '{0,0}');
+SELECT g, total(n), total(s), wide(n), rows_seen(*), gathered(n), weighted(n, g) FROM t GROUP BY g ORDER BY total(n), g;
+SELECT total(n), total(s), wide(n), rows_seen(*), weighted(n, g) FROM t WHERE false;
+SELECT gathered(DISTINCT n), gathered(n ORDER BY n DESC), public.total(n) FILTER (WHERE g = 1) FROM t;
+SELECT g, total(s) OVER w, weighted(n, g) OVER w, gathered(g) OVER (w ROWS 1 PRECEDING) FROM t WINDOW w AS (ORDER BY g, n) ORDER BY g, n, 4;
+SELECT g, total(n) FROM t GROUP BY ROLLUP (g) HAVING total(n) > 0 ORDER BY g;
+SELECT length(total(i::text)), md5(total(i::text ORDER BY i)), total(i::int2) FROM generate_series(1, 3000) i;
+SELECT count(*), sum(x) FROM (SELECT weighted(i, 1) x FROM generate_series(1, 2200) i GROUP BY i % 1100) q;
+SELECT total(2147483647) FROM t;
+SELECT total(true);
+SELECT total(total(n)) FROM t;
+SELECT 1 FROM t WHERE total(n) > 0;
+SELECT rows_seen() FROM t;
+-- definitions
+CREATE AGGREGATE bad(int) (sfunc = int4pl);
+CREATE AGGREGATE bad(int) (stype = int);
+CREATE AGGREGATE bad(int) (sfunc = nothing, stype = int);
+CREATE AGGREGATE bad(int) (sfunc = int4eq, stype = int);
+CREATE AGGREGATE bad(int) (sfunc = int84pl, stype = int8);
+CREATE AGGREGATE bad(int) (sfunc = int4pl, stype = int, initcond = 'x');
+CREATE AGGREGATE total(int) (sfunc = int4pl, stype = int4);
+CREATE OR REPLACE FUNCTION total(int) RETURNS int LANGUAGE sql AS 'SELECT 1';
+CREATE VIEW v AS SELECT total(n), rows_seen(*) OVER () FROM t;
+CREATE OR REPLACE AGGREGATE total(int) (sfunc = int4mul, stype = int4);
+SELECT * FROM v;
+SELECT pg_get_viewdef('v');
+\da
+SELECT aggtransfn, aggfinalfn, aggtranstype::regtype, agginitval FROM pg_aggregate WHERE aggfnoid = 'weighted'::regproc;
+SELECT pg_get_functiondef('weighted'::regproc);
+-- privileges
+CREATE ROLE agg_user;
+REVOKE ALL ON FUNCTION total(int) FROM PUBLIC;
+SET ROLE agg_user;
+SELECT total(1);
+SELECT total(1) WHERE false;
+DROP AGGREGATE total(int);
+RESET ROLE;
+ALTER AGGREGATE total(int) OWNER TO agg_user;
+ALTER AGGREGATE ratio(numeric[]) OWNER TO agg_user;
+SET ROLE agg_user;
+SELECT total(1);
+RESET ROLE;
+DROP ROLE agg_user;
+-- dependencies
+DROP FUNCTION total(int);
+DROP AGGREGATE total(int);
+DROP AGGREGATE total(bool);
+DROP AGGREGATE total(*);
+DROP AGGREGATE IF EXISTS total(bool);
+DROP FUNCTION ratio;
+DROP FUNCTION weigh, ratio CASCADE;
+DROP OWNED BY agg_user CASCADE;
+DROP ROLE agg_user;
+DROP AGGREGATE total(text), wide(int), rows_seen(*);
+DROP ROUTINE gathered;
+DROP TABLE t;
