@@ -84,7 +84,10 @@ enum status
 bind_query(struct sql_context *cx, const struct ast_statement *statement,
            struct bind_params *params, struct query **query_out)
 {
-    struct binder b = {.cx = cx, .arena = cx->arena, .params = params};
+    struct binder b = {.cx = cx,
+                       .arena = cx->arena,
+                       .params = params,
+                       .function = params != NULL ? params->routine : NULL};
     struct query *query = NULL;
     enum status status = bind_statement(&b, statement, &query);
     *query_out = status == STATUS_OK ? query : NULL;

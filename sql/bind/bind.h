@@ -11,11 +11,14 @@
 #include "sql/bind/tree.h"
 #include "sql/parse/ast.h"
 
+struct user_function;
+
 /* Types of $1 ..: given ones (TYPE_INVALID: not given) are kept, the others inferred; all are
  * known afterwards, or 42P18. */
 struct bind_params {
     unsigned count, capacity;
-    const struct type **types; /* in cx->arena; grows */
+    const struct type **types;           /* in cx->arena; grows */
+    const struct user_function *routine; /* whose parameters these are, by name too; or NULL */
 };
 
 /* SELECT, INSERT, UPDATE, DELETE, VALUES. Fails only after those have ended who are changing
@@ -36,6 +39,8 @@ MUST_CHECK enum status row_security_applies(struct sql_context *cx, uint32_t rol
 /* For a cursor: rows of tables that are given out as they are carry their row ids, as hidden
  * targets behind all others, so that WHERE CURRENT OF finds them. */
 void bind_as_cursor(struct sql_context *cx, struct query *query);
+/* For the query of a CALL: its targets become the oid of the procedure and the arguments. */
+void bind_as_call(struct sql_context *cx, struct query *query);
 /* A default or similar: no columns, no parameters, cast to `type` by assignment. `default_of`
  * names its column, or is NULL. */
 MUST_CHECK enum status bind_scalar(struct sql_context *cx, const struct ast_expr *ast,
@@ -87,7 +92,6 @@ MUST_CHECK enum status bind_parameter_default(struct sql_context *cx,
                                               const struct type *type, struct expr **expr_out);
 /* The body of a function, as a query with one column of the result's type;
  * 42P13 if the body gives something else. */
-struct user_function;
 MUST_CHECK enum status bind_function_body(struct sql_context *cx,
                                           const struct user_function *function,
                                           struct ast_select *body, struct query **query_out);

@@ -35,6 +35,7 @@ bind__clause_name(enum clause clause)
         [CLAUSE_FILTER] = "FILTER",
         [CLAUSE_COPY_WHERE] = "COPY FROM WHERE conditions",
         [CLAUSE_MERGE_WHEN] = "MERGE WHEN conditions",
+        [CLAUSE_CALL] = "CALL arguments",
     };
     return names[clause];
 }
@@ -207,6 +208,10 @@ bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast
     if (b->no_positions && ast->op.schema != NULL && strcmp(ast->op.schema, "$") == 0 &&
         strncmp(ast->op.name, "row_", 4) == 0) {
         return bind__stored_row(b, scope, ast, expr_out);
+    }
+    if (ast->op.of_procedure) {
+        TRY(bind__procedure_call(b, scope, ast, expr_out));
+        return refuse_aggregate_syntax(b, ast);
     }
     struct user_function *of_users;
     TRY(bind__user_functions(b, ast, &of_users));

@@ -53,6 +53,7 @@ enum clause {
     CLAUSE_MERGE_WHEN,
     CLAUSE_PARTITION_KEY,
     CLAUSE_PARTITION_BOUND,
+    CLAUSE_CALL,
     CLAUSE_COUNT
 };
 
@@ -172,6 +173,9 @@ MUST_CHECK enum status bind__user_call(struct binder *b, struct scope *scope,
                                        const struct ast_expr *ast,
                                        const struct user_function *list, struct expr **args,
                                        struct expr **expr_out);
+/* The same for what follows the word CALL. */
+MUST_CHECK enum status bind__procedure_call(struct binder *b, struct scope *scope,
+                                            const struct ast_expr *ast, struct expr **expr_out);
 /* The $n that "a" or "f.a" means in the body of f; NULL: none. */
 const struct ast_expr *bind__named_parameter(struct binder *b, const struct ast_expr *column);
 

@@ -228,6 +228,30 @@ is_exact_constructor(struct binder *b, const struct ast_expr *ast,
     return STATUS_OK;
 }
 
+/* "p(integer, text)" */
+static const char *
+written_call(struct binder *b, const struct ast_expr *ast, struct expr *const *args)
+{
+    const char *types = "";
+    for (unsigned i = 0; i < ast->args.count; i++) {
+        types = arena_printf(b->arena, "%s%s%s", types, i == 0 ? "" : ", ",
+                             args[i]->type->sql_name);
+    }
+    return arena_printf(b->arena, "%s(%s)", ast->op.name, types);
+}
+
+/* For SELECT of a procedure, or CALL of a function. */
+static enum status
+refuse_kind(struct binder *b, const struct ast_expr *ast, struct expr *const *args)
+{
+    bool is_call = ast->op.of_procedure;
+    diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE, "%s is %sa procedure",
+              written_call(b, ast, args), is_call ? "not " : "");
+    diag_hint(b->cx->diag, "To call a %s.",
+              is_call ? "function, use SELECT" : "procedure, use CALL");
+    return bind__fail_at(b, ast->position, STATUS_INVALID);
+}
+
 enum status
 bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                 const struct user_function *list, struct expr **args, struct expr **expr_out)
@@ -258,16 +282,22 @@ bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *as
     }
     enum status status =
         func_resolve_among(&choices, types, ast->args.count, &match, b->cx->diag);
-    if (status != STATUS_OK && (choices.with_builtins || has_names) &&
+    if (status != STATUS_OK && (choices.with_builtins || has_names || ast->op.of_procedure) &&
         strcmp(b->cx->diag->sqlstate, SQLSTATE_UNDEFINED_FUNCTION) == 0) {
         diag_clear(b->cx->diag); /* it may still be a cast or a constructor */
-        return has_names ? bind__no_such_function(b, scope, ast) : STATUS_OK;
+        return has_names && !ast->op.of_procedure ? bind__no_such_function(b, scope, ast)
+                                                  : STATUS_OK;
     }
     if (status != STATUS_OK) {
         return bind__fail_at(b, ast->position, status);
     }
     if (match.func == NULL || match.func->oid < CATALOG_OBJECT_ID_END) {
-        return STATUS_OK;
+        return ast->op.of_procedure ? refuse_kind(b, ast, args) : STATUS_OK;
+    }
+    const struct candidate *chosen =
+        CONTAINER_OF(match.func, const struct candidate, seen.func);
+    if (ast->op.of_procedure != (chosen->seen.kind == ROUTINE_PROCEDURE)) {
+        return refuse_kind(b, ast, args);
     }
     if (scope != NULL &&
         (scope->clause == CLAUSE_TABLE_EXPR || scope->clause == CLAUSE_INDEX_WHERE ||
@@ -276,8 +306,39 @@ bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *as
                          "user-defined functions in %s are not supported",
                          bind__clause_name(scope->clause));
     }
-    return make_call(b, scope, CONTAINER_OF(match.func, const struct candidate, seen.func), ast,
-                     args, expr_out);
+    return make_call(b, scope, chosen, ast, args, expr_out);
+}
+
+enum status
+bind__procedure_call(struct binder *b, struct scope *scope, const struct ast_expr *ast,
+                     struct expr **expr_out)
+{
+    struct expr **args = arena_array(b->arena, struct expr *, ast->args.count + 1);
+    struct user_function *list;
+    enum clause outer = scope->clause;
+    TRY(bind__user_functions(b, ast, &list));
+    scope->clause = CLAUSE_CALL;
+    enum status status = bind__user_call(b, scope, ast, list, args, expr_out);
+    scope->clause = outer;
+    if (status != STATUS_OK || *expr_out != NULL) {
+        return status;
+    }
+    diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_FUNCTION,
+              "procedure %s does not exist", written_call(b, ast, args));
+    diag_hint(b->cx->diag, "No procedure matches the given name and argument types. You might "
+                           "need to add explicit type casts.");
+    return bind__fail_at(b, ast->position, STATUS_INVALID);
+}
+
+void
+bind_as_call(struct sql_context *cx, struct query *query)
+{
+    const struct expr *call = query->targets[0].expr;
+    query->target_count = call->arg_count;
+    query->targets = arena_array(cx->arena, struct target, call->arg_count);
+    for (unsigned i = 0; i < call->arg_count; i++) {
+        query->targets[i] = (struct target){.expr = call->args[i], .name = "?column?"};
+    }
 }
 
 /* ---- definitions ---- */
@@ -415,7 +476,7 @@ bind_function_body(struct sql_context *cx, const struct user_function *function,
                    struct ast_select *body, struct query **query_out)
 {
     struct func func = function->func;
-    struct bind_params params = {func.arg_count, func.arg_count, func.args};
+    struct bind_params params = {func.arg_count, func.arg_count, func.args, function};
     struct binder b = {.cx = cx, .arena = cx->arena, .params = &params, .function = function};
     struct parsed_script frame;
     TRY(parse_script(function->returns_set ? "SELECT * FROM (SELECT) body"

@@ -1,10 +1,11 @@
-/* function.c: CREATE FUNCTION, and what all routines share: names, parameters, DROP.
+/* function.c: CREATE FUNCTION and PROCEDURE, and what all routines share: names and DROP.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/function.h"
 #include "sql/bind/stored.h"
 #include "sql/define/dependents.h"
 #include "sql/func/builtin_proc.h"
 #include "sql/session/function_call.h"
+#include "sql/session/procedure.h"
 
 static enum status
 unsupported(struct sql_context *cx, const char *what)
@@ -117,6 +118,13 @@ read_result(struct sql_context *cx, const struct ast_create_function *ast,
             struct user_function *out)
 {
     out->returns_set = ast->returns_set;
+    if (out->kind == ROUTINE_PROCEDURE) {
+        out->func.result = TYPE_VOID;
+        return out->output_count == 0
+                   ? STATUS_OK
+                   : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                               "a procedure with output parameters is not supported");
+    }
     if (out->output_count == 0) {
         return ast->result.name == NULL ? invalid(cx, "function result type must be specified")
                                         : read_type(cx, &ast->result, &out->func.result);
@@ -244,6 +252,9 @@ find_replaced(struct sql_session *session, bool may_replace, struct user_functio
 static enum status
 check_body(struct sql_session *session, const struct user_function *function)
 {
+    if (function->kind == ROUTINE_PROCEDURE) {
+        return procedure__check(session, function);
+    }
     struct arena arena;
     arena_init(&arena);
     arena.budget_bytes = session->settings.statement_memory_bytes;
@@ -347,14 +358,6 @@ written_signature(struct sql_context *cx, const struct ast_signature *ast,
     return arena_printf(cx->arena, "%s(%s)", ast->name.name, types);
 }
 
-/* The word FUNCTION names aggregates, too. */
-static bool
-is_of_kind(const struct user_function *function, char kind)
-{
-    return kind == 0 || kind == (char)function->kind ||
-           (kind == ROUTINE_FUNCTION && function->kind == ROUTINE_AGGREGATE);
-}
-
 static enum status
 find_by_name(struct sql_context *cx, const struct ast_signature *ast, bool missing_ok,
              struct user_function **function_io)
@@ -362,7 +365,7 @@ find_by_name(struct sql_context *cx, const struct ast_signature *ast, bool missi
     const char *noun = routine_kind_name(ast->kind != 0 ? ast->kind : ROUTINE_FUNCTION);
     struct user_function *one = *function_io;
     for (*function_io = NULL; one != NULL; one = one->next) {
-        if (is_of_kind(one, ast->kind) && *function_io != NULL) {
+        if (routine_is_called(one, ast->kind) && *function_io != NULL) {
             noun = routine_kind_name(ast->kind);
             diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_AMBIGUOUS_FUNCTION,
                       "%s name \"%s\" is not unique", noun, ast->name.name);
@@ -370,7 +373,7 @@ find_by_name(struct sql_context *cx, const struct ast_signature *ast, bool missi
                       noun);
             return STATUS_INVALID;
         }
-        *function_io = is_of_kind(one, ast->kind) ? one : *function_io;
+        *function_io = routine_is_called(one, ast->kind) ? one : *function_io;
     }
     return *function_io != NULL || missing_ok
                ? STATUS_OK
@@ -393,7 +396,7 @@ ddl__find_function(struct sql_context *cx, const struct ast_signature *ast, bool
     }
     TRY(read_signature(cx, ast, NULL, &wanted));
     *function_out = user_function_like(*function_out, &wanted.func);
-    if (*function_out == NULL ? missing_ok : is_of_kind(*function_out, ast->kind)) {
+    if (*function_out == NULL ? missing_ok : routine_is_called(*function_out, ast->kind)) {
         return STATUS_OK;
     }
     const char *noun = routine_kind_name(ast->kind != 0 ? ast->kind : ROUTINE_FUNCTION);

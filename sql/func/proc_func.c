@@ -43,6 +43,7 @@ append_parameters(struct sql_context *cx, const struct user_function *proc,
         buf_append_text(out, one->mode == PARAMETER_OUT        ? "OUT "
                              : one->mode == PARAMETER_INOUT    ? "INOUT "
                              : one->mode == PARAMETER_VARIADIC ? "VARIADIC "
+                             : proc->kind == ROUTINE_PROCEDURE ? "IN "
                                                                : "");
         if (one->name[0] != '\0') {
             func__quote_identifier(slice_from_text(one->name), out);
@@ -90,9 +91,8 @@ append_result(struct sql_context *cx, const struct user_function *proc, struct b
 
 /* In dollar quotes whose tag has more x than any such tag within the body. */
 static void
-append_body(const char *body, struct buf *out)
+append_body(const char *body, const char *tag, struct buf *out)
 {
-    static const char tag[] = "$function";
     size_t x_count = 0;
     for (const char *at = body; (at = strstr(at, tag)) != NULL; at++) {
         x_count = MAX(x_count, strspn(at + strlen(tag), "x") + 1);
@@ -126,14 +126,15 @@ append_definition(struct sql_context *cx, const struct user_function *proc, stru
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "\"%s\" is an aggregate function", proc->func.name);
     }
-    buf_append_text(out, "CREATE OR REPLACE FUNCTION ");
+    bool is_procedure = proc->kind == ROUTINE_PROCEDURE;
+    buf_printf(out, "CREATE OR REPLACE %s ", is_procedure ? "PROCEDURE" : "FUNCTION");
     func__quote_identifier(slice_from_text(proc->schema_name), out);
     buf_append_text(out, ".");
     func__quote_identifier(slice_from_text(proc->func.name), out);
     buf_append_text(out, "(");
     TRY(append_arguments(cx, proc, out));
-    buf_append_text(out, ")\n RETURNS ");
-    TRY(append_result(cx, proc, out));
+    buf_append_text(out, is_procedure ? ")" : ")\n RETURNS ");
+    TRY(is_procedure ? STATUS_OK : append_result(cx, proc, out));
     buf_printf(out, "\n LANGUAGE %s\n",
                proc->func.oid < CATALOG_OBJECT_ID_END ? "internal" : "sql");
     size_t before = out->size;
@@ -148,7 +149,7 @@ append_definition(struct sql_context *cx, const struct user_function *proc, stru
         append_search_path(proc->search_path, out);
     }
     buf_append_text(out, "AS ");
-    append_body(proc->body, out);
+    append_body(proc->body, is_procedure ? "$procedure" : "$function", out);
     return STATUS_OK;
 }
 
@@ -170,7 +171,7 @@ give_text(struct func_call *call, uint32_t oid, append_fn *append, struct value 
     struct buf text = BUF_EMPTY;
     TRY(find_proc(&cx, oid, &proc));
     enum status status = proc == NULL ? STATUS_OK : append(&cx, proc, &text);
-    out->is_null = proc == NULL;
+    out->is_null = proc == NULL || (proc->kind == ROUTINE_PROCEDURE && append == append_result);
     out->bytes = arena_copy(call->arena, buf_slice(&text));
     buf_deinit(&text);
     return status;

@@ -1,4 +1,4 @@
-/* user_function.h: a function or aggregate of a user, as the catalog gives it out.
+/* user_function.h: a function, aggregate or procedure of a user, as the catalog gives it out.
  * Owns: nothing; definitions lie in the arena of the look-up.
  * See:  ADR 0043.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -71,6 +71,14 @@ struct user_function {
     const char *search_path; /* NULL: the caller's */
     bool hides_builtin;      /* the search path has its schema before pg_catalog */
 };
+
+/* Does a statement's word fit? FUNCTION names aggregates, too, and ROUTINE (0) all kinds. */
+static inline bool
+routine_is_called(const struct user_function *function, char kind)
+{
+    return kind == 0 || kind == (char)function->kind ||
+           (kind == ROUTINE_FUNCTION && function->kind == ROUTINE_AGGREGATE);
+}
 
 /* Once for each function. At most FUNC_ARGS_DECLARED_MAX parameters are inputs. */
 void user_function_set_parameters(struct user_function *function,

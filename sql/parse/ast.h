@@ -190,6 +190,7 @@ struct ast_expr {
             const char *schema, *name;
             bool star, distinct, variadic, negated;
             bool sql_syntax;         /* FUNC: EXTRACT(a FROM b) and its like */
+            bool of_procedure;       /* FUNC: it follows the word CALL */
             bool within_group;       /* FUNC: `order_by` is that of WITHIN GROUP */
             bool symmetric;          /* BETWEEN SYMMETRIC */
             int32_t precision;       /* VALUE_FUNC: CURRENT_TIMESTAMP(3); -1: none */
@@ -935,6 +936,7 @@ struct ast_statement {
         struct ast_create_index create_index;
         struct ast_create_sequence create_sequence;
         struct ast_create_function create_function;
+        struct ast_call call;
         struct ast_create_enum create_enum;
         struct ast_create_composite create_composite;
         struct ast_move_type move_type;

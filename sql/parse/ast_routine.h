@@ -1,5 +1,5 @@
-/* ast_routine.h: functions and aggregates, as they are written. A part of ast.h, which includes
- * it.
+/* ast_routine.h: functions, aggregates and procedures, as they are written. A part of ast.h,
+ * which includes it.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -26,4 +26,8 @@ struct ast_create_function {
     bool or_replace, strict, returns_set, security_definer;
     struct ast_set *search_path;    /* NULL: none is set */
     struct ast_aggregate aggregate; /* of CREATE AGGREGATE */
+};
+
+struct ast_call {
+    struct ast_statement *query; /* a SELECT whose only target calls the procedure */
 };

@@ -137,7 +137,6 @@ static const struct unsupported_statement {
     {PG_QUERY__NODE__NODE_CREATE_PUBLICATION_STMT, "CREATE PUBLICATION"},
     {PG_QUERY__NODE__NODE_CREATE_SUBSCRIPTION_STMT, "CREATE SUBSCRIPTION"},
     {PG_QUERY__NODE__NODE_CREATE_STATS_STMT, "CREATE STATISTICS"},
-    {PG_QUERY__NODE__NODE_CALL_STMT, "CALL"},
 };
 
 static const char *
@@ -226,8 +225,12 @@ read_supported(struct reader *reader, const PgQuery__Node *node,
                                &statement->refresh.view);
     case PG_QUERY__NODE__NODE_CREATE_FUNCTION_STMT:
         statement->kind = AST_CREATE_FUNCTION;
+        statement->tag = node->create_function_stmt->is_procedure ? "CREATE PROCEDURE" : NULL;
         return parse__create_function(reader, node->create_function_stmt,
                                       &statement->create_function);
+    case PG_QUERY__NODE__NODE_CALL_STMT:
+        statement->kind = AST_CALL;
+        return parse__call(reader, node->call_stmt, &statement->call);
     case PG_QUERY__NODE__NODE_ALTER_OWNER_STMT:
         statement->kind = AST_SET_OWNER;
         return read_set_owner(reader, node->alter_owner_stmt, statement);

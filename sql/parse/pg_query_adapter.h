@@ -213,6 +213,8 @@ bool parse__moved_type(struct reader *reader, PgQuery__ObjectType kind,
 MUST_CHECK enum status parse__create_function(struct reader *reader,
                                               const PgQuery__CreateFunctionStmt *node,
                                               struct ast_create_function *create);
+MUST_CHECK enum status parse__call(struct reader *reader, const PgQuery__CallStmt *node,
+                                   struct ast_call *call);
 MUST_CHECK enum status parse__parameters(struct reader *reader, size_t count,
                                          PgQuery__Node **nodes,
                                          struct ast_create_function *create);

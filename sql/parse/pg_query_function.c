@@ -1,4 +1,4 @@
-/* pg_query_function.c: CREATE FUNCTION, and functions as other statements name them.
+/* pg_query_function.c: CREATE FUNCTION and PROCEDURE, CALL, and the names of routines.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/parse/pg_query_adapter.h"
 
@@ -88,6 +88,13 @@ read_option(struct reader *reader, const PgQuery__DefElem *option,
             struct ast_create_function *create)
 {
     const char *name = option->defname;
+    if (create->signature.kind == 'p' &&
+        (strcmp(name, "volatility") == 0 || strcmp(name, "strict") == 0 ||
+         strcmp(name, "parallel") == 0)) {
+        enum status status = invalid(reader, "invalid attribute in procedure definition");
+        diag_position(reader->diag, parse__position(reader, option->location));
+        return status;
+    }
     if (strcmp(name, "as") == 0) {
         if (option->arg->list->n_items != 1) {
             return invalid(reader, "only one AS item needed for language \"sql\"");
@@ -149,16 +156,14 @@ enum status
 parse__create_function(struct reader *reader, const PgQuery__CreateFunctionStmt *node,
                        struct ast_create_function *create)
 {
-    if (node->is_procedure || node->sql_body != NULL) {
-        return parse__unsupported(reader,
-                                  node->is_procedure
-                                      ? "CREATE PROCEDURE"
-                                      : "a function body with RETURN or BEGIN ATOMIC",
-                                  -1);
+    if (node->sql_body != NULL) {
+        return parse__unsupported(reader, "a function body with RETURN or BEGIN ATOMIC", -1);
     }
     TRY(check_language(reader, node));
-    *create = (struct ast_create_function){
-        .signature.kind = 'f', .or_replace = node->replace, .volatility = 'v', .parallel = 'u'};
+    *create = (struct ast_create_function){.signature.kind = node->is_procedure ? 'p' : 'f',
+                                           .or_replace = node->replace,
+                                           .volatility = 'v',
+                                           .parallel = 'u'};
     parse__last_names(reader, node->n_funcname, node->funcname, &create->signature.name);
     TRY(parse__parameters(reader, node->n_parameters, node->parameters, create));
     for (size_t i = 0; i < node->n_options; i++) {
@@ -171,4 +176,21 @@ parse__create_function(struct reader *reader, const PgQuery__CreateFunctionStmt 
         create->result.is_setof = false;
     }
     return create->body != NULL ? STATUS_OK : invalid(reader, "no function body specified");
+}
+
+enum status
+parse__call(struct reader *reader, const PgQuery__CallStmt *node, struct ast_call *call)
+{
+    const PgQuery__Node function = {.node_case = PG_QUERY__NODE__NODE_FUNC_CALL,
+                                    .func_call = node->funccall};
+    struct ast_target *target = arena_new(reader->arena, struct ast_target);
+    TRY(parse__expr(reader, &function, &target->expr));
+    if (target->expr->kind != AST_FUNC) {
+        return parse__unsupported(reader, "CALL of this name", node->funccall->location);
+    }
+    target->expr->op.of_procedure = true;
+    call->query = arena_new(reader->arena, struct ast_statement);
+    *call->query = (struct ast_statement){
+        .kind = AST_SELECT, .tag = "CALL", .select.targets = {1, target}};
+    return STATUS_OK;
 }

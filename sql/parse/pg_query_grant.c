@@ -15,6 +15,7 @@ kind_letter(PgQuery__ObjectType type)
     case PG_QUERY__OBJECT_TYPE__OBJECT_DATABASE:
         return 'd';
     case PG_QUERY__OBJECT_TYPE__OBJECT_FUNCTION:
+    case PG_QUERY__OBJECT_TYPE__OBJECT_PROCEDURE:
     case PG_QUERY__OBJECT_TYPE__OBJECT_ROUTINE:
         return 'f';
     case PG_QUERY__OBJECT_TYPE__OBJECT_TYPE:

@@ -59,9 +59,10 @@ roles__read_change(struct sql_context *cx, const struct ast_grant *ast, uint32_t
         }
     }
     return check_valid(cx, change_out->privileges, valid,
-                       ast->kind == ACL_RELATION ? "relation"
-                       : ast->of_domains         ? "domain"
-                                                 : acl_class_of(ast->kind)->noun);
+                       ast->kind == ACL_RELATION   ? "relation"
+                       : ast->of_domains           ? "domain"
+                       : ast->kind == ACL_FUNCTION ? routine_kind_name(ast->routine_kind)
+                                                   : acl_class_of(ast->kind)->noun);
 }
 
 /* A role that has no privilege at all on the object gets an error, and others a warning. */
@@ -253,7 +254,7 @@ grant_in_schema(struct sql_context *cx, struct granting *g, const char *schema)
     }
     TRY(catalog_find_functions(cx, &(struct function_search){0}, &one));
     for (; one != NULL; one = one->next) {
-        if (one->schema == g->schema) {
+        if (one->schema == g->schema && routine_is_called(one, g->ast->routine_kind)) {
             TRY(grant_on(cx, g, (struct object_ref){ACL_FUNCTION, one->func.oid, 0},
                          g->change.privileges, NULL));
         }

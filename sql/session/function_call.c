@@ -68,11 +68,12 @@ plan_body(struct sql_context *cx, struct planned_function *planned)
     return status;
 }
 
-static enum status
-choose_role(struct sql_context *cx, const struct user_function *function)
+enum status
+function__enter(struct sql_context *cx, const struct user_function *function)
 {
     struct securable object;
     cx->acting = (struct acting){.role = cx->acting.role};
+    use_search_path(cx, function);
     if (function->security_definer) {
         TRY(securable_load(cx, (struct object_ref){ACL_FUNCTION, function->func.oid, 0},
                            &object));
@@ -91,7 +92,7 @@ plan_call(struct func_call *call, uint32_t oid)
     struct planned_function *planned = arena_new(cx.arena, struct planned_function);
     TRY(user_function_get(&cx, oid, &planned->function));
     TRY(access_require(&cx, ACL_FUNCTION, oid, RIGHT_EXECUTE));
-    TRY(choose_role(&cx, planned->function));
+    TRY(function__enter(&cx, planned->function));
     planned->acting = cx.acting;
     TRY(plan_body(&cx, planned));
     if (plan_locks(planned->plan, cx.refilled)) { /* it would find the table empty */

@@ -14,5 +14,8 @@
 MUST_CHECK enum status function__bind(struct sql_context *cx,
                                       const struct user_function *function,
                                       struct query **query_out);
+/* Gives `cx` the role and the search path of the routine's body. It borrows `function`. */
+MUST_CHECK enum status function__enter(struct sql_context *cx,
+                                       const struct user_function *function);
 MUST_CHECK enum status function__call(struct func_call *call, uint32_t oid,
                                       const struct value *args, struct value *result_out);

@@ -84,6 +84,7 @@ statement__query(const struct ast_statement *statement)
     const struct ast_statement *query =
         statement->kind == AST_EXPLAIN   ? statement->explain.statement
         : statement->kind == AST_DECLARE ? statement->declare.query
+        : statement->kind == AST_CALL    ? statement->call.query
                                          : statement;
     return statement__is_query(query) ? query : NULL;
 }
@@ -369,6 +370,9 @@ make_unit(struct sql_session *session, struct compiled *compiled, struct sql_pre
     }
     enum status status =
         bind_query(&cx, statement__query(compiled->ast), &params, &unit->query);
+    if (status == STATUS_OK && compiled->ast->kind == AST_CALL) {
+        bind_as_call(&cx, unit->query);
+    }
     if (status == STATUS_OK && compiled->ast->kind == AST_DECLARE) {
         bind_as_cursor(&cx, unit->query);
     }
@@ -690,7 +694,7 @@ sql_prepared_describe(struct sql_prepared *prepared, const struct type *const **
         *columns_out = compiled->columns;
         *column_count_out = compiled->column_count;
     } else if (compiled->unit != NULL && compiled->unit->has_result &&
-               compiled->ast->kind != AST_DECLARE) {
+               compiled->ast->kind != AST_DECLARE && compiled->ast->kind != AST_CALL) {
         *columns_out = compiled->unit->columns;
         *column_count_out = compiled->unit->column_count;
     }
