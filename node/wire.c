@@ -304,3 +304,19 @@ wire_rows(struct buf *out, const struct batch *batch, unsigned *row_io,
     }
     return STATUS_OK;
 }
+
+enum status
+wire_function_result(struct buf *out, const struct batch *batch, const struct wire_cells *cells,
+                     struct diag *diag)
+{
+    TRY(value_make_room(out, out->size, row_bytes(batch, 0), diag));
+    size_t start = wire_begin(out, 'V');
+    enum status status =
+        cell(out, &batch->columns[0], 0, cells->formats[0], cells->session, diag);
+    if (status != STATUS_OK) {
+        out->size = start - 1;
+        return status;
+    }
+    wire_end(out, start);
+    return STATUS_OK;
+}

@@ -74,3 +74,6 @@ struct wire_cells {
 #define WIRE_PART_BYTES ((size_t)256 << 10)
 MUST_CHECK enum status wire_rows(struct buf *out, const struct batch *batch, unsigned *row,
                                  const struct wire_cells *cells, struct diag *diag);
+/* FunctionCallResponse with the only value of a batch. */
+MUST_CHECK enum status wire_function_result(struct buf *out, const struct batch *batch,
+                                            const struct wire_cells *cells, struct diag *diag);

@@ -167,6 +167,11 @@ struct sql_param {
 MUST_CHECK enum status sql_bind(struct sql_session *session, const char *portal_name,
                                 const char *prepared_name, const struct sql_param *params,
                                 unsigned param_count, struct diag *diag);
+/* Appends the SELECT that a FunctionCall message stands for, and a zero byte. 0A000 unless the
+ * function is built in and has parameters of fixed types. */
+MUST_CHECK enum status sql_function_call_text(struct sql_session *session, uint32_t oid,
+                                              const struct sql_param *args, unsigned arg_count,
+                                              struct buf *out, struct diag *diag);
 /* As sql_prepared_describe(). 34000 when there is none. */
 MUST_CHECK enum status sql_portal_describe(struct sql_session *session, const char *portal_name,
                                            const struct sql_column **columns_out,

@@ -46,6 +46,7 @@ close_script(struct client *client)
 {
     sql_script_close(client->script);
     client->script = NULL;
+    client->calls_function = false;
     client_move(client, CLIENT_ON_QUERY_END);
 }
 
@@ -84,7 +85,8 @@ static bool
 runs_anew(struct client *client, const struct diag *diag)
 {
     if (client->script == NULL || diag->status != STATUS_NOT_LEADER || client->is_relayed ||
-        client->answers_sent || sql_txn_status(client->session) != SQL_TXN_IDLE) {
+        client->calls_function || client->answers_sent ||
+        sql_txn_status(client->session) != SQL_TXN_IDLE) {
         return false;
     }
     note_wait(client);
@@ -153,7 +155,7 @@ statement_done(struct client *client)
     if (client->script != NULL ? sql_script_count(client->script) == 0
                                : client->result.empty_query) {
         wire_empty(&client->out, 'I');
-    } else {
+    } else if (!client->calls_function) {
         wire_complete(&client->out, client->result.tag);
         relay_note_tag(client, client->result.tag);
         client->rolled_back = strcmp(client->result.tag, "ROLLBACK") == 0;
@@ -248,18 +250,9 @@ message_failed(struct client *client, const struct diag *diag)
 }
 
 static void
-simple_query(struct client *client, struct reader *body)
+open_script(struct client *client, const char *text)
 {
-    const char *text = read_cstring(body);
     struct diag diag = {0};
-    if (text == NULL || !reader_done(body)) {
-        UNUSED(
-            diag_fail(&diag, STATUS_INVALID, SQLSTATE_PROTOCOL_VIOLATION, "%s",
-                      text == NULL ? "invalid string in message" : "invalid message format"));
-        message_failed(client, &diag);
-        return;
-    }
-    client->row_format_count = 0;
     client->began_failed = sql_txn_status(client->session) == SQL_TXN_FAILED;
     client->answers_sent = false;
     client->script_out = client->out.size;
@@ -275,6 +268,22 @@ simple_query(struct client *client, struct reader *body)
     client_move(client, CLIENT_ON_QUERY);
     client->script_left =
         MAX(sql_script_count(client->script), 1u); /* an empty one runs, too */
+}
+
+static void
+simple_query(struct client *client, struct reader *body)
+{
+    const char *text = read_cstring(body);
+    struct diag diag = {0};
+    if (text == NULL || !reader_done(body)) {
+        UNUSED(
+            diag_fail(&diag, STATUS_INVALID, SQLSTATE_PROTOCOL_VIOLATION, "%s",
+                      text == NULL ? "invalid string in message" : "invalid message format"));
+        message_failed(client, &diag);
+        return;
+    }
+    client->row_format_count = 0;
+    open_script(client, text);
 }
 
 static void
@@ -331,13 +340,14 @@ parse(struct client *client, struct reader *body, struct diag *diag)
     return status;
 }
 
-/* Format codes of Bind, as they lie in the message: each 0 or 1. */
+/* Format codes of Bind or FunctionCall, as they lie in the message: each 0 or 1. */
 static enum status
-read_formats(struct reader *body, struct slice *formats_out, struct diag *diag)
+read_formats(struct reader *body, const char *message, struct slice *formats_out,
+             struct diag *diag)
 {
     *formats_out = read_slice(body, read_be16(body) * (size_t)2);
     if (body->failed) {
-        return message_short(diag, "Bind");
+        return message_short(diag, message);
     }
     for (size_t i = 0; i < formats_out->size; i += 2) {
         if (get_be16(formats_out->data + i) > 1) {
@@ -355,9 +365,8 @@ is_binary(struct slice formats, unsigned i)
     return at < formats.size && get_be16(formats.data + at) == 1;
 }
 
-static enum status
-read_params(struct reader *body, struct sql_param *params, unsigned count, struct slice formats,
-            struct diag *diag)
+static void
+read_params(struct reader *body, struct sql_param *params, unsigned count, struct slice formats)
 {
     for (unsigned i = 0; i < count; i++) {
         uint32_t size = read_be32(body);
@@ -365,7 +374,6 @@ read_params(struct reader *body, struct sql_param *params, unsigned count, struc
         params[i].bytes = read_slice(body, params[i].is_null ? 0 : size);
         params[i].binary = is_binary(formats, i);
     }
-    return body->failed ? message_short(diag, "Bind") : STATUS_OK;
 }
 
 static enum status
@@ -390,7 +398,7 @@ bind_params(struct client *client, struct reader *body, const char *portal,
             const char *prepared, struct arena *arena, struct diag *diag)
 {
     struct slice formats, result_formats;
-    TRY(read_formats(body, &formats, diag));
+    TRY(read_formats(body, "Bind", &formats, diag));
     unsigned count = read_be16(body);
     struct sql_param *params = arena_array(arena, struct sql_param, MAX(count, 1u));
     if (formats.size / 2 > 1 && formats.size / 2 != count) {
@@ -398,8 +406,8 @@ bind_params(struct client *client, struct reader *body, const char *portal,
                          "bind message has %zu parameter formats but %u parameters",
                          formats.size / 2, count);
     }
-    TRY(read_params(body, params, count, formats, diag));
-    TRY(read_formats(body, &result_formats, diag));
+    read_params(body, params, count, formats);
+    TRY(read_formats(body, "Bind", &result_formats, diag));
     if (!reader_done(body) || result_formats.size / 2 > TUPLE_COLUMNS_MAX) {
         return message_short(diag, "Bind");
     }
@@ -512,6 +520,45 @@ sync(struct client *client)
     }
 }
 
+/* ---- FunctionCall ---- */
+
+static enum status
+read_function_call(struct client *client, struct reader *body, struct buf *text,
+                   struct diag *diag)
+{
+    struct slice formats;
+    uint32_t oid = read_be32(body);
+    TRY(read_formats(body, "FunctionCall", &formats, diag));
+    unsigned count = read_be16(body);
+    struct sql_param *args = arena_array(&client->message_arena, struct sql_param, count + 1);
+    read_params(body, args, count, formats);
+    client->row_formats[0] = read_be16(body);
+    client->row_format_count = 1;
+    if (!reader_done(body) || client->row_formats[0] > 1 ||
+        (formats.size / 2 > 1 && formats.size / 2 != count)) {
+        return message_short(diag, "FunctionCall");
+    }
+    return sql_function_call_text(client->session, oid, args, count, text, diag);
+}
+
+/* The call runs as a simple query whose only answer is its value. */
+static void
+function_call(struct client *client, struct reader *body)
+{
+    struct diag diag = {0};
+    struct buf text = BUF_EMPTY;
+    struct arena_mark mark = arena_mark(&client->message_arena);
+    enum status status = read_function_call(client, body, &text, &diag);
+    arena_rewind(&client->message_arena, mark);
+    if (status == STATUS_OK) {
+        open_script(client, (const char *)text.data);
+        client->calls_function = client->script != NULL;
+    } else {
+        message_failed(client, &diag);
+    }
+    buf_deinit(&text);
+}
+
 /* ---- dispatch ---- */
 
 static void
@@ -616,10 +663,7 @@ client_step_message(struct client *client, const struct wire_message *message)
         relay_note_message(client, message);
         simple_query(client, &body);
     } else if (type == 'F') {
-        struct diag diag = {0};
-        UNUSED(diag_fail(&diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "the FunctionCall message is not supported"));
-        message_failed(client, &diag);
+        function_call(client, &body);
     } else if (strchr("PBDECH", type) != NULL && type != '\0') {
         if (client->state != CLIENT_SKIPPING) {
             extended(client, type, &body);
@@ -648,7 +692,7 @@ client_step_refused(struct client *client)
         diag_clear(&client->result.diag);
         sql_copy_data(client->session, slice_make("", 0), &client->result);
         client_statement_ended(client);
-    } else if (type == 'Q' && client->state != CLIENT_SKIPPING) {
+    } else if ((type == 'Q' || type == 'F') && client->state != CLIENT_SKIPPING) {
         message_failed(client, &diag);
     } else if (!is_copy_message(type) && client->state != CLIENT_SKIPPING) {
         sql_fail(client->session);

@@ -21,7 +21,7 @@ static void
 sink_columns(struct sql_sink *sink, const struct sql_column *columns, unsigned count)
 {
     struct client *client = of(sink);
-    if (client->state == CLIENT_SCRIPT) {
+    if (client->state == CLIENT_SCRIPT && !client->calls_function) {
         static const uint16_t binary = 1;
         wire_row_description(&client->out, columns, count, &binary, sink->binary);
     }
@@ -33,6 +33,9 @@ sink_rows(struct sql_sink *sink, const struct batch *batch, struct diag *diag)
     struct client *client = of(sink);
     static const uint16_t binary = 1;
     struct wire_cells cells = {client->row_formats, client->row_format_count, client->session};
+    if (client->calls_function) {
+        return wire_function_result(&client->out, batch, &cells, diag);
+    }
     if (sink->binary && client->row_format_count == 0) {
         cells.formats = &binary;
         cells.format_count = 1;

@@ -93,7 +93,8 @@ access_rights(struct sql_context *cx, uint32_t role, struct object_ref ref,
     }
     struct access_answer answer = {catalog_version(cx), ref, role, 0}, unkept = {0};
     uint64_t hash = hash_word((uint64_t)role << 32 | ref.id) + ref.attribute_no;
-    struct access_answer *kept = cx->access_cache == NULL
+    /* Large objects come and go without a new version of the catalog. */
+    struct access_answer *kept = cx->access_cache == NULL || ref.kind == ACL_LARGE_OBJECT
                                      ? &unkept
                                      : &cx->access_cache->answers[hash % ACCESS_CACHE_SIZE];
     if (kept->catalog_version != answer.catalog_version || kept->role != role ||

@@ -14,7 +14,6 @@ static const char *const missing[] = {
     "pg_file_settings",
     "pg_hba_file_rules",
     "pg_ident_file_mappings",
-    "pg_largeobject",
     "pg_prepared_statements",
     "pg_prepared_xacts",
     "pg_publication_tables",

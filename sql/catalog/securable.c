@@ -23,6 +23,8 @@ static const struct acl_place {
      COL_PG_NAMESPACE_NSPACL},
     {ACL_DATABASE, PG_DATABASE_OID, DATABASE_OID_INDEX, 1, COL_PG_DATABASE_DATDBA,
      COL_PG_DATABASE_DATACL},
+    {ACL_LARGE_OBJECT, LARGE_OBJECT_OID, LARGE_OBJECT_INDEX, 1,
+     COL_RUSTYDB_LARGE_OBJECT_LOMOWNER, COL_RUSTYDB_LARGE_OBJECT_LOMACL},
     {ACL_DEFAULTS, DEFAULT_ACL_OID, DEFAULT_ACL_OID_INDEX, 1,
      COL_RUSTYDB_DEFAULT_ACL_DEFACLROLE, COL_RUSTYDB_DEFAULT_ACL_DEFACLACL},
 };
@@ -56,7 +58,7 @@ is_confidential(uint32_t relation)
 {
     return relation == PG_AUTHID_OID || relation == PG_SHADOW_OID ||
            relation == PG_STATISTIC_OID || relation == RUSTYDB_FOREIGN_OID ||
-           relation == PG_USER_MAPPING_OID;
+           relation == PG_USER_MAPPING_OID || relation == PG_LARGEOBJECT_OID;
 }
 
 static struct acl

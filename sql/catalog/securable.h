@@ -63,7 +63,7 @@ MUST_CHECK enum status securable_name(struct sql_context *cx, struct object_ref 
 MUST_CHECK enum status securable_describe(struct sql_context *cx,
                                           const struct securable *object,
                                           const char **text_out);
-/* Finds a schema, database, language, tablespace, wrapper or server, or fails. */
+/* Finds a schema, database, language, tablespace, wrapper, server or large object, or fails. */
 MUST_CHECK enum status securable_find(struct sql_context *cx, enum acl_kind kind,
                                       const char *name, uint32_t *id_out);
 

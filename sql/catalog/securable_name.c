@@ -3,6 +3,7 @@
 #include "sql/catalog/catalog_internal.h"
 #include "sql/catalog/foreign.h"
 #include "sql/catalog/functions.h"
+#include "sql/catalog/large_object.h"
 #include "sql/catalog/tablespaces.h"
 #include "sql/func/proc_name.h"
 #include "sql/func/value_text.h"
@@ -121,6 +122,10 @@ securable_name(struct sql_context *cx, struct object_ref ref, const char **name_
         return function_name(cx, ref.id, name_out);
     case ACL_DEFAULTS:
         return defaults_name(cx, ref.id, name_out);
+    case ACL_LARGE_OBJECT:
+        TRY(catalog__read_row(cx, LARGE_OBJECT_INDEX, &key, 1, &row));
+        *name_out = row == NULL ? NULL : arena_printf(cx->arena, "%u", ref.id);
+        return STATUS_OK;
     case ACL_WRAPPER:
     case ACL_SERVER:
     case ACL_USER_MAPPING:
@@ -171,11 +176,25 @@ securable_describe(struct sql_context *cx, const struct securable *object,
     return STATUS_OK;
 }
 
+/* The name of a large object is its number. */
+static enum status
+find_large_object(struct sql_context *cx, const char *name, uint32_t *id_out)
+{
+    struct value id;
+    struct large_object object;
+    TRY(value_from_text(TYPE_OID, -1, slice_from_text(name), cx->arena, &id, cx->diag));
+    *id_out = id.u32;
+    return large_object_find(cx, id.u32, &object);
+}
+
 enum status
 securable_find(struct sql_context *cx, enum acl_kind kind, const char *name, uint32_t *id_out)
 {
     const char *sqlstate = SQLSTATE_UNDEFINED_OBJECT;
     *id_out = 0;
+    if (kind == ACL_LARGE_OBJECT) {
+        return find_large_object(cx, name, id_out);
+    }
     if (kind == ACL_SCHEMA) {
         sqlstate = SQLSTATE_INVALID_SCHEMA_NAME;
         TRY(catalog_schema_id(cx, name, id_out));

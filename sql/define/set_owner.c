@@ -16,7 +16,7 @@ check_handover(struct sql_context *cx, struct object_ref ref, uint32_t schema,
         return access_require_attribute(cx, ROLE_CREATEDB,
                                         "permission denied to change owner of database");
     }
-    if (ref.kind == ACL_TABLESPACE) {
+    if (ref.kind == ACL_TABLESPACE || ref.kind == ACL_LARGE_OBJECT) {
         return STATUS_OK;
     }
     if (ref.kind == ACL_SCHEMA) {
@@ -40,7 +40,8 @@ ddl__change_owner(struct sql_context *cx, struct object_ref ref, uint32_t schema
     }
     TRY(access_has_attribute(cx, sql_role(cx), ROLE_SUPERUSER, &is_superuser));
     TRY(is_superuser ? STATUS_OK : check_handover(cx, ref, schema, &owner));
-    if (ref.id < CATALOG_OBJECT_ID_END && ref.kind != ACL_DATABASE && ref.id != SCHEMA_PUBLIC) {
+    if (ref.id < CATALOG_OBJECT_ID_END && ref.kind != ACL_DATABASE &&
+        ref.kind != ACL_LARGE_OBJECT && ref.id != SCHEMA_PUBLIC) {
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "another owner for a built-in object is not supported");
     }
@@ -84,7 +85,9 @@ statement__set_owner(struct sql_session *session, struct run *run, struct sql_si
     if (ast->kind == AST_OWNED_TYPE) {
         return change_type_owner(session, ast);
     }
-    struct object_ref ref = {.kind = ast->kind == AST_OWNED_SCHEMA ? ACL_SCHEMA : ACL_DATABASE};
+    struct object_ref ref = {.kind = ast->kind == AST_OWNED_SCHEMA     ? ACL_SCHEMA
+                                     : ast->kind == AST_OWNED_DATABASE ? ACL_DATABASE
+                                                                       : ACL_LARGE_OBJECT};
     TRY(securable_find(cx, ref.kind, ast->object.name.name, &ref.id));
     return ddl__change_owner(cx, ref, 0, ast->role);
 }

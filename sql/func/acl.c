@@ -36,7 +36,7 @@ acl_class_of(int kind)
         {ACL_WRAPPER, "foreign-data wrapper", RIGHT_USAGE, 0},
         {ACL_SERVER, "foreign server", RIGHT_USAGE, 0},
         {ACL_USER_MAPPING, "user mapping", 0, 0},
-        {'L', "large object", RIGHT_SELECT | RIGHT_UPDATE, 0},
+        {ACL_LARGE_OBJECT, "large object", RIGHT_SELECT | RIGHT_UPDATE, 0},
         {'p', "parameter", RIGHT_SET | RIGHT_ALTER_SYSTEM, 0},
     };
     for (unsigned i = 0; i < ARRAY_SIZE(classes); i++) {

@@ -19,6 +19,30 @@ struct advisory_request {
     uint64_t key;
 };
 
+#define LARGE_OBJECT_WHOLE INT64_MAX /* as a size */
+enum { LARGE_FROM_START, LARGE_FROM_HERE, LARGE_FROM_END };
+
+/* A call of lo_open() or its like. It names an object, or from LARGE_CLOSE on a descriptor. */
+struct large_request {
+    enum {
+        LARGE_CREATE,
+        LARGE_UNLINK,
+        LARGE_GET,
+        LARGE_PUT,
+        LARGE_OPEN,
+        LARGE_CLOSE,
+        LARGE_READ,
+        LARGE_WRITE,
+        LARGE_SEEK,
+        LARGE_TRUNCATE,
+    } verb;
+    uint32_t object;
+    int32_t descriptor;
+    int32_t mode; /* of OPEN: libpq's flags; of SEEK: LARGE_FROM_START .. */
+    int64_t offset, size;
+    struct slice bytes;
+};
+
 struct func_session_hooks {
     /* nextval() and setval(.., true) gave `value` of this sequence to the session. */
     void (*sequence_note)(struct sql_context *cx, uint32_t sequence, int64_t value);
@@ -48,6 +72,9 @@ struct func_session_hooks {
     /* Runs the body of a user's function for one row of arguments. */
     enum status (*call_function)(struct func_call *call, uint32_t oid, const struct value *args,
                                  struct value *result_out);
+    /* Gives the result of the function, which is zero at first. */
+    enum status (*large_object)(struct func_call *call, const struct large_request *request,
+                                struct value *result_out);
     /* inet_client_addr() and its like; NULL: unknown. */
     const struct sql_end *(*end)(struct sql_context *cx, bool is_server);
     /* Where a cursor stands in a table; *found_out false: on none of its rows. */

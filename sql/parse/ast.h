@@ -575,6 +575,7 @@ struct ast_set_owner {
     enum ast_owned {
         AST_OWNED_SCHEMA,
         AST_OWNED_DATABASE,
+        AST_OWNED_LARGE_OBJECT,
         AST_OWNED_TYPE,
         AST_OWNED_FUNCTION
     } kind;

@@ -98,6 +98,16 @@ parse__string(struct reader *reader, const PgQuery__Node *node)
     return arena_strdup(reader->arena, node->string->sval);
 }
 
+const char *
+parse__name_or_number(struct reader *reader, const PgQuery__Node *node)
+{
+    return node->node_case == PG_QUERY__NODE__NODE_INTEGER
+               ? arena_printf(reader->arena, "%d", node->integer->ival)
+           : node->node_case == PG_QUERY__NODE__NODE_FLOAT
+               ? arena_strdup(reader->arena, node->float_->fval)
+               : parse__string(reader, node);
+}
+
 struct ast_name_list
 parse__names(struct reader *reader, size_t count, PgQuery__Node **nodes)
 {
@@ -170,6 +180,11 @@ read_set_owner(struct reader *reader, const PgQuery__AlterOwnerStmt *node,
         statement->tag = "ALTER DATABASE";
         set->kind = AST_OWNED_DATABASE;
         set->object.name.name = parse__string(reader, node->object);
+        return STATUS_OK;
+    case PG_QUERY__OBJECT_TYPE__OBJECT_LARGEOBJECT:
+        statement->tag = "ALTER LARGE OBJECT";
+        set->kind = AST_OWNED_LARGE_OBJECT;
+        set->object.name.name = parse__name_or_number(reader, node->object);
         return STATUS_OK;
     case PG_QUERY__OBJECT_TYPE__OBJECT_SCHEMA:
         statement->tag = "ALTER SCHEMA";

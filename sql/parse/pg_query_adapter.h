@@ -64,6 +64,8 @@ MUST_CHECK enum status parse__unsupported(struct reader *reader, const char *wha
 /* NULL for "", which is how protobuf says NULL. */
 const char *parse__text(struct reader *reader, const char *text);
 const char *parse__string(struct reader *reader, const PgQuery__Node *node);
+/* The same where the grammar allows a number, too. */
+const char *parse__name_or_number(struct reader *reader, const PgQuery__Node *node);
 struct ast_name_list parse__names(struct reader *reader, size_t count, PgQuery__Node **nodes);
 
 /* pg_query_expr.c */

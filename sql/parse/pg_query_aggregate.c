@@ -49,7 +49,6 @@ read_option(struct reader *reader, const PgQuery__DefElem *option, bool is_old_f
 {
     struct ast_aggregate *aggregate = &create->aggregate;
     const char *name = option->defname;
-    struct ast_option_list text;
     struct ast_relation word = {0};
     bool has_value = option->arg != NULL;
     if (has_value && (strcmp(name, "sfunc") == 0 || strcmp(name, "finalfunc") == 0)) {
@@ -67,10 +66,10 @@ read_option(struct reader *reader, const PgQuery__DefElem *option, bool is_old_f
         return parse__parallel(reader, word.name, create);
     }
     if (has_value && strcmp(name, "initcond") == 0) {
-        PgQuery__Node node = {.node_case = PG_QUERY__NODE__NODE_DEF_ELEM,
-                              .def_elem = (PgQuery__DefElem *)(uintptr_t)option};
-        TRY(parse__options(reader, 1, (PgQuery__Node *[]){&node}, &text));
-        aggregate->initial = text.items[0].value;
+        bool is_word = option->arg->node_case == PG_QUERY__NODE__NODE_TYPE_NAME ||
+                       option->arg->node_case == PG_QUERY__NODE__NODE_LIST;
+        TRY(is_word ? read_name(reader, option, &word) : STATUS_OK);
+        aggregate->initial = is_word ? word.name : parse__name_or_number(reader, option->arg);
         return STATUS_OK;
     }
     return parse__unsupported(reader,

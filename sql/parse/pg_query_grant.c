@@ -29,6 +29,8 @@ kind_letter(PgQuery__ObjectType type)
         return 'F';
     case PG_QUERY__OBJECT_TYPE__OBJECT_FOREIGN_SERVER:
         return 'S';
+    case PG_QUERY__OBJECT_TYPE__OBJECT_LARGEOBJECT:
+        return 'L';
     default:
         return 0;
     }
@@ -55,7 +57,7 @@ read_object(struct reader *reader, PgQuery__ObjectType type, const PgQuery__Node
         parse__last_names(reader, node->list->n_items, node->list->items, &object->name);
         return STATUS_OK;
     default:
-        object->name.name = parse__string(reader, node);
+        object->name.name = parse__name_or_number(reader, node);
         return STATUS_OK;
     }
 }

@@ -1,6 +1,7 @@
 /* owned.c: the objects that name a role: REASSIGN OWNED, DROP OWNED, and what keeps a role from
  * being dropped.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/large_object.h"
 #include "sql/define/dependents.h"
 #include "sql/define/foreign.h"
 #include "sql/roles/roles_internal.h"
@@ -82,14 +83,28 @@ find_roles(struct sql_context *cx, const struct ast_role_list *names, bool drops
     return STATUS_OK;
 }
 
+static enum status
+lock_object(struct sql_session *session, struct object_ref ref)
+{
+    struct large_object large;
+    if (acl_kind_is_foreign(ref.kind)) {
+        return foreign__lock(session);
+    }
+    if (ref.kind != ACL_LARGE_OBJECT) {
+        return ddl__lock_object(session, ref.id, TABLE_LOCK_ACCESS_EXCLUSIVE);
+    }
+    enum status status = large_object_lock(&session->cx, ref.id, &large);
+    TRY(status == STATUS_NOT_FOUND ? STATUS_OK : status); /* it may have been unlinked */
+    diag_clear(session->cx.diag);
+    return session__refresh_latest(session, session->cx.diag);
+}
+
 /* Locks a listed object and reads it again. Its owner becomes 0 if it has been dropped. */
 static enum status
 lock_listed(struct sql_session *session, struct securable *object)
 {
     const char *name;
-    TRY(acl_kind_is_foreign(object->ref.kind)
-            ? foreign__lock(session)
-            : ddl__lock_object(session, object->ref.id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(lock_object(session, object->ref));
     TRY(securable_load(&session->cx, object->ref, object));
     TRY(securable_name(&session->cx, object->ref, &name));
     object->owner = name == NULL ? 0 : object->owner;
@@ -199,6 +214,8 @@ collect_owned(struct sql_session *session, uint32_t role, struct buf *owned)
         TRY(is_owned(object, role) ? lock_listed(session, object) : STATUS_OK);
         if (is_owned(object, role) && object->ref.kind == ACL_DEFAULTS) {
             TRY(default_acl_drop(cx, object->ref.id));
+        } else if (is_owned(object, role) && object->ref.kind == ACL_LARGE_OBJECT) {
+            TRY(large_object_drop(cx, &(struct large_object){.id = object->ref.id}));
         } else if (is_owned(object, role) && object->ref.kind != ACL_DATABASE &&
                    object->ref.kind != ACL_TABLESPACE) {
             buf_append(owned, object, sizeof(*object));

@@ -23,7 +23,8 @@ session__end_lookup(struct sql_session *session, bool is_first)
 bool
 session__is_superuser_setting(const char *name)
 {
-    return strcasecmp(name, "log_min_duration_statement") == 0 ||
+    return strcasecmp(name, "lo_compat_privileges") == 0 ||
+           strcasecmp(name, "log_min_duration_statement") == 0 ||
            strcasecmp(name, "session_replication_role") == 0 ||
            strcasecmp(name, "temp_file_limit") == 0;
 }

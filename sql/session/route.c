@@ -9,8 +9,13 @@
 static bool
 is_of_primary(const char *name)
 {
-    static const char *const names[] = {"nextval", "setval",     "currval",
-                                        "lastval", "set_config", "rustydb_transaction_status"};
+    static const char *const names[] = {"nextval",       "setval",
+                                        "currval",       "lastval",
+                                        "set_config",    "lo_creat",
+                                        "lo_create",     "lo_from_bytea",
+                                        "lo_put",        "lo_truncate",
+                                        "lo_truncate64", "lo_unlink",
+                                        "lowrite",       "rustydb_transaction_status"};
     for (unsigned i = 0; i < ARRAY_SIZE(names); i++) {
         if (strcmp(names[i], name) == 0) {
             return true;

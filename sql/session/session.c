@@ -6,6 +6,7 @@
 #include "sql/func/func_catalog.h"
 #include "sql/func/func_session.h"
 #include "sql/session/function_call.h"
+#include "sql/session/large_objects.h"
 #include "sql/session/session_internal.h"
 #include "sql/types/zone.h"
 
@@ -461,6 +462,7 @@ session__hooks(void)
         .sequence_current = current_of_sequence,
         .sequence_last = last_of_sequences,
         .call_function = function__call,
+        .large_object = large_objects__call,
         .now_us = hook_now_us,
         .session_no = hook_session_no,
         .setting = hook_setting,

@@ -229,9 +229,10 @@ struct sql_session {
     enum read_gate read_gate;  /* until the statement that asked has run */
     bool read_awaited; /* this statement or message has waited for a state fresh enough */
     struct arena txn_arena;
-    struct savepoint *savepoints;     /* innermost first */
-    uint64_t catalog_seen;            /* catalog CSN when the catalog was chosen */
-    struct old_catalogs old_catalogs; /* what the statement under way had before */
+    struct large_descriptors *large_descriptors; /* in txn_arena; NULL: none was opened */
+    struct savepoint *savepoints;                /* innermost first */
+    uint64_t catalog_seen;                       /* catalog CSN when the catalog was chosen */
+    struct old_catalogs old_catalogs;            /* what the statement under way had before */
     struct pending_commit *commit, *spare_commit;
     char commit_tag[96];
     struct tablespace_change { /* the transaction's last one: its commit waits for the nodes */

@@ -241,6 +241,7 @@ forget_transaction(struct sql_session *session, enum block block_after)
     session->snapshot_taken = false;
     session->in_pipeline = false;
     session->savepoints = NULL;
+    session->large_descriptors = NULL;
     session->tablespace_change.outcome = NULL;
     session->temporary.others_changed = session->temporary.discarded = false;
     foreign_keys__forget(session);

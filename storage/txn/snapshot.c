@@ -84,6 +84,12 @@ txn_look_at_newest(struct txn *txn)
     }
 }
 
+bool
+txn_looks_at_newest(const struct txn *txn)
+{
+    return txn->own_csn != 0;
+}
+
 void
 txn_look_again(struct txn *txn)
 {

@@ -29,4 +29,6 @@ void txn_look_through(struct txn *txn, struct snapshot snapshot);
 void txn_keep_from(struct txn *txn, struct csn oldest);
 
 void txn_look_at_newest(struct txn *txn);
+/* Between these two calls, txn_look_through() is not allowed. */
+bool txn_looks_at_newest(const struct txn *txn);
 void txn_look_again(struct txn *txn); /* through its own snapshot; fine when it never left it */

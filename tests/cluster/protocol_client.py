@@ -130,7 +130,7 @@ def messages(port):
     """What is no statement is an ERROR, and the connection goes on."""
     client = Client(port)
     for name, kind, body in (("no zero", "Q", b"SELECT 1"), ("two texts", "Q", b"SELECT 1\0SELECT 2\0"),
-                             ("function", "F", struct.pack("!ihhh", 1598, 0, 0, 0)),
+                             ("function", "F", struct.pack("!ihhh", 1, 0, 0, 0)),
                              ("not UTF-8", "Q", b"SELECT '\xff\xfe'\0"), ("too short", "Q", b"SELECT '\xe2\x82'\0")):
         client.send(kind, body)
         print(name, client.until_ready(), client.error)

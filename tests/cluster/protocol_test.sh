@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # protocol_test.sh: what only a raw socket sees: start-up packets, ParameterStatus, broken messages,
 # cancel requests, pids, the limit of connections. What is expected is what PostgreSQL 15 answers, but
-# for what is not built (0A000: replication, FunctionCall).
+# for what is not built (0A000: replication, FunctionCall of most functions).
 source "$(dirname "$0")/lib.sh"
 up 2
 
@@ -55,7 +55,7 @@ case_is packets "0 FATAL 08P01 end
 for port in $primary $standby; do
     case_is messages "no zero ERROR 08P01 I invalid string in message
 two texts ERROR 08P01 I invalid message format
-function ERROR 0A000 I the FunctionCall message is not supported
+function ERROR 0A000 I the FunctionCall message is not supported for function 1
 not UTF-8 ERROR 22021 I invalid byte sequence for encoding \"UTF8\": 0xff
 too short ERROR 22021 I invalid byte sequence for encoding \"UTF8\": 0xe2 0x82 0x27
 BEGIN T

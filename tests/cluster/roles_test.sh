@@ -22,6 +22,15 @@ equal "a computed role" "crew crew" "$(play "$replica" -c "SELECT set_config('ro
 equal "an error after the COMMIT" "ERROR: 22012 crew crew" "$(play "$replica" -c "BEGIN; SET ROLE crew; COMMIT; SELECT 1/0" -c "$here" -c "$there")"
 equal "an error after a local COMMIT" "ERROR: 22012 crew crew" "$(play "$replica" -c "BEGIN READ ONLY; SET ROLE crew; COMMIT; SELECT 1/0" -c "$here" -c "$there")"
 
+equal "a procedure that writes" called "$(play "$replica" -c "CREATE PROCEDURE visit(name) LANGUAGE sql AS 'INSERT INTO visits VALUES (\$1)'" \
+    -c "CALL visit('called')" -c "SELECT who FROM visits WHERE who = 'called'")"
+seq 5000 >"$DIR/document"
+document=$(play "$replica" -U ann -d postgres -c "\\lo_import $DIR/document" -c '\echo :LASTOID')
+equal "a large object, written by its owner" "ERROR: 42501" \
+    "$(play "$replica" -U ann -d postgres -c "SELECT lo_put($document, 0, '1')" -c "SET ROLE crew" -c "SELECT lo_get($document)")"
+equal "and read on the replica" t "$(play "$replica" -c "BEGIN READ ONLY" -c "\\lo_export $document $DIR/copy" -c "SELECT pg_is_in_recovery()")"
+cmp "$DIR/document" "$DIR/copy" || fail "the large object has changed"
+
 for port in $(all_ports); do
     from=$(primary_name)
     to=$(node_names | grep -vx "$from" | head -n 1)

@@ -1,0 +1,16 @@
+/* large_objects.h: the descriptors of large objects, and the privileges that each call needs.
+ *
+ * Promises: a call sees what earlier calls of the transaction did, and leaves the snapshot of
+ *           the statement around it as it was.
+ * Owns:     descriptors lie in the transaction's arena, and end with it.
+ * Thread:   the session's.
+ * See:      ADR 0076.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/func/func_session.h"
+
+/* The hook of sql/func/func_session.h. */
+MUST_CHECK enum status large_objects__call(struct func_call *call,
+                                           const struct large_request *request,
+                                           struct value *result_out);
