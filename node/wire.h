@@ -22,6 +22,7 @@ enum wire_startup_code {
 };
 
 enum wire_authentication {
+    WIRE_AUTH_MD5 = 5,
     WIRE_AUTH_SASL = 10,
     WIRE_AUTH_SASL_CONTINUE = 11,
     WIRE_AUTH_SASL_FINAL = 12,

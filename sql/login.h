@@ -8,13 +8,14 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "sql/roles/md5_password.h"
 #include "sql/roles/verifier.h"
 #include "sql/sql.h"
 
 struct sql_login {
     bool role_exists, can_login, is_superuser;
     bool password_expired;            /* VALID UNTIL has passed */
-    char verifier[VERIFIER_TEXT_MAX]; /* for verifier_parse(); "": the role has no password */
+    char verifier[VERIFIER_TEXT_MAX]; /* SCRAM or MD5; "": the role has no password */
     uint32_t role_id;
     int32_t role_connection_limit; /* -1: none */
     bool database_exists, may_connect;

@@ -147,6 +147,7 @@ apply_rule(struct login *login, const struct auth_rule *rule, struct diag *diag)
                          "certificate authentication failed for user \"%s\"", login->user);
     }
     login->method = rule->method;
+    login->allows_md5 = rule->allows_md5;
     return STATUS_OK;
 }
 
@@ -209,6 +210,12 @@ decoy_of(const struct login *login)
     return scram_decoy(slice_make(&key, sizeof(key)), login->user);
 }
 
+bool
+login_uses_md5(const struct login *login)
+{
+    return login->allows_md5 && md5_password_is(login->role.verifier);
+}
+
 struct verifier
 login_verifier(const struct login *login)
 {
@@ -251,8 +258,10 @@ login_judge_password(struct login *login, bool matches, struct diag *diag)
     login->hidden_reason = !role->role_exists          ? "the role does not exist"
                            : role->verifier[0] == '\0' ? "the role has no password"
                            : role->password_expired    ? "the password has expired"
-                           : !matches                  ? "the password is wrong"
-                                                       : NULL;
+                           : !login->allows_md5 && md5_password_is(role->verifier)
+                               ? "the rule does not allow an MD5 password"
+                           : !matches ? "the password is wrong"
+                                      : NULL;
     if (login->hidden_reason == NULL) {
         return STATUS_OK;
     }

@@ -36,6 +36,7 @@ struct login {
     bool encrypted, has_certificate; /* a valid one of `user` */
     /* found out here */
     enum auth_method method;
+    bool allows_md5;
     struct sql_login role;
     const char *hidden_reason; /* of a failure: for the log, not for the client; or NULL */
 };
@@ -56,12 +57,14 @@ bool logins_have_rules(struct logins *logins);
 MUST_CHECK enum status login_find_role(struct login *login, struct diag *diag);
 /* Applies the first rule that matches, and sets `method` and `role`. Fails: 28000, 57P03. */
 MUST_CHECK enum status login_begin(struct login *login, struct diag *diag);
+/* The rule allows MD5, and the role has such a password. Else login_verifier() counts. */
+bool login_uses_md5(const struct login *login);
 /* What the password is checked against: the role's verifier, or a decoy. */
 struct verifier login_verifier(const struct login *login);
 /* False: there were too many failures, and no password may be checked now. */
 bool login_may_guess(const struct login *login);
 void login_count_failure(const struct login *login);
-/* `matches`: the client knows the password of login_verifier(). Fails: 28P01. */
+/* `matches`: the client knows the role's password. Fails: 28P01. */
 MUST_CHECK enum status login_judge_password(struct login *login, bool matches,
                                             struct diag *diag);
 /* The outcome; `failure` is NULL if the client is in. */

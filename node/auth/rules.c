@@ -182,6 +182,7 @@ read_method(struct rule_reader *reader)
         rule->method = AUTH_TRUST;
     } else if (is(word, "scram-sha-256") || is(word, "md5")) {
         rule->method = AUTH_PASSWORD;
+        rule->allows_md5 = is(word, "md5");
     } else if (!is(word, "reject")) {
         return "the method must be scram-sha-256, md5, cert, trust or reject";
     }

@@ -40,6 +40,7 @@ struct auth_rule {
     const struct auth_name *databases, *roles;
     const struct auth_network *networks; /* NULL: all */
     enum auth_method method;
+    bool allows_md5; /* of AUTH_PASSWORD */
     bool needs_certificate;
 };
 

@@ -81,6 +81,13 @@ client_login_begin(struct client *client, struct diag *diag)
         login->phase = LOGIN_PROVEN;
         return STATUS_OK;
     }
+    if (login_uses_md5(&login->attempt)) {
+        rng_system_bytes(login->md5_salt, MD5_SALT_BYTES);
+        wire_authentication(&client->out, WIRE_AUTH_MD5,
+                            slice_make(login->md5_salt, MD5_SALT_BYTES));
+        login->phase = LOGIN_MD5;
+        return STATUS_OK;
+    }
     uint8_t *binding = arena_alloc(&login->arena, TLS_BINDING_BYTES_MAX);
     size_t size = tls_channel_binding(client->stream, binding);
     login->scram = (struct scram){.arena = &login->arena,
@@ -120,6 +127,15 @@ take_final(struct client *client, struct slice body, struct diag *diag)
     ASSERT(answer != NULL);
     wire_authentication(&client->out, WIRE_AUTH_SASL_FINAL, slice_from_text(answer));
     client->login->phase = LOGIN_PROVEN;
+    return STATUS_OK;
+}
+
+static enum status
+take_md5(struct client_login *login, struct slice body, struct diag *diag)
+{
+    bool matches = md5_password_is_proven(login->attempt.role.verifier, login->md5_salt, body);
+    TRY(login_judge_password(&login->attempt, matches, diag));
+    login->phase = LOGIN_PROVEN;
     return STATUS_OK;
 }
 
@@ -191,13 +207,17 @@ client_login_step(struct client *client, struct diag *diag)
     if (status != STATUS_OK) {
         return status == STATUS_AGAIN ? STATUS_OK : status;
     }
-    login->is_delayed = login->phase == LOGIN_SCRAM_FINAL && !login_may_guess(&login->attempt);
+    login->is_delayed = (login->phase == LOGIN_SCRAM_FINAL || login->phase == LOGIN_MD5) &&
+                        !login_may_guess(&login->attempt);
     if (login->is_delayed) {
         return STATUS_OK;
     }
     client->in_used += size;
     if (login->phase == LOGIN_ROUTER_PROOF) {
         return judge_router(login, proof_holds(&login->talk, PROOF_ROUTER, message.body), diag);
+    }
+    if (login->phase == LOGIN_MD5) {
+        return take_md5(login, message.body, diag);
     }
     return login->phase == LOGIN_SCRAM_FIRST ? take_first(client, message.body, diag)
                                              : take_final(client, message.body, diag);

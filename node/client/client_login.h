@@ -1,6 +1,7 @@
 /* client_login.h: the messages between a start-up packet and its session.
  *
  *   client_login_begin --> [SCRAM_FIRST] --> [SCRAM_FINAL] --> [PROVEN]
+ *          |---- an MD5 password --> [MD5] --------------------^
  *          |---- a router without TLS --> [ROUTER_PROOF] ------^
  *          `---- trust, a certificate, or a REST call ---------^
  *
@@ -14,7 +15,13 @@
 #include "node/auth/scram.h"
 #include "node/client/client.h"
 
-enum login_phase { LOGIN_SCRAM_FIRST, LOGIN_SCRAM_FINAL, LOGIN_ROUTER_PROOF, LOGIN_PROVEN };
+enum login_phase {
+    LOGIN_SCRAM_FIRST,
+    LOGIN_SCRAM_FINAL,
+    LOGIN_MD5,
+    LOGIN_ROUTER_PROOF,
+    LOGIN_PROVEN
+};
 
 struct client_login {
     struct arena arena;
@@ -24,6 +31,7 @@ struct client_login {
     bool is_delayed;          /* its proof waits in `in` until login_may_guess() */
     uint32_t relayed_role_id; /* 0: the router did not say */
     struct scram scram;
+    uint8_t md5_salt[MD5_SALT_BYTES];
     struct proof_talk talk;
 };
 

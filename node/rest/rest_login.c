@@ -30,7 +30,10 @@ check_password(struct login *login, const char *password, struct diag *diag)
         return MHD_HTTP_TOO_MANY_REQUESTS;
     }
     struct verifier verifier = login_verifier(login);
-    if (login_judge_password(login, verifier_matches(&verifier, password), diag) != STATUS_OK) {
+    bool matches = login_uses_md5(login)
+                       ? md5_password_matches(login->role.verifier, password, login->user)
+                       : verifier_matches(&verifier, password);
+    if (login_judge_password(login, matches, diag) != STATUS_OK) {
         return MHD_HTTP_UNAUTHORIZED;
     }
     /* Any role can give itself a slow verifier, and health checks need these threads, too. */

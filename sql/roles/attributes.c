@@ -1,11 +1,10 @@
 /* attributes.c: the options of CREATE ROLE and ALTER ROLE.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/roles/md5_password.h"
 #include "sql/roles/roles_internal.h"
 #include "sql/roles/verifier.h"
 
 #include <stdlib.h>
-
-#define MD5_DIGITS 32u
 
 static const char *const flag_options[ROLE_FLAG_COUNT] = {
     [ROLE_SUPERUSER] = "superuser",   [ROLE_INHERIT] = "inherit",
@@ -29,10 +28,6 @@ roles__option(const struct ast_role *ast, const char *name)
 static const char *
 unsupported_password(const char *text)
 {
-    if (strncmp(text, "md5", 3) == 0 && strlen(text + 3) == MD5_DIGITS &&
-        strspn(text + 3, "0123456789abcdef") == MD5_DIGITS) {
-        return "an MD5 password";
-    }
     if (strncmp(text, VERIFIER_PREFIX, strlen(VERIFIER_PREFIX)) == 0) {
         /* A malformed verifier is a plain password, as in PostgreSQL. */
         const char *parameters = text + strlen(VERIFIER_PREFIX);
@@ -59,17 +54,21 @@ set_password(struct sql_session *session, const char *text, struct sql_sink *sin
         return STATUS_OK;
     }
     struct verifier given;
-    bool is_verifier = verifier_parse(text, &given);
-    if (is_verifier ? verifier_matches(&given, "") : text[0] == '\0') {
+    bool is_verifier = verifier_parse(text, &given), is_md5 = md5_password_is(text);
+    if (is_verifier ? verifier_matches(&given, "")
+        : is_md5    ? md5_password_matches(text, "", role->name)
+                    : text[0] == '\0') {
         session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
                         "empty string is not a valid password, clearing password");
         return STATUS_OK;
     }
-    if (is_verifier) {
+    if (is_verifier || is_md5) {
         role->verifier = text;
         return STATUS_OK;
     }
-    const char *what = unsupported_password(text);
+    bool makes_md5 =
+        strcmp(settings_get(&session->settings, "password_encryption"), "md5") == 0;
+    const char *what = makes_md5 ? NULL : unsupported_password(text);
     if (what != NULL) {
         diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                   "%s is not supported", what);
@@ -77,7 +76,7 @@ set_password(struct sql_session *session, const char *text, struct sql_sink *sin
         return STATUS_UNSUPPORTED;
     }
     char made[VERIFIER_TEXT_MAX];
-    if (!verifier_make(text, made)) {
+    if (makes_md5 ? !md5_password_make(text, role->name, made) : !verifier_make(text, made)) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INTERNAL_ERROR,
                          "could not encrypt the password");
     }

@@ -1,5 +1,6 @@
 /* role.c: CREATE ROLE, ALTER ROLE and DROP ROLE.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/roles/md5_password.h"
 #include "sql/roles/roles_internal.h"
 
 enum status
@@ -173,7 +174,6 @@ enum status
 statement__rename_role(struct sql_session *session, struct run *run, struct sql_sink *sink,
                        struct sql_result *result)
 {
-    UNUSED(sink);
     UNUSED(result);
     const struct ast_role *ast = &run->compiled->ast->role;
     struct sql_context *cx = &session->cx;
@@ -199,6 +199,11 @@ statement__rename_role(struct sql_session *session, struct run *run, struct sql_
     struct securable_list objects;
     TRY(roles__lock_objects(session, role.id, &objects));
     role.name = ast->new_name;
+    if (role.verifier != NULL && md5_password_is(role.verifier)) { /* the name is its salt */
+        role.verifier = NULL;
+        session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                        "MD5 password cleared because of role rename");
+    }
     TRY(catalog_update_role(cx, &role));
     for (size_t i = 0; i < objects.count; i++) {
         TRY(objects.items[i].has_acl ? securable_store(cx, &objects.items[i]) : STATUS_OK);

@@ -9,6 +9,7 @@ restart_with n2 auth 'failure_delay_ms = 600000'
 must "$P" "CREATE TABLE t (who text); CREATE ROLE staff; CREATE ROLE bare LOGIN; ALTER ROLE postgres PASSWORD 'top';
     CREATE ROLE ann LOGIN SUPERUSER PASSWORD 'apple' IN ROLE staff; CREATE ROLE bob LOGIN PASSWORD 'bean';
     CREATE ROLE old LOGIN PASSWORD 'o' VALID UNTIL '2001-01-01'; CREATE ROLE shut SUPERUSER PASSWORD 's';
+    SET password_encryption = md5; CREATE ROLE legacy LOGIN PASSWORD 'leek';
     CREATE ROLE slow LOGIN PASSWORD
     'SCRAM-SHA-256\$50000:MDEyMzQ1Njc4OWFiY2RlZg==\$SPYq/50tShnT9a0ZUpmKqfC0j2nrTMGFpUpD9aaEVy4=:86Ebf8yvcp6l/NXn/kzZj40ihsunMdLytBRwNpkCqFU='"
 wait_for 30 sql $((P + 1)) "TABLE t"
@@ -30,6 +31,14 @@ PGDATABASE=other refused "no pg_hba.conf entry" as ann -
 rules n1 'host all all all trust' 'host all all all ident'
 refused "rejects connection" as bob bean
 
+say "MD5 passwords"
+rules n1 'host all legacy,ann all md5' 'host all all all trust'
+equal "an MD5 password" legacy "$(as legacy leek)"
+refused "password authentication failed" as legacy wrong
+equal "SCRAM under that rule" ann "$(as ann apple)"
+equal "REST knows the role" 403 "$(post "http://127.0.0.1:$((P + 1000))" -u legacy:leek)"
+equal "REST with a wrong one" 401 "$(post "http://127.0.0.1:$((P + 1000))" -u legacy:wrong)"
+
 say "passwords"
 for name in n1 n2; do rules $name 'host all all all scram-sha-256'; done
 equal "a relayed session" ann "$(as ann apple "INSERT INTO t VALUES (current_user) RETURNING who" "$replica")"
@@ -37,6 +46,7 @@ for user in ann bare old nobody; do
     refused "password authentication failed for user \"$user\"\$" as $user o
 done
 logged n1 'login failed service=sql address=127.0.0.1 user="old" .*the password has expired'
+refused "password authentication failed" as legacy leek
 refused "not permitted to log in" as shut s
 for mode in plain guess; do
     python3 "$ROOT/tests/cluster/login_client.py" 127.0.0.1 "$P" $mode || fail "login_client.py $mode"
