@@ -22,7 +22,6 @@ static const char *const missing[] = {
     "pg_replication_slots",
     "pg_rules",
     "pg_seclabel",
-    "pg_shdepend",
     "pg_shmem_allocations",
     "pg_stat_bgwriter",
     "pg_stat_gssapi",
