@@ -225,6 +225,28 @@ choose_name(struct index_maker *m)
                           &m->index.name);
 }
 
+/* The parent's owner needs no right on a partition. */
+static enum status
+lock_table(struct sql_session *session, const struct ast_create_index *statement,
+           bool concurrently, const struct table_def **table_out)
+{
+    struct sql_context *cx = &session->cx;
+    const struct object_id partition = {statement->partition};
+    bool moved = false;
+    TRY(partition.v != 0
+            ? catalog_table_by_id(cx, partition, table_out)
+            : ddl__find_table(session, &statement->table, "CREATE INDEX", table_out));
+    TRY(access_require(cx, ACL_SCHEMA, (*table_out)->schema, RIGHT_CREATE));
+    TRY(ddl__lock(session, (*table_out)->id,
+                  concurrently ? TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE : TABLE_LOCK_SHARE));
+    if (partition.v != 0) {
+        return catalog_table_by_id(cx, partition, table_out);
+    }
+    TRY(ddl__name_moved(cx, &statement->table, (*table_out)->id, &moved));
+    return moved ? lock_table(session, statement, concurrently, table_out)
+                 : ddl__find_table(session, &statement->table, "CREATE INDEX", table_out);
+}
+
 /* `job` is given for CONCURRENTLY, and gets the work of the other nodes. */
 static enum status
 create_index(struct sql_session *session, const struct ast_create_index *statement,
@@ -246,16 +268,7 @@ create_index(struct sql_session *session, const struct ast_create_index *stateme
     TRY(storage_options(cx, &statement->options, options_of_index(m->index.method),
                         &m->index.options));
     TRY(ddl__check_key_size(cx, statement->column_count + statement->include.count));
-    TRY(ddl__find_table(session, &statement->table, "CREATE INDEX", &m->table));
-    TRY(access_require(&session->cx, ACL_SCHEMA, m->table->schema, RIGHT_CREATE));
-    TRY(ddl__lock(session, m->table->id,
-                  job != NULL ? TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE : TABLE_LOCK_SHARE));
-    bool moved;
-    TRY(ddl__name_moved(cx, &statement->table, m->table->id, &moved));
-    if (moved) {
-        return create_index(session, statement, sink, job);
-    }
-    TRY(ddl__find_table(session, &statement->table, "CREATE INDEX", &m->table));
+    TRY(lock_table(session, statement, job != NULL, &m->table));
     TRY(ddl__choose_tablespace(session, statement->tablespace, m->table->schema,
                                &m->index.tablespace));
     m->exprs.exprs = arena_array(cx->arena, struct expr *, statement->column_count);

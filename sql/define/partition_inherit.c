@@ -265,8 +265,7 @@ add_index(struct heir *h, const struct index_def *wanted)
     TRY(index_text(cx, h->parent, wanted, true, &text));
     TRY(read_statement(cx, text, &statement));
     statement->create_index.name = NULL;
-    statement->create_index.table =
-        (struct ast_relation){.schema = h->table->schema_name, .name = h->table->name};
+    statement->create_index.partition = h->id.v;
     TRY(ddl__inherit_tablespace(cx, wanted->storage.tablespace,
                                 &statement->create_index.tablespace));
     TRY(ddl__create_index(h->session, &statement->create_index, NULL));

@@ -469,7 +469,8 @@ struct ast_create_table {
 };
 
 struct ast_create_index {
-    const char *name; /* NULL: to be made up */
+    uint32_t partition; /* not 0: its parent passes the index down, and `table` is not read */
+    const char *name;   /* NULL: to be made up */
     struct ast_relation table;
     bool unique, if_not_exists, concurrently, nulls_not_distinct;
     const char *method; /* "btree" */

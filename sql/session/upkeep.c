@@ -150,23 +150,45 @@ find_table(struct sql_session *session, const struct ast_relation *relation, con
     return STATUS_OK;
 }
 
-/* Whoever may maintain a partitioned table may do so with its partitions. */
 static enum status
-collect_partitions(struct sql_context *cx, const struct table_def *table,
-                   const struct ast_name_list *columns, struct buf *tasks)
+collect_columns(struct sql_context *cx, const struct table_def *table,
+                const struct ast_name_list *columns, struct buf *tasks)
+{
+    struct task task = {.table = table->id};
+    if (columns->count > 0) {
+        task.columns = calloc(table->column_count, sizeof(bool));
+        ASSERT(task.columns != NULL);
+    }
+    buf_append(tasks, &task, sizeof(task)); /* from here on its columns are freed there */
+    for (unsigned k = 0; k < columns->count; k++) {
+        unsigned no = ddl__column_no(table, columns->items[k].name);
+        if (no < table->column_count && task.columns[no]) {
+            return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_COLUMN,
+                             "column \"%s\" of relation \"%s\" appears more than once",
+                             columns->items[k].name, table->name);
+        }
+        if (no < table->column_count) {
+            task.columns[no] = true;
+        } else {
+            return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_COLUMN,
+                             "column \"%s\" of relation \"%s\" does not exist",
+                             columns->items[k].name, table->name);
+        }
+    }
+    return STATUS_OK;
+}
+
+/* A table and each of its partitions go by their own owners. */
+static enum status
+collect_tree(struct sql_context *cx, const struct table_def *table, const char *verb,
+             const struct ast_name_list *columns, struct buf *tasks)
 {
     struct partition_tree tree;
     TRY(catalog_partition_tree(cx, table, &tree));
-    for (unsigned i = 1; i < tree.count; i++) {
-        struct task task = {.table = tree.tables[i]->id};
-        if (columns->count > 0) {
-            task.columns = calloc(tree.tables[i]->column_count, sizeof(bool));
-            ASSERT(task.columns != NULL);
-        }
-        for (unsigned k = 0; k < columns->count; k++) {
-            task.columns[ddl__column_no(tree.tables[i], columns->items[k].name)] = true;
-        }
-        buf_append(tasks, &task, sizeof(task));
+    for (unsigned i = 0; i < tree.count; i++) {
+        bool may;
+        TRY(may_maintain(cx, tree.tables[i], verb, &may));
+        TRY(may ? collect_columns(cx, tree.tables[i], columns, tasks) : STATUS_OK);
     }
     return STATUS_OK;
 }
@@ -185,33 +207,7 @@ collect_tables(struct sql_session *session, const struct ast_vacuum *vacuum, con
         const struct table_def *table;
         const struct ast_name_list *columns = &vacuum->tables[i].columns;
         TRY(find_table(session, relation, verb, sink, &table));
-        bool may = false;
-        TRY(table == NULL ? STATUS_OK : may_maintain(cx, table, verb, &may));
-        if (!may) {
-            continue;
-        }
-        struct task task = {.table = table->id};
-        if (columns->count > 0) {
-            task.columns = calloc(table->column_count, sizeof(bool));
-            ASSERT(task.columns != NULL);
-        }
-        buf_append(tasks, &task, sizeof(task)); /* from here on its columns are freed there */
-        for (unsigned k = 0; k < columns->count; k++) {
-            unsigned no = ddl__column_no(table, columns->items[k].name);
-            if (no < table->column_count && task.columns[no]) {
-                return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_COLUMN,
-                                 "column \"%s\" of relation \"%s\" appears more than once",
-                                 columns->items[k].name, table->name);
-            }
-            if (no < table->column_count) {
-                task.columns[no] = true;
-            } else {
-                return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_COLUMN,
-                                 "column \"%s\" of relation \"%s\" does not exist",
-                                 columns->items[k].name, table->name);
-            }
-        }
-        TRY(collect_partitions(cx, table, columns, tasks));
+        TRY(table == NULL ? STATUS_OK : collect_tree(cx, table, verb, columns, tasks));
     }
     return STATUS_OK;
 }
