@@ -11,6 +11,7 @@ struct relation_need {
     uint32_t role, rights;
     uint32_t *columns; /* which of `rights` each column needs */
     unsigned range_no;
+    bool reads_tableoid; /* no privilege on a column covers that */
 };
 
 static uint32_t
@@ -42,9 +43,12 @@ static void
 note_read(void *arg, struct expr *expr, unsigned depth)
 {
     struct relation_need *need = arg;
-    if (expr->kind == EXPR_COLUMN && expr->column.level == depth &&
-        expr->column.range_no == need->range_no) {
-        need_column(need, expr->column.column_no, RIGHT_SELECT);
+    bool is_tableoid = expr->kind == EXPR_CASE && expr->op.is_tableoid;
+    const struct expr *read = is_tableoid ? expr->args[0]->args[0] : expr;
+    if (read->kind == EXPR_COLUMN && read->column.level == depth &&
+        read->column.range_no == need->range_no) {
+        need_column(need, read->column.column_no, RIGHT_SELECT);
+        need->reads_tableoid |= is_tableoid || read->column.column_no == COLUMN_NO_PARTITION;
     }
 }
 
@@ -56,11 +60,12 @@ check_need(struct authorizer *a, const struct relation_need *need)
     const struct object_ref ref = {ACL_RELATION, need->table->id.v, 0};
     uint32_t held;
     TRY(access_rights(cx, need->role, ref, &held));
-    if ((need->rights & ~held) == 0) {
+    uint32_t missing = need->reads_tableoid ? RIGHT_SELECT & ~held : 0;
+    if (missing == 0 && (need->rights & ~held) == 0) {
         return STATUS_OK;
     }
     TRY(access_any_column(cx, need->role, need->table, &held));
-    uint32_t missing = need->rights & ~held;
+    missing |= need->rights & ~held;
     for (unsigned i = 0; missing == 0 && i < need->table->column_count; i++) {
         if (need->columns[i] != 0) {
             TRY(access_rights(cx, need->role, (struct object_ref){ACL_COLUMN, ref.id, i + 1},

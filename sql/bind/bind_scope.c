@@ -249,6 +249,7 @@ bind_tableoid(struct binder *b, const struct query *query, const struct visible_
         expr->args[0] = is_null;
         expr->args[1] = bind__null(b, TYPE_OID);
         expr->args[2] = number;
+        expr->op.is_tableoid = true;
         *expr_out = expr;
         return STATUS_OK;
     }

@@ -76,6 +76,7 @@ struct expr {
             struct expr **untyped; /* FUNC: the fields of ROW(..) before literals became text */
             bool is_whole_row;     /* FUNC: a row of all columns of one range, t.* */
             bool has_operand;      /* CASE x WHEN: each condition is x = args[1] */
+            bool is_tableoid;      /* CASE: its condition is `column IS NULL` (bind_scope.c) */
             bool
                 orders_rows; /* CASE with operand: its conditions are =, < and > (bind_row.c) */
             const char *words; /* FUNC, CAST: CURRENT_DATE and its like; else NULL */

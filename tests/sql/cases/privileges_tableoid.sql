@@ -1,0 +1,22 @@
+-- No privilege on a column lets a role read tableoid.
+CREATE ROLE reader;
+CREATE TABLE t (id int PRIMARY KEY, n int);
+CREATE TABLE p (k int, n int) PARTITION BY LIST (k);
+CREATE TABLE p1 PARTITION OF p FOR VALUES IN (1);
+INSERT INTO t VALUES (1, 1);
+INSERT INTO p VALUES (1, 1);
+GRANT SELECT (id, n), UPDATE (n) ON t TO reader;
+GRANT SELECT (k, n), INSERT ON p TO reader;
+SET ROLE reader;
+SELECT tableoid::regclass FROM t;
+SELECT tableoid::regclass FROM p;
+SELECT k FROM p WHERE EXISTS (SELECT WHERE p.tableoid > 0);
+UPDATE t SET n = 2 RETURNING tableoid::regclass;
+INSERT INTO p VALUES (1) RETURNING tableoid::regclass;
+RESET ROLE;
+GRANT SELECT ON t, p TO reader;
+SET ROLE reader;
+SELECT t.tableoid::regclass, p.tableoid::regclass FROM t, p;
+RESET ROLE;
+DROP TABLE t, p;
+DROP ROLE reader;
