@@ -25,6 +25,7 @@ PIECE = re.compile(
       | .""", re.X | re.S)
 SENDS = re.compile(r"\\(g|gx|gset|gexec|gdesc|crosstabview|watch)\b")
 COPY_IN = re.compile(r"\s*copy\b.*\bfrom\s+stdin\b", re.I | re.S)
+SQL_FOLLOWS = re.compile(r"\s*(--|(alter|begin|commit|copy|create|drop|grant|insert|reset|rollback|select|set)[ ;])", re.I)
 ATOMIC = re.compile(r"\s*create\s+(or\s+replace\s+)?(function|procedure)\b", re.I)
 
 
@@ -36,6 +37,14 @@ def skip_comment(text, at):
         if depth == 0:
             return mark.end()
     return len(text)
+
+
+def copy_lines(text, at):
+    """The lines of a COPY that begin at `at`, and where they end. A COPY that is meant to be refused may have none."""
+    if SQL_FOLLOWS.match(text, at):
+        return "", at
+    end = re.compile(r"^\\\.[^\n]*\n?", re.M).search(text, at)
+    return (text[at:end.start()], end.end()) if end else (text[at:], len(text))
 
 
 def split(text):
@@ -55,10 +64,7 @@ def split(text):
         elif piece == ";" and depth == 0 and begins == 0:
             statement, lines = text[begin:at], None
             if COPY_IN.match(strip(statement)):
-                end = re.compile(r"^\\\.[^\n]*\n?", re.M).search(text, at)
-                at = text.index("\n", at) + 1
-                lines = text[at:end.start()] if end else text[at:]
-                at = end.end() if end else len(text)
+                lines, at = copy_lines(text, text.index("\n", at) + 1)
             yield statement, lines
             begin, empty = at, True
         else:
