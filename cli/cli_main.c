@@ -57,15 +57,15 @@ read_arguments(int argc, char **argv, struct arguments *arguments, int *exit_cod
                                             {"expanded", no_argument, NULL, 'x'},
                                             {"help", no_argument, NULL, 'H'},
                                             {NULL, 0, NULL, 0}};
+    int script_count = 0;
     connect_options_init(&arguments->connect);
     for (int option;
          (option = getopt_long(argc, argv, "c:f:h:p:U:d:o:tx", options, NULL)) != -1;) {
         switch (option) {
         case 'c':
-            arguments->command = optarg;
-            break;
         case 'f':
-            arguments->file = optarg;
+            *(option == 'c' ? &arguments->command : &arguments->file) = optarg;
+            script_count++;
             break;
         case 'o':
             if (!output_format_by_name(optarg, &arguments->style.format)) {
@@ -94,8 +94,9 @@ read_arguments(int argc, char **argv, struct arguments *arguments, int *exit_cod
             }
         }
     }
-    if (arguments->command != NULL && arguments->file != NULL) {
-        fprintf(stderr, "rusty-db-cli: --command or --file, not both\n");
+    if (script_count > 1) {
+        fprintf(stderr, "rusty-db-cli: give one --command or one --file, not both or several; "
+                        "semicolons separate statements, and \\i runs a file\n");
         *exit_code = 2;
         return false;
     }
@@ -120,6 +121,10 @@ run(const struct arguments *arguments, FILE *file)
     bool good = file != NULL                 ? console_run_file(&console, file, arguments->file)
                 : arguments->command != NULL ? console_run(&console, arguments->command)
                                              : console_prompt(&console);
+    if (good && PQtransactionStatus(console.connection) == PQTRANS_INTRANS) {
+        fprintf(stderr,
+                "WARNING: the open transaction is rolled back, because no COMMIT ended it\n");
+    }
     PQfinish(console.connection);
     return good ? 0 : console.has_unreadable_file ? 2 : 1;
 }

@@ -41,12 +41,18 @@ skip_block_comment(const char *at)
     return depth == 0 ? at : NULL;
 }
 
+static bool
+is_word(char ch)
+{
+    return isalnum((unsigned char)ch) || ch == '_' || ch == '$' || (unsigned char)ch >= 0x80;
+}
+
 /* Past $tag$ .. $tag$ at `at`; `at` + 1 when it is no dollar quote. */
 static const char *
 skip_dollar_quote(const char *at)
 {
     const char *end = at + 1;
-    while (isalnum((unsigned char)*end) || *end == '_') {
+    while (is_word(*end) && *end != '$') {
         end++;
     }
     if (*end != '$' || isdigit((unsigned char)at[1])) {
@@ -59,12 +65,6 @@ skip_dollar_quote(const char *at)
         }
     }
     return at + strlen(at);
-}
-
-static bool
-is_word(char ch)
-{
-    return isalnum((unsigned char)ch) || ch == '_' || ch == '$' || (unsigned char)ch >= 0x80;
 }
 
 /* Past one token, string, comment or other character. */

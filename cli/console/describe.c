@@ -35,6 +35,22 @@ static const struct section {
     {"Referenced by", "SELECT pg_catalog.format('%s %I %s', conrelid::regclass, conname, "
                       "pg_get_constraintdef(oid))"
                       " FROM pg_constraint WHERE confrelid = $1::oid ORDER BY 1"},
+    {"Partition key",
+     "SELECT pg_get_partkeydef(oid) FROM pg_class WHERE oid = $1::oid AND relkind = 'p'"},
+    {"Partitions",
+     "SELECT pg_catalog.format('%s %s', c.oid::regclass, pg_get_expr(c.relpartbound, c.oid))"
+     " FROM pg_inherits JOIN pg_class c ON c.oid = inhrelid WHERE inhparent = $1::oid ORDER BY "
+     "1"},
+    {"Partition of",
+     "SELECT pg_catalog.format('%s %s', inhparent::regclass, pg_get_expr(c.relpartbound, "
+     "c.oid))"
+     " FROM pg_inherits JOIN pg_class c ON c.oid = inhrelid WHERE inhrelid = $1::oid"},
+    {"Policies", "SELECT pg_catalog.concat(pg_catalog.quote_ident(polname), ' USING ' || "
+                 "pg_get_expr(polqual, polrelid),"
+                 " ' WITH CHECK ' || pg_get_expr(polwithcheck, polrelid)) FROM pg_policy WHERE "
+                 "polrelid = $1::oid ORDER BY 1"},
+    {"Definition", "SELECT pg_get_viewdef(oid) FROM pg_class WHERE oid = $1::oid AND relkind "
+                   "IN ('v', 'm') AND oid >= 16384"},
 };
 
 /* The rows of `query` for a pattern with * and ?. Double quotes in the pattern are ignored. */

@@ -14,6 +14,7 @@
 #include <string.h>
 
 #define READ_BYTES_MIN ((size_t)64 << 10)
+#define BYTE_ORDER_MARK "\xef\xbb\xbf" /* some editors begin a file with it */
 
 struct script {
     FILE *file;       /* NULL: the script is a text */
@@ -200,6 +201,10 @@ bool
 console_run_file(struct console *console, FILE *file, const char *path)
 {
     struct script script = {.file = file, .name = path, .rest = "", .line_no = 1};
+    if (read_more(&script) &&
+        strncmp(script.rest, BYTE_ORDER_MARK, strlen(BYTE_ORDER_MARK)) == 0) {
+        script.rest += strlen(BYTE_ORDER_MARK);
+    }
     bool good = run(console, &script);
     console->has_unreadable_file |= script.is_unreadable;
     buf_deinit(&script.read);

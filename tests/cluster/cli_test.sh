@@ -114,6 +114,7 @@ equal "statements of standard input" "5 CREATE TABLE INSERT 0 2 1 2 COPY 2 DROP 
 echo "SELECT 'of a file'" >"$WORK/file.sql"
 says 0 'of a file' "$CLI" --port "$P" --file "$WORK/file.sql"
 says 2 'could not open' "$CLI" --port "$P" --file "$WORK/nosuch.sql"
+says 2 'or several' "$CLI" --port "$P" -c 'SELECT 1' -c 'SELECT 2'
 says 2 'not both' "$CLI" --port "$P" -c 'SELECT 1' --file "$WORK/file.sql"
 equal "json, one name twice" '[{"a": 1, "a_2": 2, "a_3": 3}]' \
     "$("$CLI" --port "$P" --output json -c "SELECT 1 a, 2 a, 3 a" |

@@ -43,6 +43,12 @@ must "$P" "CREATE FUNCTION format(text, name, name) RETURNS text LANGUAGE sql AS
 says 0 "surname \| text +\| not null \| 'x'.*Indexes:.*by_surname.*Constraints:.*PRIMARY KEY.*Referenced by: +customs" '\d customers'
 says 0 'by_surname.*a_view.*a_copy.*_seq.*twice +\| n integer +\| integer.*shop.*postgres \| t.*Owner.*postgres' \
     "$(printf '\\%s\n' di dv dm ds df dn du l)"
+must "$P" "CREATE TABLE parted (n int) PARTITION BY LIST (n); CREATE TABLE part PARTITION OF parted DEFAULT;
+    CREATE POLICY few ON part USING (n < 9); GRANT SELECT ON part TO PUBLIC; CREATE TYPE mood AS ENUM ()"
+says 0 'key: +LIST \(n\).*Partitions: +part DEFAULT.*of: +parted DEFAULT.*few USING \(n < 9\).*Definition: +SELECT.*Size.*Size.*=r/postgres.*mood.*pg_default' \
+    "$(printf '\\%s\n' 'd parted' 'd+ part' 'd a_view' d+ di+ dp dT db)"
+says 0 'rolled back, because no COMMIT' 'BEGIN; DELETE FROM part'
+equal "a byte order mark" 1 "$(printf '\xef\xbb\xbfSELECT 1' | cli -t -o csv)"
 says 0 'v\$cluster_nodes \| view.*node_name +\| text' $'\\dv v$cl*nodes\n\\d v$cluster_nodes'
 says 0 'RECORD 1.*Time: [0-9.]+ ms.*"b": 2' $'\\x on\n\\timing on\nSELECT 1 a; \\format json\nSELECT 2 b'
 says 0 '^ \\d$' $'\\t on\nSELECT \'\\d\';\n\\q\nSELECT nosuch'

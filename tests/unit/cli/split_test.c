@@ -47,6 +47,7 @@ split__semicolons__end_only_statements(void **state)
         {"SELECT \"a;b\" -- c;d\n; 2", "SELECT \"a;b\" -- c;d\n|2|"},
         {"SELECT /* ; /* ; */ ; */ 1; 2", "SELECT /* ; /* ; */ ; */ 1|2|"},
         {"SELECT $$;$$, $a$ $$;$a$; 2", "SELECT $$;$$, $a$ $$;$a$|2|"},
+        {"SELECT $é$;$é$; 2", "SELECT $é$;$é$|2|"},
         {"SELECT $1; SELECT a$b$; 2", "SELECT $1|SELECT a$b$|2|"},
         {"CREATE RULE r AS (a; b); 2", "CREATE RULE r AS (a; b)|2|"},
         {"SELECT 'never closed; 2", "SELECT 'never closed; 2|"},
