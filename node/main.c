@@ -40,6 +40,32 @@ static const struct key_option {
     {"api-port", "server", "api_port"}, {"max-connections", "server", "max_connections"},
     {"data-dir", "paths", "data_dir"},  {"log-level", "logging", "level"}};
 
+/* Options of other products' servers, and what does their work here. */
+static const struct refused_option {
+    const char *names, *hint; /* each name stands between blanks */
+} refused_options[] = {
+    {" --init ", "The first start makes the data directory."},
+    {" --recovery --recovery-mode --mount-only ",
+     "Each start recovers by itself. rusty-db-restore goes back to a backup."},
+    {" --restrict ", "Run ALTER SYSTEM SET maintenance_mode = 'read_only'."},
+    {" --init-standby --standby --join --primary --user --password ",
+     "Run `rusty-db-cluster add-node`, and `rusty-db-cluster join` on the new node."},
+    {" --node-id ", "[instance] name names the node."},
+    {" --replication-mode ",
+     "A commit waits for a majority of the voters. Learners follow asynchronously."},
+    {" --buffer-pool-size ", "Set [storage] buffer_pool_pages."}};
+
+static void
+hint_at_option(const char *word, struct arena *arena)
+{
+    const char *name = arena_printf(arena, " %.*s ", (int)strcspn(word, "="), word);
+    for (size_t i = 0; i < ARRAY_SIZE(refused_options); i++) {
+        if (strstr(refused_options[i].names, name) != NULL) {
+            fprintf(stderr, "HINT: %s\n", refused_options[i].hint);
+        }
+    }
+}
+
 static int
 usage(FILE *to)
 {
@@ -390,7 +416,11 @@ read_command(int argc, char **argv, struct arena *arena, struct command *command
                                                          NULL, FIRST_KEY_OPTION + (int)i};
     }
     for (int option = 0; (option = getopt_long(argc, argv, "", options, NULL)) != -1;) {
-        if (option == '?' || (option == 'C' && !take_config_path(command, optarg, arena))) {
+        if (option == '?') {
+            hint_at_option(argv[optind - 1], arena);
+            return false;
+        }
+        if (option == 'C' && !take_config_path(command, optarg, arena)) {
             return false;
         }
         if (option >= FIRST_KEY_OPTION) {
@@ -405,6 +435,9 @@ read_command(int argc, char **argv, struct arena *arena, struct command *command
     }
     if (command->action == 'c' && optind < argc) {
         command->checked_path = argv[optind++];
+    }
+    if (optind < argc) {
+        fprintf(stderr, PROGRAM ": unexpected argument \"%s\"\n", argv[optind]);
     }
     return optind == argc;
 }

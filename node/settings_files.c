@@ -97,6 +97,19 @@ list_override_files(struct vfs *vfs, struct listing *listing, struct diag *diag)
 /* ---- all files ---- */
 
 static enum status
+read_file(struct vfs *vfs, struct settings_text *text, struct arena *arena, struct diag *diag)
+{
+    struct diag why = {0};
+    enum status status = read_text(vfs, text->name, arena, &text->bytes, &why);
+    if (status != STATUS_OK) {
+        diag_fail(diag, status, SQLSTATE_CONFIG_FILE_ERROR, "%s", why.message);
+        diag_hint(diag, "--home must name a folder whose conf/rustydb.toml this user can read. "
+                        "An empty file gives the defaults.");
+    }
+    return status;
+}
+
+static enum status
 load(struct vfs *vfs, const char *home, const char *path, struct slice altered,
      struct arena *arena, struct settings *settings_out, struct diag *diag)
 {
@@ -107,7 +120,7 @@ load(struct vfs *vfs, const char *home, const char *path, struct slice altered,
     TRY(list_override_files(vfs, &listing, diag));
     unsigned count = 1 + listing.count;
     for (unsigned i = 0; i < count; i++) {
-        TRY(read_text(vfs, texts[i].name, arena, &texts[i].bytes, diag));
+        TRY(read_file(vfs, &texts[i], arena, diag));
     }
     texts[count++] = (struct settings_text){SETTINGS_OVERRIDES_NAME, altered};
     return settings_parse(home, texts, count, arena, settings_out, diag);

@@ -61,8 +61,12 @@ take_directory(struct conversion *run, struct diag *diag)
 {
     struct stat root;
     if (stat(arena_printf(&run->arena, "%s/pages/root", run->data_dir), &root) != 0) {
-        return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
-                         "\"%s\" is no data directory that this user can read", run->data_dir);
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                  "\"%s\" is no data directory that this user can read", run->data_dir);
+        diag_hint(
+            diag,
+            "Give --data-dir the folder that has pages/, and run as its owner or as root.");
+        return STATUS_INVALID;
     }
     if (root.st_uid != geteuid()) {
         diag_fail(diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
@@ -176,7 +180,11 @@ main(int argc, char **argv)
         }
         *values[option] = optarg;
     }
-    bool is_complete =
-        run.from != NULL && run.to != NULL && run.data_dir != NULL && run.config != NULL;
-    return is_complete && optind == argc ? run_conversion(&run) : usage(stderr);
+    for (size_t i = 0; i < ARRAY_SIZE(values); i++) {
+        if (*values[i] == NULL || **values[i] == '\0') {
+            fprintf(stderr, "rusty-db-upgrade: --%s is missing\n", options[i].name);
+            return usage(stderr);
+        }
+    }
+    return optind == argc ? run_conversion(&run) : usage(stderr);
 }

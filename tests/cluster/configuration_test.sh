@@ -28,6 +28,8 @@ refused 'RUSTYDB_SERVER_LISTEN_PORT: .*must be an integer' --port x --validate
 RUSTYDB_AUTH_MODE=password refused 'RUSTYDB_AUTH_MODE: .*not supported.*Unset' --validate
 RUSTYDB_TLS_ENABLE=true refused 'nearest known one is RUSTYDB_TLS_ENABLED' --validate
 RUSTYDB_SERVER_PORT=tcp://10.0.0.1:5432 RUSTYDB_STORAGE_FSYNC=true server --validate >/dev/null || fail "harmless variables"
+refused 'HINT: .*add-node' --join=n1:7432
+refused 'HINT: --home must name' --home "$WORK/nowhere"
 refused 'level must be "info"' --log-level loud --validate
 printf '\n[server]\nlanes = 99\n' >"$OVERRIDES/40-wrong.toml"
 refused '40-wrong.toml, line 3: .*outside 0 .. 16' --check-config
