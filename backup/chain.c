@@ -82,11 +82,17 @@ add_base(struct tool *tool, struct chain *chain, const struct listing *listing,
          struct diag *diag)
 {
     const struct backup_reader *newer = &chain->files[chain->count - 1];
-    /* A chain that is longer than the listing would be a circle. */
-    for (size_t i = 0; i < listing->count && chain->count <= listing->count; i++) {
-        if (listing->files[i].head.id == newer->head.base_id) {
-            return add_file(tool, chain, listing->files[i].path, diag);
+    const struct listed_file *base = NULL; /* the largest: a copy may have been cut short */
+    for (size_t i = 0; i < listing->count; i++) {
+        const struct listed_file *file = &listing->files[i];
+        if (file->head.id == newer->head.base_id &&
+            (base == NULL || file->size_bytes > base->size_bytes)) {
+            base = file;
         }
+    }
+    /* A chain that is longer than the listing would be a circle. */
+    if (base != NULL && chain->count <= listing->count) {
+        return add_file(tool, chain, base->path, diag);
     }
     diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
               "\"%s\" builds on backup %s, which is not in its folder", newer->path,

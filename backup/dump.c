@@ -2,6 +2,7 @@
 #include "backup/dump.h"
 #include "base/errors.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
@@ -139,24 +140,58 @@ dump_roles(struct tool *tool, const struct dump_options *options, FILE *output,
 
 /* ---- definitions and rows ---- */
 
+/* $1 and $2 are regular expressions for schema and name; $1 may be NULL. */
 static const char partitions_query[] =
-    "SELECT relid FROM pg_catalog.pg_partition_tree(pg_catalog.to_regclass($1)) WHERE level > "
-    "0";
+    "SELECT relid FROM pg_catalog.pg_class c"
+    " JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace,"
+    " pg_catalog.pg_partition_tree(c.oid) WHERE relkind = 'p' AND level > 0"
+    " AND relname::text OPERATOR(pg_catalog.~) $2"
+    " AND coalesce(nspname::text OPERATOR(pg_catalog.~) $1, "
+    "pg_catalog.pg_table_is_visible(c.oid))";
 
-/* pg_dump takes a partitioned table without its partitions, and so without its rows. The query
- * has no rows for a pattern that is not the name of one table. */
+/* Reads one name of a pattern, up to a dot, by the rules of psql's \d. */
+static const char *
+read_name_pattern(const char **at_io, struct arena *arena)
+{
+    struct buf regex = BUF_EMPTY;
+    const char *at = *at_io;
+    for (bool is_quoted = false; *at != '\0' && (is_quoted || *at != '.'); at++) {
+        if (*at == '"' && !(is_quoted && at[1] == '"')) {
+            is_quoted = !is_quoted;
+        } else if (is_quoted || *at == '$') {
+            at += *at == '"';
+            buf_append_text(&regex, ispunct((unsigned char)*at) ? "\\" : "");
+            buf_append(&regex, at, 1);
+        } else if (*at == '*' || *at == '?') {
+            buf_append_text(&regex, *at == '*' ? ".*" : ".");
+        } else {
+            buf_printf(&regex, "%c", tolower((unsigned char)*at));
+        }
+    }
+    buf_append(&regex, "", 1);
+    const char *whole = arena_printf(arena, "^(%s)$", (const char *)regex.data);
+    buf_deinit(&regex);
+    *at_io = at;
+    return whole;
+}
+
+/* pg_dump takes a partitioned table without its partitions, and so without its rows. */
 static enum status
 add_table(struct command_line *line, PGconn *node, const char *table, struct diag *diag)
 {
-    PGresult *names = PQexecParams(node, partitions_query, 1, NULL, &table, NULL, NULL, 0);
-    const char *sqlstate = PQresultErrorField(names, PG_DIAG_SQLSTATE);
+    const char *at = table;
+    const char *parts[2] = {NULL, read_name_pattern(&at, line->arena)};
+    while (*at++ == '.') {
+        parts[0] = parts[1];
+        parts[1] = read_name_pattern(&at, line->arena);
+    }
+    PGresult *names = PQexecParams(node, partitions_query, 2, NULL, parts, NULL, NULL, 0);
     enum status status = STATUS_OK;
-    if (PQresultStatus(names) != PGRES_TUPLES_OK &&
-        (sqlstate == NULL || strncmp(sqlstate, "42", 2) != 0)) { /* 42: not a name */
+    if (PQresultStatus(names) != PGRES_TUPLES_OK) {
         status = diag_fail(diag, STATUS_IO, SQLSTATE_IO_ERROR,
                            "could not look for partitions of \"%s\"", table);
         diag_detail(diag, "%s", PQerrorMessage(node));
-        diag_hint(diag, "Give --table as NAME or SCHEMA.NAME.");
+        diag_hint(diag, "Give --table as NAME or SCHEMA.NAME, with * for any text.");
     }
     add_word(line, "--table=", table);
     for (int i = 0; i < PQntuples(names); i++) {

@@ -224,6 +224,30 @@ fill_stage(struct restoring *r, struct restore_result *result, struct diag *diag
                                                     : STATUS_OK;
 }
 
+/* Files beside the folders (docs/format/records.md). Those that name objects of the old
+ * database go. The others tell the node's history and stay, unless the data key changes: then
+ * nobody could read them, or they would stay in plain text. */
+static enum status
+remove_old_files(struct restoring *r, struct diag *diag)
+{
+    static const struct {
+        const char *name;
+        bool is_history;
+    } files[] = {{"counts-relations", false}, {"counts-statements", false},
+                 {"counts-advice", false},    {"counts-database", false},
+                 {"last-logins", false},      {"log-to-archive", false},
+                 {"schedule", false},         {"capacity", true},
+                 {"failed-logins", true},     {"key", false}};
+    const char *dir = r->options->data_dir;
+    bool has_new_key = r->env.cipher != NULL || exists(r, dir, "key");
+    for (size_t i = 0; i < ARRAY_SIZE(files); i++) {
+        if ((has_new_key || !files[i].is_history) && exists(r, dir, files[i].name)) {
+            TRY(vfs_remove(r->env.vfs, tool_join(r->tool, dir, files[i].name), diag));
+        }
+    }
+    return vfs_sync_dir(r->env.vfs, dir, diag);
+}
+
 /* Folders stay, for they may be links or volumes of their own. The history of backups stays,
  * and so does what RustyDB has not written. */
 static enum status
@@ -236,8 +260,7 @@ remove_old_data(struct restoring *r, struct diag *diag)
     for (size_t i = 0; i < ARRAY_SIZE(folders); i++) {
         TRY(remove_contents(tool_join(r->tool, dir, folders[i]), RESTORE_MARK_NAME, diag));
     }
-    return exists(r, dir, "key") ? vfs_remove(r->env.vfs, tool_join(r->tool, dir, "key"), diag)
-                                 : STATUS_OK;
+    return remove_old_files(r, diag);
 }
 
 static enum status

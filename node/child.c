@@ -56,8 +56,9 @@ wait_for_end(struct child child, pid_t pid)
             return "did not end in time";
         }
         thread_sleep_us(COMMAND_POLL_MS * 1000);
-        if (child.timed_while == NULL || atomic_load(child.timed_while)) {
-            left_ms -= COMMAND_POLL_MS;
+        left_ms -= COMMAND_POLL_MS;
+        if (child.hurry != NULL && atomic_load(child.hurry) && left_ms > child.hurry_ms) {
+            left_ms = child.hurry_ms;
         }
     }
     return exit_status == 0 ? NULL : "failed";

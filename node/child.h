@@ -10,12 +10,13 @@
 #include <stdbool.h>
 
 struct child {
-    const char *const *argv;        /* argv[0] is the program's path */
-    const char *dir;                /* to run in; NULL: the server's */
-    bool with_errors;               /* its standard error goes to the output, too */
-    int error_fd;                   /* else it goes here; 0: to that of the server */
-    int patience_ms;                /* 0: 20 s */
-    const atomic_bool *timed_while; /* time counts only while this is true; NULL: always */
+    const char *const *argv;  /* argv[0] is the program's path */
+    const char *dir;          /* to run in; NULL: the server's */
+    bool with_errors;         /* its standard error goes to the output, too */
+    int error_fd;             /* else it goes here; 0: to that of the server */
+    int patience_ms;          /* 0: 20 s */
+    const atomic_bool *hurry; /* once this is true, at most `hurry_ms` are left; may be NULL */
+    int hurry_ms;
 };
 
 /* Returns what went wrong, or NULL. The output, which must fit into a pipe, can be read from

@@ -25,6 +25,7 @@
 #define RETRY_MS 1000
 #define RETRY_TIMES_MAX 30 /* of RETRY_MS */
 #define STOP_MS 5000
+#define COMMAND_MS (5 * 60 * 1000) /* a command that hangs would keep the log without a word */
 #define FILE_BYTES ((size_t)16 << 20)
 #define COMPLAINT_BYTES 160
 #define SPOOL_NAME "log-to-archive"
@@ -192,8 +193,9 @@ run_command(struct archiver *archiver, struct diag *diag)
     struct child shell = {.argv = argv,
                           .dir = archiver->node->settings.paths_data_dir,
                           .error_fd = memfd_create("archive_command", MFD_CLOEXEC),
-                          .patience_ms = STOP_MS,
-                          .timed_while = &archiver->is_stopping};
+                          .patience_ms = COMMAND_MS,
+                          .hurry = &archiver->is_stopping,
+                          .hurry_ms = STOP_MS};
     const char *why = child_run(shell, NULL);
     buf_deinit(&text);
     if (shell.error_fd >= 0) {

@@ -52,7 +52,7 @@ must "$P" "INSERT INTO t (words) VALUES (E'its sequence; goes ''on''\n\\\\restri
 say "export"
 must "$P" "CREATE TABLE parted (a text) PARTITION BY LIST (a); CREATE TABLE \"All rows\" PARTITION OF parted DEFAULT;
     INSERT INTO parted VALUES ('in a partition')"
-ok rusty-db-export --table parted --table t
+ok rusty-db-export --table 'PUB*."part"e?' --table t
 said 'in a partition'
 said 'confidential, too'
 refused 'No space left' sh -c 'rusty-db-export --table parted >/dev/full'

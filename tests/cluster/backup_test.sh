@@ -46,6 +46,7 @@ ok "$NEW/rusty-db-upgrade" --from 0.6 --to 1.0 --data-dir "$DATA" --config "$HOM
 PATH=$NEW:$PATH block 45-major-upgrade-rollback.sh ''
 wait_for 20 has_hash "$P" "$(info "$first" state_hash)"
 equal "rows" "3000|" "$(must "$P" "SELECT count(*), to_regclass('never') FROM t")"
+equal "deletions that the old database counted" 0 "$(must "$P" "SELECT n_tup_del FROM pg_stat_user_tables WHERE relname = 't'")"
 block 02-daily-backup-verification.sh ''
 said completed
 equal "history" "full|t|$(stat -c %s "$first")|$first" "$(history 'backup_type, verified, size_bytes, location')"
@@ -69,6 +70,7 @@ equal "lines of --list" 4 "$(rusty-db-backup --list "$B/i2" | wc -l)"
 refused 'may build on' rusty-db-backup --type incremental --output "$B/i1"
 refused 'has no base' rusty-db-backup --type differential --output "$B/x" --base-backup "$B/i1"
 restores i2
+head -c 5000 "$B/full" >"$B/copy-cut-short"
 ok rusty-db-backup --verify "$B/d"
 said 'Verification completed successfully'
 mv "$B/i1" "$WORK"
