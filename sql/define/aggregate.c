@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/function.h"
 #include "sql/func/user_aggregate.h"
+#include "sql/session/nested.h"
 
 static enum status
 find_step(struct sql_context *cx, const struct user_function *function,
@@ -40,6 +41,29 @@ read_steps(struct sql_context *cx, const struct ast_aggregate *ast,
     return STATUS_OK;
 }
 
+/* Reading a value checks no domain, and a cast does. Only a type of a user can hold one. */
+static enum status
+check_initial_state(struct sql_session *session, const struct aggregate_steps *steps)
+{
+    if (steps->initial == NULL || steps->state_type->oid < CATALOG_OBJECT_ID_END) {
+        return STATUS_OK;
+    }
+    struct buf text = BUF_EMPTY;
+    uint64_t row_count;
+    buf_append_text(&text, "SELECT ");
+    func_quote_literal(slice_from_text(steps->initial), &text);
+    buf_append_text(&text, "::");
+    enum status status = type_show(&session->cx, steps->state_type, -1, &text);
+    buf_u8(&text, 0);
+    if (status == STATUS_OK) {
+        status =
+            nested__run(session, &(struct nested_statement){.text = (const char *)text.data},
+                        NULL, &row_count);
+    }
+    buf_deinit(&text);
+    return status;
+}
+
 enum status
 statement__create_aggregate(struct sql_session *session, struct run *run, struct sql_sink *sink,
                             struct sql_result *result)
@@ -61,5 +85,6 @@ statement__create_aggregate(struct sql_session *session, struct run *run, struct
     function.body = "aggregate_dummy"; /* as pg_proc has it in PostgreSQL */
     TRY(read_steps(cx, &ast->aggregate, &function));
     TRY(user_aggregate_prepare(cx, &function, &checked));
+    TRY(check_initial_state(session, &function.steps));
     return ddl__store_routine(session, ast->or_replace, &function);
 }
