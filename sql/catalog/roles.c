@@ -271,6 +271,14 @@ catalog_database_access(struct sql_context *cx, const char *name,
 }
 
 enum status
+catalog_limit_database(struct sql_context *cx, uint32_t id, int32_t connection_limit)
+{
+    struct value key = value_oid(id);
+    return catalog__set_field(cx, DATABASE_OID_INDEX, &key, 1, COL_PG_DATABASE_DATCONNLIMIT,
+                              value_i32(connection_limit));
+}
+
+enum status
 catalog_role_settings(struct sql_context *cx, uint32_t role, uint32_t database,
                       struct role_setting **list_out)
 {

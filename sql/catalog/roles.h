@@ -89,6 +89,8 @@ MUST_CHECK enum status catalog_is_member(struct sql_context *cx, uint32_t role, 
 
 MUST_CHECK enum status catalog_database_access(struct sql_context *cx, const char *name,
                                                struct database_access *access_out);
+MUST_CHECK enum status catalog_limit_database(struct sql_context *cx, uint32_t id,
+                                              int32_t connection_limit);
 
 /* What ALTER ROLE .. SET has stored. Role or database 0: for all. */
 struct role_setting {

@@ -49,9 +49,15 @@ read_login(struct sql_context *cx, const char *name, const char *database,
            struct sql_login *login_out)
 {
     struct role role;
-    struct database_access access;
+    struct database_access access, shared;
     TRY(catalog_role_by_name(cx, name, &role));
     TRY(catalog_database_access(cx, database, &access));
+    /* A session in a template sees the tables of `postgres`, so both limits bind it. */
+    TRY(catalog_database_access(cx, "postgres", &shared));
+    if (shared.connection_limit >= 0 &&
+        (access.connection_limit < 0 || shared.connection_limit < access.connection_limit)) {
+        access.connection_limit = shared.connection_limit;
+    }
     int64_t now_us = clock_wall_us(cx->engine->options.env->clock) - EPOCH_2000_US;
     *login_out = (struct sql_login){
         .role_exists = role.id != 0,

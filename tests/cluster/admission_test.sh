@@ -4,6 +4,12 @@ source "$(dirname "$0")/access_lib.sh"
 up 1
 must "$P" "CREATE ROLE ann LOGIN CONNECTION LIMIT 0; CREATE ROLE boss LOGIN SUPERUSER CONNECTION LIMIT 0"
 PGUSER=ann refused 'too many connections for role "ann"' sql "$P" "SELECT 1"
+must "$P" "CREATE ROLE bob LOGIN; ALTER DATABASE postgres CONNECTION LIMIT 0"
+for name in postgres template1; do
+    PGUSER=bob PGDATABASE=$name refused "too many connections for database" sql "$P" "SELECT 1"
+done
+must "$P" "ALTER DATABASE postgres CONNECTION LIMIT -1"
+PGUSER=bob must "$P" "SELECT"
 
 restart_with n1 server 'max_connections = 10' 'superuser_reserved_connections = 9' 'session_memory_mb = 16' \
     'api_requests_per_second = 1'

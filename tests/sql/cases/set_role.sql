@@ -59,6 +59,14 @@ ALTER ROLE ann SET work_mem = 'much';
 ALTER ROLE ann SET work_mem = '5MB';
 ALTER ROLE ann IN DATABASE postgres SET work_mem = '6MB';
 ALTER DATABASE postgres SET app.site = 'north';
+ALTER DATABASE postgres CONNECTION LIMIT 70;
+SELECT datconnlimit FROM pg_database WHERE datname = 'postgres';
+ALTER DATABASE postgres CONNECTION LIMIT -2;
+ALTER DATABASE postgres CONNECTION LIMIT 1.5;
+ALTER DATABASE postgres CONNECTION LIMIT 1 CONNECTION LIMIT 2;
+ALTER DATABASE nowhere CONNECTION LIMIT 1;
+ALTER DATABASE postgres WITH CONNECTION LIMIT DEFAULT;
+SELECT datconnlimit FROM pg_database WHERE datname = 'postgres';
 COMMENT ON ROLE ann IS 'a user';
 \drds
 \du+ ann
@@ -67,6 +75,7 @@ SELECT current_setting(s) FROM unnest('{search_path,work_mem,app.site}'::text[])
 ALTER ROLE ann RESET temp_file_limit;
 ALTER ROLE chief RESET ALL;
 ALTER ROLE ALL RESET ALL;
+ALTER DATABASE postgres CONNECTION LIMIT 1;
 ALTER DATABASE postgres RESET ALL;
 ALTER ROLE ann RESET ALL;
 SELECT rolconfig FROM pg_roles WHERE rolname = 'ann';
