@@ -20,6 +20,16 @@ address_parse(const char *text, struct address *address_out)
 }
 
 struct address
+address_of_peer(const char *name)
+{
+    char host[INET6_ADDRSTRLEN];
+    const char *colon = strrchr(name, ':');
+    struct address address;
+    snprintf(host, sizeof(host), "%.*s", colon != NULL ? (int)(colon - name) : 0, name);
+    return address_parse(host, &address) ? address : v4_prefix;
+}
+
+struct address
 address_of_socket(const struct sockaddr *socket)
 {
     struct address address = v4_prefix;
@@ -68,6 +78,30 @@ bool
 address_equal(struct address a, struct address b)
 {
     return IN6_ARE_ADDR_EQUAL(&a.ip, &b.ip);
+}
+
+struct address
+address_machine(struct address address)
+{
+    return address_prefix(address, address_is_v4(address) ? ADDRESS_BITS : 64);
+}
+
+unsigned
+address_most_frequent(const struct address *list, unsigned count)
+{
+    unsigned best = 0, best_count = 0;
+    ASSERT(count > 0);
+    for (unsigned i = 0; i + best_count < count; i++) {
+        unsigned same_count = 0;
+        for (unsigned k = i; k < count; k++) {
+            same_count += address_equal(list[i], list[k]);
+        }
+        if (same_count > best_count) {
+            best = i;
+            best_count = same_count;
+        }
+    }
+    return best;
 }
 
 enum status

@@ -16,6 +16,8 @@ struct address {
 
 /* False: the text is not a numeric address. */
 bool address_parse(const char *text, struct address *address_out);
+/* Of a stream_peer_name(), "host:port". A simulated host counts as 0.0.0.0. */
+struct address address_of_peer(const char *name);
 struct address address_of_socket(const struct sockaddr *socket);
 void address_format(struct address address, char text_out[INET6_ADDRSTRLEN]);
 bool address_is_v4(struct address address);
@@ -23,6 +25,10 @@ bool address_is_loopback(struct address address);
 /* Clears all but the first `bits` bits. */
 struct address address_prefix(struct address address, unsigned bits);
 bool address_equal(struct address a, struct address b);
+/* What limits count by: an IPv4 address, or the IPv6 /64 network, which one machine may own. */
+struct address address_machine(struct address address);
+/* The first index of the address that a short list has most often. */
+unsigned address_most_frequent(const struct address *list, unsigned count);
 
 /* The first address of a name; "*" is 0.0.0.0. It waits for the name service. Fails: F0000. */
 MUST_CHECK enum status address_for_listening(const char *host, uint16_t port,

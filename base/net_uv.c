@@ -26,6 +26,7 @@
 #include <unistd.h>
 #include <uv.h>
 
+#define ACCEPTS_MAX 16U /* in one turn: a flood of connections must not occupy the loop */
 #define NET_CONNECT_TIMEOUT_MS 2000
 #define NET_ACCEPT_PAUSE_MS 100
 #define NET_BACKLOG 1024
@@ -311,7 +312,7 @@ on_acceptable(uv_poll_t *uv, int status, int events)
 {
     UNUSED(events);
     struct tcp_listener *listener = CONTAINER_OF(uv, struct tcp_listener, poll);
-    while (!listener->closed) {
+    for (unsigned i = 0; (i < ACCEPTS_MAX || status < 0) && !listener->closed; i++) {
         struct sockaddr_storage peer = {0};
         socklen_t size = sizeof(peer);
         int fd = accept4(listener->fd, (struct sockaddr *)&peer, &size,

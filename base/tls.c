@@ -84,6 +84,14 @@ tls__names_user(const X509 *certificate, const char *user)
            subject_has(certificate, NID_commonName, user);
 }
 
+int64_t
+tls__expiry_s(const X509 *certificate)
+{
+    struct tm end;
+    return ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &end) == 1 ? timegm(&end)
+                                                                       : INT64_MAX;
+}
+
 static enum status
 refuse(const char *path, const char *why, struct diag *diag)
 {
@@ -128,17 +136,17 @@ verify(SSL_CTX *context, X509 *certificate, STACK_OF(X509) * chain, int purpose,
     ASSERT(check != NULL);
     bool valid =
         X509_STORE_CTX_init(check, SSL_CTX_get_cert_store(context), certificate, chain) == 1 &&
-        X509_STORE_CTX_set_purpose(check, purpose) == 1 && X509_verify_cert(check) == 1;
+        X509_STORE_CTX_set_purpose(check, purpose) == 1;
+    X509_VERIFY_PARAM_set_auth_level(X509_STORE_CTX_get0_param(check),
+                                     SSL_CTX_get_security_level(context));
+    valid = valid && X509_verify_cert(check) == 1;
     const char *why =
         valid ? NULL : X509_verify_cert_error_string(X509_STORE_CTX_get_error(check));
     *expiry_s_out = INT64_MAX;
     chain = X509_STORE_CTX_get0_chain(check);
     for (int i = 0; valid && i < sk_X509_num(chain); i++) {
-        struct tm end;
-        if (ASN1_TIME_to_tm(X509_get0_notAfter(sk_X509_value(chain, i)), &end) == 1) {
-            int64_t end_s = timegm(&end);
-            *expiry_s_out = MIN(*expiry_s_out, end_s);
-        }
+        int64_t end_s = tls__expiry_s(sk_X509_value(chain, i));
+        *expiry_s_out = MIN(*expiry_s_out, end_s);
     }
     X509_STORE_CTX_free(check);
     return why;

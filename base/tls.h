@@ -59,9 +59,13 @@ struct stream *tls_wrap(struct tls *tls, struct stream *plain, const struct tls_
 
 /* These take any kind of stream; once bytes have been read from it, on any thread. */
 bool tls_encrypts(const struct stream *stream);
+/* True: the handshake or a record was refused, and `diag` says why. The stream's thread. */
+bool tls_has_failed(struct stream *stream, struct diag *diag);
 /* Has the other end shown the certificate of this member of our cluster? */
 bool tls_peer_is_member(struct stream *stream, const char *node_name);
 /* Has the other end shown a certificate with this common name that is not a member's? */
 bool tls_peer_is_user(struct stream *stream, const char *user);
+/* When the certificate that the other end has shown expires, in seconds since 1970. */
+int64_t tls_peer_expiry_s(struct stream *stream);
 /* The digest of our certificate (tls-server-end-point, RFC 5929). Returns its size; 0: none. */
 size_t tls_channel_binding(struct stream *stream, uint8_t digest_out[TLS_BINDING_BYTES_MAX]);

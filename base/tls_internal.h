@@ -22,4 +22,5 @@ BIO_METHOD *tls__bio_method_new(void);
 const char *tls__take_reason(void);
 /* `certificate` may be NULL. */
 bool tls__names_member(const struct tls *tls, const X509 *certificate, const char *node_name);
+int64_t tls__expiry_s(const X509 *certificate);
 bool tls__names_user(const X509 *certificate, const char *user);

@@ -418,6 +418,12 @@ tls_encrypts(const struct stream *stream)
 }
 
 bool
+tls_has_failed(struct stream *stream, struct diag *diag)
+{
+    return tls_encrypts(stream) && check_open(of(stream), diag) == STATUS_IO;
+}
+
+bool
 tls_peer_is_member(struct stream *stream, const char *node_name)
 {
     return tls_encrypts(stream) &&
@@ -428,6 +434,12 @@ bool
 tls_peer_is_user(struct stream *stream, const char *user)
 {
     return tls_encrypts(stream) && tls__names_user(of(stream)->peer, user);
+}
+
+int64_t
+tls_peer_expiry_s(struct stream *stream)
+{
+    return tls__expiry_s(of(stream)->peer);
 }
 
 size_t

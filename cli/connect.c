@@ -62,8 +62,8 @@ static PGconn *
 open_once(const char *host, const char *port, const struct connect_options *options)
 {
     const char *keys[] = {
-        "host",       "port",    "user", "dbname", "application_name", "connect_timeout",
-        "gssencmode", "sslmode", NULL};
+        "host",       "port",    "user",    "dbname", "application_name", "connect_timeout",
+        "gssencmode", "sslmode", "options", NULL};
     const char *values[] = {host,
                             port,
                             options->user,
@@ -72,6 +72,7 @@ open_once(const char *host, const char *port, const struct connect_options *opti
                             "5",
                             "disable",
                             options->sslmode,
+                            options->is_quiet ? "-c client_min_messages=error" : NULL,
                             NULL};
     return PQconnectdbParams(keys, values, 0);
 }
@@ -80,7 +81,7 @@ PGconn *
 connect_try(const char *host, const char *port)
 {
     struct connect_options probe = {
-        .user = "postgres", .database = "postgres", .sslmode = "prefer"};
+        .user = "postgres", .database = "postgres", .sslmode = "prefer", .is_quiet = true};
     PGconn *connection = open_once(host, port, &probe);
     if (PQstatus(connection) == CONNECTION_OK) {
         return connection;
@@ -94,7 +95,9 @@ connect_is_served(const char *port, const struct connect_options *options)
 {
     static const char *const refusals[] = {"password", "certificate", "pg_hba.conf",
                                            "role \"",  "database \"", "support SSL"};
-    PGconn *connection = open_once("127.0.0.1", port, options);
+    struct connect_options probe = *options;
+    probe.is_quiet = true;
+    PGconn *connection = open_once("127.0.0.1", port, &probe);
     bool served = PQstatus(connection) == CONNECTION_OK;
     for (size_t i = 0; i < ARRAY_SIZE(refusals) && !served; i++) { /* libpq gives no SQLSTATE */
         served = strstr(PQerrorMessage(connection), refusals[i]) != NULL;

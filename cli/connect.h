@@ -16,6 +16,7 @@
 struct connect_options {
     const char *host, *port, *dir, *user, *database;
     const char *sslmode; /* NULL: PGSSLMODE */
+    bool is_quiet; /* for a poll: the server sends no warning, as of an expiring certificate */
 };
 
 void connect_options_init(struct connect_options *options);

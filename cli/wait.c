@@ -37,6 +37,7 @@ wait_main(int argc, char **argv)
     int64_t end_ns = clock_monotonic_ns(clock_system()) +
                      (int64_t)(1e9 * verb_number("timeout", timeout, 0, INT32_MAX));
     json_t *row = look(&verb);
+    verb.connect.is_quiet = true;
     while (!json_is_true(json_object_get(row, "whole")) &&
            clock_monotonic_ns(clock_system()) < end_ns) {
         json_decref(row);

@@ -16,6 +16,7 @@
 /* JSON takes up to six bytes for one, and all texts must fit CHAIN_LINE_BYTES_MAX. */
 #define NAME_BYTES_MAX ((size_t)256)
 #define DETAIL_BYTES_MAX ((size_t)128 << 10)
+#define LINE_FRAME_BYTES 81U /* the hash of the line before, braces and the line feed */
 
 struct audit {
     const struct env *env;
@@ -23,7 +24,8 @@ struct audit {
     struct mutex mu; /* guards all below */
     int fd;
     struct line_chain chain;
-    uint64_t lost_count; /* since the last whole line */
+    uint64_t lost_count, omitted_count; /* since the last whole line */
+    int64_t refusal_bytes;              /* in this file */
 };
 
 /* The old file stays in use if this fails. */
@@ -38,6 +40,7 @@ open_file(struct audit *audit, struct diag *diag)
     if (fd >= 0 && line_chain_resume(&audit->chain, fd)) {
         unused_fd = audit->fd;
         audit->fd = fd;
+        audit->refusal_bytes = MIN(audit->refusal_bytes, lseek(fd, 0, SEEK_END));
     } else {
         status = diag_errno(diag, errno, "open \"%s\"", path);
     }
@@ -131,6 +134,7 @@ write_line(struct audit *audit, const struct audit_event *event, size_t detail_s
     set_text(object, "action", event->action, NAME_BYTES_MAX);
     set_text(object, "status", event->status, NAME_BYTES_MAX);
     set_text(object, "username", event->user, NAME_BYTES_MAX);
+    set_text(object, "role", event->role, NAME_BYTES_MAX);
     set_text(object, "address", event->address, NAME_BYTES_MAX);
     set_number(object, "session", event->session_no);
     set_text(object, "detail", event->detail, detail_size);
@@ -140,10 +144,16 @@ write_line(struct audit *audit, const struct audit_event *event, size_t detail_s
 
     mutex_lock(&audit->mu);
     set_number(object, "lost_before", audit->lost_count);
+    set_number(object, "omitted_before", audit->omitted_count);
     char *members = json_dumps(object, JSON_COMPACT | JSON_EMBED);
     bool is_written = members != NULL &&
                       line_chain_append(&audit->chain, audit->fd, slice_from_text(members));
     audit->lost_count = is_written ? 0 : audit->lost_count + 1;
+    if (is_written) {
+        audit->omitted_count = 0;
+        audit->refusal_bytes +=
+            event->is_refusal ? (int64_t)(strlen(members) + LINE_FRAME_BYTES) : 0;
+    }
     bool is_first_loss = audit->lost_count == 1;
     mutex_unlock(&audit->mu);
 
@@ -154,11 +164,34 @@ write_line(struct audit *audit, const struct audit_event *event, size_t detail_s
     }
 }
 
+void
+audit_omit(struct audit *audit)
+{
+    if (audit != NULL) {
+        mutex_lock(&audit->mu);
+        audit->omitted_count++;
+        mutex_unlock(&audit->mu);
+    }
+}
+
+static bool
+has_room_for_refusals(struct audit *audit)
+{
+    mutex_lock(&audit->mu);
+    bool has_room = audit->refusal_bytes < audit->settings->logging_max_file_size_mb << 20;
+    mutex_unlock(&audit->mu);
+    return has_room;
+}
+
 /* A long detail takes several lines: cutting it off would let padding hide what matters. */
 void
 audit_write(struct audit *audit, const struct audit_event *event)
 {
     struct audit_event rest = *event;
+    if (audit != NULL && event->is_refusal && !has_room_for_refusals(audit)) {
+        audit_omit(audit);
+        return;
+    }
     while (audit != NULL) {
         size_t size = rest.detail == NULL ? 0 : strnlen(rest.detail, DETAIL_BYTES_MAX);
         while (size > DETAIL_BYTES_MAX - 4 && (rest.detail[size] & 0xc0) == 0x80) {

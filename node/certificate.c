@@ -1,5 +1,6 @@
 /* certificate.c: see certificate.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/certificate.h"
+#include "base/errors.h"
 #include "node/node_internal.h"
 #include "node/rest/rest.h"
 
@@ -19,19 +20,40 @@ certificate_open(const struct settings *settings, struct tls **tls_out, struct d
     return settings->tls_enabled ? tls_open(&options, tls_out, diag) : STATUS_OK;
 }
 
-void
-certificate_reload(struct node *node)
+enum status
+certificate_reload(struct node *node, struct diag *diag)
 {
-    struct diag diag = {0};
     if (node->env.tls == NULL) {
-        return;
+        return STATUS_OK;
     }
-    if (tls_reload(node->env.tls, &diag) == STATUS_OK &&
-        rest_reload(node, &diag) == STATUS_OK) {
+    enum status status = tls_reload(node->env.tls, diag);
+    status = status == STATUS_OK ? rest_reload(node, diag) : status;
+    struct time_text expiry = wall_time_text(tls_expiry_s(node->env.tls) * 1000000);
+    audit_write(node->audit,
+                &(struct audit_event){.action = "certificate",
+                                      .status = status == STATUS_OK ? "ok" : diag->sqlstate,
+                                      .detail = expiry.text});
+    if (status == STATUS_OK) {
         log_info(&node->log, "node", "the certificate was read again");
     } else {
-        log_warning(&node->log, "node", "the certificate stays as it was: %s", diag.message);
+        log_warning(&node->log, "node", "the certificate stays as it was: %s", diag->message);
     }
+    return status;
+}
+
+bool
+certificate_warns_user(const struct node *node, struct stream *stream, const char *user,
+                       struct diag *warning_out)
+{
+    int64_t expiry_s = tls_peer_is_user(stream, user) ? tls_peer_expiry_s(stream) : INT64_MAX;
+    if (expiry_s - clock_wall_us(node->env.clock) / 1000000 > WARNING_DAYS * DAY_S) {
+        return false;
+    }
+    diag_fail(warning_out, STATUS_INVALID, SQLSTATE_WARNING,
+              "the client certificate of \"%s\" expires at %s", user,
+              wall_time_text(expiry_s * 1000000).text);
+    diag_hint(warning_out, "Renew it with `rusty-db-cluster init --user %s`.", user);
+    return true;
 }
 
 void

@@ -11,6 +11,9 @@ struct node;
 MUST_CHECK enum status certificate_open(const struct settings *settings, struct tls **tls_out,
                                         struct diag *diag);
 /* Reads the files again and logs the outcome. */
-void certificate_reload(struct node *node);
+MUST_CHECK enum status certificate_reload(struct node *node, struct diag *diag);
+/* True: the client has shown a certificate of `user` that expires within 30 days. */
+bool certificate_warns_user(const struct node *node, struct stream *stream, const char *user,
+                            struct diag *warning_out);
 /* Upkeep thread: warns daily during the last 30 days of the certificate, and afterwards. */
 void certificate_watch(struct node *node);

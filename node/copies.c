@@ -134,8 +134,10 @@ sink_close(void *arg)
 }
 
 static void
-arrived(void *node)
+arrived(void *arg)
 {
+    struct node *node = arg;
+    audit_write(node->audit, &(struct audit_event){.action = "resync", .status = "ok"});
     node_request_renewal(node, "a checkpoint has arrived");
 }
 

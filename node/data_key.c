@@ -2,11 +2,11 @@
 #include "node/data_key.h"
 #include "base/log.h"
 #include "cluster/log/durable_file.h"
+#include "cluster/membership/identity.h"
 #include "node/master_keys.h"
 
 #include <openssl/crypto.h>
 #include <openssl/rand.h>
-#include <stdio.h>
 
 #define KEY_NAME "key"
 #define KEY_MAGIC "RDBDKEY1"
@@ -53,12 +53,7 @@ unwrap_key(const struct env *env, const char *dir, struct slice wrapped, struct 
 static enum status
 create_key(const struct env *env, const char *dir, struct key_set *keys, struct diag *diag)
 {
-    char path[4096];
-    struct vfs_file *identity = NULL;
-    snprintf(path, sizeof(path), "%s/raft/identity", dir);
-    enum status status = vfs_open(env->vfs, path, VFS_READ, &identity, NULL);
-    vfs_close(identity);
-    if (status != STATUS_NOT_FOUND || env->cipher != NULL) {
+    if (identity_exists(env, dir) || env->cipher != NULL) {
         return keys_refuse(
             "[storage] encryption_enabled is on, but the data directory has no file \"key\"",
             "Only a new directory can be encrypted: resync the node.", diag);
@@ -95,15 +90,16 @@ data_key_open(const struct env *env, const struct settings *settings,
     return status;
 }
 
-void
-data_key_rewrap(const struct env *env, const struct settings *settings)
+enum status
+data_key_rewrap(const struct env *env, const struct settings *settings, struct diag *diag)
 {
     struct key_set keys = {0};
-    struct diag diag = {0};
-    if (load_keys(env, settings, &keys, &diag) != STATUS_OK) {
-        log_error(env->log, "storage", "the next start would fail: %s", diag.message);
+    enum status status = load_keys(env, settings, &keys, diag);
+    if (status != STATUS_OK) {
+        log_error(env->log, "storage", "the next start would fail: %s", diag->message);
     }
     OPENSSL_cleanse(&keys, sizeof(keys));
+    return status;
 }
 
 enum status

@@ -19,7 +19,8 @@
 MUST_CHECK enum status data_key_open(const struct env *env, const struct settings *settings,
                                      struct cipher **cipher_out, struct diag *diag);
 /* Reads the master keys again, while the node runs. The outcome is logged. */
-void data_key_rewrap(const struct env *env, const struct settings *settings);
+MUST_CHECK enum status data_key_rewrap(const struct env *env, const struct settings *settings,
+                                       struct diag *diag);
 /* Checks that the master keys can be read, without a look at the data directory. */
 MUST_CHECK enum status data_key_check_settings(const struct settings *settings,
                                                struct diag *diag);

@@ -10,6 +10,7 @@
 #include "base/release.h"
 #include "base/side_call.h"
 #include "base/thread.h"
+#include "cluster/membership/identity.h"
 #include "cluster/membership/restore_mark.h"
 #include "node/accounting/keeper.h"
 #include "node/backup/archiver.h"
@@ -191,12 +192,27 @@ log_durable(void *arg, uint64_t index, struct diag *diag)
     return cluster_log_durable(node->cluster, index, diag);
 }
 
+/* The server records this, because a directory can also be replaced without our tools. */
+static void
+audit_new_directory(struct node *node)
+{
+    const char *dir = node->settings.paths_data_dir;
+    bool is_restored = restore_mark_read(&node->env, dir) == RESTORE_COMPLETE;
+    audit_write(node->audit,
+                &(struct audit_event){.action = is_restored ? "restore" : "new-directory",
+                                      .status = "ok",
+                                      .detail = dir});
+}
+
 static enum status
 open_store(struct node *node, struct diag *diag)
 {
     const struct settings *settings = &node->settings;
     TRY(restore_refuse_unfinished(&node->env, settings->paths_data_dir, diag));
     TRY(data_key_open(&node->env, settings, &node->env.cipher, diag));
+    if (node->audit != NULL && !identity_exists(&node->env, settings->paths_data_dir)) {
+        audit_new_directory(node);
+    }
     TRY(cluster_identity(&node->env, settings->paths_data_dir,
                          settings->clustering_cluster_name, settings->instance_name,
                          &node->identity, diag));

@@ -223,6 +223,7 @@ audit_statement(void *host_arg, const struct audited_statement *statement)
     audit_write(node->audit, &(struct audit_event){.action = statement->tag,
                                                    .status = statement->status,
                                                    .user = statement->user,
+                                                   .role = statement->role,
                                                    .detail = statement->text,
                                                    .session_no = statement->session_no});
 }

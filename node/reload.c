@@ -22,9 +22,10 @@ reload(struct node *node, struct diag *diag)
     struct arena arena;
     STATUS_IGNORED(vfs_make_dir(node->env.vfs, node->settings.paths_logs_dir, NULL));
     log_files_reopen(node);
-    certificate_reload(node);
     audit_reopen(node->audit);
-    data_key_rewrap(&node->env, &node->settings);
+    struct diag of_certificate = {0}, of_key = {0};
+    STATUS_IGNORED(certificate_reload(node, &of_certificate));
+    STATUS_IGNORED(data_key_rewrap(&node->env, &node->settings, &of_key));
     arena_init(&arena);
     if (settings_load(node->env.vfs, node->settings.home, &arena, &fresh, diag) == STATUS_OK &&
         archiver_check_settings(&fresh, diag) == STATUS_OK &&
@@ -33,6 +34,7 @@ reload(struct node *node, struct diag *diag)
         log_info(&node->log, "node", "reloaded");
         archiver_reload(node, &fresh);
         settings_take(&node->settings, &fresh, note_stays, node);
+        *diag = of_key.status != STATUS_OK ? of_key : of_certificate; /* the caller must know */
     } else {
         audit_write(node->audit,
                     &(struct audit_event){.action = "reload", .status = diag->sqlstate});

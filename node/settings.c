@@ -331,7 +331,10 @@ settings_log_level(const struct settings *settings)
 bool
 settings_guards_network(const struct settings *settings)
 {
-    return !settings->server_insecure && !settings_is_loopback(settings->server_listen_host);
+    return !settings->server_insecure &&
+           (!settings_is_loopback(settings->server_listen_host) ||
+            (settings->metrics_enabled &&
+             !settings_is_loopback(settings->metrics_listen_host)));
 }
 
 enum status
@@ -368,17 +371,10 @@ check_metrics(const struct settings *settings, const char *name, struct diag *di
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
                          "%s: [metrics] path must begin with a slash", name);
     }
-    if (!settings->metrics_enabled || settings->server_insecure ||
-        settings_is_loopback(settings->metrics_listen_host)) {
-        return STATUS_OK;
-    }
-    UNUSED(diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
-                     "%s: [metrics] listen_host is beyond loopback, and that port has neither "
-                     "authentication nor TLS",
-                     name));
-    diag_hint(diag,
-              "Scrape /api/v1/metrics of the REST port, or set [server] insecure = true.");
-    return STATUS_INVALID;
+    return settings->metrics_enabled
+               ? settings_check_host(settings, settings->metrics_listen_host,
+                                     "[metrics] listen_host", diag)
+               : STATUS_OK;
 }
 
 /* The ports may all be on one host. */

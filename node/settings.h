@@ -43,7 +43,7 @@ bool settings_is_loopback(const char *host);
 enum log_level settings_log_level(const struct settings *settings);
 /* The port for Prometheus; 0: none. */
 uint16_t settings_metrics_port(const struct settings *settings);
-/* Does the node listen beyond loopback, and is not `insecure`? */
+/* Does a port of the node listen beyond loopback, and is not `insecure`? */
 bool settings_guards_network(const struct settings *settings);
 /* F0000 if a host beyond loopback would be used without TLS. `what` names it in the message. */
 MUST_CHECK enum status settings_check_host(const struct settings *settings, const char *host,

@@ -36,6 +36,7 @@ struct slow_statement {
 /* A statement that changes definitions, roles or privileges, or the end of its transaction. */
 struct audited_statement {
     const char *user, *tag, *status;
+    const char *role; /* the current one afterwards; NULL: `user`, which has logged in */
     const char *text; /* without string literals and comments; may be NULL */
     uint64_t session_no;
 };

@@ -71,6 +71,17 @@ identity_read(struct env *env, const char *raft_dir, const char *cluster_name,
     return status;
 }
 
+bool
+identity_exists(const struct env *env, const char *data_dir)
+{
+    char path[CLUSTER_PATH_MAX];
+    struct vfs_file *file = NULL;
+    snprintf(path, sizeof(path), "%s/raft/" IDENTITY_NAME, data_dir);
+    enum status status = vfs_open(env->vfs, path, VFS_READ, &file, NULL);
+    vfs_close(file);
+    return status != STATUS_NOT_FOUND;
+}
+
 static void
 note_file(void *arg, const char *name)
 {

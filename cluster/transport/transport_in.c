@@ -15,7 +15,7 @@
 #define READ_BYTES ((size_t)64 << 10)
 #define HELLO_BYTES_MAX ((size_t)12 << 10)
 #define COMPLAINTS_MAX 20U    /* a minute */
-#define FRESH_MAX 32U         /* callers without a hello; the oldest makes room */
+#define FRESH_MAX 32U         /* callers without a hello */
 #define LEFTOVER_LOOKS_MIN 2U /* so silent, a connection may be replaced by a newer one */
 
 static void
@@ -304,22 +304,24 @@ transport__caller_look(struct caller *caller)
     }
 }
 
-/* Callers that never say hello must not keep members out. */
+/* Callers that never say hello must not keep members out. A member's handshake takes several
+ * round trips, so the machine with the most such callers loses one. */
 static void
 make_room(struct transport *transport)
 {
-    struct caller *oldest = NULL;
+    struct caller *fresh[FRESH_MAX];
+    struct address machines[FRESH_MAX];
     unsigned count = 0;
     LIST_EACH(it, &transport->callers)
     {
         struct caller *caller = LIST_ITEM(it, struct caller, link);
-        if (caller->id == 0 && !caller->busy) {
-            oldest = oldest == NULL ? caller : oldest;
-            count++;
+        if (caller->id == 0 && !caller->busy && count < FRESH_MAX) {
+            machines[count] = caller->machine;
+            fresh[count++] = caller;
         }
     }
-    if (count >= FRESH_MAX) {
-        transport__caller_close(oldest);
+    if (count == FRESH_MAX) {
+        transport__caller_close(fresh[address_most_frequent(machines, count)]);
     }
 }
 
@@ -333,6 +335,7 @@ transport__accepted(void *arg, struct stream *stream)
     ASSERT(caller != NULL);
     caller->transport = transport;
     caller->stream = stream;
+    caller->machine = address_machine(address_of_peer(stream_peer_name(stream)));
     transport__number(transport, caller->challenge);
     list_push_back(&transport->callers, &caller->link);
     stream_attach(stream, transport->options.loop, caller_ready, caller);

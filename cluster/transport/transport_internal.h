@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/address.h"
 #include "base/arena.h"
 #include "base/list.h"
 #include "base/net.h"
@@ -46,6 +47,7 @@ struct caller {
     struct list link;
     struct transport *transport;
     struct stream *stream;
+    struct address machine;
     uint64_t id; /* 0 until its hello */
     uint8_t challenge[PROOF_BYTES];
     struct buf input;

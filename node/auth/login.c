@@ -35,6 +35,7 @@ logins_open(struct node *node, struct diag *diag)
     guesses->interval_ns = node->settings.auth_failure_delay_ms * 1000000;
     guesses->burst = FREE_FAILURES;
     guesses->seed = node->env.seed;
+    refusals_init(&node->logins.refusals, node->env.seed);
     return logins_set_rules(node, node->settings.auth_rules, diag);
 }
 
@@ -327,6 +328,34 @@ count_outcome(const struct login *login, const char *host, const struct diag *fa
     }
 }
 
+bool
+logins_may_record(struct node *node, enum refusal_kind kind, struct address address)
+{
+    bool may = refusals_take(&node->logins.refusals, kind, address,
+                             clock_monotonic_ns(node->env.clock));
+    if (!may) {
+        audit_omit(node->audit);
+    }
+    return may;
+}
+
+void
+logins_record_handshake(struct node *node, struct address address, const struct diag *failure)
+{
+    char host[INET6_ADDRSTRLEN];
+    if (!logins_may_record(node, REFUSAL_OTHER, address)) {
+        return;
+    }
+    address_format(address, host);
+    audit_write(node->audit, &(struct audit_event){.action = "login",
+                                                   .status = failure->sqlstate,
+                                                   .address = host,
+                                                   .detail = failure->message,
+                                                   .is_refusal = true});
+    log_failure(&(struct login){.node = node, .service = "sql", .user = "", .database = ""},
+                host, failure->sqlstate, failure->message);
+}
+
 void
 login_record(const struct login *login, const struct diag *failure)
 {
@@ -338,13 +367,22 @@ login_record(const struct login *login, const struct diag *failure)
     address_format(login->address, host);
     snprintf(detail, sizeof(detail), "%s %s TLS, database \"%s\": %s", login->service,
              login->encrypted ? "with" : "without", login->database, why);
-    audit_write(login->node->audit, &(struct audit_event){.action = "login",
-                                                          .status = status,
-                                                          .user = login->user,
-                                                          .address = host,
-                                                          .detail = detail,
-                                                          .session_no = login->session_no});
-    if (is_worth_a_line(failure)) {
+    bool is_judged = is_worth_a_line(failure);
+    bool is_recorded =
+        failure == NULL ||
+        logins_may_record(login->node, is_judged ? REFUSAL_OF_CREDENTIALS : REFUSAL_OTHER,
+                          login->address);
+    if (is_recorded) {
+        audit_write(login->node->audit, &(struct audit_event){.action = "login",
+                                                              .status = status,
+                                                              .user = login->user,
+                                                              .address = host,
+                                                              .detail = detail,
+                                                              .session_no = login->session_no,
+                                                              .is_refusal = failure != NULL});
+    }
+    /* Wrong passwords have a throttle of their own, so each of them can have its line. */
+    if (is_judged && (is_recorded || login->hidden_reason != NULL)) {
         log_failure(login, host, status, why);
     }
     count_outcome(login, host, failure);

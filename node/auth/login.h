@@ -11,8 +11,8 @@
 #pragma once
 
 #include "base/lock.h"
+#include "node/auth/refusals.h"
 #include "node/auth/rules.h"
-#include "node/auth/throttle.h"
 #include "sql/login.h"
 
 struct node;
@@ -22,6 +22,7 @@ struct logins {
     struct mutex mu;
     struct auth_rules *rules; /* guarded by mu */
     struct throttle guesses;
+    struct refusals refusals;
 };
 
 /* One attempt. */
@@ -52,6 +53,11 @@ MUST_CHECK enum status logins_set_rules(struct node *node, struct text_list line
 struct text_list logins_rule_lines(struct logins *logins, struct arena *arena);
 /* Are [auth] rules configured? */
 bool logins_have_rules(struct logins *logins);
+/* Whether a refused attempt may have its lines in the logs. If not, the audit log counts it. */
+bool logins_may_record(struct node *node, enum refusal_kind kind, struct address address);
+/* Records a client whose TLS handshake has failed, and which therefore has named no user. */
+void logins_record_handshake(struct node *node, struct address address,
+                             const struct diag *failure);
 
 /* Sets `role`. */
 MUST_CHECK enum status login_find_role(struct login *login, struct diag *diag);

@@ -8,8 +8,7 @@
 static _Atomic(int64_t) *
 slot_of(struct throttle *throttle, struct throttle_source source)
 {
-    struct address key =
-        address_prefix(source.address, address_is_v4(source.address) ? ADDRESS_BITS : 64);
+    struct address key = address_machine(source.address);
     uint64_t hash = hash64(slice_make(&key, sizeof(key)), throttle->seed);
     return &throttle->paid_ns[(hash + source.part) % THROTTLE_SLOTS];
 }

@@ -18,7 +18,7 @@ struct throttle {
 };
 
 struct throttle_source {
-    struct address address; /* of IPv6 the /64 network counts, which one machine may own */
+    struct address address; /* its address_machine() counts */
     unsigned part;          /* a small number; each part of an address has its own record */
 };
 

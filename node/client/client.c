@@ -303,6 +303,8 @@ client_gone(struct client *client)
     client->disconnected = true;
     if (client->session != NULL) {
         sql_session_cancel(client->session);
+    } else {
+        client_startup_broken(client);
     }
     if (client_in_work(client)) {
         watch(client);
@@ -443,7 +445,8 @@ client_accept(void *arg, struct stream *stream)
 void
 client_accept_logged_in(struct node *node, struct stream *stream, uint32_t role_id)
 {
-    if (clients_full(&node->clients)) {
+    struct address machine = address_machine(address_of_peer(stream_peer_name(stream)));
+    if (!clients_have_room(&node->clients, machine)) {
         turn_away(node, stream, SQLSTATE_TOO_MANY_CONNECTIONS,
                   "sorry, too many clients already");
         return;
@@ -459,6 +462,7 @@ client_accept_logged_in(struct node *node, struct stream *stream, uint32_t role_
     client->memory = memory;
     client->stream = stream;
     client->rest_role_id = role_id;
+    client->machine = machine;
     snprintf(client->peer, sizeof(client->peer), "%s", stream_peer_name(stream));
     client->lane = &node->lanes[node->next_lane++ % node->lane_count];
     list_init(&client->link);

@@ -47,6 +47,7 @@ struct client {
     bool reads_late;     /* its messages wait until it has read answers */
     int64_t deadline_ns; /* client_limits.c looks then; 0: none */
     int64_t accepted_ns;
+    struct address machine;  /* of the other end; fixed */
     enum client_place place; /* guarded by the mutex of struct clients */
     struct loop_call start_call, finished_call, answered_call, flush_call, terminate_call,
         free_call;
@@ -62,11 +63,12 @@ struct client {
     struct node *node;
     struct memory_account *memory; /* all that is below, and its session */
     struct waiter waiter;
-    enum client_state state; /* changed by client_move() alone */
-    struct buf in;           /* lane reads into it, and only while not busy */
-    size_t in_used;          /* of `in`: taken in this run */
-    bool has_more;           /* it may go on as soon as there is room for answers */
-    bool wants_tls;          /* the lane answers its SSLRequest after this run */
+    enum client_state state;          /* changed by client_move() alone */
+    struct buf in;                    /* lane reads into it, and only while not busy */
+    size_t in_used;                   /* of `in`: taken in this run */
+    bool has_more;                    /* it may go on as soon as there is room for answers */
+    bool wants_tls;                   /* the lane answers its SSLRequest after this run */
+    uint8_t encryption_request_count; /* SSLRequest and GSSENCRequest */
     struct buf out;
     struct client_login *login; /* from its start-up packet to its session; else NULL */
     struct sql_session *session;
@@ -144,6 +146,8 @@ client_is(const struct client *client, uint32_t states)
 /* Runner: processes one step; false when nothing can go on now. What it awaits is known. */
 bool client_step(struct client *client);
 bool client_step_startup(struct client *client);
+/* The connection has ended before it had a session. Records a failed TLS handshake. */
+void client_startup_broken(struct client *client);
 bool client_step_message(struct client *client, const struct wire_message *message);
 /* Answers the message that was refused, at its place among the others: 53200. */
 void client_step_refused(struct client *client);

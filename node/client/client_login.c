@@ -37,7 +37,7 @@ client_login_abandon(struct client *client)
 }
 
 void
-client_login_describe(struct client *client, const char *host, bool is_router)
+client_login_describe(struct client *client, bool is_router)
 {
     struct login *attempt = &client->login->attempt;
     *attempt =
@@ -46,10 +46,10 @@ client_login_describe(struct client *client, const char *host, bool is_router)
                        .service = is_router ? "relay" : "sql",
                        .user = client->user,
                        .database = client->database,
+                       .address = address_of_peer(client->peer),
                        .session_no = client->pid,
                        .encrypted = tls_encrypts(client->stream),
                        .has_certificate = tls_peer_is_user(client->stream, client->user)};
-    (void)address_parse(host, &attempt->address); /* a simulated host counts as 0.0.0.0 */
 }
 
 /* The client has logged in elsewhere, as the role `role_id`; 0: the id is not known. */
@@ -209,8 +209,11 @@ client_login_step(struct client *client, struct diag *diag)
     }
     login->is_delayed = (login->phase == LOGIN_SCRAM_FINAL || login->phase == LOGIN_MD5) &&
                         !login_may_guess(&login->attempt);
-    if (login->is_delayed) {
-        return STATUS_OK;
+    if (login->is_delayed) { /* a stranger must not park megabytes here meanwhile */
+        return bytes.size - size <= WIRE_STARTUP_BYTES_MAX
+                   ? STATUS_OK
+                   : diag_fail(diag, STATUS_INVALID, SQLSTATE_PROTOCOL_VIOLATION,
+                               "too many bytes before the end of authentication");
     }
     client->in_used += size;
     if (login->phase == LOGIN_ROUTER_PROOF) {

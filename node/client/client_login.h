@@ -41,8 +41,8 @@ void client_login_new(struct client *client);
 void client_login_end(struct client *client, const struct diag *failure);
 /* Lane: the same for a connection that ends before its login has. */
 void client_login_abandon(struct client *client);
-/* client->user and client->database are set, and the client calls from `host`. */
-void client_login_describe(struct client *client, const char *host, bool is_router);
+/* client->user and client->database are set. */
+void client_login_describe(struct client *client, bool is_router);
 MUST_CHECK enum status client_login_begin(struct client *client, struct diag *diag);
 /* For the router of another member, whose client has logged in there as the role `role_id`. */
 MUST_CHECK enum status client_login_begin_relayed(struct client *client, uint32_t role_id,

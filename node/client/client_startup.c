@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/tls.h"
+#include "node/certificate.h"
 #include "node/client/client_login.h"
 #include "node/node_internal.h"
 
@@ -246,6 +247,16 @@ send_parameters(struct client *client)
     }
 }
 
+static void
+warn_of_certificate(struct client *client)
+{
+    struct diag warning = {0};
+    if (certificate_warns_user(client->node, client->stream, client->user, &warning) &&
+        strcmp(sql_setting(client->session, "client_min_messages"), "error") != 0) {
+        wire_report(&client->out, 'N', "WARNING", &warning);
+    }
+}
+
 /* "host:port" as streams name their other end. */
 static struct sql_end
 end_named(const char *name)
@@ -294,6 +305,7 @@ open_session(struct client *client, const struct startup *startup, struct diag *
         TRY(apply_option(client, startup->options[i].name, startup->options[i].value, diag));
     }
     wire_authentication_ok(&client->out);
+    warn_of_certificate(client);
     send_parameters(client);
     wire_key_data(&client->out, client->pid, client->secret);
     wire_ready(&client->out, SQL_TXN_IDLE);
@@ -330,11 +342,19 @@ begin_login(struct client *client, uint32_t code, struct slice body, struct diag
     /* Long names are cut once, here, so that rules and catalogs see the same ones. */
     snprintf(client->user, sizeof(client->user), "%s", startup->user);
     snprintf(client->database, sizeof(client->database), "%s", startup->database);
-    struct sql_end peer = end_named(client->peer);
-    client_login_describe(client, peer.host, startup->router_id != 0);
+    client_login_describe(client, startup->router_id != 0);
     TRY(check_serving(client, diag));
     return startup->router_id != 0 ? client_login_begin_relayed(client, startup->role_id, diag)
                                    : client_login_begin(client, diag);
+}
+
+void
+client_startup_broken(struct client *client)
+{
+    struct diag diag = {0};
+    if (client->login == NULL && tls_has_failed(client->stream, &diag)) {
+        logins_record_handshake(client->node, address_of_peer(client->peer), &diag);
+    }
 }
 
 /* After each step of a login, which ended with `status`. */
@@ -358,7 +378,9 @@ startup_packet(struct client *client, struct slice body)
 {
     struct reader reader = reader_make(body);
     uint32_t code = read_be32(&reader);
-    if ((code == WIRE_SSL || code == WIRE_GSSENC) && !tls_encrypts(client->stream)) {
+    if ((code == WIRE_SSL || code == WIRE_GSSENC) && !tls_encrypts(client->stream) &&
+        client->encryption_request_count < 2) {
+        client->encryption_request_count++;
         if (code == WIRE_SSL && client->node->env.tls != NULL) {
             client_tls_request(client);
         } else {

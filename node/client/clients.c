@@ -72,7 +72,7 @@ free_slot(const struct clients *clients)
     while (slot < clients->slot_count && clients->slots[slot] != NULL) {
         slot++;
     }
-    ASSERT(slot < clients->slot_count); /* clients_full() was asked */
+    ASSERT(slot < clients->slot_count); /* clients_have_room() was asked */
     return slot;
 }
 
@@ -106,15 +106,6 @@ clients_remove(struct clients *clients, struct client *client)
 }
 
 unsigned
-clients_count(struct clients *clients)
-{
-    mutex_lock(&clients->mu);
-    unsigned count = clients->count;
-    mutex_unlock(&clients->mu);
-    return count;
-}
-
-unsigned
 clients_count_in(struct clients *clients, enum client_place place)
 {
     mutex_lock(&clients->mu);
@@ -137,22 +128,20 @@ check_limits(const struct clients *clients, const struct client *client,
                              : "remaining connection slots are reserved for non-replication "
                                "superuser connections");
     }
-    if (admission->role_count_max < 0 && admission->database_count_max < 0) {
-        return STATUS_OK;
-    }
-    int32_t of_role = 0, of_database = 0;
-    for (unsigned i = 0; i < clients->slot_count; i++) {
+    int32_t of_role = 0;
+    for (unsigned i = 0; admission->role_count_max >= 0 && i < clients->slot_count; i++) {
         const struct client *other = clients->slots[i];
         if (other != NULL && other->place == admission->place) {
             of_role += other->role_id == client->role_id;
-            of_database += strcmp(other->database, client->database) == 0;
         }
     }
     if (admission->role_count_max >= 0 && of_role >= admission->role_count_max) {
         return diag_fail(diag, STATUS_LIMIT, sqlstate, "too many connections for role \"%s\"",
                          client->user);
     }
-    if (admission->database_count_max >= 0 && of_database >= admission->database_count_max) {
+    /* All sessions count, because the names of databases stand for the same tables. */
+    if (admission->database_count_max >= 0 &&
+        count >= (unsigned)admission->database_count_max) {
         return diag_fail(diag, STATUS_LIMIT, sqlstate,
                          "too many connections for database \"%s\"", client->database);
     }
@@ -174,19 +163,34 @@ clients_admit(struct clients *clients, struct client *client, const struct admis
     return status;
 }
 
+/* Under mu. */
+static bool
+is_crowded(const struct clients *clients)
+{
+    return clients->place_count[PLACE_UNNAMED] > clients->slot_count / 4;
+}
+
 bool
 clients_crowded(struct clients *clients)
 {
     mutex_lock(&clients->mu);
-    bool crowded = clients->place_count[PLACE_UNNAMED] > clients->slot_count / 4;
+    bool crowded = is_crowded(clients);
     mutex_unlock(&clients->mu);
     return crowded;
 }
 
 bool
-clients_full(struct clients *clients)
+clients_have_room(struct clients *clients, struct address machine)
 {
-    return clients_count(clients) == clients->slot_count;
+    mutex_lock(&clients->mu);
+    unsigned free_count = clients->slot_count - clients->count, own_count = 0;
+    for (unsigned i = 0; is_crowded(clients) && i < clients->slot_count; i++) {
+        const struct client *other = clients->slots[i];
+        own_count += other != NULL && other->place == PLACE_UNNAMED &&
+                     address_equal(other->machine, machine);
+    }
+    mutex_unlock(&clients->mu);
+    return own_count < free_count;
 }
 
 void

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/address.h"
 #include "base/lock.h"
 #include "base/rng.h"
 #include "base/status.h"
@@ -38,7 +39,6 @@ void clients_set_rank(struct clients *clients, unsigned rank);
 /* Gives the client its pid, which no other session of the cluster has now, and its secret. */
 void clients_add(struct clients *clients, struct client *client);
 void clients_remove(struct clients *clients, struct client *client);
-unsigned clients_count(struct clients *clients);
 unsigned clients_count_in(struct clients *clients, enum client_place place);
 /* Ends the client with this pid; nothing if there is none. */
 void clients_end(struct clients *clients, uint32_t pid);
@@ -54,7 +54,8 @@ MUST_CHECK enum status clients_admit(struct clients *clients, struct client *cli
                                      const struct admission *admission, struct diag *diag);
 /* Many have not said who they are: they get less time for it. */
 bool clients_crowded(struct clients *clients);
-/* Who comes now cannot be added. */
-bool clients_full(struct clients *clients);
+/* May a connection from this address_machine() be added? In a crowd, a machine must have fewer
+ * connections without a login than there are free slots, so it cannot keep others out. */
+bool clients_have_room(struct clients *clients, struct address machine);
 /* Cancels what the client with this pid and secret runs; nothing if there is none. */
 void clients_cancel(struct clients *clients, uint32_t pid, uint32_t secret);

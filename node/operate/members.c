@@ -140,8 +140,7 @@ operate_change(struct node *node, struct member_change change, const char *user,
     change.reason = reason;
     *result_out = (struct change_outcome){0};
     enum status status = run_change(node, &change, result_out, diag);
-    bool is_bad_token = change.kind == CHANGE_REDEEM && status != STATUS_OK;
-    if ((!change.dry_run && !result_out->needs_hand_over) || is_bad_token) {
+    if (!change.dry_run && !result_out->needs_hand_over) {
         audit_write(node->audit,
                     &(struct audit_event){.action = verbs[change.kind],
                                           .status = status == STATUS_OK ? "ok" : diag->sqlstate,

@@ -53,6 +53,7 @@ is_own_host(const struct node *node, const char *host)
     return host != NULL && read_host(host, name) &&
            (address_parse(name, &address) || strcasecmp(name, "localhost") == 0 ||
             strcasecmp(name, node->settings.server_listen_host) == 0 ||
+            strcasecmp(name, node->settings.metrics_listen_host) == 0 ||
             is_member_host(node, name));
 }
 

@@ -56,8 +56,6 @@ rest__recover(struct rest_call *call, struct diag *diag)
     if (strcmp(digest, call->node->rest->operator_digest) != 0) {
         diag_fail(diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
                   "the key is not this node's");
-        audit_write(call->node->audit,
-                    &(struct audit_event){.action = "recover", .status = diag->sqlstate});
         diag_hint(
             diag,
             "Run `rusty-db-cluster recover --home DIR` on its machine, as the server's user.");

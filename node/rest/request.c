@@ -8,12 +8,11 @@
 #include <stdlib.h>
 
 #define BODY_BYTES_MAX ((size_t)256 << 10)
-#define RUNNING_MAX 24U
-#define RUNNING_RESERVED 8U /* of them: statements of any role must not keep a switchover out */
 #define LARGE_ANSWER_BYTES ((size_t)1 << 20)
 
 struct request {
     struct rest *rest;
+    const struct rest_port *port;
     struct MHD_Connection *connection;
     struct visitor *visitor;
     struct rest_call call;
@@ -21,7 +20,8 @@ struct request {
     struct thread thread;
     bool has_thread; /* that is not joined yet */
     bool has_run;
-    bool has_large_answer; /* counted in large_answer_count */
+    const char *path;       /* MHD's */
+    enum rest_access place; /* that its thread needs */
     struct buf body;
 };
 
@@ -56,6 +56,20 @@ count_request(struct rest *rest, struct MHD_Connection *connection)
     return allowed;
 }
 
+/* A NULL method stands for any. */
+static const struct rest_route *
+find_route(const struct rest_port *port, const char *method, const char *path)
+{
+    const struct rest_route *only = &port->only_route;
+    if (only->path == NULL) {
+        return rest__route(method, path);
+    }
+    return strcmp(only->path, path) == 0 &&
+                   (method == NULL || strcmp(only->method, method) == 0)
+               ? only
+               : NULL;
+}
+
 static enum status
 admit_head(struct request *request, const char *method, const char *path)
 {
@@ -70,33 +84,42 @@ admit_head(struct request *request, const char *method, const char *path)
         return refuse(request, MHD_HTTP_CONTENT_TOO_LARGE, SQLSTATE_INVALID_PARAMETER_VALUE,
                       "the body is too large", "Send 256 KiB at most.");
     }
-    request->call.route = rest__route(strcmp(method, "HEAD") == 0 ? "GET" : method, path);
+    request->call.route =
+        find_route(request->port, strcmp(method, "HEAD") == 0 ? "GET" : method, path);
     if (request->call.route == NULL) {
-        bool is_known = rest__route(NULL, path) != NULL;
+        bool is_known = find_route(request->port, NULL, path) != NULL;
         return refuse(request, is_known ? MHD_HTTP_METHOD_NOT_ALLOWED : MHD_HTTP_NOT_FOUND,
                       SQLSTATE_UNDEFINED_OBJECT,
                       is_known ? "the resource has no such method" : "no such resource",
-                      REST_HINT);
+                      request->port->only_route.path == NULL
+                          ? REST_HINT
+                          : "This port serves only a GET of [metrics] path.");
     }
     return STATUS_OK;
 }
 
+/* STATUS_AGAIN: the login must be repeated where it may take long. */
 static enum status
-admit_caller(struct request *request)
+admit_caller(struct request *request, bool may_take_long)
 {
     struct rest_call *call = &request->call;
-    if (!rest__needs_login(request->call.route->access)) {
+    bool needs_login = rest__needs_login(call->route->access);
+    if (!needs_login && request->port->only_route.path == NULL) {
         return STATUS_OK;
     }
-    const char *hint = rest__foreign_page_hint(call->node, request->connection,
-                                               rest__has_body(request->call.route));
+    const char *hint =
+        rest__foreign_page_hint(call->node, request->connection, rest__has_body(call->route));
     if (hint != NULL) {
         return refuse(request, MHD_HTTP_FORBIDDEN, SQLSTATE_INSUFFICIENT_PRIVILEGE,
                       "the request may come from a foreign web page", hint);
     }
-    call->code =
-        rest__log_in(call, request->connection, request->call.route->access, &request->diag);
-    return call->code == MHD_HTTP_OK ? STATUS_OK : STATUS_INVALID;
+    if (needs_login) {
+        call->code = rest__log_in(call, request->connection,
+                                  may_take_long ? NULL : &request->place, &request->diag);
+    }
+    return call->code == MHD_HTTP_OK         ? STATUS_OK
+           : call->code == MHD_HTTP_CONTINUE ? STATUS_AGAIN
+                                             : STATUS_INVALID;
 }
 
 static enum MHD_Result
@@ -146,14 +169,23 @@ read_query_string(struct request *request)
 
 /* Fields in the wrong place are refused: an ignored `dry_run` would change the cluster. */
 static enum status
-read_fields(struct request *request, const char *path)
+read_fields(struct request *request)
 {
     TRY(rest__has_body(request->call.route) ? read_body(request) : read_query_string(request));
     const char *name = rest__path_field(request->call.route);
     if (name != NULL) {
-        json_object_set_new(request->call.fields, name, rest__string(strrchr(path, '/') + 1));
+        json_object_set_new(request->call.fields, name,
+                            rest__string(strrchr(request->path, '/') + 1));
     }
     return STATUS_OK;
+}
+
+static enum status
+admit(struct request *request, bool may_take_long)
+{
+    TRY(admit_caller(request, may_take_long));
+    read_fields(request);
+    return rest__check_fields(request->call.route, request->call.fields, &request->diag);
 }
 
 /* ---- the handler ---- */
@@ -165,7 +197,15 @@ audit_call(const struct rest_call *call, const char *status)
 {
     const struct rest_route *route = call->route;
     char host[INET6_ADDRSTRLEN], detail[DIAG_TEXT_MAX];
-    address_format(address_of_socket((const struct sockaddr *)&call->caller_address), host);
+    struct address address = address_of_socket((const struct sockaddr *)&call->caller_address);
+    bool is_refusal = call->role_id == 0 && strcmp(status, "ok") != 0;
+    enum refusal_kind kind = strcmp(status, SQLSTATE_INSUFFICIENT_PRIVILEGE) == 0
+                                 ? REFUSAL_OF_CREDENTIALS
+                                 : REFUSAL_OTHER;
+    if (is_refusal && !logins_may_record(call->node, kind, address)) {
+        return;
+    }
+    address_format(address, host);
     snprintf(detail, sizeof(detail), "%s %s%s", route->method, route->path,
              rest_flag(call, "dry_run") ? " (dry run)" : "");
     audit_write(call->node->audit,
@@ -173,7 +213,8 @@ audit_call(const struct rest_call *call, const char *status)
                                       .status = status,
                                       .user = call->role_id != 0 ? call->user : NULL,
                                       .address = host,
-                                      .detail = detail});
+                                      .detail = detail,
+                                      .is_refusal = is_refusal});
 }
 
 static void
@@ -194,18 +235,21 @@ run_handler(struct request *request)
 static void
 resume(struct request *request)
 {
-    struct rest *rest = request->rest;
-    mutex_lock(&rest->mu);
-    request->visitor->running = NULL;
-    mutex_unlock(&rest->mu);
+    struct visitors *visitors = &request->rest->visitors;
+    visitors_end_call(visitors, request->visitor);
     MHD_resume_connection(request->connection);
-    atomic_fetch_sub(&rest->running_count, 1);
+    atomic_fetch_sub(&visitors->running_count, 1);
 }
 
 static void
-run_and_resume(void *request)
+run_and_resume(void *arg)
 {
-    run_handler(request);
+    struct request *request = arg;
+    if (request->call.code != MHD_HTTP_CONTINUE || admit(request, true) == STATUS_OK) {
+        run_handler(request);
+    } else {
+        rest__set_error(&request->call, &request->diag);
+    }
     resume(request);
 }
 
@@ -213,22 +257,11 @@ run_and_resume(void *request)
 static enum status
 start_thread(struct request *request)
 {
-    struct rest *rest = request->rest;
-    /* A large answer keeps its place until it is read, or slow readers could fill memory. */
-    unsigned withheld = request->call.route->access == REST_ROLE
-                            ? RUNNING_RESERVED + atomic_load(&rest->large_answer_count)
-                            : 0;
-    mutex_lock(&rest->mu);
-    bool has_room =
-        !rest->stopping && atomic_load(&rest->running_count) + withheld < RUNNING_MAX;
-    if (has_room) {
-        atomic_fetch_add(&rest->running_count, 1);
-        request->visitor->running = &request->call;
-    }
-    mutex_unlock(&rest->mu);
-    if (!has_room) {
+    if (!visitors_begin_call(&request->rest->visitors, request->visitor, &request->call,
+                             request->place)) {
         return refuse(request, MHD_HTTP_SERVICE_UNAVAILABLE, SQLSTATE_TOO_MANY_CONNECTIONS,
-                      "the node takes no further call now", "Try again later.");
+                      "the node takes no further call of this caller now",
+                      "Try again when other calls have ended.");
     }
     MHD_suspend_connection(request->connection);
     request->has_thread = thread_start(&request->thread, THREAD_HTTP, "rest call",
@@ -253,12 +286,13 @@ static enum status
 run(struct request *request, const char *path)
 {
     request->has_run = true;
-    TRY(admit_caller(request));
-    TRY(read_fields(request, path));
-    TRY(rest__check_fields(request->call.route, request->call.fields, &request->diag));
-    if (request->call.route->access != REST_ANYBODY) {
+    request->path = path;
+    request->place = request->call.route->access;
+    enum status status = admit(request, false);
+    if (status == STATUS_AGAIN || (status == STATUS_OK && request->place != REST_ANYBODY)) {
         return start_thread(request);
     }
+    TRY(status);
     run_handler(request);
     return STATUS_OK;
 }
@@ -266,11 +300,13 @@ run(struct request *request, const char *path)
 /* ---- MHD's callbacks ---- */
 
 static struct request *
-request_new(struct rest *rest, struct MHD_Connection *connection)
+request_new(const struct rest_port *port, struct MHD_Connection *connection)
 {
+    struct rest *rest = port->rest;
     struct request *request = calloc(1, sizeof(*request));
     ASSERT(request != NULL);
     request->rest = rest;
+    request->port = port;
     request->connection = connection;
     request->visitor =
         MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
@@ -293,13 +329,14 @@ send_error(struct request *request)
 
 /* MHD calls this for the head, for each piece of the body, at its end, and after resume(). */
 enum MHD_Result
-rest__handle(void *rest, struct MHD_Connection *connection, const char *url, const char *method,
+rest__handle(void *port, struct MHD_Connection *connection, const char *url, const char *method,
              const char *version, const char *upload, size_t *upload_size, void **state)
 {
     struct request *request = *state;
     UNUSED(version);
     if (request == NULL) {
-        request = *state = request_new(rest, connection);
+        request = *state = request_new(port, connection);
+        visitors_await(&request->rest->visitors, request->visitor);
         return admit_head(request, method, url) == STATUS_OK ? MHD_YES : send_error(request);
     }
     if (*upload_size > BODY_BYTES_MAX - request->body.size) {
@@ -316,9 +353,10 @@ rest__handle(void *rest, struct MHD_Connection *connection, const char *url, con
     }
     join_thread(request);
     enum MHD_Result result = rest__send(&request->call, connection);
-    if (request->call.text != NULL && strlen(request->call.text) > LARGE_ANSWER_BYTES) {
-        request->has_large_answer = true;
-        atomic_fetch_add(&request->rest->large_answer_count, 1);
+    /* A large answer keeps its place until it is read, or slow readers could fill memory. */
+    if ((request->call.text != NULL ? strlen(request->call.text) : request->call.bytes.size) <=
+        LARGE_ANSWER_BYTES) {
+        visitors_await(&request->rest->visitors, request->visitor);
     }
     return result;
 }
@@ -333,7 +371,7 @@ rest__request_ended(void *arg, struct MHD_Connection *connection, void **state,
     UNUSED(code);
     if (request != NULL) {
         join_thread(request);
-        atomic_fetch_sub(&request->rest->large_answer_count, request->has_large_answer);
+        visitors_await(&request->rest->visitors, request->visitor);
         json_decref(request->call.fields);
         json_decref(request->call.answer);
         free(request->call.text);

@@ -1,35 +1,14 @@
-/* rest.c: the HTTP server and its connections.
+/* rest.c: the HTTP server: the REST port, and the port that Prometheus scrapes.
  *
- * Somebody is always answered: who comes when many connections are open takes the place of the
- * oldest one that runs no call.
+ * The metrics port is a second listener with one route. TLS, limits and logins are the same.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/rest/rest.h"
 #include "base/errors.h"
-#include "node/rest/metrics_port.h"
 #include "node/rest/rest_internal.h"
 
 #include <stdlib.h>
 
-#define VISITORS_MAX 64U
-#define STOP_POLL_US 1000
-
-/* ---- connections ---- */
-
-/* Under mu. */
-static void
-turn_out_oldest(struct rest *rest)
-{
-    LIST_EACH(link, &rest->visitors)
-    {
-        struct visitor *visitor = LIST_ITEM(link, struct visitor, link);
-        if (visitor->running == NULL) {
-            shutdown(visitor->fd, SHUT_RDWR); /* MHD notices, and closes it */
-            list_remove(&visitor->link);
-            list_init(&visitor->link);
-            return;
-        }
-    }
-}
+#define REST_THREADS 2U
 
 /* MHD_NotifyConnectionCallback: a connection has begun, or is about to be closed. */
 static void
@@ -38,25 +17,17 @@ note_visitor(void *arg, struct MHD_Connection *connection, void **context,
 {
     struct rest *rest = arg;
     struct visitor *visitor = *context;
-    mutex_lock(&rest->mu);
-    if (what == MHD_CONNECTION_NOTIFY_STARTED) {
-        visitor = *context = calloc(1, sizeof(*visitor));
-        ASSERT(visitor != NULL);
-        visitor->fd =
-            MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
-        visitor->certificate = rest->certificate;
-        if (visitor->certificate != NULL) {
-            rest__certificate_use(visitor->certificate, connection);
-        }
-        list_push_back(&rest->visitors, &visitor->link);
-        if (++rest->visitor_count > VISITORS_MAX) {
-            turn_out_oldest(rest);
-        }
-    } else {
-        list_remove(&visitor->link);
-        rest->visitor_count--;
+    if (what != MHD_CONNECTION_NOTIFY_STARTED) {
         rest__certificate_unref(visitor->certificate);
-        free(visitor);
+        visitors_remove(&rest->visitors, visitor);
+        return;
+    }
+    int fd = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
+    visitor = *context = visitors_add(&rest->visitors, fd, rest__address(connection));
+    mutex_lock(&rest->mu);
+    visitor->certificate = rest->certificate;
+    if (visitor->certificate != NULL) {
+        rest__certificate_use(visitor->certificate, connection);
     }
     mutex_unlock(&rest->mu);
 }
@@ -79,13 +50,11 @@ rest_reload(struct node *node, struct diag *diag)
 }
 
 static enum status
-start_daemon(struct rest *rest, struct diag *diag)
+open_port(struct rest_port *port, const char *host, uint16_t number, struct diag *diag)
 {
-    const struct settings *settings = &rest->node->settings;
-    uint16_t port = (uint16_t)settings->server_api_port;
+    const struct settings *settings = &port->rest->node->settings;
     struct sockaddr_storage at;
-    TRY(address_for_listening(settings->server_listen_host, port, &at, diag));
-    TRY(rest_reload(rest->node, diag));
+    TRY(address_for_listening(host, number, &at, diag));
     /* With epoll, libmicrohttpd 0.9.75 spins while a client holds its handshake up. */
     unsigned flags = MHD_USE_INTERNAL_POLLING_THREAD | MHD_ALLOW_SUSPEND_RESUME |
                      (settings->tls_enabled ? MHD_USE_TLS | MHD_USE_POLL : MHD_USE_EPOLL) |
@@ -95,19 +64,53 @@ start_daemon(struct rest *rest, struct diag *diag)
         rest__tls_options(settings, tls_options);
     }
     unsigned silence_s = (unsigned)(settings->server_authentication_timeout_ms / 1000);
-    rest->daemon = MHD_start_daemon(
-        flags, port, NULL, NULL, rest__handle, rest, MHD_OPTION_SOCK_ADDR,
+    port->daemon = MHD_start_daemon(
+        flags, number, NULL, NULL, rest__handle, port, MHD_OPTION_SOCK_ADDR,
         (struct sockaddr *)&at, MHD_OPTION_ARRAY, tls_options, MHD_OPTION_CONNECTION_LIMIT,
         4 * VISITORS_MAX, MHD_OPTION_CONNECTION_TIMEOUT, silence_s, MHD_OPTION_THREAD_POOL_SIZE,
-        2u, MHD_OPTION_NOTIFY_CONNECTION, note_visitor, rest, MHD_OPTION_NOTIFY_COMPLETED,
-        rest__request_ended, NULL, MHD_OPTION_END);
-    if (rest->daemon != NULL) {
+        port->only_route.path != NULL ? 1 : REST_THREADS, MHD_OPTION_NOTIFY_CONNECTION,
+        note_visitor, port->rest, MHD_OPTION_NOTIFY_COMPLETED, rest__request_ended, NULL,
+        MHD_OPTION_END);
+    if (port->daemon != NULL) {
         return STATUS_OK;
     }
     diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_IN_USE,
-              "could not listen for HTTP on %s:%u", settings->server_listen_host, port);
+              "could not listen for HTTP on %s:%u", host, number);
     diag_hint(diag, "Stop what has the port, or change [server] api_port.");
     return STATUS_CONFLICT;
+}
+
+/* On loopback it needs no login, so it also answers while the node admits none. A port that is
+ * taken does not keep the node from starting, because other exporters use 9100, too. */
+static void
+open_metrics_port(struct rest *rest)
+{
+    struct node *node = rest->node;
+    const char *host = node->settings.metrics_listen_host;
+    uint16_t number = settings_metrics_port(&node->settings);
+    struct rest_route route = *rest__route("GET", "/api/v1/metrics");
+    route.path = node->settings.metrics_path;
+    route.access = settings_is_loopback(host) ? REST_ANYBODY : route.access;
+    rest->metrics_port = (struct rest_port){.rest = rest, .only_route = route};
+    if (number != 0 &&
+        open_port(&rest->metrics_port, host, number, &(struct diag){0}) != STATUS_OK) {
+        log_warning(&node->log, "node",
+                    "could not listen for Prometheus on %s:%u: set [metrics] listen_port, or "
+                    "scrape /api/v1/metrics of the REST port",
+                    host, number);
+    }
+}
+
+static enum status
+open_ports(struct rest *rest, struct diag *diag)
+{
+    const struct settings *settings = &rest->node->settings;
+    TRY(rest_reload(rest->node, diag));
+    rest->api_port.rest = rest;
+    TRY(open_port(&rest->api_port, settings->server_listen_host,
+                  (uint16_t)settings->server_api_port, diag));
+    open_metrics_port(rest);
+    return STATUS_OK;
 }
 
 enum status
@@ -115,56 +118,48 @@ rest_start(struct node *node, struct diag *diag)
 {
     struct rest *rest = calloc(1, sizeof(*rest));
     ASSERT(rest != NULL);
+    enum status status = visitors_start(&rest->visitors, node, diag);
+    if (status != STATUS_OK) {
+        free(rest);
+        return status;
+    }
     rest->node = node;
     rest->requests.burst = node->settings.server_api_requests_per_second;
     rest->requests.interval_ns = 1000000000 / rest->requests.burst;
     rest->requests.seed = node->env.seed;
     mutex_init(&rest->mu, LOCK_RANK_NODE);
-    list_init(&rest->visitors);
     local_backup_init(&rest->backup, node);
     node->rest = rest;
     rest__write_operator_key(rest);
-    enum status status = start_daemon(rest, diag);
+    status = open_ports(rest, diag);
     if (status != STATUS_OK) {
         rest_stop(node);
-        return status;
     }
-    rest->metrics_port = metrics_port_open(node);
-    return STATUS_OK;
+    return status;
 }
 
-/* MHD must not be stopped while a connection is suspended. */
 static void
-end_calls(struct rest *rest)
+close_port(struct rest_port *port)
 {
-    mutex_lock(&rest->mu);
-    rest->stopping = true;
-    LIST_EACH(link, &rest->visitors)
-    {
-        struct visitor *visitor = LIST_ITEM(link, struct visitor, link);
-        if (visitor->running != NULL) {
-            waiter_cancel_for(&visitor->running->waiter, CANCEL_SHUTDOWN);
-        }
-    }
-    mutex_unlock(&rest->mu);
-    while (atomic_load(&rest->running_count) > 0) {
-        thread_sleep_us(STOP_POLL_US);
+    if (port->daemon != NULL) {
+        MHD_stop_daemon(port->daemon);
     }
 }
 
 void
 rest_stop(struct node *node)
 {
-    if (node->rest != NULL) {
-        metrics_port_close(node->rest->metrics_port);
-        if (node->rest->daemon != NULL) {
-            end_calls(node->rest);
-            MHD_stop_daemon(node->rest->daemon);
-        }
-        local_backup_deinit(&node->rest->backup);
-        rest__certificate_unref(node->rest->certificate);
-        mutex_deinit(&node->rest->mu);
-        free(node->rest);
-        node->rest = NULL;
+    struct rest *rest = node->rest;
+    if (rest == NULL) {
+        return;
     }
+    visitors_stop(&rest->visitors); /* MHD must not be stopped with a suspended connection */
+    close_port(&rest->metrics_port);
+    close_port(&rest->api_port);
+    visitors_deinit(&rest->visitors);
+    local_backup_deinit(&rest->backup);
+    rest__certificate_unref(rest->certificate);
+    mutex_deinit(&rest->mu);
+    free(rest);
+    node->rest = NULL;
 }

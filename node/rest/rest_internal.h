@@ -5,37 +5,12 @@
 #include "node/backup/local_backup.h"
 #include "node/node_internal.h"
 #include "node/rest/call.h"
+#include "node/rest/visitors.h"
 
 #include <microhttpd.h>
 
-/* An open connection; MHD's socket context. */
-struct visitor {
-    struct list link;
-    int fd;
-    struct rest_certificate *certificate; /* NULL without TLS */
-    struct rest_call *running; /* guarded by mu: its call that has a thread; or NULL */
-};
-
-struct rest {
-    struct node *node;
-    struct MHD_Daemon *daemon;
-    struct MHD_Daemon *metrics_port; /* may be NULL */
-    struct throttle requests;
-    struct local_backup backup;
-    char operator_digest[INVITATION_TEXT_SIZE]; /* of the key in run/operator.json */
-    struct mutex mu;
-    struct rest_certificate *certificate; /* guarded by mu; NULL without TLS */
-    struct list visitors;                 /* guarded by mu; oldest first */
-    unsigned visitor_count;               /* guarded by mu */
-    bool stopping;                        /* guarded by mu */
-    atomic_uint running_count;            /* calls that have a thread; raised under mu */
-    atomic_uint large_answer_count;       /* that their callers have not read yet */
-};
-
 /* ---- routes.c ---- */
 #define REST_HINT "GET /api/v1/openapi.json lists the calls and their fields."
-
-enum rest_access { REST_ANYBODY, REST_KEY_HOLDER, REST_ROLE, REST_SUPERUSER };
 
 static inline bool
 rest__needs_login(enum rest_access access)
@@ -64,8 +39,26 @@ json_t *rest__query_value(const struct rest_route *route, const char *name, cons
 MUST_CHECK enum status rest__check_fields(const struct rest_route *route, json_t *fields,
                                           struct diag *diag);
 
+/* ---- rest.c ---- */
+struct rest_port {
+    struct rest *rest;
+    struct MHD_Daemon *daemon;    /* NULL: not open */
+    struct rest_route only_route; /* without a path: the port serves all of calls.def */
+};
+
+struct rest {
+    struct node *node;
+    struct rest_port api_port, metrics_port;
+    struct visitors visitors;
+    struct throttle requests;
+    struct local_backup backup;
+    char operator_digest[INVITATION_TEXT_SIZE]; /* of the key in run/operator.json */
+    struct mutex mu;
+    struct rest_certificate *certificate; /* guarded by mu; NULL without TLS */
+};
+
 /* ---- request.c: MHD's callbacks ---- */
-enum MHD_Result rest__handle(void *rest, struct MHD_Connection *connection, const char *url,
+enum MHD_Result rest__handle(void *port, struct MHD_Connection *connection, const char *url,
                              const char *method, const char *version, const char *upload,
                              size_t *upload_size, void **state);
 void rest__request_ended(void *arg, struct MHD_Connection *connection, void **state,
@@ -103,9 +96,11 @@ bool rest__has_certificate_of(struct tls *tls, struct MHD_Connection *connection
 #define REST_DATABASE "postgres" /* for the rules, and of the session */
 struct address rest__address(struct MHD_Connection *connection);
 /* Logs in, and sets the user and role_id of the call. MHD_HTTP_OK if the role has
- * this access; else the status to answer, and `diag`. */
+ * this access; else the status to answer, and `diag`.
+ * An HTTP thread passes `place_out`. It gets MHD_HTTP_CONTINUE if the check would be slow:
+ * then a thread with that kind of place must call again, without `place_out`. */
 unsigned rest__log_in(struct rest_call *call, struct MHD_Connection *connection,
-                      enum rest_access access, struct diag *diag);
+                      enum rest_access *place_out, struct diag *diag);
 
 /* ---- origin.c ---- */
 /* Why a foreign web page may have made this request, as a hint; NULL: it cannot have. */

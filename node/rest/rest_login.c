@@ -7,7 +7,6 @@
 #include <stdio.h>
 
 #define DEFAULT_USER "postgres"
-#define FREE_ITERATIONS_MAX (10 * VERIFIER_ITERATIONS)
 
 struct address
 rest__address(struct MHD_Connection *connection)
@@ -17,7 +16,7 @@ rest__address(struct MHD_Connection *connection)
 }
 
 static unsigned
-check_password(struct login *login, const char *password, struct diag *diag)
+check_password(struct login *login, const char *password, bool may_take_long, struct diag *diag)
 {
     if (password == NULL) {
         UNUSED(diag_fail(diag, STATUS_CANCELLED, SQLSTATE_INVALID_PASSWORD,
@@ -30,21 +29,20 @@ check_password(struct login *login, const char *password, struct diag *diag)
         return MHD_HTTP_TOO_MANY_REQUESTS;
     }
     struct verifier verifier = login_verifier(login);
+    /* Any role can give itself a slow verifier, and health checks need the HTTP threads. */
+    if (verifier.iterations > VERIFIER_ITERATIONS && !may_take_long) {
+        return MHD_HTTP_CONTINUE;
+    }
     bool matches = login_uses_md5(login)
                        ? md5_password_matches(login->role.verifier, password, login->user)
                        : verifier_matches(&verifier, password);
-    if (login_judge_password(login, matches, diag) != STATUS_OK) {
-        return MHD_HTTP_UNAUTHORIZED;
-    }
-    /* Any role can give itself a slow verifier, and health checks need these threads, too. */
-    if (verifier.iterations > FREE_ITERATIONS_MAX && !login->role.is_superuser) {
-        login_count_failure(login);
-    }
-    return MHD_HTTP_OK;
+    return login_judge_password(login, matches, diag) == STATUS_OK ? MHD_HTTP_OK
+                                                                   : MHD_HTTP_UNAUTHORIZED;
 }
 
 static unsigned
-judge(struct login *login, const char *password, enum rest_access access, struct diag *diag)
+judge(struct login *login, const char *password, enum rest_access access, bool may_take_long,
+      struct diag *diag)
 {
     if (!node_has_caught_up(login->node)) { /* it would go by former passwords */
         UNUSED(diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
@@ -55,15 +53,12 @@ judge(struct login *login, const char *password, enum rest_access access, struct
     if (status != STATUS_OK) {
         return status == STATUS_INVALID ? MHD_HTTP_FORBIDDEN : MHD_HTTP_SERVICE_UNAVAILABLE;
     }
-    unsigned code =
-        login->method == AUTH_TRUST ? MHD_HTTP_OK : check_password(login, password, diag);
+    unsigned code = login->method == AUTH_TRUST
+                        ? MHD_HTTP_OK
+                        : check_password(login, password, may_take_long, diag);
     if (code != MHD_HTTP_OK ||
         (login->role.can_login && (access == REST_ROLE || login->role.is_superuser))) {
         return code;
-    }
-    if (login->method == AUTH_PASSWORD) {
-        login_count_failure(
-            login); /* a role can give itself a verifier that is slow to check */
     }
     UNUSED(diag_fail(diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
                      access == REST_ROLE ? "must be a role that may log in"
@@ -72,8 +67,8 @@ judge(struct login *login, const char *password, enum rest_access access, struct
 }
 
 unsigned
-rest__log_in(struct rest_call *call, struct MHD_Connection *connection, enum rest_access access,
-             struct diag *diag)
+rest__log_in(struct rest_call *call, struct MHD_Connection *connection,
+             enum rest_access *place_out, struct diag *diag)
 {
     struct node *node = call->node;
     char *password = NULL;
@@ -91,12 +86,16 @@ rest__log_in(struct rest_call *call, struct MHD_Connection *connection, enum res
                           .encrypted = tls != NULL,
                           .has_certificate = tls != NULL && rest__has_certificate_of(
                                                                 tls, connection, call->user)};
-    unsigned code = judge(&login, password, access, diag);
+    unsigned code = judge(&login, password, call->route->access, place_out == NULL, diag);
     call->role_id = login.role.role_id;
     if (code == MHD_HTTP_FORBIDDEN && named == NULL) {
         code = MHD_HTTP_UNAUTHORIZED; /* the client may come back as another role */
     }
-    login_record(&login, code == MHD_HTTP_OK ? NULL : diag);
+    if (code != MHD_HTTP_CONTINUE) {
+        login_record(&login, code == MHD_HTTP_OK ? NULL : diag);
+    } else if (place_out != NULL && !login.role.is_superuser) {
+        *place_out = REST_ROLE;
+    }
     waiter_deinit(&waiter);
     MHD_free(named);
     MHD_free(password);

@@ -58,6 +58,9 @@ struct func_session_hooks {
     /* `value` NULL: back to the default. */
     enum status (*set_setting)(struct sql_context *cx, const char *name, const char *value,
                                bool is_local);
+    /* Records a call in the audit log. A failure is in cx->diag; `detail` may be NULL. */
+    void (*audit)(struct sql_context *cx, const char *function, enum status status,
+                  const char *detail);
     bool (*in_recovery)(struct sql_context *cx); /* pg_is_in_recovery(): this is no primary */
     /* pg_cancel_backend(), pg_terminate_backend(): is there such a session, and was it told? */
     enum status (*interrupt)(struct sql_context *cx, uint64_t session_no, bool terminates,

@@ -44,14 +44,8 @@ DEFINE_ROWS(reload_configuration, 0)
         return func__unsupported(call, "pg_reload_conf()");
     }
     enum status status = cx->host->reload(cx->host_arg, txn_waiter(cx->txn), call->diag);
-    if (cx->host->audit != NULL && cx->session != NULL) {
-        const struct func_session_hooks *hooks = cx->session_hooks;
-        cx->host->audit(cx->host_arg,
-                        &(struct audited_statement){
-                            .user = hooks->setting(cx, "session_authorization"),
-                            .tag = "pg_reload_conf",
-                            .status = status == STATUS_OK ? "ok" : call->diag->sqlstate,
-                            .session_no = hooks->session_no(cx)});
+    if (cx->session != NULL) {
+        cx->session_hooks->audit(cx, "pg_reload_conf", status, NULL);
     }
     return status;
 }

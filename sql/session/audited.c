@@ -3,8 +3,11 @@
 #include "sql/parse/parse_limits.h"
 
 static void
-report(const struct sql_session *session, struct audited_statement statement)
+report(struct sql_session *session, struct audited_statement statement)
 {
+    const char *role = sql_setting(session, "role");
+    role = strcmp(role, "none") != 0 ? role : sql_setting(session, "session_authorization");
+    statement.role = strcmp(role, session->user) != 0 ? role : NULL;
     statement.user = session->user;
     statement.session_no = session->session_no;
     session->cx.host->audit(session->cx.host_arg, &statement);
@@ -23,6 +26,15 @@ is_audited(const struct sql_session *session, const struct ast_statement *ast)
            ast->kind != AST_ANALYZE;
 }
 
+static void
+append_value(const struct ast_set *set, struct buf *text)
+{
+    for (unsigned i = 0; i < set->value_count; i++) {
+        buf_append_text(text, i == 0 ? " -- " : ", ");
+        buf_append_text(text, set->values[i].text);
+    }
+}
+
 void
 audited_statement(struct sql_session *session, const struct sql_prepared *prepared,
                   const struct ast_statement *ast, const struct sql_result *result)
@@ -34,6 +46,9 @@ audited_statement(struct sql_session *session, const struct sql_prepared *prepar
     struct buf text = BUF_EMPTY;
     const char *script = prepared->owner != NULL ? prepared->owner->text : prepared->text;
     parse_redact(slice_make(script + ast->text_offset, ast->text_size), SIZE_MAX, &text);
+    if (!failed && ast->kind == AST_ALTER_SYSTEM && ast->set.kind == AST_SET_VALUE) {
+        append_value(&ast->set, &text); /* it takes no paths, commands or custom settings */
+    }
     buf_u8(&text, 0);
     report(session, (struct audited_statement){
                         .tag = ast->kind == AST_TRANSACTION ? "transaction" : ast->tag,
@@ -41,6 +56,18 @@ audited_statement(struct sql_session *session, const struct sql_prepared *prepar
                         .text = (const char *)text.data});
     buf_deinit(&text);
     session->is_audited |= !failed;
+}
+
+void
+audited_call(struct sql_context *cx, const char *function, enum status status,
+             const char *detail)
+{
+    if (cx->host != NULL && cx->host->audit != NULL) {
+        report(cx->session, (struct audited_statement){
+                                .tag = function,
+                                .status = status == STATUS_OK ? "ok" : cx->diag->sqlstate,
+                                .text = detail});
+    }
 }
 
 void

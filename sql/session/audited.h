@@ -2,7 +2,8 @@
  *
  * Promises: each statement that changes definitions, roles or privileges is reported with its
  *           outcome. From the first one that succeeds, so are the transaction's savepoints and
- *           its end. No string literal or comment is reported.
+ *           its end. No string literal or comment is reported, except for a value that
+ *           ALTER SYSTEM has taken.
  * Thread:   the session's.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
@@ -12,5 +13,8 @@
 /* `ast` has run; it is one of the statements of `prepared`. */
 void audited_statement(struct sql_session *session, const struct sql_prepared *prepared,
                        const struct ast_statement *ast, const struct sql_result *result);
+/* A function of the running statement has ended with `status`. `detail` may be NULL. */
+void audited_call(struct sql_context *cx, const char *function, enum status status,
+                  const char *detail);
 /* `status`: "committed", "rolled back", or the SQLSTATE of a commit that failed. */
 void audited_transaction_end(struct sql_session *session, const char *status);

@@ -5,6 +5,7 @@
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/func/func_catalog.h"
 #include "sql/func/func_session.h"
+#include "sql/session/audited.h"
 #include "sql/session/function_call.h"
 #include "sql/session/large_objects.h"
 #include "sql/session/session_internal.h"
@@ -333,11 +334,14 @@ hook_set_setting(struct sql_context *cx, const char *name, const char *value, bo
     if (is_mode) {
         return STATUS_OK;
     }
-    TRY(session__set(cx, name, value, is_local ? SCOPE_LOCAL : SCOPE_SESSION, &reported));
-    if (!is_local && settings_role_id(name) == SETTING_COUNT) { /* see sql_role_statements() */
+    enum status status =
+        session__set(cx, name, value, is_local ? SCOPE_LOCAL : SCOPE_SESSION, &reported);
+    if (settings_role_id(name) != SETTING_COUNT) {
+        audited_call(cx, "set_config", status, name);
+    } else if (status == STATUS_OK && !is_local) { /* roles: see sql_role_statements() */
         session__note_configured(cx->session, name);
     }
-    return STATUS_OK;
+    return status;
 }
 
 /* The mutex keeps the session, and so its connection, from going away meanwhile. */
@@ -469,6 +473,7 @@ session__hooks(void)
         .set_setting = hook_set_setting,
         .in_recovery = session__in_recovery,
         .interrupt = hook_interrupt,
+        .audit = audited_call,
         .list_locks = sql_list_locks,
         .sleep = hook_sleep,
         .advisory = advisory_run,

@@ -31,7 +31,8 @@ for name in $(node_names); do
 done
 make_primary n1
 
-scrape() { curl -sf --noproxy '*' -m 30 "http://127.0.0.1:$(metrics_port "$1")/metrics"; }
+declare -A SCHEME
+scrape() { curl -sf --noproxy '*' -m 30 "${SCHEME[$1]:-http}://127.0.0.1:$(metrics_port "$1")/metrics"; }
 # measures NODE NAME CONDITION: the condition is awk's, about the value v.
 measures() { scrape "$1" | awk "\$1 == \"rustydb_$2\" { v = \$2; is = ($3) } END { exit !is }"; }
 # caused ALERT...: keeps a scrape of all nodes for these alerts.
@@ -45,6 +46,8 @@ caused() {
 say "the port"
 scrape n2 | promtool check metrics || fail "promtool finds fault with the text"
 equal "another path" 404 "$(http "http://127.0.0.1:$(metrics_port n2)/")"
+equal "after DNS rebinding" 403 "$(http "http://127.0.0.1:$(metrics_port n2)/metrics" -H 'Host: evil.example')"
+equal "a call of the REST port" 404 "$(http "http://127.0.0.1:$(metrics_port n2)/api/v1/logs")"
 equal "another method" 405 "$(http "http://127.0.0.1:$(metrics_port n2)/metrics" -X POST)"
 names() { sed -n 's/^# TYPE //p'; }
 equal "the REST call" "$(scrape n2 | names)" "$(curl -sf --noproxy '*' "http://127.0.0.1:$((P + 1001))/api/v1/metrics" | names)"
@@ -114,6 +117,8 @@ cluster init --cluster-name rustydb-cluster --cluster-id "$id" --out "$CA" --nod
 printf '[tls]\nenabled = true\nca_path = "%s"\ncert_path = "%s"\nkey_path = "%s"\n' \
     "$CA/ca.crt" "$CA"/node-n1/server.{crt,key} >>"$DIR/n1/conf/rustydb.toml"
 launch n1
+SCHEME[n1]=https
+export CURL_CA_BUNDLE=$CA/ca.crt
 wait_for 30 scrape n1
 caused CertificateExpires
 mkdir -p "$DIR/other/conf" "$DIR/other/logs"

@@ -28,9 +28,16 @@ for e in map(json.loads, sys.stdin):
     if e.get("username") == "postgres" and e["action"] not in ("login", "rest", "switchover"):
         print(e["action"], e["status"], e.get("detail", ""), sep="|")' <"$log")"
 
+must "$P" "CREATE ROLE ada; SELECT set_config('role', 'ada', false); CREATE TEMP TABLE hers (); SET SESSION AUTHORIZATION 'ada'" >/dev/null
+for action in set_config 'CREATE TABLE' SET; do
+    has "\"$action\",\"status\":\"ok\",\"username\":\"postgres\",\"role\":\"ada\""
+done
+
 printf 'DROP TABLE %s behind_padding' "$(seq -f 'a_name_that_takes_up_room_%g,' 5000)" | psql -Xq -p "$P" 2>/dev/null
 has behind_padding
 
+must "$P" "ALTER SYSTEM SET work_mem = '5MB'"
+has '"ALTER SYSTEM","status":"ok".* -- 5MB"'
 must "$P" "SELECT pg_reload_conf()" >/dev/null
 has '"pg_reload_conf","status":"ok","username":"postgres"'
 cluster scrub n1 -p "$P" >/dev/null || fail "scrub"

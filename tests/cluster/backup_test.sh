@@ -121,8 +121,10 @@ say "the log stays until it is archived"
 stop_all
 # This command fails, and takes the file away.
 configure n1 wal "archive_command = \"rm %p; cp $B/nothing %f\"" 'keep_mb = 64' 'max_segment_mb = 8'
+configure n1 logging 'audit_enabled = true'
 ok rusty-db-restore --input "$first" --data-dir "$DATA" --force
 up_again
+grep -q '"action":"restore"' "$HOME1/logs/audit.log" || fail "the audit log lacks the restore"
 ok rusty-db-backup --type full --output "$B/base"
 must "$P" "CREATE TABLE ballast AS SELECT v || g FROM long_values, generate_series(1, 600) g"
 must "$P" "CREATE SNAPSHOT s"

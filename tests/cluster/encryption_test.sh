@@ -52,6 +52,7 @@ say "a new master key"
 keys "$new"
 kill -HUP "$(node_pid n1)"
 wait_for 30 grep -q 'next start would fail' "$DIR/n1/logs/rustydb.log"
+equal "a reload with that key" F0000 "$(sqlstate_of "$P" "SELECT pg_reload_conf()")"
 keys "$new" "$old"
 for name in n1 n2; do
     kill -HUP "$(node_pid $name)"

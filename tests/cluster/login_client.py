@@ -1,4 +1,4 @@
-"""login_client.py HOST PORT plain|tls|guess: logins that libpq would not attempt. The password of ann is "apple"."""
+"""login_client.py HOST PORT plain|tls|guess|park: logins that libpq would not attempt. The password of ann is "apple"."""
 import hashlib
 import hmac
 import socket
@@ -86,6 +86,15 @@ def guess():
         assert b"C28P01" in login.ask(login.proof(b"pear"))
     assert accepted(right.ask(right.proof()))
     assert time.monotonic() - begin >= 3 * 0.2
+
+
+def park():
+    """A login that is delayed for long cannot send more than its proof."""
+    *wrong, last = [begun(source="127.0.0.11") for _ in range(6)]
+    for login in wrong:
+        assert b"C28P01" in login.ask(login.proof(b"pear"))
+    proof = last.proof()
+    assert b"too many bytes" in last.ask(proof + bytes(20000), size=4 + len(proof))
 
 
 globals()[MODE]()

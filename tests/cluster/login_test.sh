@@ -51,6 +51,7 @@ refused "not permitted to log in" as shut s
 for mode in plain guess; do
     python3 "$ROOT/tests/cluster/login_client.py" 127.0.0.1 "$P" $mode || fail "login_client.py $mode"
 done
+python3 "$ROOT/tests/cluster/login_client.py" 127.0.0.1 $((P + 1)) park || fail "login_client.py park"
 ! grep -q '^forged' "$DIR/n1/logs/rustydb.log" || fail "a client wrote a line of the log"
 
 say "REST"
@@ -60,11 +61,13 @@ equal "without a password" 401 "$(post "$rest")"
 for case in ann:apple=400 bob:bean=403 shut:s=403 old:o=401 bare:=401 $'\xff:x=401'; do
     equal "$case" "${case#*=}" "$(post "$rest" -u "${case%=*}")"
 done
+equal "a right password without the privilege" 403403403403403403 "$(for _ in {1..6}; do post "$rest" -u bob:bean; done)"
 guesses() { for word in 1 2 3 4 5 apple; do post "$rest" --interface 127.0.0.9 -u "ann:$word" && echo; done; }
 equal "guesses" "401 401 401 401 401 429" "$(guesses | xargs)"
 equal "another address" 400 "$(post "$rest" -u ann:apple)"
-slow_logins() { for _ in 1 2 3 4 5 6; do http "$rest/api/v1/cluster/config" --interface 127.0.0.10 -u slow:apple && echo; done; }
-equal "a verifier that is slow to check" "200 200 200 200 200 429" "$(slow_logins | xargs)"
+slow_login() { http "$rest/api/v1/$1" --interface 127.0.0.10 -u "slow:$2"; }
+equal "a verifier that is checked on a thread of its own" "200 401 403 400" \
+    "$(slow_login cluster/config apple) $(slow_login cluster/config pear) $(slow_login logs apple) $(slow_login 'metrics?x=1' apple)"
 equal "a long body" 413 "$(post "$rest" -d @<(seq 60000))"
 
 say "tools"

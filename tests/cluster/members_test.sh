@@ -71,7 +71,6 @@ wait_for 30 membership_is n4 voter
 equal "rows on the new node" 1000 "$(must "$(port_of n4)" "SELECT count(*) FROM kept")"
 
 for action in join recover; do
-    wait_for 30 grep -q "\"action\":\"$action\",\"status\":\"42501\"" "$DIR/n1/logs/audit.log"
     grep -q "\"42501\",\"address\":\"127.0.0.1\",\"detail\":\"POST /api/v1/cluster/$action" "$DIR/n1/logs/audit.log" ||
         fail "the audit log lacks the address of a refused $action"
 done

@@ -47,6 +47,10 @@ listen_host = "${LISTEN[$name]}"
 [clustering]
 cluster_name = "far"
 seeds = ["n1=10.77.0.1:7432", "n2=[fd77::2]:7432", "n3=third.test:7432"]
+[metrics]
+listen_host = "${LISTEN[$name]}"
+[logging]
+audit_enabled = true
 [wal]
 keep_mb = 64
 max_segment_mb = 8
@@ -94,6 +98,8 @@ for name in n1 n2 n3; do
 done
 cluster --status --host fd77::2 >/dev/null || fail "status"
 equal "REST" "200 401" "$(http https://third.test:8080/primary) $(post 'https://[fd77::2]:8080')"
+metrics=https://third.test:9100/metrics
+equal "metrics" "401 200" "$(http $metrics) $(http $metrics -u ann:apple)"
 
 say "kill -9; the node returns empty, and needs a checkpoint"
 kill_node n3
@@ -103,6 +109,9 @@ rm -r "$DIR/n3/data"
 start n3
 wait_for 60 whole
 logged n3 "took the place of what this data directory had"
+audited() { grep -c "\"action\":\"$1\"" "$DIR/n3/logs/audit.log"; }
+equal "new directories in the audit log" 2 "$(audited new-directory)"
+audited resync >/dev/null || fail "the audit log lacks the checkpoint"
 equal "rows" 9 "$(at n3 "SELECT count(*) FROM greeting")"
 wait_for 30 says n3 "SELECT count(state_hash), count(DISTINCT state_hash) FROM v_state_hash" "3|1"
 

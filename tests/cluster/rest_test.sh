@@ -156,16 +156,17 @@ hold_lock
 kill "$caller"
 wait_for 30 locking_says ok
 
-# Statements take all their threads, and a superuser's call still gets one.
+# A role takes its share of the threads. Another role and a superuser's call still get one.
 sleepers=()
-for _ in {1..16}; do
+for _ in {1..12}; do
     curl -sm 100 --retry 20 --retry-delay 1 -H 'Content-Type: application/json' "$api/query" -o /dev/null -d '{"sql": "SELECT pg_sleep(600)"}' &
     sleepers+=($!)
 done
 HELPERS+=("${sleepers[@]}")
 sleepers_are() { [ "$(sql "$(port_of "$replica")" "SELECT count(*) FROM pg_stat_activity WHERE query = 'SELECT pg_sleep(600)'")" = "$1" ]; }
-wait_for 60 sleepers_are 16
+wait_for 60 sleepers_are 12
 fails 'SELECT 1' '503 NET_TOO_MANY_CONNECTIONS'
+equal "another role" '200 true' "$(query 'SELECT 1' .success '' -u reader:)"
 equal "a reserved thread" '200 1' "$(call 'logs?limit=1' length)"
 kill "${sleepers[@]}"
 wait_for 30 sleepers_are 0

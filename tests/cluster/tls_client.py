@@ -35,6 +35,7 @@ def rest(link):
 
 assert b"unencrypted data after SSL request" in rest(connect(SSL_REQUEST + startup()))
 assert b"unsupported frontend protocol" in rest(secure(SSL_REQUEST))
+assert rest(connect(3 * struct.pack("!II", 8, 80877104))).startswith(b"NNE")  # GSSENCRequest
 assert b"only a member" in rest(secure(startup(b"rustydb.relay\0" b"1\0")))
 
 # Many small records arrive during a statement: those that were read ahead must not be forgotten.

@@ -34,6 +34,12 @@ for certificate in "$WORK/none" "$CA/user-alice/postgresql" "$CA/node-postgres/s
     refused "certificate authentication failed" as "$certificate"
 done
 refused "SSL|closed" as "$WORK/foreign/user-postgres/postgresql"
+logged n1 'login failed service=sql address=127.0.0.1 .*TLS with .*\(issuer\|self-signed\|signature\)'
+issue "$CA" --user bob --days 29
+must "$P" "CREATE ROLE bob LOGIN"
+warning() { PGSSLCERT=$CA/user-$1/postgresql.crt PGSSLKEY=$CA/user-$1/postgresql.key cluster status -p "$P" -U "$1" 2>&1 | grep -c "WARNING: .*expires"; }
+wait_for 30 warning bob
+equal "a warning for a new certificate" 0 "$(warning postgres)"
 python3 "$ROOT/tests/cluster/tls_client.py" "$P" "$admin" || fail "tls_client.py"
 # A client that polls libpq's socket would hang if an answer ended with a record that libpq reads only in part.
 for size in $(seq 16000 1500 70000); do
@@ -48,9 +54,13 @@ equal "health" 200 "$(http "$rest/api/v1/health")"
 equal "without TLS" 000 "$(http "${rest/https/http}/api/v1/health")"
 equal "without a certificate" 401 "$(post "$rest")"
 equal "the administrator" "400 400" "$(post_as "$admin/postgresql") $(post_as "$admin/postgresql" --tls-max 1.2)"
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -sha1 -subj /CN=postgres -CA "$CA/ca.crt" -CAkey "$CA/ca.key" \
+    -keyout "$WORK/weak.key" -out "$WORK/weak.crt" 2>/dev/null || fail "openssl req"
+python3 "$ROOT/tests/cluster/http_client.py" $((P + 1000)) "$CA/ca.crt" weak "$WORK/weak" || fail "a weak signature"
 for certificate in "$CA/user-alice/postgresql" "$CA/node-postgres/server" "$WORK/foreign/user-postgres/postgresql"; do
     equal "$certificate" 401 "$(post_as "$certificate")"
 done
+python3 "$ROOT/tests/cluster/http_client.py" $((P + 1000)) "$CA/ca.crt" crowd || fail "a crowd"
 
 say "relayed sessions"
 primary=$(primary_name)
@@ -86,6 +96,7 @@ close_session 1
 give n1 "$CA/node-n2"
 kill -HUP "$(node_pid n1)"
 logged n1 "the certificate stays as it was"
+refused "not the certificate of this node" sql "$P" "SELECT pg_reload_conf()"
 equal "the certificate" "$(cat "$CA/node-n1/server.crt")" "$(served "$P" -starttls postgres)"
 equal "that of REST" "$(cat "$CA/node-n1/server.crt")" "$(served $((P + 1000)))"
 
@@ -99,6 +110,7 @@ printf '\26\3\1\2\0\1' >&5
 timeout 30 cat <&3 >/dev/null && timeout 30 cat <&4 || fail "the connection stays"
 http_sleeps() { ! grep -q '(MHD.*) R' "/proc/$(node_pid n1)"/task/*/stat; }
 wait_for 30 http_sleeps
+python3 "$ROOT/tests/cluster/http_client.py" $((P + 1000)) "$CA/ca.crt" trickle || fail "a request that trickles"
 
 say "certificates of another node, cluster or authority"
 check() { "$BIN/rusty-db-server" --home "$DIR/n1" --check-config; }

@@ -1,6 +1,7 @@
-/* auth_test.c: rules.h and throttle.h of node/auth. SPDX-License-Identifier: Apache-2.0 */
+/* auth_test.c: rules.h, throttle.h and refusals.h of node/auth.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "node/auth/refusals.h"
 #include "node/auth/rules.h"
-#include "node/auth/throttle.h"
 #include "tests/lib/unit.h"
 
 static const struct settings exposed = {.server_listen_host = "::", .tls_enabled = true};
@@ -72,6 +73,9 @@ rules_load__trust_beyond_loopback__needs_insecure(void **state)
     assert_true(loads(&exposed, "hostssl all all all cert"));
     assert_true(loads(&plain, NULL));
     assert_false(loads(&plain, "host all all all md5"));
+    plain.metrics_enabled = true;
+    plain.metrics_listen_host = "::";
+    assert_false(loads(&plain, NULL));
 }
 
 static void
@@ -117,6 +121,34 @@ throttle__burst_is_used__one_for_each_interval(void **state)
     assert_true(throttle_allows(&throttle, (struct throttle_source){source.address, 1}, 1100));
 }
 
+static unsigned
+refusals_taken(struct refusals *refusals, enum refusal_kind kind, uint8_t machine,
+               int64_t now_s)
+{
+    struct address address = at("10.0.0.0");
+    unsigned count = 0;
+    address.ip.s6_addr[15] = machine;
+    while (refusals_take(refusals, kind, address, now_s * 1000000000)) {
+        count++;
+    }
+    return count;
+}
+
+static void
+refusals_take__flood__bounded_for_a_machine_and_for_all(void **state)
+{
+    UNUSED(state);
+    struct refusals refusals = {0};
+    unsigned total = 0;
+    refusals_init(&refusals, 1);
+    assert_int_equal(refusals_taken(&refusals, REFUSAL_OTHER, 0, 0), REFUSALS_OF_MACHINE);
+    assert_int_equal(refusals_taken(&refusals, REFUSAL_OTHER, 0, 60), 6);
+    for (uint8_t machine = 0; machine < 100; machine++) {
+        total += refusals_taken(&refusals, REFUSAL_OF_CREDENTIALS, machine, 60);
+    }
+    assert_int_equal(total, REFUSALS_OF_ALL);
+}
+
 int
 main(void)
 {
@@ -125,6 +157,7 @@ main(void)
         cmocka_unit_test(rules_load__trust_beyond_loopback__needs_insecure),
         cmocka_unit_test(rule_covers__networks__by_prefix_and_family),
         cmocka_unit_test(throttle__burst_is_used__one_for_each_interval),
+        cmocka_unit_test(refusals_take__flood__bounded_for_a_machine_and_for_all),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

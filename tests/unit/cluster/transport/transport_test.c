@@ -233,6 +233,26 @@ transport__silent_callers__make_room(void **state)
     ends_delete(ends);
 }
 
+/* A stranger who calls faster than a member can say hello replaces only his own connections. */
+static void
+transport__flood_of_callers__member_comes_in(void **state)
+{
+    struct stream *strangers[40];
+    struct ends *ends = ends_new(2);
+    UNUSED(state);
+    for (int ms = 0; ms < 100 && !ends->end[1].heard[0]; ms++) {
+        ends_run(ends, 1);
+        for (size_t i = 0; i < ARRAY_SIZE(strangers); i++) {
+            strangers[i] = ends_call(ends, 1);
+        }
+        for (size_t i = 0; i < ARRAY_SIZE(strangers); i++) {
+            stream_close(strangers[i]);
+        }
+    }
+    assert_true(ends->end[1].heard[0]);
+    ends_delete(ends);
+}
+
 int
 main(void)
 {
@@ -242,6 +262,7 @@ main(void)
         cmocka_unit_test(transport__quiet_link__keeps_its_connection),
         cmocka_unit_test(transport__second_hello__does_not_replace_who_is_heard),
         cmocka_unit_test(transport__silent_callers__make_room),
+        cmocka_unit_test(transport__flood_of_callers__member_comes_in),
         cmocka_unit_test(transport__without_the_secret__not_heard),
         cmocka_unit_test(transport__secrets__must_be_the_same),
     };

@@ -178,8 +178,8 @@ hand_close(struct stream *base)
 static const char *
 hand_name(struct stream *base)
 {
-    UNUSED(base);
-    return "by hand";
+    const struct hand_stream *stream = CONTAINER_OF(base, struct hand_stream, base);
+    return stream->from == ENDS_MAX || stream->to == ENDS_MAX ? "10.0.0.9:1" : "10.0.0.1:1";
 }
 
 static struct hand_stream *
