@@ -1,5 +1,6 @@
 /* operator_class.c: see operator_class.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/operator_class.h"
+#include "base/wait.h"
 #include "sql/func/func.h"
 
 const struct access_method index_methods[METHOD_COUNT] = {
@@ -144,6 +145,7 @@ operator_class_resolve(enum index_method method, const char *name, const struct 
         name == NULL ? operator_class_default(method, type) : class_named(method, name);
     *class_out = class;
     if (method == METHOD_BTREE && !type_sorts_as_key(type)) {
+        TRY(waiter_report_work(diag)); /* type_contains() says yes when it has to give up */
         return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "a B-tree index over tsvector or tsquery is not supported");
     }

@@ -1,5 +1,6 @@
 /* interrupt_test.c: whatever a statement does, it looks at the clock, and ends when it is to.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/operator_class.h"
 #include "tests/unit/sql/cases.h"
 
 #define LOOKS_BEFORE_TIMEOUT 4U
@@ -89,11 +90,26 @@ heavy__time_is_up__57014(void **state)
     }
 }
 
+static void
+operator_class__statement_is_cancelled__says_so(void **state)
+{
+    struct fixture *f = *state;
+    const struct operator_class *class;
+    struct diag diag = {0};
+    waiter_cancel(&f->a.waiter);
+    waiter_set_current(&f->a.waiter);
+    enum status status = operator_class_resolve(METHOD_BTREE, NULL, TYPE_TEXT, &class, &diag);
+    waiter_set_current(NULL);
+    assert_int_equal(status, STATUS_CANCELLED);
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(heavy__time_is_up__57014, fixture_open, fixture_close),
+        cmocka_unit_test_setup_teardown(operator_class__statement_is_cancelled__says_so,
+                                        fixture_open, fixture_close),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
