@@ -5,6 +5,7 @@
 #include "storage/txn/gtids.h"
 
 #include "base/errors.h"
+#include "base/sparse.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -17,16 +18,15 @@ void
 gtids_init(struct gtids *gtids)
 {
     memset(gtids, 0, sizeof(*gtids));
-    gtids->blocks = calloc(GTID_BLOCKS_MAX, sizeof(*gtids->blocks));
-    gtids->bits = calloc(GTID_BLOCKS_MAX, sizeof(*gtids->bits)); /* pages come when touched */
-    ASSERT(gtids->blocks != NULL && gtids->bits != NULL);
+    gtids->blocks = sparse_new(GTID_BLOCKS_MAX * sizeof(*gtids->blocks));
+    gtids->bits = sparse_new(GTID_BLOCKS_MAX * sizeof(*gtids->bits));
 }
 
 void
 gtids_deinit(struct gtids *gtids)
 {
-    free(gtids->blocks);
-    free(gtids->bits);
+    sparse_delete(gtids->blocks, GTID_BLOCKS_MAX * sizeof(*gtids->blocks));
+    sparse_delete(gtids->bits, GTID_BLOCKS_MAX * sizeof(*gtids->bits));
     gtids->blocks = NULL;
     gtids->bits = NULL;
 }

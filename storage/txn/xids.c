@@ -8,6 +8,7 @@
 #include "storage/txn/xids.h"
 
 #include "base/errors.h"
+#include "base/sparse.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -23,8 +24,7 @@ xids_init(struct xids *xids)
     atomic_init(&xids->oldest, 1);
     atomic_init(&xids->ended, 1);
     mutex_init(&xids->grow_mu, LOCK_RANK_XID_TABLE);
-    xids->groups = calloc(XIDS_GROUPS, sizeof(*xids->groups));
-    ASSERT(xids->groups != NULL);
+    xids->groups = sparse_new(XIDS_GROUPS * sizeof(*xids->groups));
 }
 
 static uint64_t
@@ -59,7 +59,7 @@ xids_deinit(struct xids *xids)
         xids->spare = chunk->spare;
         free(chunk);
     }
-    free(xids->groups);
+    sparse_delete(xids->groups, XIDS_GROUPS * sizeof(*xids->groups));
     mutex_deinit(&xids->grow_mu);
 }
 
