@@ -8,6 +8,7 @@
 #include "base/tls.h"
 #include "base/vfs.h"
 #include "cluster/cluster_internal.h"
+#include "cluster/log/wal_counts.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -407,6 +408,12 @@ uint64_t
 cluster_log_bytes_after(struct cluster *cluster, uint64_t index)
 {
     return wal_bytes_after(cluster->wal, index);
+}
+
+struct wal_counts
+cluster_log_counts(struct cluster *cluster)
+{
+    return wal_counts(cluster->wal);
 }
 
 enum status

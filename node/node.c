@@ -428,6 +428,7 @@ node_init(struct node *node, const struct node_world *world)
     node->env.log = &node->log;
     log_files_init(&node->logs);
     node->started_ns = clock_monotonic_ns(node->env.clock);
+    node->started_us = clock_wall_us(node->env.clock);
     arena_init(&node->arena);
     logger_init(&node->log, node->env.clock, "", STDERR_FILENO);
     applied_waits_init(&node->applied_waits);

@@ -159,6 +159,23 @@ is_primary(void *host_arg)
     return node_is_primary(host_arg);
 }
 
+/* The store's position is ahead of the cluster's when a commit is acknowledged. */
+static struct node_progress
+progress(void *host_arg)
+{
+    struct node *node = host_arg;
+    struct cluster_state cluster;
+    uint64_t applied_index = store_applied_index(node->store);
+    cluster_state(node->cluster, &cluster);
+    const struct member_state *self = cluster_find(&cluster, node->settings.instance_name);
+    return (struct node_progress){.is_primary = node_is_primary(node),
+                                  .received_index = MAX(cluster.durable_index, applied_index),
+                                  .applied_index = applied_index,
+                                  .applied_commit_us =
+                                      self == NULL ? 0 : self->applied_commit_time_us,
+                                  .started_us = node->started_us};
+}
+
 enum status
 node_leave_lane(struct waiter *waiter, struct diag *diag)
 {
@@ -240,6 +257,7 @@ node_host_init(struct node *node)
                                    .await_read = node_await_read,
                                    .check_rows = hash_watch_check_rows,
                                    .is_primary = is_primary,
+                                   .progress = progress,
                                    .views = node_views,
                                    .checkpoint = checkpoint,
                                    .jobs = &node_job_ops,

@@ -118,6 +118,7 @@ struct node {
     int64_t away_ns;         /* upkeep thread: when it last tried to hand the role over */
     int64_t expiry_warned_s; /* upkeep thread: when it last warned of the certificate */
     int64_t started_ns;      /* monotonic */
+    int64_t started_us;      /* wall clock */
     struct mutex lead_mu; /* the next two and the store's admission of writers move together */
     _Atomic(bool) primary;
     _Atomic(uint64_t) seen_index;  /* of the log, by sessions here: relay.h */

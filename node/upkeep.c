@@ -27,11 +27,14 @@
 
 /* One at a time. */
 static enum status
-take_checkpoint(struct node *node, struct diag *diag)
+take_checkpoint(struct node *node, bool is_timed, struct diag *diag)
 {
     struct checkpoint_result result;
     ASSERT(mutex_held(&node->upkeep.checkpoint_mu));
     uint64_t log_bytes = atomic_load(&node->upkeep.log_bytes);
+    atomic_fetch_add(is_timed ? &node->measurements.checkpoints_timed
+                              : &node->measurements.checkpoints_requested,
+                     1);
     rewind_keep_root(node);
     enum status status = store_checkpoint(node->store, &result, diag);
     atomic_store(&node->upkeep.checkpoint_failed, status != STATUS_OK);
@@ -57,7 +60,7 @@ enum status
 upkeep_checkpoint(struct node *node, struct diag *diag)
 {
     mutex_lock(&node->upkeep.checkpoint_mu);
-    enum status status = take_checkpoint(node, diag);
+    enum status status = take_checkpoint(node, false, diag);
     mutex_unlock(&node->upkeep.checkpoint_mu);
     return status;
 }
@@ -67,7 +70,7 @@ upkeep_pin_checkpoint(struct node *node, const char *name, struct pin_info *pin_
                       uint64_t *needs_out, struct diag *diag)
 {
     mutex_lock(&node->upkeep.checkpoint_mu);
-    enum status status = take_checkpoint(node, diag);
+    enum status status = take_checkpoint(node, false, diag);
     if (status == STATUS_OK) {
         status = pages_pin(store_pages(node->store), name, false, pin_out, diag);
     }
@@ -93,8 +96,9 @@ upkeep_want_bootstrap(struct node *node)
     upkeep_call(node, UPKEEP_CHECKPOINT);
 }
 
+/* *is_timed_out: the interval is the reason. */
 static bool
-checkpoint_is_due(struct node *node, int64_t last_ns)
+checkpoint_is_due(struct node *node, int64_t last_ns, bool *is_timed_out)
 {
     uint64_t behind = store_applied_index(node->store) - store_checkpoint_index(node->store);
     int64_t age_ms = (clock_monotonic_ns(node->env.clock) - last_ns) / 1000000;
@@ -105,8 +109,8 @@ checkpoint_is_due(struct node *node, int64_t last_ns)
         return age_ms >= CHECKPOINT_RETRY_MS;
     }
     bool changed = behind > 0 || pages_have_changed(store_pages(node->store));
-    return (changed && age_ms >= node->settings.wal_checkpoint_interval_ms) ||
-           behind > CHECKPOINT_ENTRIES_MAX || bytes > bytes_max ||
+    *is_timed_out = changed && age_ms >= node->settings.wal_checkpoint_interval_ms;
+    return *is_timed_out || behind > CHECKPOINT_ENTRIES_MAX || bytes > bytes_max ||
            pages_want_checkpoint(store_pages(node->store)) || rewind_lacks_root(node) ||
            named_snapshots_await_checkpoint(node->store);
 }
@@ -239,10 +243,13 @@ checkpoint_run(void *arg)
             !bootstrap(node, &upkeep->workers[UPKEEP_CHECKPOINT].waiter)) {
             atomic_store(&upkeep->bootstrap_wanted, true); /* at the next turn */
         }
+        bool is_timed = false;
         if (checkpoint_waits_begin(&upkeep->checkpoint_waits) ||
-            checkpoint_is_due(node, last_ns)) {
+            checkpoint_is_due(node, last_ns, &is_timed)) {
             struct diag diag = {0}; /* it is logged, and storage latches what is damage */
-            enum status status = upkeep_checkpoint(node, &diag);
+            mutex_lock(&upkeep->checkpoint_mu);
+            enum status status = take_checkpoint(node, is_timed, &diag);
+            mutex_unlock(&upkeep->checkpoint_mu);
             checkpoint_waits_end(&upkeep->checkpoint_waits, status, &diag);
             last_ns = clock_monotonic_ns(node->env.clock);
         }

@@ -53,6 +53,14 @@ struct node_key_change {
 /* What a node has made of a change. `problem` is a sentence without a subject; NULL: none. */
 typedef void (*node_outcome_fn)(void *arg, const char *node, const char *problem);
 
+/* How far a node has come in the log. Times are microseconds since 1970. */
+struct node_progress {
+    bool is_primary;
+    uint64_t received_index, applied_index; /* received: it is on this node's disk */
+    int64_t applied_commit_us;              /* of the newest applied transaction; 0: unknown */
+    int64_t started_us;
+};
+
 struct sql_host {
     /* Proposes a submitted transaction's record (copied). `refused` is called, from the cluster
      * loop, only when it is certain that the log never gets it (not leader, full): sql then
@@ -79,6 +87,7 @@ struct sql_host {
      * of a user; views of the node stay readable. Never blocks. NULL: the rows are right. */
     enum status (*check_rows)(void *host_arg, struct diag *diag);
     bool (*is_primary)(void *host_arg);
+    struct node_progress (*progress)(void *host_arg); /* may be NULL */
     /* All host views. */
     const struct host_view *(*views)(void *host_arg, unsigned *count_out);
     /* Of this node alone; the statement CHECKPOINT is a job. */

@@ -65,7 +65,7 @@ struct session_report {
     enum sql_txn_status status;                              /* while it is not active */
     enum activity_wait wait;                                 /* while it is active */
     int64_t login_us, transaction_us, request_us, change_us; /* wall clock; 0: none */
-    int64_t running_us;             /* that its finished requests took, without their waits */
+    int64_t cpu_ns;                 /* of its statements, the running one included */
     char text[ACTIVITY_TEXT_BYTES]; /* withheld if it may contain a password */
 };
 /* Appends a struct session_report for each session that has logged in. */

@@ -9,6 +9,7 @@
 #include "base/vfs.h"
 #include "base/worker.h"
 #include "cluster/log/wal.h"
+#include "cluster/log/wal_counts.h"
 
 #define WAL_BLOCK_BYTES 512U
 #define WAL_BLOCK_HEADER_BYTES 16U
@@ -48,6 +49,7 @@ struct wal_group {
     struct wal_past past;   /* before what this group changes */
     uint64_t first, last;   /* entries; last < first: none */
     uint64_t agreed;        /* entries up to here; 0: nothing new */
+    int64_t write_ns, sync_ns;
 };
 
 struct wal {
@@ -84,6 +86,7 @@ struct wal {
     uint64_t *marked; /* indexes of entries of marked_type */
     size_t marked_count, marked_capacity;
     bool rewriting; /* the next marker begins what a truncation rewrote */
+    struct wal_counts counts;
 
     /* whoever does the writer's work (and open) */
     uint64_t next_block; /* of the last segment */

@@ -8,6 +8,7 @@
  *
  * With nothing to write the step prepares the file of the next segment (wal_spare.c).
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/clock.h"
 #include "base/errors.h"
 #include "base/fault.h"
 #include "base/thread.h"
@@ -167,9 +168,23 @@ publish(struct wal *wal, const struct wal_group *group, uint64_t block)
     uint64_t limit = wal->truncate_from != 0 ? wal->truncate_from - 1 : UINT64_MAX;
     wal->durable_index = MAX(wal->durable_index, MIN(group->last, limit));
     ASSERT(wal->durable_index <= wal->last_index);
+    wal->counts.groups++;
+    wal->counts.entries += wal->group_count;
+    wal->counts.entry_bytes += wal->stream.size;
+    wal->counts.write_ns += group->write_ns;
+    wal->counts.sync_ns += group->sync_ns;
     wal__cache_evict(wal);
     mutex_unlock(&wal->mu);
     cond_broadcast(&wal->durable_changed);
+}
+
+struct wal_counts
+wal_counts(struct wal *wal)
+{
+    mutex_lock(&wal->mu);
+    struct wal_counts counts = wal->counts;
+    mutex_unlock(&wal->mu);
+    return counts;
 }
 
 void
@@ -224,7 +239,9 @@ static bool
 finish_group(struct wal *wal)
 {
     struct diag diag = {0};
+    int64_t begun_ns = clock_monotonic_ns(wal->env->clock);
     enum status status = sync_group(wal, &diag);
+    wal->written_group.sync_ns = clock_monotonic_ns(wal->env->clock) - begun_ns;
     if (status == STATUS_OK) {
         publish(wal, &wal->written_group, wal->written_block);
     } else {
@@ -247,11 +264,13 @@ wal__write_step(struct wal *wal)
         return keep_house(wal);
     }
     struct diag diag = {0};
+    int64_t begun_ns = clock_monotonic_ns(wal->env->clock);
     if (write_patiently(wal, &group, &diag) != STATUS_OK) {
         wal__latch_damage(wal, &diag);
         wal__forget_group(wal);
         return false;
     }
+    group.write_ns = clock_monotonic_ns(wal->env->clock) - begun_ns;
     wal->written_group = group;
     wal->written = true;
     return true;

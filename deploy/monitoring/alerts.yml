@@ -97,11 +97,10 @@ groups:
           summary: "A transaction on {{ $labels.instance }} has been open for {{ $value | humanizeDuration }}."
           description: It keeps its locks and may hold vacuum back. Find it in v$active_sessions.
       - alert: RustyDBBlockedSessions
-        expr: rustydb_blocked_sessions > 0
-        for: 10m
+        expr: rustydb_longest_lock_wait_seconds > 600
         labels: {severity: warning}
         annotations:
-          summary: "Sessions on {{ $labels.instance }} have been waiting for locks for ten minutes."
+          summary: "A session on {{ $labels.instance }} has been waiting for a lock for {{ $value | humanizeDuration }}."
           description: v$lock_waits names who is in their way.
       - alert: RustyDBDeadlocks
         expr: increase(rustydb_deadlocks_total[15m]) > 0

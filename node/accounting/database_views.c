@@ -49,7 +49,8 @@ database_rows(void *arg, struct view_writer *out)
     view_put_count(out, 0); /* a replica never cancels a query for what it applies */
     put_nulls(out, 2);      /* temporary files */
     view_put_count(out, counts[DATABASE_DEADLOCKS]);
-    put_nulls(out, 4); /* wrong checksums end the node's run; reads and writes are not timed */
+    put_nulls(out,
+              4); /* wrong checksums end the node's run; v$metrics times reads and writes */
     view_put_float(out, (double)counts[DATABASE_SESSION_US] / 1e3);
     view_put_float(out, (double)counts[DATABASE_ACTIVE_NS] / 1e6);
     put_nulls(out, 1);

@@ -9,14 +9,17 @@
 
 #define NS_PER_MS 1e6
 
-/* The CPU time of all executions, by the share that it had in those that were sampled. */
+/* Short executions count with the share that CPU time had in those that were sampled. */
 static double
 cpu_ms(const uint64_t *counts)
 {
+    double short_ns = (double)counts[STATEMENT_TOTAL_NS] - (double)counts[STATEMENT_LONG_NS];
     double sampled_ns = (double)counts[STATEMENT_SAMPLED_NS];
-    return sampled_ns == 0 ? NAN
-                           : (double)counts[STATEMENT_TOTAL_NS] / NS_PER_MS *
-                                 (double)counts[STATEMENT_SAMPLED_CPU_NS] / sampled_ns;
+    double share = sampled_ns == 0 ? 1 : (double)counts[STATEMENT_SAMPLED_CPU_NS] / sampled_ns;
+    return counts[STATEMENT_LACKS_CPU] > 0
+               ? NAN
+               : (fmax(short_ns, 0) * share + (double)counts[STATEMENT_LONG_CPU_NS]) /
+                     NS_PER_MS;
 }
 
 static void

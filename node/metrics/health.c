@@ -45,9 +45,9 @@ check_database(struct examination *e)
     } else if (!sql_engine_ready(e->node->engine) || !node_has_caught_up(e->node)) {
         say(e, HEALTH_DEGRADED, "The node is starting up.");
     } else {
-        say(e, HEALTH_HEALTHY, "Node %s serves as %s; it has been up for %.0f s.",
+        say(e, HEALTH_HEALTHY, "Node %s serves as %s; it started at %.19sZ.",
             e->node->settings.instance_name, e->m.is_primary != 0 ? "the primary" : "a standby",
-            e->m.uptime_seconds);
+            wall_time_text(e->node->started_us).text);
     }
 }
 

@@ -2,9 +2,11 @@
 #include "node/metrics/metrics.h"
 #include "base/process.h"
 #include "base/tls.h"
+#include "cluster/log/wal_counts.h"
 #include "node/backup/archiver.h"
 #include "node/backup/records.h"
 #include "node/node_internal.h"
+#include "storage/buffer/pages_work.h"
 
 #include <math.h>
 #include <stddef.h>
@@ -14,6 +16,8 @@ struct sources {
     double uptime_seconds;
     struct sql_totals sql;
     struct pages_stats pages;
+    struct pages_work work;
+    struct wal_counts log;
     struct store_sizes sizes;
     struct process_usage process;
     struct vfs_space disk;
@@ -27,7 +31,9 @@ ask_sources(struct node *node, struct sources *s)
 {
     s->uptime_seconds = (double)(clock_monotonic_ns(node->env.clock) - node->started_ns) / 1e9;
     sql_totals(node->engine, &s->sql);
+    s->work = pages_work(store_pages(node->store));
     store_stats(node->store, &s->pages);
+    s->log = cluster_log_counts(node->cluster);
     s->sizes = store_sizes(node->store);
     s->process = process_usage();
     s->knows_disk = disk_space(node, &s->disk);

@@ -41,6 +41,7 @@ const char *metric_kind_name(const struct metric *metric); /* "counter" or "gaug
 struct measurements {
     bool is_of_process; /* the node is no simulated one */
     _Atomic(uint64_t) failed_logins, refused_connections, elections_won;
+    _Atomic(uint64_t) checkpoints_timed, checkpoints_requested;
     struct capacity *capacity;    /* capacity.h */
     struct login_history *logins; /* login_history.h */
     struct mutex mu;              /* LEAF */

@@ -32,17 +32,14 @@ const struct view_definition configuration_view = {
 };
 
 /* clang-format off */
-#define METRIC(name) "sum(value) FILTER (WHERE name = '" name "')"
-
 /* This node. */
 const struct view_definition instance_view = {
     .columns = "instance_name text, is_primary bool, role text, status text, version text, "
                "host_name text, startup_time timestamptz",
     .query =
         "SELECT node_name, role = 'primary', role, status, version, host, "
-        "    date_trunc('second', clock_timestamp() - value * interval '1 s') "
-        "FROM v$raft_status JOIN v$cluster_nodes USING (node_name), v$metrics "
-        "WHERE name = 'uptime_seconds'",
+        "    pg_postmaster_start_time() "
+        "FROM v$raft_status JOIN v$cluster_nodes USING (node_name)",
 };
 
 /* `v$database_health` without the messages. */
@@ -72,11 +69,11 @@ const struct view_definition memory_usage_view = {
         "    (size - used) / 1048576, "
         "    size / 1048576, round(10000 * used / size) / 100 "
         "FROM (SELECT ARRAY['buffer_pool', 'sessions', 'server'] AS components, ARRAY["
-        METRIC("buffer_pool_pages") " * " METRIC("page_size_bytes") ", "
-        METRIC("client_memory_limit_bytes") ", " METRIC("memory_limit_bytes") "] AS sizes, "
+        VALUE_OF("buffer_pool_pages") " * " VALUE_OF("page_size_bytes") ", "
+        VALUE_OF("client_memory_limit_bytes") ", " VALUE_OF("memory_limit_bytes") "] AS sizes, "
         "    ARRAY["
-        METRIC("buffer_pool_used_pages") " * " METRIC("page_size_bytes") ", "
-        METRIC("client_memory_bytes") ", " METRIC("memory_usage_bytes") "] AS uses "
+        VALUE_OF("buffer_pool_used_pages") " * " VALUE_OF("page_size_bytes") ", "
+        VALUE_OF("client_memory_bytes") ", " VALUE_OF("memory_usage_bytes") "] AS uses "
         "FROM v$metrics) m, unnest(components, sizes, uses) u (component, size, used)",
 };
 
@@ -88,11 +85,21 @@ const struct view_definition connection_pools_view = {
                "max_connections int8, waiting_connections int8, wait_queue_depth int8, "
                "refused_connections int8",
     .query =
-        "SELECT 'default', " METRIC("active_sessions") ", greatest("
-        METRIC("active_connections") " + " METRIC("relayed_connections") " - "
-        METRIC("active_sessions") ", 0), " METRIC("max_connections") ", "
-        METRIC("blocked_sessions") ", " METRIC("connections_logging_in") ", "
-        METRIC("refused_connections_total") " FROM v$metrics",
+        "SELECT 'default', " VALUE_OF("active_sessions") ", greatest("
+        VALUE_OF("active_connections") " + " VALUE_OF("relayed_connections") " - "
+        VALUE_OF("active_sessions") ", 0), " VALUE_OF("max_connections") ", "
+        VALUE_OF("blocked_sessions") ", " VALUE_OF("connections_logging_in") ", "
+        VALUE_OF("refused_connections_total") " FROM v$metrics",
+};
+
+/* `v$connection_pools` with the columns of a pooler. They are 0, because the node opens no
+ * connection in advance and lets none wait. */
+const struct view_definition connection_pool_stats_view = {
+    .columns = "pool_name text, active_connections int8, idle_connections int8, "
+               "max_connections int8, waiting_connections int8, wait_queue_depth int8, "
+               "refused_connections int8, min_connections int8, avg_wait_time_ms float8, "
+               "connection_timeouts int8",
+    .query = "SELECT *, 0, 0, 0 FROM v$connection_pools",
 };
 
 /* For each member, the last pass of the [scrubber](damage.md) and the comparison of state

@@ -237,6 +237,17 @@ const struct view_definition replication_lag_view = {
     .rows = replication_lag_rows,
 };
 
+/* PostgreSQL's view. It has no rows, because members need no slots: `[wal] keep_mb` keeps log
+ * for them. */
+const struct view_definition replication_slots_view = {
+    .columns = "slot_name name, plugin name, slot_type text, datoid oid, database name, "
+               "temporary bool, active bool, active_pid int4, xmin xid, catalog_xmin xid, "
+               "restart_lsn pg_lsn, confirmed_flush_lsn pg_lsn, wal_status text, "
+               "safe_wal_size int8, two_phase bool",
+    .query = "SELECT NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, "
+             "NULL, NULL, NULL WHERE false",
+};
+
 /* PostgreSQL's view: on the primary, a row for each connected standby. A position is the number
  * of a log entry, so the difference of two counts entries and not bytes. */
 const struct view_definition pg_stat_replication_view = {

@@ -53,7 +53,7 @@ put_activity(struct view_writer *out, const struct session_report *session)
     view_put_text(out, session->is_active ? waits[session->wait][0] : "Client");
     view_put_text(out, session->is_active ? waits[session->wait][1] : "ClientRead");
     view_put_text(out, state_name(session));
-    view_put_float(out, (double)session->running_us / 1000);
+    view_put_float(out, (double)session->cpu_ns / 1e6);
     view_put_text(out, session->text);
 }
 
@@ -106,7 +106,7 @@ const struct view_definition sessions_view = {
     .columns = "pid int4, datname name, usesysid oid, usename name, application_name text, "
                "client_node text, client_addr text, client_port int4, backend_start "
                "timestamptz, xact_start timestamptz, query_start timestamptz, state_change "
-               "timestamptz, wait_event_type text, wait_event text, state text, running_ms "
+               "timestamptz, wait_event_type text, wait_event text, state text, cpu_time_ms "
                "float8, query text",
     .rows = session_rows,
 };
@@ -206,8 +206,9 @@ const struct view_definition pg_locks_view = {
 };
 
 /* The sessions of this node. `duration_seconds` counts from the login, `execution_time_ms` from
- * the start of the running request. `cpu_time_ms` is the time of the finished requests, without
- * their waits for commits, the primary and `pg_sleep()`. `client_node` has the connection. */
+ * the start of the running request. `cpu_time_ms` is the processor time of the session's
+ * statements on this node, the running one included ([more](statistics.md#statements)).
+ * `client_node` has the connection. */
 const struct view_definition active_sessions_view = {
     .columns =
         "session_id int4, username text, status text, query text, duration_seconds "
@@ -217,7 +218,7 @@ const struct view_definition active_sessions_view = {
     .query =
         "SELECT pid, usename, state, query, extract(epoch FROM at - backend_start), CASE "
         "WHEN state = 'active' THEN 1000 * extract(epoch FROM at - query_start) END, CASE WHEN "
-        "state <> 'active' THEN extract(epoch FROM at - state_change) END, running_ms, "
+        "state <> 'active' THEN extract(epoch FROM at - state_change) END, cpu_time_ms, "
         "extract(epoch FROM at - xact_start), application_name, client_addr, client_node "
         "FROM (SELECT *, clock_timestamp() AS at FROM rustydb_sessions) s",
 };

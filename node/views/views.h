@@ -8,3 +8,6 @@
 #define VIEW(id, name, definition) extern const struct view_definition definition;
 #include "node/views/views.def"
 #undef VIEW
+
+/* In a query over v$metrics, the value of one measurement. */
+#define VALUE_OF(name) "sum(value) FILTER (WHERE name = '" name "')"

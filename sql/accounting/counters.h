@@ -17,11 +17,14 @@ enum statement_counter {
     STATEMENT_LAST_US,
     STATEMENT_PAGES_HIT,
     STATEMENT_PAGES_READ,
-    STATEMENT_SAMPLED_NS, /* the duration of the executions whose CPU time was taken */
+    STATEMENT_SAMPLED_NS, /* the duration of the short executions whose CPU time was taken */
     STATEMENT_SAMPLED_CPU_NS,
     STATEMENT_SLOW_CALLS,
     STATEMENT_FINGERPRINT,
     STATEMENT_ROLE,
+    STATEMENT_LONG_NS, /* the duration of the long executions, whose CPU time is always taken */
+    STATEMENT_LONG_CPU_NS,
+    STATEMENT_LACKS_CPU, /* executions whose CPU time is unknown */
 };
 extern const struct tally_layout statement_layout;
 

@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/func_internal.h"
 #include "sql/func/value_text.h"
+#include "sql/types/name_list.h"
 #include <math.h>
 
 static enum status
@@ -302,18 +303,21 @@ DEFINE_ROWS(cast_text_regclass, 1)
 {
     struct value_source source = {TYPE_REGCLASS, -1, number_text_trim(v[0].bytes)};
     enum status status = value_read(call->cx, &source, call->arena, out, call->diag);
-    bool is_unknown = status == STATUS_NOT_FOUND || status == STATUS_INVALID;
-    const uint8_t *dot = is_unknown && v[0].bytes.size > 0
-                             ? memchr(v[0].bytes.data, '.', v[0].bytes.size)
-                             : NULL;
-    if (dot == NULL) {
+    struct slice text = v[0].bytes;
+    bool is_unknown =
+        status == STATUS_NOT_FOUND || status == STATUS_INVALID || status == STATUS_UNSUPPORTED;
+    if (!is_unknown) {
         return status;
     }
     struct diag first = *call->diag;
-    diag_clear(call->diag);
-    source.text = quote_both_names(call->arena, v[0].bytes, dot);
-    if (value_read(call->cx, &source, call->arena, out, call->diag) == STATUS_OK) {
-        return STATUS_OK;
+    for (size_t at = 0; at < text.size && at < NAME_TEXT_MAX; at++) {
+        if (text.data[at] == '.') { /* either name may have dots of its own */
+            diag_clear(call->diag);
+            source.text = quote_both_names(call->arena, text, text.data + at);
+            if (value_read(call->cx, &source, call->arena, out, call->diag) == STATUS_OK) {
+                return STATUS_OK;
+            }
+        }
     }
     *call->diag = first;
     return status;

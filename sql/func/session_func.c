@@ -537,10 +537,3 @@ no_transaction_ids(FUNC_PARAMETERS)
     return func__unsupported(call, "a function of PostgreSQL's transaction ids (see "
                                    "rustydb_current_gtid())");
 }
-enum status
-no_log_positions(FUNC_PARAMETERS)
-{
-    FUNC_UNUSED();
-    return func__unsupported(call, "a function of PostgreSQL's write-ahead log (see the v$ "
-                                   "views)");
-}

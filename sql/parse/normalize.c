@@ -44,7 +44,8 @@ read_word(struct lexer *lexer)
     const uint8_t *at = lexer->at;
     uint64_t hash = 0;
     do {
-        hash = (hash ^ (*at++ | 0x20)) * FNV_PRIME;
+        uint8_t byte = *at++; /* only ASCII is folded, as in names */
+        hash = (hash ^ (byte < 0x80 ? byte | 0x20 : byte)) * FNV_PRIME;
     } while (at < lexer->end && (is_letter(*at) || is_digit(*at) || *at == '$'));
     lexer->at = at;
     lexer->hash = hash;

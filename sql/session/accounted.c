@@ -6,9 +6,13 @@
 #include "storage/txn/usage.h"
 
 #define TEXT_BYTES_MAX 2048U
-#define SAMPLED_FIRST_CALLS 4U
+#define SAMPLED_FIRST_CALLS 2U
 #define SAMPLED_EVERY 256U
-#define SAMPLED_ALWAYS_NS 500000U /* from this mean on, two system calls cost a thousandth */
+#define SAMPLED_OFTEN_EVERY 16U
+#define SAMPLED_OFTEN_NS 500000U /* from this mean on */
+/* The CPU time of a step that takes this long is always taken, if need be from a mark that is
+ * as old. So a rare wait for a lock or a page does not count as work. */
+#define LONG_STEP_NS 10000000
 
 static struct clock *
 clock_of(const struct sql_session *session)
@@ -75,8 +79,11 @@ static bool
 samples_cpu(const struct tally_slot *slot)
 {
     uint64_t calls = slot == NULL ? 0 : tally_get(slot, STATEMENT_CALLS);
-    return calls < SAMPLED_FIRST_CALLS || calls % SAMPLED_EVERY == 0 ||
-           tally_get(slot, STATEMENT_TOTAL_NS) >= calls * SAMPLED_ALWAYS_NS;
+    if (calls < SAMPLED_FIRST_CALLS || calls % SAMPLED_EVERY == 0) {
+        return true;
+    }
+    uint64_t mean_ns_min = calls % SAMPLED_OFTEN_EVERY == 0 ? SAMPLED_OFTEN_NS : LONG_STEP_NS;
+    return tally_get(slot, STATEMENT_TOTAL_NS) >= calls * mean_ns_min;
 }
 
 /* EXECUTE is counted as the statement that it runs. */
@@ -86,9 +93,8 @@ is_counted(const struct ast_statement *ast)
     return ast->kind != AST_EXECUTE && ast->kind != AST_PREPARE && ast->kind != AST_DEALLOCATE;
 }
 
-void
-accounted_step_begin(struct sql_session *session, struct run *run,
-                     struct accounted_step *step_out)
+static inline void
+identify(struct sql_session *session, struct run *run, struct accounted_step *step_out)
 {
     struct compiled *compiled = run->compiled;
     *step_out = (struct accounted_step){.run = run,
@@ -105,9 +111,19 @@ accounted_step_begin(struct sql_session *session, struct run *run,
         compiled->fingerprint = normalize_fingerprint(&statement);
     }
     step_out->key = tally_key(compiled->fingerprint, step_out->role);
-    if (UNLIKELY(samples_cpu(
-            tally_find(&session->accounts.writers[BOOK_STATEMENTS], step_out->key)))) {
-        step_out->begin_cpu_ns = clock_thread_cpu_ns(clock_of(session));
+}
+
+void
+accounted_step_begin(struct sql_session *session, struct run *run, int64_t now_ns,
+                     struct accounted_step *step_out)
+{
+    identify(session, run, step_out);
+    if (step_out->key != 0) {
+        step_out->is_sampled =
+            samples_cpu(tally_find(&session->accounts.writers[BOOK_STATEMENTS], step_out->key));
+        step_out->cpu_mark =
+            cpu_mark_take(clock_of(session), now_ns, step_out->is_sampled ? 0 : LONG_STEP_NS);
+        step_out->is_outermost = activity_begin_work(&session->activity, step_out->cpu_mark);
     }
 }
 
@@ -197,32 +213,48 @@ count_duration(struct tally_slot *slot, const struct accounted_step *step, int64
     }
 }
 
+/* What a step took. */
+struct taken {
+    int64_t duration_ns;
+    int64_t cpu_ns; /* -1: it was not measured */
+    struct page_counts pages;
+};
+
+static void
+count_cpu(struct tally_slot *slot, const struct taken *taken)
+{
+    bool is_long = taken->duration_ns >= LONG_STEP_NS;
+    if (UNLIKELY(taken->cpu_ns >= 0)) {
+        tally_add(slot, is_long ? STATEMENT_LONG_NS : STATEMENT_SAMPLED_NS,
+                  (uint64_t)taken->duration_ns);
+        tally_add(slot, is_long ? STATEMENT_LONG_CPU_NS : STATEMENT_SAMPLED_CPU_NS,
+                  (uint64_t)taken->cpu_ns);
+    } else if (UNLIKELY(is_long)) {
+        tally_add(slot, STATEMENT_LACKS_CPU, 1);
+    }
+}
+
 static void
 count_statement(struct sql_session *session, const struct accounted_step *step,
-                int64_t duration_ns, struct page_counts pages, const struct sql_result *result)
+                const struct taken *taken, const struct sql_result *result)
 {
     struct tally_writer *writer = &session->accounts.writers[BOOK_STATEMENTS];
-    int64_t cpu_ns = step->begin_cpu_ns == 0 ? 0 : clock_thread_cpu_ns(clock_of(session));
     struct tally_slot *slot = tally_find(writer, step->key);
     slot = LIKELY(slot != NULL) ? slot : open_slot(writer, step);
-    int64_t total_ns = step->earlier_ns + duration_ns;
+    int64_t total_ns = step->earlier_ns + taken->duration_ns;
     bool is_slowest = (uint64_t)total_ns > tally_get(slot, STATEMENT_MAX_NS);
-    count_duration(slot, step, duration_ns);
+    count_duration(slot, step, taken->duration_ns);
+    count_cpu(slot, taken);
     tally_add(slot, STATEMENT_ROWS,
               result->state == SQL_SUSPENDED ? step->run->row_count : rows_of_tag(result->tag));
-    tally_add(slot, STATEMENT_PAGES_HIT, pages.hits);
-    tally_add(slot, STATEMENT_PAGES_READ, pages.reads);
+    tally_add(slot, STATEMENT_PAGES_HIT, taken->pages.hits);
+    tally_add(slot, STATEMENT_PAGES_READ, taken->pages.reads);
     tally_put(slot, STATEMENT_LAST_US,
               (uint64_t)(session->cx.statement_start_us + EPOCH_2000_US));
     if (UNLIKELY(result->state == SQL_SUSPENDED || result->state == SQL_COPY_IN)) {
         step->run->spent_ns = total_ns;
     } else if ((uint64_t)total_ns <= tally_get(slot, STATEMENT_MIN_NS) - 1) { /* 0: none yet */
         tally_put(slot, STATEMENT_MIN_NS, (uint64_t)total_ns);
-    }
-    if (UNLIKELY(cpu_ns != 0)) {
-        tally_add(slot, STATEMENT_SAMPLED_NS, (uint64_t)duration_ns);
-        tally_add(slot, STATEMENT_SAMPLED_CPU_NS,
-                  (uint64_t)MIN(MAX(cpu_ns - step->begin_cpu_ns, 0), duration_ns));
     }
     if (UNLIKELY(is_slow(session, total_ns))) {
         tally_add(slot, STATEMENT_SLOW_CALLS,
@@ -233,6 +265,23 @@ count_statement(struct sql_session *session, const struct accounted_step *step,
     }
 }
 
+/* A short step that was not measured counts with the share that CPU time had in the session's
+ * samples. */
+static void
+count_for_session(struct sql_session *session, const struct taken *taken)
+{
+    struct session_accounts *accounts = &session->accounts;
+    int64_t cpu_ns = taken->cpu_ns;
+    if (LIKELY(cpu_ns < 0)) {
+        cpu_ns = (int64_t)((double)taken->duration_ns * (accounts->sampled_cpu_ns + 1) /
+                           (accounts->sampled_ns + 1));
+    } else if (taken->duration_ns < LONG_STEP_NS) {
+        accounts->sampled_ns += (double)taken->duration_ns;
+        accounts->sampled_cpu_ns += (double)cpu_ns;
+    }
+    activity_end_work(&session->activity, cpu_ns);
+}
+
 void
 accounted_step_end(struct sql_session *session, const struct accounted_step *step,
                    int64_t duration_ns, const struct sql_result *result)
@@ -240,15 +289,23 @@ accounted_step_end(struct sql_session *session, const struct accounted_step *ste
     if (step->key == 0) {
         return;
     }
-    struct page_counts pages = {0};
+    /* A duration of 0 would stand for "no step yet". */
+    struct taken taken = {.duration_ns = MAX(duration_ns, 1), .cpu_ns = -1};
     struct tally_slot *database = database_slot(session);
-    page_counts_add_since(&pages, step->pages_before);
-    duration_ns = MAX(duration_ns, 1); /* 0 stands for "no step yet" */
-    tally_add(database, DATABASE_ACTIVE_NS, (uint64_t)duration_ns);
-    tally_add(database, DATABASE_PAGES_HIT, pages.hits);
-    tally_add(database, DATABASE_PAGES_READ, pages.reads);
+    if (UNLIKELY(step->is_sampled || duration_ns >= LONG_STEP_NS) &&
+        step->cpu_mark.thread != 0) {
+        int64_t cpu_ns = cpu_mark_since_ns(step->cpu_mark);
+        taken.cpu_ns = MIN(cpu_ns, taken.duration_ns);
+    }
+    if (LIKELY(step->is_outermost)) {
+        count_for_session(session, &taken);
+    }
+    page_counts_add_since(&taken.pages, step->pages_before);
+    tally_add(database, DATABASE_ACTIVE_NS, (uint64_t)taken.duration_ns);
+    tally_add(database, DATABASE_PAGES_HIT, taken.pages.hits);
+    tally_add(database, DATABASE_PAGES_READ, taken.pages.reads);
     if (LIKELY(result->state != SQL_FAILED)) {
-        count_statement(session, step, duration_ns, pages, result);
+        count_statement(session, step, &taken, result);
     } else if (strcmp(result->diag.sqlstate, SQLSTATE_DEADLOCK_DETECTED) == 0) {
         tally_add(database, DATABASE_DEADLOCKS, 1);
     }
@@ -262,7 +319,6 @@ accounted_copy_end(struct sql_session *session, struct run *run,
     struct accounted_step step;
     int64_t since_us =
         clock_wall_us(clock_of(session)) - EPOCH_2000_US - session->cx.statement_start_us;
-    accounted_step_begin(session, run, &step);
-    step.begin_cpu_ns = 0;
+    identify(session, run, &step);
     accounted_step_end(session, &step, since_us * 1000 - run->spent_ns, result);
 }

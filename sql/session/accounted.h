@@ -1,12 +1,14 @@
 /* accounted.h: a session's part in the node's accounting (sql/accounting/).
  *
  * Promises: a statement that succeeds is counted once, with its duration until its last row;
- *           the wait for a commit is not part of it. A short statement takes no lock and makes
- *           no system call here, once its session has run it a few times.
+ *           the wait for a commit is not part of it. A short statement takes no lock here once
+ *           its session has run it a few times, and its thread makes a system call only every
+ *           few milliseconds.
  * Thread:   the session's.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/cpu_mark.h"
 #include "sql/accounting/accounting.h"
 #include "sql/sql.h"
 
@@ -17,6 +19,7 @@ struct compiled;
 struct session_accounts {
     struct tally_writer writers[BOOK_COUNT];
     int64_t opened_us;
+    double sampled_ns, sampled_cpu_ns; /* of its short steps whose CPU time was taken */
 };
 void accounted_session_open(struct sql_session *session);
 void accounted_session_close(struct sql_session *session);
@@ -30,11 +33,14 @@ struct accounted_step {
     const struct compiled *compiled;
     uint64_t key; /* of its tally; 0: it is not counted */
     uint32_t role;
-    int64_t earlier_ns;   /* of the run's earlier steps */
-    int64_t begin_cpu_ns; /* 0: its CPU time is not sampled */
+    int64_t earlier_ns; /* of the run's earlier steps */
+    struct cpu_mark cpu_mark;
+    bool is_sampled; /* the mark was taken for this step */
+    bool is_outermost;
     struct page_counts pages_before;
 };
-void accounted_step_begin(struct sql_session *session, struct run *run,
+/* `now_ns` is of the monotonic clock. */
+void accounted_step_begin(struct sql_session *session, struct run *run, int64_t now_ns,
                           struct accounted_step *step_out);
 void accounted_step_end(struct sql_session *session, const struct accounted_step *step,
                         int64_t duration_ns, const struct sql_result *result);

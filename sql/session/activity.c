@@ -9,7 +9,7 @@
 
 const int64_t latency_bounds_us[LATENCY_BUCKETS - 1] = {
     25,    50,     100,    250,    500,     1000,    2500,    5000,     10000,   25000,
-    50000, 100000, 250000, 500000, 1000000, 2500000, 5000000, 10000000, 60000000};
+    50000, 100000, 250000, 500000, 1000000, 2500000, 5000000, 10000000, 25000000};
 
 #define PUBLISH(field, value) atomic_store_explicit(&(field), (value), memory_order_release)
 #define READ(field) atomic_load_explicit(&(field), memory_order_acquire)
@@ -48,14 +48,25 @@ write_text(struct activity *activity, _Atomic(uint64_t) *words, size_t size, con
 void
 activity_note_wait(struct sql_session *session, enum activity_wait wait)
 {
-    struct activity *activity = &session->activity;
-    enum activity_wait before = READ(activity->wait);
-    if (wait != before) {
-        int64_t at_us = now_us(session);
-        activity->waited_us += before == ACTIVITY_RUNS ? 0 : at_us - activity->wait_began_us;
-        activity->wait_began_us = at_us;
-        PUBLISH(activity->wait, wait);
+    PUBLISH(session->activity.wait, wait);
+}
+
+bool
+activity_begin_work(struct activity *activity, struct cpu_mark mark)
+{
+    if (mark.thread == 0 || READ(activity->work_thread) != 0) {
+        return false;
     }
+    PUBLISH(activity->work_mark_ns, mark.cpu_ns - READ(activity->cpu_ns));
+    PUBLISH(activity->work_thread, mark.thread);
+    return true;
+}
+
+void
+activity_end_work(struct activity *activity, int64_t cpu_ns)
+{
+    PUBLISH(activity->cpu_ns, READ(activity->cpu_ns) + cpu_ns);
+    PUBLISH(activity->work_thread, 0);
 }
 
 void
@@ -86,8 +97,6 @@ count_request(struct activity *activity, int64_t duration_us)
     }
     count(activity, COUNTER_LATENCY + bucket, 1);
     count(activity, COUNTER_LATENCY_US, (uint64_t)duration_us);
-    PUBLISH(activity->running_us,
-            READ(activity->running_us) + MAX(duration_us - activity->waited_us, 0));
 }
 
 void
@@ -112,7 +121,6 @@ sql_activity_end(struct sql_session *session, enum sql_txn_status status)
         count_request(activity, MAX(at_us - READ(activity->request_us), 0));
     }
     activity->request_has_run = false;
-    activity->waited_us = 0;
     PUBLISH(activity->change_us, at_us);
     PUBLISH(activity->is_active, false);
 }
@@ -169,7 +177,7 @@ void
 sql_totals(struct sql_engine *engine, struct sql_totals *totals_out)
 {
     struct sql_totals totals = {.locks = locks_count(engine->options.store)};
-    totals.locks.waiting += advisory_count_waiting(&engine->advisory);
+    advisory_count_waiting(&engine->advisory, &totals.locks);
     mutex_lock(&engine->sessions_mu);
     memcpy(totals.counters, engine->retired_counters, sizeof(totals.counters));
     LIST_EACH(it, &engine->sessions)
@@ -212,6 +220,19 @@ read_text(const struct activity *activity, const _Atomic(uint64_t) *words, char 
     text[0] = '\0';
 }
 
+/* Work that ends or begins during the reading is left to the next one. */
+static int64_t
+read_cpu_ns(const struct activity *activity)
+{
+    struct cpu_mark mark = {.thread = READ(activity->work_thread)};
+    mark.cpu_ns = READ(activity->work_mark_ns);
+    int64_t running_ns = cpu_mark_since_ns(mark);
+    bool goes_on = READ(activity->work_thread) == mark.thread &&
+                   READ(activity->work_mark_ns) == mark.cpu_ns;
+    int64_t finished_ns = READ(activity->cpu_ns);
+    return goes_on ? MAX(running_ns, finished_ns) : finished_ns;
+}
+
 /* The text was not parsed when it was recorded, so this goes by its words. */
 static bool
 may_set_password(const char *text)
@@ -237,7 +258,7 @@ report_session(const struct sql_session *session, struct session_report *report)
     report->transaction_us = READ(activity->transaction_us);
     report->request_us = READ(activity->request_us);
     report->change_us = READ(activity->change_us);
-    report->running_us = READ(activity->running_us);
+    report->cpu_ns = read_cpu_ns(activity);
     snprintf(report->user, sizeof(report->user), "%s", session->user);
     snprintf(report->database, sizeof(report->database), "%s", session->database);
     read_text(activity, activity->application, report->application,

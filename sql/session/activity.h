@@ -5,13 +5,19 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/cpu_mark.h"
 #include "sql/monitor.h"
 
 #include <stdatomic.h>
 
 struct activity {
     _Atomic(uint64_t) counters[SQL_COUNTERS];
-    _Atomic(int64_t) transaction_us, request_us, change_us, running_us;
+    _Atomic(int64_t) transaction_us, request_us, change_us;
+    _Atomic(int64_t) cpu_ns; /* of the finished work */
+    /* Of the work under way; thread 0: there is none. Its CPU time since `work_mark_ns`
+     * includes `cpu_ns`, so that a reader needs only these two fields. */
+    _Atomic(int32_t) work_thread;
+    _Atomic(int64_t) work_mark_ns;
     _Atomic(bool) is_active;
     _Atomic(enum sql_txn_status) status;
     _Atomic(enum activity_wait) wait;
@@ -27,7 +33,6 @@ struct activity {
     /* not read by others */
     uint64_t setting_changes; /* settings.change_count when `application` was written */
     bool request_has_run, transaction_has_run; /* a statement */
-    int64_t waited_us, wait_began_us;          /* of the request under way */
 };
 
 /* A statement of the client begins to run. */
@@ -37,5 +42,9 @@ void activity_note_transaction(struct activity *activity, int64_t start_us);
 void activity_note_transaction_end(struct activity *activity, bool committed);
 /* The request under way waits for something else now, or runs again. */
 void activity_note_wait(struct sql_session *session, enum activity_wait wait);
+/* The calling thread works for the session from the mark on. False: it does so already, and the
+ * caller must not call activity_end_work(). */
+bool activity_begin_work(struct activity *activity, struct cpu_mark mark);
+void activity_end_work(struct activity *activity, int64_t cpu_ns);
 /* Adds the counters of a session that ends to the engine's. The caller holds sessions_mu. */
 void activity_retire(struct sql_session *session);

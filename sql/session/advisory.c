@@ -410,15 +410,14 @@ advisory_list(struct advisory_locks *locks, struct buf *reports_out)
     mutex_unlock(&locks->mu);
 }
 
-unsigned
-advisory_count_waiting(struct advisory_locks *locks)
+void
+advisory_count_waiting(struct advisory_locks *locks, struct lock_counts *counts_io)
 {
-    unsigned count = 0;
     mutex_lock(&locks->mu);
     LIST_EACH(it, &locks->waiting)
     {
-        count++;
+        lock_counts_add_waiter(
+            counts_io, LIST_ITEM(it, struct advisory_owner, waiting_link)->wanted_since_us);
     }
     mutex_unlock(&locks->mu);
-    return count;
 }

@@ -48,4 +48,5 @@ void advisory_release_since(struct sql_session *session, uint64_t savepoint);
 void advisory_release_session(struct sql_session *session);
 /* Any thread. The first appends as locks_list() does. */
 void advisory_list(struct advisory_locks *locks, struct buf *reports_out);
-unsigned advisory_count_waiting(struct advisory_locks *locks);
+struct lock_counts;
+void advisory_count_waiting(struct advisory_locks *locks, struct lock_counts *counts_io);

@@ -601,8 +601,8 @@ run__step(struct sql_session *session, struct run *run, uint64_t row_limit,
     }
     session->read_awaited = session->read_awaited && run->is_inner;
     struct accounted_step accounted;
-    accounted_step_begin(session, run, &accounted);
     int64_t begin_ns = start_clock(session);
+    accounted_step_begin(session, run, begin_ns, &accounted);
     struct sql_prepared *prepared = prepared__ref(run->prepared); /* DEALLOCATE, VACUUM */
     const struct ast_statement *ast = run->compiled->ast;
     struct sql_sink *outer_sink = session->sink;

@@ -16,7 +16,7 @@ struct build_level {
 struct btree_build {
     struct btree tree;
     struct warm warm;
-    size_t reserve_bytes; /* left free on a page: for the high key, and for later inserts */
+    size_t reserve_bytes; /* left free on each page */
     struct build_level levels[BTREE_LEVELS_MAX];
     unsigned level_count;
 };
@@ -27,7 +27,7 @@ btree_build_new(const struct btree *tree, size_t longest_key)
     struct btree_build *build = calloc(1, sizeof(*build));
     ASSERT(build != NULL);
     build->tree = *tree;
-    build->reserve_bytes = MAX(tree->page_size / 10, longest_key + 16);
+    build->reserve_bytes = btree_build_reserve_bytes(tree->page_size, longest_key);
     return build;
 }
 

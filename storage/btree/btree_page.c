@@ -26,6 +26,18 @@ btree_key_max(uint32_t page_size)
     return (page_size - BTREE_SLOTS_AT) / 5 - SLOT_BYTES - INNER_ITEM_BYTES;
 }
 
+size_t
+btree_leaf_entry_bytes(size_t key_size)
+{
+    return SLOT_BYTES + LEAF_ITEM_BYTES + key_size;
+}
+
+size_t
+btree_build_reserve_bytes(uint32_t page_size, size_t longest_key)
+{
+    return MAX(page_size / 10, longest_key + 16);
+}
+
 unsigned
 btree_page_level(const uint8_t *page)
 {

@@ -108,6 +108,9 @@ unsigned btree_page_free_count(const uint8_t *list);
 struct page_no btree_page_free_item(const uint8_t *list, unsigned i);
 
 size_t btree_page_used(const uint8_t *page, uint32_t page_size);
+size_t btree_leaf_entry_bytes(size_t key_size); /* with its slot */
+/* What a bulk build leaves free on each page: for the high key, and for later inserts. */
+size_t btree_build_reserve_bytes(uint32_t page_size, size_t longest_key);
 /* Shortest key that is > `left` and <= `right`: its size as a prefix of right's key; its row.
  */
 size_t btree_separator(struct btree_entry left, struct btree_entry right,

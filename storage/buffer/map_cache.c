@@ -1,6 +1,8 @@
 /* map_cache.c: see map_cache.h. SPDX-License-Identifier: Apache-2.0 */
 #include "storage/buffer/map_cache.h"
+#include "base/clock.h"
 #include "base/codec.h"
+#include "base/env.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -57,8 +59,9 @@ read_from_disk(struct pages *pages, struct page_identity identity, struct page_r
         memcpy(image, rebuilt, pages->page_size);
         return STATUS_OK;
     }
-    atomic_fetch_add(&pages->read_count, 1);
+    int64_t begun_ns = clock_monotonic_ns(pages->env->clock);
     TRY(slots_read(pages->read_slots, ref.slot, image, diag));
+    pages__count_read(pages, begun_ns);
     return page_verify(image, pages->page_size, identity, ref.sum, diag);
 }
 

@@ -1,5 +1,7 @@
 /* page.c: pin, latch, dirty, append: the calls of pages.h that statements make.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/clock.h"
+#include "base/env.h"
 #include "base/errors.h"
 #include "base/thread.h"
 #include "base/wait.h"
@@ -226,8 +228,9 @@ load_page(struct pages *pages, struct page *page, uint64_t key, struct diag *dia
         memset(page->data, 0, pages->page_size);
         return STATUS_OK;
     }
+    int64_t begun_ns = clock_monotonic_ns(pages->env->clock);
     enum status status = pages__read_page(pages, key, ref.slot, page->data, &met);
-    atomic_fetch_add(&pages->read_count, 1);
+    pages__count_read(pages, begun_ns);
     thread_counts.reads++;
     if (status == STATUS_OK) {
         status = page_verify(page->data, pages->page_size, identity, ref.sum, &met);

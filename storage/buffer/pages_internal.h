@@ -77,6 +77,8 @@ struct pages {
     uint32_t aside_max; /* beyond it writers write some out when they leave the gate */
     struct staging *staging;
     _Atomic(uint64_t) read_count, write_count, checkpoint_count;
+    _Atomic(uint64_t) checkpoint_pages, other_pages; /* with the next line: see pages_work.h */
+    _Atomic(int64_t) checkpoint_write_ns, checkpoint_sync_ns, read_ns, write_ns;
     _Atomic(uint32_t) cluster_version, reader_version; /* see pages_versions.h */
     atomic_bool version_rose;                          /* since the last cut */
     _Atomic(const struct release_format *) format;     /* of pages that are written now */
@@ -94,6 +96,12 @@ struct pages {
     struct rebuilt_maps rebuilt;
 };
 
+/* slots_write(), counted and timed. */
+MUST_CHECK enum status pages__write_slots(struct pages *pages, uint32_t slot,
+                                          const struct iovec *parts, unsigned count,
+                                          struct diag *diag);
+/* Counts the read of a page that began at this time of the monotonic clock. */
+void pages__count_read(struct pages *pages, int64_t begun_ns);
 /* Latches damage for STATUS_IO and STATUS_CORRUPT; returns `status`. */
 enum status pages__note(struct pages *pages, enum status status, struct diag *diag);
 /* The same for the status of a read. */

@@ -395,11 +395,10 @@ write_runs(struct pages *pages, struct batch *batch, struct diag *diag)
             run++;
         } while (i + run < batch->count && batch->items[i + run].ref.slot == first + run &&
                  (first + run) % pages->slots.segment_slots != 0);
-        TRY(slots_write(&pages->slots, first, parts, run, diag));
+        TRY(pages__write_slots(pages, first, parts, run, diag));
         for (unsigned end = i + run; i < end; i++) {
             batch->items[i].done = true;
         }
-        atomic_fetch_add(&pages->write_count, run);
     }
     return STATUS_OK;
 }

@@ -459,5 +459,6 @@ pool_take(struct pool *pool, bool scan, uint32_t steps, struct page **dirty_out,
     if (scan && page != NULL) {
         put_on_ring(pool, page);
     }
+    atomic_fetch_add_explicit(&pool->taken_count, page != NULL, memory_order_relaxed);
     return page;
 }

@@ -73,7 +73,7 @@ struct pool {
     struct mutex wait_mu;                 /* for those who wait for a bit of `state` to go */
     struct cond changed;
     _Atomic(uint32_t) waiters;
-    _Atomic(uint64_t) used_count, dirty_count, eviction_count;
+    _Atomic(uint64_t) used_count, dirty_count, eviction_count, taken_count;
     struct pool_counter counters[POOL_COUNTERS];
 };
 

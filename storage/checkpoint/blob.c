@@ -31,8 +31,7 @@ write_part(struct pages *pages, struct hidden *hidden, uint32_t i, struct slice 
     ref.sum = page_stamp(image, pages->page_size, atomic_load(&pages->format), identity, epoch);
     *ref_out = ref;
     struct iovec page = {.iov_base = image, .iov_len = pages->page_size};
-    atomic_fetch_add(&pages->write_count, 1);
-    return pages__note(pages, slots_write(&pages->slots, ref.slot, &page, 1, diag), diag);
+    return pages__note(pages, pages__write_slots(pages, ref.slot, &page, 1, diag), diag);
 }
 
 enum status

@@ -31,7 +31,7 @@ struct cut {
     struct pages_versions versions;
     struct buf meta, directory;
     struct map_root directory_root, meta_root, bitmap_root; /* of the root that is being made */
-    int64_t gate_closed_ns;
+    int64_t gate_closed_ns, sync_ns;
     bool changed; /* since the newest root */
 };
 
@@ -262,7 +262,10 @@ prepare_root(struct pages *pages, struct cut *cut, struct root_record *record,
     if (fault_fires(pages->env->faults, FAULT_CANARY_EARLY_ROOT)) {
         return STATUS_OK;
     }
-    return pages__note(pages, slots_sync(&pages->slots, diag), diag);
+    int64_t begun_ns = now_ns(pages);
+    enum status status = slots_sync(&pages->slots, diag);
+    cut->sync_ns = now_ns(pages) - begun_ns;
+    return pages__note(pages, status, diag);
 }
 
 /* From here on every failure is damage: the disk may hold either root. */
@@ -362,6 +365,9 @@ pages_checkpoint(struct pages *pages, checkpoint_cut_fn cut_fn, checkpoint_log_f
         result_out->bytes_written = result_out->page_count * pages->page_size;
         result_out->gate_closed_ns = cut.gate_closed_ns;
         result_out->total_ns = now_ns(pages) - begun_ns;
+        atomic_fetch_add(&pages->checkpoint_pages, result_out->page_count);
+        atomic_fetch_add(&pages->checkpoint_write_ns, result_out->total_ns - cut.sync_ns);
+        atomic_fetch_add(&pages->checkpoint_sync_ns, cut.sync_ns);
     }
     swap_bytes(&cut.meta, &pages->meta_spare);
     pages__end_run(pages);

@@ -181,8 +181,7 @@ write_page(struct merge *merge, unsigned level, uint32_t number, struct change_l
     ref.sum = page_stamp(merge->image, pages->page_size, atomic_load(&pages->format),
                          identity_of(merge, level, number), epoch);
     struct iovec part = {.iov_base = merge->image, .iov_len = pages->page_size};
-    TRY(pages__note(pages, slots_write(&pages->slots, ref.slot, &part, 1, diag), diag));
-    atomic_fetch_add(&pages->write_count, 1);
+    TRY(pages__note(pages, pages__write_slots(pages, ref.slot, &part, 1, diag), diag));
     pages__map_written(pages, ref.slot, merge->image);
     add_change(written, (struct map_change){.no = number, .ref = ref});
     return STATUS_OK;

@@ -118,6 +118,8 @@ find_taken(struct insertion *in, struct change_result *result, struct diag *diag
     writer.warm = NULL;
     for (unsigned i = 0; in->finds && i < in->view->index_count; i++) {
         if (is_arbiter(in, in->view->indexes[i])) {
+            struct scan_usage scan = usage_begin_scan(in->txn);
+            usage_end_scan(&scan, in->view->indexes[i]->id);
             TRY(key_find(&writer, in->view->indexes[i], diag));
         }
     }

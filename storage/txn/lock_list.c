@@ -136,7 +136,9 @@ locks_count(struct store *store)
     mutex_lock(&store->txns.mu);
     counts.held = store->table_locks.held_count + store->row_locks.held_count;
     for (struct txn *txn = atomic_load(&store->txns.all); txn != NULL; txn = txn->all_next) {
-        counts.waiting += txn->sleeps;
+        if (txn->sleeps) {
+            lock_counts_add_waiter(&counts, txn->sleeps_since_us);
+        }
         for (unsigned i = 0, count = atomic_load(&txn->fast_count); i < count; i++) {
             counts.held += atomic_load(&txn->fast[i].word) != 0;
         }

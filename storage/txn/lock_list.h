@@ -35,5 +35,12 @@ void locks_list(struct store *store, struct buf *reports_out);
 struct lock_counts {
     uint64_t held; /* of tables and rows, without the rows that writers have changed */
     uint64_t waiting;
+    int64_t waiting_since_us; /* of the longest wait, on the wall clock; 0: nobody waits */
 };
+static inline void
+lock_counts_add_waiter(struct lock_counts *counts, int64_t since_us)
+{
+    counts->waiting_since_us =
+        counts->waiting++ == 0 ? since_us : MIN(counts->waiting_since_us, since_us);
+}
 struct lock_counts locks_count(struct store *store);

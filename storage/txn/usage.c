@@ -66,6 +66,20 @@ usage_add(const struct txn *txn, struct object_id object, enum usage_counter cou
     }
 }
 
+struct tally_writer *
+usage_suspend(struct txn *txn)
+{
+    struct tally_writer *writer = txn->usage;
+    txn->usage = NULL;
+    return writer;
+}
+
+void
+usage_resume(struct txn *txn, struct tally_writer *writer)
+{
+    txn->usage = writer;
+}
+
 static void
 note_counted_since(struct tally_book *book, struct object_id index, int64_t now_us)
 {

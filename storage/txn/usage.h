@@ -69,6 +69,9 @@ page_counts_add_since(struct page_counts *sum, struct page_counts before)
 
 void usage_add(const struct txn *txn, struct object_id object, enum usage_counter counter,
                uint64_t amount);
+/* The transaction counts nothing until usage_resume() gets the result back. */
+struct tally_writer *usage_suspend(struct txn *txn);
+void usage_resume(struct txn *txn, struct tally_writer *writer);
 void usage_note_new_index(const struct txn *txn, struct object_id index);
 
 /* Removes the tallies of objects that the store has no more, adding them to the tally `heir`,

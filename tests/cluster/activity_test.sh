@@ -92,7 +92,19 @@ wait_for 30 shows "$REPLICA" "SELECT count(*) FROM v_data_integrity_check WHERE 
 equal "v_upgrade_history" t "$(must "$REPLICA" "SELECT count(*) > 0 FROM v_upgrade_history")"
 equal "v_memory_usage" 128 "$(must "$REPLICA" "SELECT total_mb FROM v_memory_usage WHERE component = 'buffer_pool'")"
 equal "v_connection_pools" "t|500" "$(must "$REPLICA" "SELECT active_connections > 0, max_connections FROM v_connection_pools")"
-equal "a view that is not built" 0A000 "$(sqlstate_of "$REPLICA" 'SELECT * FROM v$memory_leaks')"
+for view in memory_leaks split_brain_detection suspicious_queries transaction_log; do
+    equal "a view that is not built" 0A000 "$(sqlstate_of "$REPLICA" "SELECT * FROM v\$$view")"
+done
+POSITION=$(must "$PRIMARY" "SELECT pg_current_wal_lsn() WHERE pg_last_wal_replay_lsn() IS NULL")
+wait_for 30 shows "$REPLICA" "SELECT pg_last_wal_replay_lsn() >= '$POSITION', pg_last_wal_receive_lsn() >= '$POSITION',
+    pg_last_xact_replay_timestamp() BETWEEN pg_postmaster_start_time() AND now()" "t|t|t"
+equal "pg_current_wal_lsn() on a standby" 55000 "$(sqlstate_of "$REPLICA" "SELECT pg_current_wal_lsn()")"
+wait_for 30 shows "$PRIMARY" "SELECT (SELECT count(*) FROM v_replication_lag WHERE lag_seconds < 30 AND last_wal_replay_time <= now()),
+    (SELECT count(*) FROM v_replication_status WHERE status = 'streaming' AND lag_bytes = 0),
+    (SELECT count(*) FROM v_cluster_nodes WHERE status = 'healthy' AND version = '0.6.0'), failure_tolerance,
+    (SELECT count(*) FROM v_component_health WHERE component = 'database' AND status = 'healthy'),
+    (SELECT applied_index >= '$POSITION'::pg_lsn - '0/0' FROM v_raft_status),
+    (SELECT max_connections + min_connections FROM v_connection_pool_stats) FROM v_cluster_status" "2|2|3|1|1|t|500"
 wait_for 30 shows "$PRIMARY" "SELECT count(*) > 0 FROM v_performance_history" t
 equal "pg_stat_replication" "2" "$(must "$PRIMARY" "SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'quorum'")"
 equal "pg_stat_replication of a standby" "" "$(must "$REPLICA" "SELECT * FROM pg_stat_replication")"

@@ -62,6 +62,8 @@ equal "the audit log" 'CREATE INDEX|"by pad"|ok REVOKE|public.grown|ok' \
 for view in users failed_logins audit_log configuration; do
     equal "v_$view for others" 42501 "$(PGUSER=dormant sqlstate_of "$P" "SELECT * FROM v_$view")"
 done
+equal "encryption" "n1|f|f|" "$(must "$P" "SELECT node_name, encrypted_at_rest, tls_enabled, certificate_expires FROM v_encryption_status")"
+equal "processor time is no wall time" t "$(must "$P" "SELECT max(cpu_time_ms) < 1e6 FROM v_active_sessions")"
 equal "a key" 128 "$(must "$P" "SELECT value FROM v_configuration WHERE (section, name) = ('storage', 'buffer_pool_pages')")"
 close_session 1
 

@@ -15,6 +15,9 @@ run >/dev/null <<'SQL'
 CREATE TABLE customers (id int PRIMARY KEY, email varchar(50), country int, born int);
 CREATE INDEX idx_unused_index ON customers (born, id);
 CREATE TABLE "Mixed Case" (id int);
+CREATE SCHEMA "a.b";
+CREATE TABLE "a.b"."c.d" (id int);
+CREATE TABLE "e.f" (id int);
 CREATE TABLE orders_2025 (id int PRIMARY KEY);
 INSERT INTO customers SELECT i, 'user' || i, i % 2, i FROM generate_series(1, 3000) i;
 INSERT INTO orders_2025 SELECT generate_series(1, 100);
@@ -37,6 +40,8 @@ COPY "Mixed Case" FROM STDIN;
 SQL
 
 say "statements"
+run >/dev/null -c 'SELECT 1 AS Ж' -c 'SELECT 1 AS ж'
+equal "names that differ in a bit of a character" 1 "$(profile calls 'SELECT $1 AS ж')"
 equal "two spellings" "2|2|t|t" "$(profile "calls, rows, min_time <= max_time AND stddev_time <= max_time, pages_hit > 0" 'SELECT email FROM customers WHERE id = $1')"
 equal "a prepared statement" 2 "$(profile calls 'PREPARE one (int) AS SELECT $1 + $2')"
 equal "COPY" "1|2" "$(profile "calls, rows" 'COPY "Mixed Case" FROM STDIN')"
@@ -79,6 +84,58 @@ equal "v\$table_statistics" "100|100|t" "$(must "$P" "SELECT row_count, stale_pe
 has "block 38" '^public\|orders_2025\|[0-9]+ kB$' "$(block 38 | run)"
 has "block 50" '^postgres\|[0-9]+ kB$' "$(block 50 | run)"
 has "block 51" '^public\|Mixed Case\|[0-9]+ [a-zA-Z]+\|' "$(block 51 | run)"
+
+say "bloat is what a rebuild returns"
+run >/dev/null 2>&1 <<'SQL'
+CREATE TABLE holes (id int PRIMARY KEY, note text);
+INSERT INTO holes SELECT i, md5(i::text) FROM generate_series(1, 20000) i;
+DELETE FROM holes WHERE id % 2 = 0 OR id > 16000;
+VACUUM holes;
+CREATE TABLE promised AS SELECT size_bytes - bloat_bytes AS bytes, bloat_percent, index_name AS name FROM v_index_bloat
+    UNION ALL SELECT size_bytes - bloat_bytes, bloat_percent, table_name FROM v_table_bloat;
+VACUUM FULL holes;
+SQL
+equal "before" "holes|t|t holes_pkey|t|t" "$(must "$P" "SELECT name, bloat_percent BETWEEN 50 AND 65,
+    bytes::float8 / pg_relation_size(name) BETWEEN 0.9 AND 1.1 FROM promised WHERE name ~ 'holes' ORDER BY 1" | paste -sd' ')"
+equal "after" "t|t" "$(must "$P" "SELECT t.bloat_percent < 5, i.bloat_percent < 5 FROM v_table_bloat t JOIN v_index_bloat i USING (table_name)
+    WHERE table_name = 'holes'")"
+
+must "$P" "INSERT INTO holes VALUES (1) ON CONFLICT DO NOTHING"
+equal "a rewrite inserts nothing, and ON CONFLICT scans" "20000|1" "$(must "$P" "SELECT n_tup_ins, idx_scan FROM pg_stat_user_tables WHERE relname = 'holes'")"
+
+say "a wait is no processor time, also when it is rare; and work is, also while it goes on"
+open_session 1 "$P"
+open_session 2 "$P"
+for _ in {1..6}; do ask 1 "SELECT count(*) FROM pg_advisory_xact_lock(1)"; done
+ask 2 "SELECT pg_advisory_lock(1)"
+send 1 "SELECT count(*) FROM pg_advisory_xact_lock(1)"
+is_true() { [ "$(sql "$P" "$1")" = t ]; }
+wait_for 30 is_true "SELECT value > 0.3 FROM v_metrics WHERE name = 'longest_lock_wait_seconds'"
+close_session 2
+answer 1
+equal "the statement" "7|t" "$(profile "calls, cpu_time < total_time - 250" 'SELECT count(*) FROM pg_advisory_xact_lock($1)')"
+SESSION="FROM v_active_sessions WHERE query ~ '^SELECT count'"
+equal "the session" t "$(must "$P" "SELECT cpu_time_ms BETWEEN 0.001 AND 200 $SESSION")"
+send 1 "SELECT count(*) FROM generate_series(1, 1000) a, generate_series(1, 100000) b, generate_series(1, 100000) c WHERE a + b < -c"
+wait_for 30 is_true "SELECT pg_cancel_backend(session_id) $SESSION AND cpu_time_ms > 300"
+answer 1
+equal "a statement that failed" t "$(must "$P" "SELECT cpu_time_ms > 290 $SESSION")"
+
+say "ANALYZE passes an open writer; checkpoints and the log are counted"
+expect 1 "BEGIN; UPDATE holes SET note = '' WHERE id = 1" BEGIN
+must "$P" "ANALYZE holes"
+close_session 1
+must "$P" "CREATE TABLE earlier AS SELECT checkpoints_req, buffers_checkpoint, wal_bytes, wal_sync, wal_sync_time FROM pg_stat_bgwriter, pg_stat_wal"
+must "$P" "INSERT INTO holes SELECT -i, repeat('x', 100) FROM generate_series(1, 1000) i"
+must "$P" CHECKPOINT 2>/dev/null
+equal "counts" "t|t|t|t|t" "$(must "$P" "SELECT b.checkpoints_req > e.checkpoints_req, b.buffers_checkpoint - e.buffers_checkpoint > 25,
+    w.wal_bytes - e.wal_bytes BETWEEN 1e5 AND 3e5, w.wal_sync > e.wal_sync, w.wal_sync_time > e.wal_sync_time
+    FROM pg_stat_bgwriter b, pg_stat_wal w, earlier e")"
+TIMED=$(must "$P" "SELECT checkpoints_timed FROM pg_stat_bgwriter")
+must "$P" "ALTER SYSTEM SET checkpoint_interval_ms = 1000" 2>/dev/null
+CHANGING="WITH changed AS (INSERT INTO orders_2025 SELECT max(id) + 1 FROM orders_2025)"
+wait_for 30 is_true "$CHANGING SELECT checkpoints_timed > $TIMED FROM pg_stat_bgwriter"
+wait_for 30 is_true "$CHANGING SELECT bool_and(writes_per_sec > 0 AND avg_write_latency_ms > 0) FROM v_file_io_stats"
 
 say "a reset, and a reload"
 must "$P" "SELECT pg_stat_statements_reset()" >/dev/null

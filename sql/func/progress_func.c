@@ -1,0 +1,76 @@
+/* progress_func.c: PostgreSQL's functions about the log and the server's start, for monitors.
+ * A position is the number of a log entry, so the difference of two counts entries, not bytes.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/errors.h"
+#include "sql/func/func_internal.h"
+#include "sql/host.h"
+
+static enum status
+ask_host(struct func_call *call, struct node_progress *progress_out)
+{
+    const struct sql_host *host = call->cx->host;
+    if (host == NULL || host->progress == NULL) {
+        return func__unsupported(call, "to ask for the state of the log");
+    }
+    *progress_out = host->progress(call->cx->host_arg);
+    return STATUS_OK;
+}
+
+static int64_t
+lsn_of(uint64_t index)
+{
+    return (int64_t)(index ^ UNSIGNED_SIGN);
+}
+
+DEFINE_ROWS(current_wal_lsn, 0)
+{
+    struct node_progress node = {0};
+    UNUSED(v);
+    TRY(ask_host(call, &node));
+    if (!node.is_primary) {
+        enum status status =
+            diag_fail(call->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+                      "recovery is in progress");
+        diag_hint(call->diag, "On a standby, call pg_last_wal_replay_lsn().");
+        return status;
+    }
+    out->i64 = lsn_of(node.applied_index);
+    return STATUS_OK;
+}
+
+DEFINE_ROWS(last_wal_receive_lsn, 0)
+{
+    struct node_progress node = {0};
+    UNUSED(v);
+    TRY(ask_host(call, &node));
+    *out = (struct value){.is_null = node.is_primary, .i64 = lsn_of(node.received_index)};
+    return STATUS_OK;
+}
+
+DEFINE_ROWS(last_wal_replay_lsn, 0)
+{
+    struct node_progress node = {0};
+    UNUSED(v);
+    TRY(ask_host(call, &node));
+    *out = (struct value){.is_null = node.is_primary, .i64 = lsn_of(node.applied_index)};
+    return STATUS_OK;
+}
+
+DEFINE_ROWS(last_xact_replay_timestamp, 0)
+{
+    struct node_progress node = {0};
+    UNUSED(v);
+    TRY(ask_host(call, &node));
+    *out = (struct value){.is_null = node.is_primary || node.applied_commit_us == 0,
+                          .i64 = node.applied_commit_us - EPOCH_2000_US};
+    return STATUS_OK;
+}
+
+DEFINE_ROWS(postmaster_start_time, 0)
+{
+    struct node_progress node = {0};
+    UNUSED(v);
+    TRY(ask_host(call, &node));
+    out->i64 = node.started_us - EPOCH_2000_US;
+    return STATUS_OK;
+}
