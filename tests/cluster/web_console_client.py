@@ -94,7 +94,8 @@ def check_switchover():
 
 
 def make_data():
-    sql("CREATE TABLE orders (id int PRIMARY KEY, total int)", "INSERT INTO orders SELECT n, n FROM generate_series(1, 1234) n",
+    sql("CREATE TABLE orders (id int PRIMARY KEY, total int)", "INSERT INTO orders SELECT n, n FROM generate_series(1, 2468) n",
+        "DELETE FROM orders WHERE id % 2 = 0",
         f'CREATE TABLE "{MARKUP}" (id int PRIMARY KEY)', "VACUUM ANALYZE orders",
         f'SELECT pg_sleep(0.2) AS "{MARKUP}" FROM orders WHERE id = 7')
     run(f"{args.bin}/rusty-db-backup", "--port", str(ports[here]), "--type", "full", "--output", f"{args.dir}/first.backup")
@@ -115,12 +116,12 @@ def check_performance():
 
 
 def check_sessions():
-    blocker = start_session(f"BEGIN; UPDATE orders SET total = 0 WHERE id = 1; SELECT pg_backend_pid() /* {MARKUP} */;")
+    blocker = start_session(f"BEGIN; UPDATE orders SET total = 0 WHERE id = 1; SELECT pg_backend_pid() /* {MARKUP}\u202e */;")
     pid = blocker.stdout.readline().strip()
     blocked = start_session("UPDATE orders SET total = 1 WHERE id = 1 RETURNING 'done';")
     go_to("Sessions")
     wait = page.wait("the lock wait", lambda: page.row("Lock waits", "Blocked by", pid), refresh=True)
-    equal("the blocker's statement", True, MARKUP in wait["Its latest statement"])
+    equal("the blocker's statement", True, MARKUP + "<U+202E>" in wait["Its latest statement"])
     screenshot("sessions")
     page.press("/" + "onerror")
     page.wait("the filter", lambda: [row["Session"] for row in page.rows("Sessions")] == [pid])
@@ -147,6 +148,8 @@ def check_tables():
     page.wait("the rows", lambda: page.row("Tables", "Table", "orders").get("Rows") == "1,234", refresh=True)
     equal("a hostile name", MARKUP, page.row("Tables", "Table", "onerror")["Table"])
     equal("an index", "orders", page.row("Indexes", "Index", "orders_pkey")["Table"])
+    for panel, column in (("Tables", "Table"), ("Indexes", "Index")):
+        equal(f"the bloat of {panel}", True, 30 < float(page.row(panel, column, "orders")["Bloat"].rstrip("%")) < 60)
     page.choose("Rows")
     page.choose("Rows")
     equal("the smallest table", MARKUP, page.rows("Tables")[0]["Table"])
@@ -154,7 +157,9 @@ def check_tables():
 
 
 def check_upkeep():
+    sql("SET client_min_messages = warning", *["CHECKPOINT"] * 7)
     go_to("Maintenance")
+    page.choose("Show more")
     equal("the job", True, "VACUUM" in page.row("Jobs", "Target", "orders")["Operation"])
     go_to("Backups")
     equal("the backup", "completed", page.row("Backups", "File or failure", "first.backup")["Status"])

@@ -42,6 +42,9 @@ const clusterTiles = ([row]) => [
 const nodeName = (name, node) =>
   (name === session.node_name ? [name, el("span.muted", " (this node)")] : node.api_port ? consoleLink(node, "cluster") : name);
 
+const nodeStatus = (word, node) => [status(word), node.alarm ? ` ${node.alarm}`
+  : word === "unhealthy" && node.last_heartbeat && el("span.muted", " last heard ", time(node.last_heartbeat))];
+
 export const cluster = {
   id: "cluster", title: "Cluster",
   panels: () => [
@@ -52,7 +55,7 @@ export const cluster = {
       columns: [
         {label: "Node", key: "node_name", kind: "name", format: nodeName},
         {label: "Role", key: "role", format: (role, node) => (role === "primary" ? el("b", role) : node.membership === "voter" ? role : node.membership)},
-        {label: "Status", key: "status", format: (word, node) => [status(word), node.alarm && ` ${node.alarm}`]},
+        {label: "Status", key: "status", format: nodeStatus},
         {label: "Lag", key: "lag_seconds", kind: "number", format: seconds},
         {label: "Log behind", key: "lag_bytes", kind: "number", format: bytes},
         {label: "Applied", key: "applied_position", kind: "number", format: number},
@@ -150,7 +153,7 @@ export const storage = {
         daysColumn("90% full", "days_until_90_percent"),
         daysColumn("Full", "days_until_full"),
         {label: "Days of history", key: "days_of_history", kind: "number"}]}),
-    chart({title: "Size by day", axis: byDay, format: (gib) => bytes(gib * GIB),
+    chart({title: "Size by day", axis: byDay, scale: "bytes", format: (gib) => bytes(gib * GIB),
       sql: `SELECT metric_date, total_data_size_gb + total_index_size_gb AS pages_gb, total_log_size_gb
         FROM v$capacity_metrics WHERE metric_date > current_date - 90 ORDER BY metric_date`,
       empty: ["The node takes one sample a day, and has none yet."],

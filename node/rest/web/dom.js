@@ -1,6 +1,11 @@
 // dom.js: elements and dialogs. A string always becomes a text node, never markup, so names and
 // query texts of the database cannot inject anything.
 
+// Control characters, and those that turn the direction of text, could disguise a name or a statement.
+const DISGUISING = /[\0-\x08\v\f\x0e-\x1f\x7f\u202a-\u202e\u2066-\u2069]/g;
+const visible = (child) => (typeof child !== "string" ? child
+  : child.replace(DISGUISING, (character) => `<U+${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, "0")}>`));
+
 // el("td.number", {title: "…", onclick}, "text", child). Null and false are left out.
 export function el(selector, ...rest) {
   const [tag, ...classes] = selector.split(".");
@@ -11,7 +16,7 @@ export function el(selector, ...rest) {
     if (typeof value === "function") node.addEventListener(name.slice(2), value);
     else if (value != null && value !== false) node.setAttribute(name, value);
   }
-  node.append(...rest.flat(Infinity).filter((child) => child != null && child !== false));
+  node.append(...rest.flat(Infinity).filter((child) => child != null && child !== false).map(visible));
   return node;
 }
 
@@ -36,6 +41,9 @@ export const errorBox = (error) =>
   el("div.error", el("strong", error.message),
      [error.details, error.hint].filter(Boolean).map((text) => el("p.muted", withCode(text))));
 
+// A line breaks between the words of a command, and not after the dashes of an option.
+export const commandBox = (command) => el("pre", command.split(/(--\S+)/).map((part, i) => (i % 2 ? el("span.option", part) : part)));
+
 export const facts = (pairs) =>
   el("dl", pairs.filter(([, value]) => value != null).map(([name, value]) => [el("dt", name), el("dd", value)]));
 
@@ -59,7 +67,7 @@ export function openDialog(title, content, buttons = []) {
 export async function confirmAction({title, explanation, command, verb, check, run}) {
   const outcome = el("div.outcome", {role: "status"});
   const go = el("button.primary", {disabled: "", onclick: confirm}, verb);
-  const dialog = openDialog(title, [el("p", explanation), el("h3", "The equivalent command"), el("pre", command), outcome], go);
+  const dialog = openDialog(title, [el("p", explanation), el("h3", "The equivalent command"), commandBox(command), outcome], go);
   const close = dialog.querySelector(".close");
 
   async function attempt(step, waiting) {

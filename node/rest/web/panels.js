@@ -1,9 +1,9 @@
 // panels.js: the kinds of panel. Each function takes a description and returns {node, sql, show(rows), fail(error),
 // close()}. Every description has `sql`; `title`, `note` and `half` (of the page's width) are optional.
 // `empty` is [sentence, command]: what to do when there are no rows.
-import {el, errorBox, openDialog, replaceKeepingFocus, withCode} from "./dom.js";
+import {commandBox, el, errorBox, openDialog, replaceKeepingFocus, withCode} from "./dom.js";
 
-const ROWS_SHOWN = 100;
+const ROWS_FIRST = 20, ROWS_MORE = 100; // few at first, so that the next panel is within reach
 
 function card(spec, ...tools) {
   const body = el("div.card-body", el("p.empty", "Loading…"));
@@ -15,7 +15,7 @@ function card(spec, ...tools) {
   return {node, body, legend, sql: spec.sql, fail: (error) => body.replaceChildren(errorBox(error)), close() {}};
 }
 
-const emptyState = ([sentence, command]) => el("div.empty", el("p", withCode(sentence)), command && el("pre", command));
+const emptyState = ([sentence, command]) => el("div.empty", el("p", withCode(sentence)), command && commandBox(command));
 
 // `tiles(rows)` gives {label, value, note, tone} for each figure, and `summary(rows)` a sentence below them.
 export function tiles(spec) {
@@ -39,18 +39,23 @@ function cell(column, row) {
   const value = row[column.key];
   const shown = value == null ? column.none : column.format ? column.format(value, row) : String(value);
   const isBlank = shown == null || shown === "";
-  return el(`td.${column.kind ?? ""}.${isBlank ? "blank" : ""}`, {"data-label": column.label, title: column.kind === "code" && value},
+  return el(`td.${column.kind ?? ""}.${isBlank ? "blank" : ""}`, {"data-label": column.label, title: ["code", "short"].includes(column.kind) && value},
     value == null || isBlank ? el("span.muted", isBlank ? (column.kind === "action" ? "" : "–") : shown) : shown);
 }
 
 // `columns` as above. With `filter`, the panel has a search field. With `plain`, a phone shows no labels.
 export function table(spec) {
-  let rows = [], order = null;
+  let rows = [], order = null, shown = ROWS_FIRST;
   const search = spec.filter && el("input", {type: "search", placeholder: "Filter", "aria-label": `Filter ${spec.title}`, oninput: draw});
   const panel = card(spec, search);
 
   function sortBy(column) {
     order = {column, sign: order?.column === column ? -order.sign : column.kind === "number" ? -1 : 1};
+    draw();
+  }
+
+  function showMore() {
+    shown += ROWS_MORE;
     draw();
   }
 
@@ -69,10 +74,11 @@ export function table(spec) {
       replaceKeepingFocus(panel.body, emptyState(rows.length > 0 ? ["No row matches the filter."] : spec.empty));
       return;
     }
-    const lines = found.slice(0, ROWS_SHOWN).map((row) => el("tr", spec.columns.map((column) => cell(column, row))));
+    const lines = found.slice(0, shown).map((row) => el("tr", spec.columns.map((column) => cell(column, row))));
     replaceKeepingFocus(panel.body,
       el("div.rows", el(`table.${spec.plain ? "plain" : ""}`, el("thead", el("tr", spec.columns.map(heading))), el("tbody", lines))),
-      found.length > ROWS_SHOWN && el("p.more.muted", `The first ${ROWS_SHOWN} of ${found.length} rows.`));
+      found.length > shown && el("p.more.muted", `The first ${shown} of ${found.length} rows.`,
+        el("button", {"data-key": `more ${spec.title}`, onclick: showMore}, "Show more")));
   }
 
   panel.show = (fresh) => {
@@ -87,7 +93,20 @@ export function table(spec) {
 
 const colour = (name) => getComputedStyle(document.documentElement).getPropertyValue(name).trim();
 
-function chartOptions(spec) {
+// A logarithmic scale has a tick at each power of ten, and one of bytes at multiples of a power of two.
+function valueScale(spec, rows) {
+  const values = rows.flatMap((row) => spec.series.map(({key}) => row[key])).filter((value) => value > 0);
+  const highest = Math.max(...values);
+  if (!spec.scale || values.length === 0) return {beginAtZero: true};
+  const multiples = (count, valueOf) => Array.from({length: count + 1}, (_, i) => valueOf(i));
+  const step = 2 ** Math.ceil(Math.log2(highest / 4)), lowestPower = Math.floor(Math.log10(Math.min(...values)));
+  const marks = spec.scale === "bytes" ? multiples(Math.ceil(highest / step), (i) => i * step)
+    : multiples(Math.floor(Math.log10(highest)) + 1 - lowestPower, (i) => 10 ** (lowestPower + i));
+  return {type: spec.scale === "bytes" ? "linear" : spec.scale, min: marks[0], max: marks.at(-1),
+          afterBuildTicks: (scale) => (scale.ticks = marks.map((value) => ({value})))};
+}
+
+function chartOptions(spec, rows) {
   const ticks = {color: colour("--muted"), font: {family: getComputedStyle(document.body).fontFamily, size: 11}};
   const grid = {color: colour("--line"), drawBorder: false, drawTicks: false};
   return {
@@ -98,7 +117,7 @@ function chartOptions(spec) {
       x: {type: "linear", grid: {display: false, borderColor: grid.color},
           afterBuildTicks: (scale) => (scale.ticks = spec.axis.ticks(scale.min, scale.max).map((value) => ({value}))),
           ticks: {...ticks, callback: spec.axis.tick, maxRotation: 0, autoSkipPadding: 16}},
-      y: {beginAtZero: true, grid, ticks: {...ticks, padding: 6, maxTicksLimit: 5, callback: (value) => spec.format(value)}},
+      y: {...valueScale(spec, rows), grid, ticks: {...ticks, padding: 6, maxTicksLimit: spec.scale ? 9 : 5, callback: (value) => spec.format(value)}},
     },
     plugins: {
       legend: {display: false},
@@ -108,8 +127,9 @@ function chartOptions(spec) {
   };
 }
 
-// `series` are one or two {label, key}, and `format` shows their values. `axis` is {x(row), span(rows),
-// ticks(first, last), tick(x), label(x)}. The newest values stand beside the title, also for screen readers.
+// `series` are one or two {label, key}, and `format` shows their values. `scale` may be "logarithmic" or "bytes".
+// `axis` is {x(row), span(rows), ticks(first, last), tick(x), label(x)}.
+// The newest values stand beside the title, also for screen readers.
 export function chart(spec) {
   const panel = card(spec);
   const canvas = el("canvas", {role: "img", "aria-label": `Chart of ${spec.title}`});
@@ -132,7 +152,7 @@ export function chart(spec) {
       return;
     }
     if (!frame.isConnected) panel.body.replaceChildren(frame);
-    const options = chartOptions(spec);
+    const options = chartOptions(spec, rows);
     [options.scales.x.min, options.scales.x.max] = spec.axis.span(rows);
     drawn ??= new Chart(canvas, {type: "line", options});
     drawn.options = options;

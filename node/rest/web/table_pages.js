@@ -5,14 +5,17 @@ import {table} from "./panels.js";
 
 const qualified = (name, {schema_name}) => (schema_name === "public" ? name : [el("span.muted", `${schema_name}.`), name]);
 
-// A small table with a high share of dead rows is normal, so it gets no colour.
-const bloat = (share, {dead_rows}) => (dead_rows < 1000 ? meter() : meter(20, 50))(share);
+// A high share of a small size is normal, so it gets no colour. The guide says to reindex from 30 % on.
+const BLOAT_BYTES_MIN = 1024 ** 2;
+const bloatColumn = {label: "Bloat", key: "bloat_percent", kind: "number",
+  format: (share, {bloat_bytes}) => (bloat_bytes < BLOAT_BYTES_MIN ? meter() : meter(30, 60))(share)};
 
 export const tables = {
   id: "tables", title: "Tables", refreshSeconds: 60,
   panels: () => [
-    table({title: "Tables", note: "largest first; bloat is the share of dead rows, which VACUUM removes", filter: true,
-      sql: `SELECT t.*, seq_scan, idx_scan FROM v$table_statistics t
+    table({title: "Tables", note: "largest first; bloat is the room that VACUUM FULL would return", filter: true,
+      sql: `SELECT t.*, seq_scan, idx_scan, bloat_percent, bloat_bytes FROM v$table_statistics t
+        JOIN v$table_bloat USING (schema_name, table_name)
         JOIN pg_stat_user_tables ON schemaname = schema_name AND relname = table_name
         ORDER BY total_size_bytes DESC, table_name LIMIT 5000`,
       empty: ["There is no table yet. Create one with any PostgreSQL client, or with:",
@@ -20,25 +23,24 @@ export const tables = {
       columns: [
         {label: "Table", key: "table_name", kind: "name", format: qualified},
         {label: "Rows", key: "row_count", kind: "number", format: number},
+        {label: "Dead rows", key: "dead_rows", kind: "number", format: number},
         {label: "Size", key: "size_bytes", kind: "number", format: bytes},
         {label: "Indexes", key: "index_size_bytes", kind: "number", format: bytes},
-        {label: "Bloat", key: "dead_percent", kind: "number", format: bloat},
+        bloatColumn,
         {label: "Table scans", key: "seq_scan", kind: "number", format: number},
         {label: "Index scans", key: "idx_scan", kind: "number", format: number},
         {label: "Vacuumed", key: "last_vacuumed", kind: "number", format: time, none: "never"},
         {label: "Analyzed", key: "last_analyzed", kind: "number", format: time, none: "never"}]}),
-    table({title: "Indexes", note: "largest first; many bytes a row for a short key are bloat, which REINDEX removes", filter: true,
-      sql: `SELECT i.*, i.size_mb * 1048576 AS size_bytes,
-        CASE WHEN row_count >= 1000 THEN i.size_mb * 1048576 / row_count END AS row_bytes
-        FROM v$index_usage i JOIN v$table_statistics USING (schema_name, table_name)
-        ORDER BY i.size_mb DESC, index_name LIMIT 5000`,
+    table({title: "Indexes", note: "largest first; bloat is the room that REINDEX would return", filter: true,
+      sql: `SELECT * FROM v$index_usage JOIN v$index_bloat USING (schema_name, table_name, index_name)
+        ORDER BY size_bytes DESC, index_name LIMIT 5000`,
       empty: ["There is no index. The page Queries says which ones would help."],
       columns: [
         {label: "Index", key: "index_name", kind: "name", format: qualified},
         {label: "Table", key: "table_name", kind: "prose"},
         {label: "Unique", key: "is_unique", format: (isUnique) => (isUnique ? "yes" : "no")},
         {label: "Size", key: "size_bytes", kind: "number", format: bytes},
-        {label: "Bytes a row", key: "row_bytes", kind: "number", format: number},
+        bloatColumn,
         {label: "Scans", key: "scans", kind: "number", format: number},
         {label: "Last used", key: "last_used", kind: "number", format: time, none: "never"}]}),
   ],
@@ -52,7 +54,7 @@ export const maintenance = {
         FROM v$maintenance_jobs ORDER BY job_id DESC, node_name`,
       empty: ["No job has run lately. Auto-vacuum is listed only if it takes a second. To start a job:", "rusty-db-cli --command 'VACUUM ANALYZE'"],
       columns: [
-        {label: "Operation", key: "operation", kind: "name"},
+        {label: "Operation", key: "operation", kind: "words"},
         {label: "Target", key: "target", kind: "wrap"},
         {label: "Node", key: "node_name"},
         {label: "Status", key: "status", format: status},

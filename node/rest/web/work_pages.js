@@ -43,7 +43,8 @@ export const performance = {
     tiles({sql: "SELECT name, value FROM v$metrics", tiles: performanceTiles}),
     history({title: "Throughput", format: (value) => `${number(value)}/s`,
       series: [{label: "Transactions", key: "transactions_per_second"}, {label: "Statements", key: "statements_per_second"}]}),
-    history({title: "Latency", format: milliseconds, series: [{label: "Median", key: "latency_p50_ms"}, {label: "p99", key: "latency_p99_ms"}]}),
+    history({title: "Latency", format: milliseconds, scale: "logarithmic",
+      series: [{label: "Median", key: "latency_p50_ms"}, {label: "p99", key: "latency_p99_ms"}]}),
     history({title: "Sessions", format: number, series: [{label: "Active", key: "active_sessions"}, {label: "Blocked", key: "blocked_sessions"}]}),
     history({title: "Processor", format: percent, series: [{label: "In use", key: "cpu_usage_percent"}]}),
   ],
@@ -71,7 +72,8 @@ function showSession(row) {
   };
   const dialog = openDialog(`Session ${row.session_id}`, [
     facts([["Role", row.username], ["Application", row.application_name || null], ["Client", row.client_address],
-      ["Through node", row.client_node], ["State", orNull(status, row.status)], ["Connected for", orNull(seconds, row.duration_seconds)]]),
+      ["Through node", row.client_node], ["State", orNull(status, row.status)], ["Connected for", orNull(seconds, row.duration_seconds)],
+      ["Processor time", orNull(milliseconds, row.cpu_time_ms)]]),
     el("h3", "Latest statement"), el("pre", row.query ?? "")],
   SIGNALS.map((signal) => el("button", {onclick: () => ask(signal)}, `${signal.verb}…`)));
 }
@@ -87,18 +89,18 @@ export const sessions = {
       columns: [
         {label: "Session", key: "blocked_session"},
         {label: "Waiting", key: "wait_time_seconds", kind: "number", format: seconds},
-        {label: "Lock", key: "lock_type", format: (type, row) => row.table_name ?? (type === "transactionid" ? "a row" : type)},
+        {label: "Lock", key: "lock_type", format: (type, row) => row.table_name ?? (type === "transactionid" ? "a row" : type), kind: "short"},
         {label: "Statement", key: "blocked_query", kind: "code"},
         {label: "Blocked by", key: "blocker_session"},
         {label: "Its latest statement", key: "blocker_query", kind: "code"}]}),
     table({title: "Sessions", note: "oldest transaction first", filter: true,
-      sql: `SELECT * FROM v$active_sessions WHERE application_name IS DISTINCT FROM 'rusty-db-console' OR transaction_seconds > 5
+      sql: `SELECT * FROM v$active_sessions WHERE application_name IS DISTINCT FROM 'rusty-db-console' OR duration_seconds > 5
         ORDER BY transaction_seconds DESC NULLS LAST, session_id`,
       empty: ["No client is connected to this node."],
       columns: [
         {label: "Session", key: "session_id"},
-        {label: "Role", key: "username"},
-        {label: "Application", key: "application_name"},
+        {label: "Role", key: "username", kind: "short"},
+        {label: "Application", key: "application_name", kind: "short"},
         {label: "State", key: "status", format: status},
         {label: "Transaction", key: "transaction_seconds", kind: "number", format: seconds},
         {label: "Running", key: "execution_time_ms", kind: "number", format: milliseconds},
