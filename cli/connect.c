@@ -19,9 +19,29 @@ from_environment(const char *name, const char *otherwise)
     return value != NULL && value[0] != '\0' ? value : otherwise;
 }
 
+/* The tools pass their own defaults to libpq, which would beat those of $PGSERVICE. So the
+ * values of the service take the place of their variables, as they do in libpq. */
+static void
+adopt_service(void)
+{
+    static const char *const variables[] = {"PGHOST", "PGPORT", "PGUSER", "PGDATABASE"};
+    PQconninfoOption *all =
+        from_environment("PGSERVICE", NULL) != NULL ? PQconndefaults() : NULL;
+    for (const PQconninfoOption *one = all; one != NULL && one->keyword != NULL; one++) {
+        for (size_t i = 0; i < ARRAY_SIZE(variables); i++) {
+            if (one->val != NULL && one->envvar != NULL &&
+                strcmp(one->envvar, variables[i]) == 0) {
+                setenv(variables[i], one->val, 1);
+            }
+        }
+    }
+    PQconninfoFree(all);
+}
+
 void
 connect_options_init(struct connect_options *options)
 {
+    adopt_service();
     *options = (struct connect_options){.dir = from_environment("RUSTYDB_DIR", NULL),
                                         .user = from_environment("PGUSER", "postgres"),
                                         .database = from_environment("PGDATABASE", "postgres")};

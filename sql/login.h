@@ -18,13 +18,17 @@ struct sql_login {
     char verifier[VERIFIER_TEXT_MAX]; /* SCRAM or MD5; "": the role has no password */
     uint32_t role_id;
     int32_t role_connection_limit; /* -1: none */
-    bool database_exists, may_connect;
+    bool database_exists;
     int32_t database_connection_limit; /* -1: none */
 };
 
 MUST_CHECK enum status sql_login_find(struct sql_engine *engine, struct waiter *waiter,
                                       const char *role, const char *database,
                                       struct sql_login *login_out, struct diag *diag);
+/* Fails as the opening of a session would: 28000, 3D000, 55000, or 42501 without CONNECT. */
+MUST_CHECK enum status sql_login_check(struct sql_engine *engine, struct waiter *waiter,
+                                       const char *role, const char *database,
+                                       struct diag *diag);
 /* Is `role` the same as `group`, or a direct or indirect member of it? As in pg_hba.conf, being
  * a superuser does not count. */
 MUST_CHECK enum status sql_login_is_member(struct sql_engine *engine, struct waiter *waiter,

@@ -40,6 +40,23 @@ check_password(struct login *login, const char *password, bool may_take_long, st
                                                                    : MHD_HTTP_UNAUTHORIZED;
 }
 
+/* A call that runs no SQL must not admit a role that SQL would refuse. */
+static unsigned
+check_role(struct login *login, enum rest_access access, struct diag *diag)
+{
+    if (!login->role.can_login || (access != REST_ROLE && !login->role.is_superuser)) {
+        UNUSED(diag_fail(diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
+                         access == REST_ROLE ? "must be a role that may log in"
+                                             : "must be a superuser that may log in"));
+        return MHD_HTTP_FORBIDDEN;
+    }
+    return login->role.is_superuser ||
+                   sql_login_check(login->node->engine, login->waiter, login->user,
+                                   login->database, diag) == STATUS_OK
+               ? MHD_HTTP_OK
+               : MHD_HTTP_FORBIDDEN;
+}
+
 static unsigned
 judge(struct login *login, const char *password, enum rest_access access, bool may_take_long,
       struct diag *diag)
@@ -56,14 +73,7 @@ judge(struct login *login, const char *password, enum rest_access access, bool m
     unsigned code = login->method == AUTH_TRUST
                         ? MHD_HTTP_OK
                         : check_password(login, password, may_take_long, diag);
-    if (code != MHD_HTTP_OK ||
-        (login->role.can_login && (access == REST_ROLE || login->role.is_superuser))) {
-        return code;
-    }
-    UNUSED(diag_fail(diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
-                     access == REST_ROLE ? "must be a role that may log in"
-                                         : "must be a superuser that may log in"));
-    return MHD_HTTP_FORBIDDEN;
+    return code == MHD_HTTP_OK ? check_role(login, access, diag) : code;
 }
 
 unsigned

@@ -29,6 +29,7 @@ lookup_begin(struct login_lookup *lookup, struct sql_engine *engine, struct wait
     lookup->cx = (struct sql_context){.engine = engine,
                                       .store = engine->options.store,
                                       .catalog = catalogs_private(engine->catalogs, NULL),
+                                      .catalog_hooks = catalog_func_hooks(),
                                       .txn = txn,
                                       .arena = &lookup->arena,
                                       .diag = diag};
@@ -67,7 +68,6 @@ read_login(struct sql_context *cx, const char *name, const char *database,
         .role_id = role.id,
         .role_connection_limit = role.connection_limit,
         .database_exists = access.exists,
-        .may_connect = access.allows_connections,
         .database_connection_limit = access.connection_limit,
     };
     if (role.verifier != NULL) {
@@ -84,6 +84,17 @@ sql_login_find(struct sql_engine *engine, struct waiter *waiter, const char *rol
     *login_out = (struct sql_login){0};
     TRY(lookup_begin(&lookup, engine, waiter, diag));
     return lookup_end(&lookup, read_login(&lookup.cx, role, database, login_out));
+}
+
+enum status
+sql_login_check(struct sql_engine *engine, struct waiter *waiter, const char *role,
+                const char *database, struct diag *diag)
+{
+    struct login_lookup lookup = {0};
+    struct role found;
+    TRY(lookup_begin(&lookup, engine, waiter, diag));
+    lookup.cx.database = database;
+    return lookup_end(&lookup, catalog_check_login(&lookup.cx, role, database, &found));
 }
 
 static enum status

@@ -10,6 +10,9 @@ for name in postgres template1; do
 done
 must "$P" "ALTER DATABASE postgres CONNECTION LIMIT -1"
 PGUSER=bob must "$P" "SELECT"
+must "$P" "REVOKE CONNECT ON DATABASE postgres FROM PUBLIC; GRANT CONNECT ON DATABASE postgres TO ann"
+metrics_as() { http "http://127.0.0.1:$((P + 1000))/api/v1/metrics" -u "$1:"; }
+equal "REST without and with CONNECT" "403 200" "$(metrics_as bob) $(metrics_as ann)"
 
 restart_with n1 server 'max_connections = 10' 'superuser_reserved_connections = 9' 'session_memory_mb = 16' \
     'api_requests_per_second = 1'

@@ -74,6 +74,9 @@ say "tools"
 refused "no password supplied" "$BIN/rusty-db-cli" -c "SELECT 1"
 (umask 077 && printf '*:*:*:%s\n' postgres:top ann:apple >"$PGPASSFILE")
 equal "the user" ann "$(RUSTYDB_DIR='' PGPORT=$P PGUSER=ann "$BIN/rusty-db-cli" -t -c "SELECT current_user" | xargs)"
+printf '[far]\nport=%s\nuser=bob\npassword=bean\n' $((P + 1)) >"$WORK/services"
+equal "a service" "bob $((P + 1))" "$(RUSTYDB_DIR='' PGSERVICEFILE=$WORK/services PGSERVICE=far "$BIN/rusty-db-cli" -t \
+    -c "SELECT current_user || ' ' || inet_server_port()" | xargs)"
 "$BIN/rusty-db-backup" --port "$P" --type full --output "$WORK/backup" >/dev/null || fail "backup with a password"
 
 say "a session does not become the role that takes its name"

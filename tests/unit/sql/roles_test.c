@@ -53,7 +53,7 @@ login__plain_role__is_described_and_needs_connect(void **state)
     struct verifier verifier;
     assert_int_equal(sql_login_find(lab.engine, &s.waiter, "ann", "postgres", &login, &diag),
                      STATUS_OK);
-    assert_true(login.can_login && login.password_expired && login.may_connect);
+    assert_true(login.can_login && login.password_expired && login.database_exists);
     assert_int_equal(login.role_connection_limit, 2);
     assert_true(verifier_parse(login.verifier, &verifier) &&
                 verifier_matches(&verifier, "oar"));
