@@ -3,7 +3,8 @@
  * Before a checkpoint, each node of a site with votes pins the root that is about to be
  * replaced. It releases the pin when the members of other sites have the log of the next root,
  * usually within a second. If they are cut off, the pin stays for as long as the log reaches
- * back to it and the disk has room.
+ * back to it and the disk has room. A member of the same site gets the same treatment, but only
+ * once it is out of reach: it may be the one that survives a lost quorum.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "node/node_internal.h"
@@ -54,24 +55,61 @@ site_has_vote(const struct cluster_state *state, const char *site)
     return false;
 }
 
-/* How much of the log do all members of other sites have? UINT64_MAX: no root need be kept. */
+/* NULL if this node keeps no roots: its site has no vote, or its disk is nearly full. */
+static const struct member_state *
+keeper(struct node *node, const struct cluster_state *state)
+{
+    const struct member_state *self = cluster_find(state, node->settings.instance_name);
+    bool keeps = self != NULL && site_has_vote(state, member_site(&self->member)) &&
+                 (self->trouble & TROUBLE_DISK) == 0;
+    return keeps ? self : NULL;
+}
+
+static bool
+is_other(const struct member_state *member)
+{
+    return member->member.id != 0 && !member->self;
+}
+
+static bool
+has_other_site(struct node *node, const struct cluster_state *state)
+{
+    const struct member_state *self = keeper(node, state);
+    bool found = false;
+    for (unsigned i = 0; self != NULL && i < state->member_count; i++) {
+        const struct member_state *other = &state->members[i];
+        found |= is_other(other) &&
+                 strcmp(member_site(&other->member), member_site(&self->member)) != 0;
+    }
+    return found;
+}
+
+/* Is a member out of reach whose log has the root of `root_index`, but not the next root? */
+static bool
+leaves_member_behind(struct node *node, const struct cluster_state *state, uint64_t root_index)
+{
+    int64_t now_ns = clock_monotonic_ns(node->env.clock);
+    bool found = false;
+    for (unsigned i = 0; i < state->member_count; i++) {
+        const struct member_state *other = &state->members[i];
+        found |= is_other(other) && !member_is_reached(other, now_ns) &&
+                 other->log_index >= root_index && other->log_index < state->applied_index;
+    }
+    return found && keeper(node, state) != NULL;
+}
+
+/* How much of the log do all other members have? UINT64_MAX: no root need be kept. */
 static uint64_t
 shared_position(struct node *node, const struct cluster_state *state)
 {
-    const struct member_state *self = cluster_find(state, node->settings.instance_name);
     uint64_t position = UINT64_MAX;
-    if (self == NULL || !site_has_vote(state, member_site(&self->member)) ||
-        (self->trouble & TROUBLE_DISK) != 0) {
-        return position;
-    }
     for (unsigned i = 0; i < state->member_count; i++) {
         const struct member_state *other = &state->members[i];
-        if (other->member.id != 0 &&
-            strcmp(member_site(&other->member), member_site(&self->member)) != 0) {
+        if (is_other(other)) {
             position = MIN(position, MIN(other->log_index, other->applied_index));
         }
     }
-    return position;
+    return keeper(node, state) != NULL ? position : UINT64_MAX;
 }
 
 bool
@@ -82,7 +120,7 @@ rewind_lacks_root(struct node *node)
         return false;
     }
     cluster_state(node->cluster, &state);
-    return shared_position(node, &state) != UINT64_MAX;
+    return has_other_site(node, &state);
 }
 
 void
@@ -95,8 +133,8 @@ rewind_keep_root(struct node *node)
     uint64_t index = store_checkpoint_index(node->store),
              needs = store_checkpoint_needs(node->store);
     cluster_state(node->cluster, &state);
-    if (shared_position(node, &state) != UINT64_MAX && index != 0 &&
-        kept_roots(pages).count < ROOTS_MAX) {
+    bool is_wanted = has_other_site(node, &state) || leaves_member_behind(node, &state, index);
+    if (is_wanted && index != 0 && kept_roots(pages).count < ROOTS_MAX) {
         snprintf(name, sizeof(name), PIN_NAME, needs == 0 ? index : MIN(needs, index));
         STATUS_IGNORED(
             pages_pin(pages, name, true, &pin, NULL)); /* then a return takes a full copy */

@@ -244,15 +244,18 @@ force__on_a_directory_that_is_not_listed_yet__takes_over(void **state)
     assert_int_equal(operated_sql(cluster, MAIN, "SELECT sum(n) FROM t"), 1);
 }
 
-/* A cluster of one site keeps no old roots. */
-static void
-old_majority__no_root_before_the_fork__lists_its_commits_and_stays_down(void **state)
+/* In a cluster of one site n3 is cut off. After `wait_ns` the others commit the row 10, and n1
+ * writes a checkpoint. Then n3 is forced to go on alone, and n1 hears of that and restarts. */
+static struct operated *
+lose_quorum(int64_t wait_ns)
 {
-    UNUSED(state);
     struct operated *cluster = operated_found(3);
     struct sim_member *member = &cluster->members[0];
     struct sim_errand errand = {.kind = SIM_PLAN, .site = ""};
+    operated_sql(cluster, 0, "CHECKPOINT");
+    operated_run_for(cluster, OPERATED_S / 2);
     operated_cut(cluster, 2, true);
+    operated_run_for(cluster, wait_ns);
     operated_sql(cluster, 0, "INSERT INTO t VALUES (10)");
     operated_sql(cluster, 0, "CHECKPOINT");
     operated_run_for(cluster, 2 * OPERATED_S);
@@ -262,8 +265,28 @@ old_majority__no_root_before_the_fork__lists_its_commits_and_stays_down(void **s
     operated_cut(cluster, 2, false);
     OPERATED_WAIT(cluster, sim_member_must_rewind(member));
     operated_restart(cluster, 0);
-    OPERATED_WAIT(cluster, member->state == SIM_REFUSED);
+    OPERATED_WAIT(cluster, member->state != SIM_OPENING);
     assert_lists_lost_commits(member);
+    return cluster;
+}
+
+static void
+old_majority__survivor_was_out_of_reach__returns_by_difference(void **state)
+{
+    UNUSED(state);
+    struct operated *cluster = lose_quorum(3 * OPERATED_S);
+    assert_string_equal(cluster->members[0].diag.message, "");
+    OPERATED_WAIT(cluster, operated_lists(cluster, 0, 0, true));
+    assert_int_equal(operated_sql(cluster, 0, "SELECT count(*) FROM t WHERE n = 10"), 0);
+}
+
+/* The checkpoint comes before the cut is noticed. */
+static void
+old_majority__no_root_before_the_fork__lists_its_commits_and_stays_down(void **state)
+{
+    UNUSED(state);
+    struct operated *cluster = lose_quorum(0);
+    assert_int_equal(cluster->members[0].state, SIM_REFUSED);
 }
 
 /* Each recovery raises the term by far, and members ignore terms too far above their own. */
@@ -297,6 +320,7 @@ main(void)
         cmocka_unit_test(rewind__power_lost_again_and_again__ends_well),
         cmocka_unit_test(old_sole_voter__knows_the_timeline__never_leads_again),
         cmocka_unit_test(force__old_primary_returns_meanwhile__is_completed),
+        cmocka_unit_test(old_majority__survivor_was_out_of_reach__returns_by_difference),
         cmocka_unit_test(old_site__two_recoveries_later__keeps_its_data_and_says_why),
         cmocka_unit_test(
             old_majority__no_root_before_the_fork__lists_its_commits_and_stays_down),
