@@ -19,6 +19,8 @@ struct scan {
     struct tool *tool;
     const char *dir, *prefix;
     struct listing *listing;
+    enum status status;
+    struct diag *diag;
 };
 
 static void
@@ -44,6 +46,9 @@ scan_file(void *arg, const char *name)
         ASSERT(listing->files != NULL);
         listing->files[listing->count++] = (struct listed_file){
             .path = path, .size_bytes = reader.size_bytes, .head = reader.head};
+    } else if (why.status == STATUS_LIMIT && scan->prefix[0] != '\0') {
+        *scan->diag = why;
+        scan->status = STATUS_LIMIT;
     } else if (why.status != STATUS_INVALID || scan->prefix[0] != '\0') {
         fprintf(stderr, "WARNING: \"%s\" is left out: %s\n", path, why.message);
     }
@@ -54,9 +59,11 @@ enum status
 listing_read(struct tool *tool, const char *dir, const char *prefix,
              struct listing *listing_out, struct diag *diag)
 {
-    struct scan scan = {.tool = tool, .dir = dir, .prefix = prefix, .listing = listing_out};
+    struct scan scan = {
+        .tool = tool, .dir = dir, .prefix = prefix, .listing = listing_out, .diag = diag};
     *listing_out = (struct listing){0};
-    return vfs_list(tool->env.vfs, dir, scan_file, &scan, diag);
+    TRY(vfs_list(tool->env.vfs, dir, scan_file, &scan, diag));
+    return scan.status;
 }
 
 /* ---- a chain ---- */

@@ -19,7 +19,8 @@ struct listing {
     size_t count;
 };
 /* Those whose names begin with `prefix`, but for unfinished ones.
- * A head that cannot be read gets a warning. */
+ * A head that cannot be read gets a warning.
+ * With a prefix, a file that this user may not open is an error. */
 MUST_CHECK enum status listing_read(struct tool *tool, const char *dir, const char *prefix,
                                     struct listing *listing_out, struct diag *diag);
 

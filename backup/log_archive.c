@@ -45,7 +45,12 @@ log_archive_open(struct tool *tool, const char *dir, const struct backup_head *b
                                     .index = backup->position,
                                     .term = backup->term,
                                     .timeline = backup->lineage.timeline};
-    TRY(listing_read(tool, dir, cluster.text, &archive->listing, diag));
+    enum status status = listing_read(tool, dir, cluster.text, &archive->listing, diag);
+    if (status != STATUS_OK) {
+        diag_hint(diag, "Let the owner of the data directory read the archive: the restore "
+                        "works as that user.");
+        return status;
+    }
     archive->is_unfit = arena_array(&tool->arena, bool, archive->listing.count);
     if (archive->listing.count > 0) {
         return STATUS_OK;

@@ -95,6 +95,20 @@ open_inputs(struct restoring *r, struct diag *diag)
 
 /* ---- where it goes ---- */
 
+/* `sudo mkdir data` gives the folder to root, and the server could not open root's files. */
+static void
+warn_of_other_owner(struct restoring *r)
+{
+    struct stat home;
+    if (geteuid() == 0 && r->settings.home != NULL && stat(r->settings.home, &home) == 0 &&
+        home.st_uid != 0) {
+        fprintf(stderr,
+                "WARNING: the data directory belongs to root, and its instance does not\n"
+                "HINT: Before the start, run: chown -R %u:%u %s\n",
+                home.st_uid, home.st_gid, r->options->data_dir);
+    }
+}
+
 static enum status
 check_place(struct restoring *r, struct diag *diag)
 {
@@ -301,6 +315,7 @@ run(struct restoring *r, struct restore_result *result, struct diag *diag)
                                       .state_hash = head->state_hash,
                                       .page_size = head->page_size};
     TRY(check_place(r, diag));
+    warn_of_other_owner(r);
     if (r->options->is_dry_run) {
         return run_dry(r, result, diag);
     }

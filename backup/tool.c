@@ -84,7 +84,10 @@ tool_join(struct tool *tool, const char *dir, const char *name)
 const char *
 tool_parent(struct tool *tool, const char *path)
 {
-    return dirname(arena_strdup(&tool->arena, path));
+    const char *last = basename(arena_strdup(&tool->arena, path));
+    return strcmp(last, ".") == 0 || strcmp(last, "..") == 0
+               ? tool_join(tool, path, "..")
+               : dirname(arena_strdup(&tool->arena, path));
 }
 
 static int

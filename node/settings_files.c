@@ -103,6 +103,7 @@ read_file(struct vfs *vfs, struct settings_text *text, struct arena *arena, stru
     enum status status = read_text(vfs, text->name, arena, &text->bytes, &why);
     if (status != STATUS_OK) {
         diag_fail(diag, status, SQLSTATE_CONFIG_FILE_ERROR, "%s", why.message);
+        diag_while(diag, "reading %s", text->name);
         diag_hint(diag, "--home must name a folder whose conf/rustydb.toml this user can read. "
                         "An empty file gives the defaults.");
     }

@@ -123,6 +123,15 @@ take_dir(struct local_backup *backup, const char *dir, struct diag *diag)
                   BACKUP_TEXT_BYTES - NAME_BYTES);
         return STATUS_INVALID;
     }
+    const char *data_dir = backup->node->settings.paths_data_dir;
+    size_t size = strlen(data_dir);
+    if (strncmp(dir, data_dir, size) == 0 && (dir[size] == '\0' || dir[size] == '/')) {
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                  "\"%s\" lies in the data directory, where a start or a restore may remove it",
+                  dir);
+        diag_hint(diag, "Name a folder outside of it.");
+        return STATUS_INVALID;
+    }
     struct diag why = {0};
     if (vfs_make_dir(backup->node->env.vfs, dir, &why) != STATUS_OK) {
         diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE, "%s", why.message);

@@ -132,10 +132,15 @@ rest__cluster_config(struct rest_call *call, struct diag *diag)
 enum status
 rest__change_cluster_config(struct rest_call *call, struct diag *diag)
 {
-    json_t *settings = json_pack("{s:O*, s:O*}", "clustering.election_timeout_ms",
-                                 json_object_get(call->fields, "election_timeout_ms"),
-                                 "clustering.heartbeat_ms",
-                                 json_object_get(call->fields, "heartbeat_interval_ms"));
+    static const char *const timers[][2] = {
+        {"election_timeout_ms", "clustering.election_timeout_ms"},
+        {"heartbeat_interval_ms", "clustering.heartbeat_ms"}};
+    /* Each step must leave a timeout of three heartbeats, so a shorter heartbeat is first. */
+    size_t first = rest_number(call, timers[1][0], 0) <
+                   (double)call->node->settings.clustering_heartbeat_ms;
+    json_t *settings = json_pack(
+        "{s:O*, s:O*}", timers[first][1], json_object_get(call->fields, timers[first][0]),
+        timers[1 - first][1], json_object_get(call->fields, timers[1 - first][0]));
     enum status status = change_settings(call, settings, diag);
     json_decref(settings);
     return status;

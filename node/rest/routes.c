@@ -105,6 +105,18 @@ rest__query_value(const struct rest_route *route, const char *name, const char *
     return value != NULL ? value : json_null();
 }
 
+static void
+hint_at_fields(const struct rest_route *route, struct diag *diag)
+{
+    struct buf names = BUF_EMPTY;
+    for (const struct rest_field *field = route->fields; field->name != NULL; field++) {
+        buf_printf(&names, "%s%s", names.size > 0 ? ", " : "Its fields are: ", field->name);
+    }
+    buf_append_text(&names, names.size > 0 ? "." : "It takes no fields.");
+    diag_hint(diag, "%.*s " REST_HINT, (int)names.size, (const char *)names.data);
+    buf_deinit(&names);
+}
+
 enum status
 rest__check_fields(const struct rest_route *route, json_t *fields, struct diag *diag)
 {
@@ -119,7 +131,7 @@ rest__check_fields(const struct rest_route *route, json_t *fields, struct diag *
         if (find_field(route, json_object_iter_key(at)) == NULL) {
             diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
                       "%s has no field \"%s\"", route->path, json_object_iter_key(at));
-            diag_hint(diag, REST_HINT);
+            hint_at_fields(route, diag);
             return STATUS_INVALID;
         }
     }

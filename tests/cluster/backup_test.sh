@@ -152,4 +152,11 @@ if [ "$(id -u)" = 0 ]; then
     chmod 711 "$WORK" && mkdir "$WORK/theirs" && chown nobody "$WORK/theirs"
     ok rusty-db-restore --input "$first" --data-dir "$WORK/theirs/data"
     equal "files of others" "" "$(find "$WORK/theirs" ! -user nobody)"
+    mkdir "$WORK/theirs/conf" "$WORK/theirs/by-root" && touch "$WORK/theirs/conf/rustydb.toml"
+    (cd "$WORK/theirs/by-root" && ok rusty-db-restore --input "$first" --data-dir .) || exit 1
+    said 'chown -R'
+    # A last file that is left out would end the restore early.
+    rm -r "$WORK/theirs/conf" && cp -r "$B/log" "$WORK/theirs" && chown -R nobody "$WORK/theirs/log"
+    chown root "$(find "$WORK/theirs/log" -type f | sort | tail -n 1)"
+    refused 'Permission denied' rusty-db-restore --input "$B/base" --data-dir "$WORK/theirs/data" --force --archive-dir "$WORK/theirs/log"
 fi

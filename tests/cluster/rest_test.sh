@@ -34,6 +34,9 @@ equal "no statement" '200 []' "$(query '' .data.rows)"
 
 equal "a field beside a body" '400 this method takes no query string' "$(call 'query?dry_run=true' .message -d '{"sql": "SELECT 1"}')"
 equal "a body that would be ignored" '400 this method takes no body' "$(call cluster/nodes/nobody .message -X DELETE -d '{"dry_run": true}')"
+equal "an unknown field" '400 Its fields are: sql, params' "$(call query '.hint[:27]' -d '{"query": ""}')"
+equal "a backup into the data directory" '400 Name a folder outside of it.' \
+    "$(call admin/backup .hint -d "{\"backup_type\": \"full\", \"destination\": \"$DIR/$replica/data/temp\"}")"
 equal "broken JSON" '400 Line 1, column 8' "$(call query '.details[:16]' -d '{"sql": ')"
 
 fails() { equal "$1" "$2 true" "$(query "$1" '"\(.code) \(.hint | length > 0)"' "${@:3}")"; }
@@ -104,6 +107,9 @@ equal "a reset" '200 3' "$(put admin/config '.outcomes.scrub_rate_mb | length' '
 equal "the reset key" '200 16' "$(call admin/config '.settings["storage.scrub_rate_mb"]')"
 for wrong in '"max_connections": 0' '"none_such": 1' '"page_size": 8192' '"a\"; DROP TABLE t; --": 1' "\"work_mem\": \"'; --\""; do
     equal "$wrong" '400 INVALID_INPUT' "$(put admin/config .code "{\"settings\": {$wrong}}")"
+done
+for timers in '100, "heartbeat_interval_ms": 10' '1000, "heartbeat_interval_ms": 40'; do
+    equal "both timers" '200 2' "$(put cluster/config '.outcomes | length' "{\"election_timeout_ms\": $timers}")"
 done
 equal "the cluster's timers" '200 ["clustering.heartbeat_ms"]' "$(put cluster/config '.outcomes | keys' '{"heartbeat_interval_ms": 40}')"
 equal "the cluster's configuration" '200 [true,3]' "$(call cluster/config '[.sync_replication, .replication_factor]')"
