@@ -193,10 +193,10 @@ schedule__analyze_if_due(struct node *node)
     bool is_due = analyzes(node) && waited_us >= analyze_interval_s(node) * SECOND_US &&
                   sql_engine_ready(node->engine) && node_has_caught_up(node) &&
                   (node_is_primary(node) || cluster_leader_id(node->cluster) != 0);
-    if (is_due) {
-        if (node_is_primary(node)) {
-            analyze_all(node);
-        }
+    if (is_due && node_is_primary(node)) {
+        analyze_all(node);
+    }
+    if (is_due || waited_us < 0) { /* a clock that was set back must not put the next run off */
         mutex_lock(&jobs->mu);
         jobs->analyze_from_us = clock_wall_us(node->env.clock);
         mutex_unlock(&jobs->mu);

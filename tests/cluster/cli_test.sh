@@ -122,6 +122,11 @@ equal "json, one name twice" '[{"a": 1, "a_2": 2, "a_3": 3}]' \
 says 2 'csv, table or json' "$CLI" --port "$P" -o xml -c 'SELECT 1'
 says 2 'between 1 and 65535' "$CLI" --port 0 -c 'SELECT 1'
 says 2 'unexpected argument' "$CLI" --port "$P" 'SELECT 1'
+for words in '--url rustydb://localhost' --verbose '--password secret' 'config validate'; do
+    # shellcheck disable=SC2086
+    says 2 . "$CLI" $words
+done
+says 2 . "$BIN/rusty-db-server" --init-standby
 says 4 'database "nosuch" does not exist' "$CLI" --port "$P" -d nosuch -c 'SELECT 1'
 says 4 'role "nosuch" does not exist' "$CLI" --port "$P" -U nosuch -c 'SELECT 1'
 says 0 'cluster_nodes|node_name' "$CLI" --port "$P" -c 'SELECT * FROM v$cluster_nodes'

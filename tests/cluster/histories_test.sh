@@ -88,3 +88,23 @@ for number in range(5010):
 PYTHON
 on_day 102
 equal "the newest are kept" "5000|stranger10" "$(must "$P" "SELECT count(*), (array_agg(username ORDER BY timestamp))[1] FROM v_failed_logins")"
+
+say "the interval of auto-analyze counts on over a restart, and follows a clock that is set back"
+set_clock() { echo "$1" >"$WORK/clock.new" && mv "$WORK/clock.new" "$WORK/clock"; }
+restart_with_clock() {
+    stop_node n1
+    LD_PRELOAD=$(echo /usr/lib/*/faketime/libfaketime.so.1) FAKETIME_TIMESTAMP_FILE=$WORK/clock FAKETIME_CACHE_DURATION=1 \
+        FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 launch n1
+    wait_for 30 answers "$P"
+}
+next_run() { sql "$P" "SELECT $1 FROM v_scheduled_jobs WHERE job_name = 'auto_analyze'"; }
+runs_on_day() { [ "$(next_run "round((extract(epoch FROM next_run) - $EPOCHSECONDS) / 86400)")" = "$1" ]; }
+set_clock +110d
+restart_with_clock
+set_clock +112d
+wait_for 30 runs_on_day 113
+NEXT=$(next_run next_run)
+restart_with_clock
+equal "the next run" "$NEXT" "$(next_run next_run)"
+set_clock +50d
+wait_for 30 runs_on_day 51
