@@ -59,7 +59,7 @@ static enum status
 make_secrets(struct tool *tool, const char *conf, const char *user, struct diag *diag)
 {
     struct authority authority = {
-        .dir = conf, .cluster_name = NAME, .days = 1, .is_quiet = true};
+        .dir = conf, .cluster_name = NAME, .days = CERTIFICATE_DAYS, .is_quiet = true};
     if (!authority_choose_id(&authority, NULL) || !authority_create(&authority) ||
         !authority_issue(&authority, NAME, HOST) || !authority_issue(&authority, user, NULL)) {
         diag_fail(diag, STATUS_IO, SQLSTATE_IO_ERROR, "no certificates could be made in \"%s\"",

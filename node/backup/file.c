@@ -230,7 +230,9 @@ backup_reader_unlock(struct backup_reader *reader, const struct master_keys *mas
               masters->count == 0 ? "\"%s\" is encrypted, and no master key was given"
                                   : "none of the master keys opens \"%s\"",
               reader->path);
-    diag_hint(diag, "Give --key-file with the master key that was in use on %.10s.",
+    diag_hint(diag,
+              "Give --key-file with the master key that was in use on %.10s. The file may hold "
+              "several keys, one on each line.",
               wall_time_text(reader->head.created_us).text);
     return STATUS_INVALID;
 }

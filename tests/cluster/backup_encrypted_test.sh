@@ -44,6 +44,7 @@ say "one table"
 ok env RUSTYDB_PATHS_DATA_DIR="$DATA" RUSTYDB_SERVER_LISTEN_PORT="$P" PGDATABASE=other \
     rusty-db-restore --input "$B/more" --key-file "$WORK/old.key" --table t --output "$WORK/t.sql" \
     --archive-dir "$B/log" --recovery-target-time "$before_drop"
+! grep certificate "$WORK/said" || fail "the certificates of the scratch node were mentioned"
 [ ! -e "$WORK/t.sql.scratch" ] || fail "the scratch folder is left"
 ok rusty-db-cli --file "$WORK/t.sql"
 equal "rows" 102 "$(must "$P" 'SELECT count(*) FROM t')"
