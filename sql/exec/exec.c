@@ -1,13 +1,17 @@
 /* exec.c: the life of an execution: open, next, restart, close. See exec.h.
  *
  * Picture:  open or restart --> RUNNING --next() gives NULL--> DONE --restart--> RUNNING ...
- *           Pins and scans are given back when DONE, by restart and by close; memory is kept
- * until close, so that a prepared statement runs again without allocating.
+ *           Pins and scans are given back when DONE, by restart and by close; memory and
+ *           files are kept until close, so that a prepared statement runs again without
+ *           allocating.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/exec_internal.h"
 #include "sql/host.h"
 
 #include <stdlib.h>
+
+#define IDLE_BYTES_MAX                                                                         \
+    ((uint64_t)1 << 20) /* of kept rows, in an execution that waits for a next run */
 
 const struct node_ops *
 exec__ops_of(enum plan_kind kind)
@@ -193,6 +197,12 @@ uint64_t
 execution_changed_count(const struct execution *ex)
 {
     return ex->changed;
+}
+
+bool
+execution_is_worth_keeping(const struct execution *ex)
+{
+    return !ex->has_spilled && ex->memory_used <= IDLE_BYTES_MAX;
 }
 
 void

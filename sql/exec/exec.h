@@ -27,6 +27,8 @@ void execution_close(struct execution *execution); /* takes execution; NULL is f
 /* Gives pins and scans back before the end was reached, keeping memory for execution_restart():
  * for one that is kept beyond its transaction. The end of the rows does the same. */
 void execution_stop(struct execution *execution);
+/* false: it may hold temporary files or many rows, which execution_close() gives back. */
+bool execution_is_worth_keeping(const struct execution *execution);
 /* Makes the execution of a closed-off run ready again: same plan, new parameters in cx. For
  * prepared statements: no allocation in the common case. */
 MUST_CHECK enum status execution_restart(struct execution *execution, struct sql_context *cx);

@@ -31,6 +31,7 @@ spill__is_due(const struct execution *ex, size_t bytes)
 enum status
 spill__open_file(struct execution *ex, struct temp_file **file_out)
 {
+    ex->has_spilled = true;
     return temp_file_open(store_temp_files(ex->cx->store), ex->cx->temp_use, file_out,
                           ex->cx->diag);
 }
@@ -47,7 +48,8 @@ void
 row_run__init(struct row_run *run, struct execution *ex, struct temp_file *file,
               const struct type *const *types, unsigned column_count)
 {
-    *run = (struct row_run){.ex = ex, .file = temp_file_ref(file)};
+    *run = (struct row_run){
+        .ex = ex, .file = temp_file_ref(file), .block_rows_max = BATCH_ROWS_MAX};
     rows__init_own(&run->pending, ex, types, column_count);
 }
 
@@ -162,8 +164,8 @@ static enum status
 write_pending(struct row_run *run)
 {
     uint32_t count = run->pending.count;
-    for (uint32_t first = 0; first < count; first += BATCH_ROWS_MAX) {
-        TRY(write_block(run, first, MIN(count - first, (uint32_t)BATCH_ROWS_MAX)));
+    for (uint32_t first = 0; first < count; first += run->block_rows_max) {
+        TRY(write_block(run, first, MIN(count - first, run->block_rows_max)));
     }
     rows__reset(&run->pending);
     return STATUS_OK;

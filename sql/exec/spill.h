@@ -29,6 +29,7 @@ struct row_run {
     struct rows pending; /* not written yet */
     struct row_block *blocks;
     uint32_t block_count, block_capacity;
+    uint32_t block_rows_max; /* BATCH_ROWS_MAX, unless it is lowered before rows are added */
     uint64_t row_count;
 };
 /* Becomes a user of the file. */

@@ -1,7 +1,7 @@
 /* subplan.c: queries inside scalars. One that reads no outer row runs once and its answer is
  * kept; the others run again for each row, with the row's values as parameters.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/exec/exec_internal.h"
+#include "sql/exec/row_set.h"
 #include "sql/types/array.h"
 #include "sql/types/cross_type.h"
 
@@ -11,11 +11,8 @@ struct subplan_state {
     uint64_t run_no;
     struct arena arena; /* of kept answers */
     struct value answer;
-    bool found;       /* EXISTS */
-    struct rows rows; /* IN: the distinct rows, for a hash look-up */
-    struct row_hash hash;
-    uint32_t *with_null; /* numbers of the rows that have a NULL; in `arena` */
-    uint32_t with_null_count;
+    struct row_set rows; /* IN */
+    uint64_t kept_at;    /* execution.moment when they were complete */
 };
 
 void
@@ -23,8 +20,7 @@ subplan__close(struct subplan_state *state)
 {
     if (state != NULL) {
         arena_deinit(&state->arena);
-        rows__deinit(&state->rows);
-        row_hash__deinit(&state->hash);
+        row_set__deinit(&state->rows);
     }
 }
 
@@ -201,30 +197,6 @@ hash_fields(struct execution *ex, const struct px *px, const struct vector *fiel
                              arena_array(arena, uint64_t, MAX(row_count, 1U)));
 }
 
-static bool
-is_kept_null(const struct rows *rows, unsigned column, uint32_t number)
-{
-    return rows->columns[column].nulls != NULL && rows->columns[column].nulls[number];
-}
-
-/* Returns how many rows have a NULL; `numbers_out` may be NULL. */
-static uint32_t
-list_rows_with_null(const struct rows *rows, uint32_t *numbers_out)
-{
-    uint32_t count = 0;
-    for (uint32_t number = 0; number < rows->count; number++) {
-        bool has_null = false;
-        for (unsigned c = 0; c < rows->column_count; c++) {
-            has_null |= is_kept_null(rows, c, number);
-        }
-        if (has_null && numbers_out != NULL) {
-            numbers_out[count] = number;
-        }
-        count += has_null;
-    }
-    return count;
-}
-
 static enum status
 keep_rows(struct execution *ex, const struct px *px, struct subplan_state *state)
 {
@@ -233,10 +205,10 @@ keep_rows(struct execution *ex, const struct px *px, struct subplan_state *state
         for (unsigned i = 0; i < px->arg_count; i++) {
             types[i] = key_type(px, i);
         }
-        rows__init(&state->rows, ex, types, px->arg_count);
+        row_set__init(&state->rows, ex, types, px->arg_count);
     }
-    rows__reset(&state->rows);
-    row_hash__reset(&state->hash);
+    state->ran = false;
+    row_set__reset(&state->rows);
     exec__restart(state->root);
     for (;;) {
         struct batch *batch;
@@ -246,38 +218,25 @@ keep_rows(struct execution *ex, const struct px *px, struct subplan_state *state
             break;
         }
         TRY(txn_check(ex->cx->txn, ex->cx->diag));
-        uint32_t numbers[BATCH_ROWS_MAX];
         struct hashed_keys keys =
             hash_fields(ex, px, batch->columns, batch->row_count, &state->arena);
-        TRY(row_hash__find_or_add(&state->hash, &state->rows, &keys, numbers, NULL));
+        TRY(row_set__add(&state->rows, &keys, &state->arena));
     }
-    state->with_null_count = list_rows_with_null(&state->rows, NULL);
-    if (state->with_null_count > 0) {
-        state->with_null = arena_array(&state->arena, uint32_t, state->with_null_count);
-        list_rows_with_null(&state->rows, state->with_null);
-    }
+    TRY(row_set__finish(&state->rows));
+    state->kept_at = ++ex->moment;
     state->ran = true;
     return STATUS_OK;
 }
 
-/* Is a kept row equal to row `row` of `fields` wherever neither is NULL? `has_null`: that row
- * has a NULL itself; else only kept rows with one are candidates. */
 static bool
-may_equal_some(const struct subplan_state *state, const struct vector *fields, unsigned row,
-               bool has_null)
+has_rows(const struct execution *ex, const struct subplan *subplan,
+         const struct subplan_state *state)
 {
-    const struct rows *rows = &state->rows;
-    uint32_t count = has_null ? rows->count : state->with_null_count;
-    bool fits = false;
-    for (uint32_t i = 0; i < count && !fits && !waiter_work(1); i++) {
-        uint32_t number = has_null ? i : state->with_null[i];
-        fits = true;
-        for (unsigned c = 0; fits && c < rows->column_count; c++) {
-            fits = vector_is_null(&fields[c], row) || is_kept_null(rows, c, number) ||
-                   rows__equal(rows, number, c, &fields[c], 1, row);
-        }
+    bool valid = state->ran;
+    for (unsigned i = 0; valid && i < subplan->param_count; i++) {
+        valid = ex->param_set_at[subplan->params[i]] < state->kept_at;
     }
-    return fits;
+    return valid;
 }
 
 /* The arguments are the fields of a row (expr__in_by_fields()), or one value. */
@@ -285,29 +244,20 @@ static enum status
 eval_in_hashed(struct execution *ex, const struct px *px, struct subplan_state *state,
                const struct batch *in, struct arena *arena, struct vector *out)
 {
-    if (!state->ran) {
+    if (!has_rows(ex, px->subplan, state)) {
         TRY(keep_rows(ex, px, state));
     }
     struct vector *fields = arena_array(arena, struct vector, px->arg_count);
     TRY(px__eval_all(ex, px->args, px->arg_count, false, in, arena, fields));
-    uint32_t numbers[BATCH_ROWS_MAX];
     struct hashed_keys keys = hash_fields(ex, px, fields, in->row_count, arena);
-    TRY(row_hash__find(&state->hash, &state->rows, &keys, numbers));
+    struct value *answers = arena_array(arena, struct value, MAX(in->row_count, 1U));
+    TRY(row_set__contains(&state->rows, &keys, answers));
     vector_init(out, TYPE_BOOL, in->row_count, arena);
     for (unsigned i = 0; i < in->row_count; i++) {
-        struct value value = {.b = px->negated};
-        bool has_null = false;
-        for (unsigned c = 0; c < px->arg_count; c++) {
-            has_null |= vector_is_null(&fields[c], i);
-        }
-        if (!has_null && numbers[i] != ROW_NONE) {
-            value.b = !px->negated;
-        } else {
-            value.is_null = may_equal_some(state, keys.columns, i, has_null);
-        }
-        vector__set_any(out, i, &value, in->row_count, arena);
+        answers[i].b = answers[i].b != px->negated;
+        vector__set_any(out, i, &answers[i], in->row_count, arena);
     }
-    return waiter_report_work(ex->cx->diag);
+    return STATUS_OK;
 }
 
 /* Is `left` (one row) among the rows that the query gives? */
@@ -368,7 +318,7 @@ px__eval_subplan(struct execution *ex, const struct px *px, const struct batch *
     if (px->kind != EXPR_IN_SUBQUERY) {
         return eval_plain(ex, px, state, in, arena, out);
     }
-    return px->subplan->is_constant && key_type(px, 0) != NULL
+    return px->subplan->is_reusable && key_type(px, 0) != NULL
                ? eval_in_hashed(ex, px, state, in, arena, out)
                : eval_in_searched(ex, px, state, in, arena, out);
 }

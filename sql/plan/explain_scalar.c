@@ -247,7 +247,9 @@ leaf_text(struct explainer *e, const struct px *px, const struct explain_row *ro
     const char *text =
         subplan->is_constant && px->kind != EXPR_IN_SUBQUERY
             ? arena_printf(arena, "$%u", subplan->no)
-            : arena_printf(arena, "(%sSubPlan %u)", subplan->is_constant ? "hashed " : "",
+            : arena_printf(arena, "(%sSubPlan %u)",
+                           subplan->is_reusable && px->kind == EXPR_IN_SUBQUERY ? "hashed "
+                                                                                : "",
                            subplan->no + 1);
     return px->negated ? arena_printf(arena, "(NOT %s)", text) : text;
 }

@@ -71,6 +71,10 @@ struct subplan {
     unsigned set_count;
     struct param_set *sets;
     bool is_constant; /* reads no outer row: runs once */
+    /* It gives the same rows until one of `params` is set anew, by a query further out. */
+    bool is_reusable;
+    unsigned param_count;
+    unsigned *params;
 };
 
 /* A WITH query whose rows are kept while the statement runs, for all its scans. */
@@ -404,10 +408,11 @@ struct plan {
     unsigned late_count;
     struct plan_late *late;
     unsigned node_count, param_count, state_count, subplan_count, with_count, work_count;
-    struct plan_with *with; /* the newest first */
-    unsigned inlined_count; /* WITH queries that were planned where they are named */
-    unsigned tested_count;  /* sub-queries that were planned as a join, too */
-    unsigned range_count;   /* of all its queries */
+    struct plan_with *with;    /* the newest first */
+    unsigned inlined_count;    /* WITH queries that were planned where they are named */
+    unsigned round_scan_count; /* scans whose rows change with each round of a recursion */
+    unsigned tested_count;     /* sub-queries that were planned as a join, too */
+    unsigned range_count;      /* of all its queries */
     unsigned lock_count;
     struct plan_lock *locks;
     bool changes; /* INSERT, UPDATE, DELETE */

@@ -227,6 +227,7 @@ compile_subquery(struct planner *pl, const struct expr *expr, const struct layou
     if (expr->kind == EXPR_EXISTS) {
         query = query__drop_targets(pl->cx->arena, query, NULL);
     }
+    unsigned round_scans_before = pl->plan->round_scan_count;
     TRY(plan__child(pl, query, false, &child, &subplan->root));
     if (expr->kind == EXPR_EXISTS) {
         plan__pace(pl, &subplan->root);
@@ -237,6 +238,13 @@ compile_subquery(struct planner *pl, const struct expr *expr, const struct layou
     TRY(plan__param_sets(pl, &child.outer, layout, &subplan->set_count, &subplan->sets));
     px->subplan = subplan;
     px->is_volatile = !subplan->is_constant && query__is_volatile(query);
+    bool reads_round = pl->plan->round_scan_count > round_scans_before;
+    subplan->is_reusable =
+        subplan->is_constant || (subplan->set_count == 0 && !px->is_volatile && !reads_round);
+    subplan->params = arena_array(pl->cx->arena, unsigned, MAX(child.outer.count, 1U));
+    for (unsigned i = 0; i < child.outer.count; i++) {
+        subplan->params[subplan->param_count++] = child.outer.refs[i].param_no;
+    }
     if (subplan->is_constant && pl->shares_subqueries) {
         struct planned_subquery *planned = arena_new(pl->cx->arena, struct planned_subquery);
         *planned = (struct planned_subquery){pl->subqueries, expr, subplan};

@@ -14,7 +14,6 @@
 #define RUN_COST 25.0 /* to start a sub-query, in rows of a sequential scan */
 #define LOOK_UP_COST 1.3
 #define KEEP_COST 1.5
-#define HASHED_ROWS_MAX 1e6 /* the values of an IN stay in memory */
 #define HASHED_ASKS_MIN 20.0
 
 static enum status
@@ -146,7 +145,7 @@ plan__choose_exists(struct planner *pl, const struct expr **exists_io)
     struct planner child;
     struct plan_node *node;
     TRY(plan__child(pl, hashed->args[0]->op.subquery, false, &child, &node));
-    if (child.outer.count == 0 && node->rows <= HASHED_ROWS_MAX &&
+    if (child.outer.count == 0 &&
         node->cost + node->rows * KEEP_COST < by_row.row_cost * HASHED_ASKS_MIN) {
         *exists_io = hashed;
     }
@@ -166,8 +165,7 @@ plan__hash_row_in(struct planner *pl, const struct expr *in, const struct layout
     struct px *px;
     pl->plan->tested_count++;
     TRY(plan__scalar(pl, by_fields, layout, &px));
-    if (px->subplan != NULL && px->subplan->is_constant &&
-        px->subplan->root->rows <= HASHED_ROWS_MAX) {
+    if (px->subplan != NULL && px->subplan->is_reusable) {
         *px_out = px;
     }
     return STATUS_OK;

@@ -120,6 +120,7 @@ plan__working(struct planner *pl, const struct range *range, struct plan_node **
     }
     struct plan_node *node = *node_out = scan_of(pl, PLAN_WORKING_SCAN, range);
     node->working.work_no = at->round_of - 1;
+    pl->plan->round_scan_count++;
     node->rows = node->cost = 100;
 }
 
@@ -147,6 +148,7 @@ plan__with(struct planner *pl, const struct range *range, struct plan_node **nod
     read_from_further(pl, &planned->outer, distance);
     struct plan_node *node = *node_out = scan_of(pl, PLAN_WITH_SCAN, range);
     node->with.query = planned->plan;
+    pl->plan->round_scan_count += planned->plan->round_of != 0;
     node->rows = planned->plan->root->rows;
     node->cost = node->rows;
     return STATUS_OK;

@@ -90,7 +90,7 @@ void
 run__keep_execution(struct run *run)
 {
     list_remove(&run->link);
-    if (run->unit->idle == NULL) {
+    if (run->unit->idle == NULL && execution_is_worth_keeping(run->execution)) {
         run->unit->idle = run->execution;
     } else {
         execution_close(run->execution);

@@ -34,6 +34,7 @@ count=$(((10 * mib << 20) / 200))
 rows="(SELECT g, lpad(g::text, 200) AS k FROM generate_series(1, $count) g OFFSET 0)"
 within_bounds "states that grow" "$count" "SELECT sum(length(x)) / 200 FROM (SELECT string_agg(k, '') AS x FROM $rows a GROUP BY g % 2000) s"
 within_bounds "a percentile" "$count" "SELECT percentile_disc(1) WITHIN GROUP (ORDER BY k)::int FROM $rows a"
+within_bounds "NOT IN" 0 "SELECT count(*) FROM (SELECT k FROM $rows a LIMIT 5000) s WHERE k NOT IN (SELECT k FROM $rows b)"
 within_bounds "mode" 1 "SELECT mode() WITHIN GROUP (ORDER BY k)::int FROM $rows a"
 within_bounds "sort of long values" $((200 * mib)) \
     "SELECT count(k) FROM (SELECT lpad(g::text, 53000) AS k FROM generate_series(1, 200 * $mib) g ORDER BY 1 OFFSET 0) s"

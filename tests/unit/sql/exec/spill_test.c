@@ -73,6 +73,7 @@ spill__any_operator__answers_as_in_memory(void **state)
     static const char *const queries[] = {
         "SELECT n FROM many ORDER BY t DESC NULLS LAST, n",
         "SELECT k, t FROM many ORDER BY k, n DESC OFFSET 3000 LIMIT 5000",
+        "SELECT n FROM many ORDER BY t, n OFFSET 9000 LIMIT 1",
         "SELECT k, count(*), max(t) FROM many GROUP BY k ORDER BY k",
         "SELECT t, k % 3, count(*), grouping(t) FROM many GROUP BY CUBE (t, k % 3) ORDER BY 1, "
         "2, 4",
@@ -92,6 +93,11 @@ spill__any_operator__answers_as_in_memory(void **state)
         "SELECT count(*), sum(n) FROM many WHERE NOT EXISTS (SELECT 1 FROM skewed s WHERE s.k "
         "= "
         "many.k AND s.v <> many.n)",
+        "SELECT count(*), sum(n) FROM many WHERE n NOT IN (SELECT v * 3 FROM skewed)",
+        "SELECT n, t || 1 IN (SELECT t FROM many), t NOT IN (SELECT t FROM many WHERE k > 900 "
+        "AND t > '') FROM many ORDER BY n",
+        "SELECT v, (k, v % 9000) NOT IN (SELECT nullif(k, 42), nullif(n, 7) FROM many) "
+        "FROM skewed WHERE v % 3 = 0 ORDER BY v",
         "WITH w AS MATERIALIZED (SELECT * FROM many) SELECT count(*), sum(a.n), max(b.t) FROM "
         "w a "
         "JOIN w b ON a.n = b.n + 1",
@@ -115,6 +121,7 @@ spill__any_operator__answers_as_in_memory(void **state)
         if (files_made(f) == before) {
             fail_msg("it used no file: %s", queries[i]);
         }
+        assert_no_files(f); /* although the session keeps the plan */
         free(within);
     }
 }
