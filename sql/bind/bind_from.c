@@ -582,6 +582,19 @@ alias_using(struct binder *b, const struct ast_from *ast, struct joined *out)
     return STATUS_OK;
 }
 
+/* For what is bound later in FROM: ON of joins further out, and LATERAL. */
+static void
+note_optional(struct scope *scope, enum join_kind kind, unsigned first_left,
+              unsigned first_right)
+{
+    unsigned first = kind == JOIN_RIGHT || kind == JOIN_FULL ? first_left : first_right;
+    unsigned end =
+        kind == JOIN_LEFT || kind == JOIN_FULL ? scope->query->range_count : first_right;
+    for (unsigned no = first; no < MIN(end, 64U); no++) {
+        scope->optional_ranges |= UINT64_C(1) << no;
+    }
+}
+
 static enum status
 bind_join(struct binder *b, struct scope *scope, const struct ast_from *ast, struct joined *out)
 {
@@ -610,6 +623,7 @@ bind_join(struct binder *b, struct scope *scope, const struct ast_from *ast, str
     out->item->left = left.item;
     out->item->right = right.item;
     TRY(bind_join_condition(b, scope, ast, &left, &right, out));
+    note_optional(scope, out->item->join, first_left, first_right);
     if (ast->join.using_alias != NULL) {
         TRY(alias_using(b, ast, out));
     }

@@ -117,6 +117,7 @@ struct scope {
     const struct ast_select *select; /* whose WINDOW clause names windows; NULL: none */
     unsigned set_call_count;         /* of functions that give rows, met so far */
     int set_call_position;           /* of the last one */
+    uint64_t optional_ranges;        /* that the outer joins bound so far may leave out */
 };
 
 struct param_use { /* a $n whose type was not known when it was met */

@@ -153,7 +153,6 @@ bind__row_to_composite(struct binder *b, const struct expr *row, const struct ty
     return bind__fail_at(b, context == CAST_EXPLICIT ? 0 : position, STATUS_INVALID);
 }
 
-/* Is the range on the side of an outer join that may have no row? */
 static bool
 may_lack(const struct from_item *item, unsigned range_no, bool lacks)
 {
@@ -163,6 +162,26 @@ may_lack(const struct from_item *item, unsigned range_no, bool lacks)
                           lacks || item->join == JOIN_RIGHT || item->join == JOIN_FULL) ||
                      may_lack(item->right, range_no,
                               lacks || item->join == JOIN_LEFT || item->join == JOIN_FULL);
+}
+
+bool
+query_may_lack_range(const struct query *query, unsigned range_no)
+{
+    bool lacks = false;
+    for (unsigned i = 0; i < query->from_count; i++) {
+        lacks |= may_lack(query->from[i], range_no, false);
+    }
+    return lacks;
+}
+
+static bool
+may_be_left_out(const struct scope *scope, unsigned level, unsigned range_no)
+{
+    for (; level > 0; level--) {
+        scope = scope->parent;
+    }
+    return (range_no < 64 && (scope->optional_ranges >> range_no & 1) != 0) ||
+           query_may_lack_range(scope->query, range_no);
 }
 
 /* The row of `table`, which is visible `level` queries further out. */
@@ -181,9 +200,7 @@ row_of_table(struct binder *b, const struct scope *scope, const struct visible_t
         range = range->alias != NULL && strcmp(range->alias, table->alias) == 0
                     ? range
                     : NULL; /* else a join */
-        for (unsigned i = 0; i < query->from_count; i++) {
-            lacks |= may_lack(query->from[i], first->column.range_no, false);
-        }
+        lacks = may_be_left_out(scope, level, first->column.range_no);
     }
     if (range != NULL && range->table != NULL && range->table->as_of == NULL &&
         relation_has_row_type(range->table->id)) {

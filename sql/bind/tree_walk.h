@@ -27,6 +27,8 @@ bool expr__has_query_inside(const struct expr *expr);
 /* Is a volatile function called anywhere inside? */
 bool expr__is_volatile(const struct expr *expr);
 bool query__is_volatile(const struct query *query);
+/* Is the range on a side of an outer join that may have no row? */
+bool query_may_lack_range(const struct query *query, unsigned range_no);
 
 /* What stands in the copy for `expr` and all below it; NULL: a copy of it. */
 typedef struct expr *(*expr_replace_fn)(void *arg, const struct expr *expr, unsigned depth);

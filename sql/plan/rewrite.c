@@ -192,8 +192,9 @@ rewrite(struct arena *arena, struct query *query)
             rewrite(arena, query->ranges[i].subquery);
         }
     }
+    query__test_whole_rows(arena, query, false);
     query__pull_up(arena, query);
-    query__test_whole_rows(arena, query);
+    query__test_whole_rows(arena, query, true);
     query__pass_locks(query);
     query__join_row_tests(arena, query);
     query__reduce_outer_joins(query);

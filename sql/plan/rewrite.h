@@ -98,5 +98,7 @@ bool query__reads_outer_in_from(const struct query *query);
 uint64_t from__mask(const struct from_item *item);
 /* What every row of the result fits: WHERE, and ON of inner joins. */
 struct expr *query__conditions(struct arena *arena, const struct query *query);
-/* whole_row.c */
-void query__test_whole_rows(struct arena *arena, struct query *query);
+/* ---- whole_row.c ---- */
+/* Runs before and after sub-queries are pulled up. Before, it leaves alone those whose place a
+ * table will take. */
+void query__test_whole_rows(struct arena *arena, struct query *query, bool is_pulled_up);
