@@ -96,9 +96,9 @@ bind_query(struct sql_context *cx, const struct ast_statement *statement,
 
 enum status
 bind_locked_query(struct sql_context *cx, const struct ast_statement *statement,
-                  struct query **query_out)
+                  struct bind_params *params, struct query **query_out)
 {
-    struct binder b = {.cx = cx, .arena = cx->arena};
+    struct binder b = {.cx = cx, .arena = cx->arena, .params = params};
     enum status status = bind_statement(&b, statement, query_out);
     if (status != STATUS_OK) {
         return wait_for_definitions(&b, status);

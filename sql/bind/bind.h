@@ -25,10 +25,10 @@ struct bind_params {
  * the definition of a table that it names: the caller looks whether to bind again. */
 MUST_CHECK enum status bind_query(struct sql_context *cx, const struct ast_statement *statement,
                                   struct bind_params *params, struct query **query_out);
-/* The same without parameters. It then locks the relations that it found, and may wait. */
+/* The same; `params` may be NULL. It then locks the relations that it found, and may wait. */
 MUST_CHECK enum status bind_locked_query(struct sql_context *cx,
                                          const struct ast_statement *statement,
-                                         struct query **query_out);
+                                         struct bind_params *params, struct query **query_out);
 /* Checks the current role's privileges and adds its policies, which the planner insists on. A
  * missing privilege is no failure here, because PREPARE succeeds without it: it becomes
  * query->refusal. */

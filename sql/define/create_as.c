@@ -37,18 +37,44 @@ columns_of(struct sql_context *cx, const struct ast_create_as *ast, const struct
                            "too many column names were specified");
 }
 
+/* Where the rows come from: the statement's own SELECT, or the one that EXECUTE names. */
+struct row_source {
+    const struct ast_statement *select;
+    const struct run *run; /* has the text of the SELECT, and the values of its parameters */
+};
+
+static enum status
+bind_source(struct sql_session *session, const struct ast_create_as *ast,
+            const struct row_source *source, struct query **query_out)
+{
+    const struct sql_context *given = &source->run->cx;
+    if (ast->is_materialized && ast->has_params) {
+        return diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "materialized views may not be defined using bound parameters");
+    }
+    struct bind_params params = {.count = given->param_count, .capacity = given->param_count};
+    params.types = arena_array(session->cx.arena, const struct type *, params.count + 1);
+    for (unsigned i = 0; i < params.count; i++) {
+        params.types[i] = given->param_types[i];
+    }
+    return ddl__bind_source(session, source->select, params.count > 0 ? &params : NULL,
+                            query_out);
+}
+
 /* The rows go in by an INSERT of the same query: one way for all. */
 static enum status
-fill(struct sql_session *session, struct run *run, struct object_id table_id,
-     uint64_t *row_count_out)
+fill(struct sql_session *session, const struct ast_create_as *ast,
+     const struct row_source *rows, struct object_id table_id, uint64_t *row_count_out)
 {
-    const struct ast_create_as *ast = &run->compiled->ast->create_as;
+    const struct nested_statement params = {.param_count = rows->run->cx.param_count,
+                                            .param_types = rows->run->cx.param_types,
+                                            .params = rows->run->cx.params};
     struct sql_context *cx = &session->cx;
     const struct table_def *table;
     TRY(catalog_table_by_id(cx, table_id, &table));
     struct ast_statement *insert = arena_new(cx->arena, struct ast_statement);
     struct ast_select *source = arena_new(cx->arena, struct ast_select);
-    *source = ast->query->select;
+    *source = rows->select->select;
     insert->kind = AST_INSERT;
     insert->tag = statement_kind(AST_INSERT)->tag;
     insert->insert.table =
@@ -61,17 +87,17 @@ fill(struct sql_session *session, struct run *run, struct object_id table_id,
     }
     insert->insert.table.is_refreshed = ast->is_materialized;
     cx->off_path = table_id;
-    enum status status = nested__run_tree(session, run->prepared, insert, row_count_out);
+    enum status status =
+        nested__run_tree(session, rows->run->prepared, insert, &params, row_count_out);
     cx->off_path.v = 0;
     TRY(status);
     return foreign_keys__check(session, cx->diag);
 }
 
-enum status
-statement__create_as(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                     struct sql_result *result)
+static enum status
+create_from(struct sql_session *session, const struct ast_create_as *ast,
+            const struct row_source *source, struct sql_sink *sink, struct sql_result *result)
 {
-    const struct ast_create_as *ast = &run->compiled->ast->create_as;
     struct sql_context *cx = &session->cx;
     struct query *query = NULL;
     struct new_column *columns;
@@ -90,7 +116,7 @@ statement__create_as(struct sql_session *session, struct run *run, struct sql_si
     if (taken) {
         return STATUS_OK;
     }
-    TRY(ddl__bind_source(session, ast->query, &query));
+    TRY(bind_source(session, ast, source, &query));
     TRY(columns_of(cx, ast, query, &columns, &count));
     TRY(storage_options(cx, &ast->options, OPTIONS_OF_TABLE, &options));
     struct object_id table;
@@ -106,9 +132,29 @@ statement__create_as(struct sql_session *session, struct run *run, struct sql_si
         TRY(ddl__materialize(cx, table, query));
     }
     if (!ast->without_data) {
-        TRY(fill(session, run, table, &row_count));
+        TRY(fill(session, ast, source, table, &row_count));
         snprintf(result->tag, sizeof(result->tag), "SELECT %llu",
                  (unsigned long long)row_count);
     }
     return STATUS_OK;
+}
+
+enum status
+statement__create_as(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                     struct sql_result *result)
+{
+    const struct ast_create_as *ast = &run->compiled->ast->create_as;
+    if (ast->query->kind != AST_EXECUTE) {
+        return create_from(session, ast, &(struct row_source){ast->query, run}, sink, result);
+    }
+    struct run named;
+    TRY(utility__init_execute(session, &ast->query->execute, &named));
+    enum status status =
+        named.compiled != NULL && named.compiled->ast->kind == AST_SELECT
+            ? create_from(session, ast, &(struct row_source){named.compiled->ast, &named}, sink,
+                          result)
+            : diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                        "prepared statement is not a SELECT");
+    run__close(&named);
+    return status;
 }

@@ -61,7 +61,7 @@ statement__refresh(struct sql_session *session, struct run *run, struct sql_sink
     if (ast->concurrently) {
         const struct ast_statement empty = {.kind = AST_DELETE, .delete_from.table = name};
         TRY(check_concurrently(cx, ast, view));
-        TRY(nested__run_tree(session, run->prepared, &empty, &count));
+        TRY(nested__run_tree(session, run->prepared, &empty, NULL, &count));
     } else {
         TRY(table_truncate(cx->txn, view->id, cx->diag));
         TRY(catalog_set_populated(cx, view->id, !ast->without_data));
@@ -70,8 +70,9 @@ statement__refresh(struct sql_session *session, struct run *run, struct sql_sink
     cx->refilled = view->id;
     struct acting before = cx->acting;
     cx->acting.role = view->owner;
-    enum status status =
-        ast->without_data ? STATUS_OK : nested__run_tree(session, run->prepared, &fill, &count);
+    enum status status = ast->without_data
+                             ? STATUS_OK
+                             : nested__run_tree(session, run->prepared, &fill, NULL, &count);
     cx->refilled.v = 0;
     cx->acting = before;
     return status;

@@ -187,7 +187,7 @@ statement__create_view(struct sql_session *session, struct run *run, struct sql_
     struct new_view view = {.name = ast->view.name};
     struct query *query = NULL;
     struct buf needs = BUF_EMPTY;
-    TRY(ddl__bind_source(session, ast->query, &query));
+    TRY(ddl__bind_source(session, ast->query, NULL, &query));
     TRY(refuse_changes(cx, query));
     TRY(view_options(cx, &ast->options, &view.options));
     TRY(ddl__check_view_options(cx, query, view.options));

@@ -626,6 +626,7 @@ enum ast_alter_kind {
     AST_ALTER_REPLICA_IDENTITY, /* `number`: pg_class.relreplident; `name`: the index */
     AST_ALTER_CLUSTER_ON,       /* `name` */
     AST_ALTER_WITHOUT_CLUSTER,
+    AST_ALTER_WITHOUT_OIDS,
     AST_ALTER_LOGGED,
     AST_ALTER_UNLOGGED,
     AST_ALTER_CONSTRAINT,     /* `constraint` says whether it is deferrable and deferred */
@@ -698,7 +699,8 @@ struct ast_create_as {
     struct ast_option_list options;
     const char *tablespace;
     enum ast_on_commit on_commit;
-    struct ast_statement *query;
+    struct ast_statement *query; /* SELECT or EXECUTE */
+    bool has_params;             /* the query has $n */
 };
 
 struct ast_refresh {

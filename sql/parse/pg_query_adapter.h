@@ -23,6 +23,7 @@ struct reader {
     struct arena *arena;
     struct diag *diag;
     int counted_bytes, counted_characters;
+    unsigned params_read;                  /* how often $n has been met */
     struct snapshot_forms *snapshot_forms; /* NULL: the text has none */
 };
 

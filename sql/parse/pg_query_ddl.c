@@ -808,7 +808,10 @@ parse__select_into(struct reader *reader, const PgQuery__SelectStmt *node,
     create->query->kind = AST_SELECT;
     create->query->tag = statement_kind(AST_SELECT)->tag;
     TRY(read_into(reader, node->into_clause, create));
-    return parse__select(reader, &query, &create->query->select);
+    unsigned params_before = reader->params_read;
+    TRY(parse__select(reader, &query, &create->query->select));
+    create->has_params = reader->params_read > params_before;
+    return STATUS_OK;
 }
 
 static enum status
@@ -821,10 +824,10 @@ read_create_as(struct reader *reader, const PgQuery__CreateTableAsStmt *node,
     create->if_not_exists = node->if_not_exists;
     create->query = arena_new(reader->arena, struct ast_statement);
     TRY(read_into(reader, node->into, create));
+    unsigned params_before = reader->params_read;
     TRY(parse__statement(reader, node->query, create->query));
-    return create->query->kind == AST_SELECT || create->query->kind == AST_UNSUPPORTED
-               ? STATUS_OK
-               : parse__unsupported(reader, "CREATE TABLE AS EXECUTE", -1);
+    create->has_params = reader->params_read > params_before;
+    return STATUS_OK;
 }
 
 /* ---- CREATE VIEW ---- */

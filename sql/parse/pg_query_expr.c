@@ -574,6 +574,7 @@ parse__expr(struct reader *reader, const PgQuery__Node *node, struct ast_expr **
     case PG_QUERY__NODE__NODE_PARAM_REF:
         *expr_out = new_expr(reader, AST_PARAM, node->param_ref->location);
         (*expr_out)->param_no = (unsigned)node->param_ref->number;
+        reader->params_read++;
         return STATUS_OK;
     case PG_QUERY__NODE__NODE_A_EXPR:
         return read_a_expr(reader, node->a_expr, expr_out);

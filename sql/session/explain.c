@@ -143,6 +143,14 @@ write_document(struct sql_session *session, struct run *run, struct options *opt
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "EXPLAIN of this statement is not supported");
     }
+    const struct ast_statement *ast = run->compiled->ast;
+    if (options->analyze && ast->kind == AST_EXPLAIN &&
+        ast->explain.statement->kind == AST_CREATE_AS) {
+        diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "EXPLAIN ANALYZE of a statement that creates a relation is not supported");
+        diag_hint(cx->diag, "Use EXPLAIN ANALYZE on its query alone.");
+        return STATUS_UNSUPPORTED;
+    }
     int64_t begin_ns = clock_monotonic_ns(clock);
     TRY(prepared__compile(session, run->prepared, run->compiled, cx->diag));
     int64_t planned_ns = clock_monotonic_ns(clock);

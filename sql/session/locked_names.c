@@ -17,11 +17,11 @@ ddl__name_moved(struct sql_context *cx, const struct ast_relation *name,
 
 enum status
 ddl__bind_source(struct sql_session *session, const struct ast_statement *source,
-                 struct query **query_out)
+                 struct bind_params *params, struct query **query_out)
 {
     struct sql_context *cx = &session->cx;
     for (unsigned attempt = 0;; attempt++) {
-        enum status status = bind_locked_query(cx, source, query_out);
+        enum status status = bind_locked_query(cx, source, params, query_out);
         bool is_final =
             status != STATUS_OK && status != STATUS_INVALID && status != STATUS_NOT_FOUND;
         if (is_final || attempt == RESTARTS_MAX || !session__definitions_moved(session)) {

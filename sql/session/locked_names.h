@@ -12,7 +12,7 @@
  * The caller then starts over, so that all of its checks apply to the new one. */
 MUST_CHECK enum status ddl__name_moved(struct sql_context *cx, const struct ast_relation *name,
                                        struct object_id locked, bool *moved_out);
-/* Binds the query that a table or view is made from. */
+/* Binds the query that a table or view is made from. `params` NULL: it has none. */
 MUST_CHECK enum status ddl__bind_source(struct sql_session *session,
                                         const struct ast_statement *source,
-                                        struct query **query_out);
+                                        struct bind_params *params, struct query **query_out);

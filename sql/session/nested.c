@@ -73,11 +73,18 @@ nested__run(struct sql_session *session, const struct nested_statement *statemen
 
 enum status
 nested__run_tree(struct sql_session *session, struct sql_prepared *owner,
-                 const struct ast_statement *statement, uint64_t *count_out)
+                 const struct ast_statement *statement, const struct nested_statement *with,
+                 uint64_t *count_out)
 {
-    struct sql_prepared *prepared = prepared__within(session, owner, statement, NULL, 0);
-    enum status status =
-        nested__run_prepared(session, prepared, &(struct nested_statement){0}, NULL, count_out);
+    static const struct nested_statement none = {0};
+    with = with != NULL ? with : &none;
+    uint32_t *oids = arena_array(session->cx.arena, uint32_t, with->param_count + 1);
+    for (unsigned i = 0; i < with->param_count; i++) {
+        oids[i] = with->param_types[i]->oid;
+    }
+    struct sql_prepared *prepared =
+        prepared__within(session, owner, statement, oids, with->param_count);
+    enum status status = nested__run_prepared(session, prepared, with, NULL, count_out);
     prepared__unref(prepared);
     return status;
 }

@@ -39,8 +39,10 @@ MUST_CHECK enum status nested__run_prepared(struct sql_session *session,
                                             const struct nested_statement *statement,
                                             const struct nested_reader *reader,
                                             uint64_t *count_out);
-/* The same of a tree that lives as long as the call; `owner` has the text that it is from. */
+/* The same of a tree that lives as long as the call; `owner` has the text that it is from.
+ * `with` gives the parameters; NULL: there are none. */
 struct ast_statement;
 MUST_CHECK enum status nested__run_tree(struct sql_session *session, struct sql_prepared *owner,
                                         const struct ast_statement *statement,
+                                        const struct nested_statement *with,
                                         uint64_t *count_out);

@@ -81,11 +81,15 @@ statement__is_query(const struct ast_statement *statement)
 const struct ast_statement *
 statement__query(const struct ast_statement *statement)
 {
-    const struct ast_statement *query =
-        statement->kind == AST_EXPLAIN   ? statement->explain.statement
-        : statement->kind == AST_DECLARE ? statement->declare.query
-        : statement->kind == AST_CALL    ? statement->call.query
-                                         : statement;
+    bool is_explained = statement->kind == AST_EXPLAIN;
+    const struct ast_statement *query = is_explained ? statement->explain.statement : statement;
+    if (query->kind == AST_DECLARE) {
+        query = query->declare.query;
+    } else if (query->kind == AST_CALL) {
+        query = query->call.query;
+    } else if (query->kind == AST_CREATE_AS && (is_explained || query->create_as.has_params)) {
+        query = query->create_as.query; /* binding it gives the parameters their types */
+    }
     return statement__is_query(query) ? query : NULL;
 }
 
@@ -694,7 +698,7 @@ sql_prepared_describe(struct sql_prepared *prepared, const struct type *const **
         *columns_out = compiled->columns;
         *column_count_out = compiled->column_count;
     } else if (compiled->unit != NULL && compiled->unit->has_result &&
-               compiled->ast->kind != AST_DECLARE && compiled->ast->kind != AST_CALL) {
+               statement__is_query(compiled->ast)) {
         *columns_out = compiled->unit->columns;
         *column_count_out = compiled->unit->column_count;
     }

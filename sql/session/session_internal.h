@@ -419,7 +419,7 @@ void prepared__remove_name(struct sql_session *session, struct named_prepared *n
 void prepared__close_all(struct sql_session *session); /* names; the cache stays */
 void prepared__drop_texts(struct sql_session *session);
 bool statement__is_query(const struct ast_statement *statement);
-/* The statement itself, or the one that EXPLAIN shows; NULL: it has no plan. */
+/* The query that is planned for a statement: itself, or one inside of it; NULL: none. */
 const struct ast_statement *statement__query(const struct ast_statement *statement);
 bool statement__needs_primary(const struct ast_statement *statement);
 /* For sql_each_configured(). */
