@@ -4,6 +4,8 @@
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/implied.h"
 #include "sql/bind/stored_index.h"
+#include "sql/catalog/operator_class.h"
+#include "sql/types/collation.h"
 
 static enum status
 fail(struct binder *b, int position, const char *sqlstate, const char *message)
@@ -25,12 +27,9 @@ target_key(struct binder *b, struct scope *scope, const struct ast_index_column 
         return fail(b, ast->position, SQLSTATE_INVALID_COLUMN_REFERENCE,
                     "NULLS FIRST/LAST is not allowed in ON CONFLICT clause");
     }
-    if (ast->collation != NULL || ast->operator_class != NULL) {
-        return bind__fail_at(b, ast->position,
-                             diag_fail(b->cx->diag, STATUS_UNSUPPORTED,
-                                       SQLSTATE_FEATURE_NOT_SUPPORTED,
-                                       "collations and operator classes in ON CONFLICT are "
-                                       "not supported"));
+    if (ast->collation != NULL) {
+        enum status status = bind_check_collation(NULL, ast->collation, b->cx->diag);
+        TRY(status == STATUS_OK ? status : bind__fail_at(b, ast->position, status));
     }
     if (ast->name == NULL) {
         scope->clause = CLAUSE_TABLE_EXPR;
@@ -50,7 +49,8 @@ target_key(struct binder *b, struct scope *scope, const struct ast_index_column 
 struct conflict_target {
     unsigned count;
     struct expr **keys;
-    const struct expr *condition; /* WHERE; NULL: none */
+    const struct ast_index_column *items; /* that the keys were written as */
+    const struct expr *condition;         /* WHERE; NULL: none */
 };
 
 static bool
@@ -61,6 +61,18 @@ is_key(const struct index_def *index, const struct index_exprs *exprs, unsigned 
     return column_no == COLUMN_COMPUTED
                ? expr_equal(exprs->exprs[index_computed_no(index, no)], expr)
                : expr->kind == EXPR_COLUMN && expr->column.column_no == column_no;
+}
+
+/* A collation or an operator class in the target selects among indexes with the same keys. */
+static bool
+has_named_traits(const struct index_def *index, unsigned no,
+                 const struct ast_index_column *item)
+{
+    const struct operator_class *class = index->classes[no];
+    return (item->collation == NULL ||
+            collation_by_name(item->collation)->oid == index->collations[no]) &&
+           (item->operator_class == NULL ||
+            (class != NULL && strcmp(class->name, item->operator_class) == 0));
 }
 
 /* The same set of keys, in whatever order; and of a partial index, only rows that it has. */
@@ -81,7 +93,8 @@ covers(struct binder *b, const struct table_def *table, const struct index_def *
         uint32_t before = met;
         bool found = false;
         for (unsigned i = 0; i < index->storage.column_count; i++) {
-            if (is_key(index, &exprs, i, target->keys[t])) {
+            if (is_key(index, &exprs, i, target->keys[t]) &&
+                has_named_traits(index, i, &target->items[t])) {
                 met |= 1U << i;
                 found = true;
             }
@@ -105,6 +118,7 @@ infer_arbiters(struct binder *b, struct scope *scope, const struct ast_conflict 
     struct conflict_target target = {
         .count = ast->column_count,
         .keys = arena_array(b->arena, struct expr *, ast->column_count),
+        .items = ast->columns,
         .condition = condition};
     for (unsigned i = 0; i < ast->column_count; i++) {
         TRY(target_key(b, scope, &ast->columns[i], &target.keys[i]));

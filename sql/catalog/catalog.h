@@ -107,6 +107,7 @@ struct index_def {
         parent;            /* of a partition: the parent's index that it is attached to, or 0 */
     bool lacks_partitions; /* of a partitioned table: made ON ONLY, and not yet complete */
     const struct operator_class *classes[INDEX_COLUMNS_MAX]; /* NULL in indexes of catalogs */
+    uint32_t collations[INDEX_COLUMNS_MAX]; /* only shown: all have one order. 0: none */
     /* What is computed, as sql/bind/stored_index.h keeps it; NULL: nothing. */
     const char *expressions; /* of the columns that are COLUMN_COMPUTED, in order */
     const char *condition;   /* of a partial index */

@@ -357,7 +357,8 @@ catalog__add_index_row(struct sql_context *cx, const struct table_def *table,
         buf_printf(&key, "%s%u", gap, (uint16_t)(column->column_no + 1u)); /* computed: 0 */
         buf_printf(&option, "%s%u", gap,
                    (column->descending ? 1u : 0u) | (column->nulls_first ? 2u : 0u));
-        buf_printf(&collation, "%s%u", gap, type_collation(type));
+        buf_printf(&collation, "%s%u", gap,
+                   index->collations[i] != 0 ? index->collations[i] : type_collation(type));
         buf_printf(&class, "%s%u", gap, classes[i]->oid);
     }
     for (unsigned i = 0; i < index->include_count; i++) {

@@ -293,6 +293,7 @@ struct new_index {
     struct index_column columns[INDEX_COLUMNS_MAX]; /* kinds are filled in */
     enum index_method method;
     const char *class_names[INDEX_COLUMNS_MAX]; /* NULL: the default operator class */
+    uint32_t collations[INDEX_COLUMNS_MAX];     /* 0: that of the type */
     const struct index_program *program;        /* what it computes; NULL: nothing */
     unsigned include_count;
     uint16_t includes[INDEX_COLUMNS_MAX];

@@ -156,7 +156,7 @@ static void
 read_index_row(struct cached_table *table, const struct value *values, struct index_def *index)
 {
     int keys[INDEX_COLUMNS_MAX], options[INDEX_COLUMNS_MAX] = {0};
-    int classes[INDEX_COLUMNS_MAX] = {0};
+    int classes[INDEX_COLUMNS_MAX] = {0}, collations[INDEX_COLUMNS_MAX] = {0};
     index->id.v = values[COL_PG_INDEX_INDEXRELID].u32;
     index->storage.index = index->id;
     index->storage.table = table->def.id;
@@ -182,6 +182,8 @@ read_index_row(struct cached_table *table, const struct value *values, struct in
                       INDEX_COLUMNS_MAX);
     (void)read_vector(TYPE_OIDVECTOR, &values[COL_PG_INDEX_INDCLASS], classes,
                       INDEX_COLUMNS_MAX);
+    (void)read_vector(TYPE_OIDVECTOR, &values[COL_PG_INDEX_INDCOLLATION], collations,
+                      INDEX_COLUMNS_MAX);
     for (unsigned i = 0; i < count; i++) {
         if (keys[i] < 0 || (unsigned)keys[i] > table->def.column_count) {
             continue;
@@ -190,6 +192,7 @@ read_index_row(struct cached_table *table, const struct value *values, struct in
         column->column_no = keys[i] == 0 ? COLUMN_COMPUTED : (uint16_t)(keys[i] - 1);
         column->kind = keys[i] == 0 ? COLUMN_BYTES : table->def.storage.kinds[keys[i] - 1];
         index->classes[i] = operator_class_by_oid((uint32_t)classes[i]);
+        index->collations[i] = (uint32_t)collations[i];
         column->terms =
             (uint8_t)(index->classes[i] == NULL ? TERMS_NONE : index->classes[i]->terms);
         column->descending = (options[i] & 1) != 0;

@@ -78,6 +78,11 @@ catalog_index_definition(struct sql_context *cx, const struct table_def *table,
     for (unsigned i = 0; i < index->storage.column_count; i++) {
         buf_append_text(out, i == 0 ? "" : ", ");
         TRY(catalog_index_column(cx, table, index, i, pretty, out));
+        const char *collation = index_collation_name(table, index, i);
+        if (collation != NULL) {
+            buf_append_text(out, " COLLATE ");
+            catalog_quote_identifier(collation, out);
+        }
         const char *class = index_class_name(index, i);
         if (class != NULL) {
             buf_printf(out, " %s", class);

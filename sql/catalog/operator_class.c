@@ -2,6 +2,7 @@
 #include "sql/catalog/operator_class.h"
 #include "base/wait.h"
 #include "sql/func/func.h"
+#include "sql/types/collation.h"
 
 const struct access_method index_methods[METHOD_COUNT] = {
     [METHOD_BTREE] = {403, "btree", 330},
@@ -168,6 +169,18 @@ index_class_name(const struct index_def *index, unsigned no)
 {
     const struct operator_class *class = index->classes[no];
     return class == NULL || class->is_default ? NULL : class->name;
+}
+
+const char *
+index_collation_name(const struct table_def *table, const struct index_def *index, unsigned no)
+{
+    uint16_t column_no = index->storage.columns[no].column_no;
+    const struct type *type =
+        column_no == COLUMN_COMPUTED ? index->computed[no] : table->columns[column_no].type;
+    const struct collation *collation = collation_by_oid(index->collations[no]);
+    return collation == NULL || type == NULL || collation->oid == type_collation(type)
+               ? NULL
+               : collation->name;
 }
 
 const struct type *

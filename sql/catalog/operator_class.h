@@ -49,6 +49,9 @@ MUST_CHECK enum status operator_class_resolve(enum index_method method, const ch
 /* The name that the definition of an index shows for a column; NULL: it has the default
  * class. */
 const char *index_class_name(const struct index_def *index, unsigned no);
+/* The collation of key `no` if it is not that of the key's type; else NULL. */
+const char *index_collation_name(const struct table_def *table, const struct index_def *index,
+                                 unsigned no);
 
 /* The type that pg_attribute has for an index column over values of `type`, and the reverse. */
 const struct type *operator_class_key_type(const struct operator_class *class,

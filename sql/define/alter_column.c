@@ -107,6 +107,7 @@ ddl__drop_column(struct sql_session *session, struct object_id table_id,
 /* ---- ALTER COLUMN TYPE ---- */
 struct type_change {
     struct sql_session *session;
+    const struct ast_alter_command *command;
     const struct table_def *old;
     unsigned no;
     struct column_def column;      /* as it will be */
@@ -263,40 +264,61 @@ take_away(struct type_change *change)
 }
 
 static enum status
-rewrite_table(struct type_change *change)
+set_types(struct sql_context *cx, const struct type_change *changes, unsigned count)
 {
-    struct sql_context *cx = &change->session->cx;
-    const struct column_def *column = &change->column;
-    struct rewrite *rewrite = NULL;
-    const struct table_def *table;
-    struct object_id id = change->old->id;
-    TRY(catalog_table_by_id(cx, id, &table));
-    if (change->keeps_values) {
-        return catalog_set_type(cx, table, change->no + 1, column->type, column->typmod);
+    for (const struct type_change *change = changes; change < changes + count; change++) {
+        const struct table_def *table;
+        struct object_id id = change->old->id;
+        TRY(change->keeps_values ? STATUS_OK : catalog_drop_missing(cx, id, change->no + 1));
+        TRY(catalog_table_by_id(cx, id, &table));
+        TRY(catalog_set_type(cx, table, change->no + 1, change->column.type,
+                             change->column.typmod));
     }
+    return STATUS_OK;
+}
+
+/* All columns in one pass, so that each USING reads the row as it was before the statement. */
+static enum status
+rewrite_table(struct sql_context *cx, struct object_id id, const struct type_change *changes,
+              unsigned count)
+{
+    const struct table_def *table;
+    TRY(catalog_table_by_id(cx, id, &table));
+    struct expr **values = arena_array(cx->arena, struct expr *, table->column_count);
+    bool keeps_rows = true;
+    for (unsigned i = 0; i < count; i++) {
+        values[changes[i].no] = changes[i].keeps_values ? NULL : changes[i].value;
+        keeps_rows &= changes[i].keeps_values;
+    }
+    if (keeps_rows) {
+        return set_types(cx, changes, count);
+    }
+    struct rewrite *rewrite = NULL;
     enum status status = rewrite_begin(cx, table, &rewrite);
     if (status == STATUS_OK) {
-        status = catalog_drop_missing(cx, id, change->no + 1);
+        status = set_types(cx, changes, count);
     }
     if (status == STATUS_OK) {
         status = catalog_table_by_id(cx, id, &table);
     }
     if (status == STATUS_OK) {
-        status = catalog_set_type(cx, table, change->no + 1, column->type, column->typmod);
-    }
-    if (status == STATUS_OK) {
-        status = catalog_table_by_id(cx, id, &table);
-    }
-    if (status == STATUS_OK) {
-        struct expr **values = arena_array(cx->arena, struct expr *, table->column_count);
-        values[change->no] = change->value;
         status = rewrite_rows(rewrite, table, values);
     }
     rewrite_end(rewrite);
     return status;
 }
 
-/* One that computes something: from its own text, as a default is. */
+static bool
+names_collation(const struct table_def *table, const struct index_def *index)
+{
+    bool names = false;
+    for (unsigned i = 0; i < index->storage.column_count; i++) {
+        names |= index_collation_name(table, index, i) != NULL;
+    }
+    return names;
+}
+
+/* An index with expressions or collations: from its own text, as a default is. */
 static enum status
 restore_computed(struct type_change *change, const struct index_def *old, struct sql_sink *sink)
 {
@@ -332,7 +354,7 @@ restore_indexes(struct type_change *change, struct sql_sink *sink)
         if (!has) {
             continue;
         }
-        if (!index_is_plain(old)) {
+        if (!index_is_plain(old) || names_collation(change->old, old)) {
             TRY(restore_computed(change, old, sink));
             continue;
         }
@@ -470,28 +492,40 @@ refuse_generated(struct sql_context *cx, const struct table_def *table, unsigned
     return STATUS_INVALID;
 }
 
-/* Leaves the indexes and constraints of the column dropped. */
+/* USING may give NULL, and PostgreSQL's error is that of SET NOT NULL. */
+static bool
+checks_not_null_later(const struct type_change *change)
+{
+    return change->column.not_null && change->command->expr != NULL;
+}
+
+/* Leaves the default, the indexes and the constraints of the column dropped. */
 static enum status
-change_type(struct type_change *change, struct object_id table_id,
-            const struct ast_alter_command *command)
+begin_change(struct type_change *change, struct object_id table_id)
 {
     struct sql_session *session = change->session;
     struct sql_context *cx = &session->cx;
-    TRY(ddl__find_column(session, table_id, command->name, &change->old, &change->no));
+    TRY(ddl__find_column(session, table_id, change->command->name, &change->old, &change->no));
     TRY(partition__check_not_key(cx, change->old, change->no, "alter"));
     TRY(refuse_views(cx, change->old, change->no));
     TRY(refuse_policies(cx, change->old, change->no));
     TRY(ddl__check_field_unused(cx, change->old, change->no));
     TRY(refuse_generated(cx, change->old, change->no));
     TRY(find_keys(change));
-    TRY(check_new_type(change, command));
+    TRY(check_new_type(change, change->command));
     TRY(take_away(change));
-    bool not_null = change->column.not_null && command->expr != NULL;
-    if (not_null) { /* USING may give none: PostgreSQL's error is that of SET NOT NULL */
-        TRY(catalog_set_not_null(cx, table_id, change->no + 1, false));
-    }
-    TRY(rewrite_table(change));
-    if (not_null) {
+    return checks_not_null_later(change)
+               ? catalog_set_not_null(cx, table_id, change->no + 1, false)
+               : STATUS_OK;
+}
+
+/* NOT NULL, the default and the sequence of an identity, once the rows have the new type. */
+static enum status
+restore_column(struct type_change *change, struct object_id table_id)
+{
+    struct sql_session *session = change->session;
+    struct sql_context *cx = &session->cx;
+    if (checks_not_null_later(change)) {
         TRY(ddl__set_not_null(session, table_id, change->no));
     }
     if (change->new_default.default_sql != NULL || change->generated != NULL) {
@@ -503,10 +537,33 @@ change_type(struct type_change *change, struct object_id table_id,
     }
     if (change->column.identity != 0) { /* its sequence gets the range of the new type */
         const struct ast_create_sequence options = {.has_type = true,
-                                                    .type = command->column.type};
+                                                    .type = change->command->column.type};
         const struct table_def *sequence;
         TRY(ddl__identity_sequence(cx, table_id, change->no, &sequence));
         TRY(ddl__change_sequence(session, &options, sequence));
+    }
+    return STATUS_OK;
+}
+
+static enum status
+list_changes(struct sql_session *session, const struct ast_alter_table *statement,
+             struct type_change *changes_out, unsigned *count_out)
+{
+    *count_out = 0;
+    for (unsigned i = 0; i < statement->command_count; i++) {
+        const struct ast_alter_command *command = &statement->commands[i];
+        if (command->kind != AST_ALTER_COLUMN_TYPE) {
+            continue;
+        }
+        for (unsigned k = 0; k < *count_out; k++) {
+            if (strcmp(changes_out[k].command->name, command->name) == 0) {
+                return diag_fail(session->cx.diag, STATUS_INVALID,
+                                 SQLSTATE_FEATURE_NOT_SUPPORTED,
+                                 "cannot alter type of column \"%s\" twice", command->name);
+            }
+        }
+        changes_out[(*count_out)++] =
+            (struct type_change){.session = session, .command = command};
     }
     return STATUS_OK;
 }
@@ -520,13 +577,18 @@ ddl__alter_types(struct sql_session *session, struct object_id table_id,
     struct type_change *changes =
         arena_array(cx->arena, struct type_change, statement->command_count);
     struct remark *remarks = NULL;
-    unsigned count = 0;
-    for (unsigned i = 0; i < statement->command_count; i++) {
-        if (statement->commands[i].kind == AST_ALTER_COLUMN_TYPE) {
-            TRY(count == 0 ? remarks_save(cx, table_id, &remarks) : STATUS_OK);
-            changes[count].session = session;
-            TRY(change_type(&changes[count++], table_id, &statement->commands[i]));
-        }
+    unsigned count;
+    TRY(list_changes(session, statement, changes, &count));
+    if (count == 0) {
+        return STATUS_OK;
+    }
+    TRY(remarks_save(cx, table_id, &remarks));
+    for (unsigned i = 0; i < count; i++) {
+        TRY(begin_change(&changes[i], table_id));
+    }
+    TRY(rewrite_table(cx, table_id, changes, count));
+    for (unsigned i = 0; i < count; i++) {
+        TRY(restore_column(&changes[i], table_id));
     }
     for (unsigned i = 0; i < count; i++) {
         TRY(restore_indexes(&changes[i], sink));
@@ -534,5 +596,5 @@ ddl__alter_types(struct sql_session *session, struct object_id table_id,
     for (unsigned i = 0; i < count; i++) {
         TRY(restore_constraints(&changes[i], sink));
     }
-    return count == 0 ? STATUS_OK : remarks_restore(cx, remarks);
+    return remarks_restore(cx, remarks);
 }

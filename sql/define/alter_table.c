@@ -1,10 +1,10 @@
 /* alter_table.c: ALTER TABLE.
  *
  * The commands of a statement run in PostgreSQL's passes: what goes first, then types, new
- * columns, what is said of columns, constraints. Each finds the table anew: one before it has
+ * columns, NOT NULL, keys, defaults, other constraints. So a constraint may name a column or a
+ * key that a later command adds. Each command finds the table anew, for an earlier one has
  * changed it.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "base/thread.h"
 #include "sql/bind/bind.h"
 #include "sql/bind/relation_kinds.h"
 #include "sql/bind/stored.h"
@@ -181,14 +181,7 @@ ddl__add_column(struct sql_session *session, struct object_id table_id,
         return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_TOO_MANY_COLUMNS,
                          "tables can have at most %d columns", TUPLE_COLUMNS_MAX);
     }
-    TRY(add_filled_column(session, table, &command->column));
-    for (unsigned i = 0; i < command->constraint_count; i++) {
-        enum status status =
-            add_constraint_if_allowed(session, table, &command->constraints[i], sink);
-        cx->diag->position = 0; /* PostgreSQL shows no place here */
-        TRY(status);
-    }
-    return STATUS_OK;
+    return add_filled_column(session, table, &command->column);
 }
 
 /* PostgreSQL shows no place in the text here, and has words of its own for a primary key. */
@@ -394,8 +387,9 @@ enum pass {
     PASS_DROP,
     PASS_TYPE,
     PASS_ADD_COLUMN,
-    PASS_COLUMN,
+    PASS_NOT_NULL,
     PASS_KEY,
+    PASS_COLUMN,
     PASS_CONSTRAINT,
     PASS_PROPERTY,
     PASS_COUNT
@@ -403,19 +397,19 @@ enum pass {
 
 static const struct {
     enum pass pass;
-    alter_command_fn *run; /* NULL: see run_command() */
+    alter_command_fn *run; /* NULL: see run_passes() and run_command() */
     const char *kinds;     /* of the relations that take it: enum relation_kind */
     const char *action;
 } commands[] = {
     [AST_ALTER_ADD_CONSTRAINT] = {PASS_CONSTRAINT, alter_add_constraint, "r", "ADD CONSTRAINT"},
-    [AST_ALTER_ADD_COLUMN] = {PASS_ADD_COLUMN, ddl__add_column, "r", "ADD COLUMN"},
+    [AST_ALTER_ADD_COLUMN] = {PASS_ADD_COLUMN, NULL, "r", "ADD COLUMN"},
     [AST_ALTER_DROP_CONSTRAINT] = {PASS_DROP, ddl__drop_constraint, "r", "DROP CONSTRAINT"},
-    [AST_ALTER_VALIDATE] = {PASS_CONSTRAINT, ddl__validate_constraint, "r",
+    [AST_ALTER_VALIDATE] = {PASS_PROPERTY, ddl__validate_constraint, "r",
                             "VALIDATE CONSTRAINT"},
-    [AST_ALTER_CONSTRAINT] = {PASS_CONSTRAINT, ddl__alter_constraint, "r", "ALTER CONSTRAINT"},
+    [AST_ALTER_CONSTRAINT] = {PASS_PROPERTY, ddl__alter_constraint, "r", "ALTER CONSTRAINT"},
     [AST_ALTER_COLUMN_DEFAULT] = {PASS_COLUMN, alter_default, "rv",
                                   "ALTER COLUMN ... SET DEFAULT"},
-    [AST_ALTER_SET_NOT_NULL] = {PASS_COLUMN, set_not_null, "r",
+    [AST_ALTER_SET_NOT_NULL] = {PASS_NOT_NULL, set_not_null, "r",
                                 "ALTER COLUMN ... SET NOT NULL"},
     [AST_ALTER_DROP_NOT_NULL] = {PASS_DROP, drop_not_null, "r",
                                  "ALTER COLUMN ... DROP NOT NULL"},
@@ -423,7 +417,7 @@ static const struct {
                                    "ALTER COLUMN ... DROP EXPRESSION"},
     [AST_ALTER_ADD_IDENTITY] = {PASS_COLUMN, ddl__add_identity, "r",
                                 "ALTER COLUMN ... ADD IDENTITY"},
-    [AST_ALTER_SET_IDENTITY] = {PASS_COLUMN, ddl__set_identity, "r", "ALTER COLUMN ... SET"},
+    [AST_ALTER_SET_IDENTITY] = {PASS_PROPERTY, ddl__set_identity, "r", "ALTER COLUMN ... SET"},
     [AST_ALTER_DROP_IDENTITY] = {PASS_DROP, ddl__drop_identity, "r",
                                  "ALTER COLUMN ... DROP IDENTITY"},
     [AST_ALTER_DROP_COLUMN] = {PASS_DROP, ddl__drop_column, "r", "DROP COLUMN"},
@@ -448,6 +442,7 @@ static const struct {
     [AST_ALTER_CLUSTER_ON] = {PASS_PROPERTY, ddl__set_cluster, "rm", "CLUSTER ON"},
     [AST_ALTER_WITHOUT_CLUSTER] = {PASS_PROPERTY, ddl__set_cluster, "rm",
                                    "SET WITHOUT CLUSTER"},
+    [AST_ALTER_WITHOUT_OIDS] = {PASS_DROP, NULL, "r", "SET WITHOUT OIDS"},
     [AST_ALTER_LOGGED] = {PASS_PROPERTY, ddl__set_logged, "rS", "SET LOGGED"},
     [AST_ALTER_UNLOGGED] = {PASS_PROPERTY, ddl__set_logged, "rS", "SET UNLOGGED"},
     [AST_ALTER_ENABLE_POLICIES] = {PASS_COLUMN, set_row_security, "r", "ENABLE ROW SECURITY"},
@@ -465,10 +460,22 @@ static const struct {
     [AST_ALTER_DROP_PARTITION] = {PASS_PROPERTY, NULL, "r", "DROP PARTITION"},
 };
 
+static enum pass
+pass_of_constraint(const struct ast_constraint *constraint)
+{
+    return constraint->kind == AST_CONSTRAINT_CHECK ||
+                   constraint->kind == AST_CONSTRAINT_FOREIGN
+               ? PASS_CONSTRAINT
+               : PASS_KEY;
+}
+
 /* A default goes before the column's type changes, and comes after it. */
 static enum pass
 pass_of(const struct ast_alter_command *command)
 {
+    if (command->kind == AST_ALTER_ADD_CONSTRAINT) {
+        return pass_of_constraint(&command->constraint);
+    }
     return command->kind == AST_ALTER_COLUMN_DEFAULT && command->expr == NULL
                ? PASS_DROP
                : commands[command->kind].pass;
@@ -514,33 +521,6 @@ find_altered(struct sql_context *cx, const struct ast_alter_table *statement,
     return STATUS_OK;
 }
 
-/* Commands run one after the other here, but USING is about the row as it was before all of
- * them. So it must not read a column that one of the first `count` commands has converted. */
-static enum status
-check_using(struct sql_context *cx, const struct ast_expr *expr,
-            const struct ast_alter_command *before, unsigned count)
-{
-    if (expr == NULL) {
-        return STATUS_OK;
-    }
-    TRY(thread_check_stack(cx->diag));
-    for (unsigned i = 0; expr->kind == AST_COLUMN && i < count; i++) {
-        if (before[i].kind == AST_ALTER_COLUMN_TYPE &&
-            (expr->column.star ||
-             strcmp(expr->column.names[expr->column.name_count - 1], before[i].name) == 0)) {
-            return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                             "USING with column \"%s\", whose type the same statement changes, "
-                             "is not supported",
-                             before[i].name);
-        }
-    }
-    for (unsigned i = 0; i < expr->args.count; i++) {
-        TRY(check_using(cx, expr->args.items[i], before, count));
-    }
-    return check_using(cx, expr->kind == AST_CASE ? expr->case_of.operand : NULL, before,
-                       count);
-}
-
 /* An earlier command of the statement may have changed the definition. */
 static enum status
 set_tablespace(struct sql_session *session, const struct altered_relation *relation,
@@ -562,6 +542,8 @@ run_command(struct sql_session *session, const struct altered_relation *relation
     case AST_ALTER_SET_OPTIONS:
     case AST_ALTER_RESET_OPTIONS:
         return ddl__alter_options(&session->cx, relation->id, relation->kind, command);
+    case AST_ALTER_WITHOUT_OIDS: /* no table has oids */
+        return STATUS_OK;
     case AST_ALTER_SET_TABLESPACE:
         return set_tablespace(session, relation, command->name);
     default:
@@ -569,18 +551,58 @@ run_command(struct sql_session *session, const struct altered_relation *relation
     }
 }
 
+/* *added_out false: IF NOT EXISTS has found the column, so its constraints are left out. */
+static enum status
+run_add_column(struct sql_session *session, struct object_id table_id,
+               const struct ast_alter_command *command, struct sql_sink *sink, bool *added_out)
+{
+    const struct table_def *table;
+    TRY(catalog_table_by_id(&session->cx, table_id, &table));
+    *added_out = ddl__column_no(table, command->column.name) == table->column_count;
+    return ddl__add_column(session, table_id, command, sink);
+}
+
+/* Those constraints of a new column that belong to `pass`. */
+static enum status
+add_column_constraints(struct sql_session *session, struct object_id table_id,
+                       const struct ast_alter_command *command, enum pass pass,
+                       struct sql_sink *sink)
+{
+    for (unsigned i = 0; i < command->constraint_count; i++) {
+        if (pass_of_constraint(&command->constraints[i]) == pass) {
+            const struct table_def *table;
+            TRY(catalog_table_by_id(&session->cx, table_id, &table));
+            enum status status =
+                add_constraint_if_allowed(session, table, &command->constraints[i], sink);
+            session->cx.diag->position = 0; /* PostgreSQL shows no place here */
+            TRY(status);
+        }
+    }
+    return STATUS_OK;
+}
+
 static enum status
 run_passes(struct sql_session *session, const struct altered_relation *relation,
            const struct ast_alter_table *statement, struct sql_sink *sink)
 {
-    for (unsigned pass = 0; pass < PASS_COUNT; pass++) {
+    struct object_id id = relation->id;
+    bool *added = arena_array(session->cx.arena, bool, statement->command_count);
+    for (enum pass pass = 0; pass < PASS_COUNT; pass++) {
         if (pass == PASS_TYPE) {
-            TRY(ddl__alter_types(session, relation->id, statement, sink));
+            TRY(ddl__alter_types(session, id, statement, sink));
             continue;
         }
         for (unsigned i = 0; i < statement->command_count; i++) {
-            if (pass_of(&statement->commands[i]) == pass) {
-                TRY(run_command(session, relation, &statement->commands[i], sink));
+            TRY(added[i]
+                    ? add_column_constraints(session, id, &statement->commands[i], pass, sink)
+                    : STATUS_OK);
+        }
+        for (unsigned i = 0; i < statement->command_count; i++) {
+            const struct ast_alter_command *command = &statement->commands[i];
+            if (pass_of(command) == pass) {
+                TRY(pass == PASS_ADD_COLUMN
+                        ? run_add_column(session, id, command, sink, &added[i])
+                        : run_command(session, relation, command, sink));
             }
         }
     }
@@ -617,11 +639,6 @@ ddl__alter_table(struct sql_session *session, const struct ast_alter_table *stat
         return STATUS_OK;
     }
     TRY(ddl__check_idle(session, relation.table, "ALTER TABLE"));
-    for (unsigned i = 0; i < statement->command_count; i++) {
-        if (statement->commands[i].kind == AST_ALTER_COLUMN_TYPE) {
-            TRY(check_using(&session->cx, statement->commands[i].expr, statement->commands, i));
-        }
-    }
     if (relation.kind != RELATION_TABLE) {
         return run_passes(session, &relation, statement, sink);
     }

@@ -233,7 +233,7 @@ add_check(struct sql_session *session, struct object_id table_id,
 /* ---- PRIMARY KEY, UNIQUE ---- */
 /* Why the index cannot be that of a constraint; NULL: it can. */
 static const char *
-index_fault(struct arena *arena, const struct index_def *index)
+index_fault(struct arena *arena, const struct table_def *table, const struct index_def *index)
 {
     if (!index->storage.unique) {
         return arena_printf(arena, "\"%s\" is not a unique index", index->name);
@@ -246,7 +246,8 @@ index_fault(struct arena *arena, const struct index_def *index)
     }
     for (unsigned i = 0; i < index->storage.column_count; i++) {
         const struct index_column *column = &index->storage.columns[i];
-        if (column->descending || column->nulls_first || index_class_name(index, i) != NULL) {
+        if (column->descending || column->nulls_first || index_class_name(index, i) != NULL ||
+            index_collation_name(table, index, i) != NULL) {
             return arena_printf(
                 arena, "index \"%s\" column number %u does not have default sorting behavior",
                 index->name, i + 1);
@@ -278,7 +279,7 @@ find_key_index(struct sql_context *cx, const struct table_def *table, const char
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
                          "index \"%s\" does not belong to table \"%s\"", name, table->name);
     }
-    const char *fault = index_fault(cx->arena, *index_out);
+    const char *fault = index_fault(cx->arena, table, *index_out);
     if (fault == NULL) {
         return STATUS_OK;
     }

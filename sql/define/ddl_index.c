@@ -7,6 +7,7 @@
 #include "sql/session/locked_names.h"
 #include "sql/session/maintenance.h"
 #include "sql/settings/options.h"
+#include "sql/types/collation.h"
 
 struct index_maker {
     struct sql_session *session;
@@ -109,6 +110,8 @@ add_expression(struct index_maker *m, const struct ast_expr *ast, unsigned no,
     struct index_column *column = &m->index.columns[no];
     TRY(bind_index_expr(&m->session->cx, ast, m->table, &expr));
     *type_out = expr->type;
+    m->index.collations[no] =
+        expr->collation == NULL ? 0 : collation_by_name(expr->collation)->oid;
     if (expr->kind == EXPR_COLUMN) { /* in parentheses */
         column->column_no = (uint16_t)expr->column.column_no;
         (void)add_name(m, m->table->columns[column->column_no].name);
@@ -130,16 +133,16 @@ add_column(struct index_maker *m, unsigned no)
     const struct ast_index_column *ast = &m->statement->columns[no];
     struct index_column *column = &m->index.columns[no];
     const struct type *type;
-    if (ast->collation != NULL) {
-        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "collations of index columns are not supported");
-    }
     if (ast->name == NULL) {
         TRY(add_expression(m, ast->expr, no, &type));
     } else {
         TRY(find_column(m, ast->name, &column->column_no));
         type = m->table->columns[column->column_no].type;
         (void)add_name(m, ast->name);
+    }
+    TRY(bind_check_collation_of(type, NULL, ast->collation, cx->diag));
+    if (ast->collation != NULL) {
+        m->index.collations[no] = collation_by_name(ast->collation)->oid;
     }
     column->descending = ast->descending;
     column->nulls_first = ast->nulls_first;

@@ -30,3 +30,14 @@ collation_by_name(const char *name)
     }
     return NULL;
 }
+
+const struct collation *
+collation_by_oid(uint32_t oid)
+{
+    for (size_t i = 0; i < ARRAY_SIZE(collations); i++) {
+        if (collations[i].oid == oid) {
+            return &collations[i];
+        }
+    }
+    return NULL;
+}

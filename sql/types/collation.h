@@ -13,3 +13,4 @@ struct collation {
 
 const struct collation *collation_table(unsigned *count_out);
 const struct collation *collation_by_name(const char *name); /* NULL: none */
+const struct collation *collation_by_oid(uint32_t oid);      /* NULL: none */

@@ -123,9 +123,6 @@ definitions__not_built__0a000(void **state)
         {"INSERT INTO swapped VALUES (1, 2)", "INSERT 0 1\n"},
         {"ALTER TABLE swapped ALTER b TYPE int8 USING f()",
          "ERROR 0A000: a function that reads the table being rewritten is not supported\n"},
-        {"ALTER TABLE swapped ALTER a TYPE int USING b, ALTER b TYPE int USING a",
-         "ERROR 0A000: USING with column \"a\", whose type the same statement changes, is not "
-         "supported\n"},
     };
     struct fixture *f = *state;
     EXPECT_ALL(&f->a, cases);
