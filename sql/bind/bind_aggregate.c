@@ -79,7 +79,11 @@ bind__place_aggregate(struct binder *b, struct scope *scope, const struct ast_ex
 {
     struct aggregate_levels levels = {scope, UINT_MAX, UINT_MAX, false};
     expr_walk(*call_io, 0, note_level, &levels);
-    unsigned level = levels.of_column == UINT_MAX ? 0 : levels.of_column;
+    /* count(*) belongs to the query in which it was written. That is not the query which the
+     * binder puts around a row comparison. */
+    unsigned written_level =
+        scope != NULL && scope->query != NULL && scope->query->compares_rows;
+    unsigned level = levels.of_column == UINT_MAX ? written_level : levels.of_column;
     for (unsigned i = 0; i < level; i++) {
         scope = scope->parent;
     }

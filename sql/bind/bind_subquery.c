@@ -157,6 +157,7 @@ compare_rows(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                         ast->position));
     }
     struct query *query = *query_io = bind__select_from(b, *query_io);
+    query->compares_rows = true;
     struct ast_expr *right = row_of_columns(b, &query->ranges[0]);
     struct ast_expr *rows[] = {left, left->kind == AST_ROW ? right : right->args.items[0]};
     const struct ast_expr comparison = {.kind = AST_OPERATOR,
@@ -170,15 +171,13 @@ compare_rows(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                           .names = bind__range_names(b, query, 0, NULL)};
     struct expr *expr = NULL;
     TRY(bind__condition(b, &inner, &comparison, "ANY", &expr));
-    if (query->has_aggregates || query->window_count > 0 || inner.set_call_count > 0 ||
-        expr__is_volatile(expr)) {
+    if (query->window_count > 0 || inner.set_call_count > 0 || expr__is_volatile(expr)) {
         return fail(b, ast->position, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                    "aggregate, window and volatile functions in a row that is compared with a "
+                    "window and volatile functions in a row that is compared with a "
                     "sub-query are not supported");
     }
     query->targets[0] = (struct target){.expr = expr, .name = "?column?"};
     query->target_count = 1;
-    query->compares_rows = true;
     return STATUS_OK;
 }
 

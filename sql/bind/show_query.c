@@ -123,6 +123,13 @@ note_key(struct shower *s, const struct table_def *table)
     }
 }
 
+static void
+note_column(void *found, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    *(bool *)found |= expr->kind == EXPR_COLUMN;
+}
+
 enum status
 show__range_column(struct shower *s, const struct expr *expr)
 {
@@ -138,6 +145,9 @@ show__range_column(struct shower *s, const struct expr *expr)
         return STATUS_OK;
     }
     if (range->kind == RANGE_AGGREGATES) {
+        bool reads = false; /* else its text would be an aggregate of the inner query */
+        expr_walk(range->calls[no], 0, note_column, &reads);
+        s->shown &= reads;
         return show__expr(s, expr_move(s->cx->arena, range->calls[no], (int)expr->column.level),
                           true);
     }

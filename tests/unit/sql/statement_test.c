@@ -61,7 +61,7 @@ prepare__executed__runs_with_its_values(void **state)
         {"DECLARE c CURSOR WITH HOLD FOR SELECT 1 FROM pg_class TABLESAMPLE SYSTEM (5)",
          "ERROR 0A000: TABLESAMPLE is not supported\n"}, /* of a query that is refused */
         {"SELECT (random(), 1) IN (SELECT 1, 1)",
-         "ERROR 0A000: aggregate, window and volatile functions in a row that is compared with "
+         "ERROR 0A000: window and volatile functions in a row that is compared with "
          "a sub-query are not supported\n"},
         {"SELECT (SELECT count(*) FILTER (WHERE (SELECT x))) FROM (SELECT true AS x) t",
          "ERROR 0A000: an aggregate of an outer query is supported in SELECT and without "
@@ -365,8 +365,11 @@ prepare__parameters_of_no_type__refused_by_parse(void **state)
          "ERROR 42P02: there is no parameter $1\n"},
         {"SELECT xmlcomment('a'), $1 FROM t TABLESAMPLE system (1)", 0,
          "TABLESAMPLE is not supported", NULL},
-        {"CREATE TABLE t AS SELECT $1", 0, "could not determine data type of parameter $1",
-         NULL},
+        {"CREATE VIEW v AS SELECT $1", 0, untyped, NULL},
+        {"CREATE TABLE made AS SELECT generate_series(0, $1)", 0, NULL, "SELECT 2\n"},
+        {"SELECT $1 AS a INTO copied", INT4_OID, NULL, "SELECT 1\n"},
+        {"CREATE MATERIALIZED VIEW v AS SELECT $1", 0, NULL,
+         "ERROR 0A000: materialized views may not be defined using bound parameters\n"},
         {"EXPLAIN (COSTS off) SELECT $1", 0, NULL, "[QUERY PLAN]\nResult\nEXPLAIN\n"},
         {"EXPLAIN (COSTS off) SELECT 1 WHERE 1::oid = $1", 0, NULL,
          "[QUERY PLAN]\nResult\n  One-Time Filter: ('1'::oid = $1)\nEXPLAIN\n"},
@@ -384,6 +387,7 @@ prepare__parameters_of_no_type__refused_by_parse(void **state)
         }
         struct sql_result result;
         sql_sync(s, status != STATUS_OK, &f->a.sink, &result);
+        lab_answer(&f->a, &result); /* finishes a commit */
     }
 }
 
