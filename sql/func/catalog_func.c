@@ -315,6 +315,29 @@ DEFINE_ROWS(to_regtype, 1)
     out->u32 = type_oid(info);
     return STATUS_OK;
 }
+/* to_regrole() and its like: a cast that takes names only, and gives NULL where the name means
+ * no object or several. */
+DEFINE_ROWS(to_named_oid, 1)
+{
+    static const char *const unknown[] = {
+        SQLSTATE_UNDEFINED_OBJECT, SQLSTATE_UNDEFINED_FUNCTION, SQLSTATE_AMBIGUOUS_FUNCTION,
+        SQLSTATE_INVALID_SCHEMA_NAME};
+    const char *name = arena_strndup(call->arena, v[0].bytes.data, v[0].bytes.size);
+    if (name[0] != 0 && name[strspn(name, "0123456789-")] == 0) {
+        out->is_null = true;
+        return STATUS_OK;
+    }
+    const struct value_source source = {call->result_type, -1, v[0].bytes};
+    enum status status = value_read(call->cx, &source, call->arena, out, call->diag);
+    for (size_t i = 0; status != STATUS_OK && i < ARRAY_SIZE(unknown); i++) {
+        if (strcmp(call->diag->sqlstate, unknown[i]) == 0) {
+            diag_clear(call->diag);
+            *out = (struct value){.is_null = true};
+            return STATUS_OK;
+        }
+    }
+    return status;
+}
 /* What COMMENT ON said of an object, else what initdb says. */
 static enum status
 describe(struct func_call *call, uint32_t object, struct slice class_name, bool shared,

@@ -1,6 +1,7 @@
 /* text_func.c: functions of texts and byte strings: parts, lengths, case, trimming, padding.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/func_internal.h"
+#include "sql/types/lookup3.h"
 #include <wctype.h>
 
 static enum status
@@ -527,6 +528,18 @@ DEFINE_ROWS(to_hex_i32, 1)
 DEFINE_ROWS(to_hex_i64, 1)
 {
     out->bytes = to_hex(call, (uint64_t)v[0].i64);
+    return STATUS_OK;
+}
+DEFINE_ROWS(text_hash, 1)
+{
+    UNUSED(call);
+    out->i32 = (int32_t)(uint32_t)lookup3(v[0].bytes, 0);
+    return STATUS_OK;
+}
+DEFINE_ROWS(text_hash_with_seed, 2)
+{
+    UNUSED(call);
+    out->i64 = (int64_t)lookup3(v[0].bytes, (uint64_t)v[1].i64);
     return STATUS_OK;
 }
 DEFINE_ROWS(text_md5, 1)
