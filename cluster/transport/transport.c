@@ -33,6 +33,7 @@ look(void *arg)
     if (++transport->look_count % COMPLAINT_LOOKS == 0) {
         transport->complaint_count = 0;
     }
+    transport->stranger_count = 0;
     look_in_ms(transport, LOOK_MS);
     for (unsigned i = 0; i < transport->peer_count; i++) {
         transport__peer_look(transport->peers[i]);

@@ -16,6 +16,7 @@
 #define HELLO_BYTES_MAX ((size_t)12 << 10)
 #define COMPLAINTS_MAX 20U    /* a minute */
 #define FRESH_MAX 32U         /* callers without a hello */
+#define FAILURES_MAX 8U       /* of one machine between two looks */
 #define LEFTOVER_LOOKS_MIN 2U /* so silent, a connection may be replaced by a newer one */
 
 static void
@@ -35,6 +36,9 @@ transport__caller_close(struct caller *caller)
     struct transport *transport = caller->transport;
     uint64_t id = caller->id;
     caller->closed = true;
+    if (caller->is_stranger) {
+        transport->strangers[transport->stranger_count++ % STRANGERS_MAX] = caller->machine;
+    }
     stream_close(caller->stream);
     if (!caller->busy) {
         caller_free(caller);
@@ -180,6 +184,7 @@ caller_hello(struct caller *caller, const struct peer_message *message)
         }
         return false;
     }
+    caller->is_stranger = false;
     uint8_t proof[PROOF_BYTES];
     proof_make(&talk, PROOF_LISTENER, proof);
     if ((!hello->fetches && !replace_leftover(transport, caller, hello->node_id)) ||
@@ -325,17 +330,43 @@ make_room(struct transport *transport)
     }
 }
 
+/* Several members may share loopback, or 0.0.0.0, which stands for a simulated host. */
+static bool
+is_other_machine(struct address address)
+{
+    return !address_is_loopback(address) &&
+           !address_equal(address, address_prefix(address, ADDRESS_V4_PREFIX_BITS));
+}
+
+/* A TLS handshake takes a millisecond of the thread of consensus, so no machine may have many
+ * that lead to nothing. */
+static bool
+has_failed_often(const struct transport *transport, struct address machine)
+{
+    unsigned count = 0;
+    for (unsigned i = 0; i < MIN(transport->stranger_count, STRANGERS_MAX); i++) {
+        count += address_equal(transport->strangers[i], machine);
+    }
+    return count >= FAILURES_MAX;
+}
+
 void
 transport__accepted(void *arg, struct stream *stream)
 {
     struct transport *transport = arg;
+    struct address address = address_of_peer(stream_peer_name(stream));
+    if (has_failed_often(transport, address_machine(address))) {
+        stream_close(stream);
+        return;
+    }
     make_room(transport);
     stream = tls_wrap(transport->options.env->tls, stream, &(struct tls_start){0});
     struct caller *caller = calloc(1, sizeof(*caller));
     ASSERT(caller != NULL);
     caller->transport = transport;
     caller->stream = stream;
-    caller->machine = address_machine(address_of_peer(stream_peer_name(stream)));
+    caller->machine = address_machine(address);
+    caller->is_stranger = is_other_machine(address);
     transport__number(transport, caller->challenge);
     list_push_back(&transport->callers, &caller->link);
     stream_attach(stream, transport->options.loop, caller_ready, caller);

@@ -18,6 +18,7 @@
  * that: after about a second. Looks are counted, not time: a node that hung itself blames
  * nobody. */
 #define LOOK_MS 250
+#define STRANGERS_MAX 64U
 #define SILENT_LOOKS_MAX 4U
 
 enum peer_state { PEER_WAITING, PEER_CONNECTING, PEER_CALLING, PEER_PROVING, PEER_OPEN };
@@ -53,6 +54,7 @@ struct caller {
     struct buf input;
     size_t used;           /* bytes of input that are done with */
     unsigned silent_looks; /* since it said anything; without a hello: since it came */
+    bool is_stranger;      /* of another machine, and has not proven to be a member */
     bool closed;
     bool busy; /* its messages are being handled: free it later */
 };
@@ -66,6 +68,8 @@ struct transport {
     struct loop_timer *look;
     uint64_t number_count; /* of numbers for proofs */
     unsigned look_count, complaint_count;
+    struct address strangers[STRANGERS_MAX]; /* whose connections ended since the last look */
+    unsigned stranger_count;                 /* the newest STRANGERS_MAX of them are kept */
     int64_t look_due_ns;
     bool let_others;    /* a look that came late lets what waits be read first */
     struct arena arena; /* of the message in hand */

@@ -253,6 +253,28 @@ transport__flood_of_callers__member_comes_in(void **state)
     ends_delete(ends);
 }
 
+/* A machine whose connections lead to nothing is not listened to until the next look. */
+static void
+transport__many_failures__turned_away_at_once(void **state)
+{
+    struct ends *ends = ends_new(2);
+    unsigned challenge_count = 0;
+    UNUSED(state);
+    for (int ms = 0; ms < 2 * LOOK_MS; ms += 2) {
+        uint8_t challenge[PROOF_BYTES];
+        size_t size = 0;
+        struct stream *stranger = ends_call(ends, 1);
+        ends_run(ends, 1);
+        challenge_count +=
+            stream_read(stranger, challenge, sizeof(challenge), &size, NULL) == STATUS_OK;
+        stream_close(stranger);
+        ends_run(ends, 1);
+    }
+    assert_in_range(challenge_count, 16, 24);
+    assert_true(ends->end[1].heard[0]);
+    ends_delete(ends);
+}
+
 int
 main(void)
 {
@@ -262,6 +284,7 @@ main(void)
         cmocka_unit_test(transport__quiet_link__keeps_its_connection),
         cmocka_unit_test(transport__second_hello__does_not_replace_who_is_heard),
         cmocka_unit_test(transport__silent_callers__make_room),
+        cmocka_unit_test(transport__many_failures__turned_away_at_once),
         cmocka_unit_test(transport__flood_of_callers__member_comes_in),
         cmocka_unit_test(transport__without_the_secret__not_heard),
         cmocka_unit_test(transport__secrets__must_be_the_same),
