@@ -131,6 +131,10 @@ console__describe(struct console *console, const struct command *command, const 
     bool good = PQntuples(found) > 0;
     if (found != NULL && !good) {
         fprintf(stderr, "No relation matches \"%s\". \\d lists the relations.\n", pattern);
+        if (strcmp(pattern, "v") == 0) {
+            fprintf(stderr,
+                    "A shell turns v$name into v inside double quotes: write v_name.\n");
+        }
     }
     for (int row = 0; good && row < PQntuples(found); row++) {
         good = describe(console, PQgetvalue(found, row, 0), PQgetvalue(found, row, 1));

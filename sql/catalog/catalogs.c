@@ -355,13 +355,10 @@ report_missing(struct sql_context *cx, const char *schema, const char *name)
         return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "system relation \"%s\" is not supported", name);
     }
-    if (schema != NULL) {
-        return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_TABLE,
-                         "relation \"%s.%s\" does not exist", schema, name);
-    }
     diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_TABLE,
-              "relation \"%s\" does not exist", name);
-    if (strcmp(name, "v") == 0) {
+              "relation \"%s%s%s\" does not exist", schema != NULL ? schema : "",
+              schema != NULL ? "." : "", name);
+    if (is_system && strcmp(name, "v") == 0) {
         diag_detail(cx->diag, "A shell turns v$name into v inside double quotes.");
         diag_hint(cx->diag, "Write v_name or v\\$name, or run "
                             "\". /etc/profile.d/rustydb.sh\" in that shell first.");

@@ -52,6 +52,8 @@ equal "a byte order mark" 1 "$(printf '\xef\xbb\xbfSELECT 1' | cli -t -o csv)"
 says 0 'v\$cluster_nodes \| view.*node_name +\| text' $'\\dv v$cl*nodes\n\\d v$cluster_nodes'
 says 0 'RECORD 1.*Time: [0-9.]+ ms.*"b": 2' $'\\x on\n\\timing on\nSELECT 1 a; \\format json\nSELECT 2 b'
 says 0 '^ \\d$' $'\\t on\nSELECT \'\\d\';\n\\q\nSELECT nosuch'
+says 1 'A shell turns' '\d v'
+says 1 'A shell turns' 'TABLE pg_catalog.v'
 says 1 'No relation matches "nosuch"' '\d nosuch'
 says 1 'no command \\nosuch.*\\\?' '\nosuch'
 says 1 'Usage: \\x \[on' '\x maybe'
