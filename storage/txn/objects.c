@@ -217,13 +217,15 @@ fill_view(struct store *store, struct txn *txn, struct xid xid, struct cached_vi
     }
 }
 
+/* A settled view holds for later snapshots, but a transaction may also go back to an earlier
+ * one, after a look at the newest rows. */
 static bool
 still_good(const struct cached_view *cached, uint64_t version, uint64_t snapshot, uint64_t xid)
 {
     if (cached->version != version) {
         return false;
     }
-    return cached->settled || cached->mode == VIEW_WRITE ||
+    return (cached->settled && snapshot >= cached->snapshot) || cached->mode == VIEW_WRITE ||
            (cached->mode == VIEW_READ ? cached->snapshot == snapshot : cached->xid == xid);
 }
 
