@@ -55,12 +55,6 @@ check_kind(struct sql_context *cx, const struct as_of_name *name, const struct t
                             "pg_class AS OF SNAPSHOT lists them.");
         return STATUS_NOT_FOUND;
     }
-    if (table->partitioning != NULL) {
-        diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                  "AS OF SNAPSHOT of partitioned table \"%s\" is not supported", name->table);
-        diag_hint(cx->diag, "Name its partitions.");
-        return STATUS_UNSUPPORTED;
-    }
     if (!relation_stores_rows(table)) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                   "\"%s\" has no rows of its own in snapshot \"%s\"", name->table,
@@ -100,24 +94,51 @@ require_reader(struct sql_context *cx, const struct table_def *table, uint32_t r
     return STATUS_INVALID;
 }
 
+/* *present_out is NULL if the table was dropped. */
+static enum status
+find_present(struct sql_context *now, struct object_id id, const struct table_def **present_out)
+{
+    struct value key = value_oid(id.v), *row = NULL;
+    *present_out = NULL;
+    TRY(catalog__read_row(now, CLASS_OID_INDEX, &key, 1, &row));
+    return row == NULL ? STATUS_OK : catalog_table_by_id(now, id, present_out);
+}
+
+/* `table` is `named` or one of its partitions. A partition that is still under `named` needs no
+ * privilege of its own, as in any query. */
+static enum status
+require_reader_now(struct sql_context *now, struct sql_context *then,
+                   const struct table_def *table, const struct table_def *named)
+{
+    const struct table_def *present = NULL;
+    TRY(find_present(now, table->id, &present));
+    if (present == NULL) {
+        return require_reader(then, table, RIGHT_OWNER, "in the snapshot");
+    }
+    for (const struct table_def *it = present; it->parent.v != 0;) {
+        if (it->parent.v == named->id.v) {
+            return STATUS_OK;
+        }
+        TRY(catalog_table_by_id(now, it->parent, &it));
+    }
+    return require_reader(now, present, RIGHT_SELECT, "now");
+}
+
 static enum status
 check_privileges(struct sql_context *now, struct sql_context *then,
-                 const struct table_def *table)
+                 const struct partition_tree *tree)
 {
+    const struct table_def *named = tree->tables[0];
     bool is_superuser = false;
     TRY(access_has_attribute(now, sql_role(now), ROLE_SUPERUSER, &is_superuser));
     if (is_superuser) {
         return STATUS_OK;
     }
-    TRY(require_reader(then, table, RIGHT_SELECT, "in the snapshot"));
-    struct value key = value_oid(table->id.v), *row = NULL;
-    TRY(catalog__read_row(now, CLASS_OID_INDEX, &key, 1, &row));
-    if (row == NULL) {
-        return require_reader(then, table, RIGHT_OWNER, "in the snapshot");
+    TRY(require_reader(then, named, RIGHT_SELECT, "in the snapshot"));
+    for (unsigned i = 0; i < tree->count; i++) {
+        TRY(require_reader_now(now, then, tree->tables[i], named));
     }
-    const struct table_def *present = NULL;
-    TRY(catalog_table_by_id(now, table->id, &present));
-    return require_reader(now, present, RIGHT_SELECT, "now");
+    return STATUS_OK;
 }
 
 /* ---- the definition ---- */
@@ -225,6 +246,7 @@ keep_table(struct sql_context *now, struct sql_context *then, const struct table
     to->schema = from->schema;
     to->schema_name = arena_strdup(arena, from->schema_name);
     to->kind = from->kind;
+    to->row_count = (double)table_size(then->txn, from->id).live_rows;
     to->is_unpopulated = from->is_unpopulated;
     to->storage = from->storage;
     to->storage.missing = keep_bytes(arena, from->storage.missing);
@@ -245,15 +267,36 @@ keep_table(struct sql_context *now, struct sql_context *then, const struct table
 }
 
 static enum status
+keep_leaves(struct sql_context *now, struct sql_context *then,
+            const struct partition_tree *tree, struct past_table *kept)
+{
+    kept->def.partitioning = arena_new(now->arena, struct partitioning);
+    kept->def.partitioning->default_no = PARTITION_NONE;
+    kept->leaves = arena_array(now->arena, const struct table_def *, tree->count);
+    for (unsigned i = 1; i < tree->count; i++) {
+        if (tree->tables[i]->partitioning == NULL) {
+            struct table_def *leaf = arena_new(now->arena, struct table_def);
+            leaf->as_of = kept->def.as_of;
+            TRY(txn_check(now->txn, now->diag));
+            TRY(keep_table(now, then, tree->tables[i], leaf));
+            kept->leaves[kept->leaf_count++] = leaf;
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
 read_table(struct sql_context *now, struct sql_context *then, const struct as_of_name *name,
-           struct table_def *kept)
+           struct past_table *kept)
 {
     const struct table_def *table = NULL;
+    struct partition_tree tree;
     TRY(find_table(now, then, name, &table));
     TRY(check_kind(now, name, table));
-    TRY(check_privileges(now, then, table));
-    kept->row_count = (double)table_size(then->txn, table->id).live_rows;
-    return keep_table(now, then, table, kept);
+    TRY(catalog_partition_tree(then, table, &tree));
+    TRY(check_privileges(now, then, &tree));
+    TRY(keep_table(now, then, table, &kept->def));
+    return table->partitioning == NULL ? STATUS_OK : keep_leaves(now, then, &tree, kept);
 }
 
 enum status
@@ -261,7 +304,7 @@ as_of_get_table(struct sql_context *cx, const struct as_of_name *name,
                 const struct table_def **table_out)
 {
     struct named_snapshot *snapshot = arena_new(cx->arena, struct named_snapshot);
-    struct table_def *table = arena_new(cx->arena, struct table_def);
+    struct past_table *table = arena_new(cx->arena, struct past_table);
     struct sql_context then = *cx;
     *table_out = NULL;
     TRY(named_snapshot_find(cx->txn, name->snapshot, snapshot, cx->diag));
@@ -271,10 +314,10 @@ as_of_get_table(struct sql_context *cx, const struct as_of_name *name,
     then.catalog->is_past = true;
     then.temporary = NULL;
     then.access_cache = NULL;
-    table->as_of = snapshot;
+    table->def.as_of = snapshot;
     enum status status = read_table(cx, &then, name, table);
     catalog_unref(then.catalog);
     named_snapshot_end(then.txn);
-    *table_out = status == STATUS_OK ? table : NULL;
+    *table_out = status == STATUS_OK ? &table->def : NULL;
     return status;
 }

@@ -2,7 +2,9 @@
  *
  * Promises: name, columns and rows are those of the snapshot, whatever became of the table
  *           since. A role other than a superuser reads the table only if it might read all of
- *           it then and may do so now; of a table that is gone, only if it was the owner.
+ *           it then and may do so now; of a table that is gone, only if it was the owner. A
+ *           partitioned table has the partitions of then. The rule for the present holds for
+ *           each one that has left the table since.
  * Thread:   the session's.
  * Fails:    42704, 55000 (storage/snapshot/named_snapshot.h); 42P01, 42809, 42501; 0A000 if the
  *           type of a column was changed or dropped since.
@@ -16,6 +18,14 @@ struct as_of_name {
     const char *snapshot;
     const char *schema; /* NULL: along the present search path */
     const char *table;
+};
+
+/* What as_of_get_table() gives. The `partitioning` of a partitioned table has no key and no
+ * bounds, so a scan reads all of `leaves`: the partitions that store rows, of all levels. */
+struct past_table {
+    struct table_def def;
+    unsigned leaf_count;
+    const struct table_def **leaves;
 };
 
 /* The definition lies in cx->arena. Checks the privileges of the current role. */

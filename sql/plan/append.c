@@ -5,6 +5,7 @@
  * as a stand-in for that table: its own statistics and indexes under the query's numbers. So
  * the conditions stay as they are, and only the finished scan gets the partition's numbers.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/as_of.h"
 #include "sql/plan/access.h"
 #include "sql/plan/explain_internal.h"
 #include "sql/plan/prune.h"
@@ -39,6 +40,11 @@ find_leaves(const struct scan_request *request, const struct table_def *table,
     const struct partitioning *p = table->partitioning;
     struct prune_step *step;
     bool *kept;
+    if (table->as_of != NULL) {
+        const struct past_table *past = CONTAINER_OF(table, struct past_table, def);
+        *leaves = (struct leaves){.count = past->leaf_count, .tables = past->leaves};
+        return STATUS_OK;
+    }
     TRY(prune_steps__make(request, table, &step));
     TRY(prune_partitions(
         &(struct pruner){.partitioning = p, .arena = cx->arena, .diag = cx->diag}, step,

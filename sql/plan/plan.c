@@ -120,13 +120,13 @@ plan__note_ranges(struct planner *pl)
             return STATUS_INVALID;
         }
         bool locked = query__locks_range(query, range);
+        pl->shares_subqueries |= range_has_partitions(range);
         if (range->table->as_of != NULL) { /* nobody changes it */
             TRY(locked ? refuse_lock_of_past(pl, range->table) : STATUS_OK);
             continue;
         }
         pl->needs_id[i] = pl->needs_row[i] = locked || (changed && query->kind != QUERY_INSERT);
         pl->needs_partition[i] = pl->needs_row[i] && range->table->partitioning != NULL;
-        pl->shares_subqueries |= range_has_partitions(range);
         plan__lock_table(pl, range->table->id, plan__lock_mode(pl, i));
     }
     pl->plan->range_count += query->range_count;

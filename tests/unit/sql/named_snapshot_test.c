@@ -332,21 +332,51 @@ restore__sequence_restarted_or_dropped__gives_no_value_twice(void **state)
     }
 }
 
+#define PARTITIONS                                                                             \
+    "CREATE TABLE p (a int PRIMARY KEY, b text) PARTITION BY RANGE (a);"                       \
+    "CREATE TABLE low PARTITION OF p FOR VALUES FROM (0) TO (10);"                             \
+    "CREATE TABLE high PARTITION OF p FOR VALUES FROM (10) TO (20) PARTITION BY LIST (a);"     \
+    "CREATE TABLE odd (b text, gone int, a int NOT NULL); ALTER TABLE odd DROP gone;"          \
+    "ALTER TABLE high ATTACH PARTITION odd DEFAULT;"                                           \
+    "INSERT INTO p VALUES (1, 'one'), (11, 'eleven');"
+
 static void
-snapshot__partitioned_table__is_read_by_partition_and_restored(void **state)
+snapshot__partitioned_table__has_the_partitions_of_then(void **state)
 {
+    static const struct sql_case cases[] = {
+        {"TABLE p AS OF SNAPSHOT u ORDER BY a DESC", "11|eleven\n1|one\n"},
+        {"SELECT b FROM p AS OF SNAPSHOT u WHERE a > (SELECT 5)", "eleven\n"},
+        {"SELECT a FROM p AS OF SNAPSHOT u WHERE tableoid = 'odd'::regclass", "11\n"},
+        {"SELECT x FROM high AS OF SNAPSHOT u x", "(11,eleven)\n"},
+        {"SELECT count(*) FROM ONLY p AS OF SNAPSHOT u", "0\n"},
+        {"TABLE low AS OF SNAPSHOT u", "1|one\n"},
+    };
     struct fixture *f = with_snapshot(state);
-    run(&f->a, "CREATE TABLE p (a int PRIMARY KEY) PARTITION BY RANGE (a);"
-               "CREATE TABLE low PARTITION OF p FOR VALUES FROM (0) TO (10);"
-               "CREATE TABLE high PARTITION OF p FOR VALUES FROM (10) TO (20);"
-               "INSERT INTO p VALUES (1), (11); CREATE SNAPSHOT u");
+    run(&f->a, PARTITIONS "CREATE SNAPSHOT u");
     struct hash128 before = state_hash(f);
-    run(&f->a, "DROP TABLE low; ALTER TABLE p DETACH PARTITION high");
-    expect_state(&f->a, "TABLE p AS OF SNAPSHOT u", "0A000");
-    expect(&f->a, "TABLE low AS OF SNAPSHOT u", "1\n");
+    run(&f->a, "DROP TABLE low; ALTER TABLE p DETACH PARTITION high;"
+               "CREATE TABLE rest PARTITION OF p DEFAULT; INSERT INTO p VALUES (3)");
+    EXPECT_ALL(&f->a, cases);
     run(&f->a, "RESTORE SNAPSHOT u");
     assert_true(hash128_equal(state_hash(f), before));
-    expect(&f->a, "INSERT INTO p VALUES (2); TABLE p ORDER BY a", "1\n2\n11\n");
+    expect(&f->a, "INSERT INTO p VALUES (2); SELECT a FROM p ORDER BY a", "1\n2\n11\n");
+}
+
+static void
+as_of__partition_has_left_its_table__needs_a_right_of_its_own(void **state)
+{
+    static const struct refusal cases[] = {
+        {PARTITIONS "GRANT SELECT ON p TO ann; CREATE SNAPSHOT u", NULL},
+        {AS("ann", "p"), NULL},
+        {AS("ann", "low"), "42501"},
+        {"ALTER TABLE p DETACH PARTITION low", NULL},
+        {AS("ann", "p"), "42501"},
+        {"GRANT SELECT ON low TO ann", NULL},
+        {AS("ann", "p"), NULL},
+        {"DROP TABLE odd", NULL},
+        {AS("ann", "p"), "42501"},
+    };
+    expect_states(&with_snapshot(state)->a, cases, ARRAY_SIZE(cases));
 }
 
 static void
@@ -393,6 +423,17 @@ restore__beside_other_transactions__waits_or_refuses_them(void **state)
     run(&f->b, "INSERT INTO quiet VALUES (1)");
 }
 
+/* The old transaction looks into the newest catalogs first, for the maintenance mode. */
+static void
+restore__of_the_catalogs__leaves_older_transactions_theirs(void **state)
+{
+    struct fixture *f = with_snapshot(state);
+    run(&f->a, "CREATE TABLE later AS SELECT 1");
+    run(&f->b, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
+    run(&f->a, "RESTORE SNAPSHOT s");
+    expect(&f->b, "TABLE later; COMMIT", "1\n");
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, fixture_open, fixture_close)
 
 int
@@ -408,9 +449,11 @@ main(void)
         TEST(as_of__many_snapshots__only_so_many_are_open),
         TEST(restore__after_changes_of_every_kind__gives_the_state_hash_back),
         TEST(restore__sequence_restarted_or_dropped__gives_no_value_twice),
-        TEST(snapshot__partitioned_table__is_read_by_partition_and_restored),
+        TEST(snapshot__partitioned_table__has_the_partitions_of_then),
+        TEST(as_of__partition_has_left_its_table__needs_a_right_of_its_own),
         TEST(restore__in_maintenance_mode__leaves_the_mode_alone),
         TEST(restore__beside_other_transactions__waits_or_refuses_them),
+        TEST(restore__of_the_catalogs__leaves_older_transactions_theirs),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
