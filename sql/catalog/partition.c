@@ -143,6 +143,7 @@ load_bounds(struct sql_context *cx, struct cached_table *table, const struct buf
         struct slice text = row[COL_PG_CLASS_RELPARTBOUND].bytes;
         read_bound(p, arena_strndup(cx->arena, text.data, text.size), &table->arena,
                    &p->partitions[i]);
+        p->partitions[i].is_partitioned = row[COL_PG_CLASS_RELKIND].b != catalog__kind_of(row);
     }
     partitioning_index(p, &table->arena);
     return STATUS_OK;

@@ -42,6 +42,7 @@ struct partition_bound {
 struct partition {
     struct object_id table;
     struct partition_bound bound;
+    bool is_partitioned; /* it has partitions of its own */
 };
 
 struct partitioning {

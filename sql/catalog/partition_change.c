@@ -200,7 +200,7 @@ enum status
 catalog_attach_partition(struct sql_context *cx, const struct table_def *parent,
                          const struct table_def *table, const struct partition_bound *bound)
 {
-    const struct partition partition = {table->id, *bound};
+    const struct partition partition = {.table = table->id, .bound = *bound};
     const char *text = catalog__bound_text(cx->arena, parent->partitioning, &partition);
     return link_table(cx, table, (struct link){parent->id, text});
 }

@@ -4,6 +4,7 @@
  * by the rows and indexes there are now, not by what the transaction knows: it would write
  * rows without a new column's NOT NULL or DEFAULT, or look for them in an index that is gone.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/thread.h"
 #include "sql/catalog/catalog_internal.h"
 
 static bool
@@ -102,6 +103,34 @@ partitions_stand(const struct table_def *seen, const struct table_def *now)
                      p->count == now->partitioning->count);
 }
 
+/* Has `seen`, at each level, the partitions that there are now? Without a new one, the search
+ * for the rows of a foreign key would miss some. The transaction may have attached more. */
+static enum status
+same_partitions(struct sql_context *cx, struct sql_context *now_cx,
+                const struct table_def *seen, const struct table_def *now, bool *same_io)
+{
+    const struct partitioning *p = now->partitioning;
+    if (p == NULL) {
+        return STATUS_OK;
+    }
+    bool is_own = cx->catalog->has_changes &&
+                  table_lock_held(cx->txn, seen->id, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE);
+    *same_io &= is_own || p->count == seen->partitioning->count;
+    TRY(thread_check_stack(cx->diag));
+    for (unsigned i = 0; *same_io && i < p->count; i++) {
+        struct object_id id = p->partitions[i].table;
+        const struct table_def *seen_below, *now_below;
+        if (partition_no(seen->partitioning, id) == PARTITION_NONE) {
+            *same_io = false;
+        } else if (p->partitions[i].is_partitioned) {
+            TRY(catalog_table_by_id(cx, id, &seen_below));
+            TRY(catalog_table_by_id(now_cx, id, &now_below));
+            TRY(same_partitions(cx, now_cx, seen_below, now_below, same_io));
+        }
+    }
+    return STATUS_OK;
+}
+
 /* The same of the domains of a table's columns, which are read as tables of one column. */
 static enum status
 domains_stand(struct sql_context *cx, struct sql_context *now_cx, const struct table_def *table,
@@ -133,7 +162,7 @@ same_properties(const struct table_def *a, const struct table_def *b)
 
 static enum status
 compare_with(struct sql_context *cx, struct sql_context *now_cx, const struct table_def *table,
-             bool any_indexes)
+             bool rules_only)
 {
     bool own_changes = cx->catalog->has_changes;
     const struct table_def *now = NULL;
@@ -146,12 +175,13 @@ compare_with(struct sql_context *cx, struct sql_context *now_cx, const struct ta
     }
     TRY(status);
     bool all_stand =
-        stands(table, now, own_changes || any_indexes) &&
+        stands(table, now, own_changes || rules_only) &&
         (same_properties(table, now) ||
          (own_changes && table_lock_held(cx->txn, table->id, TABLE_LOCK_ACCESS_EXCLUSIVE))) &&
         (partitions_stand(table, now) ||
          (own_changes &&
           table_lock_held(cx->txn, table->id, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE)));
+    TRY(rules_only ? STATUS_OK : same_partitions(cx, now_cx, table, now, &all_stand));
     TRY(domains_stand(cx, now_cx, now, &all_stand));
     if (!all_stand) {
         status = diag_fail(now_cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
@@ -163,7 +193,7 @@ compare_with(struct sql_context *cx, struct sql_context *now_cx, const struct ta
 }
 
 static enum status
-check_unchanged(struct sql_context *cx, const struct table_def *table, bool any_indexes)
+check_unchanged(struct sql_context *cx, const struct table_def *table, bool rules_only)
 {
     if (store_catalog_csn(cx->store) <= txn_snapshot_csn(cx->txn).v) {
         return STATUS_OK;
@@ -175,7 +205,7 @@ check_unchanged(struct sql_context *cx, const struct table_def *table, bool any_
     TRY(txn_begin(cx->store, &options, &now.txn, cx->diag));
     txn_take_snapshot(now.txn); /* the table is locked: what changed it is visible by now */
     now.catalog = catalogs_private(cx->catalog->catalogs, NULL);
-    enum status status = compare_with(cx, &now, table, any_indexes);
+    enum status status = compare_with(cx, &now, table, rules_only);
     catalog_unref(now.catalog);
     txn_end_read_only(now.txn);
     return status;

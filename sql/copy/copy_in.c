@@ -114,7 +114,7 @@ copy__start_in(struct sql_session *session, struct run *run, const struct ast_co
     TRY(catalog_get_table(cx, statement->table.schema, statement->table.name, &table));
     TRY(check_target(cx, table));
     if (table->kind == RELATION_TABLE) {
-        TRY(ddl__lock(session, table->id, TABLE_LOCK_ROW_EXCLUSIVE));
+        TRY(ddl__lock_for_rows(session, table->id));
         bool moved;
         TRY(ddl__name_moved(cx, &statement->table, table->id, &moved));
         if (moved) {

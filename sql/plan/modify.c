@@ -1,6 +1,7 @@
 /* modify.c: INSERT, UPDATE and DELETE as the topmost operator over the rows they change.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/barrier.h"
+#include "sql/catalog/partition.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
@@ -225,6 +226,23 @@ plan_over_found_rows(struct planner *pl, struct plan_node *node)
     return plan_returning(pl, &rel.layout, node);
 }
 
+/* Rows are routed by the bounds that the statement saw at its start, so all tables that have
+ * bounds are locked before it. A partition that stores rows is locked when a row reaches it. */
+static enum status
+lock_target(struct planner *pl, const struct table_def *table, bool routes)
+{
+    const struct partitioning *p = routes ? table->partitioning : NULL;
+    plan__lock_table(pl, table->id, TABLE_LOCK_ROW_EXCLUSIVE);
+    for (unsigned i = 0; p != NULL && i < p->count; i++) {
+        if (p->partitions[i].is_partitioned) {
+            TRY(plan__proceed(pl, 1));
+            TRY(catalog_table_by_id(pl->cx, p->partitions[i].table, &table));
+            TRY(lock_target(pl, table, true));
+        }
+    }
+    return STATUS_OK;
+}
+
 enum status
 plan__modify(struct planner *pl, struct plan_node **node_out)
 {
@@ -241,7 +259,7 @@ plan__modify(struct planner *pl, struct plan_node **node_out)
     for (const struct changed_view *view = query->view; view != NULL; view = view->below) {
         plan__lock_table(pl, view->def->id, TABLE_LOCK_ROW_EXCLUSIVE);
     }
-    plan__lock_table(pl, query->table->id, TABLE_LOCK_ROW_EXCLUSIVE);
+    TRY(lock_target(pl, query->table, query->kind != QUERY_DELETE));
     TRY(plan_checks(pl, node));
     TRY(query->kind == QUERY_INSERT ? plan_insert(pl, node) : plan_over_found_rows(pl, node));
     plan__order_sequences(pl, node);

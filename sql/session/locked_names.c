@@ -1,6 +1,7 @@
 /* locked_names.c: see locked_names.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/locked_names.h"
 #include "base/thread.h"
+#include "sql/catalog/partition.h"
 
 enum status
 ddl__name_moved(struct sql_context *cx, const struct ast_relation *name,
@@ -30,4 +31,25 @@ ddl__bind_source(struct sql_session *session, const struct ast_statement *source
         diag_clear(cx->diag);
         TRY(session__snapshot(session, cx->diag));
     }
+}
+
+enum status
+ddl__lock_for_rows(struct sql_session *session, struct object_id id)
+{
+    const struct table_def *table = NULL;
+    TRY(thread_check_stack(session->cx.diag));
+    TRY(ddl__lock(session, id, TABLE_LOCK_ROW_EXCLUSIVE));
+    enum status status = catalog_table_by_id(&session->cx, id, &table);
+    if (status == STATUS_NOT_FOUND) {
+        diag_clear(session->cx.diag); /* the caller looks for the name again */
+        return STATUS_OK;
+    }
+    TRY(status);
+    const struct partitioning *p = table->partitioning;
+    for (unsigned i = 0; p != NULL && i < p->count; i++) {
+        TRY(p->partitions[i].is_partitioned
+                ? ddl__lock_for_rows(session, p->partitions[i].table)
+                : STATUS_OK);
+    }
+    return STATUS_OK;
 }

@@ -12,6 +12,9 @@
  * The caller then starts over, so that all of its checks apply to the new one. */
 MUST_CHECK enum status ddl__name_moved(struct sql_context *cx, const struct ast_relation *name,
                                        struct object_id locked, bool *moved_out);
+/* Locks a table that rows are put into, and its partitions that have bounds of their own, as
+ * the plan of an INSERT does. A table that is gone after the wait is no failure. */
+MUST_CHECK enum status ddl__lock_for_rows(struct sql_session *session, struct object_id id);
 /* Binds the query that a table or view is made from. `params` NULL: it has none. */
 MUST_CHECK enum status ddl__bind_source(struct sql_session *session,
                                         const struct ast_statement *source,

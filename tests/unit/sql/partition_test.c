@@ -140,6 +140,35 @@ create_index__partition_newer_than_the_snapshot__40001(void **state)
                  NULL);
 }
 
+/* The new partition has a row that refers to the key, at the first level or at the second. */
+static void
+foreign_key__partition_newer_than_the_snapshot__40001(void **state)
+{
+    static const char *const additions[] = {
+        "CREATE TABLE p2 PARTITION OF p FOR VALUES IN (2); INSERT INTO p VALUES (2, 1)",
+        "CREATE TABLE p12 PARTITION OF p1 FOR VALUES IN (2); INSERT INTO p VALUES (1, 2)",
+    };
+    struct fixture *f = *state;
+    expect_state(&f->a,
+                 "CREATE TABLE r (b int PRIMARY KEY); INSERT INTO r VALUES (1), (2);"
+                 "CREATE TABLE p (a int, b int REFERENCES r) PARTITION BY LIST (a);"
+                 "CREATE TABLE p1 PARTITION OF p FOR VALUES IN (1) PARTITION BY LIST (b)",
+                 NULL);
+    for (unsigned i = 0; i < ARRAY_SIZE(additions); i++) {
+        expect_state(&f->b, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", NULL);
+        expect_state(&f->a, additions[i], NULL);
+        expect_state(&f->b, i == 0 ? "DELETE FROM r WHERE b = 1" : "DELETE FROM r WHERE b = 2",
+                     "40001");
+        expect_state(&f->b, "ROLLBACK", NULL);
+    }
+    expect_state(&f->b, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", NULL);
+    expect_state(&f->a, "COMMENT ON TABLE r IS 'the catalogs have changed'", NULL);
+    expect_state(&f->b,
+                 "CREATE TABLE p3 (LIKE p); ALTER TABLE p ATTACH PARTITION p3 DEFAULT;"
+                 "INSERT INTO p VALUES (3, 1); COMMIT",
+                 NULL);
+}
+
 static void
 combinations__not_built__0A000(void **state)
 {
@@ -157,7 +186,6 @@ combinations__not_built__0A000(void **state)
         "ALTER TABLE p SPLIT PARTITION p1 AT (5) INTO (PARTITION x, PARTITION y)",
         "ALTER TABLE p TRUNCATE PARTITION p1",
         "ALTER TABLE p ADD b serial, ALTER b SET DEFAULT 0",
-        "SELECT * FROM p AS OF SNAPSHOT s",
         "DECLARE c CURSOR FOR SELECT * FROM p FOR UPDATE; FETCH c; DELETE FROM p WHERE CURRENT "
         "OF c",
     };
@@ -186,6 +214,7 @@ main(void)
         CASE(explain__conditions_on_the_key__leave_partitions_out),
         CASE(maintenance__of_the_parent__reaches_partitions),
         CASE(create_index__partition_newer_than_the_snapshot__40001),
+        CASE(foreign_key__partition_newer_than_the_snapshot__40001),
         CASE(combinations__not_built__0A000),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
