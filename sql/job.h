@@ -22,6 +22,9 @@ enum work_kind { /* the numbers go to other nodes */
                  WORK_AWAIT_INDEX = 3,   /* until the node has built what the log has brought */
                  WORK_RELEASE_SPACE = 4, /* of what was dropped, to the file system */
                  WORK_CHECKPOINT = 5,
+                 WORK_AWAIT_STATISTICS = 6, /* these two only wait for the log */
+                 WORK_AWAIT_DROP = 7,
+                 WORK_ON_EACH_NODE_END,
                  /* in the session's transaction */
                  WORK_ANALYZE = 100,
                  WORK_REWRITE,

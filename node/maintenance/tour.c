@@ -12,7 +12,7 @@ struct visit {
     struct job_part *part;
     uint64_t member_id; /* 0: this node */
     size_t piece_no;
-    unsigned counts[WORK_CHECKPOINT + 1]; /* of the pieces that are done, by kind */
+    unsigned counts[WORK_ON_EACH_NODE_END]; /* of the pieces that are done, by kind */
     struct work_result sum;
     bool keeps_old_trees;
     char failure[JOB_TEXT_BYTES]; /* of another node; "": none */
@@ -54,6 +54,8 @@ describe(const struct visit *visit, struct buf *text)
     if (counts[WORK_CHECKPOINT] > 0) {
         buf_printf(text, "; checkpoint at position %" PRIu64, visit->sum.position);
     }
+    buf_append_text(text, counts[WORK_AWAIT_STATISTICS] > 0 ? "; has the new statistics" : "");
+    buf_append_text(text, counts[WORK_AWAIT_DROP] > 0 ? "; dropped the index" : "");
     buf_append_text(text, text->size == 0 ? "; nothing to do" : "");
     buf_u8(text, 0);
 }

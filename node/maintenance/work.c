@@ -59,6 +59,9 @@ dispatch(struct job *job, struct work work, struct work_result *result, struct d
         return release_space(job, result, diag);
     case WORK_CHECKPOINT:
         return checkpoint(job, result, diag);
+    case WORK_AWAIT_STATISTICS:
+    case WORK_AWAIT_DROP:
+        return STATUS_OK; /* a node applies the statement's commits before any work */
     default:
         return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "its version does not have this kind of maintenance");

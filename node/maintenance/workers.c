@@ -111,6 +111,12 @@ tell_stop(struct node *node, const struct work_order *order)
     buf_deinit(&body);
 }
 
+static bool
+comes_through_log(enum work_kind kind)
+{
+    return kind == WORK_AWAIT_INDEX || kind == WORK_AWAIT_STATISTICS || kind == WORK_AWAIT_DROP;
+}
+
 enum status
 workers__ask(struct node *node, uint64_t member_id, const struct work_order *order,
              const struct work_watcher *watcher, struct work_report *report_out,
@@ -133,9 +139,11 @@ workers__ask(struct node *node, uint64_t member_id, const struct work_order *ord
         }
     }
     tell_stop(node, order);
-    *report_out =
-        (struct work_report){.state = WORK_FAILED,
-                             .failure = "did not answer; repeat the statement when it is back"};
+    *report_out = (struct work_report){.state = WORK_FAILED};
+    job__copy_text(report_out->failure,
+                   comes_through_log(order->work.kind)
+                       ? "did not answer, and follows when it is back"
+                       : "did not answer; repeat the statement when it is back");
     return status == STATUS_TIMEOUT ? STATUS_OK : status;
 }
 
@@ -171,7 +179,10 @@ carry_out(struct job_worker *worker, struct work_order order)
     if (catch_up(worker, order.position, &diag) != STATUS_OK ||
         work__run(job, order.work, &report.result, &diag) != STATUS_OK) {
         report.state = WORK_FAILED;
-        job__copy_text(report.failure, diag.message[0] != '\0' ? diag.message : "failed");
+        job__copy_text(report.failure, waiter_cancelled(&worker->waiter)
+                                           ? "was stopped before it had finished"
+                                       : diag.message[0] != '\0' ? diag.message
+                                                                 : "failed");
     }
     mutex_lock(&node->jobs->mu);
     worker->job = NULL;
@@ -189,6 +200,7 @@ worker_run(void *arg)
 {
     struct job_worker *worker = arg;
     struct jobs *jobs = worker->node->jobs;
+    waiter_set_current(&worker->waiter);
     mutex_lock(&jobs->mu);
     while (!jobs->stopping) {
         if (worker->report.state == WORK_RUNS) {

@@ -8,7 +8,7 @@
 #include "sql/define/partition.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/locked_names.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/maintenance.h"
 
 /* "table "t" does not exist", or a notice with IF EXISTS. */
 static enum status
@@ -81,10 +81,12 @@ lock_for_drop(struct sql_session *session, const struct ast_drop *statement,
     return session__refresh_latest(session, session->cx.diag);
 }
 
+/* *table_out is the index's table, and stays as it is if IF EXISTS finds no index. */
 static enum status
 drop_index(struct sql_session *session, const struct ast_drop *statement,
-           const struct ast_relation *relation, struct sql_sink *sink)
+           const struct ast_relation *relation, struct object_id *table_out)
 {
+    struct sql_sink *sink = session->sink;
     struct sql_context *cx = &session->cx;
     const struct table_def *table;
     const struct index_def *index;
@@ -124,7 +126,25 @@ drop_index(struct sql_session *session, const struct ast_drop *statement,
     TRY(dependents__add_index(&dependents, table, index));
     TRY(dependents__release(&dependents, arena_printf(cx->arena, "index %s", index->name),
                             sink));
+    *table_out = table->id;
     return catalog_drop_index(cx, table, index);
+}
+
+static enum status
+drop_concurrently(struct maintenance *job, const struct ast_drop *statement)
+{
+    struct sql_session *session = job->session;
+    const struct ast_relation *name = &statement->names.items[0];
+    struct work work = {.kind = WORK_AWAIT_DROP};
+    TRY(check_concurrently(session, statement));
+    TRY(maintenance_begin(job, "DROP INDEX CONCURRENTLY",
+                          maintenance_name(session->cx.arena, name), 1));
+    TRY(drop_index(session, statement, name, &work.table));
+    if (work.table.v != 0) {
+        maintenance_add(job, work);
+    }
+    TRY(maintenance_commit(job));
+    return maintenance_await_nodes(job);
 }
 
 /* ---- what holds them ---- */
@@ -288,9 +308,12 @@ statement__drop(struct sql_session *session, struct run *run, struct sql_sink *s
     if (statement->object != AST_OBJECT_INDEX) {
         return ddl__drop_relations(session, statement, sink);
     }
-    TRY(statement->concurrently ? check_concurrently(session, statement) : STATUS_OK);
+    if (statement->concurrently) {
+        struct maintenance job = {.session = session};
+        return maintenance_end(&job, drop_concurrently(&job, statement));
+    }
     for (unsigned i = 0; i < statement->names.count; i++) {
-        TRY(drop_index(session, statement, &statement->names.items[i], sink));
+        TRY(drop_index(session, statement, &statement->names.items[i], &(struct object_id){0}));
     }
     return STATUS_OK;
 }

@@ -327,7 +327,8 @@ create_concurrently(struct maintenance *job, const struct ast_create_index *stat
                           maintenance_name(session->cx.arena, &statement->table), 2));
     maintenance_begin_stage(job, 1);
     TRY(create_index(session, statement, session->sink, job));
-    return maintenance_commit_indexes(job);
+    TRY(maintenance_commit(job));
+    return maintenance_await_nodes(job);
 }
 
 enum status

@@ -203,11 +203,11 @@ reindex(struct reindexing *r)
                               : maintenance_name(session->cx.arena, &r->ast->relation),
                           1U + (is_alone && !r->concurrently)));
     TRY(of_schema ? reindex_schema(r) : reindex_relation(r));
-    if (r->concurrently) {
-        TRY(maintenance_commit(m)); /* lets the snapshot go */
-        return maintenance_on_each_node(m);
+    if (!r->concurrently && !is_alone) {
+        return STATUS_OK;
     }
-    return is_alone ? maintenance_commit_indexes(m) : STATUS_OK;
+    TRY(maintenance_commit(m)); /* for CONCURRENTLY it only lets the snapshot go */
+    return r->concurrently ? maintenance_on_each_node(m) : maintenance_await_nodes(m);
 }
 
 enum status

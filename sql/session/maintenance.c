@@ -103,7 +103,8 @@ bool
 statement__commits_itself(const struct ast_statement *ast)
 {
     return ast->kind == AST_VACUUM || ast->kind == AST_REINDEX ||
-           (ast->kind == AST_CREATE_INDEX && ast->create_index.concurrently);
+           (ast->kind == AST_CREATE_INDEX && ast->create_index.concurrently) ||
+           (ast->kind == AST_DROP && ast->drop.concurrently);
 }
 
 bool
@@ -163,15 +164,14 @@ maintenance_commit(const struct maintenance *m)
 }
 
 enum status
-maintenance_commit_indexes(struct maintenance *m)
+maintenance_await_nodes(struct maintenance *m)
 {
     struct sql_session *session = m->session;
-    TRY(maintenance_commit(m));
     enum status status = m->works.size == 0 ? STATUS_OK : maintenance_on_each_node(m);
     if (status == STATUS_CANCELLED) {
         diag_clear(session->cx.diag);
         session__notice(session, session->sink, "WARNING", SQLSTATE_WARNING,
-                        "the statement is committed; the other nodes go on building");
+                        "the statement is committed; the other nodes follow by themselves");
         return STATUS_OK;
     }
     return status;

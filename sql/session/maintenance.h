@@ -1,5 +1,5 @@
-/* maintenance.h: what VACUUM, ANALYZE, REINDEX, CHECKPOINT and CREATE INDEX CONCURRENTLY share:
- * their job (sql/job.h), and commits in the middle of the statement.
+/* maintenance.h: what VACUUM, ANALYZE, REINDEX, CHECKPOINT, and CREATE and DROP INDEX
+ * CONCURRENTLY share: their job (sql/job.h), and commits in the middle of the statement.
  *
  * Thread: the session's.
  * Fails:  in session->cx.diag.
@@ -37,9 +37,9 @@ bool maintenance_is_alone(const struct sql_session *session);
  * the definitions that it has looked up stay. Only for one that is alone, or for which
  * statement__commits_itself(). */
 MUST_CHECK enum status maintenance_commit(const struct maintenance *m);
-/* Commits new indexes, and waits while each node does the work that was added. A cancel of that
- * wait is only a warning, because the statement has taken effect. */
-MUST_CHECK enum status maintenance_commit_indexes(struct maintenance *m);
+/* After the statement's last commit: waits while each node does the work that was added, if
+ * any. A cancel of that wait is only a warning, because the statement has taken effect. */
+MUST_CHECK enum status maintenance_await_nodes(struct maintenance *m);
 
 /* The name as it was written, for the target of a job. */
 const char *maintenance_name(struct arena *arena, const struct ast_relation *relation);

@@ -20,7 +20,6 @@ struct task {
 
 struct analyzing {
     struct sql_session *session;
-    struct sql_sink *sink;
     bool verbose;
     const struct maintenance *maintenance;
     bool commits; /* after each table, so that one at a time is locked */
@@ -30,7 +29,7 @@ static void
 report(const struct analyzing *a, const struct table_def *table, uint64_t pages,
        const struct object_size *size, const struct sample_counts *counts)
 {
-    session__notice(a->session, a->sink, "INFO", SQLSTATE_SUCCESS,
+    session__notice(a->session, a->session->sink, "INFO", SQLSTATE_SUCCESS,
                     "\"%s\": scanned %" PRIu64 " of %" PRIu64 " pages, containing %" PRIu64
                     " live rows and %" PRIu64 " dead rows; %" PRIu64 " rows in sample, %" PRIu64
                     " estimated total rows",
@@ -52,8 +51,8 @@ analyze_table(const struct analyzing *a, const struct task *task)
         return STATUS_OK; /* dropped meanwhile */
     }
     if (a->verbose) {
-        session__notice(a->session, a->sink, "INFO", SQLSTATE_SUCCESS, "analyzing \"%s.%s\"",
-                        table->schema_name, table->name);
+        session__notice(a->session, a->session->sink, "INFO", SQLSTATE_SUCCESS,
+                        "analyzing \"%s.%s\"", table->schema_name, table->name);
     }
     const char *target = settings_get(&a->session->settings, "default_statistics_target");
     TRY(statistics_collect(cx, table, task->columns, (unsigned)strtoul(target, NULL, 10),
@@ -447,7 +446,7 @@ vacuum_tables(struct maintenance *m, const struct ast_vacuum *vacuum, struct buf
         maintenance_add(m, (struct work){.kind = WORK_RELEASE_SPACE});
     }
     TRY(maintenance_on_each_node(m));
-    const struct analyzing a = {session, session->sink, options.verbose, m, true};
+    const struct analyzing a = {session, options.verbose, m, true};
     return options.analyze ? analyze_tables(&a, tasks) : STATUS_OK;
 }
 
@@ -469,25 +468,36 @@ statement__vacuum(struct sql_session *session, struct run *run, struct sql_sink 
     return maintenance_end(&m, status);
 }
 
+/* Statistics that are not committed yet, or are of temporary tables, reach no other node. */
+static enum status
+analyze_and_await(struct maintenance *m, const struct ast_vacuum *analyze, struct buf *tasks)
+{
+    struct sql_session *session = m->session;
+    struct vacuum_options options;
+    TRY(check_options(&session->cx, analyze, false, &options));
+    TRY(collect_tables(session, analyze, "analyze", session->sink, tasks));
+    const struct analyzing a = {session, options.verbose, m, maintenance_is_alone(session)};
+    bool awaits = false;
+    for (unsigned i = 0; a.commits && i < task_count(tasks); i++) {
+        awaits |= !object_is_temporary(task_at(tasks, i).table);
+    }
+    TRY(maintenance_begin(m, "ANALYZE", target_of(session->cx.arena, analyze), 1U + awaits));
+    TRY(analyze_tables(&a, tasks));
+    if (awaits) {
+        maintenance_add(m, (struct work){.kind = WORK_AWAIT_STATISTICS});
+    }
+    return maintenance_await_nodes(m);
+}
+
 enum status
 statement__analyze(struct sql_session *session, struct run *run, struct sql_sink *sink,
                    struct sql_result *result)
 {
+    UNUSED(sink);
     UNUSED(result);
-    const struct ast_vacuum *analyze = &run->compiled->ast->vacuum;
-    struct vacuum_options options;
-    TRY(check_options(&session->cx, analyze, false, &options));
     struct maintenance m = {.session = session};
     struct buf tasks = BUF_EMPTY;
-    enum status status = collect_tables(session, analyze, "analyze", sink, &tasks);
-    if (status == STATUS_OK) {
-        status = maintenance_begin(&m, "ANALYZE", target_of(session->cx.arena, analyze), 1);
-    }
-    if (status == STATUS_OK) {
-        const struct analyzing a = {session, sink, options.verbose, &m,
-                                    maintenance_is_alone(session)};
-        status = analyze_tables(&a, &tasks);
-    }
+    enum status status = analyze_and_await(&m, &run->compiled->ast->vacuum, &tasks);
     free_tasks(&tasks);
     return maintenance_end(&m, status);
 }

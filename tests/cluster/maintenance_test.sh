@@ -77,6 +77,11 @@ for port in $(all_ports); do
                                               SELECT id FROM customers WHERE email = 'due'" | paste -sd' ')"
 done
 
+equal "ANALYZE" "$(by_each 'has the new statistics')" "$(told "ANALYZE customers")"
+equal "ANALYZE in a block" "" "$(told "BEGIN; ANALYZE customers; COMMIT")"
+must "$primary" "CREATE INDEX spare ON orders (id)"
+equal "DROP INDEX" "$(by_each 'dropped the index')" "$(told "DROP INDEX CONCURRENTLY spare")"
+
 # ---- whole blocks through rusty-db-cli, in the read-only maintenance mode ----
 
 cli() { "$BIN/rusty-db-cli" --port "$replica" "$@" >"$WORK/cli.log" 2>&1 || { cat "$WORK/cli.log" >&2; fail "rusty-db-cli $*"; }; }
@@ -108,7 +113,7 @@ equal "reindex" "$all_done" "$(job '{"operation":"reindex"}')"
 must "$primary" "DROP FUNCTION public.format(text, name, name), public.quote_ident(name)" >/dev/null
 equal "checkpoint" "$all_done" "$(job '{"operation":"checkpoint"}')"
 must "$primary" "INSERT INTO orders VALUES (1), (2), (3)"
-equal "analyze" "200 completed, completed 100" "$(job '{"operation":"analyze","tables":[]}')"
+equal "analyze" "$all_done" "$(job '{"operation":"analyze","tables":[]}')"
 rows_known="SELECT reltuples FROM pg_class WHERE relname = 'orders'"
 equal "statistics" 3 "$(must "$replica" "$rows_known")"
 open_session 1 "$primary"
@@ -149,5 +154,6 @@ away=$(node_names | grep -vx -e "$primary_name" -e "$replica_name")
 kill_node "$away"
 [[ $(told "VACUUM orders") == *"WARNING:  $away: did not answer; repeat the statement when it is back" ]] || fail "no warning"
 equal "its part" failed "$(must "$replica" "SELECT status FROM v_maintenance_jobs WHERE target = 'orders' AND node_name = '$away'")"
+[[ $(told "ANALYZE customers") == *"WARNING:  $away: did not answer, and follows when it is back" ]] || fail "no warning of ANALYZE"
 up_again
 expect_one_hash
