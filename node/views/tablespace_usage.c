@@ -11,6 +11,7 @@ put_row(struct node *node, struct view_writer *out, const char *name, const char
         const struct tablespace_info *info)
 {
     bool knows_room = info != NULL && info->free_bytes != UINT64_MAX;
+    bool is_missing = info == NULL || (!knows_room && info->id != TABLESPACE_DEFAULT);
     double room = knows_room ? (double)info->used_bytes + (double)info->free_bytes : 0;
     view_put_text(out, name);
     view_put_float(out, room > 0 ? round(1e4 * (double)info->used_bytes / room) / 100 : NAN);
@@ -20,7 +21,7 @@ put_row(struct node *node, struct view_writer *out, const char *name, const char
     } else {
         view_put_null(out);
     }
-    view_put_text(out, info == NULL       ? "no folder"
+    view_put_text(out, is_missing         ? "no folder"
                        : info->is_retired ? "retired"
                        : info->is_full    ? "full"
                                           : "online");

@@ -182,6 +182,13 @@ pins__open(struct pages *pages, struct diag *diag)
         status = diag_fail(diag, status, quiet.sqlstate, "%s", quiet.message);
         diag_while(diag, "reading the pinned roots");
     }
+    if (status == STATUS_CORRUPT) {
+        diag_hint(diag,
+                  "Remove \"%s/" PINS_NAME
+                  "\" and start again. The node keeps its data, and loses "
+                  "only the old pages of snapshots and recovery points.",
+                  pages->dir);
+    }
     return status;
 }
 
