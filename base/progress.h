@@ -20,6 +20,7 @@ enum progress_phase {
     PHASE_LOADING,     /* an index build; counts entries */
     PHASE_CATCHING_UP, /* an index build, with what writers have changed meanwhile */
     PHASE_WAITING,     /* for transactions that write the table */
+    PHASE_WRITING,     /* a checkpoint; counts changed pages */
     PHASE_COUNT,
 };
 
@@ -28,6 +29,9 @@ struct progress {
     _Atomic(uint64_t) done, total;
     void (*yield)(struct progress *progress); /* may sleep; NULL: the work never rests */
 };
+
+/* For work that has no waiter at hand: that of waiter_set_current(), or NULL. */
+struct waiter *progress_waiter(void);
 
 /* In both calls `waiter` may be NULL. */
 static inline void

@@ -2,6 +2,7 @@
 #include "base/wait.h"
 #include "base/errors.h"
 #include "base/memory.h"
+#include "base/progress.h"
 
 #include <stdatomic.h>
 #include <string.h>
@@ -231,6 +232,12 @@ struct side_calls *
 waiter_side_calls(void)
 {
     return current == NULL ? NULL : current->side_calls;
+}
+
+struct waiter *
+progress_waiter(void)
+{
+    return current;
 }
 
 bool

@@ -111,8 +111,7 @@ checkpoint_is_due(struct node *node, int64_t last_ns, bool *is_timed_out)
     bool changed = behind > 0 || pages_have_changed(store_pages(node->store));
     *is_timed_out = changed && age_ms >= node->settings.wal_checkpoint_interval_ms;
     return *is_timed_out || behind > CHECKPOINT_ENTRIES_MAX || bytes > bytes_max ||
-           pages_want_checkpoint(store_pages(node->store)) || rewind_lacks_root(node) ||
-           named_snapshots_await_checkpoint(node->store);
+           pages_want_checkpoint(store_pages(node->store)) || rewind_lacks_root(node);
 }
 
 static bool
@@ -243,13 +242,20 @@ checkpoint_run(void *arg)
             !bootstrap(node, &upkeep->workers[UPKEEP_CHECKPOINT].waiter)) {
             atomic_store(&upkeep->bootstrap_wanted, true); /* at the next turn */
         }
-        bool is_timed = false;
-        if (checkpoint_waits_begin(&upkeep->checkpoint_waits) ||
-            checkpoint_is_due(node, last_ns, &is_timed)) {
+        bool is_asked = checkpoint_waits_begin(&upkeep->checkpoint_waits), is_timed = false;
+        bool is_due = checkpoint_is_due(node, last_ns, &is_timed);
+        if (is_asked || is_due ||
+            (named_snapshots_await_checkpoint(node->store) &&
+             !atomic_load(&upkeep->checkpoint_failed))) {
             struct diag diag = {0}; /* it is logged, and storage latches what is damage */
-            mutex_lock(&upkeep->checkpoint_mu);
-            enum status status = take_checkpoint(node, is_timed, &diag);
-            mutex_unlock(&upkeep->checkpoint_mu);
+            enum status status = STATUS_OK;
+            if (is_due) {
+                mutex_lock(&upkeep->checkpoint_mu);
+                status = take_checkpoint(node, is_timed && !is_asked, &diag);
+                mutex_unlock(&upkeep->checkpoint_mu);
+            } else {
+                status = jobs_checkpoint(node, is_asked, &diag);
+            }
             checkpoint_waits_end(&upkeep->checkpoint_waits, status, &diag);
             last_ns = clock_monotonic_ns(node->env.clock);
         }

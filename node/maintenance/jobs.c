@@ -9,7 +9,8 @@
 #define ENDED_JOBS_MAX 64U
 #define WORK_SLICE_NS (JOB_SECOND_NS / 2000)
 #define REST_NS_MAX (JOB_SECOND_NS / 50)
-#define RESTS_PER_WORK 3
+#define RESTS_ON_ONE_NODE 3
+#define RESTS_ON_ALL_NODES 7         /* the log starts such work on them at once */
 #define BUSY_NS (JOB_SECOND_NS / 20) /* after an entry of the log */
 
 void
@@ -21,18 +22,26 @@ job__copy_text(char copy[JOB_TEXT_BYTES], const char *text)
 
 /* ---- pace ---- */
 
-/* Work that holds writers up, or that keeps up with them, never rests. */
-static bool
-may_rest(const struct job *job)
+/* How many times as long as it has worked the job rests. Work that holds writers up, or that
+ * keeps up with them, never rests. A checkpoint hurries when the node is stopping. */
+static int64_t
+rests_per_work(const struct job *job)
 {
-    if (job->origin == JOB_OF_NODE) { /* writers on a primary may wait for a fill */
-        return job->work.kind == WORK_BUILD_INDEX && !node_is_primary(job->node);
+    enum work_kind kind = job->work.kind;
+    int64_t rests = job->origin == JOB_OF_NODE ? RESTS_ON_ALL_NODES : RESTS_ON_ONE_NODE;
+    if (kind == WORK_CHECKPOINT) {
+        return waiter_cancelled(job->waiter) ? 0 : rests;
     }
-    return job->work.kind == WORK_VACUUM || job->work.kind == WORK_REBUILD_INDEX ||
-           job->work.kind == WORK_BUILD_INDEX_CONCURRENTLY;
+    if (job->origin == JOB_OF_NODE) { /* writers on a primary may wait for a fill */
+        return kind == WORK_BUILD_INDEX && !node_is_primary(job->node) ? rests : 0;
+    }
+    return kind == WORK_VACUUM || kind == WORK_REBUILD_INDEX ||
+                   kind == WORK_BUILD_INDEX_CONCURRENTLY
+               ? rests
+               : 0;
 }
 
-/* While transactions commit, a job takes a quarter of one processor, in short slices. */
+/* While transactions commit, a job takes a share of one processor, in short slices. */
 static void
 rest_if_busy(struct progress *progress)
 {
@@ -47,23 +56,40 @@ rest_if_busy(struct progress *progress)
         job->seen_index = index;
         job->busy_ns = now_ns + BUSY_NS;
     }
-    if (now_ns < job->busy_ns && may_rest(job)) {
-        thread_sleep_us(MIN(worked_ns * RESTS_PER_WORK, REST_NS_MAX) / 1000);
+    int64_t rest_ns = now_ns < job->busy_ns ? worked_ns * rests_per_work(job) : 0;
+    if (rest_ns > 0) {
+        thread_sleep_us(MIN(rest_ns, REST_NS_MAX) / 1000);
     }
     job->rested_ns = clock_monotonic_ns(clock);
 }
 
 /* ---- progress ---- */
 
+/* A job only waits for its checkpoint, which the checkpoint thread takes as another job. */
+static const struct job *
+doer_of(const struct job *job)
+{
+    const struct waiter *taker = &job->node->upkeep.workers[UPKEEP_CHECKPOINT].waiter;
+    LIST_EACH(it, &job->node->jobs->all)
+    {
+        const struct job *other = LIST_ITEM(it, struct job, link);
+        if (job->work.kind == WORK_CHECKPOINT && other->waiter == taker) {
+            return other;
+        }
+    }
+    return job;
+}
+
 double
 job__work_share(const struct job *job)
 {
     static const struct {
         double from, to;
-    } shares[PHASE_COUNT] = {[PHASE_VACUUMING] = {0, 1},        [PHASE_SAMPLING] = {0, 0.9},
-                             [PHASE_REWRITING] = {0, 1},        [PHASE_READING] = {0, 0.6},
-                             [PHASE_LOADING] = {0.6, 0.95},     [PHASE_WAITING] = {0.95, 0.95},
-                             [PHASE_CATCHING_UP] = {0.95, 0.95}};
+    } shares[PHASE_COUNT] = {[PHASE_VACUUMING] = {0, 1},         [PHASE_SAMPLING] = {0, 0.9},
+                             [PHASE_REWRITING] = {0, 1},         [PHASE_READING] = {0, 0.6},
+                             [PHASE_LOADING] = {0.6, 0.95},      [PHASE_WAITING] = {0.95, 0.95},
+                             [PHASE_CATCHING_UP] = {0.95, 0.95}, [PHASE_WRITING] = {0, 0.9}};
+    job = doer_of(job);
     int phase = atomic_load(&job->progress.phase);
     double done = (double)atomic_load(&job->progress.done);
     double total = (double)atomic_load(&job->progress.total);

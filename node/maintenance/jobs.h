@@ -23,6 +23,9 @@ void jobs_vacuum_where_due(struct node *node, struct waiter *waiter);
 /* store_fill_indexes() as a job. */
 MUST_CHECK enum status jobs_fill_indexes(struct node *node, struct waiter *waiter,
                                          struct diag *diag);
+/* upkeep_checkpoint() as a job, so that it rests while transactions commit. `is_asked`: by a
+ * statement; else a new snapshot needs it. The checkpoint thread. */
+MUST_CHECK enum status jobs_checkpoint(struct node *node, bool is_asked, struct diag *diag);
 /* For v$scheduled_jobs: a checkpoint has ended. `failure` is NULL after a success. */
 void jobs_note_checkpoint(struct node *node, const char *failure);
 

@@ -22,7 +22,7 @@ enum job_status { JOB_QUEUED, JOB_RUNNING, JOB_COMPLETED, JOB_FAILED, JOB_CANCEL
 enum job_origin {
     JOB_OF_USER,  /* a statement or a REST call */
     JOB_OF_NODE,  /* it began by itself; kept only if it took a second */
-    JOB_OF_OTHER, /* a piece of another node's job; never listed here */
+    JOB_OF_OTHER, /* a piece of another node's or thread's job; never listed */
 };
 
 struct job_part {

@@ -44,7 +44,7 @@ jobs_note_checkpoint(struct node *node, const char *failure)
     note_end(node, ROUTINE_CHECKPOINT, true, failure);
 }
 
-/* ---- vacuum and fill ---- */
+/* ---- vacuum, fill and checkpoint ---- */
 
 /* Busy tables ask for a vacuum each second: only one that took its time is worth a line. */
 static void
@@ -110,6 +110,20 @@ jobs_fill_indexes(struct node *node, struct waiter *waiter, struct diag *diag)
     struct job *job = job__start_work(node, JOB_OF_NODE, "BUILD INDEX", "indexes from the log",
                                       waiter, (struct work){.kind = WORK_BUILD_INDEX});
     enum status status = store_fill_indexes(node->store, waiter, diag);
+    job__finish(job, status == STATUS_OK ? NULL : diag);
+    return status;
+}
+
+enum status
+jobs_checkpoint(struct node *node, bool is_asked, struct diag *diag)
+{
+    struct waiter *waiter = &node->upkeep.workers[UPKEEP_CHECKPOINT].waiter;
+    struct job *job =
+        job__start_work(node, is_asked ? JOB_OF_OTHER : JOB_OF_NODE, "CHECKPOINT",
+                        "for a snapshot", waiter, (struct work){.kind = WORK_CHECKPOINT});
+    waiter_set_current(waiter);
+    enum status status = upkeep_checkpoint(node, diag);
+    waiter_set_current(NULL);
     job__finish(job, status == STATUS_OK ? NULL : diag);
     return status;
 }

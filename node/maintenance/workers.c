@@ -200,7 +200,6 @@ worker_run(void *arg)
 {
     struct job_worker *worker = arg;
     struct jobs *jobs = worker->node->jobs;
-    waiter_set_current(&worker->waiter);
     mutex_lock(&jobs->mu);
     while (!jobs->stopping) {
         if (worker->report.state == WORK_RUNS) {

@@ -18,6 +18,7 @@
 #include "base/env.h"
 #include "base/fault.h"
 #include "base/log.h"
+#include "base/progress.h"
 #include "storage/checkpoint/checkpoint_internal.h"
 
 #include <stdlib.h>
@@ -116,9 +117,10 @@ find_candidates(struct pages *pages, uint32_t *next, struct candidate *list)
     return count;
 }
 
+/* Adds to *done_io. Whoever watches the progress may slow the writing down. */
 static enum status
 write_candidates(struct pages *pages, uint64_t epoch, const struct candidate *list,
-                 size_t count, struct diag *diag)
+                 size_t count, uint64_t *done_io, struct diag *diag)
 {
     struct page *batch[WRITE_BATCH_MAX];
     unsigned most = MAX(MIN(WRITE_BATCH_MAX, pages->pool.frame_count / 4), 1u); /* pinned */
@@ -131,6 +133,8 @@ write_candidates(struct pages *pages, uint64_t epoch, const struct candidate *li
             }
         }
         TRY(pages__write_out(pages, batch, batched, epoch, true, diag));
+        *done_io += batched;
+        progress_reach(progress_waiter(), *done_io);
     }
     return STATUS_OK;
 }
@@ -144,9 +148,11 @@ write_pages(struct pages *pages, uint64_t epoch, struct diag *diag)
     struct candidate *list = malloc(most * sizeof(*list));
     ASSERT(list != NULL);
     enum status status = STATUS_OK;
+    uint64_t done = 0;
+    progress_begin(progress_waiter(), PHASE_WRITING, atomic_load(&pages->pool.dirty_count));
     for (uint32_t next = 0; next < pages->pool.frame_count && status == STATUS_OK;) {
         size_t count = find_candidates(pages, &next, list);
-        status = write_candidates(pages, epoch, list, count, diag);
+        status = write_candidates(pages, epoch, list, count, &done, diag);
     }
     free(list);
     return status;

@@ -3,13 +3,14 @@
 # what maintenance costs the clients. pgbench runs TPC-B throughout; each command is preceded by a quiet window. A row
 # compares the transactions that ran during the command with those of that window. The aim is a median of at most 1.4 times,
 # a 99th percentile of at most 3 times, and no pause above 500 ms. A pause is the longest transaction.
+# A command counts as at least 2 s long: the start of psql would outweigh a short one, and the checkpoints for a snapshot follow it.
 source "$(dirname "$0")/../cluster/lib.sh"
 
 nodes=3 scale=10 clients=4 rate=0 window=5 only=
 while [ $# -gt 0 ]; do
     case $1 in
     --nodes | --scale | --clients | --rate | --window | --only) declare "${1#--}=$2" && shift ;;
-    *) sed -n '2,5p' "$0" >&2; exit 2 ;;
+    *) sed -n '2,6p' "$0" >&2; exit 2 ;;
     esac
     shift
 done
@@ -45,6 +46,7 @@ for command in "${commands[@]}"; do
     sleep "$window"
     begun=$(now_us)
     if eval "$command"; then
+        while [ $(($(now_us) - begun)) -lt 2000000 ]; do sleep 0.25; done
         echo "$quiet $begun $(now_us) ${command#run }" >>"$WORK/spans"
     else
         say "failed, and left out: $command"
