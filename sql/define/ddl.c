@@ -496,32 +496,47 @@ refuse_referenced(struct sql_context *cx, const struct table_def *child,
     return STATUS_INVALID;
 }
 
-/* Tables that refer to others of the list must be in it, or come into it by CASCADE. */
-static enum status
-add_referring(struct emptied *emptied)
+/* A table that refers to `parent` and is not in the list; 0: none. */
+static struct object_id
+next_referring(const struct emptied *emptied, const struct table_def *parent)
 {
-    struct sql_context *cx = &emptied->session->cx;
-    for (unsigned i = 0; i < emptied->count; i++) {
-        const struct table_def *parent, *child;
-        TRY(catalog_table_by_id(cx, emptied->tables[i], &parent));
-        for (unsigned k = 0; k < parent->reference_count; k++) {
-            struct object_id id = parent->references[k].table;
-            if (is_emptied(emptied, id)) {
-                continue;
-            }
-            TRY(catalog_table_by_id(cx, id, &child));
-            if (!emptied->cascade) {
-                return refuse_referenced(cx, child, parent);
-            }
-            tell_cascade(emptied, child);
-            TRY(lock_emptied(emptied, id));
-            TRY(catalog_table_by_id(cx, id, &child));
-            TRY(ddl__check_idle(emptied->session, child, "TRUNCATE"));
-            TRY(add_partitions(emptied, child, true));
-            TRY(catalog_table_by_id(cx, emptied->tables[i], &parent));
+    for (unsigned i = 0; i < parent->reference_count; i++) {
+        if (!is_emptied(emptied, parent->references[i].table)) {
+            return parent->references[i].table;
         }
     }
-    return STATUS_OK;
+    return (struct object_id){0};
+}
+
+/* Tables that refer to one of the list must be in it, or come into it by CASCADE. A table comes
+ * in only if it still refers after the wait for its lock. */
+static enum status
+add_referring(struct emptied *emptied, struct object_id table)
+{
+    struct sql_context *cx = &emptied->session->cx;
+    for (struct object_id locked = {0};;) {
+        const struct table_def *parent, *child;
+        TRY(catalog_table_by_id(cx, table, &parent));
+        struct object_id id = next_referring(emptied, parent);
+        if (id.v == 0) {
+            return STATUS_OK;
+        }
+        TRY(catalog_table_by_id(cx, id, &child));
+        if (!emptied->cascade) {
+            return refuse_referenced(cx, child, parent);
+        }
+        if (id.v != locked.v) {
+            TRY(access_require(cx, ACL_RELATION, id.v, RIGHT_TRUNCATE));
+            TRY(ddl__lock_object(emptied->session, id.v, TABLE_LOCK_ACCESS_EXCLUSIVE));
+            locked = id;
+            continue;
+        }
+        tell_cascade(emptied, child);
+        TRY(lock_emptied(emptied, id));
+        TRY(catalog_table_by_id(cx, id, &child));
+        TRY(ddl__check_idle(emptied->session, child, "TRUNCATE"));
+        TRY(add_partitions(emptied, child, true));
+    }
 }
 
 enum status
@@ -550,7 +565,9 @@ statement__truncate(struct sql_session *session, struct run *run, struct sql_sin
                 ? refuse_only(cx)
                 : add_partitions(&emptied, table, false));
     }
-    TRY(add_referring(&emptied));
+    for (unsigned i = 0; i < emptied.count; i++) {
+        TRY(add_referring(&emptied, emptied.tables[i]));
+    }
     for (unsigned i = 0; i < emptied.count; i++) {
         TRY(table_truncate(cx->txn, emptied.tables[i], cx->diag));
         if (statement->restart_identity) {

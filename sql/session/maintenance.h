@@ -41,5 +41,8 @@ MUST_CHECK enum status maintenance_commit(const struct maintenance *m);
  * any. A cancel of that wait is only a warning, because the statement has taken effect. */
 MUST_CHECK enum status maintenance_await_nodes(struct maintenance *m);
 
+/* For a table that was listed before a wait. *table_out is NULL if it was dropped meanwhile. */
+MUST_CHECK enum status maintenance_table(struct sql_context *cx, struct object_id id,
+                                         const struct table_def **table_out);
 /* The name as it was written, for the target of a job. */
 const char *maintenance_name(struct arena *arena, const struct ast_relation *relation);

@@ -46,7 +46,7 @@ analyze_table(const struct analyzing *a, const struct task *task)
     TRY(table_lock(cx->txn, task->table, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE, LOCK_WAIT,
                    cx->diag));
     TRY(session__refresh_latest(a->session, cx->diag));
-    TRY(catalog_table_by_id(cx, task->table, &table));
+    TRY(maintenance_table(cx, task->table, &table));
     if (table == NULL) {
         return STATUS_OK; /* dropped meanwhile */
     }
@@ -377,11 +377,13 @@ rewrite_table(struct maintenance *m, struct object_id id)
     const struct table_def *table;
     struct rewrite *rewrite = NULL;
     txn_set_read_only(cx->txn, false); /* no row changes */
-    TRY(ddl__lock(m->session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
-    TRY(catalog_table_by_id(cx, id, &table));
+    TRY(ddl__lock_object(m->session, id.v, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(maintenance_table(cx, id, &table));
     if (table == NULL) {
         return STATUS_OK; /* dropped meanwhile */
     }
+    TRY(ddl__lock_alone(m->session, id, TABLE_LOCK_ACCESS_EXCLUSIVE)); /* for REPEATABLE READ */
+    TRY(catalog_table_by_id(cx, id, &table));
     maintenance_add_indexes(m, WORK_REBUILD_INDEX, table);
     enum status status = rewrite_begin(cx, table, &rewrite);
     if (status == STATUS_OK) {
