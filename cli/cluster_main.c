@@ -14,6 +14,26 @@ static const struct verb_row {
 #include "cli/verbs.def"
 };
 
+/* Verbs of other systems, and what does their work here. */
+static const struct {
+    const char *name, *advice;
+} foreign_verbs[] = {
+    {"failover",
+     "a failover is automatic; `switchover` moves the primary by plan, and `recover` "
+     "or `promote-site` goes on without a quorum"},
+    {"add-standby", "`add-node` adds a standby"}};
+
+static const char *
+advice_for(const char *argument)
+{
+    for (size_t i = 0; i < ARRAY_SIZE(foreign_verbs); i++) {
+        if (strcmp(argument + strspn(argument, "-"), foreign_verbs[i].name) == 0) {
+            return foreign_verbs[i].advice;
+        }
+    }
+    return "a verb is missing";
+}
+
 /* The verb that argv[i] is, as a flag or as a word. The word after an option is its value. */
 static const struct verb_row *
 verb_at(char **argv, int i)
@@ -50,7 +70,7 @@ main(int argc, char **argv)
     }
     bool wants_help = argc > 1 && strcmp(argv[1], "--help") == 0;
     if (argc > 1 && !wants_help) {
-        fprintf(stderr, "unexpected argument \"%s\": a verb is missing\n", argv[1]);
+        fprintf(stderr, "unexpected argument \"%s\": %s\n", argv[1], advice_for(argv[1]));
     }
     return verb_usage(NULL, wants_help ? stdout : stderr);
 }

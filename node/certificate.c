@@ -17,7 +17,12 @@ certificate_open(const struct settings *settings, struct tls **tls_out, struct d
                                   .node_name = settings->instance_name,
                                   .only_1_3 = strcmp(settings->tls_min_version, "1.3") == 0};
     *tls_out = NULL;
-    return settings->tls_enabled ? tls_open(&options, tls_out, diag) : STATUS_OK;
+    enum status status = settings->tls_enabled ? tls_open(&options, tls_out, diag) : STATUS_OK;
+    if (status != STATUS_OK && diag != NULL && diag->hint[0] == '\0') {
+        diag_hint(diag, "`rusty-db-cluster init` makes the files that [tls] ca_path, cert_path "
+                        "and key_path name.");
+    }
+    return status;
 }
 
 enum status

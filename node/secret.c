@@ -56,7 +56,10 @@ secret_from_file(struct secret_source source, struct arena *arena, struct slice 
     *secret_out = slice_make(NULL, 0);
     int fd = open(source.value, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     if (fd < 0) {
-        return refuse(source, strerror(errno), diag);
+        status = refuse(source, strerror(errno), diag);
+        diag_hint(diag, "Put the file there for the server's user, or change %s.",
+                  source.setting);
+        return status;
     }
     if (fstat(fd, &stat) != 0 || !S_ISREG(stat.st_mode)) {
         status = refuse(source, "is not a file", diag);

@@ -20,7 +20,8 @@ struct request {
     struct thread thread;
     bool has_thread; /* that is not joined yet */
     bool has_run;
-    const char *path;       /* MHD's */
+    bool is_too_large; /* a chunked body; its rest is dropped, until the deadline of a body */
+    const char *path;  /* MHD's */
     enum rest_access place; /* that its thread needs */
     struct buf body;
 };
@@ -71,6 +72,14 @@ find_route(const struct rest_port *port, const char *method, const char *path)
 }
 
 static enum status
+refuse_large_body(struct request *request)
+{
+    request->call.error_code = "NET_MESSAGE_TOO_LARGE";
+    return refuse(request, MHD_HTTP_CONTENT_TOO_LARGE, SQLSTATE_INVALID_PARAMETER_VALUE,
+                  "the body is too large", "Send 256 KiB at most.");
+}
+
+static enum status
 admit_head(struct request *request, const char *method, const char *path)
 {
     const char *length = header(request, "Content-Length");
@@ -80,9 +89,7 @@ admit_head(struct request *request, const char *method, const char *path)
                       "too many requests", "See [server] api_requests_per_second.");
     }
     if (length != NULL && strtoull(length, NULL, 10) > BODY_BYTES_MAX) {
-        request->call.error_code = "NET_MESSAGE_TOO_LARGE";
-        return refuse(request, MHD_HTTP_CONTENT_TOO_LARGE, SQLSTATE_INVALID_PARAMETER_VALUE,
-                      "the body is too large", "Send 256 KiB at most.");
+        return refuse_large_body(request);
     }
     request->call.route =
         find_route(request->port, strcmp(method, "HEAD") == 0 ? "GET" : method, path);
@@ -287,6 +294,9 @@ run(struct request *request, const char *path)
 {
     request->has_run = true;
     request->path = path;
+    if (request->is_too_large) {
+        return refuse_large_body(request);
+    }
     request->place = request->call.route->access;
     enum status status = admit(request, false);
     if (status == STATUS_AGAIN || (status == STATUS_OK && request->place != REST_ANYBODY)) {
@@ -339,11 +349,9 @@ rest__handle(void *port, struct MHD_Connection *connection, const char *url, con
         visitors_await(&request->rest->visitors, request->visitor);
         return admit_head(request, method, url) == STATUS_OK ? MHD_YES : send_error(request);
     }
-    if (*upload_size > BODY_BYTES_MAX - request->body.size) {
-        return MHD_NO;
-    }
     if (*upload_size > 0) {
-        buf_append(&request->body, upload, *upload_size);
+        request->is_too_large |= *upload_size > BODY_BYTES_MAX - request->body.size;
+        buf_append(&request->body, upload, request->is_too_large ? 0 : *upload_size);
         *upload_size = 0;
         return MHD_YES;
     }

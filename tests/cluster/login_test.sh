@@ -69,6 +69,7 @@ slow_login() { http "$rest/api/v1/$1" --interface 127.0.0.10 -u "slow:$2"; }
 equal "a verifier that is checked on a thread of its own" "200 401 403 400" \
     "$(slow_login cluster/config apple) $(slow_login cluster/config pear) $(slow_login logs apple) $(slow_login 'metrics?x=1' apple)"
 equal "a long body" 413 "$(post "$rest" -d @<(seq 60000))"
+equal "a long body in chunks" 413 "$(post "$rest" -H 'Transfer-Encoding: chunked' -d @<(seq 60000))"
 
 say "tools"
 refused "no password supplied" "$BIN/rusty-db-cli" -c "SELECT 1"

@@ -6,6 +6,7 @@ up 1
 home=$DIR/n1
 pid=$(node_pid n1)
 rest=http://127.0.0.1:$((P + 1000))
+[[ $(cluster --failover --target n1 2>&1) == *'a failover is automatic'* ]] || fail "--failover names no fix"
 
 mv "$home/logs/rustydb.log" "$home/logs/rustydb.log.1"
 sed -i 's/^\[server\]$/[server]\nmax_connections = 20\nauthentication_timeout_ms = 1000/' "$home/conf/rustydb.toml"
