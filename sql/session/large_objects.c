@@ -287,6 +287,11 @@ large_objects__call(struct func_call *call, const struct large_request *request,
         return diag_fail(call->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "large objects are not supported while a constraint is enforced");
     }
+    if (request->verb == LARGE_CREATE || request->verb == LARGE_UNLINK ||
+        request->verb == LARGE_PUT || request->verb == LARGE_WRITE ||
+        request->verb == LARGE_TRUNCATE) { /* the binder does not see a domain's CHECK */
+        TRY(session__forbid_maintenance(cx.session, "a change of a large object"));
+    }
     const struct snapshot own = txn_snapshot(cx.txn);
     struct arena arena;
     arena_init(&arena);

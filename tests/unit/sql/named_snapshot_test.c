@@ -289,6 +289,7 @@ restore__after_changes_of_every_kind__gives_the_state_hash_back(void **state)
          "{sad,glad}||\n"},
         {"SELECT rolname FROM pg_roles WHERE rolname IN ('ann', 'eve')", "ann\n"},
         {"TABLE counted", "2\n"},
+        {"SELECT count(*) FROM pg_largeobject", "0\n"},
         {"TABLE later AS OF SNAPSHOT u", "1\n"},
     };
     struct fixture *f = with_snapshot(state);
@@ -297,6 +298,7 @@ restore__after_changes_of_every_kind__gives_the_state_hash_back(void **state)
                "ALTER TABLE t DROP words, ADD c int DEFAULT 5; INSERT INTO t (d) VALUES (3);"
                "CREATE TABLE later (a serial); INSERT INTO later DEFAULT VALUES;"
                "CREATE INDEX by_g ON quiet (g); ALTER TYPE mood ADD VALUE 'new';"
+               "SELECT lo_from_bytea(7, 'new');"
                "DROP ROLE ann; CREATE ROLE eve; CREATE SNAPSHOT u");
     struct hash128 later = state_hash(f);
     run(&f->b, "CHECKPOINT");
@@ -384,7 +386,9 @@ restore__in_maintenance_mode__leaves_the_mode_alone(void **state)
 {
     struct fixture *f = with_snapshot(state);
     run(&f->a, "DELETE FROM quiet");
+    run(&f->a, "CREATE DOMAIN writing AS int CHECK (lo_create(0) > 0)");
     run(&f->a, "ALTER SYSTEM SET maintenance_mode = 'read_only'");
+    expect_state(&f->a, "SELECT 1::writing", "25006");
     run(&f->a, "CREATE SNAPSHOT u");
     run(&f->a, "RESTORE SNAPSHOT s");
     expect(&f->a, "SELECT count(*) FROM quiet; SHOW maintenance_mode", "500\nread_only\n");
