@@ -48,7 +48,7 @@ show__type(struct shower *s, const struct type *type, int32_t typmod)
 {
     if (is_by_number(s, type)) {
         buf_printf(s->out, STORED_TYPE_FORMAT, type->oid);
-        return STATUS_OK;
+        return s->cx->catalog_hooks->hold_type(s->cx, type, 0);
     }
     return type_show(s->cx, type, typmod, s->out);
 }

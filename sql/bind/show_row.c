@@ -9,6 +9,7 @@
 
 #include "sql/bind/show_internal.h"
 #include "sql/catalog/catalog_change.h"
+#include "sql/func/func_catalog.h"
 #include "sql/types/array.h"
 
 static enum status
@@ -141,11 +142,12 @@ show__field(struct shower *s, const struct expr *field)
     const struct expr *row = field->args[0];
     struct slice name = field->args[2]->constant.bytes;
     if (s->form == EXPR_TEXT_STORED && type_is_composite(row->type)) {
+        const struct type *type = type_without_domain(row->type);
+        unsigned no = row->type->fields[field->args[1]->constant.u32].attribute_no;
         buf_append_text(s->out, "((");
         TRY(show__expr(s, row, true));
-        buf_printf(s->out, ")::" STORED_FIELD_FORMAT, type_without_domain(row->type)->oid,
-                   row->type->fields[field->args[1]->constant.u32].attribute_no);
-        return STATUS_OK;
+        buf_printf(s->out, ")::" STORED_FIELD_FORMAT, type->oid, no);
+        return s->cx->catalog_hooks->hold_type(s->cx, type, no);
     }
     bool is_chain = expr_calls(row, "record_field") || expr_calls(row, "array_subscript");
     buf_append_text(s->out, is_chain ? "" : "(");

@@ -641,6 +641,7 @@ catalog_func_hooks(void)
         .split_name = split_name,
         .functions = catalog_find_functions,
         .hold_function = references_hold_function,
+        .hold_type = references_hold_type,
         .type_by_name = type_of_name,
         .type_by_oid = catalog_type_by_oid,
         .type_prefix = type_prefix,

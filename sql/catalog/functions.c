@@ -257,7 +257,7 @@ catalog_put_function(struct sql_context *cx, struct user_function *function)
     };
     TRY(catalog__insert(cx, RUSTYDB_FUNCTION_OID, row));
     for (unsigned i = 0; i < function->parameter_count; i++) {
-        TRY(references_hold_type(cx, function->parameters[i].type));
+        TRY(references_hold_type(cx, function->parameters[i].type, 0));
     }
     return catalog__finish_change(cx);
 }

@@ -38,7 +38,7 @@ catalog_set_partition_key(struct sql_context *cx, struct object_id table,
     const char *numbers = "", *types = "", *classes = "", *collations = "";
     for (unsigned i = 0; i < p->key_count; i++) {
         const struct type *type = p->keys[i].type;
-        TRY(references_hold_type(cx, type));
+        TRY(references_hold_type(cx, type, 0));
         numbers =
             arena_printf(cx->arena, "%s %u", numbers, (uint16_t)(p->keys[i].column_no + 1));
         types = arena_printf(cx->arena, "%s %u", types, type->oid);

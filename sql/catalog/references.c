@@ -1,7 +1,10 @@
 /* references.c: see references.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/references.h"
 #include "sql/catalog/catalog_internal.h"
+#include "sql/types/array.h"
 #include "storage/txn/snapshot.h"
+
+#include <stdio.h>
 
 struct object_kind {
     const char *name, *sqlstate;
@@ -192,9 +195,10 @@ references_hold(struct sql_context *cx, uint32_t table, const struct value *valu
 }
 
 enum status
-references_hold_type(struct sql_context *cx, const struct type *type)
+references_hold_type(struct sql_context *cx, const struct type *type, unsigned attribute_no)
 {
-    struct reference reference = {.object = type_owner(type_named(type))->oid};
+    struct reference reference = {.object = type_owner(type_named(type))->oid,
+                                  .attribute_no = attribute_no};
     return reference.object < CATALOG_OBJECT_ID_END ? STATUS_OK
                                                     : hold(cx, &type_kind, reference);
 }
@@ -203,6 +207,19 @@ enum status
 references_hold_function(struct sql_context *cx, uint32_t oid)
 {
     return hold(cx, &function_kind, (struct reference){.object = oid});
+}
+
+enum status
+references_hold_securable(struct sql_context *cx, struct object_ref ref)
+{
+    const struct object_kind *kind = ref.kind == ACL_FUNCTION     ? &function_kind
+                                     : ref.kind == ACL_TYPE       ? &type_kind
+                                     : ref.kind == ACL_TABLESPACE ? &tablespace_kind
+                                                                  : NULL;
+    return kind == NULL || ref.id < CATALOG_OBJECT_ID_END ||
+                   object_is_temporary((struct object_id){ref.id})
+               ? STATUS_OK
+               : hold(cx, kind, (struct reference){.object = ref.id});
 }
 
 static bool
@@ -251,6 +268,76 @@ collect(struct sql_context *cx, uint32_t object, struct buf *out)
     return status;
 }
 
+/* Does a stored text or a list of types contain the id? */
+static bool
+mentions(const struct type *type, const struct value *value, uint32_t id)
+{
+    if (type == TYPE_TEXT) {
+        char quoted[16]; /* how STORED_TYPE_FORMAT and STORED_FUNCTION_FORMAT end */
+        size_t size = (size_t)snprintf(quoted, sizeof(quoted), ".\"%u\"", id);
+        return value->bytes.size >= size &&
+               memmem(value->bytes.data, value->bytes.size, quoted, size) != NULL;
+    }
+    bool found = false;
+    struct array list = type == TYPE_TEXT_ARRAY || type == TYPE_OID->array_type
+                            ? array_open(type, value->bytes)
+                            : (struct array){0};
+    for (struct value one; !found && array_next(&list, &one);) {
+        found = !one.is_null &&
+                (type == TYPE_TEXT_ARRAY ? mentions(TYPE_TEXT, &one, id) : one.u32 == id);
+    }
+    return found;
+}
+
+static bool
+row_mentions(const struct catalog_scan *scan, uint32_t id)
+{
+    bool found =
+        scan->table->id.v == RUSTYDB_ACL_OID && scan->values[COL_RUSTYDB_ACL_OBJOID].u32 == id;
+    for (unsigned i = 0; !found && i < scan->table->column_count; i++) {
+        found = !scan->values[i].is_null &&
+                mentions(scan->table->columns[i].type, &scan->values[i], id);
+    }
+    return found;
+}
+
+/* Appends the id of each row that names a function or type in another way than by one of
+ * `columns`. A type may be named by its array type or its multirange type. */
+static enum status
+collect_mentions(struct sql_context *cx, uint32_t object, struct buf *out)
+{
+    static const uint32_t tables[] = {
+        PG_ATTRDEF_OID,       PG_CONSTRAINT_OID,  PG_INDEX_OID,
+        PG_REWRITE_OID,       RUSTYDB_POLICY_OID, PARTITION_KEY_OID,
+        RUSTYDB_FUNCTION_OID, RUSTYDB_TYPE_OID,   RUSTYDB_ACL_OID};
+    const struct type *type = catalog_known_type(cx->catalog->catalogs, object);
+    const struct type *multirange =
+        type != NULL && type->base == NULL ? type->multirange : NULL;
+    const uint32_t ids[] = {object,
+                            type != NULL ? type->array_type->oid : object | ROW_ARRAY_OID_BIT,
+                            multirange != NULL ? multirange->oid : 0,
+                            multirange != NULL ? multirange->array_type->oid : 0};
+    enum status status = STATUS_OK;
+    for (size_t i = 0; status == STATUS_OK && i < ARRAY_SIZE(tables); i++) {
+        struct catalog_scan scan;
+        bool found;
+        TRY(catalog__has_table(cx, tables[i], &found));
+        if (!found) {
+            continue;
+        }
+        TRY(catalog__scan_all(cx, tables[i], &scan));
+        while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+            for (size_t k = 0; k < ARRAY_SIZE(ids) && ids[k] != 0; k++) {
+                if (row_mentions(&scan, ids[k])) {
+                    buf_u64(out, scan.row.v);
+                }
+            }
+        }
+        catalog__scan_close(&scan);
+    }
+    return status;
+}
+
 /* A sum over the rows that name the object, whatever their order. */
 static enum status
 digest_users(struct sql_context *cx, struct snapshot snapshot, uint32_t object,
@@ -260,6 +347,7 @@ digest_users(struct sql_context *cx, struct snapshot snapshot, uint32_t object,
     struct buf rows = BUF_EMPTY;
     txn_look_through(cx->txn, snapshot);
     enum status status = collect(cx, object, &rows);
+    status = status == STATUS_OK ? collect_mentions(cx, object, &rows) : status;
     txn_look_through(cx->txn, own);
     *digest_out = rows.size;
     for (size_t at = 0; at < rows.size; at += sizeof(uint64_t)) {

@@ -11,6 +11,7 @@
 #pragma once
 
 #include "sql/catalog/catalog.h"
+#include "sql/catalog/securable.h"
 
 /* Holds what a new row of a catalog table names; of a changed row, what `before` did not name.
  * 3F000, 42704, 42P01: the object was dropped meanwhile. 40001: the column was changed. */
@@ -38,6 +39,9 @@ bool references_are_published(struct sql_context *cx);
 MUST_CHECK enum status references_check_values(struct sql_context *cx, uint32_t type,
                                                const char *name);
 /* references_hold() for what no column names by itself: the type of a function's parameter, and
- * a function in a stored text. */
-MUST_CHECK enum status references_hold_type(struct sql_context *cx, const struct type *type);
+ * a function, a type or a field (`attribute_no` not 0) in a stored text. */
+MUST_CHECK enum status references_hold_type(struct sql_context *cx, const struct type *type,
+                                            unsigned attribute_no);
 MUST_CHECK enum status references_hold_function(struct sql_context *cx, uint32_t oid);
+/* references_hold() for an object whose owner and ACL are not in its own row. */
+MUST_CHECK enum status references_hold_securable(struct sql_context *cx, struct object_ref ref);

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/catalog_internal.h"
 #include "sql/catalog/foreign.h"
+#include "sql/catalog/references.h"
 #include "sql/func/func.h"
 
 #include <stdlib.h>
@@ -166,6 +167,7 @@ securable_store(struct sql_context *cx, const struct securable *object)
         TRY(catalog__acl_value(cx, &object->acl, &edit.acl));
     }
     if (edit.place->table == RUSTYDB_ACL_OID) {
+        TRY(references_hold_securable(cx, object->ref));
         TRY(catalog__delete_where(cx, ACL_INDEX, keys, 2));
         txn_next_command(cx->txn);
         TRY(catalog__insert(cx, RUSTYDB_ACL_OID,

@@ -58,6 +58,9 @@ struct func_catalog_hooks {
                              struct user_function **list_out);
     /* Keeps others from dropping the function until the transaction ends. */
     enum status (*hold_function)(struct sql_context *cx, uint32_t oid);
+    /* The same for a type, and for its field `attribute_no` unless that is 0. */
+    enum status (*hold_type)(struct sql_context *cx, const struct type *type,
+                             unsigned attribute_no);
     /* Types of users. *type_out NULL: there is none. */
     enum status (*type_by_name)(struct sql_context *cx, struct slice name,
                                 const struct type **type_out);

@@ -10,7 +10,8 @@
     "CREATE SCHEMA s; CREATE SCHEMA empty; CREATE DOMAIN d AS int; CREATE DOMAIN used AS "     \
     "int; "                                                                                    \
     "CREATE TYPE e AS ENUM ('x'); CREATE TABLE t (a used, b text); CREATE SEQUENCE q; "        \
-    "CREATE TYPE part AS (a int); CREATE TYPE whole AS (p part)"
+    "CREATE TYPE part AS (a int); CREATE TYPE whole AS (p part); "                             \
+    "CREATE FUNCTION f() RETURNS int LANGUAGE sql AS 'SELECT 1'"
 #define RETYPE_PART "ALTER TYPE part ALTER ATTRIBUTE a TYPE text"
 
 /* `first` runs in one session, `second` in the other, `third` (may be NULL) in the first again.
@@ -26,7 +27,18 @@ static const struct race {
     {"BEGIN; CREATE TABLE u (a int DEFAULT nextval('q'))", "DROP SEQUENCE q", NULL, "55P03"},
     {"BEGIN; ALTER TYPE e ADD VALUE 'y'", "DROP TYPE e", NULL, "55P03"},
     {"CREATE DOMAIN empty.d AS int", "DROP SCHEMA empty", NULL, "2BP01"},
+    {"BEGIN; GRANT ALL ON FUNCTION f TO pg_monitor", "DROP FUNCTION f", NULL, "55P03"},
+    {"BEGIN; CREATE VIEW v AS SELECT NULL::d IS NULL", "DROP DOMAIN d", NULL, "55P03"},
+    {"BEGIN; ALTER TYPE part DROP ATTRIBUTE a", "CREATE VIEW v AS SELECT (NULL::part).a", NULL,
+     "55P03"},
+    {"BEGIN; DROP TYPE e", "GRANT ALL ON TYPE e TO pg_monitor", NULL, "55P03"},
 
+    {OLD_SNAPSHOT, "CREATE VIEW v AS SELECT f()", "DROP FUNCTION f", "40001"},
+    {OLD_SNAPSHOT, "CREATE VIEW v AS SELECT NULL::e[] IS NULL", "DROP TYPE e", "40001"},
+    {OLD_SNAPSHOT, "CREATE PROCEDURE p(e[]) LANGUAGE sql AS ''", "DROP TYPE e", "40001"},
+    {OLD_SNAPSHOT, "CREATE PROCEDURE p(t) LANGUAGE sql AS ''", "DROP TABLE t", "40001"},
+    {OLD_SNAPSHOT, "GRANT ALL ON FUNCTION f TO pg_monitor", "DROP FUNCTION f", "40001"},
+    {OLD_SNAPSHOT, "DROP FUNCTION f", "GRANT ALL ON FUNCTION f TO pg_monitor", "42883"},
     {OLD_SNAPSHOT, "DROP DOMAIN d", "CREATE DOMAIN d2 AS d", "42704"},
     {OLD_SNAPSHOT, "DROP SCHEMA empty", "CREATE TABLE empty.u ()", "3F000"},
     {OLD_SNAPSHOT, "DROP TABLE t", "CREATE VIEW v AS SELECT b FROM t", "42P01"},
