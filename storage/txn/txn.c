@@ -11,6 +11,8 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#define COMMANDS_MAX 4000000000U /* of one transaction; tuples number them in 32 bits */
+
 /* ---- the set of transactions ---- */
 
 void
@@ -206,8 +208,8 @@ txn_command_id(const struct txn *txn)
 void
 txn_next_command(struct txn *txn)
 {
-    ASSERT(txn->command < UINT32_MAX);
-    txn->snapshot.command = ++txn->command;
+    txn->command += txn->command < UINT32_MAX - 1; /* txn_check() fails long before that */
+    txn->snapshot.command = txn->command;
 }
 
 void
@@ -244,6 +246,10 @@ txn_check(struct txn *txn, struct diag *diag)
     }
     if (waiter_check(txn->waiter)) {
         return waiter_report_cancel(txn->waiter, diag);
+    }
+    if (UNLIKELY(txn->command > COMMANDS_MAX)) {
+        return diag_fail(diag, STATUS_LIMIT, SQLSTATE_PROGRAM_LIMIT_EXCEEDED,
+                         "cannot have more than %u commands in a transaction", COMMANDS_MAX);
     }
     return txn_ship_if_large(txn, diag);
 }

@@ -509,6 +509,20 @@ rule_10_root_and_log__running_at_the_cut__is_aborted_and_log_replayed(void **sta
     txn_end_read_only(txn);
 }
 
+/* One statement can begin millions of commands a second, by calling lo_tell(). */
+static void
+next_command__numbers_run_out__transaction_fails(void **state)
+{
+    struct lab_pair *f = *state;
+    struct txn *txn = lab_begin(&f->primary);
+    txn->command = UINT32_MAX - 2;
+    for (unsigned i = 0; i < 4; i++) {
+        txn_next_command(txn);
+        assert_int_equal(txn_check(txn, NULL), STATUS_LIMIT);
+    }
+    txn_abort(txn);
+}
+
 int
 main(void)
 {
@@ -531,6 +545,7 @@ main(void)
         T(rule_9_apply__insert_over_aborted_head__wins),
         T(rule_10_root_and_log__log_not_durable__no_root),
         T(rule_10_root_and_log__running_at_the_cut__is_aborted_and_log_replayed),
+        T(next_command__numbers_run_out__transaction_fails),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
