@@ -188,7 +188,7 @@ refuse_as_replica(struct client *client, const struct wire_message *message)
     if (text != NULL && relay_is_session_text(client, text)) {
         return false;
     }
-    return strchr("QPBE", message->type) != NULL;
+    return strchr("QFPBE", message->type) != NULL;
 }
 
 static bool
@@ -221,10 +221,10 @@ relay_takes(struct client *client, const struct wire_message *message)
     if (relay_copies_in(client) && type != 'H' && type != 'S') {
         return client->relay->copy_unchecked; /* else it ends the connection */
     }
-    if (strchr("PBDECSH", type) != NULL) {
+    if (strchr("PBDECSHF", type) != NULL) {
         return !block_is_here(client) || there;
     }
-    return type == 'Q' || (type == 'F' && there);
+    return type == 'Q';
 }
 
 static bool
@@ -233,7 +233,7 @@ step_relayed(struct client *client, const struct wire_message *message)
     struct diag diag = {0};
     UNUSED(diag_fail(&diag, STATUS_NOT_LEADER, SQLSTATE_NOT_PRIMARY,
                      "this node is not the primary any more"));
-    if (message->type == 'Q') {
+    if (message->type == 'Q' || message->type == 'F') {
         client_fail(client, "ERROR", &diag);
         wire_ready(&client->out, sql_txn_status(client->session));
     } else {

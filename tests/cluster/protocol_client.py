@@ -196,6 +196,13 @@ def skips(port):
         print(client.until_ready(), "/", client.until_ready())
 
 
+def calls(port):
+    """A FunctionCall that writes, outside a block: lo_create(77)."""
+    client = Client(port)
+    client.send("F", struct.pack("!ihhi2sh", 715, 0, 1, 2, b"77", 0))
+    print(client.until_ready(), "/", client.query("SELECT lo_unlink(77)"))
+
+
 def moves(port, rest_port, source, target):
     """A unit in parts whose node becomes the primary meanwhile: what it wrote waits for its Sync."""
     client, other = Client(port), Client(port)

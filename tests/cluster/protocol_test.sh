@@ -123,6 +123,7 @@ for port in "$primary" "$standby"; do
 3 SELECT 1 4 SELECT 1 I / I
 CREATE TABLE 4 SELECT 1 I / I
 DROP TABLE 4 SELECT 1 I / I" "$port"
+    case_is calls "I / 1 SELECT 1 I" "$port"
 done
 
 for port in "$primary" "$standby"; do
