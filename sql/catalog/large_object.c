@@ -3,6 +3,8 @@
 #include "sql/catalog/catalog_internal.h"
 #include "storage/txn/snapshot.h"
 
+#define DRAWN_ID_MIN 16384U /* up to INT32_MAX: some drivers keep an OID in a signed integer */
+
 /* ---- the object's row ---- */
 
 static enum status
@@ -71,6 +73,16 @@ large_object_lock(struct sql_context *cx, uint32_t id, struct large_object *obje
     return large_object_find(cx, id, object_out);
 }
 
+/* The ids of tables are never used again. Any role may create large objects, and could use all
+ * of them up, so large objects do not draw on that sequence. */
+static uint32_t
+draw_id(void)
+{
+    uint64_t chance;
+    rng_system_bytes(&chance, sizeof(chance));
+    return DRAWN_ID_MIN + (uint32_t)(chance % (INT32_MAX - DRAWN_ID_MIN));
+}
+
 enum status
 large_object_create(struct sql_context *cx, uint32_t *id_io)
 {
@@ -81,11 +93,9 @@ large_object_create(struct sql_context *cx, uint32_t *id_io)
                          object.id);
     }
     for (bool is_taken = object.id == 0; is_taken;) {
-        struct object_id next;
         struct row_id row;
         TRY(txn_check(cx->txn, cx->diag));
-        TRY(object_id_next(cx->txn, &next, cx->diag));
-        object.id = next.v;
+        object.id = draw_id();
         TRY(find_row(cx, &object, &row, &is_taken));
     }
     *id_io = object.id;

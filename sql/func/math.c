@@ -214,15 +214,16 @@ DEFINE_ROWS(lcm_i64, 2)
 
 /* Up to 10 of the next unit it stays in a unit; halves round away from zero. */
 
-/* Version 4: random but for six bits. */
+/* Version 4: random but for six bits. Applications use these as tokens, so they must neither
+ * follow from earlier ones nor repeat after setseed(). */
 enum status
 gen_random_uuid(FUNC_PARAMETERS)
 {
     UNUSED(args);
+    UNUSED(call);
     for (unsigned i = 0; i < count; i++) {
         uint8_t *to = (uint8_t *)result->data + (size_t)i * 16;
-        put_u64(to, rng_next(call->cx->rng));
-        put_u64(to + 8, rng_next(call->cx->rng));
+        rng_system_bytes(to, 16);
         to[6] = (uint8_t)((to[6] & 0x0f) | 0x40);
         to[8] = (uint8_t)((to[8] & 0x3f) | 0x80);
     }

@@ -38,4 +38,7 @@ SELECT pg_sleep(0);
 SELECT obj_description(1, 'pg_class'), col_description(1,1), shobj_description(1,'pg_database');
 SELECT has_table_privilege('pg_class', 'select'), pg_get_userbyid(10), pg_encoding_to_char(6);
 SELECT setseed(0.5);
+SELECT gen_random_uuid() AS first_uuid \gset
+SELECT setseed(0.5);
+SELECT gen_random_uuid() = :'first_uuid' AS repeats;
 SELECT random() BETWEEN 0 AND 1;
