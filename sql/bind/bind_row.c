@@ -200,7 +200,8 @@ row_of_table(struct binder *b, const struct scope *scope, const struct visible_t
         range = range->alias != NULL && strcmp(range->alias, table->alias) == 0
                     ? range
                     : NULL; /* else a join */
-        lacks = may_be_left_out(scope, level, first->column.range_no);
+        /* As in PostgreSQL 15, a join that was left out gives a row of NULLs. */
+        lacks = range != NULL && may_be_left_out(scope, level, first->column.range_no);
     }
     if (range != NULL && range->table != NULL && range->table->as_of == NULL &&
         relation_has_row_type(range->table->id)) {
