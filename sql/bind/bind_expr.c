@@ -57,6 +57,7 @@ bind_param(struct binder *b, const struct ast_expr *ast, struct expr **expr_out)
         *expr_out = bind__new(b, EXPR_COLUMN, column->type, 0);
         (*expr_out)->typmod = column->typmod;
         (*expr_out)->column.column_no = no - 1;
+        (*expr_out)->column.collation = column->collation;
         return STATUS_OK;
     }
     if (params == NULL || no == 0 || no > UINT16_MAX) {

@@ -2,6 +2,7 @@
  * visible.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/collate.h"
 #include "sql/catalog/as_of.h"
 
 #include <stdlib.h>
@@ -48,6 +49,7 @@ bind__range_column(struct binder *b, const struct query *query, unsigned range_n
     expr->typmod = column->typmod;
     expr->column.range_no = range_no;
     expr->column.column_no = column_no;
+    expr->column.collation = range_column_collation(&query->ranges[range_no], column_no);
     return expr;
 }
 

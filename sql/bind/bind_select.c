@@ -1,5 +1,6 @@
 /* bind_select.c: SELECT, VALUES and set operations. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/collate.h"
 
 struct query *
 bind__new_query(struct binder *b, enum query_kind kind)
@@ -197,6 +198,7 @@ bind__wrap(struct binder *b, struct query *query)
                 bind__new(b, EXPR_COLUMN, target->expr->type, target->expr->position);
             column->typmod = target->expr->typmod;
             column->column.column_no = outer->target_count;
+            column->column.collation = query_column_collation(query, i);
             outer->targets[outer->target_count++].expr = column;
         }
     }

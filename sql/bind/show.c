@@ -1,5 +1,6 @@
 /* show.c: see show.h; the rules are those of PostgreSQL's ruleutils.c.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/collate.h"
 #include "sql/bind/show_internal.h"
 #include "sql/func/func_catalog.h"
 #include "sql/func/user_function.h"
@@ -506,10 +507,38 @@ show_user_call(struct shower *s, const struct expr *expr)
     return STATUS_OK;
 }
 
+/* upper(), lower() or ILIKE that knows all letters, of a column whose collation does not. */
+static enum status
+show_with_default_collation(struct shower *s, const struct expr *call, const char *sign)
+{
+    if (sign == NULL) {
+        TRY(show_builtin_name(s, call->op.func, call->args, call->arg_count));
+    }
+    buf_append_text(s->out, "(((");
+    TRY(show__expr(s, call->args[0], true));
+    buf_append_text(s->out, ") COLLATE \"default\")");
+    if (call->arg_count == 2) {
+        buf_printf(s->out, "%s ", sign == NULL ? "," : arena_printf(s->cx->arena, " %s", sign));
+        TRY(show_inside(s, call->args[1], true, call));
+    }
+    buf_append_text(s->out, ")");
+    return STATUS_OK;
+}
+
 static enum status
 show_call(struct shower *s, const struct expr *expr)
 {
     const char *sign = sign_of(expr);
+    struct expr written;
+    if (s->form != EXPR_TEXT_STORED && call_overrides_collation(expr)) {
+        return show_with_default_collation(s, expr, sign);
+    }
+    if (s->form != EXPR_TEXT_STORED && call_ascii_case_func(expr) != NULL) {
+        written = *expr;
+        written.op.func = call_ascii_case_func(expr);
+        written.arg_count = 1;
+        expr = &written;
+    }
     if (expr->op.sql_syntax) {
         return show_sql_form(s, expr);
     }

@@ -63,6 +63,7 @@ struct expr {
         unsigned param_no; /* from 1 */
         struct {
             unsigned level, range_no, column_no; /* column_no from 0 */
+            uint32_t collation; /* the binder's: its oid; 0: that of the type */
         } column;
         struct {
             const struct func *func;

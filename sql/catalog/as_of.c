@@ -257,6 +257,7 @@ keep_table(struct sql_context *now, struct sql_context *then, const struct table
         to->columns[i] = (struct column_def){.name = arena_strdup(arena, column->name),
                                              .type = column->type,
                                              .typmod = column->typmod,
+                                             .collation = column->collation,
                                              .attribute_no = column->attribute_no,
                                              .not_null = column->not_null,
                                              .dropped = column->dropped,

@@ -39,6 +39,7 @@ struct column_def {
     const char *name;
     const struct type *type;
     int32_t typmod;
+    uint32_t collation;    /* its oid; 0: that of the type */
     uint16_t attribute_no; /* from 1, as pg_attribute.attnum */
     bool not_null, dropped, has_acl;
     bool generated;            /* always computed: `default_sql` over the row */

@@ -58,6 +58,23 @@ catalog_rename_constraint(struct sql_context *cx, struct object_id table, const 
 }
 
 enum status
+catalog_rename_domain_check(struct sql_context *cx, const struct constraint_def *check,
+                            const char *name)
+{
+    struct value key = value_oid(check->id.v);
+    return catalog__set_field(cx, CONSTRAINT_ID_INDEX, &key, 1, COL_PG_CONSTRAINT_CONNAME,
+                              value_text(name));
+}
+
+enum status
+catalog_set_compression(struct sql_context *cx, struct object_id table, unsigned attribute_no,
+                        char method)
+{
+    return set_attribute(cx, table, attribute_no, COL_PG_ATTRIBUTE_ATTCOMPRESSION,
+                         value_char(method));
+}
+
+enum status
 catalog_set_identity(struct sql_context *cx, struct object_id table, unsigned attribute_no,
                      char identity)
 {
@@ -323,21 +340,23 @@ catalog_drop_column(struct sql_context *cx, const struct table_def *table,
 struct new_type {
     const struct type *type;
     int32_t typmod;
+    uint32_t collation;
 };
 
 static void
 edit_type(struct value *values, const void *arg)
 {
     const struct new_type *new_type = arg;
-    catalog__fill_type(values, new_type->type, new_type->typmod);
+    catalog__fill_type(values, new_type->type, new_type->typmod, new_type->collation);
+    values[COL_PG_ATTRIBUTE_ATTCOMPRESSION] = value_char(0);
 }
 
 enum status
 catalog_set_type(struct sql_context *cx, const struct table_def *table, unsigned attribute_no,
-                 const struct type *type, int32_t typmod)
+                 const struct type *type, int32_t typmod, uint32_t collation)
 {
     unsigned no = attribute_no - 1;
-    struct new_type new_type = {type, typmod};
+    struct new_type new_type = {type, typmod, collation};
     enum column_kind kind = type->column_kind;
     TRY(references_check_others(cx, table->id.v, attribute_no, table->columns[no].name));
     TRY(catalog__hold_column_type(cx, table->id.v, type));

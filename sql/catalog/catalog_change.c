@@ -70,7 +70,8 @@ catalog__add_class_row(struct sql_context *cx, const struct class_row *c)
 }
 
 void
-catalog__fill_type(struct value *values, const struct type *type, int32_t typmod)
+catalog__fill_type(struct value *values, const struct type *type, int32_t typmod,
+                   uint32_t collation)
 {
     values[COL_PG_ATTRIBUTE_ATTTYPID] = value_oid(type->oid);
     values[COL_PG_ATTRIBUTE_ATTLEN] = value_i16(type->length);
@@ -78,7 +79,8 @@ catalog__fill_type(struct value *values, const struct type *type, int32_t typmod
     values[COL_PG_ATTRIBUTE_ATTBYVAL] = value_bool(type->length > 0 && type->length <= 8);
     values[COL_PG_ATTRIBUTE_ATTALIGN] = value_char(type->align);
     values[COL_PG_ATTRIBUTE_ATTSTORAGE] = value_char(type->storage);
-    values[COL_PG_ATTRIBUTE_ATTCOLLATION] = value_oid(type_collation(type));
+    values[COL_PG_ATTRIBUTE_ATTCOLLATION] =
+        value_oid(collation != 0 ? collation : type_collation(type));
 }
 
 enum status
@@ -91,7 +93,7 @@ catalog__add_attribute_row(struct sql_context *cx, uint32_t relation, unsigned n
     struct value *v = row.values;
     v[COL_PG_ATTRIBUTE_ATTRELID] = value_oid(relation);
     v[COL_PG_ATTRIBUTE_ATTNAME] = value_text(column->name);
-    catalog__fill_type(v, column->type, column->typmod);
+    catalog__fill_type(v, column->type, column->typmod, column->collation);
     v[COL_PG_ATTRIBUTE_ATTSTATTARGET] = value_i32(-1);
     catalog__write_missing(cx->arena, column->missing, v);
     v[COL_PG_ATTRIBUTE_ATTNUM] = value_i16((int)no);
@@ -358,7 +360,9 @@ catalog__add_index_row(struct sql_context *cx, const struct table_def *table,
         buf_printf(&option, "%s%u", gap,
                    (column->descending ? 1u : 0u) | (column->nulls_first ? 2u : 0u));
         buf_printf(&collation, "%s%u", gap,
-                   index->collations[i] != 0 ? index->collations[i] : type_collation(type));
+                   index->collations[i] != 0
+                       ? index->collations[i]
+                       : index_usual_collation(table, column->column_no, type));
         buf_printf(&class, "%s%u", gap, classes[i]->oid);
     }
     for (unsigned i = 0; i < index->include_count; i++) {

@@ -137,6 +137,7 @@ struct new_column {
     const char *name;
     const struct type *type;
     int32_t typmod;
+    uint32_t collation; /* its oid; 0: that of the type */
     bool not_null;
     bool generated; /* `default_sql` is computed over the row, always */
     char identity;  /* its sequence becomes its own by catalog_own_sequence() */
@@ -197,7 +198,10 @@ MUST_CHECK enum status catalog_drop_column(struct sql_context *cx,
 /* Rows are left as they are: one of another kind needs a table without any (exec/rewrite.h). */
 MUST_CHECK enum status catalog_set_type(struct sql_context *cx, const struct table_def *table,
                                         unsigned attribute_no, const struct type *type,
-                                        int32_t typmod);
+                                        int32_t typmod, uint32_t collation);
+/* pg_attribute.attcompression: 'l' for lz4, 0 for the default. */
+MUST_CHECK enum status catalog_set_compression(struct sql_context *cx, struct object_id table,
+                                               unsigned attribute_no, char method);
 /* No row lacks the column any more. */
 MUST_CHECK enum status catalog_drop_missing(struct sql_context *cx, struct object_id table,
                                             unsigned attribute_no);
@@ -255,6 +259,9 @@ MUST_CHECK enum status catalog_add_constraint(struct sql_context *cx,
 MUST_CHECK enum status catalog_drop_constraint(struct sql_context *cx,
                                                const struct table_def *table,
                                                const struct constraint_def *constraint);
+MUST_CHECK enum status catalog_rename_domain_check(struct sql_context *cx,
+                                                   const struct constraint_def *check,
+                                                   const char *name);
 /* Its rows have been looked at. */
 MUST_CHECK enum status catalog_set_validated(struct sql_context *cx,
                                              const struct constraint_def *constraint);
@@ -293,7 +300,7 @@ struct new_index {
     struct index_column columns[INDEX_COLUMNS_MAX]; /* kinds are filled in */
     enum index_method method;
     const char *class_names[INDEX_COLUMNS_MAX]; /* NULL: the default operator class */
-    uint32_t collations[INDEX_COLUMNS_MAX];     /* 0: that of the type */
+    uint32_t collations[INDEX_COLUMNS_MAX];     /* 0: that of the column */
     const struct index_program *program;        /* what it computes; NULL: nothing */
     unsigned include_count;
     uint16_t includes[INDEX_COLUMNS_MAX];

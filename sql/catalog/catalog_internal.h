@@ -175,8 +175,8 @@ void catalog__build_builtins(struct catalogs *catalogs, const struct sql_host *h
                              void *host_arg);
 const struct table_def *catalog__builtin_by_name(const struct catalogs *catalogs,
                                                  uint32_t schema, const char *name);
-/* A system relation of PostgreSQL 15 that does not exist here. */
-bool catalog__is_not_built(const char *name);
+/* A system relation of PostgreSQL 15 that does not exist here. `schema` may be NULL. */
+bool catalog__is_not_built(const char *schema, const char *name);
 const struct table_def *catalog__builtin_by_id(const struct catalogs *catalogs, uint32_t id);
 
 /* A type that a definition names; 42704 if it is not there. */
@@ -437,7 +437,8 @@ MUST_CHECK enum status catalog__load_view(struct sql_context *cx, struct cached_
 MUST_CHECK enum status catalog__drop_view(struct sql_context *cx, struct object_id view);
 
 /* What a column's row says of its type. */
-void catalog__fill_type(struct value *values, const struct type *type, int32_t typmod);
+void catalog__fill_type(struct value *values, const struct type *type, int32_t typmod,
+                        uint32_t collation);
 /* Those of one column; 0: of the whole table. */
 MUST_CHECK enum status catalog__drop_owned_sequences(struct sql_context *cx,
                                                      struct object_id table,

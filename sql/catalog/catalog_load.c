@@ -59,6 +59,7 @@ load_columns(struct sql_context *cx, struct cached_table *table)
         is_varying[no - 1] = scan.values[COL_PG_ATTRIBUTE_ATTLEN].i16 < 0;
         modes[no - 1] = (char)scan.values[COL_PG_ATTRIBUTE_ATTSTORAGE].b;
         column->typmod = scan.values[COL_PG_ATTRIBUTE_ATTTYPMOD].i32;
+        column->collation = scan.values[COL_PG_ATTRIBUTE_ATTCOLLATION].u32;
         column->attribute_no = (uint16_t)no;
         column->statistics_target = scan.values[COL_PG_ATTRIBUTE_ATTSTATTARGET].i32;
         column->not_null = scan.values[COL_PG_ATTRIBUTE_ATTNOTNULL].b != 0;
@@ -83,6 +84,9 @@ load_columns(struct sql_context *cx, struct cached_table *table)
             type = TYPE_BYTEA;
         }
         def->columns[i].type = type;
+        if (def->columns[i].collation == type_collation(type)) {
+            def->columns[i].collation = 0;
+        }
         def->storage.kinds[i] = type->column_kind;
         def->storage.storage_flags[i] =
             def->columns[i].dropped ? 0 : catalog__storage_flags(type, modes[i]);

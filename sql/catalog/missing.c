@@ -1,5 +1,5 @@
 /* missing.c: system relations of PostgreSQL 15, and v$ views, that are not built: asking for
- * one is 0A000, not 42P01. The list is asked only after a look-up has failed.
+ * one is 0A000, not 42P01. The sorted lists are asked only after a look-up has failed.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/catalog_internal.h"
 
@@ -52,6 +52,59 @@ static const char *const missing[] = {
     "v$transaction_log",
 };
 
+static const char *const missing_information[] = {
+    "administrable_role_authorizations",
+    "attributes",
+    "character_sets",
+    "check_constraint_routine_usage",
+    "collation_character_set_applicability",
+    "collations",
+    "column_column_usage",
+    "column_domain_usage",
+    "column_options",
+    "column_privileges",
+    "column_udt_usage",
+    "constraint_table_usage",
+    "data_type_privileges",
+    "domain_constraints",
+    "domain_udt_usage",
+    "domains",
+    "element_types",
+    "foreign_data_wrapper_options",
+    "foreign_data_wrappers",
+    "foreign_server_options",
+    "foreign_servers",
+    "foreign_table_options",
+    "foreign_tables",
+    "information_schema_catalog_name",
+    "parameters",
+    "role_column_grants",
+    "role_routine_grants",
+    "role_udt_grants",
+    "role_usage_grants",
+    "routine_column_usage",
+    "routine_privileges",
+    "routine_routine_usage",
+    "routine_sequence_usage",
+    "routine_table_usage",
+    "routines",
+    "sql_features",
+    "sql_implementation_info",
+    "sql_parts",
+    "sql_sizing",
+    "transforms",
+    "triggered_update_columns",
+    "triggers",
+    "udt_privileges",
+    "usage_privileges",
+    "user_defined_types",
+    "user_mapping_options",
+    "user_mappings",
+    "view_column_usage",
+    "view_routine_usage",
+    "view_table_usage",
+};
+
 static int
 compare(const void *name, const void *item)
 {
@@ -59,7 +112,12 @@ compare(const void *name, const void *item)
 }
 
 bool
-catalog__is_not_built(const char *name)
+catalog__is_not_built(const char *schema, const char *name)
 {
-    return bsearch(name, missing, ARRAY_SIZE(missing), sizeof(missing[0]), compare) != NULL;
+    if (schema != NULL && strcmp(schema, "information_schema") == 0) {
+        return bsearch(name, missing_information, ARRAY_SIZE(missing_information),
+                       sizeof(missing_information[0]), compare) != NULL;
+    }
+    return (schema == NULL || strcmp(schema, "pg_catalog") == 0) &&
+           bsearch(name, missing, ARRAY_SIZE(missing), sizeof(missing[0]), compare) != NULL;
 }

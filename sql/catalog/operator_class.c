@@ -171,6 +171,14 @@ index_class_name(const struct index_def *index, unsigned no)
     return class == NULL || class->is_default ? NULL : class->name;
 }
 
+uint32_t
+index_usual_collation(const struct table_def *table, uint16_t column_no,
+                      const struct type *type)
+{
+    uint32_t declared = column_no == COLUMN_COMPUTED ? 0 : table->columns[column_no].collation;
+    return declared != 0 ? declared : type_collation(type);
+}
+
 const char *
 index_collation_name(const struct table_def *table, const struct index_def *index, unsigned no)
 {
@@ -178,7 +186,8 @@ index_collation_name(const struct table_def *table, const struct index_def *inde
     const struct type *type =
         column_no == COLUMN_COMPUTED ? index->computed[no] : table->columns[column_no].type;
     const struct collation *collation = collation_by_oid(index->collations[no]);
-    return collation == NULL || type == NULL || collation->oid == type_collation(type)
+    return collation == NULL || type == NULL ||
+                   collation->oid == index_usual_collation(table, column_no, type)
                ? NULL
                : collation->name;
 }

@@ -49,7 +49,10 @@ MUST_CHECK enum status operator_class_resolve(enum index_method method, const ch
 /* The name that the definition of an index shows for a column; NULL: it has the default
  * class. */
 const char *index_class_name(const struct index_def *index, unsigned no);
-/* The collation of key `no` if it is not that of the key's type; else NULL. */
+/* The oid of the collation that a key of that column and type has without COLLATE. */
+uint32_t index_usual_collation(const struct table_def *table, uint16_t column_no,
+                               const struct type *type);
+/* The collation of key `no` if it is not the usual one; else NULL. */
 const char *index_collation_name(const struct table_def *table, const struct index_def *index,
                                  unsigned no);
 

@@ -82,7 +82,8 @@ stands(const struct table_def *seen, const struct table_def *now, bool own_chang
     for (unsigned i = 0; i < now->column_count; i++) {
         const struct column_def *a = &seen->columns[i], *b = &now->columns[i];
         if ((b->not_null && !a->not_null) || a->dropped != b->dropped || a->type != b->type ||
-            a->typmod != b->typmod || !same_text(a->default_sql, b->default_sql)) {
+            a->typmod != b->typmod || a->collation != b->collation ||
+            !same_text(a->default_sql, b->default_sql)) {
             return false;
         }
     }

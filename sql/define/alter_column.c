@@ -130,6 +130,9 @@ is_text(const struct type *type)
 static bool
 keeps_values(const struct column_def *old, const struct column_def *new)
 {
+    if (old->collation != new->collation) {
+        return false; /* indexes and generated values may depend on it */
+    }
     if (old->type != new->type && !(is_text(old->type) && is_text(new->type))) {
         return false;
     }
@@ -272,7 +275,7 @@ set_types(struct sql_context *cx, const struct type_change *changes, unsigned co
         TRY(change->keeps_values ? STATUS_OK : catalog_drop_missing(cx, id, change->no + 1));
         TRY(catalog_table_by_id(cx, id, &table));
         TRY(catalog_set_type(cx, table, change->no + 1, change->column.type,
-                             change->column.typmod));
+                             change->column.typmod, change->column.collation));
     }
     return STATUS_OK;
 }
@@ -423,6 +426,7 @@ check_new_type(struct type_change *change, const struct ast_alter_command *comma
     change->column = change->old->columns[change->no];
     change->column.type = column.type;
     change->column.typmod = column.typmod;
+    change->column.collation = column.collation;
     if (change->column.identity != 0 && column.type != TYPE_INT2 && column.type != TYPE_INT4 &&
         column.type != TYPE_INT8) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,

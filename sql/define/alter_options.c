@@ -139,3 +139,33 @@ ddl__set_storage(struct sql_session *session, struct object_id relation,
     }
     return catalog_set_storage(cx, relation, no + 1, modes[i].code);
 }
+
+/* Long values are always compressed with lz4, so that is the default, too. */
+enum status
+ddl__set_compression(struct sql_session *session, struct object_id relation,
+                     const struct ast_alter_command *command, struct sql_sink *sink)
+{
+    UNUSED(sink);
+    struct sql_context *cx = &session->cx;
+    const struct table_def *table;
+    unsigned no;
+    TRY(ddl__find_column(session, relation, command->name, &table, &no));
+    if (strcmp(command->word, "default") == 0) {
+        return catalog_set_compression(cx, relation, no + 1, 0);
+    }
+    const struct type *type = table->columns[no].type;
+    if (type->storage == 'p') {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "column data type %s does not support compression", type->sql_name);
+    }
+    if (strcmp(command->word, "pglz") == 0) {
+        diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "compression method pglz is not supported");
+        diag_hint(cx->diag, "Use lz4 or default.");
+        return STATUS_UNSUPPORTED;
+    }
+    return strcmp(command->word, "lz4") == 0
+               ? catalog_set_compression(cx, relation, no + 1, 'l')
+               : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                           "invalid compression method \"%s\"", command->word);
+}

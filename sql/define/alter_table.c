@@ -425,6 +425,8 @@ static const struct {
     [AST_ALTER_STATISTICS] = {PASS_COLUMN, ddl__set_statistics, "rm",
                               "ALTER COLUMN ... SET STATISTICS"},
     [AST_ALTER_STORAGE] = {PASS_COLUMN, ddl__set_storage, "rm", "ALTER COLUMN ... SET STORAGE"},
+    [AST_ALTER_COMPRESSION] = {PASS_COLUMN, ddl__set_compression, "rm",
+                               "ALTER COLUMN ... SET COMPRESSION"},
     [AST_ALTER_SET_COLUMN_OPTIONS] = {PASS_PROPERTY, ddl__alter_column_options, "rm",
                                       "ALTER COLUMN ... SET"},
     [AST_ALTER_RESET_COLUMN_OPTIONS] = {PASS_PROPERTY, ddl__alter_column_options, "rm",

@@ -157,7 +157,7 @@ alter_attribute(struct sql_session *session, struct object_id id,
     TRY(ddl__find_column(session, id, command->name, &relation, &no));
     TRY(ddl__bind_columns(session, &ast, &field));
     TRY(ddl__check_field_unused(&session->cx, relation, no));
-    return catalog_set_type(&session->cx, relation, no + 1, field.type, field.typmod);
+    return catalog_set_type(&session->cx, relation, no + 1, field.type, field.typmod, 0);
 }
 
 enum status

@@ -1,5 +1,6 @@
 /* create_as.c: CREATE TABLE .. AS, SELECT INTO: a table like a query's result, and its rows.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/collate.h"
 #include "sql/define/tablespace.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/locked_names.h"
@@ -25,6 +26,7 @@ columns_of(struct sql_context *cx, const struct ast_create_as *ast, const struct
             .name = count < ast->columns.count ? ast->columns.items[count].name : target->name,
             .type = target->expr->type,
             .typmod = target->expr->typmod,
+            .collation = query_column_collation(query, i),
         };
         TRY(ddl__check_new_column(cx, columns, count));
         count++;

@@ -6,6 +6,7 @@
 #include "sql/session/locked_names.h"
 #include "sql/session/session_internal.h"
 #include "sql/settings/options.h"
+#include "sql/types/collation.h"
 
 #include <stdio.h>
 
@@ -126,6 +127,10 @@ ddl__bind_columns(struct sql_session *session, const struct ast_column_def *colu
                                .typmod = typmod,
                                .generated = column->generated != NULL,
                                .not_null = column->not_null || column->serial_bytes != 0};
+    if (column->collation != NULL) {
+        uint32_t oid = collation_by_name(column->collation)->oid;
+        out->collation = oid == type_collation(type) ? 0 : oid;
+    }
     if (column->default_expr != NULL && column->serial_bytes != 0) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
                          "multiple default values specified for column \"%s\"", column->name);

@@ -117,18 +117,27 @@ store_default(struct sql_context *cx, const struct ast_expr *ast, struct new_col
     return ast == NULL ? STATUS_OK : ddl__store_default(cx, ast, of);
 }
 
+static const struct constraint_def *
+find_check(const struct table_def *domain, const char *name)
+{
+    for (unsigned i = 0; i < domain->constraint_count; i++) {
+        if (strcmp(domain->constraints[i].name, name) == 0) {
+            return &domain->constraints[i];
+        }
+    }
+    return NULL;
+}
+
 static enum status
 name_check(struct sql_session *session, const struct table_def *domain, const char *given,
            const char **name_out)
 {
     struct sql_context *cx = &session->cx;
     *name_out = given;
-    for (unsigned i = 0; given != NULL && i < domain->constraint_count; i++) {
-        if (strcmp(domain->constraints[i].name, given) == 0) {
-            return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
-                             "constraint \"%s\" for domain \"%s\" already exists", given,
-                             domain->name);
-        }
+    if (given != NULL && find_check(domain, given) != NULL) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
+                         "constraint \"%s\" for domain \"%s\" already exists", given,
+                         domain->name);
     }
     return given != NULL ? STATUS_OK
                          : ddl__make_constraint_name(session, domain, NULL, "check", name_out);
@@ -197,11 +206,8 @@ change_check(struct sql_session *session, const struct ast_alter_domain *stateme
              const struct table_def *domain, struct sql_sink *sink)
 {
     struct sql_context *cx = &session->cx;
-    for (unsigned i = 0; i < domain->constraint_count; i++) {
-        const struct constraint_def *one = &domain->constraints[i];
-        if (strcmp(one->name, statement->constraint) != 0) {
-            continue;
-        }
+    const struct constraint_def *one = find_check(domain, statement->constraint);
+    if (one != NULL) {
         if (statement->kind == AST_DOMAIN_DROP_CHECK) {
             return catalog_drop_constraint(cx, domain, one);
         }
@@ -217,6 +223,25 @@ change_check(struct sql_session *session, const struct ast_alter_domain *stateme
     return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
                      "constraint \"%s\" of domain \"%s\" does not exist", statement->constraint,
                      domain->name);
+}
+
+static enum status
+rename_check(struct sql_session *session, const struct ast_alter_domain *statement,
+             const struct table_def *domain)
+{
+    struct sql_context *cx = &session->cx;
+    const struct constraint_def *check = find_check(domain, statement->constraint);
+    if (check == NULL) {
+        return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                         "constraint \"%s\" for domain %s does not exist",
+                         statement->constraint, domain->name);
+    }
+    if (find_check(domain, statement->new_name) != NULL) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
+                         "constraint \"%s\" for domain %s already exists", statement->new_name,
+                         domain->name);
+    }
+    return catalog_rename_domain_check(cx, check, statement->new_name);
 }
 
 enum status
@@ -253,6 +278,8 @@ statement__alter_domain(struct sql_session *session, struct run *run, struct sql
     case AST_DOMAIN_DROP_CHECK:
     case AST_DOMAIN_VALIDATE:
         return change_check(session, statement, domain, sink);
+    case AST_DOMAIN_RENAME_CHECK:
+        return rename_check(session, statement, domain);
     }
     return STATUS_OK;
 }

@@ -7,6 +7,7 @@
 #include "sql/parse/parse.h"
 #include "sql/session/locked_names.h"
 #include "sql/session/session_internal.h"
+#include "sql/types/collation.h"
 
 struct copier {
     struct sql_session *session;
@@ -54,6 +55,11 @@ write_column(struct copier *copier, unsigned no)
     catalog_quote_identifier(column->name, text);
     buf_append_text(text, " ");
     TRY(type_show(&copier->full, column->type, column->typmod, text));
+    const struct collation *collation = collation_by_oid(column->collation);
+    if (collation != NULL) {
+        buf_append_text(text, " COLLATE ");
+        catalog_quote_identifier(collation->name, text);
+    }
     if (column->default_sql != NULL && computed && column->identity == 0) {
         buf_append_text(text, column->generated ? " GENERATED ALWAYS AS (" : " DEFAULT (");
         TRY(stored_show(&copier->full, copier->from, column->default_sql, false, text));

@@ -257,6 +257,11 @@ compare_columns(struct sql_context *cx, const struct table_def *parent,
                 arena_printf(arena, "child table \"%s\" has different type for column \"%s\"",
                              table->name, own->name));
         }
+        if (own->collation != wanted->collation) {
+            return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_COLLATION_MISMATCH,
+                             "child table \"%s\" has different collation for column \"%s\"",
+                             table->name, own->name);
+        }
         if (wanted->not_null && !own->not_null) {
             return mismatch(
                 cx, arena_printf(arena, "column \"%s\" in child table must be marked NOT NULL",

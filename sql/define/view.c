@@ -1,6 +1,7 @@
 /* view.c: CREATE VIEW. A view keeps its query as text with numbers for names (bind/stored.h),
  * so neither a rename nor another search_path changes what it shows.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/collate.h"
 #include "sql/bind/stored.h"
 #include "sql/session/locked_names.h"
 #include "sql/session/session_internal.h"
@@ -36,6 +37,7 @@ name_columns(struct sql_context *cx, const struct ast_create_view *ast,
             .name = no < ast->columns.count ? ast->columns.items[no].name : target->name,
             .type = target->expr->type,
             .typmod = target->expr->typmod,
+            .collation = query_column_collation(query, i),
         };
         view->column_count++;
     }

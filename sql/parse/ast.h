@@ -527,11 +527,13 @@ enum ast_alter_domain_kind { /* as the grammar tells them */
                              AST_DOMAIN_ADD_CHECK = 'C',
                              AST_DOMAIN_DROP_CHECK = 'X',
                              AST_DOMAIN_VALIDATE = 'V',
+                             AST_DOMAIN_RENAME_CHECK = 'R',
 };
 struct ast_alter_domain {
     enum ast_alter_domain_kind kind;
     struct ast_relation name;
-    const char *constraint;        /* DROP, VALIDATE */
+    const char *constraint;        /* DROP, VALIDATE, RENAME */
+    const char *new_name;          /* RENAME */
     struct ast_expr *default_expr; /* NULL: none */
     struct ast_constraint check;
     bool if_exists;
@@ -615,8 +617,9 @@ enum ast_alter_kind {
     AST_ALTER_NO_FORCE_POLICIES,
     AST_ALTER_SET_OPTIONS,
     AST_ALTER_RESET_OPTIONS,
-    AST_ALTER_STATISTICS, /* `number` */
-    AST_ALTER_STORAGE,    /* `word` */
+    AST_ALTER_STATISTICS,  /* `number` */
+    AST_ALTER_STORAGE,     /* `word` */
+    AST_ALTER_COMPRESSION, /* `word` */
     AST_ALTER_SET_COLUMN_OPTIONS,
     AST_ALTER_RESET_COLUMN_OPTIONS,
     AST_ALTER_ENABLE_TRIGGER, /* `name`; NULL: USER */

@@ -90,6 +90,7 @@ read_alter_kind(struct reader *reader, const PgQuery__AlterTableCmd *node,
         {PG_QUERY__ALTER_TABLE_TYPE__AT_ResetRelOptions, AST_ALTER_RESET_OPTIONS},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_SetStatistics, AST_ALTER_STATISTICS},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_SetStorage, AST_ALTER_STORAGE},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_SetCompression, AST_ALTER_COMPRESSION},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_SetOptions, AST_ALTER_SET_COLUMN_OPTIONS},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_ResetOptions, AST_ALTER_RESET_COLUMN_OPTIONS},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_EnableTrig, AST_ALTER_ENABLE_TRIGGER},
@@ -157,6 +158,7 @@ read_alter_command(struct reader *reader, const PgQuery__AlterTableCmd *node,
                    ? STATUS_OK
                    : parse__unsupported(reader, "SET STATISTICS of a column by its number", -1);
     case AST_ALTER_STORAGE:
+    case AST_ALTER_COMPRESSION:
         command->word = parse__string(reader, node->def);
         return STATUS_OK;
     case AST_ALTER_CONSTRAINT:
@@ -228,6 +230,16 @@ parse__rename(struct reader *reader, const PgQuery__RenameStmt *node,
     PgQuery__ObjectType type = node->rename_type;
     if (parse__moved_type(reader, type, node->object, statement)) {
         statement->move_type.new_name = parse__text(reader, node->newname);
+        return STATUS_OK;
+    }
+    if (type == PG_QUERY__OBJECT_TYPE__OBJECT_DOMCONSTRAINT) {
+        statement->kind = AST_ALTER_DOMAIN;
+        statement->alter_domain =
+            (struct ast_alter_domain){.kind = AST_DOMAIN_RENAME_CHECK,
+                                      .constraint = parse__text(reader, node->subname),
+                                      .new_name = parse__text(reader, node->newname)};
+        parse__last_names(reader, node->object->list->n_items, node->object->list->items,
+                          &statement->alter_domain.name);
         return STATUS_OK;
     }
     if (type == PG_QUERY__OBJECT_TYPE__OBJECT_COLUMN ||

@@ -682,6 +682,7 @@ typedef enum status alter_command_fn(struct sql_session *session, struct object_
                                      const struct ast_alter_command *command,
                                      struct sql_sink *sink);
 alter_command_fn ddl__alter_constraint, ddl__set_statistics, ddl__set_storage;
+alter_command_fn ddl__set_compression;
 alter_command_fn ddl__alter_column_options, ddl__switch_user_triggers, ddl__switch_all_triggers;
 alter_command_fn ddl__set_replica_identity, ddl__set_cluster, ddl__set_logged;
 /* Marks a new relation as UNLOGGED if the statement has named it so. */

@@ -1,0 +1,17 @@
+-- ALTER COLUMN .. SET COMPRESSION.
+CREATE TABLE packed (t text, n int);
+CREATE VIEW methods AS SELECT attname, attcompression FROM pg_attribute WHERE attrelid = 'packed'::regclass AND attnum > 0;
+ALTER TABLE packed ALTER t SET COMPRESSION lz4, ALTER n SET COMPRESSION default;
+SELECT * FROM methods ORDER BY 1;
+ALTER TABLE packed ALTER t SET COMPRESSION default;
+SELECT * FROM methods ORDER BY 1;
+ALTER TABLE packed ALTER t SET COMPRESSION lz4;
+ALTER TABLE packed ALTER t TYPE int USING 1;
+SELECT * FROM methods ORDER BY 1;
+ALTER TABLE packed ALTER n SET COMPRESSION lz4;
+ALTER TABLE packed ALTER absent SET COMPRESSION lz4;
+ALTER TABLE packed ADD b bytea;
+ALTER TABLE packed ALTER b SET COMPRESSION zip;
+ALTER TABLE methods ALTER attname SET COMPRESSION lz4;
+DROP VIEW methods;
+DROP TABLE packed;
