@@ -6,13 +6,24 @@
 #include "sql/func/func_catalog.h"
 #include "sql/types/array.h"
 
+#include <ctype.h>
+
+static const uint8_t *
+skip_spaces(const uint8_t *at, const uint8_t *end)
+{
+    while (at < end && isspace(*at)) {
+        at++;
+    }
+    return at;
+}
+
 /* Reads one part of a qualified name: folded to lower case unless quoted. NULL: bad syntax. */
 static const char *
 read_part(struct arena *arena, const uint8_t **at, const uint8_t *end)
 {
     char *out = arena_alloc(arena, (size_t)(end - *at) + 1);
     size_t size = 0;
-    const uint8_t *p = *at;
+    const uint8_t *p = skip_spaces(*at, end);
     if (p < end && *p == '"') {
         for (p++; p < end; p++) {
             if (*p == '"') {
@@ -28,12 +39,12 @@ read_part(struct arena *arena, const uint8_t **at, const uint8_t *end)
         }
         p++;
     } else {
-        for (; p < end && *p != '.'; p++) {
+        for (; p < end && *p != '.' && !isspace(*p); p++) {
             out[size++] = (char)(*p >= 'A' && *p <= 'Z' ? *p + 32 : *p);
         }
     }
     out[size] = 0;
-    *at = p;
+    *at = skip_spaces(p, end);
     return size == 0 ? NULL : out;
 }
 

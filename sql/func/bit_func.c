@@ -159,6 +159,9 @@ overlay(struct func_call *call, const struct value *v, int64_t length, struct va
     if (from <= 0) {
         return no_substring(call);
     }
+    if (from + length > INT32_MAX) {
+        return func__out_of_range(call, "integer");
+    }
     struct value before, after;
     TRY(part(call, bits, 1, from, &before));
     TRY(part(call, bits, from + length, INT64_MAX, &after));

@@ -12,7 +12,36 @@ func__append_value(struct func_call *call, const struct vector *arg, unsigned ro
     return value.is_null ? STATUS_OK : value_show(call->cx, arg->type, &value, out);
 }
 
-/* any || text: a boolean shows as true and false there, for it is a cast. */
+/* Casts a value that is not NULL to text. For boolean and inet that is not their output. */
+static enum status
+cast_to_text(struct func_call *call, const struct type *type, struct value *value_io)
+{
+    const struct value_source to = {.type = TYPE_TEXT, .typmod = -1};
+    type = type_without_domain(type);
+    if (type != TYPE_BOOL && type != TYPE_INET) {
+        return value_convert(call->cx, type, &to, call->arena, value_io, call->diag);
+    }
+    struct value from = *value_io;
+    struct vector arg, result = {.type = TYPE_TEXT, .data = &value_io->bytes};
+    vector_set_constant(&arg, type, &from, call->arena);
+    return (type == TYPE_BOOL ? cast_bool_text : network_show)(call, &arg, 1, &result);
+}
+
+static enum status
+append_as_cast(struct func_call *call, const struct vector *arg, unsigned row, struct buf *out)
+{
+    const struct type *type = type_without_domain(arg->type);
+    struct value value;
+    vector_get(arg, row, &value);
+    if (value.is_null || (type != TYPE_BOOL && type != TYPE_INET)) {
+        return func__append_value(call, arg, row, out);
+    }
+    TRY(cast_to_text(call, type, &value));
+    buf_append(out, value.bytes.data, value.bytes.size);
+    return STATUS_OK;
+}
+
+/* any || text, which casts its other operand. */
 enum status
 any_concat(FUNC_PARAMETERS)
 {
@@ -25,11 +54,7 @@ any_concat(FUNC_PARAMETERS)
         }
         buf_clear(&text);
         for (unsigned a = 0; a < 2 && status == STATUS_OK; a++) {
-            if (args[a].type == TYPE_BOOL) {
-                buf_append_text(&text, VECTOR_AT(&args[a], uint8_t, i) != 0 ? "true" : "false");
-            } else {
-                status = func__append_value(call, &args[a], i, &text);
-            }
+            status = append_as_cast(call, &args[a], i, &text);
         }
         if (status == STATUS_OK) {
             status = func__keep_text(call, &text, &r[i]);
@@ -327,18 +352,10 @@ DEFINE_ROWS(quote_nullable, 1)
 DEFINE_ROWS_OF(quote_value, 1)
 {
     struct value text = v[0];
-    const struct value_source to = {.type = TYPE_TEXT, .typmod = -1};
     if (text.is_null) {
         return quote_nullable_row(call, &text, out);
     }
-    if (types[0] == TYPE_BOOL ||
-        types[0] == TYPE_INET) { /* their casts differ from their output */
-        struct vector arg, result = {.type = TYPE_TEXT, .data = &text.bytes};
-        vector_set_constant(&arg, types[0], &v[0], call->arena);
-        TRY((types[0] == TYPE_BOOL ? cast_bool_text : network_show)(call, &arg, 1, &result));
-    } else {
-        TRY(value_convert(call->cx, types[0], &to, call->arena, &text, call->diag));
-    }
+    TRY(cast_to_text(call, types[0], &text));
     return quote_literal_row(call, &text, out);
 }
 
