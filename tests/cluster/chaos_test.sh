@@ -46,6 +46,7 @@ for ((step = 1; step <= steps || SECONDS < seconds; step++)); do
         victim=${names[RANDOM % 3]}
         [ $action = 3 ] || victim=$(primary_name)
         cluster local pause "$victim" --dir "$DIR" || fail "local pause $victim"
+        await_pause "$(node_pid "$victim")"
         nap 4
         cluster local resume "$victim" --dir "$DIR" || fail "local resume $victim"
         ;;

@@ -20,7 +20,7 @@ for round in 1 2; do
     fi
     expect 1 "INSERT INTO t VALUES ($round)" "INSERT 0 1"
     expect 2 "SELECT count(*) FROM t" "count; 0"
-    kill -STOP "$(node_pid "$primary")"
+    pause_pids "$(node_pid "$primary")"
     send 1 COMMIT
     send 2 COMMIT
     sleep 0.2

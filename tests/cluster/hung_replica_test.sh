@@ -18,6 +18,7 @@ expect 2 "UPDATE t SET n = 1 WHERE a = 2" "UPDATE 1"
 send 2 "UPDATE t SET n = 2 WHERE a = 1"
 sleep 0.5
 cluster local pause "$replica" --dir "$DIR" || fail "local pause $replica"
+await_pause "$(node_pid "$replica")"
 equal "rows that a hung replica's clients had locked" "3
 3" "$(must "$port" "SET lock_timeout = '20s'; UPDATE t SET n = 3 RETURNING n")"
 equal "the primary" "$primary" "$(sql "$port" "SELECT node_name FROM v_cluster_nodes WHERE role = 'primary'")"

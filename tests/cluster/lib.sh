@@ -150,6 +150,19 @@ node_pid() {
         echo "$pid"
 }
 
+# await_pause PID...: after SIGSTOP the threads of a process go on until one of them has taken the signal.
+await_pause() {
+    local pid end=$((SECONDS + 60))
+    for pid in "$@"; do
+        while grep -qs '^State:.[^T]' "/proc/$pid/task"/*/status; do
+            [ $SECONDS -lt $end ] || fail "process $pid does not stop"
+            sleep 0.01
+        done
+    done
+}
+
+pause_pids() { kill -STOP "$@" && await_pause "$@"; }
+
 # kill_node NAME...: SIGKILL to all of them at once. Sets KILLED_US, wall clock.
 kill_node() {
     local name pids=()

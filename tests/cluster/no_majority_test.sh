@@ -21,10 +21,7 @@ open_session 2 "$port"
 ask 2 "SELECT 'is there'"
 pids=()
 for name in "${others[@]}"; do pids+=("$(node_pid "$name")"); done
-kill -STOP "${pids[@]}"
-for pid in "${pids[@]}"; do # threads run on until one of them has taken the signal
-    while grep -qsE '^State:\s[RS]' "/proc/$pid"/task/*/status; do sleep 0.005; done
-done
+pause_pids "${pids[@]}"
 send 2 "INSERT INTO t VALUES (2)"
 mark
 answer 2

@@ -9,6 +9,7 @@ pause_primary() {
     FROZEN=$(primary_name) || fail "no primary"
     OTHERS=($(node_names | grep -vx "$FROZEN"))
     cluster local pause "$FROZEN" --dir "$DIR" || fail "local pause $FROZEN"
+    await_pause "$(node_pid "$FROZEN")"
 }
 
 resume() {

@@ -21,7 +21,7 @@ send 3 "SELECT count(*) FROM generate_series(1, 100000000000)"
 pids=()
 for name in "${others[@]}"; do pids+=("$(node_pid "$name")"); done
 primary_pid=$(node_pid "$primary")
-kill -STOP "${pids[@]}"
+pause_pids "${pids[@]}"
 send 4 "INSERT INTO t VALUES (2)"
 sleep 0.3
 kill -TERM "$primary_pid"

@@ -57,7 +57,7 @@ done
 cluster history | grep "forced recovery.*lost commits" >/dev/null || fail "history: $(cluster history)"
 
 say "the old site is only cut off, and goes on beside the promoted one"
-for name in n1 n2 n3; do cluster local pause $name; done
+for name in n1 n2 n3; do cluster local pause $name && await_pause "$(node_pid $name)"; done
 can_promote() { echo "accept loss" | cluster promote-site dr --home "$DIR/dr-1" -p "$(port_of dr-1)"; }
 wait_for 60 can_promote
 must "$(port_of dr-1)" "INSERT INTO marks VALUES ('after')"
