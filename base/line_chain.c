@@ -19,6 +19,16 @@ line_chain_init(struct line_chain *chain)
     memset(chain->hash, '0', HASH_DIGITS);
 }
 
+bool
+line_chain_set_hash(struct line_chain *chain, const char *text)
+{
+    bool is_hash = strspn(text, "0123456789abcdef") == HASH_DIGITS && text[HASH_DIGITS] == '\0';
+    if (is_hash) {
+        memcpy(chain->hash, text, HASH_DIGITS);
+    }
+    return is_hash;
+}
+
 static void
 hash_line(struct line_chain *chain, struct slice line)
 {

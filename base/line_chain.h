@@ -21,6 +21,8 @@ struct line_chain {
 };
 
 void line_chain_init(struct line_chain *chain);
+/* Goes on after a line with this hash. False: the text is no hash, and nothing changes. */
+bool line_chain_set_hash(struct line_chain *chain, const char *text);
 
 /* Goes on from the last line of a file. After an empty file the hash stays, so a chain runs
  * through rotated files. False: see errno. */

@@ -3,14 +3,38 @@
 #include "cli/verb.h"
 
 #include <errno.h>
+#include <getopt.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 struct verification {
-    struct line_chain chain;
-    const char *wanted; /* a hash that no line has had so far; NULL: none */
+    struct line_chain chain; /* at first: the hash that the first line must name */
+    bool has_start;          /* that hash was given */
+    const char *wanted;      /* a hash that no line has had so far; NULL: none */
     size_t line_count, break_count;
 };
+
+/* Says from where the chain is proven. Lines that are missing before are a break. */
+static void
+begin(struct verification *v, const char *path, struct slice line)
+{
+    struct line_chain expected = v->chain;
+    json_t *event = json_loadb((const char *)line.data, line.size, 0, NULL);
+    const char *time = verb_text(event, "timestamp");
+    line_chain_start_at(&v->chain, line);
+    printf("begins at %.*s after %.*s\n", (int)strspn(time, "0123456789-T:.Z"), time,
+           (int)strspn(v->chain.hash, "0123456789abcdef"), v->chain.hash);
+    if (strcmp(v->chain.hash, expected.hash) != 0) {
+        printf("%s:1: %s\n", path,
+               v->has_start ? "does not follow the hash of --after"
+               : json_is_true(json_object_get(event, "opens_file"))
+                   ? "an earlier file is missing; if it was removed on purpose, give its last "
+                     "hash as --after"
+                   : "the beginning of the file is cut off");
+        v->break_count++;
+    }
+    json_decref(event);
+}
 
 static bool
 verify_file(struct verification *v, const char *path)
@@ -24,8 +48,7 @@ verify_file(struct verification *v, const char *path)
     for (ssize_t size; (size = getline(&text, &capacity, file)) > 0; line_no++) {
         struct slice line = slice_make(text, (size_t)size - (text[size - 1] == '\n'));
         if (v->line_count++ == 0) {
-            line_chain_start_at(&v->chain, line);
-            printf("begins after %s\n", v->chain.hash);
+            begin(v, path, line);
         }
         if (!line_chain_verify(&v->chain, line)) {
             printf("%s:%zu: does not follow the line before\n", path, line_no);
@@ -41,19 +64,34 @@ verify_file(struct verification *v, const char *path)
     return is_read;
 }
 
+static void
+read_options(struct verification *v, int argc, char **argv)
+{
+    static const struct option options[] = {{"after", required_argument, NULL, 'a'},
+                                            {"contains", required_argument, NULL, 'c'},
+                                            {"help", no_argument, NULL, 'H'},
+                                            {NULL, 0, NULL, 0}};
+    for (int option; (option = getopt_long(argc, argv, "", options, NULL)) != -1;) {
+        if (option == 'c') {
+            v->wanted = optarg;
+        } else if (option == 'a' && line_chain_set_hash(&v->chain, optarg)) {
+            v->has_start = true;
+        } else {
+            exit(verb_usage(argv[0], option == 'H' ? stdout : stderr));
+        }
+    }
+    if (optind == argc) {
+        exit(verb_usage(argv[0], stderr));
+    }
+}
+
 int
 verify_audit_main(int argc, char **argv)
 {
-    bool has_hash = argc >= 3 && strcmp(argv[1], "--contains") == 0;
-    struct verification v = {.wanted = has_hash ? argv[2] : NULL};
-    int first = has_hash ? 3 : 1;
-    if (first == argc || argv[first][0] == '-') {
-        fprintf(stderr, "Usage: rusty-db-cluster verify-audit [--contains HASH] FILE...   "
-                        "(oldest first)\n");
-        return 2;
-    }
+    struct verification v = {0};
     line_chain_init(&v.chain);
-    for (int i = first; i < argc; i++) {
+    read_options(&v, argc, argv);
+    for (int i = optind; i < argc; i++) {
         if (!verify_file(&v, argv[i])) {
             fprintf(stderr, "cannot read \"%s\": %s\n", argv[i], strerror(errno));
             return 2;

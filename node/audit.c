@@ -22,32 +22,83 @@ struct audit {
     const struct env *env;
     const struct settings *settings;
     struct mutex mu; /* guards all below */
-    int fd;
+    int fd, hash_fd; /* audit.log, and audit.hash with the hash of its last line */
+    bool is_empty;
     struct line_chain chain;
     uint64_t lost_count, omitted_count; /* since the last whole line */
     int64_t refusal_bytes;              /* in this file */
 };
 
-/* The old file stays in use if this fails. */
 static enum status
-open_file(struct audit *audit, struct diag *diag)
+open_in_logs(const struct audit *audit, const char *name, int flags, int *fd_out,
+             struct diag *diag)
 {
     char path[4096];
-    snprintf(path, sizeof(path), "%s/audit.log", audit->settings->paths_logs_dir);
-    int fd = open(path, O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0600), unused_fd = fd;
-    enum status status = STATUS_OK;
-    mutex_lock(&audit->mu);
-    if (fd >= 0 && line_chain_resume(&audit->chain, fd)) {
-        unused_fd = audit->fd;
-        audit->fd = fd;
-        audit->refusal_bytes = MIN(audit->refusal_bytes, lseek(fd, 0, SEEK_END));
-    } else {
-        status = diag_errno(diag, errno, "open \"%s\"", path);
+    snprintf(path, sizeof(path), "%s/%s", audit->settings->paths_logs_dir, name);
+    *fd_out = open(path, O_RDWR | O_CREAT | O_CLOEXEC | flags, 0600);
+    return *fd_out >= 0 ? STATUS_OK : diag_errno(diag, errno, "open \"%s\"", path);
+}
+
+/* Under mu. A failure only makes a rotation at rest look like a break. */
+static void
+save_hash(const struct audit *audit)
+{
+    UNUSED(pwrite(audit->hash_fd, audit->chain.hash, sizeof(audit->chain.hash) - 1, 0) < 0);
+}
+
+/* Under mu. Swaps the descriptors with those in use. At a start the chain goes on from the
+ * file's last line, or from the saved hash if the file is empty. A running node goes on from
+ * its own last line: else a reload would mend the chain of a file whose end was cut off. */
+static enum status
+take_files(struct audit *audit, int *fd_io, int *hash_fd_io, struct diag *diag)
+{
+    struct line_chain chain = audit->chain;
+    char saved[sizeof(chain.hash)] = "";
+    int fd = *fd_io, hash_fd = *hash_fd_io;
+    if (pread(hash_fd, saved, sizeof(saved) - 1, 0) > 0) {
+        (void)line_chain_set_hash(&chain, saved);
     }
-    mutex_unlock(&audit->mu);
-    if (unused_fd >= 0) {
-        close(unused_fd);
+    if (!line_chain_resume(&chain, fd)) {
+        return diag_errno(diag, errno, "read the audit log");
     }
+    if (audit->fd >= 0) {
+        (void)line_chain_set_hash(&chain, audit->chain.hash);
+    }
+    off_t size = lseek(fd, 0, SEEK_END);
+    *fd_io = audit->fd;
+    *hash_fd_io = audit->hash_fd;
+    audit->fd = fd;
+    audit->hash_fd = hash_fd;
+    audit->chain = chain;
+    audit->is_empty = size == 0;
+    audit->refusal_bytes = MIN(audit->refusal_bytes, size);
+    return STATUS_OK;
+}
+
+static void
+close_files(int fd, int hash_fd)
+{
+    if (fd >= 0) {
+        close(fd);
+    }
+    if (hash_fd >= 0) {
+        close(hash_fd);
+    }
+}
+
+/* The old files stay in use if this fails. */
+static enum status
+open_files(struct audit *audit, struct diag *diag)
+{
+    int fd = -1, hash_fd = -1;
+    TRY(open_in_logs(audit, "audit.log", O_APPEND, &fd, diag));
+    enum status status = open_in_logs(audit, "audit.hash", 0, &hash_fd, diag);
+    if (status == STATUS_OK) {
+        mutex_lock(&audit->mu);
+        status = take_files(audit, &fd, &hash_fd, diag);
+        mutex_unlock(&audit->mu);
+    }
+    close_files(fd, hash_fd);
     return status;
 }
 
@@ -61,10 +112,10 @@ audit_open(const struct env *env, const struct settings *settings, struct audit 
     }
     struct audit *audit = malloc(sizeof(*audit));
     ASSERT(audit != NULL);
-    *audit = (struct audit){.env = env, .settings = settings, .fd = -1};
+    *audit = (struct audit){.env = env, .settings = settings, .fd = -1, .hash_fd = -1};
     mutex_init(&audit->mu, LOCK_RANK_LEAF);
     line_chain_init(&audit->chain);
-    enum status status = open_file(audit, diag);
+    enum status status = open_files(audit, diag);
     if (status != STATUS_OK) {
         audit_close(audit);
         return status;
@@ -82,7 +133,7 @@ audit_close(struct audit *audit)
     }
     if (audit->fd >= 0) {
         audit_write(audit, &(struct audit_event){.action = "stop", .status = "ok"});
-        close(audit->fd);
+        close_files(audit->fd, audit->hash_fd);
     }
     mutex_deinit(&audit->mu);
     free(audit);
@@ -92,7 +143,7 @@ void
 audit_reopen(struct audit *audit)
 {
     struct diag diag = {0};
-    if (audit != NULL && open_file(audit, &diag) != STATUS_OK) {
+    if (audit != NULL && open_files(audit, &diag) != STATUS_OK) {
         log_error(audit->env->log, "node", "the audit log stays in its old file: %s",
                   diag.message);
     }
@@ -145,11 +196,16 @@ write_line(struct audit *audit, const struct audit_event *event, size_t detail_s
     mutex_lock(&audit->mu);
     set_number(object, "lost_before", audit->lost_count);
     set_number(object, "omitted_before", audit->omitted_count);
+    if (audit->is_empty) {
+        json_object_set_new(object, "opens_file", json_true());
+    }
     char *members = json_dumps(object, JSON_COMPACT | JSON_EMBED);
     bool is_written = members != NULL &&
                       line_chain_append(&audit->chain, audit->fd, slice_from_text(members));
     audit->lost_count = is_written ? 0 : audit->lost_count + 1;
+    save_hash(audit);
     if (is_written) {
+        audit->is_empty = false;
         audit->omitted_count = 0;
         audit->refusal_bytes +=
             event->is_refusal ? (int64_t)(strlen(members) + LINE_FRAME_BYTES) : 0;

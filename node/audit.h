@@ -3,6 +3,7 @@
  * Promises: an event is written before audit_write() returns, as one line of a hash chain.
  *           Events that the disk did not take are counted in the next line that it takes.
  *           Refusals take [logging] max_file_size_mb of a file at most, in one run of the node.
+ *           The chain goes on over a rotation, also one while the node is stopped.
  * Does not: sync, or fail the caller's work; redact: callers pass no secrets.
  * Thread:   any.
  * See:      docs/ops/audit.md, base/line_chain.h.

@@ -58,7 +58,24 @@ has '"stop"'
 equal "the whole chain" 0 "$(verdict "$log.1" "$log")"
 last=$(sed -n 's/.*ends with //p' "$WORK/verdict")
 equal "the last hash" "$last  -" "$(tail -n 1 "$log" | tr -d '\n' | sha256sum)"
-equal "with that hash" 0 "$(verdict --contains "$last" "$log")"
-for edit in 2d 2p s/nothing/Nothing/ '$d'; do
+equal "with that hash" 0 "$(verdict --contains "$last" "$log.1" "$log")"
+for edit in 1d 2d 2p s/nothing/Nothing/ '$d'; do
     equal "after sed $edit" 1 "$(verdict --contains "$last" <(sed "$edit" "$log.1" "$log"))"
 done
+
+finding() { verdict "$@" >/dev/null; sed -n 's/^[^ ]*:[0-9]*: //p' "$WORK/verdict" | cut -d';' -f1; }
+before=$(tail -n 1 "$log.1" | tr -d '\n' | sha256sum | cut -c1-64)
+equal "without the older file" "an earlier file is missing" "$(finding "$log")"
+equal "with its last hash" 0 "$(verdict --after "$before" "$log")"
+equal "without the first line" "the beginning of the file is cut off" "$(finding <(sed 1d "$log"))"
+equal "the same with that hash" 1 "$(verdict --after "$before" <(sed 1d "$log"))"
+
+mv "$log" "$log.0"
+up_again
+equal "a rotation while the node is stopped" 0 "$(verdict --after "$last" "$log")"
+must "$P" "SELECT 1" >/dev/null
+pause_pids "$(node_pid n1)"
+truncate -s "-$(tail -n 1 "$log" | wc -c)" "$log"
+kill -HUP "$(node_pid n1)" && kill -CONT "$(node_pid n1)"
+has '"reload"'
+equal "a reload after the end was cut off" "does not follow the line before" "$(finding --after "$last" "$log")"
