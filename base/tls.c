@@ -23,10 +23,9 @@ tls__take_reason(void)
     return code != 0 && reason != NULL ? reason : "the connection has ended";
 }
 
-/* The subject has the field exactly once, with this value. Sizes are compared, because a value
- * may contain a zero byte. */
-static bool
-subject_has(const X509 *certificate, int field, const char *wanted)
+/* Sizes are compared, because a value may contain a zero byte. */
+bool
+tls_subject_has(const X509 *certificate, int field, const char *wanted)
 {
     const X509_NAME *subject = X509_get_subject_name(certificate);
     int index = X509_NAME_get_index_by_NID(subject, field, -1);
@@ -71,17 +70,17 @@ tls__names_member(const struct tls *tls, const X509 *certificate, const char *no
     uint32_t cluster_id = 0;
     return certificate != NULL && read_cluster_id(certificate, &cluster_id) &&
            cluster_id == tls->cluster_id &&
-           subject_has(certificate, NID_organizationName, tls->options.cluster_name) &&
-           subject_has(certificate, NID_organizationalUnitName, TLS_MEMBER_UNIT) &&
-           subject_has(certificate, NID_commonName, node_name);
+           tls_subject_has(certificate, NID_organizationName, tls->options.cluster_name) &&
+           tls_subject_has(certificate, NID_organizationalUnitName, TLS_MEMBER_UNIT) &&
+           tls_subject_has(certificate, NID_commonName, node_name);
 }
 
 bool
 tls__names_user(const X509 *certificate, const char *user)
 {
     return certificate != NULL &&
-           !subject_has(certificate, NID_organizationalUnitName, TLS_MEMBER_UNIT) &&
-           subject_has(certificate, NID_commonName, user);
+           !tls_subject_has(certificate, NID_organizationalUnitName, TLS_MEMBER_UNIT) &&
+           tls_subject_has(certificate, NID_commonName, user);
 }
 
 int64_t
@@ -92,8 +91,8 @@ tls__expiry_s(const X509 *certificate)
                                                                        : INT64_MAX;
 }
 
-static enum status
-refuse(const char *path, const char *why, struct diag *diag)
+enum status
+tls__refuse(const char *path, const char *why, struct diag *diag)
 {
     return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
                      "could not use \"%s\" for TLS: %s", path, why);
@@ -104,33 +103,33 @@ read_files(SSL_CTX *context, const struct tls_options *options, struct diag *dia
 {
     struct stat key;
     if (stat(options->key_path, &key) != 0) {
-        return refuse(options->key_path, strerror(errno), diag);
+        return tls__refuse(options->key_path, strerror(errno), diag);
     }
     if ((key.st_mode & 077) != 0) {
         enum status status =
-            refuse(options->key_path, "it may be read by others than its owner", diag);
+            tls__refuse(options->key_path, "it may be read by others than its owner", diag);
         diag_hint(diag, "chmod 600 %s", options->key_path);
         return status;
     }
     if (SSL_CTX_use_certificate_chain_file(context, options->cert_path) != 1) {
-        return refuse(options->cert_path, tls__take_reason(), diag);
+        return tls__refuse(options->cert_path, tls__take_reason(), diag);
     }
     /* Without a pass phrase OpenSSL would ask the terminal for that of an encrypted key. */
     SSL_CTX_set_default_passwd_cb_userdata(context, "");
     if (SSL_CTX_use_PrivateKey_file(context, options->key_path, SSL_FILETYPE_PEM) != 1 ||
         SSL_CTX_check_private_key(context) != 1) {
-        return refuse(options->key_path, tls__take_reason(), diag);
+        return tls__refuse(options->key_path, tls__take_reason(), diag);
     }
     if (SSL_CTX_load_verify_file(context, options->ca_path) != 1) {
-        return refuse(options->ca_path, tls__take_reason(), diag);
+        return tls__refuse(options->ca_path, tls__take_reason(), diag);
     }
     return STATUS_OK;
 }
 
 /* Verifies a certificate as a handshake does. Returns the objection, or NULL. */
 static const char *
-verify(SSL_CTX *context, X509 *certificate, STACK_OF(X509) * chain, int purpose,
-       int64_t *expiry_s_out)
+verify(struct tls *tls, SSL_CTX *context, X509 *certificate, STACK_OF(X509) * chain,
+       int purpose, int64_t *expiry_s_out)
 {
     X509_STORE_CTX *check = X509_STORE_CTX_new();
     ASSERT(check != NULL);
@@ -140,6 +139,10 @@ verify(SSL_CTX *context, X509 *certificate, STACK_OF(X509) * chain, int purpose,
     X509_VERIFY_PARAM_set_auth_level(X509_STORE_CTX_get0_param(check),
                                      SSL_CTX_get_security_level(context));
     valid = valid && X509_verify_cert(check) == 1;
+    if (valid && tls__is_revoked(tls, X509_STORE_CTX_get0_chain(check))) {
+        X509_STORE_CTX_set_error(check, X509_V_ERR_CERT_REVOKED);
+        valid = false;
+    }
     const char *why =
         valid ? NULL : X509_verify_cert_error_string(X509_STORE_CTX_get_error(check));
     *expiry_s_out = INT64_MAX;
@@ -153,15 +156,38 @@ verify(SSL_CTX *context, X509 *certificate, STACK_OF(X509) * chain, int purpose,
 }
 
 static const char *
-verify_own(SSL_CTX *context, int purpose, int64_t *expiry_s_out)
+verify_own(struct tls *tls, SSL_CTX *context, int purpose, int64_t *expiry_s_out)
 {
     STACK_OF(X509) *chain = NULL;
     (void)SSL_CTX_get0_chain_certs(context, &chain);
-    return verify(context, SSL_CTX_get0_certificate(context), chain, purpose, expiry_s_out);
+    return verify(tls, context, SSL_CTX_get0_certificate(context), chain, purpose,
+                  expiry_s_out);
+}
+
+/* The caller frees the reference. */
+static SSL_CTX *
+ref_context(struct tls *tls)
+{
+    mutex_lock(&tls->mu);
+    SSL_CTX *context = tls->context;
+    SSL_CTX_up_ref(context);
+    mutex_unlock(&tls->mu);
+    return context;
+}
+
+const char *
+tls_own_objection(struct tls *tls)
+{
+    int64_t expiry_s = 0;
+    SSL_CTX *context = ref_context(tls);
+    const char *why = verify_own(tls, context, X509_PURPOSE_SSL_CLIENT, &expiry_s);
+    SSL_CTX_free(context);
+    return why;
 }
 
 bool
-tls_chain_is_user(struct tls *tls, const struct slice *chain, unsigned count, const char *user)
+tls_chain_is_user(struct tls *tls, const struct slice *chain, unsigned count, const char *user,
+                  int64_t *expiry_s_out)
 {
     STACK_OF(X509) *parsed = sk_X509_new_null();
     bool valid = parsed != NULL && count > 0;
@@ -170,14 +196,12 @@ tls_chain_is_user(struct tls *tls, const struct slice *chain, unsigned count, co
         X509 *certificate = d2i_X509(NULL, &bytes, (long)chain[i].size);
         valid = certificate != NULL && sk_X509_push(parsed, certificate) > 0;
     }
-    mutex_lock(&tls->mu);
-    SSL_CTX *context = tls->context;
-    SSL_CTX_up_ref(context);
-    mutex_unlock(&tls->mu);
+    SSL_CTX *context = ref_context(tls);
     int64_t expiry_s = 0;
     valid = valid && tls__names_user(sk_X509_value(parsed, 0), user) &&
-            verify(context, sk_X509_value(parsed, 0), parsed, X509_PURPOSE_SSL_CLIENT,
+            verify(tls, context, sk_X509_value(parsed, 0), parsed, X509_PURPOSE_SSL_CLIENT,
                    &expiry_s) == NULL;
+    *expiry_s_out = valid ? tls__expiry_s(sk_X509_value(parsed, 0)) : 0;
     SSL_CTX_free(context);
     sk_X509_pop_free(parsed, X509_free);
     return valid;
@@ -193,16 +217,16 @@ load(struct tls *tls, SSL_CTX *context, int64_t *expiry_s_out, struct diag *diag
     }
     if (!tls__names_member(tls, SSL_CTX_get0_certificate(context), options->node_name)) {
         enum status status =
-            refuse(options->cert_path, "it is not the certificate of this node", diag);
+            tls__refuse(options->cert_path, "it is not the certificate of this node", diag);
         diag_hint(diag,
                   "Its subject must be /O=%s/OU=" TLS_MEMBER_UNIT
                   "/CN=%s/serialNumber=<cluster id>.",
                   options->cluster_name, options->node_name);
         return status;
     }
-    const char *why = verify_own(context, X509_PURPOSE_SSL_SERVER, expiry_s_out);
-    why = why != NULL ? why : verify_own(context, X509_PURPOSE_SSL_CLIENT, expiry_s_out);
-    return why == NULL ? STATUS_OK : refuse(options->cert_path, why, diag);
+    const char *why = verify_own(tls, context, X509_PURPOSE_SSL_SERVER, expiry_s_out);
+    why = why != NULL ? why : verify_own(tls, context, X509_PURPOSE_SSL_CLIENT, expiry_s_out);
+    return why == NULL ? STATUS_OK : tls__refuse(options->cert_path, why, diag);
 }
 
 /* Sessions are not resumed, so that every connection has its certificate checked. Read-ahead
@@ -267,7 +291,8 @@ tls_open(const struct tls_options *options, struct tls **tls_out, struct diag *d
     tls->options = *options;
     tls->bio_method = tls__bio_method_new();
     mutex_init(&tls->mu, LOCK_RANK_LEAF);
-    enum status status = tls_reload(tls, diag);
+    enum status status = tls_reload_lists(tls, diag);
+    status = status == STATUS_OK ? tls_reload(tls, diag) : status;
     if (status != STATUS_OK) {
         tls_close(tls);
         return status;
@@ -281,6 +306,7 @@ tls_close(struct tls *tls)
 {
     if (tls != NULL) {
         SSL_CTX_free(tls->context);
+        sk_X509_INFO_pop_free(tls->lists, X509_INFO_free);
         BIO_meth_free(tls->bio_method);
         mutex_deinit(&tls->mu);
         free(tls);

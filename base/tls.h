@@ -5,6 +5,8 @@
  *           as ready. A failed handshake is STATUS_IO from the next read or write.
  *           The certificate of a member has the subject O=<cluster>, OU=node, CN=<node>,
  *           serialNumber=<cluster id>.
+ *           A revoked certificate fails the handshake. A stream that is open when the other
+ *           end's certificate is revoked fails at its next read or write.
  * Does not: time out. The owner's deadline for the first message also covers the handshake.
  * Owns:     a TLS stream owns the stream below it, and keeps the certificate it began with.
  * Thread:   struct tls any; a stream that of its loop, which is not a simulated one.
@@ -18,30 +20,44 @@
 #define TLS_CLUSTER_ID_DIGITS 8
 #define TLS_CLUSTER_ID_FORMAT "%08x"
 #define TLS_BINDING_BYTES_MAX 64
+#define TLS_CRL_NAME "ca.crl" /* the usual file of revocation lists, beside the authority */
 
 struct tls;
+struct x509_st;
 
 /* The texts must outlive the struct tls, which must outlive its streams. */
 struct tls_options {
     const char *cert_path, *key_path, *ca_path; /* PEM */
-    const char *cluster_name, *node_name;       /* which the certificate must name */
-    bool only_1_3;                              /* else TLS 1.2 is accepted, too */
+    /* PEM: revocation lists of those authorities. "" stands for TLS_CRL_NAME beside `ca_path`,
+     * which may be missing until it has been read once. */
+    const char *crl_path;
+    const char *cluster_name, *node_name; /* which the certificate must name */
+    bool only_1_3;                        /* else TLS 1.2 is accepted, too */
 };
 
 /* Fails with F0000 unless the files give a certificate that other members would accept. */
 MUST_CHECK enum status tls_open(const struct tls_options *options, struct tls **tls_out,
                                 struct diag *diag);
 void tls_close(struct tls *tls); /* takes tls; NULL is fine */
-/* Reads the files again, for new streams. A failure changes nothing. */
+/* Reads certificate, key and authorities again, for new streams. A failure changes nothing. */
 MUST_CHECK enum status tls_reload(struct tls *tls, struct diag *diag);
+/* Reads the revocation lists again, for all streams. A failure changes nothing. */
+MUST_CHECK enum status tls_reload_lists(struct tls *tls, struct diag *diag);
+unsigned tls_revoked_count(struct tls *tls);
+/* Appends the revocation lists that are in force, as PEM. */
+void tls_print_lists(struct tls *tls, struct buf *out);
+/* Why others would refuse our certificate now, as a static text; NULL: they would not. */
+const char *tls_own_objection(struct tls *tls);
+/* Has the subject this field (a NID of OpenSSL) exactly once, and with this value? */
+bool tls_subject_has(const struct x509_st *certificate, int field, const char *wanted);
 /* The cluster id that the node's certificate names. A reload cannot change it. */
 uint32_t tls_cluster_id(const struct tls *tls);
 /* False: the text is not in TLS_CLUSTER_ID_FORMAT. */
 bool tls_parse_cluster_id(const char *text, uint32_t *id_out);
 /* For a handshake of another library: is this chain (DER, the peer's own first) a valid
- * certificate of the user? */
+ * certificate of the user? If so, `expiry_s_out` is when it expires. */
 bool tls_chain_is_user(struct tls *tls, const struct slice *chain, unsigned count,
-                       const char *user);
+                       const char *user, int64_t *expiry_s_out);
 /* When the first certificate of the node's chain expires, in seconds since 1970. */
 int64_t tls_expiry_s(struct tls *tls);
 
@@ -61,6 +77,8 @@ struct stream *tls_wrap(struct tls *tls, struct stream *plain, const struct tls_
 bool tls_encrypts(const struct stream *stream);
 /* True: the handshake or a record was refused, and `diag` says why. The stream's thread. */
 bool tls_has_failed(struct stream *stream, struct diag *diag);
+/* The same reason as a static text; NULL: nothing was refused. */
+const char *tls_refusal(struct stream *stream);
 /* Has the other end shown the certificate of this member of our cluster? */
 bool tls_peer_is_member(struct stream *stream, const char *node_name);
 /* Has the other end shown a certificate with this common name that is not a member's? */

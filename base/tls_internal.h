@@ -1,4 +1,4 @@
-/* tls_internal.h: what tls_stream.c needs of tls.c, and the reverse.
+/* tls_internal.h: what tls.c, tls_revocation.c and tls_stream.c need of each other.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -14,12 +14,18 @@ struct tls {
     struct mutex mu;
     SSL_CTX *context; /* guarded by mu; each connection holds a reference to its own */
     int64_t expiry_s; /* guarded by mu */
+    STACK_OF(X509_INFO) * lists;     /* guarded by mu; each has a `crl`; NULL: none */
+    _Atomic(unsigned) lists_version; /* counts their changes; written under mu */
 };
 
 /* OpenSSL's way to the stream below a TLS stream. */
 BIO_METHOD *tls__bio_method_new(void);
 /* Takes the reason of the last failure from this thread's error queue, which it empties. */
 const char *tls__take_reason(void);
+/* Fails with F0000. */
+enum status tls__refuse(const char *path, const char *why, struct diag *diag);
+/* Does a list name any certificate of the chain? `chain` may be NULL. */
+bool tls__is_revoked(struct tls *tls, const STACK_OF(X509) * chain);
 /* `certificate` may be NULL. */
 bool tls__names_member(const struct tls *tls, const X509 *certificate, const char *node_name);
 int64_t tls__expiry_s(const X509 *certificate);

@@ -11,6 +11,7 @@
 #include "base/tls_internal.h"
 
 #include <openssl/err.h>
+#include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -22,7 +23,8 @@ enum tls_phase { TLS_CONSENT, TLS_HANDSHAKE, TLS_OPEN, TLS_FAILED };
 struct tls_stream {
     struct stream base;
     struct stream *plain;
-    const struct tls *tls;
+    struct tls *tls;
+    unsigned lists_version; /* of the revocation lists that `peer` was checked against */
     SSL *ssl;
     const X509 *peer; /* verified; set once, by the handshake; NULL: none */
     X509 *own;        /* set with `peer` */
@@ -121,11 +123,18 @@ fail(struct tls_stream *stream, const char *why)
 
 /* OpenSSL calls this for each certificate of the other end's chain; depth 0 is its own. */
 static int
-check_callee(int valid, X509_STORE_CTX *check)
+check_peer(int valid, X509_STORE_CTX *check)
 {
     const SSL *ssl = X509_STORE_CTX_get_ex_data(check, SSL_get_ex_data_X509_STORE_CTX_idx());
     const struct tls_stream *stream = BIO_get_data(SSL_get_rbio(ssl));
-    if (valid == 1 && X509_STORE_CTX_get_error_depth(check) == 0 &&
+    if (valid != 1 || X509_STORE_CTX_get_error_depth(check) != 0) {
+        return valid;
+    }
+    if (tls__is_revoked(stream->tls, X509_STORE_CTX_get0_chain(check))) {
+        X509_STORE_CTX_set_error(check, X509_V_ERR_CERT_REVOKED);
+        return 0;
+    }
+    if (stream->callee != NULL &&
         !tls__names_member(stream->tls, X509_STORE_CTX_get0_cert(check), stream->callee)) {
         X509_STORE_CTX_set_error(check, X509_V_ERR_HOSTNAME_MISMATCH);
         return 0;
@@ -261,11 +270,27 @@ check_open(const struct tls_stream *stream, struct diag *diag)
     return stream->phase == TLS_OPEN ? STATUS_OK : STATUS_AGAIN;
 }
 
+/* Fails an open stream if lists that are new to it name the other end's certificate. */
+static void
+heed_new_lists(struct tls_stream *stream)
+{
+    unsigned version = atomic_load(&stream->tls->lists_version);
+    if (stream->phase != TLS_OPEN || version == stream->lists_version) {
+        return;
+    }
+    stream->lists_version = version;
+    if (tls__is_revoked(stream->tls, SSL_get0_verified_chain(stream->ssl))) {
+        fail(stream, X509_verify_cert_error_string(X509_V_ERR_CERT_REVOKED));
+        update_watch(stream);
+    }
+}
+
 /* An end without close_notify counts as an end: our protocols detect truncated messages. */
 static enum status
 secure_read(struct stream *base, void *data, size_t size, size_t *size_out, struct diag *diag)
 {
     struct tls_stream *stream = of(base);
+    heed_new_lists(stream);
     TRY(check_open(stream, diag));
     int outcome;
     do {
@@ -296,6 +321,7 @@ secure_write(struct stream *base, const void *data, size_t size, size_t *size_ou
              struct diag *diag)
 {
     struct tls_stream *stream = of(base);
+    heed_new_lists(stream);
     TRY(check_open(stream, diag));
     begin_call(stream);
     int outcome = SSL_get_error(stream->ssl, SSL_write_ex(stream->ssl, data, size, size_out));
@@ -369,11 +395,10 @@ connection_new(struct tls *tls, struct tls_stream *stream)
     BIO_set_data(bio, stream);
     BIO_set_init(bio, 1);
     SSL_set_bio(ssl, bio, bio);
+    SSL_set_verify(ssl, SSL_VERIFY_PEER, check_peer);
     if (stream->callee != NULL) {
-        SSL_set_verify(ssl, SSL_VERIFY_PEER, check_callee);
         SSL_set_connect_state(ssl);
     } else {
-        SSL_set_verify(ssl, SSL_VERIFY_PEER, NULL);
         SSL_set_accept_state(ssl);
     }
     return ssl;
@@ -390,6 +415,7 @@ tls_wrap(struct tls *tls, struct stream *plain, const struct tls_start *start)
     stream->base.ops = &secure_ops;
     stream->plain = plain;
     stream->tls = tls;
+    stream->lists_version = atomic_load(&tls->lists_version);
     loop_call_init(&stream->reminder, remind, stream);
     stream->consent = start->consent;
     stream->phase = start->consent != 0 ? TLS_CONSENT : TLS_HANDSHAKE;
@@ -421,6 +447,12 @@ bool
 tls_has_failed(struct stream *stream, struct diag *diag)
 {
     return tls_encrypts(stream) && check_open(of(stream), diag) == STATUS_IO;
+}
+
+const char *
+tls_refusal(struct stream *stream)
+{
+    return tls_encrypts(stream) ? of(stream)->failure : NULL;
 }
 
 bool

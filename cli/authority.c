@@ -1,10 +1,10 @@
 /* authority.c: see authority.h. SPDX-License-Identifier: Apache-2.0 */
-#include "cli/authority.h"
 #include "base/tls.h"
 #include "base/vfs.h"
+#include "cli/authority_internal.h"
 
 #include <arpa/inet.h>
-#include <limits.h>
+#include <inttypes.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
 #include <openssl/rand.h>
@@ -14,15 +14,9 @@
 
 #define ID_FILE "cluster-id"
 #define AUTHORITY_DAYS 3650
-#define CLOCK_SKEW_S 3600 /* a machine whose clock is behind accepts a new certificate, too */
 
-struct credential {
-    X509 *certificate;
-    EVP_PKEY *key;
-};
-
-static void
-credential_deinit(struct credential *credential)
+void
+authority__credential_deinit(struct credential *credential)
 {
     X509_free(credential->certificate);
     EVP_PKEY_free(credential->key);
@@ -110,8 +104,8 @@ sign(X509 *certificate, const struct credential *issuer, int days)
 
 /* ---- files ---- */
 
-static bool
-join(const char *dir, const char *prefix, const char *name, char path_out[PATH_MAX])
+bool
+authority__join(const char *dir, const char *prefix, const char *name, char path_out[PATH_MAX])
 {
     return snprintf(path_out, PATH_MAX, "%s/%s%s", dir, prefix, name) < PATH_MAX;
 }
@@ -165,20 +159,21 @@ save(const char *dir, const char *name, const EVP_PKEY *key, const X509 *certifi
     return good;
 }
 
-static bool
-load_root(const char *dir, struct credential *out)
+bool
+authority__load_root(const char *dir, struct credential *root_out)
 {
     char path[PATH_MAX];
-    BIO *key = join(dir, "", "ca.key", path) ? BIO_new_file(path, "r") : NULL;
-    BIO *certificate = join(dir, "", "ca.crt", path) ? BIO_new_file(path, "r") : NULL;
+    BIO *key = authority__join(dir, "", "ca.key", path) ? BIO_new_file(path, "r") : NULL;
+    BIO *certificate =
+        authority__join(dir, "", "ca.crt", path) ? BIO_new_file(path, "r") : NULL;
     if (key != NULL && certificate != NULL) {
-        out->key = PEM_read_bio_PrivateKey(key, NULL, NULL, "");
-        out->certificate = PEM_read_bio_X509(certificate, NULL, NULL, NULL);
+        root_out->key = PEM_read_bio_PrivateKey(key, NULL, NULL, "");
+        root_out->certificate = PEM_read_bio_X509(certificate, NULL, NULL, NULL);
     }
     BIO_free(key);
     BIO_free(certificate);
-    return out->key != NULL && out->certificate != NULL &&
-           X509_check_private_key(out->certificate, out->key) == 1;
+    return root_out->key != NULL && root_out->certificate != NULL &&
+           X509_check_private_key(root_out->certificate, root_out->key) == 1;
 }
 
 static bool
@@ -194,11 +189,20 @@ tell(const struct authority *authority, bool good, const char *name, const char 
 }
 
 bool
+authority_can_issue(const struct authority *authority)
+{
+    struct credential root = {0};
+    bool can = authority__load_root(authority->dir, &root) && access(authority->dir, W_OK) == 0;
+    authority__credential_deinit(&root);
+    return can;
+}
+
+bool
 authority_exists(const struct authority *authority)
 {
     char path[PATH_MAX];
-    return (join(authority->dir, "", "ca.key", path) && access(path, F_OK) == 0) ||
-           (join(authority->dir, "", "ca.crt", path) && access(path, F_OK) == 0);
+    return (authority__join(authority->dir, "", "ca.key", path) && access(path, F_OK) == 0) ||
+           (authority__join(authority->dir, "", "ca.crt", path) && access(path, F_OK) == 0);
 }
 
 bool
@@ -210,7 +214,7 @@ authority_create(const struct authority *authority)
                 sign(root.certificate, &root, AUTHORITY_DAYS) &&
                 save(authority->dir, "ca.key", root.key, NULL) &&
                 save(authority->dir, "ca.crt", NULL, root.certificate);
-    credential_deinit(&root);
+    authority__credential_deinit(&root);
     return tell(authority, good, "authority", authority->dir);
 }
 
@@ -218,8 +222,9 @@ bool
 authority_choose_id(struct authority *authority, const char *given)
 {
     char path[PATH_MAX], text[TLS_CLUSTER_ID_DIGITS + 1] = "";
-    FILE *file =
-        given == NULL && join(authority->dir, "", ID_FILE, path) ? fopen(path, "re") : NULL;
+    FILE *file = given == NULL && authority__join(authority->dir, "", ID_FILE, path)
+                     ? fopen(path, "re")
+                     : NULL;
     if (file != NULL) {
         given = fgets(text, sizeof(text), file) != NULL ? text : "";
         fclose(file);
@@ -242,7 +247,21 @@ static const struct holder_kind {
     const char *unit, *usage, *prefix, *key, *certificate, *root;
 } kinds[] = {
     {TLS_MEMBER_UNIT, "serverAuth,clientAuth", "node-", "server.key", "server.crt", "ca.crt"},
-    {"user", "clientAuth", "user-", "postgresql.key", "postgresql.crt", "root.crt"}};
+    {AUTHORITY_USER_UNIT, "clientAuth", "user-", "postgresql.key", "postgresql.crt",
+     "root.crt"}};
+
+/* A renewal overwrites the holder's folder, and a join token leaves none. This copy is how
+ * `revoke` finds the certificate. */
+static bool
+keep_copy(const struct authority *authority, const X509 *certificate)
+{
+    char dir[PATH_MAX], name[32];
+    uint64_t serial = 0;
+    ASSERT(ASN1_INTEGER_get_uint64(&serial, X509_get0_serialNumber(certificate)) == 1);
+    snprintf(name, sizeof(name), "%016" PRIX64 ".crt", serial);
+    return authority__join(authority->dir, "", AUTHORITY_ISSUED, dir) &&
+           save(dir, name, NULL, certificate);
+}
 
 json_t *
 authority_seal(const struct authority *authority, const char *name, const char *hosts,
@@ -250,17 +269,19 @@ authority_seal(const struct authority *authority, const char *name, const char *
 {
     const struct holder_kind *kind = &kinds[hosts == NULL];
     struct credential root = {0}, own = {0};
-    bool good = load_root(authority->dir, &root) && draft(authority, kind->unit, name, &own) &&
+    bool good = authority__load_root(authority->dir, &root) &&
+                draft(authority, kind->unit, name, &own) &&
                 add_extension(own.certificate, NULL, NID_ext_key_usage, kind->usage) &&
                 (hosts == NULL || add_hosts(own.certificate, hosts)) &&
-                sign(own.certificate, &root, authority->days);
+                sign(own.certificate, &root, authority->days) &&
+                keep_copy(authority, own.certificate);
     json_t *files =
         !good ? NULL
               : json_pack("{s:o, s:o, s:o}", kind->key, pem_of(own.key, passphrase, NULL),
                           kind->certificate, pem_of(NULL, NULL, own.certificate), kind->root,
                           pem_of(NULL, NULL, root.certificate));
-    credential_deinit(&own);
-    credential_deinit(&root);
+    authority__credential_deinit(&own);
+    authority__credential_deinit(&root);
     return files;
 }
 
@@ -291,8 +312,8 @@ authority_issue(const struct authority *authority, const char *name, const char 
     const struct holder_kind *kind = &kinds[hosts == NULL];
     char dir[PATH_MAX];
     json_t *files = authority_seal(authority, name, hosts, NULL);
-    bool good =
-        join(authority->dir, kind->prefix, name, dir) && save_holder(kind, files, "", dir);
+    bool good = authority__join(authority->dir, kind->prefix, name, dir) &&
+                save_holder(kind, files, "", dir);
     json_decref(files);
     return tell(authority, good, name, dir);
 }

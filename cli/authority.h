@@ -1,6 +1,7 @@
 /* authority.h: the certificate authority of a cluster, kept in a directory.
  *
  * Promises: an existing authority is never replaced. Files are readable by their owner only.
+ *           The directory keeps a copy of each certificate that is issued.
  * Fails:    false; the reason is on standard error.
  * See:      docs/ops/security.md.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -21,6 +22,8 @@ struct authority {
 
 /* Is there a key or a certificate of it? */
 bool authority_exists(const struct authority *authority);
+/* Can its key be read, and its directory be written? Prints nothing. */
+bool authority_can_issue(const struct authority *authority);
 bool authority_create(const struct authority *authority);
 /* Sets `cluster_id` to `given`; with NULL to that of the last run, or to a random one. */
 bool authority_choose_id(struct authority *authority, const char *given);

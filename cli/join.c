@@ -7,6 +7,7 @@
 #include "base/arena.h"
 #include "base/owner.h"
 #include "base/rng.h"
+#include "base/tls.h"
 #include "cli/authority.h"
 #include "cli/http.h"
 #include "cli/local.h"
@@ -67,18 +68,19 @@ make_token(json_t *answer, const char *authority_dir)
         .cluster_id = (uint32_t)json_integer_value(json_object_get(invitation, "cluster_id")),
         .days = CERTIFICATE_DAYS};
     bool has_tls = json_is_true(json_object_get(invitation, "tls"));
-    json_t *files =
-        has_tls && authority_dir != NULL
-            ? authority_seal(&authority, verb_text(answer, "name"), verb_text(answer, "host"),
-                             verb_text(invitation, "key"))
-            : NULL;
-    if (has_tls && files == NULL) {
-        fprintf(stderr,
-                "the cluster has TLS, and the node's certificate cannot be made\n"
-                "HINT: Add --authority DIR, with the --out of `rusty-db-cluster init`.\n");
+    bool is_real = json_is_false(json_object_get(answer, "dry_run"));
+    bool can_issue = has_tls && authority_dir != NULL && authority_can_issue(&authority);
+    json_t *files = can_issue && is_real ? authority_seal(&authority, verb_text(answer, "name"),
+                                                          verb_text(answer, "host"),
+                                                          verb_text(invitation, "key"))
+                                         : NULL;
+    if (has_tls && (is_real ? files == NULL : !can_issue)) {
+        fprintf(stderr, "the cluster has TLS, and the node's certificate cannot be made\n"
+                        "HINT: Add --authority DIR, with the --out of `rusty-db-cluster init`. "
+                        "It must be writable.\n");
         return false;
     }
-    if (json_is_false(json_object_get(answer, "dry_run"))) {
+    if (is_real) {
         json_object_set(answer, "expires", json_object_get(invitation, "expires"));
         json_object_set_new(
             answer, "token",
@@ -213,6 +215,17 @@ write_master_key(const char *dir)
     return authority_save(dir, "master.key", text, strlen(text));
 }
 
+/* Without the cluster's revocation lists, the new node would accept stolen certificates. */
+static bool
+write_certificate(struct joining *joining, const json_t *files, const json_t *answer)
+{
+    const char *dir = in_home(joining, "conf/secrets/tls"),
+               *lists = verb_text(answer, "revocation_lists");
+    unlink(in_home(joining, "conf/secrets/tls/" TLS_CRL_NAME));
+    return authority_unseal(files, verb_text(answer, "key"), dir) &&
+           (lists[0] == '\0' || authority_save(dir, TLS_CRL_NAME, lists, strlen(lists)));
+}
+
 static bool
 write_home(struct joining *joining, const json_t *answer)
 {
@@ -228,8 +241,7 @@ write_home(struct joining *joining, const json_t *answer)
     unlink(in_home(joining, "members.toml"));
     bool good = (size == 0 || authority_save(secrets, "cluster.secret", (const char *)secret,
                                              (size_t)size)) &&
-                (files == NULL || authority_unseal(files, verb_text(answer, "key"),
-                                                   in_home(joining, "conf/secrets/tls"))) &&
+                (files == NULL || write_certificate(joining, files, answer)) &&
                 (!json_is_true(json_object_get(answer, "encrypted")) ||
                  access(in_home(joining, "conf/secrets/master.key"), F_OK) == 0 ||
                  write_master_key(secrets)) &&

@@ -1,4 +1,4 @@
-/* certificate.h: the node's certificate as [tls] configures it: loading, renewal, expiry.
+/* certificate.h: the node's certificate: loading, renewal, expiry and revocation.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -12,8 +12,15 @@ MUST_CHECK enum status certificate_open(const struct settings *settings, struct 
                                         struct diag *diag);
 /* Reads the files again and logs the outcome. */
 MUST_CHECK enum status certificate_reload(struct node *node, struct diag *diag);
-/* True: the client has shown a certificate of `user` that expires within 30 days. */
+/* Is that moment, in seconds since 1970, 30 days away at most? */
+bool certificate_expires_soon(const struct node *node, int64_t expiry_s);
+/* True: the client has shown a certificate of `user` that expires soon. */
 bool certificate_warns_user(const struct node *node, struct stream *stream, const char *user,
                             struct diag *warning_out);
+/* Why other members would refuse the node's certificate now; NULL: they would not. */
+const char *certificate_objection(const struct node *node);
+/* For an error of a node that reaches no primary. If its own certificate has expired or is
+ * revoked, detail and hint of `diag` are replaced to say so. */
+void certificate_explain_isolation(const struct node *node, struct diag *diag);
 /* Upkeep thread: warns daily during the last 30 days of the certificate, and afterwards. */
 void certificate_watch(struct node *node);

@@ -592,6 +592,9 @@ make_paths_absolute(struct settings *settings, struct arena *arena)
             *optional[i] = below_home(settings->home, *optional[i], arena);
         }
     }
+    if (settings->tls_crl_path[0] != '\0') {
+        settings->tls_crl_path = below_home(conf, settings->tls_crl_path, arena);
+    }
 }
 
 enum status

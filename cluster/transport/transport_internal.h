@@ -35,6 +35,7 @@ struct peer {
     size_t
         empty_append; /* where the last frame begins if it is an empty append; else SIZE_MAX */
     unsigned failure_count;
+    bool has_failed_tls;   /* since it was last open; that is logged once */
     unsigned silent_looks; /* since it said anything */
     bool is_stale;         /* the connect under way is for whom this peer stood before */
     bool answered;         /* on this connection, with its proof */

@@ -131,6 +131,7 @@ peer_answered(struct peer *peer)
     peer->state = PEER_OPEN;
     peer->answered = true;
     peer->failure_count = 0;
+    peer->has_failed_tls = false;
     return peer->member.id != PEER_NOTIFIED;
 }
 
@@ -157,8 +158,13 @@ static void
 peer_ready(void *arg, struct stream *stream, unsigned ready)
 {
     struct peer *peer = arg;
-    UNUSED(stream);
     if ((ready & STREAM_READABLE) != 0 && !peer_read(peer)) {
+        if (tls_refusal(stream) != NULL && !peer->has_failed_tls) {
+            peer->has_failed_tls = true;
+            log_warning(peer->transport->options.env->log, "cluster",
+                        "TLS with member=%s failed: %s", peer->member.name,
+                        tls_refusal(stream));
+        }
         peer_wait(peer);
         return;
     }
@@ -243,6 +249,7 @@ transport_add(struct transport *transport, const struct member *member)
     }
     peer->member = *member;
     peer->failure_count = 0;
+    peer->has_failed_tls = false;
     if (peer->state == PEER_WAITING) {
         loop_timer_start(peer->retry, 0);
     }

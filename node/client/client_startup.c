@@ -214,6 +214,7 @@ check_serving(const struct client *client, struct diag *diag)
                         ? "This node is catching up with the log."
                         : "There is no primary. An election needs a majority of the voters, "
                           "each with the data directory that it had.");
+        certificate_explain_isolation(node, diag);
         return STATUS_AGAIN;
     }
     return STATUS_OK;

@@ -1,5 +1,6 @@
 /* answer.c: results and errors as HTTP responses. SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "node/certificate.h"
 #include "node/rest/rest_internal.h"
 #include "sql/types/utf8.h"
 
@@ -69,6 +70,19 @@ add_browser_headers(struct MHD_Response *response)
     }
 }
 
+/* The text leaves the role's name out, because a header cannot carry every name. */
+static void
+warn_of_certificate(const struct rest_call *call, struct MHD_Response *response)
+{
+    char text[128];
+    if (call->certificate_expiry_s != 0 &&
+        certificate_expires_soon(call->node, call->certificate_expiry_s)) {
+        snprintf(text, sizeof(text), "299 rustydb \"the client certificate expires at %s\"",
+                 wall_time_text(call->certificate_expiry_s * 1000000).text);
+        MHD_add_response_header(response, "Warning", text);
+    }
+}
+
 enum MHD_Result
 rest__send(struct rest_call *call, struct MHD_Connection *connection)
 {
@@ -94,6 +108,7 @@ rest__send(struct rest_call *call, struct MHD_Connection *connection)
                                 call->type != NULL ? call->type : "application/octet-stream");
     }
     add_browser_headers(response);
+    warn_of_certificate(call, response);
     /* The console has its own form. The challenge would open the browser's dialog over it. */
     if (call->code == MHD_HTTP_UNAUTHORIZED &&
         MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "X-Requested-With") == NULL) {

@@ -19,11 +19,12 @@ struct node;
 struct rest_call {
     struct node *node;
     const struct rest_route *route;
-    char user[DIAG_NAME_MAX]; /* empty without a login */
-    uint32_t role_id;         /* 0 without a login */
-    json_t *fields;           /* an object; borrowed */
-    struct waiter waiter;     /* cancelled when the node stops */
-    int caller_fd;            /* only to see that the caller hangs up */
+    char user[DIAG_NAME_MAX];     /* empty without a login */
+    uint32_t role_id;             /* 0 without a login */
+    int64_t certificate_expiry_s; /* of the one that `user` has shown; 0: none */
+    json_t *fields;               /* an object; borrowed */
+    struct waiter waiter;         /* cancelled when the node stops */
+    int caller_fd;                /* only to see that the caller hangs up */
     struct sockaddr_storage caller_address;
     json_t *settings; /* for the next session, names and values; borrowed; NULL: none */
     struct rest_session *session; /* sql_session.c; NULL: none is open */

@@ -1,6 +1,7 @@
 /* cluster_calls.c: the calls that change the roles and the members of the cluster.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/tls.h"
 #include "node/operate/operate.h"
 #include "node/rest/rest_internal.h"
 #include "node/seeds.h"
@@ -248,9 +249,16 @@ redeem(struct rest_call *call, struct arena *arena, struct diag *diag)
     for (size_t i = 0; i < node->secret.size; i++) {
         snprintf(secret + 2 * i, 3, "%02x", node->secret.data[i]);
     }
-    call->answer = json_pack("{s:s, s:s, s:s, s:b}", "configuration", configuration, "key",
+    struct buf lists = BUF_EMPTY;
+    if (node->env.tls != NULL) {
+        tls_print_lists(node->env.tls, &lists);
+    }
+    buf_u8(&lists, 0);
+    call->answer = json_pack("{s:s, s:s, s:s, s:b, s:s}", "configuration", configuration, "key",
                              result.member.invitation.key, "cluster_secret", secret,
-                             "encrypted", node->settings.storage_encryption_enabled);
+                             "encrypted", node->settings.storage_encryption_enabled,
+                             "revocation_lists", (const char *)lists.data);
+    buf_deinit(&lists);
     return STATUS_OK;
 }
 

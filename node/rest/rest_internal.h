@@ -89,8 +89,9 @@ void rest__certificate_use(struct rest_certificate *certificate,
 #define REST_TLS_OPTIONS 3
 void rest__tls_options(const struct settings *settings,
                        struct MHD_OptionItem options_out[REST_TLS_OPTIONS]);
+/* True: the caller has shown a certificate of `user`, which is valid until `expiry_s_out`. */
 bool rest__has_certificate_of(struct tls *tls, struct MHD_Connection *connection,
-                              const char *user);
+                              const char *user, int64_t *expiry_s_out);
 
 /* ---- rest_login.c ---- */
 #define REST_DATABASE "postgres" /* for the rules, and of the session */

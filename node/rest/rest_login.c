@@ -95,7 +95,8 @@ rest__log_in(struct rest_call *call, struct MHD_Connection *connection,
                           .address = rest__address(connection),
                           .encrypted = tls != NULL,
                           .has_certificate = tls != NULL && rest__has_certificate_of(
-                                                                tls, connection, call->user)};
+                                                                tls, connection, call->user,
+                                                                &call->certificate_expiry_s)};
     unsigned code = judge(&login, password, call->route->access, place_out == NULL, diag);
     call->role_id = login.role.role_id;
     if (code == MHD_HTTP_FORBIDDEN && named == NULL) {

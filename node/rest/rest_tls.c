@@ -101,10 +101,12 @@ rest__tls_options(const struct settings *settings,
 }
 
 bool
-rest__has_certificate_of(struct tls *tls, struct MHD_Connection *connection, const char *user)
+rest__has_certificate_of(struct tls *tls, struct MHD_Connection *connection, const char *user,
+                         int64_t *expiry_s_out)
 {
     unsigned count = 0;
     struct slice chain[CHAIN_MAX];
+    *expiry_s_out = 0;
     const gnutls_datum_t *shown = gnutls_certificate_get_peers(session_of(connection), &count);
     if (shown == NULL || count == 0 || count > CHAIN_MAX) {
         return false;
@@ -112,5 +114,5 @@ rest__has_certificate_of(struct tls *tls, struct MHD_Connection *connection, con
     for (unsigned i = 0; i < count; i++) {
         chain[i] = slice_make(shown[i].data, shown[i].size);
     }
-    return tls_chain_is_user(tls, chain, count, user);
+    return tls_chain_is_user(tls, chain, count, user, expiry_s_out);
 }

@@ -7,6 +7,7 @@
 #include "base/errors.h"
 #include "base/tls.h"
 #include "cluster/transport/proof.h"
+#include "node/certificate.h"
 #include "node/node_internal.h"
 #include "node/router/relay_internal.h"
 
@@ -55,6 +56,14 @@ watch(struct relay *relay)
                                     (relay->out.size == 0 || broken ? 0 : STREAM_WRITABLE));
 }
 
+/* Lane, mu held. */
+static void
+note_broken(struct relay *relay)
+{
+    relay->tls_failure = tls_refusal(relay->stream);
+    relay__move_link(relay, LINK_ON_FAILURE);
+}
+
 /* Writes what the stream takes. */
 static void
 write_out(struct relay *relay)
@@ -70,7 +79,7 @@ write_out(struct relay *relay)
     relay->runner_waits = relay->runner_waits && !wake;
     bool broken = status != STATUS_OK && status != STATUS_AGAIN;
     if (broken) {
-        relay__move_link(relay, LINK_ON_FAILURE);
+        note_broken(relay);
     }
     watch(relay);
     mutex_unlock(&relay->mu);
@@ -106,7 +115,7 @@ read_in(struct relay *relay)
         relay->in.size += got;
     }
     if (status != STATUS_OK && status != STATUS_AGAIN) {
-        relay__move_link(relay, LINK_ON_FAILURE);
+        note_broken(relay);
     }
     watch(relay);
     mutex_unlock(&relay->mu);
@@ -300,7 +309,7 @@ link_of(struct relay *relay)
 }
 
 static enum status
-patience_ended(const struct relay *relay, enum status status, struct diag *diag)
+patience_ended(struct relay *relay, enum status status, struct diag *diag)
 {
     if (status == STATUS_CANCELLED) {
         return waiter_report_cancel(&relay->client->waiter, diag);
@@ -308,6 +317,13 @@ patience_ended(const struct relay *relay, enum status status, struct diag *diag)
     enum status reported =
         diag_fail(diag, status, SQLSTATE_CANNOT_CONNECT_NOW, "no primary could be reached");
     diag_hint(diag, "A majority of the voters must be up; see v_cluster_nodes.");
+    mutex_lock(&relay->mu);
+    if (relay->tls_failure != NULL) {
+        diag_detail(diag, "TLS with node \"%s\" failed: %s.", relay->callee.name,
+                    relay->tls_failure);
+    }
+    mutex_unlock(&relay->mu);
+    certificate_explain_isolation(relay->client->node, diag);
     return reported;
 }
 
@@ -714,11 +730,14 @@ relay_ready_link(struct relay *relay, int64_t deadline_ns, struct diag *diag)
     if (in_block) {
         return STATUS_CONFLICT;
     }
-    for (;;) {
+    for (bool is_first = true;; is_first = false) {
         struct diag reason = {0};
         relay->attempt_end_ns = MIN(deadline_ns, now(relay) + ATTEMPT_NS);
         enum status status = try_link(relay, &reason);
         if (status == STATUS_OK || status == STATUS_AGAIN) {
+            mutex_lock(&relay->mu);
+            relay->tls_failure = NULL;
+            mutex_unlock(&relay->mu);
             return status;
         }
         if (link_of(relay) != RELAY_DOWN) {
@@ -729,6 +748,9 @@ relay_ready_link(struct relay *relay, int64_t deadline_ns, struct diag *diag)
         }
         if (status == STATUS_INVALID) {
             return diag_fail(diag, status, reason.sqlstate, "%s", reason.message);
+        }
+        if (is_first && certificate_objection(relay->client->node) != NULL) {
+            return patience_ended(relay, STATUS_TIMEOUT, diag); /* waiting would not help */
         }
         TRY(relay_rest(relay, deadline_ns, diag));
     }

@@ -70,9 +70,10 @@ struct relay {
     bool connect_pending; /* net_connect's callback is to come */
     struct member callee;
     struct buf in, out;
-    size_t in_used;    /* of `in`: taken out */
-    bool in_full;      /* the rest of the answers stays in the kernel for now */
-    bool runner_waits; /* for room in `out` */
+    size_t in_used;          /* of `in`: taken out */
+    bool in_full;            /* the rest of the answers stays in the kernel for now */
+    bool runner_waits;       /* for room in `out` */
+    const char *tls_failure; /* static; why TLS failed on the last link; NULL: it did not */
 };
 
 struct relay *relay_new(struct client *client);

@@ -119,12 +119,16 @@ say "a fourth machine joins"
 connect n4
 HOST[n4]=10.77.0.4
 refused "Add --authority" cluster add-node n4 --address 10.77.0.4:7432 --host 10.77.0.1
+cluster revoke --authority "$CA" --user postgres >/dev/null || fail "revoke"
+for name in n1 n2 n3; do cp "$CA/ca.crl" "$DIR/$name/conf/secrets/tls" && reload $name; done
 token=$(cluster add-node n4 --address 10.77.0.4:7432 --authority "$CA" --host 10.77.0.1 -o json | jq -er .token) || fail "add-node"
 ip netns exec n4 env -i "$BIN/rusty-db-cluster" join --token "$token" --home "$DIR/n4" || fail "join"
 start n4
 cluster wait --timeout 60 --host 10.77.0.1 || fail "the fourth node"
 says n4 "INSERT INTO greeting VALUES ('confidential') RETURNING *" confidential || fail "a write at n4"
 PGPASSWORD=pear refused "password authentication failed" at n4 "SELECT 1"
+cmp "$CA/ca.crl" "$DIR/n4/conf/secrets/tls/ca.crl" || fail "the new node lacks the revocation list"
+cluster revoke --authority "$CA" --node n4 | grep -q "new: 1" || fail "the authority does not know the token's certificate"
 
 say "the capture"
 shows_plain_text() { LC_ALL=C grep -qaF -e confidential -e greeting -e postgres -e xxxxxxxx -e HTTP/1.1 -e SCRAM-SHA "$WORK/packets"; }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # tls_test.sh: three nodes with TLS and client certificates serve, relay, cancel and switch over.
-# Wrong certificates are turned away, and SIGHUP renews a node's own.
+# Wrong and revoked certificates are turned away, and SIGHUP renews a node's own.
 source "$(dirname "$0")/access_lib.sh"
 up 3
 id=$(must "$P" "SELECT DISTINCT cluster_id FROM v_cluster_nodes")
@@ -62,6 +62,10 @@ for certificate in "$CA/user-alice/postgresql" "$CA/node-postgres/server" "$WORK
 done
 python3 "$ROOT/tests/cluster/http_client.py" $((P + 1000)) "$CA/ca.crt" crowd || fail "a crowd"
 
+rest_warning() { curl -si --noproxy '*' -u "$1:" --cert "$CA/user-$1/postgresql.crt" --key "$CA/user-$1/postgresql.key" \
+    "$rest/api/v1/cluster/config" | grep -c '^Warning: .*expires'; }
+equal "warnings of REST" "1 0" "$(rest_warning bob) $(rest_warning postgres)"
+
 say "relayed sessions"
 primary=$(primary_name)
 replica=$(node_names | grep -vx "$primary" | head -n 1)
@@ -82,6 +86,48 @@ say "a switchover and a backup by the administrator's certificate"
 cluster --switchover --from "$primary" --to "$replica" --dir "$DIR" || fail "switchover"
 "$BIN/rusty-db-backup" --type full --output "$WORK/backup" --verify || fail "backup over TLS"
 expect_one_hash
+
+say "revocation"
+revoke() { cluster revoke --authority "$CA" "$@"; }
+# spread NODE...
+spread() { for name in "$@"; do cp "$CA/ca.crl" "$(secrets "$name")" && reload "$name"; done; }
+bob=$CA/user-bob/postgresql stolen=$WORK/stolen/postgresql
+cp -r "$CA/user-bob" "$WORK/stolen"
+issue "$CA" --user bob
+refused "knows no certificate" revoke --node bob
+refused "not a certificate that this authority" revoke --certificate "$WORK/foreign/user-postgres/postgresql.crt"
+revoke --user bob | grep -q "new: 2" || fail "the earlier and the present certificate"
+issue "$CA" --user bob
+PGUSER=bob PGSSLCERT=$stolen.crt PGSSLKEY=$stolen.key open_session 1 "$P"
+expect 1 "RESET ALL" "WARNING"
+spread n1
+send 1 "SELECT 'served'"
+last_words 1
+[[ $GOT != *served* ]] || fail "a session with a revoked certificate: $GOT"
+PGUSER=bob refused "revoked|closed" as "$stolen"
+logged n1 "login failed .*certificate revoked"
+equal "the new certificate" 1 "$(PGUSER=bob as "$bob")"
+equal "REST" 403 "$(http "$rest/api/v1/cluster/config" -u bob: --cert "$stolen.crt" --key "$stolen.key")"
+cluster revoke --authority "$WORK/foreign" --node n1 >/dev/null || fail "revoke"
+for wrong in "$WORK/foreign/ca.crl" "$CA/ca.crt" /dev/null ""; do
+    rm "$(secrets n1)/ca.crl" && [ -z "$wrong" ] || cp "$wrong" "$(secrets n1)/ca.crl"
+    refused "ca.crl" sql "$P" "SELECT pg_reload_conf()"
+done
+PGUSER=bob refused "revoked|closed" as "$stolen"
+
+victim=$(node_names | grep -vx -e n1 -e "$(primary_name)" | head -n 1)
+revoke --node "$victim" >/dev/null || fail "revoke"
+spread $(node_names | grep -vx "$victim")
+logged n1 "TLS with member=$victim failed: certificate revoked"
+PGSSLCRL=$CA/ca.crl refused "certificate verify failed" sql "$(port_of "$victim")" "SELECT 1"
+spread "$victim"
+explains() { grep -q "refuse the certificate of node .*revoked" <(sql "$(port_of "$victim")" "DELETE FROM t" 2>&1); }
+wait_for 30 explains
+refused "certificate revoked" "$BIN/rusty-db-server" --home "$DIR/$victim" --check-config
+issue "$CA" --node "$victim=127.0.0.1"
+give "$victim" "$CA/node-$victim"
+reload "$victim"
+wait_for 30 all_healthy
 
 say "renewal"
 served() { openssl s_client -connect "127.0.0.1:$1" "${@:2}" </dev/null 2>/dev/null | openssl x509; }
