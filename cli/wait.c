@@ -1,7 +1,7 @@
 /* wait.c: rusty-db-cluster wait: returns when the cluster is whole, for the steps of a script.
  *
  * The cluster is whole when it has a primary, every member is healthy, every joining member has
- * its vote, and all state hashes are equal.
+ * its vote, and all state hashes are equal. A member has a hash only once it takes connections.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
 #include "base/thread.h"

@@ -58,6 +58,9 @@ state_hashes_answer(struct node *node, struct peer_caller caller, struct slice b
     if (!reader_done(&reader)) {
         return; /* not a question we know: the asker times out */
     }
+    if (!node_has_caught_up(node)) { /* so `rusty-db-cluster wait` outlasts its 57P03 */
+        found = (struct position_hash){0};
+    }
     struct buf reply = BUF_EMPTY;
     buf_u64(&reply, found.newest);
     buf_u8(&reply, found.known);
