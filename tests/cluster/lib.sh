@@ -179,8 +179,9 @@ kill_node() {
 # sql PORT TEXT: unaligned rows without headers; fails like psql does.
 sql() { timeout 60 psql -XAtq -v ON_ERROR_STOP=1 -p "$1" -c "$2"; }
 
-# must PORT TEXT: the same, and the end of the test if it fails.
-must() { sql "$1" "$2" || fail "port $1: $2"; }
+# must PORT TEXT: the same, and the end of the test if it fails. It sees all that any node has
+# acknowledged, also at a replica, unless PGOPTIONS asks for another level.
+must() { PGOPTIONS="-c rustydb.read_consistency=strong $PGOPTIONS" sql "$1" "$2" || fail "port $1: $2"; }
 
 # sqlstate_of PORT TEXT: the SQLSTATE that a statement fails with; "ok" when it does not.
 sqlstate_of() {

@@ -89,13 +89,13 @@ def write(client, way, size, body):
 def main():
     way, port, read_port, sizes = sys.argv[1], int(sys.argv[2]), int(sys.argv[3]), sys.argv[4:]
     writer, reader = Client(port), Client(read_port)
+    reader.query(b"SET rustydb.read_consistency = strong")
     for size in map(int, sizes):
         # half of it can be compressed
         half = random.Random(size).randbytes(size // 4 + 1).hex().encode()[:(size + 1) // 2]
         body = half + b"long " * (size // 10 + 1)
         body = body[:size]
         write(writer, way, size, body)
-        reader.query(b"SELECT count(*) FROM long_values")
         rows = reader.execute(b"SELECT length(body), md5(body), body FROM long_values WHERE id = $1", str(size).encode())
         wanted = hashlib.md5(body).hexdigest().encode()
         if len(rows) != 1 or rows[0][0] != str(size).encode() or rows[0][1] != wanted or rows[0][2] != body:

@@ -37,7 +37,7 @@ close_session 1
 close_session 2
 
 mark
-equal "a read without a majority" 0 "$(must "$port" 'SELECT count(*) FROM t')"
+equal "a read without a majority" 0 "$(sql "$port" 'SELECT count(*) FROM t')"
 within 3 "a read"
 mark
 cluster local stop "$primary" --dir "$DIR" || fail "a stop without a majority"
