@@ -8,6 +8,7 @@
 
 #include <stdio.h>
 
+#define APPLY_WAIT_NS INT64_C(2000000000)
 #define FREE_FAILURES 5
 /* Failures count for an address and one of so many groups of role names. A program with a stale
  * password rarely delays others on its machine, and trying many roles gains little. */
@@ -178,6 +179,12 @@ login_find_role(struct login *login, struct diag *diag)
                           &login->role, diag);
 }
 
+bool
+login_must_wait(const struct login *login)
+{
+    return store_applied_index(login->node->store) < atomic_load(&login->node->seen_index);
+}
+
 enum status
 login_begin(struct login *login, struct diag *diag)
 {
@@ -186,7 +193,13 @@ login_begin(struct login *login, struct diag *diag)
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
                          "a connection from another machine needs TLS");
     }
-    struct auth_rules *rules = ref_rules(&login->node->logins);
+    struct node *node = login->node;
+    if (login->may_wait) { /* a node that is cut off goes by what it has */
+        STATUS_IGNORED(node_wait_applied(node, atomic_load(&node->seen_index), login->waiter,
+                                         clock_monotonic_ns(node->env.clock) + APPLY_WAIT_NS,
+                                         &(struct diag){0}));
+    }
+    struct auth_rules *rules = ref_rules(&node->logins);
     enum status status = apply_rules(login, rules, diag);
     auth_rules_unref(rules);
     return status == STATUS_OK ? login_find_role(login, diag) : status;

@@ -35,6 +35,7 @@ struct login {
     struct address address;
     uint64_t session_no;             /* 0: none */
     bool encrypted, has_certificate; /* a valid one of `user` */
+    bool may_wait;                   /* see login_begin() */
     /* found out here */
     enum auth_method method;
     bool allows_md5;
@@ -61,7 +62,10 @@ void logins_record_handshake(struct node *node, struct address address,
 
 /* Sets `role`. */
 MUST_CHECK enum status login_find_role(struct login *login, struct diag *diag);
-/* Applies the first rule that matches, and sets `method` and `role`. Fails: 28000, 57P03. */
+/* True: a session of this replica has written something that is not applied here yet. */
+bool login_must_wait(const struct login *login);
+/* Applies the first rule that matches, and sets `method` and `role`. With `may_wait` it first
+ * waits a short time for such writes, which may have changed the role. Fails: 28000, 57P03. */
 MUST_CHECK enum status login_begin(struct login *login, struct diag *diag);
 /* The rule allows MD5, and the role has such a password. Else login_verifier() counts. */
 bool login_uses_md5(const struct login *login);

@@ -48,6 +48,7 @@ client_login_describe(struct client *client, bool is_router)
                        .database = client->database,
                        .address = address_of_peer(client->peer),
                        .session_no = client->pid,
+                       .may_wait = true,
                        .encrypted = tls_encrypts(client->stream),
                        .has_certificate = tls_peer_is_user(client->stream, client->user)};
 }
@@ -195,7 +196,8 @@ client_login_step(struct client *client, struct diag *diag)
         slice_make(client->in.data + client->in_used, client->in.size - client->in_used);
     if (bytes.size > 0 && bytes.data[0] != 'p') {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_PROTOCOL_VIOLATION,
-                         "expected SASL response, got message type %d", bytes.data[0]);
+                         "expected %s response, got message type %d",
+                         login->phase == LOGIN_MD5 ? "password" : "SASL", bytes.data[0]);
     }
     if (bytes.size > 4 && get_be32(bytes.data + 1) > WIRE_STARTUP_BYTES_MAX) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_PROTOCOL_VIOLATION,

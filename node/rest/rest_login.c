@@ -66,6 +66,11 @@ judge(struct login *login, const char *password, enum rest_access access, bool m
                          "the database system is starting up"));
         return MHD_HTTP_SERVICE_UNAVAILABLE;
     }
+    if (!may_take_long && login_must_wait(login)) { /* the role decides about the place */
+        return login_find_role(login, diag) == STATUS_OK ? MHD_HTTP_CONTINUE
+                                                         : MHD_HTTP_SERVICE_UNAVAILABLE;
+    }
+    login->may_wait = may_take_long;
     enum status status = login_begin(login, diag);
     if (status != STATUS_OK) {
         return status == STATUS_INVALID ? MHD_HTTP_FORBIDDEN : MHD_HTTP_SERVICE_UNAVAILABLE;

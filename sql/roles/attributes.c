@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/roles/md5_password.h"
 #include "sql/roles/roles_internal.h"
+#include "sql/roles/saslprep.h"
 #include "sql/roles/verifier.h"
 
 #include <stdlib.h>
@@ -36,12 +37,7 @@ unsupported_password(const char *text)
             return "a SCRAM verifier with so many iterations or so long a salt";
         }
     }
-    for (; *text != '\0'; text++) {
-        if ((uint8_t)*text >= 0x80) {
-            return "a plain-text password with characters outside ASCII";
-        }
-    }
-    return NULL;
+    return saslprep_takes(text) ? NULL : "so long a password with characters outside ASCII";
 }
 
 static enum status

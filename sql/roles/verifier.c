@@ -1,6 +1,7 @@
 /* verifier.c: makes, parses and checks SCRAM-SHA-256 verifiers.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/roles/verifier.h"
+#include "sql/roles/saslprep.h"
 
 #include <openssl/crypto.h>
 #include <openssl/hmac.h>
@@ -24,11 +25,14 @@ static bool
 derive_keys(struct verifier *v, const char *password)
 {
     uint8_t salted[VERIFIER_KEY_BYTES], client_key[VERIFIER_KEY_BYTES];
-    bool ok = PKCS5_PBKDF2_HMAC(password, -1, v->salt, (int)v->salt_size, (int)v->iterations,
-                                EVP_sha256(), sizeof(salted), salted) == 1 &&
+    char *prepared = saslprep(password);
+    bool ok = PKCS5_PBKDF2_HMAC(prepared != NULL ? prepared : password, -1, v->salt,
+                                (int)v->salt_size, (int)v->iterations, EVP_sha256(),
+                                sizeof(salted), salted) == 1 &&
               sign(salted, "Client Key", client_key) &&
               sign(salted, "Server Key", v->server_key) &&
               SHA256(client_key, sizeof(client_key), v->stored_key) != NULL;
+    free(prepared);
     OPENSSL_cleanse(salted, sizeof(salted));
     OPENSSL_cleanse(client_key, sizeof(client_key));
     return ok;

@@ -2,7 +2,7 @@
  *
  *   SCRAM-SHA-256$<iterations>:<salt>$<stored key>:<server key>     (base64)
  *
- * Does not: normalize passwords (SASLprep).
+ * Promises: passwords are normalized as clients do it (saslprep.h).
  * Thread:   any.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once

@@ -233,9 +233,8 @@ read_cpu_ns(const struct activity *activity)
     return goes_on ? MAX(running_ns, finished_ns) : finished_ns;
 }
 
-/* The text was not parsed when it was recorded, so this goes by its words. */
-static bool
-may_set_password(const char *text)
+bool
+session__may_set_password(const char *text)
 {
     return strcasestr(text, "password") != NULL &&
            (strcasestr(text, "create") != NULL || strcasestr(text, "alter") != NULL) &&
@@ -264,7 +263,7 @@ report_session(const struct sql_session *session, struct session_report *report)
     read_text(activity, activity->application, report->application,
               sizeof(report->application));
     read_text(activity, activity->text, report->text, sizeof(report->text));
-    if (may_set_password(report->text)) {
+    if (session__may_set_password(report->text)) {
         snprintf(report->text, sizeof(report->text), "%s", TEXT_WITHHELD);
     }
 }

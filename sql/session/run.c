@@ -478,7 +478,10 @@ text_for_log(const struct sql_prepared *prepared)
             return TEXT_WITHHELD;
         }
     }
-    return prepared->owner != NULL ? text_for_log(prepared->owner) : prepared->text;
+    if (prepared->owner != NULL) {
+        return text_for_log(prepared->owner);
+    }
+    return session__may_set_password(prepared->text) ? TEXT_WITHHELD : prepared->text;
 }
 
 static void

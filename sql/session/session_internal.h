@@ -38,6 +38,8 @@
 #define TEXT_CACHE_BYTES_MAX 4096u /* longer texts are not kept */
 #define RESTARTS_MAX 16u /* of a statement whose tables changed while it waited for a lock */
 #define TEXT_WITHHELD "(withheld: the text may contain a password)"
+/* Goes by the words of the text, so it also finds a statement inside a string. */
+bool session__may_set_password(const char *text);
 
 struct sql_engine {
     struct sql_options options;

@@ -1,4 +1,4 @@
-"""login_client.py HOST PORT plain|tls|guess|park: logins that libpq would not attempt. The password of ann is "apple"."""
+"""login_client.py HOST PORT plain|tls|guess|park|md5: logins that libpq would not attempt. The password of ann is "apple"."""
 import hashlib
 import hmac
 import socket
@@ -76,6 +76,29 @@ def tls():
         login.first(header + b"n=,r=abc", b"SCRAM-SHA-256-PLUS")
         digest = hashlib.sha256(login.link.getpeercert(True) + change).digest()
         assert accepted(login.ask(login.proof(bound=header + digest))) == (not change)
+
+
+def md5():
+    """The password of legacy is "leek". Only the exact answer to this connection's salt counts."""
+    stored = hashlib.md5(b"leeklegacy").hexdigest().encode()
+
+    def answer(login):
+        return b"md5" + hashlib.md5(stored + login.offer[4:]).hexdigest().encode() + b"\0"
+
+    first = Login(b"legacy")
+    assert first.ask(answer(first)) == bytes(4)
+    changes = [lambda a: answer(first), lambda a: b"md5" + stored + b"\0", lambda a: b"leek\0", lambda a: b"",
+               lambda a: a[:-1], lambda a: a[:20] + b"\0", lambda a: a + b"x", bytes.upper]
+    for number, change in enumerate(changes):
+        login = Login(b"legacy", source=f"127.0.1.{number + 1}")
+        assert b"C28P01" in login.ask(change(answer(login))), number
+    assert b"expected password response" in Login(b"legacy").ask(b"SELECT 1\0", b"Q")
+    *wrong, right = [Login(b"legacy", source="127.0.1.99") for _ in range(6)]
+    begin = time.monotonic()
+    for login in wrong:
+        assert b"C28P01" in login.ask(answer(first))
+    assert right.ask(answer(right)) == bytes(4)
+    assert time.monotonic() - begin >= 0.2
 
 
 def guess():

@@ -35,6 +35,7 @@ say "MD5 passwords"
 rules n1 'host all legacy,ann all md5' 'host all all all trust'
 equal "an MD5 password" legacy "$(as legacy leek)"
 refused "password authentication failed" as legacy wrong
+python3 "$ROOT/tests/cluster/login_client.py" 127.0.0.1 "$P" md5 || fail "login_client.py md5"
 equal "SCRAM under that rule" ann "$(as ann apple)"
 equal "REST knows the role" 403 "$(post "http://127.0.0.1:$((P + 1000))" -u legacy:leek)"
 equal "REST with a wrong one" 401 "$(post "http://127.0.0.1:$((P + 1000))" -u legacy:wrong)"
@@ -42,6 +43,11 @@ equal "REST with a wrong one" 401 "$(post "http://127.0.0.1:$((P + 1000))" -u le
 say "passwords"
 for name in n1 n2; do rules $name 'host all all all scram-sha-256'; done
 equal "a relayed session" ann "$(as ann apple "INSERT INTO t VALUES (current_user) RETURNING who" "$replica")"
+# SASLprep keeps the first of these, changes the second, prohibits the third and empties the fourth.
+for word in 'bÖhne' $'I\xc2\xadX \xe2\x85\xa8\xc2\xa0' $'\xe2\x85\xa8\a' $'\xc2\xad' bean; do
+    as ann apple "ALTER ROLE bob PASSWORD '$word'" "$replica" || fail "ALTER ROLE"
+    equal "a password that was just set through the replica" bob "$(as bob "$word" "" "$replica")"
+done
 for user in ann bare old nobody; do
     refused "password authentication failed for user \"$user\"\$" as $user o
 done
