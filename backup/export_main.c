@@ -6,6 +6,7 @@ static const char usage[] =
     "Usage: rusty-db-export [--all | --schema-only | --data-only] [--table T] [--output "
     "FILE]\n\n"
     "Writes SQL that RustyDB and PostgreSQL load. It needs pg_dump.\n"
+    "The SQL contains the passwords of user mappings.\n"
     "      --all                   roles, definitions and rows (the default)\n"
     "      --table T               only the tables that match, as in psql's \\d; may be "
     "repeated\n"

@@ -1,9 +1,10 @@
 /* authorize.c: the privileges that a bound statement needs on its tables, views and columns.
  *
- * Each query is checked for the owner of the view that it comes from. Functions and sequences
- * are checked when they are called.
+ * Each query is checked for the owner of the view that it comes from. The planner checks
+ * functions, and sequences are checked when they are used.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/authorize.h"
+#include "sql/bind/stored.h"
 
 /* The privileges that a query needs on one relation. */
 struct relation_need {
@@ -133,9 +134,39 @@ need_action(struct relation_need *need, const struct query *change,
     }
 }
 
-/* A conflict tells whether a key exists, so naming the key is reading it. */
+struct key_need {
+    struct relation_need *need;
+    const struct query *change;
+};
+
+/* expr_visit_fn */
 static void
-need_conflict(struct relation_need *need, const struct query *change)
+note_key_column(void *arg, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    const struct key_need *key = arg;
+    if (expr->kind == EXPR_COLUMN) {
+        need_table_column(key->need, key->change, expr->column.column_no, RIGHT_SELECT);
+    }
+}
+
+/* `stored`: the expressions or the condition of an index; may be NULL. */
+static enum status
+need_key_text(struct sql_context *cx, struct key_need key, const char *stored)
+{
+    struct expr **exprs = NULL;
+    unsigned count = 0;
+    TRY(stored == NULL ? STATUS_OK
+                       : stored_bind_list(cx, stored, key.change->table, &exprs, &count));
+    for (unsigned i = 0; i < count; i++) {
+        expr_walk(exprs[i], 0, note_key_column, &key);
+    }
+    return STATUS_OK;
+}
+
+/* A conflict tells whether a key exists, so naming the key is reading it. */
+static enum status
+need_conflict(struct sql_context *cx, struct relation_need *need, const struct query *change)
 {
     const struct conflict_clause *clause = change->conflict;
     for (unsigned i = 0; i < change->table->index_count; i++) {
@@ -148,6 +179,10 @@ need_conflict(struct relation_need *need, const struct query *change)
             need->rights |= RIGHT_SELECT;
             need_table_column(need, change, index->storage.columns[k].column_no, RIGHT_SELECT);
         }
+        if (is_arbiter) {
+            TRY(need_key_text(cx, (struct key_need){need, change}, index->expressions));
+            TRY(need_key_text(cx, (struct key_need){need, change}, index->condition));
+        }
     }
     if (clause->updates) {
         need_action(need, change,
@@ -155,6 +190,7 @@ need_conflict(struct relation_need *need, const struct query *change)
                                            .assignment_count = clause->assignment_count,
                                            .assignments = clause->assignments});
     }
+    return STATUS_OK;
 }
 
 /* Gives what is needed on the table below all views. */
@@ -173,7 +209,7 @@ check_change(struct authorizer *a, const struct query *change, struct relation_n
         need_table_column(need, change, change->insert_columns[i], RIGHT_INSERT);
     }
     if (change->conflict != NULL) {
-        need_conflict(need, change);
+        TRY(need_conflict(a->cx, need, change));
     }
     if (change->view == NULL) {
         query_walk(change, 0, note_read, need);
@@ -260,6 +296,18 @@ authorize(struct authorizer *a, struct query *query, bool is_locked)
     return a->status;
 }
 
+const struct diag *
+query_take_refusal(struct sql_context *cx)
+{
+    if (strcmp(cx->diag->sqlstate, SQLSTATE_INSUFFICIENT_PRIVILEGE) != 0) {
+        return NULL;
+    }
+    struct diag *refusal = arena_new(cx->arena, struct diag);
+    *refusal = *cx->diag;
+    diag_clear(cx->diag);
+    return refusal;
+}
+
 enum status
 query_authorize(struct sql_context *cx, struct query *query)
 {
@@ -272,13 +320,6 @@ query_authorize(struct sql_context *cx, struct query *query)
         query->reads_only = false;
         query->effect = a.binder.effect;
     }
-    if (status == STATUS_OK ||
-        strcmp(cx->diag->sqlstate, SQLSTATE_INSUFFICIENT_PRIVILEGE) != 0) {
-        return status;
-    }
-    struct diag *refusal = arena_new(cx->arena, struct diag);
-    *refusal = *cx->diag;
-    diag_clear(cx->diag);
-    query->refusal = refusal;
-    return STATUS_OK;
+    query->refusal = status == STATUS_OK ? NULL : query_take_refusal(cx);
+    return query->refusal != NULL ? STATUS_OK : status;
 }

@@ -33,6 +33,8 @@ MUST_CHECK enum status bind_locked_query(struct sql_context *cx,
  * missing privilege is no failure here, because PREPARE succeeds without it: it becomes
  * query->refusal. */
 MUST_CHECK enum status query_authorize(struct sql_context *cx, struct query *query);
+/* Moves the error of cx->diag into cx->arena if it is 42501; else gives NULL. */
+const struct diag *query_take_refusal(struct sql_context *cx);
 /* policies_apply(), and 42501 if they do while row_security is off. */
 MUST_CHECK enum status row_security_applies(struct sql_context *cx, uint32_t role,
                                             const struct table_def *table, bool *applies_out);

@@ -3,6 +3,26 @@
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/stored.h"
 
+/* expr_visit_fn; `arg` is the binder. */
+static void
+note_effect(void *arg, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    if (expr->kind == EXPR_FUNC) {
+        bind__note_call(arg, expr->op.func);
+    }
+    const struct domain_check *inner = expr->kind == EXPR_CAST ? expr->op.domain : NULL;
+    for (unsigned i = 0; inner != NULL && i < inner->check_count; i++) {
+        bind__note_effects(arg, inner->checks[i].condition);
+    }
+}
+
+void
+bind__note_effects(struct binder *b, const struct expr *stored)
+{
+    expr_walk(stored, 0, note_effect, b);
+}
+
 /* Conditions of the domains that this one is made of come first. */
 static enum status
 collect(struct binder *b, const struct type *domain, struct domain_check *out)
@@ -16,6 +36,9 @@ collect(struct binder *b, const struct type *domain, struct domain_check *out)
     }
     TRY(catalog_domain(b->cx, domain, &row));
     TRY(stored_bind_checks(b->cx, row, &own, &count));
+    for (unsigned i = 0; i < count; i++) {
+        bind__note_effects(b, own[i].condition);
+    }
     struct row_check *all =
         arena_array(b->arena, struct row_check, out->check_count + count + 1);
     if (out->check_count > 0) {

@@ -242,12 +242,17 @@ bind_from_subquery(struct binder *b, struct scope *scope, const struct ast_from 
 
 /* ---- views ---- */
 
+/* The targets of a UNION are not computed, so a cast of one needs a query around it. */
 static enum status
-cast_to_columns(struct binder *b, const struct table_def *view, struct query *query)
+cast_to_columns(struct binder *b, const struct table_def *view, struct query **query_io)
 {
-    ASSERT(query->target_count == view->column_count);
+    ASSERT((*query_io)->target_count == view->column_count);
     for (unsigned i = 0; i < view->column_count; i++) {
-        struct expr **expr = &query->targets[i].expr;
+        if ((*query_io)->targets[i].expr->type != view->columns[i].type &&
+            !bind__targets_are_free(*query_io)) {
+            *query_io = bind__wrap(b, *query_io);
+        }
+        struct expr **expr = &(*query_io)->targets[i].expr;
         TRY(bind__coerce(b, *expr, view->columns[i].type, -1, CAST_EXPLICIT, 0, expr));
     }
     return STATUS_OK;
@@ -283,7 +288,7 @@ bind__view(struct binder *b, struct scope *parent, const struct table_def *view,
     enum status status =
         bind__select(b, parent, NULL, &script.statements[0]->select, false, query_out);
     if (status == STATUS_OK && is_system) {
-        status = cast_to_columns(b, view, *query_out);
+        status = cast_to_columns(b, view, query_out);
     }
     b->cx = outer.cx;
     b->params = outer.params;

@@ -183,6 +183,15 @@ refuse_aggregate_syntax(struct binder *b, const struct ast_expr *ast)
 
 /* ---- calls ---- */
 
+void
+bind__note_call(struct binder *b, const struct func *func)
+{
+    if (func->has_effects) {
+        b->effect_count++;
+        b->effect = b->effect != NULL ? b->effect : arena_printf(b->arena, "%s()", func->name);
+    }
+}
+
 static struct expr *
 new_call(struct binder *b, const struct ast_expr *ast, const struct func_match *match,
          struct expr **args)
@@ -193,11 +202,7 @@ new_call(struct binder *b, const struct ast_expr *ast, const struct func_match *
     expr->op.sql_syntax = ast->kind == AST_FUNC && ast->op.sql_syntax;
     expr->arg_count = ast->args.count;
     expr->args = args;
-    if (match->func->has_effects) {
-        b->effect_count++;
-        b->effect =
-            b->effect != NULL ? b->effect : arena_printf(b->arena, "%s()", match->func->name);
-    }
+    bind__note_call(b, match->func);
     return expr;
 }
 

@@ -291,6 +291,10 @@ MUST_CHECK enum status bind__operator(struct binder *b, const char *schema, cons
 MUST_CHECK enum status bind__operator_of(struct binder *b, const char *name, struct expr **left,
                                          struct expr **right, int position,
                                          const struct func **func_out);
+/* A statement that calls a function with effects, such as nextval(), does not only read. */
+void bind__note_call(struct binder *b, const struct func *func);
+/* The same for all calls in a stored expression, which another binder has bound. */
+void bind__note_effects(struct binder *b, const struct expr *stored);
 MUST_CHECK enum status bind__function(struct binder *b, struct scope *scope,
                                       const struct ast_expr *ast, struct expr **expr_out);
 /* Finds what a call of `ast` with these arguments means, and casts them; where there is no

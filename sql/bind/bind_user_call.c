@@ -181,6 +181,7 @@ pass_argument(struct binder *b, const struct candidate *chosen, const struct ast
         }
     }
     TRY(stored_bind(b->cx, parameter->default_sql, NULL, expr_out));
+    bind__note_effects(b, *expr_out);
     return bind__coerce(b, *expr_out, parameter->type, -1, CAST_ASSIGNMENT, ast->position,
                         expr_out);
 }

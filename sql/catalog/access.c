@@ -3,6 +3,7 @@
 #include "base/hash.h"
 #include "sql/catalog/catalog_internal.h"
 #include "sql/catalog/functions.h"
+#include "sql/func/builtin_proc.h"
 
 #define ALL_RIGHTS UINT32_MAX
 /* The rights on an ACL_ROLE are the asking role's attributes, followed by its memberships. */
@@ -159,10 +160,13 @@ access_refuse(struct sql_context *cx, struct object_ref ref, uint32_t rights)
     const char *name;
     TRY(securable_load(cx, ref, &object));
     struct user_function *routine = NULL;
+    struct builtin_proc builtin;
     TRY(securable_name(cx, ref, &name));
-    TRY(ref.kind == ACL_FUNCTION && ref.id >= CATALOG_OBJECT_ID_END
-            ? catalog_find_functions(cx, &(struct function_search){.oid = ref.id}, &routine)
-            : STATUS_OK);
+    if (ref.kind == ACL_FUNCTION && builtin_proc_find(ref.id, &builtin)) {
+        routine = builtin_proc_describe(&builtin, cx->arena);
+    } else if (ref.kind == ACL_FUNCTION) {
+        TRY(catalog_find_functions(cx, &(struct function_search){.oid = ref.id}, &routine));
+    }
     return access_deny(
         cx, "%s %s %s", rights == RIGHT_OWNER ? "must be owner of" : "permission denied for",
         routine != NULL ? routine_kind_name((int)routine->kind) : securable_noun(&object),
@@ -194,6 +198,16 @@ enum status
 access_require_type(struct sql_context *cx, const struct type *type, uint32_t rights)
 {
     return access_require(cx, ACL_TYPE, type_securable_id(type), rights);
+}
+
+enum status
+access_require_step(struct sql_context *cx, uint32_t aggregate, uint32_t step)
+{
+    struct securable object;
+    struct sql_context of_owner = *cx;
+    TRY(securable_load(cx, (struct object_ref){ACL_FUNCTION, aggregate, 0}, &object));
+    of_owner.acting.role = object.owner;
+    return access_require(&of_owner, ACL_FUNCTION, step, RIGHT_EXECUTE);
 }
 
 enum status

@@ -47,6 +47,9 @@ MUST_CHECK enum status access_require_column(struct sql_context *cx,
                                              unsigned attribute_no, uint32_t rights);
 MUST_CHECK enum status access_require_type(struct sql_context *cx, const struct type *type,
                                            uint32_t rights);
+/* Not about the current role: the owner of a user's aggregate needs EXECUTE on its steps. */
+MUST_CHECK enum status access_require_step(struct sql_context *cx, uint32_t aggregate,
+                                           uint32_t step);
 /* It must own the object or its schema. */
 MUST_CHECK enum status access_require_drop(struct sql_context *cx, enum acl_kind kind,
                                            uint32_t id, uint32_t schema);

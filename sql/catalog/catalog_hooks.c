@@ -662,6 +662,7 @@ catalog_func_hooks(void)
         .role_id = catalog_role_id,
         .has_privilege = catalog__has_privilege,
         .require = access_require,
+        .require_step = access_require_step,
         .row_security_active = catalog__row_security_active,
         .role_name = role_name,
         .role_by_name = role_by_name,

@@ -265,6 +265,11 @@ catalog_put_function(struct sql_context *cx, struct user_function *function)
 enum status
 catalog_drop_function(struct sql_context *cx, uint32_t oid)
 {
+    struct value key = value_oid(oid), *row; /* its types may be gone already */
+    TRY(catalog__read_row(cx, FUNCTION_OID_INDEX, &key, 1, &row));
+    TRY(row == NULL ? STATUS_OK
+                    : references_check_others(
+                          cx, oid, 0, copy_text(cx, &row[COL_RUSTYDB_FUNCTION_PRONAME])));
     TRY(catalog__drop_securable(cx, oid));
     return delete_row(cx, oid);
 }

@@ -5,6 +5,7 @@
 #include "storage/txn/snapshot.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 struct object_kind {
     const char *name, *sqlstate;
@@ -46,6 +47,19 @@ static const struct reference_column {
     {RUSTYDB_TYPE_OID, COL_RUSTYDB_TYPE_TYPSUBTYPE, &type_kind},
 };
 
+/* The catalog tables that name functions and types in stored texts and lists, or that describe
+ * an object whose id is their first column. */
+static const uint32_t mentioning_tables[] = {
+    PG_ATTRDEF_OID,     PG_CONSTRAINT_OID,  PG_INDEX_OID,         PG_REWRITE_OID,
+    RUSTYDB_POLICY_OID, PARTITION_KEY_OID,  RUSTYDB_FUNCTION_OID, RUSTYDB_TYPE_OID,
+    RUSTYDB_ACL_OID,    RUSTYDB_COMMENT_OID};
+
+static bool
+describes_objects(uint32_t table)
+{
+    return table == RUSTYDB_ACL_OID || table == RUSTYDB_COMMENT_OID;
+}
+
 struct reference {
     uint32_t object; /* 0: none, or one that no other session can drop */
     uint32_t attribute_no;
@@ -54,22 +68,28 @@ struct reference {
 
 /* An array type has no row and no lock of its own: its element type stands for it. */
 static struct reference
-reference_of(struct sql_context *cx, const struct reference_column *column,
-             const struct value *values)
+reference_to(struct sql_context *cx, uint32_t object, bool is_type)
 {
-    struct reference reference = {.object = values[column->no].u32,
-                                  .is_type = column->kind == &type_kind};
+    struct reference reference = {.object = object, .is_type = is_type};
     if (reference.object < CATALOG_OBJECT_ID_END ||
         object_is_temporary((struct object_id){reference.object})) {
         return (struct reference){0};
     }
-    const struct type *type = column->kind == &type_kind
-                                  ? catalog_known_type(cx->catalog->catalogs, reference.object)
-                                  : NULL;
+    const struct type *type =
+        is_type ? catalog_known_type(cx->catalog->catalogs, object) : NULL;
     if (type != NULL) {
         reference.object = type_owner(type_named(type))->oid;
     }
-    if (column->table == PG_DEPEND_OID) {
+    return reference;
+}
+
+static struct reference
+reference_of(struct sql_context *cx, const struct reference_column *column,
+             const struct value *values)
+{
+    struct reference reference =
+        reference_to(cx, values[column->no].u32, column->kind == &type_kind);
+    if (reference.object != 0 && column->table == PG_DEPEND_OID) {
         reference.attribute_no = (uint32_t)values[COL_RUSTYDB_DEPEND_REFOBJSUBID].i32;
     }
     return reference;
@@ -189,6 +209,11 @@ references_hold(struct sql_context *cx, uint32_t table, const struct value *valu
             cx->temporary->may_refer = true;
         }
     }
+    for (size_t i = 0; i < ARRAY_SIZE(mentioning_tables); i++) {
+        if (mentioning_tables[i] == table && temporary_used(cx)) {
+            cx->temporary->may_refer = true;
+        }
+    }
     return takes_type_name(table, values)
                ? check_type_name(cx, table == PG_CLASS_OID, values, before)
                : STATUS_OK;
@@ -214,6 +239,7 @@ references_hold_securable(struct sql_context *cx, struct object_ref ref)
 {
     const struct object_kind *kind = ref.kind == ACL_FUNCTION     ? &function_kind
                                      : ref.kind == ACL_TYPE       ? &type_kind
+                                     : ref.kind == ACL_SCHEMA     ? &schema_kind
                                      : ref.kind == ACL_TABLESPACE ? &tablespace_kind
                                                                   : NULL;
     return kind == NULL || ref.id < CATALOG_OBJECT_ID_END ||
@@ -292,8 +318,10 @@ mentions(const struct type *type, const struct value *value, uint32_t id)
 static bool
 row_mentions(const struct catalog_scan *scan, uint32_t id)
 {
-    bool found =
-        scan->table->id.v == RUSTYDB_ACL_OID && scan->values[COL_RUSTYDB_ACL_OBJOID].u32 == id;
+    if (describes_objects(scan->table->id.v)) {
+        return scan->values[0].u32 == id;
+    }
+    bool found = false;
     for (unsigned i = 0; !found && i < scan->table->column_count; i++) {
         found = !scan->values[i].is_null &&
                 mentions(scan->table->columns[i].type, &scan->values[i], id);
@@ -306,10 +334,6 @@ row_mentions(const struct catalog_scan *scan, uint32_t id)
 static enum status
 collect_mentions(struct sql_context *cx, uint32_t object, struct buf *out)
 {
-    static const uint32_t tables[] = {
-        PG_ATTRDEF_OID,       PG_CONSTRAINT_OID,  PG_INDEX_OID,
-        PG_REWRITE_OID,       RUSTYDB_POLICY_OID, PARTITION_KEY_OID,
-        RUSTYDB_FUNCTION_OID, RUSTYDB_TYPE_OID,   RUSTYDB_ACL_OID};
     const struct type *type = catalog_known_type(cx->catalog->catalogs, object);
     const struct type *multirange =
         type != NULL && type->base == NULL ? type->multirange : NULL;
@@ -318,14 +342,14 @@ collect_mentions(struct sql_context *cx, uint32_t object, struct buf *out)
                             multirange != NULL ? multirange->oid : 0,
                             multirange != NULL ? multirange->array_type->oid : 0};
     enum status status = STATUS_OK;
-    for (size_t i = 0; status == STATUS_OK && i < ARRAY_SIZE(tables); i++) {
+    for (size_t i = 0; status == STATUS_OK && i < ARRAY_SIZE(mentioning_tables); i++) {
         struct catalog_scan scan;
         bool found;
-        TRY(catalog__has_table(cx, tables[i], &found));
+        TRY(catalog__has_table(cx, mentioning_tables[i], &found));
         if (!found) {
             continue;
         }
-        TRY(catalog__scan_all(cx, tables[i], &scan));
+        TRY(catalog__scan_all(cx, mentioning_tables[i], &scan));
         while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
             for (size_t k = 0; k < ARRAY_SIZE(ids) && ids[k] != 0; k++) {
                 if (row_mentions(&scan, ids[k])) {
@@ -373,6 +397,54 @@ references_check_seen(struct sql_context *cx, struct object_id object)
 
 /* ---- temporary objects ---- */
 
+/* Appends a struct reference for each function, type and relation that a stored text names. */
+static void
+collect_of_text(struct sql_context *cx, struct slice stored, struct buf *out)
+{
+    const char *at = arena_strndup(cx->arena, stored.data, stored.size);
+    while ((at = strstr(at, "\"$")) != NULL) {
+        bool is_function = at[2] == 'f';
+        at += 2 + is_function;
+        if (strncmp(at, "\".\"", 3) != 0) {
+            continue;
+        }
+        char *end;
+        struct reference one =
+            reference_to(cx, (uint32_t)strtoul(at + 3, &end, 10), !is_function);
+        one.attribute_no = strncmp(end, "\").\"$", 5) == 0 /* STORED_FIELD_FORMAT */
+                               ? (uint32_t)strtoul(end + 5, NULL, 10)
+                               : 0;
+        one.is_type = false; /* a text keeps no rows of the type */
+        if (one.object != 0) {
+            buf_append(out, &one, sizeof(one));
+        }
+    }
+}
+
+/* The same for all stored texts of the session's temporary objects in one catalog table. */
+static enum status
+collect_of_texts(struct sql_context *cx, uint32_t table, struct buf *out)
+{
+    struct catalog_scan scan;
+    bool found;
+    enum status status;
+    TRY(catalog__has_table(cx, table, &found));
+    if (!found || describes_objects(table)) {
+        return STATUS_OK;
+    }
+    TRY(catalog__scan_all(cx, table, &scan));
+    scan.in_copy = true;
+    while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+        for (unsigned i = 0; i < scan.table->column_count; i++) {
+            if (scan.table->columns[i].type == TYPE_TEXT && !scan.values[i].is_null) {
+                collect_of_text(cx, scan.values[i].bytes, out);
+            }
+        }
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
 /* Takes `references`. A session is in the list while it has some. */
 static void
 replace_published(struct catalogs *catalogs, struct temporary *temporary, struct buf references)
@@ -401,6 +473,9 @@ references_publish(struct sql_context *cx)
     struct buf references = BUF_EMPTY;
     txn_next_command(cx->txn);
     enum status status = collect(cx, 0, &references);
+    for (size_t i = 0; status == STATUS_OK && i < ARRAY_SIZE(mentioning_tables); i++) {
+        status = collect_of_texts(cx, mentioning_tables[i], &references);
+    }
     if (status != STATUS_OK) {
         buf_deinit(&references);
         return status;

@@ -62,12 +62,18 @@ is_confidential(uint32_t relation)
            relation == PG_USER_MAPPING_OID || relation == PG_LARGEOBJECT_OID;
 }
 
+static bool
+is_restricted(struct object_ref ref)
+{
+    const struct func *func = ref.kind == ACL_FUNCTION ? func_by_oid(ref.id) : NULL;
+    return func != NULL && func_is_restricted(func);
+}
+
 static struct acl
 initial_acl(struct sql_context *cx, struct object_ref ref, uint32_t owner)
 {
     struct acl acl = acl_default(cx->arena, (int)ref.kind, owner);
-    const struct func *func = ref.kind == ACL_FUNCTION ? func_by_oid(ref.id) : NULL;
-    if (func != NULL && func_is_restricted(func)) {
+    if (is_restricted(ref)) {
         acl_remove(&acl, (struct acl_item){ROLE_PUBLIC, owner, RIGHT_EXECUTE});
     }
     if (is_relation(ref) && ref.id < CATALOG_OBJECT_ID_END && !is_confidential(ref.id)) {
@@ -122,6 +128,7 @@ catalog__show_securable(struct sql_context *cx, struct object_ref ref, struct va
 {
     struct securable object;
     TRY(securable_load(cx, ref, &object));
+    object.has_acl |= is_restricted(ref); /* NULL would mean that PUBLIC may call it */
     *owner_out = value_oid(object.owner);
     *acl_out = (struct value){.is_null = !object.has_acl};
     return object.has_acl ? acl_write(cx, &object.acl, &acl_out->bytes) : STATUS_OK;

@@ -69,17 +69,49 @@ add_proc(struct view_rows *rows, const struct user_function *one, char kind)
 
 struct builtin_rows {
     struct view_rows *rows;
-    bool *is_listed; /* by oid */
+    struct sql_context *cx;
+    bool *is_listed, *has_acl; /* by oid */
+    enum status status;
 };
+
+/* One scan is much cheaper than a look-up for each function. */
+static enum status
+find_acls(struct sql_context *cx, bool *has_acl)
+{
+    struct catalog_scan scan;
+    bool found;
+    enum status status;
+    TRY(catalog__has_table(cx, RUSTYDB_ACL_OID, &found));
+    if (!found) {
+        return STATUS_OK;
+    }
+    TRY(catalog__scan_all(cx, RUSTYDB_ACL_OID, &scan));
+    while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+        uint32_t oid = scan.values[COL_RUSTYDB_ACL_OBJOID].u32;
+        if (oid < CATALOG_OBJECT_ID_END) {
+            has_acl[oid] = true;
+        }
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
 
 static void
 add_builtin(void *arg, const struct builtin_proc *proc)
 {
     struct builtin_rows *all = arg;
-    ASSERT(proc->func.oid < CATALOG_OBJECT_ID_END);
-    if (!all->is_listed[proc->func.oid]) {
-        all->is_listed[proc->func.oid] = true;
+    uint32_t oid = proc->func.oid;
+    ASSERT(oid < CATALOG_OBJECT_ID_END);
+    if (all->is_listed[oid] || all->status != STATUS_OK) {
+        return;
+    }
+    all->is_listed[oid] = true;
+    struct value *v =
         add_proc(all->rows, builtin_proc_describe(proc, all->rows->arena), proc->kind);
+    if (all->has_acl[oid] || func_is_restricted(&proc->func)) {
+        all->status =
+            catalog__show_securable(all->cx, (struct object_ref){ACL_FUNCTION, oid, 0},
+                                    &v[COL_PG_PROC_PROOWNER], &v[COL_PG_PROC_PROACL]);
     }
 }
 
@@ -115,9 +147,14 @@ view_functions(const struct table_def *table, struct sql_context *cx, struct val
 {
     struct view_rows rows;
     view_rows_init(&rows, table, cx);
-    struct builtin_rows builtins = {&rows,
-                                    arena_array(rows.arena, bool, CATALOG_OBJECT_ID_END)};
+    struct builtin_rows builtins = {
+        .rows = &rows,
+        .cx = cx,
+        .is_listed = arena_array(rows.arena, bool, CATALOG_OBJECT_ID_END),
+        .has_acl = arena_array(rows.arena, bool, CATALOG_OBJECT_ID_END)};
+    TRY(find_acls(cx, builtins.has_acl));
     builtin_procs_each(add_builtin, &builtins);
+    TRY(builtins.status);
     TRY(add_user_functions(cx, &rows));
     return view_rows_give(&rows, values_out, row_count_out);
 }

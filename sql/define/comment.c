@@ -1,5 +1,7 @@
-/* comment.c: COMMENT ON. SPDX-License-Identifier: Apache-2.0 */
+/* comment.c: COMMENT ON. The object is locked, so that DROP finds the comment.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/relation_kinds.h"
+#include "sql/catalog/references.h"
 #include "sql/session/locked_names.h"
 #include "sql/session/session_internal.h"
 
@@ -41,7 +43,11 @@ find_in_relation(struct sql_session *session, const struct ast_comment *ast,
     if (index != NULL) {
         TRY(access_require(cx, ACL_RELATION, index->id.v, RIGHT_OWNER));
         place->object = index->id.v;
-        return STATUS_OK;
+        TRY(ddl__lock(session, table->id, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE));
+        TRY(catalog_find_index(cx, ast->relation.schema, ast->relation.name, &table, &index));
+        return index != NULL && index->id.v == place->object
+                   ? access_require(cx, ACL_RELATION, place->object, RIGHT_OWNER)
+                   : find_in_relation(session, ast, place);
     }
     TRY(ddl__get_owned(cx, &ast->relation, &table));
     if (ast->kind == AST_COMMENT_RELATION) {
@@ -86,14 +92,18 @@ find_place(struct sql_session *session, const struct ast_comment *ast,
     case AST_COMMENT_SCHEMA:
         place->class_id = COMMENT_ON_SCHEMA;
         TRY(securable_find(cx, ACL_SCHEMA, ast->name, &place->object));
-        return access_require(cx, ACL_SCHEMA, place->object, RIGHT_OWNER);
+        TRY(access_require(cx, ACL_SCHEMA, place->object, RIGHT_OWNER));
+        return references_hold_securable(cx, (struct object_ref){ACL_SCHEMA, place->object, 0});
     case AST_COMMENT_TYPE:
         place->class_id = COMMENT_ON_TYPE;
         TRY(catalog_find_type(cx, ast->relation.schema, ast->relation.name, &type));
-        place->object = type == NULL ? 0 : type->oid;
-        return type != NULL ? access_require_type(cx, type, RIGHT_OWNER)
-                            : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
-                                        "type \"%s\" does not exist", ast->relation.name);
+        if (type == NULL) {
+            return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                             "type \"%s\" does not exist", ast->relation.name);
+        }
+        place->object = type->oid;
+        TRY(access_require_type(cx, type, RIGHT_OWNER));
+        return references_hold_type(cx, type, 0);
     default:
         return find_in_relation(session, ast, place);
     }

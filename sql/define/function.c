@@ -358,6 +358,16 @@ written_signature(struct sql_context *cx, const struct ast_signature *ast,
     return arena_printf(cx->arena, "%s(%s)", ast->name.name, types);
 }
 
+enum status
+ddl__refuse_ambiguous(struct sql_context *cx, const struct ast_signature *ast)
+{
+    const char *noun = routine_kind_name(ast->kind);
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_AMBIGUOUS_FUNCTION,
+              "%s name \"%s\" is not unique", noun, ast->name.name);
+    diag_hint(cx->diag, "Specify the argument list to select the %s unambiguously.", noun);
+    return STATUS_INVALID;
+}
+
 static enum status
 find_by_name(struct sql_context *cx, const struct ast_signature *ast, bool missing_ok,
              struct user_function **function_io)
@@ -366,12 +376,7 @@ find_by_name(struct sql_context *cx, const struct ast_signature *ast, bool missi
     struct user_function *one = *function_io;
     for (*function_io = NULL; one != NULL; one = one->next) {
         if (routine_is_called(one, ast->kind) && *function_io != NULL) {
-            noun = routine_kind_name(ast->kind);
-            diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_AMBIGUOUS_FUNCTION,
-                      "%s name \"%s\" is not unique", noun, ast->name.name);
-            diag_hint(cx->diag, "Specify the argument list to select the %s unambiguously.",
-                      noun);
-            return STATUS_INVALID;
+            return ddl__refuse_ambiguous(cx, ast);
         }
         *function_io = routine_is_called(one, ast->kind) ? one : *function_io;
     }

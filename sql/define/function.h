@@ -15,6 +15,12 @@ MUST_CHECK enum status ddl__find_function(struct sql_context *cx,
 MUST_CHECK enum status ddl__drop_function(struct sql_session *session,
                                           const struct ast_drop *statement, unsigned no,
                                           struct sql_sink *sink, bool *found_out);
+/* The same over built-in functions and those of users together (builtin_function.c). */
+MUST_CHECK enum status ddl__find_any_function(struct sql_context *cx,
+                                              const struct ast_signature *ast,
+                                              uint32_t *oid_out);
+/* 42725 */
+enum status ddl__refuse_ambiguous(struct sql_context *cx, const struct ast_signature *ast);
 bool ddl__is_builtin_function(const char *name);
 /* 0A000 for a pseudo-type. */
 MUST_CHECK enum status ddl__refuse_pseudo_type(struct sql_context *cx, const struct type *type);

@@ -88,6 +88,8 @@ struct func_catalog_hooks {
     /* 42501 unless the current role has one of the rights. */
     enum status (*require)(struct sql_context *cx, enum acl_kind kind, uint32_t id,
                            uint32_t rights);
+    /* 42501 unless the owner of a user's aggregate may call one of its steps. */
+    enum status (*require_step)(struct sql_context *cx, uint32_t aggregate, uint32_t step);
     enum status (*database_name)(struct sql_context *cx, uint32_t oid, struct buf *out,
                                  bool *found_out);
     enum status (*relation_is_visible)(struct sql_context *cx, uint32_t oid, bool *visible_out,

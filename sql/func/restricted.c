@@ -1,5 +1,6 @@
-/* restricted.c: which built-in functions only superusers may call. A function that acts on the
- * server is volatile, so a new one is restricted until it is listed here.
+/* restricted.c: the built-in functions on which PUBLIC has no EXECUTE until it is granted. A
+ * function that acts on the server is volatile, so a new one is restricted until it is listed
+ * here. pg_init_privs (system_views.def) names the restricted ones for pg_dump.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/func.h"
 
@@ -32,6 +33,7 @@ static const char *const for_any_role[] = {"clock_timestamp",
                                            "pg_advisory_unlock_shared",
                                            "pg_advisory_xact_lock",
                                            "pg_advisory_xact_lock_shared",
+                                           "pg_blocking_pids",
                                            "pg_cancel_backend",
                                            "pg_current_wal_lsn",
                                            "pg_database_size",

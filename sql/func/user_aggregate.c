@@ -31,8 +31,12 @@ static enum status
 begin_steps(struct func_call *call, struct step_states **steps_out)
 {
     if (call->state == NULL) {
-        TRY(call->cx->catalog_hooks->require(call->cx, ACL_FUNCTION, call->aggregate->oid,
-                                             RIGHT_EXECUTE));
+        const struct user_aggregate *own =
+            CONTAINER_OF(call->aggregate, const struct user_aggregate, aggregate);
+        const uint32_t steps[] = {own->transition.oid, own->final.oid};
+        for (unsigned i = 0; i < ARRAY_SIZE(steps) && steps[i] != 0; i++) {
+            TRY(call->cx->catalog_hooks->require_step(call->cx, own->aggregate.oid, steps[i]));
+        }
         call->state = arena_new(call->state_arena, struct step_states);
     }
     *steps_out = call->state;
@@ -54,6 +58,7 @@ call_step(const struct func_call *outer, const struct func *step, void **state,
                              .state_arena = outer->state_arena};
     enum status status;
     if (step->run == NULL) {
+        call.aggregate = outer->aggregate; /* so the caller needs no EXECUTE on the step */
         status = call.cx->session_hooks->call_function(&call, step->oid, values, result_out);
     } else {
         struct vector args[FUNC_ARGS_DECLARED_MAX], result;

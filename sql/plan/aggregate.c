@@ -49,6 +49,7 @@ plan__aggregate(struct planner *pl, const struct expr *expr, const struct layout
         .order = expr->op.order,
         .state_no = pl->plan->state_count++,
     };
+    TRY(plan__require_call(pl, expr));
     order_distinct(pl, out);
     for (unsigned i = 0; i < expr->arg_count; i++) {
         TRY(plan__scalar(pl, expr->args[i], input, &out->args[i]));

@@ -1,5 +1,6 @@
 /* plan.c: from a query to its operators: FROM, WHERE, groups, targets, order, limit.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/bind.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
@@ -713,7 +714,12 @@ plan_query(struct sql_context *cx, const struct query *query, struct plan **plan
         *plan_out = plan;
         return STATUS_OK;
     }
-    TRY(plan_any(&pl, &plan->root));
+    enum status status = plan_any(&pl, &plan->root);
+    if (status != STATUS_OK) {
+        *plan = (struct plan){.refusal = query_take_refusal(cx)};
+        *plan_out = plan->refusal != NULL ? plan : NULL;
+        return plan->refusal != NULL ? STATUS_OK : status;
+    }
     if (query->is_cursor) {
         plan__pace(&pl, &plan->root);
     }

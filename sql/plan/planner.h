@@ -139,6 +139,8 @@ uint64_t conjunct__mask(const struct expr *expr, uint64_t inside);
 /* ---- scalar.c ---- */
 MUST_CHECK enum status plan__scalar(struct planner *pl, const struct expr *expr,
                                     const struct layout *layout, struct px **px_out);
+/* 42501 unless the role has EXECUTE on what the node itself calls. */
+MUST_CHECK enum status plan__require_call(struct planner *pl, const struct expr *expr);
 /* `in` (EXPR_IN_SUBQUERY) asked of one row: left = right; `unknown`: what NULL counts as. */
 struct px *plan__in_row(struct planner *pl, const struct expr *in, struct px *left,
                         struct px *right, bool unknown);

@@ -290,6 +290,38 @@ uses_func(enum expr_kind kind)
            kind == EXPR_IN_LIST || kind == EXPR_ANY_ARRAY || kind == EXPR_IN_SUBQUERY;
 }
 
+/* 0: the node calls nothing that has privileges. */
+static uint32_t
+called_oid(const struct expr *expr)
+{
+    const struct func *func = uses_func(expr->kind) ? expr->op.func : NULL;
+    switch (expr->kind) {
+    case EXPR_AGGREGATE:
+    case EXPR_WINDOW:
+        return expr->op.aggregate != NULL ? expr->op.aggregate->oid : expr->op.window_func->oid;
+    case EXPR_SET_CALL:
+        return expr->op.set_func->func.oid;
+    case EXPR_CAST:
+        return expr->op.cast.method == CAST_FUNC ? expr->op.cast.func->oid : 0;
+    case EXPR_FUNC:
+        if (expr->op.user_call != NULL || expr_calls(expr, "variadic_call") ||
+            expr_calls(expr, "variadic_call_stable")) {
+            return expr->args[0]->constant.u32;
+        }
+        return expr->op.words == NULL ? func->oid : 0; /* CURRENT_USER is no call */
+    default:
+        return func != NULL ? func->oid : 0;
+    }
+}
+
+enum status
+plan__require_call(struct planner *pl, const struct expr *expr)
+{
+    uint32_t oid = sql_role(pl->cx) != BOOTSTRAP_ROLE ? called_oid(expr) : 0;
+    return oid == 0 ? STATUS_OK
+                    : pl->cx->catalog_hooks->require(pl->cx, ACL_FUNCTION, oid, RIGHT_EXECUTE);
+}
+
 static void
 take_operation(struct planner *pl, const struct expr *expr, struct px *px)
 {
@@ -339,6 +371,7 @@ compile_operation(struct planner *pl, const struct expr *expr, const struct layo
         return diag_fail(pl->cx->diag, STATUS_INVALID, SQLSTATE_GROUPING_ERROR,
                          "aggregate functions are not allowed here");
     }
+    TRY(plan__require_call(pl, expr));
     struct px *px = new_px(pl, expr->kind, expr->type, expr->typmod);
     px->position = expr->position;
     take_operation(pl, expr, px);
@@ -367,11 +400,6 @@ enum status
 plan__scalar(struct planner *pl, const struct expr *expr, const struct layout *layout,
              struct px **px_out)
 {
-    if (expr->kind == EXPR_FUNC && sql_role(pl->cx) != BOOTSTRAP_ROLE &&
-        func_is_restricted(expr->op.func)) {
-        TRY(pl->cx->catalog_hooks->require(pl->cx, ACL_FUNCTION, expr->op.func->oid,
-                                           RIGHT_EXECUTE));
-    }
     *px_out = NULL;
     TRY(plan__proceed(pl, layout->count + 1));
     const struct expr *aggregate = query_lifted_aggregate(pl->query, expr, 0);

@@ -26,6 +26,7 @@ compile_call(struct planner *pl, const struct expr *expr, const struct layout *l
         out->check->type = expr->type;
         TRY(plan__domain(pl, expr->op.domain, out->check));
     }
+    TRY(plan__require_call(pl, expr));
     out->function = expr->op.set_func;
     out->column_count = MAX(out->function->column_count, 1U);
     out->arg_count = expr->arg_count;

@@ -162,6 +162,7 @@ static enum status
 compile_call(struct value_list *list, const struct expr *expr, struct plan_window_call *call)
 {
     unsigned column = 0;
+    TRY(plan__require_call(list->pl, expr));
     *call = (struct plan_window_call){
         .func = expr->op.window_func,
         .aggregate = expr->op.aggregate,

@@ -44,7 +44,8 @@ revoke_item(struct sql_context *cx, struct securable *object, struct acl_item it
     return STATUS_OK;
 }
 
-/* The grantor must hold the options also without those of the grantee. */
+/* The grantor must hold the options also without those of the grantee. An option on the
+ * relation does not count for a column, because REVOKE would not follow it there. */
 static enum status
 check_grant_option(struct sql_context *cx, const struct securable *object, struct acl_item item)
 {
@@ -56,16 +57,15 @@ check_grant_option(struct sql_context *cx, const struct securable *object, struc
         return STATUS_OK;
     }
     struct securable without = {.owner = object->owner};
-    uint32_t before, after;
+    uint32_t after;
     acl_add_all(cx->arena, &without.acl, &object->acl);
     for (unsigned i = 0; i < object->acl.count; i++) {
         if (object->acl.items[i].grantee == item.grantee) {
             TRY(revoke_item(cx, &without, object->acl.items[i], true));
         }
     }
-    TRY(grantable_by(cx, object, item.grantor, &before));
     TRY(grantable_by(cx, &without, item.grantor, &after));
-    return (GRANTABLE(item.rights) & before & ~after) == 0
+    return (GRANTABLE(item.rights) & ~after) == 0
                ? STATUS_OK
                : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_GRANT_OPERATION,
                            "grant options cannot be granted back to your own grantor");

@@ -71,15 +71,18 @@ report_shortfall(struct sql_context *cx, const struct acl_change *change, struct
                  const char *column)
 {
     uint32_t rights, valid = privileges_of((int)ref.kind);
-    const char *name;
+    const char *bare;
     TRY(access_rights(cx, sql_role(cx), ref, &rights));
-    TRY(securable_name(cx, ref, &name));
-    name = column == NULL
-               ? arena_printf(cx->arena, "\"%s\"", name)
-               : arena_printf(cx->arena, "column \"%s\" of relation \"%s\"", column, name);
+    TRY(securable_name(cx, ref, &bare));
+    const char *name =
+        column == NULL
+            ? arena_printf(cx->arena, "\"%s\"", bare)
+            : arena_printf(cx->arena, "column \"%s\" of relation \"%s\"", column, bare);
     if ((rights & (valid | GRANT_OPTIONS(valid))) == 0) {
-        return column == NULL ? access_refuse(cx, ref, valid)
-                              : access_deny(cx, "permission denied for %s", name);
+        return column != NULL ? access_deny(cx, "permission denied for %s", name)
+               : ref.kind == ACL_RELATION /* also of a view */
+                   ? access_deny(cx, "permission denied for table %s", bare)
+                   : access_refuse(cx, ref, valid);
     }
     session__notice(cx->session, cx->session->sink, "WARNING",
                     change->revokes ? SQLSTATE_PRIVILEGE_NOT_REVOKED
@@ -99,8 +102,9 @@ grant_on(struct sql_context *cx, const struct granting *g, struct object_ref ref
     TRY(txn_check(cx->txn, cx->diag));
     TRY(securable_load(cx, ref, &object));
     TRY(roles__choose_grantor(cx, &object, &change));
-    if (change.privileges == 0 ||
-        (change.privileges != privileges && g->ast->privilege_count > 0)) {
+    bool is_all =
+        column != NULL ? privileges == privileges_of(ACL_COLUMN) : g->ast->privilege_count == 0;
+    if (change.privileges == 0 || (change.privileges != privileges && !is_all)) {
         TRY(report_shortfall(cx, &change, object.ref, column));
     }
     TRY(roles__change_acl(cx, &change, &object));
@@ -196,20 +200,6 @@ find_type(struct sql_context *cx, const struct ast_relation *name, bool is_domai
 }
 
 static enum status
-find_function(struct sql_context *cx, const struct ast_signature *signature, uint32_t *id_out)
-{
-    struct user_function *function;
-    TRY(ddl__find_function(cx, signature, ddl__is_builtin_function(signature->name.name),
-                           &function));
-    if (function == NULL) {
-        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "GRANT or REVOKE on a built-in function is not supported");
-    }
-    *id_out = function->func.oid;
-    return STATUS_OK;
-}
-
-static enum status
 grant_on_named(struct sql_context *cx, const struct granting *g,
                const struct ast_signature *object)
 {
@@ -221,7 +211,7 @@ grant_on_named(struct sql_context *cx, const struct granting *g,
         return grant_on_relation(cx, g, table);
     }
     TRY(ref.kind == ACL_TYPE       ? find_type(cx, name, g->ast->of_domains, &ref.id)
-        : ref.kind == ACL_FUNCTION ? find_function(cx, object, &ref.id)
+        : ref.kind == ACL_FUNCTION ? ddl__find_any_function(cx, object, &ref.id)
                                    : securable_find(cx, ref.kind, name->name, &ref.id));
     if (ref.kind == ACL_LANGUAGE && ref.id != LANGUAGE_SQL_OID) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,

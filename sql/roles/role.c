@@ -55,6 +55,12 @@ check_unreserved(struct sql_context *cx, const char *name, const char *detail)
     return STATUS_INVALID;
 }
 
+enum status
+roles__check_alterable(struct sql_context *cx, const char *name)
+{
+    return check_unreserved(cx, name, "Cannot alter reserved roles.");
+}
+
 static enum status
 check_new_name(struct sql_context *cx, const char *name)
 {
@@ -153,7 +159,7 @@ statement__alter_role(struct sql_session *session, struct run *run, struct sql_s
     const struct ast_role *ast = &run->compiled->ast->role;
     struct sql_context *cx = &session->cx;
     struct role role;
-    TRY(check_unreserved(cx, ast->name, "Cannot alter reserved roles."));
+    TRY(roles__check_alterable(cx, ast->name));
     /* A role that can only change its own password must not hold up all other changes. */
     bool manages_roles;
     TRY(access_has_attribute(cx, sql_role(cx), ROLE_CREATEROLE, &manages_roles));

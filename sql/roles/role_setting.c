@@ -19,6 +19,7 @@ find_target(struct sql_context *cx, const struct ast_role_setting *ast,
                    : access_require_attribute(cx, ROLE_SUPERUSER,
                                               "must be superuser to alter settings globally");
     }
+    TRY(roles__check_alterable(cx, ast->role));
     TRY(catalog_named_role(cx, ast->role, &role));
     setting->role = role.id;
     if (role.flags[ROLE_SUPERUSER]) {

@@ -54,3 +54,7 @@ MUST_CHECK enum status roles__check_unused(struct sql_session *session,
 /* ---- policy.c ---- */
 /* Removes the role from all policies, and drops those that named no other. */
 MUST_CHECK enum status roles__leave_policies(struct sql_context *cx, uint32_t role);
+
+/* ---- role.c ---- */
+/* 42939 for the name of a predefined role. `name` may be NULL. */
+MUST_CHECK enum status roles__check_alterable(struct sql_context *cx, const char *name);

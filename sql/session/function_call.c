@@ -91,7 +91,8 @@ plan_call(struct func_call *call, uint32_t oid)
     cx.param_count = 0;
     struct planned_function *planned = arena_new(cx.arena, struct planned_function);
     TRY(user_function_get(&cx, oid, &planned->function));
-    TRY(access_require(&cx, ACL_FUNCTION, oid, RIGHT_EXECUTE));
+    TRY(call->aggregate == NULL ? access_require(&cx, ACL_FUNCTION, oid, RIGHT_EXECUTE)
+                                : STATUS_OK);
     TRY(function__enter(&cx, planned->function));
     planned->acting = cx.acting;
     TRY(plan_body(&cx, planned));

@@ -23,10 +23,15 @@ session__end_lookup(struct sql_session *session, bool is_first)
 bool
 session__is_superuser_setting(const char *name)
 {
-    return strcasecmp(name, "lo_compat_privileges") == 0 ||
-           strcasecmp(name, "log_min_duration_statement") == 0 ||
-           strcasecmp(name, "session_replication_role") == 0 ||
-           strcasecmp(name, "temp_file_limit") == 0;
+    static const char *const names[] = {"deadlock_timeout",     "lc_messages",
+                                        "lo_compat_privileges", "log_min_duration_statement",
+                                        "log_statement",        "session_replication_role",
+                                        "temp_file_limit",      "track_io_timing"};
+    bool found = false;
+    for (unsigned i = 0; i < ARRAY_SIZE(names); i++) {
+        found |= strcasecmp(name, names[i]) == 0;
+    }
+    return found;
 }
 
 bool

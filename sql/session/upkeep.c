@@ -444,7 +444,7 @@ vacuum_tables(struct maintenance *m, const struct ast_vacuum *vacuum, struct buf
         maintenance_add(m,
                         (struct work){.kind = WORK_VACUUM, .table = task_at(tasks, i).table});
     }
-    if (options.full) {
+    if (options.full && task_count(tasks) > 0) { /* it costs every node a checkpoint */
         maintenance_add(m, (struct work){.kind = WORK_RELEASE_SPACE});
     }
     TRY(maintenance_on_each_node(m));

@@ -11,7 +11,7 @@
     "int; "                                                                                    \
     "CREATE TYPE e AS ENUM ('x'); CREATE TABLE t (a used, b text); CREATE SEQUENCE q; "        \
     "CREATE TYPE part AS (a int); CREATE TYPE whole AS (p part); "                             \
-    "CREATE FUNCTION f() RETURNS int LANGUAGE sql AS 'SELECT 1'"
+    "CREATE INDEX i ON t (a); CREATE FUNCTION f() RETURNS int LANGUAGE sql AS 'SELECT 1'"
 #define RETYPE_PART "ALTER TYPE part ALTER ATTRIBUTE a TYPE text"
 
 /* `first` runs in one session, `second` in the other, `third` (may be NULL) in the first again.
@@ -32,7 +32,12 @@ static const struct race {
     {"BEGIN; ALTER TYPE part DROP ATTRIBUTE a", "CREATE VIEW v AS SELECT (NULL::part).a", NULL,
      "55P03"},
     {"BEGIN; DROP TYPE e", "GRANT ALL ON TYPE e TO pg_monitor", NULL, "55P03"},
+    {"BEGIN; COMMENT ON TYPE e IS 'c'", "DROP TYPE e", NULL, "55P03"},
+    {"BEGIN; COMMENT ON SCHEMA empty IS 'c'", "DROP SCHEMA empty", NULL, "55P03"},
+    {"BEGIN; DROP INDEX i", "COMMENT ON INDEX i IS 'c'", NULL, "55P03"},
 
+    {OLD_SNAPSHOT, "COMMENT ON TYPE e IS 'c'", "DROP TYPE e", "40001"},
+    {OLD_SNAPSHOT, "DROP TYPE e", "COMMENT ON TYPE e IS 'c'", "42704"},
     {OLD_SNAPSHOT, "CREATE VIEW v AS SELECT f()", "DROP FUNCTION f", "40001"},
     {OLD_SNAPSHOT, "CREATE VIEW v AS SELECT NULL::e[] IS NULL", "DROP TYPE e", "40001"},
     {OLD_SNAPSHOT, "CREATE PROCEDURE p(e[]) LANGUAGE sql AS ''", "DROP TYPE e", "40001"},
@@ -61,6 +66,12 @@ static const struct race {
     {"CREATE TEMP TABLE u (a e[])", "DROP TYPE e CASCADE", NULL, "2BP01"},
     {"CREATE TEMP TABLE u (a d)", "DROP SCHEMA s CASCADE", NULL, "2BP01"},
     {"CREATE TEMP TABLE u (a int DEFAULT nextval('q'))", "DROP SEQUENCE q", NULL, "2BP01"},
+    {"CREATE TEMP VIEW v AS SELECT f()", "DROP FUNCTION f CASCADE", NULL, "2BP01"},
+    {"CREATE TEMP TABLE u (a int DEFAULT f())", "DROP FUNCTION f", NULL, "2BP01"},
+    {"CREATE TEMP VIEW v AS SELECT NULL::e[] IS NULL", "DROP TYPE e", NULL, "2BP01"},
+    {"CREATE TEMP TABLE u (a int CHECK (a::d > 0))", "DROP DOMAIN d", NULL, "2BP01"},
+    {"CREATE TEMP VIEW v AS SELECT (NULL::part).a", "ALTER TYPE part DROP ATTRIBUTE a", NULL,
+     "2BP01"},
     {"CREATE TEMP VIEW v AS SELECT b FROM t", "ALTER TABLE t DROP b", NULL, "2BP01"},
     {"CREATE TEMP VIEW v AS SELECT b FROM t", "ALTER TABLE t ALTER b TYPE int USING 1", NULL,
      "2BP01"},
