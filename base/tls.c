@@ -80,7 +80,7 @@ tls__names_user(const X509 *certificate, const char *user)
 {
     return certificate != NULL &&
            !tls_subject_has(certificate, NID_organizationalUnitName, TLS_MEMBER_UNIT) &&
-           tls_subject_has(certificate, NID_commonName, user);
+           (user == NULL || tls_subject_has(certificate, NID_commonName, user));
 }
 
 int64_t

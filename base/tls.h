@@ -81,7 +81,8 @@ bool tls_has_failed(struct stream *stream, struct diag *diag);
 const char *tls_refusal(struct stream *stream);
 /* Has the other end shown the certificate of this member of our cluster? */
 bool tls_peer_is_member(struct stream *stream, const char *node_name);
-/* Has the other end shown a certificate with this common name that is not a member's? */
+/* Has the other end shown a certificate with this common name that is not a member's? A NULL
+ * `user` stands for any, here and in tls_chain_is_user(). */
 bool tls_peer_is_user(struct stream *stream, const char *user);
 /* When the certificate that the other end has shown expires, in seconds since 1970. */
 int64_t tls_peer_expiry_s(struct stream *stream);

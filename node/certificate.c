@@ -91,7 +91,7 @@ bool
 certificate_warns_user(const struct node *node, struct stream *stream, const char *user,
                        struct diag *warning_out)
 {
-    int64_t expiry_s = tls_peer_is_user(stream, user) ? tls_peer_expiry_s(stream) : INT64_MAX;
+    int64_t expiry_s = tls_peer_is_user(stream, NULL) ? tls_peer_expiry_s(stream) : INT64_MAX;
     if (!certificate_expires_soon(node, expiry_s)) {
         return false;
     }

@@ -14,7 +14,7 @@ MUST_CHECK enum status certificate_open(const struct settings *settings, struct 
 MUST_CHECK enum status certificate_reload(struct node *node, struct diag *diag);
 /* Is that moment, in seconds since 1970, 30 days away at most? */
 bool certificate_expires_soon(const struct node *node, int64_t expiry_s);
-/* True: the client has shown a certificate of `user` that expires soon. */
+/* True: the client has shown a certificate that expires soon. */
 bool certificate_warns_user(const struct node *node, struct stream *stream, const char *user,
                             struct diag *warning_out);
 /* Why other members would refuse the node's certificate now; NULL: they would not. */

@@ -144,7 +144,8 @@ apply_rule(struct login *login, const struct auth_rule *rule, struct diag *diag)
     if (rule->method == AUTH_REJECT) {
         return refuse(login, "pg_hba.conf rejects connection", diag);
     }
-    if (rule->needs_certificate && !login->has_certificate) {
+    if ((rule->needs_certificate && !login->has_certificate) ||
+        (rule->needs_any_certificate && !login->has_any_certificate)) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
                          "certificate authentication failed for user \"%s\"", login->user);
     }

@@ -35,6 +35,7 @@ struct login {
     struct address address;
     uint64_t session_no;             /* 0: none */
     bool encrypted, has_certificate; /* a valid one of `user` */
+    bool has_any_certificate;        /* a valid one of any user */
     bool may_wait;                   /* see login_begin() */
     /* found out here */
     enum auth_method method;

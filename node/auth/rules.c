@@ -3,6 +3,7 @@
 #include "node/auth/rules.h"
 #include "base/errors.h"
 
+#include <ifaddrs.h>
 #include <netdb.h>
 #include <stdatomic.h>
 #include <stdlib.h>
@@ -29,12 +30,12 @@ read_until(struct rule_reader *reader, const char *ends)
     return arena_strndup(reader->arena, reader->at - size, size);
 }
 
-/* "" at the end of the line. */
+/* "" at the end of the line, and at a comment. */
 static char *
 read_word(struct rule_reader *reader)
 {
     reader->at += strspn(reader->at, BLANKS);
-    return read_until(reader, BLANKS);
+    return read_until(reader, BLANKS "#");
 }
 
 /* ---- databases and roles ---- */
@@ -61,6 +62,10 @@ read_name(struct rule_reader *reader, bool is_role, struct auth_name *name)
     if (*reader->at == '@' || *reader->at == '/') {
         return "files and patterns of names are not supported";
     }
+    if (is_role && strncmp(reader->at, "+\"", 2) == 0) {
+        name->kind = AUTH_NAME_GROUP;
+        reader->at++;
+    }
     if (*reader->at == '"') {
         reader->at++;
         name->text = read_until(reader, "\"");
@@ -69,7 +74,7 @@ read_name(struct rule_reader *reader, bool is_role, struct auth_name *name)
         }
         reader->at++;
     } else {
-        name->text = read_until(reader, BLANKS ",\"");
+        name->text = read_until(reader, BLANKS ",\"#");
         name->kind = kind_of(name->text, is_role);
         name->text += name->kind == AUTH_NAME_GROUP;
     }
@@ -107,8 +112,8 @@ static const char *
 add_host(struct rule_reader *reader, const char *host)
 {
     struct addrinfo hints = {.ai_socktype = SOCK_STREAM}, *found = NULL;
-    if (host[0] == '.' || is(host, "samehost") || is(host, "samenet")) {
-        return "samehost, samenet and suffixes of host names are not supported";
+    if (host[0] == '.') {
+        return "suffixes of host names are not supported";
     }
     if (host[strspn(host, "0123456789.")] == '\0' ||
         getaddrinfo(host, NULL, &hints, &found) != 0) {
@@ -121,17 +126,46 @@ add_host(struct rule_reader *reader, const char *host)
     return NULL;
 }
 
+static unsigned
+leading_bits(struct address mask, bool is_v4)
+{
+    unsigned bits = is_v4 ? ADDRESS_V4_PREFIX_BITS : 0;
+    while (bits < ADDRESS_BITS && (mask.ip.s6_addr[bits / 8] & 0x80U >> bits % 8) != 0) {
+        bits++;
+    }
+    return bits;
+}
+
 /* The length of the prefix that a mask such as 255.255.0.0 gives; beyond ADDRESS_BITS: none. */
 static unsigned
 bits_of_mask(const char *text, bool is_v4)
 {
     struct address mask;
-    unsigned bits = is_v4 ? ADDRESS_V4_PREFIX_BITS : 0;
     bool good = address_parse(text, &mask) && address_is_v4(mask) == is_v4;
-    while (bits < ADDRESS_BITS && (mask.ip.s6_addr[bits / 8] & 0x80U >> bits % 8) != 0) {
-        bits++;
-    }
+    unsigned bits = good ? leading_bits(mask, is_v4) : 0;
     return good && address_equal(address_prefix(mask, bits), mask) ? bits : ADDRESS_BITS + 1;
+}
+
+/* The addresses of this machine, or the networks that they belong to. */
+static const char *
+add_interfaces(struct rule_reader *reader, bool with_networks)
+{
+    struct ifaddrs *found = NULL;
+    if (getifaddrs(&found) != 0) {
+        return "the addresses of this machine cannot be read";
+    }
+    for (const struct ifaddrs *one = found; one != NULL; one = one->ifa_next) {
+        int family = one->ifa_addr != NULL ? one->ifa_addr->sa_family : AF_UNSPEC;
+        if (family == AF_INET || family == AF_INET6) {
+            add_network(
+                reader, address_of_socket(one->ifa_addr),
+                with_networks && one->ifa_netmask != NULL
+                    ? leading_bits(address_of_socket(one->ifa_netmask), family == AF_INET)
+                    : ADDRESS_BITS);
+        }
+    }
+    freeifaddrs(found);
+    return reader->rule->networks != NULL ? NULL : "this machine has no address";
 }
 
 static const char *
@@ -140,6 +174,9 @@ read_address(struct rule_reader *reader)
     struct address address;
     char *length = read_word(reader);
     const char *host = strsep(&length, "/");
+    if (length == NULL && (is(host, "samehost") || is(host, "samenet"))) {
+        return add_interfaces(reader, is(host, "samenet"));
+    }
     if (!address_parse(host, &address)) {
         return length != NULL    ? "an address is expected before the slash"
                : is(host, "all") ? NULL
@@ -187,13 +224,18 @@ read_method(struct rule_reader *reader)
         return "the method must be scram-sha-256, md5, cert, trust or reject";
     }
     rule->needs_certificate = is(word, "cert");
-    while (is(word = read_word(reader), "clientcert=verify-full")) {
-        rule->needs_certificate = true;
+    while ((word = read_word(reader))[0] != '\0') {
+        if (is(word, "clientcert=verify-full")) {
+            rule->needs_certificate = true;
+        } else if (is(word, "clientcert=verify-ca")) {
+            rule->needs_any_certificate = true;
+        } else {
+            return "the only options are clientcert=verify-full and clientcert=verify-ca";
+        }
     }
-    if (word[0] != '\0') {
-        return "the only option is clientcert=verify-full";
-    }
-    return rule->needs_certificate && rule->without_tls ? "a certificate needs hostssl" : NULL;
+    return (rule->needs_certificate || rule->needs_any_certificate) && rule->without_tls
+               ? "a certificate needs hostssl"
+               : NULL;
 }
 
 static const char *

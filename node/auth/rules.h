@@ -40,8 +40,9 @@ struct auth_rule {
     const struct auth_name *databases, *roles;
     const struct auth_network *networks; /* NULL: all */
     enum auth_method method;
-    bool allows_md5; /* of AUTH_PASSWORD */
-    bool needs_certificate;
+    bool allows_md5;            /* of AUTH_PASSWORD */
+    bool needs_certificate;     /* of the role */
+    bool needs_any_certificate; /* of any user */
 };
 
 struct auth_rules {

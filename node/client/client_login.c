@@ -49,6 +49,7 @@ client_login_describe(struct client *client, bool is_router)
                        .address = address_of_peer(client->peer),
                        .session_no = client->pid,
                        .may_wait = true,
+                       .has_any_certificate = tls_peer_is_user(client->stream, NULL),
                        .encrypted = tls_encrypts(client->stream),
                        .has_certificate = tls_peer_is_user(client->stream, client->user)};
 }

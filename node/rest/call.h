@@ -21,7 +21,7 @@ struct rest_call {
     const struct rest_route *route;
     char user[DIAG_NAME_MAX];     /* empty without a login */
     uint32_t role_id;             /* 0 without a login */
-    int64_t certificate_expiry_s; /* of the one that `user` has shown; 0: none */
+    int64_t certificate_expiry_s; /* of the one that the caller has shown; 0: none */
     json_t *fields;               /* an object; borrowed */
     struct waiter waiter;         /* cancelled when the node stops */
     int caller_fd;                /* only to see that the caller hangs up */

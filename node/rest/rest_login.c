@@ -98,10 +98,13 @@ rest__log_in(struct rest_call *call, struct MHD_Connection *connection,
                           .user = call->user,
                           .database = REST_DATABASE,
                           .address = rest__address(connection),
-                          .encrypted = tls != NULL,
-                          .has_certificate = tls != NULL && rest__has_certificate_of(
-                                                                tls, connection, call->user,
-                                                                &call->certificate_expiry_s)};
+                          .encrypted = tls != NULL};
+    if (tls != NULL) {
+        int64_t *expiry_s = &call->certificate_expiry_s;
+        login.has_certificate = rest__has_certificate_of(tls, connection, call->user, expiry_s);
+        login.has_any_certificate =
+            login.has_certificate || rest__has_certificate_of(tls, connection, NULL, expiry_s);
+    }
     unsigned code = judge(&login, password, call->route->access, place_out == NULL, diag);
     call->role_id = login.role.role_id;
     if (code == MHD_HTTP_FORBIDDEN && named == NULL) {

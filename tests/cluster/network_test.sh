@@ -83,6 +83,13 @@ PGPASSWORD=pear refused "password authentication failed" at n2 "SELECT 1"
 logged n2 "login failed service=sql address=fd77::9"
 equal "IPv4 at a listener for both" 10.77.0.9 "$(PGHOST=10.77.0.2 sql 5432 "SELECT host(inet_client_addr())")"
 python3 "$ROOT/tests/cluster/login_client.py" third.test 5432 tls || fail "login_client.py"
+rules n1 'hostssl all all samenet scram-sha-256 clientcert=verify-ca'
+refused "certificate authentication failed" at n1 "SELECT 1"
+any=$CA/user-postgres/postgresql
+PGSSLCERT=$any.crt PGSSLKEY=$any.key says n1 "SELECT current_user" ann || fail "the certificate of another user"
+equal "the same for REST" "403 400" \
+    "$(post https://10.77.0.1:8080 -u ann:apple) $(post https://10.77.0.1:8080 -u ann:apple --cert "$any.crt" --key "$any.key")"
+rules n1 'hostssl all postgres all cert' 'host all all samenet scram-sha-256'
 rules n1 'hostssl all all all trust'
 logged n1 "stays as it was.*beyond loopback"
 

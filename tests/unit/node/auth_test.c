@@ -49,7 +49,10 @@ rules_load__not_understood__refused(void **state)
                                         "host all all 10.1 md5",
                                         "host all all all/8 md5",
                                         "host all all 10.0.0.0 255.0.255.0 md5",
-                                        "host all all samenet md5"};
+                                        "host all all samenet/8 md5",
+                                        "host all all .example.org md5",
+                                        "host all all all # md5",
+                                        "host all all all md5 clientcert=verify-ca"};
     for (size_t i = 0; i < ARRAY_SIZE(lines); i++) {
         assert_false(loads(&exposed, lines[i]));
     }
@@ -59,9 +62,9 @@ static void
 rules_load__trust_beyond_loopback__needs_insecure(void **state)
 {
     UNUSED(state);
-    static const char *const lines[] = {NULL, "host all all all trust",
-                                        "host all all 127.0.0.1/7 trust",
-                                        "host all all ::1/127 trust"};
+    static const char *const lines[] = {
+        NULL, "host all all all trust", "host all all 127.0.0.1/7 trust",
+        "host all all ::1/127 trust", "hostssl all all all trust clientcert=verify-ca"};
     struct settings insecure = exposed,
                     plain = {.server_listen_host = "::1", .clustering_secret_file = ""};
     insecure.server_insecure = true;
@@ -90,6 +93,8 @@ rule_covers__networks__by_prefix_and_family(void **state)
         {"hostssl all all 0.0.0.0/0 md5", "8.8.8.8", "::1"},
         {"hostssl all all ::/0 md5", "::1", "8.8.8.8"},
         {"hostssl all all fd00::/9 md5", "fd7f::1", "fd80::1"},
+        {"hostssl all all samehost md5 # this machine", "127.0.0.1", "127.0.0.2"},
+        {"hostssl all +\"a b\" samenet md5", "127.0.0.2", "203.0.113.1"},
         {"hostssl all all localhost md5", "127.0.0.1", "127.0.0.2"}};
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         struct auth_rules *rules = NULL;
