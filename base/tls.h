@@ -77,7 +77,7 @@ struct stream *tls_wrap(struct tls *tls, struct stream *plain, const struct tls_
 bool tls_encrypts(const struct stream *stream);
 /* True: the handshake or a record was refused, and `diag` says why. The stream's thread. */
 bool tls_has_failed(struct stream *stream, struct diag *diag);
-/* The same reason as a static text; NULL: nothing was refused. */
+/* The same reason as a static text; NULL: the stream is sound, or has only ended. */
 const char *tls_refusal(struct stream *stream);
 /* Has the other end shown the certificate of this member of our cluster? */
 bool tls_peer_is_member(struct stream *stream, const char *node_name);

@@ -452,7 +452,8 @@ tls_has_failed(struct stream *stream, struct diag *diag)
 const char *
 tls_refusal(struct stream *stream)
 {
-    return tls_encrypts(stream) ? of(stream)->failure : NULL;
+    const char *why = tls_encrypts(stream) ? of(stream)->failure : NULL;
+    return why != NULL && strcmp(why, TLS_ENDED) != 0 ? why : NULL;
 }
 
 bool

@@ -240,6 +240,7 @@ enum member_trouble {
     TROUBLE_LACKS_ROWS = 128,   /* its repair waits for rows of another member */
     TROUBLE_GIVES_ROWS = 256,   /* its repair is put off, and it gives rows to such a member */
     TROUBLE_BAD_PAGES = 512,    /* its scrubber has left bad pages unrepaired */
+    TROUBLE_CERTIFICATE = 1024, /* its certificate has expired or is revoked */
 };
 /* Its rows cannot be trusted: it does not serve as the primary even if no other member can, and
  * nobody copies from it. */

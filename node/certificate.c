@@ -126,6 +126,8 @@ certificate_watch(struct node *node)
     if (node->env.tls == NULL) {
         return;
     }
+    cluster_note_trouble(node->cluster, TROUBLE_CERTIFICATE,
+                         certificate_objection(node) != NULL);
     int64_t now_s = clock_wall_us(node->env.clock) / 1000000;
     int64_t left_s = tls_expiry_s(node->env.tls) - now_s;
     bool has_just_expired = left_s <= 0 && node->expiry_warned_s < now_s + left_s;

@@ -20,7 +20,8 @@ bool certificate_warns_user(const struct node *node, struct stream *stream, cons
 /* Why other members would refuse the node's certificate now; NULL: they would not. */
 const char *certificate_objection(const struct node *node);
 /* For an error of a node that reaches no primary. If its own certificate has expired or is
- * revoked, detail and hint of `diag` are replaced to say so. */
+ * revoked, detail and hint of `diag` say so, unless they are set already. */
 void certificate_explain_isolation(const struct node *node, struct diag *diag);
-/* Upkeep thread: warns daily during the last 30 days of the certificate, and afterwards. */
+/* Upkeep thread: warns daily during the last 30 days of the certificate, and afterwards. While
+ * it is not valid, the node tells the other members so. */
 void certificate_watch(struct node *node);

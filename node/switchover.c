@@ -81,7 +81,7 @@ check_target(struct node *node, const struct switchover_request *request, struct
     if ((target->trouble & TROUBLE_LOG) != 0) {
         return refuse_for_now(diag, request->to, "has a disk that hangs");
     }
-    if ((target->trouble & TROUBLE_UNSOUND) != 0) {
+    if ((target->trouble & (TROUBLE_UNSOUND | TROUBLE_CERTIFICATE)) != 0) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
                          "node \"%s\" must not lead: %s", request->to,
                          integrity_alarm(target->trouble));

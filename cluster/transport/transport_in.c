@@ -114,6 +114,19 @@ may_complain(struct transport *transport)
     return transport->complaint_count++ < COMPLAINTS_MAX;
 }
 
+/* A stranger's name must not forge other fields of the line, or make grep take the log for a
+ * binary file. */
+static const char *
+as_word(const char *name, char word_out[DIAG_NAME_MAX])
+{
+    size_t size = strnlen(name, DIAG_NAME_MAX - 1);
+    for (size_t i = 0; i < size; i++) {
+        word_out[i] = name[i] > ' ' && name[i] < '\x7f' ? name[i] : '?';
+    }
+    word_out[size] = '\0';
+    return word_out;
+}
+
 /* A few bytes on a connection that has nothing else to say: they fit, or it is broken. */
 static bool
 answer(struct caller *caller, const uint8_t *bytes, size_t size, struct diag *diag)
@@ -178,9 +191,11 @@ caller_hello(struct caller *caller, const struct peer_message *message)
     why = why != NULL ? why : objection_of_list(transport, hello);
     if (why != NULL) {
         if (may_complain(transport)) {
+            char node[DIAG_NAME_MAX], cluster[DIAG_NAME_MAX];
             log_warning(transport->options.env->log, "cluster",
-                        "turned away node=%s cluster=%s at=%s: %s", hello->node_name,
-                        hello->cluster_name, stream_peer_name(caller->stream), why);
+                        "turned away node=%s cluster=%s at=%s: %s",
+                        as_word(hello->node_name, node), as_word(hello->cluster_name, cluster),
+                        stream_peer_name(caller->stream), why);
         }
         return false;
     }

@@ -209,12 +209,12 @@ check_serving(const struct client *client, struct diag *diag)
     if (!sql_engine_ready(node->engine) || !node_has_caught_up(node)) {
         UNUSED(diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
                          "the database system is starting up"));
+        certificate_explain_isolation(node, diag);
         diag_detail(diag, "%s",
                     cluster_leader_id(node->cluster) != 0
                         ? "This node is catching up with the log."
                         : "There is no primary. An election needs a majority of the voters, "
                           "each with the data directory that it had.");
-        certificate_explain_isolation(node, diag);
         return STATUS_AGAIN;
     }
     return STATUS_OK;

@@ -43,5 +43,6 @@ integrity_alarm(unsigned trouble)
            : (trouble & TROUBLE_HASH_DISPUTED) != 0 ? "state hash disputed"
            : (trouble & TROUBLE_REPAIR) != 0        ? "repairing pages"
            : (trouble & TROUBLE_BAD_PAGES) != 0     ? "bad pages"
+           : (trouble & TROUBLE_CERTIFICATE) != 0   ? "certificate not valid"
                                                     : NULL;
 }

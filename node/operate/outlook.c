@@ -101,6 +101,9 @@ remedy(const struct outlook *outlook, struct arena *arena)
                          "node is healthy, or `resync %s --force` if they stay",
                          name, name, name);
     }
+    if ((row->trouble & TROUBLE_CERTIFICATE) != 0) {
+        return arena_printf(arena, "renew the certificate of %s", name);
+    }
     if ((row->trouble & TROUBLE_DISK) != 0) {
         return arena_printf(arena, "make room on the disk of %s", name);
     }

@@ -316,14 +316,14 @@ patience_ended(struct relay *relay, enum status status, struct diag *diag)
     }
     enum status reported =
         diag_fail(diag, status, SQLSTATE_CANNOT_CONNECT_NOW, "no primary could be reached");
-    diag_hint(diag, "A majority of the voters must be up; see v_cluster_nodes.");
+    certificate_explain_isolation(relay->client->node, diag);
     mutex_lock(&relay->mu);
     if (relay->tls_failure != NULL) {
         diag_detail(diag, "TLS with node \"%s\" failed: %s.", relay->callee.name,
                     relay->tls_failure);
     }
     mutex_unlock(&relay->mu);
-    certificate_explain_isolation(relay->client->node, diag);
+    diag_hint(diag, "A majority of the voters must be up; see v_cluster_nodes.");
     return reported;
 }
 

@@ -47,5 +47,19 @@ def is_refused(folder):
     return refusals() > before
 
 
+def crc32c(data):
+    crc = 0xFFFFFFFF
+    for byte in data:
+        crc ^= byte
+        for _ in range(8):
+            crc = crc >> 1 ^ 0x82F63B78 * (crc & 1)
+    return crc ^ 0xFFFFFFFF
+
+
 for certificate in [None] + sys.argv[4:]:
     assert any(is_refused(certificate) for _ in range(10)), certificate  # a slow attempt only times out
+
+# A name of the stranger's choice reaches the log as one word of ASCII.
+body = hello[12:].replace(b"\x22\x02n2", b"\x22\x02 \xff")
+hello = hello[:8] + crc32c(body).to_bytes(4, "little") + body
+assert any(is_refused(None) for _ in range(10)) and "turned away node=?? cluster" in LOG.read_text()

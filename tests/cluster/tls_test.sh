@@ -121,12 +121,32 @@ spread $(node_names | grep -vx "$victim")
 logged n1 "TLS with member=$victim failed: certificate revoked"
 PGSSLCRL=$CA/ca.crl refused "certificate verify failed" sql "$(port_of "$victim")" "SELECT 1"
 spread "$victim"
-explains() { grep -q "refuse the certificate of node .*revoked" <(sql "$(port_of "$victim")" "DELETE FROM t" 2>&1); }
-wait_for 30 explains
+at_victim() { PGSSLMODE=require PGSSLROOTCERT=$WORK/none sql "$(port_of "$victim")" "$1"; }
+explains() { grep -q "refuse the certificate of node .*$1" <(at_victim "DELETE FROM t" 2>&1); }
+wait_for 30 explains revoked
 refused "certificate revoked" "$BIN/rusty-db-server" --home "$DIR/$victim" --check-config
 issue "$CA" --node "$victim=127.0.0.1"
 give "$victim" "$CA/node-$victim"
 reload "$victim"
+wait_for 30 all_healthy
+
+say "expiry"
+printf '[d]\ndatabase = %s\nserial = %s\npolicy = p\nunique_subject = no\n[p]\n' "$WORK/index" "$WORK/serial" >"$WORK/ca.conf"
+openssl x509 -x509toreq -in "$CA/node-$victim/server.crt" -key "$CA/node-$victim/server.key" -out "$WORK/request" && : >"$WORK/index" || fail "openssl"
+# On a slow machine the certificate may expire before the node has read it.
+for seconds in 2 4 8 16 32; do
+    openssl ca -batch -name d -config "$WORK/ca.conf" -cert "$CA/ca.crt" -keyfile "$CA/ca.key" -preserveDN -create_serial -md sha256 -outdir "$WORK" -notext \
+        -enddate "$(date -ud "$seconds seconds" +%Y%m%d%H%M%SZ)" -in "$WORK/request" -out "$(secrets "$victim")/server.crt" 2>"$WORK/said" ||
+        fail "$(cat "$WORK/said")"
+    at_victim "SELECT pg_reload_conf()" >/dev/null 2>&1 && break
+done
+logged "$victim" "certificate or its authority has expired"
+has_alarm() { [ "$(at_victim "SELECT status, alarm FROM v_cluster_nodes WHERE node_name = '$victim'")" = "degraded|certificate not valid" ]; }
+wait_for 30 has_alarm
+explains expired || [ "$(at_victim "SELECT pg_is_in_recovery()")" = f ] || fail "the error does not name the certificate"
+give "$victim" "$CA/node-$victim"
+reload "$victim"
+restart_with n3 tls # which may have logged as many refusals as it will in this minute
 wait_for 30 all_healthy
 
 say "renewal"
