@@ -95,6 +95,11 @@ MUST_CHECK enum status net_system_pair(const struct sockaddr_storage *peer,
                                        struct stream **stream_out, int *fd_out,
                                        struct diag *diag);
 
+/* The address at which a connection of net_system() has arrived. False: it has none, or is
+ * another kind of stream. */
+struct address;
+bool net_system_own_address(struct stream *stream, struct address *address_out);
+
 /* Port 0 picks a free one. A port in use is STATUS_CONFLICT. */
 MUST_CHECK enum status net_listen(struct net *net, struct loop *loop, const char *host,
                                   uint16_t port, net_accept_fn on_accept, void *arg,

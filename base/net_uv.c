@@ -285,6 +285,20 @@ net_system_pair(const struct sockaddr_storage *peer, struct stream **stream_out,
     return STATUS_OK;
 }
 
+bool
+net_system_own_address(struct stream *stream, struct address *address_out)
+{
+    struct sockaddr_storage own = {0};
+    socklen_t size = sizeof(own);
+    if (stream->ops->read != tcp_read ||
+        getsockname(of(stream)->fd, (struct sockaddr *)&own, &size) != 0 ||
+        own.ss_family == AF_UNIX) {
+        return false;
+    }
+    *address_out = address_of_socket((const struct sockaddr *)&own);
+    return true;
+}
+
 /* ---- listening ---- */
 
 struct tcp_listener {

@@ -208,7 +208,7 @@ connect_member(PGconn *known, const char *name, const struct connect_options *op
     return open_node(node, options);
 }
 
-/* --host is the name of a node or of a machine. The server on this machine is asked for nodes
+/* --host is the name of a node or of a machine. The default server is asked for nodes
  * only if no machine has the name: it must not get a password that is meant for another one. */
 static PGconn *
 open_named(const char *port, const struct connect_options *options)
@@ -222,7 +222,7 @@ open_named(const char *port, const struct connect_options *options)
         freeaddrinfo(found);
         return open_patiently(options->host, port, options);
     }
-    PGconn *nearby = open_once("127.0.0.1", port, options);
+    PGconn *nearby = open_once(from_environment("PGHOST", "127.0.0.1"), port, options);
     PGresult *node = ask_for_node(nearby, options->host);
     PQfinish(nearby);
     return node != NULL ? open_node(node, options)

@@ -1,8 +1,10 @@
 /* init.c: rusty-db-cluster init. SPDX-License-Identifier: Apache-2.0 */
+#include "base/address.h"
 #include "cli/authority.h"
 #include "cli/members.h"
 
 #include <getopt.h>
+#include <netdb.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -34,6 +36,30 @@ usage(FILE *to)
         "      --join-token NAME=HOST:PORT  a token with the certificate of a new node, as\n"
         "                                  add-node makes it; the cluster runs at $PGHOST\n");
     return to == stdout ? 0 : 2;
+}
+
+/* No client would match a certificate for "[::1]" or "db1:5432". */
+static bool
+check_hosts(const char *hosts)
+{
+    static const char name_bytes[] =
+        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.*";
+    for (const char *at = hosts;; at++) {
+        char host[NI_MAXHOST];
+        struct address address;
+        size_t size = strcspn(at, ",");
+        snprintf(host, sizeof(host), "%.*s", (int)size, at);
+        if (size == 0 || (strspn(at, name_bytes) < size && !address_parse(host, &address))) {
+            fprintf(stderr,
+                    "\"%s\" is no host name or address\nHINT: Leave out ports and brackets.\n",
+                    host);
+            return false;
+        }
+        at += size;
+        if (*at == '\0') {
+            return true;
+        }
+    }
 }
 
 static bool
@@ -68,7 +94,7 @@ take_option(struct init_request *request, int option, char *value)
         return add_holder(request, value, NULL);
     case 'n': {
         const char *name = strsep(&value, "=");
-        return value != NULL && value[0] != '\0' && add_holder(request, name, value);
+        return value != NULL && check_hosts(value) && add_holder(request, name, value);
     }
     case 'd': {
         char *end = NULL;

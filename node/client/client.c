@@ -464,6 +464,10 @@ client_accept_logged_in(struct node *node, struct stream *stream, uint32_t role_
     client->rest_role_id = role_id;
     client->machine = machine;
     snprintf(client->peer, sizeof(client->peer), "%s", stream_peer_name(stream));
+    struct address own;
+    if (net_system_own_address(stream, &own)) {
+        address_format(own, client->own_host);
+    }
     client->lane = &node->lanes[node->next_lane++ % node->lane_count];
     list_init(&client->link);
     list_init(&client->ready_link);

@@ -105,9 +105,10 @@ struct client {
     char gtid_told[GTID_TEXT_MAX]; /* to it, last; "": none */
     int64_t idle_timeout_told_ns;  /* to it: idle_in_transaction_session_timeout */
     uint64_t role_changes_told;
-    bool keeps_told;             /* to it: sql_session_keeps() */
-    _Atomic(uint64_t) router_id; /* whose; any thread reads it */
-    char peer[80];               /* stream_peer_name(), for the runner */
+    bool keeps_told;                 /* to it: sql_session_keeps() */
+    _Atomic(uint64_t) router_id;     /* whose; any thread reads it */
+    char peer[80];                   /* stream_peer_name(), for the runner */
+    char own_host[INET6_ADDRSTRLEN]; /* the address that it has called; "": not known */
     struct relay *relay; /* to the primary, when this node is a replica; NULL: none yet */
 
     /* guarded by mu */

@@ -272,10 +272,12 @@ end_named(const char *name)
 }
 
 static struct sql_end
-own_end(const struct settings *settings)
+own_end(const struct client *client)
 {
+    const struct settings *settings = &client->node->settings;
     struct sql_end end = {.port = (uint16_t)settings->server_listen_port};
-    snprintf(end.host, sizeof(end.host), "%s", settings->server_listen_host);
+    snprintf(end.host, sizeof(end.host), "%s",
+             client->own_host[0] != '\0' ? client->own_host : settings->server_listen_host);
     return end;
 }
 
@@ -293,7 +295,7 @@ open_session(struct client *client, const struct startup *startup, struct diag *
                                           .arg = client,
                                           .session_no = client->pid,
                                           .client = end_named(client->peer),
-                                          .server = own_end(&client->node->settings)};
+                                          .server = own_end(client)};
     if (startup->router_id != 0 && startup->pid != 0) { /* one identity on both nodes */
         options.router_id = startup->router_id;
         options.session_no = startup->pid;
