@@ -163,6 +163,9 @@ enum status
 bind__operator(struct binder *b, const char *schema, const char *name, struct expr *left,
                struct expr *right, int position, struct expr **expr_out)
 {
+    TRY(left == NULL ? STATUS_OK
+                     : bind__refuse_user_operator(b, schema, name,
+                                                  (struct expr *[]){left, right}, position));
     TRY(check_schema(b, schema, name, position));
     unsigned count = left == NULL ? 1 : 2;
     struct expr **args = arena_array(b->arena, struct expr *, count);
@@ -187,6 +190,7 @@ bind__operator_of(struct binder *b, const char *name, struct expr **left, struct
 {
     struct expr *args[2] = {*left, *right};
     struct func_match match = {0};
+    TRY(bind__refuse_user_operator(b, NULL, name, args, position));
     TRY(resolve_operator(b, name, args, 2, position, &match));
     *left = args[0];
     *right = args[1];
@@ -353,8 +357,11 @@ bind_operator_ast(struct binder *b, struct scope *scope, const struct ast_expr *
         TRY(bind__expr(b, scope, first, &left));
     }
     TRY(bind__expr(b, scope, last, &right));
-    return bind__operator(b, ast->op.schema, ast->op.name, left, right, ast->position,
-                          expr_out);
+    TRY(bind__user_operator(b, scope, ast,
+                            (struct expr *[]){left != NULL ? left : right, right}, expr_out));
+    return *expr_out != NULL ? STATUS_OK
+                             : bind__operator(b, ast->op.schema, ast->op.name, left, right,
+                                              ast->position, expr_out);
 }
 
 /* ---- conditions ---- */
@@ -614,6 +621,7 @@ bind_in_list(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     }
     struct func_match match = {0};
     const struct type *pair[2] = {common, common};
+    TRY(bind__refuse_user_operator(b, NULL, ast->op.negated ? "<>" : "=", args, ast->position));
     enum status status = operator_resolve("=", pair, 2, &match, b->cx->diag);
     if (status != STATUS_OK) {
         return bind__fail_at(b, ast->position, status);
@@ -664,8 +672,10 @@ bind__any_of_array(struct binder *b, const struct ast_expr *ast, struct expr *le
                    struct expr *array, struct expr **expr_out)
 {
     const struct type *element;
-    TRY(check_schema(b, ast->op.schema, ast->op.name, ast->position));
     TRY(element_type(b, array, ast, &element));
+    struct expr *operands[] = {left, &(struct expr){.type = element}};
+    TRY(bind__refuse_user_operator(b, ast->op.schema, ast->op.name, operands, ast->position));
+    TRY(check_schema(b, ast->op.schema, ast->op.name, ast->position));
     const struct type *pair[2] = {left->type, element};
     struct func_match match = {0};
     enum status status = operator_resolve(ast->op.name, pair, 2, &match, b->cx->diag);

@@ -174,7 +174,16 @@ MUST_CHECK enum status bind__user_call(struct binder *b, struct scope *scope,
                                        const struct ast_expr *ast,
                                        const struct user_function *list, struct expr **args,
                                        struct expr **expr_out);
-/* The same for what follows the word CALL. */
+/* The same for an operator, whose operands are bound already. */
+MUST_CHECK enum status bind__user_operator(struct binder *b, struct scope *scope,
+                                           const struct ast_expr *ast, struct expr **args,
+                                           struct expr **expr_out);
+/* IN, ANY, CASE and their like work with built-in operators only. 0A000 if the operator of a
+ * user fits the two operands better. */
+MUST_CHECK enum status bind__refuse_user_operator(struct binder *b, const char *schema,
+                                                  const char *name, struct expr *const *args,
+                                                  int position);
+/* The call that follows the word CALL. */
 MUST_CHECK enum status bind__procedure_call(struct binder *b, struct scope *scope,
                                             const struct ast_expr *ast, struct expr **expr_out);
 /* The $n that "a" or "f.a" means in the body of f; NULL: none. */

@@ -37,7 +37,7 @@ bind_json_subscripts(struct binder *b, struct scope *scope, const struct ast_exp
         *expr_out = bind__syntax_call(b, "jsonb_assign", TYPE_JSONB, 4, args);
         return STATUS_OK;
     }
-    return bind__operator(b, NULL, "#>", document, path, ast->position, expr_out);
+    return bind__operator(b, "pg_catalog", "#>", document, path, ast->position, expr_out);
 }
 
 /* The array, the new value of the part if there is one, and the subscripts; of a slice the

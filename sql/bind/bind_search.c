@@ -147,7 +147,7 @@ add_cycle(struct search_rewrite *s)
     TRY(bind__common(b, 2, &mark->args[1], "CYCLE types", s->cte->position, &mark->type));
     TRY(add_column(s, "cycle mark", s->cte->mark_column, mark->args[2]));
     TRY(add_path(s, "cycle path", s->cte->path_column, list));
-    TRY(bind__operator(b, NULL, "<>", s->next->targets[mark_no].expr, mark->args[1], 0,
+    TRY(bind__operator(b, "pg_catalog", "<>", s->next->targets[mark_no].expr, mark->args[1], 0,
                        &s->next->where));
     s->next->targets[mark_no].expr = mark;
     return bind__text_over(b, s->next,

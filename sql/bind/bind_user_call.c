@@ -1,4 +1,4 @@
-/* bind_user_call.c: calls of users' functions, and their bodies.
+/* bind_user_call.c: calls of users' functions and operators, and the bodies of functions.
  *
  * A call becomes user_call_stable(oid, arguments) or user_call_volatile(..). The body is bound
  * when the call first runs (sql/session/function_call.c), so a function may call itself.
@@ -213,6 +213,113 @@ make_call(struct binder *b, struct scope *scope, const struct candidate *chosen,
     return STATUS_OK;
 }
 
+/* An operator becomes the call of its function. */
+static enum status
+call_chosen(struct binder *b, struct scope *scope, const struct candidate *chosen,
+            const struct ast_expr *ast, struct expr **args, struct expr **expr_out)
+{
+    if (scope != NULL &&
+        (scope->clause == CLAUSE_TABLE_EXPR || scope->clause == CLAUSE_INDEX_WHERE ||
+         scope->clause == CLAUSE_GENERATED || scope->clause == CLAUSE_PARTITION_KEY)) {
+        return diag_fail(b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "user-defined functions in %s are not supported",
+                         bind__clause_name(scope->clause));
+    }
+    if (chosen->seen.kind != ROUTINE_OPERATOR) {
+        return make_call(b, scope, chosen, ast, args, expr_out);
+    }
+    struct candidate *inner = arena_new(b->arena, struct candidate);
+    struct user_function *function;
+    TRY(user_function_get(b->cx, chosen->seen.parts.function, &function));
+    *inner = *chosen;
+    inner->call.by_operator = chosen->call.function;
+    inner->call.function = function;
+    return make_call(b, scope, inner, ast, args, expr_out);
+}
+
+/* ---- operators ---- */
+
+/* An operator over domains fits if the operands have exactly its types. A literal counts as
+ * having the type of the other operand. */
+static bool
+fits_domains(const struct func *func, const struct type *const *types)
+{
+    bool fits = true, has_domain = false;
+    for (unsigned i = 0; i < func->arg_count; i++) {
+        fits &= func->args[i] == types[types[i] == TYPE_UNKNOWN ? func->arg_count - 1 - i : i];
+        has_domain |= type_without_domain(func->args[i]) != func->args[i];
+    }
+    return fits && has_domain;
+}
+
+/* *chosen_out NULL: a built-in operator is meant, or none. */
+static enum status
+choose_operator(struct binder *b, const struct ast_expr *ast, struct expr *const *args,
+                const struct candidate **chosen_out)
+{
+    const struct function_search search = {
+        .schema = ast->op.schema, .name = ast->op.name, .of_operators = true};
+    const struct type *types[] = {args[0]->type, args[ast->args.count - 1]->type};
+    struct user_function *list = NULL;
+    *chosen_out = NULL;
+    TRY(b->no_positions ? STATUS_OK : user_functions_find(b->cx, &search, &list));
+    for (const struct user_function *one = list; one != NULL; one = one->next) {
+        if (one->func.arg_count == ast->args.count && fits_domains(&one->func, types)) {
+            *chosen_out = make_candidate(b, one, ast, args);
+            return STATUS_OK;
+        }
+    }
+    const struct func_choices choices = {.name = search.name,
+                                         .with_builtins = search.schema == NULL,
+                                         .of_operators = true,
+                                         .of_users = list_candidates(b, list, ast, args)};
+    struct func_match match;
+    if (choices.of_users == NULL) {
+        return STATUS_OK;
+    }
+    enum status status =
+        func_resolve_among(&choices, types, ast->args.count, &match, b->cx->diag);
+    if (status != STATUS_OK) {
+        return bind__fail_at(b, ast->position, status);
+    }
+    if (match.func->oid >= CATALOG_OBJECT_ID_END) {
+        *chosen_out = CONTAINER_OF(match.func, const struct candidate, seen.func);
+    }
+    return STATUS_OK;
+}
+
+enum status
+bind__user_operator(struct binder *b, struct scope *scope, const struct ast_expr *ast,
+                    struct expr **args, struct expr **expr_out)
+{
+    const struct candidate *chosen;
+    *expr_out = NULL;
+    TRY(choose_operator(b, ast, args, &chosen));
+    return chosen == NULL ? STATUS_OK : call_chosen(b, scope, chosen, ast, args, expr_out);
+}
+
+enum status
+bind__refuse_user_operator(struct binder *b, const char *schema, const char *name,
+                           struct expr *const *args, int position)
+{
+    struct ast_expr operand = {.kind = AST_COLUMN}, *operands[] = {&operand, &operand};
+    const struct ast_expr ast = {.kind = AST_OPERATOR,
+                                 .position = position,
+                                 .op = {.schema = schema, .name = name},
+                                 .args = {2, operands}};
+    const struct candidate *chosen;
+    TRY(choose_operator(b, &ast, args, &chosen));
+    if (chosen == NULL) {
+        return STATUS_OK;
+    }
+    diag_fail(b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "user-defined operator %s is not supported in this form of comparison", name);
+    diag_hint(b->cx->diag, "Write the operator between its two operands.");
+    return bind__fail_at(b, position, STATUS_UNSUPPORTED);
+}
+
+/* ---- functions and procedures ---- */
+
 /* No function takes the place of the constructor of a range type in its own schema. */
 static enum status
 is_exact_constructor(struct binder *b, const struct ast_expr *ast,
@@ -300,14 +407,7 @@ bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *as
     if (ast->op.of_procedure != (chosen->seen.kind == ROUTINE_PROCEDURE)) {
         return refuse_kind(b, ast, args);
     }
-    if (scope != NULL &&
-        (scope->clause == CLAUSE_TABLE_EXPR || scope->clause == CLAUSE_INDEX_WHERE ||
-         scope->clause == CLAUSE_GENERATED || scope->clause == CLAUSE_PARTITION_KEY)) {
-        return diag_fail(b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "user-defined functions in %s are not supported",
-                         bind__clause_name(scope->clause));
-    }
-    return make_call(b, scope, chosen, ast, args, expr_out);
+    return call_chosen(b, scope, chosen, ast, args, expr_out);
 }
 
 enum status

@@ -111,7 +111,7 @@ drop_days(struct binder *b, struct expr **step_io)
     days->args[0] = bind__new(b, EXPR_CONST, TYPE_TEXT, 0);
     days->args[0]->constant.bytes = slice_from_text("day");
     days->args[1] = *step_io;
-    return bind__operator(b, NULL, "-", *step_io, days, 0, step_io);
+    return bind__operator(b, "pg_catalog", "-", *step_io, days, 0, step_io);
 }
 
 /* PRECEDING is towards smaller keys, with DESC towards larger ones. */
@@ -125,7 +125,8 @@ bind_range_edge(struct binder *b, struct window *window, struct frame_edge *edge
     int position = edge->offset->position;
     const struct type *sorted = type_without_domain(key->type);
     if (sorted == TYPE_TIMETZ) { /* compared as moments of one day */
-        TRY(bind__operator(b, NULL, "+", bind__new(b, EXPR_CONST, TYPE_DATE, 0), key, 0, &key));
+        TRY(bind__operator(b, "pg_catalog", "+", bind__new(b, EXPR_CONST, TYPE_DATE, 0), key, 0,
+                           &key));
     }
     const struct type *given = edge->offset->type, *as, *wanted;
     if (!range_types(type_without_domain(key->type), given, &as, &wanted)) {
@@ -147,8 +148,8 @@ bind_range_edge(struct binder *b, struct window *window, struct frame_edge *edge
     TRY(bind__coerce(b, offset, as == TYPE_NUMERIC || as == TYPE_INT8 ? as : wanted, -1,
                      CAST_IMPLICIT, position, &step));
     TRY(sorted == TYPE_TIME || sorted == TYPE_TIMETZ ? drop_days(b, &step) : STATUS_OK);
-    return bind__operator(b, NULL, is_down ? "-" : "+", window->range_key, step, position,
-                          &edge->limit);
+    return bind__operator(b, "pg_catalog", is_down ? "-" : "+", window->range_key, step,
+                          position, &edge->limit);
 }
 
 static enum status

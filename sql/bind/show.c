@@ -154,9 +154,21 @@ constant_show_bare(struct sql_context *cx, const struct expr *constant, struct b
 }
 
 /* ---- parentheses ---- */
+/* NULL: the expression is not written with the operator of a user. */
+static const struct user_function *
+user_operator_of(const struct expr *expr)
+{
+    return expr->kind == EXPR_FUNC && expr->op.user_call != NULL
+               ? expr->op.user_call->by_operator
+               : NULL;
+}
+
 static const char *
 sign_of(const struct expr *expr)
 {
+    if (user_operator_of(expr) != NULL) {
+        return user_operator_of(expr)->func.name;
+    }
     return expr->kind == EXPR_FUNC && !expr->op.sql_syntax ? func_operator_sign(expr->op.func)
                                                            : NULL;
 }
@@ -195,6 +207,9 @@ is_clear_operator(const struct expr *expr, const struct expr *parent)
     if (above == NULL) {
         return is_kept_apart(parent) || parent->kind == EXPR_AND || parent->kind == EXPR_OR ||
                parent->kind == EXPR_NOT;
+    }
+    if (user_operator_of(expr) != NULL || user_operator_of(parent) != NULL) {
+        return false;
     }
     unsigned rank = expr->arg_count == 2 ? rank_of(sign_of(expr)) : 0;
     unsigned rank_above = parent->arg_count == 2 ? rank_of(above) : 0;
@@ -268,19 +283,67 @@ show__list(struct shower *s, struct expr *const *args, unsigned count)
 }
 
 /* ---- operators and calls ---- */
+
+/* Could the search path lead to a user's function or operator in place of a built-in one?
+ * Definitions are copied by reading their text again, and any role that may create a function
+ * could take the call. Only arguments of exactly the declared types rule out a better match.
+ * `args` NULL: unknown. */
 static enum status
-show_operator(struct shower *s, const struct expr *expr, const char *sign)
+find_rival(struct shower *s, struct function_search search, const struct func *func,
+           struct expr *const *args, bool *has_rival_out)
 {
-    bool is_prefix = expr->arg_count == 1;
+    struct user_function *rivals = NULL;
+    TRY(s->form == EXPR_TEXT_STORED ? STATUS_OK : user_functions_find(s->cx, &search, &rivals));
+    bool is_exact = args != NULL && func->oid != 0;
+    for (unsigned i = 0; is_exact && i < func->arg_count; i++) {
+        is_exact = args[i]->type == func->args[i];
+    }
+    const struct user_function *twin = user_function_like(rivals, func);
+    *has_rival_out = is_exact ? twin != NULL && twin->hides_builtin : rivals != NULL;
+    return STATUS_OK;
+}
+
+/* Changes *sign_io to OPERATOR(schema.sign) if the bare sign could mean another operator. */
+static enum status
+qualify_sign(struct shower *s, const struct expr *expr, const char **sign_io)
+{
+    const struct user_function *own = user_operator_of(expr);
+    bool is_visible = true, has_rival = false;
+    TRY(own != NULL
+            ? user_function_is_visible(s->cx, own, &is_visible)
+            : find_rival(s, (struct function_search){.name = *sign_io, .of_operators = true},
+                         expr->op.func, expr->kind == EXPR_FUNC ? expr->args : NULL,
+                         &has_rival));
+    if (!is_visible || has_rival) {
+        struct buf text = BUF_EMPTY;
+        catalog_quote_identifier(own != NULL ? own->schema_name : "pg_catalog", &text);
+        *sign_io = arena_printf(s->cx->arena, "OPERATOR(%.*s.%s)", (int)text.size,
+                                (const char *)text.data, *sign_io);
+        buf_deinit(&text);
+    }
+    return STATUS_OK;
+}
+
+static enum status
+show_operator(struct shower *s, const struct expr *expr, const char *bare)
+{
+    const char *sign = bare;
+    TRY(qualify_sign(s, expr, &sign));
+    struct expr *const *args =
+        expr->args + (user_operator_of(expr) != NULL); /* after its oid */
+    struct expr *last = expr->args[expr->arg_count - 1];
+    /* OPERATOR(..) has a precedence of its own, so it keeps its parentheses. */
+    enum expr_text form = s->form;
+    s->form = sign != bare && form == EXPR_TEXT_PRETTY ? EXPR_TEXT_PLAIN : form;
     open_form(s);
-    if (!is_prefix) {
-        TRY(show_inside(s, expr->args[0], true, expr));
+    if (args + 1 < expr->args + expr->arg_count) {
+        TRY(show_inside(s, args[0], true, expr));
         buf_append_text(s->out, " ");
     }
-    buf_append_text(s->out, sign);
-    buf_append_text(s->out, " ");
-    TRY(show_inside(s, expr->args[is_prefix ? 0 : 1], true, expr));
+    buf_printf(s->out, "%s ", sign);
+    TRY(show_inside(s, last, true, expr));
     close_form(s);
+    s->form = form;
     return STATUS_OK;
 }
 
@@ -369,23 +432,14 @@ show_subscript(struct shower *s, const struct expr *expr, bool is_slice)
     return STATUS_OK;
 }
 
-/* With its schema if the search path could lead to a user's function. Definitions are copied by
- * reading their text again, and any role that may create a function could take the call. Only
- * arguments of exactly the declared types rule out a better match. `args` NULL: unknown. */
+/* With its schema if it has a rival. */
 static enum status
 show_builtin_name(struct shower *s, const struct func *func, struct expr *const *args,
                   unsigned count)
 {
-    struct user_function *rivals = NULL;
-    if (s->form != EXPR_TEXT_STORED) {
-        TRY(user_functions_find(s->cx, &(struct function_search){.name = func->name}, &rivals));
-    }
-    bool is_exact = args != NULL && count == func->arg_count && func->oid != 0;
-    for (unsigned i = 0; is_exact && i < count; i++) {
-        is_exact = args[i]->type == func->args[i];
-    }
-    const struct user_function *twin = user_function_like(rivals, func);
-    bool is_hidden = is_exact ? twin != NULL && twin->hides_builtin : rivals != NULL;
+    bool is_hidden;
+    TRY(find_rival(s, (struct function_search){.name = func->name}, func,
+                   count == func->arg_count ? args : NULL, &is_hidden));
     buf_append_text(s->out, is_hidden ? "pg_catalog." : "");
     catalog_quote_identifier(func->name, s->out);
     return STATUS_OK;
@@ -483,7 +537,10 @@ show__routine(struct shower *s, uint32_t oid, const struct user_call *call)
 static enum status
 show_user_call(struct shower *s, const struct expr *expr)
 {
-    TRY(show__routine(s, expr->args[0]->constant.u32, expr->op.user_call));
+    const struct user_function *own =
+        user_operator_of(expr); /* stored as a call of its own oid */
+    TRY(show__routine(s, own != NULL ? own->func.oid : expr->args[0]->constant.u32,
+                      expr->op.user_call));
     buf_append_text(s->out, "(");
     const struct user_call *call = expr->op.user_call;
     if (call == NULL) { /* EXPLAIN shows all arguments by position */
@@ -493,7 +550,7 @@ show_user_call(struct shower *s, const struct expr *expr)
     for (unsigned i = 0; call != NULL && i < call->count; i++) {
         const struct user_parameter *parameter = call->function->inputs[call->places[i]];
         bool is_variadic =
-            i + 1 == call->count && call->function->variadic_element != NULL &&
+            own == NULL && i + 1 == call->count && call->function->variadic_element != NULL &&
             (parameter->mode == PARAMETER_VARIADIC || i >= call->positional_count);
         buf_append_text(s->out, i == 0 ? "" : ", ");
         buf_append_text(s->out, is_variadic ? "VARIADIC " : "");
@@ -542,7 +599,7 @@ show_call(struct shower *s, const struct expr *expr)
     if (expr->op.sql_syntax) {
         return show_sql_form(s, expr);
     }
-    if (sign != NULL) {
+    if (sign != NULL && (s->form != EXPR_TEXT_STORED || user_operator_of(expr) == NULL)) {
         return show_operator(s, expr, sign);
     }
     if (expr_makes_row(expr)) {
@@ -694,6 +751,7 @@ show_any_array(struct shower *s, const struct expr *expr)
 {
     const char *sign = func_operator_sign(expr->op.func);
     s->shown &= sign != NULL;
+    TRY(sign == NULL ? STATUS_OK : qualify_sign(s, expr, &sign));
     open_form(s);
     TRY(show_inside(s, expr->args[0], true, expr));
     buf_printf(s->out, " %s %s (", sign == NULL ? "" : sign, expr->op.negated ? "ALL" : "ANY");

@@ -104,6 +104,7 @@ struct expr {
  * one argument. */
 struct user_call {
     const struct user_function *function;
+    const struct user_function *by_operator; /* that stood for the function; else NULL */
     unsigned count, positional_count;        /* the other arguments are named */
     unsigned places[FUNC_ARGS_DECLARED_MAX]; /* the input parameter of each argument */
 };

@@ -125,6 +125,9 @@ struct cached_table {
     struct table_def def;
 };
 
+/* Have users made operators? */
+enum operator_use { OPERATORS_UNKNOWN, OPERATORS_NONE, OPERATORS_SOME };
+
 /* One generation of definitions. */
 struct catalog {
     struct catalogs *catalogs;
@@ -138,7 +141,8 @@ struct catalog {
     /* Where a session with temporary objects has all other definitions; a reference. NULL: they
      * are here. */
     struct catalog *shared;
-    _Atomic(bool) has_no_functions;  /* false: it has some, or nobody has looked */
+    _Atomic(bool) has_no_functions; /* false: it has some, or nobody has looked */
+    _Atomic(enum operator_use) operator_use;
     _Atomic(uint32_t) public_schema; /* its id; 0: not looked up yet, or dropped */
     struct mutex mu;                 /* rank CATALOG; below it: the buckets */
     struct cached_table *by_name[CATALOG_BUCKETS], *by_id[CATALOG_BUCKETS];

@@ -74,6 +74,11 @@ read_function(struct sql_context *cx, const struct value *v, struct user_functio
                     ? ROUTINE_FUNCTION
                     : (enum routine_kind)v[COL_RUSTYDB_FUNCTION_PROKIND].b;
     TRY(out->kind == ROUTINE_AGGREGATE ? read_steps(cx, v, &out->steps) : STATUS_OK);
+    if (out->kind == ROUTINE_OPERATOR) {
+        out->parts = (struct operator_parts){v[COL_RUSTYDB_FUNCTION_OPRCODE].u32,
+                                             v[COL_RUSTYDB_FUNCTION_OPRREST].u32,
+                                             v[COL_RUSTYDB_FUNCTION_OPRJOIN].u32};
+    }
     TRY(read_parameters(cx, v, out));
     TRY(catalog__named_type(cx, v[COL_RUSTYDB_FUNCTION_PRORETTYPE].u32, &func->result));
     return catalog__schema_name(cx, out->schema, cx->arena, &out->schema_name);
@@ -124,13 +129,54 @@ has_functions(struct sql_context *cx, bool *any_out)
     return STATUS_OK;
 }
 
+/* Every operator of a statement asks, so a generation remembers the answer. */
 static enum status
-find_along_path(struct sql_context *cx, const char *name, struct user_function **list_out)
+has_operators(struct sql_context *cx, bool *any_out)
 {
-    struct value key = value_text(name);
+    enum operator_use use = atomic_load(&cx->catalog->operator_use);
+    *any_out = use == OPERATORS_SOME;
+    if (use != OPERATORS_UNKNOWN) {
+        return STATUS_OK;
+    }
+    struct catalog_scan scan;
+    bool found;
+    enum status status;
+    TRY(catalog__scan(cx, FUNCTION_OID_INDEX, NULL, 0, &scan));
+    while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+        const struct value *kind = &scan.values[COL_RUSTYDB_FUNCTION_PROKIND];
+        *any_out |= !kind->is_null && kind->b == ROUTINE_OPERATOR;
+    }
+    catalog__scan_close(&scan);
+    TRY(status);
+    atomic_store(&cx->catalog->operator_use, *any_out ? OPERATORS_SOME : OPERATORS_NONE);
+    return STATUS_OK;
+}
+
+/* `schema` counts if the search names one. A function may have a sign as its quoted name. */
+static enum status
+read_named(struct sql_context *cx, const struct function_search *search, uint32_t schema,
+           struct user_function **list_out)
+{
+    const struct value keys[] = {value_text(search->name), value_oid(schema)};
+    TRY(read_functions(cx, FUNCTION_NAME_INDEX, keys, search->schema == NULL ? 1 : 2,
+                       list_out));
+    while (*list_out != NULL) {
+        if (((*list_out)->kind == ROUTINE_OPERATOR) == search->of_operators) {
+            list_out = &(*list_out)->next;
+        } else {
+            *list_out = (*list_out)->next;
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
+find_along_path(struct sql_context *cx, const struct function_search *search,
+                struct user_function **list_out)
+{
     struct user_function *all, **end = list_out;
     struct search_path_walk walk = {0};
-    TRY(read_functions(cx, FUNCTION_NAME_INDEX, &key, 1, &all));
+    TRY(read_named(cx, search, 0, &all));
     TRY(all == NULL ? STATUS_OK : search_path_first(cx, &walk));
     for (bool before_catalog = true; walk.schema != 0;) {
         before_catalog &= walk.schema != SCHEMA_PG_CATALOG;
@@ -157,6 +203,7 @@ catalog_find_functions(struct sql_context *cx, const struct function_search *sea
     bool any;
     *list_out = NULL;
     TRY(has_functions(cx, &any));
+    TRY(any && search->of_operators ? has_operators(cx, &any) : STATUS_OK);
     if (!any) {
         return STATUS_OK;
     }
@@ -165,11 +212,11 @@ catalog_find_functions(struct sql_context *cx, const struct function_search *sea
         return read_functions(cx, FUNCTION_OID_INDEX, &key, search->oid != 0, list_out);
     }
     if (search->schema == NULL) {
-        return find_along_path(cx, search->name, list_out);
+        return find_along_path(cx, search, list_out);
     }
-    struct value keys[2] = {value_text(search->name)};
-    TRY(catalog__usable_schema(cx, search->schema, &keys[1].u32));
-    return read_functions(cx, FUNCTION_NAME_INDEX, keys, 2, list_out);
+    uint32_t schema;
+    TRY(catalog__usable_schema(cx, search->schema, &schema));
+    return read_named(cx, search, schema, list_out);
 }
 
 struct parameter_arrays
@@ -222,8 +269,9 @@ catalog_put_function(struct sql_context *cx, struct user_function *function)
     struct func *func = &function->func;
     struct object_id id = {func->oid};
     TRY(id.v == 0 ? object_id_next(cx->txn, &id, cx->diag) : delete_row(cx, id.v));
-    TRY(func->oid == 0 ? catalog__add_securable(cx, ACL_FUNCTION, id.v, function->schema)
-                       : STATUS_OK);
+    TRY(func->oid == 0 && function->kind != ROUTINE_OPERATOR
+            ? catalog__add_securable(cx, ACL_FUNCTION, id.v, function->schema)
+            : STATUS_OK);
     func->oid = id.v;
     struct array_builder types;
     array_begin(&types, TYPE_OID);
@@ -254,6 +302,9 @@ catalog_put_function(struct sql_context *cx, struct user_function *function)
         [COL_RUSTYDB_FUNCTION_AGGFINALFN] = value_oid(function->steps.final),
         [COL_RUSTYDB_FUNCTION_AGGTRANSTYPE] = value_oid(type_oid(function->steps.state_type)),
         [COL_RUSTYDB_FUNCTION_AGGINITVAL] = value_text(function->steps.initial),
+        [COL_RUSTYDB_FUNCTION_OPRCODE] = value_oid(function->parts.function),
+        [COL_RUSTYDB_FUNCTION_OPRREST] = value_oid(function->parts.restriction),
+        [COL_RUSTYDB_FUNCTION_OPRJOIN] = value_oid(function->parts.join),
     };
     TRY(catalog__insert(cx, RUSTYDB_FUNCTION_OID, row));
     for (unsigned i = 0; i < function->parameter_count; i++) {

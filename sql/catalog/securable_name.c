@@ -163,9 +163,14 @@ securable_describe(struct sql_context *cx, const struct securable *object,
     TRY(object->relation_kind != 0 ? show_id(cx, TYPE_REGCLASS, ref.id, &name)
         : ref.kind == ACL_FUNCTION ? show_id(cx, TYPE_REGPROCEDURE, ref.id, &name)
                                    : securable_name(cx, ref, &name));
+    struct user_function *routine = NULL;
+    TRY(ref.kind == ACL_FUNCTION
+            ? catalog_find_functions(cx, &(struct function_search){.oid = ref.id}, &routine)
+            : STATUS_OK);
     *text_out = arena_printf(cx->arena, "%s %s",
-                             ref.kind == ACL_SERVER ? securable_kind_name(ref.kind)
-                                                    : securable_noun(object),
+                             routine != NULL && routine->kind == ROUTINE_OPERATOR ? "operator"
+                             : ref.kind == ACL_SERVER ? securable_kind_name(ref.kind)
+                                                      : securable_noun(object),
                              name != NULL ? name : "?");
     if (ref.kind == ACL_COLUMN) {
         const struct table_def *table;

@@ -121,6 +121,9 @@ add_user_functions(struct sql_context *cx, struct view_rows *rows)
     struct user_function *one;
     TRY(catalog_find_functions(cx, &(struct function_search){0}, &one));
     for (; one != NULL; one = one->next) {
+        if (one->kind == ROUTINE_OPERATOR) {
+            continue;
+        }
         struct value *v = add_proc(rows, one, (char)one->kind);
         v[COL_PG_PROC_PRONAMESPACE] = value_oid(one->schema);
         if (one->search_path != NULL) {
@@ -162,15 +165,9 @@ view_functions(const struct table_def *table, struct sql_context *cx, struct val
 static uint32_t
 find_operator(const char *name, const struct type *left, const struct type *right)
 {
-    unsigned count;
-    const struct operator_entry *all = operator_table(&count);
-    for (unsigned i = 0; i < count; i++) {
-        if (all[i].func.args[0] == left && all[i].func.args[1] == right &&
-            strcmp(all[i].name, name) == 0) {
-            return all[i].oid;
-        }
-    }
-    return 0;
+    const struct operator_entry *found = builtin_operator_like(
+        &(struct func){.name = name, .arg_count = 2, .args = {left, right}});
+    return found != NULL ? found->oid : 0;
 }
 
 /* oprcom and oprnegate of a comparison. */
@@ -192,6 +189,44 @@ add_relatives(const struct operator_entry *entry, struct value *v)
     }
 }
 
+static struct value *
+add_operator(struct view_rows *rows, uint32_t oid, const char *sign, const struct func *func)
+{
+    bool is_prefix = func->arg_count == 1;
+    struct value *v = view_rows_add(rows);
+    memset(v, 0, rows->column_count * sizeof(*v));
+    v[COL_PG_OPERATOR_OID] = value_oid(oid);
+    v[COL_PG_OPERATOR_OPRNAME] = value_text(sign);
+    v[COL_PG_OPERATOR_OPRNAMESPACE] = value_oid(SCHEMA_PG_CATALOG);
+    v[COL_PG_OPERATOR_OPROWNER] = value_oid(OWNER_OID);
+    v[COL_PG_OPERATOR_OPRKIND] = value_char(is_prefix ? 'l' : 'b');
+    v[COL_PG_OPERATOR_OPRLEFT] = value_oid(is_prefix ? 0 : type_oid(func->args[0]));
+    v[COL_PG_OPERATOR_OPRRIGHT] = value_oid(type_oid(func->args[is_prefix ? 0 : 1]));
+    v[COL_PG_OPERATOR_OPRRESULT] = value_oid(type_oid(func->result));
+    v[COL_PG_OPERATOR_OPRCODE] = value_oid(func->oid);
+    return v;
+}
+
+static enum status
+add_user_operators(struct sql_context *cx, struct view_rows *rows)
+{
+    struct user_function *one;
+    TRY(catalog_find_functions(cx, &(struct function_search){0}, &one));
+    for (struct value no_acl; one != NULL; one = one->next) {
+        if (one->kind != ROUTINE_OPERATOR) {
+            continue;
+        }
+        struct value *v = add_operator(rows, one->func.oid, one->func.name, &one->func);
+        v[COL_PG_OPERATOR_OPRNAMESPACE] = value_oid(one->schema);
+        v[COL_PG_OPERATOR_OPRCODE] = value_oid(one->parts.function);
+        v[COL_PG_OPERATOR_OPRREST] = value_oid(one->parts.restriction);
+        v[COL_PG_OPERATOR_OPRJOIN] = value_oid(one->parts.join);
+        TRY(catalog__show_securable(cx, (struct object_ref){ACL_FUNCTION, one->func.oid, 0},
+                                    &v[COL_PG_OPERATOR_OPROWNER], &no_acl));
+    }
+    return STATUS_OK;
+}
+
 enum status
 view_operators(const struct table_def *table, struct sql_context *cx, struct value **values_out,
                unsigned *row_count_out)
@@ -199,25 +234,10 @@ view_operators(const struct table_def *table, struct sql_context *cx, struct val
     struct view_rows rows;
     view_rows_init(&rows, table, cx);
     unsigned count;
-    const struct operator_entry *operators = operator_table(&count);
-    for (unsigned i = 0; i < count; i++) {
-        const struct func *func = &operators[i].func;
-        bool is_prefix = func->arg_count == 1;
-        struct value *v = view_rows_add(&rows);
-        for (unsigned c = 0; c < table->column_count; c++) {
-            v[c] = (struct value){0};
-        }
-        v[COL_PG_OPERATOR_OID] = value_oid(operators[i].oid);
-        v[COL_PG_OPERATOR_OPRNAME] = value_text(operators[i].name);
-        v[COL_PG_OPERATOR_OPRNAMESPACE] = value_oid(SCHEMA_PG_CATALOG);
-        v[COL_PG_OPERATOR_OPROWNER] = value_oid(OWNER_OID);
-        v[COL_PG_OPERATOR_OPRKIND] = value_char(is_prefix ? 'l' : 'b');
-        v[COL_PG_OPERATOR_OPRLEFT] = value_oid(is_prefix ? 0 : type_oid(func->args[0]));
-        v[COL_PG_OPERATOR_OPRRIGHT] = value_oid(type_oid(func->args[is_prefix ? 0 : 1]));
-        v[COL_PG_OPERATOR_OPRRESULT] = value_oid(type_oid(func->result));
-        v[COL_PG_OPERATOR_OPRCODE] = value_oid(func->oid);
-        add_relatives(&operators[i], v);
+    for (const struct operator_entry *one = operator_table(&count); count > 0; count--, one++) {
+        add_relatives(one, add_operator(&rows, one->oid, one->name, &one->func));
     }
+    TRY(add_user_operators(cx, &rows));
     return view_rows_give(&rows, values_out, row_count_out);
 }
 

@@ -636,7 +636,7 @@ dependents__function_name(struct sql_context *cx, const struct user_function *fu
                           const char **name_out)
 {
     struct buf text = BUF_EMPTY;
-    buf_append_text(&text, "function ");
+    buf_append_text(&text, function->kind == ROUTINE_OPERATOR ? "operator " : "function ");
     enum status status = user_function_show(cx, function, true, &text);
     *name_out = arena_strndup(cx->arena, text.data, text.size);
     buf_deinit(&text);
@@ -668,7 +668,8 @@ dependents__add_callers(struct dependents *d, uint32_t function, const char *nee
     struct user_function *one;
     TRY(catalog_find_functions(cx, &(struct function_search){0}, &one));
     for (; one != NULL; one = one->next) {
-        bool calls = one->steps.transition == function || one->steps.final == function;
+        bool calls = one->steps.transition == function || one->steps.final == function ||
+                     one->parts.function == function;
         TRY(calls ? add_going_routine(d, one, needs) : STATUS_OK);
     }
     TRY(catalog_each_type(cx, add_domain_of_type, &names));

@@ -67,7 +67,7 @@ const char *dependents__type_name(struct sql_context *cx, const struct type *typ
 /* A relation of a schema that is dropped; it is in `going`. */
 MUST_CHECK enum status dependents__add_member(struct dependents *d,
                                               const struct table_def *table);
-/* Locks a function, and adds the aggregates, defaults, CHECKs and views that call it. */
+/* Locks a function, and adds the aggregates, operators and stored expressions that call it. */
 MUST_CHECK enum status dependents__add_callers(struct dependents *d, uint32_t function,
                                                const char *needs);
 /* "policy p on table t" */

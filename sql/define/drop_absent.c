@@ -5,6 +5,7 @@
 #include "sql/catalog/operator_class.h"
 #include "sql/catalog/securable.h"
 #include "sql/define/function.h"
+#include "sql/func/builtin_proc.h"
 
 /* ---- objects with a name ---- */
 bool
@@ -164,14 +165,10 @@ is_cast(const struct type *from, const struct type *to)
 static bool
 is_operator(const struct ast_relation *name, const struct type *left, const struct type *right)
 {
-    unsigned count;
-    bool found = false;
-    for (const struct operator_entry *one = operator_table(&count); count > 0; count--, one++) {
-        bool is_prefix = one->func.arg_count == 1;
-        found |= strcmp(one->name, name->name) == 0 && one->func.args[!is_prefix] == right &&
-                 (is_prefix ? NULL : one->func.args[0]) == left;
-    }
-    return found && may_be_builtin(name);
+    const struct func signature = {.name = name->name,
+                                   .arg_count = left != NULL ? 2 : 1,
+                                   .args = {left != NULL ? left : right, right}};
+    return builtin_operator_like(&signature) != NULL && may_be_builtin(name);
 }
 
 static enum status

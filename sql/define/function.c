@@ -206,14 +206,19 @@ check_replacement(struct sql_context *cx, const struct user_function *old,
     return status;
 }
 
+static bool
+has_same_name(const struct user_function *a, const struct user_function *b)
+{
+    return a->schema == b->schema && strcmp(a->func.name, b->func.name) == 0;
+}
+
 /* A call tells an aggregate from another routine by its name and number of arguments alone. */
 static enum status
 check_namesakes(struct sql_context *cx, const struct user_function *all,
                 const struct user_function *new)
 {
     for (const struct user_function *one = all; one != NULL; one = one->next) {
-        if (one->schema == new->schema && strcmp(one->func.name, new->func.name) == 0 &&
-            one->func.arg_count == new->func.arg_count &&
+        if (has_same_name(one, new) && one->func.arg_count == new->func.arg_count &&
             (one->kind == ROUTINE_AGGREGATE) != (new->kind == ROUTINE_AGGREGATE)) {
             return unsupported(cx,
                                "with the name and the number of parameters of an aggregate");
@@ -230,9 +235,8 @@ find_replaced(struct sql_session *session, bool may_replace, struct user_functio
     struct user_function *all;
     TRY(catalog_find_functions(cx, &(struct function_search){0}, &all));
     struct user_function *old = all;
-    while (
-        (old = user_function_like(old, &function->func)) != NULL &&
-        (old->schema != function->schema || strcmp(old->func.name, function->func.name) != 0)) {
+    while ((old = user_function_like(old, &function->func)) != NULL &&
+           !has_same_name(old, function)) {
         old = old->next;
     }
     if (old == NULL) {
@@ -240,7 +244,9 @@ find_replaced(struct sql_session *session, bool may_replace, struct user_functio
     }
     if (!may_replace) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_FUNCTION,
-                         "function \"%s\" already exists with same argument types",
+                         old->kind == ROUTINE_OPERATOR
+                             ? "operator %s already exists"
+                             : "function \"%s\" already exists with same argument types",
                          old->func.name);
     }
     function->func.oid = old->func.oid;
@@ -350,6 +356,12 @@ static const char *
 written_signature(struct sql_context *cx, const struct ast_signature *ast,
                   const struct func *func)
 {
+    if (ast->kind == ROUTINE_OPERATOR) {
+        const char *left = func->arg_count == 2 ? func->args[0]->sql_name : NULL;
+        return arena_printf(cx->arena, "%s%s%s %s", left != NULL ? left : "",
+                            left != NULL ? " " : "", ast->name.name,
+                            func->args[left != NULL]->sql_name);
+    }
     const char *types = ast->kind == ROUTINE_AGGREGATE && func->arg_count == 0 ? "*" : "";
     for (unsigned i = 0; i < func->arg_count; i++) {
         types = arena_printf(cx->arena, "%s%s%s", types, i == 0 ? "" : ", ",
@@ -390,7 +402,9 @@ enum status
 ddl__find_function(struct sql_context *cx, const struct ast_signature *ast, bool missing_ok,
                    struct user_function **function_out)
 {
-    const struct function_search search = {.schema = ast->name.schema, .name = ast->name.name};
+    const struct function_search search = {.schema = ast->name.schema,
+                                           .name = ast->name.name,
+                                           .of_operators = ast->kind == ROUTINE_OPERATOR};
     struct user_function wanted = {0};
     TRY(catalog_find_functions(cx, &search, function_out));
     if (*function_out == NULL && missing_ok) {
@@ -399,8 +413,21 @@ ddl__find_function(struct sql_context *cx, const struct ast_signature *ast, bool
     if (ast->is_name_only) {
         return find_by_name(cx, ast, missing_ok, function_out);
     }
-    TRY(read_signature(cx, ast, NULL, &wanted));
+    enum status status = read_signature(cx, ast, NULL, &wanted);
+    if (status != STATUS_OK && missing_ok &&
+        strcmp(cx->diag->sqlstate, SQLSTATE_UNDEFINED_OBJECT) == 0) {
+        diag_clear(cx->diag); /* nothing has a parameter of a type that does not exist */
+        *function_out = NULL;
+        return STATUS_OK;
+    }
+    TRY(status);
     *function_out = user_function_like(*function_out, &wanted.func);
+    if (search.of_operators && search.schema == NULL &&
+        builtin_operator_like(&wanted.func) != NULL &&
+        (*function_out == NULL || !(*function_out)->hides_builtin)) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "a change of a built-in operator is not supported");
+    }
     if (*function_out == NULL ? missing_ok : routine_is_called(*function_out, ast->kind)) {
         return STATUS_OK;
     }
@@ -408,7 +435,8 @@ ddl__find_function(struct sql_context *cx, const struct ast_signature *ast, bool
     const char *written = written_signature(cx, ast, &wanted.func);
     if (*function_out == NULL) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_FUNCTION,
-                         "%s %s does not exist", noun, written);
+                         search.of_operators ? "%s does not exist: %s" : "%s %s does not exist",
+                         noun, written);
     }
     return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                      ast->kind == ROUTINE_AGGREGATE ? "function %s is not an %s"

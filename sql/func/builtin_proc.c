@@ -227,3 +227,18 @@ builtin_proc_describe(const struct builtin_proc *proc, struct arena *arena)
     }
     return function;
 }
+
+const struct operator_entry *
+builtin_operator_like(const struct func *signature)
+{
+    unsigned count;
+    for (const struct operator_entry *one = operator_table(&count); count > 0; count--, one++) {
+        if (one->func.arg_count == signature->arg_count &&
+            one->func.args[0] == signature->args[0] &&
+            (signature->arg_count == 1 || one->func.args[1] == signature->args[1]) &&
+            strcmp(one->name, signature->name) == 0) {
+            return one;
+        }
+    }
+    return NULL;
+}

@@ -24,3 +24,5 @@ struct user_function *builtin_proc_describe(const struct builtin_proc *proc,
                                             struct arena *arena);
 /* A type that has no values and only occurs in signatures, such as cstring; else NULL. */
 const struct type *signature_type_by_name(struct slice name);
+/* The operator with the sign signature->name and exactly these operands; NULL: none. */
+const struct operator_entry *builtin_operator_like(const struct func *signature);

@@ -93,7 +93,7 @@ DEFINE_ROWS(type_is_visible, 1)
     out->b = found == type;
     return STATUS_OK;
 }
-/* Operators and collations lie in pg_catalog. */
+/* Collations lie in pg_catalog. */
 DEFINE_ROWS(always_true, 1)
 {
     UNUSED(call);

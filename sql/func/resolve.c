@@ -514,15 +514,40 @@ without_domains(const struct type *const *args, unsigned arg_count, const struct
     }
 }
 
-enum status
-operator_resolve(const char *name, const struct type *const *given, unsigned arg_count,
-                 struct func_match *out, struct diag *diag)
+/* Of two functions with the same parameters, the search path decides. */
+static void
+collect_user_funcs(const struct user_function *list, struct candidates *all)
 {
+    const unsigned builtin_count = all->count;
+    for (; list != NULL; list = list->next) {
+        const struct func *func = &list->func;
+        const struct candidate one = {.kind = FUNC_KIND_PLAIN,
+                                      .result = func->result,
+                                      .args = func->args,
+                                      .arg_count = func->arg_count,
+                                      .func = func};
+        const struct candidate *same = find_exact(all, func->args, func->arg_count);
+        if (same == NULL || same >= all->list + builtin_count) {
+            add_candidate(all, &one);
+        } else if (list->hides_builtin || (same->func != NULL && same->func->oid == 0)) {
+            all->list[same - all->list] = one;
+        }
+    }
+}
+
+static enum status
+resolve_operator(const struct func_choices *choices, const struct type *const *given,
+                 unsigned arg_count, struct func_match *out, struct diag *diag)
+{
+    const char *name = choices->name;
     ASSERT(arg_count == 1 || arg_count == 2);
     const struct type *args[2];
     without_domains(given, arg_count, args);
     struct candidates all = {0};
-    collect_operators(strcmp(name, "!=") == 0 ? "<>" : name, arg_count, &all);
+    if (choices->with_builtins) {
+        collect_operators(strcmp(name, "!=") == 0 ? "<>" : name, arg_count, &all);
+    }
+    collect_user_funcs(choices->of_users, &all);
     const struct candidate *chosen = find_exact(&all, args, arg_count);
     if (chosen == NULL && arg_count == 2 &&
         (args[0] == TYPE_UNKNOWN) != (args[1] == TYPE_UNKNOWN)) {
@@ -539,6 +564,14 @@ operator_resolve(const char *name, const struct type *const *given, unsigned arg
                              : settle(chosen, args, arg_count, out, diag);
     free(all.list);
     return status;
+}
+
+enum status
+operator_resolve(const char *name, const struct type *const *given, unsigned arg_count,
+                 struct func_match *out, struct diag *diag)
+{
+    return resolve_operator(&(struct func_choices){.name = name, .with_builtins = true}, given,
+                            arg_count, out, diag);
 }
 
 /* ---- functions ---- */
@@ -677,27 +710,6 @@ func_is_missing(const char *name, const struct type *const *args, unsigned arg_c
     return report_func(name, args, arg_count, false, diag);
 }
 
-/* Of two functions with the same parameters, the search path decides. */
-static void
-collect_user_funcs(const struct user_function *list, struct candidates *all)
-{
-    const unsigned builtin_count = all->count;
-    for (; list != NULL; list = list->next) {
-        const struct func *func = &list->func;
-        const struct candidate one = {.kind = FUNC_KIND_PLAIN,
-                                      .result = func->result,
-                                      .args = func->args,
-                                      .arg_count = func->arg_count,
-                                      .func = func};
-        const struct candidate *same = find_exact(all, func->args, func->arg_count);
-        if (same == NULL || same >= all->list + builtin_count) {
-            add_candidate(all, &one);
-        } else if (list->hides_builtin || (same->func != NULL && same->func->oid == 0)) {
-            all->list[same - all->list] = one;
-        }
-    }
-}
-
 enum status
 func_resolve(const char *name, const struct type *const *given, unsigned arg_count,
              struct func_match *out, struct diag *diag)
@@ -711,6 +723,9 @@ func_resolve_among(const struct func_choices *choices, const struct type *const 
                    unsigned arg_count, struct func_match *out, struct diag *diag)
 {
     const char *name = choices->name;
+    if (choices->of_operators) {
+        return resolve_operator(choices, given, arg_count, out, diag);
+    }
     *out = (struct func_match){0};
     if (arg_count > FUNC_ARGS_MAX) {
         return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,

@@ -1,5 +1,6 @@
 /* user_function.c: see user_function.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/user_function.h"
+#include "sql/func/builtin_proc.h"
 #include "sql/func/func_catalog.h"
 #include "sql/func/func_internal.h"
 #include "sql/func/func_session.h"
@@ -12,6 +13,7 @@ routine_kind_name(int kind)
     return kind == ROUTINE_FUNCTION    ? "function"
            : kind == ROUTINE_AGGREGATE ? "aggregate"
            : kind == ROUTINE_PROCEDURE ? "procedure"
+           : kind == ROUTINE_OPERATOR  ? "operator"
                                        : "routine";
 }
 
@@ -90,10 +92,14 @@ user_function_is_visible(struct sql_context *cx, const struct user_function *fun
                          bool *visible_out)
 {
     struct user_function *found;
-    TRY(user_functions_find(cx, &(struct function_search){.name = function->func.name},
-                            &found));
-    found = user_function_like(found, &function->func);
-    *visible_out = found != NULL && found->func.oid == function->func.oid;
+    const struct func *func = &function->func;
+    const struct function_search search = {.name = func->name,
+                                           .of_operators = function->kind == ROUTINE_OPERATOR};
+    TRY(user_functions_find(cx, &search, &found));
+    found = user_function_like(found, func);
+    *visible_out =
+        found != NULL && found->func.oid == func->oid &&
+        (!search.of_operators || found->hides_builtin || builtin_operator_like(func) == NULL);
     return STATUS_OK;
 }
 
@@ -107,9 +113,14 @@ user_function_show(struct sql_context *cx, const struct user_function *function,
         func__quote_identifier(slice_from_text(function->schema_name), out);
         buf_append_text(out, ".");
     }
-    func__quote_identifier(slice_from_text(function->func.name), out);
+    bool is_operator = function->kind == ROUTINE_OPERATOR;
+    if (is_operator) {
+        buf_append_text(out, function->func.name);
+    } else {
+        func__quote_identifier(slice_from_text(function->func.name), out);
+    }
     if (with_args) {
-        buf_append_text(out, "(");
+        buf_append_text(out, is_operator && function->func.arg_count == 1 ? "(NONE," : "(");
         for (unsigned i = 0; i < function->func.arg_count; i++) {
             buf_append_text(out, i == 0 ? "" : ",");
             TRY(type_show(cx, function->func.args[i], -1, out));

@@ -1,4 +1,4 @@
-/* user_function.h: a function, aggregate or procedure of a user, as the catalog gives it out.
+/* user_function.h: a routine or an operator of a user, as the catalog gives it out.
  * Owns: nothing; definitions lie in the arena of the look-up.
  * See:  ADR 0043.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -37,9 +37,10 @@ enum routine_kind { /* pg_proc.prokind */
                     ROUTINE_FUNCTION = 'f',
                     ROUTINE_AGGREGATE = 'a',
                     ROUTINE_PROCEDURE = 'p',
+                    ROUTINE_OPERATOR = 'o', /* listed in pg_operator, not in pg_proc */
 };
 
-/* "function", "aggregate", "procedure"; for 0 "routine". */
+/* "function", "aggregate", "procedure", "operator"; for 0 "routine". */
 const char *routine_kind_name(int kind);
 
 /* How an aggregate of a user is computed (user_aggregate.h). */
@@ -49,11 +50,18 @@ struct aggregate_steps {
     const char *initial; /* the text of the first state; NULL: it is NULL */
 };
 
+/* An operator has its sign as its name and its operands as parameters (ADR 0078). */
+struct operator_parts {
+    uint32_t function;          /* of a user; it has the same parameters and result */
+    uint32_t restriction, join; /* estimators, kept and shown; 0: none */
+};
+
 struct user_function {
     struct user_function *next; /* of the same look-up */
     struct func func;           /* without `run` */
     enum routine_kind kind;
     struct aggregate_steps steps; /* zero unless it is an aggregate of a user */
+    struct operator_parts parts;  /* zero unless it is an operator */
     uint32_t schema;
     const char *schema_name;
     unsigned parameter_count;
@@ -72,11 +80,11 @@ struct user_function {
     bool hides_builtin;      /* the search path has its schema before pg_catalog */
 };
 
-/* Does a statement's word fit? FUNCTION names aggregates, too, and ROUTINE (0) all kinds. */
+/* Does a statement's word fit? FUNCTION names aggregates, too, and ROUTINE (0) all routines. */
 static inline bool
 routine_is_called(const struct user_function *function, char kind)
 {
-    return kind == 0 || kind == (char)function->kind ||
+    return (kind == 0 && function->kind != ROUTINE_OPERATOR) || kind == (char)function->kind ||
            (kind == ROUTINE_FUNCTION && function->kind == ROUTINE_AGGREGATE);
 }
 
@@ -99,10 +107,12 @@ volatility_of_letter(char letter)
 }
 
 /* By `oid` if that is not 0; else by `name`, in `schema` or, if that is NULL, along the search
- * path without those that an earlier schema hides; else all. */
+ * path without those that an earlier schema hides; else all. Only a search by name
+ * tells operators from routines. */
 struct function_search {
     uint32_t oid;
     const char *schema, *name;
+    bool of_operators;
 };
 /* *list_out NULL: there is none, or no catalog. */
 MUST_CHECK enum status user_functions_find(struct sql_context *cx,
@@ -122,10 +132,10 @@ MUST_CHECK enum status user_function_show(struct sql_context *cx,
                                           const struct user_function *function, bool with_args,
                                           struct buf *out);
 
-/* func_resolve() over the built-in functions and those of users together. */
+/* func_resolve() or operator_resolve() over built-in candidates and those of users together. */
 struct func_choices {
     const char *name;
-    bool with_builtins;
+    bool with_builtins, of_operators;
     const struct user_function *of_users; /* without domains as parameters */
 };
 MUST_CHECK enum status func_resolve_among(const struct func_choices *choices,

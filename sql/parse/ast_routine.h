@@ -17,6 +17,11 @@ struct ast_aggregate {
     const char *initial; /* INITCOND; NULL: none */
 };
 
+/* Each part is without a name if it is left out. */
+struct ast_operator {
+    struct ast_relation function, restriction, join;
+};
+
 struct ast_create_function {
     struct ast_signature signature;
     char *modes;                 /* of each parameter, as pg_proc.proargmodes */
@@ -26,6 +31,7 @@ struct ast_create_function {
     bool or_replace, strict, returns_set, security_definer;
     struct ast_set *search_path;    /* NULL: none is set */
     struct ast_aggregate aggregate; /* of CREATE AGGREGATE */
+    struct ast_operator parts;      /* of CREATE OPERATOR */
 };
 
 struct ast_call {

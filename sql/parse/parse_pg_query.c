@@ -165,6 +165,7 @@ routine_tag(char kind)
     return kind == 'f'   ? "ALTER FUNCTION"
            : kind == 'a' ? "ALTER AGGREGATE"
            : kind == 'p' ? "ALTER PROCEDURE"
+           : kind == 'o' ? "ALTER OPERATOR"
                          : "ALTER ROUTINE";
 }
 
@@ -203,6 +204,7 @@ read_set_owner(struct reader *reader, const PgQuery__AlterOwnerStmt *node,
     case PG_QUERY__OBJECT_TYPE__OBJECT_AGGREGATE:
     case PG_QUERY__OBJECT_TYPE__OBJECT_PROCEDURE:
     case PG_QUERY__OBJECT_TYPE__OBJECT_ROUTINE:
+    case PG_QUERY__OBJECT_TYPE__OBJECT_OPERATOR:
         statement->tag = routine_tag(parse__routine_kind(node->object_type));
         set->kind = AST_OWNED_FUNCTION;
         return parse__signature(reader, node->object_type, node->object->object_with_args,

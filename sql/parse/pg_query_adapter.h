@@ -229,7 +229,16 @@ MUST_CHECK enum status parse__signature(struct reader *reader, PgQuery__ObjectTy
                                         const PgQuery__ObjectWithArgs *node,
                                         struct ast_signature *signature_out);
 
-/* pg_query_aggregate.c */
+/* pg_query_operator.c */
+MUST_CHECK enum status parse__create_operator(struct reader *reader,
+                                              const PgQuery__DefineStmt *node,
+                                              struct ast_create_function *create);
+
+/* pg_query_aggregate.c. The options must have a value. */
+MUST_CHECK enum status parse__option_name(struct reader *reader, const PgQuery__DefElem *option,
+                                          struct ast_relation *name_out);
+MUST_CHECK enum status parse__option_type(struct reader *reader, const PgQuery__DefElem *option,
+                                          struct ast_type_name *type_out);
 MUST_CHECK enum status parse__create_aggregate(struct reader *reader,
                                                const PgQuery__DefineStmt *node,
                                                struct ast_create_function *create);

@@ -4,8 +4,9 @@
 #include <strings.h>
 
 /* The grammar reads a bare word as the name of a type, and a quoted one as a string. */
-static enum status
-read_name(struct reader *reader, const PgQuery__DefElem *option, struct ast_relation *name_out)
+enum status
+parse__option_name(struct reader *reader, const PgQuery__DefElem *option,
+                   struct ast_relation *name_out)
 {
     const PgQuery__Node *node = option->arg;
     if (node->node_case == PG_QUERY__NODE__NODE_TYPE_NAME) {
@@ -19,14 +20,15 @@ read_name(struct reader *reader, const PgQuery__DefElem *option, struct ast_rela
     return STATUS_OK;
 }
 
-static enum status
-read_type(struct reader *reader, const PgQuery__DefElem *option, struct ast_type_name *type_out)
+enum status
+parse__option_type(struct reader *reader, const PgQuery__DefElem *option,
+                   struct ast_type_name *type_out)
 {
     struct ast_relation name = {0};
     if (option->arg->node_case == PG_QUERY__NODE__NODE_TYPE_NAME) {
         return parse__type(reader, option->arg->type_name, type_out);
     }
-    TRY(read_name(reader, option, &name));
+    TRY(parse__option_name(reader, option, &name));
     *type_out = (struct ast_type_name){.name = name.name};
     return STATUS_OK;
 }
@@ -38,7 +40,7 @@ read_base_type(struct reader *reader, const PgQuery__DefElem *option,
 {
     struct ast_field_list *list = &create->signature.parameters;
     list->items = arena_new(reader->arena, struct ast_column_def);
-    TRY(read_type(reader, option, &list->items->type));
+    TRY(parse__option_type(reader, option, &list->items->type));
     list->count = strcasecmp(list->items->type.name, "any") != 0;
     return STATUS_OK;
 }
@@ -52,23 +54,23 @@ read_option(struct reader *reader, const PgQuery__DefElem *option, bool is_old_f
     struct ast_relation word = {0};
     bool has_value = option->arg != NULL;
     if (has_value && (strcmp(name, "sfunc") == 0 || strcmp(name, "finalfunc") == 0)) {
-        return read_name(reader, option,
-                         name[0] == 's' ? &aggregate->transition : &aggregate->final);
+        return parse__option_name(reader, option,
+                                  name[0] == 's' ? &aggregate->transition : &aggregate->final);
     }
     if (has_value && strcmp(name, "stype") == 0) {
-        return read_type(reader, option, &aggregate->state_type);
+        return parse__option_type(reader, option, &aggregate->state_type);
     }
     if (has_value && is_old_form && strcmp(name, "basetype") == 0) {
         return read_base_type(reader, option, create);
     }
     if (has_value && strcmp(name, "parallel") == 0) {
-        TRY(read_name(reader, option, &word));
+        TRY(parse__option_name(reader, option, &word));
         return parse__parallel(reader, word.name, create);
     }
     if (has_value && strcmp(name, "initcond") == 0) {
         bool is_word = option->arg->node_case == PG_QUERY__NODE__NODE_TYPE_NAME ||
                        option->arg->node_case == PG_QUERY__NODE__NODE_LIST;
-        TRY(is_word ? read_name(reader, option, &word) : STATUS_OK);
+        TRY(is_word ? parse__option_name(reader, option, &word) : STATUS_OK);
         aggregate->initial = is_word ? word.name : parse__name_or_number(reader, option->arg);
         return STATUS_OK;
     }

@@ -444,13 +444,14 @@ read_other_object(struct reader *reader, const PgQuery__Node *node, struct ast_d
     }
 }
 
-/* But for types and routines, none of these kinds can be made. IF EXISTS has an answer. */
+/* Of these kinds only types, routines and operators can be made. IF EXISTS has an answer. */
 static enum status
 read_other_drop(struct reader *reader, const PgQuery__DropStmt *node, struct ast_drop *drop)
 {
     const struct ast_drop_kind *kind = other_kind(node->remove_type);
     bool is_type = kind != NULL && kind->form == AST_DROP_TYPE;
-    bool is_function = kind != NULL && kind->form == AST_DROP_FUNCTION;
+    bool is_function =
+        kind != NULL && (kind->form == AST_DROP_FUNCTION || kind->form == AST_DROP_OPERATOR);
     if (kind == NULL || (!node->missing_ok && !is_type && !is_function)) {
         return parse__unsupported(reader,
                                   kind != NULL ? kind->tag : "DROP of this kind of object", -1);
@@ -884,6 +885,22 @@ read_alter_enum(struct reader *reader, const PgQuery__AlterEnumStmt *node,
     return STATUS_OK;
 }
 
+static enum status
+read_define(struct reader *reader, const PgQuery__DefineStmt *node,
+            struct ast_statement *statement)
+{
+    switch (node->kind) {
+    case PG_QUERY__OBJECT_TYPE__OBJECT_AGGREGATE:
+        statement->kind = AST_CREATE_AGGREGATE;
+        return parse__create_aggregate(reader, node, &statement->create_function);
+    case PG_QUERY__OBJECT_TYPE__OBJECT_OPERATOR:
+        statement->kind = AST_CREATE_OPERATOR;
+        return parse__create_operator(reader, node, &statement->create_function);
+    default:
+        return STATUS_NOT_FOUND;
+    }
+}
+
 enum status
 parse__definition(struct reader *reader, const PgQuery__Node *node,
                   struct ast_statement *statement)
@@ -929,11 +946,7 @@ parse__definition(struct reader *reader, const PgQuery__Node *node,
         statement->kind = AST_CREATE_SEQUENCE;
         return read_create_sequence(reader, node->create_seq_stmt, &statement->create_sequence);
     case PG_QUERY__NODE__NODE_DEFINE_STMT:
-        statement->kind = AST_CREATE_AGGREGATE;
-        return node->define_stmt->kind == PG_QUERY__OBJECT_TYPE__OBJECT_AGGREGATE
-                   ? parse__create_aggregate(reader, node->define_stmt,
-                                             &statement->create_function)
-                   : STATUS_NOT_FOUND;
+        return read_define(reader, node->define_stmt, statement);
     case PG_QUERY__NODE__NODE_COMPOSITE_TYPE_STMT:
     case PG_QUERY__NODE__NODE_CREATE_RANGE_STMT:
         return parse__create_type(reader, node, statement);

@@ -10,6 +10,7 @@ parse__routine_kind(PgQuery__ObjectType type)
     return type == PG_QUERY__OBJECT_TYPE__OBJECT_FUNCTION    ? 'f'
            : type == PG_QUERY__OBJECT_TYPE__OBJECT_AGGREGATE ? 'a'
            : type == PG_QUERY__OBJECT_TYPE__OBJECT_PROCEDURE ? 'p'
+           : type == PG_QUERY__OBJECT_TYPE__OBJECT_OPERATOR  ? 'o'
                                                              : 0;
 }
 
@@ -21,10 +22,16 @@ parse__signature(struct reader *reader, PgQuery__ObjectType type,
     parse__last_names(reader, node->n_objname, node->objname, &signature_out->name);
     signature_out->kind = parse__routine_kind(type);
     signature_out->is_name_only = node->args_unspecified;
-    list->count = (unsigned)node->n_objargs;
-    list->items = arena_array(reader->arena, struct ast_column_def, list->count + 1);
-    for (unsigned i = 0; i < list->count; i++) {
-        TRY(parse__type(reader, node->objargs[i]->type_name, &list->items[i].type));
+    list->count = 0;
+    list->items = arena_array(reader->arena, struct ast_column_def, node->n_objargs + 1);
+    for (size_t i = 0; i < node->n_objargs; i++) {
+        if (node->objargs[i]->node_case == PG_QUERY__NODE__NODE_TYPE_NAME) {
+            TRY(parse__type(reader, node->objargs[i]->type_name,
+                            &list->items[list->count++].type));
+        } else if (i > 0) { /* NONE, of an operator */
+            return diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+                             "postfix operators are not supported");
+        }
     }
     return STATUS_OK;
 }

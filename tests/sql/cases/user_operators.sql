@@ -1,0 +1,77 @@
+-- Operators of users: calls, stored expressions, dependencies, owners and privileges.
+CREATE ROLE op_owner;
+CREATE ROLE op_user;
+CREATE SCHEMA op AUTHORIZATION op_owner;
+GRANT USAGE ON SCHEMA op TO op_user;
+SET search_path = op;
+SET ROLE op_owner;
+CREATE DOMAIN word AS text;
+CREATE FUNCTION near(int, int) RETURNS bool LANGUAGE sql IMMUTABLE AS 'SELECT abs($1 - $2) <= 1';
+CREATE FUNCTION twice(int) RETURNS int LANGUAGE sql AS 'SELECT 2 * $1';
+CREATE FUNCTION glue(text, text) RETURNS text LANGUAGE sql AS 'SELECT $1 || $2';
+CREATE FUNCTION alike(word, word) RETURNS bool LANGUAGE sql AS 'SELECT lower($1) = lower($2)';
+CREATE OPERATOR <~> (FUNCTION = near, LEFTARG = int, RIGHTARG = int, RESTRICT = eqsel, JOIN = eqjoinsel);
+CREATE OPERATOR !! (PROCEDURE = twice, RIGHTARG = int);
+CREATE OPERATOR + (FUNCTION = glue, LEFTARG = text, RIGHTARG = text);
+CREATE OPERATOR = (FUNCTION = alike, LEFTARG = word, RIGHTARG = word);
+CREATE OPERATOR < (FUNCTION = near, LEFTARG = int, RIGHTARG = int);
+CREATE OPERATOR <~> (FUNCTION = near, LEFTARG = int, RIGHTARG = int);
+CREATE OPERATOR <#> (FUNCTION = near, LEFTARG = int, RIGHTARG = text);
+CREATE OPERATOR <#> (FUNCTION = twice, LEFTARG = int);
+CREATE OPERATOR <#> (FUNCTION = twice, RIGHTARG = int, RESTRICT = eqsel);
+CREATE OPERATOR <#> (LEFTARG = int, RIGHTARG = int);
+SELECT 1 <~> 2, 1::int2 <~> '5', !! 4, 'a'::text + 'b', 1 + 2, 'A'::word = 'a', 'A' = 'a', 1 OPERATOR(op.<~>) NULL;
+SELECT 1 <~> 2.5;
+SELECT 5 < 4, 5 OPERATOR(op.<) 4;
+SELECT oprname, oprowner::regrole, oprkind, oprcode, oprrest, pg_operator_is_visible(oid) FROM pg_operator WHERE oid > 16383 ORDER BY 1;
+SELECT proname FROM pg_proc WHERE oid > 16383 ORDER BY 1;
+
+CREATE TABLE t (a int DEFAULT !! 1 CHECK (a <~> 2), w word);
+CREATE VIEW v AS SELECT !! a AS d, a < 3 AS b FROM t WHERE a <~> 1 AND w = 'X';
+INSERT INTO t (w) VALUES ('x');
+INSERT INTO t VALUES (9);
+TABLE v;
+SELECT pg_get_viewdef('v', true);
+SET search_path = op, pg_catalog;
+SELECT 5 < 4, pg_get_viewdef('v');
+SET search_path = op;
+\! pg_dump --schema-only --schema=op | grep -vE '^(--|SET|SELECT|\\|$)'
+
+-- The function decides who may use an operator, and it sees no hidden row.
+CREATE FUNCTION leaks(int, int) RETURNS bool LANGUAGE sql IMMUTABLE AS 'SELECT $2 / ($1 - 3) < 9';
+CREATE OPERATOR <<< (FUNCTION = leaks, LEFTARG = int, RIGHTARG = int, RESTRICT = scalarltsel);
+INSERT INTO t VALUES (3);
+ALTER TABLE t ENABLE ROW LEVEL SECURITY;
+CREATE POLICY p ON t USING (a <~> 1);
+CREATE VIEW b WITH (security_barrier) AS SELECT a FROM t WHERE a <~> 1;
+GRANT SELECT ON t, b TO op_user;
+REVOKE ALL ON FUNCTION twice FROM PUBLIC;
+SET ROLE op_user;
+SELECT a FROM t WHERE a <<< 1;
+SELECT a FROM b WHERE a <<< 1;
+SELECT !! 1;
+DROP OPERATOR !! (NONE, int);
+ALTER OPERATOR !! (NONE, int) OWNER TO op_user;
+CREATE OPERATOR op.!!! (FUNCTION = twice, RIGHTARG = int);
+RESET ROLE;
+ALTER OPERATOR <<< (int, int) OWNER TO op_user;
+SELECT classid::regclass FROM pg_shdepend WHERE refobjid = 'op_user'::regrole AND deptype = 'o';
+REVOKE ALL ON SCHEMA op FROM op_user;
+REVOKE ALL ON t, b FROM op_user;
+DROP ROLE op_user;
+DROP OWNED BY op_user;
+DROP OPERATOR <<< (int, int);
+
+DROP VIEW b, v;
+DROP FUNCTION twice;
+DROP OPERATOR !! (NONE, int);
+DROP OPERATOR !! (int, NONE);
+DROP OPERATOR IF EXISTS !! (NONE, nosuch), !! (NONE, text);
+DROP FUNCTION twice CASCADE;
+DROP OPERATOR + (text, text), op.< (int, int);
+SET client_min_messages = warning;
+DROP DOMAIN word CASCADE;
+SELECT oprname FROM pg_operator WHERE oid > 16383;
+DROP SCHEMA op CASCADE;
+SELECT oprname FROM pg_operator WHERE oid > 16383;
+DROP ROLE op_owner, op_user;
