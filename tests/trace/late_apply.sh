@@ -14,7 +14,8 @@ failed=0
 for test in "${tests[@]}"; do
     LD_PRELOAD=$work/late_apply.so timeout 600 bash "tests/cluster/${test}_test.sh" >"$work/log" 2>&1 && continue
     failed=$((failed + 1))
-    grep -m 1 'FAILED' "$work/log" || echo "${test}_test: FAILED: $(tail -n 1 "$work/log")"
+    printf -- '--- %s failed ---\n' "$test"
+    tail -n 60 "$work/log"
 done
 echo "$((${#tests[@]} - failed)) passed, $failed failed"
 [ $failed = 0 ]
