@@ -35,9 +35,10 @@ all_vote() {
 arrivals() { grep -c 'took the place of what this data directory had' "$DIR/$1/logs/rustydb.log"; }
 
 # Pgbench on each node. A killed one takes its clients with it; those of the others must not notice.
+# Not -M prepared: pgbench prepares inside its first transaction, and does not repeat that after a 40001.
 declare -A BENCH
 bench_start() {
-    timeout 3000 pgbench -n --max-tries=0 --latency-limit=60000 -M prepared -c 2 -T 3000 -p "$(port_of "$1")" \
+    timeout 3000 pgbench -n --max-tries=0 --latency-limit=60000 -M extended -c 2 -T 3000 -p "$(port_of "$1")" \
         >"$WORK/$1.bench" 2>&1 &
     BENCH[$1]=$!
     HELPERS+=($!)
