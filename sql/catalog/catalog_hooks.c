@@ -463,6 +463,23 @@ find_stored_text(struct sql_context *cx, struct slice text, bool *found_out)
     return status;
 }
 
+/* The default of one parameter, or those of a function as pg_proc lists them. */
+static enum status
+find_parameter_default(struct sql_context *cx, struct slice text, bool *found_out)
+{
+    struct user_function *one;
+    TRY(catalog_find_functions(cx, &(struct function_search){0}, &one));
+    for (*found_out = false; one != NULL && !*found_out; one = one->next) {
+        const char *list = catalog_default_list(cx->arena, one);
+        *found_out = list != NULL && slice_equal(slice_from_text(list), text);
+        for (unsigned i = 0; i < one->func.arg_count; i++) {
+            const char *own = one->inputs[i]->default_sql;
+            *found_out |= own != NULL && slice_equal(slice_from_text(own), text);
+        }
+    }
+    return STATUS_OK;
+}
+
 /* A stored text can hold the raw bytes of a value, which nothing validates. That takes a
  * name that begins with "$, or the same as U&"..". Such a text must be from a catalog. */
 static enum status
@@ -471,6 +488,7 @@ check_genuine(struct sql_context *cx, struct slice text)
     bool is_trusted = text.size == 0 || (memmem(text.data, text.size, "\"$", 2) == NULL &&
                                          memmem(text.data, text.size, "&\"", 2) == NULL);
     TRY(is_trusted ? STATUS_OK : find_stored_text(cx, text, &is_trusted));
+    TRY(is_trusted ? STATUS_OK : find_parameter_default(cx, text, &is_trusted));
     return is_trusted
                ? STATUS_OK
                : access_deny(cx, "argument to pg_get_expr() must come from system catalogs");

@@ -219,6 +219,17 @@ catalog_find_functions(struct sql_context *cx, const struct function_search *sea
     return read_named(cx, search, schema, list_out);
 }
 
+const char *
+catalog_default_list(struct arena *arena, const struct user_function *function)
+{
+    const char *text = NULL;
+    for (unsigned i = 0; i < function->func.arg_count; i++) {
+        const char *one = function->inputs[i]->default_sql;
+        text = text == NULL ? one : arena_printf(arena, "%s, %s", text, one);
+    }
+    return text;
+}
+
 struct parameter_arrays
 catalog_parameter_arrays(struct arena *arena, const struct user_function *function)
 {

@@ -14,6 +14,8 @@ MUST_CHECK enum status catalog_put_function(struct sql_context *cx,
 MUST_CHECK enum status catalog_drop_function(struct sql_context *cx, uint32_t oid);
 /* pg_proc.prolang */
 uint32_t catalog_language_of(const struct user_function *function);
+/* pg_proc.proargdefaults: a list of stored expressions; NULL: there is none. */
+const char *catalog_default_list(struct arena *arena, const struct user_function *function);
 /* Arrays with an element for each parameter. As in pg_proc, `names` and `defaults` are NULL if
  * no parameter has one, and `types` and `modes` if all are IN. */
 struct parameter_arrays {

@@ -20,18 +20,6 @@ argument_types(struct arena *arena, const struct type *const *args, unsigned cou
     return text;
 }
 
-/* pg_proc.proargdefaults: a list of stored expressions. */
-static struct value
-default_list(struct arena *arena, const struct user_function *function)
-{
-    const char *text = NULL;
-    for (unsigned i = 0; i < function->func.arg_count; i++) {
-        const char *one = function->inputs[i]->default_sql;
-        text = text == NULL ? one : arena_printf(arena, "%s, %s", text, one);
-    }
-    return text != NULL ? value_text(text) : (struct value){.is_null = true};
-}
-
 static struct value *
 add_proc(struct view_rows *rows, const struct user_function *one, char kind)
 {
@@ -62,7 +50,7 @@ add_proc(struct view_rows *rows, const struct user_function *one, char kind)
     v[COL_PG_PROC_PROALLARGTYPES] = arrays.types;
     v[COL_PG_PROC_PROARGMODES] = arrays.modes;
     v[COL_PG_PROC_PROARGNAMES] = arrays.names;
-    v[COL_PG_PROC_PROARGDEFAULTS] = default_list(rows->arena, one);
+    v[COL_PG_PROC_PROARGDEFAULTS] = value_text(catalog_default_list(rows->arena, one));
     v[COL_PG_PROC_PROSRC] = value_text(one->body);
     return v;
 }

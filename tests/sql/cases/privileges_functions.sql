@@ -95,3 +95,9 @@ RESET ROLE;
 ALTER ROLE pg_monitor SET work_mem = '1MB';
 DROP TABLE fn_keys;
 DROP ROLE fn_user, fn_owner;
+
+-- pg_get_expr() trusts the stored defaults of parameters, which pg_dump needs.
+CREATE TYPE fn_mood AS ENUM ('calm');
+CREATE FUNCTION fn_moods(a fn_mood DEFAULT 'calm', b fn_mood[] DEFAULT '{}') RETURNS int LANGUAGE sql AS 'SELECT 1';
+SELECT pg_get_function_arguments(oid), pg_get_expr(proargdefaults, 0) FROM pg_proc WHERE proname = 'fn_moods';
+DROP TYPE fn_mood CASCADE;
