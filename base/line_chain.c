@@ -75,6 +75,15 @@ line_chain_resume(struct line_chain *chain, int fd)
     return is_read;
 }
 
+/* A line that a full disk has cut within its hash would be a break for good. False: the bytes
+ * stay, as in a file that may only be appended to. */
+static bool
+take_back(int fd, ssize_t size)
+{
+    off_t end = lseek(fd, 0, SEEK_END);
+    return end >= size && ftruncate(fd, end - size) == 0;
+}
+
 bool
 line_chain_append(struct line_chain *chain, int fd, struct slice members)
 {
@@ -90,10 +99,10 @@ line_chain_append(struct line_chain *chain, int fd, struct slice members)
     buf_append_text(&line, "}\n");
     ASSERT(line.size <= CHAIN_LINE_BYTES_MAX);
     ssize_t written = write(fd, line.data, line.size);
-    if (written > 0) {
+    bool is_whole = written == (ssize_t)line.size;
+    if (is_whole || (written > 0 && !take_back(fd, written))) {
         note_end(chain, line.data, (size_t)written);
     }
-    bool is_whole = written == (ssize_t)line.size;
     buf_deinit(&line);
     return is_whole;
 }

@@ -3,7 +3,8 @@
  *   {"previous":"<64 hexadecimal digits>",..}        the hash leaves the line feed out
  *
  * Promises: changing, removing or inserting a line breaks the chain at the next line. A line
- *           that a crash or a full disk cut short stays, and the chain goes on over it.
+ *           that the disk takes only in part is taken back. One that a power loss has cut
+ *           short stays, and the chain goes on over it.
  * Does not: sync, or protect the end of the chain: keep its last hash elsewhere.
  * Thread:   one at a time.
  * SPDX-License-Identifier: Apache-2.0 */

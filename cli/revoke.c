@@ -18,7 +18,7 @@
 struct revocation {
     const char *dir;
     const char *unit, *name;      /* of a holder */
-    const char *certificate_path; /* if `name` is NULL */
+    const char *certificate_path; /* NULL, if `name` is not; both may be NULL */
     struct credential root;
     X509_CRL *list;
     unsigned match_count;
@@ -32,6 +32,12 @@ complain(const char *path, const char *why)
 }
 
 /* ---- the list ---- */
+
+static int
+entry_count(const struct revocation *r)
+{
+    return MAX(sk_X509_REVOKED_num(X509_CRL_get_REVOKED(r->list)), 0); /* -1: no entries */
+}
 
 static bool
 load_list(struct revocation *r, const char *path)
@@ -55,8 +61,7 @@ add_extensions(const struct revocation *r)
     AUTHORITY_KEYID key = {
         .keyid = ASN1_OCTET_STRING_dup(X509_get0_subject_key_id(r->root.certificate))};
     bool good =
-        number != NULL &&
-        ASN1_INTEGER_set(number, sk_X509_REVOKED_num(X509_CRL_get_REVOKED(r->list))) == 1 &&
+        number != NULL && ASN1_INTEGER_set(number, entry_count(r)) == 1 &&
         X509_CRL_add1_ext_i2d(r->list, NID_crl_number, number, 0, X509V3_ADD_REPLACE) == 1 &&
         X509_CRL_add1_ext_i2d(r->list, NID_authority_key_identifier, &key, 0,
                               X509V3_ADD_REPLACE) == 1;
@@ -182,19 +187,20 @@ revoke_certificates(struct revocation *r)
     if (!load_list(r, path)) {
         return false;
     }
-    int before = MAX(sk_X509_REVOKED_num(X509_CRL_get_REVOKED(r->list)), 0);
-    if (!(r->name != NULL ? revoke_holder(r) : revoke_file(r, r->certificate_path)) ||
+    int before = entry_count(r);
+    if ((r->name != NULL && !revoke_holder(r)) ||
+        (r->certificate_path != NULL && !revoke_file(r, r->certificate_path)) ||
         !save_list(r, path)) {
         return false;
     }
-    int count = sk_X509_REVOKED_num(X509_CRL_get_REVOKED(r->list));
+    int count = entry_count(r);
     printf("%s: revoked certificates: %d, of which new: %d\n"
            "Copy this file to conf/secrets/tls/ of every node, and send each SIGHUP.\n",
            path, count, count - before);
     return true;
 }
 
-/* False: the arguments do not name one authority and one holder or certificate. */
+/* False: the arguments name no authority, or more than one holder or certificate. */
 static bool
 read_arguments(struct revocation *r, int argc, char **argv)
 {
@@ -216,7 +222,7 @@ read_arguments(struct revocation *r, int argc, char **argv)
             count++;
         }
     }
-    return optind == argc && r->dir != NULL && count == 1;
+    return optind == argc && r->dir != NULL && count <= 1;
 }
 
 int

@@ -50,7 +50,7 @@ has '"reload".*server.authentication_timeout_ms=50000'
 cluster --switchover --from n1 --to n2 >/dev/null || fail "switchover"
 has '"switchover","status":"ok","username":"postgres"'
 kill_node n1
-truncate -s -10 "$log" # as a full disk leaves it
+truncate -s -10 "$log" # as a power loss may leave it
 up_again
 equal "files for others" "" "$(find "$DIR"/n?/{data,logs} -perm /077)"
 cluster local down --dir "$DIR" >/dev/null

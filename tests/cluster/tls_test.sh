@@ -94,6 +94,8 @@ spread() { for name in "$@"; do cp "$CA/ca.crl" "$(secrets "$name")" && reload "
 bob=$CA/user-bob/postgresql stolen=$WORK/stolen/postgresql
 cp -r "$CA/user-bob" "$WORK/stolen"
 issue "$CA" --user bob
+revoke >/dev/null && cp "$CA/ca.crl" "$(secrets n1)" || fail "an empty list"
+must "$P" "SELECT pg_reload_conf()" >/dev/null
 refused "knows no certificate" revoke --node bob
 refused "not a certificate that this authority" revoke --certificate "$WORK/foreign/user-postgres/postgresql.crt"
 revoke --user bob | grep -q "new: 2" || fail "the earlier and the present certificate"
