@@ -5,14 +5,12 @@
 #include "base/errors.h"
 #include "base/owner.h"
 #include "cluster/membership/restore_mark.h"
-#include "cluster/resync/arrival.h"
+#include "node/backup/restore_install.h"
 #include "node/data_key.h"
 
 #include <errno.h>
 #include <sys/stat.h>
 #include <unistd.h>
-
-#define STAGE_NAME "restoring"
 
 struct restoring {
     struct tool *tool;
@@ -170,8 +168,8 @@ check_content(struct restoring *r, bool *is_empty_out, struct diag *diag)
         return STATUS_INVALID;
     }
     enum restore_state state = restore_mark_read(&r->env, dir);
-    if (r->options->force || state == RESTORE_UNFINISHED ||
-        (r->options->is_incremental && state == RESTORE_COMPLETE)) {
+    if (r->options->force ||
+        (state == RESTORE_COMPLETE ? r->options->is_incremental : state != RESTORE_NONE)) {
         return STATUS_OK;
     }
     diag_fail(diag, STATUS_CONFLICT, SQLSTATE_DUPLICATE_OBJECT,
@@ -180,16 +178,18 @@ check_content(struct restoring *r, bool *is_empty_out, struct diag *diag)
     return STATUS_CONFLICT;
 }
 
-/* An empty directory is marked at once, or a server would found an empty cluster in it. */
+/* A directory without data to start on is marked at once, or a server would found an empty
+ * cluster in it. Data that a killed restore has left half installed is installed first, because
+ * the stage is about to be emptied. */
 static enum status
 claim_directory(struct restoring *r, struct diag *diag)
 {
+    const char *dir = r->options->data_dir;
     bool is_empty = false;
     TRY(lock_directory(r, diag));
     TRY(check_content(r, &is_empty, diag));
-    return is_empty
-               ? restore_mark_write(&r->env, r->options->data_dir, RESTORE_UNFINISHED, diag)
-               : STATUS_OK;
+    bool has_data = !is_empty && restore_install_resume(&r->env, dir, NULL) == STATUS_OK;
+    return has_data ? STATUS_OK : restore_mark_write(&r->env, dir, RESTORE_UNFINISHED, diag);
 }
 
 /* ---- the new data ---- */
@@ -238,59 +238,6 @@ fill_stage(struct restoring *r, struct restore_result *result, struct diag *diag
                                                     : STATUS_OK;
 }
 
-/* Files beside the folders (docs/format/records.md). Those that name objects of the old
- * database go. The others tell the node's history and stay, unless the data key changes: then
- * nobody could read them, or they would stay in plain text. */
-static enum status
-remove_old_files(struct restoring *r, struct diag *diag)
-{
-    static const struct {
-        const char *name;
-        bool is_history;
-    } files[] = {{"counts-relations", false}, {"counts-statements", false},
-                 {"counts-advice", false},    {"counts-database", false},
-                 {"last-logins", false},      {"log-to-archive", false},
-                 {"schedule", false},         {"capacity", true},
-                 {"failed-logins", true},     {"key", false}};
-    const char *dir = r->options->data_dir;
-    bool has_new_key = r->env.cipher != NULL || exists(r, dir, "key");
-    for (size_t i = 0; i < ARRAY_SIZE(files); i++) {
-        if ((has_new_key || !files[i].is_history) && exists(r, dir, files[i].name)) {
-            TRY(vfs_remove(r->env.vfs, tool_join(r->tool, dir, files[i].name), diag));
-        }
-    }
-    return vfs_sync_dir(r->env.vfs, dir, diag);
-}
-
-/* Folders stay, for they may be links or volumes of their own. The history of backups stays,
- * and so does what RustyDB has not written. */
-static enum status
-remove_old_data(struct restoring *r, struct diag *diag)
-{
-    static const char *const folders[] = {"pages", "wal", "raft", "temp", "meta", COMING_DIR};
-    const char *dir = r->options->data_dir;
-    TRY(folder_links_remove(r->env.vfs, tool_join(r->tool, dir, "pages"), diag));
-    TRY(folder_links_remove(r->env.vfs, tool_join(r->tool, dir, COMING_DIR "/pages"), diag));
-    for (size_t i = 0; i < ARRAY_SIZE(folders); i++) {
-        TRY(remove_contents(tool_join(r->tool, dir, folders[i]), RESTORE_MARK_NAME, diag));
-    }
-    return remove_old_files(r, diag);
-}
-
-static enum status
-install(struct restoring *r, struct diag *diag)
-{
-    const char *dir = r->options->data_dir;
-    TRY(restore_mark_write(&r->env, dir, RESTORE_UNFINISHED, diag));
-    TRY(remove_old_data(r, diag));
-    TRY(arrival_move(&r->env, dir, STAGE_NAME "/pages", "pages", diag));
-    if (r->env.cipher != NULL) {
-        TRY(vfs_rename(r->env.vfs, tool_join(r->tool, r->stage, "key"),
-                       tool_join(r->tool, dir, "key"), diag));
-    }
-    return restore_mark_write(&r->env, dir, RESTORE_COMPLETE, diag);
-}
-
 /* ---- all of it ---- */
 
 /* It takes no lock, so it can be run before the server is stopped. */
@@ -322,8 +269,9 @@ run(struct restoring *r, struct restore_result *result, struct diag *diag)
     TRY(claim_directory(r, diag));
     enum status status = fill_stage(r, result, diag);
     if (status == STATUS_OK) {
-        status = install(r, diag);
-    } else if (strcmp(diag->sqlstate, SQLSTATE_DISK_FULL) == 0) {
+        return restore_install(&r->env, r->options->data_dir, diag);
+    }
+    if (strcmp(diag->sqlstate, SQLSTATE_DISK_FULL) == 0) {
         diag_hint(diag, "The new data is written beside the old: make room, or empty \"%s\".",
                   r->options->data_dir);
     }
@@ -339,7 +287,7 @@ restore(struct tool *tool, const struct restore_options *options,
 {
     struct restoring r = {.tool = tool,
                           .options = options,
-                          .stage = tool_join(tool, options->data_dir, STAGE_NAME),
+                          .stage = tool_join(tool, options->data_dir, RESTORE_STAGE_DIR),
                           .env = tool->env};
     *result_out = (struct restore_result){0};
     enum status status = run(&r, result_out, diag);

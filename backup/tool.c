@@ -4,7 +4,6 @@
 #include "base/thread.h"
 
 #include <errno.h>
-#include <ftw.h>
 #include <libgen.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -42,7 +41,7 @@ tool_connect(struct tool *tool, PGconn **node_out, struct diag *diag)
         return STATUS_OK;
     }
     diag_fail(diag, STATUS_IO, SQLSTATE_CONNECTION_FAILURE, "no node was reached");
-    diag_hint(diag, "The node must be running: see --host, --port and --user.");
+    diag_hint(diag, "The node must be running: see --host, --port, --user and --database.");
     return STATUS_IO;
 }
 
@@ -88,49 +87,6 @@ tool_parent(struct tool *tool, const char *path)
     return strcmp(last, ".") == 0 || strcmp(last, "..") == 0
                ? tool_join(tool, path, "..")
                : dirname(arena_strdup(&tool->arena, path));
-}
-
-static int
-remove_entry(const char *path, const struct stat *stat, int kind, struct FTW *place)
-{
-    UNUSED(stat);
-    UNUSED(kind);
-    UNUSED(place);
-    return remove(path);
-}
-
-struct removal {
-    const char *dir, *keep;
-    enum status status;
-    struct diag *diag;
-};
-
-static void
-remove_tree(void *arg, const char *name)
-{
-    struct removal *removal = arg;
-    char *path = NULL;
-    if (removal->status != STATUS_OK || strcmp(name, "lost+found") == 0 ||
-        (removal->keep != NULL && strcmp(name, removal->keep) == 0)) {
-        return;
-    }
-    ASSERT(asprintf(&path, "%s/%s", removal->dir, name) > 0);
-    if (nftw(path, remove_entry, 8, FTW_DEPTH | FTW_PHYS) != 0) {
-        removal->status = diag_errno(removal->diag, errno, "remove \"%s\"", path);
-    }
-    free(path);
-}
-
-enum status
-remove_contents(const char *dir, const char *keep, struct diag *diag)
-{
-    struct removal removal = {.dir = dir, .keep = keep, .diag = diag};
-    if (access(dir, F_OK) != 0 && errno == ENOENT) {
-        return STATUS_OK;
-    }
-    TRY(vfs_list(vfs_system(), dir, remove_tree, &removal, diag));
-    TRY(removal.status);
-    return vfs_sync_dir(vfs_system(), dir, diag);
 }
 
 enum status

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "base/env.h"
+#include "base/remove_tree.h"
 #include "cli/verb.h"
 #include "node/backup/file.h"
 
@@ -25,7 +26,7 @@ struct tool_option {
 
 struct tool {
     const char *name, *usage; /* set by the caller */
-    bool connects;            /* the same: it takes --host, --port, --user and --dir */
+    bool connects;            /* the same: it takes --host, --port, --user, --database, --dir */
     struct connect_options connect;
     const char *argument; /* the one that stands without an option; NULL: none */
     struct env env;       /* of this machine, without a cipher */
@@ -59,9 +60,6 @@ MUST_CHECK enum status tool_read_keys(struct tool *tool, const char *key_file, c
 /* These lie in the tool's arena. */
 const char *tool_join(struct tool *tool, const char *dir, const char *name);
 const char *tool_parent(struct tool *tool, const char *path);
-/* Removes all in `dir` but the entry `keep`, which may be NULL, and lost+found. Follows a link
- * only if `dir` itself is one. Fine if `dir` is missing. */
-MUST_CHECK enum status remove_contents(const char *dir, const char *keep, struct diag *diag);
 /* Opens a file or a folder, and locks it until it is closed. STATUS_CONFLICT without a message:
  * another process has the lock. */
 MUST_CHECK enum status open_locked(const char *path, unsigned flags, struct vfs_file **file_out,

@@ -14,6 +14,7 @@
 #include "cluster/membership/restore_mark.h"
 #include "node/accounting/keeper.h"
 #include "node/backup/archiver.h"
+#include "node/backup/restore_install.h"
 #include "node/backup/sources.h"
 #include "node/certificate.h"
 #include "node/data_key.h"
@@ -208,7 +209,7 @@ static enum status
 open_store(struct node *node, struct diag *diag)
 {
     const struct settings *settings = &node->settings;
-    TRY(restore_refuse_unfinished(&node->env, settings->paths_data_dir, diag));
+    TRY(restore_install_resume(&node->env, settings->paths_data_dir, diag));
     TRY(data_key_open(&node->env, settings, &node->env.cipher, diag));
     if (node->audit != NULL && !identity_exists(&node->env, settings->paths_data_dir)) {
         audit_new_directory(node);

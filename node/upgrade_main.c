@@ -7,6 +7,7 @@
 #include "base/errors.h"
 #include "base/owner.h"
 #include "base/release.h"
+#include "node/backup/restore_install.h"
 #include "node/data_key.h"
 #include "storage/page/pages_versions.h"
 
@@ -96,6 +97,7 @@ open_pages(struct conversion *run, struct diag *diag)
                            &run->arena, &settings, diag));
     settings.paths_data_dir = run->data_dir;
     TRY(take_directory(run, diag));
+    TRY(restore_install_resume(&run->env, run->data_dir, diag));
     TRY(data_key_open(&run->env, &settings, &run->env.cipher, diag));
     struct pages_options options = {.env = &run->env,
                                     .dir = arena_printf(&run->arena, "%s/pages", run->data_dir),

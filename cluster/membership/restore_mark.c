@@ -1,6 +1,5 @@
 /* restore_mark.c: see restore_mark.h. SPDX-License-Identifier: Apache-2.0 */
 #include "cluster/membership/restore_mark.h"
-#include "base/errors.h"
 #include "cluster/log/durable_file.h"
 #include "cluster/membership/identity.h"
 
@@ -27,25 +26,13 @@ restore_mark_read(struct env *env, const char *data_dir)
     snprintf(raft_dir, sizeof(raft_dir), "%s/raft", data_dir);
     enum status status =
         durable_file_read(env->vfs, raft_dir, RESTORE_MARK_NAME, MARK_MAGIC, &bytes, NULL);
-    bool is_complete =
-        status == STATUS_OK && bytes.size == 1 && bytes.data[0] == RESTORE_COMPLETE;
+    uint8_t byte = status == STATUS_OK && bytes.size == 1 ? bytes.data[0] : 0;
     buf_deinit(&bytes);
-    /* An error of the disk is left for the files that are read next. */
-    return is_complete                                       ? RESTORE_COMPLETE
-           : status == STATUS_OK || status == STATUS_CORRUPT ? RESTORE_UNFINISHED
-                                                             : RESTORE_NONE;
-}
-
-enum status
-restore_refuse_unfinished(struct env *env, const char *data_dir, struct diag *diag)
-{
-    if (restore_mark_read(env, data_dir) != RESTORE_UNFINISHED) {
-        return STATUS_OK;
+    if (byte >= RESTORE_UNFINISHED && byte <= RESTORE_MOVING) {
+        return (enum restore_state)byte;
     }
-    diag_fail(diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
-              "a restore into data directory \"%s\" has not finished", data_dir);
-    diag_hint(diag, "Run rusty-db-restore again, or empty the directory.");
-    return STATUS_INVALID;
+    /* An error of the disk is left for the files that are read next. */
+    return status == STATUS_OK || status == STATUS_CORRUPT ? RESTORE_UNFINISHED : RESTORE_NONE;
 }
 
 enum status

@@ -6,8 +6,7 @@
  * Thread:   any.
  * See:      docs/adr/0065-backups.md.
  *
- *   data/raft/restored: unfinished --> complete --> removed when the cluster is founded
- *                       (no start)     (each start prepares the founding anew)
+ *   [unfinished] --> removing --> moving --> complete --> removed when the cluster is founded
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -15,15 +14,19 @@
 
 #define RESTORE_MARK_NAME "restored" /* in data/raft/ */
 
-enum restore_state { RESTORE_NONE, RESTORE_UNFINISHED, RESTORE_COMPLETE };
+/* The numbers are stored. */
+enum restore_state {
+    RESTORE_NONE = 0,
+    RESTORE_UNFINISHED = 1, /* there is no data to start on */
+    RESTORE_COMPLETE = 2,   /* pages and no log; each start prepares the founding anew */
+    RESTORE_REMOVING = 3,   /* the new data is staged, and the old data is being removed */
+    RESTORE_MOVING = 4,     /* the old data is gone, and the new data is moving into place */
+};
 
-/* Durable on return. RESTORE_COMPLETE says that the directory has pages and no log. */
+/* Durable on return. */
 MUST_CHECK enum status restore_mark_write(struct env *env, const char *data_dir,
                                           enum restore_state state, struct diag *diag);
 /* A mark that cannot be read counts as RESTORE_UNFINISHED. */
 enum restore_state restore_mark_read(struct env *env, const char *data_dir);
-/* Fails for a directory whose restore was interrupted. Before anything else is opened. */
-MUST_CHECK enum status restore_refuse_unfinished(struct env *env, const char *data_dir,
-                                                 struct diag *diag);
 MUST_CHECK enum status restore_mark_remove(struct env *env, const char *raft_dir,
                                            struct diag *diag);

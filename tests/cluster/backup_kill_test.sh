@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # backup_kill_test.sh [--rounds N]: kill -9 of a backup, of the node behind it, or of a restore at each of its steps
-# that change a name, leaves the old data, the new data or a refusal to start; and the command can be repeated.
+# that change a name, leaves a directory that starts with the old or the new data; and the command can be repeated.
 # The long form adds N kills at random moments of backups, and N of restores.
 source "$(dirname "$0")/backup_lib.sh"
 rounds=${2:-3}
@@ -58,19 +58,21 @@ put_old_back() { rm -rf "$DATA" && cp -al "$WORK/old" "$DATA"; }
 # Links are enough while no server starts: a restore changes no file in place.
 unshare_files() { cp -a "$DATA" "$DATA.copy" && rm -r "$DATA" && mv "$DATA.copy" "$DATA"; }
 answers_or_ended() { answers "$P" || ! kill -0 "$1"; }
-starts_whole_or_refuses() {
+starts_whole() {
     unshare_files
     rusty-db-server --home "$DIR/n1" >"$WORK/said" 2>&1 &
     local server=$! hash
     HELPERS+=("$server")
     wait_for 60 answers_or_ended $server
-    if hash=$(sql "$P" 'SELECT state_hash FROM v_state_hash' 2>/dev/null); then
-        [ "$hash" = "$old" ] || [ "$hash" = "$new" ] || fail "a mixture has started"
-        kill -9 $server
-    else
-        said 'has not finished'
-    fi
+    hash=$(sql "$P" 'SELECT state_hash FROM v_state_hash') || fail "the directory does not start: $(cat "$WORK/said")"
+    [ "$hash" = "$old" ] || [ "$hash" = "$new" ] || fail "a mixture has started"
+    kill -9 $server
     wait $server 2>/dev/null
+}
+# is_killed_at CALL NUMBER COMMAND...: false if the command has ended before that system call.
+is_killed_at() {
+    strace -fo /dev/null -e "inject=/^$1:signal=KILL:when=$2" "${@:3}" >"$WORK/said" 2>&1 &
+    ! wait $! 2>/dev/null
 }
 
 say "a restore, at each step"
@@ -78,15 +80,28 @@ steps=0
 for call in rename unlink; do
     for ((n = 1; ; n++)); do
         put_old_back
-        strace -fo /dev/null -e "inject=/^$call:signal=KILL:when=$n" "${restore[@]}" >"$WORK/said" 2>&1 &
-        wait $! 2>/dev/null && break
+        is_killed_at $call $n "${restore[@]}" || break
         [ $n -lt 50 ] || { cat "$WORK/said" >&2; fail "the restore never ends"; }
-        starts_whole_or_refuses
+        # The command is repeated once at a directory that no server has seen, and once after a start.
+        rm -rf "$WORK/killed" && cp -al "$DATA" "$WORK/killed"
+        ok rusty-db-restore --input "$B/full" --data-dir "$WORK/killed" --force
+        starts_whole
         ok "${restore[@]}"
         steps=$((steps + 1))
     done
 done
 [ $steps -ge 8 ] || fail "only $steps steps were interrupted"
+grep -q 'an interrupted restore was finished' "$DIR/n1/logs/rustydb.log" || fail "no start has finished a restore"
+
+say "without old data to fall back on, no empty database starts"
+put_old_back
+is_killed_at unlink 3 "${restore[@]}" && rm -r "$DATA/restoring" || fail "no restore was under way"
+refused 'has not finished' rusty-db-server --home "$DIR/n1"
+ok "${restore[@]}"
+rm -r "$DATA"
+is_killed_at rename 2 rusty-db-restore --input "$B/full" --data-dir "$DATA" || fail "no restore was under way"
+refused 'has not finished' rusty-db-server --home "$DIR/n1"
+ok rusty-db-restore --input "$B/full" --data-dir "$DATA"
 
 say "and at $rounds random moments, after $steps steps"
 took_us ok "${restore[@]}"
@@ -95,7 +110,7 @@ for ((kills = 0; kills < rounds; )); do
     "${restore[@]}" >/dev/null 2>&1 &
     sleep_part_of "$TOOK_US"
     if kill_was_in_time $! || [ $# = 0 ]; then kills=$((kills + 1)); fi
-    starts_whole_or_refuses
+    starts_whole
     ok "${restore[@]}" --verify
 done
 up_again

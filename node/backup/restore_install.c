@@ -1,0 +1,126 @@
+/* restore_install.c: see restore_install.h. Every step may be repeated.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "node/backup/restore_install.h"
+#include "base/errors.h"
+#include "base/folder_link.h"
+#include "base/log.h"
+#include "base/remove_tree.h"
+#include "cluster/membership/identity.h"
+#include "cluster/membership/restore_mark.h"
+#include "cluster/resync/arrival.h"
+
+#include <stdio.h>
+#include <unistd.h>
+
+struct data_path {
+    char text[CLUSTER_PATH_MAX + 32];
+};
+
+static struct data_path
+path_in(const char *dir, const char *name)
+{
+    struct data_path path;
+    snprintf(path.text, sizeof(path.text), "%s/%s", dir, name);
+    return path;
+}
+
+static bool
+exists(const char *dir, const char *name)
+{
+    return access(path_in(dir, name).text, F_OK) == 0;
+}
+
+static enum status
+refuse_unfinished(const char *dir, struct diag *diag)
+{
+    diag_fail(diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+              "a restore into data directory \"%s\" has not finished", dir);
+    diag_detail(diag, "The directory has no whole database, neither an old nor the new one.");
+    diag_hint(diag, "Run rusty-db-restore again, or empty the directory.");
+    return STATUS_INVALID;
+}
+
+/* Files beside the folders (docs/format/records.md). Those that name objects of the old
+ * database go. The others tell the node's history and stay, unless the data key changes: then
+ * nobody could read them, or they would stay in plain text. */
+static enum status
+remove_old_files(struct env *env, const char *dir, struct diag *diag)
+{
+    static const struct {
+        const char *name;
+        bool is_history;
+    } files[] = {{"counts-relations", false}, {"counts-statements", false},
+                 {"counts-advice", false},    {"counts-database", false},
+                 {"last-logins", false},      {"log-to-archive", false},
+                 {"schedule", false},         {"capacity", true},
+                 {"failed-logins", true},     {"key", false}};
+    bool has_new_key = exists(dir, RESTORE_STAGE_DIR "/key") || exists(dir, "key");
+    for (size_t i = 0; i < ARRAY_SIZE(files); i++) {
+        if ((has_new_key || !files[i].is_history) && exists(dir, files[i].name)) {
+            TRY(vfs_remove(env->vfs, path_in(dir, files[i].name).text, diag));
+        }
+    }
+    return vfs_sync_dir(env->vfs, dir, diag);
+}
+
+/* Folders stay, for they may be links or volumes of their own. The history of backups stays,
+ * and so does what RustyDB has not written. */
+static enum status
+remove_old_data(struct env *env, const char *dir, struct diag *diag)
+{
+    static const char *const folders[] = {"pages", "wal", "raft", "temp", "meta", COMING_DIR};
+    if (!exists(dir, RESTORE_STAGE_DIR "/pages/root")) { /* somebody has removed the stage */
+        return refuse_unfinished(dir, diag);
+    }
+    TRY(folder_links_remove(env->vfs, path_in(dir, "pages").text, diag));
+    TRY(folder_links_remove(env->vfs, path_in(dir, COMING_DIR "/pages").text, diag));
+    for (size_t i = 0; i < ARRAY_SIZE(folders); i++) {
+        TRY(remove_contents(path_in(dir, folders[i]).text, RESTORE_MARK_NAME, diag));
+    }
+    TRY(remove_old_files(env, dir, diag));
+    return restore_mark_write(env, dir, RESTORE_MOVING, diag);
+}
+
+static enum status
+move_new_data(struct env *env, const char *dir, struct diag *diag)
+{
+    struct data_path stage = path_in(dir, RESTORE_STAGE_DIR);
+    TRY(arrival_move(env, dir, RESTORE_STAGE_DIR "/pages", "pages", diag));
+    if (exists(stage.text, "key")) {
+        TRY(vfs_rename(env->vfs, path_in(stage.text, "key").text, path_in(dir, "key").text,
+                       diag));
+        TRY(vfs_sync_dir(env->vfs, dir, diag));
+    }
+    if (!exists(dir, "pages/root")) {
+        return refuse_unfinished(dir, diag);
+    }
+    TRY(remove_contents(stage.text, NULL, diag));
+    (void)rmdir(stage.text); /* it may be a volume of its own */
+    return restore_mark_write(env, dir, RESTORE_COMPLETE, diag);
+}
+
+enum status
+restore_install(struct env *env, const char *data_dir, struct diag *diag)
+{
+    TRY(vfs_sync_dir(env->vfs, path_in(data_dir, RESTORE_STAGE_DIR).text, diag));
+    TRY(vfs_sync_dir(env->vfs, data_dir, diag));
+    TRY(restore_mark_write(env, data_dir, RESTORE_REMOVING, diag));
+    TRY(remove_old_data(env, data_dir, diag));
+    return move_new_data(env, data_dir, diag);
+}
+
+enum status
+restore_install_resume(struct env *env, const char *data_dir, struct diag *diag)
+{
+    enum restore_state state = restore_mark_read(env, data_dir);
+    if (state == RESTORE_NONE || state == RESTORE_COMPLETE) {
+        return STATUS_OK;
+    }
+    if (state == RESTORE_UNFINISHED) {
+        return refuse_unfinished(data_dir, diag);
+    }
+    TRY(state == RESTORE_REMOVING ? remove_old_data(env, data_dir, diag) : STATUS_OK);
+    TRY(move_new_data(env, data_dir, diag));
+    log_info(env->log, "node", "an interrupted restore was finished");
+    return STATUS_OK;
+}
