@@ -199,7 +199,6 @@ main(int argc, char **argv)
         {"scratch-dir", .text = &a.scratch_dir, .path = TOOL_FOLDER, .modes = TAKES | VERIFIES},
         {"info", .text = &a.info, .path = TOOL_FILE},
         {"list", .text = &a.list, .path = TOOL_FILE_OR_FOLDER},
-        {"database", .refusal = "a backup holds the whole cluster"},
         {0}};
     tool_start(&tool, argc, argv, options);
     a.take.home = verb_home(a.take.home);

@@ -117,8 +117,9 @@ run_program(struct command_line *line, FILE *output, struct diag *diag)
               is_missing ? "was not found" : "failed");
     diag_hint(diag, "%s",
               is_missing ? "Install the package postgresql-client-15, or add it to PATH."
-                         : "Its message is above. Each --table must match a table, and the "
-                           "role must be allowed to read all rows.");
+                         : "Its message is above. Each --table must match a table, the "
+                           "role must be allowed to read all rows, and an export from a "
+                           "cluster without a primary needs --local.");
     return STATUS_IO;
 }
 

@@ -2,6 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "backup/dump.h"
 
+#include <stdlib.h>
+
 static const char usage[] =
     "Usage: rusty-db-export [--all | --schema-only | --data-only] [--table T] [--output "
     "FILE]\n\n"
@@ -13,7 +15,21 @@ static const char usage[] =
     "      --no-roles              for a server that has the roles already\n"
     "      --role-passwords        with the verifiers of the passwords; superusers only\n"
     "      --tablespaces           put relations into their tablespaces, which must exist\n"
+    "      --local                 the data that this node has applied; needs no primary\n"
     "      --output FILE           (standard output)\n";
+
+/* With both settings a replica runs all that pg_dump sends by itself (docs/ops/reads.md). */
+static void
+read_locally(struct tool *tool)
+{
+    const char *given = getenv("PGOPTIONS");
+    setenv("PGOPTIONS",
+           arena_printf(&tool->arena,
+                        "%s -c rustydb.read_consistency=local"
+                        " -c default_transaction_read_only=on",
+                        given != NULL ? given : ""),
+           1);
+}
 
 int
 main(int argc, char **argv)
@@ -21,7 +37,7 @@ main(int argc, char **argv)
     struct tool tool = {.name = "rusty-db-export", .usage = usage, .connects = true};
     struct dump_options o = {0};
     struct diag diag = {0};
-    bool all = false, no_roles = false;
+    bool all = false, no_roles = false, is_local = false;
     const struct tool_option options[] = {
         {"all", .flag = &all},
         {"schema-only", .flag = &o.schema_only},
@@ -30,6 +46,7 @@ main(int argc, char **argv)
         {"no-roles", .flag = &no_roles},
         {"role-passwords", .flag = &o.with_passwords},
         {"tablespaces", .flag = &o.with_tablespaces},
+        {"local", .flag = &is_local},
         {"output", .text = &o.output},
         {"input-dir", .refusal = "`rusty-db-restore --table T` exports from a backup"},
         {0}};
@@ -44,6 +61,9 @@ main(int argc, char **argv)
     if (o.with_passwords && !o.with_roles) {
         tool_misused(&tool,
                      "--role-passwords goes with none of --no-roles, --data-only and --table");
+    }
+    if (is_local) {
+        read_locally(&tool);
     }
     PGconn *node = NULL; /* it resolves --dir and the names of nodes */
     enum status status = tool_connect(&tool, &node, &diag);

@@ -36,6 +36,7 @@ print_help(const struct tool *tool)
                : "  -h, --host H, -p, --port P  the node (127.0.0.1, 5432)\n"
                  "  -U, --user NAME             (postgres); password and certificates as for "
                  "psql\n"
+                 "  -d, --database NAME         (postgres, the one database of a cluster)\n"
                  "      --dir DIR               a local cluster's directory ($RUSTYDB_DIR)\n");
     exit(EXIT_DONE);
 }
@@ -129,9 +130,10 @@ void
 tool_start(struct tool *tool, int argc, char **argv, const struct tool_option *options)
 {
     static const struct option common[] = {
-        {"help", no_argument, NULL, 'H'},       {"version", no_argument, NULL, 'V'},
-        {"host", required_argument, NULL, 'h'}, {"port", required_argument, NULL, 'p'},
-        {"user", required_argument, NULL, 'U'}, {"dir", required_argument, NULL, 'D'}};
+        {"help", no_argument, NULL, 'H'},          {"version", no_argument, NULL, 'V'},
+        {"host", required_argument, NULL, 'h'},    {"port", required_argument, NULL, 'p'},
+        {"user", required_argument, NULL, 'U'},    {"dir", required_argument, NULL, 'D'},
+        {"database", required_argument, NULL, 'd'}};
     struct option all[OPTIONS_MAX + ARRAY_SIZE(common) + 1] = {0};
     int count = 0;
     for (; options[count].name != NULL; count++) {
@@ -144,8 +146,8 @@ tool_start(struct tool *tool, int argc, char **argv, const struct tool_option *o
     tool->options = options;
     arena_init(&tool->arena);
     connect_options_init(&tool->connect);
-    for (int option;
-         (option = getopt_long(argc, argv, tool->connects ? "h:p:U:" : "", all, NULL)) != -1;) {
+    for (int option; (option = getopt_long(argc, argv, tool->connects ? "h:p:U:d:" : "", all,
+                                           NULL)) != -1;) {
         take_option(tool, option);
     }
     if (optind + 1 < argc) {

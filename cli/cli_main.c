@@ -3,6 +3,7 @@
 #include "base/release.h"
 #include "cli/connect.h"
 #include "cli/console/console.h"
+#include "cli/url.h"
 
 #include <getopt.h>
 #include <locale.h>
@@ -15,6 +16,8 @@ struct arguments {
     struct connect_options connect;
     struct output_style style;
     const char *command, *file;
+    bool is_verbose;
+    struct arena arena;
 };
 
 static int
@@ -29,9 +32,11 @@ usage(FILE *to)
             "  -p, --port PORT     SQL port (5432)\n"
             "      --dir DIR       a local cluster's directory (default: $RUSTYDB_DIR)\n"
             "  -U, --user NAME     (postgres)      -d, --database NAME (postgres)\n"
+            "  -u, --url URL       rustydb://USER@HOST:PORT/DATABASE in place of those four\n"
             "  -o, --output FORMAT table, csv or json (table)\n"
             "  -t, --tuples-only   rows without header and count\n"
             "  -x, --expanded      each column on a line of its own\n"
+            "  -v, --verbose       show the connection, times and SQLSTATEs on standard error\n"
             "      --version, --help\n\n"
             "PGHOST, PGPORT, PGUSER, PGDATABASE, PGPASSWORD, ~/.pgpass and the PGSSL\n"
             "variables count as for psql.\n"
@@ -39,6 +44,29 @@ usage(FILE *to)
             "4 no connection. Write v$name in single quotes, or v_name: in double quotes the\n"
             "shell expands it.\n");
     return to == stdout ? 0 : 2;
+}
+
+/* False: the value is not valid, and a message has said so. */
+static bool
+take_option(struct arguments *arguments, int option, const char *value)
+{
+    switch (option) {
+    case 'o':
+        return output_format_by_name(value, &arguments->style.format);
+    case 'u':
+        return url_read(value, &arguments->arena, &arguments->connect);
+    case 't':
+        arguments->style.tuples_only = true;
+        return true;
+    case 'x':
+        arguments->style.is_expanded = true;
+        return true;
+    case 'v':
+        arguments->is_verbose = true;
+        return true;
+    default:
+        return connect_option(&arguments->connect, option, value);
+    }
 }
 
 static bool
@@ -51,6 +79,8 @@ read_arguments(int argc, char **argv, struct arguments *arguments, int *exit_cod
                                             {"dir", required_argument, NULL, 'D'},
                                             {"user", required_argument, NULL, 'U'},
                                             {"database", required_argument, NULL, 'd'},
+                                            {"url", required_argument, NULL, 'u'},
+                                            {"verbose", no_argument, NULL, 'v'},
                                             {"output", required_argument, NULL, 'o'},
                                             {"tuples-only", no_argument, NULL, 't'},
                                             {"version", no_argument, NULL, 'V'},
@@ -60,24 +90,12 @@ read_arguments(int argc, char **argv, struct arguments *arguments, int *exit_cod
     int script_count = 0;
     connect_options_init(&arguments->connect);
     for (int option;
-         (option = getopt_long(argc, argv, "c:f:h:p:U:d:o:tx", options, NULL)) != -1;) {
+         (option = getopt_long(argc, argv, "c:f:h:p:U:d:u:o:txv", options, NULL)) != -1;) {
         switch (option) {
         case 'c':
         case 'f':
             *(option == 'c' ? &arguments->command : &arguments->file) = optarg;
             script_count++;
-            break;
-        case 'o':
-            if (!output_format_by_name(optarg, &arguments->style.format)) {
-                *exit_code = 2;
-                return false;
-            }
-            break;
-        case 't':
-            arguments->style.tuples_only = true;
-            break;
-        case 'x':
-            arguments->style.is_expanded = true;
             break;
         case 'V':
             printf("rusty-db-cli %s\n", release_text(release_running()->version).text);
@@ -88,7 +106,7 @@ read_arguments(int argc, char **argv, struct arguments *arguments, int *exit_cod
             *exit_code = usage(option == 'H' ? stdout : stderr);
             return false;
         default:
-            if (!connect_option(&arguments->connect, option, optarg)) {
+            if (!take_option(arguments, option, optarg)) {
                 *exit_code = 2;
                 return false;
             }
@@ -114,9 +132,14 @@ run(const struct arguments *arguments, FILE *file)
 {
     struct console console = {.connection = connect_open(&arguments->connect),
                               .style = arguments->style,
+                              .shows_timing = arguments->is_verbose,
                               .interrupt_fd = -1};
     if (console.connection == NULL) {
         return 4;
+    }
+    if (arguments->is_verbose) {
+        PQsetErrorVerbosity(console.connection, PQERRORS_VERBOSE);
+        console_show_connection(&console, stderr);
     }
     bool good = file != NULL                 ? console_run_file(&console, file, arguments->file)
                 : arguments->command != NULL ? console_run(&console, arguments->command)
@@ -129,25 +152,33 @@ run(const struct arguments *arguments, FILE *file)
     return good ? 0 : console.has_unreadable_file ? 2 : 1;
 }
 
+static int
+run_input(struct arguments *arguments)
+{
+    (void)setlocale(LC_CTYPE, "C.UTF-8"); /* the server's one encoding */
+    bool is_at_terminal = isatty(STDIN_FILENO) && isatty(STDOUT_FILENO);
+    if (arguments->command != NULL || (arguments->file == NULL && is_at_terminal)) {
+        return run(arguments, NULL);
+    }
+    arguments->file = arguments->file != NULL ? arguments->file : "-";
+    FILE *file = console_open_file(arguments->file);
+    if (file == NULL) {
+        return 2;
+    }
+    int exit_code = run(arguments, file);
+    fclose(file);
+    return exit_code;
+}
+
 int
 main(int argc, char **argv)
 {
     struct arguments arguments = {0};
     int exit_code = 0;
-    if (!read_arguments(argc, argv, &arguments, &exit_code)) {
-        return exit_code;
+    arena_init(&arguments.arena);
+    if (read_arguments(argc, argv, &arguments, &exit_code)) {
+        exit_code = run_input(&arguments);
     }
-    (void)setlocale(LC_CTYPE, "C.UTF-8"); /* the server's one encoding */
-    bool is_at_terminal = isatty(STDIN_FILENO) && isatty(STDOUT_FILENO);
-    if (arguments.command != NULL || (arguments.file == NULL && is_at_terminal)) {
-        return run(&arguments, NULL);
-    }
-    arguments.file = arguments.file != NULL ? arguments.file : "-";
-    FILE *file = console_open_file(arguments.file);
-    if (file == NULL) {
-        return 2;
-    }
-    exit_code = run(&arguments, file);
-    fclose(file);
+    arena_deinit(&arguments.arena);
     return exit_code;
 }

@@ -24,6 +24,10 @@ void sql_stop_clock(struct sql_session *session);
 
 /* Must it run on the primary? Write, lock, effects, or a block not READ ONLY. */
 bool sql_text_needs_primary(struct sql_text *text);
+/* Is it a BEGIN or a set_config() that runs here all the same? That is so in a session that is
+ * read only by default and reads at the level `local`, so that pg_dump needs no primary. The
+ * answer follows the settings, and must not be kept. */
+bool sql_text_stays_here(struct sql_text *text);
 /* All of it only reads: nothing of it can be lost, or be done twice. */
 bool sql_text_only_reads(struct sql_text *text);
 /* All its statements change the session and nothing else. */

@@ -78,14 +78,20 @@ include(struct console *console, const struct command *command, const char *path
     return good;
 }
 
+void
+console_show_connection(const struct console *console, FILE *to)
+{
+    PGconn *connection = console->connection;
+    fprintf(to, "Connected to database \"%s\" as \"%s\" at %s, port %s, %s TLS.\n",
+            PQdb(connection), PQuser(connection), PQhost(connection), PQport(connection),
+            PQsslInUse(connection) ? "with" : "without");
+}
+
 static bool
 show_connection(struct console *console, const struct command *command, const char *argument)
 {
     UNUSED(command), UNUSED(argument);
-    PGconn *connection = console->connection;
-    printf("Connected to database \"%s\" as \"%s\" at %s, port %s, %s TLS.\n", PQdb(connection),
-           PQuser(connection), PQhost(connection), PQport(connection),
-           PQsslInUse(connection) ? "with" : "without");
+    console_show_connection(console, stdout);
     return true;
 }
 

@@ -33,6 +33,9 @@ FILE *console_open_file(const char *path);
  * Borrows `file`; `path` names it in messages. */
 bool console_run_file(struct console *console, FILE *file, const char *path);
 
+/* ---- commands.c ---- */
+void console_show_connection(const struct console *console, FILE *to);
+
 /* ---- prompt.c ---- */
 /* Talks to the terminal until \q or the end of input. False: it could not be set up. */
 bool console_prompt(struct console *console);

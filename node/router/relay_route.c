@@ -198,7 +198,7 @@ query_goes_there(struct client *client)
         return true; /* also what is no text: it fails the block, which a part may have begun */
     }
     return client->query.chars != NULL && !block_is_here(client) &&
-           sql_text_needs_primary(&client->query);
+           sql_text_needs_primary(&client->query) && !sql_text_stays_here(&client->query);
 }
 
 bool

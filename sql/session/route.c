@@ -145,17 +145,43 @@ select_needs(const struct ast_select *select)
     return needs || order_needs(&select->order_by) || list_needs(&select->distinct_on);
 }
 
+/* The call, if the one column of a query is set_config(); else NULL. */
+static const struct ast_expr *
+set_config_call(const struct ast_statement *statement)
+{
+    if (statement->kind != AST_SELECT || statement->select.targets.count != 1) {
+        return NULL;
+    }
+    const struct ast_expr *call = statement->select.targets.items[0].expr;
+    return call->kind == AST_FUNC && strcmp(call->op.name, "set_config") == 0 ? call : NULL;
+}
+
+bool
+statement__suits_local_reader(const struct ast_statement *statement)
+{
+    if (statement->kind == AST_TRANSACTION) {
+        return ast_opens_block(&statement->transaction) &&
+               statement->transaction.modes.read_only != AST_CHOICE_NO;
+    }
+    const struct ast_expr *call = set_config_call(statement);
+    if (call == NULL) {
+        return false;
+    }
+    struct ast_select rest = statement->select;
+    rest.targets.count = 0;
+    return !list_needs(&call->args) && !select_needs(&rest);
+}
+
 const char *
 statement__config_set(const struct ast_statement *statement)
 {
     const struct ast_select *select = &statement->select;
-    if (statement->kind != AST_SELECT || select->targets.count != 1 || select->from.count > 0 ||
-        select->where != NULL || select->left != NULL) {
+    const struct ast_expr *call = set_config_call(statement);
+    if (call == NULL || select->from.count > 0 || select->where != NULL ||
+        select->left != NULL) {
         return NULL;
     }
-    const struct ast_expr *call = select->targets.items[0].expr;
-    bool sets = call->kind == AST_FUNC && strcmp(call->op.name, "set_config") == 0 &&
-                call->args.count == 3 && call->args.items[0]->kind == AST_STRING &&
+    bool sets = call->args.count == 3 && call->args.items[0]->kind == AST_STRING &&
                 call->args.items[1]->kind == AST_STRING &&
                 call->args.items[2]->kind == AST_BOOLEAN && !call->args.items[2]->boolean;
     return sets ? call->args.items[0]->text : NULL;

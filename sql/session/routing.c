@@ -79,6 +79,15 @@ sql_text_needs_primary(struct sql_text *text)
 }
 
 bool
+sql_text_stays_here(struct sql_text *text)
+{
+    const struct sql_prepared *prepared = parsed(text);
+    return text->session->settings.read_only &&
+           text->session->settings.reads == SETTINGS_READS_LOCAL && prepared != NULL &&
+           prepared->count == 1 && statement__suits_local_reader(prepared->statements[0].ast);
+}
+
+bool
 sql_text_only_reads(struct sql_text *text)
 {
     const struct sql_prepared *prepared = parsed(text);

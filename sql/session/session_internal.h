@@ -424,6 +424,8 @@ bool statement__is_query(const struct ast_statement *statement);
 /* The query that is planned for a statement: itself, or one inside of it; NULL: none. */
 const struct ast_statement *statement__query(const struct ast_statement *statement);
 bool statement__needs_primary(const struct ast_statement *statement);
+/* A BEGIN without READ WRITE, or a query that would need the primary only for set_config(). */
+bool statement__suits_local_reader(const struct ast_statement *statement);
 /* For sql_each_configured(). */
 void session__note_configured(struct sql_session *session, const char *name);
 /* SELECT set_config('name', 'value', false) and no more is a SET: the name; else NULL. */

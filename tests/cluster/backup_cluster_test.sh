@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # backup_cluster_test.sh: a backup of a replica, taken under load, becomes a new cluster of three with its state hash.
-# The restored directory never serves beside members of the old cluster.
+# A replica exports its data without a primary. The restored directory never serves beside members of the old cluster.
 source "$(dirname "$0")/backup_lib.sh"
 up 3
 fill "$P" 2000
@@ -9,10 +9,25 @@ replica=$(node_names | grep -vx "$primary" | tail -n 1)
 others=$(node_names | grep -vx "$replica")
 ledger_start --clients 2
 must "$(port_of "$primary")" "CREATE TABLE just_before ()"
-ok rusty-db-backup --type full --output "$B/full" --host "$replica" --compress --verify
+ok rusty-db-backup --type full --output "$B/full" --host "$replica" --database postgres --compress --verify
 ledger_end
 equal "history on the primary" "$replica|completed" "$(must "$(port_of "$primary")" 'SELECT node_name, status FROM v_backup_history')"
 old_id=$(must "$P" 'SELECT DISTINCT cluster_id FROM v_cluster_nodes')
+
+say "an export from a replica that is alone"
+PGOPTIONS='-c rustydb.read_consistency=strong' must "$(port_of "$replica")" "TABLE just_before"
+pids=$(for name in $others; do node_pid "$name"; done)
+# shellcheck disable=SC2086
+pause_pids $pids
+ok rusty-db-export --local --port "$(port_of "$replica")" --output "$WORK/local.sql"
+equal "exported rows" 2000 "$(grep -c $'^[0-9]*\tconfidential ' "$WORK/local.sql")"
+ok rusty-db-export --local --port "$(port_of "$replica")" --table t --schema-only
+said 'CREATE TABLE public.t '
+# shellcheck disable=SC2086
+kill -CONT $pids
+wait_for 60 all_healthy
+equal "a local reader may still ask for the primary" f "$(PGOPTIONS='-c rustydb.read_consistency=local -c default_transaction_read_only=on' \
+    psql -XAtq -p "$(port_of "$replica")" -c 'BEGIN READ WRITE' -c 'SELECT pg_is_in_recovery()')"
 
 say "beside the old cluster"
 ok rusty-db-cluster local stop "$replica"

@@ -93,7 +93,8 @@ must "$P" "CREATE ROLE reader LOGIN"
 refused superuser rusty-db-backup --type full --output "$B/x" --user reader
 refused 'must exist' rusty-db-backup --type full --output "$B/no/x"
 refused 'needs a key' rusty-db-backup --type full --output "$B/x" --encrypt
-refused 'not supported' rusty-db-backup --type full --output "$B/x" --database postgres
+refused 'database "shop" does not exist' rusty-db-backup --type full --output "$B/x" --database shop
+refused 'not supported' rusty-db-export --input-dir "$DATA"
 refused 'whole number' rusty-db-backup --type full --output "$B/x" --threads 1.5
 refused 'needs a value' rusty-db-backup --type full --output --verify
 refused 'only once' rusty-db-backup --type full --output "$B/x" --output "$B/y"

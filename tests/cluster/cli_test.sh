@@ -122,7 +122,15 @@ equal "json, one name twice" '[{"a": 1, "a_2": 2, "a_3": 3}]' \
 says 2 'csv, table or json' "$CLI" --port "$P" -o xml -c 'SELECT 1'
 says 2 'between 1 and 65535' "$CLI" --port 0 -c 'SELECT 1'
 says 2 'unexpected argument' "$CLI" --port "$P" 'SELECT 1'
-for words in '--url rustydb://localhost' --verbose '--password secret' 'config validate'; do
+says 0 '^ *postgres *\| *t$' "$CLI" --url "rustydb://postgres@localhost:$((P + 1))/postgres?sslmode=disable" \
+    -c "SELECT user, inet_server_port() = $((P + 1))"
+says 4 'database "my db" does not exist' "$CLI" -u "postgresql://:$P/my%20db" -c 'SELECT 1'
+says 2 'use PGPASSWORD' "$CLI" --url "rustydb://postgres:secret@localhost:$P"
+says 2 'must be like rustydb://' "$CLI" --url "localhost:$P"
+for pattern in "^Connected to .* port $P" '^ERROR:  22012: ' '^Time: '; do
+    says 1 "$pattern" "$CLI" --port "$P" --verbose -c 'SELECT 1 / 0'
+done
+for words in '--password secret' 'config validate'; do
     # shellcheck disable=SC2086
     says 2 . "$CLI" $words
 done
