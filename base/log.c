@@ -1,6 +1,8 @@
 /* log.c: see log.h. SPDX-License-Identifier: Apache-2.0 */
 #include "base/log.h"
 
+#include <errno.h>
+#include <poll.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -35,18 +37,33 @@ write_line(struct logger *logger, int fd, const char *line, size_t size)
     }
 }
 
-/* systemd's journal takes a syslog priority before each line, and keeps the time itself.
- * A journal that is behind loses the line: the cluster loop logs, too, and must not wait. */
+/* Standard output of a container. A pipe with room takes a whole line at once. */
 static void
-send_to_journal(struct logger *logger, enum log_level level, const char *line, size_t size)
+write_line_if_room(struct logger *logger, int fd, const char *line, size_t size)
+{
+    if (poll(&(struct pollfd){.fd = fd, .events = POLLOUT}, 1, 0) == 1) {
+        write_line(logger, fd, line, size);
+    } else {
+        logger->dropped_count++;
+    }
+}
+
+/* A socket is systemd's journal, which takes a syslog priority before each line, and keeps the
+ * time itself. A reader that is behind loses the line: the cluster loop logs, too, and must not
+ * wait. */
+static void
+copy_line(struct logger *logger, enum log_level level, const char *line, size_t size)
 {
     static const char *const priorities[] = {"<7>", "<6>", "<4>", "<3>"};
     char entry[LINE_BYTES_MAX];
     const char *after_time = strchr(line, ' ') + 1;
     int entry_size = snprintf(entry, sizeof(entry), "%s%.*s", priorities[level],
                               (int)(line + size - after_time), after_time);
-    if (send(logger->second_fd, entry, (size_t)entry_size, MSG_DONTWAIT | MSG_NOSIGNAL) !=
-        entry_size) {
+    ssize_t sent =
+        send(logger->second_fd, entry, (size_t)entry_size, MSG_DONTWAIT | MSG_NOSIGNAL);
+    if (sent < 0 && errno == ENOTSOCK) {
+        write_line_if_room(logger, logger->second_fd, line, size);
+    } else if (sent != entry_size) {
         logger->dropped_count++;
     }
 }
@@ -77,7 +94,7 @@ log_write(struct logger *logger, enum log_level level, const char *area, const c
     mutex_lock(&logger->mu);
     write_line(logger, logger->fd, line, used);
     if (logger->second_fd >= 0) {
-        send_to_journal(logger, level, line, used);
+        copy_line(logger, level, line, used);
     }
     mutex_unlock(&logger->mu);
 }

@@ -94,7 +94,8 @@ log_files_open(struct node *node, struct diag *diag)
     logger_init(&node->log, node->env.clock, node->settings.instance_name,
                 node->logs.fds[LOG_FILE_SERVER]);
     node->log.level = settings_log_level(&node->settings);
-    node->log.second_fd = output_is_journal() ? STDOUT_FILENO : -1;
+    bool is_copied = output_is_journal() || strcmp(node->settings.logging_mode, "both") == 0;
+    node->log.second_fd = is_copied ? STDOUT_FILENO : -1;
     return STATUS_OK;
 }
 

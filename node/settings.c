@@ -365,6 +365,24 @@ settings_metrics_port(const struct settings *settings)
 }
 
 static enum status
+check_logging(const struct settings *settings, const char *name, struct diag *diag)
+{
+    if (settings_log_level(settings) == LOG_DEBUG) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
+                         "%s: [logging] level must be \"info\", \"warn\" or \"error\"", name);
+    }
+    const char *mode = settings->logging_mode;
+    if (strcmp(mode, "file") != 0 && strcmp(mode, "both") != 0) {
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
+                  "%s: [logging] mode must be \"file\" or \"both\"", name);
+        diag_hint(diag, "The server always writes logs/rustydb.log. With \"both\" it copies "
+                        "the lines to standard output.");
+        return STATUS_INVALID;
+    }
+    return STATUS_OK;
+}
+
+static enum status
 check_metrics(const struct settings *settings, const char *name, struct diag *diag)
 {
     if (settings->metrics_path[0] != '/') {
@@ -470,10 +488,7 @@ check_whole(const struct settings *settings, const char *name, struct diag *diag
                          "%s: [storage] page_size must be a power of 2", name);
     }
     TRY(check_names(settings, name, diag));
-    if (settings_log_level(settings) == LOG_DEBUG) {
-        return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
-                         "%s: [logging] level must be \"info\", \"warn\" or \"error\"", name);
-    }
+    TRY(check_logging(settings, name, diag));
     TRY(check_tls(settings, name, diag));
     TRY(check_metrics(settings, name, diag));
     return check_ports(settings, name, diag);

@@ -31,6 +31,7 @@ RUSTYDB_SERVER_PORT=tcp://10.0.0.1:5432 RUSTYDB_STORAGE_FSYNC=true server --vali
 refused 'HINT: .*add-node' --join=n1:7432
 refused 'HINT: --home must name' --home "$WORK/nowhere"
 refused 'level must be "info"' --log-level loud --validate
+RUSTYDB_LOGGING_MODE=syslog refused 'mode must be "file" or "both"' --validate
 printf '\n[server]\nlanes = 99\n' >"$OVERRIDES/40-wrong.toml"
 refused '40-wrong.toml, line 3: .*outside 0 .. 16' --check-config
 rm "$OVERRIDES/40-wrong.toml"
@@ -42,6 +43,11 @@ RUSTYDB_LOGGING_LEVEL=warn RUSTYDB_SERVER_MAX_CONNECTIONS=150 up_again
 equal "max_connections" 150 "$(must "$P" "SHOW max_connections")"
 equal "ALTER SYSTEM against the environment" 22023 "$(sqlstate_of "$P" "ALTER SYSTEM SET max_connections = 170")"
 ! grep ' INFO ' "$HOME_DIR/logs/rustydb.log" || fail "lines below the level"
+
+# A container's log is standard output.
+cluster local stop n1 >/dev/null || fail "stop"
+RUSTYDB_LOGGING_MODE=both up_again
+wait_for 30 grep -qE '^[0-9T:.-]+Z INFO n1 node: RustyDB .* serves SQL' "$HOME_DIR/logs/server.out"
 
 while read -r line; do
     case $line in
