@@ -33,7 +33,10 @@ for name in "${replicas[@]}"; do hang "$name"; done
 equal "a commit that no majority can sync" 08007 "$(sqlstate_of "$port" "INSERT INTO t VALUES (1)")"
 wait_for 20 unhealthy_are "$port" 2
 grep -q 'the disk has not finished a write' "$DIR/${replicas[0]}/logs/rustydb.log" || fail "the log is silent"
+health_is() { curl -s --noproxy '*' -m 60 -w ' %{http_code}' "http://127.0.0.1:$(($(port_of "$1") + 1000))/api/v1/health" | grep -E "$2"; }
+wait_for 20 health_is "${replicas[0]}" '^\{"status":"unhealthy","version":"[0-9.]+","uptime_seconds":[0-9]+\} 503$'
 let_go
+wait_for 20 health_is "${replicas[0]}" '^\{"status":"healthy",.* 200$'
 
 say "a voter whose disk hangs is no part of the quorum that a change must leave"
 primary=$(primary_name)

@@ -70,6 +70,8 @@ done
 equal "a right password without the privilege" 403403403403403403 "$(for _ in {1..6}; do post "$rest" -u bob:bean; done)"
 guesses() { for word in 1 2 3 4 5 apple; do post "$rest" --interface 127.0.0.9 -u "ann:$word" && echo; done; }
 equal "guesses" "401 401 401 401 401 429" "$(guesses | xargs)"
+equal "recorded attempts, the throttled one included" "ann|6" "$(as ann apple "SELECT username, count(*)
+    FROM v_failed_logins WHERE (service, ip_address) = ('rest', '127.0.0.9') GROUP BY 1" $((P + 1)))"
 equal "another address" 400 "$(post "$rest" -u ann:apple)"
 slow_login() { http "$rest/api/v1/$1" --interface 127.0.0.10 -u "slow:$2"; }
 equal "a verifier that is checked on a thread of its own" "200 401 403 400" \

@@ -140,8 +140,15 @@ equal "an interval" 22023 "$(sqlstate_of "$primary" "ALTER SYSTEM SET statistics
 must "$primary" "INSERT INTO orders VALUES (4); DELETE FROM customers WHERE id > 1000"
 dead="SELECT n_dead_tup FROM pg_stat_user_tables WHERE relname = 'customers'"
 equal "dead rows stay" 1800 "$(must "$primary" "$dead")"
+# 500 dead rows beside 500 live ones are due at 47 % (443 and 50 more), and not at 48 % (462 and 50 more).
+must "$primary" "CREATE TABLE half AS SELECT generate_series(1, 1000) AS n"
+must "$primary" "DELETE FROM half WHERE n > 500"
+quietly "$primary" "ALTER SYSTEM SET vacuum_threshold_percent = 48"
 quietly "$primary" "ALTER SYSTEM SET auto_vacuum = true"
 wait_for 30 is "$primary" "$dead" 0
+equal "dead rows below the threshold" 500 "$(must "$primary" "${dead/customers/half}")"
+quietly "$primary" "ALTER SYSTEM SET vacuum_threshold_percent = 47"
+wait_for 30 is "$primary" "${dead/customers/half}" 0
 quietly "$primary" "ALTER SYSTEM SET statistics_gather_interval = '1 second'"
 wait_for 30 is "$replica" "$(routine auto_vacuum 'last_run IS NOT NULL')" t
 wait_for 30 is "$replica" "$rows_known" 4
