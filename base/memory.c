@@ -6,12 +6,11 @@
  * right.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
+#include "base/control_group.h"
 #include "base/errors.h"
 #include "base/wait.h"
 
 #include <assert.h>
-#include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -41,26 +40,12 @@ static _Thread_local struct memory_account *current;
 
 /* ---- budgets ---- */
 
-/* The number that a file of the control group holds; SIZE_MAX: no limit, or no such file. */
-static size_t
-group_limit(const char *path)
-{
-    FILE *file = fopen(path, "re");
-    uintmax_t bytes = 0;
-    bool found = file != NULL && fscanf(file, "%" SCNuMAX, &bytes) == 1;
-    if (file != NULL) {
-        (void)fclose(file); /* it was only read */
-    }
-    return found ? (size_t)bytes : SIZE_MAX;
-}
-
 size_t
 memory_of_machine(void)
 {
     long count = sysconf(_SC_PHYS_PAGES), size = sysconf(_SC_PAGESIZE);
     size_t machine = count <= 0 || size <= 0 ? (size_t)1 << 30 : (size_t)count * (size_t)size;
-    size_t group = MIN(group_limit("/sys/fs/cgroup/memory.max"),
-                       group_limit("/sys/fs/cgroup/memory/memory.limit_in_bytes"));
+    size_t group = control_group_memory_limit("");
     return MIN(machine, group);
 }
 
