@@ -66,9 +66,12 @@ judge(struct login *login, const char *password, enum rest_access access, bool m
                          "the database system is starting up"));
         return MHD_HTTP_SERVICE_UNAVAILABLE;
     }
-    if (!may_take_long && login_must_wait(login)) { /* the role decides about the place */
-        return login_find_role(login, diag) == STATUS_OK ? MHD_HTTP_CONTINUE
-                                                         : MHD_HTTP_SERVICE_UNAVAILABLE;
+    if (!may_take_long && login_must_wait(login)) {
+        /* The role decides about the kind of place. The place counts for the caller's machine,
+         * or a stranger could use up the share of any role. */
+        enum status found = login_find_role(login, diag);
+        login->role.role_id = 0;
+        return found == STATUS_OK ? MHD_HTTP_CONTINUE : MHD_HTTP_SERVICE_UNAVAILABLE;
     }
     login->may_wait = may_take_long;
     enum status status = login_begin(login, diag);
