@@ -61,18 +61,35 @@ encrypt_like(SSL *model, BIO *plain)
     return link;
 }
 
+/* A list that cannot be read fails the handshake. */
+static void
+heed_list(X509_STORE *store, const char *text)
+{
+    BIO *pem = BIO_new_mem_buf(text, -1);
+    X509_CRL *list = PEM_read_bio_X509_CRL(pem, NULL, NULL, NULL);
+    if (list != NULL) {
+        X509_STORE_add_crl(store, list);
+    }
+    X509_STORE_set_flags(store, X509_V_FLAG_CRL_CHECK);
+    X509_CRL_free(list);
+    BIO_free(pem);
+}
+
 /* Takes `plain`. Only nodes get a server's certificate from a cluster's authority. */
 static BIO *
-encrypt_under(const char *authority, BIO *plain)
+encrypt_under(const struct http_server *server, BIO *plain)
 {
     SSL_CTX *context = SSL_CTX_new(TLS_client_method());
-    BIO *pem = BIO_new_mem_buf(authority, -1);
+    BIO *pem = BIO_new_mem_buf(server->authority, -1);
     ASSERT(context != NULL && pem != NULL);
     for (X509 *root; (root = PEM_read_bio_X509(pem, NULL, NULL, NULL)) != NULL;
          X509_free(root)) {
         X509_STORE_add_cert(SSL_CTX_get_cert_store(context), root);
     }
     BIO_free(pem);
+    if (server->revoked != NULL) {
+        heed_list(SSL_CTX_get_cert_store(context), server->revoked);
+    }
     SSL_CTX_set_verify(context, SSL_VERIFY_PEER, NULL);
     BIO *link = BIO_push(BIO_new_ssl(context, 1), plain);
     SSL_CTX_free(context);
@@ -105,7 +122,7 @@ exchange(PGconn *session, const struct http_server *server, const struct http_re
     if (link != NULL && PQsslInUse(session)) {
         link = encrypt_like(PQsslStruct(session, "OpenSSL"), link);
     } else if (link != NULL && server->authority != NULL) {
-        link = encrypt_under(server->authority, link);
+        link = encrypt_under(server, link);
     }
     const char *text = arena_printf(
         &arena,

@@ -27,6 +27,7 @@ struct http_server {
     const char *host;
     int port;
     const char *authority; /* PEM; the node's certificate must come from it. NULL: no TLS */
+    const char *revoked;   /* PEM: the revocation list of that authority; NULL: none */
 };
 /* The answer, which the caller owns, and its HTTP status. NULL: the node did not answer. */
 json_t *http_post_to(const struct http_server *server, const char *path, const json_t *body,

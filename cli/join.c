@@ -13,13 +13,15 @@
 #include "cli/local.h"
 #include "cli/members.h"
 
+#include <limits.h>
 #include <openssl/evp.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #define TOKEN_PREFIX "rustydb1."
-#define TOKEN_BYTES_MAX 16384
+#define TOKEN_BYTES_MAX 65536
+#define LIST_BYTES_MAX (TOKEN_BYTES_MAX / 2 - 8192) /* of a revocation list in a token */
 #define MASTER_KEY_BYTES 32
 
 /* ---- tokens ---- */
@@ -56,6 +58,23 @@ token_decode(const char *token)
     return is_sound ? json_loads(text, 0, NULL) : NULL;
 }
 
+/* The authority's revocation list, so that `join` does not call the thief of a node's key.
+ * NULL: there is none. */
+static json_t *
+list_for_token(const char *authority_dir)
+{
+    char path[PATH_MAX];
+    snprintf(path, sizeof(path), "%s/" TLS_CRL_NAME, authority_dir);
+    char *text = verb_read_text(path);
+    json_t *list = text != NULL && strlen(text) <= LIST_BYTES_MAX ? json_string(text) : NULL;
+    if (text != NULL && list == NULL) {
+        fprintf(stderr, "\"%s\" does not fit into the token, so `join` will not heed it\n",
+                path);
+    }
+    free(text);
+    return list;
+}
+
 /* Puts the token in the place of the answer's invitation. False: no certificate could be
  * made. */
 static bool
@@ -84,10 +103,12 @@ make_token(json_t *answer, const char *authority_dir)
         json_object_set(answer, "expires", json_object_get(invitation, "expires"));
         json_object_set_new(
             answer, "token",
-            token_encode(json_pack(
-                "{s:s, s:O, s:s, s:O, s:O*}", "name", verb_text(answer, "name"), "peer_port",
-                json_object_get(answer, "peer_port"), "secret", verb_text(invitation, "secret"),
-                "members", json_object_get(invitation, "members"), "tls", files)));
+            token_encode(json_pack("{s:s, s:O, s:s, s:O, s:O*, s:o*}", "name",
+                                   verb_text(answer, "name"), "peer_port",
+                                   json_object_get(answer, "peer_port"), "secret",
+                                   verb_text(invitation, "secret"), "members",
+                                   json_object_get(invitation, "members"), "tls", files,
+                                   "revoked", has_tls ? list_for_token(authority_dir) : NULL)));
     }
     json_decref(files);
     json_object_del(answer, "invitation");
@@ -178,8 +199,9 @@ redeem(const struct joining *joining, bool dry_run)
                                 "listen_host", joining->listen_host, "dry_run", dry_run);
     int code = 0;
     for (size_t i = 0; i < json_array_size(members) && answer == NULL; i++) {
-        struct http_server server = {.authority =
-                                         files != NULL ? verb_text(files, "ca.crt") : NULL};
+        struct http_server server = {
+            .authority = files != NULL ? verb_text(files, "ca.crt") : NULL,
+            .revoked = json_string_value(json_object_get(joining->token, "revoked"))};
         if (json_unpack(json_array_get(members, i), "[s, i]", &server.host, &server.port) ==
             0) {
             answer = http_post_to(&server, "/api/v1/cluster/join", request, &code);
@@ -192,7 +214,7 @@ redeem(const struct joining *joining, bool dry_run)
     json_decref(request);
     if (answer == NULL) {
         fprintf(stderr, "none of the token's members answers as primary on its REST port%s\n",
-                files != NULL ? ", with a certificate of the token's authority" : "");
+                files != NULL ? ", with a valid certificate of the token's authority" : "");
     } else if (code != 200) {
         verb_print(&joining->verb, answer, stderr);
         json_decref(answer);

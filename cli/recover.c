@@ -20,23 +20,6 @@ struct recovery {
     bool accepts_loss, dry_run;
 };
 
-/* All of a text file, to be freed; NULL if it cannot be read. */
-static char *
-read_text(const char *path)
-{
-    char *text = NULL;
-    size_t size = 0;
-    FILE *file = fopen(path, "re");
-    if (file != NULL && getdelim(&text, &size, '\0', file) < 0) {
-        free(text);
-        text = NULL;
-    }
-    if (file != NULL) {
-        fclose(file);
-    }
-    return text;
-}
-
 static json_t *
 ask_at(const char *home, json_t *request, int *code_out)
 {
@@ -48,7 +31,7 @@ ask_at(const char *home, json_t *request, int *code_out)
     json_t *door = json_load_file(path, 0, NULL);
     if (json_unpack(door, "{s:s, s:s, s:i, s?s}", "key", &key, "host", &server.host, "port",
                     &server.port, "ca_path", &ca_path) == 0) {
-        char *authority = ca_path != NULL ? read_text(ca_path) : NULL;
+        char *authority = ca_path != NULL ? verb_read_text(ca_path) : NULL;
         server.authority = ca_path != NULL && authority == NULL ? "" : authority;
         json_object_set_new(request, "key", json_string(key));
         answer = http_post_to(&server, "/api/v1/cluster/recover", request, code_out);

@@ -114,6 +114,22 @@ verb_home(const char *given)
     return home != NULL && home[0] != '\0' ? home : "/var/lib/rustydb/instances/default";
 }
 
+char *
+verb_read_text(const char *path)
+{
+    char *text = NULL;
+    size_t size = 0;
+    FILE *file = fopen(path, "re");
+    if (file != NULL && getdelim(&text, &size, '\0', file) < 0) {
+        free(text);
+        text = NULL;
+    }
+    if (file != NULL) {
+        fclose(file);
+    }
+    return text;
+}
+
 /* ---- calls ---- */
 
 const char *

@@ -52,4 +52,6 @@ const char *verb_text(const json_t *object, const char *key); /* "" if there is 
 bool verb_has(const json_t *object, const char *key, const char *text);
 /* `given`, else $RUSTYDB_HOME, else the default instance. */
 const char *verb_home(const char *given);
+/* All of a text file, to be freed; NULL if it cannot be read. */
+char *verb_read_text(const char *path);
 void verb_print_json(const json_t *value);

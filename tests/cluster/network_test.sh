@@ -133,7 +133,10 @@ HOST[n4]=10.77.0.4
 refused "Add --authority" cluster add-node n4 --address 10.77.0.4:7432 --host 10.77.0.1
 cluster revoke --authority "$CA" --user postgres >/dev/null || fail "revoke"
 for name in n1 n2 n3; do cp "$CA/ca.crl" "$DIR/$name/conf/secrets/tls" && reload $name; done
-token=$(cluster add-node n4 --address 10.77.0.4:7432 --authority "$CA" --host 10.77.0.1 -o json | jq -er .token) || fail "add-node"
+cp -r "$CA" "$WORK/stolen" && for name in n1 n2 n3; do cluster revoke --authority "$WORK/stolen" --node $name >/dev/null; done
+token=$(cluster add-node n4 --address 10.77.0.4:7432 --authority "$WORK/stolen" --host 10.77.0.1 -o json | jq -er .token) || fail "add-node"
+refused "valid certificate" cluster join --token "$token" --home "$DIR/n4"
+token=$(cluster replace n4 --authority "$CA" --host 10.77.0.1 -o json | jq -er .token) || fail "replace"
 ip netns exec n4 env -i "$BIN/rusty-db-cluster" join --token "$token" --home "$DIR/n4" || fail "join"
 start n4
 cluster wait --timeout 60 --host 10.77.0.1 || fail "the fourth node"
