@@ -232,9 +232,8 @@ uint64_t sql_role_changes(const struct sql_session *session);
 /* Writes the statements that give the same roles to another session of the same login. */
 #define SQL_ROLE_TEXT_MAX 320u
 void sql_role_statements(const struct sql_session *session, char text_out[SQL_ROLE_TEXT_MAX]);
-/* Must it run on the primary? sql_text.h has the questions about a text. */
-bool sql_prepared_needs_primary(const struct sql_prepared *prepared);
-/* The same of a statement prepared under that name; true when there is none here. */
+/* Must the statement prepared under that name run on the primary? True when there is none here.
+ * sql_text.h has the questions about a text. */
 bool sql_name_needs_primary(struct sql_session *session, const char *name);
 /* What the statements of a text do to transactions, a set; SQL_SAYS_OTHER for all that is none
  * of these, AND CHAIN, and a text that does not parse. */

@@ -22,12 +22,15 @@ void sql_text_deinit(struct sql_text *text);
 void sql_start_clock(struct sql_session *session);
 void sql_stop_clock(struct sql_session *session);
 
-/* Must it run on the primary? Write, lock, effects, or a block not READ ONLY. */
+/* Must it run on the primary? Write, lock, effects, a call of a function that may write, or a
+ * block not READ ONLY. */
 bool sql_text_needs_primary(struct sql_text *text);
 /* Is it a BEGIN or a set_config() that runs here all the same? That is so in a session that is
  * read only by default and reads at the level `local`, so that pg_dump needs no primary. The
  * answer follows the settings, and must not be kept. */
 bool sql_text_stays_here(struct sql_text *text);
+/* sql_text_needs_primary() holds while this number stays the same. It is never 0. */
+uint64_t sql_routing_version(const struct sql_session *session);
 /* All of it only reads: nothing of it can be lost, or be done twice. */
 bool sql_text_only_reads(struct sql_text *text);
 /* All its statements change the session and nothing else. */

@@ -73,7 +73,13 @@ sink_copy_in_begin(struct sql_sink *sink, unsigned column_count)
 static void
 sink_notice(struct sql_sink *sink, const char *severity, const struct diag *diag)
 {
-    wire_report(&of(sink)->out, 'N', severity, diag);
+    struct client *client = of(sink);
+    wire_report(&client->out, 'N', severity, diag);
+    enum status status = push_if_large(client); /* a loop may raise notices without end */
+    if (status != STATUS_OK && status != STATUS_CANCELLED) {
+        waiter_cancel_for(&client->waiter,
+                          status == STATUS_LIMIT ? CANCEL_MEMORY : CANCEL_USER);
+    }
 }
 
 static void

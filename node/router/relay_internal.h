@@ -15,9 +15,10 @@
 /* A statement that the client has made with Parse: relay_statements.c. */
 struct relay_statement {
     struct named named;
-    struct buf message; /* its whole Parse message */
-    const char *text;   /* in `message` */
-    bool classified, needs_primary, known_here, known_there;
+    struct buf message;     /* its whole Parse message */
+    const char *text;       /* in `message` */
+    uint64_t classified_at; /* sql_routing_version() of `needs_primary`; 0: not yet */
+    bool needs_primary, known_here, known_there;
     uint64_t sent_in; /* unit_no of its last Parse there; 0: the name is free there */
     char name[];
 };

@@ -38,8 +38,9 @@ chars_need_primary(struct client *client, const char *chars)
 static bool
 needs_primary(struct client *client, struct relay_statement *statement)
 {
-    if (!statement->classified) {
-        statement->classified = true;
+    uint64_t version = sql_routing_version(client->session);
+    if (statement->classified_at != version) {
+        statement->classified_at = version;
         statement->needs_primary = chars_need_primary(client, statement->text);
     }
     return statement->needs_primary;

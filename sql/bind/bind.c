@@ -89,7 +89,12 @@ bind_query(struct sql_context *cx, const struct ast_statement *statement,
                        .params = params,
                        .function = params != NULL ? params->routine : NULL};
     struct query *query = NULL;
+    bool gives_result = params != NULL && params->gives_result;
+    TRY(gives_result ? bind__result_frame(&b, &statement) : STATUS_OK);
     enum status status = bind_statement(&b, statement, &query);
+    if (status == STATUS_OK && gives_result) {
+        status = bind__cast_result(&b, query);
+    }
     *query_out = status == STATUS_OK ? query : NULL;
     return status == STATUS_OK || cx->txn == NULL ? status : wait_for_definitions(&b, status);
 }
@@ -98,7 +103,10 @@ enum status
 bind_locked_query(struct sql_context *cx, const struct ast_statement *statement,
                   struct bind_params *params, struct query **query_out)
 {
-    struct binder b = {.cx = cx, .arena = cx->arena, .params = params};
+    struct binder b = {.cx = cx,
+                       .arena = cx->arena,
+                       .params = params,
+                       .function = params != NULL ? params->routine : NULL};
     enum status status = bind_statement(&b, statement, query_out);
     if (status != STATUS_OK) {
         return wait_for_definitions(&b, status);

@@ -11,6 +11,7 @@
 #include "sql/bind/tree.h"
 #include "sql/parse/ast.h"
 
+struct bind_variables;
 struct user_function;
 
 /* Types of $1 ..: given ones (TYPE_INVALID: not given) are kept, the others inferred; all are
@@ -19,6 +20,9 @@ struct bind_params {
     unsigned count, capacity;
     const struct type **types;           /* in cx->arena; grows */
     const struct user_function *routine; /* whose parameters these are, by name too; or NULL */
+    bool is_closed;                      /* there are no more than `count` */
+    bool gives_result; /* the statement gets one column, of the result type of `routine` */
+    struct bind_variables *variables; /* their names in PL/pgSQL (variables.h); or NULL */
 };
 
 /* SELECT, INSERT, UPDATE, DELETE, VALUES. Fails only after those have ended who are changing
@@ -92,11 +96,6 @@ MUST_CHECK enum status bind_check_collation(const char *schema, const char *name
 MUST_CHECK enum status bind_parameter_default(struct sql_context *cx,
                                               const struct ast_expr *ast,
                                               const struct type *type, struct expr **expr_out);
-/* The body of a function, as a query with one column of the result's type;
- * 42P13 if the body gives something else. */
-MUST_CHECK enum status bind_function_body(struct sql_context *cx,
-                                          const struct user_function *function,
-                                          struct ast_select *body, struct query **query_out);
 /* 42804 if the type has no collations, else as bind_check_collation(). `name` NULL: none. */
 MUST_CHECK enum status bind_check_collation_of(const struct type *type, const char *schema,
                                                const char *name, struct diag *diag);

@@ -1,6 +1,7 @@
 /* bind_expr.c: expressions: operators, conditions, CASE, lists.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/variables.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -60,11 +61,14 @@ bind_param(struct binder *b, const struct ast_expr *ast, struct expr **expr_out)
         (*expr_out)->column.collation = column->collation;
         return STATUS_OK;
     }
-    if (params == NULL || no == 0 || no > UINT16_MAX) {
+    if (params == NULL || no == 0 || no > (params->is_closed ? params->count : UINT16_MAX)) {
         return bind__fail_at(b, ast->position,
                              diag_fail(b->cx->diag, STATUS_INVALID,
                                        SQLSTATE_UNDEFINED_PARAMETER,
                                        "there is no parameter $%u", no));
+    }
+    if (params->variables != NULL) {
+        params->variables->used[no - 1] = true;
     }
     if (no > params->capacity) {
         unsigned capacity = MAX(no, params->capacity * 2 + 8);
@@ -943,8 +947,7 @@ bind__expr(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     case AST_PARAM:
         return bind_param(b, ast, expr_out);
     case AST_COLUMN:
-        return ast->column.star ? bind__whole_row(b, scope, ast, expr_out)
-                                : bind__column(b, scope, ast, expr_out);
+        return bind__column_or_variable(b, scope, ast, expr_out);
     case AST_ARRAY:
         return bind__array(b, scope, ast, TYPE_INVALID, expr_out);
     case AST_ROW:

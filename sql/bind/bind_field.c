@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/variables.h"
 #include "sql/types/array.h"
 
 static const struct expr *
@@ -110,6 +111,11 @@ describe(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     TRY(bind__expr(b, scope, ast->args.items[0], &row));
     *out = (struct described_row){row, row->type->field_count, row->type->fields};
     if (type_is_composite(row->type)) {
+        return STATUS_OK;
+    }
+    const struct row_shape *shape = bind__shape_of_variable(b, row);
+    if (shape != NULL) {
+        *out = (struct described_row){row, shape->count, shape->fields};
         return STATUS_OK;
     }
     const struct expr *maker = row->type == TYPE_RECORD ? maker_of(scope, row) : NULL;

@@ -165,7 +165,31 @@ MUST_CHECK enum status bind__no_such_function(struct binder *b, struct scope *sc
 MUST_CHECK enum status bind__check_arg_names(struct binder *b, const struct ast_expr_list *args,
                                              bool *named_out);
 
+/* ---- bind_variable.c ---- */
+struct row_shape;
+/* An AST_COLUMN, with or without a star. */
+MUST_CHECK enum status bind__column_or_variable(struct binder *b, struct scope *scope,
+                                                const struct ast_expr *ast,
+                                                struct expr **expr_out);
+/* `variable.*` as an AST_FIELD; anything else as it is. */
+const struct ast_expr *bind__star_of_variable(struct binder *b, struct scope *scope,
+                                              const struct ast_expr *ast);
+/* NULL unless `expr` is a record variable that has a value. */
+const struct row_shape *bind__shape_of_variable(const struct binder *b,
+                                                const struct expr *expr);
+/* The whole variable after `ast->place := ast->expr`. */
+MUST_CHECK enum status bind__set_variable_part(struct binder *b, struct scope *scope,
+                                               const struct ast_target *ast,
+                                               struct expr **expr_out);
+bool bind__names_a_table(const struct scope *scope, const char *name);
+
 /* ---- bind_user_call.c: functions of users ---- */
+/* The last statement of a body in SQL is bound inside this SELECT, which asks for one row
+ * unless the function returns a set. */
+MUST_CHECK enum status bind__result_frame(struct binder *b,
+                                          const struct ast_statement **statement_io);
+/* Gives the query one column of the result's type; 42P13 if it gives something else. */
+MUST_CHECK enum status bind__cast_result(struct binder *b, struct query *query);
 /* Those that the name of a call may mean. */
 MUST_CHECK enum status bind__user_functions(struct binder *b, const struct ast_expr *ast,
                                             struct user_function **list_out);

@@ -65,7 +65,7 @@ bind__row(struct binder *b, struct scope *scope, const struct ast_expr *ast,
 {
     struct fields fields = {0};
     for (unsigned i = 0; i < ast->args.count && fields.count <= TARGETS_MAX; i++) {
-        const struct ast_expr *item = ast->args.items[i];
+        const struct ast_expr *item = bind__star_of_variable(b, scope, ast->args.items[i]);
         struct expr *expr = NULL;
         if (item->kind == AST_FIELD && item->op.star) {
             struct row_fields inner;

@@ -342,8 +342,8 @@ column_of_function(const struct scope *scope, const char *name, unsigned *level_
 }
 
 /* Is a bare name that is no column a table's: a whole row? */
-static bool
-names_a_table(const struct scope *scope, const char *name)
+bool
+bind__names_a_table(const struct scope *scope, const char *name)
 {
     for (const struct scope *at = scope; at != NULL; at = at->parent) {
         unsigned count = 0;
@@ -399,7 +399,7 @@ bind__column(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     }
     const struct ast_expr *param = bind__named_parameter(b, ast); /* columns come first */
     if (ast->column.name_count > 1) {
-        return param != NULL && !names_a_table(scope, ast->column.names[0])
+        return param != NULL && !bind__names_a_table(scope, ast->column.names[0])
                    ? bind__expr(b, scope, param, expr_out)
                    : qualified_column(b, scope, ast, expr_out);
     }
@@ -428,11 +428,11 @@ bind__column(struct binder *b, struct scope *scope, const struct ast_expr *ast,
         *expr_out = use_column(b, only, level, ast->position);
         return STATUS_OK;
     }
-    if (param != NULL && !names_a_table(scope, name)) {
+    if (param != NULL && !bind__names_a_table(scope, name)) {
         return bind__expr(b, scope, param, expr_out);
     }
-    return names_a_table(scope, name) ? bind__whole_row(b, scope, ast, expr_out)
-                                      : no_such_column(b, NULL, name, ast->position);
+    return bind__names_a_table(scope, name) ? bind__whole_row(b, scope, ast, expr_out)
+                                            : no_such_column(b, NULL, name, ast->position);
 }
 
 enum status

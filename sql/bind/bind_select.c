@@ -107,16 +107,18 @@ bind__targets(struct binder *b, struct scope *scope, const struct ast_target_lis
     struct target_builder builder = {0};
     for (unsigned i = 0; i < list->count && builder.count <= TARGETS_MAX; i++) {
         const struct ast_target *ast = &list->items[i];
-        if (ast->expr->kind == AST_COLUMN && ast->expr->column.star) {
-            TRY(add_star(b, scope, ast->expr, &builder));
+        const struct ast_expr *expr = bind__star_of_variable(b, scope, ast->expr);
+        if (expr->kind == AST_COLUMN && expr->column.star) {
+            TRY(add_star(b, scope, expr, &builder));
             continue;
         }
-        if (ast->expr->kind == AST_FIELD && ast->expr->op.star) {
-            TRY(add_fields(b, scope, ast->expr, &builder));
+        if (expr->kind == AST_FIELD && expr->op.star) {
+            TRY(add_fields(b, scope, expr, &builder));
             continue;
         }
         struct target target = {.name = ast->name};
-        TRY(bind__expr(b, scope, ast->expr, &target.expr));
+        TRY(ast->place != NULL ? bind__set_variable_part(b, scope, ast, &target.expr)
+                               : bind__expr(b, scope, expr, &target.expr));
         if (target.name == NULL) {
             target.name = bind__column_name(ast->expr);
         }

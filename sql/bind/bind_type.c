@@ -309,10 +309,11 @@ static bool
 is_type_elsewhere(const char *name)
 {
     static const char *const names[] = {
-        "aclitem", "box",         "cid",          "circle",        "cstring",
-        "line",    "lseg",        "path",         "pg_node_tree",  "pg_snapshot",
-        "polygon", "refcursor",   "regcollation", "regconfig",     "regdictionary",
-        "regoper", "regoperator", "tid",          "txid_snapshot", "xml"};
+        "aclitem", "box",         "cid",          "circle",       "cstring",
+        "line",    "lseg",        "path",         "pg_node_tree", "pg_snapshot",
+        "polygon", "refcursor",   "regcollation", "regconfig",    "regdictionary",
+        "regoper", "regoperator", "tid",          "trigger",      "txid_snapshot",
+        "xml"};
     for (unsigned i = 0; i < ARRAY_SIZE(names); i++) {
         if (strcmp(name, names[i]) == 0) {
             return true;

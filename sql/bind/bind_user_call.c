@@ -1,7 +1,7 @@
 /* bind_user_call.c: calls of users' functions and operators, and the bodies of functions.
  *
  * A call becomes user_call_stable(oid, arguments) or user_call_volatile(..). The body is bound
- * when the call first runs (sql/session/function_call.c), so a function may call itself.
+ * when the call first runs (sql/session/routine.c), so a function may call itself.
  * The call of a set-returning function is the argument of user_function_rows.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
@@ -573,22 +573,37 @@ cast_result(struct binder *b, struct query *query)
 }
 
 enum status
-bind_function_body(struct sql_context *cx, const struct user_function *function,
-                   struct ast_select *body, struct query **query_out)
+bind__cast_result(struct binder *b, struct query *query)
 {
-    struct func func = function->func;
-    struct bind_params params = {func.arg_count, func.arg_count, func.args, function};
-    struct binder b = {.cx = cx, .arena = cx->arena, .params = &params, .function = function};
-    struct parsed_script frame;
-    TRY(parse_script(function->returns_set ? "SELECT * FROM (SELECT) body"
-                                           : "SELECT * FROM (SELECT) body LIMIT 1",
-                     cx->arena, &frame, cx->diag));
-    struct ast_select *select = &frame.statements[0]->select;
-    select->from.items[0]->subquery = body;
-    TRY(bind__select(&b, NULL, NULL, select, false, query_out));
-    if (params.count > func.arg_count) {
-        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_PARAMETER,
-                         "there is no parameter $%u", params.count);
+    if (query->table == NULL) {
+        return cast_result(b, query);
     }
-    return cast_result(&b, *query_out);
+    struct query returned = {.target_count = query->returning_count,
+                             .targets = query->returning};
+    TRY(cast_result(b, &returned));
+    query->returning_count = 1;
+    return STATUS_OK;
+}
+
+enum status
+bind__result_frame(struct binder *b, const struct ast_statement **statement_io)
+{
+    struct parsed_script frame;
+    if ((*statement_io)->kind != AST_SELECT) {
+        return STATUS_OK;
+    }
+    TRY(parse_script(b->function->returns_set ? "SELECT * FROM (SELECT) body"
+                                              : "SELECT * FROM (SELECT) body LIMIT 1",
+                     b->arena, &frame, b->cx->diag));
+    struct ast_select *select = &frame.statements[0]->select;
+    struct ast_select *body = select->from.items[0]->subquery;
+    *body = (*statement_io)->select;
+    for (unsigned i = 0; i < body->with.count; i++) {
+        if (body->with.items[i].statement != NULL) { /* only the outermost WITH may write */
+            select->with = body->with;
+            body->with = (struct ast_cte_list){0};
+        }
+    }
+    *statement_io = frame.statements[0];
+    return STATUS_OK;
 }

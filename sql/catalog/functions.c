@@ -68,6 +68,11 @@ read_function(struct sql_context *cx, const struct value *v, struct user_functio
     out->schema = v[COL_RUSTYDB_FUNCTION_PRONAMESPACE].u32;
     out->parallel = (char)v[COL_RUSTYDB_FUNCTION_PROPARALLEL].b;
     out->body = copy_text(cx, &v[COL_RUSTYDB_FUNCTION_PROSRC]);
+    out->is_plpgsql = v[COL_RUSTYDB_FUNCTION_PROLANG].u32 == LANGUAGE_PLPGSQL_OID;
+    out->cost =
+        v[COL_RUSTYDB_FUNCTION_PROCOST].is_null ? 0 : v[COL_RUSTYDB_FUNCTION_PROCOST].f32;
+    out->rows =
+        v[COL_RUSTYDB_FUNCTION_PROROWS].is_null ? 0 : v[COL_RUSTYDB_FUNCTION_PROROWS].f32;
     out->returns_set =
         !v[COL_RUSTYDB_FUNCTION_PRORETSET].is_null && v[COL_RUSTYDB_FUNCTION_PRORETSET].b;
     out->kind = v[COL_RUSTYDB_FUNCTION_PROKIND].is_null
@@ -263,7 +268,9 @@ catalog_parameter_arrays(struct arena *arena, const struct user_function *functi
 uint32_t
 catalog_language_of(const struct user_function *function)
 {
-    return function->kind == ROUTINE_AGGREGATE ? LANGUAGE_INTERNAL_OID : LANGUAGE_SQL_OID;
+    return function->kind == ROUTINE_AGGREGATE ? LANGUAGE_INTERNAL_OID
+           : function->is_plpgsql              ? LANGUAGE_PLPGSQL_OID
+                                               : LANGUAGE_SQL_OID;
 }
 
 static enum status
@@ -316,6 +323,10 @@ catalog_put_function(struct sql_context *cx, struct user_function *function)
         [COL_RUSTYDB_FUNCTION_OPRCODE] = value_oid(function->parts.function),
         [COL_RUSTYDB_FUNCTION_OPRREST] = value_oid(function->parts.restriction),
         [COL_RUSTYDB_FUNCTION_OPRJOIN] = value_oid(function->parts.join),
+        [COL_RUSTYDB_FUNCTION_PROCOST] = {.f32 = function->cost,
+                                          .is_null = function->cost == 0},
+        [COL_RUSTYDB_FUNCTION_PROROWS] = {.f32 = function->rows,
+                                          .is_null = function->rows == 0},
     };
     TRY(catalog__insert(cx, RUSTYDB_FUNCTION_OID, row));
     for (unsigned i = 0; i < function->parameter_count; i++) {

@@ -12,6 +12,7 @@
 #define DATABASE_POSTGRES_OID 5u /* as PostgreSQL's */
 #define LANGUAGE_INTERNAL_OID 12u
 #define LANGUAGE_SQL_OID 14u
+#define LANGUAGE_PLPGSQL_OID 16300u
 
 struct object_ref {
     enum acl_kind kind;

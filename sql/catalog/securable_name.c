@@ -11,6 +11,7 @@
 const struct fixed_object catalog__fixed_objects[] = {
     {ACL_LANGUAGE, LANGUAGE_INTERNAL_OID, "internal"},
     {ACL_LANGUAGE, LANGUAGE_SQL_OID, "sql"},
+    {ACL_LANGUAGE, LANGUAGE_PLPGSQL_OID, "plpgsql"},
     {0},
 };
 

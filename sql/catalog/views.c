@@ -282,7 +282,8 @@ view_languages(const struct table_def *table, struct sql_context *cx, struct val
             TRY(catalog__show_securable(cx, (struct object_ref){one->kind, one->id, 0},
                                         &v[COL_PG_LANGUAGE_LANOWNER],
                                         &v[COL_PG_LANGUAGE_LANACL]));
-            v[COL_PG_LANGUAGE_LANISPL] = v[COL_PG_LANGUAGE_LANPLTRUSTED] = value_bool(false);
+            v[COL_PG_LANGUAGE_LANISPL] = value_bool(one->id == LANGUAGE_PLPGSQL_OID);
+            v[COL_PG_LANGUAGE_LANPLTRUSTED] = value_bool(one->id != LANGUAGE_INTERNAL_OID);
             v[COL_PG_LANGUAGE_LANPLCALLFOID] = v[COL_PG_LANGUAGE_LANINLINE] =
                 v[COL_PG_LANGUAGE_LANVALIDATOR] = value_oid(0);
         }

@@ -177,10 +177,12 @@ fetch(struct sql_session *session, struct portal *portal, const struct ast_fetch
                          "portal \"%s\" cannot be run", portal->named.name);
     }
     run->cx.diag = &result->diag;
-    struct catalog *before = reads ? run__enter(session, run, result) : NULL;
+    if (reads) {
+        run__enter(session, run, result);
+    }
     enum status status = cursor__fetch(cursor, fetch->direction, fetch->count, sink, count_out);
     if (reads) {
-        run__leave(session, before);
+        run__leave(session);
     }
     if (status != STATUS_OK) {
         run__stop(run);
@@ -265,10 +267,10 @@ hold(struct sql_session *session, struct portal *portal, struct diag *diag)
     diag_clear(&result.diag);
     enum status status = STATUS_OK;
     if (run->execution != NULL) {
-        struct catalog *before = run__enter(session, run, &result);
+        run__enter(session, run, &result);
         status =
             cursor_rows__keep_rest(&cursor->rows, cursor->scrolls ? 1 : cursor->position + 1);
-        run__leave(session, before);
+        run__leave(session);
     }
     if (status != STATUS_OK) {
         *diag = result.diag;

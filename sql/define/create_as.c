@@ -54,7 +54,8 @@ bind_source(struct sql_session *session, const struct ast_create_as *ast,
         return diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "materialized views may not be defined using bound parameters");
     }
-    struct bind_params params = {.count = given->param_count, .capacity = given->param_count};
+    struct bind_params params = source->run->compiled->params; /* with names, in a routine */
+    params.count = params.capacity = given->param_count;
     params.types = arena_array(session->cx.arena, const struct type *, params.count + 1);
     for (unsigned i = 0; i < params.count; i++) {
         params.types[i] = given->param_types[i];
@@ -70,7 +71,8 @@ fill(struct sql_session *session, const struct ast_create_as *ast,
 {
     const struct nested_statement params = {.param_count = rows->run->cx.param_count,
                                             .param_types = rows->run->cx.param_types,
-                                            .params = rows->run->cx.params};
+                                            .params = rows->run->cx.params,
+                                            .named_as = &rows->run->compiled->params};
     struct sql_context *cx = &session->cx;
     const struct table_def *table;
     TRY(catalog_table_by_id(cx, table_id, &table));

@@ -4,8 +4,7 @@
 #include "sql/bind/stored.h"
 #include "sql/define/dependents.h"
 #include "sql/func/builtin_proc.h"
-#include "sql/session/function_call.h"
-#include "sql/session/procedure.h"
+#include "sql/session/routine.h"
 
 static enum status
 unsupported(struct sql_context *cx, const char *what)
@@ -125,13 +124,21 @@ read_result(struct sql_context *cx, const struct ast_create_function *ast,
                    : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                                "a procedure with output parameters is not supported");
     }
+    int32_t ignored;
+    if (ast->rows > 0 && !ast->returns_set) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                         "ROWS is not applicable when function does not return a set");
+    }
     if (out->output_count == 0) {
-        return ast->result.name == NULL ? invalid(cx, "function result type must be specified")
-                                        : read_type(cx, &ast->result, &out->func.result);
+        TRY(ast->result.name == NULL
+                ? invalid(cx, "function result type must be specified")
+                : bind_type_name(cx, &ast->result, &out->func.result, &ignored));
+        return out->func.result == TYPE_VOID && !ast->returns_set
+                   ? STATUS_OK
+                   : ddl__refuse_pseudo_type(cx, out->func.result);
     }
     out->func.result = out->output_count > 1 ? TYPE_RECORD : out->outputs[0].type;
     const struct type *written = out->func.result;
-    int32_t ignored;
     TRY(ast->result.name == NULL ? STATUS_OK
                                  : bind_type_name(cx, &ast->result, &written, &ignored));
     return written == out->func.result
@@ -255,23 +262,6 @@ find_replaced(struct sql_session *session, bool may_replace, struct user_functio
     return check_replacement(cx, old, function);
 }
 
-static enum status
-check_body(struct sql_session *session, const struct user_function *function)
-{
-    if (function->kind == ROUTINE_PROCEDURE) {
-        return procedure__check(session, function);
-    }
-    struct arena arena;
-    arena_init(&arena);
-    arena.budget_bytes = session->settings.statement_memory_bytes;
-    struct sql_context cx = session->cx;
-    cx.arena = &arena;
-    struct query *ignored;
-    enum status status = function__bind(&cx, function, &ignored);
-    arena_deinit(&arena);
-    return status;
-}
-
 enum status
 ddl__store_routine(struct sql_session *session, bool may_replace,
                    struct user_function *function)
@@ -339,16 +329,19 @@ statement__create_function(struct sql_session *session, struct run *run, struct 
     struct user_function function;
     TRY(ddl__begin_routine(session, ast, &function));
     function.body = ast->body;
+    function.is_plpgsql = ast->is_plpgsql;
+    function.cost = ast->cost;
+    function.rows = ast->rows;
     function.func.strict = ast->strict;
     function.security_definer = ast->security_definer;
     function.search_path =
         ast->search_path == NULL ? NULL : utility__set_text(cx->arena, ast->search_path);
     function.func.volatility = volatility_of_letter(ast->volatility);
     TRY(read_result(cx, ast, &function));
-    TRY(access_require(cx, ACL_LANGUAGE, LANGUAGE_SQL_OID, RIGHT_USAGE));
+    TRY(access_require(cx, ACL_LANGUAGE, catalog_language_of(&function), RIGHT_USAGE));
     TRY(ddl__store_routine(session, ast->or_replace, &function)); /* the body may call it */
     bool checks = strcmp(settings_get(&session->settings, "check_function_bodies"), "on") == 0;
-    return checks ? check_body(session, &function) : STATUS_OK;
+    return checks ? routine__check(session, &function) : STATUS_OK;
 }
 
 /* "f(integer, text)" */

@@ -11,6 +11,7 @@
 #include "sql/catalog/stored_value.h"
 #include "sql/foreign_key/foreign_key_internal.h"
 #include "sql/session/nested.h"
+#include "sql/session/vantage.h"
 
 #include <stdio.h>
 
@@ -515,7 +516,8 @@ run_looker(struct sql_session *session, struct diag *diag,
     arena_init(&looker.arena);
     cx->diag = diag;
     cx->arena = &looker.arena;
-    bool keeps = session->old_catalogs.keep;
+    bool keeps = session->old_catalogs.keep, checked = session->checks_keys;
+    session->checks_keys = true;
     session__keep_catalogs(session); /* it holds definitions while its statements run */
     enum status status = session__snapshot(session, diag);
     if (status == STATUS_OK) {
@@ -525,9 +527,10 @@ run_looker(struct sql_session *session, struct diag *diag,
         session__drop_catalogs(session);
     }
     buf_clear(&events->pending);
-    if (events->deferred.size == 0) {
-        buf_clear(&events->keys);
+    if (events->deferred.size == 0) { /* the keys of the statements around a routine stay */
+        events->keys.size = session->vantage != NULL ? session->vantage->keys_size : 0;
     }
+    session->checks_keys = checked;
     cx->arena = outer_arena;
     cx->diag = outer_diag;
     buf_deinit(&looker.row);

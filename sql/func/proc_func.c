@@ -136,7 +136,9 @@ append_definition(struct sql_context *cx, const struct user_function *proc, stru
     buf_append_text(out, is_procedure ? ")" : ")\n RETURNS ");
     TRY(is_procedure ? STATUS_OK : append_result(cx, proc, out));
     buf_printf(out, "\n LANGUAGE %s\n",
-               proc->func.oid < CATALOG_OBJECT_ID_END ? "internal" : "sql");
+               proc->func.oid < CATALOG_OBJECT_ID_END ? "internal"
+               : proc->is_plpgsql                     ? "plpgsql"
+                                                      : "sql");
     size_t before = out->size;
     buf_printf(out, "%s%s%s", volatilities[proc->func.volatility],
                proc->parallel == 's'   ? " PARALLEL SAFE"
@@ -144,6 +146,12 @@ append_definition(struct sql_context *cx, const struct user_function *proc, stru
                                        : "",
                proc->func.strict ? " STRICT" : "");
     buf_append_text(out, proc->security_definer ? " SECURITY DEFINER" : "");
+    if (proc->cost > 0 && proc->cost != 100) {
+        buf_printf(out, " COST %g", (double)proc->cost);
+    }
+    if (proc->rows > 0 && proc->rows != 1000) {
+        buf_printf(out, " ROWS %g", (double)proc->rows);
+    }
     buf_append_text(out, out->size > before ? "\n" : "");
     if (proc->search_path != NULL) {
         append_search_path(proc->search_path, out);

@@ -74,7 +74,9 @@ struct user_function {
     bool returns_set;
     enum aggregate_kind aggregate_kind; /* of a built-in aggregate */
     const char *body;
-    char parallel; /* pg_proc.proparallel: kept and shown */
+    bool is_plpgsql;
+    float cost, rows; /* kept and shown; 0: the default */
+    char parallel;    /* pg_proc.proparallel: kept and shown */
     bool security_definer;
     const char *search_path; /* NULL: the caller's */
     bool hides_builtin;      /* the search path has its schema before pg_catalog */

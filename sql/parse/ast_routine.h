@@ -29,6 +29,8 @@ struct ast_create_function {
     const char *body;
     char volatility, parallel; /* the first letter of the word */
     bool or_replace, strict, returns_set, security_definer;
+    bool is_plpgsql;                /* else the language is SQL */
+    float cost, rows;               /* 0: left out */
     struct ast_set *search_path;    /* NULL: none is set */
     struct ast_aggregate aggregate; /* of CREATE AGGREGATE */
     struct ast_operator parts;      /* of CREATE OPERATOR */

@@ -29,7 +29,7 @@ parse__is_end(struct slice token)
 }
 
 bool
-parse__is_name(struct slice token)
+parse_is_name(struct slice token)
 {
     if (token.size > 0 && token.data[0] == '"') {
         return token.size > 2 && token.data[token.size - 1] == '"';
@@ -52,7 +52,7 @@ read_form(struct slice text, struct own_form *form)
     if (parse__is_word(token, "schema")) {
         form->schema = parse_next_token(&text);
     }
-    if (!parse__is_word(token, "all") && !parse__is_name(form->schema)) {
+    if (!parse__is_word(token, "all") && !parse_is_name(form->schema)) {
         return false;
     }
     token = parse_next_token(&text);
@@ -87,7 +87,7 @@ parse__without_own_forms(const char *text, struct arena *arena)
 }
 
 const char *
-parse__name_of(struct slice token, struct arena *arena)
+parse_name_of(struct slice token, struct arena *arena)
 {
     char *name = arena_zalloc(arena, token.size + 1), *to = name;
     size_t quotes = token.data[0] == '"';
@@ -106,7 +106,7 @@ parse__add_own_form(const char *text, struct arena *arena, struct ast_statement 
     if (!read_form(slice_make(text + statement->text_offset, statement->text_size), &form)) {
         return;
     }
-    statement->vacuum.schema = form.schema.size > 0 ? parse__name_of(form.schema, arena) : NULL;
+    statement->vacuum.schema = form.schema.size > 0 ? parse_name_of(form.schema, arena) : NULL;
     if (form.is_verbose) {
         statement->vacuum.options.count = 1;
         statement->vacuum.options.items = arena_new(arena, struct ast_option);

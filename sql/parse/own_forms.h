@@ -3,14 +3,12 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "sql/parse/parse_limits.h"
 #include "sql/parse/pg_query_adapter.h"
 
 /* Of a token that parse_next_token() gave. `word` is in lower case. */
 bool parse__is_word(struct slice token, const char *word);
 bool parse__is_end(struct slice token); /* of the statement */
-bool parse__is_name(struct slice token);
-/* A name without its quotes, or in lower case. */
-const char *parse__name_of(struct slice token, struct arena *arena);
 
 /* ---- own_partitions.c ---- */
 /* If `statement` begins with one of these forms, makes `copy`, which holds the same text, one

@@ -65,7 +65,7 @@ take_partition(struct slice *text, struct slice *name_out, struct slice *values_
         return false;
     }
     *name_out = parse_next_token(text);
-    if (!parse__is_name(*name_out) || !take(text, "values") || !take(text, "less") ||
+    if (!parse_is_name(*name_out) || !take(text, "values") || !take(text, "less") ||
         !take(text, "than")) {
         return false;
     }
@@ -142,7 +142,7 @@ read_action(struct slice text, struct partition_form *form)
     (void)take(&text, "only");
     do {
         name = parse_next_token(&text);
-    } while (parse__is_name(name) && take(&text, "."));
+    } while (parse_is_name(name) && take(&text, "."));
     *form = (struct partition_form){.from = peek(text).data, .count = 1};
     bool found = read_refused(&text, form);
     if (!found && take(&text, "add")) {
@@ -152,7 +152,7 @@ read_action(struct slice text, struct partition_form *form)
     } else if (!found && take(&text, "drop") && take(&text, "partition")) {
         form->kind = FORM_DROP;
         form->partitions = parse_next_token(&text);
-        found = parse__is_name(form->partitions);
+        found = parse_is_name(form->partitions);
     }
     form->to = text.data;
     return found && parse__is_end(peek(text));
@@ -191,7 +191,7 @@ read_partitions(struct reader *reader, struct partition_form *form, struct ast_p
         struct ast_partition_bound *bound = &out[i].bound;
         (void)take_partition(&form->partitions, &name, &values);
         (void)take(&form->partitions, ",");
-        out[i].table.name = parse__name_of(name, reader->arena);
+        out[i].table.name = parse_name_of(name, reader->arena);
         *bound = (struct ast_partition_bound){.strategy = 'r', .follows = true};
         enum status status = parse_expressions(
             arena_strndup(reader->arena, values.data, values.size), reader->arena,
@@ -238,7 +238,7 @@ parse__add_partitions(struct reader *reader, struct slice text, struct ast_state
     struct ast_alter_command *command = statement->alter_table.commands;
     if (form.kind == FORM_DROP) {
         command->kind = AST_ALTER_DROP_PARTITION;
-        command->name = parse__name_of(form.partitions, reader->arena);
+        command->name = parse_name_of(form.partitions, reader->arena);
         return STATUS_OK;
     }
     command->kind = AST_ALTER_ADD_PARTITION;

@@ -7,6 +7,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/arena.h"
 #include "base/slice.h"
 #include "base/status.h"
 
@@ -22,6 +23,9 @@ MUST_CHECK enum status parse_limits_check(struct slice text, size_t *token_count
 /* Takes the next token from a text that has passed the check; comments are skipped. The token
  * is empty at the end of the text. */
 struct slice parse_next_token(struct slice *text_io);
+bool parse_is_name(struct slice token);
+/* A name without its quotes, or in lower case. */
+const char *parse_name_of(struct slice token, struct arena *arena);
 
 /* For logs: appends a text that has passed the check, with '...' for each string literal and
  * one blank for each run of comments and white space. It stops at about `size_max` bytes. */

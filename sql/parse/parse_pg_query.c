@@ -244,6 +244,9 @@ read_supported(struct reader *reader, const PgQuery__Node *node,
         statement->tag = node->create_function_stmt->is_procedure ? "CREATE PROCEDURE" : NULL;
         return parse__create_function(reader, node->create_function_stmt,
                                       &statement->create_function);
+    case PG_QUERY__NODE__NODE_DO_STMT:
+        statement->kind = AST_DO;
+        return parse__do(reader, node->do_stmt, &statement->create_function);
     case PG_QUERY__NODE__NODE_CALL_STMT:
         statement->kind = AST_CALL;
         return parse__call(reader, node->call_stmt, &statement->call);

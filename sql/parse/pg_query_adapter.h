@@ -43,9 +43,9 @@ void parse__add_own_form(const char *text, struct arena *arena,
 /* Of tokens of parse_next_token(). */
 bool parse__is_word(struct slice token, const char *word);
 bool parse__is_end(struct slice token); /* of a statement */
-bool parse__is_name(struct slice token);
+bool parse_is_name(struct slice token);
 /* The name without its quotes, or in lower case. */
-const char *parse__name_of(struct slice token, struct arena *arena);
+const char *parse_name_of(struct slice token, struct arena *arena);
 
 /* ---- snapshot_forms.c ---- */
 /* For a text that the grammar has refused. *plain_io is NULL or a copy of it from own_forms.c,
@@ -216,6 +216,8 @@ bool parse__moved_type(struct reader *reader, PgQuery__ObjectType kind,
 MUST_CHECK enum status parse__create_function(struct reader *reader,
                                               const PgQuery__CreateFunctionStmt *node,
                                               struct ast_create_function *create);
+MUST_CHECK enum status parse__do(struct reader *reader, const PgQuery__DoStmt *node,
+                                 struct ast_create_function *block);
 MUST_CHECK enum status parse__call(struct reader *reader, const PgQuery__CallStmt *node,
                                    struct ast_call *call);
 MUST_CHECK enum status parse__parameters(struct reader *reader, size_t count,

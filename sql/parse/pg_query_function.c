@@ -1,7 +1,9 @@
-/* pg_query_function.c: CREATE FUNCTION and PROCEDURE, CALL, and the names of routines.
+/* pg_query_function.c: CREATE FUNCTION and PROCEDURE, CALL, DO, and the names of routines.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/parse/pg_query_adapter.h"
 
+#include <float.h>
+#include <stdlib.h>
 #include <string.h>
 
 char
@@ -91,20 +93,36 @@ parse__parallel(struct reader *reader, const char *word, struct ast_create_funct
 }
 
 static enum status
+read_estimate(struct reader *reader, const PgQuery__Node *node, const char *word,
+              float *estimate_out)
+{
+    *estimate_out = node->node_case == PG_QUERY__NODE__NODE_INTEGER
+                        ? (float)node->integer->ival
+                        : strtof(node->float_->fval, NULL);
+    return *estimate_out > 0 && *estimate_out <= FLT_MAX
+               ? STATUS_OK
+               : diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                           "%s must be positive", word);
+}
+
+static enum status
 read_option(struct reader *reader, const PgQuery__DefElem *option,
             struct ast_create_function *create)
 {
     const char *name = option->defname;
     if (create->signature.kind == 'p' &&
         (strcmp(name, "volatility") == 0 || strcmp(name, "strict") == 0 ||
-         strcmp(name, "parallel") == 0)) {
+         strcmp(name, "parallel") == 0 || strcmp(name, "cost") == 0 ||
+         strcmp(name, "rows") == 0)) {
         enum status status = invalid(reader, "invalid attribute in procedure definition");
         diag_position(reader->diag, parse__position(reader, option->location));
         return status;
     }
     if (strcmp(name, "as") == 0) {
         if (option->arg->list->n_items != 1) {
-            return invalid(reader, "only one AS item needed for language \"sql\"");
+            return invalid(reader, arena_printf(reader->arena,
+                                                "only one AS item needed for language \"%s\"",
+                                                create->is_plpgsql ? "plpgsql" : "sql"));
         }
         create->body = parse__string(reader, option->arg->list->items[0]);
     } else if (strcmp(name, "volatility") == 0) {
@@ -117,6 +135,10 @@ read_option(struct reader *reader, const PgQuery__DefElem *option,
                strcmp(option->arg->variable_set_stmt->name, "search_path") == 0) {
         create->search_path = arena_new(reader->arena, struct ast_set);
         return parse__set(reader, option->arg->variable_set_stmt, create->search_path);
+    } else if (strcmp(name, "cost") == 0) {
+        return read_estimate(reader, option->arg, "COST", &create->cost);
+    } else if (strcmp(name, "rows") == 0) {
+        return read_estimate(reader, option->arg, "ROWS", &create->rows);
     } else if (strcmp(name, "security") == 0) {
         create->security_definer = option->arg->boolean->boolval;
     } else if (strcmp(name, "language") != 0) {
@@ -141,13 +163,15 @@ check_repetition(struct reader *reader, PgQuery__Node *const *options, size_t no
 }
 
 static enum status
-check_language(struct reader *reader, const PgQuery__CreateFunctionStmt *node)
+read_language(struct reader *reader, const PgQuery__CreateFunctionStmt *node,
+              bool *is_plpgsql_out)
 {
     for (size_t i = 0; i < node->n_options; i++) {
         const PgQuery__DefElem *option = node->options[i]->def_elem;
         if (strcmp(option->defname, "language") == 0) {
             const char *name = parse__string(reader, option->arg);
-            return strcmp(name, "sql") == 0
+            *is_plpgsql_out = strcmp(name, "plpgsql") == 0;
+            return *is_plpgsql_out || strcmp(name, "sql") == 0
                        ? STATUS_OK
                        : parse__unsupported(reader,
                                             arena_printf(reader->arena,
@@ -166,11 +190,11 @@ parse__create_function(struct reader *reader, const PgQuery__CreateFunctionStmt 
     if (node->sql_body != NULL) {
         return parse__unsupported(reader, "a function body with RETURN or BEGIN ATOMIC", -1);
     }
-    TRY(check_language(reader, node));
     *create = (struct ast_create_function){.signature.kind = node->is_procedure ? 'p' : 'f',
                                            .or_replace = node->replace,
                                            .volatility = 'v',
                                            .parallel = 'u'};
+    TRY(read_language(reader, node, &create->is_plpgsql));
     parse__last_names(reader, node->n_funcname, node->funcname, &create->signature.name);
     TRY(parse__parameters(reader, node->n_parameters, node->parameters, create));
     for (size_t i = 0; i < node->n_options; i++) {
@@ -183,6 +207,25 @@ parse__create_function(struct reader *reader, const PgQuery__CreateFunctionStmt 
         create->result.is_setof = false;
     }
     return create->body != NULL ? STATUS_OK : invalid(reader, "no function body specified");
+}
+
+enum status
+parse__do(struct reader *reader, const PgQuery__DoStmt *node, struct ast_create_function *block)
+{
+    for (size_t i = 0; i < node->n_args; i++) {
+        const PgQuery__DefElem *option = node->args[i]->def_elem;
+        const char *text = parse__string(reader, option->arg);
+        TRY(check_repetition(reader, node->args, i));
+        if (strcmp(option->defname, "as") == 0) {
+            block->body = text;
+        } else if (strcmp(text, "plpgsql") != 0) {
+            return parse__unsupported(
+                reader, arena_printf(reader->arena, "DO in language \"%s\"", text), -1);
+        }
+    }
+    return block->body != NULL ? STATUS_OK
+                               : diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+                                           "no inline code specified");
 }
 
 enum status

@@ -81,7 +81,7 @@ blank_clause(struct snapshot_forms *forms, struct slice token, struct slice *res
         return;
     }
     struct as_of_clause clause = {offset_of(forms, token), parse_next_token(&rest), false};
-    if (parse__is_name(clause.name)) {
+    if (parse_is_name(clause.name)) {
         memset(plain + clause.offset, ' ', offset_of(forms, rest) - clause.offset);
         buf_append(clauses, &clause, sizeof(clause));
         *rest_io = rest;
@@ -167,7 +167,7 @@ parse__snapshot_of_table(struct reader *reader, int location)
         return NULL;
     }
     clause->is_used = true;
-    return parse__name_of(clause->name, reader->arena);
+    return parse_name_of(clause->name, reader->arena);
 }
 
 static enum status
@@ -225,12 +225,12 @@ parse__add_snapshot_form(struct reader *reader, struct ast_statement *statement)
     }
     bool is_conditional = take_words(&rest, form->condition);
     struct slice name = parse_next_token(&rest), end = parse_next_token(&rest);
-    if (!parse__is_name(name) || !parse__is_end(end)) {
-        return refuse_token(reader, form, parse__is_name(name) ? end : name);
+    if (!parse_is_name(name) || !parse__is_end(end)) {
+        return refuse_token(reader, form, parse_is_name(name) ? end : name);
     }
     statement->kind = form->kind;
     statement->tag = statement_kind(form->kind)->tag;
-    statement->snapshot = (struct ast_snapshot){.name = parse__name_of(name, reader->arena),
+    statement->snapshot = (struct ast_snapshot){.name = parse_name_of(name, reader->arena),
                                                 .is_conditional = is_conditional};
     return STATUS_OK;
 }

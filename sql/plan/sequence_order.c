@@ -29,11 +29,13 @@ reads_sequence(const struct func *func)
             strcmp(func->name, "pg_sequence_last_value") == 0);
 }
 
-/* Of the call itself, without its arguments. A volatile sub-query may do anything. */
+/* Of the call itself, without its arguments. A volatile sub-query or function of a user may do
+ * anything. */
 static struct sequence_use
 use_of_call(const struct px *px)
 {
-    if (px->subplan != NULL) {
+    if (px->subplan != NULL ||
+        (px->kind == EXPR_FUNC && strcmp(px->func->name, "user_call_volatile") == 0)) {
         return (struct sequence_use){.used = ANY_SEQUENCE, .moved = ANY_SEQUENCE};
     }
     if (px->kind != EXPR_FUNC || !(px->func->has_effects || reads_sequence(px->func))) {

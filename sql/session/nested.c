@@ -84,6 +84,10 @@ nested__run_tree(struct sql_session *session, struct sql_prepared *owner,
     }
     struct sql_prepared *prepared =
         prepared__within(session, owner, statement, oids, with->param_count);
+    if (with->named_as != NULL) {
+        prepared->statements[0].params.routine = with->named_as->routine;
+        prepared->statements[0].params.variables = with->named_as->variables;
+    }
     enum status status = nested__run_prepared(session, prepared, with, NULL, count_out);
     prepared__unref(prepared);
     return status;

@@ -13,12 +13,15 @@
 
 #include "sql/sql.h"
 
+struct bind_params;
+
 struct nested_statement {
     const char *text; /* one SELECT, INSERT, UPDATE or DELETE; names with their schemas */
     unsigned param_count;
     const struct type *const *param_types;
     const struct value *params;
-    struct acting acting; /* role 0: the one that acts already */
+    const struct bind_params *named_as; /* of a tree: the names that a routine gives them */
+    struct acting acting;               /* role 0: the one that acts already */
     bool newest; /* in REPEATABLE READ, too, it sees what is committed now (txn/snapshot.h) */
 };
 

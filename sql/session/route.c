@@ -1,7 +1,7 @@
 /* route.c: which statements only the primary may run, as far as their text tells.
  * A block runs where it began: BEGIN READ ONLY here, every other BEGIN on the primary.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/session/session_internal.h"
+#include "sql/session/route.h"
 
 /* By name, for the tree is not bound yet: functions with effects (func.has_effects), and what
  * the primary alone can tell: that a transaction of its own term was undone stands in no log.
@@ -26,41 +26,41 @@ is_of_primary(const char *name)
            strstr(name, "_advisory_xact_lock") != NULL;
 }
 
-static bool select_needs(const struct ast_select *select);
-static bool expr_needs(const struct ast_expr *expr);
+static bool select_needs(struct route_walk *walk, const struct ast_select *select);
+static bool expr_needs(struct route_walk *walk, const struct ast_expr *expr);
 
 static bool
-order_needs(const struct ast_sort_list *order)
+order_needs(struct route_walk *walk, const struct ast_sort_list *order)
 {
     bool needs = false;
     for (unsigned i = 0; !needs && i < order->count; i++) {
-        needs = expr_needs(order->items[i].expr);
+        needs = expr_needs(walk, order->items[i].expr);
     }
     return needs;
 }
 
 static bool
-window_needs(const struct ast_window *window)
+window_needs(struct route_walk *walk, const struct ast_window *window)
 {
-    bool needs = order_needs(&window->order_by) || expr_needs(window->start_offset) ||
-                 expr_needs(window->end_offset);
+    bool needs = order_needs(walk, &window->order_by) ||
+                 expr_needs(walk, window->start_offset) || expr_needs(walk, window->end_offset);
     for (unsigned i = 0; !needs && i < window->partition_count; i++) {
-        needs = expr_needs(window->partition_by[i]);
+        needs = expr_needs(walk, window->partition_by[i]);
     }
     return needs;
 }
 
 static bool
-expr_needs(const struct ast_expr *expr)
+expr_needs(struct route_walk *walk, const struct ast_expr *expr)
 {
     if (expr == NULL) {
         return false;
     }
     switch (expr->kind) {
     case AST_FUNC:
-        if (is_of_primary(expr->op.name) || expr_needs(expr->op.filter) ||
-            order_needs(&expr->op.order_by) ||
-            (expr->op.over != NULL && window_needs(expr->op.over))) {
+        if (is_of_primary(expr->op.name) || (walk != NULL && walk->call_needs(walk, expr)) ||
+            expr_needs(walk, expr->op.filter) || order_needs(walk, &expr->op.order_by) ||
+            (expr->op.over != NULL && window_needs(walk, expr->op.over))) {
             return true;
         }
         break;
@@ -69,12 +69,12 @@ expr_needs(const struct ast_expr *expr)
     case AST_ANY_SUBQUERY:
     case AST_ALL_SUBQUERY:
     case AST_ARRAY_SUBQUERY:
-        if (select_needs(expr->op.subquery)) {
+        if (select_needs(walk, expr->op.subquery)) {
             return true;
         }
         break;
     case AST_CASE:
-        if (expr_needs(expr->case_of.operand)) {
+        if (expr_needs(walk, expr->case_of.operand)) {
             return true;
         }
         break;
@@ -82,7 +82,7 @@ expr_needs(const struct ast_expr *expr)
         break;
     }
     for (unsigned i = 0; i < expr->args.count; i++) {
-        if (expr_needs(expr->args.items[i])) {
+        if (expr_needs(walk, expr->args.items[i])) {
             return true;
         }
     }
@@ -90,10 +90,10 @@ expr_needs(const struct ast_expr *expr)
 }
 
 static bool
-list_needs(const struct ast_expr_list *list)
+list_needs(struct route_walk *walk, const struct ast_expr_list *list)
 {
     for (unsigned i = 0; i < list->count; i++) {
-        if (expr_needs(list->items[i])) {
+        if (expr_needs(walk, list->items[i])) {
             return true;
         }
     }
@@ -101,48 +101,49 @@ list_needs(const struct ast_expr_list *list)
 }
 
 static bool
-from_needs(const struct ast_from *from)
+from_needs(struct route_walk *walk, const struct ast_from *from)
 {
     switch (from->kind) {
     case AST_FROM_SUBQUERY:
-        return select_needs(from->subquery);
+        return select_needs(walk, from->subquery);
     case AST_FROM_FUNCTION:
-        return list_needs(&from->function.calls);
+        return list_needs(walk, &from->function.calls);
     case AST_FROM_JOIN:
-        return from_needs(from->join.left) || from_needs(from->join.right) ||
-               expr_needs(from->join.on);
+        return from_needs(walk, from->join.left) || from_needs(walk, from->join.right) ||
+               expr_needs(walk, from->join.on);
     default:
         return false;
     }
 }
 
 static bool
-select_needs(const struct ast_select *select)
+select_needs(struct route_walk *walk, const struct ast_select *select)
 {
     if (select == NULL) {
         return false;
     }
-    bool needs = select->row_lock != AST_LOCK_NONE || expr_needs(select->where) ||
-                 expr_needs(select->having) || expr_needs(select->limit) ||
-                 expr_needs(select->offset) || list_needs(&select->group_by) ||
-                 select_needs(select->left) || select_needs(select->right);
+    bool needs = select->row_lock != AST_LOCK_NONE || expr_needs(walk, select->where) ||
+                 expr_needs(walk, select->having) || expr_needs(walk, select->limit) ||
+                 expr_needs(walk, select->offset) || list_needs(walk, &select->group_by) ||
+                 select_needs(walk, select->left) || select_needs(walk, select->right);
     for (unsigned i = 0; !needs && i < select->with.count; i++) {
         needs = select->with.items[i].statement != NULL ||
-                select_needs(select->with.items[i].query);
+                select_needs(walk, select->with.items[i].query);
     }
     for (unsigned i = 0; !needs && i < select->row_count; i++) {
-        needs = list_needs(&select->rows[i]);
+        needs = list_needs(walk, &select->rows[i]);
     }
     for (unsigned i = 0; !needs && i < select->targets.count; i++) {
-        needs = expr_needs(select->targets.items[i].expr);
+        needs = expr_needs(walk, select->targets.items[i].expr);
     }
     for (unsigned i = 0; !needs && i < select->from.count; i++) {
-        needs = from_needs(select->from.items[i]);
+        needs = from_needs(walk, select->from.items[i]);
     }
     for (unsigned i = 0; !needs && i < select->window_count; i++) {
-        needs = window_needs(&select->windows[i]);
+        needs = window_needs(walk, &select->windows[i]);
     }
-    return needs || order_needs(&select->order_by) || list_needs(&select->distinct_on);
+    return needs || order_needs(walk, &select->order_by) ||
+           list_needs(walk, &select->distinct_on);
 }
 
 /* The call, if the one column of a query is set_config(); else NULL. */
@@ -169,7 +170,7 @@ statement__suits_local_reader(const struct ast_statement *statement)
     }
     struct ast_select rest = statement->select;
     rest.targets.count = 0;
-    return !list_needs(&call->args) && !select_needs(&rest);
+    return !list_needs(NULL, &call->args) && !select_needs(NULL, &rest);
 }
 
 const char *
@@ -188,24 +189,31 @@ statement__config_set(const struct ast_statement *statement)
 }
 
 bool
-statement__needs_primary(const struct ast_statement *statement)
+route__needs_primary(struct route_walk *walk, const struct ast_statement *statement)
 {
     switch (statement->kind) {
     case AST_SELECT:
-        return statement__config_set(statement) == NULL && select_needs(&statement->select);
+        return statement__config_set(statement) == NULL &&
+               select_needs(walk, &statement->select);
     case AST_TRANSACTION:
         return ast_opens_block(&statement->transaction) &&
                statement->transaction.modes.read_only != AST_CHOICE_YES;
     case AST_COPY:
         return statement->copy.from || (statement->copy.query != NULL &&
-                                        statement__needs_primary(statement->copy.query));
+                                        route__needs_primary(walk, statement->copy.query));
     case AST_DECLARE: /* a later block on the primary may fetch from a held cursor */
         return statement->declare.with_hold ||
-               statement__needs_primary(statement->declare.query);
+               route__needs_primary(walk, statement->declare.query);
     case AST_EXPLAIN:
         return statement->explain.statement->kind == AST_EXECUTE ||
-               statement__needs_primary(statement->explain.statement);
+               route__needs_primary(walk, statement->explain.statement);
     default:
         return (statement_kind(statement->kind)->flags & STATEMENT_PRIMARY) != 0;
     }
+}
+
+bool
+statement__needs_primary(const struct ast_statement *statement)
+{
+    return route__needs_primary(NULL, statement);
 }

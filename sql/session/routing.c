@@ -5,8 +5,8 @@
 
 #include <stdio.h>
 
-bool
-sql_prepared_needs_primary(const struct sql_prepared *prepared)
+static bool
+needs_primary(struct sql_session *session, struct sql_prepared *prepared)
 {
     if (prepared->needs_primary) {
         return true;
@@ -18,7 +18,7 @@ sql_prepared_needs_primary(const struct sql_prepared *prepared)
             return true;
         }
     }
-    return false;
+    return prepared__calls_writer(session, prepared);
 }
 
 bool
@@ -50,7 +50,7 @@ bool
 sql_name_needs_primary(struct sql_session *session, const char *name)
 {
     const struct named_prepared *named = prepared__find(session, name);
-    return named == NULL || sql_prepared_needs_primary(named->prepared);
+    return named == NULL || needs_primary(session, named->prepared);
 }
 
 /* NULL: the text does not parse. Running it reports the error. */
@@ -70,7 +70,7 @@ sql_text_needs_primary(struct sql_text *text)
     if (prepared == NULL) {
         return false; /* the error is the same anywhere */
     }
-    bool needs = sql_prepared_needs_primary(prepared);
+    bool needs = needs_primary(session, text->parsed);
     for (unsigned i = 0; i < prepared->count; i++) {
         const struct ast_statement *ast = prepared->statements[i].ast;
         needs |= ast->kind == AST_EXECUTE && sql_name_needs_primary(session, ast->execute.name);
@@ -94,7 +94,7 @@ sql_text_only_reads(struct sql_text *text)
     if (prepared == NULL) {
         return false;
     }
-    bool reads = !sql_prepared_needs_primary(prepared);
+    bool reads = !needs_primary(text->session, text->parsed);
     for (unsigned i = 0; i < prepared->count; i++) {
         const struct ast_statement *ast = prepared->statements[i].ast;
         reads = reads && run__reads_for_client(ast) && ast->kind != AST_EXECUTE &&

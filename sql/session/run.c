@@ -7,6 +7,7 @@
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/audited.h"
 #include "sql/session/session_internal.h"
+#include "sql/session/vantage.h"
 
 #include <stdio.h>
 
@@ -27,7 +28,7 @@ run__init(struct run *run, struct sql_session *session, struct sql_prepared *pre
     run->batch = NULL;
     run->first_row = 0;
     run->started = run->finished = run->sent_columns = run->looks_at_keys = false;
-    run->is_inner = false;
+    run->is_inner = run->keeps_snapshot = false;
     run->row_count = 0;
     run->spent_ns = 0;
     run->copy_in = NULL;
@@ -154,7 +155,7 @@ open_execution(struct sql_session *session, struct run *run, struct sql_result *
         if (session->repeatable_read && changes_rows(compiled->unit->query)) {
             return STATUS_OK;
         }
-        if (attempt == RESTARTS_MAX ||
+        if (attempt == RESTARTS_MAX || run->keeps_snapshot ||
             (!session__definitions_moved(session) && !txn_snapshot_outlived(session->txn))) {
             return STATUS_OK;
         }
@@ -177,21 +178,18 @@ run__open(struct sql_session *session, struct run *run, struct sql_result *resul
     return STATUS_OK;
 }
 
-struct catalog *
+void
 run__enter(struct sql_session *session, struct run *run, struct sql_result *result)
 {
-    struct catalog *before = session->cx.catalog;
-    session->cx.catalog = catalog_ref(run->unit->catalog);
+    vantage__look_back(session, run->unit->catalog);
     txn_look_through(session->txn, run->snapshot);
     refresh_context(session, run, result);
-    return before;
 }
 
 void
-run__leave(struct sql_session *session, struct catalog *before)
+run__leave(struct sql_session *session)
 {
-    catalog_unref(session->cx.catalog);
-    session->cx.catalog = before;
+    vantage__look_ahead(session);
 }
 
 struct batch *
@@ -345,17 +343,13 @@ static enum status
 run_query(struct sql_session *session, struct run *run, uint64_t row_limit,
           struct sql_sink *sink, struct sql_result *result)
 {
-    bool goes_on = run->started;
-    struct catalog *before = NULL;
-    if (goes_on) {
-        before = run__enter(session, run, result);
+    if (run->started) {
+        run__enter(session, run, result);
     } else {
         TRY(run__open(session, run, result));
     }
     enum status status = pump(session, run, row_limit, sink, result);
-    if (goes_on) {
-        run__leave(session, before);
-    }
+    run__leave(session);
     TRY(status);
     if (result->state == SQL_DONE) {
         make_tag(run, result);
@@ -472,8 +466,11 @@ static const char *
 text_for_log(const struct sql_prepared *prepared)
 {
     for (unsigned i = 0; i < prepared->count; i++) {
-        enum ast_statement_kind kind = prepared->statements[i].ast->kind;
-        if (kind == AST_CREATE_ROLE || kind == AST_ALTER_ROLE || kind == AST_CREATE_FOREIGN ||
+        const struct ast_statement *ast = prepared->statements[i].ast;
+        enum ast_statement_kind kind = ast->kind;
+        bool has_body = kind == AST_DO || kind == AST_CREATE_FUNCTION;
+        if ((has_body && strcasestr(ast->create_function.body, "password") != NULL) ||
+            kind == AST_CREATE_ROLE || kind == AST_ALTER_ROLE || kind == AST_CREATE_FOREIGN ||
             kind == AST_ALTER_FOREIGN || kind == AST_UNSUPPORTED) {
             return TEXT_WITHHELD;
         }
@@ -535,6 +532,27 @@ run__start_fetch(struct sql_session *session, struct sql_result *result)
     return start(session, &fetch, result);
 }
 
+enum status
+run__utility(struct sql_session *session, struct run *run, struct sql_sink *sink,
+             struct sql_result *result)
+{
+    const struct ast_statement *ast = run->compiled->ast;
+    const char *outer = session->busy_with;
+    if (ast->kind != AST_CALL && ast->kind != AST_DO && ast->kind != AST_EXECUTE) {
+        session->busy_with = ast->tag;
+    }
+    refresh_context(session, run, result);
+    run->started = true;
+    session__keep_catalogs(session);
+    utility__run(session, run, sink, result);
+    vantage__look_ahead(session);
+    session__drop_catalogs(session);
+    session->busy_with = outer;
+    return result->state != SQL_FAILED        ? STATUS_OK
+           : result->diag.status != STATUS_OK ? result->diag.status
+                                              : STATUS_INVALID;
+}
+
 static void
 step(struct sql_session *session, struct run *run, uint64_t row_limit, struct sql_sink *sink,
      struct sql_result *result)
@@ -553,17 +571,10 @@ step(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
         if (statement__is_query(ast)) {
             status = run_query(session, run, row_limit, sink, result);
         } else {
-            run->started = true;
             if (!session->old_catalogs.keep) {
                 catalog_release_previous(session->cx.catalog);
             }
-            session__keep_catalogs(session);
-            utility__run(session, run, sink, result);
-            session__drop_catalogs(session);
-            status = result->state == SQL_FAILED ? result->diag.status : STATUS_OK;
-            if (result->state == SQL_FAILED && status == STATUS_OK) {
-                status = STATUS_INVALID;
-            }
+            status = run__utility(session, run, sink, result);
         }
         if (!commits_itself && !resumes) {
             status = session__confirm_snapshot(session, ast, status, &result->diag);

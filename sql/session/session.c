@@ -6,8 +6,8 @@
 #include "sql/func/func_catalog.h"
 #include "sql/func/func_session.h"
 #include "sql/session/audited.h"
-#include "sql/session/function_call.h"
 #include "sql/session/large_objects.h"
+#include "sql/session/routine.h"
 #include "sql/session/session_internal.h"
 #include "sql/types/zone.h"
 
@@ -103,6 +103,7 @@ sql_session_open(struct sql_engine *engine, const struct sql_session_options *op
     arena_init(&session->txn_arena);
     list_init(&session->open_runs);
     list_init(&session->texts);
+    list_init(&session->routines);
     advisory_owner_init(&session->advisory, session->waiter, session->session_no);
     names_init(&session->names);
     names_init(&session->portals);
@@ -154,6 +155,7 @@ sql_session_close(struct sql_session *session)
     prepared__close_all(session);
     sql_prepared_close(session, "");
     prepared__drop_texts(session);
+    routine__forget_all(session);
     foreign_keys__close(session);
     names_deinit(&session->names);
     names_deinit(&session->portals);
@@ -465,7 +467,7 @@ session__hooks(void)
         .sequence_note = note_sequence,
         .sequence_current = current_of_sequence,
         .sequence_last = last_of_sequences,
-        .call_function = function__call,
+        .call_function = routine__call,
         .large_object = large_objects__call,
         .now_us = hook_now_us,
         .session_no = hook_session_no,

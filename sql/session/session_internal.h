@@ -95,7 +95,11 @@ struct sql_prepared {
     const struct type **given;
     unsigned count;
     struct compiled *statements;
-    bool needs_primary;
+    bool needs_primary; /* as far as the text alone tells */
+    struct {
+        bool may_write;
+        uint64_t version; /* sql_routing_version(); 0: not asked yet */
+    } calls;              /* what route_calls.c found out about the functions that it calls */
     struct sql_prepared *owner; /* of PREPARE: the text whose tree it borrows; a reference */
 };
 
@@ -121,8 +125,9 @@ struct run {
     struct batch *batch; /* not sent whole yet: from first_row on */
     unsigned first_row;
     bool started, finished, sent_columns;
-    bool is_inner;      /* of EXECUTE, whose own run fails the transaction */
-    bool looks_at_keys; /* its rows are changed, and foreign keys are being looked at */
+    bool is_inner;       /* of EXECUTE, whose own run fails the transaction */
+    bool keeps_snapshot; /* of a STABLE routine: it does not start again after a lock */
+    bool looks_at_keys;  /* its rows are changed, and foreign keys are being looked at */
     uint64_t row_count;
     int64_t spent_ns; /* in its earlier steps */
     struct copy_in *copy_in;
@@ -246,6 +251,17 @@ struct sql_session {
     enum isolation chain_isolation;
     bool chain_read_only;
 
+    /* routines (routine.h, vantage.h) */
+    struct list routines; /* those that are kept, the newest first */
+    unsigned routine_count;
+    struct routine_call *routine_call; /* the innermost; NULL: none runs */
+    struct vantage *vantage;
+    struct catalog *set_aside; /* the newest catalog, while `looks_back` */
+    bool looks_back;
+    bool checks_keys;          /* foreign_key.c is at work */
+    const char *busy_with;     /* the utility statement that runs, but for CALL and its like */
+    uint64_t definition_count; /* of statements of routines that may have changed the catalog */
+
     struct settings settings;
     struct temp_use temp_use;
     struct temporary temporary;
@@ -358,8 +374,17 @@ enum sql_state session__commit_telling(struct sql_session *session, const char *
                                        void (*committed)(void *arg), void *arg,
                                        struct diag *diag);
 void session__abort(struct sql_session *session, enum block block_after);
+/* Ends a transaction that has only looked at the catalog, without counting it. */
+void session__end_unseen(struct sql_session *session);
 /* A statement failed: what is left of its transaction. */
 void session__fail(struct sql_session *session);
+/* `savepoint` stays where it is until it is released. */
+void session__set_savepoint(struct sql_session *session, struct savepoint *savepoint,
+                            const char *name);
+void session__release_savepoint(struct sql_session *session, const struct savepoint *savepoint);
+/* The savepoint stays. `had_definitions` false: the catalog is known not to have changed. */
+void session__rollback_to(struct sql_session *session, struct savepoint *savepoint,
+                          bool had_definitions);
 /* BEGIN, COMMIT, SAVEPOINT ... */
 void session__run_transaction(struct sql_session *session,
                               const struct ast_transaction *statement, struct sql_sink *sink,
@@ -381,7 +406,10 @@ struct notice {
 void session__notice_detail(struct sql_session *session, struct sql_sink *sink,
                             const struct notice *notice, const char *format, ...)
     PRINTF_LIKE(4, 5);
-/* A transaction of several statements: a block, or a text of more than one. */
+/* The same of a complete message, also as DEBUG, LOG or INFO. */
+void session__report(struct sql_session *session, struct sql_sink *sink, const char *severity,
+                     const struct diag *diag);
+/* A transaction of several statements: a block, a text of more than one, or a routine. */
 bool session__in_block(const struct sql_session *session);
 /* 25001 inside a block. */
 MUST_CHECK enum status session__forbid_block(struct sql_session *session, const char *what,
@@ -426,6 +454,8 @@ const struct ast_statement *statement__query(const struct ast_statement *stateme
 bool statement__needs_primary(const struct ast_statement *statement);
 /* A BEGIN without READ WRITE, or a query that would need the primary only for set_config(). */
 bool statement__suits_local_reader(const struct ast_statement *statement);
+/* Does the text call a routine that may write, directly or through other routines? */
+bool prepared__calls_writer(struct sql_session *session, struct sql_prepared *prepared);
 /* For sql_each_configured(). */
 void session__note_configured(struct sql_session *session, const char *name);
 /* SELECT set_config('name', 'value', false) and no more is a SET: the name; else NULL. */
@@ -448,10 +478,12 @@ void run__stop(struct run *run); /* it gives no more rows */
 MUST_CHECK enum status run__open(struct sql_session *session, struct run *run,
                                  struct sql_result *result);
 /* Around each further read of an open run: it goes on with its own snapshot, and with the
- * definitions that this shows. What run__enter() gives is given to run__leave(). */
-struct catalog *run__enter(struct sql_session *session, struct run *run,
-                           struct sql_result *result);
-void run__leave(struct sql_session *session, struct catalog *before);
+ * definitions that this shows. */
+void run__enter(struct sql_session *session, struct run *run, struct sql_result *result);
+void run__leave(struct sql_session *session);
+/* A statement that is no query and no transaction statement, once it has its snapshot. */
+MUST_CHECK enum status run__utility(struct sql_session *session, struct run *run,
+                                    struct sql_sink *sink, struct sql_result *result);
 /* All rows are read: its plan keeps the execution for the next run. */
 void run__keep_execution(struct run *run);
 /* Rows [first, first + count) of a batch as a batch of their own, in `arena`. */

@@ -16,36 +16,50 @@
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/audited.h"
 #include "sql/session/session_internal.h"
+#include "sql/session/vantage.h"
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <strings.h>
 
 #define CATALOG_UNSEEN UINT64_MAX /* no catalog CSN: the next look finds another one */
 #define SNAPSHOT_ATTEMPTS 3u
 
-/* client_min_messages: errors are always told. */
-static bool
-wants_notice(const struct sql_session *session, const char *severity)
+/* The order of client_min_messages. */
+static unsigned
+rank_of(const char *level)
+{
+    static const char *const levels[] = {"debug", "log", "info", "notice", "warning", "error"};
+    unsigned rank = 0;
+    while (rank < ARRAY_SIZE(levels) &&
+           strncasecmp(level, levels[rank], strlen(levels[rank])) != 0) {
+        rank++;
+    }
+    return rank;
+}
+
+void
+session__report(struct sql_session *session, struct sql_sink *sink, const char *severity,
+                const struct diag *diag)
 {
     const char *least = settings_get(&session->settings, "client_min_messages");
-    bool only_errors = strcmp(least, "error") == 0;
-    return !only_errors && (strcmp(severity, "NOTICE") != 0 || strcmp(least, "warning") != 0);
+    if (sink != NULL && sink->notice != NULL &&
+        (rank_of(severity) >= rank_of(least) || strcmp(severity, "INFO") == 0)) {
+        sink->notice(sink, severity, diag);
+    }
 }
 
 static void
 give_notice(struct sql_session *session, struct sql_sink *sink, const struct notice *notice,
             const char *text)
 {
-    if (sink == NULL || sink->notice == NULL || !wants_notice(session, notice->severity)) {
-        return;
-    }
     struct diag diag;
     diag_clear(&diag);
     diag_fail(&diag, STATUS_INVALID, notice->sqlstate, "%s", text);
     if (notice->detail != NULL) {
         diag_detail(&diag, "%s", notice->detail);
     }
-    sink->notice(sink, notice->severity, &diag);
+    session__report(session, sink, notice->severity, &diag);
 }
 
 void
@@ -175,6 +189,10 @@ keep_open_snapshots(struct sql_session *session)
         uint64_t csn = MAX(LIST_ITEM(it, struct run, link)->snapshot.csn.v, 1);
         oldest.v = oldest.v == 0 ? csn : MIN(oldest.v, csn);
     }
+    for (const struct vantage *one = session->vantage; one != NULL; one = one->outer) {
+        uint64_t csn = MAX(one->snapshot.csn.v, 1);
+        oldest.v = oldest.v == 0 ? csn : MIN(oldest.v, csn);
+    }
     txn_keep_from(session->txn, oldest);
 }
 
@@ -183,6 +201,7 @@ session__snapshot(struct sql_session *session, struct diag *diag)
 {
     UNUSED(diag);
     ASSERT(session->txn != NULL);
+    vantage__look_ahead(session);
     keep_open_snapshots(session);
     if (session->snapshot_taken) {
         txn_next_command(session->txn);
@@ -235,6 +254,7 @@ count_transaction(struct sql_session *session, bool committed)
 static void
 forget_transaction(struct sql_session *session, enum block block_after)
 {
+    vantage__look_ahead(session);
     session->txn = NULL;
     session->cx.txn = NULL;
     session->block = block_after;
@@ -264,6 +284,14 @@ session__abort(struct sql_session *session, enum block block_after)
     settings_rollback(&session->settings, 0);
     audited_transaction_end(session, "rolled back");
     forget_transaction(session, block_after);
+}
+
+void
+session__end_unseen(struct sql_session *session)
+{
+    txn_end_read_only(session->txn);
+    activity_note_transaction(&session->activity, 0);
+    forget_transaction(session, BLOCK_NONE);
 }
 
 void
@@ -482,13 +510,17 @@ bool
 session__in_block(const struct sql_session *session)
 {
     const struct sql_script *script = &session->script;
-    return session->block == BLOCK_OPEN ||
+    return session->block == BLOCK_OPEN || session->routine_call != NULL ||
            (session->block == BLOCK_IMPLICIT && script->open && script->prepared->count > 1);
 }
 
 enum status
 session__forbid_block(struct sql_session *session, const char *what, struct diag *diag)
 {
+    if (session->routine_call != NULL && session->block != BLOCK_OPEN) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_ACTIVE_SQL_TRANSACTION,
+                         "%s cannot be executed from a function", what);
+    }
     if (session__in_block(session)) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_ACTIVE_SQL_TRANSACTION,
                          "%s cannot run inside a transaction block", what);
@@ -656,23 +688,59 @@ find_savepoint(struct sql_session *session, const char *name)
     return savepoint;
 }
 
+void
+session__set_savepoint(struct sql_session *session, struct savepoint *savepoint,
+                       const char *name)
+{
+    *savepoint = (struct savepoint){.outer = session->savepoints,
+                                    .name = name,
+                                    .number = txn_savepoint(session->txn),
+                                    .settings_mark = settings_mark(&session->settings),
+                                    .read_only = txn_read_only(session->txn),
+                                    .deferred_mark = session->key_events.deferred.size,
+                                    .timing_mark = session->key_timing.size};
+    session->savepoints = savepoint;
+}
+
+void
+session__release_savepoint(struct sql_session *session, const struct savepoint *savepoint)
+{
+    txn_set_read_only(session->txn, savepoint->read_only);
+    txn_release(session->txn, savepoint->number);
+    portal__move_out(session, savepoint->number,
+                     savepoint->outer == NULL ? 0 : savepoint->outer->number);
+    session->savepoints = savepoint->outer;
+}
+
+void
+session__rollback_to(struct sql_session *session, struct savepoint *savepoint,
+                     bool had_definitions)
+{
+    txn_set_read_only(session->txn, savepoint->read_only);
+    portal__close_since(session, savepoint->number);
+    txn_rollback_to(session->txn, savepoint->number);
+    advisory_release_since(session, savepoint->number);
+    foreign_keys__rollback_to(session, savepoint);
+    settings_rollback(&session->settings, savepoint->settings_mark);
+    session->savepoints = savepoint;
+    if (had_definitions) {
+        vantage__look_ahead(session);
+        if (session->cx.catalog != NULL && catalog_is_private(session->cx.catalog)) {
+            catalog_touch(&session->cx); /* definitions made since are gone */
+        }
+    }
+}
+
 static void
 run_savepoint(struct sql_session *session, const struct ast_transaction *statement,
               struct sql_result *result)
 {
     if (statement->kind == AST_TXN_SAVEPOINT) {
-        struct savepoint *savepoint = arena_new(&session->txn_arena, struct savepoint);
-        savepoint->outer = session->savepoints;
-        savepoint->name = arena_strdup(&session->txn_arena, statement->savepoint);
-        savepoint->settings_mark = settings_mark(&session->settings);
-        savepoint->read_only = txn_read_only(session->txn);
-        savepoint->deferred_mark = session->key_events.deferred.size;
-        savepoint->timing_mark = session->key_timing.size;
         if (session->snapshot_taken) {
             txn_next_command(session->txn);
         }
-        savepoint->number = txn_savepoint(session->txn);
-        session->savepoints = savepoint;
+        session__set_savepoint(session, arena_new(&session->txn_arena, struct savepoint),
+                               arena_strdup(&session->txn_arena, statement->savepoint));
         return;
     }
     struct savepoint *savepoint = find_savepoint(session, statement->savepoint);
@@ -683,23 +751,11 @@ run_savepoint(struct sql_session *session, const struct ast_transaction *stateme
         session__fail(session);
         return;
     }
-    txn_set_read_only(session->txn, savepoint->read_only);
     if (statement->kind == AST_TXN_RELEASE) {
-        txn_release(session->txn, savepoint->number);
-        portal__move_out(session, savepoint->number,
-                         savepoint->outer == NULL ? 0 : savepoint->outer->number);
-        session->savepoints = savepoint->outer;
-        return;
-    }
-    portal__close_since(session, savepoint->number);
-    txn_rollback_to(session->txn, savepoint->number);
-    advisory_release_since(session, savepoint->number);
-    foreign_keys__rollback_to(session, savepoint);
-    settings_rollback(&session->settings, savepoint->settings_mark);
-    session->savepoints = savepoint;
-    session->block = BLOCK_OPEN;
-    if (session->cx.catalog != NULL && catalog_is_private(session->cx.catalog)) {
-        catalog_touch(&session->cx); /* definitions made since are gone */
+        session__release_savepoint(session, savepoint);
+    } else {
+        session__rollback_to(session, savepoint, true);
+        session->block = BLOCK_OPEN;
     }
 }
 

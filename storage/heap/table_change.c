@@ -44,12 +44,21 @@ enum verdict {
     VERDICT_OURS,    /* go on */
     VERDICT_CHANGED, /* committed above the snapshot */
     VERDICT_GONE,
-    VERDICT_DELETED, /* by a transaction above the snapshot */
-    VERDICT_MOVED,   /* the same, into another table */
-    VERDICT_WAIT,    /* for an xid */
-    VERDICT_LOCKED,  /* a row lock is in the way */
-    VERDICT_RESTART, /* not the newest any more */
+    VERDICT_OVERTAKEN, /* by a later command of this transaction */
+    VERDICT_DELETED,   /* by a transaction above the snapshot */
+    VERDICT_MOVED,     /* the same, into another table */
+    VERDICT_WAIT,      /* for an xid */
+    VERDICT_LOCKED,    /* a row lock is in the way */
+    VERDICT_RESTART,   /* not the newest any more */
 };
+
+/* For a row that the transaction itself has changed, in `command`. */
+static enum verdict
+judge_own(const struct change *change, uint32_t command)
+{
+    return command > change->txn->command && change->kind != CHANGE_LOCK ? VERDICT_OVERTAKEN
+                                                                         : VERDICT_GONE;
+}
 
 /* KEY SHARE and an update that changes no key get along. */
 static bool
@@ -68,7 +77,7 @@ judge_xmax(const struct change *change, const struct version *version, struct xi
         return VERDICT_OURS;
     }
     if (!is_csn && txn_is_mine(change->txn, (struct xid){version->xmax})) {
-        return VERDICT_GONE;
+        return judge_own(change, version->cmax);
     }
     switch (version_writer_state(change->heap.store, version->xmax, is_csn, &csn)) {
     case XID_ABORTED:
@@ -104,7 +113,7 @@ judge(const struct change *change, const struct version *version, struct xid *wa
     struct csn csn = {0};
     if (!is_csn && txn_is_mine(change->txn, (struct xid){version->xmin})) {
         if (!txn_sees(change->txn, (struct xid){version->xmin}, version->cmin)) {
-            return VERDICT_GONE; /* made by this very command */
+            return judge_own(change, version->cmin);
         }
         return judge_xmax(change, version, wait_out);
     }
@@ -422,6 +431,18 @@ wait_for_writer(struct change *change, struct xid writer, struct change_result *
     return txn_wait_xid(change->txn, writer, diag);
 }
 
+static enum status
+report_overtaken(const struct change *change, struct diag *diag)
+{
+    diag_fail(
+        diag, STATUS_INVALID, "27000",
+        "tuple to be %s was already modified by an operation triggered by the current command",
+        change->kind == CHANGE_DELETE && !change->moves ? "deleted" : "updated");
+    diag_hint(diag, "Consider using an AFTER trigger instead of a BEFORE trigger to propagate "
+                    "changes to other rows.");
+    return STATUS_INVALID;
+}
+
 /* *done_out: the call is over with result->outcome; else it starts anew. */
 static enum status
 answer(struct change *change, enum verdict verdict, struct xid wait_for, struct buf *newest_out,
@@ -438,6 +459,8 @@ answer(struct change *change, enum verdict verdict, struct xid wait_for, struct 
         result->outcome = ROW_GONE;
         *done_out = true;
         return STATUS_OK;
+    case VERDICT_OVERTAKEN:
+        return report_overtaken(change, diag);
     case VERDICT_MOVED:
         return read_committed ? diag_fail(diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
                                           "tuple to be locked was already moved to another "

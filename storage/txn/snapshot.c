@@ -49,7 +49,7 @@ txn_snapshot(const struct txn *txn)
 struct snapshot
 txn_newest_snapshot(const struct txn *txn)
 {
-    return (struct snapshot){{atomic_load(&txn->store->visible_csn)}, txn->command + 1};
+    return (struct snapshot){{atomic_load(&txn->store->visible_csn)}, txn->last_command + 1};
 }
 
 void
@@ -57,7 +57,7 @@ txn_look_through(struct txn *txn, struct snapshot snapshot)
 {
     ASSERT(txn->own_csn == 0);
     ASSERT(MAX(snapshot.csn.v, 1) >= atomic_load(&txn->announced));
-    ASSERT(snapshot.command <= txn->command + 1);
+    ASSERT(snapshot.command <= txn->last_command + 1);
     txn->snapshot = snapshot;
 }
 
@@ -88,6 +88,20 @@ bool
 txn_looks_at_newest(const struct txn *txn)
 {
     return txn->own_csn != 0;
+}
+
+void
+txn_look_at_newest_again(struct txn *txn, struct snapshot snapshot)
+{
+    txn_look_at_newest(txn);
+    txn->snapshot = snapshot;
+}
+
+void
+txn_resume_command(struct txn *txn, uint32_t command)
+{
+    ASSERT(command <= txn->last_command);
+    txn->command = command;
 }
 
 void

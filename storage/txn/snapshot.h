@@ -2,8 +2,8 @@
  *
  * Promises: a transaction reads through one snapshot at a time. One that it took earlier can be
  *           put back at any moment, so that a cursor goes on where it was while other
- *           statements ran: each sees the state that it began with. Writes always carry the
- *           newest command.
+ *           statements ran: each sees the state that it began with. Writes carry the
+ *           newest command, until txn_resume_command().
  *           Between txn_look_at_newest() and txn_look_again() a REPEATABLE READ transaction
  *           reads what is committed now, as a foreign key must. Rows changed since its own
  *           snapshot can be read and locked then; to update or delete one is 40001 still. One
@@ -24,11 +24,16 @@ struct snapshot txn_snapshot(const struct txn *txn);
 struct snapshot txn_newest_snapshot(const struct txn *txn);
 /* `snapshot` was taken by this transaction, and is kept since: txn_keep_from(). */
 void txn_look_through(struct txn *txn, struct snapshot snapshot);
+/* A statement goes on writing as `command` (txn_command_id()) after a function has run later
+ * ones. To update or delete a row that those have changed is an error then (27000). */
+void txn_resume_command(struct txn *txn, uint32_t command);
 /* The oldest CSN that the transaction may look through again; 0: none. Vacuum leaves alone what
  * it shows. Counts when the next snapshot is taken: call it before. */
 void txn_keep_from(struct txn *txn, struct csn oldest);
 
 void txn_look_at_newest(struct txn *txn);
+/* Goes back to what an earlier txn_look_at_newest() showed. */
+void txn_look_at_newest_again(struct txn *txn, struct snapshot snapshot);
 /* Between these two calls, txn_look_through() is not allowed. */
 bool txn_looks_at_newest(const struct txn *txn);
 void txn_look_again(struct txn *txn); /* through its own snapshot; fine when it never left it */

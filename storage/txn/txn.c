@@ -95,7 +95,7 @@ txn_begin(struct store *store, const struct txn_options *options, struct txn **t
     txn->has_snapshot = false;
     txn->own_csn = txn->keep_from = 0;
     txn->lock_timeout_ns = 0;
-    txn->command = txn->snapshot.command = 1;
+    txn->command = txn->last_command = txn->snapshot.command = 1;
     txn->depth = 0;
     txn->levels[0] = (struct txn_level){0};
     txn->last_name = txn->last_number = 0;
@@ -208,8 +208,8 @@ txn_command_id(const struct txn *txn)
 void
 txn_next_command(struct txn *txn)
 {
-    txn->command += txn->command < UINT32_MAX - 1; /* txn_check() fails long before that */
-    txn->snapshot.command = txn->command;
+    txn->last_command += txn->last_command < UINT32_MAX - 1; /* txn_check() fails earlier */
+    txn->snapshot.command = txn->command = txn->last_command;
 }
 
 void
@@ -247,7 +247,7 @@ txn_check(struct txn *txn, struct diag *diag)
     if (waiter_check(txn->waiter)) {
         return waiter_report_cancel(txn->waiter, diag);
     }
-    if (UNLIKELY(txn->command > COMMANDS_MAX)) {
+    if (UNLIKELY(txn->last_command > COMMANDS_MAX)) {
         return diag_fail(diag, STATUS_LIMIT, SQLSTATE_PROGRAM_LIMIT_EXCEEDED,
                          "cannot have more than %u commands in a transaction", COMMANDS_MAX);
     }

@@ -24,6 +24,12 @@ equal "an error after a local COMMIT" "ERROR: 22012 crew crew" "$(play "$replica
 
 equal "a procedure that writes" called "$(play "$replica" -c "CREATE PROCEDURE visit(name) LANGUAGE sql AS 'INSERT INTO visits VALUES (\$1)'" \
     -c "CALL visit('called')" -c "SELECT who FROM visits WHERE who = 'called'")"
+must "$replica" "CREATE FUNCTION add_visit(name) RETURNS name LANGUAGE sql AS 'INSERT INTO visits VALUES (\$1) RETURNING who';
+    CREATE FUNCTION is_here() RETURNS bool LANGUAGE plpgsql AS 'BEGIN RETURN pg_is_in_recovery(); END'; CREATE VIEW hidden AS SELECT add_visit('hidden')"
+equal "functions that read, and that write" "t f f hidden 3" "$(play "$replica" -c "SET rustydb.read_consistency = strong" -c "SELECT FROM visits LIMIT 0" -c "SELECT is_here()" \
+    -c "CREATE OR REPLACE FUNCTION is_here() RETURNS bool LANGUAGE plpgsql STABLE AS 'BEGIN PERFORM add_visit(''once''); RETURN pg_is_in_recovery(); END'" \
+    -c "SELECT FROM visits LIMIT 0" -c "SELECT is_here()" -c "PREPARE p AS SELECT is_here()" -c "EXECUTE p" -c "TABLE hidden" -c "SELECT count(*) FROM visits WHERE who IN ('once', 'hidden')")"
+equal "a setting that a function makes" "inside" "$(play "$replica" -c "DO 'BEGIN SET application_name = inside; END'" -c "SHOW application_name")"
 seq 5000 >"$DIR/document"
 document=$(play "$replica" -U ann -d postgres -c "\\lo_import $DIR/document" -c '\echo :LASTOID')
 equal "a large object, written by its owner" "ERROR: 42501" \

@@ -6,6 +6,8 @@ CREATE AGGREGATE a_sum(int) (sfunc = step, stype = zero_up, finalfunc = int4um, 
 CREATE AGGREGATE a_count(*) (sfunc = int8inc, stype = int8, initcond = '0');
 CREATE VIEW v AS SELECT a_sum(g), a_count(*) FROM generate_series(1, 3) g;
 CREATE PROCEDURE put(words bytea DEFAULT 'first') SECURITY DEFINER LANGUAGE sql AS 'SELECT lo_put(4711, 2046, words)';
+CREATE FUNCTION upto(n int) RETURNS SETOF int LANGUAGE plpgsql COST 0.5 ROWS 7 AS $x$
+BEGIN FOR i IN 1..$1 LOOP RETURN NEXT i + length($$'$$); END LOOP; END $x$;
 CREATE FOREIGN DATA WRAPPER w OPTIONS (a 'it''s');
 CREATE SERVER s TYPE 't' VERSION '1' FOREIGN DATA WRAPPER w OPTIONS (host 'h');
 CREATE USER MAPPING FOR dumped SERVER s OPTIONS ("user" 'u');
@@ -18,9 +20,9 @@ ALTER LARGE OBJECT 4711 OWNER TO dumped;
 GRANT SELECT ON LARGE OBJECT 4711 TO PUBLIC;
 \! pg_dump --clean >"$SCRATCH"; grep -vE '^(--|.(un)?restrict|SET|$)' "$SCRATCH" | sed -E 's/(00){100,}/../'
 \! psql -X -q -o /dev/null <"$SCRATCH"
-SELECT *, md5(lo_get(4711)) FROM v;
+SELECT *, md5(lo_get(4711)) FROM v, upto(1);
 DROP FOREIGN DATA WRAPPER w CASCADE;
 DROP DOMAIN zero_up CASCADE;
-DROP PROCEDURE put;
+DROP ROUTINE put, upto;
 DROP OWNED BY dumped;
 DROP ROLE dumped;

@@ -96,8 +96,8 @@ definitions__not_built__0a000(void **state)
         {"CREATE INDEX ON events ((t AT TIME ZONE 'Europe/Berlin'))",
          "ERROR 0A000: AT TIME ZONE in an index is supported for UTC and fixed offsets only\n"},
         {"CREATE TABLE swapped (a int, b int)", "CREATE TABLE\n"},
-        {"CREATE FUNCTION f() RETURNS int LANGUAGE plpgsql AS ''",
-         "ERROR 0A000: CREATE FUNCTION in language \"plpgsql\" is not supported\n"},
+        {"CREATE FUNCTION f() RETURNS int LANGUAGE plperl AS ''",
+         "ERROR 0A000: CREATE FUNCTION in language \"plperl\" is not supported\n"},
         {"CREATE FUNCTION f() RETURNS SETOF record LANGUAGE sql AS ''",
          "ERROR 0A000: a function over pseudo-type record is not supported\n"},
         {"CREATE FUNCTION f(a regclass = 'pg_class') RETURNS int LANGUAGE sql AS ''",
@@ -115,18 +115,16 @@ definitions__not_built__0a000(void **state)
          "ERROR 0A000: a user-defined function as SUBTYPE_DIFF is not supported\n"},
         {"SELECT 'a <-> b'::tsquery",
          "ERROR 0A000: the phrase operator of tsquery is not supported\n"},
-        {"CREATE FUNCTION f() RETURNS void LANGUAGE sql AS ''",
+        {"CREATE FUNCTION f() RETURNS SETOF void LANGUAGE sql AS ''",
          "ERROR 0A000: a function over pseudo-type void is not supported\n"},
-        {"CREATE FUNCTION f() RETURNS int LANGUAGE sql AS 'SELECT lastval()'",
-         "ERROR 0A000: a function body other than one SELECT without effects is not "
-         "supported\nCONTEXT: SQL function \"f\"\n"},
         {"CREATE FUNCTION f() RETURNS int LANGUAGE sql IMMUTABLE AS 'SELECT a FROM swapped'",
          "CREATE FUNCTION\n"},
         {"CREATE INDEX ON swapped (f())",
          "ERROR 0A000: user-defined functions in index expressions are not supported\n"},
         {"INSERT INTO swapped VALUES (1, 2)", "INSERT 0 1\n"},
         {"ALTER TABLE swapped ALTER b TYPE int8 USING f()",
-         "ERROR 0A000: a function that reads the table being rewritten is not supported\n"},
+         "ERROR 0A000: a function that reads the table being rewritten is not supported\n"
+         "CONTEXT: SQL function \"f\" statement 1\n"},
     };
     struct fixture *f = *state;
     EXPECT_ALL(&f->a, cases);

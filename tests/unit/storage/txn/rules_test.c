@@ -515,7 +515,7 @@ next_command__numbers_run_out__transaction_fails(void **state)
 {
     struct lab_pair *f = *state;
     struct txn *txn = lab_begin(&f->primary);
-    txn->command = UINT32_MAX - 2;
+    txn->last_command = UINT32_MAX - 2;
     for (unsigned i = 0; i < 4; i++) {
         txn_next_command(txn);
         assert_int_equal(txn_check(txn, NULL), STATUS_LIMIT);

@@ -1,0 +1,49 @@
+/* variables.h: the variables of a PL/pgSQL routine, as the binder sees them.
+ *
+ * Variable n, counted from 0, is the parameter $n+1 of every statement of the routine.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/types/type.h"
+
+struct expr;
+struct sql_context;
+
+/* The names that are visible at one place, the innermost first. */
+struct variable_name {
+    const struct variable_name *outer;
+    const char *name;
+    const char *label; /* of its block; NULL: none */
+    unsigned no;
+};
+
+/* The fields that a variable of type `record` has at the moment. */
+struct row_shape {
+    struct row_shape *next;
+    unsigned count;
+    struct type_field *fields;
+};
+
+/* Which one counts where a name is both a column and a variable. */
+enum variable_conflict { CONFLICT_IS_ERROR, CONFLICT_USES_VARIABLE, CONFLICT_USES_COLUMN };
+
+struct bind_variables {
+    const struct variable_name *names;
+    enum variable_conflict conflict;
+    const struct row_shape **shapes; /* by number; NULL: no record, or it has no value yet */
+    bool *used;                      /* by number; the binder sets them */
+};
+
+/* "name" or "label.name" at the front of `names`; *taken_out says which. NULL: neither. */
+const struct variable_name *variable_find(const struct variable_name *visible,
+                                          const char *const *names, unsigned count,
+                                          unsigned *taken_out);
+/* 55000: a field of a record is used before the record has a value. */
+enum status variable_report_unassigned(struct diag *diag, const char *name);
+/* 42703 */
+enum status variable_report_no_field(struct diag *diag, const char *name, const char *field);
+/* Converts a value as PL/pgSQL does: by an assignment cast, or else through its text. It checks
+ * domains and lengths. Memory comes from cx->arena. */
+MUST_CHECK enum status bind_variable_cast(struct sql_context *cx, const struct type *from,
+                                          const struct value *value,
+                                          const struct type_field *to, struct expr **expr_out);

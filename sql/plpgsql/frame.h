@@ -1,0 +1,89 @@
+/* frame.h: one call of a program: what the files of the interpreter share.
+ *
+ * Memory: a variable owns the bytes of its value. All else lies in `scratch`, which is rewound
+ * after each statement and each round of a loop.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/plpgsql/program.h"
+
+struct typed_value {
+    const struct type *type;
+    struct value value;
+};
+
+struct pl_frame {
+    struct routine_call *call;
+    struct sql_context *cx; /* the session's */
+    struct pl_program *program;
+    struct arena scratch;
+    /* of each variable, by its number */
+    struct value *values;
+    const struct type **types;
+    const struct row_shape **shapes;
+    struct buf *bytes;
+    size_t byte_count; /* of all variables */
+    /* The EXIT, CONTINUE or RETURN that statements are being left for; NULL: none. */
+    const struct pl_statement *leaving;
+    uint64_t row_count;
+    const struct diag *caught; /* in a handler; else NULL */
+    bool has_context;          /* the error on its way out names this call already */
+};
+
+#define pl__error(frame, condition, ...)                                                       \
+    diag_fail((frame)->cx->diag, STATUS_INVALID, pl__condition_code((condition), NULL),        \
+              __VA_ARGS__)
+
+/* ---- variables.c ---- */
+void pl__open_variables(struct pl_frame *f);
+void pl__close_variables(struct pl_frame *f);
+/* Converts *value_io to the type and the length of `to`. */
+MUST_CHECK enum status pl__cast(struct pl_frame *f, struct typed_value *value_io,
+                                const struct type_field *to);
+/* These convert the value, and copy it. */
+MUST_CHECK enum status pl__set(struct pl_frame *f, const struct pl_variable *variable,
+                               struct typed_value value);
+MUST_CHECK enum status pl__store(struct pl_frame *f, const struct pl_target *target,
+                                 struct typed_value value);
+/* A row goes into one target of a row type, or field by field into a list of targets. */
+MUST_CHECK enum status pl__store_row(struct pl_frame *f, const struct pl_target *targets,
+                                     struct typed_value row);
+void pl__set_found(struct pl_frame *f, bool found);
+
+/* ---- run_sql.c ---- */
+/* The value lies in `scratch`. */
+MUST_CHECK enum status pl__evaluate(struct pl_frame *f, struct pl_sql *sql,
+                                    struct typed_value *value_out);
+MUST_CHECK enum status pl__evaluate_as(struct pl_frame *f, struct pl_sql *sql,
+                                       const struct type *type, struct value *value_out);
+/* NULL counts as false. */
+MUST_CHECK enum status pl__test(struct pl_frame *f, struct pl_sql *sql, bool *holds_out);
+/* The output text of the value; NULL for NULL. */
+MUST_CHECK enum status pl__evaluate_text(struct pl_frame *f, struct pl_sql *sql,
+                                         const char **text_out);
+/* Runs the static or dynamic SQL of `s`, and calls `take` with each row as a record, until it
+ * says that it wants no more. */
+struct pl_rows {
+    const struct pl_statement *statement;
+    enum status (*take)(struct pl_frame *f, struct pl_rows *rows, struct typed_value row);
+    bool is_done;              /* set by `take` */
+    bool has_result, changes;  /* set before the first row */
+    uint64_t taken_count;      /* before this row */
+    uint64_t row_count;        /* at the end: ROW_COUNT */
+    struct typed_value no_row; /* at the end, if none was taken: NULL in each column */
+};
+MUST_CHECK enum status pl__each_row(struct pl_frame *f, struct pl_rows *rows);
+
+/* ---- run.c ---- */
+MUST_CHECK enum status pl__run_list(struct pl_frame *f, const struct pl_statement *list);
+/* Gives an error its line of CONTEXT, once. `where` is "at RAISE" or the like. */
+enum status pl__locate(struct pl_frame *f, enum status status, int line, const char *where);
+
+/* ---- run_errors.c ---- */
+/* The body of a block that has handlers. */
+MUST_CHECK enum status pl__run_guarded(struct pl_frame *f, const struct pl_statement *s);
+
+typedef enum status pl_run_fn(struct pl_frame *f, const struct pl_statement *s);
+#define PL_STATEMENT(kind, name, run) pl_run_fn pl__run_##run;
+#include "sql/plpgsql/statements.def"
+#undef PL_STATEMENT

@@ -1,0 +1,395 @@
+/* parse.c: the body, blocks, and the statements that direct the flow.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/thread.h"
+#include "sql/plpgsql/parser.h"
+
+#define VARIABLES_MAX 1000u /* each is a parameter of every statement */
+
+enum status
+pl__check_size(struct pl_parser *p)
+{
+    if (p->program->variable_count > VARIABLES_MAX) {
+        return diag_fail(p->diag, STATUS_LIMIT, SQLSTATE_PROGRAM_LIMIT_EXCEEDED,
+                         "a PL/pgSQL routine cannot have more than %u variables",
+                         VARIABLES_MAX);
+    }
+    return arena_is_spent(p->arena) ? sql_out_of_memory(&p->session->cx)
+                                    : waiter_progress(1000, p->diag);
+}
+
+/* ---- branches ---- */
+
+static enum status
+read_branches(struct pl_parser *p, struct pl_statement *s, const char *again, const char *last)
+{
+    struct pl_branch **end = &s->branches;
+    do {
+        struct pl_branch *branch = *end = arena_new(p->arena, struct pl_branch);
+        TRY(s->targets != NULL ? pl__case_test(p, s->targets->variable, &branch->condition)
+                               : pl__expression(p, "THEN", &branch->condition));
+        p->at++;
+        TRY(pl__statements(p, &branch->body));
+        end = &branch->next;
+    } while (pl__take(p, again));
+    if (pl__take(p, "ELSE")) {
+        *end = arena_new(p->arena, struct pl_branch);
+        TRY(pl__statements(p, &(*end)->body));
+    }
+    TRY(pl__expect(p, "END"));
+    return pl__expect(p, last);
+}
+
+static enum status
+read_if(struct pl_parser *p, struct pl_statement *s)
+{
+    p->at++;
+    s->kind = PL_IF;
+    return read_branches(p, s, "ELSIF ELSEIF", "IF");
+}
+
+static enum status
+read_case(struct pl_parser *p, struct pl_statement *s)
+{
+    p->at++;
+    s->kind = PL_CASE;
+    if (!pl__is(p->at, "WHEN")) {
+        TRY(pl__expression(p, "WHEN", &s->sql));
+        s->targets = arena_new(p->arena, struct pl_target);
+        s->targets->variable = pl__add_variable(p, "", TYPE_RECORD);
+    }
+    p->at++;
+    return read_branches(p, s, "WHEN", "CASE");
+}
+
+/* ---- blocks and loops ---- */
+
+static enum status
+read_block(struct pl_parser *p, struct pl_statement *s)
+{
+    s->kind = PL_BLOCK;
+    TRY(pl__declarations(p, &s->block));
+    s->line = p->at->line;
+    TRY(pl__expect(p, "BEGIN"));
+    TRY(pl__statements(p, &s->body));
+    TRY(pl__take(p, "EXCEPTION") ? pl__handlers(p, &s->block) : STATUS_OK);
+    return pl__expect(p, "END");
+}
+
+/* After "FOR name IN". The bounds cannot see the new variable. */
+static enum status
+read_integer_range(struct pl_parser *p, const char *name, struct pl_statement *s)
+{
+    s->kind = PL_FOR_INTEGERS;
+    s->is_reverse = pl__take(p, "REVERSE");
+    TRY(pl__expression(p, "..", &s->sql));
+    p->at++;
+    TRY(pl__expression(p, "LOOP BY", &s->arguments));
+    TRY(pl__take(p, "BY") ? pl__expression(p, "LOOP", &s->arguments->next) : STATUS_OK);
+    s->targets = arena_new(p->arena, struct pl_target);
+    s->targets->variable = pl__add_variable(p, name, TYPE_INT4);
+    return STATUS_OK;
+}
+
+static enum status
+read_for(struct pl_parser *p, struct pl_statement *s)
+{
+    if (pl__is(pl__find(p->at, ".. LOOP"), "..")) {
+        const char *name;
+        TRY(pl__name(p, &name));
+        TRY(pl__expect(p, "IN"));
+        return read_integer_range(p, name, s);
+    }
+    if (pl__targets(p, &s->targets) != STATUS_OK) {
+        diag_clear(p->diag);
+        return pl__fail(p, SQLSTATE_SYNTAX_ERROR,
+                        "loop variable of loop over rows must be a record variable or list of "
+                        "scalar variables");
+    }
+    TRY(pl__expect(p, "IN"));
+    s->kind = pl__is(p->at, "EXECUTE") ? PL_FOR_EXECUTE : PL_FOR_QUERY;
+    return pl__rows(p, "LOOP", s);
+}
+
+static enum status
+read_foreach(struct pl_parser *p, struct pl_statement *s)
+{
+    s->kind = PL_FOREACH;
+    TRY(pl__targets(p, &s->targets));
+    if (pl__is(p->at, "SLICE")) {
+        return pl__unsupported(p, "FOREACH with SLICE");
+    }
+    TRY(pl__expect(p, "IN"));
+    TRY(pl__expect(p, "ARRAY"));
+    return pl__expression(p, "LOOP", &s->sql);
+}
+
+static enum status
+read_loop(struct pl_parser *p, struct pl_statement *s)
+{
+    s->kind = PL_LOOP;
+    if (pl__take(p, "WHILE")) {
+        s->kind = PL_WHILE;
+        TRY(pl__expression(p, "LOOP", &s->sql));
+    } else if (pl__take(p, "FOR")) {
+        TRY(read_for(p, s));
+    } else if (pl__take(p, "FOREACH")) {
+        TRY(read_foreach(p, s));
+    }
+    TRY(pl__expect(p, "LOOP"));
+    TRY(pl__statements(p, &s->body));
+    TRY(pl__expect(p, "END"));
+    return pl__expect(p, "LOOP");
+}
+
+static enum status
+read_end_label(struct pl_parser *p, const char *label)
+{
+    const char *written;
+    if (!pl__is_name(p->at)) {
+        return STATUS_OK;
+    }
+    TRY(pl__name(p, &written));
+    if (label == NULL) {
+        return pl__fail(p, SQLSTATE_SYNTAX_ERROR,
+                        "end label \"%s\" specified for unlabeled block", written);
+    }
+    return strcmp(written, label) == 0
+               ? STATUS_OK
+               : pl__fail(p, SQLSTATE_SYNTAX_ERROR,
+                          "end label \"%s\" differs from block's label \"%s\"", written, label);
+}
+
+/* A block or a loop: it may have a label, and its names end with it. */
+static enum status
+read_scope(struct pl_parser *p, struct pl_statement *s)
+{
+    struct pl_enclosing enclosing = {.outer = p->enclosing, .statement = s};
+    const struct variable_name *names = p->names;
+    if (pl__take(p, "<")) {
+        TRY(pl__expect(p, "<"));
+        TRY(pl__name(p, &enclosing.label));
+        TRY(pl__expect(p, ">"));
+        TRY(pl__expect(p, ">"));
+    }
+    bool is_outermost = p->enclosing->statement == NULL;
+    s->line = p->at->line;
+    p->enclosing = &enclosing;
+    enum status status =
+        is_outermost || pl__is(p->at, "DECLARE BEGIN") ? read_block(p, s) : read_loop(p, s);
+    p->enclosing = enclosing.outer;
+    p->names = names;
+    return status == STATUS_OK ? read_end_label(p, enclosing.label) : status;
+}
+
+static enum status
+read_exit(struct pl_parser *p, struct pl_statement *s)
+{
+    const char *label = NULL;
+    const struct pl_enclosing *left = p->enclosing;
+    s->kind = pl__is(p->at++, "EXIT") ? PL_EXIT : PL_CONTINUE;
+    TRY(pl__is(p->at, "; WHEN") ? STATUS_OK : pl__name(p, &label));
+    while (left->statement != NULL &&
+           (label == NULL ? left->statement->kind == PL_BLOCK
+                          : left->label == NULL || strcmp(left->label, label) != 0)) {
+        left = left->outer;
+    }
+    s->left = left->statement;
+    if (s->left == NULL && label != NULL) {
+        return pl__fail(p, SQLSTATE_SYNTAX_ERROR,
+                        "there is no label \"%s\" attached to any block or loop enclosing this "
+                        "statement",
+                        label);
+    }
+    if (s->left == NULL) {
+        return pl__fail(p, SQLSTATE_SYNTAX_ERROR, "%s",
+                        s->kind == PL_EXIT
+                            ? "EXIT cannot be used outside a loop, unless it has a label"
+                            : "CONTINUE cannot be used outside a loop");
+    }
+    if (s->kind == PL_CONTINUE && s->left->kind == PL_BLOCK) {
+        return pl__fail(p, SQLSTATE_SYNTAX_ERROR,
+                        "block label \"%s\" cannot be used in CONTINUE", label);
+    }
+    return pl__take(p, "WHEN") ? pl__expression(p, ";", &s->sql) : STATUS_OK;
+}
+
+/* ---- RETURN ---- */
+
+/* Why the statement takes no expression; NULL: it needs one. */
+static const char *
+without_value(const struct user_function *function, const struct pl_statement *s)
+{
+    return s->kind == PL_RETURN && function->returns_set ? "function returning set"
+           : function->kind == ROUTINE_PROCEDURE         ? "a procedure"
+           : function->func.result == TYPE_VOID          ? "function returning void"
+           : function->output_count > 0                  ? "function with OUT parameters"
+                                                         : NULL;
+}
+
+static enum status
+read_return(struct pl_parser *p, struct pl_statement *s)
+{
+    const struct user_function *function = p->routine->function;
+    p->at++;
+    s->kind = pl__take(p, "NEXT")    ? PL_RETURN_NEXT
+              : pl__take(p, "QUERY") ? PL_RETURN_QUERY
+                                     : PL_RETURN;
+    if (s->kind != PL_RETURN && !function->returns_set) {
+        return pl__fail(p, SQLSTATE_DATATYPE_MISMATCH,
+                        "cannot use RETURN %s in a non-SETOF function",
+                        s->kind == PL_RETURN_NEXT ? "NEXT" : "QUERY");
+    }
+    if (s->kind == PL_RETURN_QUERY) {
+        return pl__rows(p, ";", s);
+    }
+    const char *reason = without_value(function, s);
+    if (reason == NULL) {
+        return pl__expression(p, ";", &s->sql);
+    }
+    if (pl__is(p->at, ";")) {
+        return STATUS_OK;
+    }
+    pl__fail(p,
+             function->kind == ROUTINE_PROCEDURE ? SQLSTATE_SYNTAX_ERROR
+                                                 : SQLSTATE_DATATYPE_MISMATCH,
+             "RETURN%s cannot have a parameter in %s", s->kind == PL_RETURN ? "" : " NEXT",
+             reason);
+    if (s->kind == PL_RETURN && function->returns_set) {
+        diag_hint(p->diag, "Use RETURN NEXT or RETURN QUERY.");
+    }
+    return STATUS_INVALID;
+}
+
+/* ---- all statements ---- */
+
+static enum status
+refuse(struct pl_parser *p, struct pl_statement *s)
+{
+    UNUSED(s);
+    return pl__unsupported(p, pl__is(p->at, "COMMIT ROLLBACK") ? "transaction control"
+                                                               : "a cursor variable");
+}
+
+static bool
+is_assignment(const struct pl_token *token)
+{
+    while (pl__is_name(token) && pl__is(token + 1, ".")) {
+        token += 2;
+    }
+    return pl__is_name(token) && pl__is(token + 1, ":= = [");
+}
+
+static pl_read_fn *
+reader_of(const struct pl_token *token)
+{
+    static const struct {
+        const char *words;
+        pl_read_fn *read;
+    } readers[] = {
+        {"< DECLARE BEGIN LOOP WHILE FOR FOREACH", read_scope},
+        {"IF", read_if},
+        {"CASE", read_case},
+        {"EXIT CONTINUE", read_exit},
+        {"RETURN", read_return},
+        {"RAISE", pl__read_raise},
+        {"ASSERT", pl__read_assert},
+        {"GET", pl__read_diagnostics},
+        {"PERFORM", pl__read_perform},
+        {"EXECUTE", pl__read_execute},
+        {"OPEN FETCH MOVE CLOSE COMMIT ROLLBACK", refuse},
+    };
+    if (is_assignment(token)) {
+        return pl__read_assignment;
+    }
+    for (size_t i = 0; i < ARRAY_SIZE(readers); i++) {
+        if (pl__is(token, readers[i].words)) {
+            return readers[i].read;
+        }
+    }
+    return pl__read_sql;
+}
+
+enum status
+pl__statements(struct pl_parser *p, struct pl_statement **list_out)
+{
+    TRY(thread_check_stack(p->diag));
+    while (p->at->text.size > 0 && !pl__is(p->at, "END ELSE ELSIF ELSEIF WHEN EXCEPTION")) {
+        if (!pl__take(p, "NULL")) {
+            struct pl_statement *s = *list_out = arena_new(p->arena, struct pl_statement);
+            s->line = p->at->line;
+            TRY(reader_of(p->at)(p, s));
+            list_out = &s->next;
+        }
+        TRY(pl__expect(p, ";"));
+        TRY(pl__check_size(p));
+    }
+    return STATUS_OK;
+}
+
+static enum status
+read_directive(struct pl_parser *p)
+{
+    if (!pl__take(p, "variable_conflict")) {
+        return pl__unsupported(p, "a directive other than #variable_conflict");
+    }
+    p->conflict = pl__is(p->at, "use_variable") ? CONFLICT_USES_VARIABLE
+                  : pl__is(p->at, "use_column") ? CONFLICT_USES_COLUMN
+                                                : CONFLICT_IS_ERROR;
+    return pl__expect(p, "error use_variable use_column");
+}
+
+static enum status
+read_program(struct pl_parser *p)
+{
+    const struct user_function *function = p->routine->function;
+    struct buf signature = BUF_EMPTY;
+    enum status status = function->schema_name == NULL
+                             ? STATUS_OK
+                             : user_function_show(&p->session->cx, function, true, &signature);
+    p->program->signature = signature.size == 0
+                                ? function->func.name
+                                : arena_strndup(p->arena, signature.data, signature.size);
+    buf_deinit(&signature);
+    TRY(status);
+    while (pl__take(p, "#")) {
+        TRY(read_directive(p));
+    }
+    pl__add_parameters(p);
+    p->program->block = arena_new(p->arena, struct pl_statement);
+    TRY(read_scope(p, p->program->block));
+    pl__take(p, ";");
+    return p->at->text.size == 0 ? STATUS_OK : pl__syntax_error(p, "syntax error");
+}
+
+enum status
+plpgsql_read(struct sql_session *session, struct routine *routine)
+{
+    const struct pl_enclosing function = {.label = routine->function->func.name};
+    struct buf tokens = BUF_EMPTY;
+    routine->program = arena_new(&routine->arena, struct pl_program);
+    enum status status = pl__tokenize(&session->cx, routine->function->body, &tokens);
+    struct pl_parser parser = {.session = session,
+                               .routine = routine,
+                               .program = routine->program,
+                               .arena = &routine->arena,
+                               .diag = session->cx.diag,
+                               .at = (const struct pl_token *)tokens.data,
+                               .enclosing = &function,
+                               .variables_end = &routine->program->variables};
+    if (status == STATUS_OK) {
+        status = read_program(&parser);
+    }
+    if (status != STATUS_OK) {
+        routine__add_context(parser.diag,
+                             "compilation of PL/pgSQL function \"%s\" near line %d",
+                             function.label, parser.at->line);
+    }
+    buf_deinit(&tokens);
+    return status;
+}
+
+bool
+plpgsql_has_dynamic_sql(const struct pl_program *program)
+{
+    return program->has_dynamic_sql;
+}

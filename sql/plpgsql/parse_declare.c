@@ -1,0 +1,206 @@
+/* parse_declare.c: parameters and DECLARE. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/plpgsql/parser.h"
+
+static void
+add_name(struct pl_parser *p, const char *name, unsigned no)
+{
+    struct variable_name *added = arena_new(p->arena, struct variable_name);
+    const char *label = p->enclosing != NULL ? p->enclosing->label : NULL;
+    *added = (struct variable_name){p->names, name, label, no};
+    p->names = added;
+}
+
+struct pl_variable *
+pl__add_variable(struct pl_parser *p, const char *name, const struct type *type)
+{
+    struct pl_variable *variable = arena_new(p->arena, struct pl_variable);
+    *variable = (struct pl_variable){.no = p->program->variable_count++,
+                                     .declared = {.name = name, .type = type, .typmod = -1},
+                                     .is_dynamic = type == TYPE_RECORD};
+    *p->variables_end = variable;
+    p->variables_end = &variable->next;
+    add_name(p, name, variable->no);
+    return variable;
+}
+
+const struct pl_variable *
+pl__variable(const struct pl_parser *p, unsigned no)
+{
+    const struct pl_variable *variable = p->program->variables;
+    while (variable->no != no) {
+        variable = variable->next;
+    }
+    return variable;
+}
+
+void
+pl__add_parameters(struct pl_parser *p)
+{
+    const struct user_function *function = p->routine->function;
+    for (unsigned i = 0; i < function->parameter_count; i++) {
+        const struct user_parameter *one = &function->parameters[i];
+        struct pl_variable *variable =
+            pl__add_variable(p, arena_printf(p->arena, "$%u", i + 1), one->type);
+        if (one->name[0] != '\0') {
+            variable->declared.name = one->name;
+            add_name(p, one->name, i);
+        }
+    }
+    p->program->found = pl__add_variable(p, "found", TYPE_BOOL);
+}
+
+/* ---- types ---- */
+
+static enum status
+find_row_type(struct pl_parser *p, const char *const *names, unsigned count,
+              struct type_field *out)
+{
+    struct sql_context *cx = &p->session->cx;
+    const struct table_def *table;
+    TRY(catalog_get_table(cx, count > 1 ? names[count - 2] : NULL, names[count - 1], &table));
+    out->type = catalog_row_type(cx, table);
+    return out->type != NULL
+               ? STATUS_OK
+               : pl__unsupported(p, "%ROWTYPE of a system relation or a temporary table");
+}
+
+static enum status
+find_type_of(struct pl_parser *p, const char *const *names, unsigned count,
+             struct type_field *out)
+{
+    unsigned taken = 0;
+    const struct variable_name *variable = variable_find(p->names, names, count, &taken);
+    const struct table_def *table;
+    if (variable != NULL && taken == count) {
+        *out = pl__variable(p, variable->no)->declared;
+        return STATUS_OK;
+    }
+    if (count == 1) {
+        return pl__fail(p, SQLSTATE_SYNTAX_ERROR, "\"%s\" is not a known variable", names[0]);
+    }
+    TRY(catalog_get_table(&p->session->cx, count > 2 ? names[0] : NULL, names[count - 2],
+                          &table));
+    for (unsigned i = 0; i < table->column_count; i++) {
+        const struct column_def *column = &table->columns[i];
+        if (!column->dropped && strcmp(column->name, names[count - 1]) == 0) {
+            *out = (struct type_field){.type = column->type, .typmod = column->typmod};
+            return STATUS_OK;
+        }
+    }
+    return pl__fail(p, SQLSTATE_UNDEFINED_COLUMN,
+                    "column \"%s\" of relation \"%s\" does not exist", names[count - 1],
+                    table->name);
+}
+
+static enum status
+read_type(struct pl_parser *p, struct type_field *out)
+{
+    const struct pl_token *first = p->at, *end = pl__find(first, "COLLATE NOT DEFAULT := = %");
+    const char *names[3];
+    unsigned count;
+    struct ast_expr *cast;
+    *out = (struct type_field){.typmod = -1};
+    if (pl__is(end, "%")) {
+        TRY(pl__names(p, names, ARRAY_SIZE(names), &count));
+        TRY(pl__expect(p, "%"));
+        if (pl__take(p, "ROWTYPE")) {
+            return find_row_type(p, names, count, out);
+        }
+        TRY(pl__expect(p, "TYPE"));
+        return find_type_of(p, names, count, out);
+    }
+    if (first == end) {
+        return pl__syntax_error(p, "missing data type declaration");
+    }
+    p->at = end;
+    const char *text = pl__text(p, first, end);
+    TRY(parse_expression(arena_printf(p->arena, "CAST(NULL AS %s)", text), p->arena, &cast,
+                         p->diag));
+    if (cast->kind != AST_CAST) {
+        return pl__fail(p, SQLSTATE_SYNTAX_ERROR, "invalid type name \"%s\"", text);
+    }
+    return bind_type_name(&p->session->cx, &cast->type, &out->type, &out->typmod);
+}
+
+/* ---- declarations ---- */
+
+static enum status
+read_alias(struct pl_parser *p, const char *name)
+{
+    const char *names[2];
+    unsigned count, taken = 0;
+    TRY(pl__expect(p, "FOR"));
+    TRY(pl__names(p, names, ARRAY_SIZE(names), &count));
+    const struct variable_name *found = variable_find(p->names, names, count, &taken);
+    if (found == NULL || taken != count) {
+        return pl__fail(p, SQLSTATE_UNDEFINED_OBJECT, "variable \"%s\" does not exist",
+                        names[count - 1]);
+    }
+    add_name(p, name, found->no);
+    return STATUS_OK;
+}
+
+/* The default is read before the name is visible, so it may use an outer namesake. */
+static enum status
+read_variable(struct pl_parser *p, const char *name)
+{
+    struct pl_variable read = {.line = p->at[-1].line, .is_constant = pl__take(p, "CONSTANT")};
+    TRY(read_type(p, &read.declared));
+    const struct type *type = read.declared.type;
+    if (type != TYPE_RECORD && (type_named(type)->category == 'P' || type == TYPE_UNKNOWN)) {
+        return pl__fail(p, SQLSTATE_FEATURE_NOT_SUPPORTED, "variable \"%s\" has pseudo-type %s",
+                        name, type->sql_name);
+    }
+    if (pl__is(p->at, "COLLATE")) {
+        return pl__unsupported(p, "COLLATE of a variable");
+    }
+    read.not_null = pl__take(p, "NOT");
+    TRY(read.not_null ? pl__expect(p, "NULL") : STATUS_OK);
+    TRY(pl__take(p, "DEFAULT := =") ? pl__expression(p, ";", &read.initial) : STATUS_OK);
+    if (read.not_null && read.initial == NULL) {
+        return pl__fail(
+            p, SQLSTATE_NULL_VALUE_NOT_ALLOWED,
+            "variable \"%s\" must have a default value, since it's declared NOT NULL", name);
+    }
+    struct pl_variable *variable = pl__add_variable(p, name, type);
+    read.no = variable->no;
+    read.is_dynamic = variable->is_dynamic;
+    read.declared.name = name;
+    *variable = read;
+    return STATUS_OK;
+}
+
+static enum status
+read_declaration(struct pl_parser *p, const struct variable_name *outer)
+{
+    const char *name;
+    TRY(pl__name(p, &name));
+    for (const struct variable_name *one = p->names; one != outer; one = one->outer) {
+        if (strcmp(one->name, name) == 0) {
+            p->at--;
+            return pl__syntax_error(p, "duplicate declaration");
+        }
+    }
+    if (pl__is(p->at, "CURSOR SCROLL NO")) {
+        return pl__unsupported(p, "a cursor variable");
+    }
+    TRY(pl__take(p, "ALIAS") ? read_alias(p, name) : read_variable(p, name));
+    return pl__expect(p, ";");
+}
+
+enum status
+pl__declarations(struct pl_parser *p, struct pl_block *block)
+{
+    const struct variable_name *outer = p->names;
+    struct pl_variable **first = p->variables_end;
+    unsigned count_before = p->program->variable_count;
+    while (pl__take(p, "DECLARE")) {
+        while (!pl__is(p->at, "BEGIN DECLARE")) {
+            TRY(read_declaration(p, outer));
+            TRY(pl__check_size(p));
+        }
+    }
+    block->variables = *first;
+    block->variable_count = p->program->variable_count - count_before;
+    return STATUS_OK;
+}

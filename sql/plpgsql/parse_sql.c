@@ -1,0 +1,274 @@
+/* parse_sql.c: expressions, SQL statements, and the variables that take their results.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/plpgsql/parser.h"
+
+#include <stdlib.h>
+
+static struct ast_statement *
+tree_of(const struct pl_sql *sql)
+{
+    return (struct ast_statement *)(uintptr_t)sql->prepared->statements[0].ast;
+}
+
+/* The binder takes any variable for a parameter, but only the routine's own have numbers. */
+static enum status
+check_parameters(struct pl_parser *p, const struct pl_token *first, const struct pl_token *end)
+{
+    for (const struct pl_token *token = first; token < end; token++) {
+        const char *text = (const char *)token->text.data;
+        if (text[0] == '$' && pl__is_name(token) &&
+            strtoul(text + 1, NULL, 10) > p->routine->function->parameter_count) {
+            return pl__fail(p, SQLSTATE_UNDEFINED_PARAMETER, "there is no parameter %s",
+                            pl__text(p, token, token + 1));
+        }
+    }
+    return STATUS_OK;
+}
+
+/* `text` stands for the tokens from `first` up to the next one. */
+static enum status
+add_sql(struct pl_parser *p, const struct pl_token *first, const char *text,
+        struct pl_sql **sql_out)
+{
+    struct pl_sql *sql = *sql_out = arena_new(p->arena, struct pl_sql);
+    *sql = (struct pl_sql){.text = text,
+                           .noun = "SQL statement",
+                           .variables = {.names = p->names, .conflict = p->conflict}};
+    TRY(routine__add_text(p->session, p->routine, text, &sql->prepared));
+    if (sql->prepared->count != 1) {
+        return pl__syntax_error(p, "syntax error");
+    }
+    struct ast_statement *tree = tree_of(sql);
+    return statement__query(tree) != NULL ? check_parameters(p, first, p->at) : STATUS_OK;
+}
+
+static enum status
+skip_to(struct pl_parser *p, const char *ends, const char *noun)
+{
+    const struct pl_token *first = p->at;
+    p->at = pl__find(first, ends);
+    if (!pl__is(p->at, ends)) {
+        return pl__is(p->at, ";")
+                   ? pl__fail(p, SQLSTATE_SYNTAX_ERROR, "missing \"%.*s\" at end of SQL %s",
+                              (int)strcspn(ends, " "), ends, noun)
+                   : pl__syntax_error(p, "unexpected end of function definition");
+    }
+    return p->at > first ? STATUS_OK
+                         : pl__syntax_error(p, arena_printf(p->arena, "missing %s", noun));
+}
+
+/* The query is SELECT, `before`, the expression, and `after`. */
+static enum status
+read_expression(struct pl_parser *p, const char *ends, const char *before, const char *after,
+                struct pl_sql **sql_out)
+{
+    const struct pl_token *first = p->at;
+    TRY(skip_to(p, ends, "expression"));
+    const char *text = pl__text(p, first, p->at);
+    TRY(add_sql(p, first, arena_printf(p->arena, "SELECT %s%s%s", before, text, after),
+                sql_out));
+    (*sql_out)->text = text;
+    (*sql_out)->noun = "SQL expression";
+    enum ast_statement_kind kind = tree_of(*sql_out)->kind;
+    return kind == AST_SELECT || kind == AST_UNSUPPORTED
+               ? STATUS_OK
+               : pl__fail(p, SQLSTATE_SYNTAX_ERROR, "syntax error at or near \"INTO\"");
+}
+
+enum status
+pl__expression(struct pl_parser *p, const char *ends, struct pl_sql **sql_out)
+{
+    return read_expression(p, ends, "", "", sql_out);
+}
+
+enum status
+pl__expressions(struct pl_parser *p, const char *ends, struct pl_sql **list_out)
+{
+    do {
+        TRY(pl__expression(p, ends, list_out));
+        list_out = &(*list_out)->next;
+    } while (pl__take(p, ","));
+    return STATUS_OK;
+}
+
+enum status
+pl__case_test(struct pl_parser *p, const struct pl_variable *operand, struct pl_sql **sql_out)
+{
+    return read_expression(p, "THEN", arena_printf(p->arena, "$%u IN (", operand->no + 1), ")",
+                           sql_out);
+}
+
+/* ---- targets ---- */
+
+enum status
+pl__target(struct pl_parser *p, struct pl_target **target_out)
+{
+    const struct pl_token *first = p->at;
+    const char *names[3];
+    unsigned count, taken = 0;
+    struct pl_target *target = *target_out = arena_new(p->arena, struct pl_target);
+    TRY(pl__names(p, names, ARRAY_SIZE(names), &count));
+    const struct variable_name *found = variable_find(p->names, names, count, &taken);
+    target->variable = found != NULL ? pl__variable(p, found->no) : NULL;
+    target->field = count > taken ? names[taken] : NULL;
+    if (found == NULL || (target->field != NULL &&
+                          !type_is_row(type_without_domain(target->variable->declared.type)))) {
+        return pl__fail(p, SQLSTATE_SYNTAX_ERROR, "\"%s\" is not a known variable",
+                        pl__text(p, first, p->at));
+    }
+    if (count > taken + 1) {
+        return pl__unsupported(p, "assigning to a field of a field");
+    }
+    return !target->variable->is_constant
+               ? STATUS_OK
+               : pl__fail(p, pl__condition_code("error_in_assignment", NULL),
+                          "variable \"%s\" is declared CONSTANT", found->name);
+}
+
+enum status
+pl__targets(struct pl_parser *p, struct pl_target **list_out)
+{
+    do {
+        TRY(pl__target(p, list_out));
+        list_out = &(*list_out)->next;
+    } while (pl__take(p, ","));
+    return STATUS_OK;
+}
+
+/* `a[1] := x` is parsed as "SELECT a[1], x"; the first column becomes the place of the second.
+ */
+static enum status
+read_assignment_to_part(struct pl_parser *p, const struct pl_token *first,
+                        struct pl_statement *s)
+{
+    p->at = pl__find(p->at, ":= =");
+    const char *place = arena_printf(p->arena, "%s, ", pl__text(p, first, p->at));
+    TRY(pl__expect(p, ":= ="));
+    TRY(read_expression(p, ";", place, "", &s->sql));
+    struct ast_target_list *columns = &tree_of(s->sql)->select.targets;
+    if (tree_of(s->sql)->kind == AST_UNSUPPORTED) {
+        return STATUS_OK;
+    }
+    const struct ast_expr *root = columns->count == 2 ? columns->items[0].expr : NULL;
+    while (root != NULL && (root->kind == AST_SUBSCRIPT || root->kind == AST_SLICE ||
+                            root->kind == AST_FIELD)) {
+        root = root->args.items[0];
+    }
+    if (root == NULL || root->kind != AST_COLUMN) {
+        return pl__syntax_error(p, "syntax error");
+    }
+    columns->items[1].place = columns->items[0].expr;
+    *columns = (struct ast_target_list){1, &columns->items[1]};
+    return STATUS_OK;
+}
+
+enum status
+pl__read_assignment(struct pl_parser *p, struct pl_statement *s)
+{
+    const struct pl_token *first = p->at;
+    s->kind = PL_ASSIGN;
+    TRY(pl__target(p, &s->targets));
+    TRY(pl__take(p, ":= =") ? pl__expression(p, ";", &s->sql)
+                            : read_assignment_to_part(p, first, s));
+    s->sql->text = pl__text(p, first, p->at);
+    s->sql->noun = "PL/pgSQL assignment";
+    return STATUS_OK;
+}
+
+/* ---- statements ---- */
+
+static enum status
+read_into(struct pl_parser *p, struct pl_statement *s)
+{
+    if (s->targets != NULL) {
+        return pl__syntax_error(p, "INTO specified more than once");
+    }
+    p->at++;
+    s->is_strict = pl__take(p, "STRICT");
+    return pl__targets(p, &s->targets);
+}
+
+/* Only the rows that INTO looks at are computed and locked. */
+static void
+limit_rows(struct pl_parser *p, const struct pl_statement *s)
+{
+    struct ast_statement *tree = tree_of(s->sql);
+    if (s->targets != NULL && tree->kind == AST_SELECT && tree->select.limit == NULL) {
+        tree->select.limit = arena_new(p->arena, struct ast_expr);
+        *tree->select.limit =
+            (struct ast_expr){.kind = AST_INTEGER, .integer = 1 + s->is_strict};
+    }
+}
+
+enum status
+pl__read_sql(struct pl_parser *p, struct pl_statement *s)
+{
+    const struct pl_token *first = p->at, *end = pl__find(first, "");
+    s->kind = pl__is(first, "CALL") ? PL_CALL : pl__is(first, "DO") ? PL_DO : PL_SQL;
+    TRY(skip_to(p, ";", "statement"));
+    char *text = pl__text(p, first, end);
+    for (p->at = first + 1; p->at < end;) {
+        const struct pl_token *into = p->at;
+        if (!pl__is(into, "INTO") || pl__is(into - 1, "INSERT MERGE . AS")) {
+            p->at++;
+            continue;
+        }
+        TRY(read_into(p, s));
+        memset(text + (into->text.data - first->text.data), ' ',
+               strlen(pl__text(p, into, p->at)));
+    }
+    for (size_t size = strlen(text); size > 0 && text[size - 1] == ' ';) {
+        text[--size] = '\0';
+    }
+    TRY(add_sql(p, first, text, &s->sql));
+    limit_rows(p, s);
+    return STATUS_OK;
+}
+
+enum status
+pl__read_perform(struct pl_parser *p, struct pl_statement *s)
+{
+    const struct pl_token *first = ++p->at;
+    s->kind = PL_PERFORM;
+    p->at = pl__find(first, "");
+    return add_sql(p, first, arena_printf(p->arena, "SELECT %s", pl__text(p, first, p->at)),
+                   &s->sql);
+}
+
+static enum status
+read_dynamic_text(struct pl_parser *p, const char *ends, struct pl_statement *s)
+{
+    p->at++;
+    s->is_dynamic = p->program->has_dynamic_sql = true;
+    return pl__expression(p, ends, &s->sql);
+}
+
+enum status
+pl__read_execute(struct pl_parser *p, struct pl_statement *s)
+{
+    s->kind = PL_EXECUTE;
+    TRY(read_dynamic_text(p, "; INTO USING", s));
+    for (;;) {
+        if (pl__is(p->at, "INTO")) {
+            TRY(read_into(p, s));
+        } else if (s->arguments == NULL && pl__take(p, "USING")) {
+            TRY(pl__expressions(p, "; INTO ,", &s->arguments));
+        } else {
+            return STATUS_OK;
+        }
+    }
+}
+
+enum status
+pl__rows(struct pl_parser *p, const char *end, struct pl_statement *s)
+{
+    const struct pl_token *first = p->at;
+    if (!pl__is(first, "EXECUTE")) {
+        TRY(skip_to(p, end, "statement"));
+        return add_sql(p, first, pl__text(p, first, p->at), &s->sql);
+    }
+    TRY(read_dynamic_text(p, arena_printf(p->arena, "%s USING", end), s));
+    return pl__take(p, "USING")
+               ? pl__expressions(p, arena_printf(p->arena, "%s ,", end), &s->arguments)
+               : STATUS_OK;
+}

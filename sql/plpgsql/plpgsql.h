@@ -1,0 +1,18 @@
+/* plpgsql.h: the language PL/pgSQL.
+ *
+ * Promises: the meaning and the errors of PostgreSQL 15; docs/sql/plpgsql.md lists the
+ *           differences. A construct that is not built is refused with 0A000 by plpgsql_read().
+ * Owns:     the program lies in the arena of its routine; variables end with the call.
+ * Thread:   the session's.
+ * Fails:    in session->cx.diag, with a line of CONTEXT.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/session/routine.h"
+
+/* Parses the body into routine->program. It looks up the types of declarations, and checks the
+ * syntax of all SQL in the body. */
+MUST_CHECK enum status plpgsql_read(struct sql_session *session, struct routine *routine);
+MUST_CHECK enum status plpgsql_run(struct routine_call *call);
+/* Has the program an EXECUTE, whose statement is not among the routine's texts? */
+bool plpgsql_has_dynamic_sql(const struct pl_program *program);

@@ -1,0 +1,135 @@
+/* program.h: a body in PL/pgSQL as a tree. Only the plans in it change after parsing.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/bind/variables.h"
+#include "sql/plpgsql/plpgsql.h"
+
+/* An expression or an SQL statement. An expression is parsed as "SELECT expression". */
+struct pl_sql {
+    struct pl_sql *next; /* in a list of expressions */
+    struct sql_prepared *prepared;
+    const char *text;                /* as CONTEXT shows it */
+    const char *noun;                /* "SQL statement", "SQL expression" .. */
+    struct bind_variables variables; /* the arrays are made when it first runs */
+};
+
+struct pl_variable {
+    struct pl_variable *next;
+    unsigned no;
+    struct type_field declared;
+    bool is_dynamic; /* it takes the type of each value: a record, the operand of CASE */
+    bool is_constant, not_null;
+    struct pl_sql *initial; /* NULL: it starts as NULL */
+    int line;
+};
+
+/* The place that a value is stored in. */
+struct pl_target {
+    struct pl_target *next;
+    const struct pl_variable *variable;
+    const char *field; /* NULL: the whole variable */
+};
+
+enum pl_kind {
+#define PL_STATEMENT(kind, name, run) PL_##kind,
+#include "sql/plpgsql/statements.def"
+#undef PL_STATEMENT
+};
+
+/* A branch of IF or CASE. */
+struct pl_branch {
+    struct pl_branch *next;
+    struct pl_sql *condition; /* NULL: ELSE */
+    struct pl_statement *body;
+};
+
+struct pl_condition {
+    struct pl_condition *next;
+    const char *sqlstate; /* NULL: OTHERS */
+};
+
+struct pl_handler {
+    struct pl_handler *next;
+    struct pl_condition *conditions;
+    struct pl_statement *body;
+};
+
+struct pl_block {
+    struct pl_variable *variables; /* the first of `variable_count` in the program's list */
+    unsigned variable_count;
+    struct pl_handler *handlers;
+    const struct pl_variable *sqlstate, *sqlerrm; /* if there are handlers */
+};
+
+/* The options of RAISE .. USING, and the items of GET DIAGNOSTICS. */
+enum pl_item_kind {
+    ITEM_SQLSTATE,
+    ITEM_MESSAGE,
+    ITEM_DETAIL,
+    ITEM_HINT,
+    ITEM_COLUMN,
+    ITEM_CONSTRAINT,
+    ITEM_DATATYPE,
+    ITEM_TABLE,
+    ITEM_SCHEMA,
+    ITEM_CONTEXT,
+    ITEM_ROW_COUNT,
+};
+struct pl_item_name {
+    const char *option;  /* of RAISE; NULL: it is none */
+    const char *item;    /* of GET DIAGNOSTICS */
+    size_t offset, size; /* of its text in struct diag */
+};
+extern const struct pl_item_name pl__item_names[ITEM_ROW_COUNT + 1];
+
+struct pl_item {
+    struct pl_item *next;
+    enum pl_item_kind kind;
+    struct pl_sql *value;     /* RAISE */
+    struct pl_target *target; /* GET DIAGNOSTICS */
+};
+
+struct pl_raise {
+    const char *severity;
+    const char *condition, *sqlstate; /* as written, and its code; NULL: none */
+    const char *format;               /* NULL: none */
+};
+
+struct pl_statement {
+    struct pl_statement *next;
+    enum pl_kind kind;
+    int line;
+    struct pl_sql *sql; /* its expression, condition or query; NULL: none */
+    struct pl_sql
+        *arguments; /* USING; the values of RAISE; the rest of FOR; ASSERT's message */
+    struct pl_target *targets; /* of :=, INTO and loops; the operand of CASE */
+    struct pl_statement *body;
+    bool is_dynamic; /* `sql` gives the text of the statement */
+    bool is_strict, is_reverse;
+    struct pl_item *items;
+    union {
+        struct pl_block block;
+        struct pl_branch *branches;
+        struct pl_raise raise;
+        const struct pl_statement *left; /* the loop or block of EXIT and CONTINUE */
+    };
+};
+
+struct pl_program {
+    const char *signature; /* "f(integer)" */
+    /* The parameters come first, so that $n is variable n - 1. */
+    struct pl_variable *variables;
+    unsigned variable_count;
+    const struct pl_variable *found;
+    struct pl_statement *block;
+    struct row_shape *shapes; /* all that its records have had, each once */
+    bool has_dynamic_sql;
+};
+
+/* ---- conditions.c ---- */
+/* The code after `previous` (NULL: the first) that has this name; NULL: there is no more. */
+const char *pl__condition_code(const char *name, const char *previous);
+bool pl__is_sqlstate(const char *text);
+bool pl__condition_matches(const struct pl_condition *conditions, const char *sqlstate);
+enum status pl__report_unknown_condition(struct diag *diag, const char *name);

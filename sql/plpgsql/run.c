@@ -1,0 +1,136 @@
+/* run.c: a call from its arguments to its result; lists of statements, blocks and branches.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/thread.h"
+#include "sql/plpgsql/frame.h"
+
+enum status
+pl__locate(struct pl_frame *f, enum status status, int line, const char *where)
+{
+    if (status == STATUS_OK || f->has_context) {
+        return status;
+    }
+    f->has_context = true;
+    const char *signature = f->program->signature;
+    if (line > 0) {
+        routine__add_context(f->cx->diag, "PL/pgSQL function %s line %d %s", signature, line,
+                             where);
+    } else {
+        routine__add_context(f->cx->diag, "PL/pgSQL function %s%s%s", signature,
+                             where[0] != '\0' ? " " : "", where);
+    }
+    return status;
+}
+
+static enum status
+run_statement(struct pl_frame *f, const struct pl_statement *s)
+{
+    static const struct {
+        const char *where;
+        pl_run_fn *run;
+    } kinds[] = {
+#define PL_STATEMENT(kind, name, run) [PL_##kind] = {"at " name, pl__run_##run},
+#include "sql/plpgsql/statements.def"
+#undef PL_STATEMENT
+    };
+    struct arena_mark mark = arena_mark(&f->scratch);
+    enum status status = thread_check_stack(f->cx->diag);
+    if (status == STATUS_OK) {
+        status = kinds[s->kind].run(f, s);
+    }
+    arena_rewind(&f->scratch, mark);
+    return pl__locate(f, status, s->line, kinds[s->kind].where);
+}
+
+enum status
+pl__run_list(struct pl_frame *f, const struct pl_statement *list)
+{
+    for (const struct pl_statement *s = list; s != NULL && f->leaving == NULL; s = s->next) {
+        TRY(run_statement(f, s));
+    }
+    return STATUS_OK;
+}
+
+static enum status
+initialize(struct pl_frame *f, const struct pl_variable *variable)
+{
+    struct typed_value value = {TYPE_TEXT, {.is_null = true}};
+    TRY(variable->initial != NULL ? pl__evaluate(f, variable->initial, &value) : STATUS_OK);
+    return pl__set(f, variable, value);
+}
+
+enum status
+pl__run_block(struct pl_frame *f, const struct pl_statement *s)
+{
+    const struct pl_variable *variable = s->block.variables;
+    for (unsigned i = 0; i < s->block.variable_count; i++, variable = variable->next) {
+        TRY(pl__locate(f, initialize(f, variable), variable->line,
+                       "during statement block local variable initialization"));
+    }
+    TRY(s->block.handlers != NULL ? pl__run_guarded(f, s) : pl__run_list(f, s->body));
+    if (f->leaving != NULL && f->leaving->kind == PL_EXIT && f->leaving->left == s) {
+        f->leaving = NULL;
+    }
+    return STATUS_OK;
+}
+
+enum status
+pl__run_branches(struct pl_frame *f, const struct pl_statement *s)
+{
+    for (const struct pl_branch *branch = s->branches; branch != NULL; branch = branch->next) {
+        bool holds = true;
+        TRY(branch->condition != NULL ? pl__test(f, branch->condition, &holds) : STATUS_OK);
+        if (holds) {
+            return pl__run_list(f, branch->body);
+        }
+    }
+    if (s->kind == PL_IF) {
+        return STATUS_OK;
+    }
+    pl__error(f, "case_not_found", "case not found");
+    diag_hint(f->cx->diag, "CASE statement is missing ELSE part.");
+    return STATUS_INVALID;
+}
+
+enum status
+pl__run_case(struct pl_frame *f, const struct pl_statement *s)
+{
+    TRY(s->sql != NULL ? pl__run_assign(f, s) : STATUS_OK);
+    return pl__run_branches(f, s);
+}
+
+static enum status
+run_program(struct pl_frame *f)
+{
+    static const struct pl_statement last_return = {.kind = PL_RETURN};
+    const struct user_function *function = f->call->routine->function;
+    const struct pl_variable *variable = f->program->variables;
+    const struct value *argument = f->call->args;
+    for (unsigned i = 0; i < function->parameter_count; i++, variable = variable->next) {
+        if (parameter_is_input(function->parameters[i].mode)) {
+            TRY(pl__set(f, variable,
+                        (struct typed_value){variable->declared.type, *argument++}));
+        }
+    }
+    TRY(pl__run_list(f, f->program->block));
+    if (f->leaving != NULL) {
+        return STATUS_OK;
+    }
+    return function->returns_set || function->output_count > 0 ||
+                   function->func.result == TYPE_VOID
+               ? pl__run_return(f, &last_return)
+               : pl__error(f, "function_executed_no_return_statement",
+                           "control reached end of function without RETURN");
+}
+
+enum status
+plpgsql_run(struct routine_call *call)
+{
+    struct pl_frame frame = {
+        .call = call, .cx = &call->session->cx, .program = call->routine->program};
+    arena_init(&frame.scratch);
+    pl__open_variables(&frame);
+    enum status status = pl__locate(&frame, run_program(&frame), 0, "");
+    pl__close_variables(&frame);
+    arena_deinit(&frame.scratch);
+    return status;
+}

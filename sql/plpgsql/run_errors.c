@@ -1,0 +1,215 @@
+/* run_errors.c: RAISE, ASSERT, EXCEPTION and GET DIAGNOSTICS.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/plpgsql/frame.h"
+#include "sql/types/utf8.h"
+
+#include <stdio.h>
+
+/* ---- RAISE ---- */
+
+static enum status
+format_message(struct pl_frame *f, const struct pl_statement *s, const char **message_out)
+{
+    char *message = arena_zalloc(&f->scratch, DIAG_TEXT_MAX);
+    size_t size = 0;
+    struct pl_sql *argument = s->arguments;
+    for (const char *at = s->raise.format; *at != '\0'; at++) {
+        struct slice piece = slice_make(at, 1);
+        if (at[0] == '%' && at[1] == '%') {
+            at++;
+        } else if (at[0] == '%') {
+            const char *text;
+            TRY(pl__evaluate_text(f, argument, &text));
+            piece = slice_from_text(text != NULL ? text : "<NULL>");
+            argument = argument->next;
+        }
+        piece.size = MIN(piece.size, DIAG_TEXT_MAX - 1 - size);
+        memcpy(message + size, piece.data, piece.size);
+        size += piece.size;
+    }
+    *message_out = message;
+    return STATUS_OK;
+}
+
+/* `parts` are by pl_item_kind. */
+static enum status
+read_options(struct pl_frame *f, const struct pl_item *items, const char **parts)
+{
+    for (const struct pl_item *item = items; item != NULL; item = item->next) {
+        const char *text;
+        TRY(pl__evaluate_text(f, item->value, &text));
+        if (text == NULL) {
+            return pl__error(f, "null_value_not_allowed",
+                             "RAISE statement option cannot be null");
+        }
+        if (parts[item->kind] != NULL) {
+            return pl__error(f, "syntax_error", "RAISE option already specified: %s",
+                             pl__item_names[item->kind].option);
+        }
+        parts[item->kind] = text;
+    }
+    return STATUS_OK;
+}
+
+/* Turns the name of a condition into its code, and fills in what was left out. */
+static enum status
+complete_parts(struct pl_frame *f, const struct pl_raise *raise, const char **parts)
+{
+    const char *condition = parts[ITEM_SQLSTATE], *code = condition;
+    if (condition != NULL && !pl__is_sqlstate(condition)) {
+        code = pl__condition_code(condition, NULL);
+        if (code == NULL) {
+            return pl__report_unknown_condition(f->cx->diag, condition);
+        }
+    }
+    if (raise->severity == NULL && (code == NULL || strcmp(code, SQLSTATE_SUCCESS) == 0)) {
+        code = pl__condition_code("raise_exception", NULL);
+    } else if (code == NULL) {
+        code = strcmp(raise->severity, "WARNING") == 0 ? SQLSTATE_WARNING : SQLSTATE_SUCCESS;
+    }
+    /* The router of another node takes these for a lost primary, and would try again. */
+    if (strncmp(code, "RN", 2) == 0 || strcmp(code, SQLSTATE_ADMIN_SHUTDOWN) == 0) {
+        return pl__error(f, "feature_not_supported", "RAISE with SQLSTATE %s is not supported",
+                         code);
+    }
+    parts[ITEM_SQLSTATE] = code;
+    if (parts[ITEM_MESSAGE] == NULL) {
+        parts[ITEM_MESSAGE] = condition != NULL ? condition : code;
+    }
+    return STATUS_OK;
+}
+
+static enum status
+raise_again(struct pl_frame *f)
+{
+    if (f->caught == NULL) {
+        return pl__error(
+            f, "stacked_diagnostics_accessed_without_active_handler",
+            "RAISE without parameters cannot be used outside an exception handler");
+    }
+    *f->cx->diag = *f->caught;
+    f->has_context = true;
+    return f->caught->status;
+}
+
+enum status
+pl__run_raise(struct pl_frame *f, const struct pl_statement *s)
+{
+    const struct pl_raise *raise = &s->raise;
+    const char *parts[ITEM_CONTEXT] = {[ITEM_SQLSTATE] = raise->condition};
+    if (raise->condition == NULL && raise->format == NULL && s->items == NULL) {
+        return raise_again(f);
+    }
+    TRY(raise->format != NULL ? format_message(f, s, &parts[ITEM_MESSAGE]) : STATUS_OK);
+    TRY(read_options(f, s->items, parts));
+    TRY(complete_parts(f, raise, parts));
+    struct diag *diag = f->cx->diag;
+    diag_fail(diag, STATUS_INVALID, parts[ITEM_SQLSTATE], "%s", parts[ITEM_MESSAGE]);
+    for (unsigned kind = ITEM_DETAIL; kind < ITEM_CONTEXT; kind++) {
+        snprintf((char *)diag + pl__item_names[kind].offset, pl__item_names[kind].size, "%s",
+                 parts[kind] != NULL ? parts[kind] : "");
+    }
+    if (raise->severity == NULL) {
+        return STATUS_INVALID;
+    }
+    struct sql_session *session = f->call->session;
+    routine__add_context(diag, "PL/pgSQL function %s line %d at RAISE", f->program->signature,
+                         s->line);
+    session__report(session, session->sink, raise->severity, diag);
+    diag_clear(diag);
+    return STATUS_OK;
+}
+
+enum status
+pl__run_assert(struct pl_frame *f, const struct pl_statement *s)
+{
+    const char *message = NULL;
+    bool holds;
+    TRY(pl__test(f, s->sql, &holds));
+    if (holds) {
+        return STATUS_OK;
+    }
+    TRY(s->arguments != NULL ? pl__evaluate_text(f, s->arguments, &message) : STATUS_OK);
+    return pl__error(f, "assert_failure", "%s", message != NULL ? message : "assertion failed");
+}
+
+/* ---- handlers ---- */
+
+/* A diag may have cut its text in the middle of a character. */
+static struct typed_value
+text_value(struct pl_frame *f, const char *text)
+{
+    char *copy = arena_strdup(&f->scratch, text);
+    utf8_mend(copy);
+    return (struct typed_value){TYPE_TEXT, {.bytes = slice_from_text(copy)}};
+}
+
+enum status
+pl__run_diagnostics(struct pl_frame *f, const struct pl_statement *s)
+{
+    if (s->kind == PL_GET_STACKED && f->caught == NULL) {
+        return pl__error(f, "stacked_diagnostics_accessed_without_active_handler",
+                         "GET STACKED DIAGNOSTICS cannot be used outside an exception handler");
+    }
+    for (const struct pl_item *item = s->items; item != NULL; item = item->next) {
+        struct typed_value value = {TYPE_INT8, {.i64 = (int64_t)f->row_count}};
+        if (s->kind == PL_GET_STACKED) {
+            value = text_value(f, (const char *)f->caught + pl__item_names[item->kind].offset);
+        }
+        TRY(pl__store(f, item->target, value));
+    }
+    return STATUS_OK;
+}
+
+/* A cancel, the loss of the primary and damaged data end the statement in any case. */
+static const struct pl_handler *
+find_handler(const struct pl_block *block, const struct diag *diag)
+{
+    const struct pl_handler *handler = block->handlers;
+    if (diag->status == STATUS_CANCELLED || diag->status == STATUS_NOT_LEADER ||
+        diag->status == STATUS_CORRUPT || diag->status == STATUS_IO) {
+        return NULL;
+    }
+    while (handler != NULL && !pl__condition_matches(handler->conditions, diag->sqlstate)) {
+        handler = handler->next;
+    }
+    return handler;
+}
+
+static enum status
+run_handler(struct pl_frame *f, const struct pl_block *block, const struct pl_handler *handler)
+{
+    const struct diag *outer = f->caught;
+    struct diag *caught = arena_alloc(&f->scratch, sizeof(*caught));
+    *caught = *f->cx->diag;
+    diag_clear(f->cx->diag);
+    f->has_context = false;
+    f->leaving = NULL;
+    TRY(pl__set(f, block->sqlstate, text_value(f, caught->sqlstate)));
+    TRY(pl__set(f, block->sqlerrm, text_value(f, caught->message)));
+    f->caught = caught;
+    enum status status = pl__run_list(f, handler->body);
+    f->caught = outer;
+    return status;
+}
+
+/* The vantage brings back a catalog that goes with the snapshot, whatever was undone. */
+enum status
+pl__run_guarded(struct pl_frame *f, const struct pl_statement *s)
+{
+    struct sql_session *session = f->call->session;
+    struct savepoint savepoint;
+    struct vantage vantage;
+    vantage__save(session, &vantage);
+    session__set_savepoint(session, &savepoint, "");
+    enum status status = pl__run_list(f, s->body);
+    if (status != STATUS_OK) {
+        session__rollback_to(session, &savepoint,
+                             session->definition_count != vantage.definition_count);
+    }
+    session__release_savepoint(session, &savepoint);
+    vantage__restore(session, &vantage);
+    const struct pl_handler *handler =
+        status == STATUS_OK ? NULL : find_handler(&s->block, f->cx->diag);
+    return handler != NULL ? run_handler(f, &s->block, handler) : status;
+}

@@ -1,0 +1,137 @@
+/* run_loops.c: loops, EXIT and CONTINUE. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/plpgsql/frame.h"
+
+/* One round. *is_over_out: the loop is being left. */
+static enum status
+run_round(struct pl_frame *f, const struct pl_statement *loop, bool *is_over_out)
+{
+    *is_over_out = true;
+    TRY(txn_check(f->cx->txn, f->cx->diag)); /* the body may be empty */
+    TRY(pl__run_list(f, loop->body));
+    const struct pl_statement *leaving = f->leaving;
+    bool is_meant = leaving != NULL && leaving->kind != PL_RETURN && leaving->left == loop;
+    *is_over_out = leaving != NULL && !(is_meant && leaving->kind == PL_CONTINUE);
+    f->leaving = is_meant ? NULL : leaving;
+    return STATUS_OK;
+}
+
+enum status
+pl__run_exit(struct pl_frame *f, const struct pl_statement *s)
+{
+    bool holds = true;
+    TRY(s->sql != NULL ? pl__test(f, s->sql, &holds) : STATUS_OK);
+    f->leaving = holds ? s : NULL;
+    return STATUS_OK;
+}
+
+enum status
+pl__run_while(struct pl_frame *f, const struct pl_statement *s)
+{
+    for (bool holds = true, is_over = false; !is_over;) {
+        TRY(s->sql != NULL ? pl__test(f, s->sql, &holds) : STATUS_OK);
+        if (!holds) {
+            break;
+        }
+        TRY(run_round(f, s, &is_over));
+    }
+    return STATUS_OK;
+}
+
+static enum status
+read_integer(struct pl_frame *f, struct pl_sql *sql, const char *noun, int64_t *number_out)
+{
+    struct value value;
+    TRY(pl__evaluate_as(f, sql, TYPE_INT4, &value));
+    if (value.is_null) {
+        return pl__error(f, "null_value_not_allowed", "%s of FOR loop cannot be null", noun);
+    }
+    *number_out = value.i32;
+    return STATUS_OK;
+}
+
+enum status
+pl__run_for_integers(struct pl_frame *f, const struct pl_statement *s)
+{
+    int64_t first = 0, last = 0, step = 1;
+    bool is_over = false;
+    TRY(read_integer(f, s->sql, "lower bound", &first));
+    TRY(read_integer(f, s->arguments, "upper bound", &last));
+    TRY(s->arguments->next != NULL ? read_integer(f, s->arguments->next, "BY value", &step)
+                                   : STATUS_OK);
+    if (step <= 0) {
+        return pl__error(f, "invalid_parameter_value",
+                         "BY value of FOR loop must be greater than zero");
+    }
+    int64_t at = first;
+    for (; !is_over && (s->is_reverse ? at >= last : at <= last);
+         at += s->is_reverse ? -step : step) {
+        f->values[s->targets->variable->no] = (struct value){.i32 = (int32_t)at};
+        TRY(run_round(f, s, &is_over));
+    }
+    pl__set_found(f, at != first);
+    return STATUS_OK;
+}
+
+/* pl_rows.take */
+static enum status
+run_with_row(struct pl_frame *f, struct pl_rows *rows, struct typed_value row)
+{
+    TRY(pl__store_row(f, rows->statement->targets, row));
+    return run_round(f, rows->statement, &rows->is_done);
+}
+
+enum status
+pl__run_for_rows(struct pl_frame *f, const struct pl_statement *s)
+{
+    struct pl_rows rows = {.statement = s, .take = run_with_row};
+    TRY(pl__each_row(f, &rows));
+    if (!rows.has_result) {
+        return pl__error(f, "invalid_cursor_definition",
+                         "cannot loop over a query that returns no rows");
+    }
+    TRY(rows.taken_count == 0 ? pl__store_row(f, s->targets, rows.no_row) : STATUS_OK);
+    pl__set_found(f, rows.taken_count > 0);
+    return STATUS_OK;
+}
+
+static enum status
+check_foreach(struct pl_frame *f, const struct pl_statement *s, struct typed_value array)
+{
+    const struct pl_target *target = s->targets;
+    if (array.value.is_null) {
+        return pl__error(f, "null_value_not_allowed", "FOREACH expression must not be null");
+    }
+    if (!type_is_array(array.type)) {
+        return pl__error(f, "datatype_mismatch",
+                         "FOREACH expression must yield an array, not type %s",
+                         array.type->sql_name);
+    }
+    if (target->next != NULL && !type_is_row(array.type->element_type)) {
+        return pl__error(f, "datatype_mismatch",
+                         "cannot assign non-composite value to a row variable");
+    }
+    return target->field != NULL || !type_is_array(target->variable->declared.type)
+               ? STATUS_OK
+               : pl__error(f, "datatype_mismatch",
+                           "FOREACH loop variable must not be of an array type");
+}
+
+enum status
+pl__run_foreach(struct pl_frame *f, const struct pl_statement *s)
+{
+    struct typed_value array;
+    TRY(pl__evaluate(f, s->sql, &array));
+    array.type = type_without_domain(array.type);
+    TRY(check_foreach(f, s, array));
+    struct array elements = array_open(array.type, array.value.bytes);
+    struct typed_value element = {.type = array.type->element_type};
+    for (bool is_over = false; !is_over && array_next(&elements, &element.value);) {
+        struct arena_mark mark = arena_mark(&f->scratch);
+        TRY(s->targets->next != NULL ? pl__store_row(f, s->targets, element)
+                                     : pl__store(f, s->targets, element));
+        arena_rewind(&f->scratch, mark);
+        TRY(run_round(f, s, &is_over));
+    }
+    pl__set_found(f, elements.count > 0);
+    return STATUS_OK;
+}

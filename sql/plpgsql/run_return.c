@@ -1,0 +1,167 @@
+/* run_return.c: RETURN, RETURN NEXT and RETURN QUERY. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/plpgsql/frame.h"
+#include "sql/types/record.h"
+
+static const struct user_function *
+function_of(const struct pl_frame *f)
+{
+    return f->call->routine->function;
+}
+
+/* The columns that a row of the result has. */
+static unsigned
+result_columns(const struct pl_frame *f, const struct type_field **columns_out)
+{
+    const struct user_function *function = function_of(f);
+    const struct type *type = type_without_domain(function->func.result);
+    *columns_out = function->output_count > 1 ? function->outputs : type->fields;
+    return function->output_count > 1 ? function->output_count : type->field_count;
+}
+
+/* Unlike an assignment, a result is not converted field by field. */
+static enum status
+check_columns(struct pl_frame *f, struct typed_value row, const struct type_field *wanted,
+              unsigned count, const char *message)
+{
+    struct record fields = record_open(type_without_domain(row.type), row.value.bytes);
+    struct record_field field;
+    unsigned given = fields.left;
+    for (unsigned i = 0; i < count && record_next(&fields, &field); i++) {
+        bool is_literal = field.type == TYPE_UNKNOWN;
+        if (field.type->oid != wanted[i].type->oid && !is_literal) {
+            pl__error(f, "datatype_mismatch", "%s", message);
+            diag_detail(f->cx->diag,
+                        "Returned type %s does not match expected type %s in column %u.",
+                        field.type->sql_name, wanted[i].type->sql_name, i + 1);
+            return STATUS_INVALID;
+        }
+    }
+    if (given == count) {
+        return STATUS_OK;
+    }
+    pl__error(f, "datatype_mismatch", "%s", message);
+    diag_detail(f->cx->diag,
+                "Number of returned columns (%u) does not match expected column count (%u).",
+                given, count);
+    return STATUS_INVALID;
+}
+
+static enum status
+give(struct pl_frame *f, struct typed_value value)
+{
+    const struct type_field result = {.type = function_of(f)->func.result, .typmod = -1};
+    TRY(pl__cast(f, &value, &result));
+    return routine__give(f->call, &value.value);
+}
+
+/* `values` has one for each OUT parameter. */
+static enum status
+give_record(struct pl_frame *f, const struct value *values)
+{
+    const struct user_function *function = function_of(f);
+    struct record_builder builder;
+    struct value row = {0};
+    record_begin(&builder, TYPE_RECORD);
+    for (unsigned i = 0; i < function->output_count; i++) {
+        const struct type_field *output = &function->outputs[i];
+        record_add(&builder, &(struct record_field){slice_from_text(output->name), output->type,
+                                                    -1, values[i]});
+    }
+    TRY(record_finish(&builder, STATUS_OK, &f->scratch, &row.bytes, f->cx->diag));
+    return routine__give(f->call, &row);
+}
+
+static enum status
+give_outputs(struct pl_frame *f)
+{
+    const struct user_function *function = function_of(f);
+    struct value *values = arena_array(&f->scratch, struct value, function->output_count + 1);
+    for (unsigned i = 0, count = 0; i < function->parameter_count; i++) {
+        if (parameter_is_output(function->parameters[i].mode)) {
+            values[count++] = f->values[i];
+        }
+    }
+    /* Without outputs the zeroed value is that of type void. */
+    return function->output_count > 1 ? give_record(f, values) : routine__give(f->call, values);
+}
+
+static enum status
+give_expression(struct pl_frame *f, const struct pl_statement *s)
+{
+    const struct type_field *columns;
+    struct typed_value value;
+    bool is_next = s->kind == PL_RETURN_NEXT;
+    TRY(pl__evaluate(f, s->sql, &value));
+    if (!value.value.is_null && type_is_row(type_without_domain(function_of(f)->func.result))) {
+        if (!type_is_row(type_without_domain(value.type))) {
+            return pl__error(f, "datatype_mismatch",
+                             "cannot return non-composite value from function returning "
+                             "composite type");
+        }
+        unsigned count = result_columns(f, &columns);
+        TRY(check_columns(f, value, columns, count,
+                          is_next
+                              ? "wrong record type supplied in RETURN NEXT"
+                              : "returned record type does not match expected record type"));
+    }
+    enum status status = give(f, value);
+    return is_next ? status
+                   : pl__locate(f, status, 0,
+                                "while casting return value to function's return type");
+}
+
+enum status
+pl__run_return_next(struct pl_frame *f, const struct pl_statement *s)
+{
+    return s->sql != NULL ? give_expression(f, s) : give_outputs(f);
+}
+
+enum status
+pl__run_return(struct pl_frame *f, const struct pl_statement *s)
+{
+    TRY(function_of(f)->returns_set ? STATUS_OK : pl__run_return_next(f, s));
+    f->leaving = s;
+    return STATUS_OK;
+}
+
+static enum status
+check_query_row(struct pl_frame *f, struct typed_value row)
+{
+    const struct type_field only = {.type = function_of(f)->func.result}, *columns = &only;
+    unsigned count =
+        type_is_row(type_without_domain(only.type)) ? result_columns(f, &columns) : 1;
+    return check_columns(f, row, columns, count,
+                         "structure of query does not match function result type");
+}
+
+/* pl_rows.take */
+static enum status
+give_query_row(struct pl_frame *f, struct pl_rows *rows, struct typed_value row)
+{
+    const struct user_function *function = function_of(f);
+    TRY(rows->taken_count == 0 ? check_query_row(f, row) : STATUS_OK);
+    if (type_is_composite(type_without_domain(function->func.result))) {
+        return give(f, row);
+    }
+    struct record fields = record_open(TYPE_RECORD, row.value.bytes);
+    struct record_field field;
+    struct value *values = arena_array(&f->scratch, struct value, fields.left);
+    for (unsigned i = 0; record_next(&fields, &field); i++) {
+        values[i] = field.value;
+    }
+    return function->output_count > 1 ? give_record(f, values) : routine__give(f->call, values);
+}
+
+enum status
+pl__run_return_query(struct pl_frame *f, const struct pl_statement *s)
+{
+    struct pl_rows rows = {.statement = s, .take = give_query_row};
+    TRY(pl__each_row(f, &rows));
+    if (!rows.has_result) {
+        return pl__error(f, "syntax_error", "query does not return tuples");
+    }
+    TRY(rows.taken_count == 0 ? check_query_row(f, rows.no_row) : STATUS_OK);
+    f->row_count = rows.taken_count;
+    pl__set_found(f, rows.taken_count > 0);
+    return STATUS_OK;
+}

@@ -1,0 +1,358 @@
+/* run_sql.c: expressions and SQL statements. Both run as queries whose parameters are the
+ * variables of the frame.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/plpgsql/frame.h"
+#include "sql/types/record.h"
+
+static struct value
+copy_value(struct pl_frame *f, const struct type *type, struct value value)
+{
+    if (!value.is_null && type->physical == PHYSICAL_BYTES) {
+        value.bytes = arena_copy(&f->scratch, value.bytes);
+    }
+    return value;
+}
+
+/* A plan lasts as long as the records that it uses keep their fields. */
+static void
+describe_variables(struct pl_frame *f, struct pl_sql *sql)
+{
+    struct compiled *compiled = &sql->prepared->statements[0];
+    struct bind_variables *variables = &sql->variables;
+    unsigned count = f->program->variable_count;
+    if (variables->used == NULL) {
+        struct arena *arena = &sql->prepared->arena;
+        variables->used = arena_array(arena, bool, count);
+        variables->shapes = arena_array(arena, const struct row_shape *, count);
+        compiled->params =
+            (struct bind_params){.count = count,
+                                 .capacity = count,
+                                 .types = arena_array(arena, const struct type *, count),
+                                 .is_closed = true,
+                                 .variables = variables};
+    }
+    for (unsigned i = 0; i < count; i++) {
+        if (variables->used[i] && (compiled->params.types[i] != f->types[i] ||
+                                   variables->shapes[i] != f->shapes[i])) {
+            plan_unit__unref(compiled->unit);
+            compiled->unit = NULL;
+        }
+        compiled->params.types[i] = f->types[i];
+        variables->shapes[i] = f->shapes[i];
+    }
+}
+
+/* As in PostgreSQL, an error with a position gets no line for its statement. */
+static enum status
+name_statement(struct pl_frame *f, enum status status, const char *noun, const char *text)
+{
+    if (status != STATUS_OK && f->cx->diag->position == 0) {
+        routine__add_context(f->cx->diag, "%s \"%s\"", noun, text);
+    }
+    return status;
+}
+
+/* ---- expressions ---- */
+
+static enum status
+read_value(struct pl_frame *f, struct routine_query *query, struct typed_value *value_out)
+{
+    struct batch *batch;
+    if (query->column_count != 1) {
+        return pl__error(f, "syntax_error", "query returned %u columns", query->column_count);
+    }
+    value_out->type = query->columns[0].type;
+    TRY(routine_query__next(query, &batch));
+    if (batch != NULL) {
+        vector_get(&batch->columns[0], 0, &value_out->value);
+        value_out->value = copy_value(f, value_out->type, value_out->value);
+        TRY(routine_query__next(query, &batch));
+    }
+    return query->row_count <= 1
+               ? STATUS_OK
+               : pl__error(f, "cardinality_violation", "query returned more than one row");
+}
+
+enum status
+pl__evaluate(struct pl_frame *f, struct pl_sql *sql, struct typed_value *value_out)
+{
+    struct compiled *compiled = &sql->prepared->statements[0];
+    struct routine_query query;
+    *value_out = (struct typed_value){TYPE_TEXT, {.is_null = true}};
+    describe_variables(f, sql);
+    enum status status =
+        routine_query__open(&query, f->call, sql->prepared, compiled, f->values);
+    if (status == STATUS_OK) {
+        status = read_value(f, &query, value_out);
+    }
+    routine_query__close(&query);
+    bool reads_rows = compiled->ast->kind == AST_SELECT && compiled->ast->select.from.count > 0;
+    return reads_rows ? name_statement(f, status, sql->noun, sql->text) : status;
+}
+
+enum status
+pl__evaluate_as(struct pl_frame *f, struct pl_sql *sql, const struct type *type,
+                struct value *value_out)
+{
+    struct typed_value value;
+    *value_out = (struct value){.is_null = true};
+    TRY(pl__evaluate(f, sql, &value));
+    TRY(pl__cast(f, &value, &(struct type_field){.type = type, .typmod = -1}));
+    *value_out = value.value;
+    return STATUS_OK;
+}
+
+enum status
+pl__test(struct pl_frame *f, struct pl_sql *sql, bool *holds_out)
+{
+    struct arena_mark mark = arena_mark(&f->scratch);
+    struct value value;
+    enum status status = pl__evaluate_as(f, sql, TYPE_BOOL, &value);
+    arena_rewind(&f->scratch, mark);
+    *holds_out = !value.is_null && value.b;
+    return status;
+}
+
+enum status
+pl__evaluate_text(struct pl_frame *f, struct pl_sql *sql, const char **text_out)
+{
+    struct typed_value value;
+    struct buf text = BUF_EMPTY;
+    *text_out = NULL;
+    TRY(pl__evaluate(f, sql, &value));
+    if (value.value.is_null) {
+        return STATUS_OK;
+    }
+    struct sql_context cx = *f->cx;
+    cx.arena = &f->scratch;
+    enum status status = value_show(&cx, value.type, &value.value, &text);
+    *text_out = arena_strndup(&f->scratch, text.data, text.size);
+    buf_deinit(&text);
+    return status;
+}
+
+/* ---- statements ---- */
+
+/* `batch` NULL: NULL in each column. */
+static enum status
+make_row(struct pl_frame *f, const struct routine_query *query, const struct batch *batch,
+         unsigned row, struct typed_value *row_out)
+{
+    struct record_builder builder;
+    record_begin(&builder, TYPE_RECORD);
+    for (unsigned i = 0; i < query->column_count; i++) {
+        struct record_field field = {.name = slice_from_text(query->columns[i].name),
+                                     .type = query->columns[i].type,
+                                     .typmod = -1,
+                                     .value.is_null = true};
+        if (batch != NULL) {
+            vector_get(&batch->columns[i], row, &field.value);
+        }
+        record_add(&builder, &field);
+    }
+    *row_out = (struct typed_value){.type = TYPE_RECORD};
+    return record_finish(&builder, STATUS_OK, &f->scratch, &row_out->value.bytes, f->cx->diag);
+}
+
+static enum status
+take_batch(struct pl_frame *f, struct pl_rows *rows, const struct routine_query *query,
+           const struct batch *batch)
+{
+    for (unsigned i = 0; !rows->is_done && i < batch->row_count; i++) {
+        struct arena_mark mark = arena_mark(&f->scratch);
+        struct typed_value row;
+        TRY(make_row(f, query, batch, i, &row));
+        TRY(rows->take(f, rows, row));
+        rows->taken_count++;
+        arena_rewind(&f->scratch, mark);
+    }
+    return STATUS_OK;
+}
+
+/* A query that only reads ends with the last row that is wanted. */
+static enum status
+take_rows(struct pl_frame *f, struct pl_rows *rows, struct routine_query *query,
+          const char *text)
+{
+    rows->has_result = query->has_result;
+    rows->changes = routine_query__changes_rows(query);
+    rows->taken_count = 0;
+    rows->is_done = false;
+    for (struct batch *batch; !rows->is_done || rows->changes;) {
+        TRY(name_statement(f, routine_query__next(query, &batch), "SQL statement", text));
+        if (batch == NULL) {
+            break;
+        }
+        TRY(rows->take == NULL ? STATUS_OK : take_batch(f, rows, query, batch));
+    }
+    rows->row_count = rows->is_done && !rows->changes ? rows->taken_count : query->row_count;
+    return rows->take != NULL && rows->taken_count == 0
+               ? make_row(f, query, NULL, 0, &rows->no_row)
+               : STATUS_OK;
+}
+
+static enum status
+run_statement(struct pl_frame *f, struct pl_rows *rows, struct sql_prepared *prepared,
+              struct compiled *compiled, const struct value *params)
+{
+    struct routine_query query;
+    enum status status =
+        name_statement(f, routine_query__open(&query, f->call, prepared, compiled, params),
+                       "SQL statement", prepared->text);
+    if (status == STATUS_OK) {
+        status = take_rows(f, rows, &query, prepared->text);
+    }
+    routine_query__close(&query);
+    return status;
+}
+
+/* Variables may change while rows are taken, so the query gets their present values. */
+static enum status
+run_static(struct pl_frame *f, struct pl_rows *rows)
+{
+    struct pl_sql *sql = rows->statement->sql;
+    struct compiled *compiled = &sql->prepared->statements[0];
+    struct value *params = f->values;
+    describe_variables(f, sql);
+    if (rows->statement->targets != NULL) {
+        params = arena_array(&f->scratch, struct value, f->program->variable_count);
+        for (unsigned i = 0; i < f->program->variable_count; i++) {
+            bool may_use = compiled->unit == NULL || sql->variables.used[i];
+            params[i] = may_use ? copy_value(f, f->types[i], f->values[i])
+                                : (struct value){.is_null = true};
+        }
+    }
+    return run_statement(f, rows, sql->prepared, compiled, params);
+}
+
+static enum status
+read_arguments(struct pl_frame *f, struct pl_sql *list, struct bind_params *params_out,
+               struct value **values_out)
+{
+    unsigned count = 0;
+    for (const struct pl_sql *one = list; one != NULL; one = one->next) {
+        count++;
+    }
+    *values_out = arena_array(&f->scratch, struct value, count + 1);
+    *params_out =
+        (struct bind_params){.capacity = count,
+                             .types = arena_array(&f->scratch, const struct type *, count + 1),
+                             .is_closed = true};
+    for (struct pl_sql *one = list; one != NULL; one = one->next) {
+        struct typed_value value;
+        TRY(pl__evaluate(f, one, &value));
+        (*values_out)[params_out->count] = value.value;
+        params_out->types[params_out->count++] = value.type;
+    }
+    return STATUS_OK;
+}
+
+/* The text may hold several statements; the rows are those of the last. */
+static enum status
+run_dynamic(struct pl_frame *f, struct pl_rows *rows)
+{
+    const char *text;
+    struct bind_params params;
+    struct value *values;
+    struct sql_prepared *prepared;
+    TRY(pl__evaluate_text(f, rows->statement->sql, &text));
+    if (text == NULL) {
+        return pl__error(f, "null_value_not_allowed",
+                         "query string argument of EXECUTE is null");
+    }
+    TRY(read_arguments(f, rows->statement->arguments, &params, &values));
+    TRY(prepared__read(f->call->session, text, NULL, 0, &prepared, f->cx->diag));
+    enum status status = STATUS_OK;
+    for (unsigned i = 0; status == STATUS_OK && i < prepared->count; i++) {
+        struct pl_rows skipped = {.statement = rows->statement};
+        prepared->statements[i].params = params;
+        status = run_statement(f, i + 1 == prepared->count ? rows : &skipped, prepared,
+                               &prepared->statements[i], values);
+    }
+    prepared__unref(prepared);
+    return status;
+}
+
+enum status
+pl__each_row(struct pl_frame *f, struct pl_rows *rows)
+{
+    return rows->statement->is_dynamic ? run_dynamic(f, rows) : run_static(f, rows);
+}
+
+/* pl_rows.take, of INTO. The variables change only if the whole statement succeeds. */
+struct first_row {
+    struct pl_rows rows;
+    struct buf bytes;
+};
+
+static enum status
+take_first(struct pl_frame *f, struct pl_rows *rows, struct typed_value row)
+{
+    const struct pl_statement *s = rows->statement;
+    bool wants_one = s->is_strict || (rows->changes && !s->is_dynamic);
+    if (rows->taken_count > 0) {
+        pl__error(f, "too_many_rows", "query returned more than one row");
+        if (!s->is_dynamic) {
+            diag_hint(f->cx->diag, "Make sure the query returns a single row, or use LIMIT 1.");
+        }
+        return STATUS_INVALID;
+    }
+    buf_append(&CONTAINER_OF(rows, struct first_row, rows)->bytes, row.value.bytes.data,
+               row.value.bytes.size);
+    rows->is_done = !wants_one;
+    return STATUS_OK;
+}
+
+static enum status
+store_first(struct pl_frame *f, const struct first_row *first)
+{
+    const struct pl_rows *rows = &first->rows;
+    const struct pl_statement *s = rows->statement;
+    if (!rows->has_result) {
+        return pl__error(f, "syntax_error", "INTO used with a command that cannot return data");
+    }
+    if (rows->taken_count == 0 && s->is_strict) {
+        return pl__error(f, "no_data_found", "query returned no rows");
+    }
+    const struct typed_value row = {TYPE_RECORD, {.bytes = buf_slice(&first->bytes)}};
+    return pl__store_row(f, s->targets, rows->taken_count > 0 ? row : rows->no_row);
+}
+
+static enum status
+refuse_rows(struct pl_frame *f, const struct pl_statement *s)
+{
+    pl__error(f, "syntax_error", "query has no destination for result data");
+    if (s->sql->prepared->statements[0].ast->kind == AST_SELECT) {
+        diag_hint(f->cx->diag,
+                  "If you want to discard the results of a SELECT, use PERFORM instead.");
+    }
+    return STATUS_INVALID;
+}
+
+enum status
+pl__run_sql(struct pl_frame *f, const struct pl_statement *s)
+{
+    struct first_row first = {.rows = {s, s->targets != NULL ? take_first : NULL}};
+    enum status status = pl__each_row(f, &first.rows);
+    if (status == STATUS_OK && s->targets != NULL) {
+        status = store_first(f, &first);
+    }
+    buf_deinit(&first.bytes);
+    TRY(status);
+    if (s->kind == PL_SQL && s->targets == NULL && first.rows.has_result) {
+        return refuse_rows(f, s);
+    }
+    f->row_count = first.rows.row_count;
+    if (!s->is_dynamic && statement__is_query(s->sql->prepared->statements[0].ast)) {
+        pl__set_found(f, f->row_count > 0);
+    }
+    return STATUS_OK;
+}
+
+enum status
+pl__run_assign(struct pl_frame *f, const struct pl_statement *s)
+{
+    struct typed_value value;
+    TRY(pl__evaluate(f, s->sql, &value));
+    return pl__store(f, s->targets, value);
+}

@@ -1,0 +1,247 @@
+/* variables.c: the values of variables, and assignments to them.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/thread.h"
+#include "sql/plpgsql/frame.h"
+#include "sql/types/record.h"
+
+#define SPARE_BYTES_MAX 4096u /* that a variable keeps beyond twice its value */
+
+void
+pl__open_variables(struct pl_frame *f)
+{
+    unsigned count = f->program->variable_count;
+    f->values = arena_array(&f->scratch, struct value, count);
+    f->types = arena_array(&f->scratch, const struct type *, count);
+    f->shapes = arena_array(&f->scratch, const struct row_shape *, count);
+    f->bytes = arena_array(&f->scratch, struct buf, count);
+    for (const struct pl_variable *one = f->program->variables; one != NULL; one = one->next) {
+        f->values[one->no].is_null = true;
+        f->types[one->no] = one->declared.type;
+    }
+    pl__set_found(f, false);
+}
+
+void
+pl__close_variables(struct pl_frame *f)
+{
+    for (unsigned i = 0; i < f->program->variable_count; i++) {
+        buf_deinit(&f->bytes[i]);
+    }
+}
+
+void
+pl__set_found(struct pl_frame *f, bool found)
+{
+    f->values[f->program->found->no] = (struct value){.b = found};
+}
+
+/* ---- conversions ---- */
+
+/* The next field; a row with too few has NULL in the others. */
+static struct typed_value
+next_field(struct record *row)
+{
+    struct record_field field;
+    return record_next(row, &field) ? (struct typed_value){field.type, field.value}
+                                    : (struct typed_value){TYPE_TEXT, {.is_null = true}};
+}
+
+static enum status
+convert_row(struct pl_frame *f, struct typed_value *row_io, const struct type *type)
+{
+    struct record row = record_open(type_without_domain(row_io->type), row_io->value.bytes);
+    struct record_builder builder;
+    enum status status = thread_check_stack(f->cx->diag);
+    record_begin(&builder, type);
+    for (unsigned i = 0; status == STATUS_OK && i < type->field_count; i++) {
+        struct typed_value field = next_field(&row);
+        status = pl__cast(f, &field, &type->fields[i]);
+        if (status == STATUS_OK) {
+            record_add(&builder,
+                       &(struct record_field){.type = field.type, .value = field.value});
+        }
+    }
+    row_io->type = type;
+    return record_finish(&builder, status, &f->scratch, &row_io->value.bytes, f->cx->diag);
+}
+
+enum status
+pl__cast(struct pl_frame *f, struct typed_value *value_io, const struct type_field *to)
+{
+    const struct type *base = type_without_domain(to->type);
+    if ((value_io->type == to->type && to->typmod < 0) ||
+        (value_io->value.is_null && base == to->type)) {
+        value_io->type = to->type;
+        return STATUS_OK;
+    }
+    if (type_is_composite(base) && type_is_row(type_without_domain(value_io->type)) &&
+        !value_io->value.is_null) {
+        TRY(convert_row(f, value_io, base));
+        if (base == to->type) {
+            return STATUS_OK;
+        }
+    }
+    struct sql_context cx = *f->cx;
+    struct expr *cast;
+    cx.arena = &f->scratch;
+    TRY(bind_variable_cast(&cx, value_io->type, &value_io->value, to, &cast));
+    value_io->type = to->type;
+    return expr_evaluate(&cx, cast, &value_io->value);
+}
+
+/* ---- the fields of records ---- */
+
+static bool
+has_shape(struct slice bytes, const struct row_shape *shape)
+{
+    struct record row = record_open(TYPE_RECORD, bytes);
+    struct record_field field;
+    bool same = row.left == shape->count;
+    for (const struct type_field *one = shape->fields; same && record_next(&row, &field);
+         one++) {
+        same = field.type == one->type && slice_equal(field.name, slice_from_text(one->name));
+    }
+    return same;
+}
+
+/* Equal shapes are one object, so that plans compare them by address. */
+static enum status
+find_shape(struct pl_frame *f, struct slice bytes, const struct row_shape **shape_io)
+{
+    struct arena *arena = &f->call->routine->arena;
+    struct row_shape *shape = f->program->shapes;
+    if (*shape_io != NULL && has_shape(bytes, *shape_io)) {
+        return STATUS_OK;
+    }
+    while (shape != NULL && !has_shape(bytes, shape)) {
+        shape = shape->next;
+    }
+    if (shape == NULL) {
+        struct record row = record_open(TYPE_RECORD, bytes);
+        struct record_field field;
+        if (arena_is_spent(arena)) {
+            return sql_out_of_memory(f->cx);
+        }
+        shape = arena_new(arena, struct row_shape);
+        shape->fields = arena_array(arena, struct type_field, row.left + 1);
+        while (record_next(&row, &field)) {
+            shape->fields[shape->count++] = (struct type_field){
+                .name = arena_strndup(arena, field.name.data, field.name.size),
+                .type = field.type,
+                .typmod = -1};
+        }
+        shape->next = f->program->shapes;
+        f->program->shapes = shape;
+    }
+    *shape_io = shape;
+    return STATUS_OK;
+}
+
+/* ---- assignments ---- */
+
+/* `value` does not lie in the variable itself. */
+static enum status
+keep_value(struct pl_frame *f, unsigned no, struct typed_value value)
+{
+    struct buf *bytes = &f->bytes[no];
+    bool has_bytes = !value.value.is_null && value.type->physical == PHYSICAL_BYTES;
+    size_t size = has_bytes ? value.value.bytes.size : 0;
+    size_t total = f->byte_count - bytes->size + size;
+    if ((f->cx->memory_limit_bytes != 0 && total > f->cx->memory_limit_bytes) ||
+        (size > bytes->size && !buf_try_reserve(bytes, size - bytes->size))) {
+        return sql_out_of_memory(f->cx);
+    }
+    f->byte_count = total;
+    buf_clear(bytes);
+    buf_trim(bytes, 2 * size + SPARE_BYTES_MAX);
+    if (has_bytes) {
+        buf_append(bytes, value.value.bytes.data, size);
+        value.value.bytes = buf_slice(bytes);
+    }
+    f->types[no] = value.type;
+    f->values[no] = value.value;
+    return STATUS_OK;
+}
+
+enum status
+pl__set(struct pl_frame *f, const struct pl_variable *variable, struct typed_value value)
+{
+    const struct row_shape *shape = f->shapes[variable->no];
+    bool is_record = variable->is_dynamic && variable->declared.name[0] != '\0';
+    if (value.value.is_null && variable->not_null) {
+        return pl__error(f, "null_value_not_allowed",
+                         "null value cannot be assigned to variable \"%s\" declared NOT NULL",
+                         variable->declared.name);
+    }
+    if (!variable->is_dynamic) {
+        TRY(pl__cast(f, &value, &variable->declared));
+    } else if (is_record && !type_is_row(type_without_domain(value.type))) {
+        if (!value.value.is_null) {
+            return pl__error(f, "feature_not_supported",
+                             "input of anonymous composite types is not implemented");
+        }
+        value.type = TYPE_RECORD;
+    }
+    if (value.type == TYPE_RECORD && !value.value.is_null) {
+        TRY(find_shape(f, value.value.bytes, &shape));
+    } else {
+        shape = NULL;
+    }
+    TRY(keep_value(f, variable->no, value));
+    f->shapes[variable->no] = shape;
+    return STATUS_OK;
+}
+
+static enum status
+set_field(struct pl_frame *f, const struct pl_target *target, struct typed_value value)
+{
+    const struct pl_variable *variable = target->variable;
+    const struct value *old = &f->values[variable->no];
+    struct typed_value new = {.type = type_without_domain(f->types[variable->no])};
+    if (new.type == TYPE_RECORD && old->is_null) {
+        return variable_report_unassigned(f->cx->diag, variable->declared.name);
+    }
+    struct record row = record_open(new.type, old->is_null ? (struct slice){0} : old->bytes);
+    struct record_builder builder;
+    struct record_field field;
+    enum status status = STATUS_OK;
+    bool found = false;
+    record_begin(&builder, new.type);
+    while (status == STATUS_OK && record_next(&row, &field)) {
+        if (!found && slice_equal(field.name, slice_from_text(target->field))) {
+            found = true;
+            status = pl__cast(f, &value,
+                              &(struct type_field){.type = field.type, .typmod = field.typmod});
+            field.value = status == STATUS_OK ? value.value : field.value;
+        }
+        record_add(&builder, &field);
+    }
+    TRY(record_finish(&builder, status, &f->scratch, &new.value.bytes, f->cx->diag));
+    return found
+               ? pl__set(f, variable, new)
+               : variable_report_no_field(f->cx->diag, variable->declared.name, target->field);
+}
+
+enum status
+pl__store(struct pl_frame *f, const struct pl_target *target, struct typed_value value)
+{
+    return target->field != NULL ? set_field(f, target, value)
+                                 : pl__set(f, target->variable, value);
+}
+
+enum status
+pl__store_row(struct pl_frame *f, const struct pl_target *targets, struct typed_value row)
+{
+    if (targets->next == NULL && targets->field == NULL &&
+        type_is_row(type_without_domain(targets->variable->declared.type))) {
+        return pl__set(f, targets->variable, row);
+    }
+    struct record fields = {0};
+    if (!row.value.is_null) {
+        fields = record_open(type_without_domain(row.type), row.value.bytes);
+    }
+    for (const struct pl_target *target = targets; target != NULL; target = target->next) {
+        TRY(pl__store(f, target, next_field(&fields)));
+    }
+    return STATUS_OK;
+}

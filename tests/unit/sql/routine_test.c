@@ -1,0 +1,151 @@
+/* routine_test.c: what routines refuse, and their limits. tests/sql has what they answer.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/memory.h"
+#include "tests/unit/sql/cases.h"
+
+#include <stdio.h>
+
+static void
+expect_block(struct lab_session *session, const char *body, const char *sqlstate)
+{
+    char text[1024];
+    snprintf(text, sizeof(text), "DO $body$ %s $body$", body);
+    expect_state(session, text, sqlstate);
+}
+
+static void
+body__not_built__0a000(void **state)
+{
+    static const char *const bodies[] = {
+        "DECLARE c CURSOR FOR SELECT 1; BEGIN END",
+        "DECLARE c refcursor; BEGIN END",
+        "DECLARE s text COLLATE \"C\"; BEGIN END",
+        "DECLARE r pg_class%ROWTYPE; BEGIN END",
+        "DECLARE r record; BEGIN r.a.b := 1; END",
+        "DECLARE a int[]; BEGIN FOREACH a SLICE 1 IN ARRAY a LOOP END LOOP; END",
+        "DECLARE s text; BEGIN GET DIAGNOSTICS s = PG_CONTEXT; END",
+        "#print_strict_params on\nBEGIN END",
+        "BEGIN COMMIT; END",
+        "BEGIN SAVEPOINT s; END",
+        "BEGIN EXECUTE 'ROLLBACK'; END",
+        "BEGIN COPY t TO STDOUT; END",
+        "BEGIN PREPARE p AS SELECT 1; END",
+        "BEGIN DISCARD PLANS; END",
+        "BEGIN LISTEN x; END",
+        "BEGIN RAISE SQLSTATE 'RN001'; END",
+        "BEGIN RAISE admin_shutdown; END",
+        "BEGIN CREATE TABLE u AS SELECT dropper() FROM t; END",
+        "BEGIN EXPLAIN ANALYZE SELECT dropper() FROM t; END",
+    };
+    struct fixture *f = *state;
+    expect_state(&f->a,
+                 "CREATE TABLE t AS SELECT 1 AS a; CREATE FUNCTION dropper() RETURNS int "
+                 "LANGUAGE sql AS 'DROP TABLE t; SELECT 1'",
+                 NULL);
+    for (size_t i = 0; i < ARRAY_SIZE(bodies); i++) {
+        expect_block(&f->a, bodies[i], "0A000");
+    }
+    expect_state(&f->a, "DO LANGUAGE plperl ''", "0A000");
+    expect_state(&f->a, "CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS ''", "0A000");
+}
+
+/* Goal: the parser survives the end of the text, and a missing byte, at any place. */
+static void
+body__damaged_anywhere__is_an_error_or_runs(void **state)
+{
+    static const char body[] =
+        "<<b>> DECLARE a int[] := '{1}'; r record; i a%TYPE; s ALIAS FOR found; n int; BEGIN "
+        "FOR k IN REVERSE 2..1 BY 1 LOOP a[k] := k; EXIT WHEN s; END LOOP; "
+        "FOREACH n IN ARRAY a LOOP CASE n WHEN 1, 2 THEN NULL; ELSE END CASE; END LOOP; "
+        "FOR r IN EXECUTE 'SELECT $1 x' USING n LOOP r.x = 1; END LOOP; "
+        "SELECT 1 INTO STRICT b.n; GET DIAGNOSTICS n = ROW_COUNT; IF s THEN ASSERT s, $$$$; "
+        "END IF; RAISE 'a %', n USING HINT = 'h'; EXCEPTION WHEN SQLSTATE 'P0001' THEN END b";
+    struct fixture *f = *state;
+    char text[2 * sizeof(body)];
+    expect_block(&f->a, body, NULL);
+    for (int at = 0; body[at] != '\0'; at++) {
+        snprintf(text, sizeof(text), "DO $body$ %.*s $body$", at, body);
+        assert_null(strstr(lab_run(&f->a, text), "XX000"));
+        snprintf(text, sizeof(text), "DO $body$ %.*s%s $body$", at, body, body + at + 1);
+        assert_null(strstr(lab_run(&f->a, text), "XX000"));
+    }
+}
+
+/* Goal: a loop runs in constant memory, whatever its statements are. */
+static void
+loop__many_rounds__memory_stays_small(void **state)
+{
+    struct fixture *f = *state;
+    static struct memory_budget budget; /* the session keeps plans until its end */
+    expect_state(&f->a,
+                 "CREATE TABLE t AS SELECT 1 AS a; CREATE FUNCTION pad(int) RETURNS text "
+                 "LANGUAGE plpgsql AS 'BEGIN RETURN repeat(''x'', 4000) || $1; END'",
+                 NULL);
+    memory_budget_init(&budget, (size_t)4 << 20);
+    struct memory_account *account = memory_account_open(&budget);
+    UNUSED(memory_swap_account(account));
+    const char *answer =
+        lab_run(&f->a, "DO $$ DECLARE s varchar(5000); r record; BEGIN FOR i IN 1..3000 LOOP "
+                       "s := pad(i); FOR r IN SELECT s, a FROM t LOOP r.s := s; END LOOP; "
+                       "BEGIN EXECUTE 'SELECT $1::int' INTO r USING s; "
+                       "EXCEPTION WHEN OTHERS THEN s := SQLERRM; END; END LOOP; END $$");
+    UNUSED(memory_swap_account(NULL));
+    memory_account_close(account);
+    assert_string_equal(answer, "DO\n");
+}
+
+static void
+routine__too_large__is_refused(void **state)
+{
+    struct fixture *f = *state;
+    expect_state(&f->a,
+                 "CREATE FUNCTION endless() RETURNS SETOF text LANGUAGE plpgsql AS "
+                 "'BEGIN LOOP RETURN NEXT repeat(''x'', 9000); END LOOP; END'",
+                 NULL);
+    expect_block(&f->a,
+                 "BEGIN EXECUTE format('DO %L', repeat('BEGIN ', 200000) || "
+                 "repeat('END;', 200000)); END",
+                 "54001");
+    expect_block(&f->a,
+                 "BEGIN EXECUTE format('DO %L', 'BEGIN ' || "
+                 "repeat('DECLARE a int; BEGIN END;', 1001) || 'END'); END",
+                 "54000");
+    expect_state(&f->a, "SET rustydb.statement_memory = '2MB'", NULL);
+    expect_state(&f->a, "SELECT endless()", "53200");
+    expect_block(&f->a,
+                 "DECLARE a text := repeat('x', 800000); b text := a; c text := a; BEGIN END",
+                 "53200");
+}
+
+/* Goal: definitions that a function makes stay private, also when its caller goes on with an
+ * older catalog. */
+static void
+function__defines_within_a_scan__others_do_not_see_it(void **state)
+{
+    struct fixture *f = *state;
+    expect_state(&f->a,
+                 "CREATE TABLE t AS SELECT 1 AS a; CREATE FUNCTION widen() RETURNS int "
+                 "LANGUAGE sql AS 'ALTER TABLE t ADD b int DEFAULT 2; SELECT 1'; "
+                 "CREATE FUNCTION old() RETURNS text STABLE LANGUAGE sql AS "
+                 "'SELECT t::text FROM t'",
+                 NULL);
+    expect_state(&f->a, "BEGIN; SELECT widen(), old()", NULL);
+    expect(&f->a, "TABLE t", "[a|b]\n1|2\nSELECT 1\n");
+    expect_state(&f->a, "ROLLBACK", NULL);
+    expect(&f->b, "TABLE t", "[a]\n1\nSELECT 1\n");
+    expect(&f->a, "SELECT old()", "[old]\n(1)\nSELECT 1\n");
+}
+
+int
+main(void)
+{
+#define CASE(name) cmocka_unit_test_setup_teardown(name, fixture_open, fixture_close)
+    const struct CMUnitTest tests[] = {
+        CASE(body__not_built__0a000),
+        CASE(body__damaged_anywhere__is_an_error_or_runs),
+        CASE(loop__many_rounds__memory_stays_small),
+        CASE(routine__too_large__is_refused),
+        CASE(function__defines_within_a_scan__others_do_not_see_it),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
