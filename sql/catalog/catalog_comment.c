@@ -2,6 +2,7 @@
  * shows them beside the texts that every cluster has, and in the place of these.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/references.h"
 
 static void
 key_of(const struct comment_place *place, struct value *keys)
@@ -16,6 +17,7 @@ catalog_set_comment(struct sql_context *cx, const struct comment_place *place, c
 {
     struct value keys[3];
     key_of(place, keys);
+    TRY(references_hold_commented(cx, place->class_id, place->object));
     TRY(catalog__delete_where(cx, COMMENT_INDEX, keys, 3));
     if (text != NULL && text[0] != '\0') {
         struct catalog_row row;
@@ -32,7 +34,8 @@ enum status
 catalog__drop_comments(struct sql_context *cx, uint32_t object)
 {
     struct value key = value_oid(object);
-    return catalog__delete_where(cx, COMMENT_INDEX, &key, 1);
+    TRY(catalog__delete_where(cx, COMMENT_INDEX, &key, 1));
+    return references_check_uncommented(cx, object);
 }
 
 enum status

@@ -20,6 +20,10 @@ static const struct object_kind function_kind = {"function", SQLSTATE_UNDEFINED_
                                                  FUNCTION_OID_INDEX};
 static const struct object_kind tablespace_kind = {"tablespace", SQLSTATE_UNDEFINED_OBJECT,
                                                    TABLESPACE_OID_INDEX};
+static const struct object_kind constraint_kind = {"constraint", SQLSTATE_UNDEFINED_OBJECT,
+                                                   CONSTRAINT_ID_INDEX};
+static const struct object_kind policy_kind = {"policy", SQLSTATE_UNDEFINED_OBJECT,
+                                               POLICY_OID_INDEX};
 
 /* The columns of catalog tables that name an object which another transaction may drop. */
 static const struct reference_column {
@@ -48,18 +52,11 @@ static const struct reference_column {
     {RUSTYDB_TYPE_OID, COL_RUSTYDB_TYPE_TYPSUBTYPE, &type_kind},
 };
 
-/* The catalog tables that name functions and types in stored texts and lists, or that describe
- * an object whose id is their first column. */
+/* The catalog tables that name functions and types in stored texts, lists or ACL rows. */
 static const uint32_t mentioning_tables[] = {
-    PG_ATTRDEF_OID,     PG_CONSTRAINT_OID,  PG_INDEX_OID,         PG_REWRITE_OID,
-    RUSTYDB_POLICY_OID, PARTITION_KEY_OID,  RUSTYDB_FUNCTION_OID, RUSTYDB_TYPE_OID,
-    RUSTYDB_ACL_OID,    RUSTYDB_COMMENT_OID};
-
-static bool
-describes_objects(uint32_t table)
-{
-    return table == RUSTYDB_ACL_OID || table == RUSTYDB_COMMENT_OID;
-}
+    PG_ATTRDEF_OID,       PG_CONSTRAINT_OID,  PG_INDEX_OID,
+    PG_REWRITE_OID,       RUSTYDB_POLICY_OID, PARTITION_KEY_OID,
+    RUSTYDB_FUNCTION_OID, RUSTYDB_TYPE_OID,   RUSTYDB_ACL_OID};
 
 struct reference {
     uint32_t object; /* 0: none, or one that no other session can drop */
@@ -240,13 +237,25 @@ references_hold_securable(struct sql_context *cx, struct object_ref ref)
 {
     const struct object_kind *kind = ref.kind == ACL_FUNCTION     ? &function_kind
                                      : ref.kind == ACL_TYPE       ? &type_kind
-                                     : ref.kind == ACL_SCHEMA     ? &schema_kind
                                      : ref.kind == ACL_TABLESPACE ? &tablespace_kind
                                                                   : NULL;
     return kind == NULL || ref.id < CATALOG_OBJECT_ID_END ||
                    object_is_temporary((struct object_id){ref.id})
                ? STATUS_OK
                : hold(cx, kind, (struct reference){.object = ref.id});
+}
+
+enum status
+references_hold_commented(struct sql_context *cx, uint32_t class_id, uint32_t object)
+{
+    const struct object_kind *kind = class_id == COMMENT_ON_TYPE         ? &type_kind
+                                     : class_id == COMMENT_ON_SCHEMA     ? &schema_kind
+                                     : class_id == COMMENT_ON_RELATION   ? &relation_kind
+                                     : class_id == COMMENT_ON_CONSTRAINT ? &constraint_kind
+                                     : class_id == COMMENT_ON_POLICY     ? &policy_kind
+                                                                         : NULL;
+    struct reference reference = reference_to(cx, object, kind == &type_kind);
+    return kind == NULL || reference.object == 0 ? STATUS_OK : hold(cx, kind, reference);
 }
 
 static bool
@@ -319,8 +328,8 @@ mentions(const struct type *type, const struct value *value, uint32_t id)
 static bool
 row_mentions(const struct catalog_scan *scan, uint32_t id)
 {
-    if (describes_objects(scan->table->id.v)) {
-        return scan->values[0].u32 == id;
+    if (scan->table->id.v == RUSTYDB_ACL_OID) {
+        return scan->values[COL_RUSTYDB_ACL_OBJOID].u32 == id;
     }
     bool found = false;
     for (unsigned i = 0; !found && i < scan->table->column_count; i++) {
@@ -396,6 +405,16 @@ references_check_seen(struct sql_context *cx, struct object_id object)
     return seen == now ? STATUS_OK : report_concurrent_change(cx);
 }
 
+enum status
+references_check_uncommented(struct sql_context *cx, uint32_t object)
+{
+    uint32_t found = 0;
+    TRY(sees_newest_catalog(cx) ? STATUS_OK
+                                : read_oid(cx, txn_newest_snapshot(cx->txn), COMMENT_INDEX,
+                                           (struct reference){.object = object}, &found));
+    return found == 0 ? STATUS_OK : report_concurrent_change(cx);
+}
+
 /* ---- temporary objects ---- */
 
 /* Appends a struct reference for each function, type and relation that a stored text names. */
@@ -430,7 +449,7 @@ collect_of_texts(struct sql_context *cx, uint32_t table, struct buf *out)
     bool found;
     enum status status;
     TRY(catalog__has_table(cx, table, &found));
-    if (!found || describes_objects(table)) {
+    if (!found) {
         return STATUS_OK;
     }
     TRY(catalog__scan_all(cx, table, &scan));

@@ -43,5 +43,10 @@ MUST_CHECK enum status references_check_values(struct sql_context *cx, uint32_t 
 MUST_CHECK enum status references_hold_type(struct sql_context *cx, const struct type *type,
                                             unsigned attribute_no);
 MUST_CHECK enum status references_hold_function(struct sql_context *cx, uint32_t oid);
-/* references_hold() for an object whose owner, ACL or comment is not in its own row. */
+/* references_hold() for an object whose owner and ACL are not in its own row. */
 MUST_CHECK enum status references_hold_securable(struct sql_context *cx, struct object_ref ref);
+/* references_hold() for the object of a comment. A role is left to catalog_hold_role(). */
+MUST_CHECK enum status references_hold_commented(struct sql_context *cx, uint32_t class_id,
+                                                 uint32_t object);
+/* After an object's comments were deleted: 40001 if a later commit has added one. */
+MUST_CHECK enum status references_check_uncommented(struct sql_context *cx, uint32_t object);

@@ -1,7 +1,6 @@
 /* comment.c: COMMENT ON. The object is locked, so that DROP finds the comment.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/relation_kinds.h"
-#include "sql/catalog/references.h"
 #include "sql/session/locked_names.h"
 #include "sql/session/session_internal.h"
 
@@ -92,8 +91,7 @@ find_place(struct sql_session *session, const struct ast_comment *ast,
     case AST_COMMENT_SCHEMA:
         place->class_id = COMMENT_ON_SCHEMA;
         TRY(securable_find(cx, ACL_SCHEMA, ast->name, &place->object));
-        TRY(access_require(cx, ACL_SCHEMA, place->object, RIGHT_OWNER));
-        return references_hold_securable(cx, (struct object_ref){ACL_SCHEMA, place->object, 0});
+        return access_require(cx, ACL_SCHEMA, place->object, RIGHT_OWNER);
     case AST_COMMENT_TYPE:
         place->class_id = COMMENT_ON_TYPE;
         TRY(catalog_find_type(cx, ast->relation.schema, ast->relation.name, &type));
@@ -102,8 +100,7 @@ find_place(struct sql_session *session, const struct ast_comment *ast,
                              "type \"%s\" does not exist", ast->relation.name);
         }
         place->object = type->oid;
-        TRY(access_require_type(cx, type, RIGHT_OWNER));
-        return references_hold_type(cx, type, 0);
+        return access_require_type(cx, type, RIGHT_OWNER);
     default:
         return find_in_relation(session, ast, place);
     }
