@@ -1,6 +1,7 @@
 /* run_errors.c: RAISE, ASSERT, EXCEPTION and GET DIAGNOSTICS.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plpgsql/frame.h"
+#include "sql/session/audited.h"
 #include "sql/types/utf8.h"
 
 #include <stdio.h>
@@ -202,6 +203,7 @@ pl__run_guarded(struct pl_frame *f, const struct pl_statement *s)
     struct vantage vantage;
     vantage__save(session, &vantage);
     session__set_savepoint(session, &savepoint, "");
+    uint64_t audited_count = session->audited_count;
     enum status status = pl__run_list(f, s->body);
     if (status != STATUS_OK) {
         session__rollback_to(session, &savepoint,
@@ -209,6 +211,9 @@ pl__run_guarded(struct pl_frame *f, const struct pl_statement *s)
     }
     session__release_savepoint(session, &savepoint);
     vantage__restore(session, &vantage);
+    if (status != STATUS_OK) {
+        audited_block_undone(session, audited_count);
+    }
     const struct pl_handler *handler =
         status == STATUS_OK ? NULL : find_handler(&s->block, f->cx->diag);
     return handler != NULL ? run_handler(f, &s->block, handler) : status;

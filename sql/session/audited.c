@@ -1,12 +1,33 @@
 /* audited.c: see audited.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/audited.h"
+#include "sql/catalog/roles.h"
 #include "sql/parse/parse_limits.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+/* Inside a SECURITY DEFINER routine it is the routine's owner. */
+static const char *
+acting_role(struct sql_session *session)
+{
+    if (session->cx.acting.role != 0) {
+        struct diag unused = {0};
+        struct sql_context quiet = session->cx;
+        struct role owner;
+        quiet.diag = &unused;
+        return catalog_role_by_id(&quiet, quiet.acting.role, &owner) == STATUS_OK &&
+                       owner.id != 0
+                   ? owner.name
+                   : arena_printf(quiet.arena, "%u", quiet.acting.role);
+    }
+    const char *role = sql_setting(session, "role");
+    return strcmp(role, "none") != 0 ? role : sql_setting(session, "session_authorization");
+}
 
 static void
 report(struct sql_session *session, struct audited_statement statement)
 {
-    const char *role = sql_setting(session, "role");
-    role = strcmp(role, "none") != 0 ? role : sql_setting(session, "session_authorization");
+    const char *role = acting_role(session);
     statement.role = strcmp(role, session->user) != 0 ? role : NULL;
     statement.user = session->user;
     statement.session_no = session->session_no;
@@ -56,6 +77,20 @@ audited_statement(struct sql_session *session, const struct sql_prepared *prepar
                         .text = (const char *)text.data});
     buf_deinit(&text);
     session->is_audited |= !failed;
+    session->audited_count += !failed;
+}
+
+void
+audited_block_undone(struct sql_session *session, uint64_t count_before)
+{
+    char text[64];
+    if (session->audited_count > count_before) {
+        snprintf(text, sizeof(text), "%" PRIu64 " undone by an exception",
+                 session->audited_count - count_before);
+        report(session,
+               (struct audited_statement){.tag = "transaction", .status = "ok", .text = text});
+        session->audited_count = count_before;
+    }
 }
 
 void

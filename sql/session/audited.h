@@ -16,5 +16,7 @@ void audited_statement(struct sql_session *session, const struct sql_prepared *p
 /* A function of the running statement has ended with `status`. `detail` may be NULL. */
 void audited_call(struct sql_context *cx, const char *function, enum status status,
                   const char *detail);
+/* An error has undone a block of PL/pgSQL, which began at this `audited_count`. */
+void audited_block_undone(struct sql_session *session, uint64_t count_before);
 /* `status`: "committed", "rolled back", or the SQLSTATE of a commit that failed. */
 void audited_transaction_end(struct sql_session *session, const char *status);

@@ -228,8 +228,9 @@ struct sql_session {
     struct list open_runs;
     enum block block;
     bool snapshot_taken, repeatable_read;
-    struct buf configured; /* names that set_config() has set, each with a zero byte */
-    bool is_audited;       /* the audit log waits for the end of this transaction */
+    struct buf configured;  /* names that set_config() has set, each with a zero byte */
+    bool is_audited;        /* the audit log waits for the end of this transaction */
+    uint64_t audited_count; /* statements that succeeded, less those that an exception undid */
     bool in_pipeline; /* an Execute has run in the implicit transaction, and no Sync came */
     bool snapshot_unconfirmed; /* it was taken without asking the voters, */
     uint64_t snapshot_term;    /* while this term admitted writers; 0: none did */

@@ -33,6 +33,12 @@ for action in set_config 'CREATE TABLE' SET; do
     has "\"$action\",\"status\":\"ok\",\"username\":\"postgres\",\"role\":\"ada\""
 done
 
+must "$P" "CREATE ROLE bea; CREATE FUNCTION hers() RETURNS int SECURITY DEFINER LANGUAGE plpgsql AS 'BEGIN
+    CREATE TEMP TABLE kept (); BEGIN CREATE TEMP TABLE undone (); RETURN 1 / 0; EXCEPTION WHEN others THEN RETURN 0; END; END';
+    ALTER FUNCTION hers OWNER TO bea; SELECT hers()" >/dev/null
+has '"role":"bea".*"CREATE TEMP TABLE undone'
+has '"transaction".*"1 undone by an exception"'
+
 printf 'DROP TABLE %s behind_padding' "$(seq -f 'a_name_that_takes_up_room_%g,' 5000)" | psql -Xq -p "$P" 2>/dev/null
 has behind_padding
 
