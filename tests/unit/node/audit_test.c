@@ -63,6 +63,8 @@ audit_write__many_refusals__bounded_and_counted(void **state)
     }
     audit_close(audit);
     arena_deinit(&arena);
+    snprintf(path, sizeof(path), "%s/audit.hash", dir);
+    assert_int_equal(unlink(path), 0);
     assert_int_equal(rmdir(dir), 0);
 }
 
