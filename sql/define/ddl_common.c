@@ -91,10 +91,47 @@ ddl__require_newest_catalog(struct sql_session *session)
     return STATUS_OK;
 }
 
+static enum status
+check_other_table(struct sql_context *cx, const struct table_def *changed, uint32_t object)
+{
+    struct partition_tree tree;
+    TRY(catalog_table_by_id(cx, changed->id, &changed));
+    TRY(catalog_partition_tree(cx, changed, &tree));
+    for (unsigned i = 0; i < tree.count; i++) {
+        if (tree.tables[i]->id.v == object) {
+            return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_IN_USE,
+                             "cannot change the definition of \"%s\" because it is being used "
+                             "by active queries in this session",
+                             tree.tables[i]->name);
+        }
+    }
+    return STATUS_OK;
+}
+
+/* A statement that called a function goes on writing by the definitions that it began with. Its
+ * rows would escape a constraint that the function adds. */
+static enum status
+check_not_being_changed(struct sql_session *session, uint32_t object)
+{
+    LIST_EACH(it, &session->open_runs)
+    {
+        const struct query *query = LIST_ITEM(it, struct run, link)->unit->query;
+        for (unsigned i = 0; i <= query->with_count; i++) {
+            const struct query *part = i < query->with_count ? query->with[i]->query : query;
+            TRY(part->table == NULL ? STATUS_OK
+                                    : check_other_table(&session->cx, part->table, object));
+        }
+    }
+    return STATUS_OK;
+}
+
 enum status
 ddl__lock_object(struct sql_session *session, uint32_t object, enum table_lock_mode mode)
 {
     struct sql_context *cx = &session->cx;
+    if (session->routine_call != NULL && mode >= TABLE_LOCK_SHARE) {
+        TRY(check_not_being_changed(session, object));
+    }
     TRY(table_lock(cx->txn, (struct object_id){object}, mode, LOCK_WAIT, cx->diag));
     TRY(session__refresh_latest(session, cx->diag));
     return session->repeatable_read && mode >= TABLE_LOCK_EXCLUSIVE

@@ -466,11 +466,8 @@ static const char *
 text_for_log(const struct sql_prepared *prepared)
 {
     for (unsigned i = 0; i < prepared->count; i++) {
-        const struct ast_statement *ast = prepared->statements[i].ast;
-        enum ast_statement_kind kind = ast->kind;
-        bool has_body = kind == AST_DO || kind == AST_CREATE_FUNCTION;
-        if ((has_body && strcasestr(ast->create_function.body, "password") != NULL) ||
-            kind == AST_CREATE_ROLE || kind == AST_ALTER_ROLE || kind == AST_CREATE_FOREIGN ||
+        enum ast_statement_kind kind = prepared->statements[i].ast->kind;
+        if (kind == AST_CREATE_ROLE || kind == AST_ALTER_ROLE || kind == AST_CREATE_FOREIGN ||
             kind == AST_ALTER_FOREIGN || kind == AST_UNSUPPORTED) {
             return TEXT_WITHHELD;
         }

@@ -136,6 +136,34 @@ function__defines_within_a_scan__others_do_not_see_it(void **state)
     expect(&f->a, "SELECT old()", "[old]\n(1)\nSELECT 1\n");
 }
 
+/* Goal: no row of the calling statement escapes a constraint that its function adds. */
+static void
+function__defines_what_its_caller_writes__55006(void **state)
+{
+    static const char *const commands[] = {
+        "CREATE UNIQUE INDEX ON part (a)",
+        "ALTER TABLE part ADD CHECK (a < 2)",
+        "ALTER DOMAIN d ADD CHECK (VALUE < 2)",
+        "DROP DOMAIN d CASCADE",
+        "TRUNCATE part",
+        "DROP TABLE part",
+        "CREATE TABLE child (b int REFERENCES part (b))",
+    };
+    struct fixture *f = *state;
+    char text[256];
+    expect_state(
+        &f->a,
+        "CREATE DOMAIN d AS int; CREATE TABLE t (a d, b int UNIQUE) PARTITION BY LIST (b); "
+        "CREATE TABLE part PARTITION OF t DEFAULT; CREATE FUNCTION run(text) RETURNS int "
+        "LANGUAGE plpgsql AS 'BEGIN EXECUTE $1; RETURN 5; END'",
+        NULL);
+    for (size_t i = 0; i < ARRAY_SIZE(commands); i++) {
+        snprintf(text, sizeof(text), "INSERT INTO t VALUES (run('%s'))", commands[i]);
+        expect_state(&f->a, text, "55006");
+    }
+    expect_state(&f->a, "INSERT INTO t VALUES (run('CREATE TABLE other AS TABLE t'))", NULL);
+}
+
 int
 main(void)
 {
@@ -146,6 +174,7 @@ main(void)
         CASE(loop__many_rounds__memory_stays_small),
         CASE(routine__too_large__is_refused),
         CASE(function__defines_within_a_scan__others_do_not_see_it),
+        CASE(function__defines_what_its_caller_writes__55006),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
