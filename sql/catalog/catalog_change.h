@@ -93,9 +93,12 @@ void catalog_release_previous(struct catalog *catalog);
  * dropped it. A load while no definition at all was changed. */
 MUST_CHECK enum status catalog_check_unchanged(struct sql_context *cx,
                                                const struct table_def *table);
+/* Under the same conditions: has nobody dropped the foreign key, or its table? */
+MUST_CHECK enum status catalog_key_stands(struct sql_context *cx,
+                                          const struct constraint_def *key, bool *stands_out);
 
-/* The same in any isolation level, for a partition that is locked while a statement runs. Its
- * indexes may have changed, for storage keeps up those that there are. */
+/* As catalog_check_unchanged() in any isolation level, for a partition that is locked while a
+ * statement runs. Its indexes may have changed, for storage keeps up those that there are. */
 MUST_CHECK enum status catalog_check_rules_unchanged(struct sql_context *cx,
                                                      const struct table_def *table);
 

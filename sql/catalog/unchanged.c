@@ -193,22 +193,70 @@ compare_with(struct sql_context *cx, struct sql_context *now_cx, const struct ta
     return status;
 }
 
-static enum status
-check_unchanged(struct sql_context *cx, const struct table_def *table, bool rules_only)
+static bool
+snapshot_has_newest(const struct sql_context *cx)
 {
-    if (store_catalog_csn(cx->store) <= txn_snapshot_csn(cx->txn).v) {
-        return STATUS_OK;
-    }
+    return store_catalog_csn(cx->store) <= txn_snapshot_csn(cx->txn).v;
+}
+
+/* A context that sees what is committed now, until end_present(). The table in question is
+ * locked, so what changed it is visible by now. */
+static enum status
+begin_present(struct sql_context *cx, struct sql_context *now_out)
+{
     struct txn_options options = {.isolation = ISOLATION_READ_COMMITTED,
                                   .read_only = true,
                                   .waiter = txn_waiter(cx->txn)};
-    struct sql_context now = *cx;
-    TRY(txn_begin(cx->store, &options, &now.txn, cx->diag));
-    txn_take_snapshot(now.txn); /* the table is locked: what changed it is visible by now */
-    now.catalog = catalogs_private(cx->catalog->catalogs, NULL);
+    *now_out = *cx;
+    TRY(txn_begin(cx->store, &options, &now_out->txn, cx->diag));
+    txn_take_snapshot(now_out->txn);
+    now_out->catalog = catalogs_private(cx->catalog->catalogs, NULL);
+    return STATUS_OK;
+}
+
+static void
+end_present(struct sql_context *now)
+{
+    catalog_unref(now->catalog);
+    txn_end_read_only(now->txn);
+}
+
+static enum status
+check_unchanged(struct sql_context *cx, const struct table_def *table, bool rules_only)
+{
+    struct sql_context now;
+    if (snapshot_has_newest(cx)) {
+        return STATUS_OK;
+    }
+    TRY(begin_present(cx, &now));
     enum status status = compare_with(cx, &now, table, rules_only);
-    catalog_unref(now.catalog);
-    txn_end_read_only(now.txn);
+    end_present(&now);
+    return status;
+}
+
+/* A key that this transaction has added is not committed yet; its table is then locked so. */
+enum status
+catalog_key_stands(struct sql_context *cx, const struct constraint_def *key, bool *stands_out)
+{
+    struct sql_context now;
+    const struct table_def *table = NULL;
+    *stands_out = snapshot_has_newest(cx) ||
+                  (cx->catalog->has_changes &&
+                   (table_lock_held(cx->txn, key->table, TABLE_LOCK_ACCESS_EXCLUSIVE) ||
+                    table_lock_held(cx->txn, key->table, TABLE_LOCK_SHARE_ROW_EXCLUSIVE)));
+    if (*stands_out) {
+        return STATUS_OK;
+    }
+    TRY(begin_present(cx, &now));
+    enum status status = catalog_table_by_id(&now, key->table, &table);
+    if (status == STATUS_OK) {
+        *stands_out = knows_constraints(table->constraints, table->constraint_count, key, 1);
+    } else if (status == STATUS_NOT_FOUND) { /* dropped, or this transaction's own */
+        diag_clear(cx->diag);
+        *stands_out = cx->catalog->has_changes;
+        status = STATUS_OK;
+    }
+    end_present(&now);
     return status;
 }
 

@@ -21,7 +21,12 @@ struct looker {
     const struct index_def *unique; /* of a KEY_REPEATED event, in the table t.child */
     struct arena arena;             /* of one event */
     struct buf row, last_key;       /* the key found last of t.key, as a tuple; empty: none */
-    struct buf unchanged;           /* ids of the children that check_child() has passed */
+    struct buf checked;             /* struct checked_key: see check_key() */
+};
+
+struct checked_key {
+    struct object_id id;
+    bool reads_child, stands;
 };
 
 struct key_values {
@@ -381,24 +386,24 @@ is_deferred(const struct looker *l, const struct key_event *event)
            is_set_deferred(l, key->id, key->deferred);
 }
 
-/* REPEATABLE READ reads the newest rows of the child by the definition in its snapshot. */
+/* REPEATABLE READ has the definitions of its snapshot. The key may have been dropped since, and
+ * the newest rows of the child may not fit them. */
 static enum status
-check_child(struct looker *l, bool *found_out)
+check_key(struct looker *l, bool reads_child, bool *found_out)
 {
     struct sql_context *cx = &l->session->cx;
-    for (size_t at = 0; at < l->unchanged.size; at += sizeof(uint32_t)) {
-        if (get_u32(l->unchanged.data + at) == l->t.child->id.v) {
+    const struct checked_key *checked = (const void *)l->checked.data;
+    for (size_t i = 0; i < l->checked.size / sizeof(*checked); i++) {
+        if (checked[i].id.v == l->t.key->id.v && checked[i].reads_child == reads_child) {
+            *found_out = checked[i].stands;
             return STATUS_OK;
         }
     }
-    enum status status = catalog_check_unchanged(cx, l->t.child);
-    if (status == STATUS_NOT_FOUND) {
-        diag_clear(cx->diag);
-        *found_out = false;
-        return STATUS_OK;
-    }
-    buf_u32(&l->unchanged, l->t.child->id.v);
-    return status;
+    TRY(catalog_key_stands(cx, l->t.key, found_out));
+    TRY(*found_out && reads_child ? catalog_check_unchanged(cx, l->t.child) : STATUS_OK);
+    const struct checked_key key = {l->t.key->id, reads_child, *found_out};
+    buf_append(&l->checked, &key, sizeof(key));
+    return STATUS_OK;
 }
 
 /* The key's statements name the other table and its columns. It is locked by its id before they
@@ -417,8 +422,8 @@ lock_other_table(struct looker *l, const struct key_event *event, bool *found_ou
         TRY(session__snapshot(session, session->cx.diag));
         return find_tables(l, event, found_out);
     }
-    return session->repeatable_read && event->kind != KEY_ADDED ? check_child(l, found_out)
-                                                                : STATUS_OK;
+    return session->repeatable_read ? check_key(l, event->kind != KEY_ADDED, found_out)
+                                    : STATUS_OK;
 }
 
 static enum status
@@ -534,7 +539,7 @@ run_looker(struct sql_session *session, struct diag *diag,
     cx->arena = outer_arena;
     cx->diag = outer_diag;
     buf_deinit(&looker.row);
-    buf_deinit(&looker.unchanged);
+    buf_deinit(&looker.checked);
     buf_deinit(&looker.last_key);
     arena_deinit(&looker.arena);
     return status;
