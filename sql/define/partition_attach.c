@@ -141,7 +141,8 @@ partition__begin_create(struct sql_session *session, const struct ast_create_tab
     out->partition_of = arena_new(cx->arena, struct ast_partition);
     *out->partition_of = (struct ast_partition){
         {.schema = arena_strdup(cx->arena, parent->schema_name), .name = name->name},
-        statement->partition_of->bound};
+        statement->partition_of->bound,
+        false};
     TRY(partition__columns_of(session, parent, &inherited));
     out->column_count = inherited.column_count;
     out->columns = inherited.columns;
@@ -179,7 +180,8 @@ partition__add(struct sql_session *session, struct object_id id,
         const char *schema = arena_strdup(session->cx.arena, parent->schema_name);
         struct ast_partition of = {
             {.schema = schema, .name = arena_strdup(session->cx.arena, parent->name)},
-            partitions[i].bound};
+            partitions[i].bound,
+            false};
         const struct ast_create_table create = {
             .table = {.schema = schema, .name = partitions[i].table.name}, .partition_of = &of};
         TRY(ddl__create_table(session, &create, NULL));
@@ -354,6 +356,61 @@ detach_table(struct sql_session *session, struct object_id id, const struct ast_
                                    : refuse_stranger(&session->cx, table->name, parent);
 }
 
+struct gentle_lock {
+    struct txn *txn;
+    struct object_id table;
+};
+
+static enum status
+lock_gently(void *arg, struct diag *diag)
+{
+    const struct gentle_lock *lock = arg;
+    return table_lock_gently(lock->txn, lock->table, NULL, NULL, diag);
+}
+
+/* Readers keep the partitions of their snapshot, so an instant without writers is enough. The
+ * partition's open writers are awaited before anything is locked. Then the parent comes first,
+ * because its writers go on to lock the partition. */
+static enum status
+detach_concurrently(struct sql_session *session, const struct table_def *parent,
+                    const struct ast_relation *name)
+{
+    struct sql_context *cx = &session->cx;
+    const struct table_def *table;
+    struct partition_tree tree;
+    struct object_id id = parent->id, locked = {0};
+    TRY(catalog_get_table(cx, name->schema, name->name, &table));
+    while (table->parent.v == id.v && table->id.v != locked.v) { /* the name may have moved */
+        locked = table->id;
+        TRY(ddl__lock(session, locked, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE));
+        TRY(catalog_get_table(cx, name->schema, name->name, &table));
+    }
+    if (table->parent.v != id.v) {
+        return refuse_stranger(cx, table->name, parent);
+    }
+    TRY(ddl__check_idle(session, table, "ALTER TABLE"));
+    TRY(catalog_partition_tree(cx, table, &tree));
+    for (unsigned i = 0; i < tree.count; i++) {
+        TRY(table_lock_gently(cx->txn, tree.tables[i]->id, i == 0 ? lock_gently : NULL,
+                              &(struct gentle_lock){cx->txn, id}, cx->diag));
+    }
+    TRY(session__refresh_latest(session, cx->diag));
+    TRY(catalog_table_by_id(cx, locked, &table));
+    return catalog_detach_partition(cx, table);
+}
+
+static enum status
+check_concurrently(struct sql_session *session, const struct table_def *parent)
+{
+    struct diag *diag = session->cx.diag;
+    TRY(session__forbid_block(session, "ALTER TABLE ... DETACH CONCURRENTLY", diag));
+    return default_of(parent).v == 0
+               ? STATUS_OK
+               : diag_fail(
+                     diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+                     "cannot detach partitions concurrently when a default partition exists");
+}
+
 static enum status
 drop_partition(struct sql_session *session, const struct table_def *parent, const char *name,
                struct sql_sink *sink)
@@ -396,9 +453,12 @@ partition__run_command(struct sql_session *session, const struct ast_alter_table
     if (is_index) {
         return partition__attach_index(session, altered, &command->partition.table);
     }
+    bool concurrently = command->partition.concurrently;
+    TRY(concurrently ? check_concurrently(session, parent) : STATUS_OK);
     TRY(lock_parent(session, altered,
-                    attaches && default_of(parent).v == 0 ? TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE
-                                                          : TABLE_LOCK_ACCESS_EXCLUSIVE,
+                    (attaches || concurrently) && default_of(parent).v == 0
+                        ? TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE
+                        : TABLE_LOCK_ACCESS_EXCLUSIVE,
                     &parent));
     TRY(ddl__name_moved(&session->cx, &statement->table, altered, &moved));
     if (moved) {
@@ -409,7 +469,8 @@ partition__run_command(struct sql_session *session, const struct ast_alter_table
     case AST_ALTER_ATTACH:
         return attach_table(session, parent, &command->partition);
     case AST_ALTER_DETACH:
-        return detach_table(session, altered, &command->partition.table);
+        return concurrently ? detach_concurrently(session, parent, &command->partition.table)
+                            : detach_table(session, altered, &command->partition.table);
     case AST_ALTER_ADD_PARTITION:
         return partition__add(session, altered, &command->partition, 1);
     default:

@@ -60,11 +60,6 @@ enum status
 parse__partition_command(struct reader *reader, const PgQuery__PartitionCmd *node,
                          struct ast_partition *partition)
 {
-    if (node->concurrent) {
-        enum status status = parse__unsupported(reader, "DETACH PARTITION CONCURRENTLY", -1);
-        diag_hint(reader->diag, "Leave out CONCURRENTLY: DETACH reads no rows, and holds its "
-                                "locks only until the transaction ends.");
-        return status;
-    }
+    partition->concurrently = node->concurrent;
     return read_partition(reader, node->name, node->bound, partition);
 }

@@ -175,7 +175,6 @@ combinations__not_built__0A000(void **state)
     static const char *const texts[] = {
         "CREATE TABLE r (a int REFERENCES p)",
         "CREATE TEMP TABLE t (a int) PARTITION BY LIST (a)",
-        "ALTER TABLE p DETACH PARTITION p1 CONCURRENTLY",
         "CREATE INDEX CONCURRENTLY ON p (a)",
         "CREATE TABLE t (a text) PARTITION BY RANGE (a COLLATE \"C\")",
         "CREATE TABLE t (a text) PARTITION BY RANGE (a text_pattern_ops)",
