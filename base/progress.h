@@ -15,12 +15,15 @@ enum progress_phase {
     PHASE_STARTING,
     PHASE_VACUUMING,   /* counts pages of the table */
     PHASE_SAMPLING,    /* counts rows */
-    PHASE_REWRITING,   /* counts rows */
+    PHASE_REWRITING,   /* counts rows, or pages */
     PHASE_READING,     /* an index build; counts pages of the table */
     PHASE_LOADING,     /* an index build; counts entries */
     PHASE_CATCHING_UP, /* an index build, with what writers have changed meanwhile */
     PHASE_WAITING,     /* for transactions that write the table */
     PHASE_WRITING,     /* a checkpoint; counts changed pages */
+    PHASE_MOVING,      /* to a tablespace; counts pages */
+    PHASE_VERIFYING,   /* a snapshot that is restored; counts its pages */
+    PHASE_RESTORING,   /* counts pages of the tables that differ */
     PHASE_COUNT,
 };
 
@@ -33,7 +36,7 @@ struct progress {
 /* For work that has no waiter at hand: that of waiter_set_current(), or NULL. */
 struct waiter *progress_waiter(void);
 
-/* In both calls `waiter` may be NULL. */
+/* In all calls `waiter` may be NULL. */
 static inline void
 progress_begin(struct waiter *waiter, enum progress_phase phase, uint64_t total)
 {
@@ -52,5 +55,13 @@ progress_reach(struct waiter *waiter, uint64_t done)
         if (waiter->progress->yield != NULL) {
             waiter->progress->yield(waiter->progress);
         }
+    }
+}
+
+static inline void
+progress_add(struct waiter *waiter, uint64_t more)
+{
+    if (waiter != NULL && waiter->progress != NULL) {
+        progress_reach(waiter, atomic_load(&waiter->progress->done) + more);
     }
 }

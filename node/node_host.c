@@ -263,7 +263,6 @@ node_host_init(struct node *node)
                                    .jobs = &node_job_ops,
                                    .alter_node_key = overrides_alter,
                                    .check_location = tablespaces_check_location,
-                                   .await_tablespace = tablespaces_await,
                                    .reload = reload,
                                    .reset_counts = keeper_reset,
                                    .txn_outcome = txn_outcome,

@@ -2,6 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/tablespaces.h"
 #include "base/errors.h"
+#include "base/progress.h"
+#include "node/maintenance/turns.h"
 #include "node/node_internal.h"
 #include "sql/catalog/tablespaces.h"
 
@@ -9,12 +11,14 @@
 #include <stdio.h>
 
 #define TURN_NS ((int64_t)1000 * 1000 * 1000)
+#define AWAIT_POLL_NS (TURN_NS / 200)
 #define STEP_PAGES 4096u /* between two looks at the catalog, and at whether the node stops */
 
 struct duty {
     struct node *node;
-    uint64_t catalog_csn; /* that the folders follow; 0: read the catalog again */
-    uint64_t moved_count; /* pages since the last checkpoint of this duty */
+    uint64_t catalog_csn;  /* that the folders follow; 0: read the catalog again */
+    struct page_move move; /* its counts are since the last checkpoint of this duty */
+    struct turn turn;
 };
 
 void
@@ -118,7 +122,7 @@ follow_catalog(struct duty *duty, struct diag *diag)
     return status;
 }
 
-/* ---- a turn ---- */
+/* ---- a round ---- */
 
 /* A checkpoint frees the old slots of moved pages and of dropped tables. It also writes the
  * pages of a moved table that were only in memory. */
@@ -127,12 +131,12 @@ give_space_back(struct duty *duty, bool is_awaited, struct diag *diag)
 {
     struct node *node = duty->node;
     struct pages *pages = store_pages(node->store);
-    if (duty->moved_count > 0) {
+    if (duty->move.moved_count > 0) {
         log_info(&node->log, "storage", "%" PRIu64 " pages were moved to their tablespaces",
-                 duty->moved_count);
+                 duty->move.moved_count);
     }
-    if (duty->moved_count > 0 || is_awaited) {
-        duty->moved_count = 0;
+    if (duty->move.moved_count > 0 || is_awaited) {
+        duty->move.moved_count = 0;
         TRY(upkeep_checkpoint(node, diag));
     }
     return pages_remove_retired(pages, diag);
@@ -157,10 +161,27 @@ publish(struct node *node, uint64_t position, const struct diag *failure)
     }
 }
 
-/* True: there is more to do at once. Only a turn that a session waits for settles a position,
- * because only that turn is sure to take a checkpoint. */
-static bool
-take_turn(struct duty *duty)
+/* As pages_move_strays(), but STATUS_CONFLICT means that another node has the turn. */
+static enum status
+move_in_turn(struct duty *duty, struct diag *diag)
+{
+    struct pages *pages = store_pages(duty->node->store);
+    struct page_move *move = &duty->move;
+    move->reserve_bytes = disk_reserve_for_move(duty->node);
+    enum status status = pages_move_strays(pages, move, diag);
+    if (status != STATUS_CONFLICT || !turn_try(&duty->turn)) {
+        return status;
+    }
+    move->may_write = true;
+    move->looked_count = 0;
+    progress_begin(move->waiter, PHASE_MOVING, pages_count_suspects(pages));
+    return STATUS_AGAIN;
+}
+
+/* Returns how long the duty may sleep. Only a round that a session waits for settles a
+ * position, because only that round is sure to take a checkpoint. */
+static int64_t
+run_round(struct duty *duty)
 {
     struct node *node = duty->node;
     struct diag failure = {0};
@@ -174,22 +195,82 @@ take_turn(struct duty *duty)
         store_free_dropped(node->store); /* so that they are not moved first */
     }
     store_place_objects(node->store);
-    if (follow_catalog(duty, &failure) == STATUS_OK &&
-        pages_move_strays(store_pages(node->store), STEP_PAGES, disk_reserve_for_move(node),
-                          &duty->moved_count, &failure) == STATUS_AGAIN) {
-        return true;
+    if (follow_catalog(duty, &failure) == STATUS_OK) {
+        enum status status = move_in_turn(duty, &failure);
+        if (status == STATUS_AGAIN || status == STATUS_CONFLICT) {
+            return status == STATUS_AGAIN ? 0 : TURN_POLL_NS;
+        }
     }
     STATUS_IGNORED(give_space_back(duty, is_awaited, &failure)); /* `failure` tells */
+    duty->move.may_write = false;
+    turn_end(&duty->turn, position, failure.status == STATUS_OK ? NULL : &failure);
     publish(node, is_awaited ? asked : 0, &failure);
-    return false;
+    return TURN_NS;
 }
 
 void
 tablespaces_run(void *arg)
 {
-    struct duty duty = {.node = arg};
-    bool has_more = true;
-    while (upkeep_next_turn(duty.node, UPKEEP_TABLESPACES, has_more ? 0 : TURN_NS)) {
-        has_more = sql_engine_ready(duty.node->engine) && take_turn(&duty);
+    struct node *node = arg;
+    struct duty duty = {.node = node,
+                        .move = {.look_count = STEP_PAGES,
+                                 .waiter = &node->upkeep.workers[UPKEEP_TABLESPACES].waiter},
+                        .turn = {.node = node, .kind = TURN_MOVE}};
+    for (int64_t sleep_ns = 0; upkeep_next_turn(node, UPKEEP_TABLESPACES, sleep_ns);) {
+        sleep_ns = sql_engine_ready(node->engine) ? run_round(&duty) : TURN_NS;
     }
+    turn_end(&duty.turn, 0, &(struct diag){.status = STATUS_CANCELLED});
+}
+
+/* ---- waiting for the duty ---- */
+
+static enum status
+check_outcome(struct node *node, uint32_t tablespace, struct diag *diag)
+{
+    char text[DIAG_TEXT_MAX];
+    if (!tablespaces_problem(node, tablespace, text)) {
+        mutex_lock(&node->tablespaces.mu);
+        memcpy(text, node->tablespaces.move_problem, sizeof(text));
+        mutex_unlock(&node->tablespaces.mu);
+    }
+    const char *problem =
+        text[0] != '\0' ? text
+        : !node->settings.storage_tablespaces_enabled
+            ? "keeps all pages in its data directory ([storage] tablespaces_enabled)"
+        : pages_tablespace_is_retired(store_pages(node->store), tablespace)
+            ? "keeps the folder while a snapshot, a backup or a recovery point needs its "
+              "pages; leave the volume mounted until v$tablespace_usage no longer lists it"
+            : NULL;
+    return problem == NULL
+               ? STATUS_OK
+               : diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+                           "%s", problem);
+}
+
+static bool
+is_settled(struct tablespaces *state, uint64_t position)
+{
+    mutex_lock(&state->mu);
+    state->asked_position = MAX(state->asked_position, position);
+    bool settled = state->settled_position >= position;
+    mutex_unlock(&state->mu);
+    return settled;
+}
+
+enum status
+tablespaces_await(struct node *node, uint32_t tablespace, struct waiter *waiter,
+                  struct diag *diag)
+{
+    uint64_t position = store_applied_index(node->store);
+    for (bool is_first = true; !is_settled(&node->tablespaces, position); is_first = false) {
+        if (is_first) {
+            upkeep_call(node, UPKEEP_TABLESPACES);
+        }
+        waiter_arm(waiter);
+        if (waiter_wait(waiter, clock_monotonic_ns(node->env.clock) + AWAIT_POLL_NS) ==
+            STATUS_CANCELLED) {
+            return waiter_report_cancel(waiter, diag);
+        }
+    }
+    return check_outcome(node, tablespace, diag);
 }

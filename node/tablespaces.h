@@ -1,8 +1,8 @@
 /* tablespaces.h: this node follows the catalog's tablespaces, and tells sessions how far it is.
  *
  *   CREATE TABLESPACE --- check location ---> every node, before the commit
- *   the log ---> catalogs and definitions ---> each node's duty: folders, moves, a checkpoint
- *   the session, after its commit --- are you through? ---> every node, until each says so
+ *   the log ---> catalogs and definitions ---> each node's duty: folders; in its turn the moves
+ *   the session's job, after the commit ---> one node after the other: tablespaces_await()
  *
  * Promises: apply never waits for a tablespace and never fails for one. A node that cannot make
  *           a folder keeps the pages in its data directory, says so, and tries again each turn.
@@ -40,12 +40,14 @@ void tablespaces_deinit(struct tablespaces *tablespaces);
 void tablespaces_run(void *arg);
 /* False: the tablespace has no problem here. Any thread. */
 bool tablespaces_problem(struct node *node, uint32_t tablespace, char text_out[DIAG_TEXT_MAX]);
+/* Waits until this node has made the folders and moved the pages that the applied log asks for.
+ * Fails with a sentence that has no subject if `tablespace` is not as the catalog says. */
+MUST_CHECK enum status tablespaces_await(struct node *node, uint32_t tablespace,
+                                         struct waiter *waiter, struct diag *diag);
 
 /* ---- tablespace_calls.c ---- */
-/* sql_host.check_location and .await_tablespace; a session's thread. */
+/* sql_host.check_location; a session's thread. */
 MUST_CHECK enum status tablespaces_check_location(void *host_arg, struct waiter *waiter,
                                                   const char *location, struct diag *diag);
-void tablespaces_await(void *host_arg, struct waiter *waiter, uint32_t tablespace,
-                       node_outcome_fn tell, void *arg);
 /* Answers the check that waits, if there is one. Upkeep. */
 void tablespaces_serve_check(struct node *node);

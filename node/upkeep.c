@@ -9,6 +9,7 @@
 #include "node/backup/sources.h"
 #include "node/certificate.h"
 #include "node/maintenance/jobs.h"
+#include "node/maintenance/turns.h"
 #include "node/node_internal.h"
 #include "node/operate/operate.h"
 #include "node/operate/upgrade.h"
@@ -279,24 +280,35 @@ upkeep_want_fill(struct node *node)
     upkeep_call(node, UPKEEP_FILL);
 }
 
+/* Returns how long the duty may sleep. */
+static int64_t
+fill_in_turn(struct node *node, struct turn *turn)
+{
+    struct diag diag = {0};
+    enum status status = STATUS_OK;
+    uint64_t position = store_applied_index(node->store);
+    if (store_fill_wanted(node->store)) {
+        if (!turn_try(turn)) {
+            return TURN_POLL_NS;
+        }
+        status =
+            store_fill_indexes(node->store, &node->upkeep.workers[UPKEEP_FILL].waiter, &diag);
+    }
+    turn_end(turn, position, status == STATUS_OK ? NULL : &diag);
+    if (status != STATUS_OK && status != STATUS_CANCELLED) {
+        log_warning(&node->log, "storage", "building an index is put off: %s", diag.message);
+    }
+    return status == STATUS_OK && store_fill_wanted(node->store) ? 0 : TURN_NS;
+}
+
 static void
 fill_run(void *arg)
 {
-    struct node *node = arg;
-    struct waiter *waiter = &node->upkeep.workers[UPKEEP_FILL].waiter;
-    bool has_more = true;
-    while (upkeep_next_turn(node, UPKEEP_FILL, has_more ? 0 : TURN_NS)) {
-        struct diag diag = {0};
-        enum status status = STATUS_OK;
-        if (store_fill_wanted(node->store)) {
-            status = jobs_fill_indexes(node, waiter, &diag);
-        }
-        if (status != STATUS_OK && status != STATUS_CANCELLED) {
-            log_warning(&node->log, "storage", "building an index is put off: %s",
-                        diag.message);
-        }
-        has_more = status == STATUS_OK && store_fill_wanted(node->store);
+    struct turn turn = {.node = arg, .kind = TURN_FILL};
+    for (int64_t sleep_ns = 0; upkeep_next_turn(turn.node, UPKEEP_FILL, sleep_ns);) {
+        sleep_ns = fill_in_turn(turn.node, &turn);
     }
+    turn_end(&turn, 0, NULL);
 }
 
 void

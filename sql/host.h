@@ -50,9 +50,6 @@ struct node_key_change {
     void *arg;
 };
 
-/* What a node has made of a change. `problem` is a sentence without a subject; NULL: none. */
-typedef void (*node_outcome_fn)(void *arg, const char *node, const char *problem);
-
 /* How far a node has come in the log. Times are microseconds since 1970. */
 struct node_progress {
     bool is_primary;
@@ -104,10 +101,6 @@ struct sql_host {
     /* Can every node that answers keep a tablespace there? NULL: nobody is asked. */
     enum status (*check_location)(void *host_arg, struct waiter *waiter, const char *location,
                                   struct diag *diag);
-    /* Waits until the nodes have made the folders and moved the pages that all commits so far
-     * ask for. Calls `tell` once for each node, about `tablespace`. May be NULL. */
-    void (*await_tablespace)(void *host_arg, struct waiter *waiter, uint32_t tablespace,
-                             node_outcome_fn tell, void *arg);
     /* committed, aborted, in progress, unknown: asks other nodes if it must. */
     enum status (*txn_outcome)(void *host_arg, struct waiter *waiter, struct gtid gtid,
                                enum txn_outcome *outcome_out, struct diag *diag);

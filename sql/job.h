@@ -24,12 +24,21 @@ enum work_kind { /* the numbers go to other nodes */
                  WORK_CHECKPOINT = 5,
                  WORK_AWAIT_STATISTICS = 6, /* these two only wait for the log */
                  WORK_AWAIT_DROP = 7,
+                 WORK_COMPACT = 8,    /* a vacuum, and then the rows move together */
+                 WORK_AWAIT_MOVE = 9, /* these three have a tablespace in place of the table */
+                 WORK_AWAIT_NEW_FOLDER = 10,
+                 WORK_AWAIT_NO_FOLDER = 11,
+                 WORK_AWAIT_SNAPSHOT = 12,    /* has the snapshot in place of the table */
+                 WORK_AWAIT_NO_SNAPSHOT = 13, /* these two only wait for the log */
+                 WORK_AWAIT_RESTORE = 14,
                  WORK_ON_EACH_NODE_END,
                  /* in the session's transaction */
                  WORK_ANALYZE = 100,
-                 WORK_REWRITE,
+                 WORK_RESTORE,
                  WORK_BUILD_INDEX,
                  WORK_BUILD_INDEX_CONCURRENTLY,
+                 /* by a duty of the node */
+                 WORK_MOVE_PAGES,
 };
 
 struct work {
@@ -54,6 +63,9 @@ struct node_outcome {
 struct job_tour {
     const struct work *works;
     size_t count;
+    bool follows_commit; /* a failure of this node's work is only told, too */
+    /* Before each piece of work on this node; may be NULL. */
+    enum status (*prepare)(void *arg, struct work work);
     void (*tell)(void *arg, const struct node_outcome *outcome); /* once for each node */
     void *arg;
 };

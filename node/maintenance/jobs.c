@@ -10,7 +10,7 @@
 #define WORK_SLICE_NS (JOB_SECOND_NS / 2000)
 #define REST_NS_MAX (JOB_SECOND_NS / 50)
 #define RESTS_ON_ONE_NODE 3
-#define RESTS_ON_ALL_NODES 7         /* the log starts such work on them at once */
+#define RESTS_ON_ALL_NODES 7         /* a snapshot's checkpoint starts on them at once */
 #define BUSY_NS (JOB_SECOND_NS / 20) /* after an entry of the log */
 
 void
@@ -27,18 +27,30 @@ job__copy_text(char copy[JOB_TEXT_BYTES], const char *text)
 static int64_t
 rests_per_work(const struct job *job)
 {
-    enum work_kind kind = job->work.kind;
-    int64_t rests = job->origin == JOB_OF_NODE ? RESTS_ON_ALL_NODES : RESTS_ON_ONE_NODE;
-    if (kind == WORK_CHECKPOINT) {
-        return waiter_cancelled(job->waiter) ? 0 : rests;
+    bool rests;
+    switch (job->work.kind) {
+    case WORK_CHECKPOINT:
+        return waiter_cancelled(job->waiter) ? 0
+               : job->origin == JOB_OF_NODE  ? RESTS_ON_ALL_NODES
+                                             : RESTS_ON_ONE_NODE;
+    case WORK_VACUUM:
+        rests = job->origin != JOB_OF_NODE;
+        break;
+    case WORK_COMPACT: /* the statement's own node locks the table */
+        rests = job->origin == JOB_OF_OTHER;
+        break;
+    case WORK_BUILD_INDEX: /* writers on a primary may wait for a fill */
+        rests = job->origin == JOB_OF_TURN && !node_is_primary(job->node);
+        break;
+    case WORK_REBUILD_INDEX:
+    case WORK_BUILD_INDEX_CONCURRENTLY:
+    case WORK_MOVE_PAGES:
+        rests = true;
+        break;
+    default:
+        rests = false;
     }
-    if (job->origin == JOB_OF_NODE) { /* writers on a primary may wait for a fill */
-        return kind == WORK_BUILD_INDEX && !node_is_primary(job->node) ? rests : 0;
-    }
-    return kind == WORK_VACUUM || kind == WORK_REBUILD_INDEX ||
-                   kind == WORK_BUILD_INDEX_CONCURRENTLY
-               ? rests
-               : 0;
+    return rests ? RESTS_ON_ONE_NODE : 0;
 }
 
 /* While transactions commit, a job takes a share of one processor, in short slices. */
@@ -65,15 +77,19 @@ rest_if_busy(struct progress *progress)
 
 /* ---- progress ---- */
 
-/* A job only waits for its checkpoint, which the checkpoint thread takes as another job. */
+/* Some work is only a wait for a duty of the node, which runs as another job. */
 static const struct job *
 doer_of(const struct job *job)
 {
-    const struct waiter *taker = &job->node->upkeep.workers[UPKEEP_CHECKPOINT].waiter;
+    enum work_kind kind = job->work.kind;
+    enum upkeep_duty duty = kind == WORK_CHECKPOINT    ? UPKEEP_CHECKPOINT
+                            : kind == WORK_AWAIT_INDEX ? UPKEEP_FILL
+                            : kind == WORK_AWAIT_MOVE  ? UPKEEP_TABLESPACES
+                                                       : UPKEEP_DUTIES;
     LIST_EACH(it, &job->node->jobs->all)
     {
         const struct job *other = LIST_ITEM(it, struct job, link);
-        if (job->work.kind == WORK_CHECKPOINT && other->waiter == taker) {
+        if (duty != UPKEEP_DUTIES && other->waiter == &job->node->upkeep.workers[duty].waiter) {
             return other;
         }
     }
@@ -88,13 +104,19 @@ job__work_share(const struct job *job)
     } shares[PHASE_COUNT] = {[PHASE_VACUUMING] = {0, 1},         [PHASE_SAMPLING] = {0, 0.9},
                              [PHASE_REWRITING] = {0, 1},         [PHASE_READING] = {0, 0.6},
                              [PHASE_LOADING] = {0.6, 0.95},      [PHASE_WAITING] = {0.95, 0.95},
-                             [PHASE_CATCHING_UP] = {0.95, 0.95}, [PHASE_WRITING] = {0, 0.9}};
+                             [PHASE_CATCHING_UP] = {0.95, 0.95}, [PHASE_WRITING] = {0, 0.9},
+                             [PHASE_MOVING] = {0, 0.95},         [PHASE_VERIFYING] = {0, 0.2},
+                             [PHASE_RESTORING] = {0.2, 0.95}};
     job = doer_of(job);
     int phase = atomic_load(&job->progress.phase);
     double done = (double)atomic_load(&job->progress.done);
     double total = (double)atomic_load(&job->progress.total);
-    return shares[phase].from +
-           (shares[phase].to - shares[phase].from) * (total == 0 ? 0 : MIN(done / total, 1));
+    double share = shares[phase].from + (shares[phase].to - shares[phase].from) *
+                                            (total == 0 ? 0 : MIN(done / total, 1));
+    if (job->work.kind == WORK_COMPACT) { /* its vacuum is the first half */
+        return phase == PHASE_REWRITING ? 0.5 + share / 2 : share / 2;
+    }
+    return share;
 }
 
 /* `inner` is the share of the thing that is under way. */
@@ -209,8 +231,8 @@ job__end_part(const struct job *job, struct job_part *part, enum job_status stat
     }
 }
 
-static void
-delete_job(struct job *job)
+void
+job__delete(struct job *job)
 {
     list_remove(&job->link);
     buf_deinit(&job->statements);
@@ -233,7 +255,7 @@ forget_oldest(struct jobs *jobs)
         }
     }
     if (count > ENDED_JOBS_MAX) {
-        delete_job(oldest);
+        job__delete(oldest);
     }
 }
 
@@ -243,7 +265,8 @@ is_worth_keeping(const struct job *job)
 {
     const struct job_part *own = &job->parts[0];
     return job->origin == JOB_OF_USER ||
-           (job->origin == JOB_OF_NODE &&
+           (job->origin == JOB_OF_TURN && own->status == JOB_COMPLETED) ||
+           (job->origin != JOB_OF_OTHER &&
             own->ended_us - own->started_us >= JOB_SECOND_NS / 1000);
 }
 
@@ -269,7 +292,7 @@ job__finish(struct job *job, const struct diag *failure)
     if (is_worth_keeping(job)) {
         forget_oldest(jobs);
     } else {
-        delete_job(job);
+        job__delete(job);
     }
     mutex_unlock(&jobs->mu);
 }
@@ -391,7 +414,7 @@ jobs_close(struct node *node)
     }
     LIST_EACH(it, &node->jobs->all)
     {
-        delete_job(LIST_ITEM(it, struct job, link));
+        job__delete(LIST_ITEM(it, struct job, link));
     }
     cond_deinit(&node->jobs->has_order);
     mutex_deinit(&node->jobs->mu);

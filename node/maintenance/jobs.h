@@ -20,9 +20,6 @@ void jobs_run(void *node);          /* the runner's thread */
 void jobs_watch(struct node *node); /* each turn: stops work that nobody asks about */
 /* One turn of auto-vacuum. */
 void jobs_vacuum_where_due(struct node *node, struct waiter *waiter);
-/* store_fill_indexes() as a job. */
-MUST_CHECK enum status jobs_fill_indexes(struct node *node, struct waiter *waiter,
-                                         struct diag *diag);
 /* upkeep_checkpoint() as a job, so that it rests while transactions commit. `is_asked`: by a
  * statement; else a new snapshot needs it. The checkpoint thread. */
 MUST_CHECK enum status jobs_checkpoint(struct node *node, bool is_asked, struct diag *diag);

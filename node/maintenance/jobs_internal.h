@@ -10,6 +10,7 @@
 #include "base/errors.h"
 #include "base/progress.h"
 #include "node/maintenance/jobs.h"
+#include "node/maintenance/turns.h"
 #include "node/node_internal.h"
 
 #define JOB_TEXT_BYTES 256
@@ -22,6 +23,7 @@ enum job_status { JOB_QUEUED, JOB_RUNNING, JOB_COMPLETED, JOB_FAILED, JOB_CANCEL
 enum job_origin {
     JOB_OF_USER,  /* a statement or a REST call */
     JOB_OF_NODE,  /* it began by itself; kept only if it took a second */
+    JOB_OF_TURN,  /* the same after turn_try(); kept also if it is completed */
     JOB_OF_OTHER, /* a piece of another node's or thread's job; never listed */
 };
 
@@ -63,6 +65,7 @@ struct job {
 /* What a piece of work has done. */
 struct work_result {
     uint64_t versions, entries; /* that a vacuum has removed */
+    uint64_t moved;             /* rows, by a compaction */
     uint64_t position;          /* of a checkpoint */
     bool keeps_space;           /* older snapshots still need what was dropped */
 };
@@ -103,6 +106,13 @@ struct routine_state {
     char failure[JOB_TEXT_BYTES]; /* of that run */
 };
 
+/* What a duty shows the other nodes: see turns.c. */
+struct turn_state {
+    bool wants, works;
+    bool has_looked;          /* its thread runs */
+    uint64_t looked_position; /* the log up to here has left it no work that it can do */
+};
+
 struct jobs {
     struct mutex mu; /* MAILBOX */
     struct cond has_order;
@@ -112,6 +122,8 @@ struct jobs {
     uint64_t last_ms; /* in the newest id */
     struct job_worker workers[WORKERS_MAX];
     struct routine_state routines[ROUTINE_COUNT];
+    struct turn_state turns[TURN_KINDS];
+    int64_t turn_ended_ns;   /* this node's last one; 0: it has had none */
     int64_t analyze_from_us; /* wall clock: the interval of auto-analyze counts from here */
     bool schedule_is_stored; /* the runner's */
 };
@@ -128,6 +140,7 @@ struct job *job__start_work(struct node *node, enum job_origin origin, const cha
 void job__begin_stage(struct job *job, size_t work_count);
 void job__begin_work(struct job *job, struct work work);
 void job__finish(struct job *job, const struct diag *failure); /* takes job */
+void job__delete(struct job *job);                             /* under jobs.mu */
 /* Under jobs.mu: how much of the work in hand is done, and of this node's part. */
 double job__work_share(const struct job *job);
 double job__own_share(struct job *job);
@@ -137,6 +150,8 @@ void job__end_part(const struct job *job, struct job_part *part, enum job_status
 void job__copy_text(char copy[JOB_TEXT_BYTES], const char *text);
 
 /* ---- work.c ---- */
+/* The log brings such work to a node, which then does it without being asked. */
+bool work__comes_through_log(enum work_kind kind);
 /* On the job's thread. An object that has been dropped is no failure. */
 MUST_CHECK enum status work__run(struct job *job, struct work work,
                                  struct work_result *result_out, struct diag *diag);

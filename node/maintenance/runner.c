@@ -21,7 +21,7 @@ count_queued(struct jobs *jobs, struct job **first_out)
     LIST_EACH(it, &jobs->all)
     {
         struct job *job = LIST_ITEM(it, struct job, link);
-        if (job->parts[0].status == JOB_QUEUED && count++ == 0) {
+        if (job->origin == JOB_OF_USER && job->parts[0].status == JOB_QUEUED && count++ == 0) {
             *first_out = job;
         }
     }

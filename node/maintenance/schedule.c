@@ -44,7 +44,7 @@ jobs_note_checkpoint(struct node *node, const char *failure)
     note_end(node, ROUTINE_CHECKPOINT, true, failure);
 }
 
-/* ---- vacuum, fill and checkpoint ---- */
+/* ---- vacuum and checkpoint ---- */
 
 /* Busy tables ask for a vacuum each second: only one that took its time is worth a line. */
 static void
@@ -102,16 +102,6 @@ jobs_vacuum_where_due(struct node *node, struct waiter *waiter)
     for (unsigned i = 0; i < count; i++) {
         vacuum_table(node, tables[i], waiter);
     }
-}
-
-enum status
-jobs_fill_indexes(struct node *node, struct waiter *waiter, struct diag *diag)
-{
-    struct job *job = job__start_work(node, JOB_OF_NODE, "BUILD INDEX", "indexes from the log",
-                                      waiter, (struct work){.kind = WORK_BUILD_INDEX});
-    enum status status = store_fill_indexes(node->store, waiter, diag);
-    job__finish(job, status == STATUS_OK ? NULL : diag);
-    return status;
 }
 
 enum status

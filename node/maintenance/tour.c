@@ -15,7 +15,7 @@ struct visit {
     unsigned counts[WORK_ON_EACH_NODE_END]; /* of the pieces that are done, by kind */
     struct work_result sum;
     bool keeps_old_trees;
-    char failure[JOB_TEXT_BYTES]; /* of another node; "": none */
+    char failure[JOB_TEXT_BYTES]; /* "": none */
 };
 
 /* ---- what a node has done ---- */
@@ -26,21 +26,36 @@ add_result(struct visit *visit, struct work work, const struct work_result *resu
     visit->counts[work.kind]++;
     visit->sum.versions += result->versions;
     visit->sum.entries += result->entries;
+    visit->sum.moved += result->moved;
     visit->sum.position = result->position;
     visit->sum.keeps_space = result->keeps_space;
     visit->keeps_old_trees = visit->keeps_old_trees || work.kind == WORK_REBUILD_INDEX;
 }
 
+static const char *const fixed_outcomes[WORK_ON_EACH_NODE_END] = {
+    [WORK_AWAIT_STATISTICS] = "has the new statistics",
+    [WORK_AWAIT_DROP] = "dropped the index",
+    [WORK_AWAIT_MOVE] = "moved the pages",
+    [WORK_AWAIT_NEW_FOLDER] = "created its folder",
+    [WORK_AWAIT_NO_FOLDER] = "removed its folder",
+    [WORK_AWAIT_SNAPSHOT] = "has the snapshot",
+    [WORK_AWAIT_NO_SNAPSHOT] = "dropped the snapshot",
+    [WORK_AWAIT_RESTORE] = "has the restored state",
+};
+
 static void
 describe(const struct visit *visit, struct buf *text)
 {
     const unsigned *counts = visit->counts;
-    if (counts[WORK_VACUUM] > 0) {
+    unsigned vacuumed = counts[WORK_VACUUM] + counts[WORK_COMPACT];
+    if (vacuumed > 0) {
         buf_printf(text,
                    "; vacuumed %u table%s, removed %" PRIu64 " row versions and %" PRIu64
                    " index entries",
-                   counts[WORK_VACUUM], counts[WORK_VACUUM] == 1 ? "" : "s",
-                   visit->sum.versions, visit->sum.entries);
+                   vacuumed, vacuumed == 1 ? "" : "s", visit->sum.versions, visit->sum.entries);
+    }
+    if (counts[WORK_COMPACT] > 0) {
+        buf_printf(text, "; moved %" PRIu64 " rows together", visit->sum.moved);
     }
     unsigned built = counts[WORK_REBUILD_INDEX] + counts[WORK_AWAIT_INDEX];
     if (built > 0) {
@@ -54,8 +69,11 @@ describe(const struct visit *visit, struct buf *text)
     if (counts[WORK_CHECKPOINT] > 0) {
         buf_printf(text, "; checkpoint at position %" PRIu64, visit->sum.position);
     }
-    buf_append_text(text, counts[WORK_AWAIT_STATISTICS] > 0 ? "; has the new statistics" : "");
-    buf_append_text(text, counts[WORK_AWAIT_DROP] > 0 ? "; dropped the index" : "");
+    for (unsigned kind = 0; kind < WORK_ON_EACH_NODE_END; kind++) {
+        if (counts[kind] > 0 && fixed_outcomes[kind] != NULL) {
+            buf_printf(text, "; %s", fixed_outcomes[kind]);
+        }
+    }
     buf_append_text(text, text->size == 0 ? "; nothing to do" : "");
     buf_u8(text, 0);
 }
@@ -131,11 +149,19 @@ static enum status
 run_here(struct visit *visit, struct work work, struct diag *diag)
 {
     struct work_result result;
+    const struct job_tour *tour = visit->tour;
     job__begin_work(visit->job, work);
-    TRY(work__run(visit->job, work, &result, diag));
-    job__begin_work(visit->job, (struct work){0});
-    add_result(visit, work, &result);
-    return STATUS_OK;
+    TRY(tour->prepare == NULL ? STATUS_OK : tour->prepare(tour->arg, work));
+    enum status status = work__run(visit->job, work, &result, diag);
+    if (status == STATUS_OK) {
+        job__begin_work(visit->job, (struct work){0});
+        add_result(visit, work, &result);
+    } else if (tour->follows_commit && status != STATUS_CANCELLED) {
+        job__copy_text(visit->failure, diag->message[0] != '\0' ? diag->message : "failed");
+        diag_clear(diag);
+        return STATUS_OK;
+    }
+    return status;
 }
 
 /* A replaced tree is freed after the next entry of the log, which an idle cluster lacks. */

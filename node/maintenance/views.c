@@ -201,9 +201,13 @@ put_counts(struct view_writer *out, const struct work_in_hand *hand, enum progre
 static void
 put_vacuum(struct view_writer *out, const struct work_in_hand *hand)
 {
-    if (hand->work.kind == WORK_VACUUM && put_head(out, hand)) {
-        view_put_text(out, hand->phase == PHASE_STARTING ? "initializing" : "scanning heap");
-        put_counts(out, hand, PHASE_VACUUMING);
+    enum work_kind kind = hand->work.kind;
+    if ((kind == WORK_VACUUM || kind == WORK_COMPACT) && put_head(out, hand)) {
+        bool moves_rows = hand->phase == PHASE_REWRITING;
+        view_put_text(out, hand->phase == PHASE_STARTING ? "initializing"
+                           : moves_rows                  ? "vacuuming heap"
+                                                         : "scanning heap");
+        put_counts(out, hand, moves_rows ? PHASE_REWRITING : PHASE_VACUUMING);
         put_nulls(out, 4);
     }
 }

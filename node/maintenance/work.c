@@ -1,9 +1,19 @@
 /* work.c: one piece of work on this node's own pages. SPDX-License-Identifier: Apache-2.0 */
 #include "node/maintenance/jobs_internal.h"
 #include "sql/accounting/accounting.h"
+#include "storage/snapshot/named_snapshot.h"
+#include "storage/vacuum/compact.h"
 
 #define READERS_PATIENCE_NS (2 * JOB_SECOND_NS)
 #define READERS_POLL_US 5000
+#define SCANS_PATIENCE_NS (60 * JOB_SECOND_NS)
+
+bool
+work__comes_through_log(enum work_kind kind)
+{
+    return kind != WORK_VACUUM && kind != WORK_COMPACT && kind != WORK_REBUILD_INDEX &&
+           kind != WORK_RELEASE_SPACE && kind != WORK_CHECKPOINT;
+}
 
 static enum status
 vacuum(struct job *job, struct object_id table, struct work_result *result, struct diag *diag)
@@ -14,6 +24,31 @@ vacuum(struct job *job, struct object_id table, struct work_result *result, stru
     result->versions = done.versions_removed;
     result->entries = done.index_entries_removed;
     return STATUS_OK;
+}
+
+static enum status
+compact(struct job *job, struct object_id table, struct work_result *result, struct diag *diag)
+{
+    TRY(vacuum(job, table, result, diag));
+    return store_compact(job->node->store, table, job->waiter, SCANS_PATIENCE_NS,
+                         &result->moved, diag);
+}
+
+/* The checkpoint that pins the pages is not waited for: the node's horizon keeps them. */
+static enum status
+check_snapshot(struct job *job, struct object_id snapshot, struct diag *diag)
+{
+    struct buf list = BUF_EMPTY;
+    named_snapshots_held(job->node->store, &list);
+    const struct held_snapshot *held = (const void *)list.data;
+    bool is_held = false;
+    for (size_t i = 0; i < list.size / sizeof(*held); i++) {
+        is_held |= held[i].id.v == snapshot.v;
+    }
+    buf_deinit(&list);
+    return is_held ? STATUS_OK
+                   : diag_fail(diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+                               "does not have the pages of the snapshot");
 }
 
 static enum status
@@ -51,6 +86,8 @@ dispatch(struct job *job, struct work work, struct work_result *result, struct d
     switch (work.kind) {
     case WORK_VACUUM:
         return vacuum(job, work.table, result, diag);
+    case WORK_COMPACT:
+        return compact(job, work.table, result, diag);
     case WORK_REBUILD_INDEX:
         return store_rebuild_index(store, work.index, job->waiter, diag);
     case WORK_AWAIT_INDEX:
@@ -59,6 +96,14 @@ dispatch(struct job *job, struct work work, struct work_result *result, struct d
         return release_space(job, result, diag);
     case WORK_CHECKPOINT:
         return checkpoint(job, result, diag);
+    case WORK_AWAIT_MOVE:
+    case WORK_AWAIT_NEW_FOLDER:
+    case WORK_AWAIT_NO_FOLDER:
+        return tablespaces_await(job->node, work.table.v, job->waiter, diag);
+    case WORK_AWAIT_SNAPSHOT:
+        return check_snapshot(job, work.table, diag);
+    case WORK_AWAIT_NO_SNAPSHOT:
+    case WORK_AWAIT_RESTORE:
     case WORK_AWAIT_STATISTICS:
     case WORK_AWAIT_DROP:
         return STATUS_OK; /* a node applies the statement's commits before any work */
@@ -77,7 +122,9 @@ work__run(struct job *job, struct work work, struct work_result *result_out, str
     }
     if (store_is_under_repair(job->node->store)) {
         return diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
-                         "the node is being repaired");
+                         work__comes_through_log(work.kind)
+                             ? "is repairing its pages, and follows afterwards"
+                             : "the node is being repaired");
     }
     enum status status = dispatch(job, work, result_out, diag);
     if (status == STATUS_NOT_FOUND && work.table.v != 0) {

@@ -4,7 +4,7 @@
  * takes a while, LOOK tells how far it is; then RUN is sent again.
  * Request: u8 verb | varints: job, piece, position, kind, table, index.
  * Reply:   u8 state | varints: share in 1/1000, versions, entries, position | u8 keeps space |
- *          the failure with a zero byte.
+ *          the failure with a zero byte | varint: rows moved; an older version ends before it.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/maintenance/jobs_internal.h"
 
@@ -50,6 +50,7 @@ send_report(struct node *node, struct peer_caller caller, const struct work_repo
     buf_varint(&out, report->result.position);
     buf_u8(&out, report->result.keeps_space);
     buf_append(&out, report->failure, strlen(report->failure) + 1);
+    buf_varint(&out, report->result.moved);
     peer_reply(node, caller, buf_slice(&out));
     buf_deinit(&out);
 }
@@ -66,6 +67,7 @@ decode_report(struct slice bytes, struct work_report *report)
     report->result.keeps_space = read_u8(&in) != 0;
     const char *failure = read_cstring(&in);
     job__copy_text(report->failure, failure == NULL ? "" : failure);
+    report->result.moved = reader_left(&in) > 0 ? read_varint(&in) : 0;
     return !in.failed && report->state <= WORK_FAILED;
 }
 
@@ -111,12 +113,6 @@ tell_stop(struct node *node, const struct work_order *order)
     buf_deinit(&body);
 }
 
-static bool
-comes_through_log(enum work_kind kind)
-{
-    return kind == WORK_AWAIT_INDEX || kind == WORK_AWAIT_STATISTICS || kind == WORK_AWAIT_DROP;
-}
-
 enum status
 workers__ask(struct node *node, uint64_t member_id, const struct work_order *order,
              const struct work_watcher *watcher, struct work_report *report_out,
@@ -141,7 +137,7 @@ workers__ask(struct node *node, uint64_t member_id, const struct work_order *ord
     tell_stop(node, order);
     *report_out = (struct work_report){.state = WORK_FAILED};
     job__copy_text(report_out->failure,
-                   comes_through_log(order->work.kind)
+                   work__comes_through_log(order->work.kind)
                        ? "did not answer, and follows when it is back"
                        : "did not answer; repeat the statement when it is back");
     return status == STATUS_TIMEOUT ? STATUS_OK : status;

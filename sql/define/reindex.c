@@ -11,6 +11,7 @@ struct reindexing {
     struct sql_session *session;
     const struct ast_reindex *ast;
     bool verbose, concurrently;
+    const char *target; /* of the job */
     struct maintenance maintenance;
     uint32_t schema;        /* of REINDEX SCHEMA */
     struct buf tables;      /* struct object_id: those of the schema */
@@ -70,7 +71,8 @@ rebuild(struct reindexing *r, const struct table_def *table, const struct index_
             maintenance_add(m, (struct work){WORK_REBUILD_INDEX, table->id, index->id});
             continue;
         }
-        maintenance_add(m, (struct work){WORK_AWAIT_INDEX, table->id, index->id});
+        maintenance_follow_commit(session, "REINDEX", r->target,
+                                  (struct work){WORK_AWAIT_INDEX, table->id, index->id});
         maintenance_begin_work(m, (struct work){WORK_BUILD_INDEX, table->id, index->id});
         TRY(index_rebuild(session->cx.txn, table->id, index->id, session->cx.diag));
         if (r->verbose) {
@@ -197,10 +199,9 @@ reindex(struct reindexing *r)
     bool is_alone = maintenance_is_alone(session);
     TRY(read_options(r));
     m->verbose = r->verbose && r->concurrently;
-    TRY(maintenance_begin(m, r->concurrently ? "REINDEX CONCURRENTLY" : "REINDEX",
-                          of_schema
-                              ? arena_printf(session->cx.arena, "schema %s", r->ast->schema)
-                              : maintenance_name(session->cx.arena, &r->ast->relation),
+    r->target = of_schema ? arena_printf(session->cx.arena, "schema %s", r->ast->schema)
+                          : maintenance_name(session->cx.arena, &r->ast->relation);
+    TRY(maintenance_begin(m, r->concurrently ? "REINDEX CONCURRENTLY" : "REINDEX", r->target,
                           1U + (is_alone && !r->concurrently)));
     TRY(of_schema ? reindex_schema(r) : reindex_relation(r));
     if (!r->concurrently && !is_alone) {

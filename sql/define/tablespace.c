@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/tablespace.h"
 #include "sql/catalog/tablespaces.h"
+#include "sql/session/maintenance.h"
 #include "storage/page/tablespaces.h"
 
 #include <inttypes.h>
@@ -106,38 +107,11 @@ ddl__set_tablespace(struct sql_session *session, const struct table_def *table,
     }
     TRY(check_fits(cx, tablespace, name, catalog_relation_bytes(cx, relation, index != NULL)));
     if (!object_is_temporary(relation)) {
-        session->tablespace_change = (struct tablespace_change){"moved", tablespace};
+        maintenance_follow_commit(
+            session, "SET TABLESPACE", index != NULL ? index->name : table->name,
+            (struct work){.kind = WORK_AWAIT_MOVE, .table = {tablespace}});
     }
     return catalog_set_tablespace(cx, relation, tablespace);
-}
-
-/* ---- after the commit ---- */
-
-struct outcomes {
-    struct sql_session *session;
-    struct sql_sink *sink;
-    const char *success;
-};
-
-static void
-tell_outcome(void *arg, const char *node, const char *problem)
-{
-    const struct outcomes *outcomes = arg;
-    session__notice(outcomes->session, outcomes->sink, problem == NULL ? "NOTICE" : "WARNING",
-                    problem == NULL ? SQLSTATE_SUCCESS : SQLSTATE_WARNING, "%s: %s", node,
-                    problem == NULL ? outcomes->success : problem);
-}
-
-void
-ddl__await_tablespaces(struct sql_session *session, struct tablespace_change change,
-                       struct sql_sink *sink)
-{
-    const struct sql_context *cx = &session->cx;
-    struct outcomes outcomes = {session, sink, change.outcome};
-    if (cx->host->await_tablespace != NULL) {
-        cx->host->await_tablespace(cx->host_arg, session->waiter, change.tablespace,
-                                   tell_outcome, &outcomes);
-    }
 }
 
 /* ---- CREATE ---- */
@@ -238,9 +212,10 @@ statement__create_tablespace(struct sql_session *session, struct run *run,
     if (cx->host->check_location != NULL) {
         TRY(cx->host->check_location(cx->host_arg, session->waiter, location, cx->diag));
     }
-    session->tablespace_change.outcome = "created";
-    return catalog_add_tablespace(cx, ast->name, location, owner.id,
-                                  &session->tablespace_change.tablespace);
+    struct work work = {.kind = WORK_AWAIT_NEW_FOLDER};
+    TRY(catalog_add_tablespace(cx, ast->name, location, owner.id, &work.table.v));
+    maintenance_follow_commit(session, "CREATE TABLESPACE", ast->name, work);
+    return STATUS_OK;
 }
 
 /* ---- ALTER and DROP ---- */
@@ -292,6 +267,7 @@ statement__drop_tablespace(struct sql_session *session, struct run *run, struct 
         return access_refuse(cx, (struct object_ref){ACL_TABLESPACE, id, 0}, RIGHT_CREATE);
     }
     TRY(ddl__lock_object(session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
-    session->tablespace_change = (struct tablespace_change){"dropped", id};
+    maintenance_follow_commit(session, "DROP TABLESPACE", ast->name,
+                              (struct work){.kind = WORK_AWAIT_NO_FOLDER, .table = {id}});
     return catalog_drop_tablespace(cx, tablespace);
 }

@@ -1,4 +1,4 @@
-/* tablespace.h: the TABLESPACE clauses of other statements, and the wait that follows a commit.
+/* tablespace.h: the TABLESPACE clauses of other statements.
  *
  * Tablespaces are given as pg_class has them: 0 is pg_default.
  * See: docs/ops/tablespaces.md.
@@ -22,7 +22,3 @@ MUST_CHECK enum status ddl__set_tablespace(struct sql_session *session,
 /* 22023 if `setting` is default_tablespace and `value` names none. */
 MUST_CHECK enum status ddl__check_default_tablespace(struct sql_session *session,
                                                      const char *setting, const char *value);
-/* After a commit that made `change`: waits until the nodes have carried it out, and tells each
- * one's outcome. It cannot fail, for the transaction has committed. */
-void ddl__await_tablespaces(struct sql_session *session, struct tablespace_change change,
-                            struct sql_sink *sink);

@@ -1,4 +1,4 @@
-/* rewrite.h: all rows of a table written anew: for a change of a column, or for VACUUM FULL.
+/* rewrite.h: all rows of a table written anew: to change a column, or to remove dropped ones.
  *
  *   rewrite_begin() -- the table is empty, its definition changes -- rewrite_rows()
  *

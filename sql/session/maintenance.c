@@ -2,6 +2,8 @@
 #include "sql/session/maintenance.h"
 #include "base/thread.h"
 
+#include <stdio.h>
+
 #define CALLBACK_POLL_US 20
 
 /* ---- the job ---- */
@@ -99,14 +101,91 @@ tell_outcome(void *arg, const struct node_outcome *outcome)
     }
 }
 
-enum status
-maintenance_on_each_node(struct maintenance *m)
+static void
+tell_not_awaited(struct sql_session *session)
+{
+    session__notice(session, session->sink, "WARNING", SQLSTATE_WARNING,
+                    "the statement is committed; the nodes follow by themselves");
+}
+
+static enum status
+prepare_work(void *arg, struct work work)
+{
+    struct maintenance *m = arg;
+    return m->prepare == NULL ? STATUS_OK : m->prepare(m, work);
+}
+
+static enum status
+run_tour(struct maintenance *m, bool follows_commit)
 {
     const struct job_tour tour = {.works = (const struct work *)m->works.data,
                                   .count = m->works.size / sizeof(struct work),
+                                  .follows_commit = follows_commit,
+                                  .prepare = prepare_work,
                                   .tell = tell_outcome,
                                   .arg = m};
     return ops_of(m)->on_each_node(m->job, &tour, m->session->cx.diag);
+}
+
+enum status
+maintenance_on_each_node(struct maintenance *m)
+{
+    return run_tour(m, false);
+}
+
+/* ---- follow-ups ---- */
+
+struct follow_up {
+    struct work work;
+    char operation[32], target[2 * DIAG_NAME_MAX];
+};
+
+void
+maintenance_follow_commit(struct sql_session *session, const char *operation,
+                          const char *target, struct work work)
+{
+    const struct follow_up *earlier = (const void *)session->follow_ups.data;
+    bool is_needless = object_is_temporary(work.table);
+    for (size_t i = 0; i < session->follow_ups.size / sizeof(*earlier); i++) {
+        is_needless |= memcmp(&earlier[i].work, &work, sizeof(work)) == 0;
+    }
+    if (!is_needless) {
+        struct follow_up follow_up = {.work = work};
+        snprintf(follow_up.operation, sizeof(follow_up.operation), "%s", operation);
+        snprintf(follow_up.target, sizeof(follow_up.target), "%s", target);
+        buf_append(&session->follow_ups, &follow_up, sizeof(follow_up));
+    }
+}
+
+static void
+add_follow_ups(struct maintenance *m, struct slice follow_ups)
+{
+    const struct follow_up *items = (const void *)follow_ups.data;
+    for (size_t i = 0; i < follow_ups.size / sizeof(*items); i++) {
+        maintenance_add(m, items[i].work);
+    }
+}
+
+void
+maintenance_await_follow_ups(struct sql_session *session, struct slice follow_ups,
+                             struct sql_sink *sink)
+{
+    const struct follow_up *first = (const void *)follow_ups.data;
+    struct maintenance m = {.session = session};
+    struct diag diag = {0}, *diag_before = session->cx.diag;
+    struct sql_sink *sink_before = session->sink;
+    session->cx.diag = &diag;
+    session->sink = sink;
+    add_follow_ups(&m, follow_ups);
+    enum status status = maintenance_begin(&m, first->operation, first->target, 1);
+    if (status == STATUS_OK) {
+        status = maintenance_await_nodes(&m);
+    } else {
+        tell_not_awaited(session);
+    }
+    STATUS_IGNORED(maintenance_end(&m, status));
+    session->cx.diag = diag_before;
+    session->sink = sink_before;
 }
 
 /* ---- commits ---- */
@@ -115,6 +194,7 @@ bool
 statement__commits_itself(const struct ast_statement *ast)
 {
     return ast->kind == AST_VACUUM || ast->kind == AST_REINDEX ||
+           ast->kind == AST_RESTORE_SNAPSHOT ||
            (ast->kind == AST_CREATE_INDEX && ast->create_index.concurrently) ||
            (ast->kind == AST_DROP && ast->drop.concurrently);
 }
@@ -155,11 +235,14 @@ await_fate(struct sql_session *session, struct commit_wait *wait)
 }
 
 enum status
-maintenance_commit(const struct maintenance *m)
+maintenance_commit(struct maintenance *m)
 {
     struct sql_session *session = m->session;
     struct sql_context *cx = &session->cx;
     struct commit_wait wait = {.waiter = session->waiter};
+    bool is_read_only = txn_read_only(session->txn);
+    add_follow_ups(m, buf_slice(&session->follow_ups));
+    buf_clear(&session->follow_ups);
     enum sql_state state =
         session__commit_telling(session, "", wake_committer, &wait, cx->diag);
     arena_reset(&session->statement);
@@ -171,22 +254,23 @@ maintenance_commit(const struct maintenance *m)
         state = result.state;
         *cx->diag = result.diag;
     }
-    return state == SQL_DONE ? session__begin(session, BLOCK_IMPLICIT, cx->diag)
-                             : cx->diag->status;
+    TRY(state == SQL_DONE ? session__begin(session, BLOCK_IMPLICIT, cx->diag)
+                          : cx->diag->status);
+    txn_set_read_only(session->txn, is_read_only);
+    return STATUS_OK;
 }
 
 enum status
 maintenance_await_nodes(struct maintenance *m)
 {
-    struct sql_session *session = m->session;
-    enum status status = m->works.size == 0 ? STATUS_OK : maintenance_on_each_node(m);
-    if (status == STATUS_CANCELLED) {
-        diag_clear(session->cx.diag);
-        session__notice(session, session->sink, "WARNING", SQLSTATE_WARNING,
-                        "the statement is committed; the other nodes follow by themselves");
-        return STATUS_OK;
+    struct diag *diag = m->session->cx.diag;
+    enum status status = m->works.size == 0 ? STATUS_OK : run_tour(m, true);
+    if (status != STATUS_OK) {
+        UNUSED(maintenance_end(m, status));
+        diag_clear(diag);
+        tell_not_awaited(m->session);
     }
-    return status;
+    return STATUS_OK;
 }
 
 /* ---- CHECKPOINT ---- */

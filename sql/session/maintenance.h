@@ -1,5 +1,5 @@
-/* maintenance.h: what VACUUM, ANALYZE, REINDEX, CHECKPOINT, and CREATE and DROP INDEX
- * CONCURRENTLY share: their job (sql/job.h), and commits in the middle of the statement.
+/* maintenance.h: what the maintenance statements share: their job (sql/job.h), commits in the
+ * middle of the statement, and the wait for all nodes after a commit.
  *
  * Thread: the session's.
  * Fails:  in session->cx.diag.
@@ -10,8 +10,11 @@
 
 struct maintenance {
     struct sql_session *session;
-    bool verbose;     /* the outcome of a node is told even if there is no other node */
-    struct job *job;  /* NULL: not begun */
+    bool verbose;    /* the outcome of a node is told even if there is no other node */
+    struct job *job; /* NULL: not begun */
+    /* Before each piece of work on the session's own node; may be NULL. */
+    enum status (*prepare)(struct maintenance *m, struct work work);
+    bool holds_lock;  /* for `prepare` */
     struct buf works; /* struct work: for the next maintenance_on_each_node() */
 };
 
@@ -35,11 +38,21 @@ bool maintenance_is_alone(const struct sql_session *session);
 /* Commits the statement's transaction, waits for the log, and begins one that has no snapshot
  * yet. The statement's run and all that lay in its arena may be gone afterwards; its tree and
  * the definitions that it has looked up stay. Only for one that is alone, or for which
- * statement__commits_itself(). */
-MUST_CHECK enum status maintenance_commit(const struct maintenance *m);
+ * statement__commits_itself(). The transaction's follow-ups are added to the work. */
+MUST_CHECK enum status maintenance_commit(struct maintenance *m);
 /* After the statement's last commit: waits while each node does the work that was added, if
  * any. A cancel of that wait is only a warning, because the statement has taken effect. */
 MUST_CHECK enum status maintenance_await_nodes(struct maintenance *m);
+
+/* ---- for statements that may share their transaction ---- */
+/* The commit of the transaction, whenever it comes, waits as maintenance_await_nodes() for this
+ * work. That wait is a job with the names of the first call. Work on temporary tables is left
+ * out. */
+void maintenance_follow_commit(struct sql_session *session, const char *operation,
+                               const char *target, struct work work);
+/* That wait. It cannot fail, for the transaction has committed. */
+void maintenance_await_follow_ups(struct sql_session *session, struct slice follow_ups,
+                                  struct sql_sink *sink);
 
 /* For a table that was listed before a wait. *table_out is NULL if it was dropped meanwhile. */
 MUST_CHECK enum status maintenance_table(struct sql_context *cx, struct object_id id,

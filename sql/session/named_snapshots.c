@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/as_of.h"
 #include "sql/catalog/references.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/maintenance.h"
 
 #include <inttypes.h>
 
@@ -35,7 +35,12 @@ statement__create_snapshot(struct sql_session *session, struct run *run, struct 
                         "snapshot \"%s\" already exists, skipping", ast->name);
         return STATUS_OK;
     }
-    return named_snapshot_create(cx->txn, ast->name, cx->diag);
+    struct named_snapshot snapshot;
+    TRY(named_snapshot_create(cx->txn, ast->name, cx->diag));
+    TRY(named_snapshot_find(cx->txn, ast->name, &snapshot, cx->diag));
+    maintenance_follow_commit(session, "CREATE SNAPSHOT", ast->name,
+                              (struct work){.kind = WORK_AWAIT_SNAPSHOT, .table = snapshot.id});
+    return STATUS_OK;
 }
 
 enum status
@@ -52,7 +57,10 @@ statement__drop_snapshot(struct sql_session *session, struct run *run, struct sq
         return STATUS_OK;
     }
     catalog_touch(cx); /* plans that read the snapshot are made anew */
-    return named_snapshot_drop(cx->txn, ast->name, cx->diag);
+    TRY(named_snapshot_drop(cx->txn, ast->name, cx->diag));
+    maintenance_follow_commit(session, "DROP SNAPSHOT", ast->name,
+                              (struct work){.kind = WORK_AWAIT_NO_SNAPSHOT});
+    return STATUS_OK;
 }
 
 /* ---- RESTORE SNAPSHOT ---- */
@@ -124,26 +132,40 @@ restore(struct sql_session *session, const struct named_snapshot *snapshot, stru
                                   cx->diag);
 }
 
-enum status
-statement__restore_snapshot(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                            struct sql_result *result)
+static enum status
+restore_and_await(struct maintenance *m, const struct ast_statement *ast)
 {
-    const struct ast_statement *ast = run->compiled->ast;
+    struct sql_session *session = m->session;
     struct sql_context *cx = &session->cx;
     struct named_snapshot snapshot;
     struct restore_counts counts;
     struct txn *past = NULL;
-    UNUSED(result);
-    TRY(session__forbid_block(session, ast->tag, cx->diag));
+    TRY(maintenance_begin(m, "RESTORE SNAPSHOT", ast->snapshot.name, 1));
+    maintenance_begin_stage(m, 1);
+    maintenance_begin_work(m, (struct work){.kind = WORK_RESTORE});
     TRY(lock_list(session));
     TRY(named_snapshot_find(cx->txn, ast->snapshot.name, &snapshot, cx->diag));
     TRY(as_of_begin(cx, &snapshot, &past));
     enum status status = restore(session, &snapshot, past, &counts);
     named_snapshot_end(past);
     TRY(status);
-    session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+    session__notice(session, session->sink, "NOTICE", SQLSTATE_SUCCESS,
                     "tables written anew: %" PRIu64 ", with %" PRIu64
                     " rows; tables dropped: %" PRIu64,
                     counts.tables_written, counts.rows, counts.tables_dropped);
-    return STATUS_OK;
+    maintenance_add(m, (struct work){.kind = WORK_AWAIT_RESTORE});
+    TRY(maintenance_commit(m));
+    return maintenance_await_nodes(m);
+}
+
+enum status
+statement__restore_snapshot(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                            struct sql_result *result)
+{
+    UNUSED(sink);
+    UNUSED(result);
+    const struct ast_statement *ast = run->compiled->ast;
+    struct maintenance m = {.session = session};
+    TRY(session__forbid_block(session, ast->tag, session->cx.diag));
+    return maintenance_end(&m, restore_and_await(&m, ast));
 }

@@ -176,7 +176,7 @@ struct savepoint {
     struct savepoint *outer;
     const char *name;
     uint64_t number;
-    size_t settings_mark;
+    size_t settings_mark, follow_up_mark;
     bool read_only;                    /* the transaction before it, and after it */
     size_t deferred_mark, timing_mark; /* of key_events.deferred and key_timing */
 };
@@ -243,12 +243,9 @@ struct sql_session {
     struct old_catalogs old_catalogs;            /* what the statement under way had before */
     struct pending_commit *commit, *spare_commit;
     char commit_tag[96];
-    struct tablespace_change { /* the transaction's last one: its commit waits for the nodes */
-        const char *outcome;   /* "moved"; NULL: there was none */
-        uint32_t tablespace;
-    } tablespace_change;
-    struct gtid doubt; /* of a commit given up; number 0: none */
-    bool chain;        /* COMMIT AND CHAIN */
+    struct buf follow_ups; /* what the commit waits for: maintenance_follow_commit() */
+    struct gtid doubt;     /* of a commit given up; number 0: none */
+    bool chain;            /* COMMIT AND CHAIN */
     enum isolation chain_isolation;
     bool chain_read_only;
 

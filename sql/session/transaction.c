@@ -12,10 +12,9 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/env.h"
 #include "sql/cursor/cursor.h"
-#include "sql/define/tablespace.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/audited.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/maintenance.h"
 #include "sql/session/vantage.h"
 
 #include <stdio.h>
@@ -262,7 +261,7 @@ forget_transaction(struct sql_session *session, enum block block_after)
     session->in_pipeline = false;
     session->savepoints = NULL;
     session->large_descriptors = NULL;
-    session->tablespace_change.outcome = NULL;
+    buf_deinit(&session->follow_ups);
     session->temporary.others_changed = session->temporary.discarded = false;
     foreign_keys__forget(session);
     advisory_release_since(session, 0);
@@ -474,7 +473,8 @@ void
 sql_commit_finish(struct sql_session *session, struct sql_sink *sink, struct sql_result *result)
 {
     struct pending_commit *commit = session->commit;
-    struct tablespace_change change = session->tablespace_change;
+    struct buf follow_ups = session->follow_ups;
+    session->follow_ups = BUF_EMPTY;
     session->commit = NULL;
     diag_clear(&result->diag);
     result->empty_query = false;
@@ -497,9 +497,10 @@ sql_commit_finish(struct sql_session *session, struct sql_sink *sink, struct sql
     audited_transaction_end(session,
                             result->state == SQL_DONE ? "committed" : result->diag.sqlstate);
     forget_transaction(session, BLOCK_NONE);
-    if (result->state == SQL_DONE && change.outcome != NULL) {
-        ddl__await_tablespaces(session, change, sink);
+    if (result->state == SQL_DONE && follow_ups.size > 0) {
+        maintenance_await_follow_ups(session, buf_slice(&follow_ups), sink);
     }
+    buf_deinit(&follow_ups);
     if (result->state == SQL_DONE) {
         result->state = start_next_of_chain(session, &result->diag);
     }
@@ -696,6 +697,7 @@ session__set_savepoint(struct sql_session *session, struct savepoint *savepoint,
                                     .name = name,
                                     .number = txn_savepoint(session->txn),
                                     .settings_mark = settings_mark(&session->settings),
+                                    .follow_up_mark = session->follow_ups.size,
                                     .read_only = txn_read_only(session->txn),
                                     .deferred_mark = session->key_events.deferred.size,
                                     .timing_mark = session->key_timing.size};
@@ -722,6 +724,7 @@ session__rollback_to(struct sql_session *session, struct savepoint *savepoint,
     advisory_release_since(session, savepoint->number);
     foreign_keys__rollback_to(session, savepoint);
     settings_rollback(&session->settings, savepoint->settings_mark);
+    session->follow_ups.size = MIN(session->follow_ups.size, savepoint->follow_up_mark);
     session->savepoints = savepoint;
     if (had_definitions) {
         vantage__look_ahead(session);

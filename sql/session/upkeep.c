@@ -1,8 +1,8 @@
 /* upkeep.c: ANALYZE and VACUUM. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/partition.h"
-#include "sql/exec/rewrite.h"
 #include "sql/session/maintenance.h"
 #include "sql/session/statistics.h"
+#include "sql/session/vacuum_full.h"
 #include "sql/settings/options.h"
 
 #include <inttypes.h>
@@ -21,7 +21,7 @@ struct task {
 struct analyzing {
     struct sql_session *session;
     bool verbose;
-    const struct maintenance *maintenance;
+    struct maintenance *maintenance;
     bool commits; /* after each table, so that one at a time is locked */
 };
 
@@ -368,49 +368,6 @@ target_of(struct arena *arena, const struct ast_vacuum *vacuum)
                                                   : names;
 }
 
-/* Writes the live rows into a new generation of the table, as one transaction of the log. That
- * fills the indexes row by row, so each node packs its own afterwards. */
-static enum status
-rewrite_table(struct maintenance *m, struct object_id id)
-{
-    struct sql_context *cx = &m->session->cx;
-    const struct table_def *table;
-    struct rewrite *rewrite = NULL;
-    txn_set_read_only(cx->txn, false); /* no row changes */
-    TRY(ddl__lock_object(m->session, id.v, TABLE_LOCK_ACCESS_EXCLUSIVE));
-    TRY(maintenance_table(cx, id, &table));
-    if (table == NULL) {
-        return STATUS_OK; /* dropped meanwhile */
-    }
-    TRY(ddl__lock_alone(m->session, id, TABLE_LOCK_ACCESS_EXCLUSIVE)); /* for REPEATABLE READ */
-    TRY(catalog_table_by_id(cx, id, &table));
-    maintenance_add_indexes(m, WORK_REBUILD_INDEX, table);
-    enum status status = rewrite_begin(cx, table, &rewrite);
-    if (status == STATUS_OK) {
-        status = rewrite_rows(rewrite, table,
-                              arena_array(cx->arena, struct expr *, table->column_count + 1));
-    }
-    rewrite_end(rewrite);
-    return status;
-}
-
-/* One table at a time is locked. Catalogs get a plain vacuum only, because every session reads
- * them without a lock. */
-static enum status
-rewrite_tables(struct maintenance *m, const struct buf *tasks)
-{
-    maintenance_begin_stage(m, task_count(tasks));
-    for (unsigned i = 0; i < task_count(tasks); i++) {
-        struct object_id table = task_at(tasks, i).table;
-        maintenance_begin_work(m, (struct work){.kind = WORK_REWRITE, .table = table});
-        if (table.v >= CATALOG_OBJECT_ID_END) {
-            TRY(rewrite_table(m, table));
-            TRY(maintenance_commit(m));
-        }
-    }
-    return STATUS_OK;
-}
-
 static enum status
 announce_tables(struct sql_session *session, const struct buf *tasks)
 {
@@ -436,17 +393,19 @@ vacuum_tables(struct maintenance *m, const struct ast_vacuum *vacuum, struct buf
     TRY(options.verbose ? announce_tables(session, tasks) : STATUS_OK);
     m->verbose = options.verbose;
     TRY(maintenance_begin(m, operations[options.full][options.analyze],
-                          target_of(session->cx.arena, vacuum),
-                          1U + options.full + options.analyze));
-    TRY(maintenance_commit(m)); /* the statement's own snapshot would hold dead rows back */
-    TRY(options.full ? rewrite_tables(m, tasks) : STATUS_OK);
+                          target_of(session->cx.arena, vacuum), 1U + options.analyze));
     for (unsigned i = 0; i < task_count(tasks); i++) {
-        maintenance_add(m,
-                        (struct work){.kind = WORK_VACUUM, .table = task_at(tasks, i).table});
+        struct object_id table = task_at(tasks, i).table;
+        if (options.full) {
+            TRY(vacuum_full_add(m, table));
+        } else {
+            maintenance_add(m, (struct work){.kind = WORK_VACUUM, .table = table});
+        }
     }
     if (options.full && task_count(tasks) > 0) { /* it costs every node a checkpoint */
         maintenance_add(m, (struct work){.kind = WORK_RELEASE_SPACE});
     }
+    TRY(maintenance_commit(m)); /* the statement's own snapshot would hold dead rows back */
     TRY(maintenance_on_each_node(m));
     const struct analyzing a = {session, options.verbose, m, true};
     return options.analyze ? analyze_tables(&a, tasks) : STATUS_OK;
@@ -470,7 +429,7 @@ statement__vacuum(struct sql_session *session, struct run *run, struct sql_sink 
     return maintenance_end(&m, status);
 }
 
-/* Statistics that are not committed yet, or are of temporary tables, reach no other node. */
+/* Statistics of temporary tables reach no other node. */
 static enum status
 analyze_and_await(struct maintenance *m, const struct ast_vacuum *analyze, struct buf *tasks)
 {
@@ -479,15 +438,17 @@ analyze_and_await(struct maintenance *m, const struct ast_vacuum *analyze, struc
     TRY(check_options(&session->cx, analyze, false, &options));
     TRY(collect_tables(session, analyze, "analyze", session->sink, tasks));
     const struct analyzing a = {session, options.verbose, m, maintenance_is_alone(session)};
+    const char *target = target_of(session->cx.arena, analyze);
+    const struct work await = {.kind = WORK_AWAIT_STATISTICS};
     bool awaits = false;
-    for (unsigned i = 0; a.commits && i < task_count(tasks); i++) {
+    for (unsigned i = 0; i < task_count(tasks); i++) {
         awaits |= !object_is_temporary(task_at(tasks, i).table);
     }
-    TRY(maintenance_begin(m, "ANALYZE", target_of(session->cx.arena, analyze), 1U + awaits));
-    TRY(analyze_tables(&a, tasks));
+    TRY(maintenance_begin(m, "ANALYZE", target, 1U + (awaits && a.commits)));
     if (awaits) {
-        maintenance_add(m, (struct work){.kind = WORK_AWAIT_STATISTICS});
+        maintenance_follow_commit(session, "ANALYZE", target, await);
     }
+    TRY(analyze_tables(&a, tasks));
     return maintenance_await_nodes(m);
 }
 

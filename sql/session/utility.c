@@ -513,6 +513,15 @@ require_superuser(struct sql_session *session, const char *tag)
     return STATUS_OK;
 }
 
+/* As in PostgreSQL, these change no row, and so a read-only transaction of the primary may run
+ * them. */
+static bool
+is_exempt_from_read_only(struct sql_session *session, const struct ast_statement *ast)
+{
+    return (ast->kind == AST_VACUUM || ast->kind == AST_ANALYZE || ast->kind == AST_REINDEX) &&
+           txn_read_only(session->txn) && !session__in_recovery(&session->cx);
+}
+
 void
 utility__run(struct sql_session *session, struct run *run, struct sql_sink *sink,
              struct sql_result *result)
@@ -521,6 +530,10 @@ utility__run(struct sql_session *session, struct run *run, struct sql_sink *sink
     session->cx.arena = run->cx.arena;
     snprintf(result->tag, sizeof(result->tag), "%s", ast->tag);
     enum status status = STATUS_OK;
+    bool is_exempt = is_exempt_from_read_only(session, ast);
+    if (is_exempt) {
+        txn_set_read_only(session->txn, false);
+    }
     if ((statement_kind(ast->kind)->flags & STATEMENT_WRITES) != 0) {
         status = session__forbid_read_only(session, ast->tag);
         if (status == STATUS_OK) {
@@ -536,6 +549,9 @@ utility__run(struct sql_session *session, struct run *run, struct sql_sink *sink
     bool may_end_run = statement__commits_itself(ast); /* it may free `run` */
     if (status == STATUS_OK) {
         status = run_function(ast->kind)(session, run, sink, result);
+    }
+    if (is_exempt && session->txn != NULL) {
+        txn_set_read_only(session->txn, true);
     }
     if (status != STATUS_OK) {
         result->state = SQL_FAILED;

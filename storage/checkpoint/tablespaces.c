@@ -2,6 +2,7 @@
 #include "storage/page/tablespaces.h"
 #include "base/errors.h"
 #include "base/log.h"
+#include "base/progress.h"
 #include "storage/checkpoint/checkpoint_internal.h"
 
 /* ---- spaces ---- */
@@ -169,14 +170,14 @@ pages_check_room(struct pages *pages, uint32_t tablespace, struct diag *diag)
 struct move {
     struct pages *pages;
     uint32_t looks_left;
-    uint64_t reserve_bytes, moved_count;
+    struct page_move *order;
 };
 
 /* A move stops before its tablespace counts as full, so that it never stops writers. */
 static enum status
 check_room_for_move(struct move *move, unsigned area_no, struct diag *diag)
 {
-    uint64_t wanted = area_no == 0 ? move->reserve_bytes : 2 * TABLESPACE_RESERVE_BYTES;
+    uint64_t wanted = area_no == 0 ? move->order->reserve_bytes : 2 * TABLESPACE_RESERVE_BYTES;
     return slots_area_is_full(&move->pages->slots, area_no) ||
                    free_bytes(move->pages, area_no) < wanted
                ? refuse_full(move->pages, area_no, diag)
@@ -240,13 +241,17 @@ move_batch(struct move *move, uint32_t space, uint32_t first, uint32_t count, st
     if (!has_stray(pages, space, first, count, home)) {
         return STATUS_OK;
     }
-    enum status status = check_room_for_move(move, home, diag);
+    TRY(check_room_for_move(move, home, diag));
+    if (!move->order->may_write) {
+        return STATUS_CONFLICT;
+    }
+    enum status status = STATUS_OK;
     for (uint32_t i = 0; i < count && status == STATUS_OK; i++) {
         status = dirty_if_stray(pages, space, first + i, home, &batch[batched], diag);
         batched += batch[batched] != NULL;
     }
     enum status written = pages__write_out(pages, batch, batched, UINT64_MAX, true, diag);
-    move->moved_count += written == STATUS_OK ? batched : 0;
+    move->order->moved_count += written == STATUS_OK ? batched : 0;
     return status != STATUS_OK ? status : written;
 }
 
@@ -268,31 +273,38 @@ move_space(struct move *move, uint32_t space, struct diag *diag)
             return status;
         }
         move->looks_left -= count;
+        move->order->looked_count += count;
+        progress_reach(move->order->waiter, move->order->looked_count);
     }
     atomic_store(&pages->spaces.has_strays, true);
     return STATUS_AGAIN;
 }
 
 enum status
-pages_move_strays(struct pages *pages, uint32_t look_count, uint64_t reserve_bytes,
-                  uint64_t *moved_io, struct diag *diag)
+pages_move_strays(struct pages *pages, struct page_move *order, struct diag *diag)
 {
     TRY(pages__refuse_damaged(pages, diag));
-    struct move move = {
-        .pages = pages, .looks_left = look_count, .reserve_bytes = reserve_bytes};
+    struct move move = {.pages = pages, .looks_left = order->look_count, .order = order};
     struct buf ids = BUF_EMPTY;
     struct diag refusal = {0};
     enum status status = STATUS_OK;
+    bool goes_on = true; /* also after a refusal, for other tablespaces may have room */
     spaces_list_suspects(&pages->spaces, &ids);
-    for (size_t at = 0; at < ids.size && status != STATUS_AGAIN; at += sizeof(uint32_t)) {
-        status = move_space(&move, get_u32(ids.data + at), &refusal); /* others may have room */
+    for (size_t at = 0; at < ids.size && goes_on; at += sizeof(uint32_t)) {
+        status = move_space(&move, get_u32(ids.data + at), &refusal);
+        goes_on = status != STATUS_AGAIN && status != STATUS_CONFLICT;
     }
     buf_deinit(&ids);
-    *moved_io += move.moved_count;
-    if (status == STATUS_AGAIN || refusal.status == STATUS_OK) {
+    if (!goes_on || refusal.status == STATUS_OK) {
         return status;
     }
     diag_fail(diag, refusal.status, refusal.sqlstate, "%s", refusal.message);
     diag_hint(diag, "%s", refusal.hint);
     return refusal.status;
+}
+
+uint64_t
+pages_count_suspects(struct pages *pages)
+{
+    return spaces_count_suspects(&pages->spaces);
 }

@@ -2,11 +2,13 @@
  * to insert into, so that threads do not meet on one page; what is known of free space; who has
  * the table for vacuum.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/thread.h"
 #include "storage/heap/free_space.h"
 #include "storage/heap/key_claims.h"
 #include <stdlib.h>
 
 #define TARGETS 16
+#define MOVING (1U << 31) /* in `scans` */
 
 struct table_memory {
     struct {
@@ -14,6 +16,7 @@ struct table_memory {
         char own_line[60];
     } targets[TARGETS];
     _Atomic(bool) looked, vacuuming, fill_wanted;
+    _Atomic(uint32_t) scans; /* that are open, and the bit MOVING */
     struct free_space free_space;
     struct key_claims claims;
     struct page_watch watch;
@@ -131,4 +134,34 @@ void
 heap_memory_end_vacuum(struct table_memory *memory)
 {
     atomic_store(&memory->vacuuming, false);
+}
+
+/* A move waits for nothing while it has the bit. */
+void
+heap_memory_begin_scan(struct table_memory *memory)
+{
+    uint32_t scans = atomic_fetch_add(&memory->scans, 1);
+    while (UNLIKELY((scans & MOVING) != 0)) {
+        thread_yield();
+        scans = atomic_load(&memory->scans);
+    }
+}
+
+void
+heap_memory_end_scan(struct table_memory *memory)
+{
+    atomic_fetch_sub(&memory->scans, 1);
+}
+
+bool
+heap_memory_begin_move(struct table_memory *memory)
+{
+    uint32_t none = 0;
+    return atomic_compare_exchange_strong(&memory->scans, &none, MOVING);
+}
+
+void
+heap_memory_end_move(struct table_memory *memory)
+{
+    atomic_fetch_and(&memory->scans, ~MOVING);
 }

@@ -323,7 +323,9 @@ index_build_run(const struct index_build *build, struct diag *diag)
     struct building in;
     building_init(&in, build);
     in.watched = build->txn != NULL ? txn_waiter(build->txn) : build->waiter;
+    heap_memory_begin_scan(build->heap->memory);
     enum status status = scan_table(&in, diag);
+    heap_memory_end_scan(build->heap->memory);
     if (status == STATUS_OK) {
         status = make_tree(&in, diag);
     }

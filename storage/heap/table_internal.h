@@ -47,6 +47,13 @@ void heap_memory_end_vacuum(struct table_memory *memory);
  * no other begins until heap_memory_end_fill(), which is due in any case. */
 bool heap_memory_begin_fill(struct table_memory *memory);
 void heap_memory_end_fill(struct table_memory *memory, bool begun);
+/* No version moves to another page between these two. Whoever reads the heap in the order of
+ * its pages, beside other threads, calls them without holding a latch. */
+void heap_memory_begin_scan(struct table_memory *memory);
+void heap_memory_end_scan(struct table_memory *memory);
+/* Around the move of one version (vacuum/compact.c). False: a scan is open. */
+bool heap_memory_begin_move(struct table_memory *memory);
+void heap_memory_end_move(struct table_memory *memory);
 
 /* ---- row_map.c ---- */
 /* `warm` NULL: outside the gate; else inside it. */

@@ -47,6 +47,7 @@ table_scan_open(struct txn *txn, struct object_id table, struct table_scan **sca
         .txn = txn, .generation = view->table, .usage = usage_begin_scan(txn)};
     generation_pin(scan->generation);
     scan->heap = heap_of(store, scan->generation);
+    heap_memory_begin_scan(scan->heap.memory);
     scan->page_count = space_page_count(scan->heap.pages, scan->heap.space);
     if (scan->page_count > store->options.pool_pages / 4) {
         scan->pin_flags = PIN_SCAN;
@@ -134,6 +135,7 @@ table_scan_close(struct table_scan *scan)
     if (scan != NULL) {
         usage_end_scan(&scan->usage, scan->generation->id);
         page_unpin(scan->page);
+        heap_memory_end_scan(scan->heap.memory);
         generation_unpin(scan->generation);
         free(scan);
     }

@@ -17,6 +17,29 @@
 #define WRITE_BACK_BYTES (2u << 20) /* of one file: then the device is set to work */
 #define READERS_POLL_US 200
 
+/* Only the listing of the folders tells where a file lies, so a missing one may be of any.
+ * Under open_mu. */
+static void
+report_lost_file(struct slots *slots, uint32_t segment_no, struct diag *diag)
+{
+    struct buf folders = BUF_EMPTY;
+    for (unsigned i = 1; i < atomic_load(&slots->area_end); i++) {
+        if (atomic_load(&slots->areas[i].tablespace) != 0) {
+            buf_printf(&folders, "\"%s\", ", slots_area_dir(slots, i));
+        }
+    }
+    if (diag != NULL && folders.size > 0) {
+        char sqlstate[sizeof(diag->sqlstate)];
+        memcpy(sqlstate, diag->sqlstate, sizeof(sqlstate));
+        diag_clear(diag);
+        diag_fail(diag, STATUS_NOT_FOUND, sqlstate,
+                  "the file \"" SLOT_FILE_FORMAT "\" is missing: it is in none of the folders "
+                  "%.*s\"%s\"",
+                  segment_no, (int)folders.size, (const char *)folders.data, slots->dir);
+    }
+    buf_deinit(&folders);
+}
+
 enum status
 slots__open_file(struct slots *slots, uint32_t segment_no, unsigned flags,
                  struct vfs_file **file_out, struct diag *diag)
@@ -37,6 +60,9 @@ slots__open_file(struct slots *slots, uint32_t segment_no, unsigned flags,
         status = vfs_open(slots->vfs, path, VFS_READ | VFS_WRITE | flags, file_out, diag);
         if (status == STATUS_OK && (flags & VFS_CREATE) != 0) { /* before others write to it */
             atomic_store(&slots->areas[area_no].names_dirty, true);
+        }
+        if (status == STATUS_NOT_FOUND && area_no == 0 && (flags & VFS_CREATE) == 0) {
+            report_lost_file(slots, segment_no, diag);
         }
         atomic_store(&segment->file, *file_out);
     }

@@ -406,6 +406,23 @@ spaces_list_suspects(struct spaces *spaces, struct buf *ids_out)
     }
 }
 
+uint64_t
+spaces_count_suspects(struct spaces *spaces)
+{
+    uint64_t count = 0;
+    for (unsigned p = 0; p < SPACE_PARTS; p++) {
+        struct space_part *part = lock_part(spaces, p);
+        for (uint32_t i = 0; i < part->size; i++) {
+            const struct space *space = part->table[i];
+            if (space != NULL && space->strays_from < space->page_count) {
+                count += space->page_count - space->strays_from;
+            }
+        }
+        mutex_unlock(&part->mu);
+    }
+    return count;
+}
+
 uint32_t
 spaces_take_suspects(struct spaces *spaces, uint32_t id, uint32_t most, uint32_t *first_out)
 {

@@ -132,6 +132,7 @@ void spaces_suspect(struct spaces *spaces, uint32_t id, uint32_t no);
 void spaces_suspect_all(struct spaces *spaces);
 /* Appends the id of each space that may have strays, as u32, and clears `has_strays`. */
 void spaces_list_suspects(struct spaces *spaces, struct buf *ids_out);
+uint64_t spaces_count_suspects(struct spaces *spaces); /* pages, of all spaces */
 /* Hands the next pages that may be strays to the caller, `most` at most. Returns how many. */
 uint32_t spaces_take_suspects(struct spaces *spaces, uint32_t id, uint32_t most,
                               uint32_t *first_out);

@@ -17,6 +17,8 @@
 #include "base/folder_link.h"
 #include "storage/page/pages.h"
 
+struct waiter;
+
 #define TABLESPACE_DEFAULT 0u /* the data directory */
 #define TABLESPACES_MAX 63u   /* besides that one */
 /* A tablespace whose volume has less free space is full. */
@@ -40,13 +42,20 @@ void pages_set_tablespaces(struct pages *pages, struct tablespace_wish *list, un
  * runs. */
 MUST_CHECK enum status pages_remove_retired(struct pages *pages, struct diag *diag);
 
-/* Looks at up to `look_count` pages, and writes the strays among them to their tablespaces; the
- * next checkpoint frees their old slots. A move leaves `reserve_bytes` free in the data
- * directory. Adds to *moved_io. STATUS_AGAIN: more pages wait for a look. STATUS_LIMIT: only
- * strays are left whose tablespace has no room. */
-MUST_CHECK enum status pages_move_strays(struct pages *pages, uint32_t look_count,
-                                         uint64_t reserve_bytes, uint64_t *moved_io,
+struct page_move {
+    uint32_t look_count;    /* pages that one call looks at */
+    uint64_t reserve_bytes; /* stay free in the data directory */
+    bool may_write;
+    struct waiter *waiter; /* is told `looked_count` as its progress; may be NULL */
+    uint64_t looked_count, moved_count; /* each call adds to them */
+};
+/* Writes strays to their tablespaces; the next checkpoint frees their old slots. STATUS_AGAIN:
+ * more pages wait for a look. STATUS_LIMIT: only strays are left whose tablespace has no room.
+ * STATUS_CONFLICT leaves the diag alone: a stray could be moved, but for `may_write`. */
+MUST_CHECK enum status pages_move_strays(struct pages *pages, struct page_move *move,
                                          struct diag *diag);
+/* How many pages wait for such a look. */
+uint64_t pages_count_suspects(struct pages *pages);
 
 struct tablespace_info {
     uint32_t id;

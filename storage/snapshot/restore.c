@@ -5,6 +5,7 @@
  * of that is ordinary redo, so other nodes, the log archive and backups need nothing special.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/progress.h"
 #include "storage/snapshot/snapshot_internal.h"
 
 #include <stdlib.h>
@@ -96,6 +97,21 @@ make_pairs(struct restore *r)
     r->count = kept;
 }
 
+/* ---- progress ---- */
+
+/* The phase reads the pages of all tables, or of those that differ. */
+static void
+begin_phase(const struct restore *r, enum progress_phase phase, bool of_all)
+{
+    uint64_t page_count = 0;
+    for (const struct pair *pair = r->pairs; pair < r->pairs + r->count; pair++) {
+        if (pair->kind == OBJECT_TABLE && pair->then != NULL && (of_all || pair->differs)) {
+            page_count += restore__count_pages(r->past, pair->then);
+        }
+    }
+    progress_begin(txn_waiter(r->txn), phase, page_count);
+}
+
 /* ---- comparing ---- */
 
 /* The hashes that the pinned root stores are those of its checkpoint, a little later. */
@@ -181,7 +197,12 @@ write_table_or_index(struct restore *r, const struct pair *pair, struct diag *di
     }
     if (pair->kind == OBJECT_INDEX) {
         struct change_result result;
-        return index_create(r->txn, pair->then->index_def, &result, diag);
+        struct waiter *waiter = txn_waiter(r->txn);
+        struct progress *progress = waiter->progress;
+        waiter->progress = NULL; /* the build would begin phases of its own */
+        enum status status = index_create(r->txn, pair->then->index_def, &result, diag);
+        waiter->progress = progress;
+        return status;
     }
     uint64_t row_count = 0;
     TRY(table_create(r->txn, pair->id, pair->then->table_def, diag));
@@ -223,9 +244,11 @@ named_snapshot_restore(struct txn *txn, struct txn *past, struct hash128 hash,
     struct restore r = {.txn = txn, .past = past, .counts = counts_out};
     *counts_out = (struct restore_counts){0};
     make_pairs(&r);
+    begin_phase(&r, PHASE_VERIFYING, true);
     enum status status = verify_rows(&r, hash, diag);
     if (status == STATUS_OK) {
         mark_differences(&r);
+        begin_phase(&r, PHASE_RESTORING, false);
         status = change_all(&r, diag);
     }
     free(r.pairs);

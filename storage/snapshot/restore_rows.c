@@ -3,6 +3,7 @@
  * Rows and pieces of long values keep their numbers and their bytes. So a row's references to
  * its long values stay good, and the table gets the hash that it had.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/progress.h"
 #include "storage/heap/long_value.h"
 #include "storage/snapshot/snapshot_internal.h"
 
@@ -45,6 +46,7 @@ each_of_heap(struct txn *past, const struct heap *heap, row_fn visit, void *arg,
             status = visit(arg, heap, rows[i], diag);
         }
         page_unpin(page);
+        progress_add(txn_waiter(past), 1);
     }
     free(rows);
     return status;
@@ -60,6 +62,15 @@ each_of_table(struct txn *past, struct generation *table, row_fn visit, void *ar
         TRY(each_of_heap(past, &pieces, visit, arg, diag));
     }
     return each_of_heap(past, &rows, visit, arg, diag);
+}
+
+uint64_t
+restore__count_pages(struct txn *past, struct generation *table)
+{
+    struct heap rows = heap_of(past->store, table), pieces;
+    uint64_t count = space_page_count(rows.pages, rows.space);
+    return heap_of_pieces(&rows, &pieces) ? count + space_page_count(rows.pages, pieces.space)
+                                          : count;
 }
 
 /* ---- summing up ---- */

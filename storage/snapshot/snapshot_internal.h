@@ -38,3 +38,5 @@ MUST_CHECK enum status restore__hash_rows(struct txn *past, struct generation *t
 MUST_CHECK enum status restore__copy_rows(struct txn *txn, struct txn *past,
                                           struct generation *table, uint64_t *row_count_out,
                                           struct diag *diag);
+/* Of the table's heaps. The two calls above report each such page to `past`'s waiter. */
+uint64_t restore__count_pages(struct txn *past, struct generation *table);

@@ -31,6 +31,9 @@ for name in $(node_names); do before[$name]=$(disk_kb "$name"); done
 quietly "$replica" "VACUUM FULL ANALYZE customers"
 has_shrunk() { [ "$(disk_kb "$1")" -lt $((before[$1] - 3000)) ]; }
 for name in $(node_names); do wait_for 70 has_shrunk "$name"; done
+rewrites() { told "VACUUM FULL VERBOSE customers" | grep -c 'writing all rows anew'; }
+must "$primary" "ALTER TABLE customers ADD extra int; UPDATE customers SET extra = 1 WHERE id = 10000; ALTER TABLE customers DROP extra"
+equal "only values of a dropped column go through the log" "1 0" "$(rewrites) $(rewrites)"
 expect_one_hash
 
 # ---- CREATE INDEX CONCURRENTLY waits for a writer, and nobody waits behind it ----
@@ -78,7 +81,25 @@ for port in $(all_ports); do
 done
 
 equal "ANALYZE" "$(by_each 'has the new statistics')" "$(told "ANALYZE customers")"
-equal "ANALYZE in a block" "" "$(told "BEGIN; ANALYZE customers; COMMIT")"
+equal "a block" "$(by_each 'built 1 index; has the new statistics')" "$(told "BEGIN; ANALYZE customers; REINDEX TABLE orders; COMMIT")"
+equal "what is before a savepoint" "$(by_each 'has the new statistics')" "$(told "BEGIN; ANALYZE customers; SAVEPOINT s; ROLLBACK TO s; COMMIT")"
+equal "what is rolled back" "" "$(told "BEGIN; SAVEPOINT s; ANALYZE customers; ROLLBACK TO s; INSERT INTO customers VALUES (3); COMMIT;
+                                        BEGIN; REINDEX TABLE orders; ROLLBACK; DELETE FROM customers WHERE id = 3")"
+equal "the extended protocol" "$(by_each 'has the new statistics')" \
+    "$(pgbench -n -M extended -t 1 -p "$replica" -f - <<<"ANALYZE customers" 2>&1 | grep NOTICE | sort | paste -sd'|')"
+equal "CREATE SNAPSHOT" "$(by_each 'has the snapshot')" "$(told "CREATE SNAPSHOT s")"
+must "$primary" "INSERT INTO orders VALUES (0)"
+open_session 1 "$primary"
+open_session 2 "$replica"
+expect 1 "BEGIN\\; TABLE orders" BEGIN # a restore locks the tables that differ after it has verified the snapshot
+send 2 "RESTORE SNAPSHOT s"
+wait_for 30 is "$replica" "SELECT progress_percent FROM v_maintenance_jobs WHERE operation = 'RESTORE SNAPSHOT' AND status = 'running'" 20
+expect 1 COMMIT COMMIT
+answer 2
+[[ $GOT == *"has the restored state"*"has the restored state"*"has the restored state"*"RESTORE SNAPSHOT" ]] || fail "the restore said $GOT"
+close_session 1
+close_session 2
+equal "DROP SNAPSHOT" "$(by_each 'dropped the snapshot')" "$(told "DROP SNAPSHOT s")"
 must "$primary" "CREATE INDEX spare ON orders (id)"
 equal "DROP INDEX" "$(by_each 'dropped the index')" "$(told "DROP INDEX CONCURRENTLY spare")"
 

@@ -55,7 +55,7 @@ before=$(kib "$DIR/n1/data/pages")
 ok rusty-db-backup --port "$P" --type full --output "$B/full"
 ok psql -X -p "$(port_of n2)" -c "ALTER TABLE t MOVE TABLESPACE data2"
 for name in n1 n2 n3; do
-    said "$name: moved"
+    said "$name: moved the pages"
     [ "$(kib "$(usage $name folder)")" -gt 3000 ] || fail "the bytes of $name are not on the volume"
 done
 gave_back() { sql "$P" CHECKPOINT && [ "$(kib "$DIR/n1/data/pages")" -lt $((before - 2000)) ]; }

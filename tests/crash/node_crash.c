@@ -48,7 +48,7 @@ static const char *const script[] = {
     "COPY big FROM STDIN",
     "DELETE FROM t WHERE id % 5 = 0",
     "UPDATE t SET v = v || 'more' WHERE id > 3005",
-    "VACUUM t",
+    "VACUUM FULL t",
     "CHECKPOINT",
     "BEGIN; DELETE FROM t; DROP INDEX t_n; ROLLBACK",
     "UPDATE t SET n = n * 2, v = 'short' WHERE id % 3 = 0",

@@ -275,7 +275,11 @@ on_each_node(struct job *job, const struct job_tour *tour, struct diag *diag)
     waiter_init(&waiter);
     for (size_t i = 0; i < tour->count && status == STATUS_OK; i++) {
         struct work work = tour->works[i];
-        if (work.kind == WORK_VACUUM) {
+        status = tour->prepare(tour->arg, work);
+        if (status != STATUS_OK) {
+            break;
+        }
+        if (work.kind == WORK_VACUUM || work.kind == WORK_COMPACT) {
             lab->vacuum_count++;
         } else if (work.kind == WORK_CHECKPOINT) {
             status = checkpoint(lab, &waiter, diag);

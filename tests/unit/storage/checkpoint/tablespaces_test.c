@@ -38,9 +38,9 @@ static enum status
 move_all(struct fixture *f)
 {
     enum status status;
-    uint64_t moved = 0;
+    struct page_move move = {.look_count = 100, .may_write = true};
     do {
-        status = pages_move_strays(f->pages, 100, 0, &moved, NULL);
+        status = pages_move_strays(f->pages, &move, NULL);
     } while (status == STATUS_AGAIN);
     return status;
 }
@@ -185,6 +185,30 @@ open__folder_is_missing_or_held__refuses_and_names_the_fix(void **state)
                      STATUS_OK);
     fixture_open(f, POOL_PAGES);
     expect_content(f, space);
+}
+
+/* Nothing says in which folder the file lay. */
+static void
+read__file_was_deleted__names_the_folders(void **state)
+{
+    struct fixture *f = *state;
+    struct space_id space = begin(f, FIRST);
+    struct tablespace_info info;
+    struct diag diag = {0};
+    struct page *page = NULL;
+    char path[FOLDER_PATH_BYTES + 16];
+    assert_true(pages_tablespace(f->pages, FIRST, &info));
+    pages_close(f->pages);
+    unsigned removed = 0;
+    for (unsigned no = 0; no < 2; no++) {
+        snprintf(path, sizeof(path), "%s/slots.%04u", info.folder.text, no);
+        removed += vfs_remove(f->env.vfs, path, NULL) == STATUS_OK;
+    }
+    assert_true(removed > 0);
+    fixture_open(f, POOL_PAGES);
+    assert_int_equal(page_pin(f->pages, space, (struct page_no){0}, 0, &page, &diag),
+                     STATUS_CORRUPT);
+    assert_non_null(strstr(diag.message, info.folder.text));
 }
 
 static void
@@ -379,6 +403,7 @@ main(void)
         WITH_FIXTURE(move__there_and_back__bytes_follow_and_space_is_returned),
         WITH_FIXTURE(move__power_goes_at_any_step__loses_nothing_and_goes_on),
         WITH_FIXTURE(open__folder_is_missing_or_held__refuses_and_names_the_fix),
+        WITH_FIXTURE(read__file_was_deleted__names_the_folders),
         WITH_FIXTURE(link__is_a_copy__neither_opens_nor_removes_the_folder),
         WITH_FIXTURE(write__location_is_absent__goes_to_the_data_directory_until_it_comes),
         WITH_FIXTURE(write__volume_refuses__next_checkpoint_uses_the_data_directory),

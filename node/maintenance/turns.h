@@ -1,0 +1,40 @@
+/* turns.h: the nodes take turns at the heavy work that the log leaves to each of them.
+ *
+ * Promises: of the nodes that reach each other, one replica at a time has a turn, and none
+ *           begins while the primary works. The primary never waits. A node that is down is not
+ *           waited for, one that is silent for 10 s, and one that is slow for
+ *           [maintenance] turn_timeout. Nothing is stored, so a crash leaves nothing behind.
+ * Thread:   a `struct turn` belongs to the thread of its duty.
+ * See:      turns.c, docs/adr/0080-one-node-at-a-time.md.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "cluster/cluster.h"
+
+#define TURN_POLL_NS ((int64_t)20 * 1000 * 1000) /* between two calls of turn_try() */
+
+struct node;
+struct job;
+
+enum turn_kind { TURN_FILL, TURN_MOVE, TURN_KINDS }; /* sent as numbers */
+
+struct turn {
+    struct node *node;
+    enum turn_kind kind;
+    /* private */
+    struct job *job; /* queued or running; NULL: no turn is wanted */
+    bool is_held;
+    uint64_t position; /* that was applied when the turn was first wanted */
+    struct rival {
+        uint64_t id;
+        uint8_t stance;
+        int64_t since_ns; /* it has had that stance */
+    } rivals[CLUSTER_MEMBERS_MAX];
+};
+
+/* True: this node has the turn, and the duty's work is a job until turn_end(). False: ask
+ * again soon. It blocks for a second at most. */
+bool turn_try(struct turn *turn);
+/* The duty has done what it can of the work that the log up to `position` has brought. It calls
+ * this also if it has wanted no turn. `failure` is NULL after a success. */
+void turn_end(struct turn *turn, uint64_t position, const struct diag *failure);
