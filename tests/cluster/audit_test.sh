@@ -7,6 +7,7 @@ up 2
 restart_with n1 logging 'audit_enabled = true'
 primary_is n1 || cluster --switchover --from n2 --to n1 >/dev/null || fail "switchover"
 log=$DIR/n1/logs/audit.log
+earlier=$(wc -l <"$log") # a switchover ends with a trial write
 verdict() { cluster verify-audit "$@" >"$WORK/verdict"; echo $?; }
 has() { wait_for 20 grep -q "$1" "$log"; }
 
@@ -26,7 +27,7 @@ transaction|rolled back|" "$(python3 -c '
 import json, sys
 for e in map(json.loads, sys.stdin):
     if e.get("username") == "postgres" and e["action"] not in ("login", "rest", "switchover"):
-        print(e["action"], e["status"], e.get("detail", ""), sep="|")' <"$log")"
+        print(e["action"], e["status"], e.get("detail", ""), sep="|")' < <(tail -n +$((earlier + 1)) "$log"))"
 
 must "$P" "CREATE ROLE ada; SELECT set_config('role', 'ada', false); CREATE TEMP TABLE hers (); SET SESSION AUTHORIZATION 'ada'" >/dev/null
 for action in set_config 'CREATE TABLE' SET; do
