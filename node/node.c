@@ -18,6 +18,7 @@
 #include "node/backup/sources.h"
 #include "node/certificate.h"
 #include "node/data_key.h"
+#include "node/file_modes.h"
 #include "node/maintenance/jobs.h"
 #include "node/metrics/capacity.h"
 #include "node/metrics/login_history.h"
@@ -378,6 +379,9 @@ open_parts(struct node *node, struct diag *diag)
     TRY(open_log(node, diag));
     TRY(lock_data(node, diag));
     TRY(write_pid(node, diag));
+    if (node->world == NULL) {
+        file_modes_check(&node->settings, &node->log);
+    }
     if (node->settings.server_insecure) {
         log_warning(&node->log, "node",
                     "[server] insecure is set: other machines may be served without TLS or "

@@ -78,7 +78,11 @@ equal "without the first line" "the beginning of the file is cut off" "$(finding
 equal "the same with that hash" 1 "$(verdict --after "$before" <(sed 1d "$log"))"
 
 mv "$log" "$log.0"
+warnings() { grep -c "other users have access" "$DIR/n1/logs/rustydb.log"; }
+equal "warnings of closed files" 0 "$(warnings)"
+chmod -R go+rX "$DIR"/n1/{data,logs}
 up_again
+equal "warnings of open files" 2 "$(warnings)"
 equal "a rotation while the node is stopped" 0 "$(verdict --after "$last" "$log")"
 must "$P" "SELECT 1" >/dev/null
 pause_pids "$(node_pid n1)"
