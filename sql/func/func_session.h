@@ -44,6 +44,8 @@ struct large_request {
 };
 
 struct func_session_hooks {
+    /* 25006 if maintenance mode forbids `call`, such as "nextval()". May be NULL. */
+    enum status (*sequence_check)(struct sql_context *cx, const char *call);
     /* nextval() and setval(.., true) gave `value` of this sequence to the session. */
     void (*sequence_note)(struct sql_context *cx, uint32_t sequence, int64_t value);
     /* currval(): false when the session has seen none yet (55000). */

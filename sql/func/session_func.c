@@ -336,6 +336,13 @@ sequence_ready(struct func_call *call, const char *what)
 }
 
 static enum status
+check_change(struct func_call *call, const char *what)
+{
+    const struct func_session_hooks *hooks = hooks_of(call);
+    return hooks->sequence_check == NULL ? STATUS_OK : hooks->sequence_check(call->cx, what);
+}
+
+static enum status
 refuse_by_name(struct func_call *call, const struct value *args, const char *name,
                enum status status)
 {
@@ -390,6 +397,7 @@ require_of_sequence(struct func_call *call, uint32_t sequence, uint32_t rights)
 DEFINE_ROWS(next_identity, 1)
 {
     TRY(sequence_ready(call, "nextval() outside a transaction"));
+    TRY(check_change(call, "nextval()"));
     struct object_id sequence = {v[0].u32};
     TRY(name_sequence(call, v, sequence_next(call->cx->txn, sequence, &out->i64, call->diag)));
     const struct func_session_hooks *hooks = hooks_of(call);
@@ -407,6 +415,7 @@ static enum status
 set_sequence(struct func_call *call, const struct value *v, bool is_called, struct value *out)
 {
     TRY(sequence_ready(call, "setval() outside a transaction"));
+    TRY(check_change(call, "setval()"));
     TRY(require_of_sequence(call, v[0].u32, RIGHT_UPDATE));
     struct object_id sequence = {v[0].u32};
     TRY(name_sequence(call, v,

@@ -271,6 +271,22 @@ find_sequence(struct sql_session *session, uint32_t sequence)
     return NULL;
 }
 
+/* A statement that only reads can still change a sequence, in an argument of EXECUTE or in the
+ * domain of a variable. A definition, such as ADD COLUMN of a serial, was checked before. */
+static enum status
+check_sequence(struct sql_context *cx, const char *call)
+{
+    if (cx->session == NULL || !cx->session->settings.in_maintenance ||
+        (txn_has_writes(cx->txn) && catalog_is_private(cx->catalog))) {
+        return STATUS_OK;
+    }
+    struct diag *before = cx->session->cx.diag;
+    cx->session->cx.diag = cx->diag;
+    enum status status = session__forbid_maintenance(cx->session, call);
+    cx->session->cx.diag = before;
+    return status;
+}
+
 static void
 note_sequence(struct sql_context *cx, uint32_t sequence, int64_t value)
 {
@@ -464,6 +480,7 @@ const struct func_session_hooks *
 session__hooks(void)
 {
     static const struct func_session_hooks hooks = {
+        .sequence_check = check_sequence,
         .sequence_note = note_sequence,
         .sequence_current = current_of_sequence,
         .sequence_last = last_of_sequences,

@@ -47,11 +47,12 @@ equal "the mode" "NOTICE:  all nodes: $now" "$(said "ALTER SYSTEM SET maintenanc
 expect 1 "INSERT INTO t DEFAULT VALUES" "ERROR:  25006: "
 close_session 1
 for text in "DELETE FROM t" "TRUNCATE t" "COPY t FROM STDIN" "COPY (DELETE FROM t RETURNING a) TO STDOUT" \
-    "WITH d AS (DELETE FROM t) SELECT 1" "EXPLAIN ANALYZE DELETE FROM t" "SELECT nextval('t_a_seq')" "DO 'BEGIN DELETE FROM t; END'" "CREATE TABLE u AS TABLE t"; do
+    "WITH d AS (DELETE FROM t) SELECT 1" "EXPLAIN ANALYZE DELETE FROM t" "SELECT nextval('t_a_seq')" \
+    "PREPARE p AS SELECT \$1::int8; EXECUTE p(nextval('t_a_seq'))" "DO 'BEGIN DELETE FROM t; END'" "CREATE TABLE u AS TABLE t"; do
     equal "$text" 25006 "$(sqlstate_of "$port" "$text" </dev/null)"
 done
 equal "a definition by its owner" 25006 "$(PGUSER=owner sqlstate_of "$port" "DROP TABLE t")"
-for text in "TABLE t" "ANALYZE ALL" "VACUUM ANALYZE t" CHECKPOINT "REINDEX SCHEMA public" "ALTER TABLE t ADD b int"; do
+for text in "TABLE t" "TABLE pg_sequences" "ANALYZE ALL" "VACUUM ANALYZE t" CHECKPOINT "REINDEX SCHEMA public" "ALTER TABLE t ADD b serial"; do
     equal "$text" ok "$(sqlstate_of "$port" "$text")"
 done
 
