@@ -1,5 +1,5 @@
 // orm_sequelize.js PORT: Sequelize makes and alters tables, inserts, queries, upserts and reflects.
-// Its ENUM columns (a DO block) and findOrCreate() (a temporary function) need PL/pgSQL and are left out.
+// Its findOrCreate() needs a temporary function and is left out.
 const { deepStrictEqual: same } = require("assert");
 const { Sequelize, DataTypes: T, Op } = require("sequelize");
 const db = new Sequelize(`postgres://postgres@127.0.0.1:${process.argv[2]}/postgres`, { logging: false });
@@ -7,6 +7,7 @@ const db = new Sequelize(`postgres://postgres@127.0.0.1:${process.argv[2]}/postg
 const Farm = db.define("farm", {
   name: { type: T.STRING(40), allowNull: false, unique: true },
   facts: { type: T.JSONB, comment: "surveyed" }, crops: T.ARRAY(T.TEXT), season: T.RANGE(T.INTEGER),
+  soil: { type: T.ENUM("clay", "sand"), defaultValue: "sand" },
 });
 const Field = db.define("field", {
   id: { type: T.UUID, primaryKey: true, defaultValue: T.UUIDV4 }, area: { type: T.DECIMAL(8, 2), defaultValue: 1 },
@@ -36,7 +37,7 @@ async function main() {
   same((await schema.showAllTables()).sort(), ["farms", "fields"]);
   same((await schema.showIndex("fields")).map((index) => index.name), ["fields_farm_id_area", "fields_pkey"]);
   same((await schema.getForeignKeyReferencesForTable("fields"))[0].referencedTableName, "farms");
-  await db.drop();
+  await db.drop({}); // without options, Sequelize itself fails at an ENUM
   await db.close();
 }
 main();
