@@ -467,7 +467,9 @@ one_act(struct teller *teller)
             UNUSED(run(simulation, client, "CHECKPOINT"));
         } else if (chance(simulation, 4)) {
             UNUSED(run(simulation, client,
-                       chance(simulation, 2) ? "VACUUM account" : "VACUUM history"));
+                       chance(simulation, 3)   ? "VACUUM FULL account"
+                       : chance(simulation, 2) ? "VACUUM account"
+                                               : "VACUUM history"));
         }
         break;
     case 4:

@@ -1,6 +1,6 @@
 /* table_model_test.c: a naive store in memory answers the same operations.
  * Method: a few sessions take turns at random (seed printed on failure): inserts, updates with
- * and without changed keys, deletes, savepoints, rollbacks, aborts, commits, vacuums,
+ * and without changed keys, deletes, savepoints, rollbacks, aborts, commits, vacuums, compactions,
  * checkpoints, restarts. One text in eight takes more than a page, some take hundreds; updates
  * keep them, give them again or change them. A session never touches what another has open, for
  * it would wait for itself. After each step a session's view by scan and by both indexes is
@@ -17,6 +17,7 @@
 #include <time.h>
 
 #include "base/rng.h"
+#include "storage/vacuum/compact.h"
 
 #define SESSIONS 4
 #define IDS 60
@@ -59,6 +60,7 @@ struct model {
     struct buf tuple, newest;
     char text[TEXT_MAX + 8];
     unsigned done[16];
+    uint64_t moved_count;
 };
 
 static void
@@ -439,6 +441,13 @@ step_upkeep(struct model *m)
         }
         world_restart(&m->world);
         break;
+    case 2:
+    case 3:
+        assert_int_equal(store_compact(m->world.store, WORLD_TABLE,
+                                       &m->sessions[0].session.waiter, 0, &m->moved_count,
+                                       &diag),
+                         STATUS_OK);
+        break;
     default:
         assert_int_equal(store_vacuum(m->world.store, WORLD_TABLE, NULL, &result, &diag),
                          STATUS_OK);
@@ -532,6 +541,7 @@ run_model(uint64_t seed, uint32_t pool_pages, unsigned steps)
     assert_true(good);
     check_follower(m);
     assert_true(m->done[0] > 0 && m->done[1] > 0); /* vacuum had work */
+    assert_true(m->moved_count > 0);
     for (unsigned s = 0; s < SESSIONS; s++) {
         session_deinit(&m->sessions[s].session);
         free(m->sessions[s].view);
