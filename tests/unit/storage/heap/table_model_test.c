@@ -1,12 +1,12 @@
 /* table_model_test.c: a naive store in memory answers the same operations.
  * Method: a few sessions take turns at random (seed printed on failure): inserts, updates with
- * and without changed keys, deletes, savepoints, rollbacks, aborts, commits, vacuums, compactions,
- * checkpoints, restarts. One text in eight takes more than a page, some take hundreds; updates
- * keep them, give them again or change them. A session never touches what another has open, for
- * it would wait for itself. After each step a session's view by scan and by both indexes is
- * compared with the model; in the end a second store is fed the log and must have the same rows
- * and state hash. The seeds take five sizes of the pool in turn; MODEL_SECONDS=3000 is the long
- * form.
+ * and without changed keys, deletes, savepoints, rollbacks, aborts, commits, vacuums,
+ * compactions, checkpoints, restarts. One text in eight takes more than a page, some take
+ * hundreds; updates keep them, give them again or change them. A session never touches what
+ * another has open, for it would wait for itself. After each step a session's view by scan and
+ * by both indexes is compared with the model; in the end a second store is fed the log and must
+ * have the same rows and state hash. The seeds take five sizes of the pool in turn;
+ * MODEL_SECONDS=3000 is the long form.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/verify/verify.h"
 #include "tests/lib/table_world.h"
