@@ -346,38 +346,62 @@ refuse_stranger(struct sql_context *cx, const char *name, const struct table_def
                      parent->name);
 }
 
+/* A writer of a referenced table checks an inherited foreign key through the parent, perhaps
+ * only at its commit. It would miss the rows of a partition that was detached meanwhile. */
+static bool
+is_inherited_key(const struct constraint_def *constraint)
+{
+    return constraint->kind == CONSTRAINT_FOREIGN && constraint->is_inherited;
+}
+
 static enum status
 detach_table(struct sql_session *session, struct object_id id, const struct ast_relation *name)
 {
+    struct sql_context *cx = &session->cx;
     const struct table_def *table, *parent;
     TRY(lock_named(session, name, false, &table));
-    TRY(catalog_table_by_id(&session->cx, id, &parent));
-    return table->parent.v == id.v ? catalog_detach_partition(&session->cx, table)
-                                   : refuse_stranger(&session->cx, table->name, parent);
+    TRY(catalog_table_by_id(cx, id, &parent));
+    if (table->parent.v != id.v) {
+        return refuse_stranger(cx, table->name, parent);
+    }
+    struct object_id detached = table->id;
+    for (unsigned i = 0; i < table->constraint_count; i++) {
+        if (is_inherited_key(&table->constraints[i])) {
+            TRY(ddl__lock(session, table->constraints[i].referenced,
+                          TABLE_LOCK_SHARE_ROW_EXCLUSIVE));
+            TRY(catalog_table_by_id(cx, detached, &table));
+        }
+    }
+    return catalog_detach_partition(cx, table);
 }
 
-struct gentle_lock {
-    struct txn *txn;
-    struct object_id table;
-};
-
+/* Readers keep the partitions of their snapshot, so an instant without writers is enough. */
 static enum status
-lock_gently(void *arg, struct diag *diag)
+keep_writers_out(struct sql_context *cx, const struct table_def *table)
 {
-    const struct gentle_lock *lock = arg;
-    return table_lock_gently(lock->txn, lock->table, NULL, NULL, diag);
+    struct partition_tree tree;
+    size_t count = 0;
+    TRY(catalog_partition_tree(cx, table, &tree));
+    struct object_id *ids =
+        arena_array(cx->arena, struct object_id, 1 + tree.count + table->constraint_count);
+    ids[count++] = table->parent;
+    for (unsigned i = 0; i < tree.count; i++) {
+        ids[count++] = tree.tables[i]->id;
+    }
+    for (unsigned i = 0; i < table->constraint_count; i++) {
+        if (is_inherited_key(&table->constraints[i])) {
+            ids[count++] = table->constraints[i].referenced;
+        }
+    }
+    return tables_lock_gently(cx->txn, ids, count, cx->diag);
 }
 
-/* Readers keep the partitions of their snapshot, so an instant without writers is enough. The
- * partition's open writers are awaited before anything is locked. Then the parent comes first,
- * because its writers go on to lock the partition. */
 static enum status
 detach_concurrently(struct sql_session *session, const struct table_def *parent,
                     const struct ast_relation *name)
 {
     struct sql_context *cx = &session->cx;
     const struct table_def *table;
-    struct partition_tree tree;
     struct object_id id = parent->id, locked = {0};
     TRY(catalog_get_table(cx, name->schema, name->name, &table));
     while (table->parent.v == id.v && table->id.v != locked.v) { /* the name may have moved */
@@ -389,11 +413,7 @@ detach_concurrently(struct sql_session *session, const struct table_def *parent,
         return refuse_stranger(cx, table->name, parent);
     }
     TRY(ddl__check_idle(session, table, "ALTER TABLE"));
-    TRY(catalog_partition_tree(cx, table, &tree));
-    for (unsigned i = 0; i < tree.count; i++) {
-        TRY(table_lock_gently(cx->txn, tree.tables[i]->id, i == 0 ? lock_gently : NULL,
-                              &(struct gentle_lock){cx->txn, id}, cx->diag));
-    }
+    TRY(keep_writers_out(cx, table));
     TRY(session__refresh_latest(session, cx->diag));
     TRY(catalog_table_by_id(cx, locked, &table));
     return catalog_detach_partition(cx, table);

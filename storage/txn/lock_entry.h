@@ -37,6 +37,7 @@ struct lock_request {
     bool own;      /* row_lock_own() */
     bool passes;   /* goes in front of those that are arriving: let_pass() */
     bool granted;
+    bool is_turned_away; /* by another transaction's deadlock_check() */
 };
 
 /* NULL: there is none. */

@@ -1,4 +1,4 @@
-/* lock_gently.c: table_lock_gently() of locks.h. A request that stands in the queue keeps all
+/* lock_gently.c: the gentle locks of locks.h. A request that stands in the queue keeps all
  * later writers out, so it must not stand there behind a long transaction.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
@@ -8,6 +8,7 @@
 #include <string.h>
 
 #define FIRST_PATIENCE_NS ((int64_t)25 * 1000 * 1000)
+#define DEADLOCKS_MAX 100U /* then the cause is a lock that the transaction had before */
 
 /* For the analysis: txn__sleep_until_end() gives the mutex back. */
 static enum status
@@ -67,4 +68,48 @@ table_lock_gently(struct txn *txn, struct object_id table,
         status = try_lock(txn, table, patience_ns, diag);
     }
     return status;
+}
+
+/* The table that could not be locked comes first in the next try, which so finds the order in
+ * which the writers take their locks. */
+static enum status
+try_lock_all(struct txn *txn, struct object_id *tables, size_t count, int64_t patience_ns,
+             struct diag *diag)
+{
+    uint64_t savepoint = txn_savepoint(txn);
+    enum status status = STATUS_OK;
+    txn->gives_way = true;
+    for (size_t i = 0; i < count && status == STATUS_OK; i++) {
+        struct object_id table = tables[i];
+        status = try_lock(txn, table, patience_ns, diag);
+        if (status != STATUS_OK) {
+            txn_rollback_to(txn, savepoint);
+            memmove(tables + 1, tables, i * sizeof(*tables));
+            tables[0] = table;
+        }
+    }
+    txn->gives_way = false;
+    txn_release(txn, savepoint);
+    return status;
+}
+
+enum status
+tables_lock_gently(struct txn *txn, struct object_id *tables, size_t count, struct diag *diag)
+{
+    int64_t patience_ns = FIRST_PATIENCE_NS;
+    for (unsigned deadlock_count = 0;;) {
+        for (size_t i = 0; i < count; i++) {
+            TRY(await_writers(txn, tables[i], diag));
+        }
+        enum status status = try_lock_all(txn, tables, count, patience_ns, diag);
+        if (status == STATUS_AGAIN) {
+            patience_ns *= 2;
+        } else if (status == STATUS_CONFLICT &&
+                   strcmp(diag->sqlstate, SQLSTATE_DEADLOCK_DETECTED) == 0 &&
+                   ++deadlock_count < DEADLOCKS_MAX) {
+            diag_clear(diag);
+        } else {
+            return status;
+        }
+    }
 }

@@ -334,6 +334,12 @@ withdraw(struct store *store, struct lock_request *request)
 }
 
 static enum status
+report_deadlock(struct diag *diag)
+{
+    return diag_fail(diag, STATUS_CONFLICT, SQLSTATE_DEADLOCK_DETECTED, "deadlock detected");
+}
+
+static enum status
 queue_and_sleep(struct store *store, struct lock_request *request, struct list *place,
                 int64_t deadline_ns, struct diag *diag) RELEASE(request->locks->mu)
 {
@@ -351,6 +357,9 @@ queue_and_sleep(struct store *store, struct lock_request *request, struct list *
         mutex_lock(&locks->mu);
         if (!request->granted && status == STATUS_OK && !holders_conflict(request)) {
             grant_queue(store, request->entry); /* a holder died by rule 4 */
+        }
+        if (!request->granted && status == STATUS_OK && request->is_turned_away) {
+            status = report_deadlock(diag);
         }
         if (request->granted || status != STATUS_OK) {
             withdraw(store, request);
@@ -895,6 +904,21 @@ let_pass(struct store *store, const struct walk *walk)
     }
 }
 
+/* Fails the request of one of the cycle that gives way. False: there is none. */
+static bool
+turn_away(const struct walk *walk)
+{
+    for (struct txn *it = walk->last; it != walk->start; it = it->walk_from) {
+        if (it->requests != NULL && it->gives_way) {
+            it->requests->is_turned_away = true;
+            it->sleeps = false;
+            waiter_wake(it->waiter);
+            return true;
+        }
+    }
+    return false;
+}
+
 enum status
 deadlock_check(struct txn *txn, struct diag *diag)
 {
@@ -904,7 +928,7 @@ deadlock_check(struct txn *txn, struct diag *diag)
     mutex_lock(&store->txns.mu);
     struct walk walk;
     bool found = find_cycle(store, txn, &walk);
-    while (found && let_pass(store, &walk)) {
+    while (found && (let_pass(store, &walk) || turn_away(&walk))) {
         found = find_cycle(store, txn, &walk);
     }
     txn->sleeps = !found;
@@ -912,9 +936,7 @@ deadlock_check(struct txn *txn, struct diag *diag)
     mutex_unlock(&store->txns.mu);
     mutex_unlock(&store->row_locks.mu);
     mutex_unlock(&store->table_locks.mu);
-    return found ? diag_fail(diag, STATUS_CONFLICT, SQLSTATE_DEADLOCK_DETECTED,
-                             "deadlock detected")
-                 : STATUS_OK;
+    return found ? report_deadlock(diag) : STATUS_OK;
 }
 
 void

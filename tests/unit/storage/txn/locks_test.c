@@ -95,13 +95,18 @@ sleeps(struct session *s)
 }
 
 static void
-start_and_sleep(struct session *s)
+start_as_and_sleep(struct session *s, void (*run)(void *arg))
 {
-    assert_int_equal(thread_start(&s->thread, THREAD_LANE, "session", take, s, NULL),
-                     STATUS_OK);
+    assert_int_equal(thread_start(&s->thread, THREAD_LANE, "session", run, s, NULL), STATUS_OK);
     while (!sleeps(s)) {
         nanosleep(&(struct timespec){.tv_nsec = 100000}, NULL);
     }
+}
+
+static void
+start_and_sleep(struct session *s)
+{
+    start_as_and_sleep(s, take);
 }
 
 /* PostgreSQL's tables 13.2 and 13.3, row by row: 'x' conflicts. Method: every pair of modes,
@@ -350,6 +355,41 @@ deadlock__two_rows__last_one_fails(void **state)
     session_end(&a);
 }
 
+static void
+take_and_roll_back(void *arg)
+{
+    struct session *s = arg;
+    uint64_t savepoint = txn_savepoint(s->txn);
+    ASSERT(row_lock(s->txn, LAB_TABLE, (struct row_id){1}, ROW_LOCK_UPDATE, LOCK_WAIT, NULL) ==
+           STATUS_OK);
+    take(s);
+    txn_rollback_to(s->txn, savepoint);
+}
+
+/* The same cycle: the one that gives way fails, although the other one closes it. */
+static void
+deadlock__one_gives_way__it_fails(void **state)
+{
+    struct fixture *f = *state;
+    struct row_id rows[2] = {{1}, {2}};
+    struct session a, b;
+    session_begin(&a, &f->lab);
+    session_begin(&b, &f->lab);
+    assert_int_equal(row_lock(b.txn, LAB_TABLE, rows[1], ROW_LOCK_UPDATE, LOCK_WAIT, NULL),
+                     STATUS_OK);
+    a.row = rows[1];
+    a.mode = ROW_LOCK_UPDATE;
+    a.txn->gives_way = true;
+    start_as_and_sleep(&a, take_and_roll_back);
+    assert_int_equal(row_lock(b.txn, LAB_TABLE, rows[0], ROW_LOCK_UPDATE, LOCK_WAIT, NULL),
+                     STATUS_OK);
+    thread_join(&a.thread);
+    assert_string_equal(a.diag.sqlstate, SQLSTATE_DEADLOCK_DETECTED);
+    a.txn->gives_way = false;
+    session_end(&a);
+    session_end(&b);
+}
+
 /* Takes its row when the flag goes up, and ends, so that the next one goes on. */
 static void
 take_and_end(void *arg)
@@ -463,6 +503,7 @@ main(void)
         T(locks__savepoint__rollback_frees_release_keeps),
         T(lock_wait__timeout_and_cancel__are_told_apart),
         T(deadlock__two_rows__last_one_fails),
+        T(deadlock__one_gives_way__it_fails),
         T(deadlock__ring_closed_by_all_at_once__has_one_victim),
         T(deadlock__xid_table_and_row__is_found),
         T(lock_wait__newer_term__wakes_with_40001),
