@@ -68,6 +68,7 @@ struct work_result {
     uint64_t moved;             /* rows, by a compaction */
     uint64_t position;          /* of a checkpoint */
     bool keeps_space;           /* older snapshots still need what was dropped */
+    bool is_skipped;            /* the object of the work no longer exists */
 };
 
 enum work_state { WORK_UNKNOWN, WORK_RUNS, WORK_DONE, WORK_FAILED }; /* sent as numbers */

@@ -13,6 +13,7 @@ struct visit {
     uint64_t member_id; /* 0: this node */
     size_t piece_no;
     unsigned counts[WORK_ON_EACH_NODE_END]; /* of the pieces that are done, by kind */
+    unsigned skipped_count;
     struct work_result sum;
     bool keeps_old_trees;
     char failure[JOB_TEXT_BYTES]; /* "": none */
@@ -23,6 +24,10 @@ struct visit {
 static void
 add_result(struct visit *visit, struct work work, const struct work_result *result)
 {
+    if (result->is_skipped) {
+        visit->skipped_count++;
+        return;
+    }
     visit->counts[work.kind]++;
     visit->sum.versions += result->versions;
     visit->sum.entries += result->entries;
@@ -73,6 +78,10 @@ describe(const struct visit *visit, struct buf *text)
         if (counts[kind] > 0 && fixed_outcomes[kind] != NULL) {
             buf_printf(text, "; %s", fixed_outcomes[kind]);
         }
+    }
+    if (visit->skipped_count > 0) {
+        buf_printf(text, "; skipped %u dropped object%s", visit->skipped_count,
+                   visit->skipped_count == 1 ? "" : "s");
     }
     buf_append_text(text, text->size == 0 ? "; nothing to do" : "");
     buf_u8(text, 0);

@@ -46,6 +46,9 @@ check_snapshot(struct job *job, struct object_id snapshot, struct diag *diag)
         is_held |= held[i].id.v == snapshot.v;
     }
     buf_deinit(&list);
+    if (!named_snapshot_exists(job->node->store, snapshot)) {
+        return STATUS_NOT_FOUND;
+    }
     return is_held ? STATUS_OK
                    : diag_fail(diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
                                "does not have the pages of the snapshot");
@@ -129,6 +132,7 @@ work__run(struct job *job, struct work work, struct work_result *result_out, str
     enum status status = dispatch(job, work, result_out, diag);
     if (status == STATUS_NOT_FOUND && work.table.v != 0) {
         diag_clear(diag);
+        result_out->is_skipped = true;
         return STATUS_OK;
     }
     return status;

@@ -4,7 +4,8 @@
  * takes a while, LOOK tells how far it is; then RUN is sent again.
  * Request: u8 verb | varints: job, piece, position, kind, table, index.
  * Reply:   u8 state | varints: share in 1/1000, versions, entries, position | u8 keeps space |
- *          the failure with a zero byte | varint: rows moved; an older version ends before it.
+ *          the failure with a zero byte | varint: rows moved | u8 skipped. An older version
+ *          ends after the failure.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/maintenance/jobs_internal.h"
 
@@ -51,6 +52,7 @@ send_report(struct node *node, struct peer_caller caller, const struct work_repo
     buf_u8(&out, report->result.keeps_space);
     buf_append(&out, report->failure, strlen(report->failure) + 1);
     buf_varint(&out, report->result.moved);
+    buf_u8(&out, report->result.is_skipped);
     peer_reply(node, caller, buf_slice(&out));
     buf_deinit(&out);
 }
@@ -68,6 +70,7 @@ decode_report(struct slice bytes, struct work_report *report)
     const char *failure = read_cstring(&in);
     job__copy_text(report->failure, failure == NULL ? "" : failure);
     report->result.moved = reader_left(&in) > 0 ? read_varint(&in) : 0;
+    report->result.is_skipped = reader_left(&in) > 0 && read_u8(&in) != 0;
     return !in.failed && report->state <= WORK_FAILED;
 }
 
@@ -306,14 +309,26 @@ workers_answer(struct node *node, struct peer_caller caller, struct slice body)
 
 /* ---- upkeep ---- */
 
+static bool
+keeps_index_builds_out(enum work_kind kind)
+{
+    return kind == WORK_VACUUM || kind == WORK_COMPACT || kind == WORK_REBUILD_INDEX;
+}
+
+/* A new primary's writers wait for its unique indexes. So it builds them at once, and gives up
+ * what it was doing to the tables for the old primary. */
 void
 jobs_watch(struct node *node)
 {
     int64_t now_ns = clock_monotonic_ns(node->env.clock);
+    bool is_primary = node_is_primary(node);
     mutex_lock(&node->jobs->mu);
+    bool must_build = is_primary && node->jobs->turns[TURN_FILL].works;
     for (unsigned i = 0; i < WORKERS_MAX; i++) {
         struct job_worker *worker = &node->jobs->workers[i];
-        if (worker->report.state == WORK_RUNS && now_ns - worker->asked_ns > LEASE_NS) {
+        if (worker->report.state == WORK_RUNS &&
+            (now_ns - worker->asked_ns > LEASE_NS ||
+             (must_build && keeps_index_builds_out(worker->order.work.kind)))) {
             waiter_cancel(&worker->waiter);
         }
     }

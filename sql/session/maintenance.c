@@ -177,6 +177,7 @@ maintenance_await_follow_ups(struct sql_session *session, struct slice follow_up
     session->cx.diag = &diag;
     session->sink = sink;
     add_follow_ups(&m, follow_ups);
+    UNUSED(run__start_clock(session)); /* statement_timeout bounds the wait, too */
     enum status status = maintenance_begin(&m, first->operation, first->target, 1);
     if (status == STATUS_OK) {
         status = maintenance_await_nodes(&m);
@@ -184,6 +185,7 @@ maintenance_await_follow_ups(struct sql_session *session, struct slice follow_up
         tell_not_awaited(session);
     }
     STATUS_IGNORED(maintenance_end(&m, status));
+    sql_stop_clock(session);
     session->cx.diag = diag_before;
     session->sink = sink_before;
 }

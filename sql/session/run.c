@@ -431,9 +431,8 @@ now_ns(const struct sql_session *session)
     return clock_monotonic_ns(session->engine->options.env->clock);
 }
 
-/* statement_timeout counts from here; a resumed portal's from its resumption. */
-static int64_t
-start_clock(struct sql_session *session)
+int64_t
+run__start_clock(struct sql_session *session)
 {
     const struct settings *settings = &session->settings;
     int64_t begin_ns = now_ns(session);
@@ -449,7 +448,7 @@ sql_start_clock(struct sql_session *session)
     waiter_reset_cancel(session->waiter);
     session->read_awaited = false;
     if (session->settings.statement_timeout_ns != 0) {
-        (void)start_clock(session);
+        (void)run__start_clock(session);
     } else {
         sql_stop_clock(session);
     }
@@ -612,7 +611,7 @@ run__step(struct sql_session *session, struct run *run, uint64_t row_limit,
     }
     session->read_awaited = session->read_awaited && run->is_inner;
     struct accounted_step accounted;
-    int64_t begin_ns = start_clock(session);
+    int64_t begin_ns = run__start_clock(session);
     accounted_step_begin(session, run, begin_ns, &accounted);
     struct sql_prepared *prepared = prepared__ref(run->prepared); /* DEALLOCATE, VACUUM */
     const struct ast_statement *ast = run->compiled->ast;

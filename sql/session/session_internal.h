@@ -469,6 +469,8 @@ void run__step(struct sql_session *session, struct run *run, uint64_t row_limit,
 void run__init(struct run *run, struct sql_session *session, struct sql_prepared *prepared,
                struct compiled *compiled, struct arena *arena);
 void run__close(struct run *run);
+/* statement_timeout counts from here; a resumed portal's from its resumption. Returns now. */
+int64_t run__start_clock(struct sql_session *session);
 /* What a FETCH does before it runs, for a cursor that the protocol's Execute reads. */
 MUST_CHECK enum status run__start_fetch(struct sql_session *session, struct sql_result *result);
 void run__stop(struct run *run); /* it gives no more rows */

@@ -94,7 +94,7 @@ named_snapshot_find(struct txn *txn, const char *name, struct named_snapshot *sn
 }
 
 bool
-snapshots__exists(struct store *store, struct object_id id)
+named_snapshot_exists(struct store *store, struct object_id id)
 {
     mutex_lock(&store->objects.mu);
     const struct generation *g = objects__find(store, NULL, (struct xid){0}, VIEW_WRITE, id);

@@ -42,6 +42,8 @@ MUST_CHECK enum status named_snapshot_drop(struct txn *txn, const char *name,
                                            struct diag *diag);
 
 /* ---- the pages on this node; any thread ---- */
+/* Its creation is committed, and its drop is not. */
+bool named_snapshot_exists(struct store *store, struct object_id id);
 /* A new snapshot holds vacuum back, and cannot be read, until a checkpoint has pinned it. */
 bool named_snapshots_await_checkpoint(struct store *store);
 struct held_snapshot {

@@ -60,7 +60,7 @@ snapshots__close_unused(struct store *store)
     {
         struct past *past = LIST_ITEM(it, struct past, link);
         if (past->reader_count == 0 && (now_ns - past->used_ns > IDLE_NS_MAX ||
-                                        !snapshots__exists(store, past->snapshot))) {
+                                        !named_snapshot_exists(store, past->snapshot))) {
             list_remove(&past->link);
             list_push_back(&unused, &past->link);
         }
@@ -191,7 +191,7 @@ static enum status
 begin_reader(struct past *past, struct store *opened, const struct named_snapshot *snapshot,
              struct waiter *waiter, struct txn **past_out, struct diag *diag)
 {
-    if (!snapshots__exists(past->present, snapshot->id)) {
+    if (!named_snapshot_exists(past->present, snapshot->id)) {
         diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
                   snapshot->position == 0 ? "snapshot \"%s\" is not committed yet"
                                           : "snapshot \"%s\" was dropped",

@@ -217,7 +217,7 @@ named_snapshots_tidy(struct store *store)
     struct snapshot_pin *pins = list_pins(store->pages, &count);
     snapshots__close_unused(store);
     for (unsigned i = 0; i < count; i++) {
-        if (!snapshots__exists(store, pins[i].snapshot) &&
+        if (!named_snapshot_exists(store, pins[i].snapshot) &&
             !snapshots__is_open(store, pins[i].snapshot)) {
             STATUS_IGNORED(pages_unpin(store->pages, pins[i].id, NULL)); /* else next time */
         }

@@ -10,8 +10,6 @@
 /* GENERATION_SNAPSHOT; `txn` NULL: at apply. Inside the gate. */
 MUST_CHECK enum status snapshots__add(struct store *store, struct txn *txn, struct xid xid,
                                       const struct effect *effect, struct diag *diag);
-/* Its creation is committed, and its drop is not. */
-bool snapshots__exists(struct store *store, struct object_id id);
 
 /* ---- pinning.c ---- */
 /* In the last step of an entry that creates snapshots; objects.mu and state_mu held. */

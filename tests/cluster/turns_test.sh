@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # turns_test.sh: one node at a time, for the work that each node does on its own pages: VACUUM FULL, the index builds that
 # the log brings, and moves to a tablespace. The order is shown by holding a node, and by the nodes' own records.
-# --long adds a change of the primary, which waits 5 s for the statement that holds the node.
+# --long adds two changes of the primary; the first waits 5 s for the statement that holds the node.
 source "$(dirname "$0")/lib.sh"
 up 3
 wait_for 30 all_healthy
@@ -40,6 +40,10 @@ one_at_a_time "MOVE PAGES" 3
 equal "the statement's job" "completed|100|moved the pages" \
     "$(must "$first" "$(newest "SET TABLESPACE" "$second_name" "status, progress_percent, message")")"
 
+in_block() { psql -XAtq -p "$1" -c "BEGIN; $2; COMMIT" 2>&1; }
+said=$(in_block "$first" "CREATE TABLE gone (id int PRIMARY KEY); REINDEX TABLE gone; DROP TABLE gone; CREATE SNAPSHOT s; DROP SNAPSHOT s")
+equal "nodes that tell of dropped objects" 3 "$(grep -c ': dropped the snapshot; skipped 2 dropped objects$' <<<"$said")"
+
 say "a cursor holds VACUUM FULL on the first replica, and the second one has not begun"
 full_kb=$(heap_kb "$second")
 open_session 1 "$first"
@@ -58,6 +62,9 @@ must "$primary" "CREATE INDEX by_b ON t (b)"
 wait_for 30 is "$first" "$(newest "BUILD INDEX" "$first_name" status)" running
 awaits_first "BUILD INDEX"
 ! uses "$second" b || fail "the second replica has built the index out of turn"
+
+said=$(in_block "$primary" "REINDEX INDEX by_b; SET statement_timeout = 500")
+[[ $said == *"the nodes follow by themselves"* ]] || fail "a COMMIT with a statement_timeout said $said"
 
 say "so does its move, whose statement can be cancelled"
 send 3 "ALTER TABLE t SET TABLESPACE pg_default"
@@ -102,7 +109,21 @@ if [ "${1:-}" = --long ]; then
     expect 1 COMMIT COMMIT
     answer 2
     wait_for 30 uses "$first" d
+
+    say "nor does it wait for its part of a dead primary's VACUUM FULL"
+    must "$second" "INSERT INTO t (id, note) SELECT -2 * g, repeat(md5(g::text), 28) FROM generate_series(1, 6000) g;
+        DELETE FROM t WHERE id < 0 AND id % 3 < 0"
+    kill_node "$primary_name"
+    expect 1 "BEGIN READ ONLY\\; DECLARE c CURSOR FOR SELECT id FROM t\\; FETCH c" BEGIN
+    sql "$second" "VACUUM FULL t" >/dev/null 2>&1 &
+    wait_for 30 is "$first" "SELECT phase FROM pg_stat_progress_vacuum" "vacuuming heap"
+    must "$second" "CREATE UNIQUE INDEX by_id ON t (id)"
+    kill_node "$second_name"
+    cluster local start "$primary_name" --dir "$DIR" >/dev/null || fail "starting $primary_name"
+    wait_for 30 primary_is "$first_name"
+    equal "a duplicate" 23505 "$(sqlstate_of "$first" "SET lock_timeout = 8000; INSERT INTO t (id) VALUES (3)")"
     close_session 1
+    up_again
 fi
 close_session 2
 close_session 3
