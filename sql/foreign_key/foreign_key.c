@@ -594,7 +594,10 @@ foreign_keys__rollback_to(struct sql_session *session, const struct savepoint *s
     struct buf *deferred = &session->key_events.deferred;
     buf_clear(&session->key_events.pending);
     deferred->size = MIN(deferred->size, savepoint->deferred_mark);
-    session->key_timing.size = MIN(session->key_timing.size, savepoint->timing_mark);
+    if (session->key_timing.size <= savepoint->timing_mark) {
+        return; /* no SET CONSTRAINTS has dealt with an event since */
+    }
+    session->key_timing.size = savepoint->timing_mark;
     for (size_t at = 0; at < deferred->size; at += sizeof(struct key_event)) {
         struct key_event event;
         memcpy(&event, deferred->data + at, sizeof(event));

@@ -476,28 +476,23 @@ settings_rollback(struct settings *settings, size_t mark)
 void
 settings_commit(struct settings *settings)
 {
-    bool changed = settings->undo_count > 0;
+    if (settings->undo_count == 0) {
+        return;
+    }
     /* A SET after a SET LOCAL of the same name stays: what an older local undo would bring back
      * is dropped then. */
-    for (size_t i = settings->undo_count; i-- > 0;) {
-        struct setting_undo *undo = &settings->undo[i];
-        bool set_later = false;
-        for (size_t later = i + 1; later < settings->undo_count; later++) {
-            set_later |=
-                settings->undo[later].slot == undo->slot && !settings->undo[later].is_local;
-        }
-        if (undo->is_local && !set_later) {
+    bool *is_set_later = memory_zalloc_anyway(settings->slot_count * sizeof(bool));
+    while (settings->undo_count > 0) {
+        struct setting_undo *undo = &settings->undo[--settings->undo_count];
+        is_set_later[undo->slot] |= !undo->is_local;
+        if (is_set_later[undo->slot]) {
+            memory_free(undo->value);
+        } else {
             replace_value(settings, undo->slot, undo->value);
-            undo->value = NULL;
         }
     }
-    for (size_t i = 0; i < settings->undo_count; i++) {
-        memory_free(settings->undo[i].value);
-    }
-    settings->undo_count = 0;
-    if (changed) {
-        note_change(settings);
-    }
+    memory_free(is_set_later);
+    note_change(settings);
 }
 
 enum status

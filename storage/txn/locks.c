@@ -690,6 +690,19 @@ row_lock_held(struct txn *txn, struct object_id table, struct row_id row,
 
 /* ---- letting go ---- */
 
+/* The first of the holders at `depth` or deeper. They are the tail of the list, because only
+ * the deepest level grows. So older locks do not make the end of a savepoint slower. */
+static struct list *
+first_holder_from(struct list *held, unsigned depth)
+{
+    struct list *first = depth == 0 ? held->next : held;
+    while (first->prev != held &&
+           LIST_ITEM(first->prev, struct lock_holder, txn_link)->depth >= depth) {
+        first = first->prev;
+    }
+    return first;
+}
+
 static void
 release_slow(struct txn *txn, struct lock_table *locks, unsigned depth)
 {
@@ -698,12 +711,9 @@ release_slow(struct txn *txn, struct lock_table *locks, unsigned depth)
         return;
     }
     mutex_lock(&locks->mu);
-    LIST_EACH(it, held)
-    {
+    for (struct list *it = first_holder_from(held, depth); it != held;) {
         struct lock_holder *holder = LIST_ITEM(it, struct lock_holder, txn_link);
-        if (holder->depth < depth) {
-            continue;
-        }
+        it = it->next;
         struct lock_entry *entry = holder->entry;
         if (entry->row == 0 && holder->modes >> (TABLE_LOCK_ROW_EXCLUSIVE + 1) != 0) {
             atomic_fetch_add(&txn->store->strong_ended, 1); /* before anybody gets past it */
@@ -731,14 +741,26 @@ locks__release(struct txn *txn, unsigned depth)
     release_slow(txn, &txn->store->table_locks, depth);
 }
 
+/* A holder joins the one of its entry at the outer depth, where the transaction is now. */
 static void
 move_up_slow(struct txn *txn, struct lock_table *locks, unsigned depth)
 {
+    struct list *held = holders_of(txn->store, locks, txn);
+    ASSERT(txn->depth == depth - 1);
+    if (list_empty(held)) {
+        return;
+    }
     mutex_lock(&locks->mu);
-    LIST_EACH(it, holders_of(txn->store, locks, txn))
-    {
+    for (struct list *it = first_holder_from(held, depth); it != held;) {
         struct lock_holder *holder = LIST_ITEM(it, struct lock_holder, txn_link);
-        holder->depth = MIN(holder->depth, depth - 1);
+        struct lock_holder *outer = holder_find(holder->entry, txn);
+        it = it->next;
+        if (outer != NULL) {
+            outer->modes |= holder->modes;
+            holder_delete(locks, holder);
+        } else {
+            holder->depth = txn->depth;
+        }
     }
     mutex_unlock(&locks->mu);
 }

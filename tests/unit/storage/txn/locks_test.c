@@ -299,6 +299,31 @@ locks__savepoint__rollback_frees_release_keeps(void **state)
     session_end(&other);
 }
 
+/* A loop of savepoints that lock one row leaves one holder, with the modes of all. */
+static void
+locks__savepoints_released__holders_join(void **state)
+{
+    struct fixture *f = *state;
+    struct session s;
+    struct row_id row = {3};
+    session_begin(&s, &f->lab);
+    for (unsigned mode = ROW_LOCK_KEY_SHARE; mode <= ROW_LOCK_UPDATE; mode++) {
+        uint64_t outer = txn_savepoint(s.txn);
+        assert_int_equal(row_lock(s.txn, LAB_TABLE, row, ROW_LOCK_KEY_SHARE, LOCK_WAIT, NULL),
+                         STATUS_OK);
+        UNUSED(txn_savepoint(s.txn));
+        assert_int_equal(row_lock(s.txn, LAB_TABLE, row, mode, LOCK_WAIT, NULL), STATUS_OK);
+        if (mode == ROW_LOCK_UPDATE) {
+            txn_rollback_to(s.txn, outer);
+        }
+        txn_release(s.txn, outer);
+        assert_int_equal(s.txn->store->row_locks.held_count, 1);
+    }
+    assert_true(row_lock_held(s.txn, LAB_TABLE, row, ROW_LOCK_NO_KEY_UPDATE));
+    assert_false(row_lock_held(s.txn, LAB_TABLE, row, ROW_LOCK_UPDATE));
+    session_end(&s);
+}
+
 /* lock_timeout gives 55P03, a cancel 57014; neither leaves anything in the queue. */
 static void
 lock_wait__timeout_and_cancel__are_told_apart(void **state)
@@ -501,6 +526,7 @@ main(void)
         T(table_lock__queue__is_served_in_order),
         T(table_lock__strong_after_weak__waits_for_all_and_blocks_new_ones),
         T(locks__savepoint__rollback_frees_release_keeps),
+        T(locks__savepoints_released__holders_join),
         T(lock_wait__timeout_and_cancel__are_told_apart),
         T(deadlock__two_rows__last_one_fails),
         T(deadlock__one_gives_way__it_fails),
