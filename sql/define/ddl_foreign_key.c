@@ -258,7 +258,8 @@ take_orphan(void *arg, const struct batch *batch)
 }
 
 /* SELECT fk.a FROM ONLY c fk LEFT OUTER JOIN ONLY p pk ON pk.id = fk.a WHERE pk.id IS NULL
- * AND fk.a IS NOT NULL LIMIT 1 */
+ * AND fk.a IS NOT NULL LIMIT 1
+ * The operator has its schema, or that of a user could take its place. */
 static void
 write_query(const struct table_def *child, const struct table_def *parent,
             const struct constraint_def *key, struct buf *out)
@@ -269,7 +270,7 @@ write_query(const struct table_def *child, const struct table_def *parent,
         catalog_quote_identifier(child->columns[key->columns[i] - 1].name, &columns);
         buf_append_text(&joins, i == 0 ? "pk." : " AND pk.");
         catalog_quote_identifier(parent->columns[key->referenced_columns[i] - 1].name, &joins);
-        buf_append_text(&joins, " = fk.");
+        buf_append_text(&joins, " OPERATOR(pg_catalog.=) fk.");
         catalog_quote_identifier(child->columns[key->columns[i] - 1].name, &joins);
         buf_append_text(
             &joins, foreign_keys__cast(child->columns[key->columns[i] - 1].type,

@@ -37,6 +37,19 @@ SELECT 5 < 4, pg_get_viewdef('v');
 SET search_path = op;
 \! pg_dump --schema-only --schema=op | grep -vE '^(--|SET|SELECT|\\|$)'
 
+-- The check of a new foreign key compares by the built-in operator.
+CREATE FUNCTION always(varchar, varchar) RETURNS bool LANGUAGE sql AS 'SELECT true';
+CREATE OPERATOR = (FUNCTION = always, LEFTARG = varchar, RIGHTARG = varchar);
+CREATE FUNCTION always(varchar, text) RETURNS bool LANGUAGE sql AS 'SELECT true';
+CREATE OPERATOR = (FUNCTION = always, LEFTARG = varchar, RIGHTARG = text);
+CREATE TABLE parent (k varchar PRIMARY KEY);
+INSERT INTO parent VALUES ('a');
+CREATE TABLE child AS SELECT 'b'::varchar AS k;
+ALTER TABLE child ADD FOREIGN KEY (k) REFERENCES parent;
+DROP TABLE child, parent;
+DROP OPERATOR = (varchar, varchar), = (varchar, text);
+DROP FUNCTION always(varchar, varchar), always(varchar, text);
+
 -- The function decides who may use an operator, and it sees no hidden row.
 CREATE FUNCTION leaks(int, int) RETURNS bool LANGUAGE sql IMMUTABLE AS 'SELECT $2 / ($1 - 3) < 9';
 CREATE OPERATOR <<< (FUNCTION = leaks, LEFTARG = int, RIGHTARG = int, RESTRICT = scalarltsel);
