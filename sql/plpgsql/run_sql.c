@@ -13,6 +13,15 @@ copy_value(struct pl_frame *f, const struct type *type, struct value value)
     return value;
 }
 
+/* A statement may copy one large variable many times. */
+static enum status
+check_room(struct pl_frame *f, size_t held_bytes)
+{
+    return f->cx->memory_limit_bytes != 0 && held_bytes > f->cx->memory_limit_bytes
+               ? sql_out_of_memory(f->cx)
+               : waiter_report_work(f->cx->diag);
+}
+
 /* A plan lasts as long as the records that it uses keep their fields. */
 static void
 describe_variables(struct pl_frame *f, struct pl_sql *sql)
@@ -79,6 +88,7 @@ pl__evaluate(struct pl_frame *f, struct pl_sql *sql, struct typed_value *value_o
     struct compiled *compiled = &sql->prepared->statements[0];
     struct routine_query query;
     *value_out = (struct typed_value){TYPE_TEXT, {.is_null = true}};
+    TRY(check_room(f, f->scratch.used_bytes));
     describe_variables(f, sql);
     enum status status =
         routine_query__open(&query, f->call, sql->prepared, compiled, f->values);
@@ -139,8 +149,9 @@ make_row(struct pl_frame *f, const struct routine_query *query, const struct bat
          unsigned row, struct typed_value *row_out)
 {
     struct record_builder builder;
+    enum status status = STATUS_OK;
     record_begin(&builder, TYPE_RECORD);
-    for (unsigned i = 0; i < query->column_count; i++) {
+    for (unsigned i = 0; status == STATUS_OK && i < query->column_count; i++) {
         struct record_field field = {.name = slice_from_text(query->columns[i].name),
                                      .type = query->columns[i].type,
                                      .typmod = -1,
@@ -149,9 +160,10 @@ make_row(struct pl_frame *f, const struct routine_query *query, const struct bat
             vector_get(&batch->columns[i], row, &field.value);
         }
         record_add(&builder, &field);
+        status = check_room(f, builder.bytes.size);
     }
     *row_out = (struct typed_value){.type = TYPE_RECORD};
-    return record_finish(&builder, STATUS_OK, &f->scratch, &row_out->value.bytes, f->cx->diag);
+    return record_finish(&builder, status, &f->scratch, &row_out->value.bytes, f->cx->diag);
 }
 
 static enum status

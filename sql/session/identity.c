@@ -1,6 +1,6 @@
 /* identity.c: SET ROLE, SET SESSION AUTHORIZATION, and settings that need privileges.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/session/session_internal.h"
+#include "sql/session/routine.h"
 
 #include <strings.h>
 
@@ -79,6 +79,20 @@ set_role(struct sql_context *cx, enum setting_id id, const char *name, enum sett
                              cx->diag);
 }
 
+static bool
+is_set_by_routine(const struct sql_context *cx, const char *name)
+{
+    return cx->session->routine_call != NULL && cx->search_path != NULL &&
+           cx->search_path != &cx->session->settings.search_path &&
+           strcasecmp(name, setting_table[SETTING_SEARCH_PATH].name) == 0;
+}
+
+const char *
+session__setting_in_force(struct sql_context *cx, const char *name)
+{
+    return is_set_by_routine(cx, name) ? *cx->search_path : sql_setting(cx->session, name);
+}
+
 enum status
 session__set(struct sql_context *cx, const char *name, const char *value,
              enum setting_scope scope, const char **reported_out)
@@ -100,6 +114,12 @@ session__set(struct sql_context *cx, const char *name, const char *value,
     if (cx->acting.role != 0 && cx->acting.role != cx->roles->current) {
         return access_deny(
             cx, "cannot set parameter \"%s\" within security-restricted operation", name);
+    }
+    if (is_set_by_routine(cx, name)) {
+        diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "changing search_path in a routine with SET search_path is not supported");
+        diag_hint(cx->diag, "Write names with their schemas, or leave the SET clause out.");
+        return STATUS_UNSUPPORTED;
     }
     return scope == SCOPE_STARTUP ? settings_set_startup(settings, name, value, cx->diag)
                                   : settings_set(settings, name, value, scope == SCOPE_LOCAL,

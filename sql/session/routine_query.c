@@ -164,6 +164,8 @@ refused_name(const struct ast_statement *ast)
         return ast->explain.statement->kind == AST_EXECUTE ? "EXPLAIN EXECUTE" : NULL;
     case AST_CREATE_AS:
         return ast->create_as.query->kind == AST_EXECUTE ? "CREATE TABLE AS EXECUTE" : NULL;
+    case AST_SET: /* it would pass the checks of session__set(), and the router */
+        return ast->set.kind == AST_SET_RESET_ALL ? "RESET ALL" : NULL;
     case AST_EXECUTE:
         return "EXECUTE of a prepared statement";
     case AST_COPY:
@@ -224,11 +226,6 @@ run_utility(struct routine_query *query, struct sql_result *result)
     }
     enum status status = run__utility(session, run, &query->sink, result);
     audited_statement(session, run->prepared, ast, result);
-    if (status == STATUS_OK && ast->kind == AST_SET && !ast->set.local &&
-        ast->set.name != NULL && settings_role_id(ast->set.name) == SETTING_COUNT &&
-        ast->set.kind != AST_SET_TRANSACTION) {
-        session__note_configured(session, ast->set.name); /* the router cannot see it */
-    }
     return status;
 }
 

@@ -335,12 +335,6 @@ hook_session_no(struct sql_context *cx)
     return cx->session->session_no;
 }
 
-static const char *
-hook_setting(struct sql_context *cx, const char *name)
-{
-    return sql_setting(cx->session, name);
-}
-
 static enum status
 hook_set_setting(struct sql_context *cx, const char *name, const char *value, bool is_local)
 {
@@ -488,7 +482,7 @@ session__hooks(void)
         .large_object = large_objects__call,
         .now_us = hook_now_us,
         .session_no = hook_session_no,
-        .setting = hook_setting,
+        .setting = session__setting_in_force,
         .set_setting = hook_set_setting,
         .in_recovery = session__in_recovery,
         .interrupt = hook_interrupt,

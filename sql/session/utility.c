@@ -4,7 +4,7 @@
 #include "sql/catalog/partition.h"
 #include "sql/define/tablespace.h"
 #include "sql/session/locked_names.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/routine.h"
 #include "sql/settings/options.h"
 
 #include <stdio.h>
@@ -22,8 +22,10 @@ apply_setting(struct sql_session *session, const char *name, const char *value, 
     TRY(session__set(&session->cx, name, value, is_local ? SCOPE_LOCAL : SCOPE_SESSION,
                      &reported));
     session__end_lookup(session, is_first);
-    /* 'ISO' keeps the order of day and month, so the text of the SET is not the whole value. */
-    if (!is_local && value != NULL && strcasecmp(name, "datestyle") == 0) {
+    /* The router repeats the text of a SET. It does not see one in a routine. And 'ISO' keeps
+     * the order of day and month, so that text is not the whole value. */
+    bool is_unseen = session->routine_call != NULL && settings_role_id(name) == SETTING_COUNT;
+    if (!is_local && (is_unseen || (value != NULL && strcasecmp(name, "datestyle") == 0))) {
         session__note_configured(session, name);
     }
     if (settings_role_id(name) != SETTING_COUNT && sink->parameter != NULL) {
@@ -224,7 +226,7 @@ statement__show(struct sql_session *session, struct run *run, struct sql_sink *s
         text_rows__init(&rows, sink, &session->cx, names, 3);
         return settings_each(session__settings(session), show_one, &rows);
     }
-    const char *value = sql_setting(session, show->name);
+    const char *value = session__setting_in_force(&session->cx, show->name);
     if (value == NULL) {
         return diag_fail(session->cx.diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
                          "unrecognized configuration parameter \"%s\"", show->name);

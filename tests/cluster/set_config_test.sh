@@ -18,6 +18,9 @@ for n in 1 2; do
     both_have $n read
     ask $n "BEGIN; SET app.tenant = 'first'; SELECT set_config('App.Tenant', lower('LAST'), false); COMMIT"
     both_have $n last
+    ask $n "DO 'BEGIN SET SESSION CHARACTERISTICS AS TRANSACTION READ ONLY; END'"
+    expect $n "SHOW default_transaction_read_only" "default_transaction_read_only; on;"
+    ask $n "RESET default_transaction_read_only"
     # Strong reads must not keep the replica from taking a value over.
     ask $n "SELECT set_config('rustydb.read_consistency', 'strong', false)"
     expect $n "SHOW rustydb.read_consistency" "rustydb.read_consistency; strong;"

@@ -32,6 +32,7 @@ body__not_built__0a000(void **state)
         "BEGIN PREPARE p AS SELECT 1; END",
         "BEGIN DISCARD PLANS; END",
         "BEGIN LISTEN x; END",
+        "BEGIN RESET ALL; END",
         "BEGIN RAISE SQLSTATE 'RN001'; END",
         "BEGIN RAISE admin_shutdown; END",
         "BEGIN CREATE TABLE u AS SELECT dropper() FROM t; END",
@@ -115,6 +116,14 @@ routine__too_large__is_refused(void **state)
     expect_block(&f->a,
                  "DECLARE a text := repeat('x', 800000); b text := a; c text := a; BEGIN END",
                  "53200");
+    expect_block(&f->a,
+                 "DECLARE a text := repeat('x', 800000); b int; BEGIN "
+                 "SELECT 1, a, a, a INTO b; END",
+                 "53200");
+    expect_block(&f->a,
+                 "DECLARE a text := repeat('x', 800000); BEGIN "
+                 "EXECUTE '' USING a, a, a, a; END",
+                 "53200");
 }
 
 /* Goal: definitions that a function makes stay private, also when its caller goes on with an
@@ -164,6 +173,23 @@ function__defines_what_its_caller_writes__55006(void **state)
     expect_state(&f->a, "INSERT INTO t VALUES (run('CREATE TABLE other AS TABLE t'))", NULL);
 }
 
+/* Goal: the setting always names the path that statements go by. */
+static void
+function__with_set_clause__shows_and_keeps_its_path(void **state)
+{
+    struct fixture *f = *state;
+    expect_state(&f->a,
+                 "CREATE FUNCTION ask(text, OUT a text) SET search_path = own "
+                 "LANGUAGE plpgsql AS 'BEGIN EXECUTE $1 INTO a; END'",
+                 NULL);
+    expect(&f->a, "SELECT ask('SHOW search_path')", "[ask]\nown\nSELECT 1\n");
+    expect(&f->a, "SELECT ask('SELECT current_setting(''search_path'')')",
+           "[ask]\nown\nSELECT 1\n");
+    expect_state(&f->a, "SELECT ask('SET LOCAL search_path = other')", "0A000");
+    expect_state(&f->a, "SELECT ask('SELECT set_config(''search_path'', ''x'', true)')",
+                 "0A000");
+}
+
 int
 main(void)
 {
@@ -175,6 +201,7 @@ main(void)
         CASE(routine__too_large__is_refused),
         CASE(function__defines_within_a_scan__others_do_not_see_it),
         CASE(function__defines_what_its_caller_writes__55006),
+        CASE(function__with_set_clause__shows_and_keeps_its_path),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
