@@ -2,6 +2,7 @@
 #include "node/hold.h"
 #include "base/thread.h"
 #include "node/client/client.h"
+#include "node/maintenance/jobs.h"
 #include "node/node_internal.h"
 
 #include <stdatomic.h>
@@ -77,6 +78,7 @@ hold_drain(struct node *node, double seconds)
         if (clock_monotonic_ns(node->env.clock) >= end_ns) {
             return false;
         }
+        jobs_end_waits(node);
         thread_sleep_us(DRAIN_POLL_US);
     }
     return true;

@@ -18,6 +18,8 @@ void jobs_close(struct node *node); /* fine if they were not opened */
 /* ---- duties of upkeep ---- */
 void jobs_run(void *node);          /* the runner's thread */
 void jobs_watch(struct node *node); /* each turn: stops work that nobody asks about */
+/* For a drain: statements that are committed stop waiting for the nodes. Any thread. */
+void jobs_end_waits(struct node *node);
 /* One turn of auto-vacuum. */
 void jobs_vacuum_where_due(struct node *node, struct waiter *waiter);
 /* upkeep_checkpoint() as a job, so that it rests while transactions commit. `is_asked`: by a

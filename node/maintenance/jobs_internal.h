@@ -50,6 +50,7 @@ struct job {
     char operation[32], target[JOB_TEXT_BYTES];
     struct waiter *waiter; /* NULL unless it runs */
     bool cancel_wanted;
+    bool only_waits;  /* its statement is committed, and the nodes need it no more */
     struct work work; /* in hand on this node */
     struct job_step statement, stage, piece;
     unsigned part_count;

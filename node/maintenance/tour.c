@@ -222,8 +222,8 @@ part_of(struct job *job, const char *name)
     return no < CLUSTER_MEMBERS_MAX ? &job->parts[no] : NULL;
 }
 
-enum status
-tour__run(struct job *job, const struct job_tour *tour, struct diag *diag)
+static enum status
+visit_all(struct job *job, const struct job_tour *tour, struct diag *diag)
 {
     struct cluster_state state;
     struct job_part *parts[CLUSTER_MEMBERS_MAX] = {0};
@@ -246,4 +246,35 @@ tour__run(struct job *job, const struct job_tour *tour, struct diag *diag)
         }
     }
     return STATUS_OK;
+}
+
+static void
+set_only_waits(struct job *job, bool only_waits)
+{
+    mutex_lock(&job->node->jobs->mu);
+    job->only_waits = only_waits;
+    mutex_unlock(&job->node->jobs->mu);
+}
+
+enum status
+tour__run(struct job *job, const struct job_tour *tour, struct diag *diag)
+{
+    set_only_waits(job, tour->follows_commit);
+    enum status status = visit_all(job, tour, diag);
+    set_only_waits(job, false);
+    return status;
+}
+
+void
+jobs_end_waits(struct node *node)
+{
+    mutex_lock(&node->jobs->mu);
+    LIST_EACH(it, &node->jobs->all)
+    {
+        struct job *job = LIST_ITEM(it, struct job, link);
+        if (job->only_waits) {
+            waiter_cancel(job->waiter);
+        }
+    }
+    mutex_unlock(&node->jobs->mu);
 }

@@ -69,6 +69,7 @@ said=$(in_block "$primary" "REINDEX INDEX by_b; SET statement_timeout = 500")
 say "so does its move, whose statement can be cancelled"
 send 3 "ALTER TABLE t SET TABLESPACE pg_default"
 awaits_first "MOVE PAGES"
+wait_for 30 is "$primary" "$(newest "SET TABLESPACE" "$primary_name" status)" running
 job=$(must "$primary" "$(newest "SET TABLESPACE" "$primary_name" job_id)")
 curl -sfm 30 -o /dev/null -H 'Content-Type: application/json' -d "{\"job_id\": $job}" \
     "http://127.0.0.1:$((second + 1000))/api/v1/admin/maintenance/cancel" || fail "the cancel"
@@ -95,15 +96,20 @@ wait_for 30 uses "$first" c
 if [ "${1:-}" = --long ]; then
     say "a node that becomes the primary does not wait"
     wait_for 30 all_healthy
+    # For a second after a turn, the first replica would let the second one go ahead.
+    wait_for 30 is "$first" "SELECT bool_and(coalesce(end_time < now() - interval '1.1 s', false)) FROM v_maintenance_jobs
+        WHERE node_name = '$first_name' AND operation IN ('BUILD INDEX', 'MOVE PAGES')" t
     must "$primary" "DELETE FROM t WHERE id % 2 = 0"
     open_session 1 "$first"
     expect 1 "BEGIN READ ONLY\\; DECLARE c CURSOR FOR SELECT id FROM t\\; FETCH c" BEGIN
     send 2 "VACUUM FULL t"
     wait_for 30 is "$first" "SELECT phase FROM pg_stat_progress_vacuum" "vacuuming heap"
-    must "$primary" "CREATE INDEX by_d ON t (d)"
+    send 3 "CREATE INDEX by_d ON t (d)\\; REINDEX INDEX by_d"
     wait_for 30 is "$first" "$(newest "BUILD INDEX" "$first_name" status)" running
     awaits_first "BUILD INDEX"
     cluster --switchover --from "$primary_name" --to "$second_name" --dir "$DIR" >"$WORK/switch.log" 2>&1 || fail "$(cat "$WORK/switch.log")"
+    answer 3
+    [[ $GOT == *"the nodes follow by themselves"* ]] || fail "the wait that the switchover ends said $GOT"
     wait_for 30 uses "$second" d
     equal "the held replica" running "$(must "$first" "$(newest "BUILD INDEX" "$first_name" status)")"
     expect 1 COMMIT COMMIT
