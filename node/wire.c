@@ -116,11 +116,12 @@ wire_complete(struct buf *out, const char *tag)
     wire_end(out, start);
 }
 
-/* A message may quote a value that was cut within a character, which drivers cannot decode. */
+/* A message may quote a value that was cut within a character, which drivers cannot decode.
+ * The protocol promises the field M, also for RAISE NOTICE ''. */
 static void
 report_field(struct buf *out, char field, const char *text)
 {
-    if (text[0] != '\0') {
+    if (text[0] != '\0' || field == 'M') {
         buf_u8(out, (uint8_t)field);
         size_t start = out->size;
         wire_cstring(out, text);

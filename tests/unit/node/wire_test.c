@@ -64,12 +64,25 @@ wire_rows__large_rows__in_parts_or_refused(void **state)
     arena_deinit(&arena);
 }
 
+static void
+wire_report__empty_message__has_its_field(void **state)
+{
+    UNUSED(state);
+    static const char fields[] = "SNOTICE\0VNOTICE\0C00000\0M\0";
+    struct buf out = BUF_EMPTY;
+    wire_report(&out, 'N', "NOTICE", &(struct diag){.sqlstate = "00000"});
+    assert_int_equal(out.size, 5 + sizeof(fields));
+    assert_memory_equal(out.data + 5, fields, sizeof(fields));
+    buf_deinit(&out);
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(wire_rows__value_cannot_be_sent__keeps_whole_messages),
         cmocka_unit_test(wire_rows__large_rows__in_parts_or_refused),
+        cmocka_unit_test(wire_report__empty_message__has_its_field),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
