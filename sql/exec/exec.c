@@ -10,8 +10,8 @@
 
 #include <stdlib.h>
 
-#define IDLE_BYTES_MAX                                                                         \
-    ((uint64_t)1 << 20) /* of kept rows, in an execution that waits for a next run */
+/* Of kept rows and of last batches, in an execution that waits for a next run. */
+#define IDLE_BYTES_MAX ((uint64_t)1 << 20)
 
 const struct node_ops *
 exec__ops_of(enum plan_kind kind)
@@ -202,7 +202,11 @@ execution_changed_count(const struct execution *ex)
 bool
 execution_is_worth_keeping(const struct execution *ex)
 {
-    return !ex->has_spilled && ex->memory_used <= IDLE_BYTES_MAX;
+    uint64_t bytes = ex->memory_used + ex->run_arena.used_bytes;
+    for (const struct node *node = ex->newest; node != NULL; node = node->older) {
+        bytes += node->scratch.arena.used_bytes;
+    }
+    return !ex->has_spilled && bytes <= IDLE_BYTES_MAX;
 }
 
 void

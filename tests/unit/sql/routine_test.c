@@ -95,6 +95,23 @@ loop__many_rounds__memory_stays_small(void **state)
     assert_string_equal(answer, "DO\n");
 }
 
+/* Goal: the plans that a body keeps do not keep the large values of their last runs. */
+static void
+body__many_large_values__none_is_kept(void **state)
+{
+    struct fixture *f = *state;
+    static struct memory_budget budget; /* the session keeps plans until its end */
+    memory_budget_init(&budget, (size_t)16 << 20);
+    struct memory_account *account = memory_account_open(&budget);
+    UNUSED(memory_swap_account(account));
+    const char *answer = lab_run(
+        &f->a, "DO $$ BEGIN EXECUTE format('DO %L', 'DECLARE a int := 1; BEGIN ' || "
+               "repeat('PERFORM left(repeat(''x'', 2000000), a);', 20) || 'END'); END $$");
+    UNUSED(memory_swap_account(NULL));
+    memory_account_close(account);
+    assert_string_equal(answer, "DO\n");
+}
+
 static void
 routine__too_large__is_refused(void **state)
 {
@@ -198,6 +215,7 @@ main(void)
         CASE(body__not_built__0a000),
         CASE(body__damaged_anywhere__is_an_error_or_runs),
         CASE(loop__many_rounds__memory_stays_small),
+        CASE(body__many_large_values__none_is_kept),
         CASE(routine__too_large__is_refused),
         CASE(function__defines_within_a_scan__others_do_not_see_it),
         CASE(function__defines_what_its_caller_writes__55006),
