@@ -42,7 +42,7 @@ columns_of(struct sql_context *cx, const struct ast_create_as *ast, const struct
 /* Where the rows come from: the statement's own SELECT, or the one that EXECUTE names. */
 struct row_source {
     const struct ast_statement *select;
-    const struct run *run; /* has the text of the SELECT, and the values of its parameters */
+    struct run *run; /* has the text of the SELECT and its parameters; gets the row count */
 };
 
 static enum status
@@ -124,7 +124,6 @@ create_from(struct sql_session *session, const struct ast_create_as *ast,
     TRY(columns_of(cx, ast, query, &columns, &count));
     TRY(storage_options(cx, &ast->options, OPTIONS_OF_TABLE, &options));
     struct object_id table;
-    uint64_t row_count = 0;
     uint32_t tablespace;
     TRY(ddl__choose_tablespace(session, ast->tablespace, schema, &tablespace));
     TRY(catalog_add_table(cx, schema, ast->table.name, columns, count, options, tablespace,
@@ -136,9 +135,9 @@ create_from(struct sql_session *session, const struct ast_create_as *ast,
         TRY(ddl__materialize(cx, table, query));
     }
     if (!ast->without_data) {
-        TRY(fill(session, ast, source, table, &row_count));
+        TRY(fill(session, ast, source, table, &source->run->row_count));
         snprintf(result->tag, sizeof(result->tag), "SELECT %llu",
-                 (unsigned long long)row_count);
+                 (unsigned long long)source->run->row_count);
     }
     return STATUS_OK;
 }

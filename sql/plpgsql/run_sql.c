@@ -181,7 +181,7 @@ take_batch(struct pl_frame *f, struct pl_rows *rows, const struct routine_query 
     return STATUS_OK;
 }
 
-/* A query that only reads ends with the last row that is wanted. */
+/* A query that only reads ends with the last row that is wanted, unless EXECUTE runs it. */
 static enum status
 take_rows(struct pl_frame *f, struct pl_rows *rows, struct routine_query *query,
           const char *text)
@@ -190,14 +190,15 @@ take_rows(struct pl_frame *f, struct pl_rows *rows, struct routine_query *query,
     rows->changes = routine_query__changes_rows(query);
     rows->taken_count = 0;
     rows->is_done = false;
-    for (struct batch *batch; !rows->is_done || rows->changes;) {
+    bool runs_to_end = rows->changes || rows->statement->kind == PL_EXECUTE;
+    for (struct batch *batch; !rows->is_done || runs_to_end;) {
         TRY(name_statement(f, routine_query__next(query, &batch), "SQL statement", text));
         if (batch == NULL) {
             break;
         }
         TRY(rows->take == NULL ? STATUS_OK : take_batch(f, rows, query, batch));
     }
-    rows->row_count = rows->is_done && !rows->changes ? rows->taken_count : query->row_count;
+    rows->row_count = rows->is_done && !runs_to_end ? rows->taken_count : query->row_count;
     return rows->take != NULL && rows->taken_count == 0
                ? make_row(f, query, NULL, 0, &rows->no_row)
                : STATUS_OK;

@@ -158,8 +158,10 @@ write_document(struct sql_session *session, struct run *run, struct options *opt
         TRY(run_measured(session, run, result, &options->shown.counts));
     }
     int64_t end_ns = clock_monotonic_ns(clock);
+    /* A function that it has run may have planned this same statement anew. */
+    const struct plan_unit *unit = options->analyze ? run->unit : run->compiled->unit;
     explain_begin(out);
-    TRY(plan_explain(cx, run->compiled->unit->plan, &options->shown, out));
+    TRY(plan_explain(cx, unit->plan, &options->shown, out));
     if (options->summary) {
         explain_duration(out, "Planning Time", (double)(planned_ns - begin_ns));
     }

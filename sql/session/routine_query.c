@@ -226,6 +226,9 @@ run_utility(struct routine_query *query, struct sql_result *result)
     }
     enum status status = run__utility(session, run, &query->sink, result);
     audited_statement(session, run->prepared, ast, result);
+    if (ast->kind == AST_CREATE_AS) {
+        query->row_count = run->row_count;
+    }
     return status;
 }
 

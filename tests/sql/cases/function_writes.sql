@@ -85,6 +85,33 @@ SET ROLE writes_clerk;
 DO 'BEGIN END';
 RESET ROLE;
 GRANT USAGE ON LANGUAGE plpgsql TO PUBLIC;
+
+-- EXECUTE runs its query to the end; CREATE TABLE AS counts its rows.
+DO $$ DECLARE i int; n int; before int := notes(); BEGIN
+    EXECUTE 'SELECT note(''k'') FROM generate_series(1, 1100)' INTO i;
+    GET DIAGNOSTICS n = ROW_COUNT;
+    RAISE NOTICE '% rows, % notes', n, notes() - before;
+    CREATE TABLE counted AS SELECT generate_series(1, 3);
+    GET DIAGNOSTICS n = ROW_COUNT;
+    RAISE NOTICE '% rows', n;
+    DROP TABLE counted;
+END $$;
+
+-- The inner call drops the plan that the outer one is about to show.
+CREATE FUNCTION explains(n int) RETURNS int LANGUAGE plpgsql AS $$ DECLARE s text; BEGIN
+    IF n > 0 THEN EXPLAIN ANALYZE SELECT explains(n - 1), 'now'::timestamp INTO s; END IF;
+    RETURN n;
+END $$;
+SELECT explains(2);
+
+-- A domain is checked when a variable is assigned, and not when it is read.
+CREATE DOMAIN noted AS int NOT NULL CHECK (note('l') > 0);
+CREATE FUNCTION fill(OUT x noted) LANGUAGE plpgsql AS 'BEGIN IF x IS NULL THEN x := 1; END IF; x := x; END';
+CREATE FUNCTION twice(noted) RETURNS int LANGUAGE sql AS 'SELECT $1 + $1';
+SELECT twice(fill());
+SELECT count(*) FROM log WHERE note = 'l';
+DROP FUNCTION explains, fill, twice;
+DROP DOMAIN noted;
 DROP TABLE made, child, t, log;
 DROP FUNCTION note, notes, notes_before, purge, grow, touch, adopt, parent, sly, run, audited, let_in;
 DROP ROLE writes_clerk;
