@@ -926,13 +926,16 @@ let_pass(struct store *store, const struct walk *walk)
     }
 }
 
-/* Fails the request of one of the cycle that gives way. False: there is none. */
+/* Fails the request of one of the cycle that gives way. One that is arriving is only woken: it
+ * sleeps anew, and so closes the cycle itself. False: there is none. */
 static bool
 turn_away(const struct walk *walk)
 {
     for (struct txn *it = walk->last; it != walk->start; it = it->walk_from) {
-        if (it->requests != NULL && it->gives_way) {
-            it->requests->is_turned_away = true;
+        if (it->gives_way) {
+            if (it->requests != NULL) {
+                it->requests->is_turned_away = true;
+            }
             it->sleeps = false;
             waiter_wake(it->waiter);
             return true;

@@ -391,19 +391,20 @@ take_and_roll_back(void *arg)
     txn_rollback_to(s->txn, savepoint);
 }
 
-/* The same cycle: the one that gives way fails, although the other one closes it. */
+/* `wanted` 0: `a` waits for the table, of which `b` has a weak mode outside the lock table. */
 static void
-deadlock__one_gives_way__it_fails(void **state)
+give_way(struct fixture *f, struct row_id wanted)
 {
-    struct fixture *f = *state;
     struct row_id rows[2] = {{1}, {2}};
     struct session a, b;
     session_begin(&a, &f->lab);
     session_begin(&b, &f->lab);
     assert_int_equal(row_lock(b.txn, LAB_TABLE, rows[1], ROW_LOCK_UPDATE, LOCK_WAIT, NULL),
                      STATUS_OK);
-    a.row = rows[1];
-    a.mode = ROW_LOCK_UPDATE;
+    assert_int_equal(table_lock(b.txn, LAB_TABLE, TABLE_LOCK_ROW_EXCLUSIVE, LOCK_WAIT, NULL),
+                     STATUS_OK);
+    a.row = wanted;
+    a.mode = wanted.v != 0 ? (unsigned)ROW_LOCK_UPDATE : (unsigned)TABLE_LOCK_SHARE;
     a.txn->gives_way = true;
     start_as_and_sleep(&a, take_and_roll_back);
     assert_int_equal(row_lock(b.txn, LAB_TABLE, rows[0], ROW_LOCK_UPDATE, LOCK_WAIT, NULL),
@@ -413,6 +414,14 @@ deadlock__one_gives_way__it_fails(void **state)
     a.txn->gives_way = false;
     session_end(&a);
     session_end(&b);
+}
+
+/* The same cycle: the one that gives way fails, although the other one closes it. */
+static void
+deadlock__one_gives_way__it_fails(void **state)
+{
+    give_way(*state, (struct row_id){2});
+    give_way(*state, (struct row_id){0});
 }
 
 /* Takes its row when the flag goes up, and ends, so that the next one goes on. */
