@@ -69,7 +69,7 @@ struct work_result {
     uint64_t moved;             /* rows, by a compaction */
     uint64_t position;          /* of a checkpoint */
     bool keeps_space;           /* older snapshots still need what was dropped */
-    bool is_skipped;            /* the object of the work no longer exists */
+    bool is_skipped;            /* the pages of the work have been dropped */
 };
 
 enum work_state { WORK_UNKNOWN, WORK_RUNS, WORK_DONE, WORK_FAILED }; /* sent as numbers */

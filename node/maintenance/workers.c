@@ -94,17 +94,21 @@ ask(struct node *node, uint64_t member_id, enum verb verb, const struct work_ord
     return status;
 }
 
-static bool
-is_reached(struct node *node, uint64_t member_id)
+enum presence { PRESENCE_REACHED, PRESENCE_AWAY, PRESENCE_REMOVED };
+
+static enum presence
+presence_of(struct node *node, uint64_t member_id)
 {
     struct cluster_state state;
     cluster_state(node->cluster, &state);
     for (unsigned i = 0; i < state.member_count; i++) {
         if (state.members[i].member.id == member_id) {
-            return member_is_reached(&state.members[i], clock_monotonic_ns(node->env.clock));
+            return member_is_reached(&state.members[i], clock_monotonic_ns(node->env.clock))
+                       ? PRESENCE_REACHED
+                       : PRESENCE_AWAY;
         }
     }
-    return false;
+    return PRESENCE_REMOVED;
 }
 
 static void
@@ -123,9 +127,9 @@ workers__ask(struct node *node, uint64_t member_id, const struct work_order *ord
 {
     int64_t heard_ns = clock_monotonic_ns(node->env.clock);
     enum status status = STATUS_TIMEOUT;
-    for (unsigned turn = 0;
-         (status == STATUS_OK || status == STATUS_TIMEOUT) && is_reached(node, member_id) &&
-         clock_monotonic_ns(node->env.clock) - heard_ns < SILENCE_NS;
+    for (unsigned turn = 0; (status == STATUS_OK || status == STATUS_TIMEOUT) &&
+                            presence_of(node, member_id) == PRESENCE_REACHED &&
+                            clock_monotonic_ns(node->env.clock) - heard_ns < SILENCE_NS;
          turn++) {
         status = ask(node, member_id, turn % 2 == 0 ? VERB_RUN : VERB_LOOK, order,
                      watcher->waiter, report_out, diag);
@@ -140,7 +144,9 @@ workers__ask(struct node *node, uint64_t member_id, const struct work_order *ord
     tell_stop(node, order);
     *report_out = (struct work_report){.state = WORK_FAILED};
     job__copy_text(report_out->failure,
-                   work__comes_through_log(order->work.kind)
+                   presence_of(node, member_id) == PRESENCE_REMOVED
+                       ? "was removed or resynced meanwhile"
+                   : work__comes_through_log(order->work.kind)
                        ? "did not answer, and follows when it is back"
                        : "did not answer; repeat the statement when it is back");
     return status == STATUS_TIMEOUT ? STATUS_OK : status;

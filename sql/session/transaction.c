@@ -583,7 +583,7 @@ check_read_write(struct sql_session *session, struct diag *diag)
     }
     diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
               "cannot set transaction read-write mode during recovery");
-    diag_hint(diag, "A transaction that begins without READ ONLY runs on the primary.");
+    diag_hint(diag, "A transaction that begins with BEGIN READ WRITE runs on the primary.");
     return STATUS_UNSUPPORTED;
 }
 

@@ -25,7 +25,8 @@
 #define PINNED_TRIES_MAX 50U /* for each page; then its remaining rows stay */
 
 struct compaction {
-    struct heap heap;
+    struct heap heap; /* of the rows, and then of the pieces of long values */
+    const struct body *table_body;
     struct waiter *waiter;
     int64_t patience_ns; /* what is left of it */
     uint64_t moved_count;
@@ -43,11 +44,27 @@ enum move_outcome {
     MOVE_SCANNED,
 };
 
+/* STATUS_NOT_FOUND: a DROP, a TRUNCATE or a rewrite has made the pages worthless. */
+static enum status
+check_wanted(const struct compaction *c, struct diag *diag)
+{
+    if (waiter_check(c->waiter)) {
+        return waiter_report_cancel(c->waiter, diag);
+    }
+    struct generation *now = objects_pin(c->heap.store, c->heap.table);
+    if (now == NULL) {
+        return STATUS_NOT_FOUND;
+    }
+    bool is_same = now->body == c->table_body;
+    generation_unpin(now);
+    return is_same ? STATUS_OK : STATUS_NOT_FOUND;
+}
+
 static enum status
 pause_briefly(const struct compaction *c, struct diag *diag)
 {
     thread_sleep_us(POLL_US);
-    return waiter_check(c->waiter) ? waiter_report_cancel(c->waiter, diag) : STATUS_OK;
+    return check_wanted(c, diag);
 }
 
 /* ---- one row ---- */
@@ -233,9 +250,7 @@ empty_source(struct compaction *c, struct diag *diag)
 static enum status
 compact_page(struct compaction *c, struct page_no no, struct diag *diag)
 {
-    if (waiter_check(c->waiter)) {
-        return waiter_report_cancel(c->waiter, diag);
-    }
+    TRY(check_wanted(c, diag));
     TRY(store__check_growth(c->heap.store, diag)); /* changed pages take new slots */
     TRY(page_pin(c->heap.pages, c->heap.space, no, PIN_SCAN, &c->source, diag));
     enum status status = empty_source(c, diag);
@@ -286,8 +301,10 @@ store_compact(struct store *store, struct object_id table, struct waiter *waiter
     if (generation == NULL) {
         return STATUS_NOT_FOUND;
     }
-    struct compaction c = {
-        .heap = heap_of(store, generation), .waiter = waiter, .patience_ns = patience_ns};
+    struct compaction c = {.heap = heap_of(store, generation),
+                           .table_body = generation->body,
+                           .waiter = waiter,
+                           .patience_ns = patience_ns};
     struct page_watch *watch = c.heap.watch; /* its holder is the only builder of an index */
     enum status status = page_watch_begin(watch, waiter, diag);
     if (status == STATUS_OK) {

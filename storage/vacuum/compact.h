@@ -13,7 +13,8 @@
 
 /* No row moves while a scan reads the table in the order of its pages. The call waits for such
  * scans, for `patience_ns` in all, and then fails with 55006. Adds the number of rows that
- * moved to *moved_io. STATUS_NOT_FOUND leaves the diag alone: there is no such table. */
+ * moved to *moved_io. STATUS_NOT_FOUND leaves the diag alone: there is no such table, or it
+ * was dropped or emptied meanwhile. */
 MUST_CHECK enum status store_compact(struct store *store, struct object_id table,
                                      struct waiter *waiter, int64_t patience_ns,
                                      uint64_t *moved_io, struct diag *diag);

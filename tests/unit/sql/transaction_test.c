@@ -212,7 +212,7 @@ read_only__changes__refused(void **state)
 
 #define STAYS_READ_ONLY                                                                        \
     "ERROR 0A000: cannot set transaction read-write mode during recovery\n"                    \
-    "HINT: A transaction that begins without READ ONLY runs on the primary.\n"
+    "HINT: A transaction that begins with BEGIN READ WRITE runs on the primary.\n"
 
 /* Goal: a READ ONLY block runs on the replica where it began, and so stays READ ONLY. */
 static void

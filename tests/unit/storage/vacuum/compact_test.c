@@ -186,6 +186,33 @@ checkpoint_on_the_way(struct progress *progress)
     }
 }
 
+static void
+truncate_on_the_way(struct progress *progress)
+{
+    struct interruption *in = CONTAINER_OF(progress, struct interruption, progress);
+    if (atomic_load(&progress->done) == in->at_page) {
+        session_begin(&in->f->b, ISOLATION_READ_COMMITTED);
+        ASSERT(table_truncate(in->f->b.txn, WORLD_TABLE, NULL) == STATUS_OK);
+        session_commit(&in->f->b);
+    }
+}
+
+static void
+compact__truncated_meanwhile__stops(void **state)
+{
+    struct table_fixture *f = *state;
+    struct interruption in = {.progress.yield = truncate_on_the_way, .f = f, .at_page = 1};
+    uint64_t moved = 0;
+    make_holes(f);
+    vacuum(&f->world);
+    f->a.waiter.progress = &in.progress;
+    assert_int_equal(
+        store_compact(f->world.store, WORLD_TABLE, &f->a.waiter, PATIENT_NS, &moved, NULL),
+        STATUS_NOT_FOUND);
+    f->a.waiter.progress = NULL;
+    assert_int_equal(moved, 0);
+}
+
 /* A crash goes back to a checkpoint from the middle of the work, which can be repeated. */
 static void
 compact__crash__loses_no_row(void **state)
@@ -276,6 +303,7 @@ main(void)
         T(compact__holes__space_comes_back),
         T(compact__open_transactions__do_not_notice),
         T(compact__open_scan__moves_nothing),
+        T(compact__truncated_meanwhile__stops),
         T(compact__crash__loses_no_row),
         T(compact__beside_writers_and_apply__no_row_is_missed),
     };
