@@ -182,6 +182,11 @@ link_constraint(struct heir *h, const struct constraint_def *wanted)
     const struct constraint_def *own;
     const char *text;
     TRY(h->only ? refuse_only(h) : STATUS_OK);
+    if (wanted->kind == CONSTRAINT_FOREIGN) {
+        /* A writer there may have checked the parent's key already. It would skip the table's
+         * own key once that is inherited. */
+        TRY(ddl__lock(h->session, wanted->referenced, TABLE_LOCK_SHARE_ROW_EXCLUSIVE));
+    }
     TRY(constraint_text(cx, h->parent, wanted, &text));
     TRY(find_constraint(cx, h->table, wanted, text, &own));
     if (own == NULL) {
