@@ -645,8 +645,15 @@ ddl__alter_table(struct sql_session *session, const struct ast_alter_table *stat
         return run_passes(session, &relation, statement, sink);
     }
     TRY(partition__check_alter(&session->cx, relation.table, statement));
-    TRY(run_passes(session, &relation, statement, sink));
-    return partition__alter_below(session, relation.id, statement);
+    if (relation.table->partitioning != NULL) { /* its partitions change one after another */
+        session->cx.refilled = relation.id;
+    }
+    enum status status = run_passes(session, &relation, statement, sink);
+    if (status == STATUS_OK) {
+        status = partition__alter_below(session, relation.id, statement);
+    }
+    session->cx.refilled.v = 0;
+    return status;
 }
 
 enum status

@@ -11,6 +11,7 @@
 struct rewrite {
     struct sql_context *cx;
     struct table_scan *scan; /* of the generation before */
+    struct object_id refilled_before;
     struct arena arena;
     struct execution *ex;     /* of the expressions */
     const struct px **values; /* by column */
@@ -25,7 +26,8 @@ rewrite_begin(struct sql_context *cx, const struct table_def *table,
     struct rewrite *rewrite = *rewrite_out = calloc(1, sizeof(*rewrite));
     ASSERT(rewrite != NULL);
     rewrite->cx = cx;
-    cx->refilled = table->id;
+    rewrite->refilled_before = cx->refilled;
+    cx->refilled = cx->refilled.v != 0 ? cx->refilled : table->id; /* its parent stays */
     arena_init(&rewrite->arena);
     row_writer__init(&rewrite->from, table, &rewrite->arena);
     txn_look_at_newest(cx->txn);
@@ -146,7 +148,7 @@ rewrite_end(struct rewrite *rewrite)
     if (rewrite == NULL) {
         return;
     }
-    rewrite->cx->refilled.v = 0;
+    rewrite->cx->refilled = rewrite->refilled_before;
     table_scan_close(rewrite->scan);
     row_writer__deinit(&rewrite->from);
     row_writer__deinit(&rewrite->to);

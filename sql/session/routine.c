@@ -223,6 +223,7 @@ visit(struct sql_context *caller, struct routine_call *call,
     TRY(thread_check_stack(caller->diag));
     call->session = session;
     call->result = (struct value){.is_null = true};
+    call->refilled = caller->refilled;
     call->outer = session->routine_call;
     call->outer_cx = session->cx;
     session->routine_call = call;

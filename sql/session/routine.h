@@ -41,6 +41,7 @@ struct routine_call {
     struct arena *result_arena;
     struct value result;       /* NULL until routine__give() */
     struct array_builder rows; /* of a set-returning function */
+    struct object_id refilled; /* the caller's sql_context.refilled */
     struct routine_call *outer;
     struct sql_context outer_cx;
     struct vantage vantage;
@@ -84,6 +85,11 @@ struct routine_query {
     struct sql_sink sink;
     struct kept_row *kept, **kept_end; /* the result of a utility statement */
 };
+/* 0A000 if the plan uses the table that a statement around the call has half changed, or one of
+ * its partitions. It is asked of each plan that runs in the call, also of a foreign key's. */
+MUST_CHECK enum status routine_query__check_tables(const struct routine_call *call,
+                                                   struct sql_context *cx,
+                                                   const struct plan *plan);
 /* `params` have the types of compiled->params, and stay as they are until the query is closed.
  * It must be closed after a failure, too. */
 MUST_CHECK enum status routine_query__open(struct routine_query *query,

@@ -1,5 +1,6 @@
 /* routine_query.c: one SQL statement of a routine; see routine.h.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/partition.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/audited.h"
 #include "sql/session/routine.h"
@@ -24,6 +25,27 @@ refuse_in_stable(struct diag *diag, const char *command)
 
 /* ---- queries ---- */
 
+enum status
+routine_query__check_tables(const struct routine_call *call, struct sql_context *cx,
+                            const struct plan *plan)
+{
+    const struct table_def *table;
+    struct partition_tree tree;
+    if (call->refilled.v == 0) {
+        return STATUS_OK;
+    }
+    TRY(catalog_table_by_id(cx, call->refilled, &table));
+    TRY(catalog_partition_tree(cx, table, &tree));
+    for (unsigned i = 0; i < tree.count; i++) {
+        if (plan_locks(plan, tree.tables[i]->id)) {
+            return diag_fail(
+                cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                "a function that reads the table being rewritten is not supported");
+        }
+    }
+    return STATUS_OK;
+}
+
 static bool
 changes_rows(const struct query *query)
 {
@@ -45,10 +67,6 @@ check_plan(const struct routine_query *query, struct diag *diag)
 {
     const struct compiled *compiled = query->run.compiled;
     const struct query *bound = compiled->unit->query;
-    if (plan_locks(compiled->unit->plan, query->call->session->cx.refilled)) {
-        return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "a function that reads the table being rewritten is not supported");
-    }
     if (is_volatile(query->call) || bound->reads_only) {
         return STATUS_OK;
     }

@@ -6,8 +6,7 @@
 #include "base/env.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/audited.h"
-#include "sql/session/session_internal.h"
-#include "sql/session/vantage.h"
+#include "sql/session/routine.h"
 
 #include <stdio.h>
 
@@ -146,6 +145,10 @@ open_execution(struct sql_session *session, struct run *run, struct sql_result *
             return diag_fail(&result->diag, STATUS_INVALID, SQLSTATE_READ_ONLY_SQL_TRANSACTION,
                              "cannot execute %s in a read-only transaction",
                              write_name(compiled));
+        }
+        if (session->routine_call != NULL) {
+            TRY(routine_query__check_tables(session->routine_call, &run->cx,
+                                            compiled->unit->plan));
         }
         run->unit = plan_unit__ref(compiled->unit);
         TRY(open_or_restart(run));

@@ -190,6 +190,37 @@ function__defines_what_its_caller_writes__55006(void **state)
     expect_state(&f->a, "INSERT INTO t VALUES (run('CREATE TABLE other AS TABLE t'))", NULL);
 }
 
+/* Goal: a function reaches no table that ALTER TABLE has half changed, by any path. */
+static void
+function__uses_a_table_being_altered__0a000(void **state)
+{
+    static const char *const statements[] = {
+        "ALTER TABLE child ALTER b TYPE text USING run('EXPLAIN ANALYZE DELETE FROM child')",
+        "ALTER TABLE child ADD c int DEFAULT run('DELETE FROM parent')",
+        "ALTER TABLE parent ADD c int DEFAULT run('INSERT INTO child VALUES (1)')",
+        "ALTER TABLE p ADD c int DEFAULT steady('SELECT p::text FROM p')",
+        "ALTER TABLE p ALTER b TYPE text USING run('DELETE FROM p2')",
+    };
+    struct fixture *f = *state;
+    expect_state(
+        &f->a,
+        "CREATE TABLE parent (a int PRIMARY KEY); INSERT INTO parent VALUES (1); "
+        "CREATE TABLE child (a int REFERENCES parent ON DELETE CASCADE, b int); "
+        "INSERT INTO child VALUES (1); CREATE TABLE p (a int, b int) PARTITION BY LIST (a); "
+        "CREATE TABLE p1 PARTITION OF p FOR VALUES IN (1); INSERT INTO p VALUES (1); "
+        "CREATE TABLE p2 PARTITION OF p DEFAULT; CREATE FUNCTION run(text) RETURNS int "
+        "LANGUAGE plpgsql AS 'BEGIN EXECUTE $1; RETURN 5; END'; "
+        "CREATE FUNCTION steady(text) RETURNS int STABLE LANGUAGE sql AS 'SELECT run($1)'",
+        NULL);
+    for (size_t i = 0; i < ARRAY_SIZE(statements); i++) {
+        expect_state(&f->a, statements[i], "0A000");
+    }
+    expect_block(&f->a,
+                 "BEGIN ALTER TABLE p ADD c int DEFAULT run('TABLE child') CHECK (c = 5); "
+                 "PERFORM run('TABLE p'); END",
+                 NULL);
+}
+
 /* Goal: the setting always names the path that statements go by. */
 static void
 function__with_set_clause__shows_and_keeps_its_path(void **state)
@@ -219,6 +250,7 @@ main(void)
         CASE(routine__too_large__is_refused),
         CASE(function__defines_within_a_scan__others_do_not_see_it),
         CASE(function__defines_what_its_caller_writes__55006),
+        CASE(function__uses_a_table_being_altered__0a000),
         CASE(function__with_set_clause__shows_and_keeps_its_path),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
