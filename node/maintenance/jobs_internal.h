@@ -14,7 +14,7 @@
 #include "node/node_internal.h"
 
 #define JOB_TEXT_BYTES 256
-#define WORKERS_MAX 4
+#define WORKERS_MAX 8
 #define JOB_SECOND_NS ((int64_t)1000 * 1000 * 1000)
 #define JOB_ANSWER_MS 2000
 

@@ -13,6 +13,7 @@
 #define SILENCE_NS (10 * JOB_SECOND_NS) /* of a node that is heard of otherwise */
 #define LEASE_NS (15 * JOB_SECOND_NS)
 #define STALL_NS (10 * JOB_SECOND_NS) /* without an applied entry */
+#define AWAITING_WORKERS_MAX (WORKERS_MAX - 2)
 
 enum verb { VERB_RUN = 1, VERB_LOOK = 2, VERB_STOP = 3 };
 
@@ -242,11 +243,33 @@ is_free(const struct job_worker *worker, const struct work_order *order, int64_t
            (worker->order.job_id == order->job_id || now_ns - worker->asked_ns > JOB_SECOND_NS);
 }
 
+/* Such work may hold its worker for an hour, and does nothing. */
+static bool
+awaits_turn(enum work_kind kind)
+{
+    return kind == WORK_AWAIT_INDEX || kind == WORK_AWAIT_MOVE ||
+           kind == WORK_AWAIT_NEW_FOLDER || kind == WORK_AWAIT_NO_FOLDER;
+}
+
+static unsigned
+count_awaiting(const struct jobs *jobs)
+{
+    unsigned count = 0;
+    for (unsigned i = 0; i < WORKERS_MAX; i++) {
+        const struct job_worker *worker = &jobs->workers[i];
+        count += worker->report.state == WORK_RUNS && awaits_turn(worker->order.work.kind);
+    }
+    return count;
+}
+
 /* NULL: all are busy, and the job's node will ask again. */
 static struct job_worker *
 choose_worker(struct node *node, const struct work_order *order)
 {
     struct job_worker *idle = NULL;
+    if (awaits_turn(order->work.kind) && count_awaiting(node->jobs) >= AWAITING_WORKERS_MAX) {
+        return NULL;
+    }
     for (unsigned i = 0; i < WORKERS_MAX; i++) {
         struct job_worker *worker = &node->jobs->workers[i];
         if (!worker->is_started ||

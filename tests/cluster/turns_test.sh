@@ -66,7 +66,15 @@ awaits_first "BUILD INDEX"
 said=$(in_block "$primary" "REINDEX INDEX by_b; SET statement_timeout = 500")
 [[ $said == *"the nodes follow by themselves"* ]] || fail "a COMMIT with a statement_timeout said $said"
 
-say "so does its move, whose statement can be cancelled"
+say "statements that wait for a turn do not take all workers"
+for _ in 1 2 3 4 5 6 7 8; do
+    sql "$primary" "REINDEX INDEX by_b" >/dev/null 2>&1 &
+    HELPERS+=($!)
+done
+wait_for 30 is "$primary" "SELECT count(*) FROM v_maintenance_jobs WHERE operation = 'REINDEX' AND node_name = '$first_name' AND status = 'running'" 8
+expect 3 "ANALYZE t" NOTICE
+
+say "the second replica's move waits too, and its statement can be cancelled"
 send 3 "ALTER TABLE t SET TABLESPACE pg_default"
 awaits_first "MOVE PAGES"
 wait_for 30 is "$primary" "$(newest "SET TABLESPACE" "$primary_name" status)" running
