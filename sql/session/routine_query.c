@@ -234,10 +234,12 @@ run_utility(struct routine_query *query, struct sql_result *result)
     bool defines = (statement_kind(ast->kind)->flags & STATEMENT_WRITES) != 0 ||
                    (ast->kind == AST_EXPLAIN && ast->explain.statement->kind == AST_CREATE_AS);
     TRY(check_utility(query, defines, &result->diag));
+    /* The client would not be told that a SET LOCAL has ended, so it is not told of one. */
+    bool is_local = ast->kind == AST_SET && ast->set.local;
     query->sink = (struct sql_sink){.columns = keep_columns,
                                     .rows = keep_rows,
                                     .notice = pass_notice,
-                                    .parameter = pass_parameter};
+                                    .parameter = is_local ? NULL : pass_parameter};
     session->definition_count += defines;
     if (defines) {
         catalog_release_previous(session->cx.catalog);
