@@ -32,12 +32,15 @@ reset_for_repeat(struct execution *ex, const struct px *px)
     return can;
 }
 
-/* Only a data exception (class 22) belongs to a row. */
+/* Only a data exception (class 22) belongs to a row. One with a context comes out of a
+ * statement of a routine, which may have done half of its work: also a STABLE function may call
+ * one that writes. Only a rollback may get rid of that error. */
 static bool
 prepare_repeat(const struct computation *c)
 {
     const struct diag *diag = c->node->ex->cx->diag;
-    bool can = diag != NULL && strncmp(diag->sqlstate, "22", 2) == 0;
+    bool can =
+        diag != NULL && strncmp(diag->sqlstate, "22", 2) == 0 && diag->while_chain[0] == '\0';
     for (unsigned i = 0; can && i < c->count; i++) {
         can = reset_for_repeat(c->node->ex, c->exprs[i]);
     }

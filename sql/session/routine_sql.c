@@ -104,7 +104,7 @@ is_one_expression(const struct routine *routine)
     const struct sql_prepared *body = body_of(routine);
     const struct ast_statement *first = body->statements[0].ast;
     return body->count == 1 && first->kind == AST_SELECT && first->select.from.count == 0 &&
-           routine->function->kind == ROUTINE_FUNCTION;
+           first->select.with.count == 0 && routine->function->kind == ROUTINE_FUNCTION;
 }
 
 enum status

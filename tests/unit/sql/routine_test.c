@@ -221,6 +221,23 @@ function__uses_a_table_being_altered__0a000(void **state)
                  NULL);
 }
 
+/* Goal: LIMIT does not hide the error of a function that has written. */
+static void
+function__fails_after_a_write__statement_fails(void **state)
+{
+    struct fixture *f = *state;
+    expect_state(
+        &f->a,
+        "CREATE TABLE t AS SELECT generate_series(1, 3) AS a; CREATE TABLE log (a int); "
+        "CREATE FUNCTION writes(int) RETURNS int LANGUAGE sql AS "
+        "'WITH w AS (INSERT INTO log VALUES ($1) RETURNING a) "
+        "SELECT 1 / (3 - (TABLE w))'; "
+        "CREATE FUNCTION steady(int) RETURNS int STABLE LANGUAGE sql AS "
+        "'SELECT writes($1)'",
+        NULL);
+    expect_state(&f->a, "SELECT a FROM t WHERE steady(a) >= 0 LIMIT 1", "22012");
+}
+
 /* Goal: the setting always names the path that statements go by. */
 static void
 function__with_set_clause__shows_and_keeps_its_path(void **state)
@@ -260,6 +277,7 @@ main(void)
         CASE(function__defines_within_a_scan__others_do_not_see_it),
         CASE(function__defines_what_its_caller_writes__55006),
         CASE(function__uses_a_table_being_altered__0a000),
+        CASE(function__fails_after_a_write__statement_fails),
         CASE(function__with_set_clause__shows_and_keeps_its_path),
         CASE(body__set_local__client_is_not_told),
     };
