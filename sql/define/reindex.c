@@ -47,12 +47,31 @@ refuse_catalogs(struct sql_context *cx)
 }
 
 /* `only` NULL: all indexes. The table is locked, unless it is done CONCURRENTLY. */
+/* The table's SHARE lock admits a second REINDEX, but an index can have only one uncommitted
+ * successor. Reads the table's definition again, because the other one may have changed it. */
+static enum status
+lock_indexes(struct sql_session *session, const struct table_def **table_io,
+             const struct index_def *only)
+{
+    const struct table_def *table = *table_io;
+    for (unsigned i = 0; i < table->index_count; i++) {
+        struct object_id id = table->indexes[i].id;
+        if (only == NULL || only->id.v == id.v) {
+            TRY(ddl__lock_object(session, id.v, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE));
+        }
+    }
+    TRY(catalog_table_by_id(&session->cx, table->id, table_io));
+    bool has_more = (*table_io)->index_count > table->index_count; /* by a CREATE INDEX */
+    return has_more ? lock_indexes(session, table_io, only) : STATUS_OK;
+}
+
 static enum status
 rebuild(struct reindexing *r, const struct table_def *table, const struct index_def *only)
 {
     struct sql_session *session = r->session;
     struct maintenance *m = &r->maintenance;
     TRY(ddl__check_idle(session, table, "REINDEX"));
+    TRY(r->concurrently ? STATUS_OK : lock_indexes(session, &table, only));
     for (unsigned i = 0; i < table->index_count; i++) {
         const struct index_def *index = &table->indexes[i];
         if (only != NULL && only->id.v != index->id.v) {
