@@ -82,7 +82,7 @@ host=$(key server.listen_host 127.0.0.1)
 [[ ! $host =~ ^(\*|0\.0\.0\.0|::)$ ]] || host=127.0.0.1
 cli=("$BIN/rusty-db-cli" --host "$host" --port "$(key server.listen_port 5432)" --output csv)
 # A node without a primary still answers local reads.
-export PGOPTIONS="${PGOPTIONS:-} -c rustydb.read_consistency=local"
+export PGOPTIONS="${PGOPTIONS:-} -c rustydb.read_consistency=local -c search_path=pg_catalog"
 if collect view-names "${cli[@]}" --tuples-only --command "SELECT relname FROM pg_class WHERE relname LIKE 'v\$%' AND oid < 16384"; then
     while read -r view; do
         collect "views/${view/\$/_}.csv" "${cli[@]}" --command "SELECT * FROM pg_catalog.$view LIMIT $ROWS_MAX"

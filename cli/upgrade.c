@@ -20,7 +20,8 @@
  * have been heard in the last $3 seconds. */
 #define SERVE                                                                                  \
     "SELECT bool_and(status = 'healthy' AND version = coalesce($2::text, version) AND "        \
-    "cluster_version IS NOT NULL AND coalesce(replication_lag_seconds < 3, false) AND "        \
+    "cluster_version IS NOT NULL AND "                                                         \
+    "coalesce(replication_lag_seconds OPERATOR(pg_catalog.<) 3, false) AND "                   \
     "last_heartbeat >= now() - $3::float8 * interval '1 s') "                                  \
     "FROM (" NODES ") n WHERE node_name = coalesce($1::text, node_name)"
 

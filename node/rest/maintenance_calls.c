@@ -19,7 +19,8 @@ static const struct operation {
     {"reindex", "REINDEX CONCURRENTLY", "REINDEX TABLE CONCURRENTLY ",
      "REINDEX SCHEMA CONCURRENTLY ",
      "SELECT pg_catalog.quote_ident(nspname) AS name FROM pg_namespace "
-     "WHERE nspname !~ '^pg_' AND nspname <> 'information_schema' ORDER BY 1"},
+     "WHERE nspname OPERATOR(pg_catalog.!~) '^pg_' AND nspname <> 'information_schema' "
+     "ORDER BY 1"},
     {"checkpoint", "CHECKPOINT", NULL, "CHECKPOINT", NULL},
 };
 
@@ -65,7 +66,7 @@ add_table(struct rest_call *call, const struct operation *operation, json_t *nam
         add_for_rows(call,
                      "SELECT pg_catalog.format('%I.%I', nspname, relname) AS name "
                      "FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace "
-                     "WHERE c.oid = to_regclass($1::text) AND relkind IN ('r', 'm', 'p')",
+                     "WHERE c.oid = to_regclass($1::text)::oid AND relkind IN ('r', 'm', 'p')",
                      params, operation->of_one, texts, diag);
     json_decref(params);
     if (status != STATUS_OK && strncmp(diag->sqlstate, "42", 2) == 0) {
