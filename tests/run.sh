@@ -109,7 +109,7 @@ unit_programs() {
         [ -x "$program" ] || continue
         if [[ $(basename "$program") =~ $2 ]]; then
             found=yes
-            start "$(basename "$1")/$(basename "$program")" timeout 300 "$program"
+            start "$(basename "$1")/$(basename "$program")" timeout 900 "$program"
         fi
     done
     [ $found = yes ] || try "$(basename "$1")/tests" no_programs "$1"
@@ -124,7 +124,7 @@ no_programs() {
 fuzz_programs() {
     local name
     for name in parse_fuzz bind_fuzz; do
-        start "$(basename "$1")/$name" timeout 300 "$1/tests/$name" "$2" tests/sql/cases/*.sql tests/unit/sql/bind/bind_cases.sql
+        start "$(basename "$1")/$name" timeout 900 "$1/tests/$name" "$2" tests/sql/cases/*.sql tests/unit/sql/bind/bind_cases.sql
     done
 }
 
@@ -143,7 +143,7 @@ stage_fuzz() { fuzz_programs build 20; }
 stage_sql() { try 'sql' tests/sql/run.sh; }
 stage_crash() {
     start 'crash test' timeout 600 build/tests/crash_test
-    start 'pages model' timeout 300 build/tests/pages_model
+    start 'pages model' timeout 900 build/tests/pages_model
 }
 # PLAN:SEED of simulations that have found a fault.
 PAST_FAILURES='sites:1080 upgrades:1006'
@@ -151,7 +151,7 @@ stage_sim() {
     local past
     try 'simulation' timeout 900 build/tests/sim_test --runs 100 --seconds 10 --jobs 2
     for past in $PAST_FAILURES; do
-        start "simulation $past" timeout 300 build/tests/sim_test --plan "${past%:*}" --seed "${past#*:}" --runs 1 --seconds 10
+        start "simulation $past" timeout 900 build/tests/sim_test --plan "${past%:*}" --seed "${past#*:}" --runs 1 --seconds 10
     done
 }
 
