@@ -21,6 +21,7 @@
 #define CATCH_UP_NS (30 * NS_PER_S)
 #define ANSWER_MS 2000
 #define STEP_BYTES (256U << 10) /* are read between two looks at the rate */
+#define BUSY_SLOWDOWN 3
 #define PIECE_BYTES ((size_t)8 << 20)
 
 struct source {
@@ -28,8 +29,9 @@ struct source {
     uint64_t id, pin_id;         /* pin_id 0: all pages were read */
     struct pages_export *export; /* while it is pinned */
     int64_t rate_mb;
-    int64_t due_ns;    /* when the rate allows the next step */
-    int64_t expiry_ns; /* when it is given up */
+    uint64_t seen_index; /* applied at the last step */
+    int64_t due_ns;      /* when the rate allows the next step */
+    int64_t expiry_ns;   /* when it is given up */
 };
 
 struct backup_sources {
@@ -272,16 +274,25 @@ backup_source_begin(struct node *node, const struct backup_request *request,
 
 /* ---- reading and ending ---- */
 
+/* A backup without a rate of its own gives way while transactions commit. */
+static int64_t
+next_step_ns(struct node *node, struct source *source)
+{
+    uint64_t index = store_applied_index(node->store);
+    bool gives_way = source->rate_mb == 0 && index != source->seen_index;
+    int64_t rate_mb =
+        source->rate_mb != 0 ? source->rate_mb : node->settings.clustering_checkpoint_rate_mb;
+    source->seen_index = index;
+    return STEP_BYTES * NS_PER_S / (rate_mb << 20) * (gives_way ? BUSY_SLOWDOWN : 1);
+}
+
 /* Time in which the reader was busy counts, up to a tenth of a second. */
 static enum status
 wait_for_rate(struct node *node, struct source *source, struct waiter *waiter,
               struct diag *diag)
 {
-    int64_t rate_mb =
-        source->rate_mb != 0 ? source->rate_mb : node->settings.clustering_checkpoint_rate_mb;
     int64_t now_ns = clock_monotonic_ns(node->env.clock);
-    source->due_ns =
-        MAX(source->due_ns, now_ns - NS_PER_S / 10) + STEP_BYTES * NS_PER_S / (rate_mb << 20);
+    source->due_ns = MAX(source->due_ns, now_ns - NS_PER_S / 10) + next_step_ns(node, source);
     waiter_arm(waiter);
     if (source->due_ns > now_ns) {
         STATUS_IGNORED(waiter_wait(waiter, source->due_ns)); /* a timeout is the rule */
