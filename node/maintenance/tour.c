@@ -248,20 +248,29 @@ visit_all(struct job *job, const struct job_tour *tour, struct diag *diag)
     return STATUS_OK;
 }
 
-static void
+/* Returns the value before. */
+static bool
 set_only_waits(struct job *job, bool only_waits)
 {
     mutex_lock(&job->node->jobs->mu);
+    bool before = job->only_waits;
     job->only_waits = only_waits;
     mutex_unlock(&job->node->jobs->mu);
+    return before;
 }
 
+/* A wait that jobs_end_waits() has ended is no 57014, for that would take a move back. */
 enum status
 tour__run(struct job *job, const struct job_tour *tour, struct diag *diag)
 {
-    set_only_waits(job, tour->follows_commit);
+    UNUSED(set_only_waits(job, tour->follows_commit));
     enum status status = visit_all(job, tour, diag);
-    set_only_waits(job, false);
+    bool is_drained = set_only_waits(job, false) != tour->follows_commit;
+    if (is_drained && status == STATUS_CANCELLED) {
+        diag_clear(diag);
+        diag_fail(diag, status, SQLSTATE_ADMIN_SHUTDOWN,
+                  "a switchover or an upgrade has ended the wait");
+    }
     return status;
 }
 
@@ -273,6 +282,7 @@ jobs_end_waits(struct node *node)
     {
         struct job *job = LIST_ITEM(it, struct job, link);
         if (job->only_waits) {
+            job->only_waits = false;
             waiter_cancel(job->waiter);
         }
     }

@@ -661,5 +661,11 @@ statement__alter_table(struct sql_session *session, struct run *run, struct sql_
                        struct sql_result *result)
 {
     UNUSED(result);
-    return ddl__alter_table(session, &run->compiled->ast->alter_table, sink);
+    const struct ast_alter_table *statement = &run->compiled->ast->alter_table;
+    TRY(ddl__alter_table(session, statement, sink));
+    if (statement->command_count == 1 &&
+        statement->commands[0].kind == AST_ALTER_SET_TABLESPACE) {
+        maintenance_open_way_back(session);
+    }
+    return STATUS_OK;
 }

@@ -5,7 +5,6 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/tablespace.h"
 #include "sql/catalog/tablespaces.h"
-#include "sql/session/maintenance.h"
 #include "storage/page/tablespaces.h"
 
 #include <inttypes.h>
@@ -94,24 +93,49 @@ check_fits(struct sql_context *cx, uint32_t tablespace, const char *name, uint64
     return STATUS_LIMIT;
 }
 
+static uint32_t
+tablespace_of(const struct table_def *table, const struct index_def *index)
+{
+    return index != NULL ? index->storage.tablespace : table->storage.tablespace;
+}
+
 enum status
 ddl__set_tablespace(struct sql_session *session, const struct table_def *table,
                     const struct index_def *index, const char *name)
 {
     struct sql_context *cx = &session->cx;
     struct object_id relation = index != NULL ? index->id : table->id;
-    uint32_t tablespace;
+    uint32_t tablespace, before = tablespace_of(table, index);
     TRY(find_usable(cx, name, &tablespace));
-    if (tablespace == (index != NULL ? index->storage.tablespace : table->storage.tablespace)) {
+    if (tablespace == before) {
         return STATUS_OK;
     }
     TRY(check_fits(cx, tablespace, name, catalog_relation_bytes(cx, relation, index != NULL)));
     if (!object_is_temporary(relation)) {
-        maintenance_follow_commit(
-            session, "SET TABLESPACE", index != NULL ? index->name : table->name,
-            (struct work){.kind = WORK_AWAIT_MOVE, .table = {tablespace}});
+        const struct relation_move move = {
+            .table = table->id, .relation = relation, .from = before, .to = tablespace};
+        maintenance_follow_move(session, index != NULL ? index->name : table->name, move);
     }
     return catalog_set_tablespace(cx, relation, tablespace);
+}
+
+/* Like a rollback, this needs no right to create in the old tablespace. Nor does it ask for
+ * room there: most pages have not left. */
+enum status
+ddl__move_back(struct sql_session *session, const struct relation_move *move)
+{
+    struct sql_context *cx = &session->cx;
+    const struct table_def *table;
+    const struct index_def *index = NULL;
+    TRY(ddl__lock(session, move->table, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(move->relation.v != move->table.v
+            ? catalog_index_by_id(cx, move->relation.v, &table, &index)
+            : catalog_table_by_id(cx, move->table, &table));
+    TRY(access_require(cx, ACL_RELATION, table->id.v, RIGHT_OWNER));
+    return tablespace_of(table, index) == move->to
+               ? catalog_set_tablespace(cx, move->relation, move->from)
+               : diag_fail(cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
+                           "another statement has moved the relation since");
 }
 
 /* ---- CREATE ---- */

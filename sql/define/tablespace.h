@@ -5,7 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/session/session_internal.h"
+#include "sql/session/maintenance.h"
 
 /* For a new relation in `schema`. `name` NULL: default_tablespace decides. Checks the right to
  * create in it. */
@@ -19,6 +19,10 @@ MUST_CHECK enum status ddl__inherit_tablespace(struct sql_context *cx, uint32_t 
 MUST_CHECK enum status ddl__set_tablespace(struct sql_session *session,
                                            const struct table_def *table,
                                            const struct index_def *index, const char *name);
+/* Undoes a committed move, in a new transaction, and takes the lock for that. Fails if the
+ * relation has moved again, or if it, its ownership or its old tablespace is gone. */
+MUST_CHECK enum status ddl__move_back(struct sql_session *session,
+                                      const struct relation_move *move);
 /* 22023 if `setting` is default_tablespace and `value` names none. */
 MUST_CHECK enum status ddl__check_default_tablespace(struct sql_session *session,
                                                      const char *setting, const char *value);

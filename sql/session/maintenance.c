@@ -1,10 +1,15 @@
 /* maintenance.c: see maintenance.h; and CHECKPOINT. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/maintenance.h"
 #include "base/thread.h"
+#include "sql/define/tablespace.h"
+#include "sql/session/audited.h"
 
 #include <stdio.h>
 
 #define CALLBACK_POLL_US 20
+#define NOT_AWAITED "the statement is committed; the nodes follow by themselves"
+#define WAY_BACK_LOCK_NS INT64_C(2000000000) /* other statements queue behind its request */
+#define WAY_BACK_NS INT64_C(10000000000)     /* in all, with its commit */
 
 /* ---- the job ---- */
 
@@ -104,8 +109,7 @@ tell_outcome(void *arg, const struct node_outcome *outcome)
 static void
 tell_not_awaited(struct sql_session *session)
 {
-    session__notice(session, session->sink, "WARNING", SQLSTATE_WARNING,
-                    "the statement is committed; the nodes follow by themselves");
+    session__notice(session, session->sink, "WARNING", SQLSTATE_WARNING, NOT_AWAITED);
 }
 
 static enum status
@@ -138,23 +142,61 @@ maintenance_on_each_node(struct maintenance *m)
 struct follow_up {
     struct work work;
     char operation[32], target[2 * DIAG_NAME_MAX];
+    struct relation_move move; /* of WORK_AWAIT_MOVE */
+    bool has_way_back;
 };
+
+static void
+add_follow_up(struct sql_session *session, const char *operation, const char *target,
+              struct follow_up follow_up)
+{
+    const struct follow_up *earlier = (const void *)session->follow_ups.data;
+    bool is_needless = object_is_temporary(follow_up.work.table);
+    for (size_t i = 0; i < session->follow_ups.size / sizeof(*earlier); i++) {
+        is_needless |= memcmp(&earlier[i].work, &follow_up.work, sizeof(struct work)) == 0;
+    }
+    if (!is_needless) {
+        snprintf(follow_up.operation, sizeof(follow_up.operation), "%s", operation);
+        snprintf(follow_up.target, sizeof(follow_up.target), "%s", target);
+        buf_append(&session->follow_ups, &follow_up, sizeof(follow_up));
+    }
+}
 
 void
 maintenance_follow_commit(struct sql_session *session, const char *operation,
                           const char *target, struct work work)
 {
-    const struct follow_up *earlier = (const void *)session->follow_ups.data;
-    bool is_needless = object_is_temporary(work.table);
-    for (size_t i = 0; i < session->follow_ups.size / sizeof(*earlier); i++) {
-        is_needless |= memcmp(&earlier[i].work, &work, sizeof(work)) == 0;
+    add_follow_up(session, operation, target, (struct follow_up){.work = work});
+}
+
+void
+maintenance_follow_move(struct sql_session *session, const char *target,
+                        struct relation_move move)
+{
+    const struct work work = {.kind = WORK_AWAIT_MOVE, .table = {move.to}};
+    add_follow_up(session, "SET TABLESPACE", target,
+                  (struct follow_up){.work = work, .move = move});
+}
+
+static void
+set_way_back(struct sql_session *session, bool is_open)
+{
+    if (session->follow_ups.size > 0) {
+        struct follow_up *first = (void *)session->follow_ups.data;
+        first->has_way_back = is_open;
     }
-    if (!is_needless) {
-        struct follow_up follow_up = {.work = work};
-        snprintf(follow_up.operation, sizeof(follow_up.operation), "%s", operation);
-        snprintf(follow_up.target, sizeof(follow_up.target), "%s", target);
-        buf_append(&session->follow_ups, &follow_up, sizeof(follow_up));
-    }
+}
+
+void
+maintenance_open_way_back(struct sql_session *session)
+{
+    set_way_back(session, !session__in_block(session) && !session->in_pipeline);
+}
+
+void
+maintenance_close_way_back(struct sql_session *session)
+{
+    set_way_back(session, false);
 }
 
 static void
@@ -164,30 +206,6 @@ add_follow_ups(struct maintenance *m, struct slice follow_ups)
     for (size_t i = 0; i < follow_ups.size / sizeof(*items); i++) {
         maintenance_add(m, items[i].work);
     }
-}
-
-void
-maintenance_await_follow_ups(struct sql_session *session, struct slice follow_ups,
-                             struct sql_sink *sink)
-{
-    const struct follow_up *first = (const void *)follow_ups.data;
-    struct maintenance m = {.session = session};
-    struct diag diag = {0}, *diag_before = session->cx.diag;
-    struct sql_sink *sink_before = session->sink;
-    session->cx.diag = &diag;
-    session->sink = sink;
-    add_follow_ups(&m, follow_ups);
-    UNUSED(run__start_clock(session)); /* statement_timeout bounds the wait, too */
-    enum status status = maintenance_begin(&m, first->operation, first->target, 1);
-    if (status == STATUS_OK) {
-        status = maintenance_await_nodes(&m);
-    } else {
-        tell_not_awaited(session);
-    }
-    STATUS_IGNORED(maintenance_end(&m, status));
-    sql_stop_clock(session);
-    session->cx.diag = diag_before;
-    session->sink = sink_before;
 }
 
 /* ---- commits ---- */
@@ -236,15 +254,11 @@ await_fate(struct sql_session *session, struct commit_wait *wait)
     }
 }
 
-enum status
-maintenance_commit(struct maintenance *m)
+static enum status
+commit_and_wait(struct sql_session *session)
 {
-    struct sql_session *session = m->session;
     struct sql_context *cx = &session->cx;
     struct commit_wait wait = {.waiter = session->waiter};
-    bool is_read_only = txn_read_only(session->txn);
-    add_follow_ups(m, buf_slice(&session->follow_ups));
-    buf_clear(&session->follow_ups);
     enum sql_state state =
         session__commit_telling(session, "", wake_committer, &wait, cx->diag);
     arena_reset(&session->statement);
@@ -256,8 +270,18 @@ maintenance_commit(struct maintenance *m)
         state = result.state;
         *cx->diag = result.diag;
     }
-    TRY(state == SQL_DONE ? session__begin(session, BLOCK_IMPLICIT, cx->diag)
-                          : cx->diag->status);
+    return state == SQL_DONE ? STATUS_OK : cx->diag->status;
+}
+
+enum status
+maintenance_commit(struct maintenance *m)
+{
+    struct sql_session *session = m->session;
+    bool is_read_only = txn_read_only(session->txn);
+    add_follow_ups(m, buf_slice(&session->follow_ups));
+    buf_clear(&session->follow_ups);
+    TRY(commit_and_wait(session));
+    TRY(session__begin(session, BLOCK_IMPLICIT, session->cx.diag));
     txn_set_read_only(session->txn, is_read_only);
     return STATUS_OK;
 }
@@ -273,6 +297,97 @@ maintenance_await_nodes(struct maintenance *m)
         tell_not_awaited(m->session);
     }
     return STATUS_OK;
+}
+
+/* ---- the wait of a commit, and the way back ---- */
+
+/* A router is not told of this commit. If it lost the primary now, it would take a way back
+ * that was not committed for a statement that was not. */
+static enum status
+commit_way_back(struct sql_session *session, struct relation_move move)
+{
+    void (*submitting)(void *arg) = session->submitting;
+    TRY(session__begin(session, BLOCK_IMPLICIT, session->cx.diag));
+    int64_t own_ns = session->settings.lock_timeout_ns;
+    txn_set_lock_timeout(session->txn,
+                         own_ns > 0 ? MIN(own_ns, WAY_BACK_LOCK_NS) : WAY_BACK_LOCK_NS);
+    enum status status = ddl__move_back(session, &move);
+    if (status != STATUS_OK) {
+        session__abort(session, BLOCK_NONE);
+        return status;
+    }
+    session->submitting = NULL;
+    status = commit_and_wait(session);
+    session->submitting = submitting;
+    return status;
+}
+
+static void
+tell_move_goes_on(struct sql_session *session, const char *reason)
+{
+    struct diag warning = {0};
+    diag_fail(&warning, STATUS_CANCELLED, SQLSTATE_WARNING, NOT_AWAITED);
+    diag_detail(&warning, "The move was not taken back: %s.", reason);
+    diag_hint(&warning, "To stop a move, set the old tablespace again.");
+    session__report(session, session->sink, "WARNING", &warning);
+}
+
+/* The wait for a move was cancelled, as cx.diag says. STATUS_OK: the move stands. */
+static enum status
+cancel_move(struct sql_session *session, const struct follow_up *follow_up)
+{
+    struct sql_context *cx = &session->cx;
+    struct diag failure = {0}, *cancel = cx->diag;
+    cx->arena = &session->statement;
+    if (!follow_up->has_way_back) {
+        tell_move_goes_on(session, "it was not alone in its transaction");
+        return STATUS_OK;
+    }
+    waiter_reset_cancel(session->waiter);
+    session->waiter->limit_ns =
+        clock_monotonic_ns(session->engine->options.env->clock) + WAY_BACK_NS;
+    cx->diag = &failure;
+    enum status status = commit_way_back(session, follow_up->move);
+    audited_call(cx, "move back", status, follow_up->target);
+    cx->diag = cancel;
+    if (status == STATUS_OUTCOME_UNKNOWN) {
+        *cancel = failure;
+        diag_while(cancel, "taking the cancelled move back");
+    } else if (status != STATUS_OK) {
+        tell_move_goes_on(session, failure.message);
+        return STATUS_OK;
+    }
+    return cancel->status;
+}
+
+enum status
+maintenance_await_follow_ups(struct sql_session *session, struct slice follow_ups,
+                             struct sql_sink *sink, struct diag *diag)
+{
+    const struct follow_up *first = (const void *)follow_ups.data;
+    struct maintenance m = {.session = session};
+    struct diag *diag_before = session->cx.diag;
+    struct sql_sink *sink_before = session->sink;
+    session->cx.diag = diag;
+    session->sink = sink;
+    add_follow_ups(&m, follow_ups);
+    UNUSED(run__start_clock(session)); /* statement_timeout bounds the wait, too */
+    enum status status = maintenance_begin(&m, first->operation, first->target, 1);
+    status = maintenance_end(&m, status == STATUS_OK ? run_tour(&m, true) : status);
+    if (status != STATUS_OK && first->work.kind == WORK_AWAIT_MOVE &&
+        strcmp(diag->sqlstate, SQLSTATE_QUERY_CANCELED) == 0) {
+        status = cancel_move(session, first);
+    } else if (status != STATUS_OK) {
+        tell_not_awaited(session);
+        status = STATUS_OK;
+    }
+    if (status == STATUS_OK) {
+        diag_clear(diag);
+    }
+    sql_stop_clock(session);
+    session->cx.diag = diag_before;
+    session->sink = sink_before;
+    return status;
 }
 
 /* ---- CHECKPOINT ---- */

@@ -50,9 +50,25 @@ MUST_CHECK enum status maintenance_await_nodes(struct maintenance *m);
  * out. */
 void maintenance_follow_commit(struct sql_session *session, const char *operation,
                                const char *target, struct work work);
-/* That wait. It cannot fail, for the transaction has committed. */
-void maintenance_await_follow_ups(struct sql_session *session, struct slice follow_ups,
-                                  struct sql_sink *sink);
+/* That wait. The transaction has committed, so it fails only if a cancel has taken the way
+ * back (57014), or if nobody knows yet whether it has (08007). */
+MUST_CHECK enum status maintenance_await_follow_ups(struct sql_session *session,
+                                                    struct slice follow_ups,
+                                                    struct sql_sink *sink, struct diag *diag);
+
+/* ---- the way back of SET TABLESPACE (ADR 0084) ---- */
+struct relation_move {
+    struct object_id table, relation; /* the same, unless an index moves */
+    uint32_t from, to;                /* tablespaces; 0 is pg_default */
+};
+/* maintenance_follow_commit() for a move. */
+void maintenance_follow_move(struct sql_session *session, const char *target,
+                             struct relation_move move);
+/* The statement has done nothing but that move. If it is and stays the only statement of its
+ * transaction, a cancel of the wait commits the opposite move. */
+void maintenance_open_way_back(struct sql_session *session);
+/* Another statement joins the transaction. */
+void maintenance_close_way_back(struct sql_session *session);
 
 /* For a table that was listed before a wait. *table_out is NULL if it was dropped meanwhile. */
 MUST_CHECK enum status maintenance_table(struct sql_context *cx, struct object_id id,

@@ -6,6 +6,7 @@
 #include "base/env.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/audited.h"
+#include "sql/session/maintenance.h"
 #include "sql/session/routine.h"
 
 #include <stdio.h>
@@ -503,6 +504,7 @@ start(struct sql_session *session, const struct ast_statement *ast, struct sql_r
     if (session->block != BLOCK_NONE) { /* else the transaction begins now, too */
         session->cx.statement_start_us =
             clock_wall_us(session->engine->options.env->clock) - EPOCH_2000_US;
+        maintenance_close_way_back(session);
     }
     TRY(prepare_transaction(session, ast, result));
     if (session->block == BLOCK_FAILED || ast->kind == AST_TRANSACTION) {

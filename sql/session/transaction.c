@@ -497,8 +497,10 @@ sql_commit_finish(struct sql_session *session, struct sql_sink *sink, struct sql
     audited_transaction_end(session,
                             result->state == SQL_DONE ? "committed" : result->diag.sqlstate);
     forget_transaction(session, BLOCK_NONE);
-    if (result->state == SQL_DONE && follow_ups.size > 0) {
-        maintenance_await_follow_ups(session, buf_slice(&follow_ups), sink);
+    if (result->state == SQL_DONE && follow_ups.size > 0 &&
+        maintenance_await_follow_ups(session, buf_slice(&follow_ups), sink, &result->diag) !=
+            STATUS_OK) {
+        result->state = SQL_FAILED;
     }
     buf_deinit(&follow_ups);
     if (result->state == SQL_DONE) {

@@ -74,15 +74,33 @@ done
 wait_for 30 is "$primary" "SELECT count(*) FROM v_maintenance_jobs WHERE operation = 'REINDEX' AND node_name = '$first_name' AND status = 'running'" 8
 expect 3 "ANALYZE t" NOTICE
 
-say "the second replica's move waits too, and its statement can be cancelled"
+say "the second replica's move waits too; a cancel takes it back on all nodes"
+moves_of() { echo "SELECT count(*) FROM v_maintenance_jobs WHERE operation = 'MOVE PAGES' AND node_name = '$1' AND status = '$2'"; }
+place="SELECT tablespace FROM pg_tables WHERE tablename = 't'"
+awaits_move() {
+    awaits_first "MOVE PAGES"
+    wait_for 30 is "$primary" "$(newest "SET TABLESPACE" "$first_name" status)" running
+}
+cancel_by_rest() {
+    curl -sfm 30 -o /dev/null -H 'Content-Type: application/json' \
+        -d "{\"job_id\": $(must "$primary" "$(newest "SET TABLESPACE" "$primary_name" job_id)")}" \
+        "http://127.0.0.1:$((second + 1000))/api/v1/admin/maintenance/cancel" || fail "the cancel"
+}
 send 3 "ALTER TABLE t SET TABLESPACE pg_default"
-awaits_first "MOVE PAGES"
-wait_for 30 is "$primary" "$(newest "SET TABLESPACE" "$primary_name" status)" running
-job=$(must "$primary" "$(newest "SET TABLESPACE" "$primary_name" job_id)")
-curl -sfm 30 -o /dev/null -H 'Content-Type: application/json' -d "{\"job_id\": $job}" \
-    "http://127.0.0.1:$((second + 1000))/api/v1/admin/maintenance/cancel" || fail "the cancel"
+awaits_move
+cancel_by_rest
 answer 3
-[[ $GOT == *"the statement is committed; the nodes follow by themselves"*"ALTER TABLE" ]] || fail "the move said $GOT"
+[[ $GOT == *"canceling statement due to user request"* ]] || fail "the move said $GOT"
+equal "the tablespace" elsewhere "$(must "$second" "$place")"
+wait_for 30 is "$second" "$(moves_of "$second_name" queued)" 0
+equal "moves of the second replica" 1 "$(must "$second" "$(moves_of "$second_name" completed)")"
+
+say "the move of a block stays"
+send 3 "BEGIN\\; ALTER TABLE t SET TABLESPACE pg_default\\; COMMIT"
+awaits_move
+cancel_by_rest
+answer 3
+[[ $GOT == *"the statement is committed; the nodes follow by themselves"*"COMMIT" ]] || fail "the block said $GOT"
 
 say "a slow node is waited for until turn_timeout"
 quietly "$primary" "ALTER SYSTEM SET turn_timeout = 1"

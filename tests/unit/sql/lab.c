@@ -272,6 +272,9 @@ on_each_node(struct job *job, const struct job_tour *tour, struct diag *diag)
     struct lab *lab = (struct lab *)job;
     struct waiter waiter;
     enum status status = STATUS_OK;
+    if (tour->follows_commit && lab->await_nodes != NULL) {
+        return lab->await_nodes(lab->await_arg, diag);
+    }
     waiter_init(&waiter);
     for (size_t i = 0; i < tour->count && status == STATUS_OK; i++) {
         struct work work = tour->works[i];

@@ -34,6 +34,9 @@ struct lab {
     bool is_replica;
     bool later; /* the program is a later version: v$nodes has a column more, v$later exists */
     _Atomic(unsigned) barrier_count, vacuum_count, checkpoint_count;
+    /* NULL, or the wait for the nodes after a commit. */
+    enum status (*await_nodes)(void *arg, struct diag *diag);
+    void *await_arg;
     struct mutex mu; /* rank NODE; below it: the log */
     struct cond changed;
     bool threaded, stopping;
