@@ -4,13 +4,17 @@
 #include "backup/unpack.h"
 #include "base/errors.h"
 #include "base/owner.h"
+#include "cluster/log/durable_file.h"
 #include "cluster/membership/restore_mark.h"
 #include "node/backup/restore_install.h"
 #include "node/data_key.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <sys/stat.h>
 #include <unistd.h>
+
+#define REQUEST_MAGIC "RDBREQU1"
 
 struct restoring {
     struct tool *tool;
@@ -142,22 +146,51 @@ lock_directory(struct restoring *r, struct diag *diag)
     return status;
 }
 
-/* A kill just before the first mark leaves the folder "raft", without an identity in it. */
+/* What decides the content of the restored database. */
+static const char *
+describe_request(struct restoring *r)
+{
+    const struct restore_options *options = r->options;
+    char transaction[GTID_TEXT_MAX];
+    gtid_format(options->target.transaction, transaction);
+    return arena_printf(&r->tool->arena,
+                        "backup=%016" PRIx64 " archive=%s position=%" PRIu64 " time_us=%" PRId64
+                        " transaction=%s",
+                        r->chain.files[0].head.id,
+                        options->archive_dir != NULL ? options->archive_dir : "",
+                        options->target.position, options->target.time_us, transaction);
+}
+
+/* A kill may come after the last step, so a finished restore can be repeated, too. */
+static bool
+is_repeated(struct restoring *r)
+{
+    struct buf before = BUF_EMPTY;
+    bool is_same = durable_file_read(r->env.vfs, r->options->data_dir, RESTORE_REQUEST_NAME,
+                                     REQUEST_MAGIC, &before, NULL) == STATUS_OK &&
+                   slice_equal(buf_slice(&before), slice_from_text(describe_request(r)));
+    buf_deinit(&before);
+    return is_same;
+}
+
 static void
 note_content(void *has_content, const char *name)
 {
-    *(bool *)has_content |= strcmp(name, "lost+found") != 0 && strcmp(name, "raft") != 0;
+    *(bool *)has_content |= strcmp(name, "lost+found") != 0 && strcmp(name, "raft") != 0 &&
+                            strcmp(name, RESTORE_STAGE_DIR) != 0;
 }
 
-/* Refuses a directory whose content must not be replaced. */
+/* Refuses a directory whose content must not be replaced. A killed restore leaves its stage in
+ * an empty directory, and the folder "raft" without an identity. Without that folder, the stage
+ * is somebody else's folder of the same name. */
 static enum status
-check_content(struct restoring *r, bool *is_empty_out, struct diag *diag)
+check_content(struct restoring *r, struct diag *diag)
 {
     const char *dir = r->options->data_dir;
-    bool has_content = exists(r, dir, "raft/identity");
+    bool has_content =
+        exists(r, dir, exists(r, dir, "raft") ? "raft/identity" : RESTORE_STAGE_DIR);
     TRY(exists(r, dir, ".") ? vfs_list(r->env.vfs, dir, note_content, &has_content, diag)
                             : STATUS_OK);
-    *is_empty_out = !has_content;
     if (!has_content) {
         return STATUS_OK;
     }
@@ -169,7 +202,8 @@ check_content(struct restoring *r, bool *is_empty_out, struct diag *diag)
     }
     enum restore_state state = restore_mark_read(&r->env, dir);
     if (r->options->force ||
-        (state == RESTORE_COMPLETE ? r->options->is_incremental : state != RESTORE_NONE)) {
+        (state == RESTORE_COMPLETE ? r->options->is_incremental || is_repeated(r)
+                                   : state != RESTORE_NONE)) {
         return STATUS_OK;
     }
     diag_fail(diag, STATUS_CONFLICT, SQLSTATE_DUPLICATE_OBJECT,
@@ -178,18 +212,19 @@ check_content(struct restoring *r, bool *is_empty_out, struct diag *diag)
     return STATUS_CONFLICT;
 }
 
-/* A directory without data to start on is marked at once, or a server would found an empty
- * cluster in it. Data that a killed restore has left half installed is installed first, because
- * the stage is about to be emptied. */
+/* Data that a killed restore has left half installed is installed first, because the stage is
+ * about to be emptied. If that fails, no server may take the next stage for the rest of it. */
 static enum status
 claim_directory(struct restoring *r, struct diag *diag)
 {
     const char *dir = r->options->data_dir;
-    bool is_empty = false;
     TRY(lock_directory(r, diag));
-    TRY(check_content(r, &is_empty, diag));
-    bool has_data = !is_empty && restore_install_resume(&r->env, dir, NULL) == STATUS_OK;
-    return has_data ? STATUS_OK : restore_mark_write(&r->env, dir, RESTORE_UNFINISHED, diag);
+    TRY(check_content(r, diag));
+    TRY(vfs_make_dir(r->env.vfs, tool_join(r->tool, dir, "raft"), diag));
+    TRY(vfs_sync_dir(r->env.vfs, dir, diag));
+    return restore_install_resume(&r->env, dir, NULL) == STATUS_OK
+               ? STATUS_OK
+               : restore_mark_write(&r->env, dir, RESTORE_UNFINISHED, diag);
 }
 
 /* ---- the new data ---- */
@@ -217,18 +252,20 @@ work_on_store(struct restoring *r, struct restore_result *result, struct diag *d
 }
 
 static enum status
-empty_stage(struct restoring *r, struct diag *diag)
+make_stage(struct restoring *r, struct diag *diag)
 {
-    TRY(folder_links_remove(r->env.vfs, tool_join(r->tool, r->stage, "pages"), diag));
-    return remove_contents(r->stage, NULL, diag);
+    TRY(restore_stage_remove(&r->env, r->options->data_dir, diag));
+    TRY(vfs_make_dir(r->env.vfs, r->stage, diag));
+    TRY(vfs_sync_dir(r->env.vfs, r->options->data_dir, diag));
+    return durable_file_write(r->env.vfs, r->stage, RESTORE_REQUEST_NAME, REQUEST_MAGIC,
+                              slice_from_text(describe_request(r)), diag);
 }
 
 /* Without a replay the pages stay as the backup has them, so its own version can open them. */
 static enum status
 fill_stage(struct restoring *r, struct restore_result *result, struct diag *diag)
 {
-    TRY(vfs_make_dir(r->env.vfs, r->stage, diag));
-    TRY(empty_stage(r, diag));
+    TRY(make_stage(r, diag));
     r->settings.paths_data_dir = r->stage;
     TRY(data_key_open(&r->env, &r->settings, &r->env.cipher, diag));
     result->is_encrypted = r->env.cipher != NULL;
@@ -244,8 +281,7 @@ fill_stage(struct restoring *r, struct restore_result *result, struct diag *diag
 static enum status
 run_dry(struct restoring *r, struct restore_result *result, struct diag *diag)
 {
-    bool is_empty = false;
-    TRY(check_content(r, &is_empty, diag));
+    TRY(check_content(r, diag));
     for (size_t i = 0; i < r->chain.count; i++) {
         TRY(unpack_file(&r->chain.files[i], NULL, r->chain.thread_count, diag));
     }
@@ -275,8 +311,8 @@ run(struct restoring *r, struct restore_result *result, struct diag *diag)
         diag_hint(diag, "The new data is written beside the old: make room, or empty \"%s\".",
                   r->options->data_dir);
     }
-    if (empty_stage(r, NULL) == STATUS_OK) {
-        (void)rmdir(r->stage);
+    if (restore_stage_remove(&r->env, r->options->data_dir, NULL) == STATUS_OK) {
+        (void)rmdir(tool_join(r->tool, r->options->data_dir, "raft")); /* if it is empty */
     }
     return status;
 }

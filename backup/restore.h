@@ -2,9 +2,9 @@
  *
  * Promises: what the directory held is untouched until the new data is complete, checked
  *           and durable. After a kill at any moment the same call can be made again, and a
- *           server starts on the old data or on the new. Only a directory that had no data
- *           refuses to start until its new data is complete. The server founds a new cluster on
- *           the result (cluster/membership/restore_mark.h).
+ *           server starts on the new data or on what was there before, which may be nothing
+ *           (ADR 0083). The server founds a new cluster on the result
+ *           (cluster/membership/restore_mark.h).
  *
  *   lock --> data/restoring/ is filled --> it is installed (node/backup/restore_install.h)
  * SPDX-License-Identifier: Apache-2.0 */

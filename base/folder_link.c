@@ -11,6 +11,7 @@
 
 #define FOLDER_PREFIX "rustydb_"
 #define LOCK_NAME "lock"
+#define LOOSE_SUFFIX ".loose"
 
 struct folder_path
 folder_location(const struct folder_path *folder)
@@ -36,12 +37,61 @@ folder_lock(struct vfs *vfs, const struct folder_path *folder, struct vfs_file *
     return status;
 }
 
+/* ---- loose links ----
+ *
+ * While its folder is made or removed, a link has the name NAME.link.loose. The folder is empty
+ * or missing then, so whoever finds a loose link removes both. */
+
+struct loose_name {
+    char text[NAME_MAX + 1];
+};
+
+static struct loose_name
+loose_name(const char *name)
+{
+    struct loose_name loose;
+    snprintf(loose.text, sizeof(loose.text), "%s" LOOSE_SUFFIX, name);
+    return loose;
+}
+
+static enum status
+rename_link(struct vfs *vfs, const char *dir, const char *from, const char *to,
+            struct diag *diag)
+{
+    char from_path[PATH_MAX], to_path[PATH_MAX];
+    snprintf(from_path, sizeof(from_path), "%s/%s", dir, from);
+    snprintf(to_path, sizeof(to_path), "%s/%s", dir, to);
+    TRY(vfs_rename(vfs, from_path, to_path, diag));
+    return vfs_sync_dir(vfs, dir, diag);
+}
+
+static enum status
+remove_link_file(struct vfs *vfs, const char *dir, const char *name, struct diag *diag)
+{
+    char path[PATH_MAX];
+    snprintf(path, sizeof(path), "%s/%s", dir, name);
+    TRY(vfs_remove(vfs, path, diag));
+    return vfs_sync_dir(vfs, dir, diag);
+}
+
+/* A folder with files in it stays. */
+static enum status
+remove_loose(struct vfs *vfs, const char *dir, const char *name, struct diag *diag)
+{
+    struct folder_path folder;
+    if (folder_link_read(vfs, dir, name, &folder, NULL) == STATUS_OK) {
+        STATUS_IGNORED(vfs_remove(vfs, folder.text, NULL));
+        STATUS_IGNORED(vfs_sync_dir(vfs, folder_location(&folder).text, NULL));
+    }
+    return remove_link_file(vfs, dir, name, diag);
+}
+
 /* ---- making ---- */
 
 /* `salt` tells apart the callers that have one seed and one clock. */
 static enum status
-make_folder(const struct env *env, const char *location, const char *salt,
-            struct folder_path *folder_out, struct diag *diag)
+choose_folder(const struct env *env, const char *location, const char *salt,
+              struct folder_path *folder_out, struct diag *diag)
 {
     if (location[0] != '/' || strlen(location) > FOLDER_LOCATION_MAX) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
@@ -54,24 +104,30 @@ make_folder(const struct env *env, const char *location, const char *salt,
         snprintf(folder_out->text, sizeof(folder_out->text), "%s/" FOLDER_PREFIX "%016" PRIx64,
                  location, number++);
     } while (vfs_sync_dir(env->vfs, folder_out->text, NULL) == STATUS_OK); /* it exists */
-    return vfs_make_dir(env->vfs, folder_out->text, diag);
+    return STATUS_OK;
+}
+
+static enum status
+make_and_link(struct vfs *vfs, const char *dir, const char *name,
+              const struct folder_path *folder, struct diag *diag)
+{
+    char line[FOLDER_PATH_BYTES + 1];
+    struct loose_name loose = loose_name(name);
+    int length = snprintf(line, sizeof(line), "%s\n", folder->text);
+    TRY(vfs_write_file(vfs, dir, loose.text, line, (size_t)length, diag));
+    TRY(vfs_make_dir(vfs, folder->text, diag));
+    TRY(vfs_sync_dir(vfs, folder_location(folder).text, diag));
+    return rename_link(vfs, dir, loose.text, name, diag);
 }
 
 enum status
 folder_link_create(const struct env *env, const char *dir, const char *name,
                    const char *location, struct folder_path *folder_out, struct diag *diag)
 {
-    char line[FOLDER_PATH_BYTES + 1];
-    TRY(make_folder(env, location, dir, folder_out, diag));
-    int length = snprintf(line, sizeof(line), "%s\n", folder_out->text);
-    enum status status = vfs_sync_dir(env->vfs, location, diag);
-    if (status == STATUS_OK) {
-        status = vfs_write_file(env->vfs, dir, name, line, (size_t)length, diag);
-    }
-    struct folder_path linked;
-    if (status != STATUS_OK &&
-        folder_link_read(env->vfs, dir, name, &linked, NULL) == STATUS_NOT_FOUND) {
-        STATUS_IGNORED(vfs_remove(env->vfs, folder_out->text, NULL)); /* it is empty */
+    TRY(choose_folder(env, location, dir, folder_out, diag));
+    enum status status = make_and_link(env->vfs, dir, name, folder_out, diag);
+    if (status != STATUS_OK) {
+        STATUS_IGNORED(remove_loose(env->vfs, dir, loose_name(name).text, NULL));
     }
     return status;
 }
@@ -135,45 +191,64 @@ enum status
 folder_try_location(const struct env *env, const char *location, struct diag *diag)
 {
     struct folder_path folder;
-    TRY(make_folder(env, location, "trial", &folder, diag));
+    TRY(choose_folder(env, location, "trial", &folder, diag));
+    TRY(vfs_make_dir(env->vfs, folder.text, diag));
     enum status status = vfs_write_file(env->vfs, folder.text, LOCK_NAME, "\n", 1, diag);
     STATUS_IGNORED(empty_folder(env->vfs, &folder, NULL)); /* what stays does no harm */
     STATUS_IGNORED(vfs_remove(env->vfs, folder.text, NULL));
     return status;
 }
 
-/* The link goes after the files, so that a crash leaves no data without a link, and before the
- * folder, so that a crash leaves no link that looks like a missing volume. */
+/* The link comes loose after the files are gone, so that a crash leaves no data without a link,
+ * and before the folder is, so that a crash leaves no link that looks like a missing volume. */
 enum status
 folder_link_remove(struct vfs *vfs, const char *dir, const char *name, struct diag *diag)
 {
     struct folder_path folder;
     struct vfs_file *lock = NULL;
-    struct removal link = {.vfs = vfs, .dir = dir, .diag = diag};
     bool is_ours = folder_link_read(vfs, dir, name, &folder, NULL) == STATUS_OK &&
                    folder_lock(vfs, &folder, &lock, NULL) == STATUS_OK &&
                    folder_claim(lock, dir, name, &folder, NULL) == STATUS_OK;
     enum status status = is_ours ? empty_folder(vfs, &folder, diag) : STATUS_OK;
     vfs_close(lock);
     TRY(status);
-    remove_file(&link, name);
-    TRY(link.status);
-    TRY(vfs_sync_dir(vfs, dir, diag));
-    if (is_ours) {
-        STATUS_IGNORED(vfs_remove(vfs, folder.text, NULL)); /* it is empty */
+    if (!is_ours) {
+        return remove_link_file(vfs, dir, name, diag);
     }
-    return STATUS_OK;
+    TRY(rename_link(vfs, dir, name, loose_name(name).text, diag));
+    return remove_loose(vfs, dir, loose_name(name).text, diag);
+}
+
+static bool
+has_suffix(const char *name, const char *suffix)
+{
+    const char *dot = strrchr(name, '.');
+    return dot != NULL && strcmp(dot, suffix) == 0;
 }
 
 static void
 remove_if_link(void *arg, const char *name)
 {
     struct removal *removal = arg;
-    const char *suffix = strrchr(name, '.');
-    if (removal->status == STATUS_OK && suffix != NULL &&
-        strcmp(suffix, FOLDER_LINK_SUFFIX) == 0) {
+    if (removal->status == STATUS_OK && has_suffix(name, FOLDER_LINK_SUFFIX)) {
         removal->status = folder_link_remove(removal->vfs, removal->dir, name, removal->diag);
     }
+}
+
+static void
+remove_if_loose(void *arg, const char *name)
+{
+    struct removal *removal = arg;
+    if (has_suffix(name, LOOSE_SUFFIX)) {
+        STATUS_IGNORED(remove_loose(removal->vfs, removal->dir, name, NULL));
+    }
+}
+
+void
+folder_links_tidy(struct vfs *vfs, const char *dir)
+{
+    struct removal removal = {.vfs = vfs, .dir = dir};
+    STATUS_IGNORED(vfs_list(vfs, dir, remove_if_loose, &removal, NULL));
 }
 
 enum status
@@ -181,6 +256,7 @@ folder_links_remove(struct vfs *vfs, const char *dir, struct diag *diag)
 {
     struct removal removal = {.vfs = vfs, .dir = dir, .diag = diag};
     struct diag listing = {0};
+    folder_links_tidy(vfs, dir);
     enum status status = vfs_list(vfs, dir, remove_if_link, &removal, &listing);
     return status == STATUS_OK || status == STATUS_NOT_FOUND
                ? removal.status

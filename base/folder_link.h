@@ -4,9 +4,9 @@
  * an operator may edit it while no server runs. Each folder has a random name, so any number of
  * directories can have folders in one location.
  *
- * Promises: a durable link names a durable folder. A crash may leave an empty folder without a
- *           link. Nothing is removed from a folder that another process has locked, or whose
- *           name this module cannot have chosen.
+ * Promises: a durable link names a durable folder. A crash leaves no folder that its
+ *           directory cannot find. Nothing is removed from a folder that another process has
+ *           locked, or whose name this module cannot have chosen.
  * Thread:   one at a time for each directory.
  * See:      docs/format/pages.md.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -44,3 +44,5 @@ MUST_CHECK enum status folder_link_remove(struct vfs *vfs, const char *dir, cons
                                           struct diag *diag);
 /* The same for all links in `dir`, which may be missing. */
 MUST_CHECK enum status folder_links_remove(struct vfs *vfs, const char *dir, struct diag *diag);
+/* Removes the empty folders that a crash has left while links of `dir` were made or removed. */
+void folder_links_tidy(struct vfs *vfs, const char *dir);

@@ -210,7 +210,7 @@ static enum status
 open_store(struct node *node, struct diag *diag)
 {
     const struct settings *settings = &node->settings;
-    TRY(restore_install_resume(&node->env, settings->paths_data_dir, diag));
+    TRY(restore_before_start(&node->env, settings->paths_data_dir, diag));
     TRY(data_key_open(&node->env, settings, &node->env.cipher, diag));
     if (node->audit != NULL && !identity_exists(&node->env, settings->paths_data_dir)) {
         audit_new_directory(node);

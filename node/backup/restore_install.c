@@ -49,11 +49,12 @@ remove_old_files(struct env *env, const char *dir, struct diag *diag)
     static const struct {
         const char *name;
         bool is_history;
-    } files[] = {{"counts-relations", false}, {"counts-statements", false},
-                 {"counts-advice", false},    {"counts-database", false},
-                 {"last-logins", false},      {"log-to-archive", false},
-                 {"schedule", false},         {"capacity", true},
-                 {"failed-logins", true},     {"key", false}};
+    } files[] = {{"counts-relations", false},  {"counts-statements", false},
+                 {"counts-advice", false},     {"counts-database", false},
+                 {"last-logins", false},       {"log-to-archive", false},
+                 {"schedule", false},          {"capacity", true},
+                 {"failed-logins", true},      {"key", false},
+                 {RESTORE_REQUEST_NAME, false}};
     bool has_new_key = exists(dir, RESTORE_STAGE_DIR "/key") || exists(dir, "key");
     for (size_t i = 0; i < ARRAY_SIZE(files); i++) {
         if ((has_new_key || !files[i].is_history) && exists(dir, files[i].name)) {
@@ -81,21 +82,34 @@ remove_old_data(struct env *env, const char *dir, struct diag *diag)
     return restore_mark_write(env, dir, RESTORE_MOVING, diag);
 }
 
+enum status
+restore_stage_remove(struct env *env, const char *data_dir, struct diag *diag)
+{
+    struct data_path stage = path_in(data_dir, RESTORE_STAGE_DIR);
+    TRY(folder_links_remove(env->vfs, path_in(stage.text, "pages").text, diag));
+    TRY(remove_contents(stage.text, NULL, diag));
+    (void)rmdir(stage.text); /* it may be a volume of its own */
+    return STATUS_OK;
+}
+
+/* Small files are copied, because the stage may be a volume of its own. */
 static enum status
 move_new_data(struct env *env, const char *dir, struct diag *diag)
 {
+    static const char *const files[] = {"key", RESTORE_REQUEST_NAME};
     struct data_path stage = path_in(dir, RESTORE_STAGE_DIR);
     TRY(arrival_move(env, dir, RESTORE_STAGE_DIR "/pages", "pages", diag));
-    if (exists(stage.text, "key")) {
-        TRY(vfs_rename(env->vfs, path_in(stage.text, "key").text, path_in(dir, "key").text,
-                       diag));
-        TRY(vfs_sync_dir(env->vfs, dir, diag));
+    for (size_t i = 0; i < ARRAY_SIZE(files); i++) {
+        if (exists(stage.text, files[i])) {
+            TRY(vfs_copy(env->vfs, path_in(stage.text, files[i]).text,
+                         path_in(dir, files[i]).text, diag));
+        }
     }
+    TRY(vfs_sync_dir(env->vfs, dir, diag));
     if (!exists(dir, "pages/root")) {
         return refuse_unfinished(dir, diag);
     }
-    TRY(remove_contents(stage.text, NULL, diag));
-    (void)rmdir(stage.text); /* it may be a volume of its own */
+    TRY(restore_stage_remove(env, dir, diag));
     return restore_mark_write(env, dir, RESTORE_COMPLETE, diag);
 }
 
@@ -123,4 +137,49 @@ restore_install_resume(struct env *env, const char *data_dir, struct diag *diag)
     TRY(move_new_data(env, data_dir, diag));
     log_info(env->log, "node", "an interrupted restore was finished");
     return STATUS_OK;
+}
+
+/* ---- the start of a server ---- */
+
+static void
+note_content(void *has_content, const char *name)
+{
+    *(bool *)has_content |= strcmp(name, "lost+found") != 0;
+}
+
+static void
+report_stage(struct env *env, const char *dir)
+{
+    bool has_content = false;
+    STATUS_IGNORED(vfs_list(env->vfs, path_in(dir, RESTORE_STAGE_DIR).text, note_content,
+                            &has_content, NULL));
+    if (!has_content) {
+        return;
+    }
+    bool is_empty = !identity_exists(env, dir) && !exists(dir, "pages/root");
+    log_write(
+        env->log, is_empty ? LOG_ERROR : LOG_WARNING, "node",
+        "a restore into \"%s\" was interrupted and has restored nothing: this node starts "
+        "%s. To restore, stop it and run rusty-db-restore again, with --force",
+        dir, is_empty ? "WITHOUT ANY DATA" : "with the data that it had before");
+}
+
+enum status
+restore_before_start(struct env *env, const char *data_dir, struct diag *diag)
+{
+    struct diag failure = {0};
+    TRY(restore_install_resume(env, data_dir, diag));
+    bool is_mark_unreadable = exists(data_dir, "raft/" RESTORE_MARK_NAME) &&
+                              restore_mark_read(env, data_dir) != RESTORE_COMPLETE;
+    if (exists(data_dir, RESTORE_STAGE_DIR) &&
+        !is_mark_unreadable) { /* else it may be needed */
+        report_stage(env, data_dir);
+        if (restore_stage_remove(env, data_dir, &failure) != STATUS_OK) {
+            log_warning(env->log, "node", "the files of that restore stay: %s",
+                        failure.message);
+        }
+    }
+    return exists(data_dir, RESTORE_REQUEST_NAME)
+               ? vfs_remove(env->vfs, path_in(data_dir, RESTORE_REQUEST_NAME).text, diag)
+               : STATUS_OK;
 }

@@ -1,10 +1,10 @@
 /* restore_install.h: restored data takes the place of what a data directory has.
  *
- * Promises: once the first mark is durable, the directory is that of the backup. If
- *           rusty-db-restore is killed then, the next program that opens the directory does
- *           the remaining steps.
+ * Promises: until the first mark is durable, the directory is what it was, also if it was
+ *           empty. From then on it is that of the backup. If rusty-db-restore is killed then,
+ *           the next program that opens the directory does the remaining steps.
  * Thread:   one at a time; the caller holds the lock of the directory.
- * See:      cluster/membership/restore_mark.h, docs/format/backup.md.
+ * See:      cluster/membership/restore_mark.h, docs/format/backup.md, ADR 0083.
  *
  *   data/restoring/ is complete --> mark REMOVING --> the old files go --> mark MOVING
  *                               --> the new files move in --> mark COMPLETE
@@ -15,11 +15,21 @@
 #include "base/status.h"
 
 #define RESTORE_STAGE_DIR "restoring" /* below the data directory */
+/* What rusty-db-restore was asked for. The file is in the stage, and then in the data directory
+ * until a server starts there. */
+#define RESTORE_REQUEST_NAME "restored-from"
 
-/* The stage has durable pages/ and, if they are encrypted, their key. */
+/* The stage has its request, durable pages/ and, if they are encrypted, their key. */
 MUST_CHECK enum status restore_install(struct env *env, const char *data_dir,
                                        struct diag *diag);
 /* Finishes an installation that was interrupted, if there is one. Fails for a directory whose
  * restore has left no whole data. Call it before anything in the directory is read. */
 MUST_CHECK enum status restore_install_resume(struct env *env, const char *data_dir,
                                               struct diag *diag);
+/* Removes the stage, with the folders of its tablespaces. Not while it is being installed. */
+MUST_CHECK enum status restore_stage_remove(struct env *env, const char *data_dir,
+                                            struct diag *diag);
+/* For a server that starts: restore_install_resume(). Then a stage that was never installed is
+ * reported in the log and removed, and the request is forgotten. */
+MUST_CHECK enum status restore_before_start(struct env *env, const char *data_dir,
+                                            struct diag *diag);

@@ -235,6 +235,7 @@ enum status
 slots_find_files(struct slots *slots, struct diag *diag)
 {
     struct listing listing = {.slots = slots, .diag = diag};
+    folder_links_tidy(slots->vfs, slots->dir);
     TRY(vfs_list(slots->vfs, slots->dir, see_link, &listing, diag));
     for (unsigned i = 0; i < atomic_load(&slots->area_end) && listing.status == STATUS_OK;
          i++) {

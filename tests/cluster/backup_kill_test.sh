@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
-# backup_kill_test.sh [--rounds N]: kill -9 of a backup, of the node behind it, or of a restore at each of its steps
-# that change a name, leaves a directory that starts with the old or the new data; and the command can be repeated.
-# The long form adds N kills at random moments of backups, and N of restores.
+# backup_kill_test.sh [--rounds N]: kill -9 of a backup, of the node behind it, or of a restore at the steps
+# that change a name, leaves a directory that starts with what it had or with the new data; and the command can be repeated.
+# The restore has all that one can have: encryption, a tablespace, an incremental backup, and log up to a target.
+# The long form adds N kills at random moments of backups, N of restores, and one at each step, write and sync of a restore.
 source "$(dirname "$0")/backup_lib.sh"
-rounds=${2:-3}
-DATA=$DIR/n1/data
+rounds=${2:-2}
+DATA=$DIR/n1/data VOLUME=$WORK/volume LOG=$DIR/n1/logs/rustydb.log
 up 1
-fill "$P" 3000
+fill "$P" 300
 running() { [ "$(sql "$P" "SELECT count(*) FROM v_backup_history WHERE status = 'in_progress'")" = "$1" ]; }
 slow_backup() {
     rusty-db-backup --type full --output "$B/full" --max-rate 1 >/dev/null 2>&1 &
@@ -46,72 +47,119 @@ for ((kills = 0; kills < ${2:-0}; )); do
     equal "files" again "$(ls "$B")"
 done
 must "$P" "DROP TABLE ballast"
+ok rusty-db-backup --type full --output "$WORK/plain"
+stop_all
+mkdir "$VOLUME" "$B/log"
+new_key >"$WORK/master.key"
+configure n1 storage 'encryption_enabled = true' "encryption_key_file = \"$WORK/master.key\""
+configure n1 wal "archive_command = \"cp %p $B/log/%f\""
+ok rusty-db-restore --input "$WORK/plain" --data-dir "$DATA" --force
+up_again
+must "$P" "CREATE TABLESPACE other LOCATION '$VOLUME'"
 ok rusty-db-backup --type full --output "$B/full"
-new=$(info "$B/full" state_hash)
+must "$P" "ALTER TABLE t SET TABLESPACE other"
+ok rusty-db-backup --type incremental --output "$B/more"
+must "$P" "DELETE FROM t WHERE id > 200"
+IFS='|' read -r position new < <(must "$P" 'SELECT log_position, state_hash FROM v_state_hash')
 must "$P" "DELETE FROM t WHERE id > 5"
 old=$(state_hash "$P")
 stop_all
-cp -a "$DATA" "$WORK/old"
+sed -i /^archive_command/d "$DIR/n1/conf/rustydb.toml"
 
-restore=(rusty-db-restore --input "$B/full" --data-dir "$DATA" --force)
-put_old_back() { rm -rf "$DATA" && cp -al "$WORK/old" "$DATA"; }
-# Links are enough while no server starts: a restore changes no file in place.
-unshare_files() { cp -a "$DATA" "$DATA.copy" && rm -r "$DATA" && mv "$DATA.copy" "$DATA"; }
+# A state is the data directory with the volume. Links are enough while no server starts: a restore changes no file in place.
+save() { rm -rf "${WORK:?}/$1" && mkdir "$WORK/$1" && cp -al "$DATA" "$VOLUME" "$WORK/$1"; }
+put_back() { rm -rf "$DATA" "$VOLUME" && cp "-a${2-l}" "$WORK/$1/data" "$DATA" && cp "-a${2-l}" "$WORK/$1/volume" "$VOLUME"; }
+save old
+mkdir -p "$WORK/empty/data" "$WORK/empty/volume"
+
+restore=(rusty-db-restore --input "$B/more" --data-dir "$DATA" --archive-dir "$B/log" --recovery-target-position "$position")
+has_no_leftovers() {
+    equal "folders on the volume" "$(cat "$DATA"/pages/*.link 2>/dev/null)" "$(find "$VOLUME" -mindepth 1 -maxdepth 1)"
+    [ ! -e "$DATA/restoring" ] || fail "the stage is left"
+}
+restores() { ok "${restore[@]}" "$@" && said "state hash $new" && has_no_leftovers; }
 answers_or_ended() { answers "$P" || ! kill -0 "$1"; }
+# starts_whole BEFORE: a server starts on the new data, or on what the directory had: `old` or `empty`.
 starts_whole() {
-    unshare_files
+    local server hash staged
+    staged=$(ls "$DATA/restoring" 2>/dev/null)
+    : >"$LOG"
     rusty-db-server --home "$DIR/n1" >"$WORK/said" 2>&1 &
-    local server=$! hash
+    server=$!
     HELPERS+=("$server")
     wait_for 60 answers_or_ended $server
     hash=$(sql "$P" 'SELECT state_hash FROM v_state_hash') || fail "the directory does not start: $(cat "$WORK/said")"
-    [ "$hash" = "$old" ] || [ "$hash" = "$new" ] || fail "a mixture has started"
+    if [ "$hash" = "$new" ]; then
+        equal rows 200 "$(must "$P" 'SELECT count(words) FROM t')"
+    elif [ "$1" = old ]; then
+        equal "state hash" "$old" "$hash"
+        equal rows 5 "$(must "$P" 'SELECT count(words) FROM t')"
+        [ -z "$staged" ] || grep -q 'starts with the data that it had before' "$LOG" || fail "the log does not warn"
+    else
+        equal "the table" 42P01 "$(sqlstate_of "$P" 'TABLE t')"
+        [ -z "$staged" ] || grep -q 'starts WITHOUT ANY DATA.*--force' "$LOG" || fail "the log does not warn"
+    fi
     kill -9 $server
     wait $server 2>/dev/null
+    has_no_leftovers
+}
+# recovers BEFORE [OPTION]: the same command is repeated at once; or a server starts, after which it takes --force.
+recovers() {
+    save killed
+    restores "${@:2}"
+    put_back killed ''
+    starts_whole "$1"
+    restores --force
 }
 # is_killed_at CALL NUMBER COMMAND...: false if the command has ended before that system call.
 is_killed_at() {
     strace -fo /dev/null -e "inject=/^$1:signal=KILL:when=$2" "${@:3}" >"$WORK/said" 2>&1 &
     ! wait $! 2>/dev/null
 }
-
-say "a restore, at each step"
-steps=0
-for call in rename unlink; do
-    for ((n = 1; ; n++)); do
-        put_old_back
-        is_killed_at $call $n "${restore[@]}" || break
-        [ $n -lt 50 ] || { cat "$WORK/said" >&2; fail "the restore never ends"; }
-        # The command is repeated once at a directory that no server has seen, and once after a start.
-        rm -rf "$WORK/killed" && cp -al "$DATA" "$WORK/killed"
-        ok rusty-db-restore --input "$B/full" --data-dir "$WORK/killed" --force
-        starts_whole
-        ok "${restore[@]}"
-        steps=$((steps + 1))
+# kill_at_each CALLS BEFORE [OPTION]: a call written as unlink/4 is taken each fourth time, from a random one on.
+kill_at_each() {
+    local call n stride steps=0
+    for call in $1; do
+        IFS=/ read -r call stride <<<"$call"
+        for ((n = 1 + RANDOM % ${stride:=1}; ; n += stride)); do
+            put_back "$2"
+            is_killed_at "$call" $n "${restore[@]}" "${@:3}" || break
+            [ $n -lt 500 ] || { cat "$WORK/said" >&2; fail "the restore never ends"; }
+            recovers "${@:2}"
+            steps=$((steps + 1))
+        done
     done
-done
-[ $steps -ge 8 ] || fail "only $steps steps were interrupted"
-grep -q 'an interrupted restore was finished' "$DIR/n1/logs/rustydb.log" || fail "no start has finished a restore"
+    [ $steps -ge 5 ] || fail "only $steps steps were interrupted"
+    say "  $steps steps"
+}
+more_calls=${1:+mkdir rmdir unlink rename pwrite ftruncate fsync fdatasync}
 
-say "without old data to fall back on, no empty database starts"
-put_old_back
-is_killed_at unlink 3 "${restore[@]}" && rm -r "$DATA/restoring" || fail "no restore was under way"
-refused 'has not finished' rusty-db-server --home "$DIR/n1"
-ok "${restore[@]}"
-rm -r "$DATA"
-is_killed_at rename 2 rusty-db-restore --input "$B/full" --data-dir "$DATA" || fail "no restore was under way"
-refused 'has not finished' rusty-db-server --home "$DIR/n1"
-ok rusty-db-restore --input "$B/full" --data-dir "$DATA"
+say "a restore over a database"
+kill_at_each "${more_calls:-unlink/5 rename/4}" old --force
+say "a restore into an empty directory"
+kill_at_each "${more_calls:-rename} exit_group" empty
 
-say "and at $rounds random moments, after $steps steps"
+say "only the same restore is repeated without --force, and only until a server starts"
+refused --force "${restore[@]:0:5}"
+put_back killed ''
+starts_whole empty
+refused --force "${restore[@]}"
+
+say "no server starts on half of the old data"
+put_back old
+is_killed_at unlink 3 "${restore[@]}" --force && rm -r "$DATA/restoring" || fail "no restore was under way"
+refused 'has not finished' rusty-db-server --home "$DIR/n1"
 took_us ok "${restore[@]}"
+
+say "at $rounds random moments"
 for ((kills = 0; kills < rounds; )); do
-    put_old_back
-    "${restore[@]}" >/dev/null 2>&1 &
+    if ((kills % 2)); then before=(old --force); else before=(empty); fi
+    put_back "${before[0]}"
+    "${restore[@]}" "${before[@]:1}" >/dev/null 2>&1 &
     sleep_part_of "$TOOK_US"
     if kill_was_in_time $! || [ $# = 0 ]; then kills=$((kills + 1)); fi
-    starts_whole
-    ok "${restore[@]}" --verify
+    recovers "${before[@]}"
 done
+restores --verify
 up_again
 wait_for 20 has_hash "$P" "$new"

@@ -151,6 +151,7 @@ move__power_goes_at_any_step__loses_nothing_and_goes_on(void **state)
             fixture_crash(f, POOL_PAGES);
             expect_content(f, space);
             assert_true(move_to_first(f, space));
+            assert_int_equal(folders_in(f, "/first"), 1);
             assert_int_equal(bytes_in(f->pages, FIRST), ALL_BYTES);
             fixture_check(f);
             fixture_teardown(state);
