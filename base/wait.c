@@ -52,6 +52,7 @@ waiter_wait(struct waiter *waiter, int64_t deadline_ns)
     mutex_lock(&waiter->mu);
     int64_t until_ns = MIN(deadline_ns, waiter->limit_ns);
     bool in_time = true;
+    atomic_store_explicit(&waiter->sleeps, true, memory_order_relaxed);
     while (!settled(waiter) && in_time) {
         if (until_ns == WAIT_FOREVER) {
             cond_wait(&waiter->changed, &waiter->mu);
@@ -59,6 +60,7 @@ waiter_wait(struct waiter *waiter, int64_t deadline_ns)
             in_time = cond_wait_until(&waiter->changed, &waiter->mu, until_ns);
         }
     }
+    atomic_store_explicit(&waiter->sleeps, false, memory_order_relaxed);
     if (!settled(waiter) && waiter->limit_ns <= deadline_ns) {
         atomic_store(&waiter->cancelled, CANCEL_TIMEOUT);
     }

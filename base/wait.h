@@ -37,6 +37,7 @@ struct waiter {
     struct cond changed;
     bool woken;             /* guarded by mu */
     _Atomic(int) cancelled; /* enum cancel_reason; written under mu, read anywhere */
+    _Atomic(bool) sleeps;   /* in waiter_wait(); read anywhere */
     /* the waiter's own thread: */
     int64_t limit_ns; /* of the statement, monotonic; WAIT_FOREVER: none */
     unsigned checks;  /* since the last reset */

@@ -31,10 +31,11 @@ checkpoint_waits_begin(struct checkpoint_waits *waits)
 }
 
 void
-checkpoint_waits_end(struct checkpoint_waits *waits, enum status status,
-                     const struct diag *diag)
+checkpoint_waits_end(struct node *node, enum status status, const struct diag *diag)
 {
+    struct checkpoint_waits *waits = &node->upkeep.checkpoint_waits;
     mutex_lock(&waits->mu);
+    waiter_reset_cancel(&node->upkeep.workers[UPKEEP_CHECKPOINT].waiter);
     LIST_EACH(it, &waits->served)
     {
         struct request *request = LIST_ITEM(it, struct request, link);
@@ -49,8 +50,9 @@ checkpoint_waits_end(struct checkpoint_waits *waits, enum status status,
 
 /* The request is in no list afterwards. */
 static enum status
-await(struct checkpoint_waits *waits, struct request *request)
+await(struct node *node, struct request *request)
 {
+    struct checkpoint_waits *waits = &node->upkeep.checkpoint_waits;
     enum status status = STATUS_OK;
     mutex_lock(&waits->mu);
     while (status == STATUS_OK && !request->is_done) {
@@ -58,7 +60,11 @@ await(struct checkpoint_waits *waits, struct request *request)
         status = waiter_wait(request->waiter, WAIT_FOREVER);
         mutex_lock(&waits->mu);
     }
+    bool was_wanted = !list_empty(&waits->served);
     list_remove(&request->link);
+    if (was_wanted && list_empty(&waits->served)) {
+        waiter_cancel(&node->upkeep.workers[UPKEEP_CHECKPOINT].waiter);
+    }
     mutex_unlock(&waits->mu);
     return status;
 }
@@ -79,7 +85,7 @@ checkpoint_wait(struct node *node, struct waiter *waiter, struct diag *diag)
     list_push_back(&waits->asking, &request.link);
     mutex_unlock(&waits->mu);
     upkeep_call(node, UPKEEP_CHECKPOINT);
-    if (await(waits, &request) != STATUS_OK) {
+    if (await(node, &request) != STATUS_OK) {
         return waiter_report_cancel(waiter, diag);
     }
     if (request.status != STATUS_OK) {

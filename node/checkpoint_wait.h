@@ -1,8 +1,9 @@
 /* checkpoint_wait.h: statements that wait for a checkpoint.
  *
- * Promises: a checkpoint cannot stop half way, and may take minutes. So the checkpoint thread
+ * Promises: statements that ask at the same time share one checkpoint. So the checkpoint thread
  *           takes it, and a statement only waits, which a cancel or a timeout ends at once.
- *           Statements that ask at the same time share one checkpoint.
+ *           When the last of them has left, the checkpoint stops writing pages, unless the node
+ *           needed one anyway.
  * Thread:   checkpoint_wait() on a session's or a job's; the rest as it says.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
@@ -27,5 +28,4 @@ MUST_CHECK enum status checkpoint_wait(struct node *node, struct waiter *waiter,
 /* The checkpoint thread, before a checkpoint. True: a statement waits for it. */
 bool checkpoint_waits_begin(struct checkpoint_waits *waits);
 /* The checkpoint thread, after it. */
-void checkpoint_waits_end(struct checkpoint_waits *waits, enum status status,
-                          const struct diag *diag);
+void checkpoint_waits_end(struct node *node, enum status status, const struct diag *diag);

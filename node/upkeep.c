@@ -38,6 +38,10 @@ take_checkpoint(struct node *node, bool is_timed, struct diag *diag)
                      1);
     rewind_keep_root(node);
     enum status status = store_checkpoint(node->store, &result, diag);
+    if (status == STATUS_CANCELLED) {
+        log_info(&node->log, "storage", "a checkpoint was cancelled");
+        return status;
+    }
     atomic_store(&node->upkeep.checkpoint_failed, status != STATUS_OK);
     const char *failure = status == STATUS_OK ? NULL
                           : diag == NULL      ? status_name(status)
@@ -257,8 +261,10 @@ checkpoint_run(void *arg)
             } else {
                 status = jobs_checkpoint(node, is_asked, &diag);
             }
-            checkpoint_waits_end(&upkeep->checkpoint_waits, status, &diag);
-            last_ns = clock_monotonic_ns(node->env.clock);
+            checkpoint_waits_end(node, status, &diag);
+            if (status != STATUS_CANCELLED) {
+                last_ns = clock_monotonic_ns(node->env.clock);
+            }
         }
     }
 }

@@ -23,16 +23,14 @@ job__copy_text(char copy[JOB_TEXT_BYTES], const char *text)
 /* ---- pace ---- */
 
 /* How many times as long as it has worked the job rests. Work that holds writers up, or that
- * keeps up with them, never rests. A checkpoint hurries when the node is stopping. */
+ * keeps up with them, never rests. */
 static int64_t
 rests_per_work(const struct job *job)
 {
     bool rests;
     switch (job->work.kind) {
     case WORK_CHECKPOINT:
-        return waiter_cancelled(job->waiter) ? 0
-               : job->origin == JOB_OF_NODE  ? RESTS_ON_ALL_NODES
-                                             : RESTS_ON_ONE_NODE;
+        return job->origin == JOB_OF_NODE ? RESTS_ON_ALL_NODES : RESTS_ON_ONE_NODE;
     case WORK_VACUUM:
         rests = job->origin != JOB_OF_NODE;
         break;
@@ -72,14 +70,16 @@ rest_if_busy(struct progress *progress)
     if (rest_ns > 0) {
         thread_sleep_us(MIN(rest_ns, REST_NS_MAX) / 1000);
     }
+    if (job->turn != NULL) {
+        turn__give_way(job->turn);
+    }
     job->rested_ns = clock_monotonic_ns(clock);
 }
 
 /* ---- progress ---- */
 
-/* Some work is only a wait for a duty of the node, which runs as another job. */
-static const struct job *
-doer_of(const struct job *job)
+const struct job *
+job__doer(const struct job *job)
 {
     enum work_kind kind = job->work.kind;
     enum upkeep_duty duty = kind == WORK_CHECKPOINT    ? UPKEEP_CHECKPOINT
@@ -107,7 +107,7 @@ job__work_share(const struct job *job)
                              [PHASE_CATCHING_UP] = {0.95, 0.95}, [PHASE_WRITING] = {0, 0.9},
                              [PHASE_MOVING] = {0, 0.95},         [PHASE_VERIFYING] = {0, 0.2},
                              [PHASE_RESTORING] = {0.2, 0.95}};
-    job = doer_of(job);
+    job = job__doer(job);
     int phase = atomic_load(&job->progress.phase);
     double done = (double)atomic_load(&job->progress.done);
     double total = (double)atomic_load(&job->progress.total);
@@ -281,6 +281,7 @@ job__finish(struct job *job, const struct diag *failure)
     mutex_lock(&jobs->mu);
     UNUSED(job__own_share(job));
     job->waiter = NULL;
+    job->claim = CLAIM_NONE;
     job->work = (struct work){0};
     buf_deinit(&job->statements);
     job__end_part(job, &job->parts[0], status, failure == NULL ? NULL : failure->message);

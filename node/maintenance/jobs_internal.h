@@ -14,7 +14,7 @@
 #include "node/node_internal.h"
 
 #define JOB_TEXT_BYTES 256
-#define WORKERS_MAX 8
+#define WORKERS_MAX 14
 #define JOB_SECOND_NS ((int64_t)1000 * 1000 * 1000)
 #define JOB_ANSWER_MS 2000
 
@@ -26,6 +26,8 @@ enum job_origin {
     JOB_OF_TURN,  /* the same after turn_try(); kept also if it is completed */
     JOB_OF_OTHER, /* a piece of another node's or thread's job; never listed */
 };
+
+enum job_claim { CLAIM_NONE, CLAIM_WANTS, CLAIM_HOLDS }; /* to this node's turn */
 
 struct job_part {
     char node[NODE_NAME_MAX];
@@ -52,14 +54,16 @@ struct job {
     bool cancel_wanted;
     bool only_waits;  /* its statement is committed, and the nodes need it no more */
     struct work work; /* in hand on this node */
+    enum job_claim claim;
     struct job_step statement, stage, piece;
     unsigned part_count;
     struct job_part parts[CLUSTER_MEMBERS_MAX];
     /* of a job for the runner; set before it is queued */
     char user[DIAG_NAME_MAX]; /* "": the node itself */
     struct buf statements;
-    /* its own thread: see rest_if_busy() */
-    int64_t rested_ns, busy_ns;
+    /* its own thread */
+    struct turn *turn;          /* that it holds; NULL: none */
+    int64_t rested_ns, busy_ns; /* see rest_if_busy() */
     uint64_t seen_index;
 };
 
@@ -85,7 +89,7 @@ struct work_report {
     enum work_state state;
     double share;
     struct work_result result;
-    char failure[JOB_TEXT_BYTES];
+    char message[JOB_TEXT_BYTES]; /* the failure; or for whom the work waits, if it does */
 };
 
 struct job_worker {
@@ -110,7 +114,6 @@ struct routine_state {
 
 /* What a duty shows the other nodes: see turns.c. */
 struct turn_state {
-    bool wants, works;
     bool has_looked;          /* its thread runs */
     uint64_t looked_position; /* the log up to here has left it no work that it can do */
 };
@@ -124,10 +127,11 @@ struct jobs {
     uint64_t last_ms; /* in the newest id */
     struct job_worker workers[WORKERS_MAX];
     struct routine_state routines[ROUTINE_COUNT];
-    struct turn_state turns[TURN_KINDS];
-    int64_t turn_ended_ns;   /* this node's last one; 0: it has had none */
-    int64_t analyze_from_us; /* wall clock: the interval of auto-analyze counts from here */
-    bool schedule_is_stored; /* the runner's */
+    struct turn_state turns[TURN_DUTIES];
+    unsigned turn_holder_count; /* jobs; without those that still ask for the second time */
+    int64_t turn_ended_ns;      /* this node's last one; 0: it has had none */
+    int64_t analyze_from_us;    /* wall clock: the interval of auto-analyze counts from here */
+    bool schedule_is_stored;    /* the runner's */
 };
 
 /* ---- jobs.c ---- */
@@ -143,6 +147,9 @@ void job__begin_stage(struct job *job, size_t work_count);
 void job__begin_work(struct job *job, struct work work);
 void job__finish(struct job *job, const struct diag *failure); /* takes job */
 void job__delete(struct job *job);                             /* under jobs.mu */
+/* Under jobs.mu. Some work is only a wait for a duty of the node, which runs as another job:
+ * returns that one, or else `job`. */
+const struct job *job__doer(const struct job *job);
 /* Under jobs.mu: how much of the work in hand is done, and of this node's part. */
 double job__work_share(const struct job *job);
 double job__own_share(struct job *job);
@@ -150,6 +157,16 @@ void job__end_part(const struct job *job, struct job_part *part, enum job_status
                    const char *message);
 /* Cuts a long text, and keeps it valid UTF-8. */
 void job__copy_text(char copy[JOB_TEXT_BYTES], const char *text);
+
+/* ---- turns.c; on the job's thread ---- */
+/* Waits until this node has the turn for the job's work in hand. Only a cancel fails it. Call
+ * turn__give_back() afterwards in any case, and keep *turn_out in place until then. */
+MUST_CHECK enum status turn__take(struct job *job, struct turn *turn_out, struct diag *diag);
+void turn__give_back(struct turn *turn);
+/* Pauses the holder of a turn for as long as the primary works, or until it is cancelled. */
+void turn__give_way(struct turn *turn);
+/* Under jobs.mu; any thread. */
+bool turn__is_held_by(struct jobs *jobs, enum turn_kind duty);
 
 /* ---- work.c ---- */
 /* The log brings such work to a node, which then does it without being asked. */
@@ -163,11 +180,11 @@ MUST_CHECK enum status tour__run(struct job *job, const struct job_tour *tour,
                                  struct diag *diag);
 
 /* ---- workers.c ---- */
-/* Has the member do the work, and waits for its end. `watch` is given the share that is done.
+/* Has the member do the work, and waits for its end. `watch` is given its reports meanwhile.
  * A failure there is in *report_out; this call fails only when the waiter does. */
 struct work_watcher {
     struct waiter *waiter;
-    void (*watch)(void *arg, double share);
+    void (*watch)(void *arg, const struct work_report *report);
     void *arg;
 };
 MUST_CHECK enum status workers__ask(struct node *node, uint64_t member_id,

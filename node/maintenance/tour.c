@@ -118,14 +118,18 @@ report(const struct visit *visit, bool is_alone)
 /* ---- one node ---- */
 
 static void
-note_share(void *arg, double share)
+note_report(void *arg, const struct work_report *report)
 {
     struct visit *visit = arg;
     struct job *job = visit->job;
     struct job_part *part = visit->part;
-    double of_tour = ((double)visit->piece_no + share) / (double)visit->tour->count;
+    double of_tour =
+        ((double)visit->piece_no + MIN(report->share, 1)) / (double)visit->tour->count;
     mutex_lock(&job->node->jobs->mu);
     part->status = part->status == JOB_QUEUED ? JOB_RUNNING : part->status;
+    if (part->status == JOB_RUNNING) {
+        job__copy_text(part->message, report->message);
+    }
     part->started_us =
         part->started_us != 0 ? part->started_us : clock_wall_us(job->node->env.clock);
     part->share = MAX(part->share, ((double)(job->statement.begun - 1) + of_tour) /
@@ -142,14 +146,14 @@ run_there(struct visit *visit, struct work work, struct diag *diag)
         .piece_no = (uint64_t)job->statement.begun << 32 | visit->piece_no,
         .position = work.kind == WORK_CHECKPOINT ? 0 : store_applied_index(job->node->store),
         .work = work};
-    const struct work_watcher watcher = {job->waiter, note_share, visit};
+    const struct work_watcher watcher = {job->waiter, note_report, visit};
     struct work_report answer;
-    note_share(visit, 0);
+    note_report(visit, &(struct work_report){0});
     TRY(workers__ask(job->node, visit->member_id, &order, &watcher, &answer, diag));
     if (answer.state == WORK_DONE) {
         add_result(visit, work, &answer.result);
     } else {
-        job__copy_text(visit->failure, answer.failure);
+        job__copy_text(visit->failure, answer.message);
     }
     return STATUS_OK;
 }

@@ -6,7 +6,12 @@
  * A replica asks all nodes for their stances. If none is in its way it takes the stance WORKS,
  * and asks again before it begins. Of two that do so at once, at least one sees the other.
  * The primary comes first and then the list of members, as in a tour. A node that has just had
- * a turn lets the waiting ones go first, so that none starves.
+ * a turn lets the waiting ones go first, so that none starves. The turn is the node's: while
+ * one of its jobs holds it, the others begin at once, because one may need a table that another
+ * has.
+ *
+ * The primary takes no part in that. It WORKS while a job of it gets on, and so not while the
+ * job waits for a lock: the holder of that lock might be waiting for a replica.
  *
  * Request: u8 kind | u64 position.  Reply: u8 stance.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -17,6 +22,7 @@
 #define ANSWER_MS 500
 #define DOUBT_NS (10 * JOB_SECOND_NS) /* for a node that is silent or unsure */
 #define JUST_NOW_NS JOB_SECOND_NS
+#define GIVE_WAY_NS (JOB_SECOND_NS / 10) /* between a holder's questions to the primary */
 
 /* Sent as numbers. A higher one is the stronger claim. */
 enum stance {
@@ -32,7 +38,7 @@ static const struct {
     enum upkeep_duty duty;
     enum work_kind work;
     const char *operation, *target;
-} kinds[TURN_KINDS] = {
+} kinds[TURN_DUTIES] = {
     [TURN_FILL] = {UPKEEP_FILL, WORK_BUILD_INDEX, "BUILD INDEX", "indexes from the log"},
     [TURN_MOVE] = {UPKEEP_TABLESPACES, WORK_MOVE_PAGES, "MOVE PAGES", "to their tablespaces"}};
 
@@ -48,24 +54,59 @@ stance_of_wish(const struct node *node)
                : STANCE_WANTS;
 }
 
+/* Under jobs.mu. What a node starts by itself must keep up with writers, and takes no turn. */
+static bool
+gets_on(const struct job *job)
+{
+    return job->waiter != NULL && job->origin != JOB_OF_NODE && job->work.kind != WORK_NONE &&
+           atomic_load(&job->progress.phase) != PHASE_STARTING &&
+           !atomic_load_explicit(&job->waiter->sleeps, memory_order_relaxed);
+}
+
+/* Under jobs.mu. The strongest claim of this node's jobs. */
+static enum job_claim
+claim_of_node(struct node *node, bool is_primary)
+{
+    enum job_claim claim = CLAIM_NONE;
+    LIST_EACH(it, &node->jobs->all)
+    {
+        const struct job *job = LIST_ITEM(it, struct job, link);
+        bool goes_by_progress = is_primary && job->origin != JOB_OF_TURN;
+        claim = MAX(claim, !goes_by_progress ? job->claim
+                           : gets_on(job)    ? CLAIM_HOLDS
+                                             : CLAIM_NONE);
+    }
+    return claim;
+}
+
+bool
+turn__is_held_by(struct jobs *jobs, enum turn_kind duty)
+{
+    LIST_EACH(it, &jobs->all)
+    {
+        const struct job *job = LIST_ITEM(it, struct job, link);
+        if (job->claim == CLAIM_HOLDS && job->work.kind == kinds[duty].work) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void
 turns_answer(struct node *node, struct peer_caller caller, struct slice body)
 {
     struct reader in = reader_make(body);
     unsigned kind = read_u8(&in);
     uint64_t position = read_u64(&in);
-    bool has_duty = !in.failed && kind < TURN_KINDS && !store_is_under_repair(node->store);
-    bool wants = false, works = false;
+    bool has_duty = !in.failed && kind < TURN_DUTIES && !store_is_under_repair(node->store);
+    bool is_primary = node_is_primary(node);
     mutex_lock(&node->jobs->mu);
-    for (unsigned i = 0; i < TURN_KINDS; i++) {
-        wants |= node->jobs->turns[i].wants;
-        works |= node->jobs->turns[i].works;
-    }
+    enum job_claim claim = claim_of_node(node, is_primary);
     bool is_unsure = has_duty && node->jobs->turns[kind].looked_position < position;
-    uint8_t stance = works       ? STANCE_WORKS
-                     : wants     ? (uint8_t)stance_of_wish(node)
-                     : is_unsure ? STANCE_UNSURE
-                                 : STANCE_IDLE;
+    uint8_t stance = claim == CLAIM_HOLDS   ? STANCE_WORKS
+                     : claim == CLAIM_WANTS ? (uint8_t)stance_of_wish(node)
+                     : is_unsure            ? STANCE_UNSURE
+                                            : STANCE_IDLE;
     if (stance == STANCE_UNSURE && node->jobs->turns[kind].has_looked &&
         !node->jobs->stopping) {
         upkeep_call(node, kinds[kind].duty);
@@ -111,17 +152,45 @@ is_overdue(const struct node *node, struct rival *rival, uint64_t id, enum stanc
     return now_ns - rival->since_ns > (is_doubtful ? MIN(DOUBT_NS, limit_ns) : limit_ns);
 }
 
+/* NULL: nobody. */
 static void
 say_who_is_awaited(struct turn *turn, const char *name)
 {
+    char *message = turn->job->parts[0].message;
     mutex_lock(&turn->node->jobs->mu);
-    snprintf(turn->job->parts[0].message, JOB_TEXT_BYTES, "waits for %s", name);
+    message[0] = '\0';
+    if (name != NULL) {
+        snprintf(message, JOB_TEXT_BYTES, "waits for %s", name);
+    }
     mutex_unlock(&turn->node->jobs->mu);
 }
 
-/* Asks all nodes. False also when this node stops. */
+static struct waiter *
+waiter_of(const struct turn *turn)
+{
+    return turn->kind == TURN_STATEMENT
+               ? turn->job->waiter
+               : &turn->node->upkeep.workers[kinds[turn->kind].duty].waiter;
+}
+
+enum asked { ASK_ALL, ASK_PRIMARY };
+
+/* Those who are not to be asked are shown as not connected. */
+static void
+list_members(struct node *node, enum asked asked, struct cluster_state *state_out)
+{
+    cluster_state(node->cluster, state_out);
+    int64_t now_ns = clock_monotonic_ns(node->env.clock);
+    for (unsigned i = 0; i < state_out->member_count; i++) {
+        struct member_state *member = &state_out->members[i];
+        member->connected = member->connected && now_ns - member->heard_ns < DOUBT_NS &&
+                            (asked == ASK_ALL || member->member.id == state_out->leader_id);
+    }
+}
+
+/* False also after a cancel. */
 static bool
-has_right_of_way(struct turn *turn, enum stance own)
+has_right_of_way(struct turn *turn, enum stance own, enum asked asked)
 {
     struct node *node = turn->node;
     struct cluster_state state;
@@ -129,8 +198,8 @@ has_right_of_way(struct turn *turn, enum stance own)
     uint8_t body[9] = {(uint8_t)turn->kind};
     put_u64(body + 1, turn->position);
     const struct peer_call call = {PEER_CALL_TURN, slice_make(body, sizeof(body)), ANSWER_MS,
-                                   &node->upkeep.workers[kinds[turn->kind].duty].waiter};
-    cluster_state(node->cluster, &state);
+                                   waiter_of(turn)};
+    list_members(node, asked, &state);
     if (peer_call_all(node, &state, &call, &replies, &(struct diag){0}) != STATUS_OK) {
         return false;
     }
@@ -148,30 +217,133 @@ has_right_of_way(struct turn *turn, enum stance own)
         }
     }
     peer_replies_deinit(&replies);
-    if (awaited != NULL) {
-        say_who_is_awaited(turn, awaited);
-    }
+    say_who_is_awaited(turn, awaited);
     return awaited == NULL;
 }
 
-/* ---- the duty ---- */
+/* ---- taking and giving back ---- */
 
-/* Shows that the duty works, or else that it wants to. Returns the stance. */
+/* Returns the stance that the claim stands for. */
 static enum stance
-take_stance(struct turn *turn, bool works)
+make_claim(struct turn *turn, enum job_claim claim)
 {
     struct node *node = turn->node;
     mutex_lock(&node->jobs->mu);
-    if (turn->job == NULL) {
-        turn->job =
-            job__add(node, JOB_OF_TURN, kinds[turn->kind].operation, kinds[turn->kind].target);
-        turn->job->parts[0].status = JOB_QUEUED;
-    }
-    node->jobs->turns[turn->kind].wants = true;
-    node->jobs->turns[turn->kind].works = works;
-    enum stance stance = works ? STANCE_WORKS : stance_of_wish(node);
+    turn->job->claim = claim;
+    enum stance stance = claim == CLAIM_HOLDS ? STANCE_WORKS : stance_of_wish(node);
     mutex_unlock(&node->jobs->mu);
     return stance;
+}
+
+/* True: the node had the turn already, and the job shares it now. */
+static bool
+join_holder(struct turn *turn)
+{
+    struct jobs *jobs = turn->node->jobs;
+    mutex_lock(&jobs->mu);
+    bool joins = jobs->turn_holder_count > 0;
+    jobs->turn_holder_count += joins;
+    mutex_unlock(&jobs->mu);
+    return joins;
+}
+
+static bool
+win(struct turn *turn)
+{
+    struct jobs *jobs = turn->node->jobs;
+    bool wins = node_is_primary(turn->node) ||
+                (has_right_of_way(turn, make_claim(turn, CLAIM_WANTS), ASK_ALL) &&
+                 has_right_of_way(turn, make_claim(turn, CLAIM_HOLDS), ASK_ALL));
+    mutex_lock(&jobs->mu);
+    jobs->turn_holder_count += wins;
+    mutex_unlock(&jobs->mu);
+    return wins;
+}
+
+static bool
+try_to_hold(struct turn *turn)
+{
+    turn->is_held = join_holder(turn) || win(turn);
+    UNUSED(make_claim(turn, turn->is_held ? CLAIM_HOLDS : CLAIM_WANTS));
+    if (turn->is_held) {
+        turn->job->turn = turn;
+        say_who_is_awaited(turn, NULL);
+    }
+    return turn->is_held;
+}
+
+/* Under jobs.mu. */
+static void
+release(struct node *node)
+{
+    node->jobs->turn_holder_count--;
+    node->jobs->turn_ended_ns = clock_monotonic_ns(node->env.clock);
+}
+
+/* False: the job is cancelled. */
+static bool
+pause_briefly(struct turn *turn)
+{
+    struct waiter *waiter = waiter_of(turn);
+    waiter_arm(waiter);
+    STATUS_IGNORED(
+        waiter_wait(waiter, clock_monotonic_ns(turn->node->env.clock) + TURN_POLL_NS));
+    return !waiter_cancelled(waiter);
+}
+
+enum status
+turn__take(struct job *job, struct turn *turn_out, struct diag *diag)
+{
+    *turn_out = (struct turn){.node = job->node, .kind = TURN_STATEMENT, .job = job};
+    while (!try_to_hold(turn_out)) {
+        if (!pause_briefly(turn_out)) {
+            return waiter_report_cancel(job->waiter, diag);
+        }
+    }
+    return STATUS_OK;
+}
+
+void
+turn__give_way(struct turn *turn)
+{
+    struct node *node = turn->node;
+    if (clock_monotonic_ns(node->env.clock) - turn->asked_ns < GIVE_WAY_NS) {
+        return;
+    }
+    bool pauses = true;
+    while (pauses) {
+        pauses = !node_is_primary(node) && !has_right_of_way(turn, STANCE_WORKS, ASK_PRIMARY) &&
+                 pause_briefly(turn);
+    }
+    say_who_is_awaited(turn, NULL);
+    turn->asked_ns = clock_monotonic_ns(node->env.clock);
+}
+
+void
+turn__give_back(struct turn *turn)
+{
+    struct jobs *jobs = turn->node->jobs;
+    turn->job->turn = NULL;
+    mutex_lock(&jobs->mu);
+    turn->job->claim = CLAIM_NONE;
+    if (turn->is_held) {
+        release(turn->node);
+    }
+    mutex_unlock(&jobs->mu);
+}
+
+/* ---- a duty ---- */
+
+static void
+queue_job(struct turn *turn)
+{
+    struct node *node = turn->node;
+    turn->position = store_applied_index(node->store);
+    mutex_lock(&node->jobs->mu);
+    turn->job =
+        job__add(node, JOB_OF_TURN, kinds[turn->kind].operation, kinds[turn->kind].target);
+    turn->job->parts[0].status = JOB_QUEUED;
+    mutex_unlock(&node->jobs->mu);
 }
 
 static void
@@ -180,9 +352,8 @@ start_job(struct turn *turn)
     struct job *job = turn->job;
     mutex_lock(&turn->node->jobs->mu);
     job->parts[0].status = JOB_RUNNING;
-    job->parts[0].message[0] = '\0';
     mutex_unlock(&turn->node->jobs->mu);
-    job__start(job, &turn->node->upkeep.workers[kinds[turn->kind].duty].waiter);
+    job__start(job, waiter_of(turn));
     job__begin_stage(job, 1);
     job__begin_work(job, (struct work){.kind = kinds[turn->kind].work});
 }
@@ -190,22 +361,16 @@ start_job(struct turn *turn)
 bool
 turn_try(struct turn *turn)
 {
-    if (turn->is_held) {
-        return true;
-    }
     if (turn->job == NULL) {
-        turn->position = store_applied_index(turn->node->store);
+        queue_job(turn);
     }
-    turn->is_held =
-        node_is_primary(turn->node) || (has_right_of_way(turn, take_stance(turn, false)) &&
-                                        has_right_of_way(turn, take_stance(turn, true)));
-    UNUSED(take_stance(turn, turn->is_held));
-    if (turn->is_held) {
+    if (!turn->is_held && try_to_hold(turn)) {
         start_job(turn);
     }
     return turn->is_held;
 }
 
+/* The job ends before the node's turn does, so that the records of two nodes never overlap. */
 void
 turn_end(struct turn *turn, uint64_t position, const struct diag *failure)
 {
@@ -215,7 +380,7 @@ turn_end(struct turn *turn, uint64_t position, const struct diag *failure)
     }
     mutex_lock(&node->jobs->mu);
     if (turn->is_held) {
-        node->jobs->turn_ended_ns = clock_monotonic_ns(node->env.clock);
+        release(node);
     } else if (turn->job != NULL) {
         job__delete(turn->job);
     }

@@ -1,10 +1,11 @@
-/* turns.h: the nodes take turns at the heavy work that the log leaves to each of them.
+/* turns.h: the nodes take turns at heavy work on their own pages, whichever statement it is of.
  *
- * Promises: of the nodes that reach each other, one replica at a time has a turn, and none
- *           begins while the primary works. The primary never waits. A node that is down is not
- *           waited for, one that is silent for 10 s, and one that is slow for
- *           [maintenance] turn_timeout. Nothing is stored, so a crash leaves nothing behind.
- * Thread:   a `struct turn` belongs to the thread of its duty.
+ * Promises: of the nodes that reach each other, one replica at a time has a turn. It does not
+ *           begin while the primary works, and pauses when the primary begins. The primary
+ *           never waits. A node that is down is not waited for, one that is silent for 10 s,
+ *           and one that is slow for [maintenance] turn_timeout. Nothing is stored, so a crash
+ *           leaves nothing behind.
+ * Thread:   a `struct turn` belongs to the thread that does the work.
  * See:      turns.c, docs/adr/0080-one-node-at-a-time.md.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
@@ -16,7 +17,12 @@
 struct node;
 struct job;
 
-enum turn_kind { TURN_FILL, TURN_MOVE, TURN_KINDS }; /* sent as numbers */
+enum turn_kind {            /* sent as numbers */
+                 TURN_FILL, /* the duties, to which the log brings their work */
+                 TURN_MOVE,
+                 TURN_DUTIES,
+                 TURN_STATEMENT = 255,
+};
 
 struct turn {
     struct node *node;
@@ -25,6 +31,7 @@ struct turn {
     struct job *job; /* queued or running; NULL: no turn is wanted */
     bool is_held;
     uint64_t position; /* that was applied when the turn was first wanted */
+    int64_t asked_ns;  /* when the holder last asked the primary */
     struct rival {
         uint64_t id;
         uint8_t stance;
@@ -32,8 +39,8 @@ struct turn {
     } rivals[CLUSTER_MEMBERS_MAX];
 };
 
-/* True: this node has the turn, and the duty's work is a job until turn_end(). False: ask
- * again soon. It blocks for a second at most. */
+/* For a duty. True: this node has the turn, and the duty's work is a job until turn_end().
+ * False: ask again soon. It blocks for a second at most. */
 bool turn_try(struct turn *turn);
 /* The duty has done what it can of the work that the log up to `position` has brought. It calls
  * this also if it has wanted no turn. `failure` is NULL after a success. */

@@ -1,12 +1,14 @@
 /* work.c: one piece of work on this node's own pages. SPDX-License-Identifier: Apache-2.0 */
 #include "node/maintenance/jobs_internal.h"
 #include "sql/accounting/accounting.h"
+#include "storage/heap/table.h"
 #include "storage/snapshot/named_snapshot.h"
 #include "storage/vacuum/compact.h"
 
 #define READERS_PATIENCE_NS (2 * JOB_SECOND_NS)
 #define READERS_POLL_US 5000
 #define SCANS_PATIENCE_NS (60 * JOB_SECOND_NS)
+#define LIGHT_BYTES ((uint64_t)2 << 20)
 
 bool
 work__comes_through_log(enum work_kind kind)
@@ -116,6 +118,36 @@ dispatch(struct job *job, struct work work, struct work_result *result, struct d
     }
 }
 
+/* Light work takes no turn, so that it does not wait for an hour's work of another node. */
+static bool
+is_heavy(struct store *store, struct work work)
+{
+    struct object_size size;
+    struct pages_stats stats;
+    if (work__comes_through_log(work.kind)) {
+        return false; /* a duty does it, in a turn of its own */
+    }
+    if (work.table.v != 0) {
+        return object_size(store, work.table, &size, NULL) == STATUS_OK &&
+               size.heap_bytes + size.long_value_bytes > LIGHT_BYTES;
+    }
+    pages_stats(store_pages(store), &stats);
+    return stats.dirty_pages * pages_page_size(store_pages(store)) > LIGHT_BYTES;
+}
+
+static enum status
+dispatch_in_turn(struct job *job, struct work work, struct work_result *result,
+                 struct diag *diag)
+{
+    struct turn turn;
+    enum status status = turn__take(job, &turn, diag);
+    if (status == STATUS_OK) {
+        status = dispatch(job, work, result, diag);
+    }
+    turn__give_back(&turn);
+    return status;
+}
+
 enum status
 work__run(struct job *job, struct work work, struct work_result *result_out, struct diag *diag)
 {
@@ -129,7 +161,9 @@ work__run(struct job *job, struct work work, struct work_result *result_out, str
                              ? "is repairing its pages, and follows afterwards"
                              : "the node is being repaired");
     }
-    enum status status = dispatch(job, work, result_out, diag);
+    enum status status = is_heavy(job->node->store, work)
+                             ? dispatch_in_turn(job, work, result_out, diag)
+                             : dispatch(job, work, result_out, diag);
     if (status == STATUS_NOT_FOUND && work.table.v != 0) {
         diag_clear(diag);
         result_out->is_skipped = true;

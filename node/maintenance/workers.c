@@ -4,8 +4,8 @@
  * takes a while, LOOK tells how far it is; then RUN is sent again.
  * Request: u8 verb | varints: job, piece, position, kind, table, index.
  * Reply:   u8 state | varints: share in 1/1000, versions, entries, position | u8 keeps space |
- *          the failure with a zero byte | varint: rows moved | u8 skipped. An older version
- *          ends after the failure.
+ *          the message with a zero byte | varint: rows moved | u8 skipped. An older version
+ *          ends after the message.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/maintenance/jobs_internal.h"
 
@@ -13,7 +13,7 @@
 #define SILENCE_NS (10 * JOB_SECOND_NS) /* of a node that is heard of otherwise */
 #define LEASE_NS (15 * JOB_SECOND_NS)
 #define STALL_NS (10 * JOB_SECOND_NS) /* without an applied entry */
-#define AWAITING_WORKERS_MAX (WORKERS_MAX - 2)
+#define CLASS_WORKERS_MAX ((WORKERS_MAX - 2) / 2)
 
 enum verb { VERB_RUN = 1, VERB_LOOK = 2, VERB_STOP = 3 };
 
@@ -51,7 +51,7 @@ send_report(struct node *node, struct peer_caller caller, const struct work_repo
     buf_varint(&out, report->result.entries);
     buf_varint(&out, report->result.position);
     buf_u8(&out, report->result.keeps_space);
-    buf_append(&out, report->failure, strlen(report->failure) + 1);
+    buf_append(&out, report->message, strlen(report->message) + 1);
     buf_varint(&out, report->result.moved);
     buf_u8(&out, report->result.is_skipped);
     peer_reply(node, caller, buf_slice(&out));
@@ -68,8 +68,8 @@ decode_report(struct slice bytes, struct work_report *report)
     report->result.entries = read_varint(&in);
     report->result.position = read_varint(&in);
     report->result.keeps_space = read_u8(&in) != 0;
-    const char *failure = read_cstring(&in);
-    job__copy_text(report->failure, failure == NULL ? "" : failure);
+    const char *message = read_cstring(&in);
+    job__copy_text(report->message, message == NULL ? "" : message);
     report->result.moved = reader_left(&in) > 0 ? read_varint(&in) : 0;
     report->result.is_skipped = reader_left(&in) > 0 && read_u8(&in) != 0;
     return !in.failed && report->state <= WORK_FAILED;
@@ -139,12 +139,12 @@ workers__ask(struct node *node, uint64_t member_id, const struct work_order *ord
         }
         if (status == STATUS_OK) {
             heard_ns = clock_monotonic_ns(node->env.clock);
-            watcher->watch(watcher->arg, MIN(report_out->share, 1));
+            watcher->watch(watcher->arg, report_out);
         }
     }
     tell_stop(node, order);
     *report_out = (struct work_report){.state = WORK_FAILED};
-    job__copy_text(report_out->failure,
+    job__copy_text(report_out->message,
                    presence_of(node, member_id) == PRESENCE_REMOVED
                        ? "was removed or resynced meanwhile"
                    : work__comes_through_log(order->work.kind)
@@ -185,7 +185,7 @@ carry_out(struct job_worker *worker, struct work_order order)
     if (catch_up(worker, order.position, &diag) != STATUS_OK ||
         work__run(job, order.work, &report.result, &diag) != STATUS_OK) {
         report.state = WORK_FAILED;
-        job__copy_text(report.failure, waiter_cancelled(&worker->waiter)
+        job__copy_text(report.message, waiter_cancelled(&worker->waiter)
                                            ? "was stopped before it had finished"
                                        : diag.message[0] != '\0' ? diag.message
                                                                  : "failed");
@@ -243,23 +243,30 @@ is_free(const struct job_worker *worker, const struct work_order *order, int64_t
            (worker->order.job_id == order->job_id || now_ns - worker->asked_ns > JOB_SECOND_NS);
 }
 
-/* Such work may hold its worker for an hour, and does nothing. */
-static bool
-awaits_turn(enum work_kind kind)
+/* Work of the first two classes may hold its worker for an hour, while another node has the
+ * turn. Each has a share of the workers, so that it does not keep the others out. */
+enum work_class { CLASS_AWAITS_DUTY, CLASS_OWN_PAGES, CLASS_AWAITS_LOG };
+
+static enum work_class
+class_of(enum work_kind kind)
 {
-    return kind == WORK_AWAIT_INDEX || kind == WORK_AWAIT_MOVE ||
-           kind == WORK_AWAIT_NEW_FOLDER || kind == WORK_AWAIT_NO_FOLDER;
+    if (kind == WORK_AWAIT_INDEX || kind == WORK_AWAIT_MOVE || kind == WORK_AWAIT_NEW_FOLDER ||
+        kind == WORK_AWAIT_NO_FOLDER) {
+        return CLASS_AWAITS_DUTY;
+    }
+    return work__comes_through_log(kind) ? CLASS_AWAITS_LOG : CLASS_OWN_PAGES;
 }
 
-static unsigned
-count_awaiting(const struct jobs *jobs)
+static bool
+has_its_share(const struct jobs *jobs, enum work_class class)
 {
     unsigned count = 0;
     for (unsigned i = 0; i < WORKERS_MAX; i++) {
         const struct job_worker *worker = &jobs->workers[i];
-        count += worker->report.state == WORK_RUNS && awaits_turn(worker->order.work.kind);
+        count +=
+            worker->report.state == WORK_RUNS && class_of(worker->order.work.kind) == class;
     }
-    return count;
+    return class != CLASS_AWAITS_LOG && count >= CLASS_WORKERS_MAX;
 }
 
 /* NULL: all are busy, and the job's node will ask again. */
@@ -267,7 +274,7 @@ static struct job_worker *
 choose_worker(struct node *node, const struct work_order *order)
 {
     struct job_worker *idle = NULL;
-    if (awaits_turn(order->work.kind) && count_awaiting(node->jobs) >= AWAITING_WORKERS_MAX) {
+    if (has_its_share(node->jobs, class_of(order->work.kind))) {
         return NULL;
     }
     for (unsigned i = 0; i < WORKERS_MAX; i++) {
@@ -325,7 +332,10 @@ workers_answer(struct node *node, struct peer_caller caller, struct slice body)
         worker->asked_ns = clock_monotonic_ns(node->env.clock);
         worker->caller = verb == VERB_RUN ? caller : worker->caller;
         report = worker->report;
-        report.share = worker->job != NULL ? job__work_share(worker->job) : report.share;
+        if (worker->job != NULL) {
+            report.share = job__work_share(worker->job);
+            job__copy_text(report.message, job__doer(worker->job)->parts[0].message);
+        }
         if (verb == VERB_STOP) {
             waiter_cancel(&worker->waiter);
         }
@@ -352,7 +362,7 @@ jobs_watch(struct node *node)
     int64_t now_ns = clock_monotonic_ns(node->env.clock);
     bool is_primary = node_is_primary(node);
     mutex_lock(&node->jobs->mu);
-    bool must_build = is_primary && node->jobs->turns[TURN_FILL].works;
+    bool must_build = is_primary && turn__is_held_by(node->jobs, TURN_FILL);
     for (unsigned i = 0; i < WORKERS_MAX; i++) {
         struct job_worker *worker = &node->jobs->workers[i];
         if (worker->report.state == WORK_RUNS &&

@@ -8,9 +8,9 @@
  *   root, sync; void the old root, sync
  *   slots that only the old root needed: free
  *
- * Until the root is written any refusal (full disk, log not durable) folds the epoch back into
- * the current one, and the next checkpoint does it all. From the root on, and for any failure
- * of the disk, there is no way back: damage.
+ * Until the root is written any refusal (full disk, log not durable, cancel) folds the epoch
+ * back into the current one, and the next checkpoint does it all. From the root on, and for any
+ * failure of the disk, there is no way back: damage.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/cipher.h"
 #include "base/clock.h"
@@ -117,12 +117,13 @@ find_candidates(struct pages *pages, uint32_t *next, struct candidate *list)
     return count;
 }
 
-/* Adds to *done_io. Whoever watches the progress may slow the writing down. */
+/* Adds to *done_io. Whoever watches the progress may slow the writing down, or cancel it. */
 static enum status
 write_candidates(struct pages *pages, uint64_t epoch, const struct candidate *list,
                  size_t count, uint64_t *done_io, struct diag *diag)
 {
     struct page *batch[WRITE_BATCH_MAX];
+    struct waiter *waiter = progress_waiter();
     unsigned most = MAX(MIN(WRITE_BATCH_MAX, pages->pool.frame_count / 4), 1u); /* pinned */
     for (size_t i = 0; i < count;) {
         unsigned batched = 0;
@@ -134,7 +135,10 @@ write_candidates(struct pages *pages, uint64_t epoch, const struct candidate *li
         }
         TRY(pages__write_out(pages, batch, batched, epoch, true, diag));
         *done_io += batched;
-        progress_reach(progress_waiter(), *done_io);
+        progress_reach(waiter, *done_io);
+        if (waiter != NULL && waiter->progress != NULL && waiter_cancelled(waiter)) {
+            return waiter_report_cancel(waiter, diag);
+        }
     }
     return STATUS_OK;
 }

@@ -2,20 +2,10 @@
 # turns_test.sh: one node at a time, for the work that each node does on its own pages: VACUUM FULL, the index builds that
 # the log brings, and moves to a tablespace. The order is shown by holding a node, and by the nodes' own records.
 # --long adds two changes of the primary; the first waits 5 s for the statement that holds the node.
-source "$(dirname "$0")/lib.sh"
-up 3
-wait_for 30 all_healthy
-primary_name=$(primary_name)
-read -r first_name second_name < <(node_names | grep -vx "$primary_name" | paste -sd' ')
-primary=$(port_of "$primary_name") first=$(port_of "$first_name") second=$(port_of "$second_name")
-export PGOPTIONS='-c rustydb.read_consistency=strong'
+source "$(dirname "$0")/turns_lib.sh"
 
-quietly() { must "$@" 2>/dev/null; }
-is() { [ "$(sql "$1" "$2")" = "$3" ]; }
 uses() { sql "$1" "EXPLAIN SELECT id FROM t WHERE $2 = 'x'" | grep -q "by_$2"; }
 heap_kb() { must "$1" "SELECT size_bytes / 1024 FROM v_table_bloat WHERE table_name = 't'"; }
-# newest OPERATION NODE COLUMNS: of the node's row in its newest such job.
-newest() { echo "SELECT $3 FROM v_maintenance_jobs WHERE operation = '$1' AND node_name = '$2' ORDER BY job_id DESC LIMIT 1"; }
 # one_at_a_time OPERATION COUNT: so many jobs have completed, and no two of them ran together.
 one_at_a_time() {
     local jobs="FROM v_maintenance_jobs WHERE operation = '$1'"

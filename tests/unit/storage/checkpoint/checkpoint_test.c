@@ -1,5 +1,6 @@
 /* checkpoint_test.c: what a checkpoint keeps, refuses, and gives back.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/progress.h"
 #include "base/thread.h"
 #include "storage/buffer/pages_internal.h"
 #include "tests/unit/storage/checkpoint/fixture.h"
@@ -118,6 +119,50 @@ checkpoint__full_disk__succeeds_when_there_is_room(void **state)
         assert_int_equal(fixture_read(f, space, no), 1 + no);
     }
     fixture_check(f);
+}
+
+static void
+cancel_at_once(struct progress *progress)
+{
+    UNUSED(progress);
+    waiter_cancel(progress_waiter());
+}
+
+/* A checkpoint that is cancelled among its pages writes no root, and loses nothing for the next
+ * one. Method: cancel after the first batch, change pages on both sides of it, and crash before
+ * or after the next checkpoint. */
+static void
+checkpoint__cancelled__is_made_up_for(void **state)
+{
+    struct fixture *f = *state;
+    fixture_open(f, 64);
+    struct space_id space = fixture_space(f);
+    assert_int_equal(fixture_append(f, space, 40, 1), STATUS_OK);
+    assert_int_equal(fixture_checkpoint(f, NULL), STATUS_OK);
+    for (unsigned round = 0; round < 2; round++) {
+        struct progress progress = {.yield = cancel_at_once};
+        struct waiter waiter;
+        waiter_init(&waiter);
+        waiter.progress = &progress;
+        for (uint32_t no = 0; no < 40; no++) {
+            assert_int_equal(fixture_write(f, space, no, 1000 + no), STATUS_OK);
+        }
+        f->index = 2;
+        waiter_set_current(&waiter);
+        assert_int_equal(fixture_checkpoint(f, NULL), STATUS_CANCELLED);
+        waiter_set_current(NULL);
+        waiter_deinit(&waiter);
+        assert_in_range(atomic_load(&progress.done), 1, 39);
+        assert_int_equal(fixture_write(f, space, 0, 2000), STATUS_OK);
+        assert_int_equal(fixture_write(f, space, 39, 2039), STATUS_OK);
+        assert_int_equal(round == 0 ? STATUS_OK : fixture_checkpoint(f, NULL), STATUS_OK);
+        fixture_crash(f, 64);
+        for (uint32_t no = 0; no < 40; no++) {
+            uint32_t newest = no + (no == 0 || no == 39 ? 2000 : 1000);
+            assert_int_equal(fixture_read(f, space, no), round == 0 ? 1 + no : newest);
+        }
+        fixture_check(f);
+    }
 }
 
 /* A failed write or sync of a checkpoint latches damage: nothing is tried again, and after a
@@ -407,6 +452,7 @@ main(void)
         WITH_FIXTURE(checkpoint__crash_after_more_changes__shows_the_cut),
         WITH_FIXTURE(checkpoint__nothing_new__costs_no_disk),
         WITH_FIXTURE(checkpoint__log_not_durable__is_refused_and_made_up_for),
+        WITH_FIXTURE(checkpoint__cancelled__is_made_up_for),
         WITH_FIXTURE(checkpoint__full_disk__succeeds_when_there_is_room),
         cmocka_unit_test(checkpoint__disk_failure__latches_damage),
         WITH_FIXTURE(checkpoint__after_drop_and_truncate__gives_space_back),

@@ -1,0 +1,73 @@
+#!/usr/bin/env bash
+# turns_across_test.sh: one node at a time also among different statements, and the cancel of a CHECKPOINT.
+# A cursor holds a replica in its work, and a write that hangs holds the primary in its own.
+source "$(dirname "$0")/turns_lib.sh"
+
+# shows OPERATION NODE MESSAGE: of the node's part, while it runs.
+shows() { wait_for 30 is "$primary" "$(newest "$1" "$2" "status, message")" "running|$3"; }
+cancel() { must "$primary" "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE state = 'active' AND query LIKE '$1%'" >/dev/null; }
+checkpoints() { grep -c 'checkpoint at position' "$DIR/$primary_name/logs/rustydb.log"; }
+hang_checkpoints() {
+    local task
+    task=$(dirname "$(grep -lx checkpoint "/proc/$(node_pid "$primary_name")"/task/*/comm)")
+    strace -qq -o "$WORK/writes" -e trace=pwritev,pwrite64 -e inject=pwritev,pwrite64:delay_enter=100s -p "${task##*/}" &
+    tracer=$!
+    HELPERS+=($!)
+    wait_for 20 grep -q '^TracerPid:.[1-9]' "$task/status"
+}
+
+quietly "$primary" "ALTER SYSTEM SET auto_vacuum = false"
+for table in t u; do
+    must "$primary" "CREATE TABLE $table AS SELECT g AS id, repeat(md5(g::text), 28) AS note FROM generate_series(1, 6000) g;
+        DELETE FROM $table WHERE id % 3 > 0"
+done
+must "$primary" "CREATE TABLE light (id int)"
+for session in 2 3 4; do open_session $session "$primary"; done
+open_session 1 "$first"
+
+say "a job of the primary that waits for a writer holds no replica up"
+expect 4 "BEGIN\\; INSERT INTO light VALUES (1)" BEGIN
+send 3 "CREATE INDEX CONCURRENTLY ON light (id)"
+wait_for 30 is "$primary" "SELECT phase FROM pg_stat_progress_create_index" "waiting for writers before validation"
+expect 2 "VACUUM u" NOTICE
+expect 4 COMMIT COMMIT
+answer 3
+
+say "while one statement works on the first replica, another one waits on the second"
+expect 1 "BEGIN READ ONLY\\; DECLARE c CURSOR FOR SELECT id FROM t\\; FETCH c" BEGIN
+send 2 "VACUUM FULL t"
+wait_for 30 is "$first" "SELECT phase FROM pg_stat_progress_vacuum" "vacuuming heap"
+send 3 "VACUUM u"
+shows VACUUM "$second_name" "waits for $first_name"
+expect 4 "VACUUM light" NOTICE
+cancel "VACUUM u"
+answer 3
+[[ $GOT == *57014* ]] || fail "the cancelled VACUUM said $GOT"
+
+say "the replica pauses when the primary begins"
+must "$primary" "UPDATE u SET id = -id"
+hang_checkpoints
+before=$(checkpoints)
+send 3 CHECKPOINT
+wait_for 30 grep -q pwrite "$WORK/writes"
+expect 1 COMMIT COMMIT
+shows "VACUUM FULL" "$first_name" "waits for $primary_name"
+
+say "a cancel stops the checkpoint, and the replica goes on"
+cancel CHECKPOINT
+answer 3
+[[ $GOT == *57014* ]] || fail "the cancelled CHECKPOINT said $GOT"
+kill -9 "$tracer"
+wait "$tracer" 2>/dev/null
+wait_for 30 grep -q 'a checkpoint was cancelled' "$DIR/$primary_name/logs/rustydb.log"
+equal "checkpoints that the primary has finished" "$before" "$(checkpoints)"
+answer 2
+[[ $GOT == *"$first_name: vacuumed 1 table"*"$second_name: vacuumed 1 table"*VACUUM ]] || fail "VACUUM FULL said $GOT"
+
+say "the next checkpoint has all that the cancelled one has left"
+expect 3 CHECKPOINT NOTICE
+for session in 1 2 3 4; do close_session $session; done
+kill_node "$primary_name"
+up_again
+equal "rows" "2000|-6003000" "$(must "$primary" "SELECT count(*), sum(id) FROM u")"
+expect_one_hash
