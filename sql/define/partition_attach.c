@@ -375,25 +375,47 @@ detach_table(struct sql_session *session, struct object_id id, const struct ast_
     return catalog_detach_partition(cx, table);
 }
 
-/* Readers keep the partitions of their snapshot, so an instant without writers is enough. */
+/* Appends a struct gentle_lock for each table of a tree that is not locked so yet. */
 static enum status
-keep_writers_out(struct sql_context *cx, const struct table_def *table)
+list_locks(struct sql_context *cx, struct gentle_lock top, struct buf *locks)
 {
+    const struct table_def *table;
     struct partition_tree tree;
-    size_t count = 0;
+    TRY(catalog_table_by_id(cx, top.table, &table));
     TRY(catalog_partition_tree(cx, table, &tree));
-    struct object_id *ids =
-        arena_array(cx->arena, struct object_id, 1 + tree.count + table->constraint_count);
-    ids[count++] = table->parent;
     for (unsigned i = 0; i < tree.count; i++) {
-        ids[count++] = tree.tables[i]->id;
-    }
-    for (unsigned i = 0; i < table->constraint_count; i++) {
-        if (is_inherited_key(&table->constraints[i])) {
-            ids[count++] = table->constraints[i].referenced;
+        const struct gentle_lock lock = {tree.tables[i]->id, top.mode};
+        if (!table_lock_held(cx->txn, lock.table, lock.mode)) {
+            buf_append(locks, &lock, sizeof(lock));
         }
     }
-    return tables_lock_gently(cx->txn, ids, count, cx->diag);
+    return STATUS_OK;
+}
+
+/* Readers keep the partitions of their snapshot, so an instant without writers is enough. FOR
+ * UPDATE and its kin count as writers: they follow a row to its newest version, which may have
+ * been written when the table was no partition any more. Partitions may be added while it
+ * waits, so it goes on until no lock is missing. */
+static enum status
+keep_writers_out(struct sql_session *session, const struct table_def *table, struct buf *locks)
+{
+    struct sql_context *cx = &session->cx;
+    const struct gentle_lock of_parent = {table->parent, TABLE_LOCK_EXCLUSIVE};
+    buf_append(locks, &of_parent, sizeof(of_parent));
+    for (;; buf_clear(locks)) {
+        TRY(list_locks(cx, (struct gentle_lock){table->id, TABLE_LOCK_EXCLUSIVE}, locks));
+        for (unsigned i = 0; i < table->constraint_count; i++) {
+            const struct constraint_def *key = &table->constraints[i];
+            const struct gentle_lock referenced = {key->referenced, TABLE_LOCK_SHARE};
+            TRY(is_inherited_key(key) ? list_locks(cx, referenced, locks) : STATUS_OK);
+        }
+        if (locks->size == 0) {
+            return STATUS_OK;
+        }
+        TRY(tables_lock_gently(cx->txn, (void *)locks->data, locks->size / sizeof(of_parent),
+                               cx->diag));
+        TRY(session__refresh_latest(session, cx->diag));
+    }
 }
 
 static enum status
@@ -413,8 +435,10 @@ detach_concurrently(struct sql_session *session, const struct table_def *parent,
         return refuse_stranger(cx, table->name, parent);
     }
     TRY(ddl__check_idle(session, table, "ALTER TABLE"));
-    TRY(keep_writers_out(cx, table));
-    TRY(session__refresh_latest(session, cx->diag));
+    struct buf locks = BUF_EMPTY;
+    enum status status = keep_writers_out(session, table, &locks);
+    buf_deinit(&locks);
+    TRY(status);
     TRY(catalog_table_by_id(cx, locked, &table));
     return catalog_detach_partition(cx, table);
 }

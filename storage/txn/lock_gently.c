@@ -12,14 +12,15 @@
 
 /* For the analysis: txn__sleep_until_end() gives the mutex back. */
 static enum status
-await_writer(struct txn *txn, struct txn *other, struct object_id table, int64_t deadline_ns,
+await_writer(struct txn *txn, struct txn *other, struct gentle_lock lock, int64_t deadline_ns,
              struct diag *diag) NO_THREAD_SAFETY_ANALYSIS
 {
     struct store *store = txn->store;
     mutex_lock(&store->table_locks.mu);
     mutex_lock(&store->txns.mu);
     atomic_store(&other->has_end_waiters, true); /* before the look at its locks */
-    bool writes = other->in_use && txn__alive(other) && locks__writes(other, table);
+    bool writes =
+        other->in_use && txn__alive(other) && locks__writes(other, lock.table, lock.mode);
     mutex_unlock(&store->table_locks.mu);
     if (writes) {
         return txn__sleep_until_end(txn, other, deadline_ns, diag);
@@ -29,24 +30,24 @@ await_writer(struct txn *txn, struct txn *other, struct object_id table, int64_t
 }
 
 static enum status
-await_writers(struct txn *txn, struct object_id table, struct diag *diag)
+await_writers(struct txn *txn, struct gentle_lock lock, struct diag *diag)
 {
     int64_t deadline_ns = txn__deadline(txn);
     progress_begin(txn->waiter, PHASE_WAITING, 0);
     for (struct txn *it = atomic_load(&txn->store->txns.all); it != NULL; it = it->all_next) {
-        TRY(it == txn ? STATUS_OK : await_writer(txn, it, table, deadline_ns, diag));
+        TRY(it == txn ? STATUS_OK : await_writer(txn, it, lock, deadline_ns, diag));
     }
     return STATUS_OK;
 }
 
 /* STATUS_AGAIN: the patience has ended, but not the transaction's own lock timeout. */
 static enum status
-try_lock(struct txn *txn, struct object_id table, int64_t patience_ns, struct diag *diag)
+try_lock(struct txn *txn, struct gentle_lock lock, int64_t patience_ns, struct diag *diag)
 {
     int64_t own_ns = txn->lock_timeout_ns;
     bool is_last = own_ns != 0 && own_ns <= patience_ns;
     txn->lock_timeout_ns = is_last ? own_ns : patience_ns;
-    enum status status = table_lock(txn, table, TABLE_LOCK_SHARE, LOCK_WAIT, diag);
+    enum status status = table_lock(txn, lock.table, lock.mode, LOCK_WAIT, diag);
     txn->lock_timeout_ns = own_ns;
     if (status == STATUS_CONFLICT && !is_last &&
         strcmp(diag->sqlstate, SQLSTATE_LOCK_NOT_AVAILABLE) == 0) {
@@ -61,11 +62,12 @@ table_lock_gently(struct txn *txn, struct object_id table,
                   enum status (*prepare)(void *arg, struct diag *diag), void *arg,
                   struct diag *diag)
 {
+    const struct gentle_lock lock = {table, TABLE_LOCK_SHARE};
     enum status status = STATUS_AGAIN;
     for (int64_t patience_ns = FIRST_PATIENCE_NS; status == STATUS_AGAIN; patience_ns *= 2) {
-        TRY(await_writers(txn, table, diag));
+        TRY(await_writers(txn, lock, diag));
         TRY(prepare == NULL ? STATUS_OK : prepare(arg, diag));
-        status = try_lock(txn, table, patience_ns, diag);
+        status = try_lock(txn, lock, patience_ns, diag);
     }
     return status;
 }
@@ -73,19 +75,19 @@ table_lock_gently(struct txn *txn, struct object_id table,
 /* The table that could not be locked comes first in the next try, which so finds the order in
  * which the writers take their locks. */
 static enum status
-try_lock_all(struct txn *txn, struct object_id *tables, size_t count, int64_t patience_ns,
+try_lock_all(struct txn *txn, struct gentle_lock *locks, size_t count, int64_t patience_ns,
              struct diag *diag)
 {
     uint64_t savepoint = txn_savepoint(txn);
     enum status status = STATUS_OK;
     txn->gives_way = true;
     for (size_t i = 0; i < count && status == STATUS_OK; i++) {
-        struct object_id table = tables[i];
-        status = try_lock(txn, table, patience_ns, diag);
+        struct gentle_lock lock = locks[i];
+        status = try_lock(txn, lock, patience_ns, diag);
         if (status != STATUS_OK) {
             txn_rollback_to(txn, savepoint);
-            memmove(tables + 1, tables, i * sizeof(*tables));
-            tables[0] = table;
+            memmove(locks + 1, locks, i * sizeof(*locks));
+            locks[0] = lock;
         }
     }
     txn->gives_way = false;
@@ -94,14 +96,14 @@ try_lock_all(struct txn *txn, struct object_id *tables, size_t count, int64_t pa
 }
 
 enum status
-tables_lock_gently(struct txn *txn, struct object_id *tables, size_t count, struct diag *diag)
+tables_lock_gently(struct txn *txn, struct gentle_lock *locks, size_t count, struct diag *diag)
 {
     int64_t patience_ns = FIRST_PATIENCE_NS;
     for (unsigned deadlock_count = 0;;) {
         for (size_t i = 0; i < count; i++) {
-            TRY(await_writers(txn, tables[i], diag));
+            TRY(await_writers(txn, locks[i], diag));
         }
-        enum status status = try_lock_all(txn, tables, count, patience_ns, diag);
+        enum status status = try_lock_all(txn, locks, count, patience_ns, diag);
         if (status == STATUS_AGAIN) {
             patience_ns *= 2;
         } else if (status == STATUS_CONFLICT &&

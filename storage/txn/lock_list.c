@@ -99,9 +99,9 @@ list_wait(struct listing *listing, struct txn *txn)
         report->table = arriving->entry->table;
         report->mode = (enum table_lock_mode)arriving->arriving;
         locks__visit_before_arrival(arriving, add_blocker, listing);
-    } else if (txn->waits_for != NULL && txn->waits_for->in_running) {
-        report->kind = LOCK_OF_TRANSACTION;
-        report->number = txn->waits_for->first_xid.v;
+    } else if (txn->waits_for != NULL && txn->waits_for->in_use) {
+        report->kind = LOCK_OF_TRANSACTION; /* a gentle lock awaits some that have no xid */
+        report->number = txn->waits_for->in_running ? txn->waits_for->first_xid.v : 0;
         report->mode = TABLE_LOCK_SHARE;
         add_blocker(listing, txn->waits_for);
     }

@@ -46,8 +46,12 @@ MUST_CHECK enum status table_lock_gently(struct txn *txn, struct object_id table
                                          enum status (*prepare)(void *arg, struct diag *diag),
                                          void *arg, struct diag *diag);
 /* The same for several tables, all or none: a try that fails gives back what it has taken, and
- * no writer is the victim of a deadlock with it. Reorders `tables`. */
-MUST_CHECK enum status tables_lock_gently(struct txn *txn, struct object_id *tables,
+ * no writer is the victim of a deadlock with it. Reorders `locks`. */
+struct gentle_lock {
+    struct object_id table;
+    enum table_lock_mode mode; /* SHARE; or EXCLUSIVE, which awaits row lockers as writers */
+};
+MUST_CHECK enum status tables_lock_gently(struct txn *txn, struct gentle_lock *locks,
                                           size_t count, struct diag *diag);
 /* Waits until nobody's lock would keep ACCESS SHARE from this transaction; takes nothing. */
 MUST_CHECK enum status table_lock_pass(struct txn *txn, struct object_id table,

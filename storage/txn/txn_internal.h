@@ -253,8 +253,9 @@ void sequences_create_builtin(struct store *store);
 void locks_init(struct store *store);
 void locks_deinit(struct store *store);
 void locks__release(struct txn *txn, unsigned depth); /* taken at that depth or deeper */
-/* Does `holder` write the table? Under table_locks.mu; any thread. */
-bool locks__writes(const struct txn *holder, struct object_id table);
+/* Does `holder` write or lock rows of the table, so that `mode` would wait for it? Under
+ * table_locks.mu; any thread. */
+bool locks__writes(const struct txn *holder, struct object_id table, enum table_lock_mode mode);
 void locks__move_up(struct txn *txn, unsigned depth); /* RELEASE SAVEPOINT */
 /* 40P01 when `txn`, about to sleep, would close a cycle of sleepers; else it is one from here
  * on, until it clears `sleeps`. Takes the three mutexes. */
