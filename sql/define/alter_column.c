@@ -385,9 +385,8 @@ restore_indexes(struct type_change *change, struct sql_sink *sink)
 }
 
 static enum status
-restore_constraints(struct type_change *change, struct sql_sink *sink)
+restore_keys(struct type_change *change)
 {
-    struct sql_context *cx = &change->session->cx;
     for (unsigned i = 0; i < change->key_count && !change->keeps_values; i++) {
         const struct constraint_def *key = change->keys[i];
         TRY(ddl__restore_foreign_key(change->session, key));
@@ -395,9 +394,16 @@ restore_constraints(struct type_change *change, struct sql_sink *sink)
                 ? STATUS_OK /* its partitions change later */
                 : partition__pass_down(change->session, key->table, false));
     }
+    return STATUS_OK;
+}
+
+static enum status
+restore_checks(struct type_change *change, bool validated, struct sql_sink *sink)
+{
+    struct sql_context *cx = &change->session->cx;
     for (unsigned i = 0; i < change->old->constraint_count; i++) {
         const struct constraint_def *old = &change->old->constraints[i];
-        if (change->checks[i] == NULL) {
+        if (change->checks[i] == NULL || old->validated != validated) {
             continue;
         }
         struct ast_constraint check = {.kind = AST_CONSTRAINT_CHECK,
@@ -598,7 +604,11 @@ ddl__alter_types(struct sql_session *session, struct object_id table_id,
         TRY(restore_indexes(&changes[i], sink));
     }
     for (unsigned i = 0; i < count; i++) {
-        TRY(restore_constraints(&changes[i], sink));
+        TRY(restore_keys(&changes[i]));
+        TRY(restore_checks(&changes[i], false, sink));
+    }
+    for (unsigned i = 0; i < count; i++) { /* last, because their functions may write rows */
+        TRY(restore_checks(&changes[i], true, sink));
     }
     return remarks_restore(cx, remarks);
 }

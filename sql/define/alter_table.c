@@ -560,6 +560,8 @@ run_add_column(struct sql_session *session, struct object_id table_id,
 {
     const struct table_def *table;
     TRY(catalog_table_by_id(&session->cx, table_id, &table));
+    /* A rewrite would lose the deferred checks of rows that a function has written by now. */
+    TRY(ddl__check_idle(session, table, "ALTER TABLE"));
     *added_out = ddl__column_no(table, command->column.name) == table->column_count;
     return ddl__add_column(session, table_id, command, sink);
 }

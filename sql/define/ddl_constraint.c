@@ -223,11 +223,9 @@ add_check(struct sql_session *session, struct object_id table_id,
     TRY(check_name(session, table, constraint, &stored, &added.name));
     bool has_rows = false;
     TRY(ddl__has_rows(cx, table_id, &has_rows));
-    if (added.validated && has_rows) {
-        TRY(check_rows(session, table, added.condition, added.name));
-        TRY(catalog_table_by_id(cx, table_id, &table));
-    }
-    return catalog_add_constraint(cx, table, &added);
+    TRY(catalog_add_constraint(cx, table, &added)); /* first: its functions may write rows */
+    return added.validated && has_rows ? check_rows(session, table, added.condition, added.name)
+                                       : STATUS_OK;
 }
 
 /* ---- PRIMARY KEY, UNIQUE ---- */

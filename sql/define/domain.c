@@ -158,10 +158,8 @@ add_check(struct sql_session *session, const struct type *type,
                                    .validated = !constraint->not_valid,
                                    .condition = stored.text};
     TRY(name_check(session, domain, constraint->name, &added.name));
-    if (added.validated) {
-        TRY(check_rows(session, domain, stored.text));
-    }
-    return catalog_add_constraint(cx, domain, &added);
+    TRY(catalog_add_constraint(cx, domain, &added)); /* first: its functions may write rows */
+    return added.validated ? check_rows(session, domain, stored.text) : STATUS_OK;
 }
 
 /* ---- statements ---- */

@@ -334,7 +334,10 @@ attach_table(struct sql_session *session, const struct table_def *parent,
     TRY(catalog_table_by_id(cx, id, &parent));
     TRY(check_attachable(cx, parent, table));
     TRY(partition__make_bound(cx, parent, table->name, &ast->bound, &bound));
-    return attach(session, parent, table, &bound);
+    cx->refilled = id; /* the function of a CHECK must not write before all keys are there */
+    enum status status = attach(session, parent, table, &bound);
+    cx->refilled.v = 0;
+    return status;
 }
 
 /* ---- DETACH, DROP PARTITION ---- */
