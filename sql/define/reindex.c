@@ -1,6 +1,8 @@
 /* reindex.c: REINDEX. An index gets a new generation under its old id, as from CREATE INDEX;
  * the log makes every other node build its own. Older snapshots keep the old generation.
  * CONCURRENTLY takes no lock and logs nothing: one node after the other replaces its own tree.
+ * That is also the only way for catalogs, which sessions read without a lock, and the way for
+ * a database, whose tables one transaction would all keep from their writers.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/partition.h"
 #include "sql/define/tablespace.h"
@@ -13,8 +15,8 @@ struct reindexing {
     bool verbose, concurrently;
     const char *target; /* of the job */
     struct maintenance maintenance;
-    uint32_t schema;        /* of REINDEX SCHEMA */
-    struct buf tables;      /* struct object_id: those of the schema */
+    uint32_t schema;        /* of REINDEX SCHEMA; else 0 */
+    struct buf tables;      /* struct object_id: those of the schema or database */
     size_t index_count;     /* of these tables */
     const char *tablespace; /* NULL: each index stays where it is */
 };
@@ -39,14 +41,6 @@ read_options(struct reindexing *r)
                            : STATUS_OK;
 }
 
-static enum status
-refuse_catalogs(struct sql_context *cx)
-{
-    return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                     "REINDEX of system catalogs is not supported");
-}
-
-/* `only` NULL: all indexes. The table is locked, unless it is done CONCURRENTLY. */
 /* The table's SHARE lock admits a second REINDEX, but an index can have only one uncommitted
  * successor. Reads the table's definition again, because the other one may have changed it. */
 static enum status
@@ -65,6 +59,7 @@ lock_indexes(struct sql_session *session, const struct table_def **table_io,
     return has_more ? lock_indexes(session, table_io, only) : STATUS_OK;
 }
 
+/* `only` NULL: all indexes. The table is locked, unless it is done CONCURRENTLY. */
 static enum status
 rebuild(struct reindexing *r, const struct table_def *table, const struct index_def *only)
 {
@@ -102,6 +97,18 @@ rebuild(struct reindexing *r, const struct table_def *table, const struct index_
     return STATUS_OK;
 }
 
+static enum status
+choose_catalogs(struct reindexing *r)
+{
+    struct diag *diag = r->session->cx.diag;
+    if (r->tablespace != NULL) {
+        return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "cannot move system relations");
+    }
+    r->concurrently = true;
+    return session__forbid_block(r->session, "REINDEX of a system catalog", diag);
+}
+
 /* ---- INDEX and TABLE ---- */
 
 static enum status
@@ -124,8 +131,7 @@ find_target(const struct reindexing *r, const struct table_def **table_out,
                          "\"%s\" is not %s", name->name,
                          wants_index ? "an index" : "a table or materialized view");
     }
-    TRY(access_require(cx, ACL_RELATION, (*table_out)->id.v, RIGHT_OWNER));
-    return (*table_out)->id.v < CATALOG_OBJECT_ID_END ? refuse_catalogs(cx) : STATUS_OK;
+    return access_require(cx, ACL_RELATION, (*table_out)->id.v, RIGHT_OWNER);
 }
 
 /* With the partitions' indexes: all, or those that are attached to `only`. */
@@ -156,6 +162,7 @@ reindex_relation(struct reindexing *r)
         locked = table->id;
         TRY(ddl__lock(r->session, locked, TABLE_LOCK_SHARE));
         TRY(find_target(r, &table, &index));
+        TRY(table->id.v < CATALOG_OBJECT_ID_END ? choose_catalogs(r) : STATUS_OK);
     }
     if (table->index_count == 0) {
         session__notice(r->session, r->session->sink, "NOTICE", SQLSTATE_SUCCESS,
@@ -165,7 +172,7 @@ reindex_relation(struct reindexing *r)
     return rebuild_tree(r, table, index);
 }
 
-/* ---- SCHEMA ---- */
+/* ---- SCHEMA, SYSTEM and DATABASE ---- */
 
 /* catalog_each_fn */
 static enum status
@@ -173,7 +180,7 @@ collect_table(void *arg, struct sql_context *cx, const struct table_def *table)
 {
     struct reindexing *r = arg;
     UNUSED(cx);
-    if (table->schema == r->schema && table->index_count > 0) {
+    if ((r->schema == 0 || table->schema == r->schema) && table->index_count > 0) {
         buf_append(&r->tables, &table->id, sizeof(table->id));
         r->index_count += table->index_count;
     }
@@ -181,20 +188,37 @@ collect_table(void *arg, struct sql_context *cx, const struct table_def *table)
 }
 
 static enum status
-reindex_schema(struct reindexing *r)
+find_schema(struct reindexing *r)
 {
     struct sql_context *cx = &r->session->cx;
     TRY(session__forbid_block(r->session, "REINDEX SCHEMA", cx->diag));
-    TRY(catalog_schema_id(cx, r->ast->schema, &r->schema));
+    TRY(catalog_schema_id(cx, r->ast->name, &r->schema));
     if (r->schema == 0) {
         return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_SCHEMA_NAME,
-                         "schema \"%s\" does not exist", r->ast->schema);
+                         "schema \"%s\" does not exist", r->ast->name);
     }
-    TRY(access_require(cx, ACL_SCHEMA, r->schema, RIGHT_OWNER));
-    if (r->schema != SCHEMA_PUBLIC && r->schema < CATALOG_OBJECT_ID_END) {
-        return refuse_catalogs(cx);
+    return access_require(cx, ACL_SCHEMA, r->schema, RIGHT_OWNER);
+}
+
+static enum status
+check_database(struct reindexing *r, const char *command)
+{
+    struct sql_context *cx = &r->session->cx;
+    TRY(session__forbid_block(r->session, command, cx->diag));
+    if (strcmp(r->ast->name, cx->database) != 0) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "can only reindex the currently open database");
     }
-    TRY(catalog_each_table(cx, collect_table, r));
+    return access_require(cx, ACL_DATABASE, DATABASE_POSTGRES_OID, RIGHT_OWNER);
+}
+
+static enum status
+reindex_tables(struct reindexing *r)
+{
+    struct sql_context *cx = &r->session->cx;
+    TRY(r->concurrently ? catalog_each_builtin(cx, collect_table, r) : STATUS_OK);
+    TRY(r->ast->kind == AST_REINDEX_SYSTEM ? STATUS_OK
+                                           : catalog_each_table(cx, collect_table, r));
     maintenance_begin_stage(&r->maintenance, r->index_count);
     for (size_t at = 0; at < r->tables.size; at += sizeof(struct object_id)) {
         struct object_id id;
@@ -209,20 +233,52 @@ reindex_schema(struct reindexing *r)
 
 /* ---- the statement ---- */
 
+/* Checks what the statement names, and decides whether it works CONCURRENTLY. */
+static enum status
+choose_target(struct reindexing *r)
+{
+    struct sql_session *session = r->session;
+    struct arena *arena = session->cx.arena;
+    const struct table_def *table;
+    const struct index_def *index;
+    switch (r->ast->kind) {
+    case AST_REINDEX_SCHEMA:
+        r->target = arena_printf(arena, "schema %s", r->ast->name);
+        TRY(find_schema(r));
+        return r->schema == SCHEMA_PG_CATALOG ? choose_catalogs(r) : STATUS_OK;
+    case AST_REINDEX_SYSTEM:
+        r->target = "system catalogs";
+        TRY(check_database(r, "REINDEX SYSTEM"));
+        return choose_catalogs(r);
+    case AST_REINDEX_DATABASE:
+        r->target = arena_printf(arena, "database %s", r->ast->name);
+        TRY(check_database(r, "REINDEX DATABASE"));
+        r->concurrently |= r->tablespace == NULL;
+        if (!r->concurrently) {
+            session__notice(session, session->sink, "WARNING", SQLSTATE_INSUFFICIENT_PRIVILEGE,
+                            "cannot move system relations, skipping all");
+        }
+        return STATUS_OK;
+    default:
+        r->target = maintenance_name(arena, &r->ast->relation);
+        TRY(find_target(r, &table, &index));
+        return table->id.v < CATALOG_OBJECT_ID_END ? choose_catalogs(r) : STATUS_OK;
+    }
+}
+
 static enum status
 reindex(struct reindexing *r)
 {
     struct sql_session *session = r->session;
     struct maintenance *m = &r->maintenance;
-    bool of_schema = r->ast->kind == AST_REINDEX_SCHEMA;
+    bool of_relation = r->ast->kind == AST_REINDEX_INDEX || r->ast->kind == AST_REINDEX_TABLE;
     bool is_alone = maintenance_is_alone(session);
     TRY(read_options(r));
+    TRY(choose_target(r));
     m->verbose = r->verbose && r->concurrently;
-    r->target = of_schema ? arena_printf(session->cx.arena, "schema %s", r->ast->schema)
-                          : maintenance_name(session->cx.arena, &r->ast->relation);
     TRY(maintenance_begin(m, r->concurrently ? "REINDEX CONCURRENTLY" : "REINDEX", r->target,
                           1U + (is_alone && !r->concurrently)));
-    TRY(of_schema ? reindex_schema(r) : reindex_relation(r));
+    TRY(of_relation ? reindex_relation(r) : reindex_tables(r));
     if (!r->concurrently && !is_alone) {
         return STATUS_OK;
     }

@@ -842,9 +842,15 @@ struct ast_vacuum {                 /* VACUUM and ANALYZE */
 };
 
 struct ast_reindex {
-    enum { AST_REINDEX_INDEX, AST_REINDEX_TABLE, AST_REINDEX_SCHEMA } kind;
+    enum {
+        AST_REINDEX_INDEX,
+        AST_REINDEX_TABLE,
+        AST_REINDEX_SCHEMA,
+        AST_REINDEX_SYSTEM,
+        AST_REINDEX_DATABASE
+    } kind;
     struct ast_relation relation;
-    const char *schema;
+    const char *name;               /* of the schema or the database */
     struct ast_option_list options; /* "concurrently", "verbose", "tablespace" */
 };
 

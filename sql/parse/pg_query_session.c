@@ -228,11 +228,15 @@ read_reindex(struct reader *reader, const PgQuery__ReindexStmt *node,
         return parse__relation(reader, node->relation, &reindex->relation);
     case PG_QUERY__REINDEX_OBJECT_TYPE__REINDEX_OBJECT_SCHEMA:
         reindex->kind = AST_REINDEX_SCHEMA;
-        reindex->schema = parse__text(reader, node->name);
-        return STATUS_OK;
+        break;
+    case PG_QUERY__REINDEX_OBJECT_TYPE__REINDEX_OBJECT_SYSTEM:
+        reindex->kind = AST_REINDEX_SYSTEM;
+        break;
     default:
-        return parse__unsupported(reader, "REINDEX of a database or its system catalogs", -1);
+        reindex->kind = AST_REINDEX_DATABASE;
     }
+    reindex->name = parse__text(reader, node->name);
+    return STATUS_OK;
 }
 
 static enum status

@@ -29,11 +29,23 @@ expect 1 "INSERT INTO t VALUES (0)" "ERROR:  40001: "
 close_session 1
 close_session 2
 
+# The catalogs and the whole database, through PostgreSQL's program. A definition is uncommitted meanwhile.
+open_session 1 "$primary"
+expect 1 "BEGIN\\; CREATE TABLE made (a int PRIMARY KEY)" BEGIN
+for what in --system --table=pg_class --concurrently --verbose; do
+    reindexdb -p "$replica" "$what" >"$DIR/told" 2>&1 || fail "reindexdb $what: $(cat "$DIR/told")"
+    equal "nodes that rebuilt for $what" 2 "$(grep -cE ' built [1-9]' "$DIR/told")"
+done
+expect 1 "COMMIT" COMMIT
+close_session 1
+must "$replica" "SELECT FROM made"
+
 must "$primary" "REINDEX INDEX by_b; INSERT INTO t VALUES (1, 'new')"
 kill_node $(node_names)
 up_again
 for port in "$primary" "$replica"; do
     wait_for 20 uses_index "$port"
+    must "$port" "SELECT FROM made"
     equal "port $port" 1201 "$(must "$port" "SET enable_seqscan = off; SELECT count(*) FROM t WHERE b > ''")"
 done
 expect_one_hash
