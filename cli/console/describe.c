@@ -31,7 +31,9 @@ static const struct section {
     {"Indexes", "SELECT pg_get_indexdef(indexrelid) FROM pg_index"
                 " WHERE $1::oid IN (indrelid, indexrelid) ORDER BY 1"},
     {"Constraints", "SELECT pg_catalog.format('%I %s', conname, pg_get_constraintdef(oid))"
-                    " FROM pg_constraint WHERE conrelid = $1::oid ORDER BY 1"},
+                    " FROM pg_constraint c WHERE conrelid = $1::oid AND NOT EXISTS (SELECT"
+                    " FROM pg_constraint WHERE oid = c.conparentid AND conrelid = c.conrelid)"
+                    " ORDER BY 1"},
     {"Referenced by", "SELECT pg_catalog.format('%s %I %s', conrelid::regclass, conname, "
                       "pg_get_constraintdef(oid))"
                       " FROM pg_constraint WHERE confrelid = $1::oid ORDER BY 1"},

@@ -79,7 +79,7 @@ struct constraint_def {
     enum constraint_kind kind;
     bool validated, no_inherit, deferrable, deferred;
     bool is_inherited;       /* a partition has it from its parent */
-    struct object_id parent; /* of an inherited foreign key: the parent's */
+    struct object_id parent; /* of an inherited or derived foreign key: the parent's */
     const char *condition;   /* CHECK: as sql/bind/stored.h keeps expressions */
     unsigned column_count;
     uint16_t *columns; /* attribute numbers; CHECK: those that it reads */
@@ -90,7 +90,16 @@ struct constraint_def {
     enum key_action on_update, on_delete;
     unsigned set_count; /* SET NULL, SET DEFAULT of some columns; 0: of all */
     uint16_t *set_columns;
+    /* A key that refers to a partitioned table has a derived key for each partition, in the
+     * same table. That one serves the changes of the partition's rows, and has the id of the
+     * declared key here; any other key has 0. */
+    struct object_id derived_from;
 };
+static inline struct object_id
+constraint_declared_id(const struct constraint_def *key)
+{
+    return key->derived_from.v != 0 ? key->derived_from : key->id;
+}
 
 /* At most one index of a table has each mark. */
 enum index_mark { MARK_CLUSTERED, MARK_REPLICA_IDENTITY, MARK_COUNT };

@@ -73,6 +73,28 @@ read_row(struct arena *arena, const struct value *v, struct constraint_def *out)
         read_numbers(arena, &v[COL_PG_CONSTRAINT_CONFDELSETCOLS], &out->set_count);
 }
 
+/* A key with a parent is inherited if that one belongs to another table, and else derived. */
+static enum status
+find_declared(struct sql_context *cx, struct constraint_def *key)
+{
+    for (struct value above = value_oid(key->parent.v); above.u32 != 0;) {
+        struct catalog_scan scan;
+        bool found = false;
+        TRY(catalog__scan(cx, CONSTRAINT_ID_INDEX, &above, 1, &scan));
+        enum status status = catalog__scan_next(cx, &scan, &found);
+        above.u32 = 0;
+        if (status == STATUS_OK && found &&
+            scan.values[COL_PG_CONSTRAINT_CONRELID].u32 == key->table.v) {
+            key->is_inherited = false;
+            key->derived_from.v = scan.values[COL_PG_CONSTRAINT_OID].u32;
+            above.u32 = scan.values[COL_PG_CONSTRAINT_CONPARENTID].u32;
+        }
+        catalog__scan_close(&scan);
+        TRY(status);
+    }
+    return STATUS_OK;
+}
+
 static struct constraint_def *
 add_constraint(struct arena *arena, struct constraint_def **list, unsigned *count)
 {
@@ -135,6 +157,9 @@ load_own(struct sql_context *cx, struct cached_table *table)
         }
     }
     catalog__scan_close(&scan);
+    for (unsigned i = 0; status == STATUS_OK && i < table->def.constraint_count; i++) {
+        status = find_declared(cx, &table->def.constraints[i]);
+    }
     if (table->def.constraint_count > 1) {
         qsort(table->def.constraints, table->def.constraint_count,
               sizeof(*table->def.constraints), compare_constraints);
@@ -169,15 +194,19 @@ load_reference(struct sql_context *cx, struct cached_table *table, struct object
     TRY(catalog__scan(cx, CONSTRAINT_ID_INDEX, &key, 1, &scan));
     bool found = false;
     enum status status = catalog__scan_next(cx, &scan, &found);
+    struct constraint_def read = {0};
     if (status == STATUS_OK && found &&
-        scan.values[COL_PG_CONSTRAINT_CONFRELID].u32 == table->def.id.v &&
-        scan.values[COL_PG_CONSTRAINT_CONPARENTID].u32 == 0) { /* the parent's stands for it */
-        read_row(
-            &table->arena, scan.values,
-            add_constraint(&table->arena, &table->def.references, &table->def.reference_count));
+        scan.values[COL_PG_CONSTRAINT_CONFRELID].u32 == table->def.id.v) {
+        read_row(&table->arena, scan.values, &read);
     }
     catalog__scan_close(&scan);
-    return status;
+    TRY(status);
+    TRY(find_declared(cx, &read));
+    if (read.id.v != 0 && !read.is_inherited) { /* else the parent's key stands for it */
+        *add_constraint(&table->arena, &table->def.references, &table->def.reference_count) =
+            read;
+    }
+    return STATUS_OK;
 }
 
 int
@@ -336,6 +365,7 @@ fill_row(const struct table_def *table, const struct constraint_def *constraint,
          struct value *v)
 {
     bool is_key = constraint->kind == CONSTRAINT_FOREIGN;
+    bool is_derived = constraint->derived_from.v != 0;
     v[COL_PG_CONSTRAINT_CONNAME] = value_text(constraint->name);
     v[COL_PG_CONSTRAINT_CONNAMESPACE] = value_oid(table->schema);
     v[COL_PG_CONSTRAINT_CONTYPE] = value_char((char)constraint->kind);
@@ -349,38 +379,43 @@ fill_row(const struct table_def *table, const struct constraint_def *constraint,
     v[COL_PG_CONSTRAINT_CONFUPDTYPE] = value_char(is_key ? (char)constraint->on_update : ' ');
     v[COL_PG_CONSTRAINT_CONFDELTYPE] = value_char(is_key ? (char)constraint->on_delete : ' ');
     v[COL_PG_CONSTRAINT_CONFMATCHTYPE] = value_char(is_key ? constraint->match : ' ');
-    v[COL_PG_CONSTRAINT_CONISLOCAL] = value_bool(true);
-    v[COL_PG_CONSTRAINT_CONNOINHERIT] = value_bool(is_key || constraint->no_inherit);
+    v[COL_PG_CONSTRAINT_CONPARENTID] = value_oid(is_derived ? constraint->parent.v : 0);
+    v[COL_PG_CONSTRAINT_CONISLOCAL] = value_bool(!is_derived);
+    v[COL_PG_CONSTRAINT_CONINHCOUNT] = value_i32(is_derived);
+    v[COL_PG_CONSTRAINT_CONNOINHERIT] =
+        value_bool(is_key ? !is_derived : constraint->no_inherit);
     v[COL_PG_CONSTRAINT_CONBIN] = value_text(constraint->condition);
 }
 
-struct class_change {
-    int checks;    /* relchecks grows by this */
-    bool triggers; /* relhastriggers: psql looks for foreign keys only then */
-};
-
 static void
-edit_class(struct value *values, const void *arg)
+edit_check_count(struct value *values, const void *added)
 {
-    const struct class_change *change = arg;
     values[COL_PG_CLASS_RELCHECKS].i16 =
-        (int16_t)(values[COL_PG_CLASS_RELCHECKS].i16 + change->checks);
-    values[COL_PG_CLASS_RELHASTRIGGERS].b |= change->triggers;
+        (int16_t)(values[COL_PG_CLASS_RELCHECKS].i16 + (*(const bool *)added ? 1 : -1));
+}
+
+/* psql looks for foreign keys only in a table that has the mark. */
+static enum status
+mark_triggers(struct sql_context *cx, struct object_id table)
+{
+    struct value key = value_oid(table.v), *row;
+    TRY(catalog__read_row(cx, CLASS_OID_INDEX, &key, 1, &row));
+    return row[COL_PG_CLASS_RELHASTRIGGERS].b
+               ? STATUS_OK
+               : catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, COL_PG_CLASS_RELHASTRIGGERS,
+                                    value_bool(true));
 }
 
 static enum status
 change_class(struct sql_context *cx, const struct constraint_def *constraint, bool added)
 {
-    bool is_check = constraint->kind == CONSTRAINT_CHECK;
-    struct class_change change = {is_check ? (added ? 1 : -1) : 0, !is_check};
     struct value key = value_oid(constraint->table.v);
     txn_next_command(cx->txn);
-    TRY(catalog__edit_row(cx, CLASS_OID_INDEX, &key, 1, edit_class, &change));
-    if (is_check || !added || constraint->referenced.v == constraint->table.v) {
-        return STATUS_OK;
+    if (constraint->kind == CONSTRAINT_CHECK) {
+        return catalog__edit_row(cx, CLASS_OID_INDEX, &key, 1, edit_check_count, &added);
     }
-    key = value_oid(constraint->referenced.v);
-    return catalog__edit_row(cx, CLASS_OID_INDEX, &key, 1, edit_class, &change);
+    TRY(added ? mark_triggers(cx, constraint->table) : STATUS_OK);
+    return added ? mark_triggers(cx, constraint->referenced) : STATUS_OK;
 }
 
 enum status
@@ -417,7 +452,9 @@ catalog_drop_constraint(struct sql_context *cx, const struct table_def *table,
                         const struct constraint_def *constraint)
 {
     struct value key = value_oid(constraint->id.v);
-    TRY(table->kind == RELATION_DOMAIN ? STATUS_OK : catalog__drop_inherited(cx, constraint));
+    if (table->kind != RELATION_DOMAIN && constraint->derived_from.v == 0) {
+        TRY(catalog__drop_inherited(cx, constraint));
+    }
     TRY(catalog__delete_where(cx, CONSTRAINT_ID_INDEX, &key, 1));
     TRY(catalog__delete_where(cx, DEPEND_OBJECT_INDEX, &key, 1));
     TRY(catalog__drop_comments(cx, constraint->id.v));

@@ -264,6 +264,28 @@ partition_constraint(const struct table_def *partition, const struct constraint_
     return NULL;
 }
 
+const struct constraint_def *
+table_declared_key(const struct table_def *table, const struct constraint_def *key)
+{
+    for (unsigned i = 0; i < table->constraint_count; i++) {
+        if (table->constraints[i].id.v == key->derived_from.v) {
+            return &table->constraints[i];
+        }
+    }
+    return key;
+}
+
+const struct constraint_def *
+table_reference_of(const struct table_def *table, const struct constraint_def *key)
+{
+    for (unsigned i = 0; i < table->reference_count; i++) {
+        if (constraint_declared_id(&table->references[i]).v == constraint_declared_id(key).v) {
+            return &table->references[i];
+        }
+    }
+    return NULL;
+}
+
 /* ---- for functions ---- */
 void
 catalogs_set_partitions(struct catalogs *catalogs, catalog_partition_fn show)

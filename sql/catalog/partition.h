@@ -117,6 +117,12 @@ const struct index_def *partition_index(const struct table_def *partition,
  * NULL. */
 const struct constraint_def *partition_constraint(const struct table_def *partition,
                                                   const struct constraint_def *of_parent);
+/* The constraint of `table` that `key` is derived from; else `key` itself. */
+const struct constraint_def *table_declared_key(const struct table_def *table,
+                                                const struct constraint_def *key);
+/* The foreign key that refers to `table` for the same declared key as `key`, or NULL. */
+const struct constraint_def *table_reference_of(const struct table_def *table,
+                                                const struct constraint_def *key);
 
 /* ---- partition_change.c: the caller holds the locks ---- */
 /* A new table without indexes becomes a partitioned one. Only the key of `p` is read. */
@@ -136,6 +142,9 @@ MUST_CHECK enum status catalog_set_index_parent(struct sql_context *cx,
 MUST_CHECK enum status catalog_set_constraint_parent(struct sql_context *cx,
                                                      struct object_id constraint,
                                                      const struct constraint_def *parent);
+/* Drops the keys that are derived from a foreign key. */
+MUST_CHECK enum status catalog_drop_derived_keys(struct sql_context *cx,
+                                                 const struct constraint_def *key);
 /* See index_def.lacks_partitions. */
 MUST_CHECK enum status catalog_set_index_complete(struct sql_context *cx,
                                                   struct object_id index, bool is_complete);

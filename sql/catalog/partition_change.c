@@ -271,9 +271,23 @@ catalog__drop_attached_indexes(struct sql_context *cx, const struct table_def *t
 }
 
 enum status
+catalog_drop_derived_keys(struct sql_context *cx, const struct constraint_def *key)
+{
+    const struct table_def *table;
+    TRY(catalog_table_by_id(cx, key->table, &table));
+    for (unsigned i = 0; i < table->constraint_count; i++) {
+        if (table->constraints[i].derived_from.v == key->id.v) {
+            TRY(catalog_drop_constraint(cx, table, &table->constraints[i]));
+        }
+    }
+    return STATUS_OK;
+}
+
+enum status
 catalog__drop_inherited(struct sql_context *cx, const struct constraint_def *constraint)
 {
     const struct table_def *table, *partition;
+    TRY(catalog_drop_derived_keys(cx, constraint));
     TRY(catalog_table_by_id(cx, constraint->table, &table));
     for (unsigned i = 0; table->partitioning != NULL && i < table->partitioning->count; i++) {
         TRY(lock_partition(cx, &table->partitioning->partitions[i], &partition));

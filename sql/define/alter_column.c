@@ -95,7 +95,8 @@ ddl__drop_column(struct sql_session *session, struct object_id table_id,
     TRY(catalog_table_by_id(cx, table_id, &table));
     for (unsigned i = 0; i < table->constraint_count; i++) {
         const struct constraint_def *constraint = &table->constraints[i];
-        if (has_column(constraint->columns, constraint->column_count, no)) {
+        if (constraint->derived_from.v == 0 &&
+            has_column(constraint->columns, constraint->column_count, no)) {
             TRY(catalog_drop_constraint(cx, table, constraint));
         }
     }
@@ -178,7 +179,7 @@ find_keys(struct type_change *change)
                                table->constraint_count + table->reference_count + 1);
     for (unsigned i = 0; i < table->constraint_count; i++) {
         const struct constraint_def *key = &table->constraints[i];
-        if (key->kind == CONSTRAINT_FOREIGN &&
+        if (key->kind == CONSTRAINT_FOREIGN && key->derived_from.v == 0 &&
             has_column(key->columns, key->column_count, change->no)) {
             add_key(change, key);
         }
@@ -389,8 +390,11 @@ restore_keys(struct type_change *change)
 {
     for (unsigned i = 0; i < change->key_count && !change->keeps_values; i++) {
         const struct constraint_def *key = change->keys[i];
-        TRY(ddl__restore_foreign_key(change->session, key));
-        TRY(key->table.v == change->old->id.v
+        const struct partitioning *p = change->old->partitioning;
+        /* see partition__check_waiting_keys() */
+        bool waits = key->referenced.v == change->old->id.v && p != NULL && p->count > 0;
+        TRY(ddl__restore_foreign_key(change->session, key, !waits));
+        TRY(waits || key->table.v == change->old->id.v
                 ? STATUS_OK /* its partitions change later */
                 : partition__pass_down(change->session, key->table, false));
     }

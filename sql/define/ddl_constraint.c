@@ -1,5 +1,6 @@
 /* ddl_constraint.c: constraints of tables. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored.h"
+#include "sql/catalog/partition.h"
 #include "sql/define/dependents.h"
 #include "sql/define/tablespace.h"
 #include "sql/session/nested.h"
@@ -382,7 +383,7 @@ ddl__add_constraint(struct sql_session *session, struct object_id table,
     case AST_CONSTRAINT_CHECK:
         return add_check(session, table, constraint);
     case AST_CONSTRAINT_FOREIGN:
-        return ddl__add_foreign_key(session, table, constraint);
+        return ddl__add_foreign_key(session, table, constraint, true);
     default:
         return add_key(session, table, constraint, sink);
     }
@@ -435,6 +436,11 @@ ddl__drop_constraint(struct sql_session *session, struct object_id table_id,
     if (constraint == NULL && key == NULL) {
         return no_constraint(cx, table, command->name);
     }
+    if (constraint != NULL && constraint->derived_from.v != 0) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,
+                         "cannot drop inherited constraint \"%s\" of relation \"%s\"",
+                         constraint->name, table->name);
+    }
     if (constraint != NULL) {
         return catalog_drop_constraint(cx, table, constraint);
     }
@@ -470,10 +476,29 @@ ddl__validate_constraint(struct sql_session *session, struct object_id table_id,
     if (constraint->validated) {
         return STATUS_OK;
     }
+    constraint = table_declared_key(table, constraint);
     TRY(constraint->kind == CONSTRAINT_FOREIGN
             ? ddl__check_references(session, constraint)
             : check_rows(session, table, constraint->condition, constraint->name));
-    return catalog_set_validated(cx, constraint);
+    for (unsigned i = 0; i < table->constraint_count; i++) {
+        if (constraint_declared_id(&table->constraints[i]).v == constraint->id.v) {
+            TRY(catalog_set_validated(cx, &table->constraints[i]));
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
+refuse_derived(struct sql_context *cx, const struct table_def *table,
+               const struct constraint_def *key)
+{
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+              "cannot alter constraint \"%s\" on relation \"%s\"", key->name, table->name);
+    diag_detail(cx->diag,
+                "Constraint \"%s\" is derived from constraint \"%s\" of relation \"%s\".",
+                key->name, table_declared_key(table, key)->name, table->name);
+    diag_hint(cx->diag, "You may alter the constraint it derives from, instead.");
+    return STATUS_INVALID;
 }
 
 enum status
@@ -495,8 +520,14 @@ ddl__alter_constraint(struct sql_session *session, struct object_id relation,
                          "constraint \"%s\" of relation \"%s\" is not a foreign key constraint",
                          command->name, table->name);
     }
-    struct constraint_def changed = *constraint;
-    changed.deferrable = command->constraint.deferrable;
-    changed.deferred = command->constraint.deferred;
-    return catalog_set_timing(cx, &changed);
+    TRY(constraint->derived_from.v != 0 ? refuse_derived(cx, table, constraint) : STATUS_OK);
+    for (unsigned i = 0; i < table->constraint_count; i++) {
+        struct constraint_def changed = table->constraints[i];
+        changed.deferrable = command->constraint.deferrable;
+        changed.deferred = command->constraint.deferred;
+        if (constraint_declared_id(&changed).v == constraint->id.v) {
+            TRY(catalog_set_timing(cx, &changed));
+        }
+    }
+    return STATUS_OK;
 }

@@ -1,6 +1,7 @@
 /* ddl_foreign_key.c: FOREIGN KEY constraints are made, and rows that are there already looked
  * at.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/define/partition.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/locked_names.h"
 #include "sql/session/nested.h"
@@ -53,7 +54,7 @@ take_primary_key(struct key_maker *m, unsigned *count_out)
     struct sql_context *cx = &m->session->cx;
     for (unsigned i = 0; i < m->parent->index_count; i++) {
         const struct index_def *index = &m->parent->indexes[i];
-        if (index->constraint != CONSTRAINT_PRIMARY) {
+        if (index->constraint != CONSTRAINT_PRIMARY || index->lacks_partitions) {
             continue;
         }
         if (index->storage.deferrable) {
@@ -74,8 +75,8 @@ take_primary_key(struct key_maker *m, unsigned *count_out)
 static bool
 has_columns(const struct index_def *index, const uint16_t *columns, unsigned count)
 {
-    bool same =
-        index_is_unique(index) && index_is_plain(index) && index->storage.column_count == count;
+    bool same = index_is_unique(index) && index_is_plain(index) && !index->lacks_partitions &&
+                index->storage.column_count == count;
     for (unsigned i = 0; same && i < count; i++) {
         unsigned k = 0;
         while (k < count && index->storage.columns[k].column_no + 1U != columns[i]) {
@@ -215,26 +216,32 @@ take_set_columns(struct key_maker *m)
     return STATUS_OK;
 }
 
+enum status
+ddl__name_foreign_key(struct sql_session *session, const struct table_def *table,
+                      struct constraint_def *key)
+{
+    const char *columns = "";
+    for (unsigned i = 0; i < key->column_count; i++) {
+        columns = arena_printf(session->cx.arena, "%s%s%s", columns, i == 0 ? "" : "_",
+                               table->columns[key->columns[i] - 1].name);
+    }
+    return ddl__make_constraint_name(session, table, columns, "fkey", &key->name);
+}
+
 static enum status
 choose_name(struct key_maker *m)
 {
-    struct sql_context *cx = &m->session->cx;
     m->key.name = m->ast->name;
-    if (m->key.name == NULL) {
-        char *columns = arena_strdup(cx->arena, "");
-        for (unsigned i = 0; i < m->key.column_count; i++) {
-            columns = arena_printf(cx->arena, "%s%s%s", columns, i == 0 ? "" : "_",
-                                   m->child->columns[m->key.columns[i] - 1].name);
-        }
-        return ddl__make_constraint_name(m->session, m->child, columns, "fkey", &m->key.name);
-    }
-    return ddl__check_constraint_name(cx, m->child, m->key.name);
+    return m->key.name == NULL
+               ? ddl__name_foreign_key(m->session, m->child, &m->key)
+               : ddl__check_constraint_name(&m->session->cx, m->child, m->key.name);
 }
 
 /* ---- rows that are there ---- */
 struct orphan {
     struct sql_context *cx;
-    const struct table_def *child;
+    const struct table_def *child, *parent;
+    bool of_detach; /* the search is for a row that would be an orphan without `parent` */
     const struct constraint_def *key;
     struct buf values;
 };
@@ -257,13 +264,14 @@ take_orphan(void *arg, const struct batch *batch)
     return STATUS_OK;
 }
 
-/* SELECT fk.a FROM ONLY c fk LEFT OUTER JOIN ONLY p pk ON pk.id = fk.a WHERE pk.id IS NULL
+/* SELECT fk.a FROM ONLY c fk LEFT OUTER JOIN p pk ON pk.id = fk.a WHERE pk.id IS NULL
  * AND fk.a IS NOT NULL LIMIT 1
  * The operator has its schema, or that of a user could take its place. */
 static void
-write_query(const struct table_def *child, const struct table_def *parent,
-            const struct constraint_def *key, struct buf *out)
+write_query(const struct orphan *orphan, struct buf *out)
 {
+    const struct table_def *child = orphan->child, *parent = orphan->parent;
+    const struct constraint_def *key = orphan->key;
     struct buf columns = BUF_EMPTY, joins = BUF_EMPTY, given = BUF_EMPTY;
     for (unsigned i = 0; i < key->column_count; i++) {
         buf_append_text(&columns, i == 0 ? "fk." : ", fk.");
@@ -279,67 +287,87 @@ write_query(const struct table_def *child, const struct table_def *parent,
         catalog_quote_identifier(child->columns[key->columns[i] - 1].name, &given);
         buf_append_text(&given, " IS NOT NULL");
     }
-    buf_printf(out, "SELECT %.*s FROM ONLY ", (int)columns.size, (const char *)columns.data);
+    buf_printf(out, "SELECT %.*s FROM %s", (int)columns.size, (const char *)columns.data,
+               orphan->of_detach ? "" : "ONLY ");
     ddl__append_table(child, out);
-    buf_append_text(out, " fk LEFT OUTER JOIN ONLY ");
+    buf_append_text(out, orphan->of_detach ? " fk JOIN " : " fk LEFT OUTER JOIN ");
     ddl__append_table(parent, out);
-    buf_printf(out, " pk ON %.*s WHERE pk.", (int)joins.size, (const char *)joins.data);
-    catalog_quote_identifier(parent->columns[key->referenced_columns[0] - 1].name, out);
-    buf_printf(out, " IS NULL AND (%.*s) LIMIT 1", (int)given.size, (const char *)given.data);
+    buf_printf(out, " pk ON %.*s", (int)joins.size, (const char *)joins.data);
+    if (!orphan->of_detach) {
+        buf_append_text(out, " WHERE pk.");
+        catalog_quote_identifier(parent->columns[key->referenced_columns[0] - 1].name, out);
+        buf_printf(out, " IS NULL AND (%.*s)", (int)given.size, (const char *)given.data);
+    }
+    buf_append_text(out, " LIMIT 1");
     buf_deinit(&columns);
     buf_deinit(&joins);
     buf_deinit(&given);
 }
 
 static enum status
-report_orphan(struct orphan *orphan, const struct table_def *parent)
+report_orphan(struct orphan *orphan)
 {
     struct diag *diag = orphan->cx->diag;
     const struct constraint_def *key = orphan->key;
+    const struct table_def *child = orphan->child, *parent = orphan->parent;
     enum status status =
         diag_fail(diag, STATUS_INVALID, SQLSTATE_FOREIGN_KEY_VIOLATION,
-                  "insert or update on table \"%s\" violates foreign key constraint \"%s\"",
-                  orphan->child->name, key->name);
-    struct buf names = BUF_EMPTY;
-    for (unsigned i = 0; i < key->column_count; i++) {
-        buf_printf(&names, "%s%s", i == 0 ? "" : ", ",
-                   orphan->child->columns[key->columns[i] - 1].name);
+                  "%s \"%s\" violates foreign key constraint \"%s\"",
+                  orphan->of_detach ? "removing partition" : "insert or update on table",
+                  orphan->of_detach ? parent->name : child->name, key->name);
+    struct buf shown = BUF_EMPTY;
+    buf_append_text(&shown, "Key");
+    if (access_may_show(orphan->cx, child, 0)) {
+        for (unsigned i = 0; i < key->column_count; i++) {
+            buf_printf(&shown, "%s%s", i == 0 ? " (" : ", ",
+                       child->columns[key->columns[i] - 1].name);
+        }
+        buf_printf(&shown, ")=(%.*s)", (int)orphan->values.size,
+                   (const char *)orphan->values.data);
     }
-    if (access_may_show(orphan->cx, orphan->child, 0)) {
-        diag_detail(diag, "Key (%.*s)=(%.*s) is not present in table \"%s\".", (int)names.size,
-                    (const char *)names.data, (int)orphan->values.size,
-                    (const char *)orphan->values.data, parent->name);
-    } else {
-        diag_detail(diag, "Key is not present in table \"%s\".", parent->name);
-    }
-    buf_deinit(&names);
-    catalog_name_table(diag, orphan->child);
+    diag_detail(diag, "%.*s is %s table \"%s\".", (int)shown.size, (const char *)shown.data,
+                orphan->of_detach ? "still referenced from" : "not present in",
+                orphan->of_detach ? child->name : parent->name);
+    buf_deinit(&shown);
+    catalog_name_table(diag, child);
     snprintf(diag->constraint_name, sizeof(diag->constraint_name), "%s", key->name);
+    return status;
+}
+
+static enum status
+refuse_orphans(struct sql_session *session, const struct constraint_def *key, bool of_detach)
+{
+    struct sql_context *cx = &session->cx;
+    struct orphan orphan = {.cx = cx, .key = key, .of_detach = of_detach};
+    TRY(catalog_table_by_id(cx, key->table, &orphan.child));
+    TRY(catalog_table_by_id(cx, key->referenced, &orphan.parent));
+    struct buf text = BUF_EMPTY;
+    write_query(&orphan, &text);
+    struct nested_statement statement = {
+        .text = arena_strndup(cx->arena, text.data, text.size),
+        .newest = true,
+        .acting = {of_detach ? orphan.child->owner : 0, {key->table.v, key->referenced.v}}};
+    buf_deinit(&text);
+    struct nested_reader reader = {.rows = take_orphan, .arg = &orphan};
+    uint64_t count = 0;
+    enum status status = nested__run(session, &statement, &reader, &count);
+    if (status == STATUS_OK && count > 0) {
+        status = report_orphan(&orphan);
+    }
+    buf_deinit(&orphan.values);
     return status;
 }
 
 enum status
 ddl__check_references(struct sql_session *session, const struct constraint_def *key)
 {
-    struct sql_context *cx = &session->cx;
-    const struct table_def *parent;
-    struct orphan orphan = {.cx = cx, .key = key};
-    TRY(catalog_table_by_id(cx, key->table, &orphan.child));
-    TRY(catalog_table_by_id(cx, key->referenced, &parent));
-    struct buf text = BUF_EMPTY;
-    write_query(orphan.child, parent, key, &text);
-    struct nested_statement statement = {.text = arena_strndup(cx->arena, text.data, text.size),
-                                         .newest = true,
-                                         .acting.exempt = {key->table.v, key->referenced.v}};
-    buf_deinit(&text);
-    struct nested_reader reader = {.rows = take_orphan, .arg = &orphan};
-    uint64_t count = 0;
-    enum status status = nested__run(session, &statement, &reader, &count);
-    if (status == STATUS_OK && count > 0) {
-        status = report_orphan(&orphan, parent);
-    }
-    buf_deinit(&orphan.values);
-    return status;
+    return refuse_orphans(session, key, false);
+}
+
+enum status
+ddl__check_unreferenced(struct sql_session *session, const struct constraint_def *key)
+{
+    return refuse_orphans(session, key, true);
 }
 
 /* Locks the table referred to: nobody may take a key away while rows are looked at. */
@@ -356,12 +384,6 @@ find_parent(struct key_maker *m, struct object_id child)
     if (m->parent->id.v < CATALOG_OBJECT_ID_END) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
                          "permission denied: \"%s\" is a system catalog", m->parent->name);
-    }
-    if (m->parent->partitioning != NULL) {
-        diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                  "a foreign key that references a partitioned table is not supported");
-        diag_hint(cx->diag, "Reference a partition, or a table that is not partitioned.");
-        return STATUS_UNSUPPORTED;
     }
     struct object_id parent = m->parent->id;
     if (parent.v != child.v) {
@@ -388,7 +410,8 @@ find_parent(struct key_maker *m, struct object_id child)
 }
 
 enum status
-ddl__restore_foreign_key(struct sql_session *session, const struct constraint_def *key)
+ddl__restore_foreign_key(struct sql_session *session, const struct constraint_def *key,
+                         bool checks)
 {
     struct sql_context *cx = &session->cx;
     struct key_maker m = {.session = session, .key = *key};
@@ -396,16 +419,17 @@ ddl__restore_foreign_key(struct sql_session *session, const struct constraint_de
     TRY(catalog_table_by_id(cx, key->referenced, &m.parent));
     TRY(find_unique(&m, key->column_count));
     TRY(check_types(&m));
-    if (key->validated) {
+    if (key->validated && checks) {
         TRY(ddl__check_references(session, &m.key));
         TRY(catalog_table_by_id(cx, key->table, &m.child));
     }
-    return catalog_add_constraint(cx, m.child, &m.key);
+    TRY(catalog_add_constraint(cx, m.child, &m.key));
+    return partition__derive_keys(session, key->referenced);
 }
 
 enum status
 ddl__add_foreign_key(struct sql_session *session, struct object_id table,
-                     const struct ast_constraint *ast)
+                     const struct ast_constraint *ast, bool derives)
 {
     struct sql_context *cx = &session->cx;
     struct key_maker m = {.session = session, .ast = ast};
@@ -434,5 +458,6 @@ ddl__add_foreign_key(struct sql_session *session, struct object_id table,
         TRY(ddl__check_references(session, &m.key));
         TRY(catalog_table_by_id(cx, table, &m.child));
     }
-    return catalog_add_constraint(cx, m.child, &m.key);
+    TRY(catalog_add_constraint(cx, m.child, &m.key));
+    return derives ? partition__derive_keys(session, m.key.referenced) : STATUS_OK;
 }

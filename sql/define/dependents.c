@@ -122,6 +122,7 @@ add_reference(struct dependents *d, const struct constraint_def *key, const char
     struct sql_context *cx = &d->session->cx;
     const struct table_def *child;
     TRY(catalog_table_by_id(cx, key->table, &child));
+    key = table_declared_key(child, key); /* it cannot lose a single partition */
     struct dependent one = {
         .text = arena_printf(cx->arena, "constraint %s on table %s", key->name,
                              dependents__name(cx, child)),

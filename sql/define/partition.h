@@ -71,6 +71,27 @@ MUST_CHECK enum status partition__attach_index(struct sql_session *session,
                                                struct object_id index,
                                                const struct ast_relation *attached);
 
+/* ---- partition_referenced.c: foreign keys that refer to a partitioned table ---- */
+/* Gives the keys that refer to the table the derived keys that they lack; nothing happens for a
+ * table without partitions. */
+MUST_CHECK enum status partition__derive_keys(struct sql_session *session,
+                                              struct object_id referenced);
+/* A key that ALTER TABLE made again is checked when the partitions have changed, too. `before`
+ * is the tree between the two changes. */
+MUST_CHECK enum status partition__check_waiting_keys(struct sql_session *session,
+                                                     const struct partition_tree *before);
+/* Before a partition comes or goes: keeps DDL from the tables that refer to `parent`. */
+MUST_CHECK enum status partition__lock_referring(struct sql_session *session,
+                                                 const struct table_def *parent);
+/* Before a DETACH: drops the derived keys, or fails with 23503 if a row refers to the
+ * partition. Nobody else may write or lock its rows. */
+MUST_CHECK enum status partition__release_keys(struct sql_session *session,
+                                               const struct table_def *partition);
+/* 55006 while the transaction has deferred checks for the table that `key` refers to. They name
+ * a key, and would miss rows once another key stands for those. */
+MUST_CHECK enum status partition__check_key_idle(struct sql_session *session,
+                                                 const struct constraint_def *key);
+
 /* ---- partition_alter.c: ALTER TABLE of a table that is locked ---- */
 /* Refuses commands that would let a partition differ from its parent. */
 MUST_CHECK enum status partition__check_alter(struct sql_context *cx,

@@ -320,7 +320,8 @@ partition__alter_below(struct sql_session *session, struct object_id id,
         TRY(ddl__check_idle(session, tree.tables[i], "ALTER TABLE"));
         TRY(ddl__run_commands(session, tree.tables[i]->id, &below, NULL));
     }
-    return partition__pass_down(session, id, statement->table.only);
+    TRY(partition__pass_down(session, id, statement->table.only));
+    return partition__check_waiting_keys(session, &tree);
 }
 
 /* ---- RENAME ---- */

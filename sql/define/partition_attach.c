@@ -67,11 +67,11 @@ lock_parent(struct sql_session *session, struct object_id id, enum table_lock_mo
     TRY(catalog_table_by_id(cx, id, parent_out));
     TRY(access_require(cx, ACL_RELATION, id.v, RIGHT_OWNER));
     struct object_id others = default_of(*parent_out);
-    if (others.v == 0) {
-        return STATUS_OK;
+    TRY(partition__lock_referring(session, *parent_out));
+    if (others.v != 0) {
+        TRY(ddl__lock_alone(session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+        TRY(ddl__lock(session, others, TABLE_LOCK_ACCESS_EXCLUSIVE));
     }
-    TRY(ddl__lock_alone(session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
-    TRY(ddl__lock(session, others, TABLE_LOCK_ACCESS_EXCLUSIVE));
     return catalog_table_by_id(cx, id, parent_out);
 }
 
@@ -357,6 +357,25 @@ is_inherited_key(const struct constraint_def *constraint)
     return constraint->kind == CONSTRAINT_FOREIGN && constraint->is_inherited;
 }
 
+/* Inherited foreign keys become the table's own, with derived keys of their own. */
+static enum status
+detach(struct sql_session *session, struct object_id id)
+{
+    struct sql_context *cx = &session->cx;
+    const struct table_def *table;
+    TRY(catalog_table_by_id(cx, id, &table));
+    TRY(partition__release_keys(session, table));
+    TRY(catalog_detach_partition(cx, table));
+    for (unsigned i = 0; i < table->constraint_count; i++) {
+        const struct constraint_def *key = &table->constraints[i];
+        if (is_inherited_key(key)) {
+            TRY(partition__check_key_idle(session, key));
+            TRY(partition__derive_keys(session, key->referenced));
+        }
+    }
+    return STATUS_OK;
+}
+
 static enum status
 detach_table(struct sql_session *session, struct object_id id, const struct ast_relation *name)
 {
@@ -375,7 +394,7 @@ detach_table(struct sql_session *session, struct object_id id, const struct ast_
             TRY(catalog_table_by_id(cx, detached, &table));
         }
     }
-    return catalog_detach_partition(cx, table);
+    return detach(session, detached);
 }
 
 /* Appends a struct gentle_lock for each table of a tree that is not locked so yet. */
@@ -441,9 +460,7 @@ detach_concurrently(struct sql_session *session, const struct table_def *parent,
     struct buf locks = BUF_EMPTY;
     enum status status = keep_writers_out(session, table, &locks);
     buf_deinit(&locks);
-    TRY(status);
-    TRY(catalog_table_by_id(cx, locked, &table));
-    return catalog_detach_partition(cx, table);
+    return status == STATUS_OK ? detach(session, locked) : status;
 }
 
 static enum status

@@ -84,7 +84,9 @@ add_constraint(struct heir *h, const char *name, const char *definition, bool is
     struct ast_constraint *constraint = &statement->alter_table.commands->constraint;
     constraint->name = name;
     constraint->not_valid = !is_valid;
-    TRY(ddl__add_constraint(h->session, h->id, constraint, NULL));
+    TRY(constraint->kind == AST_CONSTRAINT_FOREIGN
+            ? ddl__add_foreign_key(h->session, h->id, constraint, false)
+            : ddl__add_constraint(h->session, h->id, constraint, NULL));
     return reload(h);
 }
 
@@ -140,7 +142,7 @@ find_constraint(struct sql_context *cx, const struct table_def *table,
     for (unsigned i = 0; *found_out == NULL && i < table->constraint_count; i++) {
         const struct constraint_def *own = &table->constraints[i];
         const char *own_text;
-        if (own->kind == wanted->kind && !own->is_inherited &&
+        if (own->kind == wanted->kind && !own->is_inherited && own->derived_from.v == 0 &&
             (own->kind != CONSTRAINT_CHECK || strcmp(own->name, wanted->name) == 0)) {
             TRY(constraint_text(cx, table, own, &own_text));
             *found_out = strcmp(own_text, text) == 0 ? own : NULL;
@@ -189,7 +191,10 @@ link_constraint(struct heir *h, const struct constraint_def *wanted)
     }
     TRY(constraint_text(cx, h->parent, wanted, &text));
     TRY(find_constraint(cx, h->table, wanted, text, &own));
-    if (own == NULL) {
+    if (own != NULL && own->kind == CONSTRAINT_FOREIGN) {
+        TRY(partition__check_key_idle(h->session, own));
+        TRY(catalog_drop_derived_keys(cx, own));
+    } else if (own == NULL) {
         bool keeps_name = wanted->kind == CONSTRAINT_CHECK ||
                           constraint_named(h->table, wanted->name) == NULL;
         TRY(add_constraint(h, keeps_name ? wanted->name : NULL, text,
@@ -313,7 +318,8 @@ inherit(struct heir *h)
         TRY(inherit_index(h, &h->parent->indexes[i]));
     }
     for (unsigned i = 0; i < h->parent->constraint_count; i++) {
-        TRY(inherit_constraint(h, &h->parent->constraints[i]));
+        const struct constraint_def *wanted = &h->parent->constraints[i];
+        TRY(wanted->derived_from.v != 0 ? STATUS_OK : inherit_constraint(h, wanted));
     }
     return h->only ? STATUS_OK : partition__pass_down(h->session, h->id, false);
 }
@@ -331,7 +337,8 @@ partition__inherit(struct sql_session *session, const struct table_def *parent,
                    struct object_id table)
 {
     struct heir h = {.session = session, .parent = parent, .id = table, .is_new = true};
-    return without_position(&session->cx, inherit(&h));
+    TRY(without_position(&session->cx, inherit(&h)));
+    return partition__derive_keys(session, parent->id);
 }
 
 enum status
@@ -347,7 +354,7 @@ partition__pass_down(struct sql_session *session, struct object_id table, bool o
         h.id = p->partitions[i].table;
         TRY(without_position(&session->cx, inherit(&h)));
     }
-    return STATUS_OK;
+    return partition__derive_keys(session, table);
 }
 
 /* ---- ALTER INDEX .. ATTACH PARTITION ---- */

@@ -1,5 +1,6 @@
 /* key_events.c: see key_events.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/key_events.h"
+#include "sql/catalog/partition.h"
 #include "sql/catalog/stored_value.h"
 #include "sql/exec/exec_internal.h"
 
@@ -107,6 +108,13 @@ is_enforced(const struct table_def *table, const struct constraint_def *constrai
     return constraint->kind == CONSTRAINT_FOREIGN && constraint->id.v > table->disabled_keys;
 }
 
+/* Is it a foreign key that the rows of its table are checked by? */
+static bool
+checks_rows(const struct table_def *table, const struct constraint_def *constraint)
+{
+    return constraint->derived_from.v == 0 && is_enforced(table, constraint);
+}
+
 static bool
 keeps_key(const struct table_def *table, const struct index_definition *index, struct slice old,
           struct slice tuple)
@@ -172,7 +180,7 @@ key_events__inserted(struct sql_context *cx, const struct table_def *table, stru
     struct column_value key[INDEX_COLUMNS_MAX];
     for (unsigned i = 0; cx->key_events != NULL && i < table->constraint_count; i++) {
         const struct constraint_def *constraint = &table->constraints[i];
-        if (!is_enforced(table, constraint)) {
+        if (!checks_rows(table, constraint)) {
             continue;
         }
         unsigned count = constraint->column_count;
@@ -184,20 +192,77 @@ key_events__inserted(struct sql_context *cx, const struct table_def *table, stru
     return note_repeated(cx, table, row, NULL, tuple);
 }
 
+static enum status
+note_deleted(struct sql_context *cx, const struct table_def *table,
+             const struct constraint_def *constraint, struct slice old)
+{
+    struct column_value key[INDEX_COLUMNS_MAX];
+    if (!is_enforced(table, constraint) || take_key(table, constraint->referenced_columns,
+                                                    constraint->column_count, old, key) > 0) {
+        return STATUS_OK;
+    }
+    TRY(load_key(cx, table, key, constraint->column_count));
+    return note_removed(cx, table, constraint, key, NULL);
+}
+
 enum status
 key_events__deleted(struct sql_context *cx, const struct table_def *table, struct slice old)
 {
-    struct column_value key[INDEX_COLUMNS_MAX];
     for (unsigned i = 0; cx->key_events != NULL && i < table->reference_count; i++) {
-        const struct constraint_def *constraint = &table->references[i];
-        if (is_enforced(table, constraint) &&
-            take_key(table, constraint->referenced_columns, constraint->column_count, old,
-                     key) == 0) {
-            TRY(load_key(cx, table, key, constraint->column_count));
-            TRY(note_removed(cx, table, constraint, key, NULL));
-        }
+        TRY(note_deleted(cx, table, &table->references[i], old));
     }
     return STATUS_OK;
+}
+
+/* The row may have left the table that the key refers to, and it may have stayed in it. */
+static enum status
+refuse_move(struct sql_context *cx, const struct row_move *move,
+            const struct constraint_def *derived)
+{
+    const struct table_def *child, *ancestor;
+    TRY(catalog_table_by_id(cx, derived->table, &child));
+    TRY(catalog_table_by_id(cx, table_declared_key(child, derived)->referenced, &ancestor));
+    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "cannot move tuple across partitions when a non-root ancestor of the source "
+              "partition is directly referenced in a foreign key");
+    diag_detail(cx->diag,
+                "A foreign key points to ancestor \"%s\" but not the root ancestor \"%s\".",
+                ancestor->name, move->table->name);
+    diag_hint(cx->diag, "Consider defining the foreign key on table \"%s\".",
+              move->table->name);
+    return STATUS_UNSUPPORTED;
+}
+
+static enum status
+note_moved(struct sql_context *cx, const struct row_move *move,
+           const struct constraint_def *of_source)
+{
+    const struct constraint_def *key = table_reference_of(move->table, of_source),
+                                *of_target = table_reference_of(move->target, of_source);
+    struct column_value before[INDEX_COLUMNS_MAX], after[INDEX_COLUMNS_MAX];
+    unsigned count = of_source->column_count;
+    if (key == NULL || of_target == NULL) {
+        return refuse_move(cx, move, of_source);
+    }
+    if (!is_enforced(move->table, key) ||
+        take_key(move->source, of_source->referenced_columns, count, move->old, before) > 0) {
+        return STATUS_OK;
+    }
+    (void)take_key(move->target, of_target->referenced_columns, count, move->tuple, after);
+    TRY(load_key(cx, move->source, before, count));
+    TRY(load_key(cx, move->target, after, count));
+    return note_removed(cx, move->table, key, before, after);
+}
+
+enum status
+key_events__moved(struct sql_context *cx, const struct row_move *move)
+{
+    for (unsigned i = 0; cx->key_events != NULL && i < move->source->reference_count; i++) {
+        const struct constraint_def *key = &move->source->references[i];
+        TRY(key->derived_from.v == 0 ? note_deleted(cx, move->source, key, move->old)
+                                     : note_moved(cx, move, key));
+    }
+    return key_events__inserted(cx, move->target, move->row, move->tuple);
 }
 
 enum status
@@ -224,7 +289,7 @@ key_events__updated(struct sql_context *cx, const struct table_def *table, struc
     for (unsigned i = 0; cx->key_events != NULL && i < table->constraint_count; i++) {
         const struct constraint_def *constraint = &table->constraints[i];
         unsigned count = constraint->column_count;
-        if (!is_enforced(table, constraint)) {
+        if (!checks_rows(table, constraint)) {
             continue;
         }
         (void)take_key(table, constraint->columns, count, old, before);

@@ -42,6 +42,16 @@ MUST_CHECK enum status key_events__updated(struct sql_context *cx,
                                            struct slice old, struct slice tuple);
 MUST_CHECK enum status key_events__deleted(struct sql_context *cx,
                                            const struct table_def *table, struct slice old);
+/* An UPDATE has moved a row to another partition. That is a change for the keys that refer to
+ * `table`, and a deletion for those that refer to `source` itself. 0A000 if one refers to a
+ * table between the two. */
+struct row_move {
+    const struct table_def *table; /* of the statement */
+    const struct table_def *source, *target;
+    struct slice old, tuple;
+    struct row_id row; /* in `target` */
+};
+MUST_CHECK enum status key_events__moved(struct sql_context *cx, const struct row_move *move);
 
 /* Decides a KEY_REPEATED event: waits for other writers of the key, and fails with 23505. */
 MUST_CHECK enum status key_events__check_unique(struct sql_context *cx,

@@ -73,8 +73,12 @@ note_keys(struct change_node *change, const struct batch *in, unsigned row,
     if (target->table == source) {
         return key_events__updated(cx, source, id, old, buf_slice(&target->tuple));
     }
-    TRY(key_events__deleted(cx, source, old));
-    return key_events__inserted(cx, target->table, result->row, buf_slice(&target->tuple));
+    return key_events__moved(cx, &(struct row_move){.table = change->writer.table,
+                                                    .source = source,
+                                                    .target = target->table,
+                                                    .old = old,
+                                                    .tuple = buf_slice(&target->tuple),
+                                                    .row = result->row});
 }
 
 /* The row that the writer has encoded belongs in another partition. */

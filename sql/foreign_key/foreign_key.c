@@ -8,6 +8,7 @@
  * A deferred event stays in the list with the savepoint in which it was dealt with: if that is
  * rolled back, it is due again.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/partition.h"
 #include "sql/catalog/stored_value.h"
 #include "sql/foreign_key/foreign_key_internal.h"
 #include "sql/session/nested.h"
@@ -383,7 +384,23 @@ is_deferred(const struct looker *l, const struct key_event *event)
     }
     const struct constraint_def *key = l->t.key;
     return key->deferrable && action_of(key, event) == KEY_NO_ACTION &&
-           is_set_deferred(l, key->id, key->deferred);
+           is_set_deferred(l, constraint_declared_id(key), key->deferred);
+}
+
+/* The key must not be found in a partition that has been detached. The locks come first, so
+ * that none is detached after the comparison. */
+static enum status
+hold_partitions(struct sql_context *cx, const struct table_def *parent)
+{
+    struct partition_tree tree;
+    if (parent->partitioning == NULL) {
+        return STATUS_OK;
+    }
+    TRY(catalog_partition_tree(cx, parent, &tree));
+    for (unsigned i = 1; i < tree.count; i++) {
+        TRY(table_lock(cx->txn, tree.tables[i]->id, TABLE_LOCK_ROW_SHARE, LOCK_WAIT, cx->diag));
+    }
+    return catalog_check_unchanged(cx, parent);
 }
 
 /* REPEATABLE READ has the definitions of its snapshot. The key may have been dropped since, and
@@ -400,7 +417,10 @@ check_key(struct looker *l, bool reads_child, bool *found_out)
         }
     }
     TRY(catalog_key_stands(cx, l->t.key, found_out));
-    TRY(*found_out && reads_child ? catalog_check_unchanged(cx, l->t.child) : STATUS_OK);
+    if (*found_out) {
+        TRY(reads_child ? catalog_check_unchanged(cx, l->t.child)
+                        : hold_partitions(cx, l->t.parent));
+    }
     const struct checked_key key = {l->t.key->id, reads_child, *found_out};
     buf_append(&l->checked, &key, sizeof(key));
     return STATUS_OK;

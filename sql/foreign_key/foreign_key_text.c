@@ -19,6 +19,7 @@ append_quoted(const char *name, struct buf *out)
 static void
 append_relation(const struct table_def *table, struct buf *out)
 {
+    buf_append_text(out, table->partitioning == NULL ? "ONLY " : "");
     append_quoted(table->schema_name, out);
     buf_append_text(out, ".");
     append_quoted(table->name, out);
@@ -93,21 +94,20 @@ void
 key_text__write(const struct key_tables *t, enum key_text kind, struct buf *out)
 {
     unsigned first_param = 1;
-    const char *only = t->child->partitioning == NULL ? "ONLY " : "";
     switch (kind) {
     case KEY_TEXT_FIND_PARENT:
     case KEY_TEXT_FIND_AGAIN:
-        buf_append_text(out, "SELECT 1 FROM ONLY ");
+        buf_append_text(out, "SELECT 1 FROM ");
         append_relation(t->parent, out);
         buf_append_text(out, " x");
         break;
     case KEY_TEXT_FIND_CHILD:
-        buf_printf(out, "SELECT 1 FROM %s", only);
+        buf_append_text(out, "SELECT 1 FROM ");
         append_relation(t->child, out);
         buf_append_text(out, " x");
         break;
     case KEY_TEXT_CASCADE_DELETE:
-        buf_printf(out, "DELETE FROM %s", only);
+        buf_append_text(out, "DELETE FROM ");
         append_relation(t->child, out);
         break;
     case KEY_TEXT_CASCADE_UPDATE:
@@ -115,7 +115,7 @@ key_text__write(const struct key_tables *t, enum key_text kind, struct buf *out)
         /* fall through */
     case KEY_TEXT_SET_DELETED:
     case KEY_TEXT_SET_UPDATED:
-        buf_printf(out, "UPDATE %s", only);
+        buf_append_text(out, "UPDATE ");
         append_relation(t->child, out);
         append_set(t, kind, out);
         break;

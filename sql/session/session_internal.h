@@ -668,18 +668,26 @@ MUST_CHECK enum status ddl__add_serial_sequences(struct sql_session *session,
                                                  const struct ast_create_table *statement,
                                                  uint32_t schema, struct new_column *columns,
                                                  struct object_id *sequences);
+/* `derives` false: the key is about to be inherited, so it needs no derived keys. */
 MUST_CHECK enum status ddl__add_foreign_key(struct sql_session *session, struct object_id table,
-                                            const struct ast_constraint *ast);
+                                            const struct ast_constraint *ast, bool derives);
 /* 23503 if a row refers to a key that is not there. */
 MUST_CHECK enum status ddl__check_references(struct sql_session *session,
                                              const struct constraint_def *key);
+/* 23503 if a row refers to the partition of a derived key. */
+MUST_CHECK enum status ddl__check_unreferenced(struct sql_session *session,
+                                               const struct constraint_def *key);
+/* Gives the key a free name of PostgreSQL's making: "t_a_fkey". */
+MUST_CHECK enum status ddl__name_foreign_key(struct sql_session *session,
+                                             const struct table_def *table,
+                                             struct constraint_def *key);
 /* Has the table any row that is committed now, or the transaction's own? */
 MUST_CHECK enum status ddl__has_rows(struct sql_context *cx, struct object_id table,
                                      bool *has_out);
 /* One that was taken away while its columns changed: its index is found anew, its rows are
- * looked at again. */
+ * looked at again if `checks`. */
 MUST_CHECK enum status ddl__restore_foreign_key(struct sql_session *session,
-                                                const struct constraint_def *key);
+                                                const struct constraint_def *key, bool checks);
 /* 42710 if the table has one of that name. */
 MUST_CHECK enum status ddl__check_constraint_name(struct sql_context *cx,
                                                   const struct table_def *table,

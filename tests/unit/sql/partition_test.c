@@ -169,11 +169,50 @@ foreign_key__partition_newer_than_the_snapshot__40001(void **state)
                  NULL);
 }
 
+#define REFERENCED                                                                             \
+    "CREATE TABLE p (a int PRIMARY KEY) PARTITION BY LIST (a);"                                \
+    "CREATE TABLE p1 PARTITION OF p DEFAULT PARTITION BY LIST (a);"                            \
+    "CREATE TABLE p11 PARTITION OF p1 DEFAULT; INSERT INTO p VALUES (1);"                      \
+    "CREATE TABLE r (a int REFERENCES p INITIALLY DEFERRED) PARTITION BY LIST (a);"            \
+    "CREATE TABLE r1 PARTITION OF r DEFAULT"
+
+/* The snapshot still has the key in the partition. */
+static void
+foreign_key__referenced_partition_detached_since_the_snapshot__40001(void **state)
+{
+    struct fixture *f = *state;
+    expect_state(&f->a, REFERENCED, NULL);
+    expect_state(&f->b, "BEGIN ISOLATION LEVEL REPEATABLE READ; INSERT INTO r VALUES (1)",
+                 NULL);
+    expect_state(&f->a, "ALTER TABLE p1 DETACH PARTITION p11", NULL);
+    expect_state(&f->b, "COMMIT", "40001");
+}
+
+/* Each of these would make the deferred check miss the row of r1. */
+static void
+foreign_key__deferred_check_of_a_deleted_key__keeps_partitions_in_place(void **state)
+{
+    static const char *const texts[] = {
+        "ALTER TABLE p DETACH PARTITION p1",
+        "ALTER TABLE r DETACH PARTITION r1",
+        "ALTER TABLE r ATTACH PARTITION r2 FOR VALUES IN (2)",
+    };
+    struct fixture *f = *state;
+    expect_state(&f->a,
+                 REFERENCED "; CREATE TABLE r2 (a int REFERENCES p INITIALLY DEFERRED);"
+                            "INSERT INTO r VALUES (1)",
+                 NULL);
+    for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
+        expect_state(&f->a, "BEGIN; DELETE FROM p", NULL);
+        expect_state(&f->a, texts[i], "55006");
+        expect_state(&f->a, "ROLLBACK", NULL);
+    }
+}
+
 static void
 combinations__not_built__0A000(void **state)
 {
     static const char *const texts[] = {
-        "CREATE TABLE r (a int REFERENCES p)",
         "CREATE TEMP TABLE t (a int) PARTITION BY LIST (a)",
         "CREATE INDEX CONCURRENTLY ON p (a)",
         "CREATE TABLE t (a text) PARTITION BY RANGE (a COLLATE \"C\")",
@@ -214,6 +253,8 @@ main(void)
         CASE(maintenance__of_the_parent__reaches_partitions),
         CASE(create_index__partition_newer_than_the_snapshot__40001),
         CASE(foreign_key__partition_newer_than_the_snapshot__40001),
+        CASE(foreign_key__referenced_partition_detached_since_the_snapshot__40001),
+        CASE(foreign_key__deferred_check_of_a_deleted_key__keeps_partitions_in_place),
         CASE(combinations__not_built__0A000),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
