@@ -9,24 +9,44 @@
 #define OFFERS_SHOWN_MAX 100
 
 static const char key_words[] =
-    "ALTER ANALYZE AND BEGIN BETWEEN CASCADE CHECKPOINT COLUMN COMMIT CONFLICT CONSTRAINT COPY "
-    "CREATE DEFAULT DELETE DISTINCT DROP EXISTS EXPLAIN FOREIGN FROM FUNCTION GRANT GROUP "
-    "HAVING "
-    "INDEX INSERT INTO ISOLATION JOIN LIMIT MATERIALIZED MERGE NULL OFFSET ORDER PRIMARY "
-    "REFERENCES RESET RETURNING REVOKE ROLE ROLLBACK SAVEPOINT SCHEMA SELECT SEQUENCE SET SHOW "
-    "SYSTEM TABLE TRANSACTION TRUNCATE UNION UNIQUE UPDATE VACUUM VALUES VIEW WHERE WITH";
-static const char words_before_relation[] =
-    "ANALYZE COPY FROM INDEX INTO JOIN REFERENCES SEQUENCE TABLE TRUNCATE UPDATE VACUUM VIEW";
+    "ALTER ANALYZE AND ATTACH BEGIN BETWEEN CASCADE CHECKPOINT COLUMN COMMIT CONCURRENTLY "
+    "CONFLICT CONSTRAINT COPY CREATE DEFAULT DELETE DETACH DISTINCT DROP EXISTS EXPLAIN "
+    "FOREIGN "
+    "FROM FULL FUNCTION GRANT GROUP HAVING INDEX INSERT INTO ISOLATION JOIN LIMIT MATERIALIZED "
+    "MERGE NULL OFFSET ORDER PARTITION PRIMARY REFERENCES REINDEX RESET RESTORE RETURNING "
+    "REVOKE "
+    "ROLE ROLLBACK SAVEPOINT SCHEMA SELECT SEQUENCE SET SHOW SNAPSHOT SYSTEM TABLE TABLESPACE "
+    "TRANSACTION TRUNCATE UNION UNIQUE UPDATE VACUUM VALUES VERBOSE VIEW WHERE WITH";
 
-/* In both queries $1 is what was typed of the word. */
-static const char relation_names[] =
-    "SELECT name FROM (SELECT CASE WHEN strpos($1, '.') > 0 OR NOT pg_table_is_visible(c.oid)"
-    " THEN pg_catalog.quote_ident(n.nspname) || '.' ELSE '' END"
-    " || CASE WHEN c.relname LIKE 'v$%' THEN c.relname::text ELSE "
-    "pg_catalog.quote_ident(c.relname) END"
-    " AS name FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace"
-    " WHERE ($1 <> '' OR n.nspname !~ '^(pg_catalog|information_schema)$')"
-    " AND c.relkind <> 'i') r WHERE strpos(lower(name), lower($1)) = 1 ORDER BY 1";
+/* In all queries $1 is what was typed of the word. */
+#define RELATION_NAMES(condition)                                                              \
+    "SELECT name FROM (SELECT CASE WHEN strpos($1, '.') > 0 OR NOT pg_table_is_visible(c.oid)" \
+    " THEN pg_catalog.quote_ident(n.nspname) || '.' ELSE '' END"                               \
+    " || CASE WHEN c.relname LIKE 'v$%' THEN c.relname::text"                                  \
+    " ELSE pg_catalog.quote_ident(c.relname) END"                                              \
+    " AS name FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace"                   \
+    " WHERE ($1 <> '' OR n.nspname !~ '^(pg_catalog|information_schema)$')"                    \
+    " AND " condition ") r WHERE strpos(lower(name), lower($1)) = 1 ORDER BY 1"
+#define TABLE_NAMES RELATION_NAMES("c.relkind NOT IN ('i', 'I')")
+#define INDEX_NAMES RELATION_NAMES("c.relkind IN ('i', 'I')")
+#define ALL_NAMES RELATION_NAMES("true")
+#define SYSTEM_NAMES                                                                           \
+    "SELECT name FROM pg_settings UNION SELECT name FROM v$configuration ORDER BY 1"
+
+/* The names that may follow a word. */
+static const struct {
+    const char *words, *query;
+} followers[] = {
+    {"ANALYZE COPY FROM FULL INTO JOIN PARTITION REFERENCES SEQUENCE TABLE TRUNCATE UPDATE "
+     "VACUUM VIEW",
+     TABLE_NAMES},
+    {"INDEX", INDEX_NAMES},
+    {"CONCURRENTLY", ALL_NAMES},
+    {"SCHEMA", "SELECT pg_catalog.quote_ident(nspname) FROM pg_namespace ORDER BY 1"},
+    {"SHOW RESET", "SELECT name FROM pg_settings ORDER BY 1"},
+    {"SNAPSHOT", "SELECT pg_catalog.quote_ident(snapshot_name) FROM v$snapshots ORDER BY 1"},
+    {"TABLESPACE", "SELECT pg_catalog.quote_ident(spcname) FROM pg_tablespace ORDER BY 1"}};
+
 #define COLUMN_NAMES(relations)                                                                \
     "SELECT DISTINCT pg_catalog.quote_ident(a.attname) FROM pg_attribute a"                    \
     " JOIN pg_class c ON c.oid = a.attrelid JOIN pg_namespace n ON n.oid = c.relnamespace"     \
@@ -103,21 +123,32 @@ start_of_word(const char *line, size_t end)
     return end;
 }
 
-/* Does the word before `start` announce the name of a relation? */
 static bool
-follows_relation_word(const char *line, size_t start)
+has_word(const char *words, const char *word, size_t size)
 {
-    while (start > 0 && isspace((uint8_t)line[start - 1])) {
-        start--;
-    }
-    size_t before = start_of_word(line, start), size = start - before;
-    for (const char *at = words_before_relation; at != NULL; at = strchr(at, ' ')) {
+    for (const char *at = words; at != NULL; at = strchr(at, ' ')) {
         at += *at == ' ';
-        if (strcspn(at, " ") == size && strncasecmp(at, line + before, size) == 0) {
+        if (strcspn(at, " ") == size && strncasecmp(at, word, size) == 0) {
             return true;
         }
     }
     return false;
+}
+
+/* The query for the names that the word before `start` announces; NULL: it announces none. */
+static const char *
+names_after(const char *line, size_t start)
+{
+    while (start > 0 && isspace((uint8_t)line[start - 1])) {
+        start--;
+    }
+    size_t before = start_of_word(line, start);
+    for (size_t i = 0; i < ARRAY_SIZE(followers); i++) {
+        if (has_word(followers[i].words, line + before, start - before)) {
+            return followers[i].query;
+        }
+    }
+    return NULL;
 }
 
 /* `line` ends at the cursor. */
@@ -127,6 +158,7 @@ gather(struct offers *offers, struct console *console, const char *line)
     line += strspn(line, " \t");
     size_t start = start_of_word(line, strlen(line));
     const char *dot = strrchr(line + start, '.');
+    const char *names = names_after(line, start);
     offers->typed = line + start;
     if (line[0] == '\\' && start == 1) {
         for (const struct command *command = console__commands; command->name; command++) {
@@ -134,12 +166,17 @@ gather(struct offers *offers, struct console *console, const char *line)
         }
     } else if (line[0] == '\\') {
         if (line[1] == 'd') {
-            offer_rows(offers, console, relation_names);
+            offer_rows(offers, console, line[2] == 'i' ? INDEX_NAMES : TABLE_NAMES);
         }
     } else if (start == 0 || strncasecmp(line, "SET ", 4) == 0) {
         offer_words(offers, key_words); /* a query would come before SET TRANSACTION */
-    } else if (follows_relation_word(line, start)) {
-        offer_rows(offers, console, relation_names);
+    } else if (strncasecmp(line, "ALTER SYSTEM ", 13) == 0 && start > 13) {
+        offer_rows(offers, console, SYSTEM_NAMES);
+    } else if (names != NULL) {
+        offer_rows(offers, console, names);
+        if (offers->count == 0 && offers->typed[0] != '\0') {
+            offer_words(offers, key_words); /* as in VACUUM FULL */
+        }
     } else if (dot != NULL) {
         offers->typed = dot + 1;
         offer_columns(offers, console);

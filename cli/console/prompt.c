@@ -124,6 +124,21 @@ could_end(struct buf *pending)
     return could;
 }
 
+/* The words that people try first, alone on a line where a statement could begin. */
+static const char *
+as_command(const char *line)
+{
+    static const char *const words[][2] = {{"exit", "\\q"}, {"quit", "\\q"}, {"help", "\\?"}};
+    size_t size = strcspn(line, " ;\n");
+    for (size_t i = 0; i < ARRAY_SIZE(words); i++) {
+        if (size == strlen(words[i][0]) && strncasecmp(line, words[i][0], size) == 0 &&
+            line[size + strspn(line + size, " ;\n")] == '\0') {
+            return words[i][1];
+        }
+    }
+    return line;
+}
+
 /* A backslash command may stand between the lines of a statement. */
 static void
 take_line(struct prompt *prompt, const char *line)
@@ -159,7 +174,7 @@ converse(struct prompt *prompt)
             puts("\\q");
             console->has_quit = true;
         } else {
-            take_line(prompt, line);
+            take_line(prompt, prompt->pending.size == 0 ? as_command(line) : line);
         }
     }
 }

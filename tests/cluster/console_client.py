@@ -85,6 +85,11 @@ def completion(t):
     t.enter("ers;", "\n Lee\r")
     t.enter("SELECT n.node_na\tFROM v$cluster_no\tn;", "\n n1\r")
     t.enter('TABLE shop."Grö\t;', "\n 5\r")
+    t.enter("rein\tindex\tconc\tby_sur\t;", "\nREINDEX")
+    t.enter("VACUUM ful\tcustomers;", "\nVACUUM")
+    t.enter("SHOW maintenance_mo\t;", "\n normal\r")
+    t.enter("ALTER SYSTEM RESET scrub_ra\t;", "\nALTER SYSTEM")
+    t.enter("help", "list tables")
     t.enter("\\conn\t", "Connected to")
     t.enter("\\d a_v\t", "Columns of public.a_view")
 
@@ -126,7 +131,7 @@ def history(t):
     t = Terminal()
     t.enter(UP, "402")
     t.enter(CTRL_R + "300", "301")
-    t.press("\\q\r")
+    t.press("exit\r")
     t.ends()
 
 

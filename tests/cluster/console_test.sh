@@ -47,6 +47,8 @@ must "$P" "CREATE TABLE parted (n int) PARTITION BY LIST (n); CREATE TABLE part 
     CREATE POLICY few ON part USING (n < 9); GRANT SELECT ON part TO PUBLIC; CREATE TYPE mood AS ENUM ()"
 says 0 'key: +LIST \(n\).*Partitions: +part DEFAULT.*of: +parted DEFAULT.*few USING \(n < 9\).*Definition: +SELECT.*Size.*Size.*=r/postgres.*mood.*pg_default' \
     "$(printf '\\%s\n' 'd parted' 'd+ part' 'd a_view' d+ di+ dp dT db)"
+must "$P" "CREATE INDEX of_parts ON parted (n)"
+says 0 'of_parts \| partitioned index \| postgres \| parted' '\di of_parts'
 says 0 'rolled back, because no COMMIT' 'BEGIN; DELETE FROM part'
 equal "a byte order mark" 1 "$(printf '\xef\xbb\xbfSELECT 1' | cli -t -o csv)"
 says 0 'v\$cluster_nodes \| view.*node_name +\| text' $'\\dv v$cl*nodes\n\\d v$cluster_nodes'
