@@ -41,7 +41,6 @@ tool_connect(struct tool *tool, PGconn **node_out, struct diag *diag)
         return STATUS_OK;
     }
     diag_fail(diag, STATUS_IO, SQLSTATE_CONNECTION_FAILURE, "no node was reached");
-    diag_hint(diag, "The node must be running: see --host, --port, --user and --database.");
     return STATUS_IO;
 }
 
@@ -59,17 +58,15 @@ enum status
 tool_read_keys(struct tool *tool, const char *key_file, const char *home,
                struct master_keys *keys_out, struct diag *diag)
 {
-    struct settings settings = settings_of_key_file(key_file);
-    if (key_file == NULL && home != NULL &&
-        access(tool_join(tool, home, "conf/rustydb.toml"), R_OK) == 0) {
+    struct settings settings = settings_of_key_file(NULL);
+    if (key_file != NULL) {
+        return master_keys_from_file((struct secret_source){"--key-file", key_file}, keys_out,
+                                     diag);
+    }
+    if (home != NULL && access(tool_join(tool, home, "conf/rustydb.toml"), R_OK) == 0) {
         TRY(settings_load(tool->env.vfs, home, &tool->arena, &settings, diag));
     }
-    enum status status = master_keys_read(&settings, keys_out, diag);
-    if (status != STATUS_OK && key_file != NULL) {
-        diag_hint(diag, "--key-file must name a file of mode 600 with keys as `openssl rand "
-                        "-hex 32` makes them.");
-    }
-    return status;
+    return master_keys_read(&settings, keys_out, diag);
 }
 
 /* ---- files and folders ---- */

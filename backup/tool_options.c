@@ -15,6 +15,13 @@
 #define OPTIONS_MAX 32 /* the bits of tool.given */
 #define OWN_OPTION 256 /* getopt's value for the first option of a program */
 
+static _Noreturn void
+end_with_usage(const struct tool *tool)
+{
+    fprintf(stderr, "HINT: `%s --help` lists the options.\n", tool->name);
+    exit(EXIT_USAGE);
+}
+
 void
 tool_misused(const struct tool *tool, const char *format, ...)
 {
@@ -23,8 +30,8 @@ tool_misused(const struct tool *tool, const char *format, ...)
     fprintf(stderr, "%s: ", tool->name);
     vfprintf(stderr, format, arguments);
     va_end(arguments);
-    fprintf(stderr, "\nHINT: `%s --help` lists the options.\n", tool->name);
-    exit(EXIT_USAGE);
+    fputc('\n', stderr);
+    end_with_usage(tool);
 }
 
 static _Noreturn void
@@ -99,6 +106,9 @@ take_own_option(struct tool *tool, unsigned no, const char *value)
         *own->flag = true;
     } else if (value[0] == '\0' || strncmp(value, "--", 2) == 0) {
         tool_misused(tool, "--%s needs a value", own->name);
+    } else if (strcmp(value, "-") == 0) {
+        tool_misused(tool, "--%s does not take \"-\" for a standard stream: give a name",
+                     own->name);
     } else if (own->list != NULL) {
         add_text(tool, own->list, value);
     } else if (is_repeated) {
@@ -122,7 +132,7 @@ take_option(struct tool *tool, int option)
     } else if (option >= OWN_OPTION) {
         take_own_option(tool, (unsigned)(option - OWN_OPTION), optarg);
     } else if (!connect_option(&tool->connect, option, optarg)) {
-        tool_misused(tool, "the arguments are not valid");
+        end_with_usage(tool); /* getopt or connect_option() has said why */
     }
 }
 

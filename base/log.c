@@ -73,7 +73,7 @@ log_write(struct logger *logger, enum log_level level, const char *area, const c
           ...)
 {
     static const char *const names[] = {"DEBUG", "INFO", "WARNING", "ERROR"};
-    if (logger == NULL || level < logger->level) {
+    if (logger == NULL || level < __atomic_load_n(&logger->level, __ATOMIC_RELAXED)) {
         return;
     }
     char line[LINE_BYTES_MAX];

@@ -46,6 +46,16 @@ usage(FILE *to)
     return to == stdout ? 0 : 2;
 }
 
+static void
+refuse_argument(const char *word)
+{
+    fprintf(stderr,
+            "rusty-db-cli: unexpected argument \"%s\"\n"
+            "HINT: Give SQL in quotes after --command. There are no subcommands: see "
+            "rusty-db-cluster, rusty-db-backup and `rusty-db-server --check-config`.\n",
+            word);
+}
+
 /* False: the value is not valid, and a message has said so. */
 static bool
 take_option(struct arguments *arguments, int option, const char *value)
@@ -72,21 +82,15 @@ take_option(struct arguments *arguments, int option, const char *value)
 static bool
 read_arguments(int argc, char **argv, struct arguments *arguments, int *exit_code)
 {
-    static const struct option options[] = {{"command", required_argument, NULL, 'c'},
-                                            {"file", required_argument, NULL, 'f'},
-                                            {"host", required_argument, NULL, 'h'},
-                                            {"port", required_argument, NULL, 'p'},
-                                            {"dir", required_argument, NULL, 'D'},
-                                            {"user", required_argument, NULL, 'U'},
-                                            {"database", required_argument, NULL, 'd'},
-                                            {"url", required_argument, NULL, 'u'},
-                                            {"verbose", no_argument, NULL, 'v'},
-                                            {"output", required_argument, NULL, 'o'},
-                                            {"tuples-only", no_argument, NULL, 't'},
-                                            {"version", no_argument, NULL, 'V'},
-                                            {"expanded", no_argument, NULL, 'x'},
-                                            {"help", no_argument, NULL, 'H'},
-                                            {NULL, 0, NULL, 0}};
+    static const struct option options[] = {
+        {"command", required_argument, NULL, 'c'},  {"file", required_argument, NULL, 'f'},
+        {"host", required_argument, NULL, 'h'},     {"port", required_argument, NULL, 'p'},
+        {"dir", required_argument, NULL, 'D'},      {"user", required_argument, NULL, 'U'},
+        {"database", required_argument, NULL, 'd'}, {"url", required_argument, NULL, 'u'},
+        {"verbose", no_argument, NULL, 'v'},        {"output", required_argument, NULL, 'o'},
+        {"tuples-only", no_argument, NULL, 't'},    {"version", no_argument, NULL, 'V'},
+        {"expanded", no_argument, NULL, 'x'},       {"password", optional_argument, NULL, 'W'},
+        {"help", no_argument, NULL, 'H'},           {NULL, 0, NULL, 0}};
     int script_count = 0;
     connect_options_init(&arguments->connect);
     for (int option;
@@ -100,6 +104,12 @@ read_arguments(int argc, char **argv, struct arguments *arguments, int *exit_cod
         case 'V':
             printf("rusty-db-cli %s\n", release_text(release_running()->version).text);
             *exit_code = 0;
+            return false;
+        case 'W':
+            fprintf(stderr,
+                    "rusty-db-cli: --password is not supported, because `ps` would show "
+                    "it: use PGPASSWORD or ~/.pgpass\n");
+            *exit_code = 2;
             return false;
         case 'H':
         case '?':
@@ -119,11 +129,10 @@ read_arguments(int argc, char **argv, struct arguments *arguments, int *exit_cod
         return false;
     }
     if (optind < argc) {
-        fprintf(stderr, "rusty-db-cli: unexpected argument \"%s\"\n", argv[optind]);
-        *exit_code = usage(stderr);
-        return false;
+        refuse_argument(argv[optind]);
+        *exit_code = 2;
     }
-    return true;
+    return optind == argc;
 }
 
 /* Returns the exit status. Without a command or a file, the prompt is shown. */

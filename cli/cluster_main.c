@@ -31,7 +31,7 @@ advice_for(const char *argument)
             return foreign_verbs[i].advice;
         }
     }
-    return "a verb is missing";
+    return argument[0] == '-' ? "a verb is missing" : "it is none of these verbs";
 }
 
 /* The verb that argv[i] is, as a flag or as a word. The word after an option is its value. */

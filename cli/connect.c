@@ -135,6 +135,43 @@ may_come_up(PGconn *connection)
            strstr(message, "starting up") != NULL;
 }
 
+/* libpq gives no SQLSTATE, so its words decide. The first row fits. */
+static const char *
+hint_for(const char *message)
+{
+    static const char *const hints[][2] = {
+        {"role \"", "Give --user a role that exists and may log in."},
+        {"pg_hba.conf", "Connect as a role, and from an address, that [auth] rules admit."},
+        {"database \"", "Leave --database out: a cluster has the one database postgres."},
+        {"password", "Give the role's password in PGPASSWORD or in ~/.pgpass."},
+        {"certificate",
+         "Check PGSSLROOTCERT, PGSSLCERT and PGSSLKEY; see docs/ops/security.md."},
+        {"translate host",
+         "Give --host a machine, or a node that `rusty-db-cluster status` lists."},
+        {"Connection refused", "Start the server, as with `systemctl start rustydb`, or give "
+                               "its --host and --port."},
+        {"too many", "Close other connections, or raise [server] max_connections."},
+        {"starting up", "The node waits for a primary: start a majority of the voters."},
+        {"FATAL", "logs/rustydb.log of the node may say more."}};
+    for (size_t i = 0; i < ARRAY_SIZE(hints); i++) {
+        if (strstr(message, hints[i][0]) != NULL) {
+            return hints[i][1];
+        }
+    }
+    return "Check --host and --port, which is [server] listen_port and not the port of REST or "
+           "of the members.";
+}
+
+static void
+report_failure(const PGconn *connection)
+{
+    const char *message = PQerrorMessage(connection);
+    fputs(message, stderr);
+    if (strstr(message, "HINT:") == NULL) {
+        fprintf(stderr, "HINT: %s\n", hint_for(message));
+    }
+}
+
 static PGconn *
 open_patiently(const char *host, const char *port, const struct connect_options *options)
 {
@@ -144,7 +181,7 @@ open_patiently(const char *host, const char *port, const struct connect_options 
             return connection;
         }
         if (waited_ms >= CONNECT_PATIENCE_MS || !may_come_up(connection)) {
-            fprintf(stderr, "%s", PQerrorMessage(connection));
+            report_failure(connection);
             PQfinish(connection);
             return NULL;
         }
@@ -236,12 +273,19 @@ open_local(const struct connect_options *options)
 {
     char port[8];
     if (!local_exists(options->dir)) {
-        fprintf(stderr, "there is no local cluster in \"%s\"\n", options->dir);
+        fprintf(stderr,
+                "there is no local cluster in \"%s\"\nHINT: Give --dir or $RUSTYDB_DIR the "
+                "directory "
+                "of `rusty-db-cluster local up`, or give --host and --port.\n",
+                options->dir);
         return NULL;
     }
     for (int waited_ms = 0; !local_any_port(options, port); waited_ms += RETRY_US / 1000) {
         if (waited_ms >= CONNECT_PATIENCE_MS) {
-            fprintf(stderr, "no node of the local cluster in \"%s\" answers\n", options->dir);
+            fprintf(stderr,
+                    "no node of the local cluster in \"%s\" answers\n"
+                    "HINT: Start it with `rusty-db-cluster local up`.\n",
+                    options->dir);
             return NULL;
         }
         usleep(RETRY_US);

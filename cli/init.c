@@ -38,6 +38,16 @@ usage(FILE *to)
     return to == stdout ? 0 : 2;
 }
 
+/* Returns `is_met`, and says what is needed if it is not. */
+static bool
+demand(bool is_met, const char *rule)
+{
+    if (!is_met) {
+        fprintf(stderr, "init: %s\n", rule);
+    }
+    return is_met;
+}
+
 /* No client would match a certificate for "[::1]" or "db1:5432". */
 static bool
 check_hosts(const char *hosts)
@@ -65,7 +75,9 @@ check_hosts(const char *hosts)
 static bool
 add_holder(struct init_request *request, const char *name, const char *hosts)
 {
-    if (request->count == HOLDERS_MAX || name[0] == '\0' || strchr(name, '/') != NULL) {
+    if (!demand(request->count < HOLDERS_MAX, "make 64 certificates at most in one run") ||
+        !demand(name[0] != '\0' && strchr(name, '/') == NULL,
+                "a NAME must not be empty or have a slash")) {
         return false;
     }
     request->names[request->count] = name;
@@ -79,7 +91,7 @@ take_option(struct init_request *request, int option, char *value)
     switch (option) {
     case 'o':
         request->authority.dir = value;
-        return value[0] != '\0';
+        return demand(value[0] != '\0', "--out must name a folder");
     case 'c':
         request->authority.cluster_name = value;
         return true;
@@ -89,19 +101,17 @@ take_option(struct init_request *request, int option, char *value)
     case 'j':
         request->invited = strsep(&value, "=");
         request->address = value;
-        return value != NULL;
+        return demand(value != NULL, "--join-token takes NAME=HOST:PORT");
     case 'u':
         return add_holder(request, value, NULL);
     case 'n': {
         const char *name = strsep(&value, "=");
-        return value != NULL && check_hosts(value) && add_holder(request, name, value);
+        return demand(value != NULL, "--node takes NAME=HOST") && check_hosts(value) &&
+               add_holder(request, name, value);
     }
-    case 'd': {
-        char *end = NULL;
-        long days = strtol(value, &end, 10);
-        request->authority.days = (int)days;
-        return *end == '\0' && days >= 1 && days <= DAYS_MAX;
-    }
+    case 'd':
+        request->authority.days = verb_integer("days", value, 1, DAYS_MAX);
+        return true;
     default:
         return false;
     }
@@ -126,7 +136,9 @@ init_main(int argc, char **argv)
             return usage(option == 'H' ? stdout : stderr);
         }
     }
-    if (optind < argc || authority->dir == NULL || authority->cluster_name == NULL) {
+    if (!demand(optind == argc, "each value needs its option before it") ||
+        !demand(authority->dir != NULL && authority->cluster_name != NULL,
+                "give --out and --cluster-name")) {
         return usage(stderr);
     }
     if (!authority_choose_id(&request.authority, request.cluster_id)) {

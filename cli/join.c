@@ -99,6 +99,11 @@ make_token(json_t *answer, const char *authority_dir)
                         "It must be writable.\n");
         return false;
     }
+    if (!has_tls && authority_dir != NULL) {
+        fprintf(stderr, "the cluster has no TLS, so the node needs no certificate\n"
+                        "HINT: Leave --authority out, or set [tls] enabled first.\n");
+        return false;
+    }
     if (is_real) {
         json_object_set(answer, "expires", json_object_get(invitation, "expires"));
         json_object_set_new(
@@ -163,7 +168,7 @@ invite_main(int argc, char **argv)
         json_pack("{s:s, s:s*, s:s*, s:o*, s:o*, s:b}", "name", name, "address", address,
                   "site", site, "learner", learner ? json_true() : NULL, "token_seconds",
                   seconds != NULL
-                      ? json_real(verb_number("token-seconds", seconds, 1, INT32_MAX))
+                      ? json_integer(verb_integer("token-seconds", seconds, 1, INT32_MAX))
                       : NULL,
                   "dry_run", dry_run),
         authority);
@@ -343,9 +348,9 @@ join_main(int argc, char **argv)
         {0}};
     verb_parse(&joining.verb, argc, argv, options);
     node->sql_port =
-        (int)verb_number("sql-port", sql_port != NULL ? sql_port : "5432", 1, UINT16_MAX);
+        verb_integer("sql-port", sql_port != NULL ? sql_port : "5432", 1, UINT16_MAX);
     node->rest_port =
-        (int)verb_number("rest-port", rest_port != NULL ? rest_port : "8080", 1, UINT16_MAX);
+        verb_integer("rest-port", rest_port != NULL ? rest_port : "8080", 1, UINT16_MAX);
     joining.token = token_decode(token);
     if (joining.token == NULL) {
         fprintf(

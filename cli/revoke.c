@@ -177,12 +177,20 @@ revoke_holder(struct revocation *r)
 /* ---- the verb ---- */
 
 static bool
+refuse_authority(const char *dir, const char *why)
+{
+    complain(dir, why);
+    fprintf(stderr, "HINT: Give --authority the --out of `rusty-db-cluster init`.\n");
+    return false;
+}
+
+static bool
 revoke_certificates(struct revocation *r)
 {
     char path[PATH_MAX];
     if (!authority__join(r->dir, "", TLS_CRL_NAME, path) ||
         !authority__load_root(r->dir, &r->root)) {
-        return complain(r->dir, "it has no ca.key and ca.crt that belong together");
+        return refuse_authority(r->dir, "it has no ca.key and ca.crt that belong together");
     }
     if (!load_list(r, path)) {
         return false;
@@ -230,12 +238,13 @@ revoke_main(int argc, char **argv)
 {
     struct revocation r = {0};
     if (!read_arguments(&r, argc, argv)) {
-        return verb_usage(argv[0], stderr);
+        verb_misused(argv[0], "give --authority, and at most one holder or certificate");
     }
     /* Two runs at once must not lose each other's entries. */
     int lock = open(r.dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    bool good = lock >= 0 && flock(lock, LOCK_EX) == 0 ? revoke_certificates(&r)
-                                                       : complain(r.dir, strerror(errno));
+    bool good = lock >= 0 && flock(lock, LOCK_EX) == 0
+                    ? revoke_certificates(&r)
+                    : refuse_authority(r.dir, strerror(errno));
     if (lock >= 0) {
         close(lock);
     }

@@ -101,7 +101,7 @@ watch_main(int argc, char **argv)
                (struct verb_option[]){
                    {"interval", .text = &interval}, {"count", .text = &count}, {0}});
     int64_t interval_us = (int64_t)(1e6 * verb_number("interval", interval, 0.1, 3600));
-    for (int64_t left = (int64_t)verb_number("count", count, 0, INT32_MAX);;
+    for (int64_t left = verb_integer("count", count, 0, INT32_MAX);;
          thread_sleep_us(interval_us)) {
         fputs(isatty(STDOUT_FILENO) && !verb.json ? CLEAR_SCREEN : "", stdout);
         int status = connect_and(&verb, print_status);

@@ -107,9 +107,31 @@ verb_number(const char *option, const char *text, double min, double max)
     return number;
 }
 
+int
+verb_integer(const char *option, const char *text, int min, int max)
+{
+    double number = verb_number(option, text, min, max);
+    if (number != (int)number) {
+        fprintf(stderr, "--%s takes a whole number, not \"%s\"\n", option, text);
+        exit(EXIT_USAGE);
+    }
+    return (int)number;
+}
+
+void
+verb_misused(const char *name, const char *why)
+{
+    fprintf(stderr, "%s: %s\n", name, why);
+    exit(verb_usage(name, stderr));
+}
+
 const char *
 verb_home(const char *given)
 {
+    if (given != NULL && given[0] == '\0') { /* as from a variable that is not set */
+        fprintf(stderr, "--home is empty; name the instance's directory\n");
+        exit(EXIT_USAGE);
+    }
     const char *home = given != NULL ? given : getenv("RUSTYDB_HOME");
     return home != NULL && home[0] != '\0' ? home : "/var/lib/rustydb/instances/default";
 }

@@ -38,6 +38,9 @@ void verb_parse(struct verb *verb_out, int argc, char **argv,
                 const struct verb_option *options);
 /* The value of --`option` as a number in [min, max]; ends the program otherwise. */
 double verb_number(const char *option, const char *text, double min, double max);
+int verb_integer(const char *option, const char *text, int min, int max);
+/* Ends the program with `why` and the usage of the verb `name`. */
+_Noreturn void verb_misused(const char *name, const char *why);
 /* The rows of `query` as an array of objects, or NULL after an error. */
 json_t *verb_rows(PGconn *connection, const char *query);
 /* POSTs `request`, which it takes, to the node `name`; NULL is the primary. On EXIT_DONE the

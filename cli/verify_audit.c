@@ -76,12 +76,14 @@ read_options(struct verification *v, int argc, char **argv)
             v->wanted = optarg;
         } else if (option == 'a' && line_chain_set_hash(&v->chain, optarg)) {
             v->has_start = true;
+        } else if (option == 'a') {
+            verb_misused(argv[0], "--after takes a hash of 64 hexadecimal digits");
         } else {
             exit(verb_usage(argv[0], option == 'H' ? stdout : stderr));
         }
     }
     if (optind == argc) {
-        exit(verb_usage(argv[0], stderr));
+        verb_misused(argv[0], "name the files of the audit log");
     }
 }
 
@@ -96,6 +98,9 @@ verify_audit_main(int argc, char **argv)
             fprintf(stderr, "cannot read \"%s\": %s\n", argv[i], strerror(errno));
             return 2;
         }
+    }
+    if (v.line_count == 0) {
+        printf("the files are empty, which proves nothing; name logs/audit.log\n");
     }
     if (v.wanted != NULL) {
         printf("no line has the hash %s\n", v.wanted);

@@ -234,7 +234,9 @@ static bool
 has_room_for_refusals(struct audit *audit)
 {
     mutex_lock(&audit->mu);
-    bool has_room = audit->refusal_bytes < audit->settings->logging_max_file_size_mb << 20;
+    int64_t mb_max =
+        __atomic_load_n(&audit->settings->logging_max_file_size_mb, __ATOMIC_RELAXED);
+    bool has_room = audit->refusal_bytes < mb_max << 20;
     mutex_unlock(&audit->mu);
     return has_room;
 }

@@ -157,8 +157,9 @@ is_due(const struct node *node, enum log_file file)
         return false;
     }
     struct time_text day_ago = wall_time_text(clock_wall_us(node->env.clock) - DAY_US);
-    return status.st_size >= node->settings.logging_max_file_size_mb << 20 ||
-           memcmp(began, day_ago.text, sizeof(began)) <= 0;
+    int64_t mb_max =
+        __atomic_load_n(&node->settings.logging_max_file_size_mb, __ATOMIC_RELAXED);
+    return status.st_size >= mb_max << 20 || memcmp(began, day_ago.text, sizeof(began)) <= 0;
 }
 
 /* Each generation below the first missing one moves up by one. Only when none is missing is the
@@ -167,7 +168,7 @@ static int
 shift_generations(const struct node *node, enum log_file file)
 {
     int gap = 0;
-    while (gap < node->settings.logging_max_files &&
+    while (gap < __atomic_load_n(&node->settings.logging_max_files, __ATOMIC_RELAXED) &&
            access(path_of(node, file, gap).text, F_OK) == 0) {
         gap++;
     }
@@ -204,7 +205,8 @@ log_files_rotate(struct node *node)
 {
     struct log_files *files = &node->logs;
     for (enum log_file file = 0; file < LOG_FILE_COUNT; file++) {
-        if (!node->settings.logging_rotate || files->fds[file] < 0 || !is_due(node, file)) {
+        if (!__atomic_load_n(&node->settings.logging_rotate, __ATOMIC_RELAXED) ||
+            files->fds[file] < 0 || !is_due(node, file)) {
             continue;
         }
         mutex_lock(&files->mu);

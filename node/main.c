@@ -1,5 +1,6 @@
 /* main.c: rusty-db-server: one node as a process. SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/memory.h"
 #include "base/release.h"
 #include "base/vfs.h"
 #include "node/auth/rules.h"
@@ -95,6 +96,21 @@ usage(FILE *to)
     return to == stdout ? EXIT_OK : EXIT_CONFIG;
 }
 
+/* A start would fail, or the node would be killed as soon as the pool fills. */
+static enum status
+check_pool_size(const struct settings *settings, struct diag *diag)
+{
+    int64_t pages_max = (int64_t)memory_of_machine() / settings->storage_page_size;
+    if (settings->storage_buffer_pool_pages <= pages_max) {
+        return STATUS_OK;
+    }
+    diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
+              "[storage] buffer_pool_pages is more than the memory of this machine");
+    diag_hint(diag, "It counts pages, not bytes. A quarter of the memory is %lld pages.",
+              (long long)pages_max / 4);
+    return STATUS_INVALID;
+}
+
 static int
 check_config(const char *home, const char *path)
 {
@@ -107,6 +123,9 @@ check_config(const char *home, const char *path)
     enum status status = settings_load_file(vfs_system(), home, path, &arena, &settings, &diag);
     if (status == STATUS_OK) {
         status = seeds_load(vfs_system(), &settings, founders, &founder_count, &diag);
+    }
+    if (status == STATUS_OK) {
+        status = check_pool_size(&settings, &diag);
     }
     if (status == STATUS_OK) {
         status = data_key_check_settings(&settings, &diag);
@@ -166,7 +185,9 @@ check_upgrade(const char *home, const char *path, const char *cluster_version)
 {
     struct diag diag = {0};
     if (release_parse(cluster_version) == 0) {
-        return usage(stderr);
+        fprintf(stderr, PROGRAM ": --check-upgrade takes a version like 0.6.1, not \"%s\"\n",
+                cluster_version);
+        return EXIT_CONFIG;
     }
     (void)print_version();
     if (release_check_cluster(release_parse(cluster_version), &diag) != STATUS_OK) {
@@ -215,7 +236,7 @@ reload(struct server *server)
     pthread_mutex_lock(&server->mu);
     if (server->node != NULL) {
         struct diag diag = {0};
-        STATUS_IGNORED(node_reload(server->node, &diag)); /* it is logged */
+        STATUS_IGNORED(node_reload(server->node, NULL, &diag)); /* it is logged */
     }
     pthread_mutex_unlock(&server->mu);
 }
@@ -394,6 +415,30 @@ take_config_path(struct command *command, const char *path, struct arena *arena)
     return true;
 }
 
+/* False: it is wrong, and a message has said so. */
+static bool
+take_option(struct command *command, int option, struct arena *arena)
+{
+    const char *refusal = NULL;
+    if (option >= FIRST_KEY_OPTION) {
+        const struct key_option *key = &key_options[option - FIRST_KEY_OPTION];
+        ASSERT(setenv(settings_variable(key->section, key->key, arena), optarg, 1) == 0);
+    } else if (option == 'C') {
+        return take_config_path(command, optarg, arena);
+    } else if (option == 'H') { /* an unset variable must not lead to the default instance */
+        refusal = optarg[0] == '\0' ? "--home is empty; name the instance's directory" : NULL;
+        command->home = optarg;
+    } else if (option != 'f') {
+        refusal = command->action != 0 ? "give only one action" : NULL;
+        command->action = option;
+        command->cluster_version = optarg;
+    }
+    if (refusal != NULL) {
+        fprintf(stderr, PROGRAM ": %s\n", refusal);
+    }
+    return refusal == NULL;
+}
+
 /* False: the command line is wrong. */
 static bool
 read_command(int argc, char **argv, struct arena *arena, struct command *command)
@@ -420,17 +465,8 @@ read_command(int argc, char **argv, struct arena *arena, struct command *command
             hint_at_option(argv[optind - 1], arena);
             return false;
         }
-        if (option == 'C' && !take_config_path(command, optarg, arena)) {
+        if (!take_option(command, option, arena)) {
             return false;
-        }
-        if (option >= FIRST_KEY_OPTION) {
-            const struct key_option *key = &key_options[option - FIRST_KEY_OPTION];
-            ASSERT(setenv(settings_variable(key->section, key->key, arena), optarg, 1) == 0);
-        } else if (option == 'H') {
-            command->home = optarg;
-        } else if (option != 'C' && option != 'f') {
-            command->action = option;
-            command->cluster_version = optarg;
         }
     }
     if (command->action == 'c' && optind < argc) {

@@ -1,7 +1,6 @@
 /* master_keys.c: see master_keys.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/master_keys.h"
 #include "base/errors.h"
-#include "node/secret.h"
 
 #include <ctype.h>
 #include <openssl/err.h>
@@ -35,6 +34,28 @@ parse_masters(struct slice text, struct master_keys *keys)
     return keys->count > 0;
 }
 
+/* `source` is a command that runs in `dir`, or a file if that is NULL. */
+static enum status
+read_masters(struct secret_source source, const char *dir, struct master_keys *keys,
+             struct diag *diag)
+{
+    struct arena arena;
+    struct slice text;
+    arena_init(&arena);
+    enum status status = dir == NULL ? secret_from_file(source, &arena, &text, diag)
+                                     : secret_from_command(source, dir, &arena, &text, diag);
+    if (status != STATUS_OK && dir == NULL) {
+        diag_hint(diag,
+                  "Name a file of mode 600 with keys as `openssl rand -hex 32` makes them.");
+    } else if (status == STATUS_OK && !parse_masters(text, keys)) {
+        status = keys_refuse("the master keys are not 1 to 8 lines of 64 hexadecimal digits",
+                             "`openssl rand -hex 32` makes a key.", diag);
+    }
+    OPENSSL_cleanse((void *)(uintptr_t)text.data, text.size);
+    arena_deinit(&arena);
+    return status;
+}
+
 enum status
 master_keys_read(const struct settings *settings, struct master_keys *keys, struct diag *diag)
 {
@@ -52,19 +73,15 @@ master_keys_read(const struct settings *settings, struct master_keys *keys, stru
     if (source_count == 0) {
         return STATUS_OK;
     }
-    struct arena arena;
-    struct slice text;
-    arena_init(&arena);
-    enum status status = file.value[0] != '\0' ? secret_from_file(file, &arena, &text, diag)
-                                               : secret_from_command(command, settings->home,
-                                                                     &arena, &text, diag);
-    if (status == STATUS_OK && !parse_masters(text, keys)) {
-        status = keys_refuse("the master keys are not 1 to 8 lines of 64 hexadecimal digits",
-                             "`openssl rand -hex 32` makes a key.", diag);
-    }
-    OPENSSL_cleanse((void *)(uintptr_t)text.data, text.size);
-    arena_deinit(&arena);
-    return status;
+    return file.value[0] != '\0' ? read_masters(file, NULL, keys, diag)
+                                 : read_masters(command, settings->home, keys, diag);
+}
+
+enum status
+master_keys_from_file(struct secret_source file, struct master_keys *keys, struct diag *diag)
+{
+    *keys = (struct master_keys){0};
+    return read_masters(file, NULL, keys, diag);
 }
 
 /* False: `in` was wrapped with another master key. */

@@ -7,7 +7,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "node/settings.h"
+#include "node/secret.h"
 
 #define MASTER_KEY_BYTES ((size_t)32)
 #define MASTER_KEYS_MAX 8U
@@ -21,6 +21,9 @@ struct master_keys {
 /* Reads none if encryption is off. The caller wipes the keys, also after a failure. */
 MUST_CHECK enum status master_keys_read(const struct settings *settings,
                                         struct master_keys *keys, struct diag *diag);
+/* The same from a file that no key of the configuration names. */
+MUST_CHECK enum status master_keys_from_file(struct secret_source file,
+                                             struct master_keys *keys, struct diag *diag);
 void master_keys_wipe(struct master_keys *keys);
 /* Wraps with the first key. */
 void master_keys_wrap(const struct master_keys *keys, struct slice key, uint8_t *wrapped_out);

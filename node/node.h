@@ -15,6 +15,7 @@
 #include <stdint.h>
 
 struct env;
+struct buf;
 struct node;
 
 /* Starts serving. `home` is the instance's directory with conf/rustydb.toml. */
@@ -34,8 +35,11 @@ MUST_CHECK enum status node_open_in(const struct node_world *world, const char *
  * end in time, its thread still uses the node, and the process must end without freeing it. */
 MUST_CHECK bool node_close(struct node *node);
 /* Opens the log files anew, and takes over what of the configuration may change meanwhile. A
- * configuration that is refused changes nothing, and is logged. Any thread that may block. */
-MUST_CHECK enum status node_reload(struct node *node, struct diag *diag);
+ * configuration that is refused changes nothing, and is logged. Any thread that may block.
+ * `waiting_out`, unless NULL, gets "section.key" and a zero byte for each change that needs a
+ * restart. */
+MUST_CHECK enum status node_reload(struct node *node, struct buf *waiting_out,
+                                   struct diag *diag);
 /* Sleeps until one of them: node_request_stop(); damage; a checkpoint of another member has
  * come, with which the node is to be closed and opened again; an upgrade, for which it is to
  * be closed so that another binary can take its place (installed.h). */

@@ -197,7 +197,7 @@ reload(void *host_arg, struct waiter *waiter, struct diag *diag)
 {
     TRY(node_leave_lane(waiter, diag)); /* it reads files, and may run a command */
     struct memory_account *client = memory_swap_account(NULL);
-    enum status status = node_reload(host_arg, diag);
+    enum status status = node_reload(host_arg, NULL, diag);
     (void)memory_swap_account(client);
     return status;
 }

@@ -10,6 +10,7 @@
 #include "base/toml.h"
 #include "node/interval.h"
 #include "node/node_internal.h"
+#include "sql/settings/settings_value.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -287,6 +288,26 @@ read_value(const struct key *key, const char *text, int64_t *value_out)
            *value_out <= key->max;
 }
 
+/* STATUS_NOT_FOUND, without a message, unless the name resembles only a key of the node. */
+static enum status
+refuse_slip(const char *name, struct diag *diag)
+{
+    for (unsigned id = 0; id < SETTING_COUNT; id++) {
+        if (strcasecmp(setting_table[id].name, name) == 0) {
+            return STATUS_NOT_FOUND;
+        }
+    }
+    struct diag guess = {0};
+    settings_hint_at_key(name, &guess);
+    if (guess.hint[0] == '\0') {
+        return STATUS_NOT_FOUND;
+    }
+    UNUSED(diag_fail(diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
+                     "unrecognized configuration parameter \"%s\"", name));
+    diag_hint(diag, "%s", guess.hint);
+    return STATUS_INVALID;
+}
+
 static enum status
 make_request(const struct node_key_change *change, struct override_request *request,
              struct diag *diag)
@@ -297,7 +318,7 @@ make_request(const struct node_key_change *change, struct override_request *requ
     }
     unsigned count = find_key(change->name, &request->key_no);
     if (count == 0) {
-        return STATUS_NOT_FOUND;
+        return refuse_slip(change->name, diag);
     }
     const struct key *key = &keys[request->key_no];
     if (!may_override(key)) {

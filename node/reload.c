@@ -7,16 +7,25 @@
 
 #define TURN_POLL_US 1000
 
+struct waiting_keys {
+    struct node *node;
+    struct buf *names; /* may be NULL */
+};
+
+/* settings_stays_fn */
 static void
 note_stays(void *arg, const char *section, const char *key)
 {
-    struct node *node = arg;
-    log_warning(&node->log, "node", "[%s] %s has changed: that counts from the next start on",
-                section, key);
+    const struct waiting_keys *waiting = arg;
+    log_warning(&waiting->node->log, "node",
+                "[%s] %s has changed: that counts from the next start on", section, key);
+    if (waiting->names != NULL) {
+        buf_printf(waiting->names, "%s.%s%c", section, key, 0);
+    }
 }
 
 static void
-reload(struct node *node, struct diag *diag)
+reload(struct node *node, struct buf *waiting_out, struct diag *diag)
 {
     struct settings fresh;
     struct arena arena;
@@ -31,25 +40,28 @@ reload(struct node *node, struct diag *diag)
         archiver_check_settings(&fresh, diag) == STATUS_OK &&
         logins_set_rules(node, fresh.auth_rules, diag) == STATUS_OK) {
         audit_settings(node->audit, "reload", &fresh);
+        __atomic_store_n(&node->log.level, settings_log_level(&fresh), __ATOMIC_RELAXED);
         log_info(&node->log, "node", "reloaded");
         archiver_reload(node, &fresh);
-        settings_take(&node->settings, &fresh, note_stays, node);
+        settings_take(&node->settings, &fresh, note_stays,
+                      &(struct waiting_keys){node, waiting_out});
         *diag = of_key.status != STATUS_OK ? of_key : of_certificate; /* the caller must know */
     } else {
         audit_write(node->audit,
                     &(struct audit_event){.action = "reload", .status = diag->sqlstate});
-        log_warning(&node->log, "node", "the configuration stays as it was: %s", diag->message);
+        log_warning(&node->log, "node", "the configuration stays as it was: %s%s%s",
+                    diag->message, diag->hint[0] != '\0' ? ". " : "", diag->hint);
     }
     arena_deinit(&arena);
 }
 
 enum status
-node_reload(struct node *node, struct diag *diag)
+node_reload(struct node *node, struct buf *waiting_out, struct diag *diag)
 {
     while (atomic_exchange(&node->reloading, true)) {
         thread_sleep_us(TURN_POLL_US);
     }
-    reload(node, diag);
+    reload(node, waiting_out, diag);
     atomic_store(&node->reloading, false);
     return diag->status;
 }

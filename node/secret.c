@@ -57,8 +57,7 @@ secret_from_file(struct secret_source source, struct arena *arena, struct slice 
     int fd = open(source.value, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     if (fd < 0) {
         status = refuse(source, strerror(errno), diag);
-        diag_hint(diag, "Put the file there for the server's user, or change %s.",
-                  source.setting);
+        diag_hint(diag, "Put the file there for this user, or change %s.", source.setting);
         return status;
     }
     if (fstat(fd, &stat) != 0 || !S_ISREG(stat.st_mode)) {

@@ -44,6 +44,9 @@ static const struct key keys[] = {
 #undef LIST
 };
 
+static const char *const level_names[] = {
+    [LOG_INFO] = "info", [LOG_WARNING] = "warn", [LOG_ERROR] = "error"};
+
 static void
 set_defaults(struct settings *settings)
 {
@@ -62,7 +65,9 @@ set_defaults(struct settings *settings)
 static bool
 may_change(const struct key *key)
 {
-    return strcmp(key->section, "maintenance") == 0 ||
+    return strcmp(key->section, "maintenance") == 0 || strcmp(key->name, "level") == 0 ||
+           strcmp(key->name, "rotate") == 0 || strcmp(key->name, "max_files") == 0 ||
+           strcmp(key->name, "max_file_size_mb") == 0 ||
            strcmp(key->name, "authentication_timeout_ms") == 0 ||
            strcmp(key->name, "scrub_interval_s") == 0 ||
            strcmp(key->name, "scrub_rate_mb") == 0 ||
@@ -104,6 +109,9 @@ settings_take(struct settings *settings, const struct settings *fresh, settings_
             stays(arg, keys[i].section, keys[i].name);
         } else if (keys[i].kind == TOML_BOOLEAN) { /* other threads read them meanwhile */
             __atomic_store_n((bool *)field, *(const bool *)wanted, __ATOMIC_RELAXED);
+        } else if (field == &settings->logging_level) { /* the text of `fresh` does not last */
+            __atomic_store_n(&settings->logging_level, level_names[settings_log_level(fresh)],
+                             __ATOMIC_RELAXED);
         } else {
             __atomic_store_n((int64_t *)field, *(const int64_t *)wanted, __ATOMIC_RELAXED);
         }
@@ -191,6 +199,20 @@ nearest_key(const struct toml_value *value)
         }
     }
     return best;
+}
+
+void
+settings_hint_at_key(const char *name, struct diag *diag)
+{
+    const char *dot = strrchr(name, '.');
+    struct toml_value value = {.section = "", .key = dot != NULL ? dot + 1 : name};
+    const char *advice = settings_fixed_advice(value.key);
+    const struct key *near = nearest_key(&value);
+    if (advice != NULL) {
+        diag_hint(diag, "%s", advice);
+    } else if (near != NULL) {
+        diag_hint(diag, "The nearest known key is %s.%s.", near->section, near->name);
+    }
 }
 
 /* Appends names after a comma. */
@@ -321,11 +343,11 @@ settings_is_loopback(const char *host)
 enum log_level
 settings_log_level(const struct settings *settings)
 {
-    const char *name = settings->logging_level;
-    return strcmp(name, "info") == 0    ? LOG_INFO
-           : strcmp(name, "warn") == 0  ? LOG_WARNING
-           : strcmp(name, "error") == 0 ? LOG_ERROR
-                                        : LOG_DEBUG;
+    enum log_level level = LOG_ERROR;
+    while (level > LOG_DEBUG && strcmp(settings->logging_level, level_names[level]) != 0) {
+        level--;
+    }
+    return level;
 }
 
 bool
@@ -341,6 +363,13 @@ enum status
 settings_check_host(const struct settings *settings, const char *host, const char *what,
                     struct diag *diag)
 {
+    const char *colon = strchr(host, ':');
+    if (strpbrk(host, " /,[") != NULL || (colon != NULL && colon == strrchr(host, ':'))) {
+        UNUSED(diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
+                         "%s: \"%s\" is no host name or address", what, host));
+        diag_hint(diag, "Give one host, without a port, a mask or brackets.");
+        return STATUS_INVALID;
+    }
     if (settings->tls_enabled || settings->server_insecure || settings_is_loopback(host)) {
         return STATUS_OK;
     }
@@ -499,9 +528,13 @@ apply_text(struct settings *settings, const struct settings_text *text, struct a
            struct diag *diag)
 {
     struct toml_document document;
-    enum status status = toml_parse(text->bytes, arena, &document, diag);
+    struct diag why = {0};
+    enum status status = toml_parse(text->bytes, arena, &document, &why);
     if (status != STATUS_OK) {
-        diag_while(diag, "reading %s", text->name);
+        diag_fail(diag, status, why.sqlstate, "%s, %s", text->name, why.message);
+        if (why.hint[0] != '\0') {
+            diag_hint(diag, "%s", why.hint);
+        }
         diag_hint(diag,
                   "A line is [section] or key = value. A value is a text in double quotes, a "
                   "whole number without a unit, true, false, or a list like [\"a\", \"b\"].");

@@ -37,6 +37,8 @@ struct settings {
 typedef void (*settings_stays_fn)(void *arg, const char *section, const char *key);
 void settings_take(struct settings *settings, const struct settings *fresh,
                    settings_stays_fn stays, void *arg);
+/* Hints at what was meant by `name` ("key" or "section.key"), which is no key; if it can. */
+void settings_hint_at_key(const char *name, struct diag *diag);
 /* Is this name or address of this machine only? */
 bool settings_is_loopback(const char *host);
 /* The lowest level that is logged; LOG_DEBUG for a name that is not valid. */
@@ -45,7 +47,7 @@ enum log_level settings_log_level(const struct settings *settings);
 uint16_t settings_metrics_port(const struct settings *settings);
 /* Does a port of the node listen beyond loopback, and is not `insecure`? */
 bool settings_guards_network(const struct settings *settings);
-/* F0000 if a host beyond loopback would be used without TLS. `what` names it in the message. */
+/* F0000 if `host` is malformed, or is beyond loopback without TLS. `what` names it. */
 MUST_CHECK enum status settings_check_host(const struct settings *settings, const char *host,
                                            const char *what, struct diag *diag);
 /* Appends "section.key=value; " for each key that is not at its default. Commands are

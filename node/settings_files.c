@@ -97,50 +97,63 @@ list_override_files(struct vfs *vfs, struct listing *listing, struct diag *diag)
 /* ---- all files ---- */
 
 static enum status
-read_file(struct vfs *vfs, struct settings_text *text, struct arena *arena, struct diag *diag)
+read_file(struct vfs *vfs, struct settings_text *text, const char *hint, struct arena *arena,
+          struct diag *diag)
 {
     struct diag why = {0};
     enum status status = read_text(vfs, text->name, arena, &text->bytes, &why);
     if (status != STATUS_OK) {
-        diag_fail(diag, status, SQLSTATE_CONFIG_FILE_ERROR, "%s", why.message);
-        diag_while(diag, "reading %s", text->name);
-        diag_hint(diag, "--home must name a folder whose conf/rustydb.toml this user can read. "
-                        "An empty file gives the defaults.");
+        bool is_named = strstr(why.message, text->name) != NULL;
+        diag_fail(diag, status, SQLSTATE_CONFIG_FILE_ERROR, "%s%s%s",
+                  is_named ? "" : text->name, is_named ? "" : ": ", why.message);
+        diag_hint(diag, "%s", hint);
     }
     return status;
 }
 
+/* `altered` takes the place of rustydb.auto.toml, unless it is NULL. */
 static enum status
-load(struct vfs *vfs, const char *home, const char *path, struct slice altered,
+load(struct vfs *vfs, const char *home, const char *path, const struct slice *altered,
      struct arena *arena, struct settings *settings_out, struct diag *diag)
 {
     struct settings_text texts[OVERRIDE_FILES_MAX + 2] = {{.name = path}};
     struct listing listing = {.arena = arena,
                               .dir = arena_printf(arena, "%s/conf/overrides.d", home),
                               .texts = &texts[1]};
+    TRY(read_file(vfs, &texts[0],
+                  strcmp(path, main_path(home, arena)) == 0
+                      ? "--home must name a folder whose conf/rustydb.toml this user can read. "
+                        "An empty file gives the defaults."
+                      : "Name a rustydb.toml that this user can read.",
+                  arena, diag));
     TRY(list_override_files(vfs, &listing, diag));
-    unsigned count = 1 + listing.count;
-    for (unsigned i = 0; i < count; i++) {
-        TRY(read_file(vfs, &texts[i], arena, diag));
+    for (unsigned i = 0; i < listing.count; i++) {
+        TRY(read_file(vfs, &listing.texts[i],
+                      "Make it a file that this user can read, or move it out of overrides.d.",
+                      arena, diag));
     }
-    texts[count++] = (struct settings_text){SETTINGS_OVERRIDES_NAME, altered};
-    return settings_parse(home, texts, count, arena, settings_out, diag);
+    struct settings_text *last = &listing.texts[listing.count];
+    last->name = SETTINGS_OVERRIDES_NAME;
+    if (altered != NULL) {
+        last->bytes = *altered;
+    } else {
+        TRY(settings_read_overrides(vfs, home, arena, &last->bytes, diag));
+    }
+    return settings_parse(home, texts, listing.count + 2, arena, settings_out, diag);
 }
 
 enum status
 settings_load_with(struct vfs *vfs, const char *home, struct slice overrides,
                    struct arena *arena, struct settings *settings_out, struct diag *diag)
 {
-    return load(vfs, home, main_path(home, arena), overrides, arena, settings_out, diag);
+    return load(vfs, home, main_path(home, arena), &overrides, arena, settings_out, diag);
 }
 
 enum status
 settings_load_file(struct vfs *vfs, const char *home, const char *path, struct arena *arena,
                    struct settings *settings_out, struct diag *diag)
 {
-    struct slice altered;
-    TRY(settings_read_overrides(vfs, home, arena, &altered, diag));
-    return load(vfs, home, path, altered, arena, settings_out, diag);
+    return load(vfs, home, path, NULL, arena, settings_out, diag);
 }
 
 enum status

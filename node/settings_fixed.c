@@ -55,6 +55,17 @@ settings_check_fixed(const struct toml_value *value, const char *place, struct d
     return STATUS_NOT_FOUND;
 }
 
+const char *
+settings_fixed_advice(const char *key)
+{
+    for (size_t i = 0; i < ARRAY_SIZE(fixed_keys); i++) {
+        if (strcmp(fixed_keys[i].key, key) == 0) {
+            return fixed_keys[i].hint;
+        }
+    }
+    return NULL;
+}
+
 enum status
 settings_check_fixed_variables(struct arena *arena, struct diag *diag)
 {

@@ -9,5 +9,7 @@
  * the key is not in the table. `place` begins the message. */
 MUST_CHECK enum status settings_check_fixed(const struct toml_value *value, const char *place,
                                             struct diag *diag);
-/* The same for the environment variables of these keys. */
+/* What to do instead of setting a key of this name, in any section; NULL: there is none. */
+const char *settings_fixed_advice(const char *key);
+/* settings_check_fixed() for the environment variables of these keys. */
 MUST_CHECK enum status settings_check_fixed_variables(struct arena *arena, struct diag *diag);

@@ -188,5 +188,9 @@ main(int argc, char **argv)
             return usage(stderr);
         }
     }
-    return optind == argc ? run_conversion(&run) : usage(stderr);
+    if (optind < argc) {
+        fprintf(stderr, "rusty-db-upgrade: unexpected argument \"%s\"\n", argv[optind]);
+        return usage(stderr);
+    }
+    return run_conversion(&run);
 }

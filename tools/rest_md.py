@@ -23,7 +23,8 @@ ERRORS_HEAD = """
 ## Errors
 An error has `code`, `sqlstate`, `message`, `details`, `hint` and `timestamp`, and `position` if it is about a place in a statement.
 The first row fits whose SQLSTATE begins the error's. A request that is too large has 413 and `NET_MESSAGE_TOO_LARGE`, and one beyond
-`[server] api_requests_per_second` has 429 and `NET_RATE_LIMIT_EXCEEDED`. Calls about the cluster also answer 404 with
+`[server] api_requests_per_second` has 429 and `NET_RATE_LIMIT_EXCEEDED`. A wrong method has 405, `METHOD_NOT_ALLOWED` and the header `Allow`.
+Calls about the cluster also answer 404 with
 `CLU_NODE_NOT_FOUND`, and 503 with `CLU_STANDBY_NOT_READY` or `CLU_LEADER_NOT_FOUND`.
 
 | SQLSTATE | HTTP | code |

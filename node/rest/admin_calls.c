@@ -98,7 +98,8 @@ change_settings(struct rest_call *call, json_t *settings, struct diag *diag)
             snprintf(diag->detail + used, sizeof(diag->detail) - used,
                      "%sThe settings before \"%s\" were changed.", used > 0 ? " " : "", name);
         }
-        diag_hint(diag, "GET /api/v1/admin/config lists the settings.");
+        diag_hint(diag, "GET /api/v1/admin/config lists the keys of the node, and pg_settings "
+                        "the settings of sessions with their units and ranges.");
         return status;
     }
     return STATUS_OK;
@@ -149,13 +150,19 @@ rest__change_cluster_config(struct rest_call *call, struct diag *diag)
 enum status
 rest__reload(struct rest_call *call, struct diag *diag)
 {
-    if (node_reload(call->node, diag) != STATUS_OK) {
+    struct buf waiting = BUF_EMPTY;
+    json_t *keys = json_array();
+    enum status status = node_reload(call->node, &waiting, diag);
+    for (struct reader in = reader_make(buf_slice(&waiting)); reader_left(&in) > 0;) {
+        json_array_append_new(keys, json_string(read_cstring(&in)));
+    }
+    buf_deinit(&waiting);
+    call->answer = json_pack("{s:s, s:o}", "message", "reloaded", "restart_needed_for", keys);
+    if (status != STATUS_OK) {
         diag_hint(diag,
                   "The configuration stays as it was. Correct the file, and reload again.");
-        return STATUS_INVALID;
     }
-    call->answer = json_pack("{s:s}", "message", "reloaded");
-    return STATUS_OK;
+    return status;
 }
 
 /* ---- the log ---- */

@@ -107,6 +107,9 @@ rest__send(struct rest_call *call, struct MHD_Connection *connection)
         MHD_add_response_header(response, "Content-Type",
                                 call->type != NULL ? call->type : "application/octet-stream");
     }
+    if (call->allowed_methods[0] != '\0') {
+        MHD_add_response_header(response, "Allow", call->allowed_methods);
+    }
     add_browser_headers(response);
     warn_of_certificate(call, response);
     /* The console has its own form. The challenge would open the browser's dialog over it. */

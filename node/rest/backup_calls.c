@@ -98,7 +98,11 @@ rest__backup_end(struct rest_call *call, struct diag *diag)
                                      .size_bytes = (uint64_t)size_bytes};
     copy_text(outcome.location, rest_text(call, "location", ""));
     copy_text(outcome.failure, failure != NULL ? failure : "");
-    return backup_source_end(call->node, id, &outcome, diag);
+    enum status status = backup_source_end(call->node, id, &outcome, diag);
+    if (status == STATUS_NOT_FOUND) {
+        diag_hint(diag, "Call the node that began the backup; v$backup_history names it.");
+    }
+    return status;
 }
 
 /* ---- into a file of the node ---- */

@@ -29,12 +29,13 @@ struct rest_call {
     json_t *settings; /* for the next session, names and values; borrowed; NULL: none */
     struct rest_session *session; /* sql_session.c; NULL: none is open */
     /* Set by the handler, freed by the server. */
-    const char *error_code; /* a literal; NULL: that of errors.def */
-    unsigned code;          /* HTTP status, 200 at first */
-    json_t *answer;         /* NULL: `text` */
-    char *text;             /* from malloc(); NULL: `bytes` */
-    const char *type;       /* Content-Type of `text` or `bytes` */
-    struct buf bytes;       /* may be empty */
+    const char *error_code;   /* a literal; NULL: that of errors.def */
+    unsigned code;            /* HTTP status, 200 at first */
+    json_t *answer;           /* NULL: `text` */
+    char *text;               /* from malloc(); NULL: `bytes` */
+    const char *type;         /* Content-Type of `text` or `bytes` */
+    struct buf bytes;         /* may be empty */
+    char allowed_methods[32]; /* of a 405, else empty */
 };
 
 static inline const char *

@@ -57,7 +57,6 @@ count_request(struct rest *rest, struct MHD_Connection *connection)
     return allowed;
 }
 
-/* A NULL method stands for any. */
 static const struct rest_route *
 find_route(const struct rest_port *port, const char *method, const char *path)
 {
@@ -65,10 +64,7 @@ find_route(const struct rest_port *port, const char *method, const char *path)
     if (only->path == NULL) {
         return rest__route(method, path);
     }
-    return strcmp(only->path, path) == 0 &&
-                   (method == NULL || strcmp(only->method, method) == 0)
-               ? only
-               : NULL;
+    return strcmp(only->path, path) == 0 && strcmp(only->method, method) == 0 ? only : NULL;
 }
 
 static enum status
@@ -77,6 +73,31 @@ refuse_large_body(struct request *request)
     request->call.error_code = "NET_MESSAGE_TOO_LARGE";
     return refuse(request, MHD_HTTP_CONTENT_TOO_LARGE, SQLSTATE_INVALID_PARAMETER_VALUE,
                   "the body is too large", "Send 256 KiB at most.");
+}
+
+static enum status
+refuse_route(struct request *request, const char *path)
+{
+    static const char *const methods[] = {"GET", "POST", "PUT", "DELETE"};
+    char *allowed = request->call.allowed_methods, hint[64];
+    for (size_t i = 0; i < ARRAY_SIZE(methods); i++) {
+        size_t used = strlen(allowed);
+        if (find_route(request->port, methods[i], path) != NULL) {
+            snprintf(allowed + used, sizeof(request->call.allowed_methods) - used, "%s%s",
+                     used > 0 ? ", " : "", methods[i]);
+        }
+    }
+    if (allowed[0] == '\0') {
+        return refuse(request, MHD_HTTP_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                      "no such resource",
+                      request->port->only_route.path == NULL
+                          ? REST_HINT
+                          : "This port serves only a GET of [metrics] path.");
+    }
+    snprintf(hint, sizeof(hint), "Call it with %s.", allowed);
+    request->call.error_code = "METHOD_NOT_ALLOWED";
+    return refuse(request, MHD_HTTP_METHOD_NOT_ALLOWED, SQLSTATE_UNDEFINED_OBJECT,
+                  "the resource has no such method", hint);
 }
 
 static enum status
@@ -93,16 +114,7 @@ admit_head(struct request *request, const char *method, const char *path)
     }
     request->call.route =
         find_route(request->port, strcmp(method, "HEAD") == 0 ? "GET" : method, path);
-    if (request->call.route == NULL) {
-        bool is_known = find_route(request->port, NULL, path) != NULL;
-        return refuse(request, is_known ? MHD_HTTP_METHOD_NOT_ALLOWED : MHD_HTTP_NOT_FOUND,
-                      SQLSTATE_UNDEFINED_OBJECT,
-                      is_known ? "the resource has no such method" : "no such resource",
-                      request->port->only_route.path == NULL
-                          ? REST_HINT
-                          : "This port serves only a GET of [metrics] path.");
-    }
-    return STATUS_OK;
+    return request->call.route != NULL ? STATUS_OK : refuse_route(request, path);
 }
 
 /* STATUS_AGAIN: the login must be repeated where it may take long. */
@@ -191,7 +203,7 @@ static enum status
 admit(struct request *request, bool may_take_long)
 {
     TRY(admit_caller(request, may_take_long));
-    read_fields(request);
+    TRY(read_fields(request));
     return rest__check_fields(request->call.route, request->call.fields, &request->diag);
 }
 

@@ -26,7 +26,7 @@ struct rest_route {
     const char *sql; /* of a QUERY row, else NULL */
 };
 
-/* NULL if there is none. A NULL method stands for any. */
+/* NULL if there is none. */
 const struct rest_route *rest__route(const char *method, const char *path);
 bool rest__has_body(const struct rest_route *route);
 /* The field that is the last segment of the path; NULL: there is none. */

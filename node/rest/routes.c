@@ -7,14 +7,15 @@
 
 enum field_type {
     FIELD_STRING,
+    FIELD_INTEGER,
     FIELD_NUMBER,
     FIELD_BOOLEAN,
     FIELD_ARRAY,
     FIELD_VALUES,
     FIELD_OBJECT
 };
-static const char *const type_names[] = {"string", "number", "boolean",
-                                         "array",  "array",  "object"};
+static const char *const type_names[] = {"string", "integer", "number", "boolean",
+                                         "array",  "array",   "object"};
 
 struct rest_field {
     const char *name, *meaning; /* NULL ends a list */
@@ -49,8 +50,7 @@ const struct rest_route *
 rest__route(const char *method, const char *path)
 {
     for (size_t i = 0; i < ARRAY_SIZE(routes); i++) {
-        if (matches(routes[i].path, path) &&
-            (method == NULL || strcmp(routes[i].method, method) == 0)) {
+        if (matches(routes[i].path, path) && strcmp(routes[i].method, method) == 0) {
             return &routes[i];
         }
     }
@@ -90,9 +90,22 @@ has_type(const json_t *value, enum field_type type)
             return false;
         }
     }
-    const bool types[] = {json_is_string(value), json_is_number(value), json_is_boolean(value),
-                          json_is_array(value),  json_is_array(value),  json_is_object(value)};
+    const bool types[] = {json_is_string(value),  json_is_integer(value), json_is_number(value),
+                          json_is_boolean(value), json_is_array(value),   json_is_array(value),
+                          json_is_object(value)};
     return types[type];
+}
+
+/* JSON has one type of number, so 60.0 is an integer, too. */
+static void
+make_integer(json_t *fields, const char *name)
+{
+    const json_t *value = json_object_get(fields, name);
+    double real = json_real_value(value);
+    if (json_is_real(value) && real > -0x1p53 && real < 0x1p53 &&
+        (double)(json_int_t)real == real) {
+        json_object_set_new(fields, name, json_integer((json_int_t)real));
+    }
 }
 
 json_t *
@@ -136,12 +149,15 @@ rest__check_fields(const struct rest_route *route, json_t *fields, struct diag *
         }
     }
     for (const struct rest_field *field = route->fields; field->name != NULL; field++) {
+        if (field->type == FIELD_INTEGER) {
+            make_integer(fields, field->name);
+        }
         const json_t *value = json_object_get(fields, field->name);
         if (value == NULL ? field->required : !has_type(value, field->type)) {
             diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE, "field \"%s\" %s",
                       field->name, value == NULL ? "is missing" : "has the wrong type");
-            diag_hint(diag, "Give it as a JSON %s: %s.", type_names[field->type],
-                      field->meaning);
+            diag_hint(diag, "Give it as a JSON %s%s: %s.", type_names[field->type],
+                      field->type == FIELD_ARRAY ? " of strings" : "", field->meaning);
             return STATUS_INVALID;
         }
     }

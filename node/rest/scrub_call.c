@@ -8,8 +8,10 @@ rest__scrub(struct rest_call *call, struct diag *diag)
     struct cluster_state state;
     unsigned started = 0;
     cluster_state(call->node->cluster, &state);
-    TRY(scrub_start(call->node, &state, rest_text(call, "name", NULL), &call->waiter, &started,
-                    diag));
+    enum status status = scrub_start(call->node, &state, rest_text(call, "name", NULL),
+                                     &call->waiter, &started, diag);
+    call->error_code = status == STATUS_NOT_FOUND ? "CLU_NODE_NOT_FOUND" : NULL;
+    TRY(status);
     json_t *nodes = json_array();
     struct buf names = BUF_EMPTY;
     for (unsigned i = 0; i < state.member_count; i++) {

@@ -362,6 +362,9 @@ report_missing(struct sql_context *cx, const char *schema, const char *name)
         diag_detail(cx->diag, "A shell turns v$name into v inside double quotes.");
         diag_hint(cx->diag, "Write v_name or v\\$name, or run "
                             "\". /etc/profile.d/rustydb.sh\" in that shell first.");
+    } else if (is_system && strncmp(name, "v$", 2) == 0) {
+        diag_hint(cx->diag, "SELECT relname FROM pg_class WHERE relname LIKE 'v$%%' lists "
+                            "the views of the node.");
     }
     return STATUS_NOT_FOUND;
 }

@@ -44,6 +44,18 @@ equal "max_connections" 150 "$(must "$P" "SHOW max_connections")"
 equal "ALTER SYSTEM against the environment" 22023 "$(sqlstate_of "$P" "ALTER SYSTEM SET max_connections = 170")"
 ! grep ' INFO ' "$HOME_DIR/logs/rustydb.log" || fail "lines below the level"
 
+# A reload takes the level, and names the file that it refuses.
+cluster local stop n1 >/dev/null || fail "stop"
+echo $'[logging]\nlevel = "warn"' >"$OVERRIDES/level.toml"
+up_again
+! grep ' INFO ' "$HOME_DIR/logs/rustydb.log" || fail "lines below the level of overrides.d"
+echo $'[logging]\nlevel = info' >"$OVERRIDES/level.toml"
+kill -HUP "$(node_pid n1)"
+wait_for 30 grep -q 'stays as it was: .*level.toml, line 2: .*double quotes' "$HOME_DIR/logs/rustydb.log"
+rm "$OVERRIDES/level.toml"
+kill -HUP "$(node_pid n1)"
+wait_for 30 grep -q ' INFO .* reloaded' "$HOME_DIR/logs/rustydb.log"
+
 # A container's log is standard output.
 cluster local stop n1 >/dev/null || fail "stop"
 RUSTYDB_LOGGING_MODE=both up_again

@@ -118,6 +118,9 @@ printf '[storage]\nscrub_rate_mb = 0\n' >"$DIR/$replica/conf/overrides.d/rate.to
 equal "a reload that is refused" '400 true' "$(call admin/config/reload '.message | contains("scrub_rate_mb")' -X POST)"
 sed -i 's/= 0/= 18/' "$DIR/$replica/conf/overrides.d/rate.toml"
 equal "a reload" '200 reloaded' "$(call admin/config/reload .message -X POST)"
+printf '[server]\nlanes = 7\n[logging]\nmax_files = 3\n' >"$DIR/$replica/conf/overrides.d/lanes.toml"
+equal "what waits for a restart" '200 true' \
+    "$(call admin/config/reload '.restart_needed_for | any(. == "server.lanes") and all(. != "logging.max_files")' -X POST)"
 equal "the reloaded key" '200 18' "$(call admin/config '.settings["storage.scrub_rate_mb"]')"
 
 # ---- backups ----

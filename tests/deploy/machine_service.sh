@@ -11,7 +11,7 @@ install -d -o rustydb -g rustydb "$INSTANCE/conf/overrides.d" /archive /archive/
 echo '[server] wrong' >"$INSTANCE/conf/overrides.d/test.toml"
 refused systemctl start rustydb
 equal "the service" "failed 2 0" "$(property rustydb ActiveState) $(property rustydb ExecMainStatus) $(property rustydb NRestarts)"
-wait_for journal_has 'while reading .*test.toml'
+wait_for journal_has 'test.toml, line '
 
 say "a start returns when the node listens"
 cat >"$INSTANCE/conf/overrides.d/test.toml" <<'TOML'
