@@ -234,7 +234,8 @@ check_unchanged(struct sql_context *cx, const struct table_def *table, bool rule
     return status;
 }
 
-/* A key that this transaction has added is not committed yet; its table is then locked so. */
+/* A key that this transaction has added is not committed yet; its table is then locked so. A
+ * derived key is added without such a lock, and stands while its declared key does. */
 enum status
 catalog_key_stands(struct sql_context *cx, const struct constraint_def *key, bool *stands_out)
 {
@@ -250,7 +251,9 @@ catalog_key_stands(struct sql_context *cx, const struct constraint_def *key, boo
     TRY(begin_present(cx, &now));
     enum status status = catalog_table_by_id(&now, key->table, &table);
     if (status == STATUS_OK) {
-        *stands_out = knows_constraints(table->constraints, table->constraint_count, key, 1);
+        const struct constraint_def declared = {.id = constraint_declared_id(key)};
+        *stands_out =
+            knows_constraints(table->constraints, table->constraint_count, &declared, 1);
     } else if (status == STATUS_NOT_FOUND) { /* dropped, or this transaction's own */
         diag_clear(cx->diag);
         *stands_out = cx->catalog->has_changes;

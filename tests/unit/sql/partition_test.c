@@ -188,6 +188,20 @@ foreign_key__referenced_partition_detached_since_the_snapshot__40001(void **stat
     expect_state(&f->b, "COMMIT", "40001");
 }
 
+static void
+foreign_key__own_partition_beside_newer_definitions__is_enforced(void **state)
+{
+    struct fixture *f = *state;
+    expect_state(&f->a, REFERENCED, NULL);
+    expect_state(&f->b,
+                 "BEGIN ISOLATION LEVEL REPEATABLE READ; SET CONSTRAINTS ALL IMMEDIATE;"
+                 "CREATE TABLE p2 PARTITION OF p FOR VALUES IN (2);"
+                 "INSERT INTO p VALUES (2); INSERT INTO r VALUES (2)",
+                 NULL);
+    expect_state(&f->a, "CREATE TABLE other ()", NULL);
+    expect_state(&f->b, "DELETE FROM p2", "23503");
+}
+
 /* Each of these would make the deferred check miss the row of r1. */
 static void
 foreign_key__deferred_check_of_a_deleted_key__keeps_partitions_in_place(void **state)
@@ -254,6 +268,7 @@ main(void)
         CASE(create_index__partition_newer_than_the_snapshot__40001),
         CASE(foreign_key__partition_newer_than_the_snapshot__40001),
         CASE(foreign_key__referenced_partition_detached_since_the_snapshot__40001),
+        CASE(foreign_key__own_partition_beside_newer_definitions__is_enforced),
         CASE(foreign_key__deferred_check_of_a_deleted_key__keeps_partitions_in_place),
         CASE(combinations__not_built__0A000),
     };
