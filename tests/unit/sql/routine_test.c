@@ -62,7 +62,7 @@ body__damaged_anywhere__is_an_error_or_runs(void **state)
         "SELECT 1 INTO STRICT b.n; GET DIAGNOSTICS n = ROW_COUNT; IF s THEN ASSERT s, $$$$; "
         "END IF; RAISE 'a %', n USING HINT = 'h'; EXCEPTION WHEN SQLSTATE 'P0001' THEN END b";
     struct fixture *f = *state;
-    char text[2 * sizeof(body)];
+    char text[3 * sizeof(body)];
     expect_block(&f->a, body, NULL);
     for (int at = 0; body[at] != '\0'; at++) {
         snprintf(text, sizeof(text), "DO $body$ %.*s $body$", at, body);
