@@ -92,6 +92,8 @@ wait_for 30 shows "$REPLICA" "SELECT count(*) FROM v_data_integrity_check WHERE 
 equal "v_upgrade_history" t "$(must "$REPLICA" "SELECT count(*) > 0 FROM v_upgrade_history")"
 equal "v_memory_usage" 128 "$(must "$REPLICA" "SELECT total_mb FROM v_memory_usage WHERE component = 'buffer_pool'")"
 equal "v_connection_pools" "t|500" "$(must "$REPLICA" "SELECT active_connections > 0, max_connections FROM v_connection_pools")"
+equal "v_tuning_advisor" t "$(must "$REPLICA" "SELECT recommended_buffer_pool_size_mb > 0 FROM v_tuning_advisor")"
+equal "slots" 0 "$(must "$REPLICA" "SELECT count(*) FROM pg_replication_slots")"
 for view in memory_leaks split_brain_detection suspicious_queries transaction_log; do
     equal "a view that is not built" 0A000 "$(sqlstate_of "$REPLICA" "SELECT * FROM v\$$view")"
 done

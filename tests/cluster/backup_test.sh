@@ -34,6 +34,8 @@ expect 1 "BEGIN; DELETE FROM t WHERE id < 10; CREATE TABLE never AS SELECT md5(g
 block 44-major-upgrade-steps.sh '^rusty-db-(backup|export)'
 close_session 1
 grep -q 'CREATE TABLE public.t' "$WORK/schema-0.6.sql" || fail "the schema was not exported"
+parts_of() { rusty-db-export "$1" | grep -oE '^(CREATE TABLE|COPY) public\.t ' | xargs; }
+equal "the parts of an export" "CREATE TABLE public.t COPY public.t, COPY public.t" "$(parts_of --all), $(parts_of --data-only)"
 first=$B/pre-major-upgrade-1.0.backup
 equal "files" "${first##*/}" "$(ls "$B")"
 equal "state hash" "$(state_hash "$P")" "$(info "$first" state_hash)"
@@ -145,7 +147,7 @@ up_again
 lets_go() { [ "$(sql "$P" "SELECT first_index > $(info "$B/base" log_position) + 9 FROM v\$raft_status")" = t ]; }
 wait_for 60 lets_go
 stop_all
-ok rusty-db-restore --input "$B/base" --data-dir "$DATA" --force --archive-dir "$B/log" --no-start --integrity-check
+ok rusty-db-restore --input "$B/base" --data-dir "$DATA" --force --archive-dir "$B/log" --no-start --integrity-check --verify-encryption
 said "$hash"
 
 if [ "$(id -u)" = 0 ]; then

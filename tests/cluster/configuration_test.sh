@@ -23,6 +23,8 @@ must "$P" "ALTER SYSTEM SET max_connections = 140" 2>/dev/null
 equal "ALTER SYSTEM" 140 "$(connections)"
 equal "the environment" 150 "$(RUSTYDB_SERVER_MAX_CONNECTIONS=150 connections)"
 equal "an option" 160 "$(RUSTYDB_SERVER_MAX_CONNECTIONS=150 connections --max-connections 160)"
+equal "further options" "paths.data_dir=$WORK/d server.api_port=9" \
+    "$(server --show-config --api-port 9 --data-dir "$WORK/d" | grep -E 'data_dir|api_port' | xargs)"
 equal "--config" "$HOME_DIR/conf/rustydb.toml" "$("$BIN/rusty-db-server" --config "$HOME_DIR/conf/rustydb.toml" --show-config-path)"
 refused 'RUSTYDB_SERVER_LISTEN_PORT: .*must be an integer' --port x --validate
 RUSTYDB_AUTH_MODE=password refused 'RUSTYDB_AUTH_MODE: .*not supported.*Unset' --validate

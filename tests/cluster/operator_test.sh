@@ -48,7 +48,7 @@ equal "a wrong type" 'INVALID_INPUT field "from" has the wrong type True' "$(err
 equal "no JSON" 'INVALID_INPUT the body is not a JSON object True' "$(error_of $call -d '{')"
 equal "an unknown field" 'INVALID_INPUT /replica has no field "log" True' "$(error_of '/replica?log=1')"
 equal "a wrong lag" 'INVALID_INPUT lag "1MB" is not a duration True' "$(error_of '/replica?lag=1MB')"
-equal "a wrong method" 'NOT_FOUND the resource has no such method True' "$(error_of $call)"
+equal "a wrong method" 'METHOD_NOT_ALLOWED the resource has no such method True' "$(error_of $call)"
 # A long value is cut in a message, here once within a character.
 for long in {,a}"$(printf 'é%.0s' {1..400})"; do
     equal "a message about a long field" true "$(curl -sm 10 -H 'Content-Type: application/json' "$rest$call" -d "{\"$long\": 1}" | jq '.message != null')"

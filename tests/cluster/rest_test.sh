@@ -48,6 +48,14 @@ fails "INSERT INTO t VALUES (1, '')" '409 DB_UNIQUE_VIOLATION'
 fails 'INSERT INTO t VALUES (3, NULL)' '422 DB_NOT_NULL_VIOLATION'
 fails 'DELETE FROM t' '403 DB_READ_ONLY' '{options: {default_transaction_read_only: true}}'
 fails 'SELECT pg_sleep(60)' '408 TXN_TIMEOUT' '{options: {statement_timeout: "500ms"}}'
+fails 'SELECT id FROM t, t AS u' '400 SQL_AMBIGUOUS_COLUMN'
+fails 'SELECT id, count(*) FROM t' '400 SQL_INVALID_STATEMENT'
+for kind in '08006 503 NET_CONNECTION_FAILED' '08007 503 CLU_NO_QUORUM' '28000 401 SEC_AUTHENTICATION_FAILED' \
+    '28P01 401 SEC_INVALID_CREDENTIALS' '40001 409 TXN_SERIALIZATION_FAILURE' '40P01 409 TXN_DEADLOCK_DETECTED' \
+    '53100 507 DB_FULL' '55P03 423 TXN_LOCK_NOT_AVAILABLE' '72000 409 TXN_SNAPSHOT_TOO_OLD'; do
+    api=$(api_of "$primary") fails "DO 'BEGIN RAISE SQLSTATE ''${kind%% *}''; END'" "${kind#* }"
+done
+equal "a long body" '413 NET_MESSAGE_TOO_LARGE' "$(call query .code -H 'Content-Length: 1000000' -H 'Expect: 100-continue' -d '')"
 fails 'SELECT 1' '404 NOT_FOUND' '{options: {none_such: 1}}'
 fails 'SELECT 1' '404 NOT_FOUND' '{options: {user: "postgres"}}'
 equal "an option" '200 [["a -c b\\"]]' "$(query 'SHOW application_name' .data.rows '{options: {application_name: "a -c b\\"}}')"

@@ -29,7 +29,8 @@ names 'standard stream' rusty-db-backup --type full --output -
 names 'F0000: --key-file: "none"' rusty-db-backup --port "$P" --type full --output b --encrypt --key-file none
 names 'none of these verbs' rusty-db-cluster statsu
 names 'whole number' rusty-db-cluster watch --count 1.5
-names 'Leave --authority out' rusty-db-cluster add-node n2 --address 127.0.0.1:9 --authority ca --dry-run --port "$P"
+names 'Leave --authority out' rusty-db-cluster --add-node --name n2 --address 127.0.0.1:9 --authority ca --dry-run --port "$P"
+names 'status. lists the nodes' rusty-db-cluster --remove-node --name n2 --port "$P"
 names '--node takes NAME=HOST' rusty-db-cluster init --out ca --cluster-name c --node n1
 names '--days takes 1 to 3650' rusty-db-cluster init --out ca --cluster-name c --days 0
 names 'give --out and --cluster-name' rusty-db-cluster init --out ca
