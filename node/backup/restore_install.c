@@ -92,20 +92,40 @@ restore_stage_remove(struct env *env, const char *data_dir, struct diag *diag)
     return STATUS_OK;
 }
 
-/* Small files are copied, because the stage may be a volume of its own. */
+/* Keeps the root from moving with the other pages. */
+static enum status
+hold_root_back(struct env *env, const char *stage, struct diag *diag)
+{
+    if (exists(stage, "pages/root")) {
+        TRY(vfs_rename(env->vfs, path_in(stage, "pages/root").text, path_in(stage, "root").text,
+                       diag));
+    }
+    return exists(stage, "root") ? vfs_sync_dir(env->vfs, stage, diag) : STATUS_OK;
+}
+
+/* Copies, because the stage may be a volume of its own. Fine if the stage is gone. */
+static enum status
+copy_from_stage(struct env *env, const char *stage, const char *name, const char *to_dir,
+                struct diag *diag)
+{
+    if (!exists(stage, name)) {
+        return STATUS_OK;
+    }
+    TRY(vfs_copy(env->vfs, path_in(stage, name).text, path_in(to_dir, name).text, diag));
+    return vfs_sync_dir(env->vfs, to_dir, diag);
+}
+
+/* The root comes last. So it proves that all has come, even if somebody has removed the stage
+ * after a kill. */
 static enum status
 move_new_data(struct env *env, const char *dir, struct diag *diag)
 {
-    static const char *const files[] = {"key", RESTORE_REQUEST_NAME};
     struct data_path stage = path_in(dir, RESTORE_STAGE_DIR);
+    TRY(hold_root_back(env, stage.text, diag));
     TRY(arrival_move(env, dir, RESTORE_STAGE_DIR "/pages", "pages", diag));
-    for (size_t i = 0; i < ARRAY_SIZE(files); i++) {
-        if (exists(stage.text, files[i])) {
-            TRY(vfs_copy(env->vfs, path_in(stage.text, files[i]).text,
-                         path_in(dir, files[i]).text, diag));
-        }
-    }
-    TRY(vfs_sync_dir(env->vfs, dir, diag));
+    TRY(copy_from_stage(env, stage.text, "key", dir, diag));
+    TRY(copy_from_stage(env, stage.text, RESTORE_REQUEST_NAME, dir, diag));
+    TRY(copy_from_stage(env, stage.text, "root", path_in(dir, "pages").text, diag));
     if (!exists(dir, "pages/root")) {
         return refuse_unfinished(dir, diag);
     }

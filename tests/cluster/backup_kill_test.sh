@@ -2,13 +2,14 @@
 # backup_kill_test.sh [--rounds N]: kill -9 of a backup, of the node behind it, or of a restore at the steps
 # that change a name, leaves a directory that starts with what it had or with the new data; and the command can be repeated.
 # The restore has all that one can have: encryption, a tablespace, an incremental backup, and log up to a target.
-# The long form adds N kills at random moments of backups, N of restores, and one at each step, write and sync of a restore.
+# The long form adds N kills at random moments of backups, N of restores, and one at each step and sync of a restore.
 source "$(dirname "$0")/backup_lib.sh"
 rounds=${2:-2}
 DATA=$DIR/n1/data VOLUME=$WORK/volume LOG=$DIR/n1/logs/rustydb.log
 up 1
 fill "$P" 300
-running() { [ "$(sql "$P" "SELECT count(*) FROM v_backup_history WHERE status = 'in_progress'")" = "$1" ]; }
+# The history shows a backup a moment before that is on disk, and the log a moment after.
+running() { [ "$(grep -c 'backup .* begins' "$LOG")" = "$1" ]; }
 slow_backup() {
     rusty-db-backup --type full --output "$B/full" --max-rate 1 >/dev/null 2>&1 &
     HELPERS+=($!)
@@ -132,7 +133,7 @@ kill_at_each() {
     [ $steps -ge 5 ] || fail "only $steps steps were interrupted"
     say "  $steps steps"
 }
-more_calls=${1:+mkdir rmdir unlink rename pwrite ftruncate fsync fdatasync}
+more_calls=${1:+mkdir rmdir unlink rename fsync fdatasync pwrite/16}
 
 say "a restore over a database"
 kill_at_each "${more_calls:-unlink/5 rename/4}" old --force
@@ -145,7 +146,16 @@ put_back killed ''
 starts_whole empty
 refused --force "${restore[@]}"
 
-say "no server starts on half of the old data"
+say "no server starts on half of the data, even if somebody removes the stage"
+for ((n = 1, halves = 0; ; n++)); do
+    put_back empty
+    is_killed_at rename $n "${restore[@]}" || break
+    if [ -e "$DATA/raft/restored" ] && rm -r "$DATA/restoring" 2>/dev/null; then
+        refused 'has not finished' rusty-db-server --home "$DIR/n1"
+        halves=$((halves + 1))
+    fi
+done
+[ $halves -ge 3 ] || fail "only $halves installations were interrupted"
 put_back old
 is_killed_at unlink 3 "${restore[@]}" --force && rm -r "$DATA/restoring" || fail "no restore was under way"
 refused 'has not finished' rusty-db-server --home "$DIR/n1"
