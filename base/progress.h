@@ -15,7 +15,8 @@ enum progress_phase {
     PHASE_STARTING,
     PHASE_VACUUMING,   /* counts pages of the table */
     PHASE_SAMPLING,    /* counts rows */
-    PHASE_REWRITING,   /* counts rows, or pages */
+    PHASE_REWRITING,   /* counts rows */
+    PHASE_COMPACTING,  /* counts pages of the table */
     PHASE_READING,     /* an index build; counts pages of the table */
     PHASE_LOADING,     /* an index build; counts entries */
     PHASE_CATCHING_UP, /* an index build, with what writers have changed meanwhile */

@@ -20,6 +20,7 @@
 #define TLS_CLUSTER_ID_DIGITS 8
 #define TLS_CLUSTER_ID_FORMAT "%08x"
 #define TLS_BINDING_BYTES_MAX 64
+#define TLS_DESCRIPTION_BYTES 288U
 #define TLS_CRL_NAME "ca.crl" /* the usual file of revocation lists, beside the authority */
 
 struct tls;
@@ -86,5 +87,8 @@ bool tls_peer_is_member(struct stream *stream, const char *node_name);
 bool tls_peer_is_user(struct stream *stream, const char *user);
 /* When the certificate that the other end has shown expires, in seconds since 1970. */
 int64_t tls_peer_expiry_s(struct stream *stream);
+/* Fields with tabs between them: "on" or "off"; with TLS its version, cipher and key bits; with
+ * a certificate of the other end its subject, serial number and issuer, of 63 bytes at most. */
+void tls_describe(struct stream *stream, char description_out[TLS_DESCRIPTION_BYTES]);
 /* The digest of our certificate (tls-server-end-point, RFC 5929). Returns its size; 0: none. */
 size_t tls_channel_binding(struct stream *stream, uint8_t digest_out[TLS_BINDING_BYTES_MAX]);

@@ -12,11 +12,13 @@
 
 #include <openssl/err.h>
 #include <stdatomic.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 /* Of the socket, in one call of OpenSSL: endless key updates must not occupy the loop. */
 #define READS_MAX 4U
+#define FIELD_BYTES 64 /* of a description, with its zero byte */
 
 enum tls_phase { TLS_CONSENT, TLS_HANDSHAKE, TLS_OPEN, TLS_FAILED };
 
@@ -27,7 +29,9 @@ struct tls_stream {
     unsigned lists_version; /* of the revocation lists that `peer` was checked against */
     SSL *ssl;
     const X509 *peer; /* verified; set once, by the handshake; NULL: none */
-    X509 *own;        /* set with `peer` */
+    X509 *own;        /* set with `peer`, as the next two */
+    const char *version;
+    const SSL_CIPHER *cipher;
     enum tls_phase phase;
     const char *failure; /* why it is TLS_FAILED */
     char *callee;        /* NULL: we were called */
@@ -164,6 +168,8 @@ shake_hands(struct tls_stream *stream)
         stream->phase = TLS_OPEN;
         stream->says_goodbye = true;
         stream->own = SSL_get_certificate(stream->ssl);
+        stream->version = SSL_get_version(stream->ssl);
+        stream->cipher = SSL_get_current_cipher(stream->ssl);
         stream->peer = SSL_get0_peer_certificate(stream->ssl);
         stream->has_input = SSL_has_pending(stream->ssl) == 1;
     } else if (outcome == SSL_ERROR_WANT_READ) {
@@ -473,6 +479,53 @@ int64_t
 tls_peer_expiry_s(struct stream *stream)
 {
     return tls__expiry_s(of(stream)->peer);
+}
+
+/* As PostgreSQL shows it: "/O=cluster/CN=user". Control characters are escaped. */
+static void
+print_name(const X509_NAME *name, char text_out[FIELD_BYTES])
+{
+    BIO *bio = BIO_new(BIO_s_mem());
+    ASSERT(bio != NULL);
+    for (int i = 0; i < X509_NAME_entry_count(name); i++) {
+        const X509_NAME_ENTRY *entry = X509_NAME_get_entry(name, i);
+        (void)BIO_printf(bio,
+                         "/%s=", OBJ_nid2sn(OBJ_obj2nid(X509_NAME_ENTRY_get_object(entry))));
+        (void)ASN1_STRING_print_ex(bio, X509_NAME_ENTRY_get_data(entry),
+                                   ASN1_STRFLGS_RFC2253 & ~(unsigned long)ASN1_STRFLGS_ESC_MSB);
+    }
+    int size = BIO_read(bio, text_out, FIELD_BYTES - 1);
+    text_out[MAX(size, 0)] = '\0';
+    BIO_free(bio);
+}
+
+static void
+print_serial(const X509 *certificate, char text_out[FIELD_BYTES])
+{
+    BIGNUM *serial = ASN1_INTEGER_to_BN(X509_get0_serialNumber(certificate), NULL);
+    char *digits = serial == NULL ? NULL : BN_bn2dec(serial);
+    snprintf(text_out, FIELD_BYTES, "%s", digits == NULL ? "" : digits);
+    OPENSSL_free(digits);
+    BN_free(serial);
+}
+
+void
+tls_describe(struct stream *stream, char description_out[TLS_DESCRIPTION_BYTES])
+{
+    char subject[FIELD_BYTES] = "", serial[FIELD_BYTES] = "", issuer[FIELD_BYTES] = "";
+    if (!tls_encrypts(stream)) {
+        snprintf(description_out, TLS_DESCRIPTION_BYTES, "off");
+        return;
+    }
+    const struct tls_stream *secure = of(stream);
+    if (secure->peer != NULL) {
+        print_name(X509_get_subject_name(secure->peer), subject);
+        print_serial(secure->peer, serial);
+        print_name(X509_get_issuer_name(secure->peer), issuer);
+    }
+    snprintf(description_out, TLS_DESCRIPTION_BYTES, "on\t%.12s\t%.63s\t%d\t%s\t%s\t%s",
+             secure->version, SSL_CIPHER_get_name(secure->cipher),
+             SSL_CIPHER_get_bits(secure->cipher, NULL), subject, serial, issuer);
 }
 
 size_t

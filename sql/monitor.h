@@ -7,6 +7,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/tally.h"
+#include "base/tls.h"
 #include "sql/sql.h"
 #include "storage/txn/lock_list.h"
 
@@ -54,12 +56,21 @@ struct sql_totals {
 void sql_totals(struct sql_engine *engine, struct sql_totals *totals_out);
 
 /* ---- sessions and locks ---- */
+enum copy_direction { COPIES_NOTHING, COPIES_IN, COPIES_OUT };
+struct copy_report {
+    enum copy_direction direction;
+    uint32_t table; /* 0: the rows are those of a query */
+    uint64_t bytes, rows, excluded_rows;
+};
+
 struct session_report {
     uint64_t session_no;
     uint32_t role_id;
     char user[ACTIVITY_NAME_BYTES], database[ACTIVITY_NAME_BYTES];
     char application[ACTIVITY_NAME_BYTES];
     struct sql_end client;
+    bool has_client;
+    char tls[TLS_DESCRIPTION_BYTES]; /* "": unknown */
     uint64_t router_id; /* of the replica that the client is connected to; 0: this node */
     bool is_active;
     enum sql_txn_status status;                              /* while it is not active */
@@ -67,6 +78,7 @@ struct session_report {
     int64_t login_us, transaction_us, request_us, change_us; /* wall clock; 0: none */
     int64_t cpu_ns;                 /* of its statements, the running one included */
     char text[ACTIVITY_TEXT_BYTES]; /* withheld if it may contain a password */
+    struct copy_report copy;
 };
 /* Appends a struct session_report for each session that has logged in. */
 void sql_list_sessions(struct sql_engine *engine, struct buf *reports_out);

@@ -67,6 +67,7 @@ struct sql_session_options {
     void *arg;
     uint64_t session_no; /* pg_backend_pid() */
     struct sql_end client, server;
+    const char *tls;    /* borrowed: tls_describe() of the client's stream; NULL: no client */
     uint64_t router_id; /* of the replica whose client this is; 0: it is this node's */
     /* The node's own: it acts as the first superuser, even if that role may not log in, and
      * takes no stored settings. `user` is only shown. */

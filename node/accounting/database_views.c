@@ -7,14 +7,6 @@
 #include "storage/txn/usage.h"
 
 static void
-put_nulls(struct view_writer *out, unsigned count)
-{
-    for (unsigned i = 0; i < count; i++) {
-        view_put_null(out);
-    }
-}
-
-static void
 put_tuples(struct view_writer *out, struct accounting *accounting)
 {
     static const enum usage_counter shown[] = {USAGE_TUPLES_READ, USAGE_TUPLES_FETCHED,
@@ -47,15 +39,15 @@ database_rows(void *arg, struct view_writer *out)
     view_put_count(out, counts[DATABASE_PAGES_HIT]);
     put_tuples(out, accounting);
     view_put_count(out, 0); /* a replica never cancels a query for what it applies */
-    put_nulls(out, 2);      /* temporary files */
+    view_put_nulls(out, 2); /* temporary files */
     view_put_count(out, counts[DATABASE_DEADLOCKS]);
-    put_nulls(out,
-              4); /* wrong checksums end the node's run; v$metrics times reads and writes */
+    /* Wrong checksums end the node's run; v$metrics times reads and writes. */
+    view_put_nulls(out, 4);
     view_put_float(out, (double)counts[DATABASE_SESSION_US] / 1e3);
     view_put_float(out, (double)counts[DATABASE_ACTIVE_NS] / 1e6);
-    put_nulls(out, 1);
+    view_put_nulls(out, 1);
     view_put_count(out, counts[DATABASE_SESSIONS]);
-    put_nulls(out, 3);
+    view_put_nulls(out, 3);
     view_put_time(out, accounting_reset_us(accounting, BOOK_DATABASE));
     tally_set_clear(&set);
     return STATUS_OK;

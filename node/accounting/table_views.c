@@ -66,7 +66,6 @@ LISTING_VIEW(stat_sys_tables_view, STAT_COLUMNS, LISTED_CATALOGS, ACCOUNTING_OF_
     "relid oid, schemaname name, relname name, heap_blks_read int8, heap_blks_hit int8, "      \
     "idx_blks_read int8, idx_blks_hit int8, toast_blks_read int8, toast_blks_hit int8, "       \
     "tidx_blks_read int8, tidx_blks_hit int8"
-#define TOAST_COLUMN_COUNT 4
 
 static void
 put_io(const struct listing *listing, const struct table_def *table)
@@ -77,9 +76,7 @@ put_io(const struct listing *listing, const struct table_def *table)
     view_put_count(listing->out, counts[USAGE_PAGES_HIT]);
     listing_put_index_sum(listing, table, USAGE_PAGES_READ);
     listing_put_index_sum(listing, table, USAGE_PAGES_HIT);
-    for (unsigned i = 0; i < TOAST_COLUMN_COUNT; i++) {
-        view_put_null(listing->out);
-    }
+    view_end_row(listing->out);
 }
 
 LISTING_VIEW(statio_user_tables_view, IO_COLUMNS, LISTED_USERS, ACCOUNTING_OF_NODE, put_io)

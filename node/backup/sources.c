@@ -1,13 +1,13 @@
 /* sources.c: see sources.h.
  *
- * A source lies in the list only between calls. A call takes it out and puts it back, so that
- * no lock is held while pages are read, and nothing expires that is in use.
+ * A source lies in the idle list only between calls. A call takes it out and puts it back, so
+ * that no lock is held while pages are read, and nothing expires that is in use.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/backup/sources.h"
 #include "base/errors.h"
 #include "base/release.h"
-#include "node/node_internal.h"
 #include "node/peer_calls.h"
+#include "node/views/views.h"
 #include "storage/page/pages_copy.h"
 #include "storage/page/pages_stream.h"
 
@@ -26,6 +26,9 @@
 
 struct source {
     struct list link;
+    struct list progress_link; /* in `under_way` until its last page is read */
+    _Atomic(bool) has_checkpoint;
+    _Atomic(uint64_t) streamed_bytes;
     uint64_t id, pin_id;         /* pin_id 0: all pages were read */
     struct pages_export *export; /* while it is pinned */
     int64_t rate_mb;
@@ -38,6 +41,7 @@ struct backup_sources {
     struct mutex mu;
     struct list idle; /* guarded by mu; the longest silent first */
     unsigned idle_count;
+    struct list under_way;
 };
 
 /* ---- the list ---- */
@@ -46,6 +50,9 @@ static void
 release_pages(struct node *node, struct source *source)
 {
     struct diag diag = {0};
+    mutex_lock(&node->backup_sources->mu);
+    list_remove(&source->progress_link);
+    mutex_unlock(&node->backup_sources->mu);
     pages_export_close(source->export);
     if (source->pin_id != 0 &&
         pages_unpin(store_pages(node->store), source->pin_id, &diag) != STATUS_OK) {
@@ -122,6 +129,7 @@ backup_sources_open(struct node *node)
     node->backup_sources = arena_new(&node->arena, struct backup_sources);
     mutex_init(&node->backup_sources->mu, LOCK_RANK_LEAF);
     list_init(&node->backup_sources->idle);
+    list_init(&node->backup_sources->under_way);
 }
 
 void
@@ -216,6 +224,7 @@ open_source(struct node *node, struct source *source, uint64_t since_epoch,
     uint64_t needs = 0; /* parts of open transactions: the archive has them for a replay */
     TRY(upkeep_pin_checkpoint(node, "for a backup", &pin, &needs, diag));
     source->pin_id = pin.id;
+    atomic_store(&source->has_checkpoint, true);
     TRY(describe_root(node, &pin, head, diag));
     TRY(pages_export_open(store_pages(node->store), pin.id, since_epoch, &source->export,
                           diag));
@@ -260,6 +269,9 @@ backup_source_begin(struct node *node, const struct backup_request *request,
     ASSERT(source != NULL);
     source->id = head_out->id;
     source->rate_mb = request->rate_mb;
+    mutex_lock(&node->backup_sources->mu);
+    list_push_back(&node->backup_sources->under_way, &source->progress_link);
+    mutex_unlock(&node->backup_sources->mu);
     enum status status = open_source(node, source, base.epoch, head_out, diag);
     if (status != STATUS_OK) {
         give_up(node, source, diag->message);
@@ -311,6 +323,7 @@ read_piece(struct node *node, struct source *source, struct waiter *waiter, stru
         size_t before = out->size;
         TRY(wait_for_rate(node, source, waiter, diag));
         TRY(pages_export_read(source->export, step_pages, out, diag));
+        atomic_fetch_add(&source->streamed_bytes, out->size - before);
         if (out->size == before) {
             release_pages(node, source);
         }
@@ -357,3 +370,45 @@ backup_source_end(struct node *node, uint64_t id, const struct backup_outcome *o
              outcome->status == BACKUP_COMPLETED ? "is complete" : "did not succeed");
     return STATUS_OK;
 }
+
+/* ---- pg_stat_progress_basebackup ---- */
+
+static enum status
+progress_rows(void *arg, struct view_writer *out)
+{
+    struct backup_sources *sources = ((struct node *)arg)->backup_sources;
+    struct buf amounts = BUF_EMPTY;
+    bool is_shown;
+    TRY(view_shows_role(out->cx, 0, &is_shown));
+    mutex_lock(&sources->mu);
+    LIST_EACH(link, &sources->under_way)
+    {
+        const struct source *source = LIST_ITEM(link, struct source, progress_link);
+        buf_u8(&amounts, atomic_load(&source->has_checkpoint));
+        buf_u64(&amounts, atomic_load(&source->streamed_bytes));
+    }
+    mutex_unlock(&sources->mu);
+    for (struct reader in = reader_make(buf_slice(&amounts)); reader_left(&in) > 0;) {
+        bool has_checkpoint = read_u8(&in) != 0;
+        uint64_t streamed_bytes = read_u64(&in);
+        view_put_null(out);
+        if (is_shown) {
+            view_put_text(out, has_checkpoint ? "streaming database files"
+                                              : "waiting for checkpoint to finish");
+            view_put_null(out);
+            view_put_count(out, streamed_bytes);
+        }
+        view_end_row(out);
+    }
+    buf_deinit(&amounts);
+    return STATUS_OK;
+}
+
+/* PostgreSQL's view: each backup whose pages this node has not all sent. `backup_streamed`
+ * counts bytes before compression. It and `phase` need `pg_read_all_stats`; the other columns
+ * are NULL. */
+const struct view_definition progress_basebackup_view = {
+    .columns = "pid int4, phase text, backup_total int8, backup_streamed int8, "
+               "tablespaces_total int8, tablespaces_streamed int8",
+    .rows = progress_rows,
+};

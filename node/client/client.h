@@ -108,6 +108,7 @@ struct client {
     bool keeps_told;                 /* to it: sql_session_keeps() */
     _Atomic(uint64_t) router_id;     /* whose; any thread reads it */
     char peer[80];                   /* stream_peer_name(), for the runner */
+    char tls[TLS_DESCRIPTION_BYTES]; /* of this stream, or of that of the router's client */
     char own_host[INET6_ADDRSTRLEN]; /* the address that it has called; "": not known */
     struct relay *relay; /* to the primary, when this node is a replica; NULL: none yet */
 

@@ -19,6 +19,7 @@ struct startup {
     uint32_t role_id;   /* with router_id: as which the client logged in there */
     uint32_t pid;       /* with router_id: of the client there; 0: the router did not tell */
     const char *peer;   /* with pid: the client's "host:port" */
+    const char *tls;    /* with router_id: of the client there; NULL: the router did not tell */
     unsigned option_count;
     struct {
         const char *name, *value;
@@ -75,6 +76,8 @@ read_parameters(struct slice body, struct startup *startup, struct diag *diag)
             startup->role_id = (uint32_t)strtoul(end, &end, 10);
             startup->pid = (uint32_t)strtoul(end, &end, 10) & INT32_MAX;
             startup->peer = end + strspn(end, " ");
+        } else if (strcmp(name, "_pq_.rustydb.tls") == 0) {
+            startup->tls = value;
         } else if (strcmp(name, "replication") == 0) {
             startup->replication = value;
         } else if (strncmp(name, "_pq_.", 5) != 0) {
@@ -295,7 +298,13 @@ open_session(struct client *client, const struct startup *startup, struct diag *
                                           .arg = client,
                                           .session_no = client->pid,
                                           .client = end_named(client->peer),
-                                          .server = own_end(client)};
+                                          .server = own_end(client),
+                                          .tls = client->tls};
+    if (startup->router_id == 0) {
+        tls_describe(client->stream, client->tls);
+    } else if (startup->tls != NULL) {
+        snprintf(client->tls, sizeof(client->tls), "%s", startup->tls);
+    }
     if (startup->router_id != 0 && startup->pid != 0) { /* one identity on both nodes */
         options.router_id = startup->router_id;
         options.session_no = startup->pid;

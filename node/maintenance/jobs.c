@@ -106,7 +106,7 @@ job__work_share(const struct job *job)
                              [PHASE_LOADING] = {0.6, 0.95},      [PHASE_WAITING] = {0.95, 0.95},
                              [PHASE_CATCHING_UP] = {0.95, 0.95}, [PHASE_WRITING] = {0, 0.9},
                              [PHASE_MOVING] = {0, 0.95},         [PHASE_VERIFYING] = {0, 0.2},
-                             [PHASE_RESTORING] = {0.2, 0.95}};
+                             [PHASE_RESTORING] = {0.2, 0.95},    [PHASE_COMPACTING] = {0, 1}};
     job = job__doer(job);
     int phase = atomic_load(&job->progress.phase);
     double done = (double)atomic_load(&job->progress.done);
@@ -114,7 +114,8 @@ job__work_share(const struct job *job)
     double share = shares[phase].from + (shares[phase].to - shares[phase].from) *
                                             (total == 0 ? 0 : MIN(done / total, 1));
     if (job->work.kind == WORK_COMPACT) { /* its vacuum is the first half */
-        return phase == PHASE_REWRITING ? 0.5 + share / 2 : share / 2;
+        return phase == PHASE_REWRITING || phase == PHASE_COMPACTING ? 0.5 + share / 2
+                                                                     : share / 2;
     }
     return share;
 }

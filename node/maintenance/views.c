@@ -5,7 +5,6 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/views/views.h"
 #include "node/maintenance/jobs_internal.h"
-#include "sql/catalog/access.h"
 #include "sql/monitor.h"
 
 /* ---- v$maintenance_jobs ---- */
@@ -103,7 +102,7 @@ struct work_in_hand {
     uint64_t session_no, done, total;
     struct work work;
     enum progress_phase phase;
-    bool is_shown;
+    bool is_of_vacuum_full, is_shown;
 };
 
 /* As in PostgreSQL, only members of the session's role or of pg_read_all_stats see the work. */
@@ -111,15 +110,11 @@ static enum status
 decide_shown(struct sql_context *cx, const struct buf *list, struct work_in_hand *hand)
 {
     const struct session_report *sessions = (const void *)list->data;
-    TRY(access_is_member(cx, sql_role(cx), MEMBERSHIP_INHERITED, ROLE_READ_ALL_STATS_OID,
-                         &hand->is_shown));
-    for (size_t i = 0; !hand->is_shown && i < list->size / sizeof(*sessions); i++) {
-        if (sessions[i].session_no == hand->session_no) {
-            TRY(access_is_member(cx, sql_role(cx), MEMBERSHIP_INHERITED, sessions[i].role_id,
-                                 &hand->is_shown));
-        }
+    uint32_t role_id = 0;
+    for (size_t i = 0; i < list->size / sizeof(*sessions); i++) {
+        role_id = sessions[i].session_no == hand->session_no ? sessions[i].role_id : role_id;
     }
-    return STATUS_OK;
+    return view_shows_role(cx, role_id, &hand->is_shown);
 }
 
 static enum status
@@ -137,6 +132,7 @@ each_work(struct node *node, struct view_writer *out,
                                     atomic_load(&job->progress.total),
                                     job->work,
                                     (enum progress_phase)atomic_load(&job->progress.phase),
+                                    strstr(job->operation, "VACUUM FULL") != NULL,
                                     false};
         buf_append(&hands, &hand, sizeof(hand));
     }
@@ -165,27 +161,17 @@ put_unless_zero(struct view_writer *out, uint64_t value)
     }
 }
 
-static void
-put_nulls(struct view_writer *out, unsigned count)
-{
-    while (count-- > 0) {
-        view_put_null(out);
-    }
-}
-
 #define HEAD_COLUMNS "pid int4, datid oid, datname name, relid oid, "
 
 /* False: the work is not shown, and the row is complete. */
 static bool
 put_head(struct view_writer *out, const struct work_in_hand *hand)
 {
-    put_unless_zero(out, hand->session_no);
-    view_put_int(out, DATABASE_POSTGRES_OID);
-    view_put_text(out, "postgres");
+    view_put_progress_head(out, hand->session_no);
     if (hand->is_shown) {
         put_unless_zero(out, hand->work.table.v);
     } else {
-        put_nulls(out, out->table->column_count - out->column_no);
+        view_end_row(out);
     }
     return hand->is_shown;
 }
@@ -203,13 +189,36 @@ put_vacuum(struct view_writer *out, const struct work_in_hand *hand)
 {
     enum work_kind kind = hand->work.kind;
     if ((kind == WORK_VACUUM || kind == WORK_COMPACT) && put_head(out, hand)) {
-        bool moves_rows = hand->phase == PHASE_REWRITING;
+        bool moves_rows = hand->phase == PHASE_REWRITING || hand->phase == PHASE_COMPACTING;
         view_put_text(out, hand->phase == PHASE_STARTING ? "initializing"
                            : moves_rows                  ? "vacuuming heap"
                                                          : "scanning heap");
-        put_counts(out, hand, moves_rows ? PHASE_REWRITING : PHASE_VACUUMING);
-        put_nulls(out, 4);
+        put_counts(out, hand, moves_rows ? PHASE_COMPACTING : PHASE_VACUUMING);
+        view_put_nulls(out, 4);
     }
+}
+
+/* Only the node that runs the statement knows that an index is rebuilt for VACUUM FULL. */
+static void
+put_cluster(struct view_writer *out, const struct work_in_hand *hand)
+{
+    bool rebuilds = hand->is_of_vacuum_full && hand->work.kind == WORK_REBUILD_INDEX;
+    if ((!rebuilds && hand->work.kind != WORK_COMPACT) || !put_head(out, hand)) {
+        return;
+    }
+    view_put_text(out, "VACUUM FULL");
+    view_put_text(out, rebuilds                         ? "rebuilding index"
+                       : hand->phase == PHASE_STARTING  ? "initializing"
+                       : hand->phase == PHASE_VACUUMING ? "seq scanning heap"
+                                                        : "writing new heap");
+    view_put_int(out, 0); /* no index orders the rows */
+    view_put_null(out);
+    view_put(out, (struct value){.is_null = hand->phase != PHASE_REWRITING,
+                                 .i64 = (int64_t)hand->done});
+    if (hand->phase == PHASE_VACUUMING || hand->phase == PHASE_COMPACTING) {
+        put_counts(out, hand, hand->phase);
+    }
+    view_end_row(out);
 }
 
 static void
@@ -231,10 +240,10 @@ put_index(struct view_writer *out, const struct work_in_hand *hand)
         view_put_int(out, hand->work.index.v);
         view_put_text(out, command);
         view_put_text(out, phases[hand->phase]);
-        put_nulls(out, 3);
+        view_put_nulls(out, 3);
         put_counts(out, hand, PHASE_READING);
         put_counts(out, hand, PHASE_LOADING);
-        put_nulls(out, 2);
+        view_put_nulls(out, 2);
     }
 }
 
@@ -245,7 +254,7 @@ put_analyze(struct view_writer *out, const struct work_in_hand *hand)
         view_put_text(out, hand->phase == PHASE_STARTING ? "initializing"
                            : hand->done < hand->total    ? "acquiring sample rows"
                                                          : "computing statistics");
-        put_nulls(out, 7);
+        view_put_nulls(out, 7);
         put_counts(out, hand, PHASE_SAMPLING);
     }
 }
@@ -254,6 +263,12 @@ static enum status
 vacuum_rows(void *node, struct view_writer *out)
 {
     return each_work(node, out, put_vacuum);
+}
+
+static enum status
+cluster_rows(void *node, struct view_writer *out)
+{
+    return each_work(node, out, put_cluster);
 }
 
 static enum status
@@ -273,6 +288,14 @@ const struct view_definition progress_vacuum_view = {
                             "heap_blks_vacuumed int8, index_vacuum_count int8, "
                             "max_dead_tuples int8, num_dead_tuples int8",
     .rows = vacuum_rows,
+};
+
+const struct view_definition progress_cluster_view = {
+    .columns = HEAD_COLUMNS "command text, phase text, cluster_index_relid oid, "
+                            "heap_tuples_scanned int8, heap_tuples_written int8, "
+                            "heap_blks_total int8, heap_blks_scanned int8, "
+                            "index_rebuild_count int8",
+    .rows = cluster_rows,
 };
 
 const struct view_definition progress_create_index_view = {

@@ -494,6 +494,8 @@ send_startup(struct relay *relay)
     snprintf(id, sizeof(id), "%llu %u %u %s", (unsigned long long)client->node->identity.id,
              client->role_id, client->pid, client->peer);
     wire_cstring(&packet, id);
+    wire_cstring(&packet, "_pq_.rustydb.tls"); /* an older node ignores names with _pq_. */
+    wire_cstring(&packet, client->tls);
     sql_each_startup_setting(client->session, startup_setting, &packet);
     buf_u8(&packet, 0);
     put_be32(packet.data, (uint32_t)packet.size);

@@ -237,17 +237,6 @@ const struct view_definition replication_lag_view = {
     .rows = replication_lag_rows,
 };
 
-/* PostgreSQL's view. It has no rows, because members need no slots: `[wal] keep_mb` keeps log
- * for them. */
-const struct view_definition replication_slots_view = {
-    .columns = "slot_name name, plugin name, slot_type text, datoid oid, database name, "
-               "temporary bool, active bool, active_pid int4, xmin xid, catalog_xmin xid, "
-               "restart_lsn pg_lsn, confirmed_flush_lsn pg_lsn, wal_status text, "
-               "safe_wal_size int8, two_phase bool",
-    .query = "SELECT NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, "
-             "NULL, NULL, NULL WHERE false",
-};
-
 /* PostgreSQL's view: on the primary, a row for each connected standby. A position is the number
  * of a log entry, so the difference of two counts entries and not bytes. */
 const struct view_definition pg_stat_replication_view = {
@@ -267,4 +256,48 @@ const struct view_definition pg_stat_replication_view = {
         "'voter')::int4, CASE membership WHEN 'voter' THEN 'quorum' ELSE 'async' END, "
         "last_heartbeat FROM v$cluster_nodes JOIN v$replication_status r ON standby_name = "
         "node_name WHERE r.status <> 'disconnected' AND NOT pg_is_in_recovery()",
+};
+
+static void
+put_lsn(struct view_writer *out, uint64_t index)
+{
+    view_put(out, (struct value){.i64 = (int64_t)(index ^ UNSIGNED_SIGN)});
+}
+
+static enum status
+wal_receiver_rows(void *arg, struct view_writer *out)
+{
+    struct node *node = arg;
+    struct cluster_state *cluster = arena_new(out->cx->arena, struct cluster_state);
+    cluster_state(node->cluster, cluster);
+    for (unsigned i = 0; i < cluster->member_count; i++) {
+        struct view_of_member sender = look_at(node, cluster, i);
+        if (sender.primary && sender.heard && !sender.state->self) {
+            view_put_null(out);
+            view_put_text(out, "streaming");
+            view_put_nulls(out, 2);
+            put_lsn(out, cluster->last_index);
+            put_lsn(out, cluster->durable_index);
+            view_put_nulls(out, 2);
+            view_put_time(out, sender.state->last_heard_us);
+            put_lsn(out, sender.state->log_index);
+            view_put_nulls(out, 2);
+            view_put_text(out, sender.state->member.host);
+            view_put_int(out, sender.state->member.peer_port);
+            view_put_null(out);
+        }
+    }
+    return STATUS_OK;
+}
+
+/* PostgreSQL's view: on a standby that hears its primary, one row. Positions are those of
+ * `pg_stat_replication`, and `latest_end_lsn` is the end of the primary's log.
+ * `sender_port` is its peer port. */
+const struct view_definition stat_wal_receiver_view = {
+    .columns = "pid int4, status text, receive_start_lsn pg_lsn, receive_start_tli int4, "
+               "written_lsn pg_lsn, flushed_lsn pg_lsn, received_tli int4, "
+               "last_msg_send_time timestamptz, last_msg_receipt_time timestamptz, "
+               "latest_end_lsn pg_lsn, latest_end_time timestamptz, slot_name text, "
+               "sender_host text, sender_port int4, conninfo text",
+    .rows = wal_receiver_rows,
 };

@@ -1,8 +1,7 @@
 /* sessions.c: views of this node's sessions and their locks.
  *
- * Two views make rows, and the others are queries of them. As in PostgreSQL, every role sees
- * that a session exists and which locks it has. Only members of the session's role or of
- * pg_read_all_stats see what it does.
+ * As in PostgreSQL, every role sees that a session exists and which locks it has. Only members
+ * of the session's role or of pg_read_all_stats see what it does.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/views/views.h"
 #include "sql/catalog/access.h"
@@ -57,37 +56,26 @@ put_activity(struct view_writer *out, const struct session_report *session)
     view_put_text(out, session->text);
 }
 
-static enum status
-put_session(struct view_writer *out, const struct cluster_state *cluster,
-            const struct session_report *session)
+enum status
+view_shows_role(struct sql_context *cx, uint32_t role_id, bool *shows_out)
 {
-    struct sql_context *cx = out->cx;
-    bool is_monitor, is_own;
     TRY(access_is_member(cx, sql_role(cx), MEMBERSHIP_INHERITED, ROLE_READ_ALL_STATS_OID,
-                         &is_monitor));
-    TRY(access_is_member(cx, sql_role(cx), MEMBERSHIP_INHERITED, session->role_id, &is_own));
-    put_nonzero(out, session->session_no);
-    view_put_text(out, session->database);
-    view_put_int(out, session->role_id);
-    view_put_text(out, session->user);
-    view_put_text(out, session->application);
-    view_put_text(
-        out, member_name(cluster, session->router_id != 0 ? session->router_id : cluster->id));
-    if (is_monitor || is_own) {
-        put_activity(out, session);
-        return STATUS_OK;
-    }
-    while (out->column_no + 1 < out->table->column_count) {
-        view_put_null(out);
-    }
-    view_put_text(out, "<insufficient privilege>");
-    return STATUS_OK;
+                         shows_out));
+    return *shows_out || role_id == 0
+               ? STATUS_OK
+               : access_is_member(cx, sql_role(cx), MEMBERSHIP_INHERITED, role_id, shows_out);
 }
 
+struct listed_session {
+    const struct session_report *report;
+    const char *client_node;
+    bool is_shown; /* what it does */
+};
+
 static enum status
-session_rows(void *arg, struct view_writer *out)
+each_session(struct node *node, struct view_writer *out,
+             void (*put)(struct view_writer *out, const struct listed_session *listed))
 {
-    struct node *node = arg;
     struct cluster_state cluster;
     struct buf list = BUF_EMPTY;
     enum status status = STATUS_OK;
@@ -95,10 +83,41 @@ session_rows(void *arg, struct view_writer *out)
     sql_list_sessions(node->engine, &list);
     const struct session_report *sessions = (const void *)list.data;
     for (size_t i = 0; status == STATUS_OK && i < list.size / sizeof(*sessions); i++) {
-        status = put_session(out, &cluster, &sessions[i]);
+        uint64_t router_id = sessions[i].router_id;
+        struct listed_session listed = {
+            .report = &sessions[i],
+            .client_node = member_name(&cluster, router_id != 0 ? router_id : cluster.id)};
+        status = view_shows_role(out->cx, sessions[i].role_id, &listed.is_shown);
+        if (status == STATUS_OK) {
+            put(out, &listed);
+        }
     }
     buf_deinit(&list);
     return status;
+}
+
+static void
+put_session(struct view_writer *out, const struct listed_session *listed)
+{
+    const struct session_report *session = listed->report;
+    put_nonzero(out, session->session_no);
+    view_put_text(out, session->database);
+    view_put_int(out, session->role_id);
+    view_put_text(out, session->user);
+    view_put_text(out, session->application);
+    view_put_text(out, listed->client_node);
+    if (listed->is_shown) {
+        put_activity(out, session);
+    } else {
+        view_put_nulls(out, out->table->column_count - out->column_no - 1);
+        view_put_text(out, "<insufficient privilege>");
+    }
+}
+
+static enum status
+session_rows(void *node, struct view_writer *out)
+{
+    return each_session(node, out, put_session);
 }
 
 /* The source of `pg_stat_activity` and `v$active_sessions`. */
@@ -109,6 +128,88 @@ const struct view_definition sessions_view = {
                "timestamptz, wait_event_type text, wait_event text, state text, cpu_time_ms "
                "float8, query text",
     .rows = session_rows,
+};
+
+/* ---- encryption ---- */
+
+static void
+put_tls(struct view_writer *out, const struct listed_session *listed)
+{
+    if (!listed->is_shown || !listed->report->has_client) {
+        return;
+    }
+    put_nonzero(out, listed->report->session_no);
+    for (const char *field = listed->report->tls; out->column_no != 0;) {
+        size_t size = strcspn(field, "\t");
+        view_put_parsed(out, slice_make(field, size));
+        field += size + (field[size] != '\0');
+    }
+}
+
+static enum status
+tls_rows(void *node, struct view_writer *out)
+{
+    return each_session(node, out, put_tls);
+}
+
+/* PostgreSQL's view, for the sessions of this node. A session that serves the client of a
+ * replica shows that client's connection; it has NULLs if the replica is too old to tell. */
+const struct view_definition stat_ssl_view = {
+    .columns = "pid int4, ssl bool, version text, cipher text, bits int4, client_dn text, "
+               "client_serial numeric, issuer_dn text",
+    .rows = tls_rows,
+};
+
+/* PostgreSQL's view. No session uses GSSAPI, because RustyDB does not offer it. */
+const struct view_definition stat_gssapi_view = {
+    .columns = "pid int4, gss_authenticated bool, principal text, encrypted bool",
+    .query = "SELECT pid, false, NULL::text, false FROM pg_stat_ssl",
+};
+
+/* ---- COPY ---- */
+
+void
+view_put_progress_head(struct view_writer *out, uint64_t session_no)
+{
+    put_nonzero(out, session_no);
+    view_put_int(out, DATABASE_POSTGRES_OID);
+    view_put_text(out, "postgres");
+}
+
+static void
+put_copy(struct view_writer *out, const struct listed_session *listed)
+{
+    const struct copy_report *copy = &listed->report->copy;
+    if (copy->direction == COPIES_NOTHING) {
+        return;
+    }
+    view_put_progress_head(out, listed->report->session_no);
+    if (!listed->is_shown) {
+        view_end_row(out);
+        return;
+    }
+    view_put_int(out, copy->table);
+    view_put_text(out, copy->direction == COPIES_IN ? "COPY FROM" : "COPY TO");
+    view_put_text(out, "PIPE");
+    view_put_count(out, copy->bytes);
+    view_put_count(out, 0); /* as PostgreSQL says of a pipe */
+    view_put_count(out, copy->rows);
+    view_put_count(out, copy->excluded_rows);
+}
+
+static enum status
+copy_rows(void *node, struct view_writer *out)
+{
+    return each_session(node, out, put_copy);
+}
+
+/* PostgreSQL's view: each COPY that runs on this node. That of a replica's client runs on the
+ * primary if it writes. */
+const struct view_definition progress_copy_view = {
+    .columns = "pid int4, datid oid, datname name, relid oid, command text, type text, "
+               "bytes_processed int8, bytes_total int8, tuples_processed int8, "
+               "tuples_excluded int8",
+    .rows = copy_rows,
 };
 
 /* ---- locks ---- */

@@ -31,6 +31,34 @@ view_put_null(struct view_writer *out)
 }
 
 void
+view_put_nulls(struct view_writer *out, unsigned count)
+{
+    for (unsigned i = 0; i < count; i++) {
+        view_put_null(out);
+    }
+}
+
+void
+view_end_row(struct view_writer *out)
+{
+    while (out->column_no != 0) {
+        view_put_null(out);
+    }
+}
+
+void
+view_put_parsed(struct view_writer *out, struct slice text)
+{
+    struct arena *arena = out->cx->arena;
+    struct diag ignored = {0};
+    struct value value;
+    const char *copy = utf8_mend(arena_strndup(arena, text.data, text.size));
+    bool is_value = text.size > 0 && value_from_text(next_type(out), -1, slice_from_text(copy),
+                                                     arena, &value, &ignored) == STATUS_OK;
+    view_put(out, is_value ? value : (struct value){.is_null = true});
+}
+
+void
 view_put_bool(struct view_writer *out, bool value)
 {
     ASSERT(next_type(out) == TYPE_BOOL);

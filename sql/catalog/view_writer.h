@@ -18,6 +18,10 @@ struct view_writer {
 
 void view_put(struct view_writer *out, struct value value); /* of any type; not copied */
 void view_put_null(struct view_writer *out);
+void view_put_nulls(struct view_writer *out, unsigned count);
+void view_end_row(struct view_writer *out); /* of a row that is begun: the rest is NULL */
+/* Of any type, from its text. It is NULL if the text is empty or no such value. */
+void view_put_parsed(struct view_writer *out, struct slice text);
 void view_put_bool(struct view_writer *out, bool value);
 void view_put_int(struct view_writer *out, int64_t value); /* of any width, or an oid */
 void view_put_count(struct view_writer *out, uint64_t value);

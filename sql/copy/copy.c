@@ -79,6 +79,7 @@ struct copy_out {
     struct sql_sink *sink;
     bool *quotes; /* by column: FORCE_QUOTE */
     struct buf field, line;
+    struct copy_report progress;
 };
 
 static void
@@ -143,6 +144,7 @@ static enum status
 send_line(struct copy_out *copy)
 {
     enum status status = copy->sink->copy_out(copy->sink, buf_slice(&copy->line));
+    copy->progress.bytes += copy->line.size;
     buf_clear(&copy->line);
     return run__sink_status(copy->cx, status);
 }
@@ -193,7 +195,7 @@ mark_quoted(struct copy_out *copy, const struct query *query, unsigned count)
 /* COPY t (a, b) TO is COPY (SELECT a, b FROM t) TO. */
 static enum status
 table_query(struct sql_session *session, const struct ast_copy *statement,
-            const struct copy_options *options, const struct ast_statement **query_out)
+            struct copy_out *copy, const struct ast_statement **query_out)
 {
     struct sql_context *cx = &session->cx;
     const struct table_def *table;
@@ -221,7 +223,9 @@ table_query(struct sql_session *session, const struct ast_copy *statement,
     }
     unsigned *numbers, count;
     TRY(copy__columns(cx, table, &statement->columns, &numbers, &count));
-    TRY(copy__check_forced(cx, table, numbers, count, &options->force_quote, "FORCE_QUOTE"));
+    TRY(copy__check_forced(cx, table, numbers, count, &copy->options.force_quote,
+                           "FORCE_QUOTE"));
+    copy->progress.table = table->id.v;
     struct buf text = BUF_EMPTY;
     buf_append_text(&text, "SELECT ");
     for (unsigned i = 0; i < count; i++) {
@@ -234,16 +238,18 @@ table_query(struct sql_session *session, const struct ast_copy *statement,
     catalog_quote_identifier(table->name, &text);
     buf_u8(&text, 0);
     struct parsed_script script = {0};
-    const char *copy = arena_strndup(cx->arena, text.data, text.size);
+    const char *query = arena_strndup(cx->arena, text.data, text.size);
     buf_deinit(&text);
-    TRY(parse_script(copy, cx->arena, &script, cx->diag));
+    TRY(parse_script(query, cx->arena, &script, cx->diag));
     *query_out = script.statements[0];
     return STATUS_OK;
 }
 
 static enum status
-send_batches(struct copy_out *copy, struct execution *execution, uint64_t *row_count_out)
+send_batches(struct copy_out *copy, struct execution *execution)
 {
+    struct activity *activity = &copy->cx->session->activity;
+    activity_note_copy(activity, &copy->progress);
     for (;;) {
         struct batch *batch = NULL;
         TRY(execution_next(execution, &batch));
@@ -253,14 +259,14 @@ send_batches(struct copy_out *copy, struct execution *execution, uint64_t *row_c
         for (unsigned row = 0; row < batch->row_count; row++) {
             TRY(append_row(copy, batch, row));
             TRY(send_line(copy));
+            copy->progress.rows++;
+            activity_note_copy(activity, &copy->progress);
         }
-        *row_count_out += batch->row_count;
     }
 }
 
 static enum status
-send_all(struct copy_out *copy, const struct query *query, struct execution *execution,
-         uint64_t *row_count_out)
+send_all(struct copy_out *copy, const struct query *query, struct execution *execution)
 {
     unsigned count = 0;
     for (unsigned i = 0; i < query->target_count; i++) {
@@ -277,7 +283,7 @@ send_all(struct copy_out *copy, const struct query *query, struct execution *exe
     if (binary) { /* it goes with the first row, if there is one */
         copy_binary__header(&copy->line);
     }
-    TRY(send_batches(copy, execution, row_count_out));
+    TRY(send_batches(copy, execution));
     if (binary) {
         copy_binary__trailer(&copy->line);
         TRY(send_line(copy));
@@ -321,13 +327,13 @@ copy__out(struct sql_session *session, const struct ast_copy *statement, struct 
 {
     struct sql_context *cx = &session->cx;
     *row_count_out = 0;
-    struct copy_out copy = {.cx = cx, .sink = sink};
+    struct copy_out copy = {.cx = cx, .sink = sink, .progress.direction = COPIES_OUT};
     const struct ast_statement *ast = statement->query;
     enum status options_status = copy__read_options(cx, statement, &copy.options);
     if (ast == NULL) { /* a table that is not there is reported before a wrong option */
         struct diag options_diag = *cx->diag;
         diag_clear(cx->diag);
-        TRY(table_query(session, statement, &copy.options, &ast));
+        TRY(table_query(session, statement, &copy, &ast));
         *cx->diag = options_diag;
     }
     TRY(options_status);
@@ -342,9 +348,10 @@ copy__out(struct sql_session *session, const struct ast_copy *statement, struct 
                                    .targets = query->returning};
     enum status status = session__check_changed_tables(session, cx, query);
     if (status == STATUS_OK) {
-        status =
-            send_all(&copy, query->table != NULL ? &returned : query, execution, row_count_out);
+        status = send_all(&copy, query->table != NULL ? &returned : query, execution);
     }
+    activity_note_copy(&session->activity, &(struct copy_report){0});
+    *row_count_out = copy.progress.rows;
     execution_close(execution);
     buf_deinit(&copy.field);
     buf_deinit(&copy.line);

@@ -33,7 +33,8 @@ struct copy_in {
     struct value *values; /* by column_no */
     struct buf pending, field;
     struct arena line_arena;
-    uint64_t line_no, row_count;
+    struct copy_report progress;
+    uint64_t line_no;
     uint64_t first_line;      /* of the first row */
     unsigned batch_rows;      /* not yet inserted */
     size_t batch_input_bytes; /* their lines */

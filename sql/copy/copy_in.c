@@ -24,6 +24,7 @@ copy__close_in(struct copy_in *copy)
     if (copy == NULL) {
         return;
     }
+    activity_note_copy(&copy->session->activity, &(struct copy_report){0});
     row_inserter_close(copy->inserter);
     buf_deinit(&copy->pending);
     buf_deinit(&copy->field);
@@ -148,6 +149,8 @@ copy__start_in(struct sql_session *session, struct run *run, const struct ast_co
     arena_init(&copy->line_arena);
     copy->session = session;
     copy->table = table;
+    copy->progress = (struct copy_report){.direction = COPIES_IN, .table = table->id.v};
+    activity_note_copy(&session->activity, &copy->progress);
     copy->options = options;
     copy->options.null_text = arena_copy(cx->arena, options.null_text);
     copy->column_count = count;
@@ -512,7 +515,9 @@ copy__take_row(struct copy_in *copy, struct slice line, size_t size)
     if (status != STATUS_OK) {
         return say_refused(copy, line, status);
     }
-    copy->row_count += taken;
+    copy->progress.rows += taken;
+    copy->progress.excluded_rows += !taken;
+    activity_note_copy(&copy->session->activity, &copy->progress);
     copy->batch_rows++;
     copy->batch_input_bytes += size;
     bool full = copy->batch_rows >= BATCH_ROWS || copy->batch_input_bytes >= BATCH_INPUT_BYTES;
@@ -632,6 +637,8 @@ sql_copy_data(struct sql_session *session, struct slice data, struct sql_result 
     diag_clear(&result->diag);
     result->state = SQL_COPY_IN;
     session->cx.diag = run->cx.diag = &result->diag;
+    run->copy_in->progress.bytes += data.size;
+    activity_note_copy(&session->activity, &run->copy_in->progress);
     if (check_clock(session, &result->diag) != STATUS_OK ||
         take_data(run->copy_in, data) != STATUS_OK) {
         fail_copy(session, result);
@@ -675,7 +682,7 @@ sql_copy_end(struct sql_session *session, const char *failure, struct sql_sink *
         return;
     }
     snprintf(result->tag, sizeof(result->tag), "COPY %llu",
-             (unsigned long long)run->copy_in->row_count);
+             (unsigned long long)run->copy_in->progress.rows);
     result->state = SQL_DONE;
     accounted_copy_end(session, run, result);
     copy__close_in(run->copy_in);

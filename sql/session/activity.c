@@ -51,6 +51,16 @@ activity_note_wait(struct sql_session *session, enum activity_wait wait)
     PUBLISH(session->activity.wait, wait);
 }
 
+void
+activity_note_copy(struct activity *activity, const struct copy_report *copy)
+{
+    PUBLISH(activity->copy.table, copy->table);
+    PUBLISH(activity->copy.bytes, copy->bytes);
+    PUBLISH(activity->copy.rows, copy->rows);
+    PUBLISH(activity->copy.excluded_rows, copy->excluded_rows);
+    PUBLISH(activity->copy.direction, copy->direction);
+}
+
 bool
 activity_begin_work(struct activity *activity, struct cpu_mark mark)
 {
@@ -249,6 +259,7 @@ report_session(const struct sql_session *session, struct session_report *report)
     *report = (struct session_report){.session_no = session->session_no,
                                       .role_id = session->login_role,
                                       .client = session->client,
+                                      .has_client = activity->tls != NULL,
                                       .router_id = activity->router_id,
                                       .login_us = activity->login_us};
     report->is_active = READ(activity->is_active); /* first, for it is written last */
@@ -258,8 +269,14 @@ report_session(const struct sql_session *session, struct session_report *report)
     report->request_us = READ(activity->request_us);
     report->change_us = READ(activity->change_us);
     report->cpu_ns = read_cpu_ns(activity);
+    report->copy.direction = READ(activity->copy.direction);
+    report->copy.table = READ(activity->copy.table);
+    report->copy.bytes = READ(activity->copy.bytes);
+    report->copy.rows = READ(activity->copy.rows);
+    report->copy.excluded_rows = READ(activity->copy.excluded_rows);
     snprintf(report->user, sizeof(report->user), "%s", session->user);
     snprintf(report->database, sizeof(report->database), "%s", session->database);
+    snprintf(report->tls, sizeof(report->tls), "%s", report->has_client ? activity->tls : "");
     read_text(activity, activity->application, report->application,
               sizeof(report->application));
     read_text(activity, activity->text, report->text, sizeof(report->text));

@@ -25,10 +25,16 @@ struct activity {
     _Atomic(uint32_t) text_version;
     _Atomic(uint64_t) application[ACTIVITY_NAME_BYTES / sizeof(uint64_t)];
     _Atomic(uint64_t) text[ACTIVITY_TEXT_BYTES / sizeof(uint64_t)];
+    struct {
+        _Atomic(enum copy_direction) direction;
+        _Atomic(uint32_t) table;
+        _Atomic(uint64_t) bytes, rows, excluded_rows;
+    } copy;
 
     /* fixed before the session is listed */
     int64_t login_us;
     uint64_t router_id;
+    const char *tls;
 
     /* not read by others */
     uint64_t setting_changes; /* settings.change_count when `application` was written */
@@ -42,6 +48,8 @@ void activity_note_transaction(struct activity *activity, int64_t start_us);
 void activity_note_transaction_end(struct activity *activity, bool committed);
 /* The request under way waits for something else now, or runs again. */
 void activity_note_wait(struct sql_session *session, enum activity_wait wait);
+/* How far a COPY has come; all zeros at its end. */
+void activity_note_copy(struct activity *activity, const struct copy_report *copy);
 /* The calling thread works for the session from the mark on. False: it does so already, and the
  * caller must not call activity_end_work(). */
 bool activity_begin_work(struct activity *activity, struct cpu_mark mark);

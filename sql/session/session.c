@@ -99,6 +99,7 @@ sql_session_open(struct sql_engine *engine, const struct sql_session_options *op
     session->server = options->server;
     session->activity.login_us = clock_wall_us(engine->options.env->clock);
     session->activity.router_id = options->router_id;
+    session->activity.tls = options->tls;
     arena_init(&session->statement);
     arena_init(&session->txn_arena);
     list_init(&session->open_runs);

@@ -266,7 +266,7 @@ compact_heap(struct compaction *c, struct diag *diag)
     uint32_t page_count = space_page_count(c->heap.pages, c->heap.space);
     enum status status = STATUS_OK;
     c->target_no.v = 0;
-    progress_begin(c->waiter, PHASE_REWRITING, page_count);
+    progress_begin(c->waiter, PHASE_COMPACTING, page_count);
     for (struct page_no no = {0}; no.v < page_count && status == STATUS_OK; no.v++) {
         status = compact_page(c, no, diag);
         progress_reach(c->waiter, no.v + 1);

@@ -71,6 +71,11 @@ primary=$(primary_name)
 replica=$(node_names | grep -vx "$primary" | head -n 1)
 port=$(port_of "$replica")
 must "$port" "CREATE TABLE t (words text)"
+SSL="SELECT ssl, version, bits >= 128, client_dn ~ '/CN=postgres', client_serial, issuer_dn <> client_dn FROM pg_stat_ssl WHERE pid = pg_backend_pid()"
+serial=$(python3 -c "print(0x$(openssl x509 -in "$PGSSLCERT" -noout -serial | cut -d= -f2))")
+for query in "$SSL" "BEGIN; $SSL; COMMIT"; do # the link between the nodes has TLS 1.3
+    equal "$query" "t|TLSv1.2|t|t|$serial|t" "$(PGSSLMAXPROTOCOLVERSION=TLSv1.2 must "$port" "$query")"
+done
 seq -f '%0500.0f' 10000 >"$WORK/rows"
 must "$port" "COPY t FROM STDIN" <"$WORK/rows"
 must "$port" "BEGIN; SELECT * FROM t ORDER BY 1; COMMIT" | cmp - "$WORK/rows" || fail "rows differ"
