@@ -99,6 +99,12 @@ merged(unsigned rule, uint64_t a, uint64_t b)
 }
 
 void
+tally_set_add(struct tally_set *set, uint64_t key, unsigned counter, uint64_t amount)
+{
+    find_or_add(set, key)->values[counter] += amount;
+}
+
+void
 tally_set_merge(struct tally_set *set, const struct tally *tally)
 {
     struct tally *own = find_or_add(set, tally->key);

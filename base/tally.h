@@ -54,6 +54,8 @@ struct tally_set {
 void tally_set_clear(struct tally_set *set);
 /* A tally of zeros if the key is not there. */
 const struct tally *tally_set_get(const struct tally_set *set, uint64_t key);
+/* Adds to a counter that is a TALLY_SUM. */
+void tally_set_add(struct tally_set *set, uint64_t key, unsigned counter, uint64_t amount);
 void tally_set_merge(struct tally_set *set, const struct tally *tally); /* copies its texts */
 /* Merges a tally of another node: without the counters that are TALLY_LOCAL. */
 void tally_set_merge_foreign(struct tally_set *set, const struct tally *tally);

@@ -54,6 +54,8 @@ struct sql_totals {
     struct lock_counts locks;
 };
 void sql_totals(struct sql_engine *engine, struct sql_totals *totals_out);
+/* Tallies of function_layout (sql/accounting/counters.h). On the session's thread. */
+const struct tally_set *sql_calls_of_transaction(const struct sql_session *session);
 
 /* ---- sessions and locks ---- */
 enum copy_direction { COPIES_NOTHING, COPIES_IN, COPIES_OUT };

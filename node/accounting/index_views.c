@@ -38,11 +38,9 @@ put_stat(const struct listing *listing, const struct table_def *table)
     }
 }
 
-LISTING_VIEW(stat_all_indexes_view, STAT_COLUMNS, LISTED_ALL, ACCOUNTING_OF_CLUSTER, put_stat)
-LISTING_VIEW(stat_user_indexes_view, STAT_COLUMNS, LISTED_USERS, ACCOUNTING_OF_CLUSTER,
-             put_stat)
-LISTING_VIEW(stat_sys_indexes_view, STAT_COLUMNS, LISTED_CATALOGS, ACCOUNTING_OF_CLUSTER,
-             put_stat)
+LISTING_VIEW(stat_all_indexes_view, STAT_COLUMNS, LISTED_ALL, COUNTS_OF_CLUSTER, put_stat)
+LISTING_VIEW(stat_user_indexes_view, STAT_COLUMNS, LISTED_USERS, COUNTS_OF_CLUSTER, put_stat)
+LISTING_VIEW(stat_sys_indexes_view, STAT_COLUMNS, LISTED_CATALOGS, COUNTS_OF_CLUSTER, put_stat)
 
 /* ---- pg_statio_*_indexes ---- */
 
@@ -59,9 +57,9 @@ put_io(const struct listing *listing, const struct table_def *table)
     }
 }
 
-LISTING_VIEW(statio_all_indexes_view, IO_COLUMNS, LISTED_ALL, ACCOUNTING_OF_NODE, put_io)
-LISTING_VIEW(statio_user_indexes_view, IO_COLUMNS, LISTED_USERS, ACCOUNTING_OF_NODE, put_io)
-LISTING_VIEW(statio_sys_indexes_view, IO_COLUMNS, LISTED_CATALOGS, ACCOUNTING_OF_NODE, put_io)
+LISTING_VIEW(statio_all_indexes_view, IO_COLUMNS, LISTED_ALL, COUNTS_OF_NODE, put_io)
+LISTING_VIEW(statio_user_indexes_view, IO_COLUMNS, LISTED_USERS, COUNTS_OF_NODE, put_io)
+LISTING_VIEW(statio_sys_indexes_view, IO_COLUMNS, LISTED_CATALOGS, COUNTS_OF_NODE, put_io)
 
 /* ---- v$index_usage ---- */
 
@@ -95,4 +93,4 @@ put_usage(const struct listing *listing, const struct table_def *table)
 }
 
 /* How often and when each index was used: [more](statistics.md). */
-LISTING_VIEW(index_usage_view, USAGE_COLUMNS, LISTED_USERS, ACCOUNTING_OF_CLUSTER, put_usage)
+LISTING_VIEW(index_usage_view, USAGE_COLUMNS, LISTED_USERS, COUNTS_OF_CLUSTER, put_usage)

@@ -15,7 +15,8 @@ file_of(const struct node *node, enum book book)
     static const char *const names[BOOK_COUNT] = {[BOOK_RELATIONS] = "counts-relations",
                                                   [BOOK_STATEMENTS] = "counts-statements",
                                                   [BOOK_ADVICE] = "counts-advice",
-                                                  [BOOK_DATABASE] = "counts-database"};
+                                                  [BOOK_DATABASE] = "counts-database",
+                                                  [BOOK_FUNCTIONS] = "counts-functions"};
     return (struct record_file){.env = &node->env,
                                 .dir = node->settings.paths_data_dir,
                                 .name = names[book],

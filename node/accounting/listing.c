@@ -1,5 +1,6 @@
 /* listing.c: see listing.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/accounting/listing.h"
+#include "storage/txn/usage.h"
 
 static enum status
 visit(void *arg, struct sql_context *cx, const struct table_def *table)
@@ -17,11 +18,13 @@ listing_run(struct node *node, struct view_writer *out, struct listing_options o
 {
     struct listing listing = {.out = out, .put_rows = options.put_rows};
     enum status status = STATUS_OK;
-    if (options.scope == ACCOUNTING_OF_CLUSTER) {
+    if (options.scope == COUNTS_OF_CLUSTER) {
         TRY(keeper_read(node, BOOK_RELATIONS, out->cx, &listing.counts));
+    } else if (options.scope == COUNTS_OF_NODE) {
+        listing.counts = accounting_read(sql_engine_accounting(node->engine), BOOK_RELATIONS,
+                                         ACCOUNTING_OF_NODE);
     } else {
-        listing.counts =
-            accounting_read(sql_engine_accounting(node->engine), BOOK_RELATIONS, options.scope);
+        listing.counts = usage_of_transaction(out->cx->txn);
     }
     if ((options.tables & LISTED_CATALOGS) != 0) {
         status = catalog_each_builtin(out->cx, visit, &listing);

@@ -13,9 +13,10 @@ struct listing {
     void (*put_rows)(const struct listing *listing, const struct table_def *table);
 };
 enum listed { LISTED_USERS = 1, LISTED_CATALOGS = 2, LISTED_ALL = 3 };
+enum listed_counts { COUNTS_OF_TRANSACTION, COUNTS_OF_NODE, COUNTS_OF_CLUSTER };
 struct listing_options {
     enum listed tables;
-    enum accounting_scope scope;
+    enum listed_counts scope;
     void (*put_rows)(const struct listing *listing, const struct table_def *table);
 };
 MUST_CHECK enum status listing_run(struct node *node, struct view_writer *out,

@@ -1,4 +1,4 @@
-/* table_views.c: pg_stat_*_tables, pg_statio_*_tables and v$table_statistics.
+/* table_views.c: pg_stat_*_tables, pg_statio_*_tables and _sequences, and v$table_statistics.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/accounting/listing.h"
 #include "storage/txn/usage.h"
@@ -15,13 +15,32 @@ put_names(struct view_writer *out, const struct table_def *table)
 
 /* ---- pg_stat_*_tables ---- */
 
-#define STAT_COLUMNS                                                                           \
+#define USE_COLUMNS                                                                            \
     "relid oid, schemaname name, relname name, seq_scan int8, seq_tup_read int8, "             \
     "idx_scan int8, idx_tup_fetch int8, n_tup_ins int8, n_tup_upd int8, n_tup_del int8, "      \
-    "n_tup_hot_upd int8, n_live_tup int8, n_dead_tup int8, n_mod_since_analyze int8, "         \
+    "n_tup_hot_upd int8"
+#define STAT_COLUMNS                                                                           \
+    USE_COLUMNS                                                                                \
+    ", n_live_tup int8, n_dead_tup int8, n_mod_since_analyze int8, "                           \
     "n_ins_since_vacuum int8, last_vacuum timestamptz, last_autovacuum timestamptz, "          \
     "last_analyze timestamptz, last_autoanalyze timestamptz, vacuum_count int8, "              \
     "autovacuum_count int8, analyze_count int8, autoanalyze_count int8, tablename name"
+
+static void
+put_use(const struct listing *listing, const struct table_def *table)
+{
+    struct view_writer *out = listing->out;
+    const uint64_t *counts = listing_counts(listing, table->id);
+    put_names(out, table);
+    view_put_count(out, counts[USAGE_SCANS]);
+    view_put_count(out, counts[USAGE_TUPLES_READ]);
+    listing_put_index_sum(listing, table, USAGE_SCANS);
+    listing_put_index_sum(listing, table, USAGE_TUPLES_FETCHED);
+    view_put_count(out, counts[USAGE_INSERTED]);
+    view_put_count(out, counts[USAGE_UPDATED]);
+    view_put_count(out, counts[USAGE_DELETED]);
+    view_put_count(out, counts[USAGE_HOT_UPDATED]);
+}
 
 static void
 put_stat(const struct listing *listing, const struct table_def *table)
@@ -31,15 +50,7 @@ put_stat(const struct listing *listing, const struct table_def *table)
     const uint64_t *counts = tally->values;
     struct object_size size = listing_size(listing, table->id);
     uint64_t inserted = counts[USAGE_INSERTED];
-    put_names(out, table);
-    view_put_count(out, counts[USAGE_SCANS]);
-    view_put_count(out, counts[USAGE_TUPLES_READ]);
-    listing_put_index_sum(listing, table, USAGE_SCANS);
-    listing_put_index_sum(listing, table, USAGE_TUPLES_FETCHED);
-    view_put_count(out, inserted);
-    view_put_count(out, counts[USAGE_UPDATED]);
-    view_put_count(out, counts[USAGE_DELETED]);
-    view_put_count(out, counts[USAGE_HOT_UPDATED]);
+    put_use(listing, table);
     view_put_count(out, size.live_rows);
     view_put_count(out, size.dead_rows);
     view_put_count(out, analyze_state_of(tally).changed_since);
@@ -55,10 +66,15 @@ put_stat(const struct listing *listing, const struct table_def *table)
     view_put_text(out, table->name);
 }
 
-LISTING_VIEW(stat_all_tables_view, STAT_COLUMNS, LISTED_ALL, ACCOUNTING_OF_CLUSTER, put_stat)
-LISTING_VIEW(stat_user_tables_view, STAT_COLUMNS, LISTED_USERS, ACCOUNTING_OF_CLUSTER, put_stat)
-LISTING_VIEW(stat_sys_tables_view, STAT_COLUMNS, LISTED_CATALOGS, ACCOUNTING_OF_CLUSTER,
-             put_stat)
+LISTING_VIEW(stat_all_tables_view, STAT_COLUMNS, LISTED_ALL, COUNTS_OF_CLUSTER, put_stat)
+LISTING_VIEW(stat_user_tables_view, STAT_COLUMNS, LISTED_USERS, COUNTS_OF_CLUSTER, put_stat)
+LISTING_VIEW(stat_sys_tables_view, STAT_COLUMNS, LISTED_CATALOGS, COUNTS_OF_CLUSTER, put_stat)
+
+LISTING_VIEW(stat_xact_all_tables_view, USE_COLUMNS, LISTED_ALL, COUNTS_OF_TRANSACTION, put_use)
+LISTING_VIEW(stat_xact_user_tables_view, USE_COLUMNS, LISTED_USERS, COUNTS_OF_TRANSACTION,
+             put_use)
+LISTING_VIEW(stat_xact_sys_tables_view, USE_COLUMNS, LISTED_CATALOGS, COUNTS_OF_TRANSACTION,
+             put_use)
 
 /* ---- pg_statio_*_tables; sql/catalog/system_views.def joins the two ---- */
 
@@ -79,8 +95,29 @@ put_io(const struct listing *listing, const struct table_def *table)
     view_end_row(listing->out);
 }
 
-LISTING_VIEW(statio_user_tables_view, IO_COLUMNS, LISTED_USERS, ACCOUNTING_OF_NODE, put_io)
-LISTING_VIEW(statio_sys_tables_view, IO_COLUMNS, LISTED_CATALOGS, ACCOUNTING_OF_NODE, put_io)
+LISTING_VIEW(statio_user_tables_view, IO_COLUMNS, LISTED_USERS, COUNTS_OF_NODE, put_io)
+LISTING_VIEW(statio_sys_tables_view, IO_COLUMNS, LISTED_CATALOGS, COUNTS_OF_NODE, put_io)
+
+/* ---- pg_statio_*_sequences: a sequence has no page whose reads could be counted ---- */
+
+#define SEQUENCE_COLUMNS                                                                       \
+    "relid oid, schemaname name, relname name, blks_read int8, blks_hit int8"
+
+const struct view_definition statio_all_sequences_view = {
+    .columns = SEQUENCE_COLUMNS,
+    .query = "SELECT c.oid, nspname, relname, NULL::int8, NULL::int8 FROM pg_class c "
+             "JOIN pg_namespace n ON n.oid = relnamespace WHERE relkind = 'S'",
+};
+
+const struct view_definition statio_user_sequences_view = {
+    .columns = SEQUENCE_COLUMNS,
+    .query = "SELECT * FROM pg_statio_all_sequences WHERE schemaname <> 'pg_catalog'",
+};
+
+const struct view_definition statio_sys_sequences_view = {
+    .columns = SEQUENCE_COLUMNS,
+    .query = "SELECT * FROM pg_statio_all_sequences WHERE schemaname = 'pg_catalog'",
+};
 
 /* ---- v$table_statistics ---- */
 
@@ -124,5 +161,5 @@ put_statistics(const struct listing *listing, const struct table_def *table)
 }
 
 /* Rows, sizes and the age of the planner's statistics of each table: [more](statistics.md). */
-LISTING_VIEW(table_statistics_view, STATISTICS_COLUMNS, LISTED_USERS, ACCOUNTING_OF_CLUSTER,
+LISTING_VIEW(table_statistics_view, STATISTICS_COLUMNS, LISTED_USERS, COUNTS_OF_CLUSTER,
              put_statistics)

@@ -49,11 +49,17 @@ remove_old_files(struct env *env, const char *dir, struct diag *diag)
     static const struct {
         const char *name;
         bool is_history;
-    } files[] = {{"counts-relations", false},  {"counts-statements", false},
-                 {"counts-advice", false},     {"counts-database", false},
-                 {"last-logins", false},       {"log-to-archive", false},
-                 {"schedule", false},          {"capacity", true},
-                 {"failed-logins", true},      {"key", false},
+    } files[] = {{"counts-relations", false},
+                 {"counts-statements", false},
+                 {"counts-advice", false},
+                 {"counts-database", false},
+                 {"counts-functions", false},
+                 {"last-logins", false},
+                 {"log-to-archive", false},
+                 {"schedule", false},
+                 {"capacity", true},
+                 {"failed-logins", true},
+                 {"key", false},
                  {RESTORE_REQUEST_NAME, false}};
     bool has_new_key = exists(dir, RESTORE_STAGE_DIR "/key") || exists(dir, "key");
     for (size_t i = 0; i < ARRAY_SIZE(files); i++) {

@@ -14,7 +14,8 @@ accounting_new(struct clock *clock, uint64_t origin)
         [BOOK_RELATIONS] = &usage_layout,
         [BOOK_STATEMENTS] = &statement_layout,
         [BOOK_ADVICE] = &advice_layout,
-        [BOOK_DATABASE] = &database_layout};
+        [BOOK_DATABASE] = &database_layout,
+        [BOOK_FUNCTIONS] = &function_layout};
     struct accounting *accounting = calloc(1, sizeof(*accounting));
     ASSERT(accounting != NULL);
     accounting->clock = clock;

@@ -1,5 +1,5 @@
-/* accounting.h: what a node counts of tables, indexes and statements, and what it has heard of
- * the counts of other nodes.
+/* accounting.h: what a node counts of tables, indexes, statements and functions, and what it
+ * has heard of the counts of other nodes.
  *
  * Promises: a node counts only what its own sessions do. It keeps the newest known share of
  *           each other Raft id, so a sum does not shrink when a member is away or replaced.
@@ -19,6 +19,7 @@ enum book {
     BOOK_STATEMENTS, /* counters.h */
     BOOK_ADVICE,     /* sql/exec/advice.h */
     BOOK_DATABASE,   /* counters.h */
+    BOOK_FUNCTIONS,  /* counters.h */
     BOOK_COUNT
 };
 /* The tally in BOOK_RELATIONS that has the counters of all dropped relations. */

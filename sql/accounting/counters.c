@@ -26,4 +26,18 @@ const struct tally_layout statement_layout = {
     .worth = statement_worth,
 };
 
+/* The tally of a dropped function stays until it is among the least recently used. */
+static uint64_t
+function_worth(const struct tally *function)
+{
+    return function->values[FUNCTION_LAST_US];
+}
+
+const struct tally_layout function_layout = {
+    .rules = {[FUNCTION_LAST_US] = TALLY_MAX},
+    .slot_count = 16,
+    .count_max = 5000,
+    .worth = function_worth,
+};
+
 const struct tally_layout database_layout = {.slot_count = 1};

@@ -1,4 +1,4 @@
-/* counters.h: what is counted of each statement, and of a node's sessions together.
+/* counters.h: what is counted of statements and functions, and of a node's sessions together.
  * Numbers are stored. Points in time are microseconds since 1970.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
@@ -30,6 +30,15 @@ extern const struct tally_layout statement_layout;
 
 /* An execution is slow from here on, or from a lower log_min_duration_statement on. */
 #define STATEMENT_SLOW_NS ((int64_t)100 * 1000 * 1000)
+
+/* A tally for each oid of a function or procedure that was called under track_functions. */
+enum function_counter {
+    FUNCTION_CALLS,
+    FUNCTION_TOTAL_NS,
+    FUNCTION_SELF_NS, /* without the tracked functions that it called */
+    FUNCTION_LAST_US,
+};
+extern const struct tally_layout function_layout;
 
 #define DATABASE_KEY 1U /* of the only tally */
 enum database_counter {

@@ -17,11 +17,11 @@ read_time(struct reader *in)
 
 /* ---- writing ---- */
 
-/* Ids of temporary relations mean nothing on another node, or after a restart. */
+/* Ids of temporary objects mean nothing on another node, or after a restart. */
 static bool
 is_lasting(enum book book, const struct tally *tally)
 {
-    return book != BOOK_RELATIONS || tally->key > UINT32_MAX ||
+    return (book != BOOK_RELATIONS && book != BOOK_FUNCTIONS) || tally->key > UINT32_MAX ||
            !object_is_temporary((struct object_id){(uint32_t)tally->key});
 }
 

@@ -109,7 +109,7 @@ write_row(struct rewrite *rewrite, struct slice old)
     struct slice tuple;
     struct change_result result = {0};
     TRY(row_writer__encode(to, cx, &tuple));
-    struct tally_writer *usage = usage_suspend(cx->txn); /* the row is not a new one */
+    struct usage *usage = usage_suspend(cx->txn); /* the row is not a new one */
     enum status status = table_insert(cx->txn, to->table->id, tuple, &result, cx->diag);
     usage_resume(cx->txn, usage);
     return status == STATUS_OK ? STATUS_OK : row_writer__refused(to, cx, &result, status);

@@ -3,7 +3,6 @@
 #include "sql/accounting/counters.h"
 #include "sql/parse/normalize.h"
 #include "sql/session/session_internal.h"
-#include "storage/txn/usage.h"
 
 #define TEXT_BYTES_MAX 2048U
 #define SAMPLED_FIRST_CALLS 2U
@@ -35,6 +34,8 @@ accounted_session_open(struct sql_session *session)
         tally_writer_init(&session->accounts.writers[i],
                           accounting_book(session->engine->accounting, (enum book)i));
     }
+    usage_init(&session->accounts.usage, &session->accounts.writers[BOOK_RELATIONS]);
+    session->accounts.calls.layout = &function_layout;
     session->accounts.opened_us = clock_wall_us(clock_of(session));
     tally_add(database_slot(session), DATABASE_SESSIONS, 1);
 }
@@ -46,6 +47,17 @@ accounted_session_close(struct sql_session *session)
     tally_add(database_slot(session), DATABASE_SESSION_US, (uint64_t)MAX(lived_us, 0));
     for (unsigned i = 0; i < BOOK_COUNT; i++) {
         tally_writer_deinit(&session->accounts.writers[i]);
+    }
+    usage_deinit(&session->accounts.usage);
+    tally_set_clear(&session->accounts.calls);
+}
+
+void
+accounted_transaction_begin(struct sql_session *session, int64_t start_us)
+{
+    usage_begin_transaction(&session->accounts.usage, start_us);
+    if (UNLIKELY(session->accounts.calls.count != 0)) {
+        tally_set_clear(&session->accounts.calls);
     }
 }
 
@@ -321,4 +333,38 @@ accounted_copy_end(struct sql_session *session, struct run *run,
         clock_wall_us(clock_of(session)) - EPOCH_2000_US - session->cx.statement_start_us;
     identify(session, run, &step);
     accounted_step_end(session, &step, since_us * 1000 - run->spent_ns, result);
+}
+
+/* ---- functions ---- */
+
+struct accounted_call
+accounted_call_begin(struct sql_session *session)
+{
+    return (struct accounted_call){.begin_ns = clock_monotonic_ns(clock_of(session)),
+                                   .in_calls_ns = session->accounts.in_calls_ns};
+}
+
+void
+accounted_call_end(struct sql_session *session, struct accounted_call call, uint32_t oid,
+                   bool is_recursive)
+{
+    struct session_accounts *accounts = &session->accounts;
+    int64_t total_ns = clock_monotonic_ns(clock_of(session)) - call.begin_ns;
+    int64_t self_ns = total_ns - (accounts->in_calls_ns - call.in_calls_ns);
+    const uint64_t amounts[] = {[FUNCTION_CALLS] = 1,
+                                [FUNCTION_TOTAL_NS] = is_recursive ? 0 : (uint64_t)total_ns,
+                                [FUNCTION_SELF_NS] = (uint64_t)self_ns};
+    struct tally_slot *slot = tally_slot(&accounts->writers[BOOK_FUNCTIONS], oid);
+    for (unsigned i = 0; i < ARRAY_SIZE(amounts); i++) {
+        tally_add(slot, i, amounts[i]);
+        tally_set_add(&accounts->calls, oid, i, amounts[i]);
+    }
+    tally_put(slot, FUNCTION_LAST_US, (uint64_t)accounts->usage.start_us);
+    accounts->in_calls_ns += self_ns;
+}
+
+const struct tally_set *
+sql_calls_of_transaction(const struct sql_session *session)
+{
+    return &session->accounts.calls;
 }

@@ -11,6 +11,7 @@
 #include "base/cpu_mark.h"
 #include "sql/accounting/accounting.h"
 #include "sql/sql.h"
+#include "storage/txn/usage.h"
 
 struct run;
 struct sql_prepared;
@@ -18,11 +19,16 @@ struct compiled;
 
 struct session_accounts {
     struct tally_writer writers[BOOK_COUNT];
+    struct usage usage;
+    struct tally_set calls; /* of functions, in the newest transaction */
+    int64_t in_calls_ns;    /* the sum of FUNCTION_SELF_NS */
     int64_t opened_us;
     double sampled_ns, sampled_cpu_ns; /* of its short steps whose CPU time was taken */
 };
 void accounted_session_open(struct sql_session *session);
 void accounted_session_close(struct sql_session *session);
+void accounted_transaction_begin(struct sql_session *session,
+                                 int64_t start_us); /* since 1970 */
 /* Before activity_note_transaction_end(), and by the same rule. */
 void accounted_transaction_end(struct sql_session *session, bool committed);
 
@@ -47,3 +53,12 @@ void accounted_step_end(struct sql_session *session, const struct accounted_step
 /* COPY FROM has taken all its input. */
 void accounted_copy_end(struct sql_session *session, struct run *run,
                         const struct sql_result *result);
+
+/* A call of a function under track_functions. One that fails is not ended. */
+struct accounted_call {
+    int64_t begin_ns, in_calls_ns;
+};
+struct accounted_call accounted_call_begin(struct sql_session *session);
+/* The time of a recursive call is part of the total of the outermost one. */
+void accounted_call_end(struct sql_session *session, struct accounted_call call, uint32_t oid,
+                        bool is_recursive);

@@ -26,7 +26,8 @@ session__is_superuser_setting(const char *name)
     static const char *const names[] = {"deadlock_timeout",     "lc_messages",
                                         "lo_compat_privileges", "log_min_duration_statement",
                                         "log_statement",        "session_replication_role",
-                                        "temp_file_limit",      "track_io_timing"};
+                                        "temp_file_limit",      "track_functions",
+                                        "track_io_timing"};
     bool found = false;
     for (unsigned i = 0; i < ARRAY_SIZE(names); i++) {
         found |= strcasecmp(name, names[i]) == 0;

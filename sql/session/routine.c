@@ -253,6 +253,21 @@ run_body(struct routine_call *call)
     return status;
 }
 
+/* run_body() under track_functions. */
+static enum status
+run_tracked(struct routine_call *call)
+{
+    uint32_t oid = call->routine->function->func.oid;
+    const struct routine_call *same = call->outer;
+    while (same != NULL && same->routine->function->func.oid != oid) {
+        same = same->outer;
+    }
+    struct accounted_call accounted = accounted_call_begin(call->session);
+    TRY(run_body(call));
+    accounted_call_end(call->session, accounted, oid, same != NULL);
+    return STATUS_OK;
+}
+
 /* The owner of an aggregate needs the privilege for its steps, and its caller does not. */
 static enum status
 check_privilege(const struct func_call *call, struct routine *routine)
@@ -278,7 +293,10 @@ routine__call(struct func_call *call, uint32_t oid, const struct value *args,
     }
     enum status status = check_privilege(call, inner.routine);
     if (status == STATUS_OK && !is_skipped) {
-        status = visit(call->cx, &inner, run_body);
+        const struct settings *settings = &call->cx->session->settings;
+        bool is_tracked = inner.routine->function->is_plpgsql ? settings->tracks_plpgsql
+                                                              : settings->tracks_sql;
+        status = visit(call->cx, &inner, is_tracked ? run_tracked : run_body);
     }
     routine__unref(inner.routine);
     *result_out = inner.result;

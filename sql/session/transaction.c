@@ -104,16 +104,16 @@ session__begin(struct sql_session *session, enum block block, struct diag *diag)
         .read_only = session->settings.read_only,
         .waiter = session->waiter,
         .owner = session->session_no,
-        .usage = &session->accounts.writers[BOOK_RELATIONS],
-        .start_us = now_us(session) + EPOCH_2000_US,
+        .usage = &session->accounts.usage,
     };
     TRY(txn_begin(session->cx.store, &options, &session->txn, diag));
     txn_set_lock_timeout(session->txn, session->settings.lock_timeout_ns);
     session->block = block;
     session->snapshot_taken = false;
     session->cx.txn = session->txn;
-    session->cx.txn_start_us = options.start_us - EPOCH_2000_US;
+    session->cx.txn_start_us = now_us(session);
     session->cx.statement_start_us = session->cx.txn_start_us;
+    accounted_transaction_begin(session, session->cx.txn_start_us + EPOCH_2000_US);
     activity_note_transaction(&session->activity, session->cx.txn_start_us + EPOCH_2000_US);
     return STATUS_OK;
 }

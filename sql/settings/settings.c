@@ -223,6 +223,9 @@ note_change(struct settings *settings)
     settings->repeatable_read =
         strcmp(value_of(settings, SETTING_DEFAULT_TRANSACTION_ISOLATION), "repeatable read") ==
         0;
+    const char *tracked = value_of(settings, SETTING_TRACK_FUNCTIONS);
+    settings->tracks_plpgsql = strcmp(tracked, "none") != 0;
+    settings->tracks_sql = strcmp(tracked, "all") == 0;
     settings->reads = reads_named(set_value(settings, SETTING_READ_CONSISTENCY));
     settings->max_staleness_ns = ns_of(settings, SETTING_MAX_STALENESS);
     settings->lock_timeout_ns = ns_of(settings, SETTING_LOCK_TIMEOUT);

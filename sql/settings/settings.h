@@ -71,6 +71,7 @@ struct settings {
     const char *search_path; /* borrowed from its slot */
     struct text_style style;
     bool read_only, repeatable_read;
+    bool tracks_plpgsql, tracks_sql; /* track_functions */
     enum settings_reads reads;
     int64_t max_staleness_ns;
     /* 0: none */

@@ -119,7 +119,7 @@ table_scan_next(struct table_scan *scan, struct row_view *rows, unsigned capacit
 void
 table_scan_leave_uncounted(struct table_scan *scan)
 {
-    scan->usage.writer = NULL;
+    scan->usage.sink = NULL;
 }
 
 enum status

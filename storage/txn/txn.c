@@ -91,7 +91,6 @@ txn_begin(struct store *store, const struct txn_options *options, struct txn **t
     txn->isolation = options->isolation;
     txn->read_only = options->read_only;
     txn->usage = options->usage;
-    txn->start_us = options->start_us;
     txn->has_snapshot = false;
     txn->own_csn = txn->keep_from = 0;
     txn->lock_timeout_ns = 0;

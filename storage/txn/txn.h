@@ -30,15 +30,14 @@ struct txn;
 
 enum isolation { ISOLATION_READ_COMMITTED, ISOLATION_REPEATABLE_READ };
 
-struct tally_writer;
+struct usage;
 
 struct txn_options {
     enum isolation isolation;
     bool read_only;
     struct waiter *waiter; /* borrowed until txn_submit() succeeds or the transaction ends */
     uint64_t owner;        /* for lock_list.h: the number of its session; 0: none */
-    struct tally_writer *usage; /* counts its scans and changes (usage.h); NULL: nothing does */
-    int64_t start_us;           /* since 1970, for `usage` */
+    struct usage *usage;   /* counts its scans and changes (usage.h); NULL: nothing does */
 };
 
 enum txn_state { TXN_RUNNING, TXN_SUBMITTED, TXN_COMMITTED, TXN_ABORTED };

@@ -90,8 +90,7 @@ struct txn {
     bool read_only, has_snapshot, has_ddl;
     struct waiter *waiter; /* written under txns.mu; NULL: SUBMITTED, or not in use */
     int64_t lock_timeout_ns;
-    struct tally_writer *usage; /* these two are txn_options' */
-    int64_t start_us;
+    struct usage *usage;      /* txn_options' */
     struct snapshot snapshot; /* what it looks through now */
     struct memory_claim made; /* for the generations that it made */
     uint64_t own_csn;         /* while it looks at the newest (snapshot.h); else 0 */

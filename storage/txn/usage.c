@@ -23,37 +23,81 @@ const struct tally_layout usage_layout = {
     .slot_count = 64,
 };
 
+void
+usage_init(struct usage *usage, struct tally_writer *writer)
+{
+    *usage = (struct usage){.writer = writer, .rest.layout = &usage_layout};
+}
+
+void
+usage_deinit(struct usage *usage)
+{
+    tally_set_clear(&usage->rest);
+}
+
+static NOINLINE void
+add_scan(struct tally_set *set, struct counted_scan scan)
+{
+    tally_set_add(set, scan.object.v, USAGE_SCANS, scan.scans);
+    tally_set_add(set, scan.object.v, USAGE_TUPLES_READ, scan.read);
+    tally_set_add(set, scan.object.v, USAGE_TUPLES_FETCHED, scan.fetched);
+}
+
+struct tally_set
+usage_of_transaction(const struct txn *txn)
+{
+    const struct usage *usage = txn->usage;
+    struct tally_set all = {.layout = &usage_layout};
+    for (unsigned i = 0; usage != NULL && i < usage->rest.count; i++) {
+        tally_set_merge(&all, &usage->rest.items[i]);
+    }
+    if (usage != NULL && usage->first_scan.object.v != 0) {
+        add_scan(&all, usage->first_scan);
+    }
+    return all;
+}
+
 struct scan_usage
 usage_begin_scan(const struct txn *txn)
 {
-    return (struct scan_usage){.writer = txn->usage, .start_us = txn->start_us, .scans = 1};
+    return (struct scan_usage){.sink = txn->usage, .scans = 1};
 }
 
 static void
 add_pages(struct tally_slot *slot, struct page_counts pages)
 {
     tally_add(slot, USAGE_PAGES_HIT, pages.hits);
-    tally_add(slot, USAGE_PAGES_READ, pages.reads);
+    if (UNLIKELY(pages.reads != 0)) {
+        tally_add(slot, USAGE_PAGES_READ, pages.reads);
+    }
 }
 
 void
 usage_end_scan(const struct scan_usage *scan, struct object_id object)
 {
-    if (scan->writer != NULL) {
-        struct tally_slot *slot = tally_slot(scan->writer, object.v);
-        tally_add(slot, USAGE_SCANS, scan->scans);
-        tally_add(slot, USAGE_TUPLES_READ, scan->read);
-        tally_add(slot, USAGE_TUPLES_FETCHED, scan->fetched);
-        tally_put(slot, USAGE_LAST_SCAN_US, (uint64_t)scan->start_us);
-        add_pages(slot, scan->pages);
+    struct usage *usage = scan->sink;
+    if (usage == NULL) {
+        return;
+    }
+    struct tally_slot *slot = tally_slot(usage->writer, object.v);
+    const struct counted_scan counted = {object, scan->scans, scan->read, scan->fetched};
+    tally_add(slot, USAGE_SCANS, counted.scans);
+    tally_add(slot, USAGE_TUPLES_READ, counted.read);
+    tally_add(slot, USAGE_TUPLES_FETCHED, counted.fetched);
+    tally_put(slot, USAGE_LAST_SCAN_US, (uint64_t)usage->start_us);
+    add_pages(slot, scan->pages);
+    if (usage->first_scan.object.v == 0) {
+        usage->first_scan = counted;
+    } else {
+        add_scan(&usage->rest, counted);
     }
 }
 
 void
 usage_add_pages(const struct scan_usage *scan, struct object_id table, struct page_counts pages)
 {
-    if (scan->writer != NULL) {
-        add_pages(tally_slot(scan->writer, table.v), pages);
+    if (scan->sink != NULL) {
+        add_pages(tally_slot(scan->sink->writer, table.v), pages);
     }
 }
 
@@ -62,22 +106,23 @@ usage_add(const struct txn *txn, struct object_id object, enum usage_counter cou
           uint64_t amount)
 {
     if (txn->usage != NULL) {
-        tally_add(tally_slot(txn->usage, object.v), counter, amount);
+        tally_add(tally_slot(txn->usage->writer, object.v), counter, amount);
+        tally_set_add(&txn->usage->rest, object.v, counter, amount);
     }
 }
 
-struct tally_writer *
+struct usage *
 usage_suspend(struct txn *txn)
 {
-    struct tally_writer *writer = txn->usage;
+    struct usage *usage = txn->usage;
     txn->usage = NULL;
-    return writer;
+    return usage;
 }
 
 void
-usage_resume(struct txn *txn, struct tally_writer *writer)
+usage_resume(struct txn *txn, struct usage *usage)
 {
-    txn->usage = writer;
+    txn->usage = usage;
 }
 
 static void
@@ -91,7 +136,7 @@ void
 usage_note_new_index(const struct txn *txn, struct object_id index)
 {
     if (txn->usage != NULL) {
-        note_counted_since(txn->usage->book, index, txn->start_us);
+        note_counted_since(txn->usage->writer->book, index, txn->usage->start_us);
     }
 }
 

@@ -45,10 +45,35 @@ usage_changed(const struct tally *table)
            table->values[USAGE_DELETED];
 }
 
+/* Where the transactions of one session count: in the node's book, and each for itself. */
+struct usage {
+    struct tally_writer *writer;
+    int64_t start_us; /* of the newest transaction, whose counts are below */
+    /* Its first scan stays out of the set, so that a single look-up needs no memory. */
+    struct counted_scan {
+        struct object_id object; /* 0: there was none */
+        uint64_t scans, read, fetched;
+    } first_scan;
+    struct tally_set rest;
+};
+void usage_init(struct usage *usage, struct tally_writer *writer);
+void usage_deinit(struct usage *usage);
+
+static inline void
+usage_begin_transaction(struct usage *usage, int64_t start_us)
+{
+    usage->start_us = start_us;
+    usage->first_scan.object.v = 0;
+    if (UNLIKELY(usage->rest.count != 0)) {
+        tally_set_clear(&usage->rest);
+    }
+}
+/* The scans and changed rows of the transaction so far. The caller clears the set. */
+struct tally_set usage_of_transaction(const struct txn *txn);
+
 /* What a scan has done so far. */
 struct scan_usage {
-    struct tally_writer *writer; /* NULL: the transaction counts nothing */
-    int64_t start_us;
+    struct usage *sink; /* NULL: the transaction counts nothing */
     uint64_t scans, read, fetched;
     struct page_counts pages;
 };
@@ -70,8 +95,8 @@ page_counts_add_since(struct page_counts *sum, struct page_counts before)
 void usage_add(const struct txn *txn, struct object_id object, enum usage_counter counter,
                uint64_t amount);
 /* The transaction counts nothing until usage_resume() gets the result back. */
-struct tally_writer *usage_suspend(struct txn *txn);
-void usage_resume(struct txn *txn, struct tally_writer *writer);
+struct usage *usage_suspend(struct txn *txn);
+void usage_resume(struct txn *txn, struct usage *usage);
 void usage_note_new_index(const struct txn *txn, struct object_id index);
 
 /* Removes the tallies of objects that the store has no more, adding them to the tally `heir`,

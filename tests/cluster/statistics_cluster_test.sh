@@ -30,6 +30,11 @@ done
 for name in $(node_names); do
     expect_on "$name" "$COUNTS" "2|1000|10|990|10|2"
 done
+must "$(port_of "$FIRST")" "CREATE FUNCTION one() RETURNS int STABLE LANGUAGE plpgsql AS 'BEGIN RETURN 1; END'"
+for name in $(node_names); do
+    PGOPTIONS='-c track_functions=pl' must "$(port_of "$name")" "SELECT one()" >/dev/null
+done
+expect_on "$THIRD" "SELECT calls FROM pg_stat_user_functions" 3
 CREATED=$(on "$FIRST" "SELECT created_at FROM v_index_usage")
 
 say "an answer of several pieces"
@@ -58,6 +63,7 @@ up_again
 for name in $(node_names); do
     expect_on "$name" "$COUNTS" "3|1000|10|990|10|3"
 done
+expect_on "$SECOND" "SELECT calls FROM pg_stat_user_functions" 3
 expect_on "$SECOND" "SELECT created_at FROM v_index_usage" "$CREATED"
 
 say "a reset reaches all nodes, and leaves the rows"
