@@ -79,23 +79,43 @@ activity_end_work(struct activity *activity, int64_t cpu_ns)
     PUBLISH(activity->work_thread, 0);
 }
 
+static void
+begin_request(struct activity *activity, int64_t at_us)
+{
+    PUBLISH(activity->request_us, at_us);
+    PUBLISH(activity->change_us, at_us);
+    if (READ(activity->transaction_us) == 0) {
+        PUBLISH(activity->transaction_us, at_us);
+    }
+    PUBLISH(activity->is_active, true);
+}
+
 void
 sql_activity_begin(struct sql_session *session, const char *text, enum activity_wait wait)
 {
     struct activity *activity = &session->activity;
     if (text != NULL) {
         write_text(activity, activity->text, sizeof(activity->text), text);
+        activity->text_no = 0;
     }
     if (!READ(activity->is_active)) {
-        int64_t at_us = now_us(session);
-        PUBLISH(activity->request_us, at_us);
-        PUBLISH(activity->change_us, at_us);
-        if (READ(activity->transaction_us) == 0) {
-            PUBLISH(activity->transaction_us, at_us);
-        }
-        PUBLISH(activity->is_active, true);
+        begin_request(activity, now_us(session));
     }
     activity_note_wait(session, wait);
+}
+
+void
+activity_begin_prepared(struct activity *activity, const struct sql_prepared *prepared,
+                        int64_t at_us)
+{
+    if (activity->text_no != prepared->text_no) {
+        write_text(activity, activity->text, sizeof(activity->text), prepared->text);
+        activity->text_no = prepared->text_no;
+    }
+    if (!READ(activity->is_active)) {
+        begin_request(activity, at_us);
+    }
+    PUBLISH(activity->wait, ACTIVITY_RUNS);
 }
 
 static void

@@ -38,9 +38,14 @@ struct activity {
 
     /* not read by others */
     uint64_t setting_changes; /* settings.change_count when `application` was written */
+    uint64_t text_no;         /* of the sql_prepared whose text is in `text`; 0: none */
     bool request_has_run, transaction_has_run; /* a statement */
 };
 
+struct sql_prepared;
+/* As sql_activity_begin(), without reading the clock or copying the same text again. */
+void activity_begin_prepared(struct activity *activity, const struct sql_prepared *prepared,
+                             int64_t at_us);
 /* A statement of the client begins to run. */
 void activity_note_statement(struct activity *activity);
 void activity_note_transaction(struct activity *activity, int64_t start_us);

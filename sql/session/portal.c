@@ -405,7 +405,9 @@ sql_portal_run(struct sql_session *session, const char *portal_name, uint64_t ro
     if (!portal->run.started && session->read_gate == READ_GATE_SHUT) {
         waiter_reset_cancel(session->waiter);
     }
-    sql_activity_begin(session, portal->run.prepared->text, ACTIVITY_RUNS);
+    portal->run.start_us = session__now_us(session);
+    activity_begin_prepared(&session->activity, portal->run.prepared,
+                            portal->run.start_us + EPOCH_2000_US);
     bool begins = begins_pipeline(portal->run.compiled->ast); /* VACUUM ends the portal */
     run__step(session, &portal->run, row_limit, sink, result);
     session->read_gate = READ_GATE_SHUT;

@@ -248,6 +248,7 @@ prepared__read(struct sql_session *session, const char *text, const uint32_t *pa
     struct sql_prepared *prepared = arena_new(&arena, struct sql_prepared);
     prepared->reference_count = 1;
     prepared->text = arena_strndup(&arena, text, size);
+    prepared->text_no = ++session->last_text_no;
     struct parsed_script script = {0};
     enum status status = parse_script(prepared->text, &arena, &script, diag);
     if (status != STATUS_OK) {
@@ -314,6 +315,7 @@ prepared__within(struct sql_session *session, struct sql_prepared *owner,
     prepared->reference_count = 1;
     prepared->owner = prepared__ref(owner);
     prepared->text = owner->text;
+    prepared->text_no = owner->text_no;
     prepared->arena = arena;
     struct ast_statement **statements =
         arena_array(&prepared->arena, struct ast_statement *, 1);

@@ -30,7 +30,7 @@ run__init(struct run *run, struct sql_session *session, struct sql_prepared *pre
     run->started = run->finished = run->sent_columns = run->looks_at_keys = false;
     run->is_inner = run->keeps_snapshot = false;
     run->row_count = 0;
-    run->spent_ns = 0;
+    run->start_us = run->spent_ns = 0;
     run->copy_in = NULL;
 }
 
@@ -424,7 +424,8 @@ prepare_transaction(struct sql_session *session, const struct ast_statement *ast
         return result->diag.status == STATUS_OK ? STATUS_UNSUPPORTED : result->diag.status;
     }
     if (ast->kind != AST_TRANSACTION && session->block == BLOCK_NONE) {
-        TRY(session__begin(session, BLOCK_IMPLICIT, &result->diag));
+        TRY(session__begin_at(session, BLOCK_IMPLICIT, session->cx.statement_start_us,
+                              &result->diag));
     }
     return STATUS_OK;
 }
@@ -499,11 +500,11 @@ report_slow(struct sql_session *session, const struct sql_prepared *prepared,
 }
 
 static enum status
-start(struct sql_session *session, const struct ast_statement *ast, struct sql_result *result)
+start(struct sql_session *session, const struct ast_statement *ast, int64_t start_us,
+      struct sql_result *result)
 {
-    if (session->block != BLOCK_NONE) { /* else the transaction begins now, too */
-        session->cx.statement_start_us =
-            clock_wall_us(session->engine->options.env->clock) - EPOCH_2000_US;
+    session->cx.statement_start_us = start_us != 0 ? start_us : session__now_us(session);
+    if (session->block != BLOCK_NONE) {
         maintenance_close_way_back(session);
     }
     TRY(prepare_transaction(session, ast, result));
@@ -530,7 +531,7 @@ enum status
 run__start_fetch(struct sql_session *session, struct sql_result *result)
 {
     static const struct ast_statement fetch = {.kind = AST_FETCH};
-    return start(session, &fetch, result);
+    return start(session, &fetch, 0, result);
 }
 
 enum status
@@ -561,7 +562,7 @@ step(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
     const struct ast_statement *ast = run->compiled->ast;
     const bool commits_itself = statement__commits_itself(ast);
     const bool resumes = run->started;
-    enum status status = resumes ? STATUS_OK : start(session, ast, result);
+    enum status status = resumes ? STATUS_OK : start(session, ast, run->start_us, result);
     refresh_context(session, run, result);
     if (status == STATUS_OK) {
         if (ast->kind == AST_TRANSACTION) {

@@ -91,6 +91,7 @@ struct sql_prepared {
     struct arena arena;       /* text and tree */
     const char *text;
     uint64_t text_hash;
+    uint64_t text_no;     /* from 1; its session gives no other text the same */
     unsigned given_count; /* parameter types given by the client */
     const struct type **given;
     unsigned count;
@@ -129,6 +130,7 @@ struct run {
     bool keeps_snapshot; /* of a STABLE routine: it does not start again after a lock */
     bool looks_at_keys;  /* its rows are changed, and foreign keys are being looked at */
     uint64_t row_count;
+    int64_t start_us; /* its statement_timestamp(), if the clock is read already; else 0 */
     int64_t spent_ns; /* in its earlier steps */
     struct copy_in *copy_in;
 };
@@ -275,6 +277,7 @@ struct sql_session {
 
     struct list texts; /* sql_prepared by text, newest first */
     unsigned text_count;
+    uint64_t last_text_no;
     struct names names; /* named_prepared; the unnamed one, too */
     struct names portals;
     bool holds_uncommitted;      /* some portal awaits_commit */
@@ -352,6 +355,9 @@ MUST_CHECK enum status session__confirm_snapshot(struct sql_session *session,
 MUST_CHECK enum status session__await_lookup(struct sql_session *session, struct diag *diag);
 
 /* ---- transaction.c ---- */
+int64_t session__now_us(const struct sql_session *session); /* since 2000 */
+MUST_CHECK enum status session__begin_at(struct sql_session *session, enum block block,
+                                         int64_t start_us, struct diag *diag);
 MUST_CHECK enum status session__begin(struct sql_session *session, enum block block,
                                       struct diag *diag);
 /* The snapshot of a statement, and the catalog that goes with it. */

@@ -86,14 +86,21 @@ session__notice_detail(struct sql_session *session, struct sql_sink *sink,
     give_notice(session, sink, notice, text);
 }
 
-static int64_t
-now_us(struct sql_session *session)
+int64_t
+session__now_us(const struct sql_session *session)
 {
     return clock_wall_us(session->engine->options.env->clock) - EPOCH_2000_US;
 }
 
 enum status
 session__begin(struct sql_session *session, enum block block, struct diag *diag)
+{
+    return session__begin_at(session, block, session__now_us(session), diag);
+}
+
+enum status
+session__begin_at(struct sql_session *session, enum block block, int64_t start_us,
+                  struct diag *diag)
 {
     ASSERT(session->txn == NULL);
     ASSERT(session->block == BLOCK_NONE);
@@ -111,10 +118,9 @@ session__begin(struct sql_session *session, enum block block, struct diag *diag)
     session->block = block;
     session->snapshot_taken = false;
     session->cx.txn = session->txn;
-    session->cx.txn_start_us = now_us(session);
-    session->cx.statement_start_us = session->cx.txn_start_us;
-    accounted_transaction_begin(session, session->cx.txn_start_us + EPOCH_2000_US);
-    activity_note_transaction(&session->activity, session->cx.txn_start_us + EPOCH_2000_US);
+    session->cx.txn_start_us = session->cx.statement_start_us = start_us;
+    accounted_transaction_begin(session, start_us + EPOCH_2000_US);
+    activity_note_transaction(&session->activity, start_us + EPOCH_2000_US);
     return STATUS_OK;
 }
 
