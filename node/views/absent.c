@@ -51,6 +51,12 @@ const struct view_definition stat_slru_view = {
     .rows = no_rows,
 };
 
+/* PostgreSQL's view. It has no rows, because PREPARE TRANSACTION is refused. */
+const struct view_definition prepared_xacts_view = {
+    .columns = "transaction xid, gid text, prepared timestamptz, owner name, database name",
+    .rows = no_rows,
+};
+
 static enum status
 null_row(void *node, struct view_writer *out)
 {

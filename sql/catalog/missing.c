@@ -15,7 +15,6 @@ static const char *const missing[] = {
     "pg_hba_file_rules",
     "pg_ident_file_mappings",
     "pg_prepared_statements",
-    "pg_prepared_xacts",
     "pg_publication_tables",
     "pg_replication_origin",
     "pg_replication_origin_status",

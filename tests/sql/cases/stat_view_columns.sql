@@ -3,7 +3,7 @@
 \t
 SELECT relname, string_agg(attname || ' ' || format_type(atttypid, NULL), ', ' ORDER BY attnum)
 FROM pg_class c JOIN pg_attribute ON attrelid = c.oid AND attnum > 0
-WHERE relname ~ '^pg_stat_(ssl|gssapi|xact_|user_func|wal_rec|replication_sl|subscr|slru|recovery|progress_(cl|co|b))|^pg_statio_.*sequences'
+WHERE relname ~ '^pg_stat_(ssl|gssapi|xact_|user_func|wal_rec|replication_sl|subscr|slru|recovery|progress_(cl|co|b))|^pg_statio_.*sequences|^pg_prepared_x'
 GROUP BY 1 ORDER BY 1;
 SELECT ssl, version, cipher, bits, client_dn, client_serial, issuer_dn FROM pg_stat_ssl WHERE pid = pg_backend_pid();
 SELECT gss_authenticated, principal, encrypted FROM pg_stat_gssapi WHERE pid = pg_backend_pid();
