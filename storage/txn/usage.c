@@ -36,11 +36,11 @@ usage_deinit(struct usage *usage)
 }
 
 static NOINLINE void
-add_scan(struct tally_set *set, struct counted_scan scan)
+add_scan(struct tally_set *set, const struct counted_scan *scan)
 {
-    tally_set_add(set, scan.object.v, USAGE_SCANS, scan.scans);
-    tally_set_add(set, scan.object.v, USAGE_TUPLES_READ, scan.read);
-    tally_set_add(set, scan.object.v, USAGE_TUPLES_FETCHED, scan.fetched);
+    tally_set_add(set, scan->object.v, USAGE_SCANS, scan->scans);
+    tally_set_add(set, scan->object.v, USAGE_TUPLES_READ, scan->read);
+    tally_set_add(set, scan->object.v, USAGE_TUPLES_FETCHED, scan->fetched);
 }
 
 struct tally_set
@@ -52,7 +52,7 @@ usage_of_transaction(const struct txn *txn)
         tally_set_merge(&all, &usage->rest.items[i]);
     }
     if (usage != NULL && usage->first_scan.object.v != 0) {
-        add_scan(&all, usage->first_scan);
+        add_scan(&all, &usage->first_scan);
     }
     return all;
 }
@@ -80,16 +80,16 @@ usage_end_scan(const struct scan_usage *scan, struct object_id object)
         return;
     }
     struct tally_slot *slot = tally_slot(usage->writer, object.v);
-    const struct counted_scan counted = {object, scan->scans, scan->read, scan->fetched};
-    tally_add(slot, USAGE_SCANS, counted.scans);
-    tally_add(slot, USAGE_TUPLES_READ, counted.read);
-    tally_add(slot, USAGE_TUPLES_FETCHED, counted.fetched);
+    uint64_t scans = scan->scans, read = scan->read, fetched = scan->fetched;
+    tally_add(slot, USAGE_SCANS, scans);
+    tally_add(slot, USAGE_TUPLES_READ, read);
+    tally_add(slot, USAGE_TUPLES_FETCHED, fetched);
     tally_put(slot, USAGE_LAST_SCAN_US, (uint64_t)usage->start_us);
     add_pages(slot, scan->pages);
     if (usage->first_scan.object.v == 0) {
-        usage->first_scan = counted;
+        usage->first_scan = (struct counted_scan){object, scans, read, fetched};
     } else {
-        add_scan(&usage->rest, counted);
+        add_scan(&usage->rest, &(struct counted_scan){object, scans, read, fetched});
     }
 }
 
