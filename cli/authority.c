@@ -119,7 +119,9 @@ authority_save(const char *dir, const char *name, const char *text, size_t size)
                 vfs_write_file(vfs_system(), dir, name, text, size, &diag) == STATUS_OK;
     umask(mask);
     if (!good) {
-        fprintf(stderr, "%s\n", diag.message);
+        fprintf(stderr,
+                "%s\nHINT: Name a folder that this user can write, or a new name in one.\n",
+                diag.message);
     }
     return good;
 }

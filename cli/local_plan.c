@@ -129,7 +129,10 @@ static bool
 make_dir(const char *dir, struct local_cluster *cluster)
 {
     if (mkdir(dir, 0700) != 0 && errno != EEXIST) {
-        fprintf(stderr, "could not create \"%s\": %s\n", dir, strerror(errno));
+        fprintf(stderr,
+                "could not create \"%s\": %s\n"
+                "HINT: Give --dir a new name in a folder that this user can write.\n",
+                dir, strerror(errno));
         return false;
     }
     char *absolute = realpath(dir, NULL);

@@ -113,6 +113,24 @@ check_known(const char *name, struct diag *diag)
     return STATUS_NOT_FOUND;
 }
 
+/* The messages are those of SET, to which PostgreSQL adds no hint. */
+static enum status
+add_hint(struct sql_session *session, const char *name, enum status status)
+{
+    struct diag *diag = session->cx.diag;
+    const char *value = name == NULL ? NULL : settings_get(&session->settings, name);
+    if (status == STATUS_OK || value == NULL || diag->hint[0] != '\0') {
+        return status;
+    }
+    if (strcmp(diag->sqlstate, SQLSTATE_INVALID_PARAMETER_VALUE) == 0) {
+        diag_hint(diag, "Give a value like \"%s\", which this session has.", value);
+    } else if (strcmp(diag->sqlstate, SQLSTATE_CANT_CHANGE_RUNTIME_PARAM) == 0 ||
+               strcmp(diag->sqlstate, SQLSTATE_FEATURE_NOT_SUPPORTED) == 0) {
+        diag_hint(diag, "Leave the statement out. This session has \"%s\".", value);
+    }
+    return status;
+}
+
 static enum status
 set_session_default(struct sql_session *session, struct ast_set set)
 {
@@ -154,7 +172,7 @@ statement__alter_system(struct sql_session *session, struct run *run, struct sql
             ? STATUS_NOT_FOUND
             : cx->host->alter_node_key(cx->host_arg, session->waiter, &change, cx->diag);
     if (status == STATUS_NOT_FOUND || (status == STATUS_OK && change.name == NULL)) {
-        return set_session_default(session, *set);
+        return add_hint(session, change.name, set_session_default(session, *set));
     }
     return status;
 }

@@ -34,6 +34,8 @@ names 'status. lists the nodes' rusty-db-cluster --remove-node --name n2 --port 
 names '--node takes NAME=HOST' rusty-db-cluster init --out ca --cluster-name c --node n1
 names '--days takes 1 to 3650' rusty-db-cluster init --out ca --cluster-name c --days 0
 names 'give --out and --cluster-name' rusty-db-cluster init --out ca
+names 'HINT: Name a folder' rusty-db-cluster init --out empty/ca --cluster-name c
+names 'HINT: Give --dir a new name' rusty-db-cluster local up --dir empty/cluster --port $((P + 10))
 names 'the --out of' rusty-db-cluster revoke --authority none --node n1
 names '64 hexadecimal digits' rusty-db-cluster verify-audit --after 12 empty
 names 'files are empty' rusty-db-cluster verify-audit empty
@@ -57,6 +59,8 @@ for host in 127.0.0.1:5432 '[::1]' 10.0.0.0/8; do key 'Give one host' server "li
 names 'nearest known key is server.max_connections' rusty-db-cli --port "$P" -c "ALTER SYSTEM SET max_conections = 50"
 names 'log_min_duration_statement' rusty-db-cli --port "$P" -c "ALTER SYSTEM SET slow_query_threshold_ms = 50"
 names 'buffer_pool_pages' rusty-db-cli --port "$P" -c "ALTER SYSTEM SET shared_buffers = '1GB'"
+names 'Leave the statement out. This session has "on"' rusty-db-cli --port "$P" -c "ALTER SYSTEM SET fsync = off"
+names 'Give a value like "[0-9]+MB"' rusty-db-cli --port "$P" -c "ALTER SYSTEM SET work_mem = 'x'"
 names 'lists the views' rusty-db-cli --port "$P" -c 'TABLE v$cluster_node'
 
 say "REST"
