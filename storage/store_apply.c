@@ -220,7 +220,13 @@ store__commit_own(struct store *store, struct txn *txn, struct csn csn)
         xids_set(&store->xids, txn->xids[i].xid, XID_VALUE_COMMITTED(csn.v));
     }
     for (size_t i = 0; i < txn->delta_count; i++) {
+        struct body *body = txn->deltas[i].body;
         commit_delta(store, &txn->deltas[i]);
+        if (body->is_temporary && txn->xid_count > 0) {
+            uint64_t end = txn->xids[txn->xid_count - 1].xid.v + 1;
+            atomic_store(&body->committed_xid_end,
+                         MAX(end, atomic_load(&body->committed_xid_end)));
+        }
     }
     if (txn->ddl.count > 0) {
         store->hash = hash128_subtract(store->hash, ddl_commit(store, &txn->ddl, csn));

@@ -8,7 +8,8 @@
 #define PAGES_TRIED_MAX 8 /* pages said to have room, before the heap grows */
 
 /* Replaces xids by their CSNs where every snapshot sees them: later readers need no look at the
- * xid table. True when something changed. */
+ * xid table. The xmax of a temporary table stays, because vacuum goes by it. True when
+ * something changed. */
 bool
 place_stamp(const struct heap *heap, struct version *version, struct csn horizon)
 {
@@ -25,7 +26,7 @@ place_stamp(const struct heap *heap, struct version *version, struct csn horizon
         return changed;
     }
     enum xid_state state = xid_state_for_writer(heap->store, (struct xid){version->xmax}, &csn);
-    if (state == XID_COMMITTED && csn.v <= horizon.v) {
+    if (state == XID_COMMITTED && csn.v <= horizon.v && !heap->body->is_temporary) {
         version->xmax = csn.v;
         version->flags |= VERSION_XMAX_IS_CSN;
         changed = true;

@@ -62,6 +62,8 @@ struct body {
     _Atomic(int64_t) dead_rows; /* estimate; the heap and vacuum keep it */
     /* What running transactions will add to live_rows, or else leave dead. An estimate. */
     _Atomic(int64_t) pending_rows;
+    /* temporary tables: one more than the last xid of the last commit that wrote the table */
+    _Atomic(uint64_t) committed_xid_end;
     uint64_t first_xid; /* the next xid when the body was created or loaded */
     /* tables: versions name xids below this by their CSN only; raised by vacuum */
     _Atomic(uint64_t) oldest_xid;

@@ -145,6 +145,7 @@ txn_log_update(struct txn *txn, struct object_id table, struct row_id row, struc
                struct slice tuple)
 {
     if (object_is_temporary(table)) {
+        count_rows(txn, body_of(txn, table), 0); /* for committed_xid_end */
         return;
     }
     log_row(txn, EFFECT_UPDATE, table, row, tuple);

@@ -369,6 +369,7 @@ vacuum_pieces(const struct vacuum *rows, struct diag *diag)
                             .table = rows->table,
                             .horizon = rows->horizon,
                             .first_running = rows->first_running,
+                            .xmax_end = rows->xmax_end,
                             .waiter = rows->waiter,
                             .dead = rows->dead,
                             .result = &result};
@@ -405,6 +406,8 @@ vacuum_begin(struct vacuum *vacuum)
 {
     vacuum->horizon = store_horizon(vacuum->store);
     vacuum->first_running = xids_first_running(&vacuum->store->xids).v;
+    const struct body *body = vacuum->heap.body;
+    vacuum->xmax_end = body->is_temporary ? atomic_load(&body->committed_xid_end) : UINT64_MAX;
     size_t lines_max = vacuum->heap.page_size / VERSION_HEADER_BYTES;
     vacuum->dead = malloc(lines_max * sizeof(vacuum->dead[0]));
     vacuum->index_count =

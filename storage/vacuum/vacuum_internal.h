@@ -3,6 +3,9 @@
  * It takes away versions that were superseded or deleted at or below its horizon, and those
  * undone by transactions that had ended when it began. The horizon advances only while no page
  * waits for its second look, so both looks at a page find the same.
+ *
+ * A commit that changes only temporary tables gets no new CSN, so it may end versions at the
+ * horizon while the vacuum runs. These are told by their xids, and left to the next vacuum.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -36,6 +39,7 @@ struct vacuum {
     struct csn horizon;
     uint64_t advanced_at;   /* pages scanned when the horizon was taken */
     uint64_t first_running; /* xid: those below had ended when the vacuum began */
+    uint64_t xmax_end;      /* xid: versions that were ended from here on stay */
     struct waiter *waiter;
     uint32_t reached; /* pages before this one have had their first look */
     bool waits;       /* for another vacuum or a fill that has the table */
@@ -66,29 +70,33 @@ struct vacuum {
     int64_t dead_before, dead_left; /* body.dead_rows at the start; ended, but needed by some */
 };
 
+static inline bool
+vacuum__has_expired(const struct vacuum *vacuum, const struct version *version)
+{
+    return version->xmax < vacuum->xmax_end &&
+           version_expired(vacuum->store, version, vacuum->horizon);
+}
+
 /* Is it dead now? Some that are were not when the vacuum began. */
 static inline bool
 vacuum__is_dead(const struct vacuum *vacuum, const struct version *version)
 {
-    return version_undone(vacuum->store, version) ||
-           version_expired(vacuum->store, version, vacuum->horizon);
+    return version_undone(vacuum->store, version) || vacuum__has_expired(vacuum, version);
 }
 
 /* Does this vacuum take it away? */
 static inline bool
 vacuum__may_go(const struct vacuum *vacuum, const struct version *version)
 {
-    return version_undone(vacuum->store, version)
-               ? version->xmin < vacuum->first_running
-               : version_expired(vacuum->store, version, vacuum->horizon);
+    return version_undone(vacuum->store, version) ? version->xmin < vacuum->first_running
+                                                  : vacuum__has_expired(vacuum, version);
 }
 
 /* It ended in the past of every snapshot, and so did all that lies behind it. */
 static inline bool
 vacuum__has_ended(const struct vacuum *vacuum, const struct version *version)
 {
-    return !version_undone(vacuum->store, version) &&
-           version_expired(vacuum->store, version, vacuum->horizon);
+    return !version_undone(vacuum->store, version) && vacuum__has_expired(vacuum, version);
 }
 
 /* ---- living.c ---- */

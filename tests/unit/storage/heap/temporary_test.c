@@ -1,6 +1,8 @@
 /* temporary_test.c: temporary tables: no log, no checkpoint and no follower knows of them.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/progress.h"
 #include "storage/store_internal.h"
+#include "storage/verify/verify.h"
 #include "tests/lib/table_world.h"
 #include "tests/lib/unit.h"
 
@@ -140,12 +142,87 @@ temporary_table__changed_with_a_permanent_one__is_not_in_the_log(void **state)
     world_close(&world);
 }
 
+/* Changes one more row each time that the vacuum reports its progress. */
+struct writer {
+    struct progress progress;
+    struct session *session;
+    struct object_id table;
+    uint64_t changed_count;
+    bool updates; /* else it deletes */
+};
+
+static void
+change_row(struct writer *writer, uint64_t no)
+{
+    struct session *session = writer->session;
+    struct row_id row = {no + 1};
+    struct change_result result;
+    struct buf tuple = BUF_EMPTY, newest = BUF_EMPTY;
+    world_row_encode(&tuple, &(struct world_row){.id = -(int64_t)row.v, .text = "new"});
+    session_begin(session, ISOLATION_READ_COMMITTED);
+    assert_int_equal(writer->updates ? table_update(session->txn, writer->table, row,
+                                                    buf_slice(&tuple), &newest, &result, NULL)
+                                     : table_delete(session->txn, writer->table, row, &newest,
+                                                    &result, NULL),
+                     STATUS_OK);
+    session_commit(session);
+    writer->changed_count++;
+    buf_deinit(&tuple);
+    buf_deinit(&newest);
+}
+
+static void
+change_on_the_way(struct progress *progress)
+{
+    struct writer *writer = CONTAINER_OF(progress, struct writer, progress);
+    change_row(writer, writer->changed_count);
+}
+
+static void
+vacuum_beside_writer(bool updates)
+{
+    struct world world;
+    struct session session, vacuuming;
+    struct vacuum_result first, second;
+    world_open(&world, 4096, POOL_PAGES);
+    session_init(&session, &world);
+    session_init(&vacuuming, &world);
+    world_make_table(&world);
+    struct writer writer = {.progress.yield = change_on_the_way,
+                            .session = &session,
+                            .table = make_table(&session).id,
+                            .updates = updates};
+    fill_table(&session, writer.table);
+    change_row(&writer, 0); /* so its page gets a second look */
+    vacuuming.waiter.progress = &writer.progress;
+    assert_int_equal(store_vacuum(world.store, writer.table, &vacuuming.waiter, &first, NULL),
+                     STATUS_OK);
+    assert_true(table_check(world.store, writer.table, &session.diag));
+    assert_int_equal(store_vacuum(world.store, writer.table, NULL, &second, NULL), STATUS_OK);
+    assert_true(table_check(world.store, writer.table, &session.diag));
+    assert_int_equal(first.index_entries_removed, 1);
+    assert_int_equal(second.index_entries_removed, writer.changed_count - 1);
+    session_deinit(&vacuuming);
+    session_deinit(&session);
+    world_close(&world);
+}
+
+/* The log stands still, so these commits are at the horizon of the vacuum. */
+static void
+temporary_table__changed_during_its_vacuum__stays_whole(void **state)
+{
+    UNUSED(state);
+    vacuum_beside_writer(false);
+    vacuum_beside_writer(true);
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(temporary_table__larger_than_memory__leaves_nothing_behind),
         cmocka_unit_test(temporary_table__changed_with_a_permanent_one__is_not_in_the_log),
+        cmocka_unit_test(temporary_table__changed_during_its_vacuum__stays_whole),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -127,7 +127,8 @@ vacuum__line_used_again_by_same_row__cuts_nothing(void **state)
     struct store *store = f->world.store;
     struct row_id row = two_versions(f, 1);
     struct dead dead = {.version = {.row = row, .flags = VERSION_XMIN_IS_CSN}};
-    struct vacuum vacuum = {.store = store, .horizon = store_horizon(store), .dead = &dead};
+    struct vacuum vacuum = {
+        .store = store, .horizon = store_horizon(store), .xmax_end = UINT64_MAX, .dead = &dead};
     struct thread thread;
     struct page *page;
     assert_int_equal(table_fixture_insert(f, &f->a, 9, 0), STATUS_OK);
