@@ -154,8 +154,10 @@ job__begin_stage(struct job *job, size_t work_count)
 void
 job__begin_work(struct job *job, struct work work)
 {
+    bool is_light = work__is_light(job->node->store, work);
     mutex_lock(&job->node->jobs->mu);
     job->work = work;
+    job->is_light = is_light;
     job->piece.begun += work.kind != WORK_NONE;
     progress_begin(job->waiter, PHASE_STARTING, 0);
     mutex_unlock(&job->node->jobs->mu);

@@ -54,6 +54,7 @@ struct job {
     bool cancel_wanted;
     bool only_waits;  /* its statement is committed, and the nodes need it no more */
     struct work work; /* in hand on this node */
+    bool is_light;    /* that work, when it began */
     enum job_claim claim;
     struct job_step statement, stage, piece;
     unsigned part_count;
@@ -98,6 +99,7 @@ struct job_worker {
     struct waiter waiter;
     /* guarded by jobs.mu */
     bool is_started;
+    bool may_wait_long; /* with the work that runs */
     struct work_order order;
     struct work_report report;
     struct job *job;           /* while the work runs */
@@ -118,6 +120,13 @@ struct turn_state {
     uint64_t looked_position; /* the log up to here has left it no work that it can do */
 };
 
+/* What another member has last answered about the turn. */
+struct rival {
+    uint64_t id;
+    uint8_t stance;
+    int64_t since_ns; /* it has had that stance */
+};
+
 struct jobs {
     struct mutex mu; /* MAILBOX */
     struct cond has_order;
@@ -128,6 +137,8 @@ struct jobs {
     struct job_worker workers[WORKERS_MAX];
     struct routine_state routines[ROUTINE_COUNT];
     struct turn_state turns[TURN_DUTIES];
+    struct rival rivals[CLUSTER_MEMBERS_MAX];
+    int64_t turn_asked_ns;      /* when a job of this node last asked for stances */
     unsigned turn_holder_count; /* jobs; without those that still ask for the second time */
     int64_t turn_ended_ns;      /* this node's last one; 0: it has had none */
     int64_t analyze_from_us;    /* wall clock: the interval of auto-analyze counts from here */
@@ -171,6 +182,8 @@ bool turn__is_held_by(struct jobs *jobs, enum turn_kind duty);
 /* ---- work.c ---- */
 /* The log brings such work to a node, which then does it without being asked. */
 bool work__comes_through_log(enum work_kind kind);
+/* Light work takes no turn, and no other node pauses for it. Not under jobs.mu. */
+bool work__is_light(struct store *store, struct work work);
 /* On the job's thread. An object that has been dropped is no failure. */
 MUST_CHECK enum status work__run(struct job *job, struct work work,
                                  struct work_result *result_out, struct diag *diag);

@@ -10,14 +10,15 @@
  * one of its jobs holds it, the others begin at once, because one may need a table that another
  * has.
  *
- * The primary takes no part in that. It WORKS while a job of it gets on, and so not while the
- * job waits for a lock: the holder of that lock might be waiting for a replica.
+ * The primary takes no part in that. It WORKS while a job of it gets on with heavy work, and so
+ * not while the job waits for a lock: the holder of that lock might be waiting for a replica.
  *
  * Request: u8 kind | u64 position.  Reply: u8 stance.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/maintenance/jobs_internal.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #define ANSWER_MS 500
 #define DOUBT_NS (10 * JOB_SECOND_NS) /* for a node that is silent or unsure */
@@ -58,7 +59,7 @@ stance_of_wish(const struct node *node)
 static bool
 gets_on(const struct job *job)
 {
-    return job->waiter != NULL && job->origin != JOB_OF_NODE && job->work.kind != WORK_NONE &&
+    return job->waiter != NULL && job->origin != JOB_OF_NODE && !job->is_light &&
            atomic_load(&job->progress.phase) != PHASE_STARTING &&
            !atomic_load_explicit(&job->waiter->sleeps, memory_order_relaxed);
 }
@@ -67,7 +68,8 @@ gets_on(const struct job *job)
 static enum job_claim
 claim_of_node(struct node *node, bool is_primary)
 {
-    enum job_claim claim = CLAIM_NONE;
+    enum job_claim claim =
+        !is_primary && node->jobs->turn_holder_count > 0 ? CLAIM_HOLDS : CLAIM_NONE;
     LIST_EACH(it, &node->jobs->all)
     {
         const struct job *job = LIST_ITEM(it, struct job, link);
@@ -138,18 +140,37 @@ is_in_the_way(enum stance other, enum stance own, bool comes_first)
     return other > own || (comes_first && (other == own || other == STANCE_UNSURE));
 }
 
+/* The node remembers the stances from one turn to the next, so that a statement does not wait
+ * the whole time again for each of its tables. It forgets them when it has stopped asking. */
+static void
+note_asking(struct node *node)
+{
+    struct jobs *jobs = node->jobs;
+    int64_t now_ns = clock_monotonic_ns(node->env.clock);
+    mutex_lock(&jobs->mu);
+    if (now_ns - jobs->turn_asked_ns > DOUBT_NS) {
+        memset(jobs->rivals, 0, sizeof(jobs->rivals));
+    }
+    jobs->turn_asked_ns = now_ns;
+    mutex_unlock(&jobs->mu);
+}
+
 /* Notes the stance. True: the other node has kept it for too long to be waited for. */
 static bool
-is_overdue(const struct node *node, struct rival *rival, uint64_t id, enum stance stance)
+is_overdue(struct node *node, unsigned member_no, uint64_t id, enum stance stance)
 {
+    struct rival *rival = &node->jobs->rivals[member_no];
     int64_t now_ns = clock_monotonic_ns(node->env.clock);
+    mutex_lock(&node->jobs->mu);
     if (rival->id != id || rival->stance != stance) {
         *rival = (struct rival){.id = id, .stance = (uint8_t)stance, .since_ns = now_ns};
     }
+    int64_t kept_ns = now_ns - rival->since_ns;
+    mutex_unlock(&node->jobs->mu);
     int64_t limit_ns = JOB_SECOND_NS * __atomic_load_n(&node->settings.maintenance_turn_timeout,
                                                        __ATOMIC_RELAXED);
     bool is_doubtful = stance == STANCE_SILENT || stance == STANCE_UNSURE;
-    return now_ns - rival->since_ns > (is_doubtful ? MIN(DOUBT_NS, limit_ns) : limit_ns);
+    return kept_ns > (is_doubtful ? MIN(DOUBT_NS, limit_ns) : limit_ns);
 }
 
 /* NULL: nobody. */
@@ -175,6 +196,12 @@ waiter_of(const struct turn *turn)
 
 enum asked { ASK_ALL, ASK_PRIMARY };
 
+static bool
+is_asked(const struct cluster_state *state, unsigned member_no, enum asked asked)
+{
+    return asked == ASK_ALL || state->members[member_no].member.id == state->leader_id;
+}
+
 /* Those who are not to be asked are shown as not connected. */
 static void
 list_members(struct node *node, enum asked asked, struct cluster_state *state_out)
@@ -184,7 +211,7 @@ list_members(struct node *node, enum asked asked, struct cluster_state *state_ou
     for (unsigned i = 0; i < state_out->member_count; i++) {
         struct member_state *member = &state_out->members[i];
         member->connected = member->connected && now_ns - member->heard_ns < DOUBT_NS &&
-                            (asked == ASK_ALL || member->member.id == state_out->leader_id);
+                            is_asked(state_out, i, asked);
     }
 }
 
@@ -203,6 +230,7 @@ has_right_of_way(struct turn *turn, enum stance own, enum asked asked)
     if (peer_call_all(node, &state, &call, &replies, &(struct diag){0}) != STATUS_OK) {
         return false;
     }
+    note_asking(node);
     const char *awaited = NULL;
     bool is_before_self = true;
     for (unsigned i = 0; i < state.member_count; i++) {
@@ -210,7 +238,7 @@ has_right_of_way(struct turn *turn, enum stance own, enum asked asked)
         enum stance stance = read_stance(member, &replies.of[i]);
         is_before_self = is_before_self && !member->self;
         bool comes_first = is_before_self || member->member.id == state.leader_id;
-        if (!is_overdue(node, &turn->rivals[i], member->member.id, stance) &&
+        if (is_asked(&state, i, asked) && !is_overdue(node, i, member->member.id, stance) &&
             is_in_the_way(stance, own, comes_first) &&
             (awaited == NULL || stance == STANCE_WORKS)) {
             awaited = member->member.name;
@@ -300,7 +328,8 @@ turn__take(struct job *job, struct turn *turn_out, struct diag *diag)
             return waiter_report_cancel(job->waiter, diag);
         }
     }
-    return STATUS_OK;
+    turn__give_way(turn_out); /* it may have joined a holder that pauses */
+    return waiter_cancelled(job->waiter) ? waiter_report_cancel(job->waiter, diag) : STATUS_OK;
 }
 
 void

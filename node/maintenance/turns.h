@@ -10,7 +10,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "cluster/cluster.h"
+#include "base/status.h"
 
 #define TURN_POLL_NS ((int64_t)20 * 1000 * 1000) /* between two calls of turn_try() */
 
@@ -32,11 +32,6 @@ struct turn {
     bool is_held;
     uint64_t position; /* that was applied when the turn was first wanted */
     int64_t asked_ns;  /* when the holder last asked the primary */
-    struct rival {
-        uint64_t id;
-        uint8_t stance;
-        int64_t since_ns; /* it has had that stance */
-    } rivals[CLUSTER_MEMBERS_MAX];
 };
 
 /* For a duty. True: this node has the turn, and the duty's work is a job until turn_end().

@@ -118,21 +118,34 @@ dispatch(struct job *job, struct work work, struct work_result *result, struct d
     }
 }
 
-/* Light work takes no turn, so that it does not wait for an hour's work of another node. */
-static bool
-is_heavy(struct store *store, struct work work)
+bool
+work__is_light(struct store *store, struct work work)
 {
     struct object_size size;
     struct pages_stats stats;
-    if (work__comes_through_log(work.kind)) {
-        return false; /* a duty does it, in a turn of its own */
+    switch (work.kind) {
+    case WORK_VACUUM:
+    case WORK_COMPACT:
+    case WORK_REBUILD_INDEX:
+    case WORK_ANALYZE:
+    case WORK_BUILD_INDEX:
+    case WORK_BUILD_INDEX_CONCURRENTLY:
+        return object_size(store, work.table, &size, NULL) != STATUS_OK ||
+               size.heap_bytes + size.long_value_bytes <= LIGHT_BYTES;
+    case WORK_RELEASE_SPACE:
+    case WORK_CHECKPOINT:
+        pages_stats(store_pages(store), &stats);
+        return stats.dirty_pages * pages_page_size(store_pages(store)) <= LIGHT_BYTES;
+    case WORK_AWAIT_INDEX:
+    case WORK_AWAIT_MOVE:
+    case WORK_AWAIT_NEW_FOLDER:
+    case WORK_AWAIT_NO_FOLDER:
+    case WORK_MOVE_PAGES:
+    case WORK_RESTORE:
+        return false;
+    default:
+        return true;
     }
-    if (work.table.v != 0) {
-        return object_size(store, work.table, &size, NULL) == STATUS_OK &&
-               size.heap_bytes + size.long_value_bytes > LIGHT_BYTES;
-    }
-    pages_stats(store_pages(store), &stats);
-    return stats.dirty_pages * pages_page_size(store_pages(store)) > LIGHT_BYTES;
 }
 
 static enum status
@@ -161,9 +174,10 @@ work__run(struct job *job, struct work work, struct work_result *result_out, str
                              ? "is repairing its pages, and follows afterwards"
                              : "the node is being repaired");
     }
-    enum status status = is_heavy(job->node->store, work)
-                             ? dispatch_in_turn(job, work, result_out, diag)
-                             : dispatch(job, work, result_out, diag);
+    bool takes_turn = !work__comes_through_log(work.kind) && /* then a duty takes it */
+                      !work__is_light(job->node->store, work);
+    enum status status = takes_turn ? dispatch_in_turn(job, work, result_out, diag)
+                                    : dispatch(job, work, result_out, diag);
     if (status == STATUS_NOT_FOUND && work.table.v != 0) {
         diag_clear(diag);
         result_out->is_skipped = true;

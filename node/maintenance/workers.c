@@ -13,7 +13,7 @@
 #define SILENCE_NS (10 * JOB_SECOND_NS) /* of a node that is heard of otherwise */
 #define LEASE_NS (15 * JOB_SECOND_NS)
 #define STALL_NS (10 * JOB_SECOND_NS) /* without an applied entry */
-#define CLASS_WORKERS_MAX ((WORKERS_MAX - 2) / 2)
+#define SHARE_WORKERS_MAX ((WORKERS_MAX - 2) / 2)
 
 enum verb { VERB_RUN = 1, VERB_LOOK = 2, VERB_STOP = 3 };
 
@@ -172,6 +172,39 @@ catch_up(struct job_worker *worker, uint64_t position, struct diag *diag)
     return status;
 }
 
+/* Heavy work may hold its worker for an hour, while another node has the turn. That on the
+ * node's own pages and that which awaits a duty have a share of the workers each, so that they
+ * keep neither each other nor light work out. False: the share is taken. */
+static bool
+is_within_share(struct job_worker *worker, struct work work)
+{
+    struct jobs *jobs = worker->node->jobs;
+    if (work__is_light(worker->node->store, work)) {
+        return true;
+    }
+    unsigned count = 0;
+    mutex_lock(&jobs->mu);
+    for (unsigned i = 0; i < WORKERS_MAX; i++) {
+        const struct job_worker *other = &jobs->workers[i];
+        count += other->may_wait_long && work__comes_through_log(other->order.work.kind) ==
+                                             work__comes_through_log(work.kind);
+    }
+    worker->may_wait_long = count < SHARE_WORKERS_MAX;
+    mutex_unlock(&jobs->mu);
+    return count < SHARE_WORKERS_MAX;
+}
+
+/* Without a reply the job's node sends the order again. */
+static void
+forget_order(struct job_worker *worker)
+{
+    mutex_lock(&worker->node->jobs->mu);
+    worker->order = (struct work_order){0};
+    worker->report.state = WORK_UNKNOWN;
+    worker->asked_ns = 0;
+    mutex_unlock(&worker->node->jobs->mu);
+}
+
 static void
 carry_out(struct job_worker *worker, struct work_order order)
 {
@@ -182,8 +215,12 @@ carry_out(struct job_worker *worker, struct work_order order)
     mutex_lock(&node->jobs->mu);
     worker->job = job;
     mutex_unlock(&node->jobs->mu);
-    if (catch_up(worker, order.position, &diag) != STATUS_OK ||
-        work__run(job, order.work, &report.result, &diag) != STATUS_OK) {
+    enum status status = catch_up(worker, order.position, &diag);
+    bool is_put_off = status == STATUS_OK && !is_within_share(worker, order.work);
+    if (status == STATUS_OK && !is_put_off) {
+        status = work__run(job, order.work, &report.result, &diag);
+    }
+    if (status != STATUS_OK) {
         report.state = WORK_FAILED;
         job__copy_text(report.message, waiter_cancelled(&worker->waiter)
                                            ? "was stopped before it had finished"
@@ -192,8 +229,13 @@ carry_out(struct job_worker *worker, struct work_order order)
     }
     mutex_lock(&node->jobs->mu);
     worker->job = NULL;
+    worker->may_wait_long = false;
     mutex_unlock(&node->jobs->mu);
     job__finish(job, NULL);
+    if (is_put_off) {
+        forget_order(worker);
+        return;
+    }
     mutex_lock(&node->jobs->mu);
     worker->report = report;
     struct peer_caller caller = worker->caller;
@@ -243,40 +285,11 @@ is_free(const struct job_worker *worker, const struct work_order *order, int64_t
            (worker->order.job_id == order->job_id || now_ns - worker->asked_ns > JOB_SECOND_NS);
 }
 
-/* Work of the first two classes may hold its worker for an hour, while another node has the
- * turn. Each has a share of the workers, so that it does not keep the others out. */
-enum work_class { CLASS_AWAITS_DUTY, CLASS_OWN_PAGES, CLASS_AWAITS_LOG };
-
-static enum work_class
-class_of(enum work_kind kind)
-{
-    if (kind == WORK_AWAIT_INDEX || kind == WORK_AWAIT_MOVE || kind == WORK_AWAIT_NEW_FOLDER ||
-        kind == WORK_AWAIT_NO_FOLDER) {
-        return CLASS_AWAITS_DUTY;
-    }
-    return work__comes_through_log(kind) ? CLASS_AWAITS_LOG : CLASS_OWN_PAGES;
-}
-
-static bool
-has_its_share(const struct jobs *jobs, enum work_class class)
-{
-    unsigned count = 0;
-    for (unsigned i = 0; i < WORKERS_MAX; i++) {
-        const struct job_worker *worker = &jobs->workers[i];
-        count +=
-            worker->report.state == WORK_RUNS && class_of(worker->order.work.kind) == class;
-    }
-    return class != CLASS_AWAITS_LOG && count >= CLASS_WORKERS_MAX;
-}
-
 /* NULL: all are busy, and the job's node will ask again. */
 static struct job_worker *
 choose_worker(struct node *node, const struct work_order *order)
 {
     struct job_worker *idle = NULL;
-    if (has_its_share(node->jobs, class_of(order->work.kind))) {
-        return NULL;
-    }
     for (unsigned i = 0; i < WORKERS_MAX; i++) {
         struct job_worker *worker = &node->jobs->workers[i];
         if (!worker->is_started ||

@@ -5,32 +5,54 @@ source "$(dirname "$0")/turns_lib.sh"
 
 # shows OPERATION NODE MESSAGE: of the node's part, while it runs.
 shows() { wait_for 30 is "$primary" "$(newest "$1" "$2" "status, message")" "running|$3"; }
-cancel() { must "$primary" "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE state = 'active' AND query LIKE '$1%'" >/dev/null; }
+# cancel PORT SESSION STATEMENT
+cancel() {
+    must "$1" "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE state = 'active' AND query LIKE '$3%'" >/dev/null
+    answer "$2"
+    [[ $GOT == *57014* ]] || fail "the cancelled $3 said $GOT"
+}
 checkpoints() { grep -c 'checkpoint at position' "$DIR/$primary_name/logs/rustydb.log"; }
-hang_checkpoints() {
+# Sends a CHECKPOINT in session 3, which hangs on the primary until release_checkpoint.
+hang_checkpoint() {
     local task
     task=$(dirname "$(grep -lx checkpoint "/proc/$(node_pid "$primary_name")"/task/*/comm)")
+    : >"$WORK/writes"
     strace -qq -o "$WORK/writes" -e trace=pwritev,pwrite64 -e inject=pwritev,pwrite64:delay_enter=100s -p "${task##*/}" &
     tracer=$!
     HELPERS+=($!)
     wait_for 20 grep -q '^TracerPid:.[1-9]' "$task/status"
+    send 3 CHECKPOINT
+    wait_for 30 grep -q pwrite "$WORK/writes"
+}
+release_checkpoint() {
+    kill -9 "$tracer"
+    wait "$tracer" 2>/dev/null
 }
 
 quietly "$primary" "ALTER SYSTEM SET auto_vacuum = false"
+quietly "$primary" "ALTER SYSTEM SET checkpoint_interval_ms = 600000"
 for table in t u; do
     must "$primary" "CREATE TABLE $table AS SELECT g AS id, repeat(md5(g::text), 28) AS note FROM generate_series(1, 6000) g;
         DELETE FROM $table WHERE id % 3 > 0"
 done
 must "$primary" "CREATE TABLE light (id int)"
 for session in 2 3 4; do open_session $session "$primary"; done
-open_session 1 "$first"
+for session in 1 5; do open_session $session "$first"; done
 
 say "a job of the primary that waits for a writer holds no replica up"
-expect 4 "BEGIN\\; INSERT INTO light VALUES (1)" BEGIN
-send 3 "CREATE INDEX CONCURRENTLY ON light (id)"
+expect 4 "BEGIN\\; INSERT INTO t VALUES (0)" BEGIN
+send 3 "CREATE INDEX CONCURRENTLY ON t (id)"
 wait_for 30 is "$primary" "SELECT phase FROM pg_stat_progress_create_index" "waiting for writers before validation"
 expect 2 "VACUUM u" NOTICE
 expect 4 COMMIT COMMIT
+answer 3
+
+say "nor does light work of the primary"
+quietly "$primary" CHECKPOINT
+must "$primary" "INSERT INTO light VALUES (1)"
+hang_checkpoint
+expect 2 "VACUUM u" NOTICE
+release_checkpoint
 answer 3
 
 say "while one statement works on the first replica, another one waits on the second"
@@ -39,26 +61,37 @@ send 2 "VACUUM FULL t"
 wait_for 30 is "$first" "SELECT phase FROM pg_stat_progress_vacuum" "vacuuming heap"
 send 3 "VACUUM u"
 shows VACUUM "$second_name" "waits for $first_name"
+
+say "light work passes, however many statements wait"
+for _ in 1 2 3 4 5; do
+    sql "$primary" "VACUUM u" >/dev/null 2>&1 &
+    HELPERS+=($!)
+done
+wait_for 30 is "$primary" "SELECT count(*) FROM v_maintenance_jobs WHERE message = 'waits for $first_name'" 6
 expect 4 "VACUUM light" NOTICE
-cancel "VACUUM u"
-answer 3
-[[ $GOT == *57014* ]] || fail "the cancelled VACUUM said $GOT"
+cancel "$primary" 3 "VACUUM u"
+
+say "a statement waits for turn_timeout once, and not for each table"
+quietly "$primary" "ALTER SYSTEM SET turn_timeout = 1"
+expect 3 "VACUUM u$(printf ', u%.0s' {1..39})" NOTICE
+quietly "$primary" "ALTER SYSTEM RESET turn_timeout"
 
 say "the replica pauses when the primary begins"
 must "$primary" "UPDATE u SET id = -id"
-hang_checkpoints
+hang_checkpoint
 before=$(checkpoints)
-send 3 CHECKPOINT
-wait_for 30 grep -q pwrite "$WORK/writes"
 expect 1 COMMIT COMMIT
 shows "VACUUM FULL" "$first_name" "waits for $primary_name"
 
+say "a checkpoint does not begin in the turn of a replica that pauses"
+expect 5 "BEGIN READ ONLY\\; SELECT count(*) FROM u WHERE id < 0" BEGIN
+send 5 CHECKPOINT
+shows CHECKPOINT "$first_name" "waits for $primary_name"
+cancel "$first" 5 CHECKPOINT
+
 say "a cancel stops the checkpoint, and the replica goes on"
-cancel CHECKPOINT
-answer 3
-[[ $GOT == *57014* ]] || fail "the cancelled CHECKPOINT said $GOT"
-kill -9 "$tracer"
-wait "$tracer" 2>/dev/null
+cancel "$primary" 3 CHECKPOINT
+release_checkpoint
 wait_for 30 grep -q 'a checkpoint was cancelled' "$DIR/$primary_name/logs/rustydb.log"
 equal "checkpoints that the primary has finished" "$before" "$(checkpoints)"
 answer 2
@@ -66,7 +99,7 @@ answer 2
 
 say "the next checkpoint has all that the cancelled one has left"
 expect 3 CHECKPOINT NOTICE
-for session in 1 2 3 4; do close_session $session; done
+for session in 1 2 3 4 5; do close_session $session; done
 kill_node "$primary_name"
 up_again
 equal "rows" "2000|-6003000" "$(must "$primary" "SELECT count(*), sum(id) FROM u")"
