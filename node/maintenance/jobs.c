@@ -400,6 +400,7 @@ jobs_open(struct node *node)
     mutex_init(&node->jobs->mu, LOCK_RANK_MAILBOX);
     cond_init(&node->jobs->has_order);
     list_init(&node->jobs->all);
+    node->jobs->opened_ns = clock_monotonic_ns(node->env.clock);
     schedule__load(node);
 }
 

@@ -130,6 +130,7 @@ struct rival {
 struct jobs {
     struct mutex mu; /* MAILBOX */
     struct cond has_order;
+    int64_t opened_ns;
     /* guarded by mu */
     bool stopping;
     struct list all;  /* struct job, oldest first */

@@ -275,12 +275,29 @@ join_holder(struct turn *turn)
     return joins;
 }
 
+/* A node that has just started cannot tell yet whether another one is down. */
+static bool
+knows_who_is_up(struct node *node)
+{
+    if (clock_monotonic_ns(node->env.clock) - node->jobs->opened_ns > DOUBT_NS) {
+        return true;
+    }
+    struct cluster_state state;
+    cluster_state(node->cluster, &state);
+    bool knows = state.member_count > 0;
+    for (unsigned i = 0; i < state.member_count; i++) {
+        knows = knows && (state.members[i].self || state.members[i].connected_ns != 0);
+    }
+    return knows;
+}
+
 static bool
 win(struct turn *turn)
 {
     struct jobs *jobs = turn->node->jobs;
     bool wins = node_is_primary(turn->node) ||
-                (has_right_of_way(turn, make_claim(turn, CLAIM_WANTS), ASK_ALL) &&
+                (knows_who_is_up(turn->node) &&
+                 has_right_of_way(turn, make_claim(turn, CLAIM_WANTS), ASK_ALL) &&
                  has_right_of_way(turn, make_claim(turn, CLAIM_HOLDS), ASK_ALL));
     mutex_lock(&jobs->mu);
     jobs->turn_holder_count += wins;

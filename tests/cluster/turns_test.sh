@@ -98,9 +98,14 @@ wait_for 30 uses "$second" b
 wait_for 30 is "$second" "$(newest "MOVE PAGES" "$second_name" status)" completed
 quietly "$primary" "ALTER SYSTEM RESET turn_timeout"
 
-say "a node that is killed in its turn is not waited for, and catches up"
+say "a node that starts again waits again"
 must "$primary" "CREATE INDEX by_c ON t (c)"
 awaits_first "BUILD INDEX"
+cluster local stop "$second_name" --dir "$DIR" >/dev/null || fail "stopping $second_name"
+up_again
+awaits_first "BUILD INDEX"
+
+say "a node that is killed in its turn is not waited for, and catches up"
 kill_node "$first_name"
 wait_for 30 uses "$second" c
 answer 2
