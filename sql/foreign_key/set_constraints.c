@@ -45,7 +45,7 @@ set_named(struct sql_session *session, const struct ast_relation *name, bool def
                          "constraint \"%s\" does not exist", name->name);
     }
     for (size_t i = 0; i < size / sizeof(*all); i++) {
-        if (!all[i].deferrable) {
+        if (deferred && !all[i].deferrable) {
             return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                              "constraint \"%s\" is not deferrable", name->name);
         }

@@ -74,6 +74,7 @@ BEGIN;
 SET CONSTRAINTS nothing DEFERRED;
 ROLLBACK;
 BEGIN;
+SET CONSTRAINTS now_pid_fkey IMMEDIATE;
 SET CONSTRAINTS now_pid_fkey DEFERRED;
 ROLLBACK;
 SELECT conname, condeferrable, condeferred, pg_get_constraintdef(oid) FROM pg_constraint WHERE contype = 'f' ORDER BY conname;
