@@ -254,9 +254,8 @@ catalog_key_stands(struct sql_context *cx, const struct constraint_def *key, boo
         const struct constraint_def declared = {.id = constraint_declared_id(key)};
         *stands_out =
             knows_constraints(table->constraints, table->constraint_count, &declared, 1);
-    } else if (status == STATUS_NOT_FOUND) { /* dropped, or this transaction's own */
+    } else if (status == STATUS_NOT_FOUND) { /* dropped: an own table would be locked */
         diag_clear(cx->diag);
-        *stands_out = cx->catalog->has_changes;
         status = STATUS_OK;
     }
     end_present(&now);
