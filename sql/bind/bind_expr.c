@@ -88,7 +88,7 @@ bind_param(struct binder *b, const struct ast_expr *ast, struct expr **expr_out)
         bind__new(b, EXPR_PARAM, type == TYPE_INVALID ? TYPE_UNKNOWN : type, ast->position);
     expr->param_no = no;
     *expr_out = expr;
-    if (params->is_closed) { /* a routine's values were checked when they were made */
+    if (params->is_closed) { /* such values were checked when they were made */
         return STATUS_OK;
     }
     if (type_without_domain(type) != type) { /* its text was read as the base type's */

@@ -383,7 +383,7 @@ ddl__add_constraint(struct sql_session *session, struct object_id table,
     case AST_CONSTRAINT_CHECK:
         return add_check(session, table, constraint);
     case AST_CONSTRAINT_FOREIGN:
-        return ddl__add_foreign_key(session, table, constraint, true);
+        return ddl__add_foreign_key(session, table, constraint);
     default:
         return add_key(session, table, constraint, sink);
     }

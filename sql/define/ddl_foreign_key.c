@@ -428,8 +428,20 @@ ddl__restore_foreign_key(struct sql_session *session, const struct constraint_de
 }
 
 enum status
+ddl__store_foreign_key(struct sql_session *session, struct constraint_def *key)
+{
+    struct sql_context *cx = &session->cx;
+    const struct table_def *child;
+    bool has_rows = false;
+    TRY(ddl__has_rows(cx, key->table, &has_rows));
+    TRY(key->validated && has_rows ? ddl__check_references(session, key) : STATUS_OK);
+    TRY(catalog_table_by_id(cx, key->table, &child));
+    return catalog_add_constraint(cx, child, key);
+}
+
+enum status
 ddl__add_foreign_key(struct sql_session *session, struct object_id table,
-                     const struct ast_constraint *ast, bool derives)
+                     const struct ast_constraint *ast)
 {
     struct sql_context *cx = &session->cx;
     struct key_maker m = {.session = session, .ast = ast};
@@ -452,12 +464,6 @@ ddl__add_foreign_key(struct sql_session *session, struct object_id table,
     }
     TRY(choose_name(&m));
     TRY(check_types(&m));
-    bool has_rows = false;
-    TRY(ddl__has_rows(cx, table, &has_rows));
-    if (m.key.validated && has_rows) {
-        TRY(ddl__check_references(session, &m.key));
-        TRY(catalog_table_by_id(cx, table, &m.child));
-    }
-    TRY(catalog_add_constraint(cx, m.child, &m.key));
-    return derives ? partition__derive_keys(session, m.key.referenced) : STATUS_OK;
+    TRY(ddl__store_foreign_key(session, &m.key));
+    return partition__derive_keys(session, m.key.referenced);
 }

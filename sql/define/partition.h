@@ -72,6 +72,9 @@ MUST_CHECK enum status partition__attach_index(struct sql_session *session,
                                                const struct ast_relation *attached);
 
 /* ---- partition_referenced.c: foreign keys that refer to a partitioned table ---- */
+/* The attribute numbers of a key in a partition. `map` is from partition_column_map(). */
+uint16_t *partition__map_columns(const uint16_t *map, const uint16_t *columns, unsigned count,
+                                 struct arena *arena);
 /* Gives the keys that refer to the table the derived keys that they lack; nothing happens for a
  * table without partitions. */
 MUST_CHECK enum status partition__derive_keys(struct sql_session *session,

@@ -84,9 +84,7 @@ add_constraint(struct heir *h, const char *name, const char *definition, bool is
     struct ast_constraint *constraint = &statement->alter_table.commands->constraint;
     constraint->name = name;
     constraint->not_valid = !is_valid;
-    TRY(constraint->kind == AST_CONSTRAINT_FOREIGN
-            ? ddl__add_foreign_key(h->session, h->id, constraint, false)
-            : ddl__add_constraint(h->session, h->id, constraint, NULL));
+    TRY(ddl__add_constraint(h->session, h->id, constraint, NULL));
     return reload(h);
 }
 
@@ -177,6 +175,24 @@ partition__require_checks(struct sql_context *cx, const struct table_def *parent
     return STATUS_OK;
 }
 
+/* The key is copied, not declared anew: a new partition needs no privilege on the table that
+ * the key refers to. */
+static enum status
+copy_foreign_key(struct heir *h, const struct constraint_def *wanted)
+{
+    struct arena *arena = h->session->cx.arena;
+    const uint16_t *map = partition_column_map(h->parent, h->table, arena);
+    struct constraint_def key = *wanted;
+    key.table = h->id;
+    key.columns = partition__map_columns(map, wanted->columns, key.column_count, arena);
+    key.set_columns = partition__map_columns(map, wanted->set_columns, key.set_count, arena);
+    if (constraint_named(h->table, key.name) != NULL) {
+        TRY(ddl__name_foreign_key(h->session, h->table, &key));
+    }
+    TRY(ddl__store_foreign_key(h->session, &key));
+    return reload(h);
+}
+
 static enum status
 link_constraint(struct heir *h, const struct constraint_def *wanted)
 {
@@ -195,10 +211,9 @@ link_constraint(struct heir *h, const struct constraint_def *wanted)
         TRY(partition__check_key_idle(h->session, own));
         TRY(catalog_drop_derived_keys(cx, own));
     } else if (own == NULL) {
-        bool keeps_name = wanted->kind == CONSTRAINT_CHECK ||
-                          constraint_named(h->table, wanted->name) == NULL;
-        TRY(add_constraint(h, keeps_name ? wanted->name : NULL, text,
-                           wanted->validated || h->is_new));
+        TRY(wanted->kind == CONSTRAINT_FOREIGN
+                ? copy_foreign_key(h, wanted)
+                : add_constraint(h, wanted->name, text, wanted->validated || h->is_new));
         TRY(find_constraint(cx, h->table, wanted, text, &own));
     }
     if (own == NULL) {

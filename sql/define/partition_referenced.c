@@ -12,6 +12,17 @@
 #include "sql/foreign_key/foreign_key.h"
 
 /* ---- making derived keys ---- */
+uint16_t *
+partition__map_columns(const uint16_t *map, const uint16_t *columns, unsigned count,
+                       struct arena *arena)
+{
+    uint16_t *mapped = arena_array(arena, uint16_t, count + 1);
+    for (unsigned i = 0; i < count; i++) {
+        mapped[i] = (uint16_t)(map[columns[i] - 1] + 1);
+    }
+    return mapped;
+}
+
 static const struct constraint_def *
 find_derived(const struct table_def *child, const struct constraint_def *above,
              struct object_id partition)
@@ -45,10 +56,8 @@ derive(struct sql_session *session, const struct table_def *child,
     key.derived_from = constraint_declared_id(above);
     key.referenced = id;
     key.index = index->id;
-    key.referenced_columns = arena_array(cx->arena, uint16_t, key.column_count);
-    for (unsigned i = 0; i < key.column_count; i++) {
-        key.referenced_columns[i] = (uint16_t)(map[above->referenced_columns[i] - 1] + 1);
-    }
+    key.referenced_columns =
+        partition__map_columns(map, above->referenced_columns, key.column_count, cx->arena);
     TRY(ddl__name_foreign_key(session, child, &key));
     return catalog_add_constraint(cx, child, &key);
 }
@@ -116,8 +125,9 @@ partition__release_keys(struct sql_session *session, const struct table_def *par
         TRY(partition__check_key_idle(session, key));
         TRY(ddl__check_unreferenced(session, key));
         for (unsigned k = 0; k < tree.count; k++) {
-            TRY(catalog_drop_constraint(cx, tree.tables[k],
-                                        table_reference_of(tree.tables[k], key)));
+            /* NULL: the partition was added by a version that knows no derived keys */
+            const struct constraint_def *own = table_reference_of(tree.tables[k], key);
+            TRY(own == NULL ? STATUS_OK : catalog_drop_constraint(cx, tree.tables[k], own));
         }
     }
     return STATUS_OK;

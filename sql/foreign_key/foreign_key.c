@@ -62,6 +62,9 @@ find_statement(struct looker *l, enum key_text kind, const struct key_values *va
                                         prepared_out, session->cx.diag);
     buf_deinit(&text);
     TRY(status);
+    /* The values come from rows, so their domains are not checked again. A domain's CHECK is
+     * code of one role, and the statement runs as another: the referring table's owner. */
+    (*prepared_out)->statements[0].params.is_closed = true;
     prepared__unref(kept->prepared);
     *kept = (struct key_statement){
         .constraint = id, .kind = kind, .catalog = catalog, .prepared = *prepared_out};

@@ -674,9 +674,11 @@ MUST_CHECK enum status ddl__add_serial_sequences(struct sql_session *session,
                                                  const struct ast_create_table *statement,
                                                  uint32_t schema, struct new_column *columns,
                                                  struct object_id *sequences);
-/* `derives` false: the key is about to be inherited, so it needs no derived keys. */
 MUST_CHECK enum status ddl__add_foreign_key(struct sql_session *session, struct object_id table,
-                                            const struct ast_constraint *ast, bool derives);
+                                            const struct ast_constraint *ast);
+/* Checks the rows, unless the key is NOT VALID, and adds it without derived keys. */
+MUST_CHECK enum status ddl__store_foreign_key(struct sql_session *session,
+                                              struct constraint_def *key);
 /* 23503 if a row refers to a key that is not there. */
 MUST_CHECK enum status ddl__check_references(struct sql_session *session,
                                              const struct constraint_def *key);
