@@ -152,12 +152,17 @@ apply_options(struct client *client, const char *options, struct diag *diag)
     return STATUS_OK;
 }
 
-/* One setting of the packet; "options" may hold several. */
+/* One setting of the packet; "options" may hold several. A router of a newer version also sends
+ * settings that this node does not know, and one ALTER SYSTEM would lock its clients out. */
 static enum status
 apply_option(struct client *client, const char *name, const char *value, struct diag *diag)
 {
-    return strcmp(name, "options") == 0 ? apply_options(client, value, diag)
-                                        : sql_set(client->session, name, value, diag);
+    if (strcmp(name, "options") == 0) {
+        return apply_options(client, value, diag);
+    }
+    bool is_unknown = strchr(name, '.') == NULL && sql_setting(client->session, name) == NULL;
+    return client->is_relayed && is_unknown ? STATUS_OK
+                                            : sql_set(client->session, name, value, diag);
 }
 
 /* The programs that operators use come in when all other places are taken. */

@@ -527,7 +527,7 @@ send_proof(struct relay *relay, const uint8_t *challenge)
     relay_send(relay, slice_make(message, sizeof(message)));
 }
 
-/* STATUS_INVALID: the primary refuses the role, and another attempt would not help. */
+/* STATUS_INVALID: the primary refuses the role or a setting; another attempt would not help. */
 static enum status
 note_login_message(struct relay *relay, const struct buf *message, struct diag *diag)
 {
@@ -541,7 +541,9 @@ note_login_message(struct relay *relay, const struct buf *message, struct diag *
     } else if (type == 'E' && strcmp(wire_report_field(body, 'S'), "FATAL") == 0) {
         const char *sqlstate = wire_report_field(body, 'C');
         if (strcmp(sqlstate, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION) == 0 ||
-            strcmp(sqlstate, SQLSTATE_INSUFFICIENT_PRIVILEGE) == 0) {
+            strcmp(sqlstate, SQLSTATE_INSUFFICIENT_PRIVILEGE) == 0 ||
+            strcmp(sqlstate, SQLSTATE_UNDEFINED_OBJECT) == 0 ||
+            strcmp(sqlstate, SQLSTATE_INVALID_PARAMETER_VALUE) == 0) {
             return diag_fail(diag, STATUS_INVALID, sqlstate, "%s",
                              wire_report_field(body, 'M'));
         }

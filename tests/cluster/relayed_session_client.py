@@ -50,6 +50,12 @@ def statement_ends_with_its_connection():
     expect_row_free()
 
 
+def router_may_know_more_settings():
+    assert Client(int(sys.argv[1]), later="on").said == "FATAL 42704 end"
+    assert Client(int(sys.argv[1]), later="on", **{"rustydb.relay": "1"}).said.endswith("I")
+
+
+router_may_know_more_settings()
 cancel_keeps_the_block()
 savepoints_undo_settings()
 idle_block_ends()

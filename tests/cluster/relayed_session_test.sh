@@ -5,6 +5,15 @@ source "$(dirname "$0")/lib.sh"
 up 3
 must "$P" "CREATE TABLE t (n int); INSERT INTO t VALUES (0)"
 primary=$(primary_name)
-for name in "$primary" "$(node_names | grep -vx "$primary" | head -n 1)"; do
+replica=$(node_names | grep -vx "$primary" | head -n 1)
+for name in "$primary" "$replica"; do
     python3 "$ROOT/tests/cluster/relayed_session_client.py" "$(port_of "$name")" || fail "through $name"
 done
+
+say "a setting of the start-up that the primary refuses is named"
+must "$(port_of "$replica")" "CREATE ROLE gone"
+PGOPTIONS='-c role=gone' open_session 1 "$(port_of "$replica")"
+expect 1 "SHOW role" "role; gone"
+must "$P" "DROP ROLE gone"
+expect 1 "INSERT INTO t VALUES (1)" 'ERROR:  22023: role "gone" does not exist'
+close_session 1
