@@ -351,8 +351,12 @@ cancel_move(struct sql_session *session, const struct follow_up *follow_up)
     audited_call(cx, "move back", status, follow_up->target);
     cx->diag = cancel;
     if (status == STATUS_OUTCOME_UNKNOWN) {
-        *cancel = failure;
-        diag_while(cancel, "taking the cancelled move back");
+        diag_clear(cancel);
+        diag_fail(cancel, status, failure.sqlstate,
+                  "the move was cancelled, and it is not known yet whether it was taken back");
+        diag_detail(cancel,
+                    "The move is committed, and the opposite move may be committed later.");
+        diag_hint(cancel, "See pg_class.reltablespace when the cluster has a primary again.");
     } else if (status != STATUS_OK) {
         tell_move_goes_on(session, failure.message);
         return STATUS_OK;

@@ -21,6 +21,7 @@ struct move_case {
 struct waiting {
     struct fixture *f;
     const struct move_case *of;
+    uint64_t entry_count_before;
 };
 
 static enum status
@@ -99,6 +100,46 @@ cancel__simple_protocol__answer_tells_the_place(void **state)
     }
 }
 
+/* The log does not answer the way back. */
+static enum status
+end_wait_and_hold(void *arg, struct diag *diag)
+{
+    ((struct waiting *)arg)->f->lab.hold = true;
+    return end_wait(arg, diag);
+}
+
+static void
+cancel_way_back(void *arg)
+{
+    struct waiting *waiting = arg;
+    struct lab *lab = &waiting->f->lab;
+    mutex_lock(&lab->mu);
+    while (lab->entry_count < waiting->entry_count_before + 2) {
+        cond_wait(&lab->changed, &lab->mu);
+    }
+    mutex_unlock(&lab->mu);
+    waiter_cancel(&waiting->f->a.waiter);
+}
+
+/* A client would take the commit of a named transaction for that of its move. */
+static void
+cancel__way_back_in_doubt__names_no_transaction(void **state)
+{
+    struct waiting waiting = {.of = &(struct move_case){.text = MOVE}};
+    struct fixture *f = begin(state, &waiting);
+    struct thread canceller;
+    f->lab.await_nodes = end_wait_and_hold;
+    waiting.entry_count_before = f->lab.entry_count;
+    assert_int_equal(
+        thread_start(&canceller, THREAD_ANY, "cancel", cancel_way_back, &waiting, NULL),
+        STATUS_OK);
+    const char *answer = lab_run(&f->a, MOVE);
+    thread_join(&canceller);
+    assert_null(strstr(answer, "Transaction"));
+    lab_release(&f->lab);
+    end(state, &(struct move_case){MOVE, "ERROR 08007", .places = "old third"}, answer);
+}
+
 /* Parse, Bind and Execute, without a Sync. */
 static void
 execute(struct lab_session *session, const char *text)
@@ -136,6 +177,7 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(cancel__simple_protocol__answer_tells_the_place),
+        cmocka_unit_test(cancel__way_back_in_doubt__names_no_transaction),
         cmocka_unit_test(cancel__extended_protocol__goes_back_only_if_alone),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
