@@ -15,7 +15,7 @@ wait_for 30 shows "$replica" "SELECT status, sender_port = (SELECT peer_port FRO
 equal "on the primary" "" "$(must "$primary" "TABLE pg_stat_wal_receiver")"
 
 say "COPY through a replica"
-open_session 1 "$replica"
+PGOPTIONS='-c rustydb.read_consistency=strong' open_session 1 "$replica" # its cursor must see the DELETE
 echo "COPY t FROM STDIN WHERE id % 4 > 0;" >&11
 seq -f $'%05.0f\t'"$(printf %0993d 0)" 2000 >&11 # psql keeps the last lines back
 wait_for 30 shows "$primary" "SELECT relid::regclass, command, ssl, tuples_processed BETWEEN 1400 AND 1500, tuples_excluded BETWEEN 400 AND 500,
