@@ -1,6 +1,7 @@
 /* mapping.c: see mapping.h. SPDX-License-Identifier: Apache-2.0 */
 #include "backup/mapping.h"
 #include "base/errors.h"
+#include "node/data_dir.h"
 
 #include <stdio.h>
 
@@ -15,10 +16,10 @@ is_location(char *path)
 }
 
 enum status
-mapping_parse(const char *text, struct arena *arena, struct mapping *mapping_out,
-              struct diag *diag)
+mapping_parse(const char *text, const char *data_dir, struct arena *arena,
+              struct mapping *mapping_out, struct diag *diag)
 {
-    *mapping_out = (struct mapping){0};
+    *mapping_out = (struct mapping){.data_dir = data_dir};
     if (text == NULL) {
         return STATUS_OK;
     }
@@ -48,8 +49,11 @@ relocate(void *arg, struct folder_path *location_io)
         if (strcmp(mapping->items[i].from, location_io->text) == 0) {
             mapping->items[i].is_used = true;
             snprintf(location_io->text, sizeof(location_io->text), "%s", mapping->items[i].to);
-            return;
+            break;
         }
+    }
+    if (data_dir_has(mapping->data_dir, location_io->text)) {
+        mapping->inside = *location_io;
     }
 }
 
@@ -58,6 +62,14 @@ mapping_make_folders(struct mapping *mapping, struct pages_import *import, struc
                      struct diag *diag)
 {
     enum status status = pages_import_layout(import, records, relocate, mapping, diag);
+    if (mapping->inside.text[0] != '\0') {
+        diag_clear(diag);
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_OBJECT_DEFINITION,
+                  "tablespace location \"%s\" is inside the data directory",
+                  mapping->inside.text);
+        diag_hint(diag, "Name a location beside it with --tablespace-mapping OLD=NEW.");
+        return STATUS_INVALID;
+    }
     if (status != STATUS_OK) {
         diag_while(diag, "making the folder of a tablespace");
         diag_hint(diag, "Mount its volume and give it to the server's user, or name another "

@@ -67,7 +67,8 @@ open_inputs(struct restoring *r, struct diag *diag)
 {
     const struct restore_options *options = r->options;
     bool has_own_keys = options->key_file != NULL || options->masters != NULL;
-    TRY(mapping_parse(options->tablespace_mapping, &r->tool->arena, &r->mapping, diag));
+    TRY(mapping_parse(options->tablespace_mapping, options->data_dir, &r->tool->arena,
+                      &r->mapping, diag));
     TRY(chain_open(r->tool, options->input, &r->chain, diag));
     const struct backup_head *head = &r->chain.files[0].head;
     r->chain.thread_count = options->thread_count;
@@ -131,6 +132,23 @@ check_place(struct restoring *r, struct diag *diag)
     return STATUS_OK;
 }
 
+/* A restore that removed what it reads could not be repeated. */
+static enum status
+check_inputs_stay(const struct restore_options *options, struct diag *diag)
+{
+    const char *const inputs[] = {options->input, options->archive_dir, options->key_file};
+    for (size_t i = 0; i < ARRAY_SIZE(inputs); i++) {
+        if (inputs[i] != NULL && data_dir_folders_have(options->data_dir, inputs[i])) {
+            diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                      "\"%s\" lies in a folder that the restore empties", inputs[i]);
+            diag_hint(diag, "Move it out of \"%s\" and of the folders that are linked there.",
+                      options->data_dir);
+            return STATUS_INVALID;
+        }
+    }
+    return STATUS_OK;
+}
+
 static enum status
 lock_directory(struct restoring *r, struct diag *diag)
 {
@@ -173,28 +191,65 @@ is_repeated(struct restoring *r)
     return is_same;
 }
 
+static const char *const main_folders[] = {"pages", "wal", "raft"};
+
+/* A file NAME.new was never complete (vfs_write_file()). */
+static void
+note_inner_content(void *has_content, const char *name)
+{
+    const char *dot = strrchr(name, '.');
+    *(bool *)has_content |=
+        strcmp(name, "lost+found") != 0 && (dot == NULL || strcmp(dot, ".new") != 0);
+}
+
 static void
 note_content(void *has_content, const char *name)
 {
-    *(bool *)has_content |= strcmp(name, "lost+found") != 0 && strcmp(name, "raft") != 0 &&
-                            strcmp(name, RESTORE_STAGE_DIR) != 0;
+    bool is_ignored = strcmp(name, "lost+found") == 0 || strcmp(name, RESTORE_STAGE_DIR) == 0;
+    for (size_t i = 0; i < ARRAY_SIZE(main_folders); i++) {
+        is_ignored |= strcmp(name, main_folders[i]) == 0;
+    }
+    *(bool *)has_content |= !is_ignored;
 }
 
-/* Refuses a directory whose content must not be replaced. A killed restore leaves its stage in
- * an empty directory, and the folder "raft" without an identity. Without that folder, the stage
- * is somebody else's folder of the same name. */
+/* Empty folders, such as mount points, are no content. Nor is what a killed restore leaves.
+ * Other programs have folders "wal" or "raft", too: one of them with files proves nothing. */
+static enum status
+find_content(struct restoring *r, bool *has_content_out, bool *is_ours_out, struct diag *diag)
+{
+    const char *dir = r->options->data_dir;
+    unsigned folder_count = 0;
+    *has_content_out = false;
+    for (size_t i = 0; i < ARRAY_SIZE(main_folders); i++) {
+        if (exists(r, dir, main_folders[i])) {
+            folder_count++;
+            TRY(vfs_list(r->env.vfs, tool_join(r->tool, dir, main_folders[i]),
+                         note_inner_content, has_content_out, diag));
+        }
+    }
+    *is_ours_out = folder_count >= (*has_content_out ? 2 : 1) || exists(r, dir, "pages/root") ||
+                   exists(r, dir, "raft/identity") || exists(r, dir, "raft/" RESTORE_MARK_NAME);
+    return exists(r, dir, ".") ? vfs_list(r->env.vfs, dir, note_content, has_content_out, diag)
+                               : STATUS_OK;
+}
+
+/* Refuses a directory whose content must not be replaced. */
 static enum status
 check_content(struct restoring *r, struct diag *diag)
 {
     const char *dir = r->options->data_dir;
-    bool has_content =
-        exists(r, dir, exists(r, dir, "raft") ? "raft/identity" : RESTORE_STAGE_DIR);
-    TRY(exists(r, dir, ".") ? vfs_list(r->env.vfs, dir, note_content, &has_content, diag)
-                            : STATUS_OK);
+    bool has_content, is_ours;
+    if (restore_stage_is_foreign(&r->env, dir)) {
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                  "\"%s\" has files that are not those of a restore", r->stage);
+        diag_hint(diag, "Move them elsewhere: the restore needs that folder.");
+        return STATUS_INVALID;
+    }
+    TRY(find_content(r, &has_content, &is_ours, diag));
     if (!has_content) {
         return STATUS_OK;
     }
-    if (!exists(r, dir, "pages") && !exists(r, dir, "wal") && !exists(r, dir, "raft")) {
+    if (!is_ours) {
         diag_fail(diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                   "\"%s\" is not empty, and is not a data directory of RustyDB", dir);
         diag_hint(diag, "Name a data directory, an empty folder or a new one.");
@@ -292,6 +347,7 @@ run_dry(struct restoring *r, struct restore_result *result, struct diag *diag)
 static enum status
 run(struct restoring *r, struct restore_result *result, struct diag *diag)
 {
+    TRY(check_inputs_stay(r->options, diag));
     TRY(open_inputs(r, diag));
     const struct backup_head *head = &r->chain.files[0].head;
     *result = (struct restore_result){.end = {head->position, head->commit_time_us},

@@ -158,9 +158,9 @@ folder_link_read(struct vfs *vfs, const char *dir, const char *name,
     return STATUS_INVALID;
 }
 
-/* ---- removing ---- */
+/* ---- claiming and removing ---- */
 
-struct removal {
+struct walk {
     struct vfs *vfs;
     const char *dir;
     enum status status;
@@ -170,20 +170,20 @@ struct removal {
 static void
 remove_file(void *arg, const char *name)
 {
-    struct removal *removal = arg;
+    struct walk *walk = arg;
     char path[PATH_MAX];
-    snprintf(path, sizeof(path), "%s/%s", removal->dir, name);
-    if (removal->status == STATUS_OK) {
-        removal->status = vfs_remove(removal->vfs, path, removal->diag);
+    snprintf(path, sizeof(path), "%s/%s", walk->dir, name);
+    if (walk->status == STATUS_OK) {
+        walk->status = vfs_remove(walk->vfs, path, walk->diag);
     }
 }
 
 static enum status
 empty_folder(struct vfs *vfs, const struct folder_path *folder, struct diag *diag)
 {
-    struct removal removal = {.vfs = vfs, .dir = folder->text, .diag = diag};
-    TRY(vfs_list(vfs, folder->text, remove_file, &removal, diag));
-    TRY(removal.status);
+    struct walk walk = {.vfs = vfs, .dir = folder->text, .diag = diag};
+    TRY(vfs_list(vfs, folder->text, remove_file, &walk, diag));
+    TRY(walk.status);
     return vfs_sync_dir(vfs, folder->text, diag);
 }
 
@@ -199,16 +199,25 @@ folder_try_location(const struct env *env, const char *location, struct diag *di
     return status;
 }
 
+/* False: the folder is missing, in use, or another directory's. Close *lock_out in any case. */
+static bool
+take_folder(struct vfs *vfs, const char *dir, const char *name, struct folder_path *folder_out,
+            struct vfs_file **lock_out)
+{
+    *lock_out = NULL;
+    return folder_link_read(vfs, dir, name, folder_out, NULL) == STATUS_OK &&
+           folder_lock(vfs, folder_out, lock_out, NULL) == STATUS_OK &&
+           folder_claim(*lock_out, dir, name, folder_out, NULL) == STATUS_OK;
+}
+
 /* The link comes loose after the files are gone, so that a crash leaves no data without a link,
  * and before the folder is, so that a crash leaves no link that looks like a missing volume. */
 enum status
 folder_link_remove(struct vfs *vfs, const char *dir, const char *name, struct diag *diag)
 {
     struct folder_path folder;
-    struct vfs_file *lock = NULL;
-    bool is_ours = folder_link_read(vfs, dir, name, &folder, NULL) == STATUS_OK &&
-                   folder_lock(vfs, &folder, &lock, NULL) == STATUS_OK &&
-                   folder_claim(lock, dir, name, &folder, NULL) == STATUS_OK;
+    struct vfs_file *lock;
+    bool is_ours = take_folder(vfs, dir, name, &folder, &lock);
     enum status status = is_ours ? empty_folder(vfs, &folder, diag) : STATUS_OK;
     vfs_close(lock);
     TRY(status);
@@ -229,36 +238,55 @@ has_suffix(const char *name, const char *suffix)
 static void
 remove_if_link(void *arg, const char *name)
 {
-    struct removal *removal = arg;
-    if (removal->status == STATUS_OK && has_suffix(name, FOLDER_LINK_SUFFIX)) {
-        removal->status = folder_link_remove(removal->vfs, removal->dir, name, removal->diag);
+    struct walk *walk = arg;
+    if (walk->status == STATUS_OK && has_suffix(name, FOLDER_LINK_SUFFIX)) {
+        walk->status = folder_link_remove(walk->vfs, walk->dir, name, walk->diag);
     }
 }
 
 static void
 remove_if_loose(void *arg, const char *name)
 {
-    struct removal *removal = arg;
+    struct walk *walk = arg;
     if (has_suffix(name, LOOSE_SUFFIX)) {
-        STATUS_IGNORED(remove_loose(removal->vfs, removal->dir, name, NULL));
+        STATUS_IGNORED(remove_loose(walk->vfs, walk->dir, name, NULL));
     }
+}
+
+static void
+claim_if_link(void *arg, const char *name)
+{
+    const struct walk *walk = arg;
+    if (has_suffix(name, FOLDER_LINK_SUFFIX)) {
+        struct folder_path folder;
+        struct vfs_file *lock;
+        UNUSED(take_folder(walk->vfs, walk->dir, name, &folder, &lock));
+        vfs_close(lock);
+    }
+}
+
+void
+folder_links_claim(struct vfs *vfs, const char *dir)
+{
+    struct walk walk = {.vfs = vfs, .dir = dir};
+    STATUS_IGNORED(vfs_list(vfs, dir, claim_if_link, &walk, NULL));
 }
 
 void
 folder_links_tidy(struct vfs *vfs, const char *dir)
 {
-    struct removal removal = {.vfs = vfs, .dir = dir};
-    STATUS_IGNORED(vfs_list(vfs, dir, remove_if_loose, &removal, NULL));
+    struct walk walk = {.vfs = vfs, .dir = dir};
+    STATUS_IGNORED(vfs_list(vfs, dir, remove_if_loose, &walk, NULL));
 }
 
 enum status
 folder_links_remove(struct vfs *vfs, const char *dir, struct diag *diag)
 {
-    struct removal removal = {.vfs = vfs, .dir = dir, .diag = diag};
+    struct walk walk = {.vfs = vfs, .dir = dir, .diag = diag};
     struct diag listing = {0};
     folder_links_tidy(vfs, dir);
-    enum status status = vfs_list(vfs, dir, remove_if_link, &removal, &listing);
+    enum status status = vfs_list(vfs, dir, remove_if_link, &walk, &listing);
     return status == STATUS_OK || status == STATUS_NOT_FOUND
-               ? removal.status
+               ? walk.status
                : diag_fail(diag, status, listing.sqlstate, "%s", listing.message);
 }

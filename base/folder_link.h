@@ -44,5 +44,8 @@ MUST_CHECK enum status folder_link_remove(struct vfs *vfs, const char *dir, cons
                                           struct diag *diag);
 /* The same for all links in `dir`, which may be missing. */
 MUST_CHECK enum status folder_links_remove(struct vfs *vfs, const char *dir, struct diag *diag);
+/* For links that have come from another directory: notes `dir` as the owner of their folders,
+ * where it can (folder_owner.h). */
+void folder_links_claim(struct vfs *vfs, const char *dir);
 /* Removes the empty folders that a crash has left while links of `dir` were made or removed. */
 void folder_links_tidy(struct vfs *vfs, const char *dir);

@@ -5,9 +5,9 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/codec.h"
 #include "base/errors.h"
+#include "node/data_dir.h"
 #include "node/node_internal.h"
 
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -21,23 +21,11 @@ put_text(struct buf *out, const char *text)
 
 /* ---- checking a location: each node ---- */
 
-static bool
-lies_in(const char *path, const char *dir)
-{
-    char real_path[PATH_MAX], real_dir[PATH_MAX];
-    if (realpath(path, real_path) == NULL || realpath(dir, real_dir) == NULL) {
-        return false;
-    }
-    size_t length = strlen(real_dir);
-    return strncmp(real_path, real_dir, length) == 0 &&
-           (real_path[length] == '/' || real_path[length] == '\0');
-}
-
 static void
 check_here(struct node *node, const char *location, struct diag *diag)
 {
     struct diag cause = {0};
-    if (lies_in(location, node->settings.paths_data_dir)) { /* a resync would take it along */
+    if (data_dir_has(node->settings.paths_data_dir, location)) {
         diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_OBJECT_DEFINITION,
                   "tablespace location \"%s\" is inside the data directory", location);
         diag_hint(diag, "Mount the volume beside the data directory.");

@@ -2,6 +2,7 @@
 #include "node/backup/local_backup.h"
 #include "base/errors.h"
 #include "node/backup/file.h"
+#include "node/data_dir.h"
 #include "node/node_internal.h"
 #include "sql/types/utf8.h"
 #include "storage/page/pages_stream.h"
@@ -123,9 +124,7 @@ take_dir(struct local_backup *backup, const char *dir, struct diag *diag)
                   BACKUP_TEXT_BYTES - NAME_BYTES);
         return STATUS_INVALID;
     }
-    const char *data_dir = backup->node->settings.paths_data_dir;
-    size_t size = strlen(data_dir);
-    if (strncmp(dir, data_dir, size) == 0 && (dir[size] == '\0' || dir[size] == '/')) {
+    if (data_dir_has(backup->node->settings.paths_data_dir, dir)) {
         diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
                   "\"%s\" lies in the data directory, where a start or a restore may remove it",
                   dir);

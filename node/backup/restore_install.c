@@ -7,7 +7,6 @@
 #include "base/remove_tree.h"
 #include "cluster/membership/identity.h"
 #include "cluster/membership/restore_mark.h"
-#include "cluster/resync/arrival.h"
 
 #include <stdio.h>
 #include <unistd.h>
@@ -75,7 +74,7 @@ remove_old_files(struct env *env, const char *dir, struct diag *diag)
 static enum status
 remove_old_data(struct env *env, const char *dir, struct diag *diag)
 {
-    static const char *const folders[] = {"pages", "wal", "raft", "temp", "meta", COMING_DIR};
+    static const char *const folders[] = {DATA_DIR_FOLDERS};
     if (!exists(dir, RESTORE_STAGE_DIR "/pages/root")) { /* somebody has removed the stage */
         return refuse_unfinished(dir, diag);
     }
@@ -88,11 +87,41 @@ remove_old_data(struct env *env, const char *dir, struct diag *diag)
     return restore_mark_write(env, dir, RESTORE_MOVING, diag);
 }
 
+struct stage_content {
+    bool has_any, has_ours;
+};
+
+static void
+note_content(void *arg, const char *name)
+{
+    struct stage_content *content = arg;
+    content->has_any |= strcmp(name, "lost+found") != 0;
+    content->has_ours |= strcmp(name, RESTORE_REQUEST_NAME) == 0 ||
+                         strcmp(name, RESTORE_REQUEST_NAME ".new") == 0;
+}
+
+static struct stage_content
+look_at_stage(struct env *env, const char *data_dir)
+{
+    struct stage_content content = {0};
+    STATUS_IGNORED(vfs_list(env->vfs, path_in(data_dir, RESTORE_STAGE_DIR).text, note_content,
+                            &content, NULL));
+    return content;
+}
+
+bool
+restore_stage_is_foreign(struct env *env, const char *data_dir)
+{
+    struct stage_content content = look_at_stage(env, data_dir);
+    return content.has_any && !content.has_ours;
+}
+
 enum status
 restore_stage_remove(struct env *env, const char *data_dir, struct diag *diag)
 {
     struct data_path stage = path_in(data_dir, RESTORE_STAGE_DIR);
     TRY(folder_links_remove(env->vfs, path_in(stage.text, "pages").text, diag));
+    TRY(remove_contents(stage.text, RESTORE_REQUEST_NAME, diag));
     TRY(remove_contents(stage.text, NULL, diag));
     (void)rmdir(stage.text); /* it may be a volume of its own */
     return STATUS_OK;
@@ -129,6 +158,7 @@ move_new_data(struct env *env, const char *dir, struct diag *diag)
     struct data_path stage = path_in(dir, RESTORE_STAGE_DIR);
     TRY(hold_root_back(env, stage.text, diag));
     TRY(arrival_move(env, dir, RESTORE_STAGE_DIR "/pages", "pages", diag));
+    folder_links_claim(env->vfs, path_in(dir, "pages").text);
     TRY(copy_from_stage(env, stage.text, "key", dir, diag));
     TRY(copy_from_stage(env, stage.text, RESTORE_REQUEST_NAME, dir, diag));
     TRY(copy_from_stage(env, stage.text, "root", path_in(dir, "pages").text, diag));
@@ -168,20 +198,8 @@ restore_install_resume(struct env *env, const char *data_dir, struct diag *diag)
 /* ---- the start of a server ---- */
 
 static void
-note_content(void *has_content, const char *name)
-{
-    *(bool *)has_content |= strcmp(name, "lost+found") != 0;
-}
-
-static void
 report_stage(struct env *env, const char *dir)
 {
-    bool has_content = false;
-    STATUS_IGNORED(vfs_list(env->vfs, path_in(dir, RESTORE_STAGE_DIR).text, note_content,
-                            &has_content, NULL));
-    if (!has_content) {
-        return;
-    }
     bool is_empty = !identity_exists(env, dir) && !exists(dir, "pages/root");
     log_write(
         env->log, is_empty ? LOG_ERROR : LOG_WARNING, "node",
@@ -197,14 +215,15 @@ restore_before_start(struct env *env, const char *data_dir, struct diag *diag)
     TRY(restore_install_resume(env, data_dir, diag));
     bool is_mark_unreadable = exists(data_dir, "raft/" RESTORE_MARK_NAME) &&
                               restore_mark_read(env, data_dir) != RESTORE_COMPLETE;
-    if (exists(data_dir, RESTORE_STAGE_DIR) &&
-        !is_mark_unreadable) { /* else it may be needed */
+    /* With such a mark, the stage may be needed. */
+    if (look_at_stage(env, data_dir).has_ours && !is_mark_unreadable) {
         report_stage(env, data_dir);
         if (restore_stage_remove(env, data_dir, &failure) != STATUS_OK) {
             log_warning(env->log, "node", "the files of that restore stay: %s",
                         failure.message);
         }
     }
+    (void)rmdir(path_in(data_dir, RESTORE_STAGE_DIR).text); /* if it is empty */
     return exists(data_dir, RESTORE_REQUEST_NAME)
                ? vfs_remove(env->vfs, path_in(data_dir, RESTORE_REQUEST_NAME).text, diag)
                : STATUS_OK;

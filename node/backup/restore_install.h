@@ -13,10 +13,10 @@
 
 #include "base/env.h"
 #include "base/status.h"
+#include "node/data_dir.h"
 
-#define RESTORE_STAGE_DIR "restoring" /* below the data directory */
-/* What rusty-db-restore was asked for. The file is in the stage, and then in the data directory
- * until a server starts there. */
+/* What rusty-db-restore was asked for. The file is the first in the stage and the last to leave
+ * it. Then it is in the data directory until a server starts there. */
 #define RESTORE_REQUEST_NAME "restored-from"
 
 /* The stage has its request, durable pages/ and, if they are encrypted, their key. */
@@ -26,6 +26,8 @@ MUST_CHECK enum status restore_install(struct env *env, const char *data_dir,
  * restore has left no whole data. Call it before anything in the directory is read. */
 MUST_CHECK enum status restore_install_resume(struct env *env, const char *data_dir,
                                               struct diag *diag);
+/* Has the folder of the stage a content that no restore has begun? Nobody may remove that. */
+bool restore_stage_is_foreign(struct env *env, const char *data_dir);
 /* Removes the stage, with the folders of its tablespaces. Not while it is being installed. */
 MUST_CHECK enum status restore_stage_remove(struct env *env, const char *data_dir,
                                             struct diag *diag);

@@ -1,0 +1,47 @@
+#!/usr/bin/env bash
+# restore_place_test.sh: a restore removes neither what it reads, nor its own result, nor files of anybody else.
+source "$(dirname "$0")/backup_lib.sh"
+DATA=$DIR/n1/data VOLUME=$WORK/volume NEW=$WORK/new
+restore=(rusty-db-restore --input "$B/full" --data-dir)
+stays() { [ -e "$1" ] || fail "$1 is gone"; }
+mkdir "$VOLUME" "$WORK/fast"
+up 1
+must "$P" "CREATE TABLESPACE other LOCATION '$VOLUME'"
+must "$P" "CREATE TABLE t TABLESPACE other AS SELECT 7"
+ok rusty-db-backup --type full --output "$B/full"
+
+say "a folder that the data directory links to is a part of it"
+ln -s "$WORK/fast" "$DATA/meta"
+refused 'inside the data directory' psql -X -p "$P" -c "CREATE TABLESPACE fast LOCATION '$WORK/fast'"
+stop_all
+
+say "mount points are no content, and a copy of the result does not own its tablespace"
+mkdir -p "$NEW/pages" "$NEW/restoring/lost+found"
+ln -s "$WORK/fast" "$NEW/wal"
+ok "${restore[@]}" "$NEW"
+cp -a "$NEW" "$WORK/copy"
+ok "${restore[@]}" "$WORK/copy"
+stays "$(cat "$NEW"/pages/*.link)"
+
+say "tablespaces and inputs in the folders that are emptied"
+for location in "$NEW/pages" "$WORK/fast"; do
+    refused 'inside the data directory' "${restore[@]}" "$NEW" --force --tablespace-mapping "$VOLUME=$location"
+done
+equal "left in the location" "" "$(ls "$WORK/fast")"
+mkdir "$WORK/fast/kept"
+cp "$B/full" "$WORK/fast/kept"
+refused 'the restore empties' rusty-db-restore --input "$WORK/fast/kept/full" --data-dir "$NEW" --force
+refused 'the restore empties' "${restore[@]}" "$NEW" --force --archive-dir "$NEW/wal/kept"
+
+say "folders of other programs with our names"
+for name in raft wal pages; do
+    mkdir -p "$WORK/their-$name/$name"
+    touch "$WORK/their-$name/$name/file"
+    refused 'not a data directory' "${restore[@]}" "$WORK/their-$name" --force
+done
+mkdir "$DATA/restoring"
+cp "$B/full" "$DATA/restoring"
+refused 'not those of a restore' "${restore[@]}" "$DATA" --force
+up_again
+stays "$DATA/restoring/full"
+equal "the table" 7 "$(must "$P" 'TABLE t')"
