@@ -46,7 +46,7 @@ equal "the block is gone" 0 "$(must "$port" 'SELECT count(*) FROM t WHERE a = 1'
 timeout 60 pgbench -q -i -s 1 -p "$port" >"$WORK/init.log" 2>&1 || fail "pgbench -i"
 primary=$(primary_name)
 standby=$(node_names | grep -vx "$primary" | head -n 1)
-timeout 60 pgbench -n -M prepared -c 4 -T 4 -p "$(port_of "$standby")" >"$WORK/stop.bench" 2>&1 &
+timeout 60 pgbench -n -M prepared -c 4 -j 4 -T 4 -p "$(port_of "$standby")" >"$WORK/stop.bench" 2>&1 &
 bench=$!
 sleep 1.5
 cluster local stop "$primary" --dir "$DIR" || fail "stop under pgbench"

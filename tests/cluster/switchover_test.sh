@@ -11,7 +11,7 @@ up 3
 timeout 120 pgbench -q -i -s 2 -p "$P" >"$WORK/init.log" 2>&1 || { cat "$WORK/init.log" >&2; fail "pgbench -i"; }
 from=$(primary_name) || fail "no primary"
 for name in n1 n2; do
-    timeout $((seconds + 60)) pgbench -n --max-tries=10 -M prepared -c 4 -T $seconds \
+    timeout $((seconds + 60)) pgbench -n --max-tries=10 -M prepared -c 4 -j 4 -T $seconds \
         --random-seed="$SEED" -p "$(port_of $name)" >"$WORK/$name.bench" 2>&1 &
     HELPERS+=($!)
 done

@@ -50,13 +50,15 @@ print(*sorted({data[at + 4] for at in range(0, len(data), 4096)} - {0}))' "$DIR/
 }
 
 # ---- load: two pgbench clients at each node, without retries. They connect anew when their node is back. ----
+# Each client has a thread. pgbench prepares synchronously, so on one thread a client that a switchover holds would keep the
+# other from ending its transaction, and the drain would time out.
 
 steady_load_at() {
     local port
     port=$(port_of "$1")
     until [ -e "$WORK/load.ends" ]; do
         answers "$port" 2>/dev/null || { sleep 0.1; continue; }
-        pgbench -n -M prepared -c 2 -R "${LOAD_RATE:-40}" -T 600 -P 1 -p "$port" >"$WORK/$1.run" 2>&1 &
+        pgbench -n -M prepared -c 2 -j 2 -R "${LOAD_RATE:-40}" -T 600 -P 1 -p "$port" >"$WORK/$1.run" 2>&1 &
         echo $! >"$WORK/$1.pgbench"
         wait $!
         cat "$WORK/$1.run" >>"$WORK/$1.load"
@@ -69,6 +71,13 @@ steady_load_runs() {
     for name in $(node_names); do grep -q '^progress' "$WORK/$name.run" && ! grep -q aborted "$WORK/$name.run" || return 1; done
 }
 
+await_steady_load() {
+    (wait_for 30 steady_load_runs) && return
+    grep -v -H '^progress' "$WORK"/*.run "$WORK"/*.load | grep -E 'pgbench: |ERROR|FATAL' | tail -n 20 >&2
+    tail -n 1 "$WORK"/*.run >&2
+    fail "the load does not run at each node"
+}
+
 steady_load_start() {
     local name
     timeout 120 pgbench -q -i -s 1 -p "$P" >"$WORK/init.log" 2>&1 || { cat "$WORK/init.log" >&2; fail "pgbench -i"; }
@@ -78,14 +87,14 @@ steady_load_start() {
         LOADS+=($!)
         HELPERS+=($!)
     done
-    wait_for 30 steady_load_runs
+    await_steady_load
 }
 
 # steady_load_end RESTARTS: each node was restarted so often. No transaction failed. A client lost its connection only when its
 # own node restarted, and only between two transactions (command 4 is BEGIN). What was committed is what clients were told.
 steady_load_end() {
     local name log processed
-    wait_for 30 steady_load_runs
+    await_steady_load
     touch "$WORK/load.ends"
     for name in $(node_names); do kill -ALRM "$(cat "$WORK/$name.pgbench")"; done
     wait "${LOADS[@]}"

@@ -11,11 +11,11 @@ VERSION=0.6.1 FINALIZE=no run_runbook rolling-upgrade
 wait_for 30 versions_are "0.6.1 0.6.0 1"
 [[ $(must "$P" 'SELECT version()') == *'RustyDB 0.6.1'* ]] || fail "version() names another version"
 refused 'upgrade to 0.6.1, which node "n." runs, is not finalized.*--rollback' "$CLUSTER" upgrade --to 1.0.0
-wait_for 30 steady_load_runs
+await_steady_load
 
 run_runbook rollback
 wait_for 30 versions_are "0.6.0 0.6.0 1"
-wait_for 30 steady_load_runs
+await_steady_load
 
 # The command is killed while its first node restarts.
 restarts() { cat "$DIR"/*/logs/rustydb.log | grep -c 'restarts as RustyDB'; }
