@@ -10,7 +10,11 @@ EXECUTE attributes;
 EXECUTE members;
 SELECT usename, length(passwd) FROM pg_shadow ORDER BY 1;
 SELECT groname, cardinality(grolist) FROM pg_group WHERE groname ~ '^r_' ORDER BY 1;
+-- psql lists memberships in no order, so only one is shown.
+BEGIN;
+REVOKE r_deck FROM r_ann;
 \du r_ann
+ROLLBACK;
 -- mistakes
 CREATE ROLE r_crew;
 CREATE ROLE pg_mine;
