@@ -126,7 +126,8 @@ find_target(const struct reindexing *r, const struct table_def **table_out,
     if (*table_out == NULL) { /* for its error */
         TRY(catalog_get_table(cx, name->schema, name->name, table_out));
     }
-    if (wants_index != (*index_out != NULL) || !relation_stores_rows(*table_out)) {
+    if (wants_index != (*index_out != NULL) ||
+        !(relation_stores_rows(*table_out) || relation_is_computed_catalog(*table_out))) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "\"%s\" is not %s", name->name,
                          wants_index ? "an index" : "a table or materialized view");
@@ -164,7 +165,7 @@ reindex_relation(struct reindexing *r)
         TRY(find_target(r, &table, &index));
         TRY(table->id.v < CATALOG_OBJECT_ID_END ? choose_catalogs(r) : STATUS_OK);
     }
-    if (table->index_count == 0) {
+    if (table->index_count == 0 && !relation_is_computed_catalog(table)) {
         session__notice(r->session, r->session->sink, "NOTICE", SQLSTATE_SUCCESS,
                         "table \"%s\" has no indexes to reindex", table->name);
     }
