@@ -45,10 +45,28 @@ index_has(struct sql_context *cx, const struct table_def *table, const struct in
     return STATUS_OK;
 }
 
+/* The keys of the table itself are gone by now. One that refers to a partition may be left. */
+static enum status
+drop_index(struct sql_session *session, const struct table_def *table,
+           const struct index_def *index, bool cascade, struct sql_sink *sink)
+{
+    struct sql_context *cx = &session->cx;
+    struct dependents dependents = {.session = session, .cascade = cascade};
+    const char *what = index->constraint == CONSTRAINT_NONE
+                           ? arena_printf(cx->arena, "index %s", index->name)
+                           : arena_printf(cx->arena, "constraint %s on table %s",
+                                          index->constraint_name, dependents__name(cx, table));
+    TRY(dependents__add_index(&dependents, table, index));
+    TRY(dependents__release(&dependents, what, sink));
+    return catalog_drop_index(cx, table, index);
+}
+
 /* One after the other: the table's definition changes with each. */
 static enum status
-drop_indexes(struct sql_context *cx, struct object_id table_id, unsigned no)
+drop_indexes(struct sql_session *session, struct object_id table_id, unsigned no, bool cascade,
+             struct sql_sink *sink)
 {
+    struct sql_context *cx = &session->cx;
     for (;;) {
         const struct table_def *table;
         TRY(catalog_table_by_id(cx, table_id, &table));
@@ -61,7 +79,7 @@ drop_indexes(struct sql_context *cx, struct object_id table_id, unsigned no)
         if (found == NULL) {
             return STATUS_OK;
         }
-        TRY(catalog_drop_index(cx, table, found));
+        TRY(drop_index(session, table, found, cascade, sink));
     }
 }
 
@@ -100,7 +118,7 @@ ddl__drop_column(struct sql_session *session, struct object_id table_id,
             TRY(catalog_drop_constraint(cx, table, constraint));
         }
     }
-    TRY(drop_indexes(cx, table_id, no));
+    TRY(drop_indexes(session, table_id, no, command->cascade, sink));
     TRY(catalog_table_by_id(cx, table_id, &table));
     return catalog_drop_column(cx, table, no + 1);
 }
@@ -264,7 +282,9 @@ take_away(struct type_change *change)
     for (unsigned i = 0; i < change->key_count && !change->keeps_values; i++) {
         TRY(catalog_drop_constraint(cx, old, change->keys[i]));
     }
-    return change->keeps_values ? STATUS_OK : drop_indexes(cx, old->id, change->no);
+    return change->keeps_values
+               ? STATUS_OK
+               : drop_indexes(change->session, old->id, change->no, false, NULL);
 }
 
 static enum status

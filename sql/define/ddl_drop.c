@@ -160,6 +160,7 @@ release(struct sql_session *session, const struct ast_drop *statement,
     dependents.going_count = count;
     for (unsigned i = 0; i < count; i++) {
         dependents.going[i] = relations[i]->id;
+        TRY(dependents__spare_partitions(&dependents, relations[i]));
     }
     for (unsigned i = count; i > 0; i--) { /* in PostgreSQL's order */
         TRY(dependents__add_relation(&dependents, relations[i - 1]));

@@ -53,7 +53,7 @@ MUST_CHECK enum status dependents__add_views(struct dependents *d,
 MUST_CHECK enum status dependents__add_index(struct dependents *d,
                                              const struct table_def *table,
                                              const struct index_def *index);
-/* What is the partitions' own is not named: each of them loses the same next. */
+/* What is the partitions' own is not named: they go, too, or lose the same next. */
 MUST_CHECK enum status dependents__spare_partitions(struct dependents *d,
                                                     const struct table_def *table);
 /* Foreign keys that refer to a column (from 0), defaults that need a sequence of its. */

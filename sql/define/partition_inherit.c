@@ -25,6 +25,14 @@ reload(struct heir *h)
     return catalog_table_by_id(&h->session->cx, h->id, &h->table);
 }
 
+/* ALTER COLUMN TYPE makes a parent's keys and indexes again, and then those that a partition
+ * had of its own. These are younger than the parent's, and stay the partition's own. */
+static bool
+may_adopt(const struct heir *h, struct object_id own, struct object_id wanted)
+{
+    return h->is_new || own.v < wanted.v;
+}
+
 /* ---- texts ---- */
 static const char *
 take_text(struct sql_context *cx, struct buf *text)
@@ -178,7 +186,8 @@ partition__require_checks(struct sql_context *cx, const struct table_def *parent
 /* The key is copied, not declared anew: a new partition needs no privilege on the table that
  * the key refers to. */
 static enum status
-copy_foreign_key(struct heir *h, const struct constraint_def *wanted)
+copy_foreign_key(struct heir *h, const struct constraint_def *wanted,
+                 const struct constraint_def **copy_out)
 {
     struct arena *arena = h->session->cx.arena;
     const uint16_t *map = partition_column_map(h->parent, h->table, arena);
@@ -190,7 +199,9 @@ copy_foreign_key(struct heir *h, const struct constraint_def *wanted)
         TRY(ddl__name_foreign_key(h->session, h->table, &key));
     }
     TRY(ddl__store_foreign_key(h->session, &key));
-    return reload(h);
+    TRY(reload(h));
+    *copy_out = constraint_named(h->table, key.name);
+    return STATUS_OK;
 }
 
 static enum status
@@ -207,13 +218,14 @@ link_constraint(struct heir *h, const struct constraint_def *wanted)
     }
     TRY(constraint_text(cx, h->parent, wanted, &text));
     TRY(find_constraint(cx, h->table, wanted, text, &own));
-    if (own != NULL && own->kind == CONSTRAINT_FOREIGN) {
+    if (wanted->kind == CONSTRAINT_FOREIGN &&
+        (own == NULL || !may_adopt(h, own->id, wanted->id))) {
+        TRY(copy_foreign_key(h, wanted, &own));
+    } else if (wanted->kind == CONSTRAINT_FOREIGN) {
         TRY(partition__check_key_idle(h->session, own));
         TRY(catalog_drop_derived_keys(cx, own));
     } else if (own == NULL) {
-        TRY(wanted->kind == CONSTRAINT_FOREIGN
-                ? copy_foreign_key(h, wanted)
-                : add_constraint(h, wanted->name, text, wanted->validated || h->is_new));
+        TRY(add_constraint(h, wanted->name, text, wanted->validated || h->is_new));
         TRY(find_constraint(cx, h->table, wanted, text, &own));
     }
     if (own == NULL) {
@@ -268,7 +280,7 @@ find_index(struct heir *h, const struct index_def *wanted, const struct index_de
     *found_out = NULL;
     for (unsigned i = 0; !match && i < h->table->index_count; i++) {
         const struct index_def *own = &h->table->indexes[i];
-        if (own->parent.v == 0 && !own->lacks_partitions) {
+        if (own->parent.v == 0 && !own->lacks_partitions && may_adopt(h, own->id, wanted->id)) {
             TRY(indexes_match(&h->session->cx, h->parent, wanted, h->table, own, &match));
             *found_out = match ? own : NULL;
         }

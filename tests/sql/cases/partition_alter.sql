@@ -171,3 +171,18 @@ ALTER TABLE filled ADD b int DEFAULT 5, ALTER b SET DEFAULT 6, ADD c int, ALTER 
 INSERT INTO filled1 VALUES (2);
 SELECT * FROM filled ORDER BY a;
 DROP TABLE filled;
+
+-- What a partition has of its own stays its own when a column gets another type.
+CREATE TABLE target (b int PRIMARY KEY);
+CREATE TABLE twice (a int, b int REFERENCES target, UNIQUE (a, b)) PARTITION BY LIST (a);
+CREATE INDEX ON twice (b);
+CREATE TABLE twice1 PARTITION OF twice FOR VALUES IN (1);
+ALTER TABLE twice1 ADD CONSTRAINT own_key UNIQUE (a, b),
+    ADD CONSTRAINT own_reference FOREIGN KEY (b) REFERENCES target;
+CREATE INDEX own_index ON twice1 (b);
+ALTER TABLE twice ALTER b TYPE bigint;
+ALTER TABLE target ALTER b TYPE bigint;
+SELECT conname, conislocal FROM pg_constraint WHERE conrelid = 'twice1'::regclass ORDER BY 1;
+SELECT relname, relispartition FROM pg_class JOIN pg_index ON indexrelid = oid
+    WHERE indrelid = 'twice1'::regclass ORDER BY 1;
+DROP TABLE twice, target;

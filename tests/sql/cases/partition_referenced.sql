@@ -157,3 +157,16 @@ CREATE TABLE fk (a int REFERENCES pk);
 CREATE TABLE fk (a int REFERENCES pk (id));
 DROP TABLE pk;
 DROP VIEW keys;
+
+-- A key that refers to one partition does not lose its index with a column of the parent.
+CREATE TABLE wide (a int, b int, c int, UNIQUE (a) INCLUDE (b)) PARTITION BY LIST (a);
+CREATE TABLE wide1 PARTITION OF wide FOR VALUES IN (1);
+CREATE TABLE wide2 PARTITION OF wide FOR VALUES IN (2);
+ALTER TABLE wide2 ADD FOREIGN KEY (c) REFERENCES wide1 (a);
+ALTER TABLE wide ALTER b TYPE bigint;
+\set VERBOSITY sqlstate
+ALTER TABLE wide DROP b;
+\set VERBOSITY default
+ALTER TABLE wide DROP b CASCADE;
+SELECT conname FROM pg_constraint WHERE conname LIKE 'wide%';
+DROP TABLE wide;
