@@ -1,6 +1,7 @@
 /* restore.c: see restore.h. SPDX-License-Identifier: Apache-2.0 */
 #include "backup/restore.h"
 #include "backup/chain.h"
+#include "backup/place.h"
 #include "backup/unpack.h"
 #include "base/errors.h"
 #include "base/owner.h"
@@ -8,6 +9,7 @@
 #include "cluster/membership/restore_mark.h"
 #include "node/backup/restore_install.h"
 #include "node/data_key.h"
+#include "node/link_locks.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -27,6 +29,7 @@ struct restoring {
     struct master_keys masters; /* for the archive */
     struct log_archive *archive;
     struct vfs_file *lock;
+    struct link_locks link_locks;
 };
 
 static bool
@@ -161,7 +164,8 @@ lock_directory(struct restoring *r, struct diag *diag)
                   "a server or another restore is running on data directory \"%s\"", dir);
         diag_hint(diag, "Stop it first, for example with `systemctl stop rustydb`.");
     }
-    return status;
+    TRY(status);
+    return link_locks_take(r->env.vfs, dir, &r->link_locks, diag);
 }
 
 /* What decides the content of the restored database. */
@@ -191,46 +195,17 @@ is_repeated(struct restoring *r)
     return is_same;
 }
 
-static const char *const main_folders[] = {"pages", "wal", "raft"};
-
-/* A file NAME.new was never complete (vfs_write_file()). */
-static void
-note_inner_content(void *has_content, const char *name)
-{
-    const char *dot = strrchr(name, '.');
-    *(bool *)has_content |=
-        strcmp(name, "lost+found") != 0 && (dot == NULL || strcmp(dot, ".new") != 0);
-}
-
+/* Empty folders, such as mount points, are no content. Nor is what a killed restore leaves. */
 static void
 note_content(void *has_content, const char *name)
 {
-    bool is_ignored = strcmp(name, "lost+found") == 0 || strcmp(name, RESTORE_STAGE_DIR) == 0;
-    for (size_t i = 0; i < ARRAY_SIZE(main_folders); i++) {
-        is_ignored |= strcmp(name, main_folders[i]) == 0;
+    static const char *const ignored[] = {"lost+found", RESTORE_STAGE_DIR, "pages", "wal",
+                                          "raft"};
+    bool is_ignored = false;
+    for (size_t i = 0; i < ARRAY_SIZE(ignored); i++) {
+        is_ignored |= strcmp(name, ignored[i]) == 0;
     }
     *(bool *)has_content |= !is_ignored;
-}
-
-/* Empty folders, such as mount points, are no content. Nor is what a killed restore leaves.
- * Other programs have folders "wal" or "raft", too: one of them with files proves nothing. */
-static enum status
-find_content(struct restoring *r, bool *has_content_out, bool *is_ours_out, struct diag *diag)
-{
-    const char *dir = r->options->data_dir;
-    unsigned folder_count = 0;
-    *has_content_out = false;
-    for (size_t i = 0; i < ARRAY_SIZE(main_folders); i++) {
-        if (exists(r, dir, main_folders[i])) {
-            folder_count++;
-            TRY(vfs_list(r->env.vfs, tool_join(r->tool, dir, main_folders[i]),
-                         note_inner_content, has_content_out, diag));
-        }
-    }
-    *is_ours_out = folder_count >= (*has_content_out ? 2 : 1) || exists(r, dir, "pages/root") ||
-                   exists(r, dir, "raft/identity") || exists(r, dir, "raft/" RESTORE_MARK_NAME);
-    return exists(r, dir, ".") ? vfs_list(r->env.vfs, dir, note_content, has_content_out, diag)
-                               : STATUS_OK;
 }
 
 /* Refuses a directory whose content must not be replaced. */
@@ -238,25 +213,28 @@ static enum status
 check_content(struct restoring *r, struct diag *diag)
 {
     const char *dir = r->options->data_dir;
-    bool has_content, is_ours;
+    struct place place;
     if (restore_stage_is_foreign(&r->env, dir)) {
         diag_fail(diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                   "\"%s\" has files that are not those of a restore", r->stage);
         diag_hint(diag, "Move them elsewhere: the restore needs that folder.");
         return STATUS_INVALID;
     }
-    TRY(find_content(r, &has_content, &is_ours, diag));
-    if (!has_content) {
-        return STATUS_OK;
+    TRY(place_read(r->tool, dir, &place, diag));
+    bool has_content = place.has_files;
+    if (exists(r, dir, ".")) {
+        TRY(vfs_list(r->env.vfs, dir, note_content, &has_content, diag));
     }
-    if (!is_ours) {
+    /* Other programs have folders "wal" or "raft", too. */
+    if (has_content && !(place.has_files ? place.has_proof : place.has_folder)) {
         diag_fail(diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                   "\"%s\" is not empty, and is not a data directory of RustyDB", dir);
         diag_hint(diag, "Name a data directory, an empty folder or a new one.");
         return STATUS_INVALID;
     }
+    TRY(place_check(&place, diag));
     enum restore_state state = restore_mark_read(&r->env, dir);
-    if (r->options->force ||
+    if (!has_content || r->options->force ||
         (state == RESTORE_COMPLETE ? r->options->is_incremental || is_repeated(r)
                                    : state != RESTORE_NONE)) {
         return STATUS_OK;
@@ -387,6 +365,7 @@ restore(struct tool *tool, const struct restore_options *options,
     chain_close(&r.chain);
     master_keys_wipe(&r.masters);
     cipher_delete(r.env.cipher);
+    link_locks_release(&r.link_locks);
     vfs_close(r.lock);
     return status;
 }

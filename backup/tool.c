@@ -5,6 +5,7 @@
 
 #include <errno.h>
 #include <libgen.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -12,6 +13,8 @@
 #define LOCK_PATIENCE_MS                                                                       \
     3000 /* a killed process keeps its lock until its last write has ended */
 #define LOCK_RETRY_MS 20
+#define SCRATCH_MARK_NAME                                                                      \
+    "rustydb-scratch" /* the first entry of the folder, and the last to go */
 
 /* ---- messages and the connection ---- */
 
@@ -185,6 +188,29 @@ scratch_name(struct tool *tool, const char *dir, const char *path)
                         basename(arena_strdup(&tool->arena, path)));
 }
 
+static void
+note_entry(void *has_entry, const char *name)
+{
+    UNUSED(name);
+    *(bool *)has_entry = true;
+}
+
+/* STATUS_CONFLICT: what the folder has was not left by one of these programs. */
+static enum status
+take_scratch(const char *dir, struct diag *diag)
+{
+    char mark[PATH_MAX];
+    bool has_entry = false;
+    snprintf(mark, sizeof(mark), "%s/" SCRATCH_MARK_NAME, dir);
+    TRY(vfs_list(vfs_system(), dir, note_entry, &has_entry, diag));
+    if (has_entry && access(mark, F_OK) != 0) {
+        return STATUS_CONFLICT;
+    }
+    TRY(vfs_make_dir(vfs_system(), mark, diag));
+    TRY(vfs_sync_dir(vfs_system(), dir, diag));
+    return remove_contents(dir, SCRATCH_MARK_NAME, diag);
+}
+
 /* In a folder that all may write, such as /tmp, another user may have laid a link there. */
 enum status
 scratch_open(const char *dir, struct vfs_file **lock_out, struct diag *diag)
@@ -197,7 +223,7 @@ scratch_open(const char *dir, struct vfs_file **lock_out, struct diag *diag)
         status = STATUS_CONFLICT;
     }
     status = status == STATUS_OK ? open_locked(dir, VFS_READ, lock_out, diag) : status;
-    status = status == STATUS_OK ? remove_contents(dir, NULL, diag) : status;
+    status = status == STATUS_OK ? take_scratch(dir, diag) : status;
     if (status != STATUS_OK) {
         diag_fail(diag, status, SQLSTATE_OBJECT_IN_USE,
                   "another program or user has the scratch folder \"%s\"", dir);
@@ -211,7 +237,8 @@ scratch_open(const char *dir, struct vfs_file **lock_out, struct diag *diag)
 void
 scratch_close(const char *dir, struct vfs_file *lock)
 {
-    if (remove_contents(dir, NULL, NULL) != STATUS_OK || rmdir(dir) != 0) {
+    if (remove_contents(dir, SCRATCH_MARK_NAME, NULL) != STATUS_OK ||
+        remove_contents(dir, NULL, NULL) != STATUS_OK || rmdir(dir) != 0) {
         fprintf(stderr, "the scratch folder \"%s\" could not be removed\n", dir);
     }
     vfs_close(lock);

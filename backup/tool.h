@@ -83,7 +83,8 @@ void new_file_close(struct new_file *new); /* removes it unless it was published
 /* ---- a private folder for data that is restored for a moment ---- */
 /* Its name for the file `path`: in `dir`, or with NULL beside the file. */
 const char *scratch_name(struct tool *tool, const char *dir, const char *path);
-/* Makes it, or empties what a killed program has left; it is locked until it is closed. */
+/* Makes it, or empties what a killed program has left, and refuses one with other files. It is
+ * locked until it is closed. */
 MUST_CHECK enum status scratch_open(const char *dir, struct vfs_file **lock_out,
                                     struct diag *diag);
 void scratch_close(const char *dir, struct vfs_file *lock); /* takes lock; removes the folder */

@@ -10,6 +10,7 @@
 #include <stdio.h>
 
 #define FOLDER_PREFIX "rustydb_"
+#define FOLDER_DIGITS 16u /* behind the prefix */
 #define LOCK_NAME "lock"
 #define LOOSE_SUFFIX ".loose"
 
@@ -20,6 +21,19 @@ folder_location(const struct folder_path *folder)
     char *slash = strrchr(location.text, '/');
     slash[slash == location.text ? 1 : 0] = '\0';
     return location;
+}
+
+bool
+folder_link_has(const char *path)
+{
+    for (const char *at = path; (at = strstr(at, "/" FOLDER_PREFIX)) != NULL;) {
+        at += strlen("/" FOLDER_PREFIX);
+        if (strspn(at, "0123456789abcdef") == FOLDER_DIGITS &&
+            strcspn(at, "/") == FOLDER_DIGITS) {
+            return true;
+        }
+    }
+    return false;
 }
 
 enum status

@@ -36,6 +36,8 @@ MUST_CHECK enum status folder_link_read(struct vfs *vfs, const char *dir, const 
  * STATUS_CONFLICT: another holds it. */
 MUST_CHECK enum status folder_lock(struct vfs *vfs, const struct folder_path *folder,
                                    struct vfs_file **lock_out, struct diag *diag);
+/* Is `path` such a folder, or below one? The name decides. */
+bool folder_link_has(const char *path);
 /* The path above the folder. */
 struct folder_path folder_location(const struct folder_path *folder);
 

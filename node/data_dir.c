@@ -1,5 +1,6 @@
 /* data_dir.c: see data_dir.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/data_dir.h"
+#include "base/folder_link.h"
 
 #include <limits.h>
 #include <stdio.h>
@@ -52,5 +53,6 @@ data_dir_folders_have(const char *data_dir, const char *path)
 bool
 data_dir_has(const char *data_dir, const char *path)
 {
-    return lies_in(path, data_dir) || data_dir_folders_have(data_dir, path);
+    return lies_in(path, data_dir) || folder_link_has(path) ||
+           data_dir_folders_have(data_dir, path);
 }

@@ -166,7 +166,8 @@ lock_data(struct node *node, struct diag *diag)
         diag_hint(diag, "Stop it first, or give this instance a home of its own.");
         return status;
     }
-    return status == STATUS_OK ? STATUS_OK : diag_errno(diag, EIO, "lock \"%s\"", path);
+    return status == STATUS_OK ? link_locks_take(node->env.vfs, path, &node->link_locks, diag)
+                               : diag_errno(diag, EIO, "lock \"%s\"", path);
 }
 
 /* For operators and rusty-db-cluster; the lock, not this file, keeps a second server out. */
@@ -533,6 +534,7 @@ node_free(struct node *node)
     tls_close(node->env.tls);
     audit_close(node->audit);
     cipher_delete(node->env.cipher);
+    link_locks_release(&node->link_locks);
     vfs_close(node->data_lock);
     if (node->clients_made) {
         clients_deinit(&node->clients);

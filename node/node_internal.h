@@ -15,6 +15,7 @@
 #include "node/hold.h"
 #include "node/integrity/integrity.h"
 #include "node/lane.h"
+#include "node/link_locks.h"
 #include "node/log_files.h"
 #include "node/metrics/metrics.h"
 #include "node/node.h"
@@ -79,6 +80,7 @@ struct node {
     struct log_files logs;
     struct audit *audit;        /* NULL: off */
     struct vfs_file *data_lock; /* the data directory */
+    struct link_locks link_locks;
     struct cluster_identity identity;
     struct keeper *keeper; /* node/accounting/keeper.h */
     struct cluster *cluster;

@@ -9,6 +9,7 @@
 #include "base/release.h"
 #include "node/backup/restore_install.h"
 #include "node/data_key.h"
+#include "node/link_locks.h"
 #include "storage/page/pages_versions.h"
 
 #include <getopt.h>
@@ -28,6 +29,7 @@ struct conversion {
     struct arena arena;
     struct env env;
     struct vfs_file *lock;
+    struct link_locks link_locks;
     struct pages *pages;
 };
 
@@ -97,6 +99,7 @@ open_pages(struct conversion *run, struct diag *diag)
                            &run->arena, &settings, diag));
     settings.paths_data_dir = run->data_dir;
     TRY(take_directory(run, diag));
+    TRY(link_locks_take(run->env.vfs, run->data_dir, &run->link_locks, diag));
     TRY(restore_install_resume(&run->env, run->data_dir, diag));
     TRY(data_key_open(&run->env, &settings, &run->env.cipher, diag));
     struct pages_options options = {.env = &run->env,
@@ -155,6 +158,7 @@ run_conversion(struct conversion *run)
     }
     pages_close(run->pages);
     cipher_delete(run->env.cipher);
+    link_locks_release(&run->link_locks);
     vfs_close(run->lock);
     arena_deinit(&run->arena);
     return status == STATUS_OK ? EXIT_OK : EXIT_REFUSED;

@@ -89,6 +89,7 @@ remove_old_data(struct env *env, const char *dir, struct diag *diag)
 
 struct stage_content {
     bool has_any, has_ours;
+    bool is_data_dir; /* somebody has restored into the folder itself */
 };
 
 static void
@@ -98,6 +99,7 @@ note_content(void *arg, const char *name)
     content->has_any |= strcmp(name, "lost+found") != 0;
     content->has_ours |= strcmp(name, RESTORE_REQUEST_NAME) == 0 ||
                          strcmp(name, RESTORE_REQUEST_NAME ".new") == 0;
+    content->is_data_dir |= strcmp(name, "raft") == 0;
 }
 
 static struct stage_content
@@ -106,6 +108,7 @@ look_at_stage(struct env *env, const char *data_dir)
     struct stage_content content = {0};
     STATUS_IGNORED(vfs_list(env->vfs, path_in(data_dir, RESTORE_STAGE_DIR).text, note_content,
                             &content, NULL));
+    content.has_ours &= !content.is_data_dir;
     return content;
 }
 

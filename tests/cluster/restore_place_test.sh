@@ -11,8 +11,9 @@ must "$P" "CREATE TABLE t TABLESPACE other AS SELECT 7"
 ok rusty-db-backup --type full --output "$B/full"
 
 say "a folder that the data directory links to is a part of it"
-ln -s "$WORK/fast" "$DATA/meta"
+ln -s "$WORK/fast" "$DATA/coming"
 refused 'inside the data directory' psql -X -p "$P" -c "CREATE TABLESPACE fast LOCATION '$WORK/fast'"
+refused 'inside the data directory' psql -X -p "$P" -c "CREATE TABLESPACE nested LOCATION '$(cat "$DATA"/pages/*.link)'"
 stop_all
 
 say "mount points are no content, and a copy of the result does not own its tablespace"
@@ -24,7 +25,7 @@ ok "${restore[@]}" "$WORK/copy"
 stays "$(cat "$NEW"/pages/*.link)"
 
 say "tablespaces and inputs in the folders that are emptied"
-for location in "$NEW/pages" "$WORK/fast"; do
+for location in "$NEW/pages" "$WORK/fast" "$(cat "$NEW"/pages/*.link)"; do
     refused 'inside the data directory' "${restore[@]}" "$NEW" --force --tablespace-mapping "$VOLUME=$location"
 done
 equal "left in the location" "" "$(ls "$WORK/fast")"
@@ -33,15 +34,46 @@ cp "$B/full" "$WORK/fast/kept"
 refused 'the restore empties' rusty-db-restore --input "$WORK/fast/kept/full" --data-dir "$NEW" --force
 refused 'the restore empties' "${restore[@]}" "$NEW" --force --archive-dir "$NEW/wal/kept"
 
+rm -r "$WORK/fast/kept"
+
+say "other things on a linked volume"
+for entry in wal/master.key pages/root.old temp/full raft/archive/file; do
+    mkdir -p "$(dirname "$NEW/$entry")" && touch "$NEW/$entry"
+    refused "is not RustyDB's" "${restore[@]}" "$NEW" --force
+    rm "$NEW/$entry" || fail "$entry is gone"
+done
+rmdir "$NEW/raft/archive" "$NEW/temp"
+for target in "$WORK/unmounted" "$WORK/fast"; do
+    ln -s "$target" "$NEW/temp"
+    refused 'not a folder of its own' "${restore[@]}" "$NEW" --force
+    rm "$NEW/temp"
+done
+
+say "a data directory with the name of the stage"
+ok "${restore[@]}" "$NEW/restoring"
+refused 'not those of a restore' "${restore[@]}" "$NEW" --force
+
+say "a folder with the name of the scratch folder"
+mkdir "$B/full.scratch" && touch "$B/full.scratch/notes"
+refused 'scratch folder' rusty-db-backup --verify "$B/full"
+stays "$B/full.scratch/notes"
+
 say "folders of other programs with our names"
 for name in raft wal pages; do
     mkdir -p "$WORK/their-$name/$name"
     touch "$WORK/their-$name/$name/file"
     refused 'not a data directory' "${restore[@]}" "$WORK/their-$name" --force
 done
+cp -r "$WORK/their-wal/wal" "$WORK/their-raft"
+refused 'not a data directory' "${restore[@]}" "$WORK/their-raft" --force
+mv "$DATA/wal" "$WORK/log" && ln -s "$WORK/log" "$DATA/wal"
 mkdir "$DATA/restoring"
 cp "$B/full" "$DATA/restoring"
 refused 'not those of a restore' "${restore[@]}" "$DATA" --force
 up_again
 stays "$DATA/restoring/full"
 equal "the table" 7 "$(must "$P" 'TABLE t')"
+
+say "a copy that shares the log of a running server"
+mkdir "$WORK/twin" && cp -a "$DATA/wal" "$WORK/twin"
+refused 'another data directory is using' "${restore[@]}" "$WORK/twin" --force
