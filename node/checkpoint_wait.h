@@ -1,4 +1,4 @@
-/* checkpoint_wait.h: statements that wait for a checkpoint.
+/* checkpoint_wait.h: statements and backups that wait for a checkpoint.
  *
  * Promises: statements that ask at the same time share one checkpoint. So the checkpoint thread
  *           takes it, and a statement only waits, which a cancel or a timeout ends at once.

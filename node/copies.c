@@ -47,6 +47,7 @@ source_open(void *arg, void **source_out, struct checkpoint_position *position_o
     struct pin_info pin;
     uint64_t needs = 0;
     *source_out = NULL;
+    TRY(upkeep_checkpoint(node, diag));
     TRY(upkeep_pin_checkpoint(node, "for another member", &pin, &needs, diag));
     struct source *source = malloc(sizeof(*source));
     ASSERT(source != NULL);

@@ -201,8 +201,8 @@ void upkeep_want_watch(struct node *node); /* overrides_serve() has work */
 void upkeep_want_fill(struct node *node);  /* the log brought an index of a large table */
 /* On this thread, and to its end. A statement uses checkpoint_wait(). */
 MUST_CHECK enum status upkeep_checkpoint(struct node *node, struct diag *diag);
-/* Takes a checkpoint and pins it, for this process. *needs_out: the oldest log entry that it
- * needs besides those behind it; 0: none. */
+/* Pins the newest checkpoint, for this process. *needs_out: the oldest log entry that it needs
+ * besides those behind it; 0: none. */
 MUST_CHECK enum status upkeep_pin_checkpoint(struct node *node, const char *name,
                                              struct pin_info *pin_out, uint64_t *needs_out,
                                              struct diag *diag);

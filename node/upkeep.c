@@ -36,9 +36,11 @@ take_checkpoint(struct node *node, bool is_timed, struct diag *diag)
     atomic_fetch_add(is_timed ? &node->measurements.checkpoints_timed
                               : &node->measurements.checkpoints_requested,
                      1);
+    jobs_note_checkpoint_begin(node);
     rewind_keep_root(node);
     enum status status = store_checkpoint(node->store, &result, diag);
     if (status == STATUS_CANCELLED) {
+        jobs_note_checkpoint_end(node, false, NULL);
         log_info(&node->log, "storage", "a checkpoint was cancelled");
         return status;
     }
@@ -46,7 +48,7 @@ take_checkpoint(struct node *node, bool is_timed, struct diag *diag)
     const char *failure = status == STATUS_OK ? NULL
                           : diag == NULL      ? status_name(status)
                                               : diag->message;
-    jobs_note_checkpoint(node, failure);
+    jobs_note_checkpoint_end(node, true, failure);
     if (status == STATUS_OK) {
         atomic_store(&node->upkeep.log_bytes_in_root, log_bytes);
         log_info(
@@ -75,10 +77,7 @@ upkeep_pin_checkpoint(struct node *node, const char *name, struct pin_info *pin_
                       uint64_t *needs_out, struct diag *diag)
 {
     mutex_lock(&node->upkeep.checkpoint_mu);
-    enum status status = take_checkpoint(node, false, diag);
-    if (status == STATUS_OK) {
-        status = pages_pin(store_pages(node->store), name, false, pin_out, diag);
-    }
+    enum status status = pages_pin(store_pages(node->store), name, false, pin_out, diag);
     *needs_out = store_checkpoint_needs(node->store);
     mutex_unlock(&node->upkeep.checkpoint_mu);
     return status;
@@ -101,22 +100,88 @@ upkeep_want_bootstrap(struct node *node)
     upkeep_call(node, UPKEEP_CHECKPOINT);
 }
 
-/* *is_timed_out: the interval is the reason. */
-static bool
-checkpoint_is_due(struct node *node, int64_t last_ns, bool *is_timed_out)
+enum checkpoint_reason {
+    REASON_NONE,
+    REASON_SNAPSHOT, /* this one and the next wait for a turn */
+    REASON_INTERVAL,
+    REASON_ASKED,    /* a statement has its turn already */
+    REASON_PRESSING, /* the log or the disk would run over, or the last one has failed */
+};
+
+struct checkpoint_times {
+    int64_t last_ns;   /* when the last one ended */
+    int64_t wanted_ns; /* since when the next one waits for a turn; 0: it does not */
+};
+
+static int64_t
+ms_since(struct node *node, int64_t then_ns)
+{
+    return (clock_monotonic_ns(node->env.clock) - then_ns) / 1000000;
+}
+
+/* The node's own. */
+static enum checkpoint_reason
+reason_for_checkpoint(struct node *node, int64_t age_ms)
 {
     uint64_t behind = store_applied_index(node->store) - store_checkpoint_index(node->store);
-    int64_t age_ms = (clock_monotonic_ns(node->env.clock) - last_ns) / 1000000;
     uint64_t bytes =
         atomic_load(&node->upkeep.log_bytes) - atomic_load(&node->upkeep.log_bytes_in_root);
     uint64_t bytes_max = ((uint64_t)node->settings.wal_keep_mb << 20) / 2;
     if (atomic_load(&node->upkeep.checkpoint_failed)) {
-        return age_ms >= CHECKPOINT_RETRY_MS;
+        return age_ms >= CHECKPOINT_RETRY_MS ? REASON_PRESSING : REASON_NONE;
+    }
+    if (behind > CHECKPOINT_ENTRIES_MAX || bytes > bytes_max ||
+        pages_want_checkpoint(store_pages(node->store)) || rewind_lacks_root(node)) {
+        return REASON_PRESSING;
+    }
+    if (named_snapshots_await_checkpoint(node->store)) {
+        return REASON_SNAPSHOT;
     }
     bool changed = behind > 0 || pages_have_changed(store_pages(node->store));
-    *is_timed_out = changed && age_ms >= node->settings.wal_checkpoint_interval_ms;
-    return *is_timed_out || behind > CHECKPOINT_ENTRIES_MAX || bytes > bytes_max ||
-           pages_want_checkpoint(store_pages(node->store)) || rewind_lacks_root(node);
+    return changed && age_ms >= node->settings.wal_checkpoint_interval_ms ? REASON_INTERVAL
+                                                                          : REASON_NONE;
+}
+
+/* For one interval at most: a new snapshot holds vacuum back until its checkpoint. */
+static bool
+waits_for_turn(struct node *node, struct checkpoint_times *times)
+{
+    if (times->wanted_ns == 0) {
+        times->wanted_ns = clock_monotonic_ns(node->env.clock);
+    }
+    return !jobs_checkpoint_has_turn(node) &&
+           ms_since(node, times->wanted_ns) < node->settings.wal_checkpoint_interval_ms;
+}
+
+static void
+checkpoint_if_due(struct node *node, struct checkpoint_times *times)
+{
+    struct upkeep *upkeep = &node->upkeep;
+    enum checkpoint_reason reason = reason_for_checkpoint(node, ms_since(node, times->last_ns));
+    if (checkpoint_waits_begin(&upkeep->checkpoint_waits)) {
+        reason = MAX(reason, REASON_ASKED);
+    }
+    if ((reason == REASON_SNAPSHOT || reason == REASON_INTERVAL) &&
+        waits_for_turn(node, times)) {
+        return;
+    }
+    if (reason != REASON_NONE) {
+        struct diag diag = {0}; /* it is logged, and storage latches what is damage */
+        enum status status = STATUS_OK;
+        if (reason == REASON_SNAPSHOT || reason == REASON_ASKED) {
+            status = jobs_checkpoint(node, reason == REASON_ASKED, &diag);
+        } else {
+            mutex_lock(&upkeep->checkpoint_mu);
+            status = take_checkpoint(node, reason == REASON_INTERVAL, &diag);
+            mutex_unlock(&upkeep->checkpoint_mu);
+        }
+        checkpoint_waits_end(node, status, &diag);
+        if (status != STATUS_CANCELLED) {
+            times->last_ns = clock_monotonic_ns(node->env.clock);
+        }
+    }
+    times->wanted_ns = 0;
+    turn_end_routine(node, ROUTINE_CHECKPOINT);
 }
 
 static bool
@@ -237,7 +302,7 @@ checkpoint_run(void *arg)
 {
     struct node *node = arg;
     struct upkeep *upkeep = &node->upkeep;
-    int64_t last_ns = clock_monotonic_ns(node->env.clock);
+    struct checkpoint_times times = {.last_ns = clock_monotonic_ns(node->env.clock)};
     uint64_t writes = 0;
     while (upkeep_next_turn(node, UPKEEP_CHECKPOINT, turn_by_writes(node, &writes))) {
         rewind_release_roots(node);
@@ -247,25 +312,7 @@ checkpoint_run(void *arg)
             !bootstrap(node, &upkeep->workers[UPKEEP_CHECKPOINT].waiter)) {
             atomic_store(&upkeep->bootstrap_wanted, true); /* at the next turn */
         }
-        bool is_asked = checkpoint_waits_begin(&upkeep->checkpoint_waits), is_timed = false;
-        bool is_due = checkpoint_is_due(node, last_ns, &is_timed);
-        if (is_asked || is_due ||
-            (named_snapshots_await_checkpoint(node->store) &&
-             !atomic_load(&upkeep->checkpoint_failed))) {
-            struct diag diag = {0}; /* it is logged, and storage latches what is damage */
-            enum status status = STATUS_OK;
-            if (is_due) {
-                mutex_lock(&upkeep->checkpoint_mu);
-                status = take_checkpoint(node, is_timed && !is_asked, &diag);
-                mutex_unlock(&upkeep->checkpoint_mu);
-            } else {
-                status = jobs_checkpoint(node, is_asked, &diag);
-            }
-            checkpoint_waits_end(node, status, &diag);
-            if (status != STATUS_CANCELLED) {
-                last_ns = clock_monotonic_ns(node->env.clock);
-            }
-        }
+        checkpoint_if_due(node, &times);
     }
 }
 

@@ -23,6 +23,7 @@
 #define STEP_BYTES (256U << 10) /* are read between two looks at the rate */
 #define BUSY_SLOWDOWN 3
 #define PIECE_BYTES ((size_t)8 << 20)
+#define BUSY_PIECE_BYTES ((size_t)1 << 20) /* commits wait while the reader writes a piece */
 
 struct source {
     struct list link;
@@ -33,6 +34,7 @@ struct source {
     struct pages_export *export; /* while it is pinned */
     int64_t rate_mb;
     uint64_t seen_index; /* applied at the last step */
+    bool gives_way;      /* at that step */
     int64_t due_ns;      /* when the rate allows the next step */
     int64_t expiry_ns;   /* when it is given up */
 };
@@ -218,10 +220,11 @@ describe_root(struct node *node, const struct pin_info *pin, struct backup_head 
 
 static enum status
 open_source(struct node *node, struct source *source, uint64_t since_epoch,
-            struct backup_head *head, struct diag *diag)
+            struct waiter *waiter, struct backup_head *head, struct diag *diag)
 {
     struct pin_info pin;
     uint64_t needs = 0; /* parts of open transactions: the archive has them for a replay */
+    TRY(checkpoint_wait(node, waiter, diag)); /* that one rests while transactions commit */
     TRY(upkeep_pin_checkpoint(node, "for a backup", &pin, &needs, diag));
     source->pin_id = pin.id;
     atomic_store(&source->has_checkpoint, true);
@@ -272,7 +275,7 @@ backup_source_begin(struct node *node, const struct backup_request *request,
     mutex_lock(&node->backup_sources->mu);
     list_push_back(&node->backup_sources->under_way, &source->progress_link);
     mutex_unlock(&node->backup_sources->mu);
-    enum status status = open_source(node, source, base.epoch, head_out, diag);
+    enum status status = open_source(node, source, base.epoch, request->waiter, head_out, diag);
     if (status != STATUS_OK) {
         give_up(node, source, diag->message);
         return status;
@@ -291,11 +294,11 @@ static int64_t
 next_step_ns(struct node *node, struct source *source)
 {
     uint64_t index = store_applied_index(node->store);
-    bool gives_way = source->rate_mb == 0 && index != source->seen_index;
+    source->gives_way = source->rate_mb == 0 && index != source->seen_index;
     int64_t rate_mb =
         source->rate_mb != 0 ? source->rate_mb : node->settings.clustering_checkpoint_rate_mb;
     source->seen_index = index;
-    return STEP_BYTES * NS_PER_S / (rate_mb << 20) * (gives_way ? BUSY_SLOWDOWN : 1);
+    return STEP_BYTES * NS_PER_S / (rate_mb << 20) * (source->gives_way ? BUSY_SLOWDOWN : 1);
 }
 
 /* Time in which the reader was busy counts, up to a tenth of a second. */
@@ -319,7 +322,8 @@ read_piece(struct node *node, struct source *source, struct waiter *waiter, stru
            struct diag *diag)
 {
     unsigned step_pages = STEP_BYTES / (unsigned)node->settings.storage_page_size;
-    while (source->export != NULL && out->size < PIECE_BYTES) {
+    while (source->export != NULL &&
+           out->size < (source->gives_way ? BUSY_PIECE_BYTES : PIECE_BYTES)) {
         size_t before = out->size;
         TRY(wait_for_rate(node, source, waiter, diag));
         TRY(pages_export_read(source->export, step_pages, out, diag));

@@ -9,8 +9,7 @@
 #define ENDED_JOBS_MAX 64U
 #define WORK_SLICE_NS (JOB_SECOND_NS / 2000)
 #define REST_NS_MAX (JOB_SECOND_NS / 50)
-#define RESTS_ON_ONE_NODE 3
-#define RESTS_ON_ALL_NODES 7         /* a snapshot's checkpoint starts on them at once */
+#define RESTS_PER_WORK 3
 #define BUSY_NS (JOB_SECOND_NS / 20) /* after an entry of the log */
 
 void
@@ -29,8 +28,6 @@ rests_per_work(const struct job *job)
 {
     bool rests;
     switch (job->work.kind) {
-    case WORK_CHECKPOINT:
-        return job->origin == JOB_OF_NODE ? RESTS_ON_ALL_NODES : RESTS_ON_ONE_NODE;
     case WORK_VACUUM:
         rests = job->origin != JOB_OF_NODE;
         break;
@@ -40,6 +37,7 @@ rests_per_work(const struct job *job)
     case WORK_BUILD_INDEX: /* writers on a primary may wait for a fill */
         rests = job->origin == JOB_OF_TURN && !node_is_primary(job->node);
         break;
+    case WORK_CHECKPOINT:
     case WORK_REBUILD_INDEX:
     case WORK_BUILD_INDEX_CONCURRENTLY:
     case WORK_MOVE_PAGES:
@@ -48,7 +46,7 @@ rests_per_work(const struct job *job)
     default:
         rests = false;
     }
-    return rests ? RESTS_ON_ONE_NODE : 0;
+    return rests ? RESTS_PER_WORK : 0;
 }
 
 /* While transactions commit, a job takes a share of one processor, in short slices. */

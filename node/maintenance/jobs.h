@@ -22,11 +22,14 @@ void jobs_watch(struct node *node); /* each turn: stops work that nobody asks ab
 void jobs_end_waits(struct node *node);
 /* One turn of auto-vacuum. */
 void jobs_vacuum_where_due(struct node *node, struct waiter *waiter);
+/* For a checkpoint that may wait: turn_take_if_free(), or true if there is little to write. */
+bool jobs_checkpoint_has_turn(struct node *node);
 /* upkeep_checkpoint() as a job, so that it rests while transactions commit. `is_asked`: by a
- * statement; else a new snapshot needs it. The checkpoint thread. */
+ * statement or a backup; else a new snapshot needs it. The checkpoint thread. */
 MUST_CHECK enum status jobs_checkpoint(struct node *node, bool is_asked, struct diag *diag);
-/* For v$scheduled_jobs: a checkpoint has ended. `failure` is NULL after a success. */
-void jobs_note_checkpoint(struct node *node, const char *failure);
+/* For v$scheduled_jobs. `ran` is false after a cancel, and `failure` NULL after a success. */
+void jobs_note_checkpoint_begin(struct node *node);
+void jobs_note_checkpoint_end(struct node *node, bool ran, const char *failure);
 
 /* ---- for REST; these block ---- */
 struct job_order {

@@ -107,9 +107,9 @@ struct job_worker {
     int64_t asked_ns;
 };
 
-enum routine { ROUTINE_VACUUM, ROUTINE_ANALYZE, ROUTINE_CHECKPOINT, ROUTINE_COUNT };
 struct routine_state {
     bool runs;
+    enum job_claim claim;         /* other nodes are told only of CLAIM_HOLDS */
     int64_t last_us;              /* wall clock, when it last ended; 0: never */
     char failure[JOB_TEXT_BYTES]; /* of that run */
 };

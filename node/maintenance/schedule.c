@@ -13,6 +13,7 @@
 #include <stdio.h>
 
 #define VACUUM_TABLES_MAX 16
+#define PRESSING_NEED 2 /* see store_vacuum_need() */
 #define SECOND_US ((int64_t)1000 * 1000)
 #define STORE_AFTER_US (600 * SECOND_US) /* a short-lived node writes no file */
 
@@ -39,9 +40,15 @@ note_end(struct node *node, enum routine routine, bool ran, const char *failure)
 }
 
 void
-jobs_note_checkpoint(struct node *node, const char *failure)
+jobs_note_checkpoint_begin(struct node *node)
 {
-    note_end(node, ROUTINE_CHECKPOINT, true, failure);
+    note_begin(node, ROUTINE_CHECKPOINT);
+}
+
+void
+jobs_note_checkpoint_end(struct node *node, bool ran, const char *failure)
+{
+    note_end(node, ROUTINE_CHECKPOINT, ran, failure);
 }
 
 /* ---- vacuum and checkpoint ---- */
@@ -87,6 +94,14 @@ vacuum_table(struct node *node, struct object_id table, struct waiter *waiter)
     }
 }
 
+/* A vacuum must keep up with the writers, so a table that has become pressing takes no turn. */
+static bool
+takes_turn(struct node *node, struct object_id table)
+{
+    return !work__is_light(node->store, (struct work){.kind = WORK_VACUUM, .table = table}) &&
+           store_vacuum_need(node->store, table) < PRESSING_NEED;
+}
+
 void
 jobs_vacuum_where_due(struct node *node, struct waiter *waiter)
 {
@@ -99,9 +114,28 @@ jobs_vacuum_where_due(struct node *node, struct waiter *waiter)
                                         __ATOMIC_RELAXED)
             : 0);
     unsigned count = store_vacuum_candidates(node->store, tables, VACUUM_TABLES_MAX);
+    bool waits = false;
     for (unsigned i = 0; i < count; i++) {
-        vacuum_table(node, tables[i], waiter);
+        if (!takes_turn(node, tables[i])) {
+            vacuum_table(node, tables[i], waiter);
+        } else if (!waits && turn_take_if_free(node, ROUTINE_VACUUM, waiter)) {
+            vacuum_table(node, tables[i], waiter);
+            turn_end_routine(node, ROUTINE_VACUUM);
+        } else {
+            waits = true;
+        }
     }
+    if (!waits) {
+        turn_end_routine(node, ROUTINE_VACUUM);
+    }
+}
+
+bool
+jobs_checkpoint_has_turn(struct node *node)
+{
+    return work__is_light(node->store, (struct work){.kind = WORK_CHECKPOINT}) ||
+           turn_take_if_free(node, ROUTINE_CHECKPOINT,
+                             &node->upkeep.workers[UPKEEP_CHECKPOINT].waiter);
 }
 
 enum status
@@ -226,7 +260,8 @@ put_routine(struct view_writer *out, const struct node *node, const struct sched
     view_put_text(out, row->name);
     view_put_text(out, node->settings.instance_name);
     view_put_text(out, row->schedule);
-    view_put_text(out, state->runs                                     ? "running"
+    view_put_text(out, state->runs || state->claim == CLAIM_HOLDS      ? "running"
+                       : state->claim == CLAIM_WANTS                   ? "waiting"
                        : failed && strcmp(row->idle, "scheduled") == 0 ? "failed"
                                                                        : row->idle);
     view_put_time(out, state->last_us);

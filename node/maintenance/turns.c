@@ -13,6 +13,9 @@
  * The primary takes no part in that. It WORKS while a job of it gets on with heavy work, and so
  * not while the job waits for a lock: the holder of that lock might be waiting for a replica.
  *
+ * A routine asks twice in the same way, also on the primary, but goes from IDLE to WORKS. It
+ * never WANTS, because its thread does pressing work meanwhile and could not use its place.
+ *
  * Request: u8 kind | u64 position.  Reply: u8 stance.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/maintenance/jobs_internal.h"
@@ -55,7 +58,7 @@ stance_of_wish(const struct node *node)
                : STANCE_WANTS;
 }
 
-/* Under jobs.mu. What a node starts by itself must keep up with writers, and takes no turn. */
+/* Under jobs.mu. A routine counts by its claim, and makes none for pressing work. */
 static bool
 gets_on(const struct job *job)
 {
@@ -64,12 +67,15 @@ gets_on(const struct job *job)
            !atomic_load_explicit(&job->waiter->sleeps, memory_order_relaxed);
 }
 
-/* Under jobs.mu. The strongest claim of this node's jobs. */
+/* Under jobs.mu. The strongest claim of this node's jobs and routines. */
 static enum job_claim
 claim_of_node(struct node *node, bool is_primary)
 {
-    enum job_claim claim =
-        !is_primary && node->jobs->turn_holder_count > 0 ? CLAIM_HOLDS : CLAIM_NONE;
+    bool holds = !is_primary && node->jobs->turn_holder_count > 0;
+    for (unsigned i = 0; i < ROUTINE_COUNT; i++) {
+        holds = holds || node->jobs->routines[i].claim == CLAIM_HOLDS;
+    }
+    enum job_claim claim = holds ? CLAIM_HOLDS : CLAIM_NONE;
     LIST_EACH(it, &node->jobs->all)
     {
         const struct job *job = LIST_ITEM(it, struct job, link);
@@ -134,7 +140,7 @@ read_stance(const struct member_state *member, const struct peer_answer *answer)
 static bool
 is_in_the_way(enum stance other, enum stance own, bool comes_first)
 {
-    if (other >= STANCE_WORKS || own == STANCE_WORKS) {
+    if (other == STANCE_IDLE || other >= STANCE_WORKS || own == STANCE_WORKS) {
         return other >= STANCE_WORKS;
     }
     return other > own || (comes_first && (other == own || other == STANCE_UNSURE));
@@ -173,14 +179,14 @@ is_overdue(struct node *node, unsigned member_no, uint64_t id, enum stance stanc
     return kept_ns > (is_doubtful ? MIN(DOUBT_NS, limit_ns) : limit_ns);
 }
 
-/* NULL: nobody. */
+/* "": nobody. */
 static void
 say_who_is_awaited(struct turn *turn, const char *name)
 {
     char *message = turn->job->parts[0].message;
     mutex_lock(&turn->node->jobs->mu);
     message[0] = '\0';
-    if (name != NULL) {
+    if (name[0] != '\0') {
         snprintf(message, JOB_TEXT_BYTES, "waits for %s", name);
     }
     mutex_unlock(&turn->node->jobs->mu);
@@ -215,38 +221,55 @@ list_members(struct node *node, enum asked asked, struct cluster_state *state_ou
     }
 }
 
-/* False also after a cancel. */
+struct question {
+    enum turn_kind kind;
+    uint64_t position;
+    struct waiter *waiter;
+    enum stance own;
+    enum asked asked;
+};
+
+/* False also after a cancel. awaited_out: the name of a node that is in the way, or "". */
 static bool
-has_right_of_way(struct turn *turn, enum stance own, enum asked asked)
+is_way_free(struct node *node, struct question question, char awaited_out[NODE_NAME_MAX])
 {
-    struct node *node = turn->node;
     struct cluster_state state;
     struct peer_replies replies;
-    uint8_t body[9] = {(uint8_t)turn->kind};
-    put_u64(body + 1, turn->position);
+    uint8_t body[9] = {(uint8_t)question.kind};
+    put_u64(body + 1, question.position);
     const struct peer_call call = {PEER_CALL_TURN, slice_make(body, sizeof(body)), ANSWER_MS,
-                                   waiter_of(turn)};
-    list_members(node, asked, &state);
+                                   question.waiter};
+    awaited_out[0] = '\0';
+    list_members(node, question.asked, &state);
     if (peer_call_all(node, &state, &call, &replies, &(struct diag){0}) != STATUS_OK) {
         return false;
     }
     note_asking(node);
-    const char *awaited = NULL;
     bool is_before_self = true;
     for (unsigned i = 0; i < state.member_count; i++) {
         const struct member_state *member = &state.members[i];
         enum stance stance = read_stance(member, &replies.of[i]);
         is_before_self = is_before_self && !member->self;
         bool comes_first = is_before_self || member->member.id == state.leader_id;
-        if (is_asked(&state, i, asked) && !is_overdue(node, i, member->member.id, stance) &&
-            is_in_the_way(stance, own, comes_first) &&
-            (awaited == NULL || stance == STANCE_WORKS)) {
-            awaited = member->member.name;
+        if (is_asked(&state, i, question.asked) &&
+            !is_overdue(node, i, member->member.id, stance) &&
+            is_in_the_way(stance, question.own, comes_first) &&
+            (awaited_out[0] == '\0' || stance == STANCE_WORKS)) {
+            snprintf(awaited_out, NODE_NAME_MAX, "%s", member->member.name);
         }
     }
     peer_replies_deinit(&replies);
+    return awaited_out[0] == '\0';
+}
+
+static bool
+has_right_of_way(struct turn *turn, enum stance own, enum asked asked)
+{
+    char awaited[NODE_NAME_MAX];
+    const struct question question = {turn->kind, turn->position, waiter_of(turn), own, asked};
+    bool is_free = is_way_free(turn->node, question, awaited);
     say_who_is_awaited(turn, awaited);
-    return awaited == NULL;
+    return is_free;
 }
 
 /* ---- taking and giving back ---- */
@@ -312,7 +335,7 @@ try_to_hold(struct turn *turn)
     UNUSED(make_claim(turn, turn->is_held ? CLAIM_HOLDS : CLAIM_WANTS));
     if (turn->is_held) {
         turn->job->turn = turn;
-        say_who_is_awaited(turn, NULL);
+        say_who_is_awaited(turn, "");
     }
     return turn->is_held;
 }
@@ -361,7 +384,7 @@ turn__give_way(struct turn *turn)
         pauses = !node_is_primary(node) && !has_right_of_way(turn, STANCE_WORKS, ASK_PRIMARY) &&
                  pause_briefly(turn);
     }
-    say_who_is_awaited(turn, NULL);
+    say_who_is_awaited(turn, "");
     turn->asked_ns = clock_monotonic_ns(node->env.clock);
 }
 
@@ -434,4 +457,36 @@ turn_end(struct turn *turn, uint64_t position, const struct diag *failure)
         (struct turn_state){.has_looked = true, .looked_position = position};
     mutex_unlock(&node->jobs->mu);
     *turn = (struct turn){.node = node, .kind = turn->kind};
+}
+
+/* ---- a routine ---- */
+
+static void
+make_routine_claim(struct node *node, enum routine routine, enum job_claim claim)
+{
+    mutex_lock(&node->jobs->mu);
+    node->jobs->routines[routine].claim = claim;
+    mutex_unlock(&node->jobs->mu);
+}
+
+bool
+turn_take_if_free(struct node *node, enum routine routine, struct waiter *waiter)
+{
+    char awaited[NODE_NAME_MAX];
+    struct question question = {
+        .kind = TURN_STATEMENT, .waiter = waiter, .own = STANCE_IDLE, .asked = ASK_ALL};
+    bool wins = knows_who_is_up(node) && is_way_free(node, question, awaited);
+    if (wins) {
+        make_routine_claim(node, routine, CLAIM_HOLDS);
+        question.own = STANCE_WORKS;
+        wins = is_way_free(node, question, awaited);
+    }
+    make_routine_claim(node, routine, wins ? CLAIM_HOLDS : CLAIM_WANTS);
+    return wins;
+}
+
+void
+turn_end_routine(struct node *node, enum routine routine)
+{
+    make_routine_claim(node, routine, CLAIM_NONE);
 }

@@ -1,12 +1,13 @@
 /* turns.h: the nodes take turns at heavy work on their own pages, whichever statement it is of.
  *
  * Promises: of the nodes that reach each other, one replica at a time has a turn. It does not
- *           begin while the primary works, and pauses when the primary begins. The primary
- *           never waits. A node that is down is not waited for, one that is silent for 10 s,
- *           and one that is slow for [maintenance] turn_timeout. Nothing is stored, so a crash
- *           leaves nothing behind.
+ *           begin while the primary works, and pauses when the primary begins. A statement
+ *           never waits on the primary. A node that is down is not waited for, one that is
+ *           silent for 10 s, and one that is slow for [maintenance] turn_timeout. Nothing is
+ *           stored, so a crash leaves nothing behind. What a node starts by itself gets a turn,
+ *           on the primary too, only while no other node has or wants one.
  * Thread:   a `struct turn` belongs to the thread that does the work.
- * See:      turns.c, docs/adr/0080-one-node-at-a-time.md.
+ * See:      turns.c, docs/adr/0080-one-node-at-a-time.md and 0086-routines-take-free-turns.md.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -16,6 +17,7 @@
 
 struct node;
 struct job;
+struct waiter;
 
 enum turn_kind {            /* sent as numbers */
                  TURN_FILL, /* the duties, to which the log brings their work */
@@ -40,3 +42,13 @@ bool turn_try(struct turn *turn);
 /* The duty has done what it can of the work that the log up to `position` has brought. It calls
  * this also if it has wanted no turn. `failure` is NULL after a success. */
 void turn_end(struct turn *turn, uint64_t position, const struct diag *failure);
+
+/* What a node starts by itself. */
+enum routine { ROUTINE_VACUUM, ROUTINE_ANALYZE, ROUTINE_CHECKPOINT, ROUTINE_COUNT };
+
+/* For a routine, on its thread. True: this node has the turn until turn_end_routine(), and is
+ * not asked to pause. False: the routine counts as waiting, but keeps no place in a queue. So
+ * it may do other work before it asks again. It blocks for a second at most. */
+bool turn_take_if_free(struct node *node, enum routine routine, struct waiter *waiter);
+/* The routine gives its turn back, or waits no longer. Fine if it did neither. */
+void turn_end_routine(struct node *node, enum routine routine);

@@ -39,7 +39,6 @@ need_by_old_xids(const struct store *store, const struct body *body)
                : (double)(next - atomic_load(&body->oldest_xid)) / (double)kept;
 }
 
-/* How urgently the table wants a vacuum: above 1 it asks for one. */
 static double
 vacuum_need(struct store *store, struct object_id table, struct csn horizon)
 {
@@ -54,6 +53,12 @@ vacuum_need(struct store *store, struct object_id table, struct csn horizon)
     }
     generation_unpin(generation);
     return need;
+}
+
+double
+store_vacuum_need(struct store *store, struct object_id table)
+{
+    return vacuum_need(store, table, store_horizon(store));
 }
 
 struct candidate {

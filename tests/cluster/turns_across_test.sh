@@ -3,31 +3,14 @@
 # A cursor holds a replica in its work, and a write that hangs holds the primary in its own.
 source "$(dirname "$0")/turns_lib.sh"
 
-# shows OPERATION NODE MESSAGE: of the node's part, while it runs.
-shows() { wait_for 30 is "$primary" "$(newest "$1" "$2" "status, message")" "running|$3"; }
 # cancel PORT SESSION STATEMENT
 cancel() {
     must "$1" "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE state = 'active' AND query LIKE '$3%'" >/dev/null
     answer "$2"
     [[ $GOT == *57014* ]] || fail "the cancelled $3 said $GOT"
 }
-checkpoints() { grep -c 'checkpoint at position' "$DIR/$primary_name/logs/rustydb.log"; }
 # Sends a CHECKPOINT in session 3, which hangs on the primary until release_checkpoint.
-hang_checkpoint() {
-    local task
-    task=$(dirname "$(grep -lx checkpoint "/proc/$(node_pid "$primary_name")"/task/*/comm)")
-    : >"$WORK/writes"
-    strace -qq -o "$WORK/writes" -e trace=pwritev,pwrite64 -e inject=pwritev,pwrite64:delay_enter=100s -p "${task##*/}" &
-    tracer=$!
-    HELPERS+=($!)
-    wait_for 20 grep -q '^TracerPid:.[1-9]' "$task/status"
-    send 3 CHECKPOINT
-    wait_for 30 grep -q pwrite "$WORK/writes"
-}
-release_checkpoint() {
-    kill -9 "$tracer"
-    wait "$tracer" 2>/dev/null
-}
+hang_checkpoint() { hang_next_checkpoint "$primary_name" send 3 CHECKPOINT; }
 
 quietly "$primary" "ALTER SYSTEM SET auto_vacuum = false"
 quietly "$primary" "ALTER SYSTEM SET checkpoint_interval_ms = 600000"
@@ -79,7 +62,7 @@ quietly "$primary" "ALTER SYSTEM RESET turn_timeout"
 say "the replica pauses when the primary begins"
 must "$primary" "UPDATE u SET id = -id"
 hang_checkpoint
-before=$(checkpoints)
+before=$(checkpoints "$primary_name")
 expect 1 COMMIT COMMIT
 shows "VACUUM FULL" "$first_name" "waits for $primary_name"
 
@@ -93,7 +76,7 @@ say "a cancel stops the checkpoint, and the replica goes on"
 cancel "$primary" 3 CHECKPOINT
 release_checkpoint
 wait_for 30 grep -q 'a checkpoint was cancelled' "$DIR/$primary_name/logs/rustydb.log"
-equal "checkpoints that the primary has finished" "$before" "$(checkpoints)"
+equal "checkpoints that the primary has finished" "$before" "$(checkpoints "$primary_name")"
 answer 2
 [[ $GOT == *"$first_name: vacuumed 1 table"*"$second_name: vacuumed 1 table"*VACUUM ]] || fail "VACUUM FULL said $GOT"
 

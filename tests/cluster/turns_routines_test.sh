@@ -1,0 +1,72 @@
+#!/usr/bin/env bash
+# turns_routines_test.sh: auto-vacuum and the checkpoints that a node takes by itself wait for their turns, but not for ever.
+# A cursor holds a replica in its work, and a write that hangs holds a node in its checkpoint.
+source "$(dirname "$0")/turns_lib.sh"
+
+# routine_is PORT JOB STATUS
+routine_is() { wait_for 30 is "$1" "SELECT status FROM v_scheduled_jobs WHERE job_name = '$2'" "$3"; }
+dead() { echo "SELECT n_dead_tup FROM pg_stat_user_tables WHERE relname = '$1'"; }
+has_more_checkpoints() { [ "$(checkpoints "$1")" -gt "$2" ]; }
+fill() { must "$primary" "CREATE TABLE $1 AS SELECT g AS id, repeat(md5(g::text), 28) AS note FROM generate_series(1, 6000) g"; }
+# Holds the first replica in a VACUUM FULL of session 2, until release_first.
+hold_first() {
+    expect 1 "BEGIN READ ONLY\\; DECLARE c CURSOR FOR SELECT id FROM $1\\; FETCH c" BEGIN
+    send 2 "VACUUM FULL $1"
+    wait_for 30 is "$first" "SELECT phase FROM pg_stat_progress_vacuum WHERE relid = '$1'::regclass" "vacuuming heap"
+}
+release_first() {
+    expect 1 COMMIT COMMIT
+    answer 2
+}
+
+quietly "$primary" "ALTER SYSTEM SET auto_vacuum = false"
+quietly "$primary" "ALTER SYSTEM SET checkpoint_interval_ms = 600000"
+for table in held patient pressing; do fill $table; done
+must "$primary" "CREATE TABLE light AS SELECT generate_series(1, 1000) AS id"
+must "$primary" "DELETE FROM held WHERE id % 10 = 0; DELETE FROM patient WHERE id % 4 = 0;
+    DELETE FROM pressing WHERE id % 2 = 0; DELETE FROM light WHERE id % 4 = 0"
+open_session 1 "$first"
+open_session 2 "$primary"
+hold_first held
+
+say "while a replica works, auto-vacuum does only what is light or pressing"
+quietly "$primary" "ALTER SYSTEM SET auto_vacuum = true"
+for port in "$primary" "$second"; do
+    wait_for 30 is "$port" "$(dead light)" 0
+    wait_for 30 is "$port" "$(dead pressing)" 0
+    routine_is "$port" auto_vacuum waiting
+    equal "dead rows that wait" 1500 "$(must "$port" "$(dead patient)")"
+done
+
+say "the checkpoint of a snapshot waits, unless somebody reads the snapshot"
+fill dirty
+before=$(checkpoints "$second_name")
+quietly "$primary" "CREATE SNAPSHOT s"
+routine_is "$primary" checkpoint waiting
+equal "rows of the snapshot" 6000 "$(must "$primary" "SELECT count(*) FROM dirty AS OF SNAPSHOT s")"
+routine_is "$primary" checkpoint scheduled
+routine_is "$second" checkpoint waiting
+equal "checkpoints of the node that waits" "$before" "$(checkpoints "$second_name")"
+
+say "it waits for one interval at most"
+quietly "$primary" "ALTER SYSTEM SET checkpoint_interval_ms = 1000"
+wait_for 30 has_more_checkpoints "$second_name" "$before"
+quietly "$primary" "ALTER SYSTEM SET checkpoint_interval_ms = 600000"
+
+say "auto-vacuum follows when the replica has finished"
+release_first
+for port in "$primary" "$first" "$second"; do
+    wait_for 30 is "$port" "$(dead patient)" 0
+    routine_is "$port" auto_vacuum scheduled
+done
+
+say "a statement waits for the checkpoint that another node takes by itself"
+fill more
+hang_next_checkpoint "$second_name" quietly "$primary" "CREATE SNAPSHOT later"
+routine_is "$second" checkpoint running
+send 2 "VACUUM patient"
+shows VACUUM "$first_name" "waits for $second_name"
+release_checkpoint
+answer 2
+for session in 1 2; do close_session $session; done
+expect_one_hash
