@@ -51,6 +51,7 @@ scan_file(void *arg, const char *name)
         scan->status = STATUS_LIMIT;
     } else if (why.status != STATUS_INVALID || scan->prefix[0] != '\0') {
         fprintf(stderr, "WARNING: \"%s\" is left out: %s\n", path, why.message);
+        listing->last_left_out = arena_strdup(&scan->tool->arena, name);
     }
     backup_reader_close(&reader);
 }

@@ -17,6 +17,7 @@ struct listed_file {
 struct listing {
     struct listed_file *files; /* by name; free() it */
     size_t count;
+    const char *last_left_out; /* the name of the last file with a warning; NULL: none */
 };
 /* Those whose names begin with `prefix`, but for unfinished ones.
  * A head that cannot be read gets a warning.

@@ -192,27 +192,46 @@ seek(struct log_archive *archive, struct cursor *cursor, uint64_t index, uint64_
     return advance(cursor, index, diag);
 }
 
+/* A file without a readable head still has its first position in its name. 0: it has none. */
+static uint64_t
+first_position_in_name(const char *name)
+{
+    const char *dash = name != NULL ? strchr(name, '-') : NULL;
+    return dash != NULL ? strtoull(dash + 1, NULL, 16) : 0;
+}
+
+/* A file with entries behind those that were read; NULL: there is none. */
+static const char *
+find_later_file(const struct log_archive *archive)
+{
+    const struct listing *listing = &archive->listing;
+    for (size_t i = 0; i < listing->count; i++) {
+        const struct backup_head *head = &listing->files[i].head;
+        if (head->position > archive->index && head->lineage.timeline >= archive->timeline) {
+            return listing->files[i].path;
+        }
+    }
+    return first_position_in_name(listing->last_left_out) > archive->index
+               ? tool_join(archive->tool, archive->dir, listing->last_left_out)
+               : NULL;
+}
+
 static enum status
 end_or_gap(const struct log_archive *archive, struct diag *diag)
 {
-    for (size_t i = 0; i < archive->listing.count; i++) {
-        const struct listed_file *file = &archive->listing.files[i];
-        if (file->head.position > archive->index &&
-            file->head.lineage.timeline >= archive->timeline) {
-            diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
-                      "the log in \"%s\" has a gap after position %" PRIu64, archive->dir,
-                      archive->index);
-            diag_detail(diag, "\"%s\" has later entries, but does not continue it.",
-                        file->path);
-            diag_hint(
-                diag,
-                "Bring the missing file back, use a later backup, or stop at the gap with "
-                "--recovery-target-position %" PRIu64 ".",
-                archive->index);
-            return STATUS_NOT_FOUND;
-        }
+    const char *later = find_later_file(archive);
+    if (later == NULL) {
+        return STATUS_AGAIN;
     }
-    return STATUS_AGAIN;
+    diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+              "the log in \"%s\" has a gap after position %" PRIu64, archive->dir,
+              archive->index);
+    diag_detail(diag, "\"%s\" has later entries, but does not continue it.", later);
+    diag_hint(diag,
+              "Bring the missing file back, use a later backup, or stop at the gap with "
+              "--recovery-target-position %" PRIu64 ".",
+              archive->index);
+    return STATUS_NOT_FOUND;
 }
 
 enum status

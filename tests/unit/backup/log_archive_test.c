@@ -12,7 +12,7 @@
 /* A log is written as the digits of its terms. */
 struct file_case {
     uint64_t timeline, first;
-    const char *terms; /* of the entry before the first, then of the file's own */
+    const char *terms; /* of the entry before the first, then of the file's own; "": no head */
 };
 
 static void
@@ -25,14 +25,19 @@ write_file(struct tool *tool, const char *dir, const struct file_case *file)
                                .previous_term = (uint64_t)(file->terms[0] - '0')};
     struct backup_writer writer = {.frame_bytes = 64};
     struct buf entries = BUF_EMPTY;
+    const char *path =
+        arena_printf(&tool->arena, "%s/%s-%s-%p", dir, backup_id_text(CLUSTER_ID).text,
+                     backup_id_text(file->first).text, (const void *)file);
+    assert_int_equal(vfs_open(tool->env.vfs, path, VFS_WRITE | VFS_CREATE, &writer.file, NULL),
+                     STATUS_OK);
+    if (file->terms[0] == '\0') {
+        vfs_close(writer.file);
+        return;
+    }
     for (const char *term = file->terms + 1; *term != '\0'; term++) {
         buf_varint(&entries, (uint64_t)(*term - '0'));
         buf_bytes(&entries, slice_make(term, 1));
     }
-    const char *path = arena_printf(&tool->arena, "%s/%s-%p", dir,
-                                    backup_id_text(CLUSTER_ID).text, (const void *)file);
-    assert_int_equal(vfs_open(tool->env.vfs, path, VFS_WRITE | VFS_CREATE, &writer.file, NULL),
-                     STATUS_OK);
     assert_int_equal(backup_writer_begin(&writer, &head, &(struct backup_key){0}, NULL),
                      STATUS_OK);
     assert_int_equal(backup_writer_write(&writer, buf_slice(&entries), NULL), STATUS_OK);
@@ -71,6 +76,8 @@ next__overlaps_gaps_and_forks__follows_the_newest_timeline(void **state)
     } cases[] = {
         {{{0, 1, "01112"}, {0, 4, "1223"}}, "1223."}, /* they overlap */
         {{{0, 1, "0111"}, {0, 5, "122"}}, "1!"},      /* position 4 is missing */
+        {{{0, 1, "0111"}, {0, 4, ""}}, "1!"},         /* the last file has lost its head */
+        {{{0, 1, "01111"}, {0, 4, ""}}, "11."},       /* another one stands in */
         {{{0, 3, "222"}}, "!"},                       /* not behind this backup */
         {{{0, 1, "011111"}, {1, 5, "177"}}, "1177."}, /* a fork within a file */
         {{{0, 1, "01111111"}, {1, 5, "17"}}, "117."}, /* the lost branch is longer */
