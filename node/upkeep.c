@@ -142,14 +142,15 @@ reason_for_checkpoint(struct node *node, int64_t age_ms)
                                                                           : REASON_NONE;
 }
 
-/* For one interval at most: a new snapshot holds vacuum back until its checkpoint. */
+/* For one interval at most: a new snapshot holds vacuum back until its checkpoint. Not on a
+ * full disk, to which a checkpoint returns the space of what was dropped. */
 static bool
 waits_for_turn(struct node *node, struct checkpoint_times *times)
 {
     if (times->wanted_ns == 0) {
         times->wanted_ns = clock_monotonic_ns(node->env.clock);
     }
-    return !jobs_checkpoint_has_turn(node) &&
+    return !jobs_checkpoint_has_turn(node) && !node->disk_is_low &&
            ms_since(node, times->wanted_ns) < node->settings.wal_checkpoint_interval_ms;
 }
 
@@ -176,11 +177,12 @@ checkpoint_if_due(struct node *node, struct checkpoint_times *times)
             mutex_unlock(&upkeep->checkpoint_mu);
         }
         checkpoint_waits_end(node, status, &diag);
-        if (status != STATUS_CANCELLED) {
-            times->last_ns = clock_monotonic_ns(node->env.clock);
+        if (status != STATUS_CANCELLED) { /* else the node's own wait goes on */
+            *times = (struct checkpoint_times){.last_ns = clock_monotonic_ns(node->env.clock)};
         }
+    } else {
+        times->wanted_ns = 0;
     }
-    times->wanted_ns = 0;
     turn_end_routine(node, ROUTINE_CHECKPOINT);
 }
 

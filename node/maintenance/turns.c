@@ -125,15 +125,19 @@ turns_answer(struct node *node, struct peer_caller caller, struct slice body)
 
 /* ---- asking ---- */
 
+/* Work on a disk that hangs does not end, so that node counts as silent. */
 static enum stance
 read_stance(const struct member_state *member, const struct peer_answer *answer)
 {
     if (member->self || !member->connected) {
         return STANCE_IDLE;
     }
-    return answer->bytes.size == 1 && answer->bytes.data[0] < STANCE_SILENT
-               ? (enum stance)answer->bytes.data[0]
-               : STANCE_SILENT;
+    if (answer->bytes.size != 1 || answer->bytes.data[0] >= STANCE_SILENT) {
+        return STANCE_SILENT;
+    }
+    enum stance stance = (enum stance)answer->bytes.data[0];
+    return stance == STANCE_WORKS && (member->trouble & TROUBLE_LOG) != 0 ? STANCE_SILENT
+                                                                          : stance;
 }
 
 /* `comes_first`: the other node does, if both have the same claim. */
@@ -161,6 +165,16 @@ note_asking(struct node *node)
     mutex_unlock(&jobs->mu);
 }
 
+/* How long another node is waited for. */
+static int64_t
+patience_ns(const struct node *node, enum stance stance)
+{
+    int64_t limit_ns = JOB_SECOND_NS * __atomic_load_n(&node->settings.maintenance_turn_timeout,
+                                                       __ATOMIC_RELAXED);
+    bool is_doubtful = stance == STANCE_SILENT || stance == STANCE_UNSURE;
+    return is_doubtful ? MIN(DOUBT_NS, limit_ns) : limit_ns;
+}
+
 /* Notes the stance. True: the other node has kept it for too long to be waited for. */
 static bool
 is_overdue(struct node *node, unsigned member_no, uint64_t id, enum stance stance)
@@ -173,10 +187,7 @@ is_overdue(struct node *node, unsigned member_no, uint64_t id, enum stance stanc
     }
     int64_t kept_ns = now_ns - rival->since_ns;
     mutex_unlock(&node->jobs->mu);
-    int64_t limit_ns = JOB_SECOND_NS * __atomic_load_n(&node->settings.maintenance_turn_timeout,
-                                                       __ATOMIC_RELAXED);
-    bool is_doubtful = stance == STANCE_SILENT || stance == STANCE_UNSURE;
-    return kept_ns > (is_doubtful ? MIN(DOUBT_NS, limit_ns) : limit_ns);
+    return kept_ns > patience_ns(node, stance);
 }
 
 /* "": nobody. */
@@ -262,11 +273,21 @@ is_way_free(struct node *node, struct question question, char awaited_out[NODE_N
     return awaited_out[0] == '\0';
 }
 
+/* Nobody is unsure about position 0. is_overdue() alone would wait for a lagging node for good,
+ * because each routine of either node changes the stance that it has noted. */
+static uint64_t
+awaited_position(const struct turn *turn)
+{
+    int64_t waited_ns = clock_monotonic_ns(turn->node->env.clock) - turn->wanted_ns;
+    return waited_ns > patience_ns(turn->node, STANCE_UNSURE) ? 0 : turn->position;
+}
+
 static bool
 has_right_of_way(struct turn *turn, enum stance own, enum asked asked)
 {
     char awaited[NODE_NAME_MAX];
-    const struct question question = {turn->kind, turn->position, waiter_of(turn), own, asked};
+    const struct question question = {turn->kind, awaited_position(turn), waiter_of(turn), own,
+                                      asked};
     bool is_free = is_way_free(turn->node, question, awaited);
     say_who_is_awaited(turn, awaited);
     return is_free;
@@ -408,6 +429,7 @@ queue_job(struct turn *turn)
 {
     struct node *node = turn->node;
     turn->position = store_applied_index(node->store);
+    turn->wanted_ns = clock_monotonic_ns(node->env.clock);
     mutex_lock(&node->jobs->mu);
     turn->job =
         job__add(node, JOB_OF_TURN, kinds[turn->kind].operation, kinds[turn->kind].target);

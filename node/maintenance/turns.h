@@ -3,9 +3,10 @@
  * Promises: of the nodes that reach each other, one replica at a time has a turn. It does not
  *           begin while the primary works, and pauses when the primary begins. A statement
  *           never waits on the primary. A node that is down is not waited for, one that is
- *           silent for 10 s, and one that is slow for [maintenance] turn_timeout. Nothing is
- *           stored, so a crash leaves nothing behind. What a node starts by itself gets a turn,
- *           on the primary too, only while no other node has or wants one.
+ *           silent, lags or has a disk that hangs for 10 s, and one that is slow for
+ *           [maintenance] turn_timeout. Nothing is stored, so a crash leaves nothing behind.
+ *           What a node starts by itself gets a turn, on the primary too, only while no other
+ *           node has or wants one.
  * Thread:   a `struct turn` belongs to the thread that does the work.
  * See:      turns.c, docs/adr/0080-one-node-at-a-time.md and 0086-routines-take-free-turns.md.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -32,7 +33,8 @@ struct turn {
     /* private */
     struct job *job; /* queued or running; NULL: no turn is wanted */
     bool is_held;
-    uint64_t position; /* that was applied when the turn was first wanted */
+    int64_t wanted_ns; /* when a duty first wanted the turn */
+    uint64_t position; /* that was applied then */
     int64_t asked_ns;  /* when the holder last asked the primary */
 };
 

@@ -9,7 +9,7 @@ cancel() {
     answer "$2"
     [[ $GOT == *57014* ]] || fail "the cancelled $3 said $GOT"
 }
-# Sends a CHECKPOINT in session 3, which hangs on the primary until release_checkpoint.
+# Sends a CHECKPOINT in session 3, which hangs on the primary until let_go.
 hang_checkpoint() { hang_next_checkpoint "$primary_name" send 3 CHECKPOINT; }
 
 quietly "$primary" "ALTER SYSTEM SET auto_vacuum = false"
@@ -35,7 +35,7 @@ quietly "$primary" CHECKPOINT
 must "$primary" "INSERT INTO light VALUES (1)"
 hang_checkpoint
 expect 2 "VACUUM u" NOTICE
-release_checkpoint
+let_go
 answer 3
 
 say "while one statement works on the first replica, another one waits on the second"
@@ -74,7 +74,7 @@ cancel "$first" 5 CHECKPOINT
 
 say "a cancel stops the checkpoint, and the replica goes on"
 cancel "$primary" 3 CHECKPOINT
-release_checkpoint
+let_go
 wait_for 30 grep -q 'a checkpoint was cancelled' "$DIR/$primary_name/logs/rustydb.log"
 equal "checkpoints that the primary has finished" "$before" "$(checkpoints "$primary_name")"
 answer 2

@@ -15,19 +15,26 @@ newest() { echo "SELECT $3 FROM v_maintenance_jobs WHERE operation = '$1' AND no
 # shows OPERATION NODE MESSAGE: of the node's part, while it runs.
 shows() { wait_for 30 is "$primary" "$(newest "$1" "$2" "status, message")" "running|$3"; }
 checkpoints() { grep -c 'checkpoint at position' "$DIR/$1/logs/rustydb.log"; }
-# hang_next_checkpoint NODE COMMAND...: the command causes it. Its first write hangs until release_checkpoint.
-hang_next_checkpoint() {
-    local task
-    task=$(dirname "$(grep -lx checkpoint "/proc/$(node_pid "$1")"/task/*/comm)")
-    : >"$WORK/writes"
-    strace -qq -o "$WORK/writes" -e trace=pwritev,pwrite64 -e inject=pwritev,pwrite64:delay_enter=100s -p "${task##*/}" &
-    tracer=$!
+# A table whose vacuum, index and checkpoint are not light.
+fill() { must "$primary" "CREATE TABLE $1 AS SELECT g AS id, repeat(md5(g::text), 28) AS note FROM generate_series(1, 6000) g"; }
+
+TRACERS=()
+# hang NODE THREAD CALLS COMMAND...: the command causes one of these system calls in the thread. It hangs until let_go.
+hang() {
+    local task calls=$WORK/calls${#TRACERS[@]}
+    task=$(dirname "$(grep -lx "$2" "/proc/$(node_pid "$1")"/task/*/comm)")
+    : >"$calls"
+    strace -qq -o "$calls" -e trace="$3" -e inject="$3":delay_enter=100s -p "${task##*/}" &
+    TRACERS+=($!)
     HELPERS+=($!)
     wait_for 20 grep -q '^TracerPid:.[1-9]' "$task/status"
-    "${@:2}"
-    wait_for 30 grep -q pwrite "$WORK/writes"
+    "${@:4}"
+    wait_for 30 grep -qE "${3//,/|}" "$calls"
 }
-release_checkpoint() {
-    kill -9 "$tracer"
-    wait "$tracer" 2>/dev/null
+# hang_next_checkpoint NODE COMMAND...: in its first write.
+hang_next_checkpoint() { hang "$1" checkpoint pwritev,pwrite64 "${@:2}"; }
+let_go() {
+    kill -9 "${TRACERS[@]}"
+    wait "${TRACERS[@]}" 2>/dev/null
+    TRACERS=()
 }

@@ -7,7 +7,6 @@ source "$(dirname "$0")/turns_lib.sh"
 routine_is() { wait_for 30 is "$1" "SELECT status FROM v_scheduled_jobs WHERE job_name = '$2'" "$3"; }
 dead() { echo "SELECT n_dead_tup FROM pg_stat_user_tables WHERE relname = '$1'"; }
 has_more_checkpoints() { [ "$(checkpoints "$1")" -gt "$2" ]; }
-fill() { must "$primary" "CREATE TABLE $1 AS SELECT g AS id, repeat(md5(g::text), 28) AS note FROM generate_series(1, 6000) g"; }
 # Holds the first replica in a VACUUM FULL of session 2, until release_first.
 hold_first() {
     expect 1 "BEGIN READ ONLY\\; DECLARE c CURSOR FOR SELECT id FROM $1\\; FETCH c" BEGIN
@@ -66,7 +65,7 @@ hang_next_checkpoint "$second_name" quietly "$primary" "CREATE SNAPSHOT later"
 routine_is "$second" checkpoint running
 send 2 "VACUUM patient"
 shows VACUUM "$first_name" "waits for $second_name"
-release_checkpoint
+let_go
 answer 2
 for session in 1 2; do close_session $session; done
 expect_one_hash

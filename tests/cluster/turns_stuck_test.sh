@@ -1,0 +1,36 @@
+#!/usr/bin/env bash
+# turns_stuck_test.sh: a replica that does not get on keeps no other one from its turn.
+source "$(dirname "$0")/turns_lib.sh"
+
+has_completed() { is "$primary" "$(newest "$1" "$2" status)" completed; }
+
+quietly "$primary" "ALTER SYSTEM SET checkpoint_interval_ms = 600000"
+fill t
+
+say "its disk hangs in a checkpoint that has the turn"
+hang_next_checkpoint "$second_name" quietly "$primary" "CREATE SNAPSHOT s"
+hang "$second_name" log-writer fdatasync must "$primary" "CREATE INDEX ON t (id)"
+wait_for 60 has_completed "BUILD INDEX" "$first_name"
+let_go
+wait_for 30 has_completed "BUILD INDEX" "$second_name"
+
+say "it does not get to a move, while auto-vacuum takes turns"
+moves_beside_vacuum() {
+    must "$primary" "UPDATE hot SET id = -id WHERE id % 4 = 0"
+    sleep 1 # one look of auto-vacuum: with more dead rows it would take no turn
+    has_completed "MOVE PAGES" "$second_name"
+}
+fill hot
+mkdir "$WORK/volume"
+quietly "$primary" "ALTER SYSTEM SET turn_timeout = 3"
+for session in 1 2; do open_session $session "$primary"; done
+hang "$first_name" tablespaces pwritev,pwrite64 send 1 "CREATE TABLESPACE elsewhere LOCATION '$WORK/volume'"
+wait_for 30 is "$primary" "SELECT count(*) FROM pg_tablespace WHERE spcname = 'elsewhere'" 1
+send 2 "ALTER TABLE t SET TABLESPACE elsewhere"
+wait_for 60 moves_beside_vacuum
+let_go
+for session in 1 2; do
+    answer $session
+    close_session $session
+done
+expect_one_hash
