@@ -313,7 +313,7 @@ remove_file(const char *path, const struct stat *about, int kind, struct FTW *pl
     return kind == FTW_F ? remove(path) : 0;
 }
 
-static const char *const volumes[] = {"/wal", "/pages", ""}; /* each may be one */
+static const char *const volumes[] = {"/wal", "/pages", "/raft", ""}; /* each may be one */
 
 static bool
 discard_files(const char *data)

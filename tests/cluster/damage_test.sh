@@ -106,5 +106,7 @@ said=$(cluster resync "$first" --dir "$DIR" -o json) || fail "resync $first"
 [ -d "$WORK/volume/wal" ] || fail "the new data is not where the old was"
 wait_for 30 all_healthy
 expect_one_hash
+cluster local stop "$first" >/dev/null || fail "local stop"
+mv "$WORK/volume/raft" "$WORK/raft" && ln -s "$WORK/raft" "$WORK/volume/raft"
 cluster resync "$first" --force --discard >/dev/null || fail "resync --discard"
 expect_one_hash
