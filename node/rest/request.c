@@ -181,8 +181,15 @@ read_query_string(struct request *request)
                       "this method takes no body", "Give the fields in the query string.");
     }
     request->call.fields = json_object();
-    MHD_get_connection_values(request->connection, MHD_GET_ARGUMENT_KIND, take_argument,
-                              request);
+    int count = MHD_get_connection_values(request->connection, MHD_GET_ARGUMENT_KIND,
+                                          take_argument, request);
+    const char *in_path = rest__path_field(request->call.route);
+    if ((size_t)count != json_object_size(request->call.fields) ||
+        (in_path != NULL && json_object_get(request->call.fields, in_path) != NULL)) {
+        return refuse(request, MHD_HTTP_BAD_REQUEST, SQLSTATE_INVALID_PARAMETER_VALUE,
+                      "a field is given twice, or its name is not UTF-8",
+                      "Give each field once.");
+    }
     return STATUS_OK;
 }
 

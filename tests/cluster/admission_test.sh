@@ -27,4 +27,5 @@ close_session 1
 
 health=http://127.0.0.1:$((P + 1000))/api/v1/health
 [[ $(http "$health?[1-20]") == *429* ]] || fail "twenty requests at once were served"
+[[ $(curl -sm 60 "$health?[1-20]") == *'"code":"NET_RATE_LIMIT_EXCEEDED"'* ]] || fail "no code for the rate"
 equal "another address" 200 "$(http "$health" --interface 127.0.0.9)"

@@ -34,6 +34,9 @@ equal "no statement" '200 []' "$(query '' .data.rows)"
 
 equal "a field beside a body" '400 this method takes no query string' "$(call 'query?dry_run=true' .message -d '{"sql": "SELECT 1"}')"
 equal "a body that would be ignored" '400 this method takes no body' "$(call cluster/nodes/nobody .message -X DELETE -d '{"dry_run": true}')"
+for fields in 'dry_run=true&dry_run=false' 'dry%A0run=true' name=somebody; do
+    equal "a field that would be ignored" '400 Give each field once.' "$(call "cluster/nodes/nobody?$fields" .hint -X DELETE)"
+done
 equal "an unknown field" '400 Its fields are: sql, params' "$(call query '.hint[:27]' -d '{"query": ""}')"
 equal "a backup into the data directory" '400 Name a folder outside of it.' \
     "$(call admin/backup .hint -d "{\"backup_type\": \"full\", \"destination\": \"$DIR/$replica/data/temp\"}")"
@@ -199,3 +202,4 @@ wait_for 30 eval '[ "$(at_primary cluster/failover .code -d "{\"target_node\": \
 kill_node "$(node_names | grep -vx -e "$primary" -e "$replica")"
 api=$(api_of "$primary")
 wait_for 30 says '200 2' cluster/nodes 'map(select(.status == "unhealthy")) | length'
+wait_for 30 says '503 CLU_LEADER_NOT_FOUND' cluster/failover .code -d "{\"target_node\": \"$replica\", \"dry_run\": true}"
