@@ -1,6 +1,7 @@
 /* toml.c: see toml.h. A recursive-descent reader over one cursor; no value nests.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/toml.h"
+#include "base/byte_order_mark.h"
 #include "base/errors.h"
 
 #include <ctype.h>
@@ -284,7 +285,7 @@ toml_parse(struct slice text, struct arena *arena, struct toml_document *documen
            struct diag *diag)
 {
     memset(document_out, 0, sizeof(*document_out));
-    struct cursor c = {.at = (const char *)text.data,
+    struct cursor c = {.at = (const char *)text.data + byte_order_mark_size(text),
                        .end = (const char *)text.data + text.size,
                        .line = 1,
                        .arena = arena,

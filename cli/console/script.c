@@ -3,6 +3,7 @@
  * A file is read while it runs, so a dump of any size needs only the memory of its longest
  * statement or row.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/byte_order_mark.h"
 #include "base/macros.h"
 #include "base/slice.h"
 #include "cli/console/console_internal.h"
@@ -14,7 +15,6 @@
 #include <string.h>
 
 #define READ_BYTES_MIN ((size_t)64 << 10)
-#define BYTE_ORDER_MARK "\xef\xbb\xbf" /* some editors begin a file with it */
 
 struct script {
     FILE *file;       /* NULL: the script is a text */
@@ -201,9 +201,8 @@ bool
 console_run_file(struct console *console, FILE *file, const char *path)
 {
     struct script script = {.file = file, .name = path, .rest = "", .line_no = 1};
-    if (read_more(&script) &&
-        strncmp(script.rest, BYTE_ORDER_MARK, strlen(BYTE_ORDER_MARK)) == 0) {
-        script.rest += strlen(BYTE_ORDER_MARK);
+    if (read_more(&script)) {
+        script.rest += byte_order_mark_size(slice_from_text(script.rest));
     }
     bool good = run(console, &script);
     console->has_unreadable_file |= script.is_unreadable;

@@ -18,10 +18,11 @@ toml_parse__every_kind__reads_value_and_line(void **state)
     struct toml_document document;
     struct diag diag;
     arena_init(&arena);
-    assert_int_equal(parse("# head\n[a]\nx = \"q\\\"t\" # why\ny = 26_2\nz=true\n[b.c]\n"
-                           "l = [\"m\",\n \"n\", ]\r\n",
-                           &arena, &document, &diag),
-                     STATUS_OK);
+    assert_int_equal(
+        parse("\xef\xbb\xbf# head\n[a]\nx = \"q\\\"t\" # why\ny = 26_2\nz=true\n[b.c]\n"
+              "l = [\"m\",\n \"n\", ]\r\n",
+              &arena, &document, &diag),
+        STATUS_OK);
     assert_int_equal(document.count, 4);
     assert_string_equal(document.values[0].string, "q\"t");
     assert_int_equal(document.values[1].integer, 262);
