@@ -34,9 +34,11 @@ static const struct section {
                     " FROM pg_constraint c WHERE conrelid = $1::oid AND NOT EXISTS (SELECT"
                     " FROM pg_constraint WHERE oid = c.conparentid AND conrelid = c.conrelid)"
                     " ORDER BY 1"},
-    {"Referenced by", "SELECT pg_catalog.format('%s %I %s', conrelid::regclass, conname, "
-                      "pg_get_constraintdef(oid))"
-                      " FROM pg_constraint WHERE confrelid = $1::oid ORDER BY 1"},
+    {"Referenced by",
+     "SELECT pg_catalog.format('%s %I %s', conrelid::regclass, conname, "
+     "pg_get_constraintdef(oid))"
+     " FROM pg_constraint c WHERE confrelid = $1::oid AND NOT EXISTS (SELECT"
+     " FROM pg_constraint WHERE oid = c.conparentid AND confrelid = c.confrelid) ORDER BY 1"},
     {"Partition key",
      "SELECT pg_get_partkeydef(oid) FROM pg_class WHERE oid = $1::oid AND relkind = 'p'"},
     {"Partitions",
@@ -55,7 +57,8 @@ static const struct section {
                    "IN ('v', 'm') AND oid >= 16384"},
 };
 
-/* The rows of `query` for a pattern with * and ?. Double quotes in the pattern are ignored. */
+/* The rows of `query` for a pattern with * and ?. Double quotes in the pattern are ignored, but
+ * two together stand for one. */
 static PGresult *
 query_by_pattern(struct console *console, const char *query, const char *pattern)
 {
@@ -64,7 +67,9 @@ query_by_pattern(struct console *console, const char *query, const char *pattern
         if (strchr("%_\\", *at) != NULL) {
             buf_u8(&like, '\\');
         }
-        if (*at != '"') {
+        if (at[0] == '"' && at[1] == '"') {
+            buf_u8(&like, (uint8_t)*at++);
+        } else if (*at != '"') {
             buf_u8(&like, *at == '*' ? '%' : *at == '?' ? '_' : (uint8_t)*at);
         }
     }

@@ -49,6 +49,8 @@ says 0 'key: +LIST \(n\).*Partitions: +part DEFAULT.*of: +parted DEFAULT.*few US
     "$(printf '\\%s\n' 'd parted' 'd+ part' 'd a_view' d+ di+ dp dT db)"
 must "$P" "CREATE INDEX of_parts ON parted (n)"
 says 0 'of_parts \| partitioned index \| postgres \| parted' '\di of_parts'
+must "$P" 'CREATE TABLE "a""b" (n int PRIMARY KEY); ALTER TABLE parted ADD CONSTRAINT up FOREIGN KEY (n) REFERENCES "a""b"'
+equal "a key of partitions" 1 "$(cli -c '\d "a""b"' | grep -c 'up FOREIGN KEY')"
 says 0 'rolled back, because no COMMIT' 'BEGIN; DELETE FROM part'
 equal "a byte order mark" 1 "$(printf '\xef\xbb\xbfSELECT 1' | cli -t -o csv)"
 says 0 'v\$cluster_nodes \| view.*node_name +\| text' $'\\dv v$cl*nodes\n\\d v$cluster_nodes'
