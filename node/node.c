@@ -327,6 +327,8 @@ open_engine(struct node *node, struct diag *diag)
         .env = &node->env,
         .cluster_name = node->settings.clustering_cluster_name,
         .node_name = node->settings.instance_name,
+        .data_dir = node->settings.paths_data_dir,
+        .max_standbys = CLUSTER_MEMBERS_MAX - 1,
         .origin = node->identity.id,
         .reserved_connections = (unsigned)node->settings.server_superuser_reserved_connections,
         .max_connections = (unsigned)node->settings.server_max_connections};

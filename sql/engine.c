@@ -20,7 +20,9 @@
 static enum status
 settings_rows(struct sql_context *cx, struct view_rows *rows)
 {
-    settings_view(session__settings(cx->session), rows);
+    bool reads_all;
+    TRY(session__reads_all_settings(cx, &reads_all));
+    settings_view(session__settings(cx->session), reads_all, rows);
     return STATUS_OK;
 }
 

@@ -24,9 +24,9 @@ struct sql_options {
     const struct sql_host *host;
     void *host_arg;
     struct env *env;
-    const char *cluster_name, *node_name;
-    uint64_t origin;                                /* the Raft id of this node */
-    unsigned max_connections, reserved_connections; /* to be shown */
+    const char *cluster_name, *node_name, *data_dir;
+    uint64_t origin;                                              /* the Raft id of this node */
+    unsigned max_connections, reserved_connections, max_standbys; /* to be shown */
 };
 
 MUST_CHECK enum status sql_engine_open(const struct sql_options *options,

@@ -15,7 +15,7 @@ ANY_NUMBER = {"concat": 1, "concat_ws": 2, "format": 1}
 HEAD = """# Functions, operators, casts and aggregates
 
 Everything that RustyDB computes, made from `sql/func/*.def`. Names, types and results are PostgreSQL 15's; a name that
-is not here is an error (42883).
+is not here is an error: 42883, or 0A000 for text search and for PostgreSQL's functions of administration.
 """
 
 

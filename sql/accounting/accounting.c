@@ -72,8 +72,8 @@ accounting_read(struct accounting *accounting, enum book book, enum accounting_s
 }
 
 /* Of all nodes. */
-static struct tally
-read_table(struct accounting *accounting, struct object_id table)
+struct tally
+accounting_read_table(struct accounting *accounting, struct object_id table)
 {
     struct shared_book *shared = &accounting->books[BOOK_RELATIONS];
     struct tally_set sum = {.layout = &usage_layout};
@@ -101,7 +101,7 @@ accounting_note_vacuum(struct accounting *accounting, struct object_id table, bo
     note.values[is_automatic ? USAGE_LAST_AUTOVACUUM_US : USAGE_LAST_VACUUM_US] =
         (uint64_t)clock_wall_us(accounting->clock);
     note.values[USAGE_INSERTED_AT_VACUUM] =
-        read_table(accounting, table).values[USAGE_INSERTED];
+        accounting_read_table(accounting, table).values[USAGE_INSERTED];
     tally_book_merge(accounting_book(accounting, BOOK_RELATIONS), &note);
 }
 
@@ -109,7 +109,7 @@ void
 accounting_note_analyze(struct accounting *accounting, struct object_id table,
                         bool is_automatic)
 {
-    struct tally total = read_table(accounting, table), note = {.key = table.v};
+    struct tally total = accounting_read_table(accounting, table), note = {.key = table.v};
     note.values[is_automatic ? USAGE_AUTOANALYZES : USAGE_ANALYZES] = 1;
     note.values[is_automatic ? USAGE_LAST_AUTOANALYZE_US : USAGE_LAST_ANALYZE_US] =
         (uint64_t)clock_wall_us(accounting->clock);
@@ -131,7 +131,7 @@ analyze_state_of(const struct tally *table)
 struct analyze_state
 accounting_analyze_state(struct accounting *accounting, struct object_id table)
 {
-    struct tally total = read_table(accounting, table);
+    struct tally total = accounting_read_table(accounting, table);
     return analyze_state_of(&total);
 }
 

@@ -53,6 +53,8 @@ enum accounting_scope { ACCOUNTING_OF_NODE, ACCOUNTING_OF_CLUSTER };
 /* The caller clears the set. */
 struct tally_set accounting_read(struct accounting *accounting, enum book book,
                                  enum accounting_scope scope);
+/* Of the cluster. */
+struct tally accounting_read_table(struct accounting *accounting, struct object_id table);
 int64_t accounting_reset_us(struct accounting *accounting, enum book book); /* 0: never */
 
 void accounting_reset(struct accounting *accounting, enum book book);

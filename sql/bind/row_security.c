@@ -166,7 +166,9 @@ row_security_applies(struct sql_context *cx, uint32_t role, const struct table_d
                      bool *applies_out)
 {
     TRY(policies_apply(cx, role, table, applies_out));
-    if (!*applies_out || strcmp(cx->session_hooks->setting(cx, "row_security"), "on") == 0) {
+    const char *allowed = "on";
+    TRY(*applies_out ? cx->session_hooks->setting(cx, "row_security", &allowed) : STATUS_OK);
+    if (strcmp(allowed, "on") == 0) {
         return STATUS_OK;
     }
     access_deny(cx, "query would be affected by row-level security policy for table \"%s\"",

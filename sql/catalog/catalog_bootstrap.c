@@ -58,7 +58,6 @@ add_role(struct sql_context *cx, uint32_t id, const char *name, bool is_superuse
 enum status
 catalog__add_predefined_roles(struct sql_context *cx, unsigned *changed_io)
 {
-    enum { MONITOR = 3373 };
     static const struct {
         uint32_t id;
         const char *name;
@@ -69,10 +68,10 @@ catalog__add_predefined_roles(struct sql_context *cx, unsigned *changed_io)
         {ROLE_WRITE_ALL_DATA_OID, "pg_write_all_data", 0},
         {ROLE_SIGNAL_BACKEND_OID, "pg_signal_backend", 0},
         {ROLE_CHECKPOINT_OID, "pg_checkpoint", 0},
-        {MONITOR, "pg_monitor", 0},
-        {3374, "pg_read_all_settings", MONITOR},
-        {ROLE_READ_ALL_STATS_OID, "pg_read_all_stats", MONITOR},
-        {3377, "pg_stat_scan_tables", MONITOR},
+        {ROLE_MONITOR_OID, "pg_monitor", 0},
+        {ROLE_READ_ALL_SETTINGS_OID, "pg_read_all_settings", ROLE_MONITOR_OID},
+        {ROLE_READ_ALL_STATS_OID, "pg_read_all_stats", ROLE_MONITOR_OID},
+        {3377, "pg_stat_scan_tables", ROLE_MONITOR_OID},
         /* No statement reaches the server's files or programs, but dumps may name these. */
         {4569, "pg_read_server_files", 0},
         {4570, "pg_write_server_files", 0},

@@ -7,6 +7,8 @@
 
 #include "sql/catalog/catalog.h"
 
+#define ROLE_MONITOR_OID 3373u
+#define ROLE_READ_ALL_SETTINGS_OID 3374u
 #define ROLE_READ_ALL_STATS_OID 3375u
 #define ROLE_SIGNAL_BACKEND_OID 4200u
 #define ROLE_CHECKPOINT_OID 4544u

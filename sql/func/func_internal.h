@@ -263,3 +263,6 @@ bool func__can_coerce(const struct type *from, const struct type *to);
 #undef CAST
 #undef CAST_STABLE
 #undef CAST_NO_FUNC
+
+/* What to do instead of calling "pg_switch_wal()" or its like; NULL: it is no such function. */
+const char *func__administration_hint(const char *signature);

@@ -56,7 +56,7 @@ struct func_session_hooks {
     int64_t (*now_us)(struct sql_context *cx);
     uint64_t (*session_no)(struct sql_context *cx); /* pg_backend_pid() */
     /* current_setting(): borrowed until the statement ends; NULL: unknown. */
-    const char *(*setting)(struct sql_context *cx, const char *name);
+    enum status (*setting)(struct sql_context *cx, const char *name, const char **value_out);
     /* `value` NULL: back to the default. */
     enum status (*set_setting)(struct sql_context *cx, const char *name, const char *value,
                                bool is_local);
@@ -69,6 +69,11 @@ struct func_session_hooks {
                              bool *found_out);
     /* pg_blocking_pids(): as sql_list_locks(). */
     void (*list_locks)(struct sql_engine *engine, struct buf *locks_out);
+    /* An enum usage_counter of the relation, with what the other nodes have told last. */
+    uint64_t (*table_count)(struct sql_context *cx, uint32_t relation, unsigned counter);
+    /* pg_ls_tmpdir(): as temp_files_list(); 42501 without pg_monitor. */
+    enum status (*list_temp_files)(struct sql_context *cx, uint32_t tablespace,
+                                   struct buf *files_out);
     /* pg_sleep(): without the lane, until a cancel (57014). */
     enum status (*sleep)(struct sql_context *cx, int64_t duration_ns);
     /* *done_out: the lock was taken, or released. */

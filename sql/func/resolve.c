@@ -687,19 +687,27 @@ report_func(const char *name, const struct type *const *args, unsigned arg_count
     }
     struct buf types = BUF_EMPTY;
     list_types(args, arg_count, &types);
-    int size = (int)MIN(types.size, 300U);
-    const char *text = types.data != NULL ? (const char *)types.data : "";
+    char signature[408];
+    snprintf(signature, sizeof(signature), "%.100s(%.*s)", name, (int)MIN(types.size, 300U),
+             types.data != NULL ? (const char *)types.data : "");
+    buf_deinit(&types);
+    const char *instead = ambiguous ? NULL : func__administration_hint(signature);
+    if (instead != NULL) {
+        (void)diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                        "function %s is not supported", signature);
+        diag_hint(diag, "%s", instead);
+        return STATUS_UNSUPPORTED;
+    }
     if (ambiguous) {
         (void)diag_fail(diag, STATUS_INVALID, SQLSTATE_AMBIGUOUS_FUNCTION,
-                        "function %.100s(%.*s) is not unique", name, size, text);
+                        "function %s is not unique", signature);
         diag_hint(diag, "Could not choose a best candidate function. You might need to add "
                         "explicit type casts.");
     } else {
         (void)diag_fail(diag, STATUS_INVALID, SQLSTATE_UNDEFINED_FUNCTION,
-                        "function %.100s(%.*s) does not exist", name, size, text);
+                        "function %s does not exist", signature);
         diag_hint(diag, FUNC_MISSING_HINT);
     }
-    buf_deinit(&types);
     return STATUS_INVALID;
 }
 

@@ -357,6 +357,8 @@ static const struct set_func set_funcs[] = {
     SET_FUNC_OF(3423, "pg_partition_tree", RECORD, partition_tree, TYPE_REGCLASS, 4,
                 {"relid", TYPE_REGCLASS}, {"parentrelid", TYPE_REGCLASS}, {"isleaf", TYPE_BOOL},
                 {"level", TYPE_INT4}),
+    SET_FUNC_OF(5030, "pg_ls_tmpdir", RECORD, list_temp_files, TYPE_OID, 3, {"name", TYPE_TEXT},
+                {"size", TYPE_INT8}, {"modification", TYPE_TIMESTAMPTZ}),
     SET_FUNC_OF(1689, "aclexplode", RECORD, acl_explode, TYPE_TEXT_ARRAY, 4,
                 {"grantor", TYPE_OID}, {"grantee", TYPE_OID}, {"privilege_type", TYPE_TEXT},
                 {"is_grantable", TYPE_BOOL}),

@@ -38,8 +38,9 @@ version(FUNC_PARAMETERS)
 {
     UNUSED(args);
     const struct func_session_hooks *hooks = hooks_of(call);
-    const char *number =
-        hooks->setting != NULL ? hooks->setting(call->cx, "server_version") : NULL;
+    const char *number = NULL;
+    TRY(hooks->setting != NULL ? hooks->setting(call->cx, "server_version", &number)
+                               : STATUS_OK);
     /* Clients look for "PostgreSQL " and a number: /^PostgreSQL (.*?)( |$)/ of Knex. */
     const char *text =
         arena_printf(call->arena, "PostgreSQL %s", number != NULL ? number : "15.0");
@@ -288,7 +289,8 @@ setting_of(struct func_call *call, struct slice name, bool missing_ok, struct va
         return func__unsupported(call, "current_setting()");
     }
     const char *text = arena_strndup(call->arena, name.data, name.size);
-    const char *value = hooks->setting(call->cx, text);
+    const char *value;
+    TRY(hooks->setting(call->cx, text, &value));
     out->is_null = value == NULL;
     if (value == NULL && !missing_ok) {
         return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,

@@ -88,10 +88,28 @@ is_set_by_routine(const struct sql_context *cx, const char *name)
            strcasecmp(name, setting_table[SETTING_SEARCH_PATH].name) == 0;
 }
 
-const char *
-session__setting_in_force(struct sql_context *cx, const char *name)
+enum status
+session__reads_all_settings(struct sql_context *cx, bool *may_out)
 {
-    return is_set_by_routine(cx, name) ? *cx->search_path : sql_setting(cx->session, name);
+    return access_is_member(cx, sql_role(cx), MEMBERSHIP_INHERITED, ROLE_READ_ALL_SETTINGS_OID,
+                            may_out);
+}
+
+enum status
+session__read_setting(struct sql_context *cx, const char *name, const char **value_out)
+{
+    bool may = true;
+    *value_out = NULL;
+    TRY(settings_is_restricted(name) ? session__reads_all_settings(cx, &may) : STATUS_OK);
+    if (!may) {
+        return access_deny(
+            cx,
+            "must be superuser or have privileges of pg_read_all_settings to examine \"%s\"",
+            name);
+    }
+    *value_out =
+        is_set_by_routine(cx, name) ? *cx->search_path : sql_setting(cx->session, name);
+    return STATUS_OK;
 }
 
 enum status

@@ -67,10 +67,6 @@ MUST_CHECK enum status routine__give(struct routine_call *call, const struct val
 /* Adds a line to the CONTEXT of an error, and forgets a position in the routine's text. */
 void routine__add_context(struct diag *diag, const char *format, ...) PRINTF_LIKE(2, 3);
 
-/* ---- identity.c ---- */
-/* As sql_setting(), but a routine with SET search_path gets that path. */
-const char *session__setting_in_force(struct sql_context *cx, const char *name);
-
 /* ---- routine_query.c ---- */
 /* One statement that is running. Other statements of the routine may run between its batches.
  */

@@ -7,6 +7,7 @@
 #include "sql/func/func_session.h"
 #include "sql/session/audited.h"
 #include "sql/session/large_objects.h"
+#include "sql/session/monitored.h"
 #include "sql/session/routine.h"
 #include "sql/session/session_internal.h"
 #include "sql/types/zone.h"
@@ -116,6 +117,8 @@ sql_session_open(struct sql_engine *engine, const struct sql_session_options *op
                               ? "15.0"
                               : host->server_version(engine->options.host_arg),
         .cluster_name = engine->options.cluster_name,
+        .data_dir = engine->options.data_dir,
+        .max_standbys = engine->options.max_standbys,
         .max_connections = engine->options.max_connections,
         .port = options->server.port,
         .reserved_connections = engine->options.reserved_connections,
@@ -483,12 +486,14 @@ session__hooks(void)
         .large_object = large_objects__call,
         .now_us = hook_now_us,
         .session_no = hook_session_no,
-        .setting = session__setting_in_force,
+        .setting = session__read_setting,
         .set_setting = hook_set_setting,
         .in_recovery = session__in_recovery,
         .interrupt = hook_interrupt,
         .audit = audited_call,
         .list_locks = sql_list_locks,
+        .table_count = monitored_table_count,
+        .list_temp_files = monitored_temp_files,
         .sleep = hook_sleep,
         .advisory = advisory_run,
         .end = hook_end,

@@ -307,6 +307,12 @@ bool session__guards_setting(const char *name);
 /* 40001 if the current role has lost an attribute or a membership since the snapshot. */
 MUST_CHECK enum status session__check_role_stands(struct sql_context *cx);
 bool session__is_superuser_setting(const char *name);
+/* Has the current role the privileges of pg_read_all_settings? Needs a snapshot. */
+MUST_CHECK enum status session__reads_all_settings(struct sql_context *cx, bool *may_out);
+/* As sql_setting(), but a routine with SET search_path gets that path, and a restricted setting
+ * needs session__reads_all_settings(). */
+MUST_CHECK enum status session__read_setting(struct sql_context *cx, const char *name,
+                                             const char **value_out);
 /* At the login: what ALTER ROLE .. SET has stored becomes the defaults. */
 MUST_CHECK enum status session__apply_role_settings(struct sql_session *session);
 /* settings_set() with the checks of privileges. `value` NULL: the default. */

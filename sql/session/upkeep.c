@@ -20,7 +20,7 @@ struct task {
 
 struct analyzing {
     struct sql_session *session;
-    bool verbose;
+    bool verbose, skips_locked;
     struct maintenance *maintenance;
     bool commits; /* after each table, so that one at a time is locked */
 };
@@ -37,14 +37,40 @@ report(const struct analyzing *a, const struct table_def *table, uint64_t pages,
                     counts->rows);
 }
 
+/* With `skips_locked`, a table that another transaction has locked gets a warning. */
+static enum status
+lock_or_skip(struct sql_session *session, struct object_id id, bool skips_locked,
+             const char *verb, bool *is_locked_out)
+{
+    struct sql_context *cx = &session->cx;
+    const struct table_def *table;
+    enum status status = table_lock(cx->txn, id, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE,
+                                    skips_locked ? LOCK_NOWAIT : LOCK_WAIT, cx->diag);
+    *is_locked_out = status == STATUS_OK;
+    if (*is_locked_out || !skips_locked ||
+        strcmp(cx->diag->sqlstate, SQLSTATE_LOCK_NOT_AVAILABLE) != 0) {
+        return status;
+    }
+    diag_clear(cx->diag);
+    TRY(maintenance_table(cx, id, &table));
+    if (table != NULL) {
+        session__notice(session, session->sink, "WARNING", SQLSTATE_LOCK_NOT_AVAILABLE,
+                        "skipping %s of \"%s\" --- lock not available", verb, table->name);
+    }
+    return STATUS_OK;
+}
+
 static enum status
 analyze_table(const struct analyzing *a, const struct task *task)
 {
     struct sql_context *cx = &a->session->cx;
     const struct table_def *table;
     struct sample_counts counts;
-    TRY(table_lock(cx->txn, task->table, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE, LOCK_WAIT,
-                   cx->diag));
+    bool is_locked;
+    TRY(lock_or_skip(a->session, task->table, a->skips_locked, "analyze", &is_locked));
+    if (!is_locked) {
+        return STATUS_OK;
+    }
     TRY(session__refresh_latest(a->session, cx->diag));
     TRY(maintenance_table(cx, task->table, &table));
     if (table == NULL) {
@@ -234,6 +260,26 @@ free_tasks(struct buf *tasks)
     buf_deinit(tasks);
 }
 
+/* VACUUM (SKIP_LOCKED): takes the tasks out whose tables cannot be locked at once. */
+static enum status
+drop_locked_tasks(struct sql_session *session, struct buf *tasks)
+{
+    for (unsigned i = 0; i < task_count(tasks);) {
+        const struct task task = task_at(tasks, i);
+        bool is_locked;
+        TRY(lock_or_skip(session, task.table, true, "vacuum", &is_locked));
+        if (is_locked) {
+            i++;
+        } else {
+            uint8_t *at = tasks->data + i * sizeof(task);
+            tasks->size -= sizeof(task);
+            memmove(at, at + sizeof(task), tasks->size - i * sizeof(task));
+            free(task.columns);
+        }
+    }
+    return STATUS_OK;
+}
+
 static enum status
 analyze_tables(const struct analyzing *a, const struct buf *tasks)
 {
@@ -252,7 +298,7 @@ analyze_tables(const struct analyzing *a, const struct buf *tasks)
 }
 
 /* ---- options ---- */
-/* Of VACUUM and ANALYZE: which values ask for what is done anyway; others are refused. */
+/* Of VACUUM: which values ask for what is done anyway; others are refused. */
 enum meaning {
     TAKEN,     /* true or false: the same is done */
     TRUE_ONLY, /* what is always done */
@@ -289,18 +335,19 @@ check_meaning(struct sql_context *cx, const struct ast_option *option, enum mean
 }
 
 struct vacuum_options {
-    bool analyze, full, verbose;
+    bool analyze, full, verbose, skips_locked;
 };
 
 /* NULL: the option is none of these, or not one of this statement. */
 static bool *
 flag_of(struct vacuum_options *options, const char *name, bool is_vacuum)
 {
-    return strcmp(name, "verbose") == 0   ? &options->verbose
-           : !is_vacuum                   ? NULL
-           : strcmp(name, "analyze") == 0 ? &options->analyze
-           : strcmp(name, "full") == 0    ? &options->full
-                                          : NULL;
+    return strcmp(name, "verbose") == 0       ? &options->verbose
+           : strcmp(name, "skip_locked") == 0 ? &options->skips_locked
+           : !is_vacuum                       ? NULL
+           : strcmp(name, "analyze") == 0     ? &options->analyze
+           : strcmp(name, "full") == 0        ? &options->full
+                                              : NULL;
 }
 
 static enum status
@@ -310,14 +357,12 @@ check_options(struct sql_context *cx, const struct ast_vacuum *vacuum, bool is_v
     static const struct {
         const char *name;
         enum meaning meaning;
-        bool of_analyze;
     } known[] = {
-        {"skip_locked", FALSE_ONLY, true},
-        {"freeze", TAKEN, false},                /* no version needs it later */
-        {"disable_page_skipping", TAKEN, false}, /* no page is skipped */
-        {"index_cleanup", TRUE_ONLY, false},     /* done as far as there are dead rows */
-        {"process_toast", TAKEN, false},         /* there are no such tables */
-        {"truncate", FALSE_ONLY, false},         /* free pages stay the table's */
+        {"freeze", TAKEN},                /* no version needs it later */
+        {"disable_page_skipping", TAKEN}, /* no page is skipped */
+        {"index_cleanup", TRUE_ONLY},     /* done as far as there are dead rows */
+        {"process_toast", TAKEN},         /* there are no such tables */
+        {"truncate", FALSE_ONLY},         /* free pages stay the table's */
     };
     const char *statement = is_vacuum ? "VACUUM" : "ANALYZE";
     *options_out = (struct vacuum_options){0};
@@ -325,11 +370,10 @@ check_options(struct sql_context *cx, const struct ast_vacuum *vacuum, bool is_v
         const struct ast_option *option = &vacuum->options.items[i];
         bool *flag = flag_of(options_out, option->name, is_vacuum);
         unsigned k = 0;
-        while (k < ARRAY_SIZE(known) && (strcmp(known[k].name, option->name) != 0 ||
-                                         !(is_vacuum || known[k].of_analyze))) {
+        while (k < ARRAY_SIZE(known) && strcmp(known[k].name, option->name) != 0) {
             k++;
         }
-        if (k < ARRAY_SIZE(known)) {
+        if (is_vacuum && k < ARRAY_SIZE(known)) {
             TRY(check_meaning(cx, option, known[k].meaning, statement));
         } else if (flag != NULL) {
             TRY(option_bool(cx, option, flag));
@@ -338,6 +382,10 @@ check_options(struct sql_context *cx, const struct ast_vacuum *vacuum, bool is_v
         } else {
             return option_unknown(cx, option, statement);
         }
+    }
+    if (options_out->full && options_out->skips_locked) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "VACUUM option \"skip_locked\" is not supported with FULL");
     }
     for (unsigned i = 0; is_vacuum && !options_out->analyze && i < vacuum->table_count; i++) {
         if (vacuum->tables[i].columns.count > 0) {
@@ -390,6 +438,7 @@ vacuum_tables(struct maintenance *m, const struct ast_vacuum *vacuum, struct buf
     struct vacuum_options options;
     TRY(check_options(&session->cx, vacuum, true, &options));
     TRY(collect_tables(session, vacuum, "vacuum", session->sink, tasks));
+    TRY(options.skips_locked ? drop_locked_tasks(session, tasks) : STATUS_OK);
     TRY(options.verbose ? announce_tables(session, tasks) : STATUS_OK);
     m->verbose = options.verbose;
     TRY(maintenance_begin(m, operations[options.full][options.analyze],
@@ -407,7 +456,7 @@ vacuum_tables(struct maintenance *m, const struct ast_vacuum *vacuum, struct buf
     }
     TRY(maintenance_commit(m)); /* the statement's own snapshot would hold dead rows back */
     TRY(maintenance_on_each_node(m));
-    const struct analyzing a = {session, options.verbose, m, true};
+    const struct analyzing a = {session, options.verbose, options.skips_locked, m, true};
     return options.analyze ? analyze_tables(&a, tasks) : STATUS_OK;
 }
 
@@ -437,7 +486,8 @@ analyze_and_await(struct maintenance *m, const struct ast_vacuum *analyze, struc
     struct vacuum_options options;
     TRY(check_options(&session->cx, analyze, false, &options));
     TRY(collect_tables(session, analyze, "analyze", session->sink, tasks));
-    const struct analyzing a = {session, options.verbose, m, maintenance_is_alone(session)};
+    const struct analyzing a = {session, options.verbose, options.skips_locked, m,
+                                maintenance_is_alone(session)};
     const char *target = target_of(session->cx.arena, analyze);
     const struct work await = {.kind = WORK_AWAIT_STATISTICS};
     bool awaits = false;

@@ -214,19 +214,21 @@ statement__show(struct sql_session *session, struct run *run, struct sql_sink *s
     UNUSED(result);
     const struct ast_show *show = &run->compiled->ast->show;
     struct text_rows rows;
-    if (strcmp(show->name, "all") == 0 ||
+    const char *value;
+    bool is_all = strcmp(show->name, "all") == 0, is_first = false, reads_all = false;
+    if (is_all || settings_is_restricted(show->name) ||
         strcmp(show->name, setting_table[SETTING_MAINTENANCE_MODE].name) == 0) {
-        bool is_first;
         TRY(session__begin_lookup(session, &is_first));
         TRY(session__read_maintenance(session, session->cx.diag));
-        session__end_lookup(session, is_first);
+        TRY(session__reads_all_settings(&session->cx, &reads_all));
     }
-    if (strcmp(show->name, "all") == 0) {
+    TRY(session__read_setting(&session->cx, show->name, &value));
+    session__end_lookup(session, is_first);
+    if (is_all) {
         static const char *const names[] = {"name", "setting", "description"};
         text_rows__init(&rows, sink, &session->cx, names, 3);
-        return settings_each(session__settings(session), show_one, &rows);
+        return settings_each(session__settings(session), reads_all, show_one, &rows);
     }
-    const char *value = session__setting_in_force(&session->cx, show->name);
     if (value == NULL) {
         return diag_fail(session->cx.diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
                          "unrecognized configuration parameter \"%s\"", show->name);

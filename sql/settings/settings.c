@@ -129,6 +129,10 @@ value_of(const struct settings *settings, size_t slot)
         return facts->server_version;
     case SETTING_CLUSTER_NAME:
         return facts->cluster_name;
+    case SETTING_DATA_DIRECTORY:
+        return facts->data_dir != NULL ? facts->data_dir : "";
+    case SETTING_MAX_WAL_SENDERS:
+        return settings->max_standbys;
     case SETTING_IS_SUPERUSER:
         return current_role(settings).flags[ROLE_SUPERUSER] ? "on" : "off";
     case SETTING_MAX_CONNECTIONS:
@@ -281,6 +285,8 @@ settings_init(struct settings *settings, const struct settings_facts *facts)
               setting_table[SETTING_MAX_CONNECTIONS].value);
     show_fact(settings->reserved_connections, facts->reserved_connections,
               setting_table[SETTING_SUPERUSER_RESERVED_CONNECTIONS].value);
+    show_fact(settings->max_standbys, facts->max_standbys,
+              setting_table[SETTING_MAX_WAL_SENDERS].value);
     show_fact(settings->port, facts->port, setting_table[SETTING_PORT].value);
     settings->style.zones = facts->zones;
     settings->slot_capacity = SETTING_COUNT;
@@ -333,14 +339,21 @@ push_undo(struct settings *settings, size_t slot, bool is_local)
                               .value = memory_strdup_anyway(settings->slots[slot].value)};
 }
 
-/* A setting that keeps its value: taken when it asks for what is there already. */
+bool
+settings_is_restricted(const char *name)
+{
+    return strcasecmp(name, setting_table[SETTING_DATA_DIRECTORY].name) == 0;
+}
+
+/* A setting that keeps its value: taken when it asks for what is there already, unless that
+ * would confirm a guess. */
 static enum status
 keep_shown(const struct settings *settings, size_t slot, const char *value, struct diag *diag)
 {
     const struct setting *setting = row_of(slot);
     bool is_back = value == NULL && setting->context != 'i';
-    if (is_back ||
-        (value != NULL && setting_means_same(setting, value_of(settings, slot), value))) {
+    if (is_back || (value != NULL && !settings_is_restricted(setting->name) &&
+                    setting_means_same(setting, value_of(settings, slot), value))) {
         return STATUS_OK;
     }
     if (setting->context != 'i') {
@@ -499,10 +512,14 @@ settings_commit(struct settings *settings)
 }
 
 enum status
-settings_each(const struct settings *settings, settings_each_fn each, void *arg)
+settings_each(const struct settings *settings, bool with_restricted, settings_each_fn each,
+              void *arg)
 {
     for (size_t i = 0; i < SETTING_COUNT; i++) {
-        TRY(each(arg, setting_table[i].name, value_of(settings, i), setting_table[i].about));
+        if (with_restricted || !settings_is_restricted(setting_table[i].name)) {
+            TRY(each(arg, setting_table[i].name, value_of(settings, i),
+                     setting_table[i].about));
+        }
     }
     return STATUS_OK;
 }
@@ -536,11 +553,14 @@ view_value(struct arena *arena, const struct settings *settings, enum setting_id
 }
 
 void
-settings_view(const struct settings *settings, struct view_rows *rows)
+settings_view(const struct settings *settings, bool with_restricted, struct view_rows *rows)
 {
     static const char *const types[] = {"bool", "integer", "real", "string", "enum"};
     for (unsigned i = 0; i < SETTING_COUNT; i++) {
         const struct setting *setting = &setting_table[i];
+        if (!with_restricted && settings_is_restricted(setting->name)) {
+            continue;
+        }
         const struct setting_slot *slot = &settings->slots[i];
         bool is_number = setting->type == SETTING_INT || setting->type == SETTING_REAL;
         struct value *v = view_rows_add(rows);

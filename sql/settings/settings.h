@@ -31,8 +31,9 @@ struct setting_undo {
 
 /* What the settings that are only shown are taken from; texts are borrowed. */
 struct settings_facts {
-    const char *server_version, *cluster_name;
-    int64_t max_connections, reserved_connections, port; /* 0: the setting's default */
+    const char *server_version, *cluster_name, *data_dir;
+    /* 0: the setting's default */
+    int64_t max_connections, reserved_connections, max_standbys, port;
     bool has_tls;
     struct zones *zones;
 };
@@ -58,7 +59,8 @@ struct settings {
     struct settings_facts facts;
     struct settings_now now;
     bool in_maintenance; /* maintenance_mode is read_only, as the session last read it */
-    char max_connections[24], reserved_connections[24], port[24]; /* facts as texts */
+    /* facts as texts */
+    char max_connections[24], reserved_connections[24], max_standbys[24], port[24];
     struct setting_undo *undo;
     size_t undo_count, undo_capacity;
     /* Counts changes of what the meaning of a statement's text depends on: search_path and the
@@ -104,11 +106,13 @@ void settings_reset_all(struct settings *settings, bool in_transaction);
 size_t settings_mark(const struct settings *settings);
 void settings_rollback(struct settings *settings, size_t mark);
 void settings_commit(struct settings *settings);
+/* Only members of pg_read_all_settings may see its value. */
+bool settings_is_restricted(const char *name);
 /* Calls `each` for all, by name. */
 typedef enum status (*settings_each_fn)(void *arg, const char *name, const char *value,
                                         const char *about);
-MUST_CHECK enum status settings_each(const struct settings *settings, settings_each_fn each,
-                                     void *arg);
+MUST_CHECK enum status settings_each(const struct settings *settings, bool with_restricted,
+                                     settings_each_fn each, void *arg);
 /* Calls `each` for those that settings_set_startup() brought. */
 void settings_each_startup(const struct settings *settings,
                            void (*each)(void *arg, const char *name, const char *value),
@@ -116,4 +120,5 @@ void settings_each_startup(const struct settings *settings,
 /* Name as it is written in the table ("TimeZone"); NULL: unknown. */
 const char *settings_name(const struct settings *settings, const char *name);
 /* Rows of pg_settings. */
-void settings_view(const struct settings *settings, struct view_rows *rows);
+void settings_view(const struct settings *settings, bool with_restricted,
+                   struct view_rows *rows);

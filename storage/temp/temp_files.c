@@ -62,6 +62,35 @@ temp_files_init(struct temp_files *files, const struct env *env, const char *dat
     return leftovers.status;
 }
 
+struct temp_listing {
+    const struct temp_files *files;
+    struct buf *listed;
+};
+
+/* A file that has gone meanwhile is left out. */
+static void
+list_file(void *arg, const char *name)
+{
+    const struct temp_listing *listing = arg;
+    struct temp_listed listed = {.no = strtoull(name, NULL, 10)};
+    struct vfs_file *file;
+    char path[PATH_BYTES];
+    path_of(listing->files, listed.no, path);
+    if (vfs_open(listing->files->vfs, path, VFS_READ, &file, NULL) == STATUS_OK) {
+        if (vfs_size(file, &listed.bytes, NULL) == STATUS_OK) {
+            buf_append(listing->listed, &listed, sizeof(listed));
+        }
+        vfs_close(file);
+    }
+}
+
+enum status
+temp_files_list(const struct temp_files *files, struct buf *listed_out, struct diag *diag)
+{
+    struct temp_listing listing = {files, listed_out};
+    return vfs_list(files->vfs, files->dir, list_file, &listing, diag);
+}
+
 /* ---- files ---- */
 
 /* What would be damage in a file that keeps data passes here. */

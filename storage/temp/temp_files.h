@@ -40,6 +40,13 @@ MUST_CHECK enum status temp_files_init(struct temp_files *files, const struct en
                                        const char *data_dir, const _Atomic(bool) *disk_is_low,
                                        struct diag *diag);
 
+struct temp_listed {
+    uint64_t no, bytes; /* the number is the file's name */
+};
+/* Appends a struct temp_listed for each file that there is now. */
+MUST_CHECK enum status temp_files_list(const struct temp_files *files, struct buf *listed_out,
+                                       struct diag *diag);
+
 /* An empty file with one user. `use` is borrowed; NULL: it counts for nobody. */
 MUST_CHECK enum status temp_file_open(struct temp_files *files, struct temp_use *use,
                                       struct temp_file **file_out, struct diag *diag);

@@ -1,0 +1,76 @@
+/* monitor_func.c: pg_stat_get_last_vacuum_time() and its like, and pg_ls_tmpdir().
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/func_session.h"
+#include "sql/func/set_internal.h"
+#include "sql/host.h"
+#include "storage/temp/temp_files.h"
+#include "storage/txn/usage.h"
+
+#include <inttypes.h>
+
+static enum status
+counted_time(struct func_call *call, uint32_t relation, enum usage_counter counter,
+             struct value *out)
+{
+    if (call->cx->session == NULL) {
+        return func__unsupported(call, "to ask for statistics");
+    }
+    int64_t at_us = (int64_t)call->cx->session_hooks->table_count(call->cx, relation, counter);
+    *out = (struct value){.is_null = at_us == 0, .i64 = at_us - EPOCH_2000_US};
+    return STATUS_OK;
+}
+
+DEFINE_ROWS(last_vacuum_time, 1)
+{
+    return counted_time(call, v[0].u32, USAGE_LAST_VACUUM_US, out);
+}
+
+DEFINE_ROWS(last_autovacuum_time, 1)
+{
+    return counted_time(call, v[0].u32, USAGE_LAST_AUTOVACUUM_US, out);
+}
+
+DEFINE_ROWS(last_analyze_time, 1)
+{
+    return counted_time(call, v[0].u32, USAGE_LAST_ANALYZE_US, out);
+}
+
+DEFINE_ROWS(last_autoanalyze_time, 1)
+{
+    return counted_time(call, v[0].u32, USAGE_LAST_AUTOANALYZE_US, out);
+}
+
+/* The call's state is the slice of the files that are still to be given. */
+static enum status
+start_temp_files(struct set_func_call *call)
+{
+    struct sql_context *cx = call->call.cx;
+    struct buf files = BUF_EMPTY;
+    if (cx->session == NULL) {
+        return func__unsupported(&call->call, "pg_ls_tmpdir()");
+    }
+    enum status status = cx->session_hooks->list_temp_files(cx, call->args[0].u32, &files);
+    struct slice *rest = call->state = arena_new(call->call.state_arena, struct slice);
+    *rest = arena_copy(call->call.state_arena, buf_slice(&files));
+    buf_deinit(&files);
+    return status;
+}
+
+/* The time of a file's last change is not known. */
+enum status
+list_temp_files(SET_PARAMETERS)
+{
+    TRY(call->state == NULL ? start_temp_files(call) : STATUS_OK);
+    struct slice *rest = call->state;
+    struct temp_listed file;
+    (void)vector_nulls(&result[2], BATCH_ROWS_MAX, call->call.arena);
+    for (*count_out = 0; *count_out < BATCH_ROWS_MAX && rest->size > 0; ++*count_out) {
+        memcpy(&file, rest->data, sizeof(file));
+        *rest = slice_make(rest->data + sizeof(file), rest->size - sizeof(file));
+        const char *name = arena_printf(call->call.arena, "%" PRIu64, file.no);
+        vector_set(&result[0], *count_out, &(struct value){.bytes = slice_from_text(name)});
+        vector_set(&result[1], *count_out, &(struct value){.i64 = (int64_t)file.bytes});
+        vector_set(&result[2], *count_out, &(struct value){.is_null = true});
+    }
+    return STATUS_OK;
+}
