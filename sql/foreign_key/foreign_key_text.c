@@ -2,18 +2,12 @@
  * their texts when an action fails.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/foreign_key/foreign_key_internal.h"
+#include "sql/types/identifier.h"
 
 static void
 append_quoted(const char *name, struct buf *out)
 {
-    buf_u8(out, '"');
-    for (const char *p = name; *p != 0; p++) {
-        if (*p == '"') {
-            buf_u8(out, '"');
-        }
-        buf_u8(out, (uint8_t)*p);
-    }
-    buf_u8(out, '"');
+    identifier_quote_always(slice_from_text(name), out);
 }
 
 static void

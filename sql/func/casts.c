@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/func_internal.h"
 #include "sql/func/value_text.h"
+#include "sql/types/identifier.h"
 #include "sql/types/name_list.h"
 #include <math.h>
 
@@ -288,10 +289,9 @@ static struct slice
 quote_both_names(struct arena *arena, struct slice text, const uint8_t *dot)
 {
     struct buf quoted = BUF_EMPTY;
-    func__quote_identifier(slice_make(text.data, (size_t)(dot - text.data)), &quoted);
+    identifier_quote(slice_make(text.data, (size_t)(dot - text.data)), &quoted);
     buf_u8(&quoted, '.');
-    func__quote_identifier(slice_make(dot + 1, (size_t)(text.data + text.size - dot - 1)),
-                           &quoted);
+    identifier_quote(slice_make(dot + 1, (size_t)(text.data + text.size - dot - 1)), &quoted);
     struct slice copy = arena_copy(arena, buf_slice(&quoted));
     buf_deinit(&quoted);
     return copy;

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/func_internal.h"
 #include "sql/func/value_text.h"
+#include "sql/types/identifier.h"
 
 enum status
 func__append_value(struct func_call *call, const struct vector *arg, unsigned row,
@@ -110,214 +111,17 @@ concat_ws_any(FUNC_PARAMETERS)
 
 /* ---- quoting ---- */
 
-/* Keywords that PostgreSQL quotes: all but the unreserved ones. Sorted. */
-static const char *const keywords[] = {"all",
-                                       "analyse",
-                                       "analyze",
-                                       "and",
-                                       "any",
-                                       "array",
-                                       "as",
-                                       "asc",
-                                       "asymmetric",
-                                       "authorization",
-                                       "between",
-                                       "bigint",
-                                       "binary",
-                                       "bit",
-                                       "boolean",
-                                       "both",
-                                       "case",
-                                       "cast",
-                                       "char",
-                                       "character",
-                                       "check",
-                                       "coalesce",
-                                       "collate",
-                                       "collation",
-                                       "column",
-                                       "concurrently",
-                                       "constraint",
-                                       "create",
-                                       "cross",
-                                       "current_catalog",
-                                       "current_date",
-                                       "current_role",
-                                       "current_schema",
-                                       "current_time",
-                                       "current_timestamp",
-                                       "current_user",
-                                       "dec",
-                                       "decimal",
-                                       "default",
-                                       "deferrable",
-                                       "desc",
-                                       "distinct",
-                                       "do",
-                                       "else",
-                                       "end",
-                                       "except",
-                                       "exists",
-                                       "extract",
-                                       "false",
-                                       "fetch",
-                                       "float",
-                                       "for",
-                                       "foreign",
-                                       "freeze",
-                                       "from",
-                                       "full",
-                                       "grant",
-                                       "greatest",
-                                       "group",
-                                       "grouping",
-                                       "having",
-                                       "ilike",
-                                       "in",
-                                       "initially",
-                                       "inner",
-                                       "inout",
-                                       "int",
-                                       "integer",
-                                       "intersect",
-                                       "interval",
-                                       "into",
-                                       "is",
-                                       "isnull",
-                                       "join",
-                                       "lateral",
-                                       "leading",
-                                       "least",
-                                       "left",
-                                       "like",
-                                       "limit",
-                                       "localtime",
-                                       "localtimestamp",
-                                       "national",
-                                       "natural",
-                                       "nchar",
-                                       "none",
-                                       "normalize",
-                                       "not",
-                                       "notnull",
-                                       "null",
-                                       "nullif",
-                                       "numeric",
-                                       "offset",
-                                       "on",
-                                       "only",
-                                       "or",
-                                       "order",
-                                       "out",
-                                       "outer",
-                                       "overlaps",
-                                       "overlay",
-                                       "placing",
-                                       "position",
-                                       "precision",
-                                       "primary",
-                                       "real",
-                                       "references",
-                                       "returning",
-                                       "right",
-                                       "row",
-                                       "select",
-                                       "session_user",
-                                       "setof",
-                                       "similar",
-                                       "smallint",
-                                       "some",
-                                       "substring",
-                                       "symmetric",
-                                       "table",
-                                       "tablesample",
-                                       "then",
-                                       "time",
-                                       "timestamp",
-                                       "to",
-                                       "trailing",
-                                       "treat",
-                                       "trim",
-                                       "true",
-                                       "union",
-                                       "unique",
-                                       "user",
-                                       "using",
-                                       "values",
-                                       "varchar",
-                                       "variadic",
-                                       "verbose",
-                                       "when",
-                                       "where",
-                                       "window",
-                                       "with",
-                                       "xmlattributes",
-                                       "xmlconcat",
-                                       "xmlelement",
-                                       "xmlexists",
-                                       "xmlforest",
-                                       "xmlnamespaces",
-                                       "xmlparse",
-                                       "xmlpi",
-                                       "xmlroot",
-                                       "xmlserialize",
-                                       "xmltable"};
-
-static bool
-is_keyword(struct slice name)
-{
-    for (unsigned i = 0; i < ARRAY_SIZE(keywords); i++) {
-        if (slice_equal(name, slice_from_text(keywords[i]))) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool
-is_plain_identifier(struct slice name)
-{
-    if (name.size == 0 || (name.data[0] >= '0' && name.data[0] <= '9')) {
-        return false;
-    }
-    for (size_t i = 0; i < name.size; i++) {
-        uint8_t c = name.data[i];
-        if (!((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_')) {
-            return false;
-        }
-    }
-    return !is_keyword(name);
-}
-
-static void
-append_doubled(struct slice text, uint8_t quote, bool backslash, struct buf *out)
-{
-    for (size_t i = 0; i < text.size; i++) {
-        if (text.data[i] == quote || (backslash && text.data[i] == '\\')) {
-            buf_append(out, text.data + i, 1);
-        }
-        buf_append(out, text.data + i, 1);
-    }
-}
-
-void
-func__quote_identifier(struct slice name, struct buf *out)
-{
-    if (is_plain_identifier(name)) {
-        buf_append(out, name.data, name.size);
-        return;
-    }
-    buf_append(out, "\"", 1);
-    append_doubled(name, '"', false, out);
-    buf_append(out, "\"", 1);
-}
-
 void
 func_quote_literal(struct slice text, struct buf *out)
 {
     bool escapes = text.size > 0 && memchr(text.data, '\\', text.size) != NULL;
     buf_append_text(out, escapes ? "E'" : "'");
-    append_doubled(text, '\'', true, out);
+    for (size_t i = 0; i < text.size; i++) {
+        if (text.data[i] == '\'' || text.data[i] == '\\') {
+            buf_append(out, text.data + i, 1);
+        }
+        buf_append(out, text.data + i, 1);
+    }
     buf_append(out, "'", 1);
 }
 
@@ -333,7 +137,7 @@ quoted(struct func_call *call, struct slice text, quote_fn quote)
 }
 DEFINE_ROWS(quote_ident, 1)
 {
-    out->bytes = quoted(call, v[0].bytes, func__quote_identifier);
+    out->bytes = quoted(call, v[0].bytes, identifier_quote);
     return STATUS_OK;
 }
 DEFINE_ROWS(quote_literal, 1)
@@ -439,7 +243,7 @@ format_one(struct func_call *call, const struct format_spec *spec, const struct 
         status = diag_fail(call->diag, STATUS_INVALID, SQLSTATE_NULL_VALUE_NOT_ALLOWED,
                            "null values cannot be formatted as an SQL identifier");
     } else if (spec->kind == 'I') {
-        func__quote_identifier(buf_slice(&raw), &shown);
+        identifier_quote(buf_slice(&raw), &shown);
     } else if (is_null) {
         buf_append_text(&shown, "NULL");
     } else {

@@ -226,8 +226,6 @@ void func__md5(struct slice bytes, uint8_t digest[16]);
 /* Appends a value's text as concat() shows it: like its output function. */
 MUST_CHECK enum status func__append_value(struct func_call *call, const struct vector *arg,
                                           unsigned row, struct buf *out);
-/* Appends an identifier, quoted if it must be; a literal, quoted. */
-void func__quote_identifier(struct slice name, struct buf *out);
 
 /* Three-way comparison of doubles as PostgreSQL orders them: NaN above all, equal to itself. */
 static inline int

@@ -6,6 +6,7 @@
 #include "sql/func/proc_name.h"
 #include "sql/func/user_function.h"
 #include "sql/func/value_text.h"
+#include "sql/types/identifier.h"
 #include "sql/types/name_list.h"
 
 /* Describes any function or aggregate of pg_proc in the form of a user's function.
@@ -46,7 +47,7 @@ append_parameters(struct sql_context *cx, const struct user_function *proc,
                              : proc->kind == ROUTINE_PROCEDURE ? "IN "
                                                                : "");
         if (one->name[0] != '\0') {
-            func__quote_identifier(slice_from_text(one->name), out);
+            identifier_quote(slice_from_text(one->name), out);
             buf_append_text(out, " ");
         }
         TRY(proc_type_show(cx, one->type, out));
@@ -128,9 +129,9 @@ append_definition(struct sql_context *cx, const struct user_function *proc, stru
     }
     bool is_procedure = proc->kind == ROUTINE_PROCEDURE;
     buf_printf(out, "CREATE OR REPLACE %s ", is_procedure ? "PROCEDURE" : "FUNCTION");
-    func__quote_identifier(slice_from_text(proc->schema_name), out);
+    identifier_quote(slice_from_text(proc->schema_name), out);
     buf_append_text(out, ".");
-    func__quote_identifier(slice_from_text(proc->func.name), out);
+    identifier_quote(slice_from_text(proc->func.name), out);
     buf_append_text(out, "(");
     TRY(append_arguments(cx, proc, out));
     buf_append_text(out, is_procedure ? ")" : ")\n RETURNS ");

@@ -6,6 +6,7 @@
 #include "sql/func/func_session.h"
 #include "sql/func/value_text.h"
 #include "sql/types/array.h"
+#include "sql/types/identifier.h"
 
 const char *
 routine_kind_name(int kind)
@@ -110,14 +111,14 @@ user_function_show(struct sql_context *cx, const struct user_function *function,
     bool visible;
     TRY(user_function_is_visible(cx, function, &visible));
     if (!visible) {
-        func__quote_identifier(slice_from_text(function->schema_name), out);
+        identifier_quote(slice_from_text(function->schema_name), out);
         buf_append_text(out, ".");
     }
     bool is_operator = function->kind == ROUTINE_OPERATOR;
     if (is_operator) {
         buf_append_text(out, function->func.name);
     } else {
-        func__quote_identifier(slice_from_text(function->func.name), out);
+        identifier_quote(slice_from_text(function->func.name), out);
     }
     if (with_args) {
         buf_append_text(out, is_operator && function->func.arg_count == 1 ? "(NONE," : "(");

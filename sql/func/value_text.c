@@ -7,6 +7,7 @@
 #include "sql/func/func_internal.h"
 #include "sql/func/proc_name.h"
 #include "sql/types/array.h"
+#include "sql/types/identifier.h"
 #include "sql/types/number_text.h"
 #include "sql/types/record.h"
 #include "sql/types/text_style.h"
@@ -73,7 +74,7 @@ show_name(struct sql_context *cx, enum type_names names, uint32_t oid, struct bu
             struct buf name = BUF_EMPTY;
             buf_append(&name, out->data + begin, out->size - begin);
             out->size = begin;
-            func__quote_identifier(buf_slice(&name), out);
+            identifier_quote(buf_slice(&name), out);
             buf_deinit(&name);
         }
     }

@@ -1,0 +1,10 @@
+/* identifier.h: a name as SQL text.
+ * Thread: any.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "base/slice.h"
+
+/* Appends the name, in double quotes where PostgreSQL's quote_ident() would write them. */
+void identifier_quote(struct slice name, struct buf *out);
+void identifier_quote_always(struct slice name, struct buf *out);
