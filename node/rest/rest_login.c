@@ -91,6 +91,13 @@ rest__log_in(struct rest_call *call, struct MHD_Connection *connection,
     struct node *node = call->node;
     char *password = NULL;
     char *named = MHD_basic_auth_get_username_password(connection, &password);
+    if (named == NULL &&
+        MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Authorization") != NULL) {
+        UNUSED(diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
+                         "the header Authorization is not understood"));
+        diag_hint(diag, "Send \"Basic \" and ROLE:PASSWORD in Base64, as `curl -u` does.");
+        return MHD_HTTP_UNAUTHORIZED; /* its sender does not mean to act as DEFAULT_USER */
+    }
     snprintf(call->user, sizeof(call->user), "%s", named != NULL ? named : DEFAULT_USER);
     struct waiter waiter;
     waiter_init(&waiter);

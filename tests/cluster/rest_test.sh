@@ -76,6 +76,9 @@ wait_for 30 curl -sf -u reader: -H 'Content-Type: application/json' "$api/query"
 equal "the role" '200 [["reader"]]' "$(query 'SELECT current_user' .data.rows '' -u reader:)"
 fails 'DELETE FROM t' '403 FORBIDDEN' '' -u reader:
 fails 'SELECT 1' '403 FORBIDDEN' '' -u nobody:
+for credentials in 'Bearer token' 'Basic !' "Basic $(printf reader | base64)"; do
+    fails 'SELECT 1' '401 SEC_AUTHENTICATION_FAILED' '' -H "Authorization: $credentials"
+done
 fails 'SELECT 1' '403 FORBIDDEN' '' -H 'Origin: http://127.0.0.1:1'
 fails 'SELECT 1' '403 FORBIDDEN' '' -H 'Origin: http://evil.example' -H 'Host: evil.example'
 fails 'SELECT 1' '403 FORBIDDEN' '' -H 'Sec-Fetch-Site: same-site'
