@@ -33,6 +33,10 @@ read_options(struct reindexing *r)
             TRY(option_bool(cx, option, &r->concurrently));
         } else if (strcmp(option->name, "tablespace") == 0) {
             r->tablespace = option->value;
+            TRY(r->tablespace != NULL
+                    ? STATUS_OK
+                    : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+                                "tablespace requires a parameter"));
         } else {
             return option_unknown(cx, option, "REINDEX");
         }
