@@ -83,7 +83,7 @@ covers(struct binder *b, const struct table_def *table, const struct index_def *
     struct index_exprs exprs = {0};
     uint32_t met = 0;
     *covers_out = false;
-    if (!index_is_unique(index)) {
+    if (!index_is_unique(index) || index->lacks_partitions) {
         return STATUS_OK;
     }
     if (!index_is_plain(index)) {

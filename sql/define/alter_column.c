@@ -45,26 +45,27 @@ index_has(struct sql_context *cx, const struct table_def *table, const struct in
     return STATUS_OK;
 }
 
-/* The keys of the table itself are gone by now. One that refers to a partition may be left. */
+/* The keys of the table itself are gone by now, but those of partitions and those that refer to
+ * one may be left. A new type would make the index again without them. */
 static enum status
 drop_index(struct sql_session *session, const struct table_def *table,
-           const struct index_def *index, bool cascade, struct sql_sink *sink)
+           const struct index_def *index, const struct ast_alter_command *command,
+           struct sql_sink *sink)
 {
     struct sql_context *cx = &session->cx;
-    struct dependents dependents = {.session = session, .cascade = cascade};
-    const char *what = index->constraint == CONSTRAINT_NONE
-                           ? arena_printf(cx->arena, "index %s", index->name)
-                           : arena_printf(cx->arena, "constraint %s on table %s",
-                                          index->constraint_name, dependents__name(cx, table));
+    struct dependents dependents = {.session = session, .cascade = command->cascade};
     TRY(dependents__add_index(&dependents, table, index));
-    TRY(dependents__release(&dependents, what, sink));
+    TRY(command->kind == AST_ALTER_COLUMN_TYPE
+            ? dependents__add_attached_keys(&dependents, table, index)
+            : STATUS_OK);
+    TRY(dependents__release(&dependents, dependents__index_name(cx, table, index), sink));
     return catalog_drop_index(cx, table, index);
 }
 
 /* One after the other: the table's definition changes with each. */
 static enum status
-drop_indexes(struct sql_session *session, struct object_id table_id, unsigned no, bool cascade,
-             struct sql_sink *sink)
+drop_indexes(struct sql_session *session, struct object_id table_id, unsigned no,
+             const struct ast_alter_command *command, struct sql_sink *sink)
 {
     struct sql_context *cx = &session->cx;
     for (;;) {
@@ -79,7 +80,7 @@ drop_indexes(struct sql_session *session, struct object_id table_id, unsigned no
         if (found == NULL) {
             return STATUS_OK;
         }
-        TRY(drop_index(session, table, found, cascade, sink));
+        TRY(drop_index(session, table, found, command, sink));
     }
 }
 
@@ -118,7 +119,7 @@ ddl__drop_column(struct sql_session *session, struct object_id table_id,
             TRY(catalog_drop_constraint(cx, table, constraint));
         }
     }
-    TRY(drop_indexes(session, table_id, no, command->cascade, sink));
+    TRY(drop_indexes(session, table_id, no, command, sink));
     TRY(catalog_table_by_id(cx, table_id, &table));
     return catalog_drop_column(cx, table, no + 1);
 }
@@ -284,7 +285,7 @@ take_away(struct type_change *change)
     }
     return change->keeps_values
                ? STATUS_OK
-               : drop_indexes(change->session, old->id, change->no, false, NULL);
+               : drop_indexes(change->session, old->id, change->no, change->command, NULL);
 }
 
 static enum status

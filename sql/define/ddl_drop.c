@@ -124,6 +124,7 @@ drop_index(struct sql_session *session, const struct ast_drop *statement,
     }
     struct dependents dependents = {.session = session, .cascade = statement->cascade};
     TRY(dependents__add_index(&dependents, table, index));
+    TRY(dependents__add_attached_keys(&dependents, table, index));
     TRY(dependents__release(&dependents, arena_printf(cx->arena, "index %s", index->name),
                             sink));
     *table_out = table->id;

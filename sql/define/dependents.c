@@ -347,18 +347,58 @@ dependents__spare_partitions(struct dependents *d, const struct table_def *table
     return STATUS_OK;
 }
 
-/* The same of the indexes that are attached to it. */
+typedef enum status attached_fn(struct dependents *d, const struct table_def *partition,
+                                const struct index_def *attached);
+
 static enum status
-add_attached(struct dependents *d, const struct table_def *table, const struct index_def *index)
+each_attached(struct dependents *d, const struct table_def *table,
+              const struct index_def *index, attached_fn *visit)
 {
     for (unsigned i = 0; table->partitioning != NULL && i < table->partitioning->count; i++) {
         const struct table_def *partition;
         TRY(catalog_table_by_id(&d->session->cx, table->partitioning->partitions[i].table,
                                 &partition));
         const struct index_def *attached = partition_index(partition, index->id);
-        TRY(attached == NULL ? STATUS_OK : dependents__add_index(d, partition, attached));
+        TRY(attached == NULL ? STATUS_OK : visit(d, partition, attached));
     }
     return STATUS_OK;
+}
+
+/* attached_fn */
+static enum status
+add_attached_key(struct dependents *d, const struct table_def *partition,
+                 const struct index_def *attached)
+{
+    struct sql_context *cx = &d->session->cx;
+    const char *schema, *parent;
+    if (attached->constraint == CONSTRAINT_NONE) {
+        return dependents__add_attached_keys(d, partition, attached);
+    }
+    TRY(catalog_relation_name(cx, attached->parent.v, &schema, &parent));
+    add(d, &(struct dependent){.text = dependents__index_name(cx, partition, attached),
+                               .needs = arena_printf(cx->arena, "index %s", parent),
+                               .table = partition->id,
+                               .index = attached->id});
+    return STATUS_OK;
+}
+
+enum status
+dependents__add_attached_keys(struct dependents *d, const struct table_def *table,
+                              const struct index_def *index)
+{
+    return index->constraint != CONSTRAINT_NONE
+               ? STATUS_OK
+               : each_attached(d, table, index, add_attached_key);
+}
+
+const char *
+dependents__index_name(struct sql_context *cx, const struct table_def *table,
+                       const struct index_def *index)
+{
+    return index->constraint == CONSTRAINT_NONE
+               ? arena_printf(cx->arena, "index %s", index->name)
+               : arena_printf(cx->arena, "constraint %s on table %s", index->constraint_name,
+                              dependents__name(cx, table));
 }
 
 enum status
@@ -371,15 +411,10 @@ dependents__add_index(struct dependents *d, const struct table_def *table,
             TRY(add_reference(d, &table->references[i], needs));
         }
     }
-    struct sql_context *cx = &d->session->cx;
     unsigned first = d->count;
-    if (index->constraint != CONSTRAINT_NONE) {
-        needs = arena_printf(cx->arena, "constraint %s on table %s", index->constraint_name,
-                             dependents__name(cx, table));
-    }
-    TRY(walk_views(d, index->id, 0, needs));
+    TRY(walk_views(d, index->id, 0, dependents__index_name(&d->session->cx, table, index)));
     dependents__turn_around(d->items + first, d->count - first);
-    return add_attached(d, table, index);
+    return each_attached(d, table, index, dependents__add_index);
 }
 
 enum status

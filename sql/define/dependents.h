@@ -53,6 +53,10 @@ MUST_CHECK enum status dependents__add_views(struct dependents *d,
 MUST_CHECK enum status dependents__add_index(struct dependents *d,
                                              const struct table_def *table,
                                              const struct index_def *index);
+/* Constraints of partitions whose indexes are attached to an index that is no constraint's. */
+MUST_CHECK enum status dependents__add_attached_keys(struct dependents *d,
+                                                     const struct table_def *table,
+                                                     const struct index_def *index);
 /* What is the partitions' own is not named: they go, too, or lose the same next. */
 MUST_CHECK enum status dependents__spare_partitions(struct dependents *d,
                                                     const struct table_def *table);
@@ -63,6 +67,9 @@ MUST_CHECK enum status dependents__add_column(struct dependents *d,
 MUST_CHECK enum status dependents__add_type(struct dependents *d, const struct type *type);
 const char *dependents__column_name(struct sql_context *cx, const struct table_def *table,
                                     unsigned no);
+/* "index i", or "constraint c on table t" if it is a constraint's */
+const char *dependents__index_name(struct sql_context *cx, const struct table_def *table,
+                                   const struct index_def *index);
 const char *dependents__type_name(struct sql_context *cx, const struct type *type);
 /* A relation of a schema that is dropped; it is in `going`. */
 MUST_CHECK enum status dependents__add_member(struct dependents *d,

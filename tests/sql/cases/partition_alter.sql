@@ -186,3 +186,22 @@ SELECT conname, conislocal FROM pg_constraint WHERE conrelid = 'twice1'::regclas
 SELECT relname, relispartition FROM pg_class JOIN pg_index ON indexrelid = oid
     WHERE indrelid = 'twice1'::regclass ORDER BY 1;
 DROP TABLE twice, target;
+
+-- A key of a partition does not go silently with the index that it is attached to.
+CREATE TABLE keyed (a int, b int) PARTITION BY LIST (a);
+CREATE TABLE keyed1 PARTITION OF keyed (PRIMARY KEY (a, b)) DEFAULT;
+CREATE UNIQUE INDEX keyed_index ON keyed (a, b);
+ALTER TABLE keyed ALTER b TYPE bigint;
+DROP INDEX keyed_index;
+BEGIN;
+DROP INDEX keyed_index CASCADE;
+SELECT count(*) FROM pg_index WHERE indrelid = 'keyed1'::regclass;
+ROLLBACK;
+ALTER TABLE keyed DROP b;
+
+-- ON CONFLICT passes by an index that some partitions still lack.
+CREATE UNIQUE INDEX ON ONLY keyed (a);
+INSERT INTO keyed VALUES (1) ON CONFLICT (a) DO NOTHING;
+ALTER TABLE keyed ADD UNIQUE (a);
+INSERT INTO keyed VALUES (1), (1) ON CONFLICT (a) DO NOTHING;
+DROP TABLE keyed;
