@@ -52,6 +52,7 @@ lock_or_skip(struct sql_session *session, struct object_id id, bool skips_locked
         return status;
     }
     diag_clear(cx->diag);
+    TRY(session__refresh_latest(session, cx->diag)); /* a new transaction has no catalog yet */
     TRY(maintenance_table(cx, id, &table));
     if (table != NULL) {
         session__notice(session, session->sink, "WARNING", SQLSTATE_LOCK_NOT_AVAILABLE,
