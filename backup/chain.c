@@ -37,7 +37,8 @@ scan_file(void *arg, const char *name)
         return;
     }
     const char *path = tool_join(scan->tool, scan->dir, name);
-    if (stat(path, &file) != 0 || !S_ISREG(file.st_mode)) {
+    /* A link that leads nowhere counts if its name was asked for. */
+    if (stat(path, &file) == 0 ? !S_ISREG(file.st_mode) : scan->prefix[0] == '\0') {
         return;
     }
     if (backup_reader_open(&reader, scan->tool->env.vfs, path, &why) == STATUS_OK) {

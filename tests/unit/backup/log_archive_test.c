@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #define CLUSTER_ID 5U
+#define BROKEN_LINK "@" /* in the place of a file's terms */
 
 /* A log is written as the digits of its terms. */
 struct file_case {
@@ -28,6 +29,10 @@ write_file(struct tool *tool, const char *dir, const struct file_case *file)
     const char *path =
         arena_printf(&tool->arena, "%s/%s-%s-%p", dir, backup_id_text(CLUSTER_ID).text,
                      backup_id_text(file->first).text, (const void *)file);
+    if (strcmp(file->terms, BROKEN_LINK) == 0) {
+        assert_int_equal(symlink("nowhere", path), 0);
+        return;
+    }
     assert_int_equal(vfs_open(tool->env.vfs, path, VFS_WRITE | VFS_CREATE, &writer.file, NULL),
                      STATUS_OK);
     if (file->terms[0] == '\0') {
@@ -78,6 +83,7 @@ next__overlaps_gaps_and_forks__follows_the_newest_timeline(void **state)
         {{{0, 1, "0111"}, {0, 5, "122"}}, "1!"},      /* position 4 is missing */
         {{{0, 1, "0111"}, {0, 4, ""}}, "1!"},         /* the last file has lost its head */
         {{{0, 1, "01111"}, {0, 4, ""}}, "11."},       /* another one stands in */
+        {{{0, 1, "0111"}, {0, 4, BROKEN_LINK}}, "1!"},
         {{{0, 3, "222"}}, "!"},                       /* not behind this backup */
         {{{0, 1, "011111"}, {1, 5, "177"}}, "1177."}, /* a fork within a file */
         {{{0, 1, "01111111"}, {1, 5, "17"}}, "117."}, /* the lost branch is longer */
