@@ -32,6 +32,11 @@ system_open(struct vfs *vfs, const char *path, unsigned flags, struct vfs_file *
     int mode = (flags & VFS_WRITE) != 0 ? O_RDWR : O_RDONLY;
     mode |= (flags & VFS_CREATE) != 0 ? O_CREAT : 0;
     mode |= (flags & VFS_EXCLUSIVE) != 0 ? O_EXCL : 0;
+    struct stat about;
+    if (stat(path, &about) == 0 && S_ISFIFO(about.st_mode)) { /* open() would wait for good */
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                         "\"%s\" is a pipe, and must be a file", path);
+    }
     int fd = open(path, mode | O_CLOEXEC, 0600);
     if (fd < 0) {
         return diag_errno(diag, errno, "open \"%s\"", path);

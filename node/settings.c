@@ -414,9 +414,11 @@ check_logging(const struct settings *settings, const char *name, struct diag *di
 static enum status
 check_metrics(const struct settings *settings, const char *name, struct diag *diag)
 {
-    if (settings->metrics_path[0] != '/') {
+    if (settings->metrics_path[0] != '/' || strpbrk(settings->metrics_path, "?#% ") != NULL) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
-                         "%s: [metrics] path must begin with a slash", name);
+                         "%s: [metrics] path must begin with a slash, and have no space, "
+                         "\"?\", \"#\" or \"%%\"",
+                         name);
     }
     return settings->metrics_enabled
                ? settings_check_host(settings, settings->metrics_listen_host,

@@ -49,6 +49,16 @@ rest_reload(struct node *node, struct diag *diag)
     return STATUS_OK;
 }
 
+/* A zero byte would end the text early: DELETE .../n1%00x would remove n1. Such a text stays as
+ * it is, and so names nothing. */
+static size_t
+unescape(void *arg, struct MHD_Connection *connection, char *text)
+{
+    UNUSED(arg);
+    UNUSED(connection);
+    return strstr(text, "%00") != NULL ? strlen(text) : MHD_http_unescape(text);
+}
+
 static enum status
 open_port(struct rest_port *port, const char *host, uint16_t number, struct diag *diag)
 {
@@ -70,7 +80,7 @@ open_port(struct rest_port *port, const char *host, uint16_t number, struct diag
         4 * VISITORS_MAX, MHD_OPTION_CONNECTION_TIMEOUT, silence_s, MHD_OPTION_THREAD_POOL_SIZE,
         port->only_route.path != NULL ? 1 : REST_THREADS, MHD_OPTION_NOTIFY_CONNECTION,
         note_visitor, port->rest, MHD_OPTION_NOTIFY_COMPLETED, rest__request_ended, NULL,
-        MHD_OPTION_END);
+        MHD_OPTION_UNESCAPE_CALLBACK, unescape, NULL, MHD_OPTION_END);
     if (port->daemon != NULL) {
         return STATUS_OK;
     }

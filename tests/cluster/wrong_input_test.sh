@@ -56,6 +56,9 @@ key() {
 key 'one.toml, line 2: .*without a unit' wal 'keep_mb = 1GB'
 key 'counts pages, not bytes' storage 'buffer_pool_pages = 1073741824'
 for host in 127.0.0.1:5432 '[::1]' 10.0.0.0/8; do key 'Give one host' server "listen_host = \"$host\""; done
+rm home/conf/overrides.d/one.toml && mkfifo home/conf/overrides.d/pipe.toml
+names 'is a pipe, and must be a file' rusty-db-server --home home --check-config
+rm home/conf/overrides.d/pipe.toml
 names 'nearest known key is server.max_connections' rusty-db-cli --port "$P" -c "ALTER SYSTEM SET max_conections = 50"
 names 'log_min_duration_statement' rusty-db-cli --port "$P" -c "ALTER SYSTEM SET slow_query_threshold_ms = 50"
 names 'buffer_pool_pages' rusty-db-cli --port "$P" -c "ALTER SYSTEM SET shared_buffers = '1GB'"
@@ -70,6 +73,8 @@ call() {
 }
 call 'Allow: GET, PUT.*METHOD_NOT_ALLOWED.*Call it with GET, PUT' admin/config -X DELETE
 call 'JSON integer' 'logs?limit=1.5'
+call 'JSON integer' 'logs?limit=1%00x'
+call 'no such resource' 'admin/config%00x'
 call 'JSON integer' admin/maintenance/cancel -d '{"job_id": 1.5}'
 call 'no such maintenance job' admin/maintenance/cancel -d '{"job_id": 7.0}'
 call 'array of strings' admin/maintenance -d '{"operation": "vacuum", "tables": [1]}'

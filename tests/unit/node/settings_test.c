@@ -111,6 +111,7 @@ settings_metrics_port__by_keys__chosen_or_refused(void **state)
                  {"[metrics]\nmode = \"push\"", -1},
                  {"[metrics]\nlisten_port = 8080", -1},
                  {"[metrics]\npath = \"metrics\"", -1},
+                 {"[metrics]\npath = \"/a?b\"", -1},
                  {"[metrics]\nlisten_host = \"0.0.0.0\"", -1}};
     struct arena arena;
     struct settings settings;
