@@ -85,6 +85,35 @@ drop_indexes(struct sql_session *session, struct object_id table_id, unsigned no
 }
 
 /* ---- DROP COLUMN ---- */
+static enum status
+drop_constraints(struct sql_context *cx, struct object_id table_id, const char *column,
+                 enum constraint_kind kind)
+{
+    const struct table_def *table;
+    TRY(catalog_table_by_id(cx, table_id, &table));
+    unsigned no = ddl__column_no(table, column);
+    for (unsigned i = 0; i < table->constraint_count; i++) {
+        const struct constraint_def *constraint = &table->constraints[i];
+        if (constraint->kind == kind && constraint->derived_from.v == 0 &&
+            has_column(constraint->columns, constraint->column_count, no)) {
+            TRY(catalog_drop_constraint(cx, table, constraint));
+        }
+    }
+    return STATUS_OK;
+}
+
+/* Keys from the column go with it, so they need no CASCADE, whatever they refer to. */
+static enum status
+drop_foreign_keys(struct sql_context *cx, const struct table_def *table, const char *column)
+{
+    struct partition_tree tree;
+    TRY(catalog_partition_tree(cx, table, &tree));
+    for (unsigned i = 0; i < tree.count; i++) {
+        TRY(drop_constraints(cx, tree.tables[i]->id, column, CONSTRAINT_FOREIGN));
+    }
+    return STATUS_OK;
+}
+
 enum status
 ddl__drop_column(struct sql_session *session, struct object_id table_id,
                  const struct ast_alter_command *command, struct sql_sink *sink)
@@ -103,6 +132,8 @@ ddl__drop_column(struct sql_session *session, struct object_id table_id,
     struct dependents dependents = {.session = session, .cascade = command->cascade};
     TRY(partition__check_not_key(cx, table, no, "drop"));
     TRY(ddl__check_field_unindexed(cx, table));
+    TRY(drop_foreign_keys(cx, table, command->name));
+    TRY(catalog_table_by_id(cx, table_id, &table));
     TRY(dependents__spare_partitions(&dependents, table));
     TRY(dependents__add_column(&dependents, table, no));
     for (unsigned i = 0; i < table->index_count; i++) {
@@ -111,14 +142,7 @@ ddl__drop_column(struct sql_session *session, struct object_id table_id,
         TRY(goes ? dependents__add_index(&dependents, table, &table->indexes[i]) : STATUS_OK);
     }
     TRY(dependents__release(&dependents, dependents__column_name(cx, table, no), sink));
-    TRY(catalog_table_by_id(cx, table_id, &table));
-    for (unsigned i = 0; i < table->constraint_count; i++) {
-        const struct constraint_def *constraint = &table->constraints[i];
-        if (constraint->derived_from.v == 0 &&
-            has_column(constraint->columns, constraint->column_count, no)) {
-            TRY(catalog_drop_constraint(cx, table, constraint));
-        }
-    }
+    TRY(drop_constraints(cx, table_id, command->name, CONSTRAINT_CHECK));
     TRY(drop_indexes(session, table_id, no, command, sink));
     TRY(catalog_table_by_id(cx, table_id, &table));
     return catalog_drop_column(cx, table, no + 1);

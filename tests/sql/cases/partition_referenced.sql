@@ -169,4 +169,11 @@ ALTER TABLE wide DROP b;
 \set VERBOSITY default
 ALTER TABLE wide DROP b CASCADE;
 SELECT conname FROM pg_constraint WHERE conname LIKE 'wide%';
+
+-- A key from the column goes with it, also where it refers to that column.
+ALTER TABLE wide ADD UNIQUE (a, c);
+ALTER TABLE wide ADD FOREIGN KEY (c, a) REFERENCES wide (a, c);
+ALTER TABLE wide2 ADD FOREIGN KEY (a, c) REFERENCES wide1 (a, c);
+ALTER TABLE wide DROP c;
+SELECT conname FROM pg_constraint WHERE conname LIKE 'wide%';
 DROP TABLE wide;
