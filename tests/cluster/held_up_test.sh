@@ -28,8 +28,14 @@ for ((round = 1; round <= rounds; round++)); do
     pid=$(node_pid "$primary")
     kill -STOP "$pid"
     sleep 0.5
+    said=$(<"$DIR/$primary/logs/rustydb.log")
     kill -CONT "$pid"
     wait "$starter" || { cat "$WORK/up.log" >&2; fail "local up"; }
+    if [[ ${said##*won the election} == *"no longer primary"* ]]; then
+        say "$primary had given way to another candidate before the pause: once more"
+        round=$((round - 1))
+        continue
+    fi
     equal "elections after the pause" "$before" "$(count)"
     grep -q 'held up: members heard nothing' "$DIR/$primary/logs/rustydb.log" || fail "$primary does not say that it was held up"
 done
