@@ -3,7 +3,7 @@
 # what maintenance costs the clients. pgbench runs TPC-B throughout; each command is preceded by a quiet window. A row
 # compares the transactions that ran during the command with those of that window. The aim is a median of at most 1.4 times,
 # a 99th percentile of at most 3 times, and no pause above 500 ms. A pause is the longest transaction.
-# A command counts as at least 2 s long: the start of psql would outweigh a short one, and the checkpoints for a snapshot follow it.
+# A command counts as at least 2 s long: the start of psql would outweigh a short one. A snapshot lasts until each node has its checkpoint.
 source "$(dirname "$0")/../cluster/lib.sh"
 
 nodes=3 scale=10 clients=4 rate=0 window=5 only=
@@ -17,13 +17,21 @@ done
 
 run() { PGOPTIONS='-c client_min_messages=warning' psql -XAtq -v ON_ERROR_STOP=1 -p "$port" -c "$1"; }
 backup() { "$BIN/rusty-db-backup" --home "$DIR/$primary" --type full --output "$WORK/full.backup" >/dev/null; }
+newest_checkpoint() { sed -n 's/.*checkpoint at position \([0-9]*\).*/\1/p' "$DIR/$1/logs/rustydb.log" | tail -n 1; }
+snapshot() {
+    local position name
+    run 'CREATE SNAPSHOT under_load' && position=$(run 'SELECT log_position FROM v_snapshots') || return
+    for name in $(node_names); do
+        until [ "$(newest_checkpoint "$name")" -ge "$position" ]; do sleep 0.25; done
+    done
+}
 commands=(
     "run 'VACUUM pgbench_accounts'"
     "run 'CREATE INDEX CONCURRENTLY by_balance ON pgbench_accounts (bid, abalance)'"
     "run 'DROP INDEX CONCURRENTLY IF EXISTS by_balance'"
     "run 'REINDEX TABLE CONCURRENTLY pgbench_accounts'"
     "run CHECKPOINT"
-    "run 'CREATE SNAPSHOT under_load'"
+    snapshot
     backup
 )
 
