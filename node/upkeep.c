@@ -8,6 +8,7 @@
 #include "node/accounting/keeper.h"
 #include "node/backup/sources.h"
 #include "node/certificate.h"
+#include "node/checkpoint_timer.h"
 #include "node/maintenance/jobs.h"
 #include "node/maintenance/turns.h"
 #include "node/node_internal.h"
@@ -22,7 +23,6 @@
 #define BUSY_TURN_NS (TURN_NS / 10)
 #define BUSY_PAGES 1024        /* written during a turn */
 #define AWAY_NS (10 * TURN_NS) /* between two tries to hand the primary's role over */
-#define CHECKPOINT_RETRY_MS 900
 #define FREE_BYTES_MAX ((size_t)64 << 20)         /* kept for the next statements */
 #define CHECKPOINT_ENTRIES_MAX ((uint64_t)200000) /* bounds replay when entries are small */
 
@@ -100,88 +100,53 @@ upkeep_want_bootstrap(struct node *node)
     upkeep_call(node, UPKEEP_CHECKPOINT);
 }
 
-enum checkpoint_reason {
-    REASON_NONE,
-    REASON_SNAPSHOT, /* this one and the next wait for a turn */
-    REASON_INTERVAL,
-    REASON_ASKED,    /* a statement has its turn already */
-    REASON_PRESSING, /* the log or the disk would run over, or the last one has failed */
-};
-
-struct checkpoint_times {
-    int64_t last_ns;   /* when the last one ended */
-    int64_t wanted_ns; /* since when the next one waits for a turn; 0: it does not */
-};
-
 static int64_t
-ms_since(struct node *node, int64_t then_ns)
+now_ms(struct node *node)
 {
-    return (clock_monotonic_ns(node->env.clock) - then_ns) / 1000000;
+    return clock_monotonic_ns(node->env.clock) / 1000000;
 }
 
-/* The node's own. */
-static enum checkpoint_reason
-reason_for_checkpoint(struct node *node, int64_t age_ms)
+static struct checkpoint_facts
+gather_facts(struct node *node, bool is_asked)
 {
+    struct pages *pages = store_pages(node->store);
     uint64_t behind = store_applied_index(node->store) - store_checkpoint_index(node->store);
     uint64_t bytes =
         atomic_load(&node->upkeep.log_bytes) - atomic_load(&node->upkeep.log_bytes_in_root);
     uint64_t bytes_max = ((uint64_t)node->settings.wal_keep_mb << 20) / 2;
-    if (atomic_load(&node->upkeep.checkpoint_failed)) {
-        return age_ms >= CHECKPOINT_RETRY_MS ? REASON_PRESSING : REASON_NONE;
-    }
-    if (behind > CHECKPOINT_ENTRIES_MAX || bytes > bytes_max ||
-        pages_want_checkpoint(store_pages(node->store)) || rewind_lacks_root(node)) {
-        return REASON_PRESSING;
-    }
-    if (named_snapshots_await_checkpoint(node->store)) {
-        return REASON_SNAPSHOT;
-    }
-    bool changed = behind > 0 || pages_have_changed(store_pages(node->store));
-    return changed && age_ms >= node->settings.wal_checkpoint_interval_ms ? REASON_INTERVAL
-                                                                          : REASON_NONE;
-}
-
-/* For one interval at most: a new snapshot holds vacuum back until its checkpoint. Not on a
- * full disk, to which a checkpoint returns the space of what was dropped. */
-static bool
-waits_for_turn(struct node *node, struct checkpoint_times *times)
-{
-    if (times->wanted_ns == 0) {
-        times->wanted_ns = clock_monotonic_ns(node->env.clock);
-    }
-    return !jobs_checkpoint_has_turn(node) && !node->disk_is_low &&
-           ms_since(node, times->wanted_ns) < node->settings.wal_checkpoint_interval_ms;
+    return (struct checkpoint_facts){
+        .now_ms = now_ms(node),
+        .interval_ms = node->settings.wal_checkpoint_interval_ms,
+        .has_failed = atomic_load(&node->upkeep.checkpoint_failed),
+        .runs_over = behind > CHECKPOINT_ENTRIES_MAX || bytes > bytes_max ||
+                     pages_want_checkpoint(pages) || rewind_lacks_root(node),
+        .has_new_snapshot = named_snapshots_await_checkpoint(node->store),
+        .has_changes = behind > 0 || pages_have_changed(pages),
+        .is_asked = is_asked,
+        .disk_is_low = node->disk_is_low};
 }
 
 static void
-checkpoint_if_due(struct node *node, struct checkpoint_times *times)
+checkpoint_if_due(struct node *node, struct checkpoint_timer *timer)
 {
     struct upkeep *upkeep = &node->upkeep;
-    enum checkpoint_reason reason = reason_for_checkpoint(node, ms_since(node, times->last_ns));
-    if (checkpoint_waits_begin(&upkeep->checkpoint_waits)) {
-        reason = MAX(reason, REASON_ASKED);
-    }
-    if ((reason == REASON_SNAPSHOT || reason == REASON_INTERVAL) &&
-        waits_for_turn(node, times)) {
+    bool is_asked = checkpoint_waits_begin(&upkeep->checkpoint_waits);
+    struct checkpoint_plan plan = checkpoint_timer_look(timer, gather_facts(node, is_asked));
+    if (plan.wants_turn && !jobs_checkpoint_has_turn(node) && plan.waits) {
         return;
     }
-    if (reason != REASON_NONE) {
+    if (plan.reason != REASON_NONE) {
         struct diag diag = {0}; /* it is logged, and storage latches what is damage */
         enum status status = STATUS_OK;
-        if (reason == REASON_SNAPSHOT || reason == REASON_ASKED) {
-            status = jobs_checkpoint(node, reason == REASON_ASKED, &diag);
+        if (plan.reason == REASON_SNAPSHOT || plan.reason == REASON_ASKED) {
+            status = jobs_checkpoint(node, is_asked, &diag);
         } else {
             mutex_lock(&upkeep->checkpoint_mu);
-            status = take_checkpoint(node, reason == REASON_INTERVAL, &diag);
+            status = take_checkpoint(node, plan.reason == REASON_INTERVAL, &diag);
             mutex_unlock(&upkeep->checkpoint_mu);
         }
         checkpoint_waits_end(node, status, &diag);
-        if (status != STATUS_CANCELLED) { /* else the node's own wait goes on */
-            *times = (struct checkpoint_times){.last_ns = clock_monotonic_ns(node->env.clock)};
-        }
-    } else {
-        times->wanted_ns = 0;
+        checkpoint_timer_note_end(timer, status, now_ms(node));
     }
     turn_end_routine(node, ROUTINE_CHECKPOINT);
 }
@@ -304,7 +269,7 @@ checkpoint_run(void *arg)
 {
     struct node *node = arg;
     struct upkeep *upkeep = &node->upkeep;
-    struct checkpoint_times times = {.last_ns = clock_monotonic_ns(node->env.clock)};
+    struct checkpoint_timer timer = {.last_ms = now_ms(node)};
     uint64_t writes = 0;
     while (upkeep_next_turn(node, UPKEEP_CHECKPOINT, turn_by_writes(node, &writes))) {
         rewind_release_roots(node);
@@ -314,7 +279,7 @@ checkpoint_run(void *arg)
             !bootstrap(node, &upkeep->workers[UPKEEP_CHECKPOINT].waiter)) {
             atomic_store(&upkeep->bootstrap_wanted, true); /* at the next turn */
         }
-        checkpoint_if_due(node, &times);
+        checkpoint_if_due(node, &timer);
     }
 }
 

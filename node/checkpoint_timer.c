@@ -1,0 +1,46 @@
+/* checkpoint_timer.c: see checkpoint_timer.h. SPDX-License-Identifier: Apache-2.0 */
+#include "node/checkpoint_timer.h"
+
+#define RETRY_MS 900
+
+static enum checkpoint_reason
+own_reason(struct checkpoint_facts facts, int64_t age_ms)
+{
+    if (facts.has_failed) {
+        return age_ms >= RETRY_MS ? REASON_PRESSING : REASON_NONE;
+    }
+    if (facts.runs_over) {
+        return REASON_PRESSING;
+    }
+    if (facts.has_new_snapshot) {
+        return REASON_SNAPSHOT;
+    }
+    return facts.has_changes && age_ms >= facts.interval_ms ? REASON_INTERVAL : REASON_NONE;
+}
+
+struct checkpoint_plan
+checkpoint_timer_look(struct checkpoint_timer *timer, struct checkpoint_facts facts)
+{
+    enum checkpoint_reason reason = own_reason(facts, facts.now_ms - timer->last_ms);
+    if (!timer->is_wanted) {
+        timer->wanted_ms = facts.now_ms;
+    }
+    timer->is_wanted = reason != REASON_NONE;
+    bool wants_turn = reason == REASON_SNAPSHOT || reason == REASON_INTERVAL;
+    bool waits =
+        wants_turn && !facts.disk_is_low && facts.now_ms - timer->wanted_ms < facts.interval_ms;
+    if (facts.is_asked) {
+        bool may_be_cancelled = reason == REASON_NONE || waits;
+        return (struct checkpoint_plan){.reason =
+                                            may_be_cancelled ? REASON_ASKED : REASON_PRESSING};
+    }
+    return (struct checkpoint_plan){.reason = reason, .wants_turn = wants_turn, .waits = waits};
+}
+
+void
+checkpoint_timer_note_end(struct checkpoint_timer *timer, enum status status, int64_t now_ms)
+{
+    if (status != STATUS_CANCELLED) {
+        *timer = (struct checkpoint_timer){.last_ms = now_ms};
+    }
+}

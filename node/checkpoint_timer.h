@@ -1,0 +1,50 @@
+/* checkpoint_timer.h: when the node's next checkpoint is due, and how long it waits for a turn.
+ *
+ * Promises: a timed checkpoint and that of a new snapshot wait for one interval at most, also
+ *           if statements ask for checkpoints and cancel them meanwhile. No checkpoint waits on
+ *           a disk that is nearly full, because it returns the space of what was dropped.
+ * Does not: read a clock or the node; upkeep.c does.
+ * Thread:   the checkpoint thread.
+ * See:      docs/adr/0086-routines-take-free-turns.md.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "base/status.h"
+
+#include <stdint.h>
+
+enum checkpoint_reason {
+    REASON_NONE,
+    REASON_SNAPSHOT, /* this one and the next take a turn */
+    REASON_INTERVAL,
+    REASON_ASKED,    /* a statement has its turn already; its cancel stops the checkpoint */
+    REASON_PRESSING, /* the node cannot wait, and nothing stops the checkpoint */
+};
+
+struct checkpoint_facts {
+    int64_t now_ms, interval_ms; /* the clock is monotonic */
+    bool has_failed;             /* the last checkpoint */
+    bool runs_over;              /* the log or the disk would, without a checkpoint */
+    bool has_new_snapshot;
+    bool has_changes;
+    bool is_asked; /* by a statement or a backup */
+    bool disk_is_low;
+};
+
+struct checkpoint_plan {
+    enum checkpoint_reason reason;
+    bool wants_turn;
+    bool waits; /* if it gets no turn */
+};
+
+struct checkpoint_timer {
+    int64_t last_ms;   /* when the last checkpoint ended, or the node started */
+    bool is_wanted;    /* the node needs the next one for itself */
+    int64_t wanted_ms; /* since when */
+};
+
+/* What to do now. The first call that finds a checkpoint due begins its wait. */
+struct checkpoint_plan checkpoint_timer_look(struct checkpoint_timer *timer,
+                                             struct checkpoint_facts facts);
+void checkpoint_timer_note_end(struct checkpoint_timer *timer, enum status status,
+                               int64_t now_ms);

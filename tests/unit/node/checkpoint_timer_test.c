@@ -1,0 +1,97 @@
+/* checkpoint_timer_test.c: node/checkpoint_timer.h. SPDX-License-Identifier: Apache-2.0 */
+#include "base/macros.h"
+#include "node/checkpoint_timer.h"
+#include "tests/lib/unit.h"
+
+/* A node with changes, whose interval is 1000 ms. */
+static struct checkpoint_facts
+at(int64_t now_ms)
+{
+    return (struct checkpoint_facts){
+        .now_ms = now_ms, .interval_ms = 1000, .has_changes = true};
+}
+
+static struct checkpoint_facts
+asked_at(int64_t now_ms)
+{
+    struct checkpoint_facts facts = at(now_ms);
+    facts.is_asked = true;
+    return facts;
+}
+
+static void
+checkpoint_timer__interval_is_over__waits_one_more_for_a_turn(void **state)
+{
+    struct checkpoint_timer timer = {0};
+    UNUSED(state);
+    for (int64_t from_ms = 0; from_ms <= 2000; from_ms += 2000) {
+        assert_int_equal(checkpoint_timer_look(&timer, at(from_ms + 999)).reason, REASON_NONE);
+        struct checkpoint_plan plan = checkpoint_timer_look(&timer, at(from_ms + 1000));
+        assert_int_equal(plan.reason, REASON_INTERVAL);
+        assert_true(plan.wants_turn && plan.waits);
+        assert_true(checkpoint_timer_look(&timer, at(from_ms + 1999)).waits);
+        plan = checkpoint_timer_look(&timer, at(from_ms + 2000));
+        assert_true(plan.wants_turn && !plan.waits);
+        checkpoint_timer_note_end(&timer, STATUS_OK, from_ms + 2000);
+    }
+}
+
+static void
+checkpoint_timer__disk_or_log_needs_it__does_not_wait(void **state)
+{
+    static const struct {
+        struct checkpoint_facts facts;
+        enum checkpoint_reason reason;
+    } cases[] = {{{.disk_is_low = true, .has_changes = true}, REASON_INTERVAL},
+                 {{.disk_is_low = true, .has_new_snapshot = true}, REASON_SNAPSHOT},
+                 {{.runs_over = true, .has_new_snapshot = true}, REASON_PRESSING},
+                 {{.has_failed = true, .has_changes = true}, REASON_PRESSING}};
+    UNUSED(state);
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        struct checkpoint_facts facts = cases[i].facts;
+        facts.now_ms = facts.interval_ms = 1000;
+        struct checkpoint_plan plan =
+            checkpoint_timer_look(&(struct checkpoint_timer){0}, facts);
+        assert_int_equal(plan.reason, cases[i].reason);
+        assert_false(plan.waits);
+    }
+}
+
+static void
+checkpoint_timer__statement_is_cancelled__own_wait_goes_on(void **state)
+{
+    struct checkpoint_timer timer = {0};
+    UNUSED(state);
+    assert_true(checkpoint_timer_look(&timer, at(1000)).waits);
+    assert_int_equal(checkpoint_timer_look(&timer, asked_at(1500)).reason, REASON_ASKED);
+    checkpoint_timer_note_end(&timer, STATUS_CANCELLED, 1600);
+    assert_true(checkpoint_timer_look(&timer, at(1999)).waits);
+    struct checkpoint_plan plan = checkpoint_timer_look(&timer, at(2000));
+    assert_int_equal(plan.reason, REASON_INTERVAL);
+    assert_false(plan.waits);
+}
+
+/* At each look another statement asks, and each is cancelled. */
+static void
+checkpoint_timer__cancels_without_end__overdue_one_is_not_stopped(void **state)
+{
+    struct checkpoint_timer timer = {0};
+    UNUSED(state);
+    for (int64_t now_ms = 0; now_ms < 2000; now_ms += 500) {
+        assert_int_equal(checkpoint_timer_look(&timer, asked_at(now_ms)).reason, REASON_ASKED);
+        checkpoint_timer_note_end(&timer, STATUS_CANCELLED, now_ms);
+    }
+    assert_int_equal(checkpoint_timer_look(&timer, asked_at(2000)).reason, REASON_PRESSING);
+}
+
+int
+main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(checkpoint_timer__interval_is_over__waits_one_more_for_a_turn),
+        cmocka_unit_test(checkpoint_timer__disk_or_log_needs_it__does_not_wait),
+        cmocka_unit_test(checkpoint_timer__statement_is_cancelled__own_wait_goes_on),
+        cmocka_unit_test(checkpoint_timer__cancels_without_end__overdue_one_is_not_stopped),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
