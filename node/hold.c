@@ -70,11 +70,19 @@ hold_release(struct node *node)
     }
 }
 
+/* The active sessions are counted first, so that one that leaves meanwhile hides no other. */
+static bool
+is_drained(struct node *node)
+{
+    unsigned active_count = atomic_load(&node->hold.active_count);
+    return active_count <= jobs_count_waiting_sessions(node);
+}
+
 bool
 hold_drain(struct node *node, double seconds)
 {
     int64_t end_ns = clock_monotonic_ns(node->env.clock) + (int64_t)(seconds * 1e9);
-    while (atomic_load(&node->hold.active_count) > 0) {
+    while (!is_drained(node)) {
         if (clock_monotonic_ns(node->env.clock) >= end_ns) {
             return false;
         }

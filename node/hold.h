@@ -24,5 +24,6 @@ void hold_leave(struct client *client);
 void hold_lane_init(struct lane *lane);
 void hold_close(struct node *node);
 void hold_release(struct node *node);
-/* Waits until no session is active, for `seconds` at most. True: all came to rest. */
+/* Waits until no session is active, for `seconds` at most. True: all came to rest, except those
+ * of jobs_count_waiting_sessions(), which may still begin to write. */
 bool hold_drain(struct node *node, double seconds);

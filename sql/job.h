@@ -64,6 +64,7 @@ struct job_tour {
     const struct work *works;
     size_t count;
     bool follows_commit; /* a failure of this node's work is only told, too */
+    bool is_alone;       /* the statement shares its transaction with no other one */
     /* Before each piece of work on this node; may be NULL. */
     enum status (*prepare)(void *arg, struct work work);
     void (*tell)(void *arg, const struct node_outcome *outcome); /* once for each node */

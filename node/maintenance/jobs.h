@@ -20,6 +20,9 @@ void jobs_run(void *node);          /* the runner's thread */
 void jobs_watch(struct node *node); /* each turn: stops work that nobody asks about */
 /* For a drain: statements that are committed stop waiting for the nodes. Any thread. */
 void jobs_end_waits(struct node *node);
+/* Sessions that have nothing to commit, and whose statement waits for its turn on another node.
+ * That may last an hour. Any thread. */
+unsigned jobs_count_waiting_sessions(struct node *node);
 /* One turn of auto-vacuum. */
 void jobs_vacuum_where_due(struct node *node, struct waiter *waiter);
 /* For a checkpoint that may wait: turn_take_if_free(), or true if there is little to write. */

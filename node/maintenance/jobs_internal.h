@@ -10,6 +10,7 @@
 #include "base/errors.h"
 #include "base/progress.h"
 #include "node/maintenance/jobs.h"
+#include "node/maintenance/rival.h"
 #include "node/maintenance/turns.h"
 #include "node/node_internal.h"
 
@@ -53,6 +54,7 @@ struct job {
     struct waiter *waiter; /* NULL unless it runs */
     bool cancel_wanted;
     bool only_waits;  /* its statement is committed, and the nodes need it no more */
+    bool may_be_left; /* by a drain: a client's statement, on a tour, with nothing to commit */
     struct work work; /* in hand on this node */
     bool is_light;    /* that work, when it began */
     enum job_claim claim;
@@ -118,13 +120,6 @@ struct routine_state {
 struct turn_state {
     bool has_looked;          /* its thread runs */
     uint64_t looked_position; /* the log up to here has left it no work that it can do */
-};
-
-/* What another member has last answered about the turn. */
-struct rival {
-    uint64_t id;
-    uint8_t stance;
-    int64_t since_ns; /* it has had that stance */
 };
 
 struct jobs {

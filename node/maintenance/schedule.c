@@ -12,8 +12,9 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#define VACUUM_TABLES_MAX 16
-#define PRESSING_NEED 2 /* see store_vacuum_need() */
+#define CANDIDATES_MAX 4096 /* many, for those that wait for a turn must not hide the others */
+#define VACUUMS_MAX 16      /* until the needs are compared again */
+#define PRESSING_NEED 2     /* see store_vacuum_need() */
 #define SECOND_US ((int64_t)1000 * 1000)
 #define STORE_AFTER_US (600 * SECOND_US) /* a short-lived node writes no file */
 
@@ -106,21 +107,23 @@ void
 jobs_vacuum_where_due(struct node *node, struct waiter *waiter)
 {
     const struct settings *settings = &node->settings;
-    struct object_id tables[VACUUM_TABLES_MAX];
+    struct object_id tables[CANDIDATES_MAX];
     store_set_vacuum_threshold(
         node->store,
         __atomic_load_n(&settings->maintenance_auto_vacuum, __ATOMIC_RELAXED)
             ? (unsigned)__atomic_load_n(&settings->maintenance_vacuum_threshold_percent,
                                         __ATOMIC_RELAXED)
             : 0);
-    unsigned count = store_vacuum_candidates(node->store, tables, VACUUM_TABLES_MAX);
+    unsigned count = store_vacuum_candidates(node->store, tables, CANDIDATES_MAX);
     bool waits = false;
-    for (unsigned i = 0; i < count; i++) {
+    for (unsigned i = 0, done = 0; i < count && done < VACUUMS_MAX; i++) {
         if (!takes_turn(node, tables[i])) {
             vacuum_table(node, tables[i], waiter);
+            done++;
         } else if (!waits && turn_take_if_free(node, ROUTINE_VACUUM, waiter)) {
             vacuum_table(node, tables[i], waiter);
             turn_end_routine(node, ROUTINE_VACUUM);
+            done++;
         } else {
             waits = true;
         }

@@ -252,24 +252,22 @@ visit_all(struct job *job, const struct job_tour *tour, struct diag *diag)
     return STATUS_OK;
 }
 
-/* Returns the value before. */
-static bool
-set_only_waits(struct job *job, bool only_waits)
-{
-    mutex_lock(&job->node->jobs->mu);
-    bool before = job->only_waits;
-    job->only_waits = only_waits;
-    mutex_unlock(&job->node->jobs->mu);
-    return before;
-}
+/* ---- a drain ---- */
 
 /* A wait that jobs_end_waits() has ended is no 57014, for that would take a move back. */
 enum status
 tour__run(struct job *job, const struct job_tour *tour, struct diag *diag)
 {
-    UNUSED(set_only_waits(job, tour->follows_commit));
+    struct jobs *jobs = job->node->jobs;
+    mutex_lock(&jobs->mu);
+    job->only_waits = tour->follows_commit;
+    job->may_be_left = !tour->follows_commit && tour->is_alone && job->statements.size == 0;
+    mutex_unlock(&jobs->mu);
     enum status status = visit_all(job, tour, diag);
-    bool is_drained = set_only_waits(job, false) != tour->follows_commit;
+    mutex_lock(&jobs->mu);
+    bool is_drained = job->only_waits != tour->follows_commit;
+    job->only_waits = job->may_be_left = false;
+    mutex_unlock(&jobs->mu);
     if (is_drained && status == STATUS_CANCELLED) {
         diag_clear(diag);
         diag_fail(diag, status, SQLSTATE_ADMIN_SHUTDOWN,
@@ -291,4 +289,29 @@ jobs_end_waits(struct node *node)
         }
     }
     mutex_unlock(&node->jobs->mu);
+}
+
+/* While a part runs, its message can only say for whom it waits. */
+static bool
+waits_elsewhere(const struct job *job)
+{
+    bool waits = false;
+    for (unsigned i = 1; i < job->part_count; i++) {
+        waits |= job->parts[i].status == JOB_RUNNING && job->parts[i].message[0] != '\0';
+    }
+    return waits;
+}
+
+unsigned
+jobs_count_waiting_sessions(struct node *node)
+{
+    unsigned count = 0;
+    mutex_lock(&node->jobs->mu);
+    LIST_EACH(it, &node->jobs->all)
+    {
+        const struct job *job = LIST_ITEM(it, struct job, link);
+        count += job->may_be_left && waits_elsewhere(job);
+    }
+    mutex_unlock(&node->jobs->mu);
+    return count;
 }

@@ -24,19 +24,8 @@
 #include <string.h>
 
 #define ANSWER_MS 500
-#define DOUBT_NS (10 * JOB_SECOND_NS) /* for a node that is silent or unsure */
 #define JUST_NOW_NS JOB_SECOND_NS
 #define GIVE_WAY_NS (JOB_SECOND_NS / 10) /* between a holder's questions to the primary */
-
-/* Sent as numbers. A higher one is the stronger claim. */
-enum stance {
-    STANCE_IDLE,
-    STANCE_WANTS_AGAIN,
-    STANCE_UNSURE, /* it has not looked at the log up to the position yet */
-    STANCE_WANTS,
-    STANCE_WORKS,
-    STANCE_SILENT, /* connected, but no answer came; never sent */
-};
 
 static const struct {
     enum upkeep_duty duty;
@@ -165,14 +154,11 @@ note_asking(struct node *node)
     mutex_unlock(&jobs->mu);
 }
 
-/* How long another node is waited for. */
 static int64_t
-patience_ns(const struct node *node, enum stance stance)
+timeout_ns(const struct node *node)
 {
-    int64_t limit_ns = JOB_SECOND_NS * __atomic_load_n(&node->settings.maintenance_turn_timeout,
-                                                       __ATOMIC_RELAXED);
-    bool is_doubtful = stance == STANCE_SILENT || stance == STANCE_UNSURE;
-    return is_doubtful ? MIN(DOUBT_NS, limit_ns) : limit_ns;
+    return JOB_SECOND_NS *
+           __atomic_load_n(&node->settings.maintenance_turn_timeout, __ATOMIC_RELAXED);
 }
 
 /* Notes the stance. True: the other node has kept it for too long to be waited for. */
@@ -182,12 +168,10 @@ is_overdue(struct node *node, unsigned member_no, uint64_t id, enum stance stanc
     struct rival *rival = &node->jobs->rivals[member_no];
     int64_t now_ns = clock_monotonic_ns(node->env.clock);
     mutex_lock(&node->jobs->mu);
-    if (rival->id != id || rival->stance != stance) {
-        *rival = (struct rival){.id = id, .stance = (uint8_t)stance, .since_ns = now_ns};
-    }
-    int64_t kept_ns = now_ns - rival->since_ns;
+    rival_note(rival, id, stance, now_ns);
+    bool is = rival_is_overdue(rival, now_ns, timeout_ns(node));
     mutex_unlock(&node->jobs->mu);
-    return kept_ns > patience_ns(node, stance);
+    return is;
 }
 
 /* "": nobody. */
@@ -279,7 +263,8 @@ static uint64_t
 awaited_position(const struct turn *turn)
 {
     int64_t waited_ns = clock_monotonic_ns(turn->node->env.clock) - turn->wanted_ns;
-    return waited_ns > patience_ns(turn->node, STANCE_UNSURE) ? 0 : turn->position;
+    int64_t patience_ns = stance_patience_ns(STANCE_UNSURE, timeout_ns(turn->node));
+    return waited_ns > patience_ns ? 0 : turn->position;
 }
 
 static bool

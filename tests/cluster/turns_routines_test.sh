@@ -24,6 +24,10 @@ for table in held patient pressing; do fill $table; done
 must "$primary" "CREATE TABLE light AS SELECT generate_series(1, 1000) AS id"
 must "$primary" "DELETE FROM held WHERE id % 10 = 0; DELETE FROM patient WHERE id % 4 = 0;
     DELETE FROM pressing WHERE id % 2 = 0; DELETE FROM light WHERE id % 4 = 0"
+for no in {1..16}; do # these are needier than the light one, and not pressing
+    echo "CREATE TABLE crowd$no AS SELECT * FROM held LIMIT 2400; DELETE FROM crowd$no WHERE id % 3 = 0;"
+done >"$WORK/crowd.sql"
+must "$primary" "$(cat "$WORK/crowd.sql")"
 open_session 1 "$first"
 open_session 2 "$primary"
 hold_first held
@@ -50,6 +54,16 @@ equal "checkpoints of the node that waits" "$before" "$(checkpoints "$second_nam
 say "it waits for one interval at most"
 quietly "$primary" "ALTER SYSTEM SET checkpoint_interval_ms = 1000"
 wait_for 30 has_more_checkpoints "$second_name" "$before"
+
+say "a timed checkpoint waits, too"
+timed_one_waits() { # for a second, so a slow machine may need several
+    if has_more_checkpoints "$second_name" "$before"; then
+        before=$(checkpoints "$second_name")
+        must "$primary" "INSERT INTO dirty SELECT * FROM patient"
+    fi
+    is "$second" "SELECT status FROM v_scheduled_jobs WHERE job_name = 'checkpoint'" waiting
+}
+wait_for 30 timed_one_waits
 quietly "$primary" "ALTER SYSTEM SET checkpoint_interval_ms = 600000"
 
 say "auto-vacuum follows when the replica has finished"
@@ -65,7 +79,12 @@ hang_next_checkpoint "$second_name" quietly "$primary" "CREATE SNAPSHOT later"
 routine_is "$second" checkpoint running
 send 2 "VACUUM patient"
 shows VACUUM "$first_name" "waits for $second_name"
+
+say "a switchover does not wait for that statement, which goes on"
+said=$(cluster --switchover --from "$primary_name" --to "$first_name" --drain-timeout 30 --dir "$DIR" 2>&1)
+[[ $said == *"is the primary now"* && $said != *40001* ]] || fail "the switchover said $said"
 let_go
 answer 2
+[[ $GOT == *"$second_name: vacuumed 1 table"*VACUUM ]] || fail "VACUUM said $GOT"
 for session in 1 2; do close_session $session; done
 expect_one_hash
