@@ -100,6 +100,41 @@ refuse_route(struct request *request, const char *path)
                   "the resource has no such method", hint);
 }
 
+struct header_check {
+    bool has_bad_name;
+    unsigned credentials_count;
+};
+
+static enum MHD_Result
+check_header(void *arg, enum MHD_ValueKind kind, const char *name, const char *text)
+{
+    static const char credentials[] = "Authorization";
+    struct header_check *check = arg;
+    UNUSED(kind);
+    UNUSED(text);
+    check->has_bad_name |= strpbrk(name, " \t:") != NULL;
+    if (strncasecmp(name, credentials, sizeof(credentials) - 1) == 0) {
+        char next = name[sizeof(credentials) - 1];
+        check->credentials_count += next == '\0';
+        check->has_bad_name |= next != '\0' && next != '-';
+    }
+    return MHD_YES;
+}
+
+/* MHD keeps a blank before the colon in the name, and appends a folded line to the name. Such a
+ * header would be ignored, and a caller whose credentials are ignored acts as postgres. */
+static enum status
+check_headers(struct request *request)
+{
+    struct header_check check = {0};
+    MHD_get_connection_values(request->connection, MHD_HEADER_KIND, check_header, &check);
+    return !check.has_bad_name && check.credentials_count <= 1
+               ? STATUS_OK
+               : refuse(request, MHD_HTTP_BAD_REQUEST, SQLSTATE_INVALID_PARAMETER_VALUE,
+                        "a header is malformed, or Authorization is given twice",
+                        "Write each header on one line, without a blank before its colon.");
+}
+
 static enum status
 admit_head(struct request *request, const char *method, const char *path)
 {
@@ -109,6 +144,7 @@ admit_head(struct request *request, const char *method, const char *path)
         return refuse(request, MHD_HTTP_TOO_MANY_REQUESTS, SQLSTATE_TOO_MANY_CONNECTIONS,
                       "too many requests", "See [server] api_requests_per_second.");
     }
+    TRY(check_headers(request));
     if (length != NULL && strtoull(length, NULL, 10) > BODY_BYTES_MAX) {
         return refuse_large_body(request);
     }

@@ -79,6 +79,11 @@ fails 'SELECT 1' '403 FORBIDDEN' '' -u nobody:
 for credentials in 'Bearer token' 'Basic !' "Basic $(printf reader | base64)"; do
     fails 'SELECT 1' '401 SEC_AUTHENTICATION_FAILED' '' -H "Authorization: $credentials"
 done
+credentials="Basic $(printf reader: | base64)"
+for lines in "Authorization : $credentials" $'Authorization: Basic\r\n'" ${credentials#* }" \
+    "Authorization: $credentials"$'\r\n'"Authorization: $credentials"; do
+    fails 'SELECT 1' '400 INVALID_INPUT' '' -H "$lines"
+done
 fails 'SELECT 1' '403 FORBIDDEN' '' -H 'Origin: http://127.0.0.1:1'
 fails 'SELECT 1' '403 FORBIDDEN' '' -H 'Origin: http://evil.example' -H 'Host: evil.example'
 fails 'SELECT 1' '403 FORBIDDEN' '' -H 'Sec-Fetch-Site: same-site'
