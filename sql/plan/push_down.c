@@ -51,8 +51,8 @@ put_in(void *arg, const struct expr *expr, unsigned depth)
     return raise_level(arg, expr, depth);
 }
 
-static bool
-is_grouped_by(const struct query *query, unsigned target_no)
+bool
+query__is_grouped_by(const struct query *query, unsigned target_no)
 {
     for (unsigned i = 0; i < query->group_count; i++) {
         if (query->group_targets[i] == target_no) {
@@ -82,7 +82,7 @@ ask(void *arg, struct expr *expr, unsigned depth)
         bool has_groups = into->has_aggregates || into->group_count > 0;
         question->nodes_added += expr__node_count(into->targets[target_no].expr) - 1;
         question->refused = question->nodes_added > NODES_ADDED_MAX ||
-                            (has_groups && !is_grouped_by(into, target_no)) ||
+                            (has_groups && !query__is_grouped_by(into, target_no)) ||
                             expr__has_query_inside(into->targets[target_no].expr) ||
                             expr__is_volatile(into->targets[target_no].expr) ||
                             expr__has_set_call(into->targets[target_no].expr);
@@ -150,7 +150,7 @@ serves_order_or_groups(const struct query *query, unsigned target_no)
             return true;
         }
     }
-    return query->targets[target_no].junk || is_grouped_by(query, target_no);
+    return query->targets[target_no].junk || query__is_grouped_by(query, target_no);
 }
 
 /* Then EXISTS needs neither targets, nor groups, nor an order. */

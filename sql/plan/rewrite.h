@@ -63,6 +63,7 @@ void query__pass_locks(struct query *query);
 const struct query *query__find_ends(struct arena *arena, const struct query *query);
 
 /* ---- push_down.c ---- */
+bool query__is_grouped_by(const struct query *query, unsigned target_no);
 /* `query`, a range of FROM, with `condition` of the query around it inside: NULL if it has to
  * stay outside. The condition reads no other range. */
 const struct query *query__push_down(struct arena *arena, const struct query *query,

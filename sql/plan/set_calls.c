@@ -9,6 +9,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/parse/ast.h"
 #include "sql/plan/planner.h"
+#include "sql/plan/rewrite.h"
 
 #define ROWS_OF_CALL 1000.0
 #define ROWS_OF_TARGET 10.0 /* they are made for each row, mostly of arrays */
@@ -144,17 +145,6 @@ add_calls(struct planner *pl, const struct set_parts *parts, struct rel *rel)
     return STATUS_OK;
 }
 
-static bool
-is_grouped_by(const struct query *query, unsigned target_no)
-{
-    for (unsigned i = 0; i < query->group_count; i++) {
-        if (query->group_targets[i] == target_no) {
-            return true;
-        }
-    }
-    return false;
-}
-
 enum status
 plan__set_calls(struct planner *pl, bool of_groups, struct rel *rel)
 {
@@ -162,7 +152,7 @@ plan__set_calls(struct planner *pl, bool of_groups, struct rel *rel)
     while (query->has_set_calls) {
         struct set_parts parts = {.layout = &rel->layout, .arena = pl->cx->arena};
         for (unsigned i = 0; i < query->target_count; i++) {
-            if (!of_groups || is_grouped_by(query, i)) {
+            if (!of_groups || query__is_grouped_by(query, i)) {
                 expr_walk(query->targets[i].expr, 0, note_call, &parts);
             }
         }
