@@ -692,17 +692,21 @@ index_was_rebuilt(struct txn *txn, struct object_id table)
     }
 }
 
-enum status
-table_check_current(struct txn *txn, struct object_id table, struct diag *diag)
+/* TRUNCATE or a rewrite: the ids of the snapshot's rows now stand for others. */
+static bool
+rows_were_replaced(struct txn *txn, struct object_id table)
 {
-    if (txn->isolation == ISOLATION_READ_COMMITTED) {
-        return STATUS_OK;
-    }
     const struct table_view *view = objects_table_read(txn, table);
     const struct body *seen = view == NULL ? NULL : view->table->body;
     view = objects_table_write(txn, table);
-    return seen != NULL &&
-                   (view == NULL || view->table->body != seen || index_was_rebuilt(txn, table))
+    return seen != NULL && (view == NULL || view->table->body != seen);
+}
+
+enum status
+table_check_current(struct txn *txn, struct object_id table, struct diag *diag)
+{
+    return txn->isolation != ISOLATION_READ_COMMITTED &&
+                   (rows_were_replaced(txn, table) || index_was_rebuilt(txn, table))
                ? serialization_failure(diag, "update")
                : STATUS_OK;
 }
@@ -898,6 +902,11 @@ table_lock_row(struct txn *txn, struct object_id table, struct row_id row,
                enum row_lock_mode mode, enum lock_wait wait, struct buf *newest_out,
                struct change_result *result_out, struct diag *diag)
 {
+    /* Also in READ COMMITTED: table_insert_or_find() gives ids of the newest rows, and a
+     * statement may have locked the table after it took its snapshot. */
+    if (store_catalog_csn(txn->store) > txn->snapshot.csn.v && rows_were_replaced(txn, table)) {
+        return serialization_failure(diag, "update");
+    }
     struct change change = {.kind = CHANGE_LOCK, .txn = txn, .mode = mode, .wait = wait};
     return run(&change, table, row, newest_out, result_out, diag);
 }
