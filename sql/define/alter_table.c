@@ -621,6 +621,31 @@ ddl__run_commands(struct sql_session *session, struct object_id table,
     return run_passes(session, &relation, statement, sink);
 }
 
+/* Runs the commands of the passes from `first` to `last` on a partitioned table, and then on
+ * its partitions. All have their new types before anything is added: a new key can then take
+ * over an equal one of a partition, which a key that is only made again must not. */
+static enum status
+alter_tree(struct sql_session *session, const struct altered_relation *relation,
+           const struct ast_alter_table *statement, enum pass first, enum pass last,
+           struct sql_sink *sink)
+{
+    struct ast_alter_table part = *statement;
+    part.commands =
+        arena_array(session->cx.arena, struct ast_alter_command, part.command_count);
+    part.command_count = 0;
+    for (unsigned i = 0; i < statement->command_count; i++) {
+        enum pass pass = pass_of(&statement->commands[i]);
+        if (pass >= first && pass <= last) {
+            part.commands[part.command_count++] = statement->commands[i];
+        }
+    }
+    if (part.command_count == 0) {
+        return STATUS_OK;
+    }
+    TRY(run_passes(session, relation, &part, sink));
+    return partition__alter_below(session, relation->id, &part);
+}
+
 enum status
 ddl__alter_table(struct sql_session *session, const struct ast_alter_table *statement,
                  struct sql_sink *sink)
@@ -647,12 +672,13 @@ ddl__alter_table(struct sql_session *session, const struct ast_alter_table *stat
         return run_passes(session, &relation, statement, sink);
     }
     TRY(partition__check_alter(&session->cx, relation.table, statement));
-    if (relation.table->partitioning != NULL) { /* its partitions change one after another */
-        session->cx.refilled = relation.id;
+    if (relation.table->partitioning == NULL) {
+        return run_passes(session, &relation, statement, sink);
     }
-    enum status status = run_passes(session, &relation, statement, sink);
+    session->cx.refilled = relation.id; /* its partitions change one after another */
+    enum status status = alter_tree(session, &relation, statement, 0, PASS_TYPE, sink);
     if (status == STATUS_OK) {
-        status = partition__alter_below(session, relation.id, statement);
+        status = alter_tree(session, &relation, statement, PASS_TYPE + 1, PASS_COUNT, sink);
     }
     session->cx.refilled.v = 0;
     return status;

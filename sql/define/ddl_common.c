@@ -169,16 +169,34 @@ ddl__lock(struct sql_session *session, struct object_id id, enum table_lock_mode
     return status;
 }
 
+static enum status
+refuse_in_use(struct diag *diag, const char *verb, const char *name)
+{
+    return diag_fail(
+        diag, STATUS_INVALID, SQLSTATE_OBJECT_IN_USE,
+        "cannot %s \"%s\" because it is being used by active queries in this session", verb,
+        name);
+}
+
+enum status
+ddl__check_index_idle(struct sql_session *session, const struct index_def *index)
+{
+    LIST_EACH(it, &session->open_runs)
+    {
+        if (plan_scans_index(LIST_ITEM(it, struct run, link)->unit->plan, index->id)) {
+            return refuse_in_use(session->cx.diag, "DROP INDEX", index->name);
+        }
+    }
+    return STATUS_OK;
+}
+
 enum status
 ddl__check_idle(struct sql_session *session, const struct table_def *table, const char *verb)
 {
     LIST_EACH(it, &session->open_runs)
     {
         if (plan_locks(LIST_ITEM(it, struct run, link)->unit->plan, table->id)) {
-            return diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_OBJECT_IN_USE,
-                             "cannot %s \"%s\" because it is being used by active queries in "
-                             "this session",
-                             verb, table->name);
+            return refuse_in_use(session->cx.diag, verb, table->name);
         }
     }
     return foreign_keys__check_idle(session, table, verb);

@@ -406,6 +406,7 @@ dependents__add_index(struct dependents *d, const struct table_def *table,
                       const struct index_def *index)
 {
     const char *needs = arena_printf(d->session->cx.arena, "index %s", index->name);
+    TRY(ddl__check_index_idle(d->session, index));
     for (unsigned i = 0; i < table->reference_count; i++) {
         if (table->references[i].index.v == index->id.v) {
             TRY(add_reference(d, &table->references[i], needs));
@@ -533,17 +534,21 @@ add_checks(void *arg, struct sql_context *cx, const struct table_def *table)
 }
 
 /* A partitioned table cannot lose its key: it goes as a whole. */
-static bool
-key_needs_type(const struct type_mentions *names, const struct table_def *table)
+static enum status
+key_needs_type(const struct type_mentions *names, const struct table_def *table,
+               bool *needs_out)
 {
     const struct partitioning *p = table->partitioning;
-    bool needs = p != NULL && names_type(names, p->expressions);
+    struct index_exprs key;
+    TRY(partition__bind_key(&names->d->session->cx, table, &key));
+    *needs_out = p != NULL && names_type(names, p->expressions);
     for (unsigned i = 0; p != NULL && i < p->key_count; i++) {
-        uint16_t no = p->keys[i].column_no;
-        needs |= type_named(no == COLUMN_COMPUTED ? p->keys[i].type
-                                                  : table->columns[no].type) == names->type;
+        *needs_out |= type_named(p->keys[i].type) == names->type;
     }
-    return needs;
+    for (unsigned i = 0; i < key.read_count; i++) {
+        *needs_out |= type_named(table->columns[key.reads[i]].type) == names->type;
+    }
+    return STATUS_OK;
 }
 
 static enum status
@@ -567,7 +572,9 @@ add_users_of_type(void *arg, struct sql_context *cx, const struct table_def *tab
         }
         return STATUS_OK;
     }
-    if (key_needs_type(names, table) && !is_known(names->d, table->id)) {
+    bool is_in_key;
+    TRY(key_needs_type(names, table, &is_in_key));
+    if (is_in_key && !is_known(names->d, table->id)) {
         one.text = with_kind(cx, table);
         one.is_relation = true;
         dependents__push(names->d, &one);

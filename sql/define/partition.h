@@ -10,6 +10,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "sql/bind/stored_index.h"
 #include "sql/catalog/partition.h"
 #include "sql/session/session_internal.h"
 
@@ -17,6 +18,10 @@
 /* PARTITION BY of a table that was just created. */
 MUST_CHECK enum status partition__set_key(struct sql_context *cx, struct object_id table,
                                           const struct ast_create_table *statement);
+/* The key and the columns that it reads; empty for a table that is not partitioned. */
+MUST_CHECK enum status partition__bind_key(struct sql_context *cx,
+                                           const struct table_def *table,
+                                           struct index_exprs *key_out);
 /* 42P16 if the key reads the column (from 0). `verb`: "drop", "alter". */
 MUST_CHECK enum status partition__check_not_key(struct sql_context *cx,
                                                 const struct table_def *table,

@@ -73,10 +73,29 @@ check_partition(struct sql_context *cx, const struct table_def *table,
     return fault == NULL ? STATUS_OK : refuse(cx, SQLSTATE_INVALID_TABLE_DEFINITION, fault);
 }
 
+static bool
+is_check(const struct table_def *table, const char *name, bool *is_inherited_out)
+{
+    for (unsigned i = 0; i < table->constraint_count; i++) {
+        const struct constraint_def *constraint = &table->constraints[i];
+        if (constraint->kind == CONSTRAINT_CHECK && strcmp(constraint->name, name) == 0) {
+            *is_inherited_out = constraint->is_inherited;
+            return true;
+        }
+    }
+    return false;
+}
+
 static enum status
-check_only(struct sql_context *cx, const struct ast_alter_command *command)
+check_only(struct sql_context *cx, const struct table_def *table,
+           const struct ast_alter_command *command)
 {
     const char *sqlstate = SQLSTATE_INVALID_TABLE_DEFINITION;
+    bool is_inherited;
+    if (command->kind == AST_ALTER_DROP_CONSTRAINT &&
+        !is_check(table, command->name, &is_inherited)) {
+        return STATUS_OK; /* as in PostgreSQL, a key leaves the partitions all the same */
+    }
     switch (command->kind) {
     case AST_ALTER_ADD_COLUMN:
         return refuse(cx, sqlstate, "column must be added to child tables too");
@@ -140,19 +159,6 @@ reaches_partitions(enum ast_alter_kind kind)
     }
 }
 
-static bool
-is_check(const struct table_def *table, const char *name, bool *is_inherited_out)
-{
-    for (unsigned i = 0; i < table->constraint_count; i++) {
-        const struct constraint_def *constraint = &table->constraints[i];
-        if (constraint->kind == CONSTRAINT_CHECK && strcmp(constraint->name, name) == 0) {
-            *is_inherited_out = constraint->is_inherited;
-            return true;
-        }
-    }
-    return false;
-}
-
 /* As in PostgreSQL, keys and triggers need only the owner of the parent. */
 static bool
 changes_partitions(const struct table_def *table, const struct ast_alter_command *command)
@@ -191,7 +197,7 @@ check_partitioned(struct sql_context *cx, const struct table_def *table,
                   const struct ast_alter_command *command, bool only)
 {
     bool has_partitions = table->partitioning->count > 0;
-    TRY(only && has_partitions ? check_only(cx, command) : STATUS_OK);
+    TRY(only && has_partitions ? check_only(cx, table, command) : STATUS_OK);
     TRY(!only && changes_partitions(table, command) ? require_owner_below(cx, table)
                                                     : STATUS_OK);
     switch (command->kind) {

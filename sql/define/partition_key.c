@@ -1,7 +1,6 @@
 /* partition_key.c: PARTITION BY. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_partition.h"
 #include "sql/bind/stored.h"
-#include "sql/bind/stored_index.h"
 #include "sql/define/partition.h"
 
 #include <strings.h>
@@ -124,15 +123,24 @@ partition__set_key(struct sql_context *cx, struct object_id table_id,
 }
 
 enum status
+partition__bind_key(struct sql_context *cx, const struct table_def *table,
+                    struct index_exprs *key_out)
+{
+    *key_out = (struct index_exprs){0};
+    if (table->partitioning != NULL) {
+        key_out->count = table->partitioning->key_count;
+        TRY(stored_bind_partition_key(cx, table, &key_out->exprs));
+        index_exprs_note_reads(cx, key_out);
+    }
+    return STATUS_OK;
+}
+
+enum status
 partition__check_not_key(struct sql_context *cx, const struct table_def *table,
                          unsigned column_no, const char *verb)
 {
-    if (table->partitioning == NULL) {
-        return STATUS_OK;
-    }
-    struct index_exprs key = {.count = table->partitioning->key_count};
-    TRY(stored_bind_partition_key(cx, table, &key.exprs));
-    index_exprs_note_reads(cx, &key);
+    struct index_exprs key;
+    TRY(partition__bind_key(cx, table, &key));
     for (unsigned i = 0; i < key.read_count; i++) {
         if (key.reads[i] == column_no) {
             return diag_fail(

@@ -439,6 +439,11 @@ access__scan(const struct scan_request *request, bool *taken, struct rel *rel_ou
     struct plan_node *node = access__begin_scan(request, kind, rel_out);
     node->scan.cursor = cursor;
     node->scan.index = path.index;
+    if (path.index != NULL) {
+        struct scanned_index *scanned = arena_new(pl->cx->arena, struct scanned_index);
+        *scanned = (struct scanned_index){path.index->id, pl->plan->indexes};
+        pl->plan->indexes = scanned;
+    }
     if (kind == PLAN_SEQ_SCAN && request->table->id.v >= CATALOG_OBJECT_ID_END &&
         !object_is_temporary(request->table->id)) {
         node->scan.wanted = plan__wanted_index(request);

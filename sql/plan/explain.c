@@ -248,6 +248,16 @@ plan_locks(const struct plan *plan, struct object_id table)
     return false;
 }
 
+bool
+plan_scans_index(const struct plan *plan, struct object_id index)
+{
+    const struct scanned_index *at = plan->indexes;
+    while (at != NULL && at->id.v != index.v) {
+        at = at->next;
+    }
+    return at != NULL;
+}
+
 unsigned
 plan_node_count(const struct plan *plan)
 {

@@ -22,6 +22,7 @@ MUST_CHECK enum status plan_check_allowed(const struct plan *plan, struct diag *
 
 /* Does it lock, and so read or change, this table? */
 bool plan_locks(const struct plan *plan, struct object_id table);
+bool plan_scans_index(const struct plan *plan, struct object_id index);
 
 /* The columns (from 0) of an index that could answer the conditions of a sequential scan: those
  * compared for equality, then at most one with a range. */

@@ -402,6 +402,11 @@ struct plan_late {
     struct object_id table;
 };
 
+struct scanned_index {
+    struct object_id id;
+    const struct scanned_index *next;
+};
+
 struct plan {
     const struct diag *refusal; /* of query_authorize(); then there are no operators */
     struct plan_node *root;
@@ -415,6 +420,7 @@ struct plan {
     unsigned range_count;      /* of all its queries */
     unsigned lock_count;
     struct plan_lock *locks;
+    const struct scanned_index *indexes;
     bool changes; /* INSERT, UPDATE, DELETE */
 };
 

@@ -589,6 +589,9 @@ MUST_CHECK enum status ddl__lock_type(struct sql_session *session,
 /* 55006: an open cursor reads the table, or keys of its rows are still to be looked at. */
 MUST_CHECK enum status ddl__check_idle(struct sql_session *session,
                                        const struct table_def *table, const char *verb);
+/* 55006: an open cursor reads an index that is to be dropped. */
+MUST_CHECK enum status ddl__check_index_idle(struct sql_session *session,
+                                             const struct index_def *index);
 /* A name of PostgreSQL's making that is free: "t_a_key", "t_a_key1" ...; in cx->arena. */
 MUST_CHECK enum status ddl__make_name(struct sql_session *session, uint32_t schema,
                                       const char *name1, const char *name2, const char *label,

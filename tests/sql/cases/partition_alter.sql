@@ -205,3 +205,37 @@ INSERT INTO keyed VALUES (1) ON CONFLICT (a) DO NOTHING;
 ALTER TABLE keyed ADD UNIQUE (a);
 INSERT INTO keyed VALUES (1), (1) ON CONFLICT (a) DO NOTHING;
 DROP TABLE keyed;
+
+-- A key that the same statement adds takes over an equal one.
+CREATE TABLE both_at_once (a int, b int) PARTITION BY LIST (a);
+CREATE TABLE both1 PARTITION OF both_at_once (CONSTRAINT own_key UNIQUE (a, b)) DEFAULT;
+ALTER TABLE both_at_once ALTER b TYPE bigint, ADD UNIQUE (a, b);
+SELECT conname, conislocal FROM pg_constraint WHERE conrelid = 'both1'::regclass;
+
+-- An index stays while a cursor reads it.
+CREATE INDEX by_b ON both_at_once (b);
+SET enable_seqscan = off;
+BEGIN;
+DECLARE reading CURSOR FOR SELECT * FROM both1 WHERE a = 1;
+DROP INDEX by_b;
+\set VERBOSITY sqlstate
+ALTER TABLE both_at_once DROP CONSTRAINT both_at_once_a_b_key;
+\set VERBOSITY default
+ROLLBACK;
+BEGIN;
+DECLARE reading CURSOR FOR SELECT * FROM both1 WHERE b = 1;
+DROP INDEX by_b;
+ROLLBACK;
+RESET enable_seqscan;
+
+-- ONLY does not keep a key in the partitions.
+ALTER TABLE ONLY both_at_once DROP CONSTRAINT both_at_once_a_b_key;
+SELECT conname FROM pg_constraint WHERE conrelid = 'both1'::regclass;
+DROP TABLE both_at_once;
+
+-- A table goes with the type of a column that an expression of its key reads.
+CREATE DOMAIN amount AS int;
+CREATE TABLE halved (a amount) PARTITION BY RANGE ((a / 2));
+CREATE TABLE halved1 PARTITION OF halved DEFAULT;
+DROP DOMAIN amount;
+DROP DOMAIN amount CASCADE;
