@@ -2,6 +2,7 @@
 #include "sql/types/array.h"
 #include "base/errors.h"
 #include "base/wait.h"
+#include "storage/heap/tuple_sized.h"
 
 #define FLAG_NULLS 1
 #define HEADER_BYTES 3
@@ -26,24 +27,12 @@ array_open(const struct type *type, struct slice bytes)
     return array;
 }
 
-static uint64_t
-next_varint(const uint8_t **at)
-{
-    const uint8_t *next = *at;
-    uint64_t value = *next & 0x7fU;
-    for (unsigned shift = 7; (*next++ & 0x80U) != 0; shift += 7) {
-        value |= (uint64_t)(*next & 0x7fU) << shift;
-    }
-    *at = next;
-    return value;
-}
-
 static struct slice
 next_bytes(struct array *array)
 {
     size_t size = column_kind_size(array->element->column_kind);
     if (size == 0) {
-        size = (size_t)next_varint(&array->at);
+        return read_sized(&array->at);
     }
     struct slice bytes = slice_make(array->at, size);
     array->at += size;

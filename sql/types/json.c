@@ -3,6 +3,7 @@
 #include "sql/types/json.h"
 #include "base/thread.h"
 #include "base/wait.h"
+#include "storage/heap/tuple_sized.h"
 
 #define CONTAINER_HEADER 9 /* kind, count, size */
 
@@ -88,18 +89,6 @@ open_text(const uint8_t *at, const uint8_t *end)
 }
 
 /* ---- jsonb ---- */
-
-static struct slice
-read_sized(const uint8_t **at)
-{
-    const uint8_t *next = *at;
-    uint64_t size = *next & 0x7fU;
-    for (unsigned shift = 7; (*next++ & 0x80U) != 0; shift += 7) {
-        size |= (uint64_t)(*next & 0x7fU) << shift;
-    }
-    *at = next + size;
-    return slice_make(next, (size_t)size);
-}
 
 static struct json
 open_binary(const uint8_t *at)

@@ -3,22 +3,11 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/codec.h"
 #include "storage/btree/key_internal.h"
+#include "storage/heap/tuple_sized.h"
 
 enum { ARRAY_END = 1, ARRAY_VALUE = 2, ARRAY_NULL = 3 };
 #define ARRAY_FLAG_NULLS 1
 #define SIGN_32 ((uint32_t)1 << 31)
-
-static struct slice
-read_sized(const uint8_t **at)
-{
-    const uint8_t *next = *at;
-    uint64_t size = *next & 0x7fU;
-    for (unsigned shift = 7; (*next++ & 0x80U) != 0; shift += 7) {
-        size |= (uint64_t)(*next & 0x7fU) << shift;
-    }
-    *at = next + size;
-    return slice_make(next, (size_t)size);
-}
 
 struct array_reader
 key__open_array(struct slice bytes)
