@@ -5,6 +5,8 @@
 #include "base/folder_owner.h"
 #include "base/hash.h"
 
+#include <ctype.h>
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
@@ -13,6 +15,8 @@
 #define FOLDER_DIGITS 16u /* behind the prefix */
 #define LOCK_NAME "lock"
 #define LOOSE_SUFFIX ".loose"
+#define OWN_FILES                                                                              \
+    "@(slots.+([0-9])|" LOCK_NAME ".new)" /* beside the lock: docs/format/pages.md */
 
 struct folder_path
 folder_location(const struct folder_path *folder)
@@ -53,8 +57,8 @@ folder_lock(struct vfs *vfs, const struct folder_path *folder, struct vfs_file *
 
 /* ---- loose links ----
  *
- * While its folder is made or removed, a link has the name NAME.link.loose. The folder is empty
- * or missing then, so whoever finds a loose link removes both. */
+ * While its folder is made or removed, a link has the name NAME.link.loose. The folder is missing
+ * then, or has none of our files. Whoever finds a loose link removes it, and its folder if that is empty. */
 
 struct loose_name {
     char text[NAME_MAX + 1];
@@ -80,7 +84,7 @@ rename_link(struct vfs *vfs, const char *dir, const char *from, const char *to,
 }
 
 static enum status
-remove_link_file(struct vfs *vfs, const char *dir, const char *name, struct diag *diag)
+remove_and_sync(struct vfs *vfs, const char *dir, const char *name, struct diag *diag)
 {
     char path[PATH_MAX];
     snprintf(path, sizeof(path), "%s/%s", dir, name);
@@ -88,16 +92,51 @@ remove_link_file(struct vfs *vfs, const char *dir, const char *name, struct diag
     return vfs_sync_dir(vfs, dir, diag);
 }
 
-/* A folder with files in it stays. */
+/* The link does not name a folder, or the folder is missing, in use or another directory's. Any
+ * other failure leaves open whose the folder is, so its link must stay. */
+static bool
+means_no_folder(enum status status)
+{
+    return status == STATUS_NOT_FOUND || status == STATUS_CONFLICT || status == STATUS_INVALID;
+}
+
+static void
+note_entry(void *has_entry, const char *name)
+{
+    UNUSED(name);
+    *(bool *)has_entry = true;
+}
+
+static enum status
+remove_if_empty(struct vfs *vfs, const struct folder_path *folder, struct diag *diag)
+{
+    bool has_entry = false;
+    TRY(vfs_list(vfs, folder->text, note_entry, &has_entry, diag));
+    TRY(has_entry ? STATUS_OK : vfs_remove(vfs, folder->text, diag));
+    return vfs_sync_dir(vfs, folder_location(folder).text, diag);
+}
+
+static enum status
+fail_at_link(const char *dir, const char *name, const struct diag *cause, struct diag *diag)
+{
+    diag_fail(diag, cause->status, cause->sqlstate, "%s", cause->message);
+    diag_hint(diag,
+              "Repair the volume of that tablespace. If it is lost, remove \"%s/%s\": then its "
+              "folder is left as it is.",
+              dir, name);
+    return cause->status;
+}
+
 static enum status
 remove_loose(struct vfs *vfs, const char *dir, const char *name, struct diag *diag)
 {
     struct folder_path folder;
-    if (folder_link_read(vfs, dir, name, &folder, NULL) == STATUS_OK) {
-        STATUS_IGNORED(vfs_remove(vfs, folder.text, NULL));
-        STATUS_IGNORED(vfs_sync_dir(vfs, folder_location(&folder).text, NULL));
-    }
-    return remove_link_file(vfs, dir, name, diag);
+    struct diag cause = {0};
+    enum status status = folder_link_read(vfs, dir, name, &folder, &cause);
+    status = status == STATUS_OK ? remove_if_empty(vfs, &folder, &cause) : status;
+    return status == STATUS_OK || means_no_folder(status)
+               ? remove_and_sync(vfs, dir, name, diag)
+               : fail_at_link(dir, name, &cause, diag);
 }
 
 /* ---- making ---- */
@@ -129,7 +168,11 @@ make_and_link(struct vfs *vfs, const char *dir, const char *name,
     struct loose_name loose = loose_name(name);
     int length = snprintf(line, sizeof(line), "%s\n", folder->text);
     TRY(vfs_write_file(vfs, dir, loose.text, line, (size_t)length, diag));
-    TRY(vfs_make_dir(vfs, folder->text, diag));
+    enum status status = vfs_make_dir(vfs, folder->text, diag);
+    if (status != STATUS_OK) { /* remove_loose() may not be able to look there either */
+        STATUS_IGNORED(remove_and_sync(vfs, dir, loose.text, NULL));
+        return status;
+    }
     TRY(vfs_sync_dir(vfs, folder_location(folder).text, diag));
     return rename_link(vfs, dir, loose.text, name, diag);
 }
@@ -182,23 +225,24 @@ struct walk {
 };
 
 static void
-remove_file(void *arg, const char *name)
+remove_if_own(void *arg, const char *name)
 {
     struct walk *walk = arg;
     char path[PATH_MAX];
     snprintf(path, sizeof(path), "%s/%s", walk->dir, name);
-    if (walk->status == STATUS_OK) {
+    if (walk->status == STATUS_OK && fnmatch(OWN_FILES, name, FNM_EXTMATCH) == 0) {
         walk->status = vfs_remove(walk->vfs, path, walk->diag);
     }
 }
 
+/* The lock goes last, because it says whose the other files are. */
 static enum status
 empty_folder(struct vfs *vfs, const struct folder_path *folder, struct diag *diag)
 {
     struct walk walk = {.vfs = vfs, .dir = folder->text, .diag = diag};
-    TRY(vfs_list(vfs, folder->text, remove_file, &walk, diag));
+    TRY(vfs_list(vfs, folder->text, remove_if_own, &walk, diag));
     TRY(walk.status);
-    return vfs_sync_dir(vfs, folder->text, diag);
+    return remove_and_sync(vfs, folder->text, LOCK_NAME, diag);
 }
 
 enum status
@@ -213,15 +257,23 @@ folder_try_location(const struct env *env, const char *location, struct diag *di
     return status;
 }
 
-/* False: the folder is missing, in use, or another directory's. Close *lock_out in any case. */
-static bool
-take_folder(struct vfs *vfs, const char *dir, const char *name, struct folder_path *folder_out,
-            struct vfs_file **lock_out)
+/* Close *lock_out in any case. */
+static enum status
+lock_linked(struct vfs *vfs, const char *dir, const char *name, struct folder_path *folder_out,
+            struct vfs_file **lock_out, struct diag *diag)
 {
     *lock_out = NULL;
-    return folder_link_read(vfs, dir, name, folder_out, NULL) == STATUS_OK &&
-           folder_lock(vfs, folder_out, lock_out, NULL) == STATUS_OK &&
-           folder_claim(*lock_out, dir, name, folder_out, NULL) == STATUS_OK;
+    TRY(folder_link_read(vfs, dir, name, folder_out, diag));
+    return folder_lock(vfs, folder_out, lock_out, diag);
+}
+
+/* Close *lock_out in any case. */
+static enum status
+take_folder(struct vfs *vfs, const char *dir, const char *name, struct folder_path *folder_out,
+            struct vfs_file **lock_out, struct diag *diag)
+{
+    TRY(lock_linked(vfs, dir, name, folder_out, lock_out, diag));
+    return folder_claim(*lock_out, dir, name, folder_out, diag);
 }
 
 /* The link comes loose after the files are gone, so that a crash leaves no data without a link,
@@ -231,76 +283,96 @@ folder_link_remove(struct vfs *vfs, const char *dir, const char *name, struct di
 {
     struct folder_path folder;
     struct vfs_file *lock;
-    bool is_ours = take_folder(vfs, dir, name, &folder, &lock);
-    enum status status = is_ours ? empty_folder(vfs, &folder, diag) : STATUS_OK;
+    struct diag cause = {0};
+    enum status status = take_folder(vfs, dir, name, &folder, &lock, &cause);
+    status = status == STATUS_OK ? empty_folder(vfs, &folder, &cause) : status;
     vfs_close(lock);
-    TRY(status);
-    if (!is_ours) {
-        return remove_link_file(vfs, dir, name, diag);
+    if (status != STATUS_OK) {
+        return means_no_folder(status) ? remove_and_sync(vfs, dir, name, diag)
+                                       : fail_at_link(dir, name, &cause, diag);
     }
     TRY(rename_link(vfs, dir, name, loose_name(name).text, diag));
     return remove_loose(vfs, dir, loose_name(name).text, diag);
 }
 
-static bool
-has_suffix(const char *name, const char *suffix)
+static enum status
+claim_link(struct vfs *vfs, const char *dir, const char *name, struct diag *diag)
 {
+    struct folder_path folder;
+    struct vfs_file *lock;
+    UNUSED(diag);
+    STATUS_IGNORED(take_folder(vfs, dir, name, &folder, &lock, NULL)); /* a start claims, too */
+    vfs_close(lock);
+    return STATUS_OK;
+}
+
+static enum status
+check_link(struct vfs *vfs, const char *dir, const char *name, struct diag *diag)
+{
+    struct folder_path folder;
+    struct vfs_file *lock;
+    struct diag cause = {0};
+    enum status status = lock_linked(vfs, dir, name, &folder, &lock, &cause);
+    vfs_close(lock);
+    return status == STATUS_OK || means_no_folder(status)
+               ? STATUS_OK
+               : fail_at_link(dir, name, &cause, diag);
+}
+
+/* ---- all links of a directory ---- */
+
+typedef enum status (*link_fn)(struct vfs *, const char *dir, const char *name, struct diag *);
+
+struct link_walk {
+    struct walk walk;
+    const char *suffix;
+    link_fn act;
+};
+
+static void
+act_on_link(void *arg, const char *name)
+{
+    struct link_walk *links = arg;
+    struct walk *walk = &links->walk;
     const char *dot = strrchr(name, '.');
-    return dot != NULL && strcmp(dot, suffix) == 0;
-}
-
-static void
-remove_if_link(void *arg, const char *name)
-{
-    struct walk *walk = arg;
-    if (walk->status == STATUS_OK && has_suffix(name, FOLDER_LINK_SUFFIX)) {
-        walk->status = folder_link_remove(walk->vfs, walk->dir, name, walk->diag);
+    if (walk->status == STATUS_OK && dot != NULL && strcmp(dot, links->suffix) == 0 &&
+        isdigit((unsigned char)name[0])) {
+        walk->status = links->act(walk->vfs, walk->dir, name, walk->diag);
     }
 }
 
-static void
-remove_if_loose(void *arg, const char *name)
+static enum status
+each_link(struct vfs *vfs, const char *dir, const char *suffix, link_fn act, struct diag *diag)
 {
-    struct walk *walk = arg;
-    if (has_suffix(name, LOOSE_SUFFIX)) {
-        STATUS_IGNORED(remove_loose(walk->vfs, walk->dir, name, NULL));
-    }
-}
-
-static void
-claim_if_link(void *arg, const char *name)
-{
-    const struct walk *walk = arg;
-    if (has_suffix(name, FOLDER_LINK_SUFFIX)) {
-        struct folder_path folder;
-        struct vfs_file *lock;
-        UNUSED(take_folder(walk->vfs, walk->dir, name, &folder, &lock));
-        vfs_close(lock);
-    }
+    struct link_walk links = {{.vfs = vfs, .dir = dir, .diag = diag}, suffix, act};
+    struct diag listing = {0};
+    enum status status = vfs_list(vfs, dir, act_on_link, &links, &listing);
+    return status == STATUS_OK || status == STATUS_NOT_FOUND
+               ? links.walk.status
+               : diag_fail(diag, status, listing.sqlstate, "%s", listing.message);
 }
 
 void
 folder_links_claim(struct vfs *vfs, const char *dir)
 {
-    struct walk walk = {.vfs = vfs, .dir = dir};
-    STATUS_IGNORED(vfs_list(vfs, dir, claim_if_link, &walk, NULL));
+    STATUS_IGNORED(each_link(vfs, dir, FOLDER_LINK_SUFFIX, claim_link, NULL));
 }
 
 void
 folder_links_tidy(struct vfs *vfs, const char *dir)
 {
-    struct walk walk = {.vfs = vfs, .dir = dir};
-    STATUS_IGNORED(vfs_list(vfs, dir, remove_if_loose, &walk, NULL));
+    STATUS_IGNORED(each_link(vfs, dir, LOOSE_SUFFIX, remove_loose, NULL)); /* it is repeated */
 }
 
 enum status
 folder_links_remove(struct vfs *vfs, const char *dir, struct diag *diag)
 {
-    struct walk walk = {.vfs = vfs, .dir = dir, .diag = diag};
-    struct diag listing = {0};
-    folder_links_tidy(vfs, dir);
-    enum status status = vfs_list(vfs, dir, remove_if_link, &walk, &listing);
-    return status == STATUS_OK || status == STATUS_NOT_FOUND
-               ? walk.status
-               : diag_fail(diag, status, listing.sqlstate, "%s", listing.message);
+    TRY(each_link(vfs, dir, LOOSE_SUFFIX, remove_loose, diag));
+    return each_link(vfs, dir, FOLDER_LINK_SUFFIX, folder_link_remove, diag);
+}
+
+enum status
+folder_links_check(struct vfs *vfs, const char *dir, struct diag *diag)
+{
+    return each_link(vfs, dir, FOLDER_LINK_SUFFIX, check_link, diag);
 }

@@ -1,12 +1,12 @@
 /* folder_link.h: a folder on another volume that belongs to a directory.
  *
- * A link is a text file NAME.link in the directory. Its one line is the path of the folder, and
+ * A link is a text file NUMBER.link in the directory. Its one line is the path of the folder, and
  * an operator may edit it while no server runs. Each folder has a random name, so any number of
  * directories can have folders in one location.
  *
- * Promises: a durable link names a durable folder. A crash leaves no folder that its
- *           directory cannot find. Nothing is removed from a folder that another process has
- *           locked, or whose name this module cannot have chosen.
+ * Promises: a durable link names a durable folder. Neither a crash nor an I/O error leaves a
+ *           folder that its directory cannot find. Nothing is removed from a folder that
+ *           another process has locked, or whose name this module cannot have chosen.
  * Thread:   one at a time for each directory.
  * See:      docs/format/pages.md.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -41,11 +41,14 @@ bool folder_link_has(const char *path);
 /* The path above the folder. */
 struct folder_path folder_location(const struct folder_path *folder);
 
-/* Removes the link, and its folder with all files. A missing folder is fine. */
+/* Removes the link, and its folder with the slot files. A missing folder is fine. A folder with
+ * files of anybody else stays, and so do those files. After a failure the link stays. */
 MUST_CHECK enum status folder_link_remove(struct vfs *vfs, const char *dir, const char *name,
                                           struct diag *diag);
 /* The same for all links in `dir`, which may be missing. */
 MUST_CHECK enum status folder_links_remove(struct vfs *vfs, const char *dir, struct diag *diag);
+/* Fails as folder_links_remove() would if a volume cannot be written, and removes nothing. */
+MUST_CHECK enum status folder_links_check(struct vfs *vfs, const char *dir, struct diag *diag);
 /* For links that have come from another directory: notes `dir` as the owner of their folders,
  * where it can (folder_owner.h). */
 void folder_links_claim(struct vfs *vfs, const char *dir);

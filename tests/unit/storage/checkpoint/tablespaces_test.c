@@ -234,6 +234,33 @@ link__is_a_copy__neither_opens_nor_removes_the_folder(void **state)
     expect_content(f, space);
 }
 
+/* Method: the kth read, write or sync fails, until a removal meets no failure. */
+static void
+link__removal_meets_an_io_error__can_be_repeated(void **state)
+{
+    static void (*const failures[])(struct sim_vfs *, uint64_t) = {
+        sim_vfs_fail_read, sim_vfs_fail_write, sim_vfs_fail_sync};
+    struct fixture *f = *state;
+    mount_volume(f, "/first");
+    mount_volume(f, "/dir");
+    for (size_t i = 0; i < ARRAY_SIZE(failures); i++) {
+        enum status status = STATUS_IO;
+        for (uint64_t k = 1; status != STATUS_OK; k++) {
+            struct folder_path folder;
+            assert_int_equal(
+                folder_link_create(&f->env, "/dir", "1.link", "/first", &folder, NULL),
+                STATUS_OK);
+            assert_int_equal(
+                vfs_write_file(f->env.vfs, folder.text, "slots.0001", "x", 1, NULL), STATUS_OK);
+            failures[i](f->sim, k);
+            status = folder_links_remove(f->env.vfs, "/dir", NULL);
+            failures[i](f->sim, 0);
+            assert_int_equal(folder_links_remove(f->env.vfs, "/dir", NULL), STATUS_OK);
+            assert_int_equal(folders_in(f, "/first"), 0);
+        }
+    }
+}
+
 static void
 write__location_is_absent__goes_to_the_data_directory_until_it_comes(void **state)
 {
@@ -406,6 +433,7 @@ main(void)
         WITH_FIXTURE(open__folder_is_missing_or_held__refuses_and_names_the_fix),
         WITH_FIXTURE(read__file_was_deleted__names_the_folders),
         WITH_FIXTURE(link__is_a_copy__neither_opens_nor_removes_the_folder),
+        WITH_FIXTURE(link__removal_meets_an_io_error__can_be_repeated),
         WITH_FIXTURE(write__location_is_absent__goes_to_the_data_directory_until_it_comes),
         WITH_FIXTURE(write__volume_refuses__next_checkpoint_uses_the_data_directory),
         WITH_FIXTURE(drop__root_is_pinned__folder_stays_until_the_release),
