@@ -4,30 +4,26 @@
 #include "cluster/membership/restore_mark.h"
 #include "node/data_dir.h"
 
+#include <errno.h>
 #include <fnmatch.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
-#define NUMBER "+([0-9])"
-
-/* Patterns for the names that docs/format/ gives. */
+/* A folder with `proofs`, names that no other program has, is a sign of a database. */
 static const struct folder {
-    const char *name, *entries;
-    const char *proofs; /* NULL: the folder is no sign of a database */
-    bool has_folders;
+    const char *name, *proofs;
 } folders[] = {
-    {"pages", "@(root|pins|id|slots." NUMBER "|" NUMBER ".link?(.loose))?(.new)",
-     .proofs = "@(root|slots.*)"},
-    {"wal", "@(+([0-9a-f]).seg|spare)", .proofs = "*.seg"},
-    {"raft", "*", .proofs = "@(identity|" RESTORE_MARK_NAME ")"},
-    {"temp", NUMBER, .proofs = NULL},
-    {COMING_DIR, "@(pages|wal|raft|origin?(.new))", .has_folders = true},
-    {RESTORE_STAGE_DIR, "*", .has_folders = true}, /* see restore_stage_is_foreign() */
+    {"pages", "pages/@(root|slots.*)"},
+    {"wal", "wal/*.seg"},
+    {"raft", "raft/@(identity|" RESTORE_MARK_NAME ")"},
+    {"temp", NULL},
+    {COMING_DIR, NULL},
+    {RESTORE_STAGE_DIR, NULL},
 };
 
 struct visit {
     struct tool *tool;
     const struct folder *folder;
-    const char *path;
     struct place *place;
 };
 
@@ -37,27 +33,36 @@ matches(const char *name, const char *pattern)
     return fnmatch(pattern, name, FNM_EXTMATCH) == 0;
 }
 
-static void
-note_entry(void *arg, const char *name)
+/* data_entry_fn */
+static enum status
+note_entry(void *arg, const struct data_entry *entry, struct diag *diag)
 {
     const struct visit *visit = arg;
-    const struct folder *folder = visit->folder;
+    const char *proofs = visit->folder->proofs;
     struct place *place = visit->place;
-    struct stat entry;
-    if (strcmp(name, "lost+found") == 0) {
-        return;
+    UNUSED(diag);
+    if (!entry->is_ours && place->foreign == NULL) {
+        place->foreign = arena_strdup(&visit->tool->arena, entry->path);
     }
-    const char *path = tool_join(visit->tool, visit->path, name);
-    bool is_ours = matches(name, folder->entries) &&
-                   (folder->has_folders || lstat(path, &entry) != 0 || !S_ISDIR(entry.st_mode));
-    if (!is_ours && place->foreign == NULL) {
-        place->foreign = path;
-    }
-    if (folder->proofs != NULL) {
+    if (proofs != NULL) {
         /* A file NAME.new was never complete (vfs_write_file()). */
-        place->has_files |= !is_ours || !matches(name, "*.new");
-        place->has_proof |= is_ours && matches(name, folder->proofs);
+        place->has_files |= !entry->is_ours || !matches(entry->name, "*.new");
+        place->has_proof |= entry->is_ours && matches(entry->name, proofs);
     }
+    return STATUS_OK;
+}
+
+/* Otherwise the restore would fail when a part of the old data is gone. */
+static enum status
+check_writable(const char *folder, struct diag *diag)
+{
+    if (access(folder, R_OK | W_OK | X_OK) == 0) {
+        return STATUS_OK;
+    }
+    enum status status = diag_errno(diag, errno, "write into \"%s\"", folder);
+    diag_hint(diag,
+              "Give that folder to the owner of the data directory, on a writable volume.");
+    return status;
 }
 
 enum status
@@ -67,22 +72,23 @@ place_read(struct tool *tool, const char *dir, struct place *place_out, struct d
     size_t seen_count = 0;
     *place_out = (struct place){0};
     for (size_t i = 0; i < ARRAY_SIZE(folders); i++) {
-        struct visit visit = {tool, &folders[i], tool_join(tool, dir, folders[i].name),
-                              place_out};
+        struct visit visit = {tool, &folders[i], place_out};
+        const char *path = tool_join(tool, dir, folders[i].name);
         struct stat there;
-        if (lstat(visit.path, &there) != 0) {
+        if (lstat(path, &there) != 0) {
             continue;
         }
         place_out->has_folder |= folders[i].proofs != NULL;
-        bool is_fit = stat(visit.path, &there) == 0 && S_ISDIR(there.st_mode);
+        bool is_fit = stat(path, &there) == 0 && S_ISDIR(there.st_mode);
         for (size_t k = 0; k < seen_count; k++) {
             is_fit &= seen[k].st_dev != there.st_dev || seen[k].st_ino != there.st_ino;
         }
         if (is_fit) {
             seen[seen_count++] = there;
-            TRY(vfs_list(tool->env.vfs, visit.path, note_entry, &visit, diag));
+            TRY(check_writable(path, diag));
+            TRY(data_dir_walk(dir, folders[i].name, note_entry, &visit, diag));
         } else if (place_out->misplaced == NULL) {
-            place_out->misplaced = visit.path;
+            place_out->misplaced = path;
         }
     }
     return STATUS_OK;

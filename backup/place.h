@@ -16,7 +16,7 @@ struct place {
     const char *foreign, *misplaced;
 };
 
-/* `dir` may be missing. */
+/* `dir` may be missing. Fails for a folder that this user cannot write to. */
 MUST_CHECK enum status place_read(struct tool *tool, const char *dir, struct place *place_out,
                                   struct diag *diag);
 /* Refuses folders that cannot be emptied without harm. */

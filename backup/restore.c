@@ -4,6 +4,7 @@
 #include "backup/place.h"
 #include "backup/unpack.h"
 #include "base/errors.h"
+#include "base/folder_link.h"
 #include "base/owner.h"
 #include "cluster/log/durable_file.h"
 #include "cluster/membership/restore_mark.h"
@@ -253,6 +254,7 @@ claim_directory(struct restoring *r, struct diag *diag)
     const char *dir = r->options->data_dir;
     TRY(lock_directory(r, diag));
     TRY(check_content(r, diag));
+    TRY(folder_links_check(r->env.vfs, tool_join(r->tool, dir, "pages"), diag));
     TRY(vfs_make_dir(r->env.vfs, tool_join(r->tool, dir, "raft"), diag));
     TRY(vfs_sync_dir(r->env.vfs, dir, diag));
     return restore_install_resume(&r->env, dir, NULL) == STATUS_OK

@@ -14,3 +14,21 @@
 bool data_dir_folders_have(const char *data_dir, const char *path);
 /* The same, or it is anywhere else in the directory, or in the folder of any tablespace. */
 bool data_dir_has(const char *data_dir, const char *path);
+
+/* Something in one of these folders. */
+struct data_entry {
+    const char *name; /* from the data directory on, like "coming/pages/root" */
+    const char *path;
+    bool is_folder;
+    bool is_ours; /* by its name, because a damaged file is RustyDB's, too */
+};
+typedef enum status (*data_entry_fn)(void *arg, const struct data_entry *entry,
+                                     struct diag *diag);
+
+/* Calls `each` for all in `folder` but lost+found, until it fails. The content of a folder of
+ * ours comes before that folder. Fine if `folder` is missing. */
+MUST_CHECK enum status data_dir_walk(const char *data_dir, const char *folder,
+                                     data_entry_fn each, void *arg, struct diag *diag);
+/* Durably removes what is ours in `folder`, but the entry `keep`, which may be NULL. */
+MUST_CHECK enum status data_dir_empty(const char *data_dir, const char *folder,
+                                      const char *keep, struct diag *diag);

@@ -4,12 +4,14 @@
 #include "base/errors.h"
 #include "base/folder_link.h"
 #include "base/log.h"
-#include "base/remove_tree.h"
 #include "cluster/membership/identity.h"
 #include "cluster/membership/restore_mark.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <unistd.h>
+
+#define MARK_PATH "raft/" RESTORE_MARK_NAME
 
 struct data_path {
     char text[CLUSTER_PATH_MAX + 32];
@@ -23,10 +25,11 @@ path_in(const char *dir, const char *name)
     return path;
 }
 
+/* A failing disk must not make a step look needless. */
 static bool
 exists(const char *dir, const char *name)
 {
-    return access(path_in(dir, name).text, F_OK) == 0;
+    return access(path_in(dir, name).text, F_OK) == 0 || errno == EIO;
 }
 
 static enum status
@@ -81,7 +84,7 @@ remove_old_data(struct env *env, const char *dir, struct diag *diag)
     TRY(folder_links_remove(env->vfs, path_in(dir, "pages").text, diag));
     TRY(folder_links_remove(env->vfs, path_in(dir, COMING_DIR "/pages").text, diag));
     for (size_t i = 0; i < ARRAY_SIZE(folders); i++) {
-        TRY(remove_contents(path_in(dir, folders[i]).text, RESTORE_MARK_NAME, diag));
+        TRY(data_dir_empty(dir, folders[i], MARK_PATH, diag));
     }
     TRY(remove_old_files(env, dir, diag));
     return restore_mark_write(env, dir, RESTORE_MOVING, diag);
@@ -124,8 +127,9 @@ restore_stage_remove(struct env *env, const char *data_dir, struct diag *diag)
 {
     struct data_path stage = path_in(data_dir, RESTORE_STAGE_DIR);
     TRY(folder_links_remove(env->vfs, path_in(stage.text, "pages").text, diag));
-    TRY(remove_contents(stage.text, RESTORE_REQUEST_NAME, diag));
-    TRY(remove_contents(stage.text, NULL, diag));
+    TRY(data_dir_empty(data_dir, RESTORE_STAGE_DIR, RESTORE_STAGE_DIR "/" RESTORE_REQUEST_NAME,
+                       diag));
+    TRY(data_dir_empty(data_dir, RESTORE_STAGE_DIR, NULL, diag));
     (void)rmdir(stage.text); /* it may be a volume of its own */
     return STATUS_OK;
 }
@@ -186,6 +190,12 @@ enum status
 restore_install_resume(struct env *env, const char *data_dir, struct diag *diag)
 {
     enum restore_state state = restore_mark_read(env, data_dir);
+    if (state == RESTORE_NONE && exists(data_dir, MARK_PATH)) {
+        diag_fail(diag, STATUS_IO, SQLSTATE_IO_ERROR, "could not read \"%s/" MARK_PATH "\"",
+                  data_dir);
+        diag_hint(diag, "See that its disk works, and that this user may read the file.");
+        return STATUS_IO;
+    }
     if (state == RESTORE_NONE || state == RESTORE_COMPLETE) {
         return STATUS_OK;
     }
@@ -216,10 +226,7 @@ restore_before_start(struct env *env, const char *data_dir, struct diag *diag)
 {
     struct diag failure = {0};
     TRY(restore_install_resume(env, data_dir, diag));
-    bool is_mark_unreadable = exists(data_dir, "raft/" RESTORE_MARK_NAME) &&
-                              restore_mark_read(env, data_dir) != RESTORE_COMPLETE;
-    /* With such a mark, the stage may be needed. */
-    if (look_at_stage(env, data_dir).has_ours && !is_mark_unreadable) {
+    if (look_at_stage(env, data_dir).has_ours) {
         report_stage(env, data_dir);
         if (restore_stage_remove(env, data_dir, &failure) != STATUS_OK) {
             log_warning(env->log, "node", "the files of that restore stay: %s",

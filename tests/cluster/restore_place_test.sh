@@ -37,7 +37,7 @@ refused 'the restore empties' "${restore[@]}" "$NEW" --force --archive-dir "$NEW
 rm -r "$WORK/fast/kept"
 
 say "other things on a linked volume"
-for entry in wal/master.key pages/root.old temp/full raft/archive/file; do
+for entry in wal/master.key pages/root.old temp/full raft/notes coming/pages/notes raft/archive/file; do
     mkdir -p "$(dirname "$NEW/$entry")" && touch "$NEW/$entry"
     refused "is not RustyDB's" "${restore[@]}" "$NEW" --force
     rm "$NEW/$entry" || fail "$entry is gone"
@@ -48,6 +48,17 @@ for target in "$WORK/unmounted" "$WORK/fast"; do
     refused 'not a folder of its own' "${restore[@]}" "$NEW" --force
     rm "$NEW/temp"
 done
+
+say "other things in the folder of a tablespace"
+folder=$(cat "$NEW"/pages/*.link)
+mkdir "$folder/kept" && touch "$folder/kept/file" "$folder/slots.txt"
+ok "${restore[@]}" "$NEW" --force
+equal "left in the old folder" "kept slots.txt" "$(ls "$folder" | xargs)"
+
+say "the volume of the old tablespace fails"
+lock=$(cat "$NEW"/pages/*.link)/lock
+refused 'If it is lost, remove' strace -fo /dev/null -P "$lock" -e inject=openat:error=EIO "${restore[@]}" "$NEW" --force
+stays "$NEW/pages/root"
 
 say "a data directory with the name of the stage"
 ok "${restore[@]}" "$NEW/restoring"
