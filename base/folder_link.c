@@ -57,8 +57,9 @@ folder_lock(struct vfs *vfs, const struct folder_path *folder, struct vfs_file *
 
 /* ---- loose links ----
  *
- * While its folder is made or removed, a link has the name NAME.link.loose. The folder is missing
- * then, or has none of our files. Whoever finds a loose link removes it, and its folder if that is empty. */
+ * While its folder is made or removed, a link has the name NUMBER.link.loose. The folder is
+ * missing then, or has none of our files. Whoever finds a loose link removes it, and its folder
+ * if that is empty. */
 
 struct loose_name {
     char text[NAME_MAX + 1];
@@ -150,6 +151,10 @@ choose_folder(const struct env *env, const char *location, const char *salt,
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
                          "\"%s\" is not an absolute path of at most %u bytes", location,
                          FOLDER_LOCATION_MAX);
+    }
+    if (strchr(location, '\n') != NULL) { /* a link has one line */
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                         "the location of a tablespace must not contain a line break");
     }
     uint64_t number =
         hash64(slice_from_text(salt), env->seed ^ (uint64_t)clock_wall_us(env->clock));

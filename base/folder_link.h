@@ -1,8 +1,8 @@
 /* folder_link.h: a folder on another volume that belongs to a directory.
  *
- * A link is a text file NUMBER.link in the directory. Its one line is the path of the folder, and
- * an operator may edit it while no server runs. Each folder has a random name, so any number of
- * directories can have folders in one location.
+ * A link is a text file NUMBER.link in the directory. Its one line is the path of the folder,
+ * and an operator may edit it while no server runs. Each folder has a random name, so any
+ * number of directories can have folders in one location.
  *
  * Promises: a durable link names a durable folder. Neither a crash nor an I/O error leaves a
  *           folder that its directory cannot find. Nothing is removed from a folder that

@@ -28,6 +28,8 @@ say "tablespaces and inputs in the folders that are emptied"
 for location in "$NEW/pages" "$WORK/fast" "$(cat "$NEW"/pages/*.link)"; do
     refused 'inside the data directory' "${restore[@]}" "$NEW" --force --tablespace-mapping "$VOLUME=$location"
 done
+mkdir "$WORK/two"$'\n'lines
+refused 'line break' "${restore[@]}" "$NEW" --force --tablespace-mapping "$VOLUME=$WORK/two"$'\n'lines
 equal "left in the location" "" "$(ls "$WORK/fast")"
 mkdir "$WORK/fast/kept"
 cp "$B/full" "$WORK/fast/kept"
