@@ -2,7 +2,7 @@
  *
  * Two logs that have the same term at one position are the same up to there (rule 5). So a file
  * continues what was read if its entry before the next position has the last term that
- * was read.
+ * was read. If it does and then has other terms, the archive holds two logs.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "backup/log_archive.h"
 #include "backup/chain.h"
@@ -21,6 +21,10 @@ struct cursor {
     uint64_t last_index;         /* up to which this file counts */
 };
 
+struct term_start {
+    uint64_t index, term;
+};
+
 struct log_archive {
     struct tool *tool;
     const char *dir;
@@ -28,8 +32,18 @@ struct log_archive {
     struct listing listing;
     bool *is_unfit; /* for each file: it is damaged, or on another branch of the log */
     uint64_t index, term, timeline; /* of the last entry that was given */
+    uint64_t backup_index;
+    struct buf term_starts; /* of struct term_start: from the backup to that entry */
     struct cursor log, parts;
 };
+
+static void
+begin_term(struct log_archive *archive, uint64_t term)
+{
+    archive->term = term;
+    buf_append(&archive->term_starts, &(struct term_start){archive->index, term},
+               sizeof(struct term_start));
+}
 
 enum status
 log_archive_open(struct tool *tool, const char *dir, const struct backup_head *backup,
@@ -43,8 +57,9 @@ log_archive_open(struct tool *tool, const char *dir, const struct backup_head *b
                                     .dir = dir,
                                     .masters = masters,
                                     .index = backup->position,
-                                    .term = backup->term,
+                                    .backup_index = backup->position,
                                     .timeline = backup->lineage.timeline};
+    begin_term(archive, backup->term);
     enum status status = listing_read(tool, dir, cluster.text, &archive->listing, diag);
     if (status != STATUS_OK) {
         diag_hint(diag, "Let the owner of the data directory read the archive: the restore "
@@ -65,6 +80,7 @@ void
 log_archive_close(struct log_archive *archive)
 {
     if (archive != NULL) {
+        buf_deinit(&archive->term_starts);
         buf_deinit(&archive->log.content);
         buf_deinit(&archive->parts.content);
         free(archive->listing.files);
@@ -245,7 +261,9 @@ log_archive_next(struct log_archive *archive, struct archived_entry *entry_out,
     }
     *entry_out = archive->log.entry;
     archive->index = entry_out->index;
-    archive->term = entry_out->term;
+    if (entry_out->term != archive->term) {
+        begin_term(archive, entry_out->term);
+    }
     archive->timeline = MAX(archive->timeline, archive->log.file->head.lineage.timeline);
     return STATUS_OK;
 }
@@ -264,5 +282,63 @@ log_archive_read_part(void *arg, uint64_t index, struct buf *bytes_out, struct d
     }
     TRY(status);
     buf_append(bytes_out, archive->parts.entry.bytes.data, archive->parts.entry.bytes.size);
+    return STATUS_OK;
+}
+
+/* ---- a second log behind the backup ---- */
+
+static uint64_t
+term_given_at(const struct log_archive *archive, uint64_t index)
+{
+    const struct term_start *start = (const void *)archive->term_starts.data;
+    size_t i = archive->term_starts.size / sizeof(*start) - 1;
+    while (start[i].index > index) {
+        i--;
+    }
+    return start[i].term;
+}
+
+/* Is it certain that the file has another term at `index` than the log that was given? */
+static bool
+differs_at(struct log_archive *archive, const struct listed_file *file, uint64_t index)
+{
+    struct cursor cursor = {.entry.term = index == file->head.position
+                                              ? file->head.term
+                                              : file->head.previous_term};
+    bool is_inside = index >= file->head.first_position && index < file->head.position;
+    bool is_known = !is_inside || load(archive, file, index + 1, &cursor, NULL) == STATUS_OK;
+    buf_deinit(&cursor.content);
+    return is_known && cursor.entry.term != 0 &&
+           cursor.entry.term != term_given_at(archive, index);
+}
+
+/* Does the file begin on the log that was given, and leave it before its last entry? */
+static bool
+branches_off(struct log_archive *archive, const struct listed_file *file)
+{
+    uint64_t from = MAX(file->head.first_position - 1, archive->backup_index);
+    uint64_t to = MIN(file->head.position, archive->index);
+    return file->head.type == BACKUP_LOG && file->head.lineage.timeline == archive->timeline &&
+           from < to && differs_at(archive, file, to) && !differs_at(archive, file, from);
+}
+
+enum status
+log_archive_check_single(struct log_archive *archive, struct diag *diag)
+{
+    for (size_t i = 0; i < archive->listing.count; i++) {
+        const struct listed_file *file = &archive->listing.files[i];
+        if (branches_off(archive, file)) {
+            diag_fail(diag, STATUS_CONFLICT, SQLSTATE_DUPLICATE_OBJECT,
+                      "\"%s\" has two different logs behind this backup", archive->dir);
+            diag_detail(diag,
+                        "They part in \"%s\". That happens when an older copy of a data "
+                        "directory is put back.",
+                        file->path);
+            diag_hint(diag, "Move the files of the log that you do not want out of the folder. "
+                            "In `rusty-db-backup --list FOLDER`, the later log begins where "
+                            "the positions jump back.");
+            return STATUS_CONFLICT;
+        }
+    }
     return STATUS_OK;
 }

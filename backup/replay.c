@@ -154,7 +154,12 @@ replay(struct store *store, struct log_archive *archive, struct replay_target ta
        struct replay_end *end_io, struct diag *diag)
 {
     struct checkpoint_result checkpoint;
+    struct diag own = {0};
     enum status status = apply_entries(store, archive, target, end_io, diag);
+    if (log_archive_check_single(archive, &own) != STATUS_OK) { /* it explains a gap, too */
+        *diag = own;
+        return own.status;
+    }
     if (status == STATUS_AGAIN && has_target(target)) {
         diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_PARAMETER_VALUE,
                   "the archive ends before the target: at position %" PRIu64

@@ -16,6 +16,12 @@ struct file_case {
     const char *terms; /* of the entry before the first, then of the file's own; "": no head */
 };
 
+static uint64_t
+last_term(const char *terms)
+{
+    return terms[0] == '\0' ? 0 : (uint64_t)(terms[strlen(terms) - 1] - '0');
+}
+
 static void
 write_file(struct tool *tool, const char *dir, const struct file_case *file)
 {
@@ -23,6 +29,7 @@ write_file(struct tool *tool, const char *dir, const struct file_case *file)
                                .lineage = {CLUSTER_ID, file->timeline},
                                .first_position = file->first,
                                .position = file->first + strlen(file->terms) - 2,
+                               .term = last_term(file->terms),
                                .previous_term = (uint64_t)(file->terms[0] - '0')};
     struct backup_writer writer = {.frame_bytes = 64};
     struct buf entries = BUF_EMPTY;
@@ -51,7 +58,8 @@ write_file(struct tool *tool, const char *dir, const struct file_case *file)
     buf_deinit(&entries);
 }
 
-/* The terms behind a backup at position 2 of term 1; then "." for the end, or "!" for a gap. */
+/* The terms behind a backup at position 2 of term 1; then "." for the end, "!" for a gap, or
+ * "?" for two logs. */
 static void
 expect_log(struct tool *tool, const char *dir, const char *wanted)
 {
@@ -68,6 +76,9 @@ expect_log(struct tool *tool, const char *dir, const char *wanted)
         got[count++] = (char)entry.bytes.data[0];
     }
     got[count] = status == STATUS_AGAIN ? '.' : '!';
+    if (log_archive_check_single(archive, NULL) != STATUS_OK) {
+        got[count] = '?';
+    }
     assert_string_equal(got, wanted);
     log_archive_close(archive);
 }
@@ -90,6 +101,11 @@ next__overlaps_gaps_and_forks__follows_the_newest_timeline(void **state)
         {{{0, 1, "01111111"}, {1, 6, "77"}}, "111!"}, /* the new timeline has a gap */
         {{{0, 1, "0111"}, {0, 4, "122"}, {1, 2, "1117"}},
          "17."}, /* the survivor began earlier */
+        /* An older copy of the directory was put back: after the backup, and before it. */
+        {{{0, 1, "0111"}, {0, 4, "1555"}, {0, 4, "133"}}, "1555?"},
+        {{{0, 1, "011155"}, {0, 2, "1113"}}, "155?"},
+        {{{0, 1, "01111"}, {0, 1, "0133333"}}, "11!"},
+        {{{0, 1, "01111"}, {0, 1, "0133"}}, "11."},
     };
     UNUSED(state);
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
