@@ -112,22 +112,36 @@ open_locked(const char *path, unsigned flags, struct vfs_file **file_out, struct
     }
 }
 
+/* A backup that is damaged or of a later format is a backup all the same. */
+static bool
+is_of_kind(struct tool *tool, const char *path, enum new_content content)
+{
+    struct backup_reader old;
+    char start[2];
+    enum status status = backup_reader_open(&old, tool->env.vfs, path, NULL);
+    bool is_same =
+        content == NEW_BACKUP
+            ? (status == STATUS_OK ? old.head.type != BACKUP_LOG
+                                   : status == STATUS_CORRUPT || status == STATUS_UNSUPPORTED)
+            : status == STATUS_INVALID &&
+                  vfs_read(old.file, 0, start, sizeof(start), NULL) == STATUS_OK &&
+                  memcmp(start, "--", sizeof(start)) == 0; /* as pg_dump begins */
+    backup_reader_close(&old);
+    return is_same;
+}
+
 /* A slip in --output must not cost a backup, a key or a file of the database. */
 static enum status
 refuse_replacing(struct tool *tool, const char *path, enum new_content content,
                  struct diag *diag)
 {
-    struct backup_reader old;
-    enum status status = backup_reader_open(&old, tool->env.vfs, path, NULL);
-    bool is_wrong = content == NEW_BACKUP ? status == STATUS_INVALID && old.size_bytes > 0
-                                          : status == STATUS_OK;
-    backup_reader_close(&old);
-    if (!is_wrong) {
+    struct stat there;
+    if (stat(path, &there) != 0 || there.st_size == 0 || is_of_kind(tool, path, content)) {
         return STATUS_OK;
     }
     diag_fail(diag, STATUS_CONFLICT, SQLSTATE_DUPLICATE_OBJECT,
-              "--output would replace \"%s\", which is %s backup", path,
-              content == NEW_BACKUP ? "not a" : "a");
+              "--output would replace \"%s\", which is not %s", path,
+              content == NEW_BACKUP ? "a backup" : "an export");
     diag_hint(diag, "Choose another --output, or remove that file.");
     return STATUS_CONFLICT;
 }

@@ -71,8 +71,8 @@ struct new_file {
     struct vfs_file *file;
 };
 enum new_content { NEW_BACKUP, NEW_TEXT };
-/* Takes over what a killed program has left. A backup replaces only a backup or an empty file,
- * and a text replaces no backup. Close it in any case. */
+/* Takes over what a killed program has left. Only an empty file or one of the same kind is
+ * replaced. Close it in any case. */
 MUST_CHECK enum status new_file_open(struct tool *tool, const char *path,
                                      enum new_content content, struct new_file *new_out,
                                      struct diag *diag);

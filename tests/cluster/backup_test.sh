@@ -103,7 +103,9 @@ refused 'only once' rusty-db-backup --type full --output "$B/x" --output "$B/y"
 refused 'no effect' rusty-db-backup --info "$first" --compress
 refused 'must name a file' rusty-db-restore --input "$B" --data-dir "$DATA"
 refused 'is not a backup' rusty-db-backup --type full --output "$HOME1/conf/rustydb.toml"
-refused 'is a backup' rusty-db-export --output "$first"
+refused 'is not an export' rusty-db-export --output "$first"
+new_key >"$WORK/precious"
+refused 'is not an export' rusty-db-restore --input "$first" --table t --output "$WORK/precious"
 refused 'not a data directory' rusty-db-restore --input "$first" --data-dir "$B" --force
 refused 'is running' rusty-db-restore --input "$first" --data-dir "$DATA" --force
 [ ! -e "$B/x" ] && [ ! -e "$B/x.partial" ] || fail "a refused backup left a file"
