@@ -6,10 +6,12 @@
 
 #include <ctype.h>
 #include <inttypes.h>
+#include <stdlib.h>
 #include <time.h>
 
 #define US_PER_S 1000000
-#define UPKEEP_ENTRIES 4096U /* between two looks at vacuum and checkpoint */
+#define ZONE_LIMIT_S (16L * 3600) /* as in PostgreSQL */
+#define UPKEEP_ENTRIES 4096U      /* between two looks at vacuum and checkpoint */
 #define VACUUM_TABLES_MAX 16U
 
 /* ---- targets ---- */
@@ -35,7 +37,8 @@ replay_parse_time(const char *text, int64_t *time_us_out)
     int day = parts.tm_mday; /* February 30 would become a day in March */
     int64_t seconds = is_local ? mktime(&parts) : timegm(&parts) - zone.tm_gmtoff;
     *time_us_out = seconds * US_PER_S + fraction_us;
-    return at != NULL && *at == '\0' && parts.tm_mday == day && seconds > 0;
+    return at != NULL && *at == '\0' && parts.tm_mday == day && seconds > 0 &&
+           labs(zone.tm_gmtoff) < ZONE_LIMIT_S;
 }
 
 enum status

@@ -310,6 +310,18 @@ fill_stage(struct restoring *r, struct restore_result *result, struct diag *diag
                                                     : STATUS_OK;
 }
 
+static enum status
+install(struct restoring *r, struct diag *diag)
+{
+    enum status status = restore_install(&r->env, r->options->data_dir, diag);
+    if (status != STATUS_OK) {
+        diag_detail(diag, "The new data is complete in \"%s\", and the old data may be gone.",
+                    r->stage);
+        diag_hint(diag, "Remove the cause, and run the same command again.");
+    }
+    return status;
+}
+
 /* ---- all of it ---- */
 
 /* It takes no lock, so it can be run before the server is stopped. */
@@ -341,7 +353,7 @@ run(struct restoring *r, struct restore_result *result, struct diag *diag)
     TRY(claim_directory(r, diag));
     enum status status = fill_stage(r, result, diag);
     if (status == STATUS_OK) {
-        return restore_install(&r->env, r->options->data_dir, diag);
+        return install(r, diag);
     }
     if (strcmp(diag->sqlstate, SQLSTATE_DISK_FULL) == 0) {
         diag_hint(diag, "The new data is written beside the old: make room, or empty \"%s\".",

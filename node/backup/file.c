@@ -253,9 +253,15 @@ read_more(struct backup_reader *reader, struct backup_frame *frame, size_t size,
           struct diag *diag)
 {
     uint64_t at = frame->offset + frame->stored.size;
-    return at + size > reader->size_bytes
-               ? refuse_frame(reader, frame, "truncated", diag)
-               : vfs_read(reader->file, at, buf_extend(&frame->stored, size), size, diag);
+    if (at + size > reader->size_bytes) {
+        return refuse_frame(reader, frame, "truncated", diag);
+    }
+    enum status status =
+        vfs_read(reader->file, at, buf_extend(&frame->stored, size), size, diag);
+    if (status != STATUS_OK) {
+        diag_while(diag, "reading \"%s\"", reader->path);
+    }
+    return status;
 }
 
 enum status

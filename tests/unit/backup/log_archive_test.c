@@ -136,6 +136,7 @@ parse_time__forms__give_the_instant(void **state)
                  {"1970-01-02 00:00:01 UTC", 86401000000},
                  {"1970-02-30 00:00:00Z", 0},
                  {"1970-01-02", 0},
+                 {"1970-02-02 00:00:00+99", 0},
                  {"1970-01-02 00:00:00 CET", 0}};
     UNUSED(state);
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
