@@ -6,6 +6,7 @@
 
 #include <errno.h>
 #include <fnmatch.h>
+#include <inttypes.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -112,4 +113,40 @@ place_check(const struct place *place, struct diag *diag)
         return STATUS_INVALID;
     }
     return STATUS_OK;
+}
+
+/* data_entry_fn */
+static enum status
+add_bytes(void *bytes, const struct data_entry *entry, struct diag *diag)
+{
+    struct stat file;
+    if (lstat(entry->path, &file) != 0) {
+        return diag_errno(diag, errno, "look at \"%s\"", entry->path);
+    }
+    *(uint64_t *)bytes += (uint64_t)file.st_blocks * S_BLKSIZE;
+    return STATUS_OK;
+}
+
+enum status
+place_check_room(struct tool *tool, const char *dir, struct diag *diag)
+{
+    const char *pages = tool_join(tool, dir, "pages");
+    struct stat from, to;
+    struct vfs_space space;
+    uint64_t new_bytes = 0;
+    if (stat(tool_join(tool, dir, RESTORE_STAGE_DIR), &from) != 0 || stat(pages, &to) != 0 ||
+        from.st_dev == to.st_dev || !vfs_space(tool->env.vfs, pages, &space)) {
+        return STATUS_OK;
+    }
+    TRY(data_dir_walk(dir, RESTORE_STAGE_DIR "/pages", add_bytes, &new_bytes, diag));
+    TRY(data_dir_walk(dir, "pages", add_bytes, &space.free_bytes, diag));
+    if (new_bytes <= space.free_bytes) {
+        return STATUS_OK;
+    }
+    diag_fail(diag, STATUS_LIMIT, SQLSTATE_DISK_FULL,
+              "the restored pages need %" PRIu64
+              " bytes, and the volume of \"%s\" has room for %" PRIu64,
+              new_bytes, pages, space.free_bytes);
+    diag_hint(diag, "Make room there, or restore into another directory.");
+    return STATUS_LIMIT;
 }

@@ -21,3 +21,6 @@ MUST_CHECK enum status place_read(struct tool *tool, const char *dir, struct pla
                                   struct diag *diag);
 /* Refuses folders that cannot be emptied without harm. */
 MUST_CHECK enum status place_check(const struct place *place, struct diag *diag);
+/* Refuses a complete stage that would not fit into pages/ once that is emptied. It is copied if
+ * pages/ is a volume of its own. */
+MUST_CHECK enum status place_check_room(struct tool *tool, const char *dir, struct diag *diag);

@@ -352,11 +352,15 @@ run(struct restoring *r, struct restore_result *result, struct diag *diag)
     }
     TRY(claim_directory(r, diag));
     enum status status = fill_stage(r, result, diag);
+    status =
+        status == STATUS_OK ? place_check_room(r->tool, r->options->data_dir, diag) : status;
     if (status == STATUS_OK) {
         return install(r, diag);
     }
     if (strcmp(diag->sqlstate, SQLSTATE_DISK_FULL) == 0) {
-        diag_hint(diag, "The new data is written beside the old: make room, or empty \"%s\".",
+        diag_hint(diag,
+                  "The new data is written beside the old: make room in \"%s\", and in the "
+                  "locations of the backup's tablespaces.",
                   r->options->data_dir);
     }
     if (restore_stage_remove(&r->env, r->options->data_dir, NULL) == STATUS_OK) {

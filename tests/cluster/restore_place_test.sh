@@ -62,6 +62,16 @@ lock=$(cat "$NEW"/pages/*.link)/lock
 refused 'If it is lost, remove' strace -fo /dev/null -P "$lock" -e inject=openat:error=EIO "${restore[@]}" "$NEW" --force
 stays "$NEW/pages/root"
 
+say "pages/ is a volume that is too small"
+as_root=()
+[ "$(id -u)" = 0 ] || as_root=(sudo)
+mkdir -p "$WORK/small/pages"
+"${as_root[@]}" mount -t tmpfs -o "size=128k,uid=$(id -u)" none "$WORK/small/pages" || fail "no tmpfs can be mounted"
+also_clean_up() { "${as_root[@]}" umount -l "$WORK/small/pages"; }
+echo old >"$WORK/small/pages/root"
+refused 'has room for' "${restore[@]}" "$WORK/small" --force
+equal "the old data" old "$(cat "$WORK/small/pages/root")"
+
 say "a data directory with the name of the stage"
 ok "${restore[@]}" "$NEW/restoring"
 refused 'not those of a restore' "${restore[@]}" "$NEW" --force
