@@ -146,6 +146,20 @@ refuse_replacing(struct tool *tool, const char *path, enum new_content content,
     return STATUS_CONFLICT;
 }
 
+static uint64_t
+inode_of(const char *path)
+{
+    struct stat there;
+    return lstat(path, &there) == 0 ? there.st_ino : 0;
+}
+
+/* If somebody removes the partial file, a second program can begin another one of that name. */
+static bool
+has_own_partial(const struct new_file *new)
+{
+    return inode_of(new->partial_path) == new->inode;
+}
+
 enum status
 new_file_open(struct tool *tool, const char *path, enum new_content content,
               struct new_file *new_out, struct diag *diag)
@@ -171,13 +185,21 @@ new_file_open(struct tool *tool, const char *path, enum new_content content,
         diag_hint(diag, "The folder \"%s\" must exist and be writable.",
                   tool_parent(tool, path));
     }
-    return status == STATUS_OK ? vfs_truncate(new_out->file, 0, diag) : status;
+    TRY(status);
+    new_out->inode = inode_of(new_out->partial_path);
+    return vfs_truncate(new_out->file, 0, diag);
 }
 
 enum status
 new_file_publish(struct tool *tool, struct new_file *new, struct diag *diag)
 {
     TRY(vfs_sync(new->file, diag));
+    if (!has_own_partial(new)) {
+        diag_fail(diag, STATUS_CONFLICT, SQLSTATE_UNDEFINED_FILE,
+                  "\"%s\" was removed while it was written", new->partial_path);
+        diag_hint(diag, "Repeat the command, and leave that file alone until it has ended.");
+        return STATUS_CONFLICT;
+    }
     TRY(vfs_rename(tool->env.vfs, new->partial_path, new->path, diag));
     vfs_close(new->file);
     new->file = NULL;
@@ -187,11 +209,11 @@ new_file_publish(struct tool *tool, struct new_file *new, struct diag *diag)
 void
 new_file_close(struct new_file *new)
 {
-    if (new->file != NULL) {
+    if (new->file != NULL && has_own_partial(new)) {
         unlink(new->partial_path);
-        vfs_close(new->file);
-        new->file = NULL;
     }
+    vfs_close(new->file);
+    new->file = NULL;
 }
 
 const char *

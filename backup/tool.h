@@ -69,6 +69,7 @@ MUST_CHECK enum status open_locked(const char *path, unsigned flags, struct vfs_
 struct new_file {
     const char *path, *partial_path;
     struct vfs_file *file;
+    uint64_t inode; /* of that file */
 };
 enum new_content { NEW_BACKUP, NEW_TEXT };
 /* Takes over what a killed program has left. Only an empty file or one of the same kind is

@@ -104,6 +104,11 @@ refused 'no effect' rusty-db-backup --info "$first" --compress
 refused 'must name a file' rusty-db-restore --input "$B" --data-dir "$DATA"
 refused 'is not a backup' rusty-db-backup --type full --output "$HOME1/conf/rustydb.toml"
 refused 'is not an export' rusty-db-export --output "$first"
+# This pg_dump acts as a second program that begins the partial file anew.
+mkdir "$WORK/fake"
+printf '#!/bin/sh\ncd "%s" && rm y.partial && touch y.partial\n' "$WORK" >"$WORK/fake/pg_dump"
+chmod +x "$WORK/fake/pg_dump"
+refused 'was removed while' env PATH="$WORK/fake:$PATH" rusty-db-export --no-roles --output "$WORK/y"
 new_key >"$WORK/precious"
 refused 'is not an export' rusty-db-restore --input "$first" --table t --output "$WORK/precious"
 refused 'not a data directory' rusty-db-restore --input "$first" --data-dir "$B" --force
