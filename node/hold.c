@@ -72,17 +72,18 @@ hold_release(struct node *node)
 
 /* The active sessions are counted first, so that one that leaves meanwhile hides no other. */
 static bool
-is_drained(struct node *node)
+is_drained(struct node *node, enum drain_kind kind)
 {
     unsigned active_count = atomic_load(&node->hold.active_count);
-    return active_count <= jobs_count_waiting_sessions(node);
+    return active_count <=
+           (kind == DRAIN_FOR_SWITCHOVER ? jobs_count_waiting_sessions(node) : 0);
 }
 
 bool
-hold_drain(struct node *node, double seconds)
+hold_drain(struct node *node, enum drain_kind kind, double seconds)
 {
     int64_t end_ns = clock_monotonic_ns(node->env.clock) + (int64_t)(seconds * 1e9);
-    while (!is_drained(node)) {
+    while (!is_drained(node, kind)) {
         if (clock_monotonic_ns(node->env.clock) >= end_ns) {
             return false;
         }

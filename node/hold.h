@@ -24,6 +24,11 @@ void hold_leave(struct client *client);
 void hold_lane_init(struct lane *lane);
 void hold_close(struct node *node);
 void hold_release(struct node *node);
-/* Waits until no session is active, for `seconds` at most. True: all came to rest, except those
- * of jobs_count_waiting_sessions(), which may still begin to write. */
-bool hold_drain(struct node *node, double seconds);
+enum drain_kind {
+    DRAIN_FOR_RESTART,
+    /* The sessions of jobs_count_waiting_sessions() outlive it, and are not waited for. They
+     * may still begin to write. */
+    DRAIN_FOR_SWITCHOVER,
+};
+/* Waits until no session is active, for `seconds` at most. True: all came to rest. */
+bool hold_drain(struct node *node, enum drain_kind kind, double seconds);

@@ -235,7 +235,7 @@ hand_over(struct node *node, const struct switchover_request *request, bool *dra
 {
     uint64_t term = atomic_load(&node->leader_term);
     hold_close(node);
-    *drained_out = hold_drain(node, request->drain_seconds);
+    *drained_out = hold_drain(node, DRAIN_FOR_SWITCHOVER, request->drain_seconds);
     if (atomic_load(&node->hold.active_count) > 0) {
         store_refuse_writers(node->store); /* what still runs gets 40001 */
     }

@@ -20,8 +20,8 @@ void jobs_run(void *node);          /* the runner's thread */
 void jobs_watch(struct node *node); /* each turn: stops work that nobody asks about */
 /* For a drain: statements that are committed stop waiting for the nodes. Any thread. */
 void jobs_end_waits(struct node *node);
-/* Sessions that have nothing to commit, and whose statement waits for its turn on another node.
- * That may last an hour. Any thread. */
+/* Sessions that have nothing to commit, and whose statement waits for another node's part.
+ * That may last for hours. Any thread. */
 unsigned jobs_count_waiting_sessions(struct node *node);
 /* One turn of auto-vacuum. */
 void jobs_vacuum_where_due(struct node *node, struct waiter *waiter);

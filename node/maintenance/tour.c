@@ -291,15 +291,17 @@ jobs_end_waits(struct node *node)
     mutex_unlock(&node->jobs->mu);
 }
 
-/* While a part runs, its message can only say for whom it waits. */
+/* A later stage could not commit after a switchover, so such a job is left only while it waits
+ * for a turn. The message of a part that runs can say nothing else. */
 static bool
-waits_elsewhere(const struct job *job)
+is_left_elsewhere(const struct job *job)
 {
-    bool waits = false;
-    for (unsigned i = 1; i < job->part_count; i++) {
-        waits |= job->parts[i].status == JOB_RUNNING && job->parts[i].message[0] != '\0';
+    bool is_last_stage = job->stage.begun >= job->stage.count, is_left = false;
+    for (unsigned i = 1; job->may_be_left && i < job->part_count; i++) {
+        const struct job_part *part = &job->parts[i];
+        is_left |= part->status == JOB_RUNNING && (is_last_stage || part->message[0] != '\0');
     }
-    return waits;
+    return is_left;
 }
 
 unsigned
@@ -309,8 +311,7 @@ jobs_count_waiting_sessions(struct node *node)
     mutex_lock(&node->jobs->mu);
     LIST_EACH(it, &node->jobs->all)
     {
-        const struct job *job = LIST_ITEM(it, struct job, link);
-        count += job->may_be_left && waits_elsewhere(job);
+        count += is_left_elsewhere(LIST_ITEM(it, struct job, link));
     }
     mutex_unlock(&node->jobs->mu);
     return count;

@@ -226,7 +226,7 @@ upgrade_drain(struct node *node)
 {
     thread_sleep_us(NOTICE_US);
     hold_close(node);
-    if (!hold_drain(node, DRAIN_SECONDS)) {
+    if (!hold_drain(node, DRAIN_FOR_RESTART, DRAIN_SECONDS)) {
         log_warning(&node->log, "node", "transactions still run after %d s, and are ended",
                     DRAIN_SECONDS);
     }

@@ -119,13 +119,21 @@ prepare_work(void *arg, struct work work)
     return m->prepare == NULL ? STATUS_OK : m->prepare(m, work);
 }
 
+/* Of its transaction, so far. */
+static bool
+is_only_statement(const struct sql_session *session)
+{
+    return !session__in_block(session) && !session->in_pipeline;
+}
+
 static enum status
 run_tour(struct maintenance *m, bool follows_commit)
 {
     const struct job_tour tour = {.works = (const struct work *)m->works.data,
                                   .count = m->works.size / sizeof(struct work),
                                   .follows_commit = follows_commit,
-                                  .is_alone = maintenance_is_alone(m->session),
+                                  .is_alone = !session__in_block(m->session) &&
+                                              !m->session->in_pipeline,
                                   .prepare = prepare_work,
                                   .tell = tell_outcome,
                                   .arg = m};
@@ -191,7 +199,7 @@ set_way_back(struct sql_session *session, bool is_open)
 void
 maintenance_open_way_back(struct sql_session *session)
 {
-    set_way_back(session, !session__in_block(session) && !session->in_pipeline);
+    set_way_back(session, is_only_statement(session));
 }
 
 void
@@ -223,7 +231,7 @@ statement__commits_itself(const struct ast_statement *ast)
 bool
 maintenance_is_alone(const struct sql_session *session)
 {
-    return session->script.open && !session__in_block(session) && !session->in_pipeline;
+    return session->script.open && is_only_statement(session);
 }
 
 struct commit_wait {

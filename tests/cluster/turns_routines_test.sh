@@ -7,15 +7,15 @@ source "$(dirname "$0")/turns_lib.sh"
 routine_is() { wait_for 30 is "$1" "SELECT status FROM v_scheduled_jobs WHERE job_name = '$2'" "$3"; }
 dead() { echo "SELECT n_dead_tup FROM pg_stat_user_tables WHERE relname = '$1'"; }
 has_more_checkpoints() { [ "$(checkpoints "$1")" -gt "$2" ]; }
-# Holds the first replica in a VACUUM FULL of session 2, until release_first.
+# Holds the first replica in a VACUUM FULL of a table in a session, until release_first SESSION.
 hold_first() {
     expect 1 "BEGIN READ ONLY\\; DECLARE c CURSOR FOR SELECT id FROM $1\\; FETCH c" BEGIN
-    send 2 "VACUUM FULL $1"
+    send "$2" "VACUUM FULL $1"
     wait_for 30 is "$first" "SELECT phase FROM pg_stat_progress_vacuum WHERE relid = '$1'::regclass" "vacuuming heap"
 }
 release_first() {
     expect 1 COMMIT COMMIT
-    answer 2
+    answer "$1"
 }
 
 quietly "$primary" "ALTER SYSTEM SET auto_vacuum = false"
@@ -30,7 +30,7 @@ done >"$WORK/crowd.sql"
 must "$primary" "$(cat "$WORK/crowd.sql")"
 open_session 1 "$first"
 open_session 2 "$primary"
-hold_first held
+hold_first held 2
 
 say "while a replica works, auto-vacuum does only what is light or pressing"
 quietly "$primary" "ALTER SYSTEM SET auto_vacuum = true"
@@ -67,7 +67,7 @@ wait_for 30 timed_one_waits
 quietly "$primary" "ALTER SYSTEM SET checkpoint_interval_ms = 600000"
 
 say "auto-vacuum follows when the replica has finished"
-release_first
+release_first 2
 for port in "$primary" "$first" "$second"; do
     wait_for 30 is "$port" "$(dead patient)" 0
     routine_is "$port" auto_vacuum scheduled
@@ -80,11 +80,15 @@ routine_is "$second" checkpoint running
 send 2 "VACUUM patient"
 shows VACUUM "$first_name" "waits for $second_name"
 
-say "a switchover does not wait for that statement, which goes on"
+say "a switchover waits neither for that statement nor for one that works on a replica"
+open_session 3 "$primary"
+must "$primary" "CREATE TABLE small AS SELECT * FROM held LIMIT 300; DELETE FROM small WHERE id % 10 = 1"
+hold_first small 3
 said=$(cluster --switchover --from "$primary_name" --to "$first_name" --drain-timeout 30 --dir "$DIR" 2>&1)
 [[ $said == *"is the primary now"* && $said != *40001* ]] || fail "the switchover said $said"
 let_go
+release_first 3
 answer 2
 [[ $GOT == *"$second_name: vacuumed 1 table"*VACUUM ]] || fail "VACUUM said $GOT"
-for session in 1 2; do close_session $session; done
+for session in 1 2 3; do close_session $session; done
 expect_one_hash
