@@ -200,7 +200,7 @@ catalog__edit_row(struct sql_context *cx, uint32_t index_id, const struct value 
     memcpy(scan.values, values, scan.table->column_count * sizeof(*values)); /* off the page */
     edit(values, arg);
     TRY(references_hold(cx, table_id, values, scan.values));
-    return catalog__update(cx, table_id, row, values);
+    return catalog__update(cx, table_id, row, scan.values, values);
 }
 
 static void

@@ -252,8 +252,11 @@ MUST_CHECK enum status catalog__has_table(struct sql_context *cx, uint32_t table
                                           bool *has_out);
 MUST_CHECK enum status catalog__insert(struct sql_context *cx, uint32_t table_id,
                                        const struct value *values);
+/* XX000 if another transaction has changed the row meanwhile, unless the two changes get along.
+ * Only pg_class has such changes, and needs `old`, the row as it was read. */
 MUST_CHECK enum status catalog__update(struct sql_context *cx, uint32_t table_id,
-                                       struct row_id row, const struct value *values);
+                                       struct row_id row, const struct value *old,
+                                       const struct value *values);
 MUST_CHECK enum status catalog__delete(struct sql_context *cx, uint32_t table_id,
                                        struct row_id row);
 /* Deletes all rows that the key finds. */

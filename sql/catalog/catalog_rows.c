@@ -118,6 +118,24 @@ fetch_rows(struct sql_context *cx, struct catalog_scan *scan)
     }
 }
 
+/* `source` has the long values: the table, or the session's copy of it. */
+static enum status
+decode_row(struct sql_context *cx, const struct table_def *table, struct object_id source,
+           struct slice tuple, struct value *values_out)
+{
+    struct column_value columns[CATALOG_COLUMNS_MAX];
+    tuple_decode(tuple, table->storage.kinds, table->column_count, columns);
+    TRY(stored_values_load(cx, source, columns, table->column_count, cx->arena));
+    for (unsigned i = 0; i < table->column_count; i++) {
+        if (columns[i].is_null || columns[i].bytes.data == NULL) {
+            values_out[i] = (struct value){.is_null = true};
+        } else {
+            value_from_column(table->columns[i].type, &columns[i], &values_out[i]);
+        }
+    }
+    return STATUS_OK;
+}
+
 enum status
 catalog__scan_next(struct sql_context *cx, struct catalog_scan *scan, bool *found_out)
 {
@@ -130,17 +148,8 @@ catalog__scan_next(struct sql_context *cx, struct catalog_scan *scan, bool *foun
     }
     const struct row_view *view = &scan->rows[scan->next_row++];
     const struct table_def *table = scan->table;
-    struct column_value columns[CATALOG_COLUMNS_MAX];
-    tuple_decode(view->tuple, table->storage.kinds, table->column_count, columns);
     struct object_id source = scan->in_copy ? temporary_copy_of(cx, table->id) : table->id;
-    TRY(stored_values_load(cx, source, columns, table->column_count, cx->arena));
-    for (unsigned i = 0; i < table->column_count; i++) {
-        if (columns[i].is_null || columns[i].bytes.data == NULL) {
-            scan->values[i] = (struct value){.is_null = true};
-        } else {
-            value_from_column(table->columns[i].type, &columns[i], &scan->values[i]);
-        }
-    }
+    TRY(decode_row(cx, table, source, view->tuple, scan->values));
     scan->row.v = view->row.v | (scan->in_copy ? ROW_OF_COPY : 0);
     *found_out = true;
     return STATUS_OK;
@@ -290,23 +299,76 @@ catalog__insert(struct sql_context *cx, uint32_t table_id, const struct value *v
     return status;
 }
 
-enum status
-catalog__update(struct sql_context *cx, uint32_t table_id, struct row_id row,
-                const struct value *values)
+/* With ROW_CHANGED, *newest_out is the tuple that another transaction has committed. */
+static enum status
+update_row(struct sql_context *cx, const struct table_def *table, struct row_id row,
+           const struct value *values, enum row_outcome *outcome_out, struct slice *newest_out)
 {
-    const struct table_def *table = builtin_table(cx, table_id);
     struct buf tuple = BUF_EMPTY, newest = BUF_EMPTY;
     encode_row(table, values, &tuple);
     struct change_result result = {0};
     struct object_id place = place_of(cx, table->id, &row);
     enum status status =
         table_update(cx->txn, place, row, buf_slice(&tuple), &newest, &result, cx->diag);
+    *outcome_out = result.outcome;
+    if (status == STATUS_OK && result.outcome == ROW_CHANGED) {
+        *newest_out = arena_copy(cx->arena, buf_slice(&newest));
+    }
     buf_deinit(&tuple);
     buf_deinit(&newest);
-    if (status == STATUS_CONFLICT) {
-        return report_conflict(cx, table, &result, status);
+    return report_conflict(cx, table, &result, status);
+}
+
+static bool
+is_same_value(const struct type *type, const struct value *a, const struct value *b)
+{
+    struct column_value x = {0}, y = {0};
+    uint8_t scratch[2][FIXED_BYTES];
+    if (a->is_null || b->is_null) {
+        return a->is_null == b->is_null;
     }
-    return status == STATUS_OK ? check_outcome(cx, result.outcome) : status;
+    value_to_column(type, a, scratch[0], &x);
+    value_to_column(type, b, scratch[1], &y);
+    return slice_equal(x.bytes, y.bytes);
+}
+
+/* CREATE INDEX and ANALYZE note facts in the table's row of pg_class, under locks that admit
+ * another CREATE INDEX or a GRANT. Nothing else in the row depends on those facts, so such a
+ * change gets along with any other. Adds our change to theirs; false if both change more. */
+static bool
+merge_class_rows(const struct table_def *table, const struct value *old,
+                 const struct value *ours, struct value *theirs_io)
+{
+    bool we_define = false, they_define = false;
+    for (unsigned i = 0; i < table->column_count; i++) {
+        const struct type *type = table->columns[i].type;
+        bool is_fact = i == COL_PG_CLASS_RELHASINDEX || i == COL_PG_CLASS_RELTUPLES ||
+                       i == COL_PG_CLASS_RELPAGES;
+        they_define |= !is_fact && !is_same_value(type, &old[i], &theirs_io[i]);
+        if (!is_same_value(type, &old[i], &ours[i])) {
+            we_define |= !is_fact;
+            theirs_io[i] = ours[i];
+        }
+    }
+    return !(we_define && they_define);
+}
+
+enum status
+catalog__update(struct sql_context *cx, uint32_t table_id, struct row_id row,
+                const struct value *old, const struct value *values)
+{
+    const struct table_def *table = builtin_table(cx, table_id);
+    struct value merged[CATALOG_COLUMNS_MAX];
+    struct slice newest = {0};
+    enum row_outcome outcome;
+    TRY(update_row(cx, table, row, values, &outcome, &newest));
+    if (outcome == ROW_CHANGED && table_id == PG_CLASS_OID) { /* the row is locked now */
+        TRY(decode_row(cx, table, table->id, newest, merged));
+        TRY(merge_class_rows(table, old, values, merged)
+                ? update_row(cx, table, row, merged, &outcome, &newest)
+                : STATUS_OK);
+    }
+    return check_outcome(cx, outcome);
 }
 
 enum status

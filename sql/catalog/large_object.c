@@ -161,7 +161,7 @@ store_page(struct sql_context *cx, const struct large_page *page)
 {
     const struct value row[] = {
         page->key[0], page->key[1], {.bytes = slice_make(page->bytes, page->size)}};
-    return page->is_stored ? catalog__update(cx, PG_LARGEOBJECT_OID, page->row, row)
+    return page->is_stored ? catalog__update(cx, PG_LARGEOBJECT_OID, page->row, NULL, row)
                            : catalog__insert(cx, PG_LARGEOBJECT_OID, row);
 }
 
