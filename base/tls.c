@@ -98,10 +98,22 @@ tls__refuse(const char *path, const char *why, struct diag *diag)
                      "could not use \"%s\" for TLS: %s", path, why);
 }
 
+enum status
+tls__check_path(const char *path, struct diag *diag)
+{
+    struct stat about;
+    return stat(path, &about) == 0 && S_ISFIFO(about.st_mode)
+               ? tls__refuse(path, "it is a pipe, and must be a file", diag)
+               : STATUS_OK;
+}
+
 static enum status
 read_files(SSL_CTX *context, const struct tls_options *options, struct diag *diag)
 {
     struct stat key;
+    TRY(tls__check_path(options->key_path, diag));
+    TRY(tls__check_path(options->cert_path, diag));
+    TRY(tls__check_path(options->ca_path, diag));
     if (stat(options->key_path, &key) != 0) {
         return tls__refuse(options->key_path, strerror(errno), diag);
     }

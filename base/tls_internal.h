@@ -26,6 +26,8 @@ BIO_METHOD *tls__bio_method_new(void);
 const char *tls__take_reason(void);
 /* Fails with F0000. */
 enum status tls__refuse(const char *path, const char *why, struct diag *diag);
+/* Refuses a pipe, for which OpenSSL would wait for good. */
+MUST_CHECK enum status tls__check_path(const char *path, struct diag *diag);
 /* Does a list name any certificate of the chain? `chain` may be NULL. */
 bool tls__is_revoked(struct tls *tls, const STACK_OF(X509) * chain);
 /* `certificate` may be NULL. */

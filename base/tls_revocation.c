@@ -17,6 +17,7 @@
 static enum status
 read_items(const char *path, STACK_OF(X509_INFO) * items, struct diag *diag)
 {
+    TRY(tls__check_path(path, diag));
     BIO *file = BIO_new_file(path, "r");
     bool is_read = file != NULL && PEM_X509_INFO_read_bio(file, items, NULL, "") != NULL;
     BIO_free(file);

@@ -193,6 +193,13 @@ give n1 "$CA/node-n1"
 refused "not the certificate of this node" check
 give n1 "$WORK/foreign/node-n1"
 refused "issuer" check
+for file in "$(secrets n1)"/{server.key,server.crt,ca.crt,ca.crl}; do
+    [ ! -e "$file" ] || mv "$file" "$file.kept"
+    mkfifo -m 600 "$file"
+    refused "is a pipe" timeout -s KILL 30 "$BIN/rusty-db-server" --home "$DIR/n1" --check-config
+    rm "$file"
+    [ ! -e "$file.kept" ] || mv "$file.kept" "$file"
+done
 chmod 644 "$(secrets n1)/server.key"
 refused "may be read by others" check
 kill_node n1
