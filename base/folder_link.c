@@ -108,12 +108,17 @@ note_entry(void *has_entry, const char *name)
     *(bool *)has_entry = true;
 }
 
+/* An operator may have moved the folder into a location that the server cannot write to. It
+ * stays there, empty. */
 static enum status
 remove_if_empty(struct vfs *vfs, const struct folder_path *folder, struct diag *diag)
 {
     bool has_entry = false;
     TRY(vfs_list(vfs, folder->text, note_entry, &has_entry, diag));
-    TRY(has_entry ? STATUS_OK : vfs_remove(vfs, folder->text, diag));
+    enum status status = has_entry ? STATUS_OK : vfs_remove(vfs, folder->text, diag);
+    if (status != STATUS_OK) {
+        return status == STATUS_LIMIT ? STATUS_OK : status;
+    }
     return vfs_sync_dir(vfs, folder_location(folder).text, diag);
 }
 
@@ -289,6 +294,11 @@ folder_link_remove(struct vfs *vfs, const char *dir, const char *name, struct di
     struct folder_path folder;
     struct vfs_file *lock;
     struct diag cause = {0};
+    if (folder_link_read(vfs, dir, name, &folder, NULL) == STATUS_NOT_FOUND) {
+        /* An earlier call has failed at one of its last steps. */
+        folder_links_tidy(vfs, dir);
+        return vfs_sync_dir(vfs, dir, diag);
+    }
     enum status status = take_folder(vfs, dir, name, &folder, &lock, &cause);
     status = status == STATUS_OK ? empty_folder(vfs, &folder, &cause) : status;
     vfs_close(lock);

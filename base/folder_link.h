@@ -42,7 +42,7 @@ bool folder_link_has(const char *path);
 struct folder_path folder_location(const struct folder_path *folder);
 
 /* Removes the link, and its folder with the slot files. A missing folder is fine. A folder with
- * files of anybody else stays, and so do those files. After a failure the link stays. */
+ * files of anybody else stays, and so do those files. After a failure, call it again. */
 MUST_CHECK enum status folder_link_remove(struct vfs *vfs, const char *dir, const char *name,
                                           struct diag *diag);
 /* The same for all links in `dir`, which may be missing. */

@@ -324,7 +324,7 @@ discard_files(const char *data)
         struct diag diag = {0};
         snprintf(path, sizeof(path), "%s/%s", data, linking[i]);
         if (folder_links_remove(vfs_system(), path, &diag) != STATUS_OK) {
-            fprintf(stderr, "%s\n", diag.message);
+            diag_print(&diag, "rusty-db-cluster");
             return false;
         }
     }

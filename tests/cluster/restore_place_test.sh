@@ -62,6 +62,14 @@ lock=$(cat "$NEW"/pages/*.link)/lock
 refused 'If it is lost, remove' strace -fo /dev/null -P "$lock" -e inject=openat:error=EIO "${restore[@]}" "$NEW" --force
 stays "$NEW/pages/root"
 
+if [ "$(id -u)" = 0 ]; then
+    say "the location of the old tablespace belongs to root"
+    mkdir -p "$WORK/theirs/volume" && chmod 711 "$WORK" && chown -R nobody "$WORK/theirs"
+    ok "${restore[@]}" "$WORK/theirs/data" --tablespace-mapping "$VOLUME=$WORK/theirs/volume"
+    chown root "$WORK/theirs/volume" && chmod 755 "$WORK/theirs/volume"
+    ok "${restore[@]}" "$WORK/theirs/data" --force --no-tablespaces
+fi
+
 say "pages/ is a volume that is too small"
 as_root=()
 [ "$(id -u)" = 0 ] || as_root=(sudo)

@@ -234,7 +234,7 @@ link__is_a_copy__neither_opens_nor_removes_the_folder(void **state)
     expect_content(f, space);
 }
 
-/* Method: the kth read, write or sync fails, until a removal meets no failure. */
+/* Method: the kth read, write or sync fails; a removal has fewer than ten of each. */
 static void
 link__removal_meets_an_io_error__can_be_repeated(void **state)
 {
@@ -244,8 +244,7 @@ link__removal_meets_an_io_error__can_be_repeated(void **state)
     mount_volume(f, "/first");
     mount_volume(f, "/dir");
     for (size_t i = 0; i < ARRAY_SIZE(failures); i++) {
-        enum status status = STATUS_IO;
-        for (uint64_t k = 1; status != STATUS_OK; k++) {
+        for (uint64_t k = 1; k <= 10; k++) {
             struct folder_path folder;
             assert_int_equal(
                 folder_link_create(&f->env, "/dir", "1.link", "/first", &folder, NULL),
@@ -253,9 +252,9 @@ link__removal_meets_an_io_error__can_be_repeated(void **state)
             assert_int_equal(
                 vfs_write_file(f->env.vfs, folder.text, "slots.0001", "x", 1, NULL), STATUS_OK);
             failures[i](f->sim, k);
-            status = folder_links_remove(f->env.vfs, "/dir", NULL);
+            STATUS_IGNORED(folder_link_remove(f->env.vfs, "/dir", "1.link", NULL));
             failures[i](f->sim, 0);
-            assert_int_equal(folder_links_remove(f->env.vfs, "/dir", NULL), STATUS_OK);
+            assert_int_equal(folder_link_remove(f->env.vfs, "/dir", "1.link", NULL), STATUS_OK);
             assert_int_equal(folders_in(f, "/first"), 0);
         }
     }
