@@ -83,7 +83,8 @@ read_statement(struct sql_context *cx, const char *text, struct ast_statement **
 }
 
 static enum status
-add_constraint(struct heir *h, const char *name, const char *definition, bool is_valid)
+add_constraint(struct heir *h, const char *name, const char *definition, bool is_valid,
+               const char *tablespace)
 {
     struct sql_context *cx = &h->session->cx;
     struct ast_statement *statement;
@@ -92,6 +93,7 @@ add_constraint(struct heir *h, const char *name, const char *definition, bool is
     struct ast_constraint *constraint = &statement->alter_table.commands->constraint;
     constraint->name = name;
     constraint->not_valid = !is_valid;
+    constraint->tablespace = tablespace;
     TRY(ddl__add_constraint(h->session, h->id, constraint, NULL));
     return reload(h);
 }
@@ -225,7 +227,7 @@ link_constraint(struct heir *h, const struct constraint_def *wanted)
         TRY(partition__check_key_idle(h->session, own));
         TRY(catalog_drop_derived_keys(cx, own));
     } else if (own == NULL) {
-        TRY(add_constraint(h, wanted->name, text, wanted->validated || h->is_new));
+        TRY(add_constraint(h, wanted->name, text, wanted->validated || h->is_new, NULL));
         TRY(find_constraint(cx, h->table, wanted, text, &own));
     }
     if (own == NULL) {
@@ -293,18 +295,21 @@ add_index(struct heir *h, const struct index_def *wanted)
 {
     struct sql_context *cx = &h->session->cx;
     struct ast_statement *statement;
-    const char *text;
+    const char *text, *tablespace = NULL;
+    TRY(ddl__inherit_tablespace(cx, wanted->storage.tablespace, &tablespace));
+    if (tablespace == NULL && !h->is_new) { /* default_tablespace is for new partitions */
+        tablespace = "pg_default";
+    }
     if (wanted->constraint != CONSTRAINT_NONE) {
         struct buf key = BUF_EMPTY;
         catalog_key_definition(h->parent, wanted, &key);
-        return add_constraint(h, NULL, take_text(cx, &key), true);
+        return add_constraint(h, NULL, take_text(cx, &key), true, tablespace);
     }
     TRY(index_text(cx, h->parent, wanted, true, &text));
     TRY(read_statement(cx, text, &statement));
     statement->create_index.name = NULL;
     statement->create_index.partition = h->id.v;
-    TRY(ddl__inherit_tablespace(cx, wanted->storage.tablespace,
-                                &statement->create_index.tablespace));
+    statement->create_index.tablespace = tablespace;
     TRY(ddl__create_index(h->session, &statement->create_index, NULL));
     return reload(h);
 }
