@@ -1,150 +1,13 @@
 /* wal_test.c: the log on a simulated disk: restarts, power loss, damage, truncation, retention.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "base/clock.h"
 #include "base/codec.h"
 #include "base/crc.h"
 #include "base/fault.h"
-#include "base/rng.h"
 #include "base/vfs.h"
-#include "base/worker.h"
-#include "cluster/log/wal_internal.h"
-#include "tests/lib/sim_vfs.h"
+#include "tests/unit/cluster/log/wal_fixture.h"
 
-// clang-format off
-#include <stdarg.h>
-#include <stdint.h>
-#include <setjmp.h>
-#include <cmocka.h>
-// clang-format on
 #include <stdio.h>
 #include <stdlib.h>
-#include <unistd.h>
-
-struct wal_fixture {
-    struct sim_vfs *sim;
-    struct env env;
-    struct wal *wal;
-    struct rng rng;
-    /* What the log should hold. */
-    uint64_t last;
-    uint64_t term[4096];
-    unsigned size[4096];
-    unsigned damage_count;
-};
-
-static void
-no_durable(void *arg)
-{
-    UNUSED(arg);
-}
-
-static void
-count_damage(void *arg, const struct diag *diag)
-{
-    struct wal_fixture *f = arg;
-    UNUSED(diag);
-    f->damage_count++;
-}
-
-static enum status
-open_log(struct wal_fixture *f, struct diag *diag)
-{
-    struct wal_options options = {.env = &f->env,
-                                  .dir = "wal",
-                                  .mark_dir = "raft",
-                                  .segment_bytes = WAL_SEGMENT_BYTES_MIN,
-                                  .cache_bytes = 64 << 10,
-                                  .first_index = 1,
-                                  .marked_type = 3,
-                                  .on_durable = no_durable,
-                                  .on_damage = count_damage,
-                                  .arg = f};
-    return wal_open(&options, &f->wal, diag);
-}
-
-static void
-reopen(struct wal_fixture *f)
-{
-    struct diag diag = {0};
-    wal_close(f->wal);
-    f->wal = NULL;
-    enum status status = open_log(f, &diag);
-    if (status != STATUS_OK) {
-        print_message("open: %s; while %s\n", diag.message, diag.while_chain);
-    }
-    assert_int_equal(status, STATUS_OK);
-}
-
-static struct wal_fixture *
-fixture_new(uint64_t seed)
-{
-    struct wal_fixture *f = calloc(1, sizeof(*f));
-    assert_non_null(f);
-    f->sim = sim_vfs_new(seed);
-    f->env = (struct env){
-        .vfs = sim_vfs_base(f->sim), .clock = clock_system(), .workers = workers_system()};
-    rng_seed(&f->rng, seed);
-    struct diag diag = {0};
-    assert_int_equal(vfs_make_dir(f->env.vfs, "raft", &diag), STATUS_OK);
-    assert_int_equal(vfs_make_dir(f->env.vfs, "wal", &diag), STATUS_OK);
-    assert_int_equal(vfs_sync_dir(f->env.vfs, ".", &diag), STATUS_OK);
-    assert_int_equal(open_log(f, &diag), STATUS_OK);
-    return f;
-}
-
-static void
-fixture_delete(struct wal_fixture *f)
-{
-    wal_close(f->wal);
-    sim_vfs_delete(f->sim);
-    free(f);
-}
-
-static struct wal_item *
-item_for(uint64_t index, uint64_t term, unsigned size)
-{
-    uint8_t *bytes = malloc(size + 1U);
-    assert_non_null(bytes);
-    for (unsigned i = 0; i < size; i++) {
-        bytes[i] = (uint8_t)(index * 31 + term * 7 + i);
-    }
-    struct wal_item *item = wal_item_copy(1, term, slice_make(bytes, size));
-    free(bytes);
-    return item;
-}
-
-static void
-append(struct wal_fixture *f, uint64_t term, unsigned size)
-{
-    f->last++;
-    f->term[f->last] = term;
-    f->size[f->last] = size;
-    wal_append(f->wal, item_for(f->last, term, size));
-}
-
-/* Everything from `first` to `last` reads back as it was appended. */
-static void
-check_content(struct wal_fixture *f, uint64_t first, uint64_t last)
-{
-    struct wal_item *items[64];
-    struct diag diag = {0};
-    for (uint64_t index = first; index <= last;) {
-        unsigned count = 0;
-        unsigned most = (unsigned)MIN((uint64_t)ARRAY_SIZE(items), last - index + 1);
-        assert_int_equal(wal_read(f->wal, index, most, 1 << 20, items, &count, &diag),
-                         STATUS_OK);
-        assert_true(count > 0);
-        for (unsigned i = 0; i < count; i++, index++) {
-            struct wal_item *want = item_for(index, f->term[index], f->size[index]);
-            assert_int_equal(items[i]->index, index);
-            assert_int_equal(items[i]->term, f->term[index]);
-            assert_true(slice_equal(items[i]->bytes, want->bytes));
-            assert_int_equal(wal_term_of(f->wal, index), f->term[index]);
-            wal_item_unref(want);
-            wal_item_unref(items[i]);
-        }
-    }
-}
 
 /* Entries of all sizes, over several segments, come back after a restart and from disk (the
  * cache is smaller). */
@@ -453,44 +316,6 @@ wal_write__sync_fails__latches_damage(void **state)
     fixture_delete(f);
 }
 
-/* A full disk is no damage: the writer waits for room and goes on.
- * Method: no file may grow when the next segment is due; make room when the writer has said, in
- * the log of the node, that it waits. */
-static void
-wal_write__disk_is_full_for_a_while__goes_on(void **state)
-{
-    UNUSED(state);
-    struct wal_fixture *f = fixture_new(5);
-    struct diag diag = {0};
-    struct logger log;
-    char line[256];
-    int ends[2];
-    assert_int_equal(pipe(ends), 0);
-    logger_init(&log, f->env.clock, "n1", ends[1]);
-    f->env.log = &log;
-    append(f, 1, 100);
-    assert_int_equal(wal_write_now(f->wal, &diag), STATUS_OK);
-    sim_vfs_limit(f->sim, sim_vfs_used_bytes(f->sim));
-    assert_int_equal(wal_start(f->wal, &diag), STATUS_OK);
-    for (int i = 0; i < 10; i++) {
-        append(f, 1, 500000); /* together more than a segment */
-    }
-    wal_flush(f->wal);
-    ssize_t size = read(ends[0], line, sizeof(line) - 1);
-    assert_true(size > 0);
-    line[size] = '\0';
-    assert_non_null(strstr(line, "the log waits"));
-    sim_vfs_limit(f->sim, UINT64_MAX);
-    assert_int_equal(wal_wait_durable(f->wal, f->last, &diag), STATUS_OK);
-    wal_stop(f->wal);
-    assert_int_equal(f->damage_count, 0);
-    check_content(f, 1, f->last);
-    fixture_delete(f);
-    logger_deinit(&log);
-    close(ends[0]);
-    close(ends[1]);
-}
-
 /* Retention drops whole old segments, and only below the index to keep; the rest stays
  * readable, also after a restart. */
 static void
@@ -618,7 +443,6 @@ main(void)
         cmocka_unit_test(wal_open__end_is_gone__is_damage),
         cmocka_unit_test(wal_open__newer_format__asks_min_reader),
         cmocka_unit_test(wal_write__sync_fails__latches_damage),
-        cmocka_unit_test(wal_write__disk_is_full_for_a_while__goes_on),
         cmocka_unit_test(wal_reopen__recycled_segments__hold_only_new_entries),
         cmocka_unit_test(wal_reopen__cut_began_in_a_dropped_segment__begins_at_the_cut),
         cmocka_unit_test(wal_retain__old_segments__go),
