@@ -5,6 +5,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit 2
 export CCACHE_DIR=${CCACHE_DIR:-$PWD/build-ccache}
+export CCACHE_DEPEND=1 # a miss then needs no extra run of the preprocessor
 
 work=$(mktemp -d "${TMPDIR:-/tmp}/rustydb-tests.XXXXXX")
 idle_pid=
@@ -102,18 +103,25 @@ end_idle_time() {
 
 is_wanted() { [[ " ${stages[*]} " == *" $1 "* ]]; }
 
-# The unit programs of a build folder whose names match a pattern. None at all is a failure.
+# unit_programs FOLDER [CONDITION]: the unit programs of a build folder, or those for whose name the condition holds.
+# None at all is a failure.
 unit_programs() {
     local program found=no
     for program in "$1"/tests/unit_*; do
         [ -x "$program" ] || continue
-        if [[ $(basename "$program") =~ $2 ]]; then
+        if "${2:-true}" "$(basename "$program")"; then
             found=yes
             start "$(basename "$1")/$(basename "$program")" timeout 900 "$program"
         fi
     done
     [ $found = yes ] || try "$(basename "$1")/tests" no_programs "$1"
 }
+
+# ThreadSanitizer has nothing to find in a program with one thread, and makes it fifty times slower. The release build of the
+# program tells: strace kills it at its first thread. If strace cannot run, the answer is yes.
+starts_threads() {
+    ! TMPDIR=$work timeout 900 strace -f -e trace=clone,clone3 -e inject=clone,clone3:signal=KILL "build/tests/$1"
+} >/dev/null 2>&1
 
 no_programs() {
     echo "no unit tests in $1: build first"
@@ -138,7 +146,7 @@ stage_check() {
     report tools/check
 }
 stage_release() { try 'build release' build release && use_idle_time; }
-stage_unit() { unit_programs build .; }
+stage_unit() { unit_programs build; }
 stage_fuzz() { fuzz_programs build 20; }
 stage_sql() { try 'sql' tests/sql/run.sh; }
 stage_crash() {
@@ -181,7 +189,7 @@ stage_asan() {
     start 'build-asan/simulation' timeout 900 build-asan/tests/sim_test --runs 10 --seconds 10 --no-proof --jobs 1
     process_tests build-asan protocol kill_primary
     fuzz_programs build-asan 5
-    unit_programs build-asan .
+    unit_programs build-asan
 }
 
 stage_tsan() { # unit tests: of the layers that have threads of their own
@@ -189,10 +197,11 @@ stage_tsan() { # unit tests: of the layers that have threads of their own
     # shellcheck disable=SC2086
     try 'build tsan' build tsan $TSAN_TARGETS || return
     export TSAN_OPTIONS="suppressions=$PWD/tests/tsan.supp report_thread_leaks=0" # the simulator ends without joining
-    start 'build-tsan/simulation' timeout 900 build-tsan/tests/sim_test --runs 5 --seconds 5 --no-proof --jobs 1
+    # The simulator lets one thread run at a time, which orders all accesses. One run checks that it does.
+    start 'build-tsan/simulation' timeout 900 build-tsan/tests/sim_test --runs 1 --seconds 5 --no-proof --jobs 1
     process_tests build-tsan switchover kill_primary
     unset TSAN_OPTIONS
-    unit_programs build-tsan 'unit_(base|storage|cluster)'
+    unit_programs build-tsan starts_threads
 }
 
 stages=("$@")

@@ -18,6 +18,7 @@ export PGOPTIONS='' PSQLRC=/dev/null RUSTYDB_DIR=$DIR
 unset PGPORT PGPASSWORD PGSSLMODE
 RANDOM=$((SEED % 32768))
 HELPERS=() # process ids to end at exit
+PATH=/usr/lib/postgresql/15/bin:$PATH # Debian's psql in /usr/bin is a Perl script that takes four times as long to start
 # The system's own interpreter: a version manager's takes ten seconds to start on a busy machine.
 if [ -x /usr/bin/python3 ]; then
     mkdir "$WORK/bin" && ln -s /usr/bin/python3 "$WORK/bin/python3" && PATH=$WORK/bin:$PATH

@@ -31,26 +31,34 @@ bind_all(struct sql_context *cx, const struct parsed_script *script)
     }
 }
 
+/* The binder only reads the catalog, and building it takes far longer than binding a text. */
+static struct fake_catalog *
+shared_catalog(void)
+{
+    static struct fake_catalog catalog;
+    if (catalog.count == 0) {
+        fake_catalog_init(&catalog);
+    }
+    return &catalog;
+}
+
 int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct arena arena;
     struct diag diag;
-    struct fake_catalog catalog;
     struct parsed_script script;
     arena_init(&arena);
     diag_clear(&diag);
-    fake_catalog_init(&catalog);
     struct sql_context cx = {.arena = &arena,
                              .diag = &diag,
                              .catalog_hooks = fake_catalog_hooks(),
-                             .host_arg = &catalog,
+                             .host_arg = shared_catalog(),
                              .database = "bind_cases"};
     const char *text = arena_strndup(&arena, data, size);
     if (parse_script(text, &arena, &script, &diag) == STATUS_OK) {
         bind_all(&cx, &script);
     }
-    fake_catalog_deinit(&catalog);
     arena_deinit(&arena);
     return 0;
 }
