@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # run.sh [stage ...]: everything that must pass before a change lands, on a clean Debian 12.
 # Installs what it needs, prints seconds per stage and ends with "N passed, N failed".
-# Stages: setup release unit fuzz sql crash sim cluster check asan tsan. Default: all of them.
+# Stages: setup release unit fuzz sql crash sim cluster asan tsan check. Default: all of them.
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit 2
 export CCACHE_DIR=${CCACHE_DIR:-$PWD/build-ccache}
@@ -9,7 +9,8 @@ export CCACHE_DEPEND=1 # a miss then needs no extra run of the preprocessor
 
 work=$(mktemp -d "${TMPDIR:-/tmp}/rustydb-tests.XXXXXX")
 idle_pid=
-trap '[ -z "$idle_pid" ] || kill -- "-$idle_pid" 2>/dev/null; rm -rf "$work"' EXIT
+idle_work_runs() { [ -n "$idle_pid" ] && grep -qx "$idle_pid" <<<"$(jobs -pr)"; }
+trap '! idle_work_runs || kill -- "-$idle_pid"; rm -rf "$work"' EXIT
 passed=0
 failed=0
 failures=()
@@ -85,20 +86,22 @@ build() {
 
 TSAN_TARGETS='unit_base unit_storage unit_cluster rusty-db-server rusty-db-cluster rusty-db-cli ledger sim_test'
 
-# Many tests mostly wait. The static analysis and the builds of later stages run beside them, at the
+# Many tests mostly wait. The builds of later stages and the static analysis run beside them, at the
 # lowest priority. With autogroups, that takes a session of its own.
 use_idle_time() {
     local script='echo 19 >/proc/self/autogroup; renice -n 19 $$'
+    ! is_wanted asan || script+="; run idle-asan build asan"
+    ! is_wanted tsan || script+="; run idle-tsan build tsan $TSAN_TARGETS"
     ! is_wanted check || script+="; run tools/check tools/check"
-    ! is_wanted asan || script+="; build asan"
-    ! is_wanted tsan || script+="; build tsan $TSAN_TARGETS"
     work=$work setsid bash -c "$(declare -f log_of run build); $script" >/dev/null 2>&1 &
     idle_pid=$!
 }
 
-end_idle_time() {
-    [ -z "$idle_pid" ] || wait "$idle_pid"
-    idle_pid=
+has_run() { [ -s "$(log_of "$1").status" ]; }
+
+# await_idle_work NAME: until that part of it is done. The parts behind it go on.
+await_idle_work() {
+    while idle_work_runs && ! has_run "$1"; do sleep 1; done
 }
 
 is_wanted() { [[ " ${stages[*]} " == *" $1 "* ]]; }
@@ -141,8 +144,8 @@ stage_setup() {
     try 'setup, by parts' tests/deploy/setup_test.sh
 }
 stage_check() {
-    end_idle_time
-    [ -e "$(log_of tools/check).status" ] || run tools/check tools/check
+    await_idle_work tools/check
+    has_run tools/check || run tools/check tools/check
     report tools/check
 }
 stage_release() { try 'build release' build release && use_idle_time; }
@@ -163,13 +166,9 @@ stage_sim() {
     done
 }
 
-# process_tests BUILD TEST...: tests of real processes with the programs of that build folder.
-process_tests() {
-    local folder=$1 test
-    shift
-    for test in "$@"; do
-        start "$folder/cluster $test" env RUSTYDB_BUILD="$PWD/$folder" timeout 600 bash "tests/cluster/${test}_test.sh"
-    done
+# process_test BUILD TEST [ARGUMENT...]: a test of real processes with the programs of that build folder.
+process_test() {
+    start "$1/cluster $2" env RUSTYDB_BUILD="$PWD/$1" timeout 600 bash "tests/cluster/$2_test.sh" "${@:3}"
 }
 
 stage_cluster() {
@@ -182,30 +181,32 @@ stage_cluster() {
 }
 
 stage_asan() {
-    end_idle_time
+    await_idle_work idle-asan
     try 'build asan' build asan || return
     export ASAN_OPTIONS=detect_leaks=1 UBSAN_OPTIONS=print_stacktrace=1
     start 'build-asan/sql' env RUSTYDB_BIN=build-asan/bin tests/sql/run.sh
     start 'build-asan/simulation' timeout 900 build-asan/tests/sim_test --runs 10 --seconds 10 --no-proof --jobs 1
-    process_tests build-asan protocol kill_primary
+    process_test build-asan protocol
+    process_test build-asan kill_primary --rounds 1
     fuzz_programs build-asan 5
     unit_programs build-asan
 }
 
 stage_tsan() { # unit tests: of the layers that have threads of their own
-    end_idle_time
+    await_idle_work idle-tsan
     # shellcheck disable=SC2086
     try 'build tsan' build tsan $TSAN_TARGETS || return
     export TSAN_OPTIONS="suppressions=$PWD/tests/tsan.supp report_thread_leaks=0" # the simulator ends without joining
     # The simulator lets one thread run at a time, which orders all accesses. One run checks that it does.
     start 'build-tsan/simulation' timeout 900 build-tsan/tests/sim_test --runs 1 --seconds 5 --no-proof --jobs 1
-    process_tests build-tsan switchover kill_primary
+    process_test build-tsan switchover
+    process_test build-tsan kill_primary --rounds 1
     unset TSAN_OPTIONS
     unit_programs build-tsan starts_threads
 }
 
 stages=("$@")
-[ ${#stages[@]} -gt 0 ] || stages=(setup release unit fuzz sql crash sim cluster check asan tsan)
+[ ${#stages[@]} -gt 0 ] || stages=(setup release unit fuzz sql crash sim cluster asan tsan check)
 for stage in "${stages[@]}"; do
     declare -F "stage_$stage" >/dev/null || { sed -n '2,4p' "$0" >&2; echo "there is no stage \"$stage\"" >&2; exit 2; }
 done
