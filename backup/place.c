@@ -2,7 +2,7 @@
 #include "backup/place.h"
 #include "base/errors.h"
 #include "cluster/membership/restore_mark.h"
-#include "node/data_dir.h"
+#include "node/backup/restore_install.h"
 
 #include <errno.h>
 #include <fnmatch.h>
@@ -71,7 +71,9 @@ place_read(struct tool *tool, const char *dir, struct place *place_out, struct d
 {
     struct stat seen[ARRAY_SIZE(folders)];
     size_t seen_count = 0;
-    *place_out = (struct place){0};
+    const char *beside = restore_find_foreign_file(&tool->env, dir);
+    *place_out =
+        (struct place){.foreign = beside != NULL ? tool_join(tool, dir, beside) : NULL};
     for (size_t i = 0; i < ARRAY_SIZE(folders); i++) {
         struct visit visit = {tool, &folders[i], place_out};
         const char *path = tool_join(tool, dir, folders[i].name);
@@ -107,7 +109,7 @@ place_check(const struct place *place, struct diag *diag)
     }
     if (place->foreign != NULL) {
         diag_fail(diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
-                  "\"%s\" is not RustyDB's, and lies in a folder that the restore empties",
+                  "\"%s\" is not RustyDB's, and lies where the restore removes files",
                   place->foreign);
         diag_hint(diag, "Move it elsewhere.");
         return STATUS_INVALID;

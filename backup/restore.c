@@ -310,6 +310,16 @@ fill_stage(struct restoring *r, struct restore_result *result, struct diag *diag
                                                     : STATUS_OK;
 }
 
+/* Hours may have passed since check_content(). */
+static enum status
+check_before_install(struct restoring *r, struct diag *diag)
+{
+    struct place place;
+    TRY(place_read(r->tool, r->options->data_dir, &place, diag));
+    TRY(place_check(&place, diag));
+    return place_check_room(r->tool, r->options->data_dir, diag);
+}
+
 static enum status
 install(struct restoring *r, struct diag *diag)
 {
@@ -352,8 +362,7 @@ run(struct restoring *r, struct restore_result *result, struct diag *diag)
     }
     TRY(claim_directory(r, diag));
     enum status status = fill_stage(r, result, diag);
-    status =
-        status == STATUS_OK ? place_check_room(r->tool, r->options->data_dir, diag) : status;
+    status = status == STATUS_OK ? check_before_install(r, diag) : status;
     if (status == STATUS_OK) {
         return install(r, diag);
     }

@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#define MAGIC_START "RDB" /* of all files beside the folders */
 #define MARK_PATH "raft/" RESTORE_MARK_NAME
 
 struct data_path {
@@ -45,13 +46,10 @@ refuse_unfinished(const char *dir, struct diag *diag)
 /* Files beside the folders (docs/format/records.md). Those that name objects of the old
  * database go. The others tell the node's history and stay, unless the data key changes: then
  * nobody could read them, or they would stay in plain text. */
-static enum status
-remove_old_files(struct env *env, const char *dir, struct diag *diag)
-{
-    static const struct {
-        const char *name;
-        bool is_history;
-    } files[] = {{"counts-relations", false},
+static const struct {
+    const char *name;
+    bool is_history;
+} old_files[] = {{"counts-relations", false},
                  {"counts-statements", false},
                  {"counts-advice", false},
                  {"counts-database", false},
@@ -63,10 +61,35 @@ remove_old_files(struct env *env, const char *dir, struct diag *diag)
                  {"failed-logins", true},
                  {"key", false},
                  {RESTORE_REQUEST_NAME, false}};
+
+const char *
+restore_find_foreign_file(struct env *env, const char *data_dir)
+{
+    static const char
+        zeros[sizeof(MAGIC_START)]; /* a kill leaves them in a file that is copied */
+    for (size_t i = 0; i < ARRAY_SIZE(old_files); i++) {
+        struct vfs_file *file = NULL;
+        char start[sizeof(MAGIC_START) - 1];
+        bool is_foreign = vfs_open(env->vfs, path_in(data_dir, old_files[i].name).text,
+                                   VFS_READ, &file, NULL) == STATUS_OK &&
+                          vfs_read(file, 0, start, sizeof(start), NULL) == STATUS_OK &&
+                          memcmp(start, MAGIC_START, sizeof(start)) != 0 &&
+                          memcmp(start, zeros, sizeof(start)) != 0;
+        vfs_close(file);
+        if (is_foreign) {
+            return old_files[i].name;
+        }
+    }
+    return NULL;
+}
+
+static enum status
+remove_old_files(struct env *env, const char *dir, struct diag *diag)
+{
     bool has_new_key = exists(dir, RESTORE_STAGE_DIR "/key") || exists(dir, "key");
-    for (size_t i = 0; i < ARRAY_SIZE(files); i++) {
-        if ((has_new_key || !files[i].is_history) && exists(dir, files[i].name)) {
-            TRY(vfs_remove(env->vfs, path_in(dir, files[i].name).text, diag));
+    for (size_t i = 0; i < ARRAY_SIZE(old_files); i++) {
+        if ((has_new_key || !old_files[i].is_history) && exists(dir, old_files[i].name)) {
+            TRY(vfs_remove(env->vfs, path_in(dir, old_files[i].name).text, diag));
         }
     }
     return vfs_sync_dir(env->vfs, dir, diag);

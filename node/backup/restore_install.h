@@ -28,6 +28,9 @@ MUST_CHECK enum status restore_install_resume(struct env *env, const char *data_
                                               struct diag *diag);
 /* Has the folder of the stage a content that no restore has begun? Nobody may remove that. */
 bool restore_stage_is_foreign(struct env *env, const char *data_dir);
+/* A file beside the folders that an installation would remove for its name, and that RustyDB
+ * has not written, such as a master key in a file "key". NULL: there is none. */
+const char *restore_find_foreign_file(struct env *env, const char *data_dir);
 /* Removes the stage, with the folders of its tablespaces. Not while it is being installed. */
 MUST_CHECK enum status restore_stage_remove(struct env *env, const char *data_dir,
                                             struct diag *diag);

@@ -39,8 +39,8 @@ refused 'the restore empties' "${restore[@]}" "$NEW" --force --archive-dir "$NEW
 rm -r "$WORK/fast/kept"
 
 say "other things on a linked volume"
-for entry in wal/master.key pages/root.old temp/full raft/notes coming/pages/notes raft/archive/file; do
-    mkdir -p "$(dirname "$NEW/$entry")" && touch "$NEW/$entry"
+for entry in wal/master.key pages/root.old temp/full key raft/notes coming/pages/notes raft/archive/file; do
+    mkdir -p "$(dirname "$NEW/$entry")" && new_key >"$NEW/$entry"
     refused "is not RustyDB's" "${restore[@]}" "$NEW" --force
     rm "$NEW/$entry" || fail "$entry is gone"
 done
@@ -52,6 +52,7 @@ for target in "$WORK/unmounted" "$WORK/fast"; do
 done
 
 say "other things in the folder of a tablespace"
+truncate -s 88 "$NEW/key" # as a killed restore leaves it
 folder=$(cat "$NEW"/pages/*.link)
 mkdir "$folder/kept" && touch "$folder/kept/file" "$folder/slots.txt"
 ok "${restore[@]}" "$NEW" --force
