@@ -35,10 +35,12 @@ bind__collate(struct binder *b, struct scope *scope, const struct ast_expr *ast,
               struct expr **expr_out)
 {
     TRY(bind__expr(b, scope, ast->args.items[0], expr_out));
-    TRY(bind__resolve_unknown(b, expr_out));
+    /* A literal gets its type from where it stands, and takes the collation along. */
+    TRY((*expr_out)->kind == EXPR_CONST ? STATUS_OK : bind__resolve_unknown(b, expr_out));
+    const struct type *type = (*expr_out)->type == TYPE_UNKNOWN ? TYPE_TEXT : (*expr_out)->type;
     (*expr_out)->collation = ast->op.name;
     enum status status =
-        bind_check_collation_of((*expr_out)->type, ast->op.schema, ast->op.name, b->cx->diag);
+        bind_check_collation_of(type, ast->op.schema, ast->op.name, b->cx->diag);
     return status == STATUS_OK ? status : bind__fail_at(b, ast->position, status);
 }
 

@@ -10,3 +10,5 @@ SELECT * FROM cased ORDER BY 1;
 CREATE UNIQUE INDEX ON word (lower(v COLLATE "C"));
 INSERT INTO word VALUES ('', 'öl');
 DROP TABLE word CASCADE;
+-- A literal with a collation still gets its type from the other operand.
+SELECT 'a'::char(3) = 'a ' COLLATE "C" AS padded, 1 = '1' COLLATE "C" AS number, upper('é' COLLATE "C");
