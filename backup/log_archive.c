@@ -216,18 +216,25 @@ first_position_in_name(const char *name)
     return dash != NULL ? strtoull(dash + 1, NULL, 16) : 0;
 }
 
-/* A file with entries behind those that were read; NULL: there is none. */
+/* A file that has entries behind those that were read, or may have them; NULL: there is none.
+ * Nobody knows where a file without a head ends, so it counts also if it begins before the
+ * backup. */
 static const char *
 find_later_file(const struct log_archive *archive)
 {
     const struct listing *listing = &archive->listing;
+    uint64_t readable_end = 0;
     for (size_t i = 0; i < listing->count; i++) {
         const struct backup_head *head = &listing->files[i].head;
-        if (head->position > archive->index && head->lineage.timeline >= archive->timeline) {
+        if (head->lineage.timeline < archive->timeline) {
+            continue;
+        }
+        if (head->position > archive->index) {
             return listing->files[i].path;
         }
+        readable_end = MAX(readable_end, head->position);
     }
-    return first_position_in_name(listing->last_left_out) > archive->index
+    return first_position_in_name(listing->last_left_out) > readable_end
                ? tool_join(archive->tool, archive->dir, listing->last_left_out)
                : NULL;
 }
@@ -242,7 +249,7 @@ end_or_gap(const struct log_archive *archive, struct diag *diag)
     diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
               "the log in \"%s\" has a gap after position %" PRIu64, archive->dir,
               archive->index);
-    diag_detail(diag, "\"%s\" has later entries, but does not continue it.", later);
+    diag_detail(diag, "\"%s\" may have later entries, but does not continue it.", later);
     diag_hint(diag,
               "Bring the missing file back, use a later backup, or stop at the gap with "
               "--recovery-target-position %" PRIu64 ".",

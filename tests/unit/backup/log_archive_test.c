@@ -94,6 +94,7 @@ next__overlaps_gaps_and_forks__follows_the_newest_timeline(void **state)
         {{{0, 1, "0111"}, {0, 5, "122"}}, "1!"},      /* position 4 is missing */
         {{{0, 1, "0111"}, {0, 4, ""}}, "1!"},         /* the last file has lost its head */
         {{{0, 1, "01111"}, {0, 4, ""}}, "11."},       /* another one stands in */
+        {{{0, 1, "01"}, {0, 2, ""}}, "!"},            /* the backup lies within that file */
         {{{0, 1, "0111"}, {0, 4, BROKEN_LINK}}, "1!"},
         {{{0, 3, "222"}}, "!"},                       /* not behind this backup */
         {{{0, 1, "011111"}, {1, 5, "177"}}, "1177."}, /* a fork within a file */
