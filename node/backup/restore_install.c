@@ -65,8 +65,8 @@ static const struct {
 const char *
 restore_find_foreign_file(struct env *env, const char *data_dir)
 {
-    static const char
-        zeros[sizeof(MAGIC_START)]; /* a kill leaves them in a file that is copied */
+    /* A kill leaves zeros in a file that is being copied. */
+    static const char zeros[sizeof(MAGIC_START)];
     for (size_t i = 0; i < ARRAY_SIZE(old_files); i++) {
         struct vfs_file *file = NULL;
         char start[sizeof(MAGIC_START) - 1];

@@ -132,8 +132,7 @@ run_tour(struct maintenance *m, bool follows_commit)
     const struct job_tour tour = {.works = (const struct work *)m->works.data,
                                   .count = m->works.size / sizeof(struct work),
                                   .follows_commit = follows_commit,
-                                  .is_alone = !session__in_block(m->session) &&
-                                              !m->session->in_pipeline,
+                                  .is_alone = is_only_statement(m->session),
                                   .prepare = prepare_work,
                                   .tell = tell_outcome,
                                   .arg = m};

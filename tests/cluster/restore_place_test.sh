@@ -73,7 +73,7 @@ fi
 
 say "pages/ is a volume that is too small"
 as_root=()
-[ "$(id -u)" = 0 ] || as_root=(sudo)
+[ "$(id -u)" = 0 ] || as_root=(sudo -n)
 mkdir -p "$WORK/small/pages"
 "${as_root[@]}" mount -t tmpfs -o "size=128k,uid=$(id -u)" none "$WORK/small/pages" || fail "no tmpfs can be mounted"
 also_clean_up() { "${as_root[@]}" umount -l "$WORK/small/pages"; }
