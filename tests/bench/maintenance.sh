@@ -34,6 +34,7 @@ commands=(
     "run CHECKPOINT"
     snapshot
     backup
+    'sleep 10' # the control: what the machine's own noise does to a row
 )
 
 up "$nodes"
