@@ -37,6 +37,8 @@ read_options(struct reindexing *r)
                     ? STATUS_OK
                     : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
                                 "tablespace requires a parameter"));
+            uint32_t id; /* a wrong name is refused also where there is no index */
+            TRY(securable_find(cx, ACL_TABLESPACE, r->tablespace, &id));
         } else {
             return option_unknown(cx, option, "REINDEX");
         }
