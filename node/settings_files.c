@@ -29,12 +29,30 @@ read_text(struct vfs *vfs, const char *path, struct arena *arena, struct slice *
     return status;
 }
 
+static enum status
+read_file(struct vfs *vfs, struct settings_text *text, const char *hint, struct arena *arena,
+          struct diag *diag)
+{
+    struct diag why = {0};
+    enum status status = read_text(vfs, text->name, arena, &text->bytes, &why);
+    if (status != STATUS_OK) {
+        bool is_named = strstr(why.message, text->name) != NULL;
+        diag_fail(diag, status, SQLSTATE_CONFIG_FILE_ERROR, "%s%s%s",
+                  is_named ? "" : text->name, is_named ? "" : ": ", why.message);
+        diag_hint(diag, "%s", hint);
+    }
+    return status;
+}
+
 enum status
 settings_read_overrides(struct vfs *vfs, const char *home, struct arena *arena,
                         struct slice *text_out, struct diag *diag)
 {
-    const char *path = arena_printf(arena, "%s/conf/%s", home, SETTINGS_OVERRIDES_NAME);
-    enum status status = read_text(vfs, path, arena, text_out, diag);
+    struct settings_text text = {
+        .name = arena_printf(arena, "%s/conf/%s", home, SETTINGS_OVERRIDES_NAME)};
+    enum status status = read_file(
+        vfs, &text, "Make it a file that this user can read, or remove it.", arena, diag);
+    *text_out = text.bytes;
     if (status == STATUS_NOT_FOUND) {
         diag_clear(diag);
         *text_out = slice_from_text("");
@@ -95,21 +113,6 @@ list_override_files(struct vfs *vfs, struct listing *listing, struct diag *diag)
 }
 
 /* ---- all files ---- */
-
-static enum status
-read_file(struct vfs *vfs, struct settings_text *text, const char *hint, struct arena *arena,
-          struct diag *diag)
-{
-    struct diag why = {0};
-    enum status status = read_text(vfs, text->name, arena, &text->bytes, &why);
-    if (status != STATUS_OK) {
-        bool is_named = strstr(why.message, text->name) != NULL;
-        diag_fail(diag, status, SQLSTATE_CONFIG_FILE_ERROR, "%s%s%s",
-                  is_named ? "" : text->name, is_named ? "" : ": ", why.message);
-        diag_hint(diag, "%s", hint);
-    }
-    return status;
-}
 
 /* `altered` takes the place of rustydb.auto.toml, unless it is NULL. */
 static enum status

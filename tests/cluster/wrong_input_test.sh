@@ -59,6 +59,9 @@ for host in 127.0.0.1:5432 '[::1]' 10.0.0.0/8; do key 'Give one host' server "li
 rm home/conf/overrides.d/one.toml && mkfifo home/conf/overrides.d/pipe.toml
 names 'is a pipe, and must be a file' rusty-db-server --home home --check-config
 rm home/conf/overrides.d/pipe.toml
+mkdir home/conf/rustydb.auto.toml
+names 'rustydb.auto.toml' rusty-db-server --home home --check-config
+rmdir home/conf/rustydb.auto.toml
 names 'nearest known key is server.max_connections' rusty-db-cli --port "$P" -c "ALTER SYSTEM SET max_conections = 50"
 names 'log_min_duration_statement' rusty-db-cli --port "$P" -c "ALTER SYSTEM SET slow_query_threshold_ms = 50"
 names 'buffer_pool_pages' rusty-db-cli --port "$P" -c "ALTER SYSTEM SET shared_buffers = '1GB'"
