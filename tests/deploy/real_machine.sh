@@ -72,12 +72,13 @@ on_machine() {
         -o UserKnownHostsFile=/dev/null -o LogLevel=error root@127.0.0.1 "$@"
 }
 
-# The guide's new volume is /dev/sdb, so the machine has two empty SCSI disks.
+# The guide's new volume is /dev/sdb, so the machine has two SCSI disks. Linux may swap their names at a boot, so both are
+# the same file; nothing uses /dev/sda.
 power_on() {
     local disk disks=() end=$((SECONDS + 900))
+    truncate -s 256M "$RUN/volume.img"
     for disk in a b; do
-        truncate -s 256M "$RUN/sd$disk.img"
-        disks+=(-drive "id=$disk,if=none,format=raw,file=$RUN/sd$disk.img" -device "scsi-hd,drive=$disk")
+        disks+=(-drive "id=$disk,if=none,format=raw,file=$RUN/volume.img,file.locking=off" -device "scsi-hd,drive=$disk")
     done
     qemu-system-x86_64 -nodefaults -display none -cpu max -smp 2 -m 4G -serial "file:$RUN/console.log" \
         -kernel "$TREE/vmlinuz" -initrd "$TREE/initrd.img" \
