@@ -59,6 +59,11 @@ if(RUSTYDB_SANITIZE)
     target_compile_options(rustydb_options INTERFACE -g1) # reports need lines only, and it builds faster
     target_link_options(rustydb_options INTERFACE -fsanitize=${RUSTYDB_SANITIZE})
 endif()
+if(RUSTYDB_SANITIZE STREQUAL "thread")
+    add_library(tsan_close OBJECT tests/tsan/close.c)
+    target_compile_definitions(tsan_close PRIVATE _GNU_SOURCE)
+    target_link_libraries(rustydb_options INTERFACE tsan_close $<TARGET_OBJECTS:tsan_close>)
+endif()
 if(RUSTYDB_FUZZ) # what libFuzzer learns from: which code a text reaches
     if(NOT CMAKE_C_COMPILER_ID MATCHES Clang)
         message(FATAL_ERROR "RUSTYDB_FUZZ needs clang (cmake --preset fuzz)")

@@ -196,7 +196,7 @@ stage_tsan() { # unit tests: of the layers that have threads of their own
     await_idle_work idle-tsan
     # shellcheck disable=SC2086
     try 'build tsan' build tsan $TSAN_TARGETS || return
-    export TSAN_OPTIONS="suppressions=$PWD/tests/tsan.supp report_thread_leaks=0" # the simulator ends without joining
+    export TSAN_OPTIONS=report_thread_leaks=0 # the simulator ends without joining
     # The simulator lets one thread run at a time, which orders all accesses. One run checks that it does.
     start 'build-tsan/simulation' timeout 900 build-tsan/tests/sim_test --runs 1 --seconds 5 --no-proof --jobs 1
     process_test build-tsan switchover

@@ -10,8 +10,11 @@
 #include <setjmp.h>
 #include <cmocka.h>
 // clang-format on
+#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/socket.h>
+#include <unistd.h>
 
 struct fixture {
     struct loop *loop;
@@ -285,6 +288,43 @@ net_connect__refused_or_cut_short__tells_why(void **state)
     assert_true(echo.connect_done);
 }
 
+#define REUSED_COUNT 16 /* more descriptors than a loop has */
+
+/* Waits by relaxed loads, which order nothing in the eyes of ThreadSanitizer. */
+static void
+open_sockets_when_told(void *arg)
+{
+    atomic_bool *go = arg;
+    int fds[REUSED_COUNT];
+    while (!atomic_load_explicit(go, memory_order_relaxed)) {
+        usleep(1000);
+    }
+    for (int i = 0; i < REUSED_COUNT; i++) {
+        fds[i] = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    }
+    for (int i = 0; i < REUSED_COUNT; i++) {
+        ASSERT(close(fds[i]) == 0);
+    }
+}
+
+/* Goal: ThreadSanitizer reports no race when a thread gets the number of a descriptor that
+ * libuv has closed in another one (tests/tsan/close.c). */
+static void
+loop_delete__descriptors_reused_elsewhere__is_no_race(void **state)
+{
+    UNUSED(state);
+    atomic_bool go = false;
+    struct thread thread;
+    struct loop *loop = NULL;
+    assert_int_equal(
+        thread_start(&thread, THREAD_CLUSTER, "reuse", open_sockets_when_told, &go, NULL),
+        STATUS_OK);
+    assert_int_equal(loop_new_system(&loop, NULL), STATUS_OK);
+    loop_delete(loop);
+    atomic_store_explicit(&go, true, memory_order_relaxed);
+    thread_join(&thread);
+}
+
 int
 main(void)
 {
@@ -297,6 +337,7 @@ main(void)
                                         set_up, tear_down),
         cmocka_unit_test(net_connect__large_transfer__arrives_whole),
         cmocka_unit_test(net_connect__refused_or_cut_short__tells_why),
+        cmocka_unit_test(loop_delete__descriptors_reused_elsewhere__is_no_race),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
