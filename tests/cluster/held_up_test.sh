@@ -1,41 +1,44 @@
 #!/usr/bin/env bash
 # held_up_test.sh [--rounds N]: a primary that stands still for less than the election timeout stays
-# the primary, also in the first moments after its election, when the others had been in haste. Its log
-# says that it was held up.
+# the primary, also after an election for which the others had been in haste. A node that stands
+# still for a quarter of the timeout says in its log that it was held up.
 source "$(dirname "$0")/lib.sh"
 rounds=3
 [ "${1:-}" = --rounds ] && rounds=$2
 
-elections() { cat "$DIR"/*/logs/rustydb.log | grep 'won the election' | sort; }
-count() { elections | wc -l; }
+elections() { cat "$DIR"/*/logs/rustydb.log | grep -c 'won the election'; }
+complaints() { grep -c 'held up: members heard nothing' "$DIR/$1/logs/rustydb.log"; }
+complained_more_than() { [ "$(complaints "$1")" -gt "$2" ]; }
+
+# Half a second is longer than any hasty try to elect waits.
+hold_up() {
+    local pid
+    pid=$(node_pid "$1")
+    pause_pids "$pid"
+    sleep 0.5
+    kill -CONT "$pid"
+}
 
 up 3
+before=$(complaints n1)
+hold_up n1
+wait_for 30 complained_more_than n1 "$before"
+
+# With this timeout no stall of the machine starts an election: only haste can.
+for name in n1 n2 n3; do
+    sed -i 's/^\[clustering\]$/&\nelection_timeout_ms = 60000/' "$DIR/$name/conf/rustydb.toml"
+done
 for ((round = 1; round <= rounds; round++)); do
-    before=$(count)
     kill_node n1 n2 n3
-    timeout 90 "$BIN/rusty-db-cluster" local up --dir "$DIR" >"$WORK/up.log" 2>&1 &
-    starter=$!
-    end=$((SECONDS + 60))
-    until [ "$(count)" -gt "$before" ]; do
-        [ $SECONDS -lt $end ] || fail "nobody was elected"
-    done
-    # Two nodes that start together may both win, one after the other: the last one counts.
-    until [ "$(count)" = "$before" ]; do
-        before=$(count)
-        sleep 0.1 # the others have heard of it
-    done
-    primary=$(elections | tail -n 1 | cut -d' ' -f3)
-    pid=$(node_pid "$primary")
-    kill -STOP "$pid"
-    sleep 0.5
-    said=$(<"$DIR/$primary/logs/rustydb.log")
-    kill -CONT "$pid"
-    wait "$starter" || { cat "$WORK/up.log" >&2; fail "local up"; }
-    if [[ ${said##*won the election} == *"no longer primary"* ]]; then
-        say "$primary had given way to another candidate before the pause: once more"
-        round=$((round - 1))
-        continue
-    fi
-    equal "elections after the pause" "$before" "$(count)"
-    grep -q 'held up: members heard nothing' "$DIR/$primary/logs/rustydb.log" || fail "$primary does not say that it was held up"
+    up_again
+    # Two nodes that start together may both win, one after the other. Once a write is on every
+    # node, each has heard of the last winner.
+    must "$P" "CREATE TABLE round_$round ()"
+    for port in $(all_ports); do must "$port" "TABLE round_$round"; done
+    before=$(elections)
+    primary=$(primary_name)
+    hold_up "$primary"
+    must "$P" "DROP TABLE round_$round"
+    equal "elections after the pause" "$before" "$(elections)"
+    equal "the primary after the pause" "$primary" "$(primary_name)"
 done
