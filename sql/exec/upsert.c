@@ -10,11 +10,17 @@
  *
  * As in PostgreSQL the row found counts although the statement's snapshot may not show it; in
  * REPEATABLE READ that is 40001.
+ *
+ * A partition is locked when its first row comes, after the statement has taken its snapshot.
+ * If it was truncated or written anew in between, that snapshot shows other rows under the same
+ * ids. So READ COMMITTED locks, reads and changes the row as of `rows_csn`, a CSN from after
+ * the table's lock. Expressions and definitions are read through the statement's snapshot.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/stored_value.h"
 #include "sql/exec/exec_internal.h"
 #include "sql/exec/key_events.h"
 #include "sql/exec/partition_route.h"
+#include "storage/txn/snapshot.h"
 
 void
 upsert__init(struct upsert *upsert, struct node *node)
@@ -31,6 +37,17 @@ upsert__deinit(struct upsert *upsert)
 {
     row_writer__deinit(&upsert->writer);
     buf_deinit(&upsert->existing);
+}
+
+/* Returns the CSN to go back to. */
+static struct csn
+look_at(struct txn *txn, struct csn csn)
+{
+    const struct snapshot before = txn_snapshot(txn);
+    if (csn.v != before.csn.v) {
+        txn_look_through(txn, (struct snapshot){csn, before.command});
+    }
+    return before.csn;
 }
 
 /* DO NOTHING may say so only of a version that the transaction can see, or has made. An older
@@ -89,10 +106,24 @@ join_rows(const struct row_writer *existing, const struct row_writer *new, struc
     memcpy(both->columns + count, right.columns, count * sizeof(*right.columns));
 }
 
+static enum status
+load_existing(struct upsert *upsert, struct node *node, struct object_id table,
+              struct slice existing, struct csn rows_csn)
+{
+    struct sql_context *cx = node->ex->cx;
+    struct row_writer *writer = &upsert->writer;
+    TRY(row_writer__load_from(writer, table, existing));
+    const struct csn own = look_at(cx->txn, rows_csn);
+    enum status status = stored_values_load(cx, table, writer->values,
+                                            writer->table->column_count, &node->scratch.arena);
+    look_at(cx->txn, own);
+    return status;
+}
+
 /* SET over both rows; *changed_out false: WHERE did not want it. */
 static enum status
 update_existing(struct upsert *upsert, struct node *node, const struct row_writer *new,
-                struct row_id row, bool *changed_out)
+                struct row_id row, struct csn rows_csn, bool *changed_out)
 {
     const struct plan_conflict *plan = upsert->plan;
     struct execution *ex = node->ex;
@@ -101,9 +132,7 @@ update_existing(struct upsert *upsert, struct node *node, const struct row_write
     struct batch both;
     struct slice existing = arena_copy(arena, buf_slice(&upsert->existing)), tuple;
     const struct table_def *table = new->target->table;
-    TRY(row_writer__load_from(&upsert->writer, table->id, existing));
-    TRY(stored_values_load(cx, table->id, upsert->writer.values,
-                           upsert->writer.table->column_count, arena));
+    TRY(load_existing(upsert, node, table->id, existing, rows_csn));
     join_rows(&upsert->writer, new, arena, &both);
     uint16_t kept;
     unsigned count = 1;
@@ -123,11 +152,16 @@ update_existing(struct upsert *upsert, struct node *node, const struct row_write
     }
     TRY(row_writer__encode(&upsert->writer, cx, &tuple));
     struct change_result result = {0};
+    const struct csn own = look_at(cx->txn, rows_csn);
     enum status status =
         table_update(cx->txn, table->id, row, tuple, &upsert->existing, &result, cx->diag);
+    if (status == STATUS_OK) {
+        status = key_events__updated(cx, table, row, existing, tuple);
+    }
+    look_at(cx->txn, own);
     *changed_out = result.outcome == ROW_DONE;
     return status == STATUS_OK
-               ? key_events__updated(cx, table, row, existing, tuple)
+               ? STATUS_OK
                : row_writer__refused(upsert->writer.target, cx, &result, status);
 }
 
@@ -144,6 +178,11 @@ upsert__row(struct upsert *upsert, struct node *node, struct row_writer *writer,
     struct row_writer *target = writer->target;
     const struct object_id *arbiters = plan->arbiters;
     TRY(target == writer ? STATUS_OK : partition_router__arbiters(target, plan, &arbiters));
+    /* Taken before the search: a row that changes after it must count as changed. */
+    const struct csn rows_csn =
+        target != writer && txn_isolation(cx->txn) == ISOLATION_READ_COMMITTED
+            ? txn_newest_snapshot(cx->txn).csn
+            : txn_snapshot_csn(cx->txn);
     for (;;) {
         struct change_result result;
         enum status status = table_insert_or_find(cx->txn, target->table->id, tuple, arbiters,
@@ -159,9 +198,13 @@ upsert__row(struct upsert *upsert, struct node *node, struct row_writer *writer,
             return check_visible(cx, &result);
         }
         bool there = false, changed = false;
-        TRY(lock_existing(upsert, cx, target->table->id, &result, &locked, &there));
+        const struct csn own = look_at(cx->txn, rows_csn);
+        status = lock_existing(upsert, cx, target->table->id, &result, &locked, &there);
+        look_at(cx->txn, own);
+        TRY(status);
         if (there) {
-            TRY(update_existing(upsert, node, writer, result.conflicting_row, &changed));
+            TRY(update_existing(upsert, node, writer, result.conflicting_row, rows_csn,
+                                &changed));
             *row_out = changed ? &upsert->writer : NULL;
             return STATUS_OK;
         }
