@@ -392,11 +392,29 @@ restore_computed(struct type_change *change, const struct index_def *old, struct
     return status;
 }
 
+/* PostgreSQL makes the indexes of the column again even if the values stay, and without ONLY.
+ * The partitions get theirs from partition__pass_down(). */
+static enum status
+complete_indexes(struct type_change *change)
+{
+    struct sql_context *cx = &change->session->cx;
+    const struct table_def *table;
+    TRY(catalog_table_by_id(cx, change->old->id, &table));
+    for (unsigned i = 0; i < table->index_count; i++) {
+        const struct index_def *index = &table->indexes[i];
+        bool has = false;
+        TRY(index->lacks_partitions ? index_has(cx, table, index, change->no, &has)
+                                    : STATUS_OK);
+        TRY(has ? catalog_set_index_complete(cx, index->id, true) : STATUS_OK);
+    }
+    return STATUS_OK;
+}
+
 static enum status
 restore_indexes(struct type_change *change, struct sql_sink *sink)
 {
     struct sql_context *cx = &change->session->cx;
-    for (unsigned i = 0; i < change->old->index_count && !change->keeps_values; i++) {
+    for (unsigned i = 0; i < change->old->index_count; i++) {
         const struct index_def *old = &change->old->indexes[i];
         bool has;
         TRY(index_has(cx, change->old, old, change->no, &has));
@@ -650,7 +668,8 @@ ddl__alter_types(struct sql_session *session, struct object_id table_id,
         TRY(restore_column(&changes[i], table_id));
     }
     for (unsigned i = 0; i < count; i++) {
-        TRY(restore_indexes(&changes[i], sink));
+        TRY(changes[i].keeps_values ? complete_indexes(&changes[i])
+                                    : restore_indexes(&changes[i], sink));
     }
     for (unsigned i = 0; i < count; i++) {
         TRY(restore_keys(&changes[i]));

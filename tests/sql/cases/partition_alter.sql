@@ -239,3 +239,20 @@ CREATE TABLE halved (a amount) PARTITION BY RANGE ((a / 2));
 CREATE TABLE halved1 PARTITION OF halved DEFAULT;
 DROP DOMAIN amount;
 DROP DOMAIN amount CASCADE;
+
+-- A change of type completes the column's indexes that were made ON ONLY, also if no value changes.
+CREATE TABLE half_done (a int, b varchar(5), c int) PARTITION BY LIST (a);
+CREATE TABLE half1 PARTITION OF half_done DEFAULT PARTITION BY LIST (a);
+CREATE TABLE half11 PARTITION OF half1 DEFAULT;
+CREATE INDEX ON ONLY half_done (lower(b));
+CREATE INDEX ON ONLY half_done (c);
+ALTER TABLE ONLY half_done ADD UNIQUE (a, b);
+ALTER TABLE ONLY half1 ADD UNIQUE (a, b);
+ALTER INDEX half_done_a_b_key ATTACH PARTITION half1_a_b_key;
+INSERT INTO half_done VALUES (1, 'x', 1), (1, 'x', 2);
+ALTER TABLE half_done ALTER b TYPE varchar(9);
+DELETE FROM half_done WHERE c = 2;
+ALTER TABLE half_done ALTER b TYPE varchar(9);
+SELECT relname, indisvalid, relispartition FROM pg_index JOIN pg_class ON oid = indexrelid
+WHERE relname LIKE 'half%' ORDER BY 1;
+DROP TABLE half_done;
