@@ -7,11 +7,15 @@
 
 #include <inttypes.h>
 
-/* It may have waited for a RESTORE SNAPSHOT. */
+/* It may have waited for a RESTORE SNAPSHOT. A lone statement has read nothing before that, so
+ * it may still write. */
 static enum status
 lock_list(struct sql_session *session)
 {
     TRY(named_snapshots_lock(session->txn, session->cx.diag));
+    if (maintenance_is_alone(session) && session->routine_call == NULL) {
+        session__forget_snapshot(session);
+    }
     return session__refresh_latest(session, session->cx.diag);
 }
 

@@ -36,7 +36,9 @@ txn__admit_writer(struct txn *txn, struct diag *diag)
     if (UNLIKELY(txns->only_writer != NULL && txns->only_writer != txn)) {
         return refuse_writer("cannot write while a snapshot is being restored", diag);
     }
-    if (UNLIKELY(txn->has_snapshot && txn->snapshot.csn.v < txns->writers_from_csn)) {
+    /* Not the present snapshot: a statement keeps the definitions that it began with, while a
+     * function that it calls writes through a newer one. */
+    if (UNLIKELY(txn->has_snapshot && txn->first_csn < txns->writers_from_csn)) {
         return refuse_writer("could not serialize access: a snapshot was restored", diag);
     }
     return STATUS_OK;

@@ -29,6 +29,7 @@ txn_take_snapshot(struct txn *txn)
     }
     atomic_store(&txn->announced, MAX(first, 1));
     txn->snapshot.csn.v = atomic_load(&store->visible_csn);
+    txn->first_csn = txn->has_snapshot ? txn->first_csn : txn->snapshot.csn.v;
     txn->has_snapshot = true;
 }
 

@@ -72,8 +72,8 @@ struct waiter *txn_waiter(struct txn *txn);
 void txn_set_lock_timeout(struct txn *txn, int64_t timeout_ns); /* 0: none */
 
 /* Until this transaction ends, the first write of any other fails with 40001. After its commit
- * so does a first write by a snapshot from before. Waits for the transactions that have written
- * already: 40P01, 55P03, 57014. */
+ * so does the first write of one whose first snapshot is from before. Waits for the
+ * transactions that have written already: 40P01, 55P03, 57014. */
 MUST_CHECK enum status txn_shut_out_writers(struct txn *txn, struct diag *diag);
 
 /* Savepoints nest; numbers rise from 1 in a transaction. */

@@ -94,6 +94,7 @@ struct txn {
     struct snapshot snapshot; /* what it looks through now */
     struct memory_claim made; /* for the generations that it made */
     uint64_t own_csn;         /* while it looks at the newest (snapshot.h); else 0 */
+    uint64_t first_csn;       /* of its first snapshot; only with has_snapshot */
     uint64_t keep_from;       /* oldest CSN that it will look through again; 0: none */
     uint32_t command;         /* what it writes carries it */
     uint32_t last_command;    /* the newest; see txn_resume_command() */

@@ -427,6 +427,21 @@ restore__beside_other_transactions__waits_or_refuses_them(void **state)
     run(&f->b, "INSERT INTO quiet VALUES (1)");
 }
 
+/* A statement that was planned before the restore does not know the CHECK. It must not write,
+ * although a function that it calls takes a newer snapshot. A cursor stands for it here. */
+static void
+restore__beside_a_read_committed_statement__refuses_its_writes(void **state)
+{
+    struct fixture *f = with_snapshot(state);
+    run(&f->a, "CREATE FUNCTION noted() RETURNS int LANGUAGE sql "
+               "AS 'INSERT INTO quiet VALUES (0) RETURNING g'; CREATE SNAPSHOT u");
+    run(&f->a, "ALTER DOMAIN small DROP CONSTRAINT small_check");
+    run(&f->b, "BEGIN; DECLARE c CURSOR FOR SELECT (noted() + 9)::small");
+    run(&f->a, "RESTORE SNAPSHOT u");
+    expect_state(&f->b, "FETCH c", "40001");
+    run(&f->b, "ROLLBACK");
+}
+
 /* The old transaction looks into the newest catalogs first, for the maintenance mode. */
 static void
 restore__of_the_catalogs__leaves_older_transactions_theirs(void **state)
@@ -457,6 +472,7 @@ main(void)
         TEST(as_of__partition_has_left_its_table__needs_a_right_of_its_own),
         TEST(restore__in_maintenance_mode__leaves_the_mode_alone),
         TEST(restore__beside_other_transactions__waits_or_refuses_them),
+        TEST(restore__beside_a_read_committed_statement__refuses_its_writes),
         TEST(restore__of_the_catalogs__leaves_older_transactions_theirs),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
