@@ -114,7 +114,7 @@ equal "limits" "buffer_pool=32768 connections=500" "$(must "$REPLICA" "SELECT st
     FROM v_resource_usage WHERE resource_type IN ('buffer_pool', 'connections')")"
 equal "the pool" t "$(must "$REPLICA" "SELECT buffer_hit_ratio BETWEEN 0 AND 1 AND page_hits > 0 FROM v_buffer_pool_stats")"
 AILING="SELECT string_agg(component, ' ') FROM v_database_health WHERE status <> 'healthy' AND component <> 'disk'"
-equal "health" "backup" "$(must "$PRIMARY" "$AILING")"
+wait_for 30 shows "$PRIMARY" "$AILING" backup
 must "$PRIMARY" "ALTER SYSTEM SET maintenance_mode = 'read_only'" 2>/dev/null
 kill_node "$REPLICA_NAME"
 wait_for 30 shows "$PRIMARY" "$AILING" "replication backup maintenance_mode"

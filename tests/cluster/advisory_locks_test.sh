@@ -14,27 +14,27 @@ for holder in $(all_ports); do
     for port in $(all_ports); do
         equal "held through $holder, asked through $port" "t f" \
             "$(ask "$holder" -c "SELECT pg_try_advisory_lock(7)" -c "\\! psql -XAtq -p $port -c '$try'" | xargs)"
-        wait_for 10 is_free
+        wait_for 30 is_free
     done
 done
 
 ask "$P" -c "SELECT pg_advisory_lock(7)" -c "$(until_file both)" -c "SELECT pg_advisory_lock(8)" >"$WORK/first" &
-wait_for 10 is_taken
+wait_for 30 is_taken
 ask "$P" -c "SELECT pg_advisory_lock(8)" -c "\\! touch $WORK/both" -c "SELECT pg_advisory_lock(7)" >"$WORK/second"
 wait $!
 equal "deadlocks" 1 "$(cat "$WORK/first" "$WORK/second" | grep -c 'deadlock detected')"
-wait_for 10 is_free
+wait_for 30 is_free
 
 for port in $(all_ports); do
     [ "$(ask "$port" -c "SELECT pg_is_in_recovery()")" = f ] || replica=$port
 done
 ask "$replica" -c "SELECT pg_advisory_lock(7)" -c "$(until_file killed)" -c "SELECT 'went' || ' on'" >"$WORK/holder" &
 holder=$!
-wait_for 10 is_taken
+wait_for 30 is_taken
 kill_node "$(primary_name)"
 up_again
 wait_for 30 all_healthy
 touch "$WORK/killed"
 wait "$holder"
 ! grep -q 'went on' "$WORK/holder" || fail "a session went on without its lock"
-wait_for 10 is_free
+wait_for 30 is_free

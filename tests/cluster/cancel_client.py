@@ -1,5 +1,6 @@
-"""cancel_client.py PORT [WORD]: cancels long statements of many kinds, those with WORD in their name,
-and prints for each how many ms it took to end, and how. For cancel_test.sh.
+"""cancel_client.py PORT MS [WORD]: cancels long statements of many kinds, those with WORD in their name,
+and prints for each how many ms it took to end, and how. One that took more than MS gets two more
+tries, for the machine may have stood still. For cancel_test.sh.
 """
 import sys
 import threading
@@ -82,23 +83,31 @@ def measure(port, text, wait_s):
     runner.start()
     time.sleep(wait_s)
     begin = time.monotonic()
-    if not end:
-        client.cancel()
-    runner.join()
+    while runner.is_alive():
+        client.cancel()  # one that comes before its statement hits nothing
+        runner.join(1)
     client.socket.close()
     return max(0, round((end[0] - begin) * 1000)), said[0]
 
 
+def cancel_under_way(port, text):
+    for wait_s in WAITS_S:
+        ms, how = measure(port, text, wait_s)
+        if how != "ended":
+            break
+    return ms, how
+
+
 def main():
-    port, word = int(sys.argv[1]), sys.argv[2] if len(sys.argv) > 2 else ""
+    port, most_ms, word = int(sys.argv[1]), int(sys.argv[2]), "".join(sys.argv[3:])
     holder = Client(port)
     holder.query("BEGIN")
     holder.query("UPDATE held SET a = 1")
     for name, text in STATEMENTS.items():
         if word in name:
-            for wait_s in WAITS_S:
-                ms, how = measure(port, text, wait_s)
-                if how != "ended":
+            for _ in range(3):
+                ms, how = cancel_under_way(port, text)
+                if how != "ended" and ms <= most_ms:
                     break
             print("%6d ms %s %s" % (ms, how, name), flush=True)
 

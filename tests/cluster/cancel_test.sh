@@ -5,24 +5,19 @@ source "$(dirname "$0")/lib.sh"
 up 1
 must "$P" "CREATE TABLE held (a int); INSERT INTO held VALUES (0); CREATE TABLE big (a int, b text);
            INSERT INTO big SELECT g, md5(g::text) FROM generate_series(1, 300000) g"
-python3 "$ROOT/tests/cluster/cancel_client.py" "$P" >"$WORK/said" 2>&1 || fail "$(tail -n 3 "$WORK/said")"
+python3 "$ROOT/tests/cluster/cancel_client.py" "$P" "${1:-1000}" >"$WORK/said" 2>&1 || fail "$(tail -n 3 "$WORK/said")"
 cat "$WORK/said"
 late=$(awk -v most="${1:-1000}" '$1 > most || $3 != "57014"' "$WORK/said")
 [ -z "$late" ] || fail "ended late, or before the cancel: $late"
 
 say "statements that wait for a checkpoint, which hangs in its first sync"
-task=$(dirname "$(grep -lx '.*checkpoint' "/proc/$(node_pid n1)"/task/*/comm)")
-strace -qq -o "$WORK/syncs" -e trace=fdatasync -e inject=fdatasync:delay_enter=100s -p "${task##*/}" &
-TRACER=$!
-HELPERS+=("$TRACER")
-wait_for 20 grep -q '^TracerPid:.[1-9]' "$task/status"
+hang_thread n1 checkpoint fdatasync
 must "$P" "CREATE SNAPSHOT s"
-wait_for 20 grep -q fdatasync "$WORK/syncs"
+wait_for 20 grep -q fdatasync "$HUNG"
 for text in CHECKPOINT "TABLE held AS OF SNAPSHOT s" "RESTORE SNAPSHOT s"; do
     equal "$text" 57014 "$(PGOPTIONS='-c statement_timeout=100' sqlstate_of "$P" "$text")"
 done
-kill -9 "$TRACER"
-wait "$TRACER" 2>/dev/null
+let_go
 equal "the snapshot afterwards" 0 "$(must "$P" "TABLE held AS OF SNAPSHOT s")"
 
 equal "ranges that take long to compile" 2201B "$(sqlstate_of "$P" "SELECT 'a' ~* repeat('[\u0100-\U0010ffff]', 20000)")"

@@ -38,7 +38,7 @@ for ((step = 1; step <= steps || SECONDS < seconds; step++)); do
         nap
         start_node "$victim"
         nap 1
-        wait_for 10 node_pid "$victim"
+        wait_for 30 node_pid "$victim"
         kill_node "$victim"
         start_node "$victim"
         ;;

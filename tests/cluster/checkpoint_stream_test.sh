@@ -96,7 +96,7 @@ had=$(coming_kb "$victim")
 start_node "$victim"
 wait_for 30 more_has_come "$victim" "$had"
 equal "the source, which has become the primary meanwhile" "$source" "$(source_name)"
-from=$(coming_kb "$victim") begun=${EPOCHREALTIME/[.,]/}
+begun=${EPOCHREALTIME/[.,]/} from=$(coming_kb "$victim")
 sleep 3
 kb=$(($(coming_kb "$victim") - from)) ms=$(((${EPOCHREALTIME/[.,]/} - begun) / 1000))
 say "the rate of 20 MiB a second: $((kb * 1000 / ms / 1024)).$((kb * 1000 / ms * 10 / 1024 % 10)) MiB a second"

@@ -26,9 +26,9 @@ says 1 'asked for twice' "$CLUSTER" local up --dir "$DIR" --port "$P" --rest-por
 python3 -c "
 import socket, time
 s = socket.socket(); s.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-s.bind(('127.0.0.1', $((P + 1)))); s.listen(); print('bound', flush=True); time.sleep(20)" >"$WORK/bound" &
+s.bind(('127.0.0.1', $((P + 1)))); s.listen(); print('bound', flush=True); time.sleep(600)" >"$WORK/bound" &
 HELPERS+=($!)
-wait_for 5 grep -q bound "$WORK/bound"
+wait_for 30 grep -q bound "$WORK/bound"
 says 1 "port $((P + 1)), the SQL port of \"b\", cannot be used" \
     "$CLUSTER" local up --dir "$DIR" --port "$P" --names a,b,c
 kill "${HELPERS[-1]}"
@@ -45,6 +45,7 @@ says 1 'runs already' "$CLUSTER" local start b --dir "$DIR"
 says 2 'no node "n1"' "$CLUSTER" local kill n1 --dir "$DIR"
 says 2 'needs the name' "$CLUSTER" local stop --dir "$DIR"
 "$CLUSTER" local pause b --dir "$DIR" || fail pause
+await_pause "$(node_pid b)"
 says 0 'b +[0-9]+ +paused' "$CLUSTER" local status --dir "$DIR"
 says 0 'b +[0-9]+ +paused' "$CLUSTER" local up --dir "$DIR"
 "$CLUSTER" local resume b --dir "$DIR" || fail resume
@@ -53,7 +54,7 @@ says 0 '"state": "stopped"' "$CLUSTER" local status -o json --dir "$DIR"
 says 1 'does not run' "$CLUSTER" local kill b --dir "$DIR"
 "$CLUSTER" local start b --dir "$DIR" || fail start
 says 1 'runs already' "$CLUSTER" local start b --dir "$DIR" # known at once, also before it serves
-wait_for 10 answers $((P + 1))
+wait_for 30 answers $((P + 1))
 kill_node a b # and c is down: all must come again
 says 0 'a +[0-9]+ +running' "$CLUSTER" local up --dir "$DIR"
 

@@ -23,7 +23,7 @@ for round in 1 2; do
     pause_pids "$(node_pid "$primary")"
     send 1 COMMIT
     send 2 COMMIT
-    sleep 0.2
+    wait_for 30 sessions_are "$replica" 2 "query = 'COMMIT;'"
     kill_node "$primary"
     answer 1
     [ "${GOT#ERROR:  40001: }" != "$GOT" ] || fail "the commit of a change: $GOT"

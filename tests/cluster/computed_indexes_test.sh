@@ -7,11 +7,12 @@ source "$(dirname "$0")/lib.sh"
 by_index="SELECT count(*), sum(id) FROM t WHERE lower(name) BETWEEN 'name2' AND 'name7' AND gone IS NULL"
 by_scan="SELECT count(*), sum(id) FROM t WHERE lower(name || '') BETWEEN 'name2' AND 'name7' AND (gone IS NULL)::int = 1"
 
+uses_index() { [[ $(sql "$1" "EXPLAIN $by_index") == *'Index Scan using t_lower_idx'* ]]; }
+
 same_rows() {
     local port scanned
     for port in $(all_ports); do
-        timeout 60 psql -XAtq -p "$port" -c "EXPLAIN $by_index" | grep -q 'Index Scan using t_lower_idx' ||
-            fail "port $port: the index is not used"
+        wait_for 30 uses_index "$port"
         scanned=$(timeout 60 psql -XAtq -p "$port" -c "INSERT INTO marks VALUES (1)" -c "$by_scan")
         equal "port $port: rows by the index" "$scanned" "$(timeout 60 psql -XAtq -p "$port" -c "$by_index")"
     done

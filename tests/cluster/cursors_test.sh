@@ -24,12 +24,9 @@ SELECT name FROM pg_cursors;
 FETCH LAST FROM c;
 \echo ready
 SQL
-for ((i = 0; i < 100; i++)); do
-    ! grep -q ready "$WORK/session.log" || break
-    sleep 0.1
-done
+wait_for 30 grep -q ready "$WORK/session.log"
 equal "a held cursor at a replica" "1 2 3 4 c 5000 ready" "$(xargs <"$WORK/session.log")"
-kill -9 "$(node_pid "$(primary_name)")"
+kill_node "$(primary_name)"
 echo "FETCH PRIOR FROM c;" >&5
 exec 5>&-
 wait "$session"

@@ -13,11 +13,11 @@ expect_one_hash
 # What each node says of all its tables, read there.
 contents() {
     local table
-    sql "$1" "SELECT table_schema, table_name, column_name, data_type FROM information_schema.columns
+    must "$1" "SELECT table_schema, table_name, column_name, data_type FROM information_schema.columns
               WHERE table_schema IN ('public', 's1') ORDER BY 1, 2, ordinal_position"
-    for table in $(sql "$1" "SELECT quote_ident(table_schema) || '.' || quote_ident(table_name) FROM information_schema.tables
+    for table in $(must "$1" "SELECT quote_ident(table_schema) || '.' || quote_ident(table_name) FROM information_schema.tables
                              WHERE table_schema IN ('public', 's1') ORDER BY 1"); do
-        sql "$1" "SELECT '$table', count(*), md5(string_agg(t::text, ' ' ORDER BY t::text)) FROM $table t"
+        must "$1" "SELECT '$table', count(*), md5(string_agg(t::text, ' ' ORDER BY t::text)) FROM $table t"
     done
 }
 all_equal() {

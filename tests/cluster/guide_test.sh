@@ -10,7 +10,7 @@ export RUSTYDB_DIR=$DIR
 
 # The guide does not say a port: the programs take the local cluster's nodes from RUSTYDB_DIR.
 run_block 47
-wait_for 10 primary_is standby-1
+wait_for 30 primary_is standby-1
 run_block 49
 block_shows 'node_name.*version.*status' primary standby-1 standby-2 healthy
 
@@ -50,16 +50,17 @@ get() {
     exec 7>&-
 }
 
+status_of() { get "$@" | sed -n '1s/^[^ ]* \([0-9]*\).*/\1/p'; }
+probes_say() {
+    [ "$(status_of "$1" /primary)/$(status_of "$1" /replica)" = "$2" ] && [[ $(get "$1" /api/v1/health) == *'"status":"healthy"'* ]]
+}
 # Load balancers: /primary is 200 on one node, /replica on the others.
 for name in primary standby-1 standby-2; do
     rest=$(tr -d '\n' <"$DIR/cluster.json" | tr '{' '\n' | grep "\"name\": *\"$name\"" |
         sed 's/.*"rest_port": *\([0-9]*\).*/\1/')
     want=503/200
     [ $name != standby-1 ] || want=200/503
-    got=$(get "$rest" /primary | sed -n '1s/^[^ ]* \([0-9]*\).*/\1/p')/$(get "$rest" /replica |
-        sed -n '1s/^[^ ]* \([0-9]*\).*/\1/p')
-    equal "/primary and /replica of $name" "$want" "$got"
-    [[ $(get "$rest" /api/v1/health) == *'"status":"healthy"'* ]] || fail "health of $name"
+    wait_for 30 probes_say "$rest" $want
 done
 cluster --status -o json --dir "$DIR" | grep -q '"primary": "standby-1"' || fail "--status"
 for view in v_cluster_nodes v_replication_status v_replication_lag v_state_hash; do

@@ -68,7 +68,7 @@ def crowd(port, count):
     reads why, and then the end, not a reset. Prints how many were."""
     open_ones, refused_count = [], 0
     for _ in range(int(count)):
-        open_ones.append(socket.create_connection(("127.0.0.1", port), timeout=5))
+        open_ones.append(socket.create_connection(("127.0.0.1", port), timeout=60))
         open_ones[-1].sendall(struct.pack("!ii", 23, 196608) + b"user\0postgres\0\0" + message("S") * 100000)
     for one in open_ones:
         said = one.recv(1000)

@@ -4,20 +4,10 @@
 # of members, restart or switchover relies on them.
 source "$(dirname "$0")/upgrade_lib.sh"
 
-# hang NAME: its log writer stays in its next sync, until let_go.
-TRACERS=()
-hang() {
-    local task
-    task=$(dirname "$(grep -l log-writer "/proc/$(node_pid "$1")"/task/*/comm)")
-    strace -qq -o /dev/null -e trace=fdatasync -e inject=fdatasync:delay_enter=100s -p "${task##*/}" &
-    HELPERS+=($!)
-    TRACERS+=($!)
-    wait_for 20 grep -q '^TracerPid:.[1-9]' "$task/status"
-}
-let_go() {
-    kill -9 "${TRACERS[@]}"
-    wait "${TRACERS[@]}" 2>/dev/null
-    TRACERS=()
+# hang NAME: its log writer stays in its next sync, until recover.
+hang() { hang_thread "$1" log-writer fdatasync; }
+recover() {
+    let_go
     wait_for 30 all_healthy
 }
 unhealthy_are() { # PORT COUNT
@@ -32,10 +22,10 @@ replicas=($(node_names | grep -vx "$primary"))
 for name in "${replicas[@]}"; do hang "$name"; done
 equal "a commit that no majority can sync" 08007 "$(sqlstate_of "$port" "INSERT INTO t VALUES (1)")"
 wait_for 20 unhealthy_are "$port" 2
-grep -q 'the disk has not finished a write' "$DIR/${replicas[0]}/logs/rustydb.log" || fail "the log is silent"
+wait_for 20 grep -q 'the disk has not finished a write' "$DIR/${replicas[0]}/logs/rustydb.log"
 health_is() { curl -s --noproxy '*' -m 60 -w ' %{http_code}' "http://127.0.0.1:$(($(port_of "$1") + 1000))/api/v1/health" | grep -E "$2"; }
 wait_for 20 health_is "${replicas[0]}" '^\{"status":"unhealthy","version":"[0-9.]+","uptime_seconds":[0-9]+\} 503$'
-let_go
+recover
 wait_for 20 health_is "${replicas[0]}" '^\{"status":"healthy",.* 200$'
 
 say "a voter whose disk hangs is no part of the quorum that a change must leave"
@@ -52,13 +42,13 @@ refused "only 1 of 3 voters are ready" curl -sS --noproxy '*' --fail-with-body -
     -d '{"version": "0.6.1", "dry_run": true}' "http://127.0.0.1:$(($(port_of "${replicas[1]}") + 1000))/api/v1/cluster/upgrade-node"
 refused "has a disk that hangs.*--to ${replicas[1]}" "$BIN/rusty-db-cluster" switchover --from "$primary" --to "${replicas[0]}" -p "$port"
 cluster remove-node "${replicas[0]}" --dry-run -p "$port" >/dev/null || fail "removing the node whose disk hangs"
-let_go
+recover
 
 primary=$(primary_name)
 hang "$primary"
 must "$(port_of "$primary")" "INSERT INTO t VALUES (2)"
 wait_for 40 grep -q 'asked to take over: the disk of this one hangs' "$DIR/$primary/logs/rustydb.log"
 wait_for 30 a_primary_that_is_not "$primary"
-let_go
+recover
 equal "the acknowledged row" 1 "$(must "$(port_of "$(primary_name)")" "SELECT count(*) FROM t WHERE a = 2")"
 expect_one_hash

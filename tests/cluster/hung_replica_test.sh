@@ -16,7 +16,7 @@ open_session 2 "$(port_of "$replica")" # waits for a row itself
 expect 2 "BEGIN" "BEGIN"
 expect 2 "UPDATE t SET n = 1 WHERE a = 2" "UPDATE 1"
 send 2 "UPDATE t SET n = 2 WHERE a = 1"
-sleep 0.5
+wait_for 30 sessions_are "$port" 1 "wait_event_type = 'Lock'"
 cluster local pause "$replica" --dir "$DIR" || fail "local pause $replica"
 await_pause "$(node_pid "$replica")"
 equal "rows that a hung replica's clients had locked" "3

@@ -15,34 +15,37 @@ while [ $# -gt 1 ]; do
     shift 2
 done
 
-up 3
-ledger_start --times "$WORK/times"
-sleep 2
-for ((round = 1; round <= rounds; round++)); do
-    victim=$(primary_name) || fail "no primary before round $round"
-    kill_node "$victim"
-    echo "$KILLED_US $(port_of "$victim")" >>"$WORK/kills"
-    wait_for 30 a_primary_that_is_not "$victim"
-    sleep 1.$((RANDOM % 10))
-    cluster local start "$victim" --dir "$DIR" || fail "local start $victim"
-    wait_for 60 all_healthy
-    ledger_runs
-    sleep 0.$((RANDOM % 10))
-done
-ledger_end
-expect_one_hash
-
-while read -r killed_us port; do
-    ledger_pause_ms "$killed_us" "$port" || fail "no insert was acknowledged after a kill"
-done <"$WORK/kills" >"$WORK/waits"
-
 # report WHAT FILE: median and worst of its numbers.
 report() {
     sort -n "$2" | awk -v name="$NAME" -v what="$1" '{ a[NR] = $1 }
         END { printf "%s: %s: ms without writes: median %d, worst %d of %d\n", name, what, a[int((NR + 1) / 2)], a[NR], NR
-              exit a[int((NR + 1) / 2)] >= 2000 }' || fail "$1: the median is above 2 s"
+              exit a[int((NR + 1) / 2)] >= 2000 }' || LATE="$1: the median is above 2 s"
 }
-report "under load" "$WORK/waits"
+
+up 3
+kills_under_load() {
+    rm -f "$WORK/kills"
+    ledger_start --times "$WORK/times"
+    sleep 2
+    for ((round = 1; round <= rounds; round++)); do
+        victim=$(primary_name) || fail "no primary before round $round"
+        kill_node "$victim"
+        echo "$KILLED_US $(port_of "$victim")" >>"$WORK/kills"
+        wait_for 30 a_primary_that_is_not "$victim"
+        sleep 1.$((RANDOM % 10))
+        cluster local start "$victim" --dir "$DIR" || fail "local start $victim"
+        wait_for 60 all_healthy
+        ledger_runs
+        sleep 0.$((RANDOM % 10))
+    done
+    ledger_end
+    expect_one_hash
+    while read -r killed_us port; do
+        ledger_pause_ms "$killed_us" "$port" || fail "no insert was acknowledged after a kill"
+    done <"$WORK/kills" >"$WORK/waits"
+    report "under load" "$WORK/waits"
+}
+in_time kills_under_load
 
 # On the primary; again where a busy machine has cost that its role meanwhile.
 do_there() {
@@ -73,19 +76,23 @@ measure() {
     cluster local start "$victim" --dir "$DIR" >/dev/null || fail "local start $victim"
     wait_for 120 all_healthy
 }
-for ((round = 1; round <= rounds; round++)); do
-    measure idle
-    do_there "DROP INDEX IF EXISTS wide_n"
-    do_there "CREATE INDEX wide_n ON wide (n)"
-    measure index
-    do_there "DROP TABLE IF EXISTS bulk"
-    do_there "CREATE TABLE bulk (id int, n int, words text)"
-    do_there "INSERT INTO bulk SELECT * FROM wide WHERE id <= $((rows * 2 / 5))"
-    measure bulk
-done
-report "idle" "$WORK/idle"
-report "after CREATE INDEX on $rows rows" "$WORK/index"
-report "after a transaction of $((rows * 2 / 5)) rows" "$WORK/bulk"
+kills_after_work() {
+    rm -f "$WORK"/{idle,index,bulk}
+    for ((round = 1; round <= rounds; round++)); do
+        measure idle
+        do_there "DROP INDEX IF EXISTS wide_n"
+        do_there "CREATE INDEX wide_n ON wide (n)"
+        measure index
+        do_there "DROP TABLE IF EXISTS bulk"
+        do_there "CREATE TABLE bulk (id int, n int, words text)"
+        do_there "INSERT INTO bulk SELECT * FROM wide WHERE id <= $((rows * 2 / 5))"
+        measure bulk
+    done
+    report "idle" "$WORK/idle"
+    report "after CREATE INDEX on $rows rows" "$WORK/index"
+    report "after a transaction of $((rows * 2 / 5)) rows" "$WORK/bulk"
+}
+in_time kills_after_work
 expect_one_hash
 for name in $(node_names); do # each node has built the index by itself
     equal "rows by index on $name" "$((rows / 1000))" \

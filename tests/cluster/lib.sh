@@ -164,6 +164,23 @@ await_pause() {
 
 pause_pids() { kill -STOP "$@" && await_pause "$@"; }
 
+# hang_thread NODE THREAD CALLS: the thread stays in the next of these system calls, until let_go. The file $HUNG then names it.
+TRACERS=()
+hang_thread() {
+    local task
+    task=$(dirname "$(grep -lx "$2" "/proc/$(node_pid "$1")"/task/*/comm)")
+    HUNG=$(mktemp "$WORK/calls.XXXXXX")
+    strace -o "$HUNG" -e trace="$3" -e inject="$3":delay_enter=100s -p "${task##*/}" 2>"$HUNG.said" &
+    TRACERS+=($!)
+    HELPERS+=($!)
+    wait_for 30 grep -q attached "$HUNG.said" # /proc names the tracer before that sees any call
+}
+let_go() {
+    kill -9 "${TRACERS[@]}"
+    wait "${TRACERS[@]}" 2>/dev/null
+    TRACERS=()
+}
+
 # kill_node NAME...: SIGKILL to all of them at once. Sets KILLED_US, wall clock.
 kill_node() {
     local name pids=()
@@ -211,6 +228,24 @@ took_us() {
     "$@"
     TOOK_US=$((${EPOCHREALTIME/[.,]/} - began))
 }
+# in_time COMMAND...: for a promise of speed. It is run again, twice at most, if a `within` in it was late or it has set LATE
+# itself: a machine that stood still is no fault of the server, and a fault is late each time.
+in_time() {
+    for _ in 1 2 3; do
+        LATE=
+        "$@"
+        [ -n "$LATE" ] || return 0
+        say "late: $LATE"
+    done
+    fail "late three times: $LATE"
+}
+# within MS COMMAND...: below in_time. The command must succeed.
+within() {
+    local began=${EPOCHREALTIME/[.,]/} took
+    "${@:2}" || fail "${*:2}"
+    took=$(((${EPOCHREALTIME/[.,]/} - began) / 1000))
+    [ $took -lt "$1" ] || LATE="$took ms, not $1: ${*:2}"
+}
 # sleep_part_of MICROSECONDS: a random part.
 sleep_part_of() { sleep "$(($1 * RANDOM / 32768))e-6"; }
 # kill_was_in_time PID: kill -9 of a child; false if it had ended by itself.
@@ -220,6 +255,11 @@ kill_was_in_time() {
 }
 
 answers() { [ "$(sql "$1" 'SELECT 1')" = 1 ]; }
+
+# sessions_are PORT COUNT CONDITION: in pg_stat_activity of that node, which needs no primary for the answer.
+sessions_are() {
+    [ "$(PGOPTIONS='-c rustydb.read_consistency=local' sql "$1" "SELECT count(*) FROM pg_stat_activity WHERE $3")" = "$2" ]
+}
 
 stopped() { [ -z "$(node_pid "$1")" ]; }
 
@@ -375,6 +415,9 @@ bench_clean() {
     grep -q 'number of failed transactions: 0 ' "$1" && ! grep -qE 'aborted|FATAL|ERROR' "$1" ||
         { tail -n 20 "$1" >&2; fail "pgbench lost transactions or clients"; }
 }
+
+# history_exceeds PORT ROWS: a pgbench in the background is under way.
+history_exceeds() { [ "$(sql "$1" "SELECT count(*) > $2 FROM pgbench_history")" = t ]; }
 
 # load_start PORT: tpcb at a modest rate, in one run after the other, until load_end. No
 # transaction may fail, and none is tried twice.

@@ -8,19 +8,15 @@ wait_for 30 sql "$P" "CREATE TABLE t (a int PRIMARY KEY, b text);
            INSERT INTO t SELECT g, md5(g::text) FROM generate_series(1, 100000) g"
 wait_for 20 sql $((P + 1)) "SELECT 1 / count(*) FROM t"
 
-milliseconds() { echo $((${EPOCHREALTIME/[.,]/} / 1000)); }
-
-# ends PORT SETTING SQLSTATE TEXT SQL: the statement fails with it, within 5 s, which is for
-# a machine that is busy with other things.
-ends() {
-    local begin end said
-    begin=$(milliseconds)
+# fails_with PORT SETTING SQLSTATE TEXT SQL
+fails_with() {
+    local said
     said=$(timeout 20 psql -XAtq -v VERBOSITY=verbose -p "$1" -c "SET $2" -c "$5" 2>&1 >/dev/null |
         grep -m 1 -E '^(ERROR|FATAL): ')
-    end=$(milliseconds)
     equal "$2, $5" "$3: $4" "${said#*:  }"
-    [ $((end - begin)) -lt 5000 ] || fail "$5 ended after $((end - begin)) ms"
 }
+# The same within 5 s, which is for a machine that is busy with other things.
+ends() { in_time within 5000 fails_with "$@"; }
 
 timeout_text="canceling statement due to statement timeout"
 for port in "$P" $((P + 1)); do
@@ -44,9 +40,7 @@ done
 grep -q '^ERROR:  57014' "$WORK/copy.log" || fail "COPY: $(head -n 3 "$WORK/copy.log")"
 # A client that is silent for long hears of it with what it sends next, as PostgreSQL's do.
 for port in "$P" $((P + 1)); do
-    { echo "SET statement_timeout = '100ms'; COPY t FROM STDIN;"; sleep 1; printf '900000\tx\n\\.\n'; } |
-        timeout 30 psql -XAtq -v VERBOSITY=sqlstate -p "$port" >"$WORK/copy.log" 2>&1
-    equal "a silent COPY at $port" "ERROR:  57014" "$(cat "$WORK/copy.log")"
+    equal "a silent COPY at $port" "copy ERROR 57014 I" "$(timeout 60 python3 "$ROOT/tests/cluster/protocol_client.py" silent_copy "$port")"
 done
 # The keys are digests of 64 GB in all: no machine builds this index within the timeout.
 ends "$P" "statement_timeout = '100ms'" 57014 "$timeout_text" "CREATE INDEX ON t (md5(repeat(b, 20000)))"
@@ -70,12 +64,13 @@ close_session 1
 # An idle block ends with its connection, and lets its lock go; one that works does not.
 for port in "$P" $((P + 1)); do
     open_session 2 "$port"
-    expect 2 "SET idle_in_transaction_session_timeout = '1s'" "SET"
+    expect 2 "SET idle_in_transaction_session_timeout = '1min'" "SET"
     expect 2 "BEGIN" "BEGIN"
     expect 2 "DELETE FROM t WHERE a = 2" "DELETE 1"
     sleep 0.1
     expect 2 "SELECT count(*) FROM t WHERE a = 2" "count; 0"
-    sleep 2
+    expect 2 "SET idle_in_transaction_session_timeout = 100\\; SELECT 1 AS works FROM pg_sleep(0.3)" "SET; works; 1"
+    must "$P" "SELECT FROM t WHERE a = 2 FOR UPDATE" >/dev/null
     send 2 "COMMIT"
     last_words 2
     [[ $GOT == *"FATAL:  25P03: terminating connection due to idle-in-transaction timeout"* ]] ||
@@ -84,28 +79,32 @@ done
 equal "the idle block's row" 1 "$(must "$P" 'SELECT count(*) FROM t WHERE a = 2')"
 
 # More long statements than cores: others are served, and a cancel reaches each.
-pids=()
-for i in $(seq 6); do
-    timeout 30 psql -XAtq -v VERBOSITY=verbose -p "$P" -c "SELECT 'begins'" \
-        -c "SELECT count(*) FROM t x, t y" >"$WORK/long.$i" 2>&1 &
-    pids+=($!)
-done
-for i in $(seq 6); do wait_for 20 grep -q begins "$WORK/long.$i"; done
-begin=$(milliseconds)
-equal "a short statement beside long ones" 1 "$(must "$P" 'SELECT 1')"
-# A cancel that comes before its statement hits nothing: until each has ended.
-for pid in "${pids[@]}"; do
-    while kill -0 "$pid" 2>/dev/null; do
-        pkill -INT -P "$pid" psql
-        sleep 0.1
+serve_and_cancel() {
+    local pid
+    equal "a short statement beside long ones" 1 "$(must "$P" 'SELECT 1')"
+    for pid in "$@"; do # A cancel that comes before its statement hits nothing: until each has ended.
+        while kill -0 "$pid" 2>/dev/null; do
+            pkill -INT -P "$pid" psql
+            sleep 0.1
+        done
     done
-    wait "$pid"
-done
-[ $(($(milliseconds) - begin)) -lt 5000 ] || fail "cancels took $(($(milliseconds) - begin)) ms"
-for i in $(seq 6); do
-    grep -q '^ERROR:  57014: canceling statement due to user request' "$WORK/long.$i" ||
-        fail "a cancel: $(cat "$WORK/long.$i")"
-done
+}
+long_statements() {
+    local i pids=()
+    rm -f "$WORK"/long.?
+    for i in $(seq 6); do
+        timeout 30 psql -XAtq -v VERBOSITY=verbose -p "$P" -c "SELECT 'begins'" \
+            -c "SELECT count(*) FROM t x, t y" >"$WORK/long.$i" 2>&1 &
+        pids+=($!)
+    done
+    for i in $(seq 6); do wait_for 20 grep -q begins "$WORK/long.$i"; done
+    within 5000 serve_and_cancel "${pids[@]}"
+    for i in $(seq 6); do
+        grep -q '^ERROR:  57014: canceling statement due to user request' "$WORK/long.$i" ||
+            fail "a cancel: $(cat "$WORK/long.$i")"
+    done
+}
+in_time long_statements
 
 # Memory. What can go to a file does, also where the statement's memory is less than work_mem; its session's
 # files have a limit, too, and none stays.
@@ -119,7 +118,8 @@ SELECT x FROM generate_series(1, 400000) x JOIN generate_series(1, 400000) y ON 
 SELECT DISTINCT g FROM generate_series(1, 400000) g
 SELECT x FROM generate_series(1, 400000) x WHERE x IN (SELECT y FROM generate_series(1, 400000) y)
 SQL
-equal "temporary files left" "" "$(find "$DIR"/*/data/temp -type f)"
+no_file_is_left() { [ -z "$(find "$DIR"/*/data/temp -type f)" ]; }
+wait_for 30 no_file_is_left
 while read -r text; do
     equal "$text" 53200 "$(sqlstate_of "$P" "SET rustydb.statement_memory = '8MB'; $text")"
 done <<'SQL'

@@ -18,6 +18,7 @@ before=$(peak_mb)
 pgbench -n -M prepared -c 4 -T 600 -P 5 -p "$P" >"$WORK/bench" 2>&1 &
 bench=$!
 HELPERS+=("$bench")
+wait_for 30 history_exceeds "$P" 0 # a client that comes later may be refused
 for way in ${WAYS:-line message parameter literal sort array}; do
     greedy=()
     for ((i = 0; i < clients; i++)); do

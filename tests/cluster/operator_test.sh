@@ -11,8 +11,9 @@ rest=http://127.0.0.1:$((P + 1000))
 mv "$home/logs/rustydb.log" "$home/logs/rustydb.log.1"
 sed -i 's/^\[server\]$/[server]\nmax_connections = 20\nauthentication_timeout_ms = 1000/' "$home/conf/rustydb.toml"
 kill -HUP "$pid"
-wait_for 10 grep -q 'max_connections has changed' "$home/logs/rustydb.log"
+wait_for 30 grep -q 'max_connections has changed' "$home/logs/rustydb.log"
 equal "a silent connection after the change" "" "$(timeout 20 bash -c "cat </dev/tcp/127.0.0.1/$P")"
+sed -i /^authentication_timeout_ms/d "$home/conf/rustydb.toml" # the calls below need not be done in a second
 for signal in USR1 USR2 ALRM HUP; do kill -$signal "$pid"; done
 must "$P" "SELECT 1" >"$WORK/one"
 equal "the process" "$pid" "$(node_pid n1)"

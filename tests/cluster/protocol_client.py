@@ -20,7 +20,7 @@ class Client:
     """One connection; what it was told at its start is in `parameters`, `pid`, `secret`."""
 
     def __init__(self, port, start=True, **options):
-        self.socket = socket.create_connection(("127.0.0.1", port), timeout=20)
+        self.socket = socket.create_connection(("127.0.0.1", port), timeout=60)
         self.bytes, self.parameters, self.pid = b"", {}, None
         if start:
             self.start(**options)
@@ -83,7 +83,7 @@ class Client:
                 return " ".join(said + [body.decode()])
 
     def cancel(self):
-        with socket.create_connection(self.socket.getpeername(), timeout=20) as other:
+        with socket.create_connection(self.socket.getpeername(), timeout=60) as other:
             other.sendall(struct.pack("!iiii", 16, CANCEL, self.pid, self.secret))
             other.recv(1)
 
@@ -345,13 +345,28 @@ def pids(*ports):
 
 
 def crowd(port, limit):
-    clients = [Client(port) for _ in range(limit)]
+    def admitted():
+        """The place of a client that has left is free a moment later."""
+        end = time.monotonic() + 30
+        while (client := Client(port)).said != "I" and time.monotonic() < end:
+            time.sleep(0.01)
+        return client
+
+    clients = [admitted() for _ in range(limit)]
     print(clients[-1].said, "/", Client(port).said)
     clients.pop().send("X")
-    end = time.monotonic() + 10
-    while (last := Client(port)).said != "I" and time.monotonic() < end:
-        pass
-    print(last.said)
+    print(admitted().said)
+
+
+def silent_copy(port):
+    """A COPY into t whose client says nothing for longer than the statement may take."""
+    client = Client(port, statement_timeout="100")
+    while (said := client.query("COPY t FROM STDIN")) == "ERROR 57014 I":
+        pass  # the time was over before it asked for rows
+    time.sleep(0.3)
+    client.send("d", b"900000\tx\n")
+    client.send("c")
+    print(said, client.until_ready())
 
 
 def settings(standby):

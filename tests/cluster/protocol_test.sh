@@ -9,7 +9,7 @@ up 2
 case_is() {
     local name=$1 wanted=$2 got
     shift 2
-    got=$(timeout 30 python3 "$ROOT/tests/cluster/protocol_client.py" "$name" "$@" 2>&1)
+    got=$(timeout 120 python3 "$ROOT/tests/cluster/protocol_client.py" "$name" "$@" 2>&1)
     [ "$got" = "$wanted" ] || { diff <(echo "$wanted") <(echo "$got") >&2; fail "$name"; }
 }
 
@@ -153,7 +153,7 @@ I / 2 SELECT 1 I DROP TABLE I" "$standby" $((primary + 1000)) "$(number "$primar
 # The limit, on a node of its own that has a small one.
 restart_with n2 server 'max_connections = 10'
 port=$(port_of n2)
-wait_for 10 answers "$port"
+wait_for 30 answers "$port"
 equal "max_connections" 10 "$(must "$port" 'SHOW max_connections')"
 case_is crowd "I / FATAL 53300 end
 I" "$port" 10

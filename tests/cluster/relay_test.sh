@@ -76,7 +76,7 @@ SHOW application_name;
 SET statement_timeout = '1min'\; INSERT INTO t VALUES (100);
 SELECT 'before';
 SQL
-wait_for 10 grep -q before "$WORK/session.log"
+wait_for 30 grep -q before "$WORK/session.log"
 for to in "$other" "$standby"; do
     cluster --switchover --from "$(primary_name)" --to "$to" --dir "$DIR" >/dev/null ||
         fail "switchover to $to"
@@ -92,7 +92,7 @@ COMMIT;
 SHOW lock_timeout;
 SELECT 'after $to';
 SQL
-    wait_for 10 grep -q "after $to" "$WORK/session.log"
+    wait_for 30 grep -q "after $to" "$WORK/session.log"
 done
 exec 5>&-
 wait "$session"

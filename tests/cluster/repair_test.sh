@@ -52,7 +52,7 @@ spoil "$second" page-map 'row number 3001.'
 launch "$second"
 make_primary "$second"
 scrub_says "$second" 'repair;'
-grep -q 'the primary hands over to' "$DIR/$second/logs/rustydb.log" || fail "the primary has not handed over"
+wait_for 30 grep -q 'the primary hands over to' "$DIR/$second/logs/rustydb.log"
 expect_repair "$second" 1 "repaired 3 bad pages.* 0 rows fetched;"
 all_agree
 

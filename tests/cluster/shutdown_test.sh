@@ -23,10 +23,10 @@ for name in "${others[@]}"; do pids+=("$(node_pid "$name")"); done
 primary_pid=$(node_pid "$primary")
 pause_pids "${pids[@]}"
 send 4 "INSERT INTO t VALUES (2)"
-sleep 0.3
+wait_for 30 sessions_are "$port" 2 "wait_event = 'SyncRep' OR query LIKE '%(1, 100000000000);'"
 kill -TERM "$primary_pid"
 is_late() { [[ $(timeout 10 psql -XAtq -p "$port" -c 'SELECT 1' 2>&1) == *"the database system is shutting down"* ]]; }
-wait_for 4 is_late
+wait_for 30 is_late
 kill -CONT "${pids[@]}"
 for number in 1 2 3; do
     [ $number = 3 ] || send $number "SELECT 'too late'" # psql looks at its connection no sooner
@@ -46,12 +46,14 @@ equal "the block is gone" 0 "$(must "$port" 'SELECT count(*) FROM t WHERE a = 1'
 timeout 60 pgbench -q -i -s 1 -p "$port" >"$WORK/init.log" 2>&1 || fail "pgbench -i"
 primary=$(primary_name)
 standby=$(node_names | grep -vx "$primary" | head -n 1)
-timeout 60 pgbench -n -M prepared -c 4 -j 4 -T 4 -p "$(port_of "$standby")" >"$WORK/stop.bench" 2>&1 &
+pgbench -n -M prepared -c 4 -j 4 -T 600 -p "$(port_of "$standby")" >"$WORK/stop.bench" 2>&1 &
 bench=$!
-sleep 1.5
+HELPERS+=("$bench")
+wait_for 30 history_exceeds "$port" 100
 cluster local stop "$primary" --dir "$DIR" || fail "stop under pgbench"
 grep -q "hands over to .*it is being stopped" "$DIR/$primary/logs/rustydb.log" || fail "$primary did not hand over"
 cluster local start "$primary" --dir "$DIR" || fail "start after the stop"
+kill -ALRM "$bench" # its time is over
 wait "$bench"
 grep -q 'ended with 40001' "$DIR/$primary/logs/rustydb.log" || bench_clean "$WORK/stop.bench"
 wait_for 30 all_healthy

@@ -25,8 +25,9 @@ before=$HISTORY_ROWS
 # ---- kill -9 and back ----
 must "$P" "CREATE TABLE kept (id int PRIMARY KEY, words text); INSERT INTO kept SELECT i, 'row ' || i FROM generate_series(1, 5000) i"
 must "$P" "BEGIN; UPDATE kept SET words = 'changed' WHERE id <= 100; DELETE FROM kept WHERE id > 4000; COMMIT"
-psql -XAtq -p "$P" -c "BEGIN; INSERT INTO kept VALUES (9999, 'never committed'); SELECT pg_sleep(30)" >/dev/null 2>&1 &
+psql -XAtq -p "$P" -c "BEGIN; INSERT INTO kept VALUES (9999, 'never committed'); SELECT pg_sleep(600)" >/dev/null 2>&1 &
 HELPERS+=($!)
+wait_for 30 sessions_are "$P" 1 "wait_event = 'PgSleep'"
 must "$P" "CHECKPOINT"
 must "$P" "INSERT INTO kept VALUES (6000, 'after the checkpoint')"
 kept="4001|100|1|$(must "$P" 'SELECT sum(id) FROM kept')"
@@ -37,7 +38,8 @@ equal "before the crash" "$kept" "$(must "$P" "$what")"
 for ((round = 1; round <= 3; round++)); do
     timeout 60 pgbench -n -M prepared -c 4 -T 30 -p "$P" >/dev/null 2>&1 &
     HELPERS+=($!)
-    sleep 1.$((RANDOM % 10))
+    wait_for 30 history_exceeds "$P" "$before"
+    sleep 0.$((RANDOM % 10))
     kill_node n1
     cluster local up --dir "$DIR" >/dev/null || fail "start after kill -9"
     equal "after the crash" "$kept" "$(must "$P" "$what")"

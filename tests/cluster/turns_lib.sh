@@ -18,23 +18,11 @@ checkpoints() { grep -c 'checkpoint at position' "$DIR/$1/logs/rustydb.log"; }
 # A table whose vacuum, index and checkpoint are not light.
 fill() { must "$primary" "CREATE TABLE $1 AS SELECT g AS id, repeat(md5(g::text), 28) AS note FROM generate_series(1, 6000) g"; }
 
-TRACERS=()
 # hang NODE THREAD CALLS COMMAND...: the command causes one of these system calls in the thread. It hangs until let_go.
 hang() {
-    local task calls=$WORK/calls${#TRACERS[@]}
-    task=$(dirname "$(grep -lx "$2" "/proc/$(node_pid "$1")"/task/*/comm)")
-    : >"$calls"
-    strace -qq -o "$calls" -e trace="$3" -e inject="$3":delay_enter=100s -p "${task##*/}" &
-    TRACERS+=($!)
-    HELPERS+=($!)
-    wait_for 20 grep -q '^TracerPid:.[1-9]' "$task/status"
+    hang_thread "$1" "$2" "$3"
     "${@:4}"
-    wait_for 30 grep -qE "${3//,/|}" "$calls"
+    wait_for 30 grep -qE "${3//,/|}" "$HUNG"
 }
 # hang_next_checkpoint NODE COMMAND...: in its first write.
 hang_next_checkpoint() { hang "$1" checkpoint pwritev,pwrite64 "${@:2}"; }
-let_go() {
-    kill -9 "${TRACERS[@]}"
-    wait "${TRACERS[@]}" 2>/dev/null
-    TRACERS=()
-}

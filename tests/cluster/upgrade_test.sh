@@ -28,6 +28,7 @@ cluster --upgrade --to 0.6.1 -o json >"$WORK/repeated.json" || fail "the repeate
 grep -q '"cluster_version": "0.6.0"' "$WORK/repeated.json" || fail "-o json: $(cat "$WORK/repeated.json")"
 equal "restarts" 9 "$(restarts)"
 
+wait_for 30 versions_are "0.6.1 0.6.0 1"
 cluster finalize --dry-run >/dev/null || fail "finalize --dry-run"
 versions_are "0.6.1 0.6.0 1" || fail "a dry run has changed the versions"
 cluster finalize || fail "finalize"

@@ -19,7 +19,6 @@ for name in $(node_names); do
     HELPERS+=($!)
 done
 for name in $(node_names); do wait_for 20 grep -q attached "$WORK/$name.strace"; done
-sleep 0.5
 
 insert_at() { # PORT FIRST LAST: autocommit, and blocks of two statements
     local i
@@ -34,13 +33,13 @@ insert_at() { # PORT FIRST LAST: autocommit, and blocks of two statements
 }
 insert_at "$(port_of "$primary")" 1 "$commits"
 insert_at "$(port_of "$replica")" $((commits + 1)) $((2 * commits))
-sleep 0.5
+check() { python3 "$ROOT/tests/trace/check_durability.py" --commits $((2 * commits)) "$@" "$WORK"/*.trace; }
+(wait_for 30 check) # strace writes a call down after the client has its reply; the verdict follows
 for pid in "${HELPERS[@]}"; do kill -INT "$pid" 2>/dev/null; done
 for pid in "${HELPERS[@]}"; do wait "$pid" 2>/dev/null; done
 HELPERS=()
 equal "rows" $((2 * commits)) "$(must "$P" 'SELECT count(*) FROM durable')"
 
-check() { python3 "$ROOT/tests/trace/check_durability.py" --commits $((2 * commits)) "$@" "$WORK"/*.trace; }
 check || { [ -z "${KEEP:-}" ] || wc "$WORK"/*.trace; fail "a reply went out before two nodes had synced"; }
 check --without "$primary" --without "$replica" >/dev/null && fail "the checker takes one node's sync for two"
 say "traces without two nodes' syncs are refused, as they should be"
