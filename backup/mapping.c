@@ -1,7 +1,7 @@
 /* mapping.c: see mapping.h. SPDX-License-Identifier: Apache-2.0 */
 #include "backup/mapping.h"
+#include "base/data_dir.h"
 #include "base/errors.h"
-#include "node/data_dir.h"
 
 #include <stdio.h>
 

@@ -4,6 +4,7 @@
  * voters is healthy, and one of them is primary. That is asked before anything is touched, and
  * cannot be overruled. The old data is set aside; the rest is done by the servers (walk G).
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/data_dir.h"
 #include "base/folder_link.h"
 #include "base/owner.h"
 #include "cli/connect.h"
@@ -12,7 +13,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <ftw.h>
 #include <getopt.h>
 #include <jansson.h>
 #include <limits.h>
@@ -304,45 +304,31 @@ stop(const struct local_cluster *cluster, const struct local_node *node)
            (local_signal(cluster, node, SIGTERM) && local_wait_gone(cluster, node));
 }
 
-/* Folders and symbolic links stay: they may stand for volumes. */
-static int
-remove_file(const char *path, const struct stat *about, int kind, struct FTW *place)
+/* Folders and symbolic links stay, for they may stand for volumes. raft/ is the last: until it
+ * goes, a server knows that the directory is not a new one. */
+static enum status
+discard_files(const char *data, struct diag *diag)
 {
-    (void)about;
-    (void)place;
-    return kind == FTW_F ? remove(path) : 0;
-}
-
-static const char *const volumes[] = {"/wal", "/pages", "/raft", ""}; /* each may be one */
-
-static bool
-discard_files(const char *data)
-{
-    static const char *const linking[] = {"pages", "coming/pages"}; /* to tablespaces */
+    static const char *const linking[] = {"pages", COMING_DIR "/pages", /* to tablespaces */
+                                          RESTORE_STAGE_DIR "/pages"};
+    static const char *const folders[] = {"wal", "pages", "temp", COMING_DIR, RESTORE_STAGE_DIR,
+                                          ".",   "raft"};
     for (size_t i = 0; i < ARRAY_SIZE(linking); i++) {
         char path[PATH_BYTES];
-        struct diag diag = {0};
         snprintf(path, sizeof(path), "%s/%s", data, linking[i]);
-        if (folder_links_remove(vfs_system(), path, &diag) != STATUS_OK) {
-            diag_print(&diag, "rusty-db-cluster");
-            return false;
-        }
+        TRY(folder_links_remove(vfs_system(), path, diag));
     }
-    for (size_t i = 0; i < ARRAY_SIZE(volumes); i++) {
-        char path[PATH_BYTES];
-        snprintf(path, sizeof(path), "%s%s/.", data, volumes[i]);
-        if (access(path, F_OK) == 0 && nftw(path, remove_file, 16, FTW_PHYS) != 0) {
-            fprintf(stderr, "could not empty \"%s\": %s\n", path, strerror(errno));
-            return false;
-        }
+    for (size_t i = 0; i < ARRAY_SIZE(folders); i++) {
+        TRY(data_dir_empty(data, folders[i], NULL, diag));
     }
-    return true;
+    return STATUS_OK;
 }
 
 /* A volume cannot be renamed, or would go aside with the old data. */
 static bool
 can_move(const char *data)
 {
+    static const char *const volumes[] = {"/wal", "/pages", "/raft", ""}; /* each may be one */
     char path[PATH_BYTES];
     struct stat parent, folder;
     snprintf(path, sizeof(path), "%s/..", data);
@@ -373,7 +359,12 @@ set_aside(const char *data, bool discard, char *aside)
         return true;
     }
     if (discard) {
-        return discard_files(data);
+        struct diag diag = {0};
+        if (discard_files(data, &diag) != STATUS_OK) {
+            diag_print(&diag, "rusty-db-cluster");
+            return false;
+        }
+        return true;
     }
     int length = snprintf(aside, PATH_BYTES, "%s.", data);
     strftime(aside + length, PATH_BYTES - (size_t)length, "%Y%m%d-%H%M%S",

@@ -4,8 +4,8 @@
  *            empty SQLSTATE: the location is good.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/codec.h"
+#include "base/data_dir.h"
 #include "base/errors.h"
-#include "node/data_dir.h"
 #include "node/node_internal.h"
 
 #include <stdio.h>

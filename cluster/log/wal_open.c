@@ -12,6 +12,7 @@
  * could otherwise mix with those of its repetition.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/cipher.h"
+#include "base/data_dir.h"
 #include "base/errors.h"
 #include "cluster/log/wal_internal.h"
 
@@ -28,9 +29,8 @@ static void
 note_name(void *arg, const char *name)
 {
     struct names *names = arg;
-    char *end = NULL;
-    unsigned long long no = strtoull(name, &end, 16);
-    if (end == name || strcmp(end, ".seg") != 0 || no == 0) {
+    unsigned long long no = strtoull(name, NULL, 16); /* 0 for the spare */
+    if (no == 0 || !data_dir_owns("wal", name)) {
         return;
     }
     if (names->count == names->capacity) {

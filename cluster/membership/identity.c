@@ -6,6 +6,7 @@
 #include "cluster/membership/identity.h"
 #include "base/clock.h"
 #include "base/codec.h"
+#include "base/data_dir.h"
 #include "base/errors.h"
 #include "base/fault.h"
 #include "base/rng.h"
@@ -82,11 +83,16 @@ identity_exists(const struct env *env, const char *data_dir)
     return status != STATUS_NOT_FOUND;
 }
 
+struct search {
+    const char *folder;
+    bool is_found;
+};
+
 static void
 note_file(void *arg, const char *name)
 {
-    bool *found = arg;
-    *found |= strcmp(name, "lost+found") != 0; /* an empty volume has that */
+    struct search *search = arg;
+    search->is_found |= data_dir_owns(search->folder, name);
 }
 
 static enum status
@@ -96,7 +102,9 @@ look_into(struct env *env, const char *data_dir, const char *name, bool *found,
     char path[CLUSTER_PATH_MAX];
     struct diag quiet = {0};
     snprintf(path, sizeof(path), "%s/%s", data_dir, name);
-    enum status status = vfs_list(env->vfs, path, note_file, found, &quiet);
+    struct search search = {.folder = name};
+    enum status status = vfs_list(env->vfs, path, note_file, &search, &quiet);
+    *found |= search.is_found;
     return status == STATUS_OK || status == STATUS_NOT_FOUND
                ? STATUS_OK
                : diag_fail(diag, status, quiet.sqlstate, "%s", quiet.message);

@@ -64,6 +64,7 @@ arrival_note(struct env *env, const char *data_dir, const struct arrival *arriva
 
 struct sweep {
     struct vfs *vfs;
+    const char *folder;    /* `from`, below the data directory */
     const char *from, *to; /* `to` NULL: remove */
     enum status status;
     struct diag *diag;
@@ -88,7 +89,7 @@ sweep_file(void *arg, const char *name)
 {
     struct sweep *sweep = arg;
     char from[CLUSTER_PATH_MAX + 256], to[CLUSTER_PATH_MAX + 256];
-    if (sweep->status != STATUS_OK || strcmp(name, "lost+found") == 0) {
+    if (sweep->status != STATUS_OK || !data_dir_owns(sweep->folder, name)) {
         return;
     }
     snprintf(from, sizeof(from), "%s/%s", sweep->from, name);
@@ -100,7 +101,7 @@ sweep_file(void *arg, const char *name)
     sweep->status = move_file(sweep, from, to);
 }
 
-/* Of all files of one folder; both folders' names are durable afterwards. They are before, too:
+/* Of our files in one folder; both folders' names are durable afterwards. They are before, too:
  * a name that may be lost yet would take the file with it that has another one now. */
 enum status
 arrival_move(struct env *env, const char *data_dir, const char *from, const char *to,
@@ -109,8 +110,11 @@ arrival_move(struct env *env, const char *data_dir, const char *from, const char
     char from_path[CLUSTER_PATH_MAX], to_path[CLUSTER_PATH_MAX];
     snprintf(from_path, sizeof(from_path), "%s/%s", data_dir, from);
     snprintf(to_path, sizeof(to_path), "%s/%s", data_dir, to == NULL ? "" : to);
-    struct sweep sweep = {
-        .vfs = env->vfs, .from = from_path, .to = to == NULL ? NULL : to_path, .diag = diag};
+    struct sweep sweep = {.vfs = env->vfs,
+                          .folder = from,
+                          .from = from_path,
+                          .to = to == NULL ? NULL : to_path,
+                          .diag = diag};
     if (to != NULL) {
         TRY(vfs_make_dir(env->vfs, to_path, diag));
         TRY(vfs_sync_dir(env->vfs, data_dir, diag));

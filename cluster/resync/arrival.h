@@ -15,10 +15,9 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/data_dir.h"
 #include "base/env.h"
 #include "cluster/membership/members.h"
-
-#define COMING_DIR "coming" /* below the data directory */
 
 struct arrival {
     uint64_t index, term; /* of the checkpoint */
@@ -33,10 +32,10 @@ MUST_CHECK enum status arrival_note(struct env *env, const char *data_dir,
 /* Carries out what was noted; nothing else is open yet. Fine when nothing was. */
 MUST_CHECK enum status arrival_install(struct env *env, const char *data_dir,
                                        struct diag *diag);
-/* Removes the files of a folder below the data directory, and those that it has on other
+/* Removes our files from a folder below the data directory, and those that it has on other
  * volumes (base/folder_link.h); fine when it is not there. */
 MUST_CHECK enum status arrival_empty(struct env *env, const char *data_dir, const char *folder,
                                      struct diag *diag);
-/* Moves the files of one such folder to another, durably; also to another volume. */
+/* Moves our files of one such folder to another, durably; also to another volume. */
 MUST_CHECK enum status arrival_move(struct env *env, const char *data_dir, const char *from,
                                     const char *to, struct diag *diag);

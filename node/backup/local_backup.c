@@ -1,8 +1,8 @@
 /* local_backup.c: see local_backup.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/backup/local_backup.h"
+#include "base/data_dir.h"
 #include "base/errors.h"
 #include "node/backup/file.h"
-#include "node/data_dir.h"
 #include "node/node_internal.h"
 #include "sql/types/utf8.h"
 #include "storage/page/pages_stream.h"

@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "cluster/membership/identity.h"
 #include "cluster/membership/restore_mark.h"
+#include "cluster/resync/arrival.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -11,9 +11,9 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/data_dir.h"
 #include "base/env.h"
 #include "base/status.h"
-#include "node/data_dir.h"
 
 /* What rusty-db-restore was asked for. The file is the first in the stage and the last to leave
  * it. Then it is in the data directory until a server starts there. */

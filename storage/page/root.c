@@ -2,6 +2,7 @@
 #include "storage/page/root.h"
 #include "base/codec.h"
 #include "base/crc.h"
+#include "base/data_dir.h"
 #include "base/errors.h"
 #include "storage/page/page_format.h"
 
@@ -138,7 +139,7 @@ note_name(void *arg, const char *name)
 {
     struct name_search *search = arg;
     search->root = search->root || strcmp(name, "root") == 0;
-    search->slots = search->slots || strncmp(name, "slots.", 6) == 0;
+    search->slots |= strncmp(name, "slots.", 6) == 0 && data_dir_owns("pages", name);
 }
 
 /* A root file of void blocks, whole or not at all; slot files are made after it. */

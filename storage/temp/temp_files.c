@@ -1,12 +1,14 @@
 /* temp_files.c: see temp_files.h. SPDX-License-Identifier: Apache-2.0 */
 #include "storage/temp/temp_files.h"
 #include "base/cipher.h"
+#include "base/data_dir.h"
 #include "base/errors.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
+#define FOLDER "temp"
 #define PATH_BYTES (TEMP_DIR_BYTES + 24) /* a file's name is a number */
 #define ENCRYPTED_AT_ONCE ((size_t)32 << 10)
 
@@ -39,7 +41,8 @@ remove_leftover(void *arg, const char *name)
     struct leftovers *leftovers = arg;
     char path[PATH_BYTES];
     int length = snprintf(path, sizeof(path), "%s/%s", leftovers->files->dir, name);
-    if (leftovers->status == STATUS_OK && length > 0 && (size_t)length < sizeof(path)) {
+    if (leftovers->status == STATUS_OK && data_dir_owns(FOLDER, name) && length > 0 &&
+        (size_t)length < sizeof(path)) {
         leftovers->status = vfs_remove(leftovers->files->vfs, path, leftovers->diag);
     }
 }
@@ -51,7 +54,7 @@ temp_files_init(struct temp_files *files, const struct env *env, const char *dat
     files->vfs = env->vfs;
     files->encrypted = env->cipher != NULL;
     files->disk_is_low = disk_is_low;
-    int length = snprintf(files->dir, sizeof(files->dir), "%s/temp", data_dir);
+    int length = snprintf(files->dir, sizeof(files->dir), "%s/" FOLDER, data_dir);
     if (length < 0 || (size_t)length >= sizeof(files->dir)) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
                          "data directory's name is too long");
@@ -76,7 +79,8 @@ list_file(void *arg, const char *name)
     struct vfs_file *file;
     char path[PATH_BYTES];
     path_of(listing->files, listed.no, path);
-    if (vfs_open(listing->files->vfs, path, VFS_READ, &file, NULL) == STATUS_OK) {
+    if (data_dir_owns(FOLDER, name) &&
+        vfs_open(listing->files->vfs, path, VFS_READ, &file, NULL) == STATUS_OK) {
         if (vfs_size(file, &listed.bytes, NULL) == STATUS_OK) {
             buf_append(listing->listed, &listed, sizeof(listed));
         }

@@ -108,5 +108,8 @@ wait_for 30 all_healthy
 expect_one_hash
 cluster local stop "$first" >/dev/null || fail "local stop"
 mv "$WORK/volume/raft" "$WORK/raft" && ln -s "$WORK/raft" "$WORK/volume/raft"
+theirs=("$WORK"/volume/{notes,wal/a.seg,pages/slots.txt,raft/notes,{pages,temp}/lost+found/1})
+mkdir "$WORK"/volume/{pages,temp}/lost+found && touch "${theirs[@]}"
 cluster resync "$first" --force --discard >/dev/null || fail "resync --discard"
+ls "${theirs[@]}" >/dev/null || fail "the resync has removed files of others"
 expect_one_hash

@@ -67,6 +67,9 @@ disk_init(struct disk *disk, uint64_t seed)
     put(disk, "d/pages", "slots.0001", "old");
     put(disk, "d/wal", "0000000000000007.seg", "old");
     put(disk, "d/raft", "log", "old");
+    put(disk, "d/pages", "root.old", "theirs");
+    put(disk, "d/wal", "a.seg", "theirs");
+    put(disk, "d/coming/wal", "a.seg", "theirs, too");
     assert_int_equal(hard_state_write(disk->env.vfs, "d/raft", &state, NULL), STATUS_OK);
     put(disk, "d/coming/pages", "root", "new");
     put(disk, "d/coming/pages", "slots.0000", "new");
@@ -95,6 +98,8 @@ expect_new(struct disk *disk, uint64_t term, uint64_t vote)
     assert_true(has(disk, "d/wal/0000000000000001.seg", "new"));
     assert_true(has(disk, "d/wal/0000000000000007.seg", NULL));
     assert_true(has(disk, "d/raft/log", "new"));
+    assert_true(has(disk, "d/pages/root.old", "theirs"));
+    assert_true(has(disk, "d/wal/a.seg", "theirs"));
     assert_true(has(disk, "d/raft/arrival", NULL));
     assert_int_equal(hard_state_read(disk->env.vfs, "d/raft", &state, NULL), STATUS_OK);
     assert_int_equal(state.term, term);

@@ -45,10 +45,12 @@ temp_file__last_user_gone__file_gone(void **state)
     assert_memory_equal(read, "other", 5);
     temp_file_unref(shared);
     assert_int_equal(files_there(sim), 1);
+    assert_int_equal(vfs_write_file(sim_vfs_base(sim), "./temp", "1.txt", "", 1, NULL),
+                     STATUS_OK);
     assert_int_equal(
         temp_files_init(&after, &(struct env){.vfs = sim_vfs_base(sim)}, ".", NULL, NULL),
         STATUS_OK);
-    assert_int_equal(files_there(sim), 0);
+    assert_int_equal(files_there(sim), 1); /* which is not ours */
     temp_file_unref(left);
     sim_vfs_delete(sim);
 }

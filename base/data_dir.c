@@ -1,5 +1,6 @@
 /* data_dir.c: see data_dir.h. SPDX-License-Identifier: Apache-2.0 */
-#include "node/data_dir.h"
+#include "base/data_dir.h"
+#include "base/codec.h"
 #include "base/folder_link.h"
 
 #include <errno.h>
@@ -66,18 +67,22 @@ data_dir_has(const char *data_dir, const char *path)
 /* ---- what the folders hold ---- */
 
 #define NUMBER "+([0-9])"
+#define HEX_4 "[0-9a-f][0-9a-f][0-9a-f][0-9a-f]"
 
 /* Patterns for the names that docs/format/ gives. */
 static const char own_folders[] = "@(coming/@(pages|wal|raft)|restoring/@(pages|temp))";
 static const char *const own_files[] = {
     "?(coming/|restoring/)pages/@(root|pins|id|slots." NUMBER "|" NUMBER
     ".link?(.loose))?(.new)",
-    "?(coming/)wal/@(+([0-9a-f]).seg|spare)",
+    "?(coming/)wal/@(" HEX_4 HEX_4 HEX_4 HEX_4 ".seg|spare)",
     "?(coming/)raft/@(identity|state|log|members|arrival|rewind|restored|archived)?(.new)",
     "raft/@(damaged|diverged|repair|scrub|history)?(.new)",
     "?(restoring/)temp/" NUMBER,
     "coming/origin?(.new)",
     "restoring/@(restored-from|key|root)?(.new)",
+    "./@(key|restored-from|log-to-archive|backup-history|lost-commits." NUMBER ")?(.new)",
+    "./@(capacity|schedule|last-logins|failed-logins)?(.new)",
+    "./counts-@(relations|statements|advice|database|functions)?(.new)",
 };
 
 static bool
@@ -91,6 +96,14 @@ has_own_name(const char *name, bool is_folder)
         is_own |= fnmatch(own_files[i], name, FNM_EXTMATCH) == 0;
     }
     return is_own;
+}
+
+bool
+data_dir_owns(const char *folder, const char *name)
+{
+    char path[PATH_MAX];
+    snprintf(path, sizeof(path), "%s/%s", folder, name);
+    return has_own_name(path, false);
 }
 
 struct walk {

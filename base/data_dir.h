@@ -1,12 +1,14 @@
-/* data_dir.h: which paths belong to a data directory. Its folders may be symbolic links to
- * other volumes, and what lies there is removed by a start, a resync or a restore all the same.
+/* data_dir.h: which paths belong to a data directory. Its folders may be volumes of their own,
+ * or links to such, and may hold files of others.
  *
+ * Promises: it knows our files by their names, because a damaged file is RustyDB's, too.
  * Thread:   any.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "cluster/resync/arrival.h"
+#include "base/status.h"
 
+#define COMING_DIR "coming" /* a checkpoint of another member: cluster/resync/arrival.h */
 #define DATA_DIR_FOLDERS "pages", "wal", "raft", "temp", COMING_DIR
 #define RESTORE_STAGE_DIR "restoring"
 
@@ -15,12 +17,16 @@ bool data_dir_folders_have(const char *data_dir, const char *path);
 /* The same, or it is anywhere else in the directory, or in the folder of any tablespace. */
 bool data_dir_has(const char *data_dir, const char *path);
 
+/* Does RustyDB give this name to a file in `folder`, such as "wal" or "coming/pages"? The
+ * directory itself is the folder ".". Nothing else may be removed there. */
+bool data_dir_owns(const char *folder, const char *name);
+
 /* Something in one of these folders. */
 struct data_entry {
     const char *name; /* from the data directory on, like "coming/pages/root" */
     const char *path;
     bool is_folder;
-    bool is_ours; /* by its name, because a damaged file is RustyDB's, too */
+    bool is_ours;
 };
 typedef enum status (*data_entry_fn)(void *arg, const struct data_entry *entry,
                                      struct diag *diag);
