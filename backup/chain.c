@@ -23,6 +23,13 @@ struct scan {
     struct diag *diag;
 };
 
+static bool
+extends_last_name(const struct listing *listing, const char *path)
+{
+    const char *last = listing->count > 0 ? listing->files[listing->count - 1].path : NULL;
+    return last != NULL && strncmp(path, last, strlen(last)) == 0;
+}
+
 static void
 scan_file(void *arg, const char *name)
 {
@@ -50,9 +57,10 @@ scan_file(void *arg, const char *name)
     } else if (why.status == STATUS_LIMIT && scan->prefix[0] != '\0') {
         *scan->diag = why;
         scan->status = STATUS_LIMIT;
-    } else if (why.status != STATUS_INVALID || scan->prefix[0] != '\0') {
+    } else if (why.status != STATUS_INVALID ||
+               (scan->prefix[0] != '\0' && !extends_last_name(listing, path))) {
         fprintf(stderr, "WARNING: \"%s\" is left out: %s\n", path, why.message);
-        listing->last_left_out = arena_strdup(&scan->tool->arena, name);
+        listing->left_out = path;
     }
     backup_reader_close(&reader);
 }

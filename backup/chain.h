@@ -17,10 +17,11 @@ struct listed_file {
 struct listing {
     struct listed_file *files; /* by name; free() it */
     size_t count;
-    const char *last_left_out; /* the name of the last file with a warning; NULL: none */
+    const char *left_out; /* the path of the last file with a warning; NULL: none */
 };
 /* Those whose names begin with `prefix`, but for unfinished ones.
- * A head that cannot be read gets a warning.
+ * A head that cannot be read gets a warning, unless the name only extends that of a readable
+ * file, as NAME.sha256 does.
  * With a prefix, a file that this user may not open is an error. */
 MUST_CHECK enum status listing_read(struct tool *tool, const char *dir, const char *prefix,
                                     struct listing *listing_out, struct diag *diag);

@@ -208,35 +208,38 @@ seek(struct log_archive *archive, struct cursor *cursor, uint64_t index, uint64_
     return advance(cursor, index, diag);
 }
 
-/* A file without a readable head still has its first position in its name. 0: it has none. */
-static uint64_t
-first_position_in_name(const char *name)
-{
-    const char *dash = name != NULL ? strchr(name, '-') : NULL;
-    return dash != NULL ? strtoull(dash + 1, NULL, 16) : 0;
-}
-
-/* A file that has entries behind those that were read, or may have them; NULL: there is none.
- * Nobody knows where a file without a head ends, so it counts also if it begins before the
- * backup. */
+/* A file that has entries behind those that were read; NULL: there is none. */
 static const char *
 find_later_file(const struct log_archive *archive)
 {
-    const struct listing *listing = &archive->listing;
-    uint64_t readable_end = 0;
-    for (size_t i = 0; i < listing->count; i++) {
-        const struct backup_head *head = &listing->files[i].head;
-        if (head->lineage.timeline < archive->timeline) {
-            continue;
+    for (size_t i = 0; i < archive->listing.count; i++) {
+        const struct listed_file *file = &archive->listing.files[i];
+        if (file->head.lineage.timeline >= archive->timeline &&
+            file->head.position > archive->index) {
+            return file->path;
         }
-        if (head->position > archive->index) {
-            return listing->files[i].path;
-        }
-        readable_end = MAX(readable_end, head->position);
     }
-    return first_position_in_name(listing->last_left_out) > readable_end
-               ? tool_join(archive->tool, archive->dir, listing->last_left_out)
-               : NULL;
+    return NULL;
+}
+
+/* The name of a file says where it begins, but only its head says where it ends. So any file
+ * without a head may reach further than all others, even if they have its first entries. */
+static enum status
+end_unless_left_out(const struct log_archive *archive, struct diag *diag)
+{
+    if (archive->listing.left_out == NULL) {
+        return STATUS_AGAIN;
+    }
+    diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
+              "the log in \"%s\" may go on after position %" PRIu64, archive->dir,
+              archive->index);
+    diag_detail(diag, "\"%s\" has no readable head, so its end is unknown.",
+                archive->listing.left_out);
+    diag_hint(diag,
+              "Bring a good copy of it back. To do without it, move it out of the folder, or "
+              "give --recovery-target-position %" PRIu64 ".",
+              archive->index);
+    return STATUS_CORRUPT;
 }
 
 static enum status
@@ -244,12 +247,12 @@ end_or_gap(const struct log_archive *archive, struct diag *diag)
 {
     const char *later = find_later_file(archive);
     if (later == NULL) {
-        return STATUS_AGAIN;
+        return end_unless_left_out(archive, diag);
     }
     diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
               "the log in \"%s\" has a gap after position %" PRIu64, archive->dir,
               archive->index);
-    diag_detail(diag, "\"%s\" may have later entries, but does not continue it.", later);
+    diag_detail(diag, "\"%s\" has later entries, but does not continue it.", later);
     diag_hint(diag,
               "Bring the missing file back, use a later backup, or stop at the gap with "
               "--recovery-target-position %" PRIu64 ".",
@@ -329,12 +332,53 @@ branches_off(struct log_archive *archive, const struct listed_file *file)
            from < to && differs_at(archive, file, to) && !differs_at(archive, file, from);
 }
 
+/* Do the files have different entries of the same term, at a position that was given? */
+static bool
+contradict(struct log_archive *archive, const struct listed_file *one,
+           const struct listed_file *other)
+{
+    struct cursor a = {0}, b = {0};
+    uint64_t from = MAX(MAX(one->head.first_position, other->head.first_position),
+                        archive->backup_index + 1);
+    uint64_t to = MIN(MIN(one->head.position, other->head.position), archive->index);
+    bool differ = false;
+    if (from <= to && load(archive, one, from, &a, NULL) == STATUS_OK &&
+        load(archive, other, from, &b, NULL) == STATUS_OK) {
+        for (uint64_t index = from; index <= to && advance(&a, index, NULL) == STATUS_OK &&
+                                    advance(&b, index, NULL) == STATUS_OK;
+             index++) {
+            differ |=
+                a.entry.term == b.entry.term && !slice_equal(a.entry.bytes, b.entry.bytes);
+        }
+    }
+    buf_deinit(&a.content);
+    buf_deinit(&b.content);
+    return differ;
+}
+
+/* A machine that is put back with its memory goes on in the same term, so only the entries
+ * differ. They are compared where a node has archived a position twice, which is rare. The
+ * listing is in the order of first positions. */
+static bool
+is_contradicted(struct log_archive *archive, const struct listed_file *file)
+{
+    const struct listed_file *end = archive->listing.files + archive->listing.count;
+    for (const struct listed_file *other = file + 1;
+         other < end && other->head.first_position <= file->head.position; other++) {
+        if (strcmp(other->head.node_name, file->head.node_name) == 0 &&
+            contradict(archive, file, other)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 enum status
 log_archive_check_single(struct log_archive *archive, struct diag *diag)
 {
     for (size_t i = 0; i < archive->listing.count; i++) {
         const struct listed_file *file = &archive->listing.files[i];
-        if (branches_off(archive, file)) {
+        if (branches_off(archive, file) || is_contradicted(archive, file)) {
             diag_fail(diag, STATUS_CONFLICT, SQLSTATE_DUPLICATE_OBJECT,
                       "\"%s\" has two different logs behind this backup", archive->dir);
             diag_detail(diag,

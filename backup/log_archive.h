@@ -2,7 +2,7 @@
  *
  * Promises: files may overlap, come from several nodes, and be damaged where another file has
  *           the same entries. After a forced recovery the newest timeline is followed. A gap
- *           is an error, and a file that cannot be read gets a warning.
+ *           is an error. So is the end of an archive in which a file has no readable head.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 

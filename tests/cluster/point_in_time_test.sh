@@ -8,7 +8,8 @@ mkdir "$B/log"
 up 3
 stop_all
 for name in $(node_names); do
-    configure "$name" wal "archive_command = \"cp %p $B/log/%f\"" 'archive_timeout_ms = 500'
+    configure "$name" wal 'archive_timeout_ms = 500' \
+        "archive_command = \"cp %p $B/log/%f.partial && mv $B/log/%f.partial $B/log/%f\""
 done
 up_again
 now_us() { echo "${EPOCHREALTIME/[.,]/}"; }
@@ -90,6 +91,11 @@ stop_all
 refused 'before the backup' "${restore[@]}" --recovery-target-time '2001-01-01 00:00:00Z'
 refused 'ends before the target' "${restore[@]}" --recovery-target-position $((position + 1000))
 refused 'is like' "${restore[@]}" --recovery-target-time '2027-02-30 00:00:00'
+whole=$(find "$B/log" -name '*.wal' | sort | tail -n 1)
+echo checksum >"$whole.sha256"
+ok "${restore[@]}" --dry-run
+mv "$whole.sha256" "${whole%-*}-0.wal"
+refused 'no readable head' "${restore[@]}" --dry-run
 # Each file that has the position is damaged; until the last one, another node's file stands in.
 position=$((($(info "$B/base" log_position) + position) / 2))
 mapfile -t files < <(rusty-db-backup --list "$B/log" | awk -v at=$position 'NR > 1 && $5 >= at { print $NF }' |

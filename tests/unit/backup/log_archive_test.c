@@ -10,7 +10,7 @@
 #define CLUSTER_ID 5U
 #define BROKEN_LINK "@" /* in the place of a file's terms */
 
-/* A log is written as the digits of its terms. */
+/* A log is written as the digits of its terms. "A" is another entry of term 1. */
 struct file_case {
     uint64_t timeline, first;
     const char *terms; /* of the entry before the first, then of the file's own; "": no head */
@@ -47,7 +47,7 @@ write_file(struct tool *tool, const char *dir, const struct file_case *file)
         return;
     }
     for (const char *term = file->terms + 1; *term != '\0'; term++) {
-        buf_varint(&entries, (uint64_t)(*term - '0'));
+        buf_varint(&entries, (uint64_t)(*term & 15));
         buf_bytes(&entries, slice_make(term, 1));
     }
     assert_int_equal(backup_writer_begin(&writer, &head, &(struct backup_key){0}, NULL),
@@ -93,8 +93,9 @@ next__overlaps_gaps_and_forks__follows_the_newest_timeline(void **state)
         {{{0, 1, "01112"}, {0, 4, "1223"}}, "1223."}, /* they overlap */
         {{{0, 1, "0111"}, {0, 5, "122"}}, "1!"},      /* position 4 is missing */
         {{{0, 1, "0111"}, {0, 4, ""}}, "1!"},         /* the last file has lost its head */
-        {{{0, 1, "01111"}, {0, 4, ""}}, "11."},       /* another one stands in */
-        {{{0, 1, "01"}, {0, 2, ""}}, "!"},            /* the backup lies within that file */
+        {{{0, 1, "01111"}, {0, 4, ""}}, "11!"},       /* it may be the longer one */
+        {{{0, 1, ""}, {0, 3, "11"}, {0, 4, "11"}}, "11!"},
+        {{{0, 1, "01"}, {0, 2, ""}}, "!"}, /* the backup lies within that file */
         {{{0, 1, "0111"}, {0, 4, BROKEN_LINK}}, "1!"},
         {{{0, 3, "222"}}, "!"},                       /* not behind this backup */
         {{{0, 1, "011111"}, {1, 5, "177"}}, "1177."}, /* a fork within a file */
@@ -107,6 +108,9 @@ next__overlaps_gaps_and_forks__follows_the_newest_timeline(void **state)
         {{{0, 1, "011155"}, {0, 2, "1113"}}, "155?"},
         {{{0, 1, "01111"}, {0, 1, "0133333"}}, "11!"},
         {{{0, 1, "01111"}, {0, 1, "0133"}}, "11."},
+        /* The machine was put back with its memory; a node has archived the same twice. */
+        {{{0, 1, "0111"}, {0, 4, "1111"}, {0, 4, "1A1"}}, "1111?"},
+        {{{0, 1, "0111"}, {0, 4, "1111"}, {0, 4, "111"}}, "1111."},
     };
     UNUSED(state);
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
