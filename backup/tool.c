@@ -13,6 +13,7 @@
 #define LOCK_PATIENCE_MS                                                                       \
     3000 /* a killed process keeps its lock until its last write has ended */
 #define LOCK_RETRY_MS 20
+#define EXPORT_START "--\n-- PostgreSQL database " /* of pg_dump and pg_dumpall */
 #define SCRATCH_MARK_NAME                                                                      \
     "rustydb-scratch" /* the first entry of the folder, and the last to go */
 
@@ -117,7 +118,7 @@ static bool
 is_of_kind(struct tool *tool, const char *path, enum new_content content)
 {
     struct backup_reader old;
-    char start[2];
+    char start[sizeof(EXPORT_START) - 1];
     enum status status = backup_reader_open(&old, tool->env.vfs, path, NULL);
     bool is_same =
         content == NEW_BACKUP
@@ -125,7 +126,7 @@ is_of_kind(struct tool *tool, const char *path, enum new_content content)
                                    : status == STATUS_CORRUPT || status == STATUS_UNSUPPORTED)
             : status == STATUS_INVALID &&
                   vfs_read(old.file, 0, start, sizeof(start), NULL) == STATUS_OK &&
-                  memcmp(start, "--", sizeof(start)) == 0; /* as pg_dump begins */
+                  memcmp(start, EXPORT_START, sizeof(start)) == 0;
     backup_reader_close(&old);
     return is_same;
 }

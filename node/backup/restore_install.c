@@ -10,6 +10,7 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #define MAGIC_START "RDB" /* of all files beside the folders */
@@ -63,21 +64,35 @@ static const struct {
                  {"key", false},
                  {RESTORE_REQUEST_NAME, false}};
 
-const char *
-restore_find_foreign_file(struct env *env, const char *data_dir)
+/* What this user may not read is foreign, like a master key that belongs to root. Any other
+ * failure may be the damage that the restore is to repair. */
+static bool
+is_foreign_file(struct env *env, const char *path)
 {
     /* A kill leaves zeros in a file that is being copied. */
     static const char zeros[sizeof(MAGIC_START)];
+    struct stat there;
+    if (lstat(path, &there) != 0) {
+        return false;
+    }
+    if (stat(path, &there) != 0 || !S_ISREG(there.st_mode) || access(path, R_OK) != 0) {
+        return true;
+    }
+    struct vfs_file *file = NULL;
+    char start[sizeof(MAGIC_START) - 1];
+    size_t size = 0;
+    bool is_foreign = vfs_open(env->vfs, path, VFS_READ, &file, NULL) == STATUS_OK &&
+                      vfs_read_some(file, 0, start, sizeof(start), &size, NULL) == STATUS_OK &&
+                      memcmp(start, MAGIC_START, size) != 0 && memcmp(start, zeros, size) != 0;
+    vfs_close(file);
+    return is_foreign;
+}
+
+const char *
+restore_find_foreign_file(struct env *env, const char *data_dir)
+{
     for (size_t i = 0; i < ARRAY_SIZE(old_files); i++) {
-        struct vfs_file *file = NULL;
-        char start[sizeof(MAGIC_START) - 1];
-        bool is_foreign = vfs_open(env->vfs, path_in(data_dir, old_files[i].name).text,
-                                   VFS_READ, &file, NULL) == STATUS_OK &&
-                          vfs_read(file, 0, start, sizeof(start), NULL) == STATUS_OK &&
-                          memcmp(start, MAGIC_START, sizeof(start)) != 0 &&
-                          memcmp(start, zeros, sizeof(start)) != 0;
-        vfs_close(file);
-        if (is_foreign) {
+        if (is_foreign_file(env, path_in(data_dir, old_files[i].name).text)) {
             return old_files[i].name;
         }
     }

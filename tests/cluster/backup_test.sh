@@ -109,7 +109,7 @@ mkdir "$WORK/fake"
 printf '#!/bin/sh\ncd "%s" && rm y.partial && touch y.partial\n' "$WORK" >"$WORK/fake/pg_dump"
 chmod +x "$WORK/fake/pg_dump"
 refused 'was removed while' env PATH="$WORK/fake:$PATH" rusty-db-export --no-roles --output "$WORK/y"
-new_key >"$WORK/precious"
+printf -- '-----BEGIN PRIVATE KEY-----\n%s\n' "$(new_key)" >"$WORK/precious"
 refused 'is not an export' rusty-db-restore --input "$first" --table t --output "$WORK/precious"
 refused 'not a data directory' rusty-db-restore --input "$first" --data-dir "$B" --force
 refused 'is running' rusty-db-restore --input "$first" --data-dir "$DATA" --force

@@ -45,6 +45,11 @@ for entry in wal/master.key pages/root.old temp/full key raft/notes coming/pages
     rm "$NEW/$entry" || fail "$entry is gone"
 done
 rmdir "$NEW/raft/archive" "$NEW/temp"
+for make in mkdir mkfifo "ln -s $WORK/unmounted"; do
+    $make "$NEW/key"
+    refused "is not RustyDB's" "${restore[@]}" "$NEW" --force
+    rm -d "$NEW/key"
+done
 for target in "$WORK/unmounted" "$WORK/fast"; do
     ln -s "$target" "$NEW/temp"
     refused 'not a folder of its own' "${restore[@]}" "$NEW" --force
@@ -69,6 +74,8 @@ if [ "$(id -u)" = 0 ]; then
     ok "${restore[@]}" "$WORK/theirs/data" --tablespace-mapping "$VOLUME=$WORK/theirs/volume"
     chown root "$WORK/theirs/volume" && chmod 755 "$WORK/theirs/volume"
     ok "${restore[@]}" "$WORK/theirs/data" --force --no-tablespaces
+    new_key >"$WORK/theirs/data/key"
+    refused "is not RustyDB's" "${restore[@]}" "$WORK/theirs/data" --force --no-tablespaces
 fi
 
 say "pages/ is a volume that is too small"
