@@ -41,10 +41,11 @@ path_of(const struct node *node, enum log_file file, int generation)
     return path_with(node, file, suffix);
 }
 
+/* The path may name a pipe. A reader that is behind loses lines, and holds up no writer. */
 static int
 open_for_append(const char *path)
 {
-    return open(path, O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+    return open(path, O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC | O_NONBLOCK, 0600);
 }
 
 void

@@ -63,6 +63,15 @@ cluster local stop n1 >/dev/null || fail "stop"
 RUSTYDB_LOGGING_MODE=both up_again
 wait_for 30 grep -qE '^[0-9T:.-]+Z INFO n1 node: RustyDB .* serves SQL' "$HOME_DIR/logs/server.out"
 
+# A log file may be a pipe. One that nobody reads holds up no statement.
+rm "$HOME_DIR/logs/slow-query.log" && mkfifo "$HOME_DIR/logs/slow-query.log"
+kill -HUP "$(node_pid n1)"
+has_pipe() { [ -n "$(find -L "/proc/$(node_pid n1)/fd" -maxdepth 1 -samefile "$HOME_DIR/logs/slow-query.log")" ]; }
+wait_for 30 has_pipe
+{ echo 'SET log_min_duration_statement = 0;' && seq -f 'SELECT %g;' 1000; } >"$WORK/many.sql"
+timeout 30 psql -XAtq -v ON_ERROR_STOP=1 -p "$P" -f "$WORK/many.sql" >/dev/null || fail "statements with a full pipe as their log"
+rm "$HOME_DIR/logs/slow-query.log" && : >"$HOME_DIR/logs/slow-query.log"
+
 while read -r line; do
     case $line in
     '#'* | '') continue ;;
