@@ -2,6 +2,7 @@
 #include "cli/http.h"
 #include "base/arena.h"
 
+#include <errno.h>
 #include <netdb.h>
 #include <netinet/in.h>
 #include <openssl/ssl.h>
@@ -33,13 +34,31 @@ connect_to(const char *host, const struct http_request *request)
         /* A server that hangs takes connections all the same. */
         setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));
         setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &brief, sizeof(brief));
-        if (fd >= 0 && connect(fd, at->ai_addr, at->ai_addrlen) != 0) {
+        if (fd >= 0 && TEMP_FAILURE_RETRY(connect(fd, at->ai_addr, at->ai_addrlen)) != 0) {
             close(fd);
             fd = -1;
         }
     }
     freeaddrinfo(found);
     return fd < 0 ? NULL : BIO_new_socket(fd, BIO_CLOSE);
+}
+
+/* A call on a socket with a timeout ends with EINTR when the process is stopped and continued
+ * (Ctrl-Z and fg, a paused container), also without any signal handler. */
+static bool
+was_interrupted(BIO *link, long result)
+{
+    return result <= 0 && errno == EINTR && BIO_should_retry(link);
+}
+
+static bool
+shake_hands(BIO *link)
+{
+    long result = 0;
+    do {
+        result = BIO_do_handshake(link);
+    } while (was_interrupted(link, result));
+    return result == 1;
 }
 
 /* Takes `plain`. libpq's context has the client's certificate, but not its key. */
@@ -52,7 +71,7 @@ encrypt_like(SSL *model, BIO *plain)
     BIO_get_ssl(link, &ssl);
     BIO_push(link, plain);
     EVP_PKEY *key = SSL_get_privatekey(model);
-    if ((key != NULL && SSL_use_PrivateKey(ssl, key) != 1) || BIO_do_handshake(link) != 1 ||
+    if ((key != NULL && SSL_use_PrivateKey(ssl, key) != 1) || !shake_hands(link) ||
         SSL_get0_peer_certificate(ssl) == NULL ||
         X509_cmp(SSL_get0_peer_certificate(ssl), SSL_get0_peer_certificate(model)) != 0) {
         BIO_free_all(link);
@@ -93,7 +112,7 @@ encrypt_under(const struct http_server *server, BIO *plain)
     SSL_CTX_set_verify(context, SSL_VERIFY_PEER, NULL);
     BIO *link = BIO_push(BIO_new_ssl(context, 1), plain);
     SSL_CTX_free(context);
-    if (BIO_do_handshake(link) != 1) {
+    if (!shake_hands(link)) {
         BIO_free_all(link);
         return NULL;
     }
@@ -108,6 +127,29 @@ login_header(PGconn *session, struct arena *arena)
     uint8_t *encoded = arena_alloc(arena, 2 * strlen(pair) + 4);
     EVP_EncodeBlock(encoded, (const uint8_t *)pair, (int)strlen(pair));
     return arena_printf(arena, "Authorization: Basic %s\r\n", (const char *)encoded);
+}
+
+static bool
+send_all(BIO *link, const char *text)
+{
+    while (*text != '\0') {
+        int sent = BIO_puts(link, text);
+        if (sent <= 0 && !was_interrupted(link, sent)) {
+            return false;
+        }
+        text += MAX(sent, 0);
+    }
+    return true;
+}
+
+static void
+receive_all(BIO *link, struct buf *answer)
+{
+    int got = 0;
+    do {
+        got = BIO_read(link, buf_reserve(answer, READ_BYTES), READ_BYTES);
+        answer->size += (size_t)MAX(got, 0);
+    } while ((got > 0 || was_interrupted(link, got)) && answer->size < ANSWER_BYTES_MAX);
 }
 
 /* Appends all that the node sends. `session` may be NULL. */
@@ -131,10 +173,8 @@ exchange(PGconn *session, const struct http_server *server, const struct http_re
         request->path, strchr(host, ':') != NULL ? arena_printf(&arena, "[%s]", host) : host,
         session != NULL ? login_header(session, &arena) : "", strlen(request->json),
         request->json);
-    int got = link == NULL ? 0 : BIO_puts(link, text);
-    while (got > 0 && answer->size < ANSWER_BYTES_MAX) {
-        got = BIO_read(link, buf_reserve(answer, READ_BYTES), READ_BYTES);
-        answer->size += (size_t)MAX(got, 0);
+    if (link != NULL && send_all(link, text)) {
+        receive_all(link, answer);
     }
     BIO_free_all(link);
     arena_deinit(&arena);
