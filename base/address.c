@@ -3,11 +3,14 @@
 #include "base/errors.h"
 
 #include <arpa/inet.h>
+#include <errno.h>
 #include <netdb.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #define V4_AT (ADDRESS_V4_PREFIX_BITS / 8)
+#define LISTEN_BACKLOG 1024
 
 static const struct address v4_prefix = {.ip.s6_addr = {[10] = 0xff, [11] = 0xff}};
 
@@ -104,9 +107,9 @@ address_most_frequent(const struct address *list, unsigned count)
     return best;
 }
 
-enum status
-address_for_listening(const char *host, uint16_t port, struct sockaddr_storage *socket_out,
-                      struct diag *diag)
+static enum status
+first_address(const char *host, uint16_t port, struct sockaddr_storage *socket_out,
+              struct diag *diag)
 {
     char service[8];
     snprintf(service, sizeof(service), "%u", port);
@@ -120,4 +123,42 @@ address_for_listening(const char *host, uint16_t port, struct sockaddr_storage *
     memcpy(socket_out, found->ai_addr, found->ai_addrlen);
     freeaddrinfo(found);
     return STATUS_OK;
+}
+
+/* A bound, listening socket, or -1 and errno. */
+static int
+listening_socket(const struct sockaddr_storage *address)
+{
+    int fd = socket(address->ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    int on = 1, off = 0;
+    if (fd < 0) {
+        return -1;
+    }
+    if (address->ss_family == AF_INET6) { /* "::" takes IPv4 as well */
+        (void)setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof(off));
+    }
+    if (setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on)) != 0 ||
+        bind(fd, (const struct sockaddr *)address, sizeof(*address)) != 0 ||
+        listen(fd, LISTEN_BACKLOG) != 0) {
+        int error_no = errno;
+        close(fd);
+        errno = error_no;
+        return -1;
+    }
+    return fd;
+}
+
+enum status
+address_listen(const char *host, uint16_t port, int *fd_out, struct diag *diag)
+{
+    struct sockaddr_storage address;
+    *fd_out = -1;
+    TRY(first_address(host, port, &address, diag));
+    *fd_out = listening_socket(&address);
+    if (*fd_out < 0 && errno == EADDRINUSE) {
+        return diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_IN_USE,
+                         "port %u of \"%s\" is in use", port, host);
+    }
+    return *fd_out < 0 ? diag_errno(diag, errno, "listen on %s port %u", host, port)
+                       : STATUS_OK;
 }

@@ -1,4 +1,5 @@
-/* address.h: IP addresses and networks as values. IPv4 is kept in IPv6's mapped form.
+/* address.h: IP addresses and networks as values, and listening on an address. IPv4 is kept in
+ * IPv6's mapped form.
  * Thread: any.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
@@ -30,7 +31,7 @@ struct address address_machine(struct address address);
 /* The first index of the address that a short list has most often. */
 unsigned address_most_frequent(const struct address *list, unsigned count);
 
-/* The first address of a name; "*" is 0.0.0.0. It waits for the name service. Fails: F0000. */
-MUST_CHECK enum status address_for_listening(const char *host, uint16_t port,
-                                             struct sockaddr_storage *socket_out,
-                                             struct diag *diag);
+/* A non-blocking socket that listens on the first address of a name; "*" is 0.0.0.0. The caller
+ * owns it. It waits for the name service. Fails: F0000 (unknown name), 55006 (port in use). */
+MUST_CHECK enum status address_listen(const char *host, uint16_t port, int *fd_out,
+                                      struct diag *diag);

@@ -29,7 +29,6 @@
 #define ACCEPTS_MAX 16U /* in one turn: a flood of connections must not occupy the loop */
 #define NET_CONNECT_TIMEOUT_MS 2000
 #define NET_ACCEPT_PAUSE_MS 100
-#define NET_BACKLOG 1024
 #define KEEPALIVE_IDLE_S 30
 #define KEEPALIVE_INTERVAL_S 10
 #define KEEPALIVE_COUNT 3
@@ -385,46 +384,13 @@ hints_of(int flags)
         .ai_flags = flags, .ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM};
 }
 
-/* A bound, listening socket, or -1 and errno. */
-static int
-listening_socket(const struct sockaddr_storage *address)
-{
-    int fd = socket(address->ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    int on = 1, off = 0;
-    if (fd < 0) {
-        return -1;
-    }
-    if (address->ss_family == AF_INET6) { /* "::" takes IPv4 as well */
-        (void)setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof(off));
-    }
-    if (setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on)) != 0 ||
-        bind(fd, (const struct sockaddr *)address, sizeof(*address)) != 0 ||
-        listen(fd, NET_BACKLOG) != 0) {
-        int error_no = errno;
-        close(fd);
-        errno = error_no;
-        return -1;
-    }
-    return fd;
-}
-
 static enum status
 tcp_listen(struct net *net, struct loop *loop, const char *host, uint16_t port,
            net_accept_fn on_accept, void *arg, struct listener **out, struct diag *diag)
 {
-    struct sockaddr_storage address;
-    bool any = host == NULL || host[0] == '\0';
+    int fd = -1;
     /* Start-up only, so that a slow name service does no harm. */
-    TRY(address_for_listening(any ? "*" : host, port, &address, diag));
-    int fd = listening_socket(&address);
-    int error_no = errno;
-    if (fd < 0 && error_no == EADDRINUSE) {
-        return diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_IN_USE,
-                         "port %u of \"%s\" is in use", port, any ? "*" : host);
-    }
-    if (fd < 0) {
-        return diag_errno(diag, error_no, "listen on %s port %u", any ? "*" : host, port);
-    }
+    TRY(address_listen(host == NULL || host[0] == '\0' ? "*" : host, port, &fd, diag));
     struct tcp_listener *listener = calloc(1, sizeof(*listener));
     ASSERT(listener != NULL);
     listener->base.net = net;

@@ -408,11 +408,13 @@ open_parts(struct node *node, struct diag *diag)
     jobs_open(node);
     TRY(upkeep_start(node, diag));
     node->upkeep_runs = true;
+    if (node->world == NULL || !node->world->without_rest) {
+        TRY(rest_open(node, diag));
+    }
     TRY(lanes_start(node, diag));
     TRY(cluster_start(node->cluster, diag));
     node->cluster_runs = true;
-    return node->world != NULL && node->world->without_rest ? STATUS_OK
-                                                            : rest_start(node, diag);
+    return node->rest != NULL ? rest_start(node, diag) : STATUS_OK;
 }
 
 static struct env

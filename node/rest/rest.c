@@ -7,6 +7,7 @@
 #include "node/rest/rest_internal.h"
 
 #include <stdlib.h>
+#include <unistd.h>
 
 #define REST_THREADS 2U
 
@@ -59,35 +60,38 @@ unescape(void *arg, struct MHD_Connection *connection, char *text)
     return strstr(text, "%00") != NULL ? strlen(text) : MHD_http_unescape(text);
 }
 
+/* Gives the port's socket to libmicrohttpd. */
 static enum status
-open_port(struct rest_port *port, const char *host, uint16_t number, struct diag *diag)
+serve_port(struct rest_port *port, struct diag *diag)
 {
     const struct settings *settings = &port->rest->node->settings;
-    struct sockaddr_storage at;
-    TRY(address_for_listening(host, number, &at, diag));
+    int fd = port->waiting_fd;
+    if (fd < 0) {
+        return STATUS_OK;
+    }
+    port->waiting_fd = -1;
     /* With epoll, libmicrohttpd 0.9.75 spins while a client holds its handshake up. */
     unsigned flags = MHD_USE_INTERNAL_POLLING_THREAD | MHD_ALLOW_SUSPEND_RESUME |
-                     (settings->tls_enabled ? MHD_USE_TLS | MHD_USE_POLL : MHD_USE_EPOLL) |
-                     (at.ss_family == AF_INET6 ? MHD_USE_DUAL_STACK : 0);
+                     (settings->tls_enabled ? MHD_USE_TLS | MHD_USE_POLL : MHD_USE_EPOLL);
     struct MHD_OptionItem tls_options[REST_TLS_OPTIONS] = {{.option = MHD_OPTION_END}};
     if (settings->tls_enabled) {
         rest__tls_options(settings, tls_options);
     }
     unsigned silence_s = (unsigned)(settings->server_authentication_timeout_ms / 1000);
     port->daemon = MHD_start_daemon(
-        flags, number, NULL, NULL, rest__handle, port, MHD_OPTION_SOCK_ADDR,
-        (struct sockaddr *)&at, MHD_OPTION_ARRAY, tls_options, MHD_OPTION_CONNECTION_LIMIT,
-        4 * VISITORS_MAX, MHD_OPTION_CONNECTION_TIMEOUT, silence_s, MHD_OPTION_THREAD_POOL_SIZE,
+        flags, 0, NULL, NULL, rest__handle, port, MHD_OPTION_LISTEN_SOCKET, fd,
+        MHD_OPTION_ARRAY, tls_options, MHD_OPTION_CONNECTION_LIMIT, 4 * VISITORS_MAX,
+        MHD_OPTION_CONNECTION_TIMEOUT, silence_s, MHD_OPTION_THREAD_POOL_SIZE,
         port->only_route.path != NULL ? 1 : REST_THREADS, MHD_OPTION_NOTIFY_CONNECTION,
         note_visitor, port->rest, MHD_OPTION_NOTIFY_COMPLETED, rest__request_ended, NULL,
         MHD_OPTION_UNESCAPE_CALLBACK, unescape, NULL, MHD_OPTION_END);
     if (port->daemon != NULL) {
         return STATUS_OK;
     }
-    diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_IN_USE,
-              "could not listen for HTTP on %s:%u", host, number);
-    diag_hint(diag, "Stop what has the port, or change [server] api_port.");
-    return STATUS_CONFLICT;
+    diag_fail(diag, STATUS_LIMIT, SQLSTATE_INSUFFICIENT_RESOURCES,
+              "could not start the HTTP server");
+    diag_hint(diag, "Raise the limits of threads and open files of the server's process.");
+    return STATUS_LIMIT;
 }
 
 /* On loopback it needs no login, so it also answers while the node admits none. A port that is
@@ -101,9 +105,9 @@ open_metrics_port(struct rest *rest)
     struct rest_route route = *rest__route("GET", "/api/v1/metrics");
     route.path = node->settings.metrics_path;
     route.access = settings_is_loopback(host) ? REST_ANYBODY : route.access;
-    rest->metrics_port = (struct rest_port){.rest = rest, .only_route = route};
-    if (number != 0 &&
-        open_port(&rest->metrics_port, host, number, &(struct diag){0}) != STATUS_OK) {
+    rest->metrics_port.only_route = route;
+    if (number != 0 && address_listen(host, number, &rest->metrics_port.waiting_fd,
+                                      &(struct diag){0}) != STATUS_OK) {
         log_warning(&node->log, "node",
                     "could not listen for Prometheus on %s:%u: set [metrics] listen_port, or "
                     "scrape /api/v1/metrics of the REST port",
@@ -116,15 +120,19 @@ open_ports(struct rest *rest, struct diag *diag)
 {
     const struct settings *settings = &rest->node->settings;
     TRY(rest_reload(rest->node, diag));
-    rest->api_port.rest = rest;
-    TRY(open_port(&rest->api_port, settings->server_listen_host,
-                  (uint16_t)settings->server_api_port, diag));
+    enum status status =
+        address_listen(settings->server_listen_host, (uint16_t)settings->server_api_port,
+                       &rest->api_port.waiting_fd, diag);
+    if (status != STATUS_OK) {
+        diag_hint(diag, "Stop what has the port, or change [server] listen_host or api_port.");
+        return status;
+    }
     open_metrics_port(rest);
     return STATUS_OK;
 }
 
 enum status
-rest_start(struct node *node, struct diag *diag)
+rest_open(struct node *node, struct diag *diag)
 {
     struct rest *rest = calloc(1, sizeof(*rest));
     ASSERT(rest != NULL);
@@ -134,6 +142,7 @@ rest_start(struct node *node, struct diag *diag)
         return status;
     }
     rest->node = node;
+    rest->api_port = rest->metrics_port = (struct rest_port){.rest = rest, .waiting_fd = -1};
     rest->requests.burst = node->settings.server_api_requests_per_second;
     rest->requests.interval_ns = 1000000000 / rest->requests.burst;
     rest->requests.seed = node->env.seed;
@@ -141,11 +150,14 @@ rest_start(struct node *node, struct diag *diag)
     local_backup_init(&rest->backup, node);
     node->rest = rest;
     rest__write_operator_key(rest);
-    status = open_ports(rest, diag);
-    if (status != STATUS_OK) {
-        rest_stop(node);
-    }
-    return status;
+    return open_ports(rest, diag);
+}
+
+enum status
+rest_start(struct node *node, struct diag *diag)
+{
+    TRY(serve_port(&node->rest->api_port, diag));
+    return serve_port(&node->rest->metrics_port, diag);
 }
 
 static void
@@ -153,6 +165,9 @@ close_port(struct rest_port *port)
 {
     if (port->daemon != NULL) {
         MHD_stop_daemon(port->daemon);
+    }
+    if (port->waiting_fd >= 0) {
+        close(port->waiting_fd);
     }
 }
 

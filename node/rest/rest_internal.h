@@ -42,7 +42,8 @@ MUST_CHECK enum status rest__check_fields(const struct rest_route *route, json_t
 /* ---- rest.c ---- */
 struct rest_port {
     struct rest *rest;
-    struct MHD_Daemon *daemon;    /* NULL: not open */
+    int waiting_fd;               /* listens, and is not served yet; else -1 */
+    struct MHD_Daemon *daemon;    /* NULL: not served */
     struct rest_route only_route; /* without a path: the port serves all of calls.def */
 };
 

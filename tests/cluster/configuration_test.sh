@@ -63,6 +63,22 @@ cluster local stop n1 >/dev/null || fail "stop"
 RUSTYDB_LOGGING_MODE=both up_again
 wait_for 30 grep -qE '^[0-9T:.-]+Z INFO n1 node: RustyDB .* serves SQL' "$HOME_DIR/logs/server.out"
 
+# Whoever finds the SQL port open finds the REST port open, too: tools use one after the other.
+cluster local stop n1 >/dev/null || fail "stop"
+python3 - "$P" $((P + 1000)) <<'PYTHON' &
+import socket, sys, time
+end = time.monotonic() + 60
+def is_open(port):
+    with socket.socket() as probe:
+        return probe.connect_ex(("127.0.0.1", int(port))) == 0
+while not is_open(sys.argv[1]) and time.monotonic() < end:
+    pass
+sys.exit(not is_open(sys.argv[2]))
+PYTHON
+HELPERS+=($!)
+up_again
+wait "${HELPERS[-1]}" || fail "the REST port was closed while the SQL port was open"
+
 # A log file may be a pipe. One that nobody reads holds up no statement.
 rm "$HOME_DIR/logs/slow-query.log" && mkfifo "$HOME_DIR/logs/slow-query.log"
 kill -HUP "$(node_pid n1)"
