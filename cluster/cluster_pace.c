@@ -28,6 +28,7 @@ cluster__watch_pace(struct cluster *cluster)
                     " ms for a processor and %" PRId64 " ms for something else",
                     gap_ns / NS_PER_MS, ran_ns / NS_PER_MS, queued_ns / NS_PER_MS,
                     MAX(gap_ns - ran_ns - queued_ns, 0) / NS_PER_MS);
+        core_was_held_up(cluster->core);
     }
     *pace = (struct pace){.tick_ns = now_ns, .usage = usage};
 }

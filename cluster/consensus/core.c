@@ -693,6 +693,21 @@ core_member_gone(struct core *core, uint64_t id)
 }
 
 void
+core_was_held_up(struct core *core)
+{
+    struct raft *raft = &core->raft;
+    int64_t start_ms = core__now_ms(core) - core->options.election_timeout_ms / 2;
+    if (core->halted || !core->started || raft->state != RAFT_FOLLOWER ||
+        raft->follower_state.current_leader.id == 0 ||
+        raft->election_timer_start == core->excused_start ||
+        (int64_t)raft->election_timer_start >= start_ms) {
+        return;
+    }
+    raft->election_timer_start = core->excused_start = (raft_time)start_ms;
+    arm_timer(core);
+}
+
+void
 core_persisted(struct core *core)
 {
     uint64_t index = wal_durable_index(core->options.wal);

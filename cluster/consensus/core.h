@@ -78,6 +78,10 @@ MUST_CHECK enum status core_submit(struct core *core, struct wal_item **items, u
 /* The process of that member has ended. If it led, the others elect at once and not when its
  * silence has lasted: it takes tens of milliseconds, however long the election timeout. */
 void core_member_gone(struct core *core, uint64_t id);
+/* This thread has stood still. The leader may have stood still with it (virtual machines of one
+ * host), so it gets half an election timeout from now on to be heard. That happens once in one
+ * silence: a member that is held up again and again still elects. */
+void core_was_held_up(struct core *core);
 /* The others go on without entry `index` or an earlier one, which this member knows to be
  * agreed: they must have lost it, and this data directory may be the last that has it. */
 void core_keep_last_copy(struct core *core, uint64_t index);

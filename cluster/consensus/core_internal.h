@@ -22,8 +22,9 @@ struct core {
     enum core_role role;
     uint64_t term, leader_id, commit_index; /* as last told */
     int64_t last_ms;
-    int64_t due_ms;  /* when `timer` should run */
-    bool let_others; /* it came late, and lets waiting messages go first */
+    int64_t due_ms;          /* when `timer` should run */
+    bool let_others;         /* it came late, and lets waiting messages go first */
+    raft_time excused_start; /* the start of the election timer that core_was_held_up() set */
     unsigned
         orphan_tries; /* to elect since the leader's process or our own ended; 0: one leads */
     unsigned late_votes; /* elections since the last leader that ended before the votes came */

@@ -236,6 +236,38 @@ core_follower__was_held_up__reads_before_it_judges(void **state)
     fixture_delete(f);
 }
 
+struct hand_clock {
+    struct clock base;
+    int64_t now_ns;
+};
+
+static int64_t
+hand_clock_ns(struct clock *clock)
+{
+    return CONTAINER_OF(clock, struct hand_clock, base)->now_ns;
+}
+
+/* Goal: a member that was held up waits a while for its leader, but only once. Method: the
+ * core's clock moves only by jumps of four election timeouts. */
+static void
+core_was_held_up__leader_is_silent__excuses_it_once(void **state)
+{
+    UNUSED(state);
+    struct fixture *f = fixture_new(100);
+    struct hand_clock clock = {*clock_system(), clock_monotonic_ns(clock_system())};
+    clock.base.monotonic_ns = hand_clock_ns;
+    f->env.clock = &clock.base;
+    hear_leader(f, 2);
+    for (int jump = 0; jump < 2; jump++) {
+        clock.now_ns += 400 * (int64_t)NS_PER_MS;
+        core_was_held_up(f->core);
+        turn_for_ms(f, 300);
+        loop_run_once(f->loop, true); /* a late timer lets others go first */
+        assert_int_equal(f->vote_requests > 0, jump == 1);
+    }
+    fixture_delete(f);
+}
+
 int
 main(void)
 {
@@ -243,6 +275,7 @@ main(void)
         cmocka_unit_test(core_start__hears_leader__waits_for_election_timeout),
         cmocka_unit_test(core_candidate__hears_leader__waits_for_election_timeout),
         cmocka_unit_test(core_follower__was_held_up__reads_before_it_judges),
+        cmocka_unit_test(core_was_held_up__leader_is_silent__excuses_it_once),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
