@@ -19,6 +19,9 @@ struct command_line {
     struct arena *arena;
     struct buf words;     /* of char *; the first is the program */
     const char *left_out; /* a line of its output; NULL: none */
+    /* Called when the output begins, and before any of it is written. NULL: none. */
+    enum status (*check)(void *arg, struct diag *diag);
+    void *check_arg;
 };
 
 /* Adds nothing if `value` is NULL. */
@@ -89,6 +92,15 @@ copy_lines(FILE *from, const char *left_out, FILE *to, struct diag *diag)
     return status;
 }
 
+static enum status
+pass_text(const struct command_line *line, FILE *text, FILE *output, struct diag *diag)
+{
+    if (line->check != NULL && ungetc(fgetc(text), text) != EOF) {
+        TRY(line->check(line->check_arg, diag));
+    }
+    return copy_lines(text, line->left_out, output, diag);
+}
+
 /* The text passes through this process, because pg_dump ends with status 0 if the last write to
  * its standard output fails. */
 static enum status
@@ -101,7 +113,7 @@ run_program(struct command_line *line, FILE *output, struct diag *diag)
     char **words = (void *)line->words.data;
     pid_t pid = start_program(words, &text);
     enum status status = pid < 0 ? diag_errno(diag, errno, "run %s", words[0])
-                                 : copy_lines(text, line->left_out, output, diag);
+                                 : pass_text(line, text, output, diag);
     if (text != NULL) {
         fclose(text); /* this ends a program that still writes */
     }
@@ -148,7 +160,7 @@ static const char partitions_query[] =
     " pg_catalog.pg_partition_tree(c.oid) WHERE relkind = 'p' AND level > 0"
     " AND relname::text OPERATOR(pg_catalog.~) $2"
     " AND coalesce(nspname::text OPERATOR(pg_catalog.~) $1, "
-    "pg_catalog.pg_table_is_visible(c.oid))";
+    "pg_catalog.pg_table_is_visible(c.oid)) ORDER BY 1";
 
 /* Reads one name of a pattern, up to a dot, by the rules of psql's \d. */
 static const char *
@@ -177,14 +189,20 @@ read_name_pattern(const char **at_io, struct arena *arena)
 }
 
 /* pg_dump takes a partitioned table without its partitions, and so without its rows. */
+struct partitions {
+    struct tool *tool;
+    const struct dump_options *options;
+    struct buf names; /* each with a zero byte behind it */
+};
+
 static enum status
-add_table(struct command_line *line, PGconn *node, const char *table, struct diag *diag)
+find_partitions_of(struct partitions *found, PGconn *node, const char *table, struct diag *diag)
 {
     const char *at = table;
-    const char *parts[2] = {NULL, read_name_pattern(&at, line->arena)};
+    const char *parts[2] = {NULL, read_name_pattern(&at, &found->tool->arena)};
     while (*at++ == '.') {
         parts[0] = parts[1];
-        parts[1] = read_name_pattern(&at, line->arena);
+        parts[1] = read_name_pattern(&at, &found->tool->arena);
     }
     PGresult *names = PQexecParams(node, partitions_query, 2, NULL, parts, NULL, NULL, 0);
     enum status status = STATUS_OK;
@@ -194,21 +212,20 @@ add_table(struct command_line *line, PGconn *node, const char *table, struct dia
         diag_detail(diag, "%s", PQerrorMessage(node));
         diag_hint(diag, "Give --table as NAME or SCHEMA.NAME, with * for any text.");
     }
-    add_word(line, "--table=", table);
     for (int i = 0; i < PQntuples(names); i++) {
-        add_word(line, "--table=", PQgetvalue(names, i, 0));
+        buf_append(&found->names, PQgetvalue(names, i, 0), strlen(PQgetvalue(names, i, 0)) + 1);
     }
     PQclear(names);
     return status;
 }
 
 static enum status
-add_tables(struct tool *tool, const struct dump_options *options, struct command_line *line,
-           struct diag *diag)
+find_partitions(struct partitions *found, struct diag *diag)
 {
+    const struct dump_options *options = found->options;
     const char *const keys[] = {"host", "port", "user", "dbname", NULL};
     const char *const values[] = {options->host, options->port, options->user,
-                                  tool->connect.database, NULL};
+                                  found->tool->connect.database, NULL};
     PGconn *node = PQconnectdbParams(keys, values, 1);
     enum status status = STATUS_OK;
     if (PQstatus(node) != CONNECTION_OK) {
@@ -216,17 +233,52 @@ add_tables(struct tool *tool, const struct dump_options *options, struct command
                            options->user);
         diag_detail(diag, "%s", PQerrorMessage(node));
         diag_hint(diag, "Name a role of this database that may log in and read the tables.");
+    } else {
+        PQclear(PQexec(node, "BEGIN")); /* so that a replica reads where it does for pg_dump */
     }
     for (unsigned i = 0; status == STATUS_OK && i < options->tables.count; i++) {
-        status = add_table(line, node, options->tables.texts[i], diag);
+        status = find_partitions_of(found, node, options->tables.texts[i], diag);
     }
     PQfinish(node);
     return status;
 }
 
+/* command_line.check. pg_dump has its snapshot now, which may show a newer partition. */
+static enum status
+check_partitions(void *arg, struct diag *diag)
+{
+    const struct partitions *before = arg;
+    struct partitions now = {.tool = before->tool, .options = before->options};
+    enum status status = find_partitions(&now, diag);
+    if (status == STATUS_OK && !slice_equal(buf_slice(&now.names), buf_slice(&before->names))) {
+        status = diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_IN_USE,
+                           "the partitions of a --table changed while the export began");
+        diag_hint(diag, "Repeat the command.");
+    }
+    buf_deinit(&now.names);
+    return status;
+}
+
+static enum status
+add_tables(struct command_line *line, struct partitions *partitions, struct diag *diag)
+{
+    const struct buf *names = &partitions->names;
+    TRY(find_partitions(partitions, diag));
+    for (unsigned i = 0; i < partitions->options->tables.count; i++) {
+        add_word(line, "--table=", partitions->options->tables.texts[i]);
+    }
+    for (size_t at = 0; at < names->size; at += strlen((const char *)names->data + at) + 1) {
+        add_word(line, "--table=", (const char *)names->data + at);
+    }
+    line->check = check_partitions;
+    line->check_arg = partitions;
+    return STATUS_OK;
+}
+
 static enum status
 dump_to(struct tool *tool, const struct dump_options *options, FILE *output, struct diag *diag)
 {
+    struct partitions partitions = {.tool = tool, .options = options};
     TRY(options->with_roles ? dump_roles(tool, options, output, diag) : STATUS_OK);
     struct command_line line = command_line_of(tool, "pg_dump", options);
     add_word(&line, "--dbname=", tool->connect.database);
@@ -235,8 +287,9 @@ dump_to(struct tool *tool, const struct dump_options *options, FILE *output, str
     add_flag(&line, "--schema-only", options->schema_only);
     add_flag(&line, "--data-only", options->data_only);
     enum status status =
-        options->tables.count > 0 ? add_tables(tool, options, &line, diag) : STATUS_OK;
+        options->tables.count > 0 ? add_tables(&line, &partitions, diag) : STATUS_OK;
     status = status == STATUS_OK ? run_program(&line, output, diag) : status;
+    buf_deinit(&partitions.names);
     buf_deinit(&line.words);
     return status;
 }

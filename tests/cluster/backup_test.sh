@@ -109,6 +109,10 @@ mkdir "$WORK/fake"
 printf '#!/bin/sh\ncd "%s" && rm y.partial && touch y.partial\n' "$WORK" >"$WORK/fake/pg_dump"
 chmod +x "$WORK/fake/pg_dump"
 refused 'was removed while' env PATH="$WORK/fake:$PATH" rusty-db-export --no-roles --output "$WORK/y"
+# This one sees a partition that it was not told of.
+must "$P" "CREATE TABLE parted (a int) PARTITION BY LIST (a)"
+printf '#!/bin/sh\npsql -X -p %s -c "CREATE TABLE late PARTITION OF parted DEFAULT"\n' "$P" >"$WORK/fake/pg_dump"
+refused 'changed while' env PATH="$WORK/fake:$PATH" rusty-db-export --table parted
 printf -- '-----BEGIN PRIVATE KEY-----\n%s\n' "$(new_key)" >"$WORK/precious"
 refused 'is not an export' rusty-db-restore --input "$first" --table t --output "$WORK/precious"
 refused 'not a data directory' rusty-db-restore --input "$first" --data-dir "$B" --force
