@@ -159,13 +159,28 @@ choose_key(struct taking *taking, struct diag *diag)
     return status;
 }
 
+/* Its program was killed between the last two steps. The node builds on no such backup. */
+static bool
+was_never_completed(struct taking *taking, uint64_t id)
+{
+    struct hex_text hex = backup_id_text(id);
+    PGresult *found = PQexecParams(
+        taking->session,
+        "SELECT FROM v_backup_history WHERE backup_id = $1 AND status <> 'completed'", 1, NULL,
+        (const char *[]){hex.text}, NULL, NULL, 0);
+    bool is_found = PQntuples(found) > 0;
+    PQclear(found);
+    return is_found;
+}
+
 /* A fixed name in a nightly job must not make the new backup destroy one that it needs. */
 static enum status
 refuse_replacing_base(struct taking *taking, struct diag *diag)
 {
     uint64_t id = 0;
     if (taking->head.type == BACKUP_FULL ||
-        read_id(taking, taking->options->output, &id, NULL) != STATUS_OK) {
+        read_id(taking, taking->options->output, &id, NULL) != STATUS_OK ||
+        was_never_completed(taking, id)) {
         return STATUS_OK;
     }
     diag_fail(diag, STATUS_CONFLICT, SQLSTATE_DUPLICATE_OBJECT,
