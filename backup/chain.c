@@ -38,9 +38,7 @@ scan_file(void *arg, const char *name)
     struct backup_reader reader;
     struct stat file;
     struct diag why = {0};
-    const char *ending = strrchr(name, '.');
-    if (strncmp(name, scan->prefix, strlen(scan->prefix)) != 0 ||
-        (ending != NULL && strcmp(ending, ".partial") == 0)) {
+    if (strncmp(name, scan->prefix, strlen(scan->prefix)) != 0 || is_partial_name(name)) {
         return;
     }
     const char *path = tool_join(scan->tool, scan->dir, name);

@@ -45,6 +45,23 @@ begin_term(struct log_archive *archive, uint64_t term)
                sizeof(struct term_start));
 }
 
+/* It is no error: the backup may be newer than the last file, if the cluster was lost then. */
+static void
+warn_if_behind(const struct log_archive *archive)
+{
+    uint64_t end = 0;
+    for (size_t i = 0; i < archive->listing.count; i++) {
+        end = MAX(end, archive->listing.files[i].head.position);
+    }
+    if (end < archive->backup_index) {
+        fprintf(stderr,
+                "WARNING: the log in \"%s\" ends before the backup, at position %" PRIu64
+                ": no later commit is restored\n"
+                "HINT: If the cluster went on after the backup, look for a newer archive.\n",
+                archive->dir, end);
+    }
+}
+
 enum status
 log_archive_open(struct tool *tool, const char *dir, const struct backup_head *backup,
                  const struct master_keys *masters, struct log_archive **archive_out,
@@ -68,6 +85,7 @@ log_archive_open(struct tool *tool, const char *dir, const struct backup_head *b
     }
     archive->is_unfit = arena_array(&tool->arena, bool, archive->listing.count);
     if (archive->listing.count > 0) {
+        warn_if_behind(archive);
         return STATUS_OK;
     }
     diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,

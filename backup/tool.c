@@ -13,6 +13,7 @@
 #define LOCK_PATIENCE_MS                                                                       \
     3000 /* a killed process keeps its lock until its last write has ended */
 #define LOCK_RETRY_MS 20
+#define PARTIAL_ENDING ".partial"
 #define EXPORT_START "--\n-- PostgreSQL database " /* of pg_dump and pg_dumpall */
 #define SCRATCH_MARK_NAME                                                                      \
     "rustydb-scratch" /* the first entry of the folder, and the last to go */
@@ -161,33 +162,71 @@ has_own_partial(const struct new_file *new)
     return inode_of(new->partial_path) == new->inode;
 }
 
+static enum status
+check_name(const char *path, struct diag *diag)
+{
+    struct stat there;
+    if (lstat(path, &there) == 0 && !S_ISREG(there.st_mode)) {
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                  "--output needs a regular file, and \"%s\" is something else", path);
+        diag_hint(diag, "Give the name of a file, not of a folder, a link or a device.");
+        return STATUS_INVALID;
+    }
+    return STATUS_OK;
+}
+
+bool
+is_partial_name(const char *name)
+{
+    const char *ending = strrchr(name, '.');
+    return ending != NULL && strcmp(ending, PARTIAL_ENDING) == 0;
+}
+
+/* A file that is there is not written over if it has a second name, or if it belongs to another
+ * user, who could then read the result. */
+static enum status
+open_partial(struct new_file *new, struct diag *diag)
+{
+    const char *path = new->partial_path;
+    struct stat there;
+    TRY(open_locked(path, VFS_WRITE | VFS_CREATE, &new->file, diag));
+    if (lstat(path, &there) == 0 && (there.st_nlink > 1 || there.st_uid != geteuid())) {
+        TRY(vfs_remove(vfs_system(), path, diag));
+        vfs_close(new->file);
+        new->file = NULL;
+        TRY(open_locked(path, VFS_WRITE | VFS_CREATE | VFS_EXCLUSIVE, &new->file, diag));
+    }
+    new->inode = inode_of(path);
+    return STATUS_OK;
+}
+
 enum status
 new_file_open(struct tool *tool, const char *path, enum new_content content,
               struct new_file *new_out, struct diag *diag)
 {
-    struct stat there;
     *new_out = (struct new_file){
-        .path = path, .partial_path = arena_printf(&tool->arena, "%s.partial", path)};
-    if ((lstat(path, &there) == 0 && !S_ISREG(there.st_mode)) ||
-        (lstat(new_out->partial_path, &there) == 0 && !S_ISREG(there.st_mode))) {
-        diag_fail(diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
-                  "--output must name a regular file, and \"%s\" is something else", path);
-        diag_hint(diag, "Give the name of a file, not of a folder, a link or a device.");
+        .path = path, .partial_path = arena_printf(&tool->arena, "%s" PARTIAL_ENDING, path)};
+    if (is_partial_name(path)) {
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                  "\"%s\" is the name of an unfinished file, which may be removed", path);
+        diag_hint(diag, "Give --output another ending than " PARTIAL_ENDING ".");
         return STATUS_INVALID;
     }
+    TRY(check_name(path, diag));
+    TRY(check_name(new_out->partial_path, diag));
     TRY(refuse_replacing(tool, path, content, diag));
-    enum status status =
-        open_locked(new_out->partial_path, VFS_WRITE | VFS_CREATE, &new_out->file, diag);
+    enum status status = open_partial(new_out, diag);
     if (status == STATUS_CONFLICT) {
         diag_fail(diag, status, SQLSTATE_OBJECT_IN_USE, "another program is writing \"%s\"",
                   path);
         diag_hint(diag, "Wait until it has ended, or choose another --output.");
     } else if (status != STATUS_OK) {
-        diag_hint(diag, "The folder \"%s\" must exist and be writable.",
+        diag_hint(diag,
+                  "The folder \"%s\" must exist and be writable. If another user has left "
+                  "that file, remove it.",
                   tool_parent(tool, path));
     }
     TRY(status);
-    new_out->inode = inode_of(new_out->partial_path);
     return vfs_truncate(new_out->file, 0, diag);
 }
 

@@ -71,6 +71,8 @@ struct new_file {
     struct vfs_file *file;
     uint64_t inode; /* of that file */
 };
+/* Is it the name that such a file has until then? */
+bool is_partial_name(const char *name);
 enum new_content { NEW_BACKUP, NEW_TEXT };
 /* Takes over what a killed program has left. Only an empty file or one of the same kind is
  * replaced. Close it in any case. */

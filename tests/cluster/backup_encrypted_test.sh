@@ -17,7 +17,7 @@ ok rusty-db-backup --type full --output "$B/asked" --encrypt --key-file "$WORK/o
 say "a restore encrypts a node"
 stop_all
 configure n1 storage 'encryption_enabled = true' "encryption_key_file = \"$WORK/master.key\""
-configure n1 wal "archive_command = \"cp %p $B/log/%f\""
+configure n1 wal "$(archive_into "$B/log")"
 ok rusty-db-restore --input "$WORK/plain" --data-dir "$DATA" --force
 up_again
 ok rusty-db-backup --type full --output "$B/full" --verify

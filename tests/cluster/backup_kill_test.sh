@@ -53,7 +53,7 @@ stop_all
 mkdir "$VOLUME" "$B/log"
 new_key >"$WORK/master.key"
 configure n1 storage 'encryption_enabled = true' "encryption_key_file = \"$WORK/master.key\""
-configure n1 wal "archive_command = \"cp %p $B/log/%f\""
+configure n1 wal "$(archive_into "$B/log")"
 ok rusty-db-restore --input "$WORK/plain" --data-dir "$DATA" --force
 up_again
 must "$P" "CREATE TABLESPACE other LOCATION '$VOLUME'"

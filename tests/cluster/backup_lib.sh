@@ -38,6 +38,9 @@ configure() {
     for line in "${@:3}"; do sed -i "/^\\[$section\\]\$/a $line" "$file"; done
 }
 
+# archive_into DIR: the setting. A command that is killed leaves no file without a head.
+archive_into() { echo "archive_command = \"cp %p $1/%f.partial && mv $1/%f.partial $1/%f\""; }
+
 # Rows of many kinds; each table has the word "confidential".
 fill() {
     must "$1" "CREATE TABLE t (id serial PRIMARY KEY, words text, tags jsonb);

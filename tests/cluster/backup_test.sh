@@ -115,6 +115,10 @@ printf '#!/bin/sh\npsql -X -p %s -c "CREATE TABLE late PARTITION OF parted DEFAU
 refused 'changed while' env PATH="$WORK/fake:$PATH" rusty-db-export --table parted
 printf -- '-----BEGIN PRIVATE KEY-----\n%s\n' "$(new_key)" >"$WORK/precious"
 refused 'is not an export' rusty-db-restore --input "$first" --table t --output "$WORK/precious"
+ln "$WORK/precious" "$WORK/z.partial"
+ok rusty-db-export --schema-only --no-roles --output "$WORK/z"
+grep -q 'PRIVATE KEY' "$WORK/precious" || fail "the export wrote over a file with a second name"
+refused 'unfinished file' rusty-db-backup --type full --output "$B/x.partial"
 refused 'not a data directory' rusty-db-restore --input "$first" --data-dir "$B" --force
 refused 'is running' rusty-db-restore --input "$first" --data-dir "$DATA" --force
 [ ! -e "$B/x" ] && [ ! -e "$B/x.partial" ] || fail "a refused backup left a file"
@@ -149,12 +153,16 @@ hash=$(state_hash "$P")
 equal "archived" t "$(must "$P" "SELECT archived_position < $(info "$B/base" log_position) FROM v\$archive_status")"
 wait_for 60 grep -q "archive_command for .*cp: .*$B/nothing" "$HOME1/logs/rustydb.log"
 mkdir "$B/log"
-sed -i "s|^archive_command.*|archive_command = \"cp %p $B/log/%f\"|" "$HOME1/conf/rustydb.toml"
+sed -i "/^archive_command/c $(archive_into "$B/log")" "$HOME1/conf/rustydb.toml"
 ok curl -fsX POST -H 'Content-Type: application/json' "http://127.0.0.1:$((P + 1000))/api/v1/admin/config/reload"
 must "$P" CHECKPOINT
 stop_all
 [ -n "$(ls "$B/log")" ] || fail "the new command was not taken"
+cp -r "$B/log" "$B/stale"
 up_again
+ok rusty-db-backup --type incremental --output "$B/late"
+ok rusty-db-restore --input "$B/late" --data-dir "$WORK/third" --archive-dir "$B/stale" --dry-run
+said 'ends before the backup'
 lets_go() { [ "$(sql "$P" "SELECT first_index > $(info "$B/base" log_position) + 9 FROM v\$raft_status")" = t ]; }
 wait_for 60 lets_go
 stop_all

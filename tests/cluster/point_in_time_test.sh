@@ -8,8 +8,7 @@ mkdir "$B/log"
 up 3
 stop_all
 for name in $(node_names); do
-    configure "$name" wal 'archive_timeout_ms = 500' \
-        "archive_command = \"cp %p $B/log/%f.partial && mv $B/log/%f.partial $B/log/%f\""
+    configure "$name" wal 'archive_timeout_ms = 500' "$(archive_into "$B/log")"
 done
 up_again
 now_us() { echo "${EPOCHREALTIME/[.,]/}"; }
