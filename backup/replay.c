@@ -120,10 +120,34 @@ keep_up(struct store *store, struct diag *diag)
                : STATUS_OK;
 }
 
+/* The store would refuse such an entry, too; but a dry run has no store. */
+static enum status
+check_version(const struct archived_entry *entry, struct diag *diag)
+{
+    struct entry_view view;
+    struct diag why = {0};
+    uint32_t version = 0;
+    enum status status = entry_decode(entry->bytes, &view, &why);
+    if (status == STATUS_OK && view.kind == ENTRY_UPGRADE) {
+        status = upgrade_entry_decode(view.payload, &version, &why);
+    }
+    if (status != STATUS_UNSUPPORTED) {
+        return STATUS_OK;
+    }
+    diag_fail(diag, status, why.sqlstate, "from position %" PRIu64 " on, %s", entry->index,
+              why.message);
+    diag_hint(diag,
+              "Use the programs of the newer release, or stop before the upgrade with "
+              "--recovery-target-position %" PRIu64 ".",
+              entry->index - 1);
+    return status;
+}
+
 static enum status
 apply(struct store *store, const struct archived_entry *entry, struct replay_end *end,
       struct diag *diag)
 {
+    TRY(check_version(entry, diag));
     end->position = entry->index;
     if (store == NULL) {
         return STATUS_OK;

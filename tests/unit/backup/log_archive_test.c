@@ -9,6 +9,7 @@
 
 #define CLUSTER_ID 5U
 #define BROKEN_LINK "@" /* in the place of a file's terms */
+#define UPGRADE 'Q'     /* an entry of term 1 that raises the version beyond this release */
 
 /* A log is written as the digits of its terms. "A" is another entry of term 1. */
 struct file_case {
@@ -20,6 +21,21 @@ static uint64_t
 last_term(const char *terms)
 {
     return terms[0] == '\0' ? 0 : (uint64_t)(terms[strlen(terms) - 1] - '0');
+}
+
+static void
+append_entry(struct buf *entries, char letter)
+{
+    struct buf payload = BUF_EMPTY, entry = BUF_EMPTY;
+    if (letter == UPGRADE) {
+        upgrade_entry_encode(&payload, UINT32_MAX);
+        entry_encode(&entry, ENTRY_UPGRADE, buf_slice(&payload));
+    } else {
+        buf_u8(&entry, (uint8_t)letter);
+    }
+    buf_bytes(entries, buf_slice(&entry));
+    buf_deinit(&payload);
+    buf_deinit(&entry);
 }
 
 static void
@@ -48,7 +64,7 @@ write_file(struct tool *tool, const char *dir, const struct file_case *file)
     }
     for (const char *term = file->terms + 1; *term != '\0'; term++) {
         buf_varint(&entries, (uint64_t)(*term & 15));
-        buf_bytes(&entries, slice_make(term, 1));
+        append_entry(&entries, *term);
     }
     assert_int_equal(backup_writer_begin(&writer, &head, &(struct backup_key){0}, NULL),
                      STATUS_OK);
@@ -130,6 +146,31 @@ next__overlaps_gaps_and_forks__follows_the_newest_timeline(void **state)
 }
 
 static void
+replay__dry_run_into_a_newer_release__names_the_position_before(void **state)
+{
+    char dir[] = "log_archive_test.XXXXXX";
+    struct tool tool = {.env.vfs = vfs_system()};
+    struct backup_head backup = {.lineage = {CLUSTER_ID, 0}, .position = 2, .term = 1};
+    struct master_keys masters = {0};
+    struct log_archive *archive = NULL;
+    struct replay_end end = {.position = 2};
+    struct diag diag = {0};
+    UNUSED(state);
+    arena_init(&tool.arena);
+    assert_non_null(mkdtemp(dir));
+    write_file(&tool, dir, &(struct file_case){0, 1, "0111Q1"});
+    assert_int_equal(log_archive_open(&tool, dir, &backup, &masters, &archive, NULL),
+                     STATUS_OK);
+    assert_int_equal(replay(NULL, archive, (struct replay_target){0}, &end, &diag),
+                     STATUS_UNSUPPORTED);
+    assert_non_null(strstr(diag.hint, "--recovery-target-position 3."));
+    log_archive_close(archive);
+    assert_int_equal(remove_contents(dir, NULL, NULL), STATUS_OK);
+    assert_int_equal(rmdir(dir), 0);
+    arena_deinit(&tool.arena);
+}
+
+static void
 parse_time__forms__give_the_instant(void **state)
 {
     static const struct {
@@ -156,6 +197,7 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(next__overlaps_gaps_and_forks__follows_the_newest_timeline),
+        cmocka_unit_test(replay__dry_run_into_a_newer_release__names_the_position_before),
         cmocka_unit_test(parse_time__forms__give_the_instant),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
