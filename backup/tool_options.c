@@ -2,13 +2,13 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "backup/tool.h"
 #include "base/clock.h"
+#include "base/inherited.h"
 #include "base/release.h"
 
 #include <ctype.h>
 #include <errno.h>
 #include <getopt.h>
 #include <inttypes.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 
@@ -165,7 +165,7 @@ tool_start(struct tool *tool, int argc, char **argv, const struct tool_option *o
     }
     tool->argument = argv[optind];
     tool->env = (struct env){.vfs = vfs_system(), .clock = clock_system()};
-    signal(SIGXFSZ, SIG_IGN); /* the write fails, and says so */
+    inherited_state_reset();
 }
 
 void

@@ -1,5 +1,6 @@
 /* main.c: rusty-db-server: one node as a process. SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/inherited.h"
 #include "base/memory.h"
 #include "base/release.h"
 #include "base/vfs.h"
@@ -370,7 +371,6 @@ serve(const char *home, char **argv)
     (void)prctl(PR_SET_NAME, program_invocation_short_name); /* "exe" after begin_anew() */
     raise_file_limit();
     signal(SIGPIPE, SIG_IGN);
-    signal(SIGXFSZ, SIG_IGN); /* the write fails, and says so */
     sigset_t taken = signals_taken();
     pthread_sigmask(SIG_BLOCK, &taken, NULL);
     int exit_code = open_node(home, server);
@@ -510,6 +510,7 @@ main(int argc, char **argv)
      * ever larger ones, and the node would hold more than its clients do. */
     (void)mallopt(M_MMAP_THRESHOLD, PIECE_BYTES_KEPT);
     (void)mallopt(M_TRIM_THRESHOLD, 4 * PIECE_BYTES_KEPT);
+    inherited_state_reset();
     struct command command = {.home = getenv("RUSTYDB_HOME")};
     struct arena arena;
     arena_init(&arena);

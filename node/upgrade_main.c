@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
 #include "base/errors.h"
+#include "base/inherited.h"
 #include "base/owner.h"
 #include "base/release.h"
 #include "node/backup/restore_install.h"
@@ -176,6 +177,7 @@ main(int argc, char **argv)
                                             {NULL, 0, NULL, 0}};
     struct conversion run = {0};
     const char **values[] = {&run.from, &run.to, &run.data_dir, &run.config};
+    inherited_state_reset();
     for (int option = 0; (option = getopt_long(argc, argv, "", options, NULL)) != -1;) {
         if (option == 'v') {
             printf("rusty-db-upgrade %s\n", release_text(release_running()->version).text);

@@ -80,6 +80,12 @@ refused 'not in its folder' rusty-db-backup --verify "$B/i2"
 ok rusty-db-backup --type pitr-base --output "$WORK/elsewhere"
 ok rusty-db-backup --type incremental --output "$B/i3"
 said 'which is not in its folder'
+# The warning about a damaged neighbour must not go into the new file.
+head -c 40 "$B/full" >"$WORK/headless"
+rusty-db-backup --type differential --output "$WORK/quiet" --verify >/dev/null 2>&- ||
+    fail "a backup without standard error"
+ok rusty-db-backup --info "$WORK/quiet"
+! rusty-db-export --no-roles --schema-only >&- 2>/dev/null || fail "an export to nowhere succeeded"
 
 say "a full backup, then a differential one over it"
 ok rusty-db-restore --input "$B/d" --data-dir "$WORK/second" --dry-run
