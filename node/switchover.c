@@ -18,10 +18,12 @@
 #include <stdlib.h>
 
 #define CATCH_UP_MS 10000
-#define TRANSFER_MS 2000
+#define TRANSFER_MS 5000 /* an election needs several syncs, one after the other */
 #define LEADER_MS 5000
+#define TRIES 3
 #define POLL_US 1000
-#define NEAR_NS ((int64_t)150 * 1000 * 1000) /* later than that, a target is waited for */
+#define NEAR_NS ((int64_t)150 * 1000 * 1000)       /* later than that, a target is waited for */
+#define AWAY_LATE_NS ((int64_t)2000 * 1000 * 1000) /* later than that, it is no successor */
 #define AWAY_DRAIN_SECONDS 1.0
 #define TOLD_MS 100 /* two heartbeats: who else is in trouble is known by then */
 
@@ -258,10 +260,10 @@ is_better(const struct member_state *member, const struct member_state *best)
                                               : member->applied_index > best->applied_index;
 }
 
-/* The voter within reach that has no trouble and is hardly late; of several one that is not
- * older than this node, and then the one that has applied most. */
+/* The voter within reach that has no trouble and is less than `late_ns` late; of several one
+ * that is not older than this node, and then the one that has applied most. */
 static bool
-find_successor(struct node *node, bool allows_older, char *name_out)
+find_successor(struct node *node, bool allows_older, int64_t late_ns, char *name_out)
 {
     struct cluster_state state;
     const struct member_state *best = NULL;
@@ -271,7 +273,7 @@ find_successor(struct node *node, bool allows_older, char *name_out)
         bool able =
             !member->self && member->member.voter && member->connected && !member->expelled &&
             member->trouble == 0 && (allows_older || !is_older(member)) &&
-            member_behind_ns(&state, member, clock_monotonic_ns(node->env.clock)) < NEAR_NS;
+            member_behind_ns(&state, member, clock_monotonic_ns(node->env.clock)) < late_ns;
         if (able && (best == NULL || is_better(member, best))) {
             best = member;
         }
@@ -287,11 +289,46 @@ check(struct node *node, const struct switchover_request *request, struct diag *
 {
     char other[NODE_NAME_MAX];
     enum status status = wait_for_target(node, request, diag);
-    if (status != STATUS_OK && node_is_primary(node) && find_successor(node, false, other)) {
+    if (status != STATUS_OK && node_is_primary(node) &&
+        find_successor(node, false, NEAR_NS, other)) {
         diag_hint(diag, "`rusty-db-cluster switchover --from %s --to %s` would work.",
                   node->settings.instance_name, other);
     }
     return status;
+}
+
+/* Has this node won the election that another one was to win? Waits until it serves. */
+static bool
+leads_again(struct node *node)
+{
+    int64_t deadline_ms = now_ms(node) + LEADER_MS;
+    while (!node_is_primary(node) && now_ms(node) < deadline_ms) {
+        struct cluster_state state;
+        cluster_state(node->cluster, &state);
+        if (state.leader_id != state.id) {
+            break;
+        }
+        thread_sleep_us(POLL_US);
+    }
+    return node_is_primary(node);
+}
+
+/* A disk that stands still while votes are kept may cost the target its election. */
+static enum status
+hand_over_persistently(struct node *node, const struct switchover_request *request,
+                       bool *drained_out, struct diag *diag)
+{
+    *drained_out = true;
+    for (unsigned tries = 1;; tries++) {
+        bool drained = false;
+        enum status status = hand_over(node, request, &drained, diag);
+        *drained_out = *drained_out && drained;
+        if (status != STATUS_CONFLICT || tries == TRIES || !leads_again(node)) {
+            return status;
+        }
+        *diag = (struct diag){0};
+        TRY(check(node, request, diag));
+    }
 }
 
 static enum status
@@ -308,7 +345,7 @@ run_and_report(struct node *node, const struct switchover_request *request, char
         return STATUS_OK;
     }
     int64_t start_ms = now_ms(node);
-    TRY(hand_over(node, request, &drained, diag));
+    TRY(hand_over_persistently(node, request, &drained, diag));
     int64_t pause_ms = now_ms(node) - start_ms;
     const char *cost =
         drained ? NULL
@@ -365,11 +402,11 @@ switchover_away(struct node *node, const char *reason)
         .drain_seconds = AWAY_DRAIN_SECONDS, .reason = reason, .allows_older = true};
     struct diag diag = {0};
     char report[256];
-    if (!node_is_primary(node) || !find_successor(node, true, request.to)) {
+    if (!node_is_primary(node) || !find_successor(node, true, AWAY_LATE_NS, request.to)) {
         return;
     }
     thread_sleep_us(TOLD_MS * 1000);
-    if (!find_successor(node, true, request.to)) {
+    if (!find_successor(node, true, AWAY_LATE_NS, request.to)) {
         return; /* the others are being stopped, too */
     }
     snprintf(request.from, sizeof(request.from), "%s", node->settings.instance_name);

@@ -126,6 +126,54 @@ switchover__target_still_writes__takes_no_election_timeout(void **state)
     }
 }
 
+static void
+delay_disks(struct operated *cluster, int64_t most_ns)
+{
+    for (unsigned i = 0; i < OPERATED_MACHINES; i++) {
+        sim_world_disk_delay(cluster->world, i, most_ns);
+    }
+}
+
+/* The target's election needs several syncs, one after the other, and the old primary may
+ * win it. */
+static void
+switchover__disks_are_slow_for_a_while__succeeds(void **state)
+{
+    UNUSED(state);
+    struct operated *cluster = operated_found(2);
+    for (unsigned round = 0; round < 6; round++) { /* the disk's delays are drawn */
+        struct sim_errand errand = sim_errand_of_change(CHANGE_MOVE, (round + 1) % 2, 0);
+        errand.kind = SIM_SWITCHOVER;
+        operated_run_for(cluster, OPERATED_S);
+        delay_disks(cluster, 3 * OPERATED_S / 2);
+        sim_errand_start(&errand, &cluster->members[round % 2]);
+        operated_run_for(cluster, 2 * OPERATED_S);
+        delay_disks(cluster, OPERATED_S / 1000);
+        OPERATED_WAIT(cluster, sim_errand_is_over(&errand));
+        assert_string_equal(errand.diag.message, "");
+        assert_int_equal(errand.status, STATUS_OK);
+    }
+}
+
+/* Method: both standbys pause while they apply a definition. */
+static void
+stop__standbys_are_a_little_late__hands_over(void **state)
+{
+    UNUSED(state);
+    struct operated *cluster = operated_found(3);
+    struct cluster_state seen;
+    cluster->members[1].faults.chance[FAULT_PUBLISH_SLOW] = 1;
+    cluster->members[2].faults.chance[FAULT_PUBLISH_SLOW] = 1;
+    operated_sql(cluster, 0, "CREATE TABLE u ()");
+    operated_run_for(cluster, OPERATED_S / 4);
+    sim_member_stop(&cluster->members[0]);
+    OPERATED_WAIT(cluster, cluster->members[0].state == SIM_DOWN);
+    operated_sql(cluster, 1, "INSERT INTO t VALUES (2)");
+    unsigned successor = sim_member_is_primary(&cluster->members[1]) ? 1 : 2;
+    cluster_state(cluster->members[successor].node->cluster, &seen);
+    assert_true(seen.last_primary.handed_over);
+}
+
 /* A voter that did not know the move as agreed would go on calling the old address. */
 static void
 move__primary_dies_after_its_answer__the_others_elect(void **state)
@@ -212,6 +260,8 @@ main(void)
         cmocka_unit_test(removal__of_the_primary__hands_over_and_the_node_stops),
         cmocka_unit_test(member__away_while_all_others_change__follows_the_new_primary),
         cmocka_unit_test(switchover__target_still_writes__takes_no_election_timeout),
+        cmocka_unit_test(switchover__disks_are_slow_for_a_while__succeeds),
+        cmocka_unit_test(stop__standbys_are_a_little_late__hands_over),
         cmocka_unit_test(move__primary_dies_after_its_answer__the_others_elect),
         cmocka_unit_test(replace__old_machine_returns_empty__does_not_take_the_seat),
         cmocka_unit_test(switchover__target_lags__is_refused_and_names_another),
