@@ -1,6 +1,7 @@
 /* lost_copies_test.c: data directories that are gone, or older than they were: nothing that was
  * agreed is given up without a word.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "cluster/cluster_internal.h"
 #include "tests/unit/cluster/member_fixture.h"
 
 // clang-format off
@@ -68,17 +69,12 @@ cluster__older_copy_put_back__is_damaged(void **state)
     fixture_stop(f, victim);
     fixture_save(f, victim);
     fixture_start(f, victim);
-    assert_true(fixture_wait_applied(f, victim, fixture_write(f, "<new>")));
-    usleep(200000); /* it has told the others */
+    uint64_t index = fixture_write(f, "<new>");
+    fixture_wait_state(f, (victim + 1) % 3, fixture_all_have_told, index);
     fixture_stop(f, victim);
     fixture_restore(f, victim);
     fixture_start(f, victim);
-    struct cluster_state seen = {0};
-    for (int waited = 0; waited < 10000 && !seen.damaged; waited += 5) {
-        usleep(5000);
-        cluster_state(f->nodes[victim].cluster, &seen);
-    }
-    assert_true(seen.damaged);
+    fixture_wait_state(f, victim, fixture_is_damaged, 0);
     fixture_write(f, "<on>");
     fixture_delete(f);
 }
@@ -110,13 +106,22 @@ write_much(struct fixture *f)
 static void
 forget_log(struct fixture *f, unsigned node, uint64_t index)
 {
-    struct cluster_state state = {0};
     fixture_remember(&f->nodes[node]);
-    for (int waited = 0; waited < 20000 && state.first_index <= index; waited += 5) {
+    fixture_wait_state(f, node, fixture_log_begins_behind, index);
+}
+
+/* The log takes down what is agreed now and then; at the latest with its next entry. */
+static void
+wait_until_log_knows(struct fixture *f, unsigned node, uint64_t index)
+{
+    struct wal *wal = f->nodes[node].cluster->wal;
+    while (wal_agreed_index(wal) < index || wal_durable_index(wal) < index) {
         usleep(5000);
-        cluster_state(f->nodes[node].cluster, &state);
     }
-    assert_true(state.first_index > index);
+    uint64_t next = fixture_write(f, "<two>");
+    while (wal_durable_index(wal) < next) {
+        usleep(5000);
+    }
 }
 
 static void
@@ -148,7 +153,7 @@ lose_all_copies_but_one(struct loss loss)
     } else if (loss.checkpoint) {
         fixture_remember(&f->nodes[leader]);
     } else {
-        usleep(1000000); /* the log takes down what is agreed now and then */
+        wait_until_log_knows(f, leader, index);
     }
     fixture_stop(f, older);
     fixture_stop(f, leader);
@@ -161,12 +166,7 @@ lose_all_copies_but_one(struct loss loss)
         forget_log(f, fixture_leader(f), index);
     }
     fixture_start(f, leader);
-    struct cluster_state seen = {0};
-    for (int waited = 0; waited < 10000 && !seen.damaged; waited += 5) {
-        usleep(5000);
-        cluster_state(f->nodes[leader].cluster, &seen);
-    }
-    assert_true(seen.damaged);
+    fixture_wait_state(f, leader, fixture_is_damaged, 0);
     fixture_write(f, "<on>");
     assert_true(fixture_holds(f, fixture_leader(f), "<other>"));
     fixture_delete(f);

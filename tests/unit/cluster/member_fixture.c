@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#define WAIT_MS 30000 /* elections with slow disks take 5 s, and longer under a sanitizer */
 #define FIRST_PORT 7432
 
 static enum status
@@ -250,7 +249,7 @@ fixture_delete(struct fixture *f)
 unsigned
 fixture_leader(struct fixture *f)
 {
-    for (int waited = 0; waited < WAIT_MS; waited += 2) {
+    for (int waited = 0; waited < FIXTURE_WAIT_MS; waited += 2) {
         for (unsigned i = 0; i < f->count; i++) {
             struct cluster_state state = {0};
             if (f->nodes[i].cluster != NULL) {
@@ -307,7 +306,8 @@ try_write(struct fixture *f, unsigned i, const char *text)
         return 0;
     }
     cluster_submit_txn(node->cluster, term, slice_from_text(text), refused, &fate);
-    int64_t deadline_ns = clock_monotonic_ns(clock_system()) + (int64_t)WAIT_MS * 1000000;
+    int64_t deadline_ns =
+        clock_monotonic_ns(clock_system()) + (int64_t)FIXTURE_WAIT_MS * 1000000;
     mutex_lock(&node->mu);
     while (!fate.refused && index == 0) {
         if (node->content.size > old_size &&
@@ -340,7 +340,8 @@ bool
 fixture_wait_applied(struct fixture *f, unsigned i, uint64_t index)
 {
     struct fixture_node *node = &f->nodes[i];
-    int64_t deadline_ns = clock_monotonic_ns(clock_system()) + (int64_t)WAIT_MS * 1000000;
+    int64_t deadline_ns =
+        clock_monotonic_ns(clock_system()) + (int64_t)FIXTURE_WAIT_MS * 1000000;
     bool in_time = true;
     mutex_lock(&node->mu);
     while (node->applied_index < index && in_time) {
@@ -348,6 +349,48 @@ fixture_wait_applied(struct fixture *f, unsigned i, uint64_t index)
     }
     mutex_unlock(&node->mu);
     return in_time;
+}
+
+struct cluster_state
+fixture_wait_state(struct fixture *f, unsigned i,
+                   bool (*holds)(const struct cluster_state *state, uint64_t value),
+                   uint64_t value)
+{
+    struct cluster_state state;
+    for (int waited = 0;; waited += 5) {
+        cluster_state(f->nodes[i].cluster, &state);
+        if (holds(&state, value)) {
+            return state;
+        }
+        ASSERT(waited < FIXTURE_WAIT_MS && "the state never came");
+        usleep(5000);
+    }
+}
+
+bool
+fixture_is_damaged(const struct cluster_state *state, uint64_t unused)
+{
+    UNUSED(unused);
+    return state->damaged;
+}
+
+bool
+fixture_log_begins_behind(const struct cluster_state *state, uint64_t index)
+{
+    return state->first_index > index;
+}
+
+/* That they have the entry on disk, and have applied it. */
+bool
+fixture_all_have_told(const struct cluster_state *state, uint64_t index)
+{
+    for (unsigned i = 0; i < state->member_count; i++) {
+        const struct member_state *member = &state->members[i];
+        if (!member->connected || MIN(member->log_index, member->applied_index) < index) {
+            return false;
+        }
+    }
+    return state->member_count > 0;
 }
 
 /* The names of voters and learners as the leader has them: "n0 n1 (n2)". */
@@ -368,7 +411,8 @@ void
 fixture_wait_voters(struct fixture *f)
 {
     char text[64] = "";
-    for (int waited = 0; waited < 10000 && strcmp(text, "n0 n1 n2 ") != 0; waited += 5) {
+    for (int waited = 0; waited < FIXTURE_WAIT_MS && strcmp(text, "n0 n1 n2 ") != 0;
+         waited += 5) {
         usleep(5000);
         fixture_members(f, text, sizeof(text));
     }

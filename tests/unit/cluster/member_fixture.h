@@ -14,6 +14,9 @@
 #include "cluster/cluster.h"
 
 #define FIXTURE_NODES_MAX 3
+#define FIXTURE_WAIT_MS 30000 /* elections with slow disks take 5 s, more under a sanitizer */
+/* An election timeout that outlasts a disk or a machine that stands still. */
+#define FIXTURE_STEADY_MS 5000
 
 struct fixture_node {
     struct env env;
@@ -58,17 +61,26 @@ void fixture_save(struct fixture *fixture, unsigned node);
 void fixture_restore(struct fixture *fixture, unsigned node);
 /* The status that opening the stopped node ends with; it stays stopped. */
 enum status fixture_open(struct fixture *fixture, unsigned node, struct diag *diag);
-/* Index of the node that leads and has applied its TERM_START; waits up to 10 s. */
+/* Index of the node that leads and has applied its TERM_START; waits for that. */
 unsigned fixture_leader(struct fixture *fixture);
 /* Submits on the leader, again where it is refused, and waits until it is applied there; the
  * index of its entry is at most what it returns. */
 uint64_t fixture_write(struct fixture *fixture, const char *text);
-/* Waits up to 10 s until node has applied index. */
+/* Waits until node has applied index. */
 bool fixture_wait_applied(struct fixture *fixture, unsigned node, uint64_t index);
 bool fixture_holds(struct fixture *fixture, unsigned node, const char *text);
 /* What node has applied is in its checkpoint at the next start. */
 void fixture_remember(struct fixture_node *node);
 /* The names of voters and learners as the leader has them: "n0 n1 (n2) ". */
 void fixture_members(struct fixture *fixture, char *text, size_t size);
-/* Waits up to 10 s until all three vote. */
+/* Waits until `holds` is true of the state that the node has, which it returns. */
+struct cluster_state fixture_wait_state(struct fixture *fixture, unsigned node,
+                                        bool (*holds)(const struct cluster_state *state,
+                                                      uint64_t value),
+                                        uint64_t value);
+/* Conditions for it. */
+bool fixture_is_damaged(const struct cluster_state *state, uint64_t unused);
+bool fixture_log_begins_behind(const struct cluster_state *state, uint64_t index);
+bool fixture_all_have_told(const struct cluster_state *state, uint64_t index);
+/* Waits until all three vote. */
 void fixture_wait_voters(struct fixture *fixture);

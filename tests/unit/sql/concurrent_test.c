@@ -125,7 +125,7 @@ run_text(void *arg)
 }
 
 static void
-start_waiting(struct waiting *waiting, struct lab_session *session, const char *text)
+start_text(struct waiting *waiting, struct lab_session *session, const char *text)
 {
     struct diag diag = {0};
     waiting->session = session;
@@ -133,7 +133,15 @@ start_waiting(struct waiting *waiting, struct lab_session *session, const char *
     assert_int_equal(
         thread_start(&waiting->thread, THREAD_LANE, "waiting", run_text, waiting, &diag),
         STATUS_OK);
-    usleep(100000); /* until it stands in its queue; too short only makes the test weaker */
+}
+
+static void
+start_waiting(struct waiting *waiting, struct lab_session *session, const char *text)
+{
+    start_text(waiting, session, text);
+    while (!atomic_load(&session->waiter.sleeps)) {
+        usleep(1000);
+    }
 }
 
 /* Until the log has more than `count` entries: a commit is under way. */
@@ -196,8 +204,9 @@ statement__begins_between_the_publications__plans_anew(void **state)
         f->lab.env.faults = &faults;
         struct waiting waiting = {0};
         uint64_t entry_count = f->lab.entry_count;
-        start_waiting(&waiting, &f->a, "DROP TABLE t");
+        start_text(&waiting, &f->a, "DROP TABLE t");
         wait_for_entry(&f->lab, entry_count);
+        usleep(100000); /* into the pause; missing it only makes the test weaker */
         expect(&f->b, "SELECT * FROM t", "ERROR 42P01: relation \"t\" does not exist\n");
         thread_join(&waiting.thread);
         lab_stop_applier(&f->lab);
