@@ -185,7 +185,8 @@ refuse_replacing_base(struct taking *taking, struct diag *diag)
     }
     diag_fail(diag, STATUS_CONFLICT, SQLSTATE_DUPLICATE_OBJECT,
               "\"%s\" is a backup, which the new one may build on", taking->options->output);
-    diag_hint(diag, "Choose another --output; only a full backup replaces a file.");
+    diag_hint(diag, "Choose another --output; only a full backup replaces a completed one. If "
+                    "a killed run has written that file, its work was done.");
     return STATUS_CONFLICT;
 }
 
