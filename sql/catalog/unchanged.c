@@ -3,9 +3,13 @@
  * Such a transaction reads definitions with its one snapshot. What others changed since is kept
  * by the rows and indexes there are now, not by what the transaction knows: it would write
  * rows without a new column's NOT NULL or DEFAULT, or look for them in an index that is gone.
+ *
+ * Two committed states are compared: `then`, at the transaction's snapshot, and `now`. So only
+ * the changes of others count, whatever the transaction has changed or locked itself.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
 #include "sql/catalog/catalog_internal.h"
+#include "storage/txn/snapshot.h"
 
 static bool
 has_index(const struct table_def *table, struct object_id id)
@@ -63,16 +67,10 @@ knows_deferrable_keys(const struct table_def *seen, const struct table_def *now)
     return true;
 }
 
-/* `seen` may be ahead by what the transaction itself did, when it changed definitions. */
 static bool
-stands(const struct table_def *seen, const struct table_def *now, bool own_changes)
+rules_stand(const struct table_def *seen, const struct table_def *now)
 {
-    if (seen->column_count < now->column_count ||
-        (!own_changes &&
-         (seen->column_count != now->column_count || !same_indexes(seen, now)))) {
-        return false;
-    }
-    if (!knows_deferrable_keys(seen, now) ||
+    if (seen->column_count != now->column_count || !knows_deferrable_keys(seen, now) ||
         !knows_constraints(seen->constraints, seen->constraint_count, now->constraints,
                            now->constraint_count) ||
         !knows_constraints(seen->references, seen->reference_count, now->references,
@@ -104,29 +102,94 @@ partitions_stand(const struct table_def *seen, const struct table_def *now)
                      p->count == now->partitioning->count);
 }
 
-/* Has `seen`, at each level, the partitions that there are now? Without a new one, the search
- * for the rows of a foreign key would miss some. The transaction may have attached more. */
+struct states {
+    struct sql_context then, now;
+    bool has_own_changes; /* else `then` is the transaction's own context */
+};
+
+/* A context that sees what is committed up to `csn`, or up to now if that is 0. */
 static enum status
-same_partitions(struct sql_context *cx, struct sql_context *now_cx,
-                const struct table_def *seen, const struct table_def *now, bool *same_io)
+begin_state(struct sql_context *cx, struct csn csn, struct sql_context *state_out)
+{
+    struct txn_options options = {.isolation = ISOLATION_READ_COMMITTED,
+                                  .read_only = true,
+                                  .waiter = txn_waiter(cx->txn)};
+    *state_out = *cx;
+    TRY(txn_begin(cx->store, &options, &state_out->txn, cx->diag));
+    struct txn *txn = state_out->txn;
+    txn_keep_from(txn, csn);
+    txn_take_snapshot(txn);
+    if (csn.v != 0) {
+        txn_look_through(txn, (struct snapshot){csn, txn_snapshot(txn).command});
+    }
+    state_out->catalog = catalogs_private(cx->catalog->catalogs, NULL);
+    return STATUS_OK;
+}
+
+static void
+end_state(struct sql_context *state)
+{
+    catalog_unref(state->catalog);
+    txn_end_read_only(state->txn);
+}
+
+/* The table in question is locked, so what changed it is visible by now. */
+static enum status
+begin_states(struct sql_context *cx, struct states *states_out)
+{
+    *states_out = (struct states){.then = *cx, .has_own_changes = cx->catalog->has_changes};
+    TRY(begin_state(cx, (struct csn){0}, &states_out->now));
+    enum status status = states_out->has_own_changes
+                             ? begin_state(cx, txn_snapshot_csn(cx->txn), &states_out->then)
+                             : STATUS_OK;
+    if (status != STATUS_OK) {
+        end_state(&states_out->now);
+    }
+    return status;
+}
+
+static void
+end_states(struct states *states)
+{
+    if (states->has_own_changes) {
+        end_state(&states->then);
+    }
+    end_state(&states->now);
+}
+
+/* *table_out is NULL if the state has no such table. */
+static enum status
+find_table(struct sql_context *state, struct object_id id, const struct table_def **table_out)
+{
+    enum status status = catalog_table_by_id(state, id, table_out);
+    if (status != STATUS_NOT_FOUND) {
+        return status;
+    }
+    diag_clear(state->diag);
+    return STATUS_OK;
+}
+
+/* Has `seen`, at each level, the partitions that there are now? Without a new one, the search
+ * for the rows of a foreign key would miss some. */
+static enum status
+same_partitions(struct states *states, const struct table_def *seen,
+                const struct table_def *now, bool *same_io)
 {
     const struct partitioning *p = now->partitioning;
     if (p == NULL) {
         return STATUS_OK;
     }
-    bool is_own = cx->catalog->has_changes &&
-                  table_lock_held(cx->txn, seen->id, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE);
-    *same_io &= is_own || p->count == seen->partitioning->count;
-    TRY(thread_check_stack(cx->diag));
+    *same_io &= p->count == seen->partitioning->count;
+    TRY(thread_check_stack(states->now.diag));
     for (unsigned i = 0; *same_io && i < p->count; i++) {
         struct object_id id = p->partitions[i].table;
         const struct table_def *seen_below, *now_below;
         if (partition_no(seen->partitioning, id) == PARTITION_NONE) {
             *same_io = false;
         } else if (p->partitions[i].is_partitioned) {
-            TRY(catalog_table_by_id(cx, id, &seen_below));
-            TRY(catalog_table_by_id(now_cx, id, &now_below));
-            TRY(same_partitions(cx, now_cx, seen_below, now_below, same_io));
+            TRY(catalog_table_by_id(&states->then, id, &seen_below));
+            TRY(catalog_table_by_id(&states->now, id, &now_below));
+            TRY(same_partitions(states, seen_below, now_below, same_io));
         }
     }
     return STATUS_OK;
@@ -134,19 +197,21 @@ same_partitions(struct sql_context *cx, struct sql_context *now_cx,
 
 /* The same of the domains of a table's columns, which are read as tables of one column. */
 static enum status
-domains_stand(struct sql_context *cx, struct sql_context *now_cx, const struct table_def *table,
-              bool *stand_io)
+domains_stand(struct states *states, const struct table_def *table, bool *stand_io)
 {
     for (unsigned i = 0; *stand_io && i < table->column_count; i++) {
         for (const struct type *type = type_named(table->columns[i].type);
              *stand_io && type->base != NULL; type = type_named(type->base)) {
             const struct table_def *seen, *now;
-            if (table_lock_held(cx->txn, (struct object_id){type->oid}, TABLE_LOCK_EXCLUSIVE)) {
-                continue; /* this transaction has changed it, and nobody else since */
+            const struct type *committed = type;
+            if (states->has_own_changes && type->oid >= CATALOG_OBJECT_ID_END) {
+                TRY(catalog_type_by_oid(&states->then, type->oid, &committed));
             }
-            TRY(catalog_domain(cx, type, &seen));
-            TRY(catalog_domain(now_cx, type, &now));
-            *stand_io = stands(seen, now, false);
+            if (committed != NULL) { /* else the transaction has created it */
+                TRY(catalog_domain(&states->then, type, &seen));
+                TRY(catalog_domain(&states->now, type, &now));
+                *stand_io = rules_stand(seen, now);
+            }
         }
     }
     return STATUS_OK;
@@ -162,35 +227,28 @@ same_properties(const struct table_def *a, const struct table_def *b)
 }
 
 static enum status
-compare_with(struct sql_context *cx, struct sql_context *now_cx, const struct table_def *table,
-             bool rules_only)
+compare_states(struct states *states, const struct table_def *table, bool rules_only)
 {
-    bool own_changes = cx->catalog->has_changes;
-    const struct table_def *now = NULL;
-    enum status status = catalog_table_by_id(now_cx, table->id, &now);
-    if (status == STATUS_NOT_FOUND) {
-        diag_clear(now_cx->diag);
-        return own_changes ? STATUS_OK /* its own table */
-                           : diag_fail(now_cx->diag, status, SQLSTATE_UNDEFINED_TABLE,
-                                       "relation \"%s\" does not exist", table->name);
+    struct diag *diag = states->now.diag;
+    const struct table_def *seen = table, *now;
+    bool all_stand = true;
+    TRY(states->has_own_changes ? find_table(&states->then, table->id, &seen) : STATUS_OK);
+    if (seen != NULL) { /* else the transaction has created it */
+        TRY(find_table(&states->now, table->id, &now));
+        if (now == NULL) {
+            return diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_TABLE,
+                             "relation \"%s\" does not exist", table->name);
+        }
+        all_stand = rules_stand(seen, now) && same_properties(seen, now) &&
+                    partitions_stand(seen, now) && (rules_only || same_indexes(seen, now));
+        TRY(rules_only ? STATUS_OK : same_partitions(states, seen, now, &all_stand));
     }
-    TRY(status);
-    bool all_stand =
-        stands(table, now, own_changes || rules_only) &&
-        (same_properties(table, now) ||
-         (own_changes && table_lock_held(cx->txn, table->id, TABLE_LOCK_ACCESS_EXCLUSIVE))) &&
-        (partitions_stand(table, now) ||
-         (own_changes &&
-          table_lock_held(cx->txn, table->id, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE)));
-    TRY(rules_only ? STATUS_OK : same_partitions(cx, now_cx, table, now, &all_stand));
-    TRY(domains_stand(cx, now_cx, now, &all_stand));
-    if (!all_stand) {
-        status = diag_fail(now_cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
-                           "could not serialize access due to a concurrent change of the "
-                           "definition of \"%s\"",
-                           table->name);
-    }
-    return status;
+    TRY(domains_stand(states, table, &all_stand));
+    return all_stand ? STATUS_OK
+                     : diag_fail(diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
+                                 "could not serialize access due to a concurrent change of the "
+                                 "definition of \"%s\"",
+                                 table->name);
 }
 
 static bool
@@ -199,66 +257,46 @@ snapshot_has_newest(const struct sql_context *cx)
     return store_catalog_csn(cx->store) <= txn_snapshot_csn(cx->txn).v;
 }
 
-/* A context that sees what is committed now, until end_present(). The table in question is
- * locked, so what changed it is visible by now. */
-static enum status
-begin_present(struct sql_context *cx, struct sql_context *now_out)
-{
-    struct txn_options options = {.isolation = ISOLATION_READ_COMMITTED,
-                                  .read_only = true,
-                                  .waiter = txn_waiter(cx->txn)};
-    *now_out = *cx;
-    TRY(txn_begin(cx->store, &options, &now_out->txn, cx->diag));
-    txn_take_snapshot(now_out->txn);
-    now_out->catalog = catalogs_private(cx->catalog->catalogs, NULL);
-    return STATUS_OK;
-}
-
-static void
-end_present(struct sql_context *now)
-{
-    catalog_unref(now->catalog);
-    txn_end_read_only(now->txn);
-}
-
 static enum status
 check_unchanged(struct sql_context *cx, const struct table_def *table, bool rules_only)
 {
-    struct sql_context now;
+    struct states states;
     if (snapshot_has_newest(cx)) {
         return STATUS_OK;
     }
-    TRY(begin_present(cx, &now));
-    enum status status = compare_with(cx, &now, table, rules_only);
-    end_present(&now);
+    TRY(begin_states(cx, &states));
+    enum status status = compare_states(&states, table, rules_only);
+    end_states(&states);
     return status;
 }
 
-/* A key that this transaction has added is not committed yet; its table is then locked so. A
- * derived key is added without such a lock, and stands while its declared key does. */
+/* A derived key stands while its declared key does. */
+static enum status
+has_key(struct sql_context *state, const struct constraint_def *key, bool *has_out)
+{
+    const struct constraint_def declared = {.id = constraint_declared_id(key)};
+    const struct table_def *table;
+    TRY(find_table(state, key->table, &table));
+    *has_out = table != NULL &&
+               knows_constraints(table->constraints, table->constraint_count, &declared, 1);
+    return STATUS_OK;
+}
+
 enum status
 catalog_key_stands(struct sql_context *cx, const struct constraint_def *key, bool *stands_out)
 {
-    struct sql_context now;
-    const struct table_def *table = NULL;
-    *stands_out = snapshot_has_newest(cx) ||
-                  (cx->catalog->has_changes &&
-                   (table_lock_held(cx->txn, key->table, TABLE_LOCK_ACCESS_EXCLUSIVE) ||
-                    table_lock_held(cx->txn, key->table, TABLE_LOCK_SHARE_ROW_EXCLUSIVE)));
-    if (*stands_out) {
+    struct states states;
+    bool was_committed = true; /* else the transaction has added it */
+    *stands_out = true;
+    if (snapshot_has_newest(cx)) {
         return STATUS_OK;
     }
-    TRY(begin_present(cx, &now));
-    enum status status = catalog_table_by_id(&now, key->table, &table);
-    if (status == STATUS_OK) {
-        const struct constraint_def declared = {.id = constraint_declared_id(key)};
-        *stands_out =
-            knows_constraints(table->constraints, table->constraint_count, &declared, 1);
-    } else if (status == STATUS_NOT_FOUND) { /* dropped: an own table would be locked */
-        diag_clear(cx->diag);
-        status = STATUS_OK;
+    TRY(begin_states(cx, &states));
+    enum status status = has_key(&states.then, key, &was_committed);
+    if (status == STATUS_OK && was_committed) {
+        status = has_key(&states.now, key, stands_out);
     }
-    end_present(&now);
+    end_states(&states);
     return status;
 }
 

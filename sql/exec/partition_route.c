@@ -149,21 +149,38 @@ hold(const struct route *route, bool is_ancestor)
     return table_check_current(cx->txn, route->table->id, cx->diag);
 }
 
-/* Makes the route to a table ready for this run. */
+static enum status
+renew_route(struct partition_router *router, struct object_id id, bool is_ancestor,
+            struct route **route_io)
+{
+    TRY(*route_io != NULL ? STATUS_OK : open_route(router, id, route_io));
+    struct route *route = *route_io;
+    TRY(route == router->root ? STATUS_OK : hold(route, is_ancestor));
+    if (route->ex != NULL) {
+        execution__renew(route->ex, router->ex->cx);
+    }
+    route->run_no = router->ex->run_no;
+    return STATUS_OK;
+}
+
+/* Makes the route to a table ready for this run. Its definition is read and compared through
+ * the transaction's own snapshot, also while the action of a foreign key looks at newer rows. */
 static enum status
 enter(struct partition_router *router, struct object_id id, bool is_ancestor,
       struct route **route_io)
 {
-    TRY(*route_io != NULL ? STATUS_OK : open_route(router, id, route_io));
-    struct route *route = *route_io;
-    if (route->run_no != router->ex->run_no) {
-        TRY(route == router->root ? STATUS_OK : hold(route, is_ancestor));
-        if (route->ex != NULL) {
-            execution__renew(route->ex, router->ex->cx);
-        }
-        route->run_no = router->ex->run_no;
+    if (*route_io != NULL && (*route_io)->run_no == router->ex->run_no) {
+        return STATUS_OK;
     }
-    return STATUS_OK;
+    struct txn *txn = router->ex->cx->txn;
+    const struct snapshot snapshot = txn_snapshot(txn);
+    bool looks_at_newest = txn_looks_at_newest(txn);
+    txn_look_again(txn);
+    enum status status = renew_route(router, id, is_ancestor, route_io);
+    if (looks_at_newest) {
+        txn_look_at_newest_again(txn, snapshot);
+    }
+    return status;
 }
 
 static enum status

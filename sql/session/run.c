@@ -373,6 +373,7 @@ open_nested(struct sql_session *session, struct run *run, bool newest,
     refresh_context(session, run, result);
     if (newest && session->repeatable_read) {
         TRY(prepared__compile(session, run->prepared, run->compiled, &result->diag));
+        TRY(session__check_changed_tables(session, &run->cx, run->compiled->unit->query));
         txn_look_at_newest(session->txn);
     }
     return open_execution(session, run, result);

@@ -44,6 +44,11 @@ index_pin_usable(struct txn *txn, struct object_id index, struct generation **in
                  struct diag *diag)
 {
     struct generation *found = objects_index_read(txn, index);
+    if (found == NULL && txn_looks_at_newest(txn)) { /* the plan is of the own snapshot */
+        (void)diag_fail(diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
+                        "could not serialize access due to a concurrent drop of an index");
+        return STATUS_CONFLICT;
+    }
     if (found == NULL || generation_index_state(found) != INDEX_COMPLETE) {
         (void)diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
                         "index %u does not exist for this snapshot", index.v);

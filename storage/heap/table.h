@@ -278,7 +278,7 @@ MUST_CHECK enum status table_check_key(struct txn *txn, const struct index_defin
                                        struct change_result *result_out, struct diag *diag);
 
 /* 40001 if a REPEATABLE READ snapshot shows rows that TRUNCATE or a rewrite has replaced since,
- * or an index that has been rebuilt since.
+ * or an index that has been rebuilt or dropped since.
  * Such a snapshot does not show the rows that its transaction inserts, either. */
 MUST_CHECK enum status table_check_current(struct txn *txn, struct object_id table,
                                            struct diag *diag);

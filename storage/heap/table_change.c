@@ -672,21 +672,22 @@ lock_first(struct change *change, struct change_result *result, bool *done_out,
     return STATUS_OK;
 }
 
-/* The snapshot would read the old generation, which does not get this transaction's entries. */
+/* The snapshot would read an index that does not get this transaction's entries, because it was
+ * rebuilt or dropped. */
 static bool
-index_was_rebuilt(struct txn *txn, struct object_id table)
+index_was_replaced(struct txn *txn, struct object_id table)
 {
     if (store_catalog_csn(txn->store) <= txn->snapshot.csn.v) {
         return false;
     }
     for (unsigned i = 0;; i++) {
-        const struct table_view *view = objects_table_write(txn, table); /* anew: see below */
+        const struct table_view *view = objects_table_read(txn, table); /* anew: see below */
         if (view == NULL || i >= view->index_count) {
             return false;
         }
-        const struct generation *newest = view->indexes[i];
-        const struct generation *seen = objects_index_read(txn, newest->id); /* voids `view` */
-        if (seen != NULL && seen != newest) {
+        const struct generation *seen = view->indexes[i];
+        view = objects_table_write(txn, seen->id); /* voids the view before */
+        if (view == NULL || view->table != seen) {
             return true;
         }
     }
@@ -706,7 +707,7 @@ enum status
 table_check_current(struct txn *txn, struct object_id table, struct diag *diag)
 {
     return txn->isolation != ISOLATION_READ_COMMITTED &&
-                   (rows_were_replaced(txn, table) || index_was_rebuilt(txn, table))
+                   (rows_were_replaced(txn, table) || index_was_replaced(txn, table))
                ? serialization_failure(diag, "update")
                : STATUS_OK;
 }

@@ -169,6 +169,70 @@ foreign_key__partition_newer_than_the_snapshot__40001(void **state)
                  NULL);
 }
 
+#define OWN_CHANGE "CREATE TABLE own (a dm);"
+#define LOCKED OWN_CHANGE "LOCK p IN SHARE UPDATE EXCLUSIVE MODE;"
+#define REBOUND                                                                                \
+    "ALTER TABLE p DETACH PARTITION p2; ALTER TABLE p ATTACH PARTITION p2 FOR VALUES IN (3)"
+
+/* Each write would misplace a row, break a constraint, or miss an index that the snapshot
+ * reads. Neither own changes and locks nor the action of a foreign key may hide that. */
+static void
+write__definition_changed_since_the_snapshot__40001(void **state)
+{
+    static const struct {
+        const char *change, *write;
+    } cases[] = {
+        {REBOUND, LOCKED "INSERT INTO p VALUES (2)"},
+        {REBOUND, LOCKED "INSERT INTO p2 VALUES (2)"},
+        {REBOUND, "UPDATE r SET a = 2"},
+        {"CREATE TABLE p3 PARTITION OF p FOR VALUES IN (3)",
+         "ANALYZE p; INSERT INTO rest VALUES (3)"},
+        {"ALTER TABLE c ENABLE TRIGGER ALL", OWN_CHANGE "LOCK c; INSERT INTO c VALUES (9)"},
+        {"ALTER DOMAIN dm ADD CHECK (value > 0)", OWN_CHANGE "INSERT INTO own VALUES (0)"},
+        {"ALTER TABLE p2 ADD CHECK (a <> 2)", "UPDATE r SET a = 2"},
+        {"CREATE UNIQUE INDEX ON p1 (a); CREATE TABLE z (a int REFERENCES p1 (a))",
+         "DELETE FROM r"},
+        {"DROP INDEX of_p1", "INSERT INTO p VALUES (1)"},
+        {"DROP INDEX of_p1", "SET LOCAL enable_seqscan = off; DELETE FROM r"},
+        {"DROP INDEX of_c", OWN_CHANGE "INSERT INTO c VALUES (1)"},
+    };
+    struct fixture *f = *state;
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        expect_state(&f->a,
+                     "CREATE DOMAIN dm AS int;"
+                     "CREATE TABLE r (a int PRIMARY KEY); INSERT INTO r VALUES (1);"
+                     "CREATE TABLE c (a int REFERENCES r); CREATE INDEX of_c ON c (a);"
+                     "ALTER TABLE c DISABLE TRIGGER ALL;"
+                     "CREATE TABLE p (a int REFERENCES r ON UPDATE CASCADE ON DELETE CASCADE) "
+                     "PARTITION BY LIST (a); CREATE TABLE rest PARTITION OF p DEFAULT;"
+                     "CREATE TABLE p1 PARTITION OF p FOR VALUES IN (1);"
+                     "CREATE TABLE p2 PARTITION OF p FOR VALUES IN (2);"
+                     "CREATE INDEX of_p1 ON p1 (a); INSERT INTO p VALUES (1)",
+                     NULL);
+        expect_state(&f->b, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", NULL);
+        expect_state(&f->a, cases[i].change, NULL);
+        expect_state(&f->b, cases[i].write, "40001");
+        expect_state(&f->b, "ROLLBACK", NULL);
+        expect_state(&f->a, "DROP TABLE IF EXISTS z, p, c, r; DROP DOMAIN dm", NULL);
+    }
+}
+
+static void
+write__own_definitions_beside_newer_ones__goes_on(void **state)
+{
+    struct fixture *f = *state;
+    expect_state(&f->b, "CREATE DOMAIN dm AS int; CREATE TEMP TABLE old (a dm PRIMARY KEY)",
+                 NULL);
+    expect_state(&f->b, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", NULL);
+    expect_state(&f->a, "CREATE TABLE other ()", NULL);
+    expect_state(&f->b,
+                 "CREATE DOMAIN own AS dm CHECK (value > 0); ALTER TABLE old ADD b own;"
+                 "CREATE TEMP TABLE new (a own REFERENCES old);"
+                 "INSERT INTO old VALUES (1, 1); INSERT INTO new VALUES (1)",
+                 NULL);
+    expect_state(&f->b, "DELETE FROM old", "23503");
+}
+
 #define REFERENCED                                                                             \
     "CREATE TABLE p (a int PRIMARY KEY) PARTITION BY LIST (a);"                                \
     "CREATE TABLE p1 PARTITION OF p DEFAULT PARTITION BY LIST (a);"                            \
@@ -267,6 +331,8 @@ main(void)
         CASE(maintenance__of_the_parent__reaches_partitions),
         CASE(create_index__partition_newer_than_the_snapshot__40001),
         CASE(foreign_key__partition_newer_than_the_snapshot__40001),
+        CASE(write__definition_changed_since_the_snapshot__40001),
+        CASE(write__own_definitions_beside_newer_ones__goes_on),
         CASE(foreign_key__referenced_partition_detached_since_the_snapshot__40001),
         CASE(foreign_key__own_partition_beside_newer_definitions__is_enforced),
         CASE(foreign_key__deferred_check_of_a_deleted_key__keeps_partitions_in_place),
