@@ -69,6 +69,10 @@ check_partition(struct sql_context *cx, const struct table_def *table,
                          drops ? "drop" : "alter", command->name, table->name);
     }
     TRY(catalog_table_by_id(cx, table->parent, &parent));
+    if (command->kind == AST_ALTER_DROP_NOT_NULL &&
+        txn_isolation(cx->txn) == ISOLATION_REPEATABLE_READ) { /* the parent may have it now */
+        TRY(catalog_check_rules_unchanged(cx, parent));
+    }
     const char *fault = command->name == NULL ? NULL : column_fault(cx->arena, parent, command);
     return fault == NULL ? STATUS_OK : refuse(cx, SQLSTATE_INVALID_TABLE_DEFINITION, fault);
 }

@@ -194,6 +194,8 @@ write__definition_changed_since_the_snapshot__40001(void **state)
          "DELETE FROM r"},
         {"DROP INDEX of_p1", "INSERT INTO p VALUES (1)"},
         {"DROP INDEX of_p1", "SET LOCAL enable_seqscan = off; DELETE FROM r"},
+        {"ALTER TABLE p ALTER a SET NOT NULL", "ALTER TABLE p1 ALTER a DROP NOT NULL"},
+        {"ALTER INDEX of_p ATTACH PARTITION of_p1", "ALTER TABLE p DETACH PARTITION p1"},
         {"DROP INDEX of_c", OWN_CHANGE "INSERT INTO c VALUES (1)"},
     };
     struct fixture *f = *state;
@@ -205,8 +207,9 @@ write__definition_changed_since_the_snapshot__40001(void **state)
                      "ALTER TABLE c DISABLE TRIGGER ALL;"
                      "CREATE TABLE p (a int REFERENCES r ON UPDATE CASCADE ON DELETE CASCADE) "
                      "PARTITION BY LIST (a); CREATE TABLE rest PARTITION OF p DEFAULT;"
-                     "CREATE TABLE p1 PARTITION OF p FOR VALUES IN (1);"
+                     "CREATE TABLE p1 PARTITION OF p (a NOT NULL) FOR VALUES IN (1);"
                      "CREATE TABLE p2 PARTITION OF p FOR VALUES IN (2);"
+                     "CREATE INDEX of_p ON ONLY p (a);"
                      "CREATE INDEX of_p1 ON p1 (a); INSERT INTO p VALUES (1)",
                      NULL);
         expect_state(&f->b, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", NULL);
