@@ -83,7 +83,7 @@ rules_stand(const struct table_def *seen, const struct table_def *now)
         const struct column_def *a = &seen->columns[i], *b = &now->columns[i];
         if ((b->not_null && !a->not_null) || a->dropped != b->dropped || a->type != b->type ||
             a->typmod != b->typmod || a->collation != b->collation ||
-            !same_text(a->default_sql, b->default_sql)) {
+            !same_text(a->name, b->name) || !same_text(a->default_sql, b->default_sql)) {
             return false;
         }
     }

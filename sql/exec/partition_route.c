@@ -164,7 +164,7 @@ renew_route(struct partition_router *router, struct object_id id, bool is_ancest
 }
 
 /* Makes the route to a table ready for this run. Its definition is read and compared through
- * the transaction's own snapshot, also while the action of a foreign key looks at newer rows. */
+ * the transaction's own snapshot, also while the action of a foreign key sees newer rows. */
 static enum status
 enter(struct partition_router *router, struct object_id id, bool is_ancestor,
       struct route **route_io)

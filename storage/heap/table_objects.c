@@ -106,6 +106,7 @@ object_set_tablespace(struct txn *txn, struct object_id object, uint32_t tablesp
     }
     struct buf bytes = BUF_EMPTY;
     struct index_definition definition = *view->table->index_def;
+    TRY(table_check_current(txn, definition.table, diag)); /* as index_create() */
     definition.tablespace = tablespace;
     index_definition_encode(&bytes, &definition);
     enum status status = alter(txn, object, buf_slice(&bytes), diag);
@@ -200,6 +201,7 @@ enum status
 index_create(struct txn *txn, const struct index_definition *definition,
              struct change_result *result_out, struct diag *diag)
 {
+    TRY(table_check_current(txn, definition->table, diag)); /* the snapshot will read it */
     return create_index(txn, definition, false, result_out, diag);
 }
 
@@ -215,7 +217,6 @@ enum status
 index_rebuild(struct txn *txn, struct object_id table, struct object_id index,
               struct diag *diag)
 {
-    TRY(table_check_current(txn, table, diag));
     const struct table_view *view = objects_table_write(txn, table);
     for (unsigned i = 0; view != NULL && i < view->index_count; i++) {
         struct change_result result;
