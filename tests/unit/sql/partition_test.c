@@ -198,6 +198,7 @@ write__definition_changed_since_the_snapshot__40001(void **state)
         {"ALTER INDEX of_p ATTACH PARTITION of_p1", "ALTER TABLE p DETACH PARTITION p1"},
         {"ALTER TABLE p RENAME a TO b", "CREATE TABLE p3 PARTITION OF p FOR VALUES IN (3)"},
         {"TRUNCATE p", "CREATE INDEX ON p1 (a DESC)"},
+        {"ALTER TABLE p1 ALTER a DROP NOT NULL", "ALTER TABLE p1 ADD PRIMARY KEY (a)"},
         {"DROP INDEX of_c", OWN_CHANGE "INSERT INTO c VALUES (1)"},
     };
     struct fixture *f = *state;
