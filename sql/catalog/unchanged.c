@@ -90,15 +90,36 @@ rules_stand(const struct table_def *seen, const struct table_def *now)
     return true;
 }
 
-/* Does each row still belong where `seen` puts it? A new partition takes rows only from the
- * default one. */
+/* Of a range or a list. */
+static bool
+same_bound(const struct partitioning *p, const struct partition_bound *a,
+           const struct partition_bound *b)
+{
+    bool same = a->is_default == b->is_default && a->count == b->count;
+    for (unsigned i = 0; same && i < a->count; i++) {
+        const struct bound_value *x = &a->values[i], *y = &b->values[i];
+        same = x->infinity == y->infinity &&
+               (x->infinity != 0 || (x->value.is_null || y->value.is_null
+                                         ? x->value.is_null == y->value.is_null
+                                         : value_compare(p->keys[i % p->key_count].type,
+                                                         &x->value, &y->value) == 0));
+    }
+    return same;
+}
+
+/* Does each row still belong where `seen` puts it? A partition that is new, or was attached
+ * again with another bound, takes rows from the default one. */
 static bool
 partitions_stand(const struct table_def *seen, const struct table_def *now)
 {
     const struct partitioning *p = seen->partitioning;
     bool stand = seen->parent.v == now->parent.v && same_text(seen->bound, now->bound);
     for (unsigned i = 0; stand && p != NULL && i < p->count; i++) {
-        stand = partition_no(now->partitioning, p->partitions[i].table) != PARTITION_NONE;
+        const struct partitioning *q = now->partitioning;
+        int no = partition_no(q, p->partitions[i].table);
+        stand = no != PARTITION_NONE &&
+                (p->default_no == PARTITION_NONE ||
+                 same_bound(q, &p->partitions[i].bound, &q->partitions[no].bound));
     }
     return stand && (p == NULL || p->default_no == PARTITION_NONE ||
                      p->count == now->partitioning->count);

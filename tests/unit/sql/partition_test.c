@@ -184,6 +184,8 @@ write__definition_changed_since_the_snapshot__40001(void **state)
     } cases[] = {
         {REBOUND, LOCKED "INSERT INTO p VALUES (2)"},
         {REBOUND, LOCKED "INSERT INTO p2 VALUES (2)"},
+        {REBOUND, "INSERT INTO p VALUES (3)"},
+        {REBOUND, "INSERT INTO rest VALUES (3)"},
         {REBOUND, "UPDATE r SET a = 2"},
         {"CREATE TABLE p3 PARTITION OF p FOR VALUES IN (3)",
          "ANALYZE p; INSERT INTO rest VALUES (3)"},
