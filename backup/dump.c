@@ -18,7 +18,7 @@
 struct command_line {
     struct arena *arena;
     struct buf words;     /* of char *; the first is the program */
-    const char *left_out; /* a line of its output; NULL: none */
+    const char *left_out; /* a statement of its output, as a line; NULL: none */
     /* Called when the output begins, and before any of it is written. NULL: none. */
     enum status (*check)(void *arg, struct diag *diag);
     void *check_arg;
@@ -73,14 +73,33 @@ start_program(char **words, FILE **text_out)
     return pid;
 }
 
+/* The quote that is open behind a line of SQL, if `quote` was before it; 0: none. */
+static char
+quote_behind(const char *line, char quote)
+{
+    for (const char *at = line; *at != '\0' && (quote != 0 || strncmp(at, "--", 2) != 0);
+         at++) {
+        if (*at == quote) {
+            quote = 0;
+        } else if (quote == 0 && (*at == '\'' || *at == '"')) {
+            quote = *at;
+        }
+    }
+    return quote;
+}
+
 static enum status
 copy_lines(FILE *from, const char *left_out, FILE *to, struct diag *diag)
 {
     char *line = NULL;
     size_t capacity = 0;
+    char quote = 0;
     while (!ferror(to) && getline(&line, &capacity, from) > 0) {
-        if (left_out == NULL || strcmp(line, left_out) != 0) {
+        if (left_out == NULL || quote != 0 || strcmp(line, left_out) != 0) {
             fputs(line, to);
+        }
+        if (left_out != NULL) {
+            quote = quote_behind(line, quote);
         }
     }
     enum status status = STATUS_OK;

@@ -96,6 +96,11 @@ refused --force rusty-db-restore --input "$B/d" --data-dir "$WORK/second" --dry-
 ok rusty-db-restore --input "$B/d" --data-dir "$WORK/second" --incremental --threads 3 --verify
 refused --force rusty-db-restore --input "$B/d" --data-dir "$DATA" --incremental --dry-run
 
+say "a role's comment is no statement"
+must "$P" "CREATE ROLE \"o'dd\"; COMMENT ON ROLE \"o'dd\" IS E'-- \"a\nCREATE ROLE postgres;\n'"
+equal "the lines around CREATE ROLE postgres" "COMMENT ON ROLE \"o'dd\" IS '-- \"a|CREATE ROLE postgres;|';" \
+    "$(rusty-db-export --schema-only | grep -xC 1 'CREATE ROLE postgres;' | paste -sd '|')"
+
 say "refusals"
 must "$P" "CREATE ROLE reader LOGIN"
 refused superuser rusty-db-backup --type full --output "$B/x" --user reader
