@@ -59,6 +59,7 @@ print_info(struct tool *tool, const char *path, struct diag *diag)
         json_object_set_new(
             info, is_log ? "first_log_position" : "page_size",
             json_integer(is_log ? (json_int_t)head->first_position : head->page_size));
+        json_object_set_new(info, "timeline", json_integer((json_int_t)head->lineage.timeline));
         verb_print_json(info);
         json_decref(info);
     }
@@ -102,8 +103,8 @@ print_list(struct tool *tool, const char *path, struct diag *diag)
                              ? listing_read(tool, path, "", &listing, diag)
                              : list_chain(tool, path, &listing, diag);
     if (status == STATUS_OK) {
-        printf("%-16s  %-12s  %-16s  %-24s  %12s  %14s  %s\n", "backup_id", "type", "base",
-               "created_at", "log_position", "size_bytes", "file");
+        printf("%-16s  %-12s  %-16s  %-24s  %12s  %14s  %8s  %s\n", "backup_id", "type", "base",
+               "created_at", "log_position", "size_bytes", "timeline", "file");
     }
     if (listing.count > 1) {
         qsort(listing.files, listing.count, sizeof(*listing.files), by_age);
@@ -111,10 +112,11 @@ print_list(struct tool *tool, const char *path, struct diag *diag)
     for (size_t i = 0; status == STATUS_OK && i < listing.count; i++) {
         const struct backup_head *head = &listing.files[i].head;
         struct hex_text base = backup_id_text(head->base_id);
-        printf("%s  %-12s  %-16s  %-24s  %12" PRIu64 "  %14" PRIu64 "  %s\n",
+        printf("%s  %-12s  %-16s  %-24s  %12" PRIu64 "  %14" PRIu64 "  %8" PRIu64 "  %s\n",
                backup_id_text(head->id).text, backup_type_name(head->type),
                head->base_id != 0 ? base.text : "-", wall_time_text(head->created_us).text,
-               head->position, listing.files[i].size_bytes, listing.files[i].path);
+               head->position, listing.files[i].size_bytes, head->lineage.timeline,
+               listing.files[i].path);
     }
     free(listing.files);
     return status;

@@ -391,8 +391,8 @@ is_contradicted(struct log_archive *archive, const struct listed_file *file)
     return false;
 }
 
-enum status
-log_archive_check_single(struct log_archive *archive, struct diag *diag)
+static enum status
+check_single(struct log_archive *archive, struct diag *diag)
 {
     for (size_t i = 0; i < archive->listing.count; i++) {
         const struct listed_file *file = &archive->listing.files[i];
@@ -410,4 +410,59 @@ log_archive_check_single(struct log_archive *archive, struct diag *diag)
         }
     }
     return STATUS_OK;
+}
+
+/* ---- a branch that a forced recovery gave up ---- */
+
+/* Does a file that begins on the log that was given, or just behind it, show another log? */
+static bool
+replaces_end(struct log_archive *archive, const struct listed_file *file)
+{
+    return file->head.position < archive->index ? file->head.term > archive->term
+                                                : differs_at(archive, file, archive->index);
+}
+
+/* A file of a newer timeline by which the log that was given may have been given up; NULL:
+ * there is none. No file says where a timeline forks. But if its first file follows a term of
+ * the older files, then the fork is in that file or later, and no missing file can hide it. */
+static const struct listed_file *
+find_objection(struct log_archive *archive)
+{
+    uint64_t timeline = archive->timeline, term = archive->term; /* the newest so far */
+    for (size_t i = 0; i < archive->listing.count; i++) {
+        const struct listed_file *file = &archive->listing.files[i];
+        const struct backup_head *head = &file->head;
+        bool follows = head->previous_term >= archive->term && head->previous_term <= term;
+        if (head->first_position <= archive->index + 1
+                ? head->lineage.timeline > archive->timeline && replaces_end(archive, file)
+                : head->lineage.timeline > timeline && !follows) {
+            return file;
+        }
+        timeline = MAX(timeline, head->lineage.timeline);
+        term = MAX(term, head->term);
+    }
+    return NULL;
+}
+
+enum status
+log_archive_check_branch(struct log_archive *archive, struct diag *diag)
+{
+    TRY(check_single(archive, diag));
+    const struct listed_file *file = find_objection(archive);
+    if (file == NULL) {
+        return STATUS_OK;
+    }
+    bool is_gap = file->head.first_position > archive->index + 1;
+    diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+              "position %" PRIu64 " %s on a branch that a forced recovery gave up",
+              archive->index, is_gap ? "may lie" : "lies");
+    diag_detail(diag, "\"%s\" is of timeline %" PRIu64 ", and %s.", file->path,
+                file->head.lineage.timeline,
+                is_gap ? "the file before it is missing" : "does not continue that log");
+    diag_hint(diag,
+              "Bring missing files back, or use a backup from before the fork or of the new "
+              "timeline. To restore the old one, move the files of timeline %" PRIu64
+              " and later out of the folder: `rusty-db-backup --list FOLDER` shows them.",
+              file->head.lineage.timeline);
+    return STATUS_CONFLICT;
 }

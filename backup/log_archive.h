@@ -25,8 +25,9 @@ void log_archive_close(struct log_archive *archive); /* takes archive; NULL is f
 MUST_CHECK enum status log_archive_next(struct log_archive *archive,
                                         struct archived_entry *entry_out, struct diag *diag);
 /* Fails if another log of the same timeline also continues the backup, and differs from the
- * entries that were given. Only the operator knows which of the two is wanted. */
-MUST_CHECK enum status log_archive_check_single(struct log_archive *archive, struct diag *diag);
+ * entries that were given; or if a newer timeline may have given them up. Only the operator
+ * knows which log is wanted. */
+MUST_CHECK enum status log_archive_check_branch(struct log_archive *archive, struct diag *diag);
 /* store_options.read_entry: an earlier entry, which holds a part of a large transaction. */
 MUST_CHECK enum status log_archive_read_part(void *archive, uint64_t index,
                                              struct buf *bytes_out, struct diag *diag);

@@ -183,7 +183,7 @@ replay(struct store *store, struct log_archive *archive, struct replay_target ta
     struct checkpoint_result checkpoint;
     struct diag own = {0};
     enum status status = apply_entries(store, archive, target, end_io, diag);
-    if (log_archive_check_single(archive, &own) != STATUS_OK) { /* it explains a gap, too */
+    if (log_archive_check_branch(archive, &own) != STATUS_OK) { /* it explains a gap, too */
         *diag = own;
         return own.status;
     }

@@ -75,7 +75,7 @@ write_file(struct tool *tool, const char *dir, const struct file_case *file)
 }
 
 /* The terms behind a backup at position 2 of term 1; then "." for the end, "!" for a gap, or
- * "?" for two logs. */
+ * "?" for a doubt about the branch. A "|" before that sign is the target. */
 static void
 expect_log(struct tool *tool, const char *dir, const char *wanted)
 {
@@ -86,13 +86,16 @@ expect_log(struct tool *tool, const char *dir, const char *wanted)
     char got[32] = "";
     size_t count = 0;
     enum status status = log_archive_open(tool, dir, &backup, &masters, &archive, NULL);
-    while (status == STATUS_OK &&
+    while (status == STATUS_OK && count != strcspn(wanted, "|") &&
            (status = log_archive_next(archive, &entry, NULL)) == STATUS_OK) {
         assert_int_equal(entry.index, 3 + count);
         got[count++] = (char)entry.bytes.data[0];
     }
-    got[count] = status == STATUS_AGAIN ? '.' : '!';
-    if (log_archive_check_single(archive, NULL) != STATUS_OK) {
+    if (status == STATUS_OK) {
+        got[count++] = '|';
+    }
+    got[count] = status == STATUS_OK || status == STATUS_AGAIN ? '.' : '!';
+    if (log_archive_check_branch(archive, NULL) != STATUS_OK) {
         got[count] = '?';
     }
     assert_string_equal(got, wanted);
@@ -116,7 +119,14 @@ next__overlaps_gaps_and_forks__follows_the_newest_timeline(void **state)
         {{{0, 3, "222"}}, "!"},                       /* not behind this backup */
         {{{0, 1, "011111"}, {1, 5, "177"}}, "1177."}, /* a fork within a file */
         {{{0, 1, "01111111"}, {1, 5, "17"}}, "117."}, /* the lost branch is longer */
-        {{{0, 1, "01111111"}, {1, 6, "77"}}, "111!"}, /* the new timeline has a gap */
+        {{{0, 1, "01111111"}, {1, 6, "77"}}, "111?"}, /* the new timeline has a gap */
+        {{{0, 1, "01111111"}, {1, 6, "77"}}, "11|?"}, /* the fork may lie before the target */
+        {{{0, 1, "01111111"}, {1, 6, "17"}}, "11|."},
+        {{{0, 1, "0111"}, {0, 4, "122"}, {1, 6, "27"}}, "1|."},
+        {{{0, 1, "011222"}, {1, 6, "17"}}, "2|?"}, /* the lost voters had elected again */
+        {{{0, 1, "011111"}, {1, 5, "17"}, {2, 7, "99"}}, "1|?"},
+        {{{0, 1, "011"}, {1, 1, "07"}}, "?"}, /* the backup is on the lost branch */
+        {{{0, 1, "011"}, {1, 1, "01"}, {1, 2, "177"}}, "?"},
         {{{0, 1, "0111"}, {0, 4, "122"}, {1, 2, "1117"}},
          "17."}, /* the survivor began earlier */
         /* An older copy of the directory was put back: after the backup, and before it. */
