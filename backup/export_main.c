@@ -18,16 +18,16 @@ static const char usage[] =
     "      --local                 the data that this node has applied; needs no primary\n"
     "      --output FILE           (standard output)\n";
 
-/* With both settings a replica runs all that pg_dump sends by itself (docs/ops/reads.md). */
+/* With both local settings a replica runs all that pg_dump sends by itself (docs/ops/reads.md).
+ * A role may have these as its defaults, so the other level is named, too. */
 static void
-read_locally(struct tool *tool)
+choose_consistency(struct tool *tool, bool is_local)
 {
     const char *given = getenv("PGOPTIONS");
     setenv("PGOPTIONS",
-           arena_printf(&tool->arena,
-                        "%s -c rustydb.read_consistency=local"
-                        " -c default_transaction_read_only=on",
-                        given != NULL ? given : ""),
+           arena_printf(&tool->arena, "%s -c rustydb.read_consistency=%s",
+                        given != NULL ? given : "",
+                        is_local ? "local -c default_transaction_read_only=on" : "strong"),
            1);
 }
 
@@ -62,9 +62,7 @@ main(int argc, char **argv)
         tool_misused(&tool,
                      "--role-passwords goes with none of --no-roles, --data-only and --table");
     }
-    if (is_local) {
-        read_locally(&tool);
-    }
+    choose_consistency(&tool, is_local);
     PGconn *node = NULL; /* it resolves --dir and the names of nodes */
     enum status status = tool_connect(&tool, &node, &diag);
     if (status == STATUS_OK) {

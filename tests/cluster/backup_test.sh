@@ -124,6 +124,10 @@ refused 'was removed while' env PATH="$WORK/fake:$PATH" rusty-db-export --no-rol
 must "$P" "CREATE TABLE parted (a int) PARTITION BY LIST (a)"
 printf '#!/bin/sh\npsql -X -p %s -c "CREATE TABLE late PARTITION OF parted DEFAULT"\n' "$P" >"$WORK/fake/pg_dump"
 refused 'changed while' env PATH="$WORK/fake:$PATH" rusty-db-export --table parted
+# This one tells how fresh its reads are.
+must "$P" "ALTER ROLE reader SET rustydb.read_consistency = local"
+printf '#!/bin/sh\npsql -XAt -p %s -U reader -c "SHOW rustydb.read_consistency"\n' "$P" >"$WORK/fake/pg_dump"
+equal "the reads of an export" strong "$(PATH="$WORK/fake:$PATH" rusty-db-export --no-roles --user reader)"
 printf -- '-----BEGIN PRIVATE KEY-----\n%s\n' "$(new_key)" >"$WORK/precious"
 refused 'is not an export' rusty-db-restore --input "$first" --table t --output "$WORK/precious"
 ln "$WORK/precious" "$WORK/z.partial"
