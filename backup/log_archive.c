@@ -45,21 +45,35 @@ begin_term(struct log_archive *archive, uint64_t term)
                sizeof(struct term_start));
 }
 
+/* A backup may lie there under a name that begins with the id of its cluster. */
+static void
+keep_only_log(struct listing *listing, uint64_t cluster_id)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < listing->count; i++) {
+        const struct backup_head *head = &listing->files[i].head;
+        if (head->type == BACKUP_LOG && head->lineage.cluster_id == cluster_id) {
+            listing->files[count++] = listing->files[i];
+        }
+    }
+    listing->count = count;
+}
+
 /* It is no error: the backup may be newer than the last file, if the cluster was lost then. */
 static void
 warn_if_behind(const struct log_archive *archive)
 {
-    uint64_t end = 0;
     for (size_t i = 0; i < archive->listing.count; i++) {
-        end = MAX(end, archive->listing.files[i].head.position);
+        const struct backup_head *head = &archive->listing.files[i].head;
+        /* A branch that was given up may be longer, but it has older terms. */
+        if (head->position >= archive->backup_index && head->term >= archive->term) {
+            return;
+        }
     }
-    if (end < archive->backup_index) {
-        fprintf(stderr,
-                "WARNING: the log in \"%s\" ends before the backup, at position %" PRIu64
-                ": no later commit is restored\n"
-                "HINT: If the cluster went on after the backup, look for a newer archive.\n",
-                archive->dir, end);
-    }
+    fprintf(stderr,
+            "WARNING: the log in \"%s\" ends before the backup: no later commit is restored\n"
+            "HINT: If the cluster went on after the backup, look for a newer archive.\n",
+            archive->dir);
 }
 
 enum status
@@ -83,6 +97,7 @@ log_archive_open(struct tool *tool, const char *dir, const struct backup_head *b
                         "works as that user.");
         return status;
     }
+    keep_only_log(&archive->listing, backup->lineage.cluster_id);
     archive->is_unfit = arena_array(&tool->arena, bool, archive->listing.count);
     if (archive->listing.count > 0) {
         warn_if_behind(archive);
@@ -189,9 +204,9 @@ choose_file(const struct log_archive *archive, uint64_t index)
     uint64_t timeline = timeline_at(archive, index);
     for (size_t i = 0; i < archive->listing.count; i++) {
         const struct backup_head *head = &archive->listing.files[i].head;
-        if (!archive->is_unfit[i] && head->type == BACKUP_LOG &&
-            head->lineage.timeline == timeline && head->first_position <= index &&
-            head->position >= index && (best == NULL || head->position > best->head.position)) {
+        if (!archive->is_unfit[i] && head->lineage.timeline == timeline &&
+            head->first_position <= index && head->position >= index &&
+            (best == NULL || head->position > best->head.position)) {
             best = &archive->listing.files[i];
         }
     }
@@ -346,8 +361,8 @@ branches_off(struct log_archive *archive, const struct listed_file *file)
 {
     uint64_t from = MAX(file->head.first_position - 1, archive->backup_index);
     uint64_t to = MIN(file->head.position, archive->index);
-    return file->head.type == BACKUP_LOG && file->head.lineage.timeline == archive->timeline &&
-           from < to && differs_at(archive, file, to) && !differs_at(archive, file, from);
+    return file->head.lineage.timeline == archive->timeline && from < to &&
+           differs_at(archive, file, to) && !differs_at(archive, file, from);
 }
 
 /* Do the files have different entries of the same term, at a position that was given? */

@@ -11,6 +11,7 @@
 #include <inttypes.h>
 #include <openssl/crypto.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 
 #define ANSWER_SECONDS 600 /* a backup begins with a checkpoint */
 
@@ -159,15 +160,16 @@ choose_key(struct taking *taking, struct diag *diag)
     return status;
 }
 
-/* Its program was killed between the last two steps. The node builds on no such backup. */
+/* The same command was killed between its last two steps. The node builds on no such backup. */
 static bool
 was_never_completed(struct taking *taking, uint64_t id)
 {
     struct hex_text hex = backup_id_text(id);
-    PGresult *found = PQexecParams(
-        taking->session,
-        "SELECT FROM v_backup_history WHERE backup_id = $1 AND status <> 'completed'", 1, NULL,
-        (const char *[]){hex.text}, NULL, NULL, 0);
+    const char *values[] = {hex.text, backup_type_name(taking->head.type)};
+    PGresult *found = PQexecParams(taking->session,
+                                   "SELECT FROM v_backup_history WHERE backup_id = $1"
+                                   " AND backup_type = $2 AND status <> 'completed'",
+                                   2, NULL, values, NULL, NULL, 0);
     bool is_found = PQntuples(found) > 0;
     PQclear(found);
     return is_found;
@@ -178,15 +180,17 @@ static enum status
 refuse_replacing_base(struct taking *taking, struct diag *diag)
 {
     uint64_t id = 0;
-    if (taking->head.type == BACKUP_FULL ||
-        read_id(taking, taking->options->output, &id, NULL) != STATUS_OK ||
-        was_never_completed(taking, id)) {
+    struct stat there;
+    if (taking->head.type == BACKUP_FULL || stat(taking->options->output, &there) != 0 ||
+        there.st_size == 0 ||
+        (read_id(taking, taking->options->output, &id, NULL) == STATUS_OK &&
+         was_never_completed(taking, id))) {
         return STATUS_OK;
     }
     diag_fail(diag, STATUS_CONFLICT, SQLSTATE_DUPLICATE_OBJECT,
               "\"%s\" is a backup, which the new one may build on", taking->options->output);
-    diag_hint(diag, "Choose another --output; only a full backup replaces a completed one. If "
-                    "a killed run has written that file, its work was done.");
+    diag_hint(diag, "Choose another --output; only a full backup replaces another one. If "
+                    "a killed run of this command has written that file, its work was done.");
     return STATUS_CONFLICT;
 }
 

@@ -182,14 +182,34 @@ is_partial_name(const char *name)
     return ending != NULL && strcmp(ending, PARTIAL_ENDING) == 0;
 }
 
+/* Other programs give their files this ending, too. A kill leaves the start of our content, and
+ * a power failure may leave zeros. */
+static enum status
+refuse_foreign_partial(const struct new_file *new, enum new_content content, struct diag *diag)
+{
+    static const char zeros[BACKUP_MAGIC_BYTES];
+    char start[BACKUP_MAGIC_BYTES];
+    size_t size = 0;
+    TRY(vfs_read_some(new->file, 0, start, sizeof(start), &size, diag));
+    if (memcmp(start, content == NEW_BACKUP ? BACKUP_MAGIC : EXPORT_START, size) == 0 ||
+        memcmp(start, zeros, size) == 0) {
+        return STATUS_OK;
+    }
+    diag_fail(diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
+              "\"%s\" is in the way, and was not left by this command", new->partial_path);
+    diag_hint(diag, "Choose another --output, or remove that file.");
+    return STATUS_INVALID;
+}
+
 /* A file that is there is not written over if it has a second name, or if it belongs to another
  * user, who could then read the result. */
 static enum status
-open_partial(struct new_file *new, struct diag *diag)
+open_partial(struct new_file *new, enum new_content content, struct diag *diag)
 {
     const char *path = new->partial_path;
     struct stat there;
     TRY(open_locked(path, VFS_WRITE | VFS_CREATE, &new->file, diag));
+    TRY(refuse_foreign_partial(new, content, diag));
     if (lstat(path, &there) == 0 && (there.st_nlink > 1 || there.st_uid != geteuid())) {
         TRY(vfs_remove(vfs_system(), path, diag));
         vfs_close(new->file);
@@ -215,12 +235,12 @@ new_file_open(struct tool *tool, const char *path, enum new_content content,
     TRY(check_name(path, diag));
     TRY(check_name(new_out->partial_path, diag));
     TRY(refuse_replacing(tool, path, content, diag));
-    enum status status = open_partial(new_out, diag);
+    enum status status = open_partial(new_out, content, diag);
     if (status == STATUS_CONFLICT) {
         diag_fail(diag, status, SQLSTATE_OBJECT_IN_USE, "another program is writing \"%s\"",
                   path);
         diag_hint(diag, "Wait until it has ended, or choose another --output.");
-    } else if (status != STATUS_OK) {
+    } else if (status != STATUS_OK && diag->hint[0] == '\0') {
         diag_hint(diag,
                   "The folder \"%s\" must exist and be writable. If another user has left "
                   "that file, remove it.",

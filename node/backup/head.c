@@ -10,8 +10,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define MAGIC "RDBBACKP"
-#define MAGIC_BYTES 8U
 #define FORMAT 1U
 #define SIZE_AT 12U
 #define FLAG_COMPRESSED 1U
@@ -84,7 +82,7 @@ void
 backup_head_encode(const struct backup_head *head, struct buf *out)
 {
     size_t start = out->size;
-    buf_append(out, MAGIC, MAGIC_BYTES);
+    buf_append(out, BACKUP_MAGIC, BACKUP_MAGIC_BYTES);
     buf_u16(out, FORMAT);
     buf_u16(out, FORMAT); /* min_reader */
     buf_u32(out, 0);
@@ -184,7 +182,7 @@ backup_head_decode(struct slice bytes, struct backup_head *head_out, size_t *siz
     struct reader in = reader_make(bytes);
     *head_out = (struct backup_head){0};
     *size_out = 0;
-    if (!slice_equal(read_slice(&in, MAGIC_BYTES), slice_from_text(MAGIC))) {
+    if (!slice_equal(read_slice(&in, BACKUP_MAGIC_BYTES), slice_from_text(BACKUP_MAGIC))) {
         diag_fail(diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                   "the file is not a RustyDB backup");
         diag_hint(diag, "Name a file that rusty-db-backup wrote. psql loads SQL dumps.");

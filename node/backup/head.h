@@ -11,6 +11,8 @@
 #include "node/master_keys.h"
 #include "storage/page/root.h"
 
+#define BACKUP_MAGIC "RDBBACKP"
+#define BACKUP_MAGIC_BYTES 8U
 #define BACKUP_KEY_BYTES 32U
 #define BACKUP_HEAD_BYTES_MAX 4096U
 

@@ -62,6 +62,7 @@ must "$P" "ALTER TABLE t SET TABLESPACE other"
 # The sync of the folder comes when the file has its name, and before the node knows that.
 (strace -fo /dev/null -P "$B" -e inject=fsync,fdatasync:signal=KILL rusty-db-backup --type incremental --output "$B/more"; :) &>/dev/null
 equal "the killed backup" t "$(must "$P" "SELECT status <> 'completed' FROM v_backup_history WHERE backup_id = '$(info "$B/more" backup_id)'")"
+refused 'may build on' rusty-db-backup --type differential --output "$B/more"
 ok rusty-db-backup --type incremental --output "$B/more"
 must "$P" "DELETE FROM t WHERE id > 200"
 IFS='|' read -r position new < <(must "$P" 'SELECT log_position, state_hash FROM v_state_hash')

@@ -82,6 +82,7 @@ ok rusty-db-backup --type incremental --output "$B/i3"
 said 'which is not in its folder'
 # The warning about a damaged neighbour must not go into the new file.
 head -c 40 "$B/full" >"$WORK/headless"
+refused 'may build on' rusty-db-backup --type incremental --output "$WORK/headless"
 rusty-db-backup --type differential --output "$WORK/quiet" --verify >/dev/null 2>&- ||
     fail "a backup without standard error"
 ok rusty-db-backup --info "$WORK/quiet"
@@ -130,14 +131,17 @@ printf '#!/bin/sh\npsql -XAt -p %s -U reader -c "SHOW rustydb.read_consistency"\
 equal "the reads of an export" strong "$(PATH="$WORK/fake:$PATH" rusty-db-export --no-roles --user reader)"
 printf -- '-----BEGIN PRIVATE KEY-----\n%s\n' "$(new_key)" >"$WORK/precious"
 refused 'is not an export' rusty-db-restore --input "$first" --table t --output "$WORK/precious"
-ln "$WORK/precious" "$WORK/z.partial"
-ok rusty-db-export --schema-only --no-roles --output "$WORK/z"
-grep -q 'PRIVATE KEY' "$WORK/precious" || fail "the export wrote over a file with a second name"
+cp "$first" "$WORK/z.partial"
+refused 'is in the way' rusty-db-restore --input "$WORK/z.partial" --table t --output "$WORK/z"
+ok cmp "$first" "$WORK/z.partial"
+ln -f "$WORK/schema-0.6.sql" "$WORK/z.partial"
+ok rusty-db-export --data-only --table parted --output "$WORK/z"
+grep -q 'CREATE TABLE public.t' "$WORK/schema-0.6.sql" || fail "the export wrote over a file with a second name"
 refused 'unfinished file' rusty-db-backup --type full --output "$B/x.partial"
 refused 'not a data directory' rusty-db-restore --input "$first" --data-dir "$B" --force
 refused 'is running' rusty-db-restore --input "$first" --data-dir "$DATA" --force
 [ ! -e "$B/x" ] && [ ! -e "$B/x.partial" ] || fail "a refused backup left a file"
-equal "failed backups" 2 "$(history 'backup_id' "status = 'failed'" | wc -l)"
+equal "failed backups" 3 "$(history 'backup_id' "status = 'failed'" | wc -l)"
 hash=$(state_hash "$P")
 stop_all
 bad() { refused "$1" rusty-db-restore --input "$WORK/bad" --data-dir "$DATA" --force; }
@@ -176,6 +180,7 @@ stop_all
 cp -r "$B/log" "$B/stale"
 up_again
 ok rusty-db-backup --type incremental --output "$B/late"
+ln "$B/late" "$B/stale/$(info "$B/late" cluster_id).backup" # that is no log
 ok rusty-db-restore --input "$B/late" --data-dir "$WORK/third" --archive-dir "$B/stale" --dry-run
 said 'ends before the backup'
 lets_go() { [ "$(sql "$P" "SELECT first_index > $(info "$B/base" log_position) + 9 FROM v\$raft_status")" = t ]; }
