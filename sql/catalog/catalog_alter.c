@@ -328,7 +328,7 @@ catalog_drop_column(struct sql_context *cx, const struct table_def *table,
     struct comment_place place = {table->id.v, COMMENT_ON_RELATION, attribute_no};
     TRY(catalog_set_comment(cx, &place, NULL));
     struct value keys[] = {value_oid(table->id.v), value_i16((int)attribute_no)};
-    TRY(catalog__delete_where(cx, STATISTIC_INDEX, keys, 2));
+    TRY(catalog__delete_statistics(cx, keys, 2));
     const char *name = arena_printf(cx->arena, "........pg.dropped.%u........", attribute_no);
     int size = (int)column_kind_size(
         table->storage.kinds[attribute_no - 1]); /* not typlen: an enum takes 8 */
@@ -369,7 +369,7 @@ catalog_set_type(struct sql_context *cx, const struct table_def *table, unsigned
         TRY(table_alter(cx->txn, table->id, definition, cx->diag));
     }
     struct value keys[] = {value_oid(table->id.v), value_i16((int)attribute_no)};
-    TRY(catalog__delete_where(cx, STATISTIC_INDEX, keys, 2)); /* of the old type */
+    TRY(catalog__delete_statistics(cx, keys, 2)); /* of the old type */
     TRY(catalog__edit_row(cx, ATTRIBUTE_INDEX, keys, 2, edit_type, &new_type));
     for (unsigned i = 0; i < table->index_count; i++) {
         const struct index_definition *index = &table->indexes[i].storage;

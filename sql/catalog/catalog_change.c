@@ -653,7 +653,7 @@ catalog__delete_relation_rows(struct sql_context *cx, uint32_t id)
     struct value key = value_oid(id);
     TRY(catalog__delete_where(cx, CLASS_OID_INDEX, &key, 1));
     TRY(catalog__delete_where(cx, ATTRIBUTE_INDEX, &key, 1));
-    TRY(catalog__delete_where(cx, STATISTIC_INDEX, &key, 1));
+    TRY(catalog__delete_statistics(cx, &key, 1));
     TRY(catalog__drop_comments(cx, id));
     TRY(catalog__drop_securable(cx, id));
     return catalog__delete_where(cx, DEPEND_OBJECT_INDEX, &key, 1);

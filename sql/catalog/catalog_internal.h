@@ -259,6 +259,8 @@ MUST_CHECK enum status catalog__update(struct sql_context *cx, uint32_t table_id
                                        const struct value *values);
 MUST_CHECK enum status catalog__delete(struct sql_context *cx, uint32_t table_id,
                                        struct row_id row);
+/* Of all columns but the facts that ANALYZE and CREATE INDEX note in pg_class. */
+uint64_t catalog__hash_definition(const struct table_def *table, const struct value *values);
 /* Deletes all rows that the key finds. */
 MUST_CHECK enum status catalog__delete_where(struct sql_context *cx, uint32_t index_id,
                                              const struct value *keys, unsigned key_count);
@@ -351,6 +353,14 @@ MUST_CHECK enum status catalog__add_index_row(struct sql_context *cx,
                                               const struct new_index *index);
 /* With its columns and what it depends on. */
 MUST_CHECK enum status catalog__delete_relation_rows(struct sql_context *cx, uint32_t id);
+
+/* ---- outdated.c, references.c, statistics.c ---- */
+MUST_CHECK enum status catalog__report_outdated(struct sql_context *cx); /* 40001 */
+/* An array type has no row and no lock of its own: its element type stands for it. */
+uint32_t catalog__type_owner_id(struct sql_context *cx, uint32_t oid);
+/* Of a table or, with two keys, of a column; also those from after the snapshot. */
+MUST_CHECK enum status catalog__delete_statistics(struct sql_context *cx,
+                                                  const struct value *keys, unsigned key_count);
 
 /* ---- tablespaces.c ---- */
 /* Writes pg_class alone: for a relation that storage has made in that tablespace. */

@@ -122,7 +122,6 @@ catalog__hold_column_type(struct sql_context *cx, uint32_t relation, const struc
     if (type->base != NULL) {
         return catalog__hold_column_type(cx, relation, type->base);
     }
-    TRY(type_is_of_relation(type) ? references_hold_fields(cx, type->oid) : STATUS_OK);
     for (unsigned i = 0; i < type->field_count; i++) {
         TRY(catalog__hold_column_type(cx, relation, type->fields[i].type));
     }

@@ -1,4 +1,5 @@
 /* catalog_rows.c: rows of catalog tables as values. SPDX-License-Identifier: Apache-2.0 */
+#include "base/hash.h"
 #include "sql/catalog/catalog_internal.h"
 #include "sql/catalog/stored_value.h"
 
@@ -334,7 +335,30 @@ is_same_value(const struct type *type, const struct value *a, const struct value
 
 /* CREATE INDEX and ANALYZE note facts in the table's row of pg_class, under locks that admit
  * another CREATE INDEX or a GRANT. Nothing else in the row depends on those facts, so such a
- * change gets along with any other. Adds our change to theirs; false if both change more. */
+ * change gets along with any other. */
+static bool
+is_class_fact(unsigned no)
+{
+    return no == COL_PG_CLASS_RELHASINDEX || no == COL_PG_CLASS_RELTUPLES ||
+           no == COL_PG_CLASS_RELPAGES;
+}
+
+uint64_t
+catalog__hash_definition(const struct table_def *table, const struct value *values)
+{
+    struct value defining[CATALOG_COLUMNS_MAX];
+    struct buf tuple = BUF_EMPTY;
+    for (unsigned i = 0; i < table->column_count; i++) {
+        defining[i] = values[i];
+        defining[i].is_null |= table->id.v == PG_CLASS_OID && is_class_fact(i);
+    }
+    encode_row(table, defining, &tuple);
+    uint64_t hash = hash64(buf_slice(&tuple), table->id.v);
+    buf_deinit(&tuple);
+    return hash;
+}
+
+/* Adds our change to theirs; false if both change more than facts. */
 static bool
 merge_class_rows(const struct table_def *table, const struct value *old,
                  const struct value *ours, struct value *theirs_io)
@@ -342,8 +366,7 @@ merge_class_rows(const struct table_def *table, const struct value *old,
     bool we_define = false, they_define = false;
     for (unsigned i = 0; i < table->column_count; i++) {
         const struct type *type = table->columns[i].type;
-        bool is_fact = i == COL_PG_CLASS_RELHASINDEX || i == COL_PG_CLASS_RELTUPLES ||
-                       i == COL_PG_CLASS_RELPAGES;
+        bool is_fact = is_class_fact(i);
         they_define |= !is_fact && !is_same_value(type, &old[i], &theirs_io[i]);
         if (!is_same_value(type, &old[i], &ours[i])) {
             we_define |= !is_fact;

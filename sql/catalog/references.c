@@ -1,6 +1,7 @@
 /* references.c: see references.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/references.h"
 #include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/outdated.h"
 #include "sql/types/array.h"
 #include "storage/txn/snapshot.h"
 
@@ -64,7 +65,14 @@ struct reference {
     bool is_type;
 };
 
-/* An array type has no row and no lock of its own: its element type stands for it. */
+uint32_t
+catalog__type_owner_id(struct sql_context *cx, uint32_t oid)
+{
+    const struct type *type =
+        oid < CATALOG_OBJECT_ID_END ? NULL : catalog_known_type(cx->catalog->catalogs, oid);
+    return type != NULL ? type_owner(type_named(type))->oid : oid;
+}
+
 static struct reference
 reference_to(struct sql_context *cx, uint32_t object, bool is_type)
 {
@@ -73,11 +81,7 @@ reference_to(struct sql_context *cx, uint32_t object, bool is_type)
         object_is_temporary((struct object_id){reference.object})) {
         return (struct reference){0};
     }
-    const struct type *type =
-        is_type ? catalog_known_type(cx->catalog->catalogs, object) : NULL;
-    if (type != NULL) {
-        reference.object = type_owner(type_named(type))->oid;
-    }
+    reference.object = is_type ? catalog__type_owner_id(cx, object) : object;
     return reference;
 }
 
@@ -117,13 +121,6 @@ read_oid(struct sql_context *cx, struct snapshot snapshot, uint32_t index, struc
 }
 
 static enum status
-report_concurrent_change(struct sql_context *cx)
-{
-    return diag_fail(cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
-                     "could not serialize access due to a concurrent change of definitions");
-}
-
-static enum status
 hold(struct sql_context *cx, const struct object_kind *kind, struct reference reference)
 {
     TRY(table_lock(cx->txn, (struct object_id){reference.object}, TABLE_LOCK_ACCESS_SHARE,
@@ -138,13 +135,14 @@ hold(struct sql_context *cx, const struct object_kind *kind, struct reference re
         return diag_fail(cx->diag, STATUS_NOT_FOUND, kind->sqlstate,
                          "%s %u was concurrently dropped", kind->name, reference.object);
     }
+    TRY(catalog_refuse_outdated(cx, reference.object));
     if (reference.attribute_no == 0) {
         return STATUS_OK;
     }
     TRY(read_oid(cx, newest, ATTRIBUTE_INDEX, reference, &now));
     TRY(read_oid(cx, (struct snapshot){txn_snapshot_csn(cx->txn), newest.command},
                  ATTRIBUTE_INDEX, reference, &seen));
-    return now == seen ? STATUS_OK : report_concurrent_change(cx);
+    return now == seen ? STATUS_OK : catalog__report_outdated(cx);
 }
 
 static bool
@@ -238,6 +236,7 @@ references_hold_securable(struct sql_context *cx, struct object_ref ref)
     const struct object_kind *kind = ref.kind == ACL_FUNCTION     ? &function_kind
                                      : ref.kind == ACL_TYPE       ? &type_kind
                                      : ref.kind == ACL_TABLESPACE ? &tablespace_kind
+                                     : ref.kind == ACL_COLUMN     ? &relation_kind
                                                                   : NULL;
     return kind == NULL || ref.id < CATALOG_OBJECT_ID_END ||
                    object_is_temporary((struct object_id){ref.id})
@@ -262,20 +261,6 @@ static bool
 sees_newest_catalog(struct sql_context *cx)
 {
     return store_catalog_csn(cx->store) <= txn_snapshot_csn(cx->txn).v;
-}
-
-enum status
-references_hold_fields(struct sql_context *cx, uint32_t type)
-{
-    const struct table_def *relation;
-    if (txn_isolation(cx->txn) != ISOLATION_REPEATABLE_READ || sees_newest_catalog(cx)) {
-        return STATUS_OK;
-    }
-    TRY(catalog_table_by_id(cx, (struct object_id){type}, &relation));
-    for (unsigned no = 1; no <= relation->column_count + 1; no++) { /* one may be new */
-        TRY(hold(cx, &type_kind, (struct reference){.object = type, .attribute_no = no}));
-    }
-    return STATUS_OK;
 }
 
 /* ---- all references ---- */
@@ -402,7 +387,7 @@ references_check_seen(struct sql_context *cx, struct object_id object)
     }
     TRY(digest_users(cx, own, object.v, &seen));
     TRY(digest_users(cx, newest, object.v, &now));
-    return seen == now ? STATUS_OK : report_concurrent_change(cx);
+    return seen == now ? STATUS_OK : catalog__report_outdated(cx);
 }
 
 enum status
@@ -412,7 +397,7 @@ references_check_uncommented(struct sql_context *cx, uint32_t object)
     TRY(sees_newest_catalog(cx) ? STATUS_OK
                                 : read_oid(cx, txn_newest_snapshot(cx->txn), COMMENT_INDEX,
                                            (struct reference){.object = object}, &found));
-    return found == 0 ? STATUS_OK : report_concurrent_change(cx);
+    return found == 0 ? STATUS_OK : catalog__report_outdated(cx);
 }
 
 /* ---- temporary objects ---- */

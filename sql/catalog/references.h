@@ -14,11 +14,10 @@
 #include "sql/catalog/securable.h"
 
 /* Holds what a new row of a catalog table names; of a changed row, what `before` did not name.
- * 3F000, 42704, 42P01: the object was dropped meanwhile. 40001: the column was changed. */
+ * 3F000, 42704, 42P01: the object was dropped meanwhile. 40001: the column was changed, or
+ * the object is outdated (outdated.h). */
 MUST_CHECK enum status references_hold(struct sql_context *cx, uint32_t table,
                                        const struct value *values, const struct value *before);
-/* 40001 if others have changed the fields of a row type since a REPEATABLE READ snapshot. */
-MUST_CHECK enum status references_hold_fields(struct sql_context *cx, uint32_t type);
 /* 40001 if others have added or removed a reference to the object since the snapshot. */
 MUST_CHECK enum status references_check_seen(struct sql_context *cx, struct object_id object);
 
@@ -43,7 +42,7 @@ MUST_CHECK enum status references_check_values(struct sql_context *cx, uint32_t 
 MUST_CHECK enum status references_hold_type(struct sql_context *cx, const struct type *type,
                                             unsigned attribute_no);
 MUST_CHECK enum status references_hold_function(struct sql_context *cx, uint32_t oid);
-/* references_hold() for an object whose owner and ACL are not in its own row. */
+/* references_hold() for an object whose owner is not in its own row. */
 MUST_CHECK enum status references_hold_securable(struct sql_context *cx, struct object_ref ref);
 /* references_hold() for the object of a comment. A role is left to catalog_hold_role(). */
 MUST_CHECK enum status references_hold_commented(struct sql_context *cx, uint32_t class_id,

@@ -173,8 +173,8 @@ securable_store(struct sql_context *cx, const struct securable *object)
     if (object->has_acl && (object->acl.count > 0 || object->ref.kind != ACL_COLUMN)) {
         TRY(catalog__acl_value(cx, &object->acl, &edit.acl));
     }
+    TRY(references_hold_securable(cx, object->ref));
     if (edit.place->table == RUSTYDB_ACL_OID) {
-        TRY(references_hold_securable(cx, object->ref));
         TRY(catalog__delete_where(cx, ACL_INDEX, keys, 2));
         txn_next_command(cx->txn);
         TRY(catalog__insert(cx, RUSTYDB_ACL_OID,

@@ -6,6 +6,7 @@
 #include "sql/catalog/columns.h"
 #include "sql/func/func.h"
 #include "sql/types/array.h"
+#include "storage/txn/snapshot.h"
 
 #define PLACES 5U
 enum { KIND_COMMON = 1, KIND_BOUNDS = 2, KIND_CORRELATION = 3 };
@@ -61,6 +62,17 @@ set_place(struct value *v, unsigned place, int kind, const char *operator,
     v[COL_PG_STATISTIC_STACOLL1 + place] = value_oid(type_collation(type));
 }
 
+/* The table's lock keeps ANALYZE out by now. It may have run since the snapshot, by itself. */
+enum status
+catalog__delete_statistics(struct sql_context *cx, const struct value *keys, unsigned key_count)
+{
+    const struct snapshot own = txn_snapshot(cx->txn);
+    txn_look_through(cx->txn, (struct snapshot){txn_newest_snapshot(cx->txn).csn, own.command});
+    enum status status = catalog__delete_where(cx, STATISTIC_INDEX, keys, key_count);
+    txn_look_through(cx->txn, own);
+    return status;
+}
+
 enum status
 catalog_set_statistics(struct sql_context *cx, const struct table_def *table,
                        unsigned attribute_no, const struct column_stats *stats)
@@ -69,7 +81,7 @@ catalog_set_statistics(struct sql_context *cx, const struct table_def *table,
     struct value keys[] = {value_oid(table->id.v), value_i16((int)attribute_no)};
     struct catalog_row row;
     unsigned place = 0;
-    TRY(catalog__delete_where(cx, STATISTIC_INDEX, keys, 2));
+    TRY(catalog__delete_statistics(cx, keys, 2));
     catalog__row_init(cx->catalog->catalogs, &row, PG_STATISTIC_OID);
     struct value *v = row.values;
     v[COL_PG_STATISTIC_STARELID] = keys[0];

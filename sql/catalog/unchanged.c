@@ -11,15 +11,15 @@
 #include "sql/catalog/catalog_internal.h"
 #include "storage/txn/snapshot.h"
 
-static const struct index_def *
-find_index(const struct table_def *table, struct object_id id)
+static bool
+has_index(const struct table_def *table, struct object_id id)
 {
     for (unsigned i = 0; i < table->index_count; i++) {
         if (table->indexes[i].id.v == id.v) {
-            return &table->indexes[i];
+            return true;
         }
     }
-    return NULL;
+    return false;
 }
 
 static bool
@@ -27,8 +27,7 @@ same_indexes(const struct table_def *a, const struct table_def *b)
 {
     bool same = a->index_count == b->index_count;
     for (unsigned i = 0; same && i < a->index_count; i++) {
-        const struct index_def *other = find_index(b, a->indexes[i].id);
-        same = other != NULL && other->parent.v == a->indexes[i].parent.v;
+        same = has_index(b, a->indexes[i].id);
     }
     return same;
 }
@@ -61,8 +60,7 @@ static bool
 knows_deferrable_keys(const struct table_def *seen, const struct table_def *now)
 {
     for (unsigned i = 0; i < now->index_count; i++) {
-        if (now->indexes[i].storage.deferrable &&
-            find_index(seen, now->indexes[i].id) == NULL) {
+        if (now->indexes[i].storage.deferrable && !has_index(seen, now->indexes[i].id)) {
             return false;
         }
     }

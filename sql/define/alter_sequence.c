@@ -37,6 +37,8 @@ ddl__change_sequence(struct sql_session *session, const struct ast_create_sequen
     struct sequence_definition definition;
     int64_t value = 0;
     bool is_called = false;
+    TRY(ddl__lock(session, sequence->id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(catalog_table_by_id(cx, sequence->id, &sequence)); /* it may have been dropped */
     TRY(catalog_read_sequence(cx, sequence->id, &old_type, &definition));
     type = old_type;
     if (ast->has_type) {
@@ -44,7 +46,6 @@ ddl__change_sequence(struct sql_session *session, const struct ast_create_sequen
         TRY(bind_type_name(cx, &ast->type, &type, &typmod));
     }
     TRY(ddl__sequence_options(cx, ast, old_type, type, &definition));
-    TRY(table_lock(cx->txn, sequence->id, TABLE_LOCK_ACCESS_EXCLUSIVE, LOCK_WAIT, cx->diag));
     TRY(sequence_read(cx->txn, sequence->id, &value, &is_called, cx->diag));
     if (ast->restarts) {
         value = ast->has_restart ? ast->restart : definition.start;

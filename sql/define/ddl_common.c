@@ -1,6 +1,7 @@
 /* ddl_common.c: what definitions share: finding and locking tables, making names.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
+#include "sql/catalog/outdated.h"
 #include "sql/catalog/search_path.h"
 #include "sql/define/partition.h"
 #include "sql/foreign_key/foreign_key.h"
@@ -82,8 +83,7 @@ enum status
 ddl__require_newest_catalog(struct sql_session *session)
 {
     struct sql_context *cx = &session->cx;
-    if (session->repeatable_read &&
-        store_catalog_csn(cx->store) > txn_snapshot_csn(cx->txn).v) {
+    if (catalog_may_be_outdated(cx)) {
         return diag_fail(
             cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
             "could not serialize access due to a concurrent change of definitions");
@@ -134,6 +134,9 @@ ddl__lock_object(struct sql_session *session, uint32_t object, enum table_lock_m
     }
     TRY(table_lock(cx->txn, (struct object_id){object}, mode, LOCK_WAIT, cx->diag));
     TRY(session__refresh_latest(session, cx->diag));
+    if (mode != TABLE_LOCK_ROW_EXCLUSIVE) { /* that is COPY, which only writes rows */
+        TRY(catalog_refuse_outdated(cx, object));
+    }
     return session->repeatable_read && mode >= TABLE_LOCK_EXCLUSIVE
                ? references_check_seen(cx, (struct object_id){object})
                : STATUS_OK;

@@ -105,10 +105,10 @@ enum status
 partition__lock_referring(struct sql_session *session, const struct table_def *parent)
 {
     for (unsigned i = 0; i < parent->reference_count; i++) {
-        TRY(ddl__lock_object(session, parent->references[i].table.v,
-                             TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE));
+        TRY(ddl__lock_alone(session, parent->references[i].table,
+                            TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE));
     }
-    return parent->reference_count == 0 ? STATUS_OK : ddl__require_newest_catalog(session);
+    return STATUS_OK;
 }
 
 enum status

@@ -64,7 +64,9 @@ statement__refresh(struct sql_session *session, struct run *run, struct sql_sink
         TRY(nested__run_tree(session, run->prepared, &empty, NULL, &count));
     } else {
         TRY(table_truncate(cx->txn, view->id, cx->diag));
-        TRY(catalog_set_populated(cx, view->id, !ast->without_data));
+        if (view->is_unpopulated != ast->without_data) { /* else ANALYZE could conflict */
+            TRY(catalog_set_populated(cx, view->id, !ast->without_data));
+        }
     }
     const struct ast_statement fill = {.kind = AST_INSERT, .insert.table = name};
     cx->refilled = view->id;

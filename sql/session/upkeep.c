@@ -1,4 +1,5 @@
 /* upkeep.c: ANALYZE and VACUUM. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/outdated.h"
 #include "sql/catalog/partition.h"
 #include "sql/session/maintenance.h"
 #include "sql/session/statistics.h"
@@ -77,6 +78,7 @@ analyze_table(const struct analyzing *a, const struct task *task)
     if (table == NULL) {
         return STATUS_OK; /* dropped meanwhile */
     }
+    TRY(catalog_refuse_outdated(cx, table->id.v));
     if (a->verbose) {
         session__notice(a->session, a->session->sink, "INFO", SQLSTATE_SUCCESS,
                         "analyzing \"%s.%s\"", table->schema_name, table->name);

@@ -225,6 +225,65 @@ write__definition_changed_since_the_snapshot__40001(void **state)
     }
 }
 
+#define DEFINED                                                                                \
+    "CREATE SCHEMA s; SET LOCAL search_path = s; CREATE DOMAIN dm AS int;"                     \
+    "CREATE DOMAIN outer_dm AS dm; CREATE SEQUENCE q; CREATE TABLE r (a int PRIMARY KEY);"     \
+    "CREATE TABLE p (a int PRIMARY KEY CONSTRAINT k REFERENCES r CONSTRAINT c CHECK (a > 0))"  \
+    "PARTITION BY LIST (a); CREATE TABLE p1 PARTITION OF p FOR VALUES IN (1);"                 \
+    "CREATE TABLE x (LIKE p INCLUDING CONSTRAINTS); CREATE TABLE y (a int, b int);"            \
+    "ALTER TABLE y ADD FOREIGN KEY (a) REFERENCES p; INSERT INTO r VALUES (1);"                \
+    "INSERT INTO p VALUES (1); INSERT INTO y VALUES (1, 1)"
+#define NEW_PARTITION "CREATE TABLE s.p2 PARTITION OF s.p FOR VALUES IN (2)"
+
+/* Each definition would disagree with the one that it builds on. */
+static void
+define__on_an_outdated_definition__40001(void **state)
+{
+    static const struct {
+        const char *change, *define;
+    } cases[] = {
+        {"ALTER TABLE s.p RENAME CONSTRAINT c TO d", NEW_PARTITION},
+        {"ALTER TABLE s.p ALTER CONSTRAINT k DEFERRABLE", NEW_PARTITION},
+        {"ALTER TABLE s.x RENAME CONSTRAINT c TO d",
+         "ALTER TABLE s.p ATTACH PARTITION s.x DEFAULT"},
+        {"ALTER TABLE s.y DROP CONSTRAINT y_a_fkey", NEW_PARTITION},
+        {"ALTER DOMAIN s.dm ADD CHECK (value > 0)",
+         "ALTER TABLE s.r ADD b s.outer_dm DEFAULT 0"},
+        {"ALTER SEQUENCE s.q OWNER TO other", "ALTER SEQUENCE s.q OWNED BY s.r.a"},
+        {"ALTER TABLE s.r OWNER TO other", "ALTER SEQUENCE s.q OWNED BY s.r.a"},
+        {"ALTER TABLE s.r OWNER TO other", "GRANT UPDATE (a) ON s.r TO PUBLIC"},
+        {"GRANT UPDATE (a) ON s.r TO PUBLIC", "ALTER TABLE s.r OWNER TO other"},
+        {"ALTER TABLE s.y DROP b", "ANALYZE s.y"},
+    };
+    struct fixture *f = *state;
+    expect_state(&f->a, "CREATE ROLE other", NULL);
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        expect_state(&f->a, DEFINED, NULL);
+        expect_state(&f->b, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", NULL);
+        expect_state(&f->a, cases[i].change, NULL);
+        expect_state(&f->b, cases[i].define, "40001");
+        expect_state(&f->b, "ROLLBACK", NULL);
+        expect_state(&f->a, "DROP SCHEMA s CASCADE", NULL);
+    }
+}
+
+/* Auto-analyze may run at any time. */
+static void
+define__after_analyze_since_the_snapshot__goes_on(void **state)
+{
+    struct fixture *f = *state;
+    f->a.brief = true;
+    expect_state(&f->a, DEFINED "; CREATE MATERIALIZED VIEW m AS SELECT 1 AS a", NULL);
+    expect_state(&f->b, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", NULL);
+    expect_state(&f->a, "ANALYZE s.r, s.y, s.m", NULL);
+    expect_state(&f->b,
+                 "CREATE TABLE s.p2 (LIKE s.p1 INCLUDING CONSTRAINTS);"
+                 "ALTER TABLE s.p ATTACH PARTITION s.p2 DEFAULT; REFRESH MATERIALIZED VIEW s.m;"
+                 "ALTER TABLE s.y ALTER b TYPE text USING 'x'; COMMIT",
+                 NULL);
+    expect(&f->a, "SELECT attname FROM pg_stats WHERE tablename = 'y'", "a\n");
+}
+
 static void
 write__own_definitions_beside_newer_ones__goes_on(void **state)
 {
@@ -340,6 +399,8 @@ main(void)
         CASE(create_index__partition_newer_than_the_snapshot__40001),
         CASE(foreign_key__partition_newer_than_the_snapshot__40001),
         CASE(write__definition_changed_since_the_snapshot__40001),
+        CASE(define__on_an_outdated_definition__40001),
+        CASE(define__after_analyze_since_the_snapshot__goes_on),
         CASE(write__own_definitions_beside_newer_ones__goes_on),
         CASE(foreign_key__referenced_partition_detached_since_the_snapshot__40001),
         CASE(foreign_key__own_partition_beside_newer_definitions__is_enforced),

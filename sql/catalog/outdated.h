@@ -1,0 +1,19 @@
+/* outdated.h: the rule for definitions that a REPEATABLE READ transaction changes or builds on.
+ *
+ * Promises: a statement does not build on a definition that others have changed since the
+ *           transaction's snapshot. The catalog rows themselves are compared, so the rule needs
+ *           no list of the changes that matter. What ANALYZE notes is no part of a definition.
+ * Does not: look for new dependents (references.h), or decide whether rows may still be
+ *           written (unchanged.c, which lets harmless changes pass).
+ * Thread:   the session's.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/catalog/catalog.h"
+
+/* Is this REPEATABLE READ, and has any catalog table changed since the snapshot? */
+bool catalog_may_be_outdated(struct sql_context *cx);
+
+/* To be called with a lock on the relation, type or function. 40001 if others have changed or
+ * dropped it since a REPEATABLE READ snapshot, or one of its indexes, or a type inside it. */
+MUST_CHECK enum status catalog_refuse_outdated(struct sql_context *cx, uint32_t object);
