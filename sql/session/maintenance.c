@@ -285,12 +285,13 @@ enum status
 maintenance_commit(struct maintenance *m)
 {
     struct sql_session *session = m->session;
-    bool is_read_only = txn_read_only(session->txn);
+    bool is_read_only = txn_read_only(session->txn), repeatable_read = session->repeatable_read;
     add_follow_ups(m, buf_slice(&session->follow_ups));
     buf_clear(&session->follow_ups);
     TRY(commit_and_wait(session));
     TRY(session__begin(session, BLOCK_IMPLICIT, session->cx.diag));
     txn_set_read_only(session->txn, is_read_only);
+    session__set_repeatable_read(session, repeatable_read);
     return STATUS_OK;
 }
 

@@ -556,13 +556,40 @@ run__utility(struct sql_session *session, struct run *run, struct sql_sink *sink
                                               : STATUS_INVALID;
 }
 
+/* Does it work on definitions, and read no rows for the client or into a table? */
+static bool
+only_defines(const struct ast_statement *ast)
+{
+    return ast->kind == AST_VACUUM ||
+           ((statement_kind(ast->kind)->flags & STATEMENT_WRITES) != 0 &&
+            ast->kind != AST_CREATE_AS && ast->kind != AST_REFRESH);
+}
+
+/* A REPEATABLE READ transaction that begins with a definition has shown its client nothing yet.
+ * So the statement runs as in READ COMMITTED, and the transaction keeps the snapshot of its
+ * end. Else each wait for a writer or for auto-analyze would end in 40001. */
+static enum status
+run_first_definition(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                     struct sql_result *result)
+{
+    session__set_repeatable_read(session, false);
+    enum status status = run__utility(session, run, sink, result);
+    if (session->txn != NULL) {
+        enum status renewed =
+            session->snapshot_taken ? session__snapshot(session, &result->diag) : STATUS_OK;
+        status = status == STATUS_OK ? renewed : status;
+        session__set_repeatable_read(session, true);
+    }
+    return status;
+}
+
 static void
 step(struct sql_session *session, struct run *run, uint64_t row_limit, struct sql_sink *sink,
      struct sql_result *result)
 {
     const struct ast_statement *ast = run->compiled->ast;
     const bool commits_itself = statement__commits_itself(ast);
-    const bool resumes = run->started;
+    const bool resumes = run->started, is_first = !session->snapshot_taken;
     enum status status = resumes ? STATUS_OK : start(session, ast, run->start_us, result);
     refresh_context(session, run, result);
     if (status == STATUS_OK) {
@@ -577,7 +604,9 @@ step(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
             if (!session->old_catalogs.keep) {
                 catalog_release_previous(session->cx.catalog);
             }
-            status = run__utility(session, run, sink, result);
+            status = is_first && session->repeatable_read && only_defines(ast)
+                         ? run_first_definition(session, run, sink, result)
+                         : run__utility(session, run, sink, result);
         }
         if (!commits_itself && !resumes) {
             status = session__confirm_snapshot(session, ast, status, &result->diag);

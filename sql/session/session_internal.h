@@ -368,6 +368,7 @@ MUST_CHECK enum status session__begin(struct sql_session *session, enum block bl
                                       struct diag *diag);
 /* The snapshot of a statement, and the catalog that goes with it. */
 MUST_CHECK enum status session__snapshot(struct sql_session *session, struct diag *diag);
+void session__set_repeatable_read(struct sql_session *session, bool repeatable_read);
 /* The next statement is the transaction's first again. */
 void session__forget_snapshot(struct sql_session *session);
 /* Around a utility statement: definitions that it has looked up stay until it ends. */

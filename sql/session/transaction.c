@@ -547,6 +547,14 @@ refuse_mode(struct diag *diag, const char *message)
     return diag_fail(diag, STATUS_INVALID, SQLSTATE_ACTIVE_SQL_TRANSACTION, "%s", message);
 }
 
+void
+session__set_repeatable_read(struct sql_session *session, bool repeatable_read)
+{
+    txn_set_isolation(session->txn,
+                      repeatable_read ? ISOLATION_REPEATABLE_READ : ISOLATION_READ_COMMITTED);
+    session->repeatable_read = repeatable_read;
+}
+
 static enum status
 set_isolation(struct sql_session *session, enum ast_isolation isolation, struct diag *diag)
 {
@@ -566,9 +574,7 @@ set_isolation(struct sql_session *session, enum ast_isolation isolation, struct 
         return refuse_mode(
             diag, "SET TRANSACTION ISOLATION LEVEL must not be called in a subtransaction");
     }
-    txn_set_isolation(session->txn,
-                      repeatable_read ? ISOLATION_REPEATABLE_READ : ISOLATION_READ_COMMITTED);
-    session->repeatable_read = repeatable_read;
+    session__set_repeatable_read(session, repeatable_read);
     return STATUS_OK;
 }
 

@@ -164,7 +164,7 @@ txn_term(const struct txn *txn)
 void
 txn_set_isolation(struct txn *txn, enum isolation isolation)
 {
-    ASSERT(!txn->has_snapshot);
+    ASSERT(txn->own_csn == 0);
     txn->isolation = isolation;
 }
 

@@ -64,7 +64,7 @@ bool txn_has_writes(const struct txn *txn); /* of any kind: it cannot end as if 
 bool txn_has_redo(const struct txn *txn);
 uint64_t txn_term(const struct txn *txn); /* 0 before the first write or lock */
 struct gtid txn_gtid(struct txn *txn);    /* assigns one if need be */
-void txn_set_isolation(struct txn *txn, enum isolation isolation); /* before any snapshot */
+void txn_set_isolation(struct txn *txn, enum isolation isolation); /* keeps the snapshot */
 enum isolation txn_isolation(const struct txn *txn);
 void txn_set_read_only(struct txn *txn, bool read_only);
 bool txn_read_only(const struct txn *txn);
