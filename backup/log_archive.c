@@ -241,14 +241,16 @@ seek(struct log_archive *archive, struct cursor *cursor, uint64_t index, uint64_
     return advance(cursor, index, diag);
 }
 
-/* A file that has entries behind those that were read; NULL: there is none. */
+/* A file that has entries behind those that were read; NULL: there is none. An older timeline
+ * counts until a term of the newer one was read, for the fork may still lie ahead. */
 static const char *
 find_later_file(const struct log_archive *archive)
 {
     for (size_t i = 0; i < archive->listing.count; i++) {
         const struct listed_file *file = &archive->listing.files[i];
-        if (file->head.lineage.timeline >= archive->timeline &&
-            file->head.position > archive->index) {
+        if (file->head.position > archive->index &&
+            (file->head.lineage.timeline >= archive->timeline ||
+             file->head.term >= archive->term)) {
             return file->path;
         }
     }

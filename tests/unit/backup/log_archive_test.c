@@ -125,7 +125,8 @@ next__overlaps_gaps_and_forks__follows_the_newest_timeline(void **state)
         {{{0, 1, "0111"}, {0, 4, "122"}, {1, 6, "27"}}, "1|."},
         {{{0, 1, "011222"}, {1, 6, "17"}}, "2|?"}, /* the lost voters had elected again */
         {{{0, 1, "011111"}, {1, 5, "17"}, {2, 7, "99"}}, "1|?"},
-        {{{0, 1, "011"}, {1, 1, "07"}}, "?"}, /* the backup is on the lost branch */
+        {{{0, 1, "011111"}, {1, 1, "0111"}}, "1!"}, /* a rewound node has not come far */
+        {{{0, 1, "011"}, {1, 1, "07"}}, "?"},       /* the backup is on the lost branch */
         {{{0, 1, "011"}, {1, 1, "01"}, {1, 2, "177"}}, "?"},
         {{{0, 1, "0111"}, {0, 4, "122"}, {1, 2, "1117"}},
          "17."}, /* the survivor began earlier */
