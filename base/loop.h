@@ -99,7 +99,8 @@ bool loop_stopping(struct loop *loop);
  * call may hand the loop to another thread, which then goes on with the rest. */
 void loop_run_calls(struct list *calls);
 
-/* One-shot timers; starting a running one moves it. */
+/* One-shot timers; starting a running one moves it. The loop looks at its streams between the
+ * start of a timer and its run, however short the delay is. */
 struct loop_timer *loop_timer_new(struct loop *loop, loop_fn run, void *arg);
 void loop_timer_start(struct loop_timer *timer, int64_t delay_ns);
 void loop_timer_stop(struct loop_timer *timer);

@@ -8,6 +8,10 @@
  * has come back from write(). On two processors the two stood in each other's way, for up to
  * 30 us at every wake-up.
  *
+ * libuv runs timers for as long as one is due, and starting a timer moves libuv's clock. Two
+ * slow timers that start themselves again would keep the loop from its sockets for ever. So a
+ * timer that is due before the next look at the sockets is parked until then.
+ *
  * Close path: loop_delete() ends what is pending (connects), closes all handles and turns the
  * loop until libuv has let go of them.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -30,6 +34,9 @@ struct uv_loop {
     uv_loop_t uv;
     int wake_fd;
     uv_poll_t wake;
+    uv_prepare_t before_look;
+    uint64_t looks;      /* at the sockets, so far; driving thread */
+    struct list parked;  /* timers; driving thread */
     struct list running; /* calls of this turn that did not run yet; driving thread */
     struct list pending; /* driving thread */
     int64_t now_ns;      /* driving thread */
@@ -43,6 +50,8 @@ struct uv_timer_box {
     uv_timer_t uv;
     loop_fn run;
     void *arg;
+    uint64_t looks;   /* of the loop when the timer was started */
+    struct list link; /* in `parked`, or alone */
 };
 
 static struct uv_loop *
@@ -79,7 +88,7 @@ close_any(uv_handle_t *handle, void *arg)
 {
     UNUSED(arg);
     if (!uv_is_closing(handle)) {
-        uv_close(handle, NULL); /* only our own wake-up: makers closed the rest */
+        uv_close(handle, NULL); /* only our own handles: makers closed the rest */
     }
 }
 
@@ -211,8 +220,27 @@ static void
 on_timer(uv_timer_t *uv)
 {
     struct uv_timer_box *timer = CONTAINER_OF(uv, struct uv_timer_box, uv);
-    of(timer->base.loop)->now_ns = (int64_t)uv_hrtime();
+    struct uv_loop *loop = of(timer->base.loop);
+    if (timer->looks == loop->looks) {
+        list_push_back(&loop->parked, &timer->link);
+        return;
+    }
+    loop->now_ns = (int64_t)uv_hrtime();
     timer->run(timer->arg);
+}
+
+/* Parked timers are due at once, so this look at the sockets does not wait. */
+static void
+before_look(uv_prepare_t *prepare)
+{
+    struct uv_loop *loop = CONTAINER_OF(prepare, struct uv_loop, before_look);
+    loop->looks++;
+    LIST_EACH(it, &loop->parked)
+    {
+        list_remove(it);
+        ASSERT(uv_timer_start(&LIST_ITEM(it, struct uv_timer_box, link)->uv, on_timer, 0, 0) ==
+               0);
+    }
 }
 
 static struct loop_timer *
@@ -223,6 +251,7 @@ system_timer_new(struct loop *base, loop_fn run, void *arg)
     timer->base.loop = base;
     timer->run = run;
     timer->arg = arg;
+    list_init(&timer->link);
     ASSERT(uv_timer_init(&of(base)->uv, &timer->uv) == 0);
     return &timer->base;
 }
@@ -232,6 +261,8 @@ system_timer_start(struct loop_timer *base, int64_t delay_ns)
 {
     struct uv_timer_box *timer = CONTAINER_OF(base, struct uv_timer_box, base);
     uv_update_time(&of(base->loop)->uv); /* a long call may lie behind us */
+    timer->looks = of(base->loop)->looks;
+    list_remove(&timer->link);
     uint64_t delay_ms = ((uint64_t)delay_ns + NS_PER_MS - 1) / NS_PER_MS;
     ASSERT(uv_timer_start(&timer->uv, on_timer, delay_ms, 0) == 0);
 }
@@ -239,7 +270,9 @@ system_timer_start(struct loop_timer *base, int64_t delay_ns)
 static void
 system_timer_stop(struct loop_timer *base)
 {
-    ASSERT(uv_timer_stop(&CONTAINER_OF(base, struct uv_timer_box, base)->uv) == 0);
+    struct uv_timer_box *timer = CONTAINER_OF(base, struct uv_timer_box, base);
+    list_remove(&timer->link);
+    ASSERT(uv_timer_stop(&timer->uv) == 0);
 }
 
 static void
@@ -251,6 +284,7 @@ timer_closed(uv_handle_t *handle)
 static void
 system_timer_delete(struct loop_timer *base)
 {
+    system_timer_stop(base);
     uv_close((uv_handle_t *)&CONTAINER_OF(base, struct uv_timer_box, base)->uv, timer_closed);
 }
 
@@ -299,6 +333,7 @@ loop_new_system(struct loop **loop_out, struct diag *diag)
     list_init(&loop->running);
     list_init(&loop->pending);
     list_init(&loop->posted);
+    list_init(&loop->parked);
     int rc = uv_loop_init(&loop->uv);
     if (rc != 0) {
         free(loop);
@@ -310,6 +345,8 @@ loop_new_system(struct loop **loop_out, struct diag *diag)
         free(loop);
         return status;
     }
+    ASSERT(uv_prepare_init(&loop->uv, &loop->before_look) == 0);
+    ASSERT(uv_prepare_start(&loop->before_look, before_look) == 0);
     mutex_init(&loop->mu, LOCK_RANK_MAILBOX);
     loop->now_ns = (int64_t)uv_hrtime();
     *loop_out = &loop->base;

@@ -153,6 +153,36 @@ loop_timer__started_moved_stopped__run_at_their_time(void **state)
     }
 }
 
+struct restless {
+    struct loop_timer *timer;
+    unsigned runs;
+};
+
+static void
+start_again(void *arg)
+{
+    struct restless *restless = arg;
+    if (++restless->runs < 10) {
+        loop_timer_start(restless->timer, 0);
+    }
+}
+
+/* Timers that are always due do not keep the loop from its streams and calls.
+ * Method: a timer starts itself again without a delay, and runs once in each turn. */
+static void
+loop_timer__is_due_again_at_once__waits_for_the_next_turn(void **state)
+{
+    struct fixture *f = *state;
+    struct restless restless = {.runs = 0};
+    restless.timer = loop_timer_new(f->loop, start_again, &restless);
+    loop_timer_start(restless.timer, 0);
+    for (unsigned turns = 1; restless.runs < 10; turns++) {
+        loop_run_once(f->loop, false);
+        assert_in_range(restless.runs, turns - 1, turns);
+    }
+    loop_timer_delete(restless.timer);
+}
+
 struct echo {
     struct loop *loop;
     struct stream *client, *server;
@@ -335,6 +365,8 @@ main(void)
                                         tear_down),
         cmocka_unit_test_setup_teardown(loop_timer__started_moved_stopped__run_at_their_time,
                                         set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
+            loop_timer__is_due_again_at_once__waits_for_the_next_turn, set_up, tear_down),
         cmocka_unit_test(net_connect__large_transfer__arrives_whole),
         cmocka_unit_test(net_connect__refused_or_cut_short__tells_why),
         cmocka_unit_test(loop_delete__descriptors_reused_elsewhere__is_no_race),
