@@ -41,6 +41,13 @@ core_send(void *arg, uint64_t to_id, const struct peer_message *message)
     }
 }
 
+static bool
+core_reaches(void *arg, uint64_t id)
+{
+    const struct cluster *cluster = arg;
+    return cluster__shares_log(cluster, id) && cluster__can_send(cluster, id);
+}
+
 static void
 show(struct cluster *cluster)
 {
@@ -134,6 +141,7 @@ core_failed(void *arg, const struct diag *diag)
 }
 
 const struct core_ops cluster__core_ops = {.send = core_send,
+                                           .reaches = core_reaches,
                                            .changed = core_changed,
                                            .members = cluster__members_in_force,
                                            .members_agreed = cluster__members_agreed,

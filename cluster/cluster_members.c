@@ -167,18 +167,34 @@ cluster__linked(const struct cluster *cluster, uint64_t key)
     return false;
 }
 
+/* Of the member that has the data directory `id`; NULL: none has. */
+static const struct contact *
+contact_of_directory(const struct cluster *cluster, uint64_t id)
+{
+    for (unsigned i = 0; i < cluster->member_count; i++) {
+        const struct contact *contact = &cluster->contacts[i];
+        if (id == (contact->told_id != 0 ? contact->told_id : cluster->members[i].member.id)) {
+            return contact;
+        }
+    }
+    return NULL;
+}
+
+bool
+cluster__can_send(const struct cluster *cluster, uint64_t to_id)
+{
+    const struct contact *contact = contact_of_directory(cluster, to_id);
+    return contact != NULL && transport_connected(cluster->transport, contact->address.id);
+}
+
 void
 cluster__send(struct cluster *cluster, uint64_t to_id, const struct peer_message *message)
 {
+    const struct contact *contact = contact_of_directory(cluster, to_id);
     struct peer_message addressed = *message;
     addressed.to_id = to_id;
-    for (unsigned i = 0; i < cluster->member_count; i++) {
-        const struct contact *contact = &cluster->contacts[i];
-        uint64_t id = contact->told_id != 0 ? contact->told_id : cluster->members[i].member.id;
-        if (id == to_id) {
-            transport_send(cluster->transport, contact->address.id, &addressed);
-            return;
-        }
+    if (contact != NULL) {
+        transport_send(cluster->transport, contact->address.id, &addressed);
     }
 }
 

@@ -313,6 +313,9 @@ write_alone(struct core *core)
 static void
 send_append(struct core *core, const struct raft_message *raft)
 {
+    if (!core->options.ops->reaches(core->options.arg, raft->server_id)) {
+        return; /* else the log that a dead member lacks is read again with each heartbeat */
+    }
     const struct raft_append_entries *args = &raft->append_entries;
     struct peer_message message = {.kind = PEER_APPEND,
                                    .term = args->term,
@@ -351,6 +354,7 @@ send_one(struct core *core, const struct raft_message *raft)
         core->options.ops->left_behind(core->options.arg, raft->server_id);
         return;
     case RAFT_APPEND_ENTRIES_RESULT:
+        core->answered_ms = core__now_ms(core);
         message.kind = PEER_APPEND_RESULT;
         message.term = raft->append_entries_result.term;
         message.rejected = raft->append_entries_result.rejected;
@@ -553,6 +557,27 @@ prepare_election(struct core *core)
     }
 }
 
+/* A leader's timer has run. libraft has looked who answered since `since_ms`. It takes each
+ * other member for unreachable, and sends it all that it has not confirmed, again with every
+ * heartbeat. If a majority has answered, libraft begins the next period now, and so that fate
+ * would meet whoever is one heartbeat late. The period begins half an election timeout earlier
+ * instead. A leader without a majority still steps down one timeout after the last answer. */
+static void
+review_contact(struct core *core, int64_t since_ms)
+{
+    struct raft *raft = &core->raft;
+    if (raft->state == RAFT_LEADER) {
+        int64_t earlier_ms = core__now_ms(core) - core->options.election_timeout_ms / 2;
+        earlier_ms = MIN(earlier_ms, (int64_t)raft->election_timer_start);
+        raft->election_timer_start = (raft_time)MAX(earlier_ms, since_ms);
+        return;
+    }
+    log_warning(core->options.env->log, "cluster",
+                "this member has stepped down: no majority of the voters answered for %" PRId64
+                " ms",
+                core__now_ms(core) - since_ms);
+}
+
 static void
 on_timer(void *arg)
 {
@@ -569,8 +594,13 @@ on_timer(void *arg)
         core__now_ms(core) >= (int64_t)raft_timeout(&core->raft)) {
         prepare_election(core);
     }
+    bool leads = core->raft.state == RAFT_LEADER;
+    int64_t since_ms = (int64_t)core->raft.election_timer_start;
     if (!core->halted) {
         (void)core__step(core, &event);
+    }
+    if (!core->halted && leads) {
+        review_contact(core, since_ms);
     }
     if (!core->halted && core->raft.state == RAFT_CANDIDATE) {
         core->late_votes += is_late ? 1 : 0;

@@ -28,6 +28,8 @@ enum core_role { CORE_FOLLOWER, CORE_CANDIDATE, CORE_LEADER };
 
 struct core_ops {
     void (*send)(void *arg, uint64_t to_id, const struct peer_message *message);
+    /* False: `send` would drop a message to that member now. */
+    bool (*reaches)(void *arg, uint64_t id);
     /* Role, term or known leader changed. */
     void (*changed)(void *arg);
     /* The list of members that the newest change in the log names is in force, agreed or not.

@@ -23,6 +23,7 @@ struct core {
     uint64_t term, leader_id, commit_index; /* as last told */
     int64_t last_ms;
     int64_t due_ms;          /* when `timer` should run */
+    int64_t answered_ms;     /* when this member last answered an append */
     bool let_others;         /* it came late, and lets waiting messages go first */
     raft_time excused_start; /* the start of the election timer that core_was_held_up() set */
     unsigned

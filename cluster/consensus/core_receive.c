@@ -10,6 +10,7 @@
 #define RAFT_VERSION_APPEND_RESULT 1
 #define RAFT_VERSION_VOTE 2
 #define RAFT_VERSION_VOTE_RESULT 2
+#define SILENT_HEARTBEATS_MAX 2 /* of a follower whose disk is slow */
 
 static bool
 append_is_sound(const struct core *core, const struct peer_message *m)
@@ -172,6 +173,13 @@ receive_append(struct core *core, struct raft_message *message, const struct pee
         receive_piece(core, message, m, first, count);
         first += count;
     } while (first < m->entry_count && !core->halted);
+    /* libraft answers new entries when they are durable, and a leader that has entries to send
+     * sends no heartbeats. A slow disk would make this member seem dead; an empty piece is
+     * answered at once. */
+    int64_t silent_ms = core__now_ms(core) - core->answered_ms;
+    if (!core->halted && silent_ms > SILENT_HEARTBEATS_MAX * core->options.heartbeat_ms) {
+        receive_piece(core, message, m, m->entry_count, 0);
+    }
 }
 
 static struct raft_server *

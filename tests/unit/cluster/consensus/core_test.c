@@ -1,4 +1,5 @@
-/* core_test.c: when a member stands for election, and when it lets its leader lead.
+/* core_test.c: when a member stands for election, when it lets its leader lead, and what a
+ * leader does about members that answer late.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
 #include "base/thread.h"
@@ -18,9 +19,16 @@
 #include <stdlib.h>
 
 #define ELECTION_TIMEOUT_MS 10000
+#define HEARTBEAT_MS 40
 #define NS_PER_MS 1000000
 #define SELF 1
-#define LEADER 2
+#define LEADER 2   /* where SELF follows */
+#define FOLLOWER 3 /* where SELF leads; the third member never answers then */
+
+struct hand_clock {
+    struct clock base;
+    int64_t now_ns;
+};
 
 /* The first of three founders; the test is the other two. */
 struct fixture {
@@ -30,16 +38,36 @@ struct fixture {
     struct wal *wal;
     struct loop *loop;
     struct core *core;
+    struct hand_clock clock;
     unsigned vote_requests, vote_requests_ever;
+    struct peer_message vote_request; /* the last one */
+    unsigned appends, entries;        /* that were sent to FOLLOWER */
+    unsigned results;
+    bool is_cut_off;
 };
 
 static void
 on_send(void *arg, uint64_t to_id, const struct peer_message *message)
 {
     struct fixture *f = arg;
-    UNUSED(to_id);
-    f->vote_requests += message->kind == PEER_VOTE;
-    f->vote_requests_ever += message->kind == PEER_VOTE;
+    if (message->kind == PEER_VOTE) {
+        f->vote_requests++;
+        f->vote_requests_ever++;
+        f->vote_request = *message;
+    }
+    if (message->kind == PEER_APPEND && to_id == FOLLOWER) {
+        f->appends++;
+        f->entries += message->entry_count;
+    }
+    f->results += message->kind == PEER_APPEND_RESULT;
+}
+
+static bool
+reaches(void *arg, uint64_t id)
+{
+    const struct fixture *f = arg;
+    UNUSED(id);
+    return !f->is_cut_off;
 }
 
 static void
@@ -96,6 +124,7 @@ static struct fixture *
 fixture_new(int64_t election_timeout_ms)
 {
     static const struct core_ops ops = {.send = on_send,
+                                        .reaches = reaches,
                                         .changed = ignore,
                                         .members = ignore,
                                         .members_agreed = ignore_agreed,
@@ -129,7 +158,7 @@ fixture_new(int64_t election_timeout_ms)
                                    .state_dir = "raft",
                                    .id = SELF,
                                    .election_timeout_ms = election_timeout_ms,
-                                   .heartbeat_ms = 40,
+                                   .heartbeat_ms = HEARTBEAT_MS,
                                    .membership = &f->membership,
                                    .ops = &ops,
                                    .arg = f};
@@ -236,15 +265,25 @@ core_follower__was_held_up__reads_before_it_judges(void **state)
     fixture_delete(f);
 }
 
-struct hand_clock {
-    struct clock base;
-    int64_t now_ns;
-};
-
 static int64_t
 hand_clock_ns(struct clock *clock)
 {
     return CONTAINER_OF(clock, struct hand_clock, base)->now_ns;
+}
+
+/* From now on the core's clock moves only by pass_ms(). */
+static void
+stop_clock(struct fixture *f)
+{
+    f->clock = (struct hand_clock){*clock_system(), clock_monotonic_ns(clock_system())};
+    f->clock.base.monotonic_ns = hand_clock_ns;
+    f->env.clock = &f->clock.base;
+}
+
+static void
+pass_ms(struct fixture *f, int64_t delay_ms)
+{
+    f->clock.now_ns += delay_ms * NS_PER_MS;
 }
 
 /* Goal: a member that was held up waits a while for its leader, but only once. Method: the
@@ -254,17 +293,145 @@ core_was_held_up__leader_is_silent__excuses_it_once(void **state)
 {
     UNUSED(state);
     struct fixture *f = fixture_new(100);
-    struct hand_clock clock = {*clock_system(), clock_monotonic_ns(clock_system())};
-    clock.base.monotonic_ns = hand_clock_ns;
-    f->env.clock = &clock.base;
+    stop_clock(f);
     hear_leader(f, 2);
     for (int jump = 0; jump < 2; jump++) {
-        clock.now_ns += 400 * (int64_t)NS_PER_MS;
+        pass_ms(f, 400);
         core_was_held_up(f->core);
         turn_for_ms(f, 300);
         loop_run_once(f->loop, true); /* a late timer lets others go first */
         assert_int_equal(f->vote_requests > 0, jump == 1);
     }
+    fixture_delete(f);
+}
+
+/* Goal: the leader hears of a follower whose disk is slow, also if new entries leave no pause
+ * for a heartbeat. Method: nobody tells the core that entries are durable. */
+static void
+core_follower__entries_wait_for_the_disk__still_answers(void **state)
+{
+    UNUSED(state);
+    struct fixture *f = fixture_new(ELECTION_TIMEOUT_MS);
+    struct peer_entry entry = {.term = 2, .type = CORE_COMMAND, .bytes = slice_from_text("x")};
+    stop_clock(f);
+    hear_leader(f, 2);
+    f->results = 0;
+    for (uint64_t index = 1; index <= 9; index++) {
+        pass_ms(f, HEARTBEAT_MS - 1);
+        core_receive(f->core, LEADER,
+                     &(struct peer_message){.kind = PEER_APPEND,
+                                            .term = 2,
+                                            .prev_index = index,
+                                            .prev_term = index == 1 ? 1 : 2,
+                                            .entries = &entry,
+                                            .entry_count = 1});
+        assert_int_equal(f->results, index / 3);
+    }
+    assert_int_equal(wal_last_index(f->wal), 10);
+    fixture_delete(f);
+}
+
+static void
+submit(struct fixture *f)
+{
+    uint64_t index = 0;
+    struct wal_item *item =
+        wal_item_copy(CORE_COMMAND, core_term(f->core), slice_from_text("x"));
+    assert_int_equal(core_submit(f->core, &item, 1, &index), STATUS_OK);
+}
+
+static void
+confirm_all(struct fixture *f)
+{
+    core_receive(f->core, FOLLOWER,
+                 &(struct peer_message){.kind = PEER_APPEND_RESULT,
+                                        .term = core_term(f->core),
+                                        .last_index = wal_last_index(f->wal)});
+}
+
+/* Until the leader has sent its next heartbeat, or leads no more. */
+static void
+pass_heartbeat(struct fixture *f)
+{
+    unsigned appends = f->appends;
+    pass_ms(f, HEARTBEAT_MS);
+    while (f->appends == appends && core_role(f->core) == CORE_LEADER) {
+        loop_run_once(f->loop, true);
+    }
+}
+
+/* SELF leads, on a clock that stands, and FOLLOWER has just confirmed its whole log. */
+static struct fixture *
+leader_new(int64_t election_timeout_ms)
+{
+    struct fixture *f = fixture_new(election_timeout_ms);
+    while (f->vote_requests == 0) {
+        loop_run_once(f->loop, true);
+    }
+    stop_clock(f);
+    for (int round = 0; round < 2; round++) { /* the pre-vote and the vote */
+        core_receive(f->core, FOLLOWER,
+                     &(struct peer_message){.kind = PEER_VOTE_RESULT,
+                                            .term = f->vote_request.term,
+                                            .pre_vote = f->vote_request.pre_vote,
+                                            .granted = true});
+    }
+    assert_int_equal(core_role(f->core), CORE_LEADER);
+    submit(f);
+    pass_heartbeat(f);
+    confirm_all(f);
+    f->entries = 0;
+    return f;
+}
+
+/* Goal: a follower that answers some heartbeats late gets each entry once, and at once. */
+static void
+core_leader__follower_answers_late__sends_entries_once(void **state)
+{
+    UNUSED(state);
+    struct fixture *f = leader_new(ELECTION_TIMEOUT_MS);
+    for (unsigned count = 1; count <= 4; count++) {
+        submit(f);
+        assert_int_equal(f->entries, count);
+        pass_heartbeat(f);
+    }
+    assert_int_equal(f->entries, 4);
+    fixture_delete(f);
+}
+
+/* Goal: that patience does not keep a leader without a majority in office for longer. */
+static void
+core_leader__nobody_answers__steps_down_after_election_timeout(void **state)
+{
+    UNUSED(state);
+    const int timeout_beats = 10;
+    struct fixture *f = leader_new((int64_t)timeout_beats * HEARTBEAT_MS);
+    int beats = 0;
+    for (; core_role(f->core) == CORE_LEADER; beats++) {
+        pass_heartbeat(f);
+    }
+    assert_in_range(beats, timeout_beats, timeout_beats + 1);
+    fixture_delete(f);
+}
+
+/* Goal: the log is not read for a member that no message can reach. */
+static void
+core_leader__member_is_cut_off__gets_entries_when_it_is_back(void **state)
+{
+    UNUSED(state);
+    struct fixture *f = leader_new(ELECTION_TIMEOUT_MS);
+    f->is_cut_off = true;
+    submit(f);
+    assert_int_equal(f->entries, 0);
+    f->is_cut_off = false;
+    pass_heartbeat(f);
+    uint64_t last = wal_last_index(f->wal);
+    core_receive(f->core, FOLLOWER,
+                 &(struct peer_message){.kind = PEER_APPEND_RESULT,
+                                        .term = core_term(f->core),
+                                        .rejected = last,
+                                        .last_index = last - 1});
+    assert_int_equal(f->entries, 1);
     fixture_delete(f);
 }
 
@@ -276,6 +443,10 @@ main(void)
         cmocka_unit_test(core_candidate__hears_leader__waits_for_election_timeout),
         cmocka_unit_test(core_follower__was_held_up__reads_before_it_judges),
         cmocka_unit_test(core_was_held_up__leader_is_silent__excuses_it_once),
+        cmocka_unit_test(core_follower__entries_wait_for_the_disk__still_answers),
+        cmocka_unit_test(core_leader__follower_answers_late__sends_entries_once),
+        cmocka_unit_test(core_leader__nobody_answers__steps_down_after_election_timeout),
+        cmocka_unit_test(core_leader__member_is_cut_off__gets_entries_when_it_is_back),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
