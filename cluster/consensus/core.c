@@ -310,95 +310,6 @@ write_alone(struct core *core)
     }
 }
 
-static void
-send_append(struct core *core, const struct raft_message *raft)
-{
-    if (!core->options.ops->reaches(core->options.arg, raft->server_id)) {
-        return; /* else the log that a dead member lacks is read again with each heartbeat */
-    }
-    const struct raft_append_entries *args = &raft->append_entries;
-    struct peer_message message = {.kind = PEER_APPEND,
-                                   .term = args->term,
-                                   .prev_index = args->prev_log_index,
-                                   .prev_term = args->prev_log_term,
-                                   .commit_index = args->leader_commit};
-    sender_append(core->sender, raft->server_id, &message, args->n_entries);
-}
-
-/* Before a refusal of a member that begins at a checkpoint: all it has is agreed, and so the
- * leader has it, too. A leader that has once found this member left behind would else go on
- * from what it had then, and find it left behind again. */
-static void
-tell_known(struct core *core, uint64_t leader_id)
-{
-    const struct raft *raft = &core->raft;
-    struct peer_message message = {.kind = PEER_APPEND_RESULT,
-                                   .term = raft_current_term(raft),
-                                   .last_index = raft_commit_index(raft)};
-    if (raft->state == RAFT_FOLLOWER && raft->follower_state.current_leader.id == leader_id &&
-        message.last_index > 0 && message.last_index == raft->last_stored &&
-        message.last_index == wal_last_index(core->options.wal)) {
-        core->options.ops->send(core->options.arg, leader_id, &message);
-    }
-}
-
-static void
-send_one(struct core *core, const struct raft_message *raft)
-{
-    struct peer_message message = {0};
-    switch (raft->type) {
-    case RAFT_APPEND_ENTRIES:
-        send_append(core, raft);
-        return;
-    case RAFT_INSTALL_SNAPSHOT:
-        core->options.ops->left_behind(core->options.arg, raft->server_id);
-        return;
-    case RAFT_APPEND_ENTRIES_RESULT:
-        core->answered_ms = core__now_ms(core);
-        message.kind = PEER_APPEND_RESULT;
-        message.term = raft->append_entries_result.term;
-        message.rejected = raft->append_entries_result.rejected;
-        message.last_index = raft->append_entries_result.last_log_index;
-        if (message.term > 0 && message.rejected > 0 &&
-            message.last_index >= message.rejected) {
-            message.last_index = message.rejected - 1; /* a field that libraft left unset */
-        }
-        if (message.rejected > 0) {
-            tell_known(core, raft->server_id);
-        }
-        break;
-    case RAFT_REQUEST_VOTE:
-        message.kind = PEER_VOTE;
-        message.term = raft->request_vote.term;
-        message.last_index = raft->request_vote.last_log_index;
-        message.last_term = raft->request_vote.last_log_term;
-        message.disrupt = raft->request_vote.disrupt_leader;
-        message.pre_vote = raft->request_vote.pre_vote;
-        break;
-    case RAFT_REQUEST_VOTE_RESULT:
-        message.kind = PEER_VOTE_RESULT;
-        message.term = raft->request_vote_result.term;
-        if (raft->request_vote_result.pre_vote && !raft->request_vote_result.vote_granted) {
-            /* libraft repeats the term that was asked for. A candidate with more of the log and
-             * a lower term would never hear of ours, and would be refused for it for ever. */
-            message.term = MAX(message.term, raft_current_term(&core->raft));
-        }
-        message.granted = raft->request_vote_result.vote_granted;
-        message.pre_vote = raft->request_vote_result.pre_vote;
-        break;
-    case RAFT_TIMEOUT_NOW:
-        message.kind = PEER_TIMEOUT_NOW;
-        message.term = raft->timeout_now.term;
-        message.last_index = raft->timeout_now.last_log_index;
-        message.last_term = raft->timeout_now.last_log_term;
-        break;
-    default:
-        break;
-    }
-    ASSERT(message.kind != 0); /* libraft sends no others */
-    core->options.ops->send(core->options.arg, raft->server_id, &message);
-}
-
 /* Somebody leads. The timer of a follower was set for a try to elect, which may be a hundredth
  * of the election timeout, and libraft keeps its length for as long as the member follows: two
  * followers in such a haste would replace a leader whose heartbeat comes a moment late. */
@@ -484,7 +395,7 @@ core__act(struct core *core, const struct raft_update *update)
     }
     if ((update->flags & (RAFT_UPDATE_MESSAGES)) != 0) {
         for (unsigned i = 0; i < update->messages.n && !core->halted; i++) {
-            send_one(core, &update->messages.batch[i]);
+            core__send(core, &update->messages.batch[i]);
         }
     }
     if (core->halted) {
@@ -557,10 +468,10 @@ prepare_election(struct core *core)
     }
 }
 
-/* A leader's timer has run. libraft has looked who answered since `since_ms`. It takes each
- * other member for unreachable, and sends it all that it has not confirmed, again with every
- * heartbeat. If a majority has answered, libraft begins the next period now, and so that fate
- * would meet whoever is one heartbeat late. The period begins half an election timeout earlier
+/* A leader's timer has run. libraft has looked who answered since `since_ms`. It takes the
+ * other members for unreachable, and holds their new entries back until the next heartbeat. If
+ * a majority has answered, libraft begins the next period now, so that a member that is one
+ * heartbeat late would count as unreachable. The period begins half an election timeout earlier
  * instead. A leader without a majority still steps down one timeout after the last answer. */
 static void
 review_contact(struct core *core, int64_t since_ms)

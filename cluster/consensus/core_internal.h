@@ -11,6 +11,11 @@
 #define NS_PER_MS 1000000
 #define MESSAGE_ENTRIES_MAX 256U
 
+/* How far the leader has sent its log to a member since that member's last refusal. */
+struct sent_log {
+    uint64_t to_id, term, index;
+};
+
 struct core {
     struct core_options options;
     struct raft raft;
@@ -18,6 +23,7 @@ struct core {
     struct loop_timer *timer, *tell_timer;
     struct sender *sender;
     struct members members;
+    struct sent_log sent[CLUSTER_MEMBERS_MAX]; /* by the place in `members` */
     struct rng rng;
     enum core_role role;
     uint64_t term, leader_id, commit_index; /* as last told */
@@ -50,6 +56,11 @@ void core__confirm_change(struct core *core, uint64_t agreed_index);
 void core__fail(struct core *core, const struct diag *diag);
 /* A leader silent for nearly an election timeout does not keep us from voting. */
 void core__forget_silent_leader(struct core *core);
+
+/* ---- core_send.c ---- */
+void core__send(struct core *core, const struct raft_message *raft);
+/* That member has refused an append: entries that were sent to it may be sent again. */
+void core__note_refusal(struct core *core, uint64_t from_id);
 
 /* ---- core_timeline.c ---- */
 /* Rule 14: this member knows of a timeline that its log has not reached, and must not lead. */

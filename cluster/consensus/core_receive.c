@@ -245,6 +245,9 @@ core_receive(struct core *core, uint64_t from_id, const struct peer_message *m)
                                                 .rejected = m->rejected,
                                                 .last_log_index = m->last_index};
         renew_transfer(core, from_id, m);
+        if (m->rejected != 0) {
+            core__note_refusal(core, from_id);
+        }
         break;
     case PEER_VOTE:
         message.type = RAFT_REQUEST_VOTE;

@@ -22,8 +22,8 @@
 #define HEARTBEAT_MS 40
 #define NS_PER_MS 1000000
 #define SELF 1
-#define LEADER 2   /* where SELF follows */
-#define FOLLOWER 3 /* where SELF leads; the third member never answers then */
+#define LEADER 2   /* where SELF follows; else just the third member */
+#define FOLLOWER 3 /* where SELF leads */
 
 struct hand_clock {
     struct clock base;
@@ -341,12 +341,24 @@ submit(struct fixture *f)
 }
 
 static void
-confirm_all(struct fixture *f)
+confirm_all(struct fixture *f, uint64_t id)
 {
-    core_receive(f->core, FOLLOWER,
+    core_receive(f->core, id,
                  &(struct peer_message){.kind = PEER_APPEND_RESULT,
                                         .term = core_term(f->core),
                                         .last_index = wal_last_index(f->wal)});
+}
+
+/* FOLLOWER lacks the last entry. */
+static void
+refuse_last(struct fixture *f)
+{
+    uint64_t last = wal_last_index(f->wal);
+    core_receive(f->core, FOLLOWER,
+                 &(struct peer_message){.kind = PEER_APPEND_RESULT,
+                                        .term = core_term(f->core),
+                                        .rejected = last,
+                                        .last_index = last - 1});
 }
 
 /* Until the leader has sent its next heartbeat, or leads no more. */
@@ -379,14 +391,14 @@ leader_new(int64_t election_timeout_ms)
     assert_int_equal(core_role(f->core), CORE_LEADER);
     submit(f);
     pass_heartbeat(f);
-    confirm_all(f);
+    confirm_all(f, FOLLOWER);
     f->entries = 0;
     return f;
 }
 
-/* Goal: a follower that answers some heartbeats late gets each entry once, and at once. */
+/* Goal: a follower that answers some heartbeats late gets each new entry at once. */
 static void
-core_leader__follower_answers_late__sends_entries_once(void **state)
+core_leader__follower_answers_late__sends_at_once(void **state)
 {
     UNUSED(state);
     struct fixture *f = leader_new(ELECTION_TIMEOUT_MS);
@@ -399,7 +411,27 @@ core_leader__follower_answers_late__sends_entries_once(void **state)
     fixture_delete(f);
 }
 
-/* Goal: that patience does not keep a leader without a majority in office for longer. */
+/* Goal: copies of entries do not fill the link to a member that libraft has given up on.
+ * Method: the third member keeps the leader in office for an election timeout. */
+static void
+core_leader__follower_is_long_silent__repeats_only_what_it_refuses(void **state)
+{
+    UNUSED(state);
+    const int timeout_beats = 10;
+    struct fixture *f = leader_new((int64_t)timeout_beats * HEARTBEAT_MS);
+    submit(f);
+    for (int beat = 0; beat < timeout_beats; beat++) {
+        pass_heartbeat(f);
+        confirm_all(f, LEADER);
+    }
+    assert_int_equal(f->entries, 1);
+    refuse_last(f);
+    pass_heartbeat(f);
+    assert_int_equal(f->entries, 2);
+    fixture_delete(f);
+}
+
+/* Goal: patience with late answers does not keep a leader without a majority in office. */
 static void
 core_leader__nobody_answers__steps_down_after_election_timeout(void **state)
 {
@@ -425,12 +457,7 @@ core_leader__member_is_cut_off__gets_entries_when_it_is_back(void **state)
     assert_int_equal(f->entries, 0);
     f->is_cut_off = false;
     pass_heartbeat(f);
-    uint64_t last = wal_last_index(f->wal);
-    core_receive(f->core, FOLLOWER,
-                 &(struct peer_message){.kind = PEER_APPEND_RESULT,
-                                        .term = core_term(f->core),
-                                        .rejected = last,
-                                        .last_index = last - 1});
+    refuse_last(f);
     assert_int_equal(f->entries, 1);
     fixture_delete(f);
 }
@@ -444,7 +471,8 @@ main(void)
         cmocka_unit_test(core_follower__was_held_up__reads_before_it_judges),
         cmocka_unit_test(core_was_held_up__leader_is_silent__excuses_it_once),
         cmocka_unit_test(core_follower__entries_wait_for_the_disk__still_answers),
-        cmocka_unit_test(core_leader__follower_answers_late__sends_entries_once),
+        cmocka_unit_test(core_leader__follower_answers_late__sends_at_once),
+        cmocka_unit_test(core_leader__follower_is_long_silent__repeats_only_what_it_refuses),
         cmocka_unit_test(core_leader__nobody_answers__steps_down_after_election_timeout),
         cmocka_unit_test(core_leader__member_is_cut_off__gets_entries_when_it_is_back),
     };
