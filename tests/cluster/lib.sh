@@ -29,6 +29,11 @@ for program in "$BIN/rusty-db-server" "$BIN/rusty-db-cluster" "$BIN/rusty-db-cli
     [ -x "$program" ] || { echo "$NAME: no $program; build first" >&2; exit 2; }
 done
 
+# A sanitizer makes the server up to fifty times slower: sending one large entry can take half of the default election
+# timeout, and no promise of speed holds.
+SANITIZER=$(ldd "$BIN/rusty-db-server" 2>/dev/null | grep -oE -m 1 'lib[at]san' | head -n 1)
+[ -z "$SANITIZER" ] || export RUSTYDB_CLUSTERING_ELECTION_TIMEOUT_MS=5000
+
 cluster() { "$BIN/rusty-db-cluster" "$@"; }
 
 say() { printf '%s: %s\n' "$NAME" "$*"; }
@@ -43,7 +48,7 @@ show_logs() {
     local home
     for home in "$DIR"/*/; do
         printf -- '--- %s ---\n' "$home"
-        grep -hE ' (WARN|ERROR|FATAL) ' "$home"logs/rustydb.log 2>/dev/null | tail -n 15
+        grep -hE ' (WARNING|ERROR|FATAL) ' "$home"logs/rustydb.log 2>/dev/null | tail -n 15
         tail -n 5 "$home/logs/rustydb.log" 2>/dev/null
         tail -n 15 "$home/logs/server.out" 2>/dev/null
     done
@@ -234,7 +239,7 @@ in_time() {
     for _ in 1 2 3; do
         LATE=
         "$@"
-        [ -n "$LATE" ] || return 0
+        [ -n "$LATE" ] && [ -z "$SANITIZER" ] || return 0
         say "late: $LATE"
     done
     fail "late three times: $LATE"
