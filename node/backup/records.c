@@ -6,6 +6,7 @@
 #include "node/peer_calls.h"
 #include "node/record_file.h"
 #include "node/views/views.h"
+#include "storage/buffer/changed_pages.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -122,6 +123,29 @@ save(struct node *node, struct diag *diag)
     return status;
 }
 
+/* An older copy of pages/ has the same id, and its epochs are about to come a second time. */
+static void
+disown_later_backups(struct node *node)
+{
+    struct backup_records *records = node->backup_records;
+    struct diag diag = {0};
+    uint64_t epoch = pages_epoch(store_pages(node->store));
+    bool has_changed = false;
+    mutex_lock(&records->write_mu);
+    for (unsigned i = 0; i < records->count; i++) {
+        struct backup_record *record = &records->list[i];
+        if (record->pages_id != 0 && record->epoch >= epoch) {
+            record->pages_id = 0;
+            has_changed = true;
+        }
+    }
+    if (has_changed && save(node, &diag) != STATUS_OK) {
+        log_warning(&node->log, "backup", "the next backup must be a full one: %s",
+                    diag.message);
+    }
+    mutex_unlock(&records->write_mu);
+}
+
 void
 backup_records_open(struct node *node)
 {
@@ -147,6 +171,7 @@ backup_records_open(struct node *node)
         append(records, &record);
     }
     buf_deinit(&bytes);
+    disown_later_backups(node);
 }
 
 void

@@ -33,6 +33,7 @@ struct backup_record {
     struct backup_outcome outcome;
 };
 
+/* Before the first checkpoint of this start. */
 void backup_records_open(struct node *node);
 void backup_records_close(struct node *node); /* fine if they were never opened */
 

@@ -71,6 +71,16 @@ equal "base of d" "$(info "$B/full" backup_id)" "$(info "$B/d" base_backup_id)"
 equal "lines of --list" 4 "$(rusty-db-backup --list "$B/i2" | wc -l)"
 refused 'may build on' rusty-db-backup --type incremental --output "$B/i1"
 refused 'has no base' rusty-db-backup --type differential --output "$B/x" --base-backup "$B/i1"
+# With an older copy of the pages, the node passes the checkpoints of later backups anew.
+stop_all
+cp -a "$DATA/pages" "$WORK/old-pages"
+up_again
+must "$P" "CREATE TABLE after_the_copy AS SELECT 1 AS n"
+ok rusty-db-backup --type incremental --output "$WORK/later"
+stop_all
+rm -r "$DATA/pages" && mv "$WORK/old-pages" "$DATA/pages"
+up_again
+refused 'has no base' rusty-db-backup --type incremental --output "$B/x" --base-backup "$WORK/later"
 restores i2
 head -c 5000 "$B/full" >"$B/copy-cut-short"
 ok rusty-db-backup --verify "$B/d"
