@@ -6,9 +6,11 @@ source "$(dirname "$0")/lib.sh"
 rounds=2
 [ "${1:-}" = --rounds ] && rounds=$2
 seconds=$((4 + rounds * 4))
+scale=2
+[ -z "$SANITIZER" ] || scale=1
 
 up 3
-timeout 120 pgbench -q -i -s 2 -p "$P" >"$WORK/init.log" 2>&1 || { cat "$WORK/init.log" >&2; fail "pgbench -i"; }
+timeout 400 pgbench -q -i -s $scale -p "$P" >"$WORK/init.log" 2>&1 || { cat "$WORK/init.log" >&2; fail "pgbench -i"; }
 from=$(primary_name) || fail "no primary"
 for name in n1 n2; do
     timeout $((seconds + 60)) pgbench -n --max-tries=10 -M prepared -c 4 -j 4 -T $seconds \
