@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # held_up_test.sh [--rounds N]: a primary that stands still for less than the election timeout stays
 # the primary, also after an election for which the others had been in haste. A node that stands
-# still for a quarter of the timeout says in its log that it was held up.
+# still for a quarter of the timeout says in its log that it was held up. A longer pause of all
+# nodes at once causes no election.
 source "$(dirname "$0")/lib.sh"
 rounds=3
 [ "${1:-}" = --rounds ] && rounds=$2
@@ -19,7 +20,24 @@ hold_up() {
     kill -CONT "$pid"
 }
 
+# The primary goes on last, so the others find no word of it.
+pause_all() {
+    local before primary name others=()
+    wait_for 30 all_healthy
+    before=$(elections) primary=$(primary_name)
+    for name in $(node_names | grep -vxF "$primary"); do others+=("$(node_pid "$name")"); done
+    primary=$(node_pid "$primary")
+    pause_pids "$primary" "${others[@]}"
+    sleep 1.6
+    kill -CONT "${others[@]}"
+    sleep 0.1
+    kill -CONT "$primary"
+    sleep 1
+    [ "$(elections)" = "$before" ] || LATE="an election after a pause of all nodes"
+}
+
 up 3
+in_time pause_all
 before=$(complaints n1)
 hold_up n1
 wait_for 30 complained_more_than n1 "$before"
