@@ -5,6 +5,7 @@
 
 #include "base/thread.h"
 #include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/outdated.h"
 #include "sql/catalog/references.h"
 #include "sql/catalog/search_path.h"
 #include "sql/types/array.h"
@@ -119,7 +120,8 @@ catalog__hold_column_type(struct sql_context *cx, uint32_t relation, const struc
     TRY(txn_check(cx->txn, cx->diag));
     TRY(table_lock(cx->txn, (struct object_id){type->oid}, TABLE_LOCK_ACCESS_SHARE, LOCK_WAIT,
                    cx->diag));
-    if (type->base != NULL) {
+    if (type->base != NULL) { /* the column's values must meet the newest conditions */
+        TRY(catalog_refuse_changed(cx, type->oid, txn_snapshot_csn(cx->txn)));
         return catalog__hold_column_type(cx, relation, type->base);
     }
     for (unsigned i = 0; i < type->field_count; i++) {

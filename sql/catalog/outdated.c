@@ -110,17 +110,24 @@ digest_definition(struct sql_context *cx, struct snapshot snapshot, uint32_t obj
 }
 
 enum status
-catalog_refuse_outdated(struct sql_context *cx, uint32_t object)
+catalog_refuse_changed(struct sql_context *cx, uint32_t object, struct csn since)
 {
-    if (!catalog_may_be_outdated(cx)) {
+    if (store_catalog_csn(cx->store) <= since.v) {
         return STATUS_OK;
     }
-    const struct snapshot newest = txn_newest_snapshot(cx->txn),
-                          own = {txn_snapshot_csn(cx->txn), newest.command};
+    const struct snapshot newest = txn_newest_snapshot(cx->txn), own = {since, newest.command};
     uint64_t seen, now;
     TRY(digest_definition(cx, own, object, &seen));
     TRY(digest_definition(cx, newest, object, &now));
     return seen == now ? STATUS_OK : catalog__report_outdated(cx);
+}
+
+enum status
+catalog_refuse_outdated(struct sql_context *cx, uint32_t object)
+{
+    return catalog_may_be_outdated(cx)
+               ? catalog_refuse_changed(cx, object, txn_snapshot_csn(cx->txn))
+               : STATUS_OK;
 }
 
 enum status

@@ -17,3 +17,7 @@ bool catalog_may_be_outdated(struct sql_context *cx);
 /* To be called with a lock on the relation, type or function. 40001 if others have changed or
  * dropped it since a REPEATABLE READ snapshot, or one of its indexes, or a type inside it. */
 MUST_CHECK enum status catalog_refuse_outdated(struct sql_context *cx, uint32_t object);
+/* The same in READ COMMITTED, too, for a statement that cannot look again after its wait.
+ * `since` is the CSN of a snapshot that the transaction still keeps. */
+MUST_CHECK enum status catalog_refuse_changed(struct sql_context *cx, uint32_t object,
+                                              struct csn since);

@@ -65,6 +65,17 @@ ddl__change_sequence(struct sql_session *session, const struct ast_create_sequen
     return catalog_set_sequence(cx, sequence->id, type, &definition);
 }
 
+/* Statements that drop the table or give it away rely on its list of sequences. Like them, this
+ * locks the table before the sequence. */
+static enum status
+lock_old_owner(struct sql_session *session, struct object_id sequence)
+{
+    struct object_id table;
+    unsigned attribute_no;
+    TRY(catalog_sequence_owner(&session->cx, sequence, &table, &attribute_no));
+    return table.v == 0 ? STATUS_OK : ddl__lock(session, table, TABLE_LOCK_ACCESS_SHARE);
+}
+
 enum status
 statement__alter_sequence(struct sql_session *session, struct run *run, struct sql_sink *sink,
                           struct sql_result *result)
@@ -84,6 +95,8 @@ statement__alter_sequence(struct sql_session *session, struct run *run, struct s
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "\"%s\" is not a sequence", sequence->name);
     }
+    TRY(ast->has_owner ? lock_old_owner(session, sequence->id) : STATUS_OK);
     TRY(ddl__change_sequence(session, ast, sequence));
+    TRY(catalog_table_by_id(cx, sequence->id, &sequence));
     return ast->has_owner ? change_owner(session, ast, sequence) : STATUS_OK;
 }

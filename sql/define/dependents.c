@@ -4,6 +4,7 @@
 #include "base/thread.h"
 #include "sql/bind/relation_kinds.h"
 #include "sql/catalog/check_mentions.h"
+#include "sql/catalog/outdated.h"
 #include "sql/define/partition.h"
 
 #include <limits.h>
@@ -26,9 +27,21 @@ dependents__name(struct sql_context *cx, const struct table_def *table)
     return name;
 }
 
+/* To be called before anything is listed, and before a lock takes a newer snapshot. */
+static void
+note_start(struct dependents *d)
+{
+    struct sql_session *session = d->session;
+    if (d->cascade && d->since.v == 0) {
+        d->since = txn_snapshot_csn(session->txn);
+        session->kept_csn = session->kept_csn.v == 0 ? d->since : session->kept_csn;
+    }
+}
+
 void
 dependents__push(struct dependents *d, const struct dependent *dependent)
 {
+    note_start(d);
     if (d->count == d->capacity) {
         d->capacity = MAX(2 * d->capacity, 8U);
         struct dependent *grown =
@@ -205,6 +218,26 @@ add_policy(struct dependents *d, const struct policy_def *policy, const char *ne
     return STATUS_OK;
 }
 
+/* Locks a view, so that no view can be made over it from now on. During the wait it may have
+ * been dropped, or replaced by a query that no longer reads the relation. */
+static enum status
+lock_view(struct dependents *d, struct object_id view, struct object_id relation,
+          unsigned attribute_no, bool *still_reads_out)
+{
+    struct sql_context *cx = &d->session->cx;
+    struct buf views = BUF_EMPTY;
+    note_start(d);
+    TRY(ddl__lock(d->session, view, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    *still_reads_out = store_catalog_csn(cx->store) <= d->since.v;
+    enum status status =
+        *still_reads_out ? STATUS_OK : catalog_view_users(cx, relation, attribute_no, &views);
+    for (size_t at = 0; at < views.size; at += sizeof(view)) {
+        *still_reads_out |= get_u32(views.data + at) == view.v;
+    }
+    buf_deinit(&views);
+    return status;
+}
+
 /* Policies and views that read a relation or need an index, each after those that read it in
  * turn, the newest first: PostgreSQL's walk, which is shown backwards. */
 static enum status
@@ -230,8 +263,10 @@ walk_views(struct dependents *d, struct object_id relation, unsigned attribute_n
         if (is_known(d, id)) {
             continue;
         }
-        if (d->cascade) { /* no view may be made over it from now on */
-            status = ddl__lock(d->session, id, TABLE_LOCK_ACCESS_EXCLUSIVE);
+        bool reads = true;
+        status = d->cascade ? lock_view(d, id, relation, attribute_no, &reads) : STATUS_OK;
+        if (!reads) {
+            continue;
         }
         if (status == STATUS_OK) {
             status = catalog_table_by_id(cx, id, &view);
@@ -265,6 +300,7 @@ add_sequence_users(struct dependents *d, struct object_id id, unsigned column_no
     if (column_no != ANY_COLUMN && attribute_no != column_no + 1) {
         return STATUS_OK;
     }
+    note_start(d);
     TRY(ddl__lock(d->session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
     TRY(catalog_table_by_id(cx, id, &sequence));
     return dependents__add_views(d, &sequence, 1);
@@ -551,35 +587,72 @@ key_needs_type(const struct type_mentions *names, const struct table_def *table,
     return STATUS_OK;
 }
 
+/* Locks a relation that goes as a whole, before the search for what depends on it in turn.
+ * *table_io becomes its newest definition, or NULL if it was dropped during the wait. */
+static enum status
+lock_going(struct dependents *d, const struct table_def **table_io)
+{
+    struct sql_context *cx = &d->session->cx;
+    const struct object_id id = (*table_io)->id;
+    const char *schema, *name;
+    if (!d->cascade) {
+        return STATUS_OK;
+    }
+    note_start(d);
+    TRY(ddl__lock(d->session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(catalog_relation_name(cx, id.v, &schema, &name));
+    *table_io = NULL;
+    if (name == NULL) {
+        return STATUS_OK;
+    }
+    TRY(catalog_refuse_changed(cx, id.v, d->since));
+    return catalog_table_by_id(cx, id, table_io);
+}
+
+static enum status
+add_going_relation(const struct type_mentions *names, const struct table_def *table)
+{
+    struct dependents *d = names->d;
+    TRY(lock_going(d, &table));
+    if (table == NULL) {
+        return STATUS_OK;
+    }
+    const struct dependent one = {.text = with_kind(&d->session->cx, table),
+                                  .needs = names->needs,
+                                  .table = table->id,
+                                  .is_relation = true};
+    if (table->view_query != NULL) {
+        TRY(walk_views(d, table->id, 0, one.text));
+        dependents__push(d, &one);
+        return add_row_users(d, table, ANY_COLUMN, NULL);
+    }
+    dependents__push(d, &one);
+    TRY(dependents__add_relation(d, table));
+    return dependents__add_views(d, &table, 1);
+}
+
 static enum status
 add_users_of_type(void *arg, struct sql_context *cx, const struct table_def *table)
 {
     const struct type_mentions *names = arg;
-    struct dependent one = {.needs = names->needs, .table = table->id};
     if (table->view_query != NULL) {
         bool uses = names_type(names, table->view_query);
         for (unsigned i = 0; i < table->column_count; i++) {
             uses |= type_named(table->columns[i].type) == names->type;
         }
-        one.text = with_kind(cx, table);
-        one.is_relation = true;
-        if (uses && !is_known(names->d, table->id)) {
-            TRY(walk_views(names->d, table->id, 0, one.text));
-            dependents__push(names->d, &one);
-            TRY(add_row_users(names->d, table, ANY_COLUMN, NULL));
-        } else if (!is_known(names->d, table->id)) {
-            add_columns_of_type(names, table); /* their defaults */
+        if (is_known(names->d, table->id)) {
+            return STATUS_OK;
         }
+        if (uses) {
+            return add_going_relation(names, table);
+        }
+        add_columns_of_type(names, table); /* their defaults */
         return STATUS_OK;
     }
     bool is_in_key;
     TRY(key_needs_type(names, table, &is_in_key));
     if (is_in_key && !is_known(names->d, table->id)) {
-        one.text = with_kind(cx, table);
-        one.is_relation = true;
-        dependents__push(names->d, &one);
-        TRY(dependents__add_relation(names->d, table));
-        return dependents__add_views(names->d, &table, 1);
+        return add_going_relation(names, table);
     }
     add_columns_of_type(names, table);
     for (const struct policy_def *policy = table->policies; policy != NULL;
@@ -614,6 +687,7 @@ add_going_type(struct dependents *d, const struct type *type, const char *needs)
         }
     }
     TRY(thread_check_stack(cx->diag));
+    note_start(d);
     TRY(ddl__lock_object(d->session, type->oid, TABLE_LOCK_ACCESS_EXCLUSIVE));
     dependents__push(d, &(struct dependent){.text = dependents__type_name(cx, type),
                                             .needs = needs,

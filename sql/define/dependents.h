@@ -2,7 +2,8 @@
  * foreign keys, views.
  *
  * Promises: without CASCADE the drop is refused (2BP01) and all are named; with it they go
- *           first, and the client is told.
+ *           first, and the client is told. 40001 if others change a type that is to go, or the
+ *           table of a column, default or constraint, before it is locked.
  * Owns:     lies in the statement's arena.
  * Thread:   the session's.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -30,6 +31,7 @@ struct dependent {
 struct dependents {
     struct sql_session *session;
     bool cascade;
+    struct csn since;     /* of the snapshot with which the search began; 0: it has not */
     unsigned going_count; /* relations that are dropped: what is theirs goes with them */
     struct object_id *going;
     const struct going_tree *trees; /* of the partitioned tables that are dropped */

@@ -1,6 +1,7 @@
 /* dependents_drop.c: names the dependents that were found, or drops them; see dependents.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/foreign.h"
+#include "sql/catalog/outdated.h"
 #include "sql/define/dependents.h"
 
 /* The lines that fit into a detail, and how many do not. */
@@ -80,7 +81,6 @@ drop_of_domain(const struct dependents *d, const struct dependent *one)
     struct sql_context *cx = &d->session->cx;
     const struct type *type;
     const struct table_def *domain;
-    TRY(ddl__lock_object(d->session, one->table.v, TABLE_LOCK_EXCLUSIVE));
     TRY(catalog_type_by_oid(cx, one->table.v, &type));
     if (type == NULL) {
         return STATUS_OK;
@@ -131,6 +131,26 @@ drop(const struct dependents *d, const struct dependent *one)
     return drop_constraint(cx, table, one);
 }
 
+/* Dependents are listed before they are locked, and parts of tables by name or number. After a
+ * change by others, the list could miss a renamed one, or have one that depends no longer. What
+ * others have dropped does no harm. Whole relations are looked at again where they are listed. */
+static enum status
+lock_unchanged(const struct dependents *d, const struct dependent *one)
+{
+    struct sql_context *cx = &d->session->cx;
+    const uint32_t id = one->type != 0 ? one->type : one->table.v;
+    const struct type *type = NULL;
+    const char *schema, *name = NULL;
+    if (one->type != 0 || one->is_of_domain) {
+        TRY(ddl__lock_object(d->session, id, TABLE_LOCK_EXCLUSIVE));
+        TRY(catalog_type_by_oid(cx, id, &type));
+    } else if (!one->is_relation && one->function == 0 && one->foreign == 0) {
+        TRY(ddl__lock(d->session, one->table, TABLE_LOCK_ACCESS_EXCLUSIVE));
+        TRY(catalog_relation_name(cx, id, &schema, &name));
+    }
+    return type == NULL && name == NULL ? STATUS_OK : catalog_refuse_changed(cx, id, d->since);
+}
+
 /* Definitions cannot be read without their types, nor a domain without its base: so all types
  * are looked up first, and go last, with the functions. */
 static enum status
@@ -138,6 +158,9 @@ drop_all(const struct dependents *d)
 {
     struct sql_context *cx = &d->session->cx;
     const struct type **types = arena_array(cx->arena, const struct type *, d->count);
+    for (unsigned i = 0; d->cascade && i < d->count; i++) {
+        TRY(lock_unchanged(d, &d->items[i]));
+    }
     for (unsigned i = 0; i < d->count; i++) {
         TRY(catalog_type_by_oid(cx, d->items[i].type, &types[i]));
         TRY(d->items[i].is_of_domain ? drop_of_domain(d, &d->items[i]) : STATUS_OK);

@@ -106,6 +106,26 @@ compare_ids(const void *a, const void *b)
     return x < y ? -1 : x > y;
 }
 
+/* Takes those out that were dropped or moved to another schema during the wait. */
+static enum status
+lock_members(struct dependents *d, uint32_t schema)
+{
+    struct sql_context *cx = &d->session->cx;
+    unsigned count = 0;
+    for (unsigned i = 0; i < d->going_count; i++) {
+        const struct table_def *table = NULL;
+        const char *schema_name, *name;
+        TRY(ddl__lock(d->session, d->going[i], TABLE_LOCK_ACCESS_EXCLUSIVE));
+        TRY(catalog_relation_name(cx, d->going[i].v, &schema_name, &name));
+        TRY(name == NULL ? STATUS_OK : catalog_table_by_id(cx, d->going[i], &table));
+        if (table != NULL && table->schema == schema) {
+            d->going[count++] = table->id;
+        }
+    }
+    d->going_count = count;
+    return STATUS_OK;
+}
+
 static enum status
 drop_members(struct sql_session *session, uint32_t schema, const char *what, bool cascade,
              struct sql_sink *sink)
@@ -122,10 +142,10 @@ drop_members(struct sql_session *session, uint32_t schema, const char *what, boo
     }
     buf_deinit(&members.ids);
     TRY(status);
+    TRY(lock_members(&dependents, schema));
     TRY(dependents__add_types_of(&dependents, schema, what));
     for (unsigned i = 0; i < dependents.going_count; i++) {
         const struct table_def *table;
-        TRY(ddl__lock(session, dependents.going[i], TABLE_LOCK_ACCESS_EXCLUSIVE));
         TRY(catalog_table_by_id(cx, dependents.going[i], &table));
         TRY(ddl__check_idle(session, table, "DROP TABLE"));
         TRY(dependents__add_member(&dependents, table));

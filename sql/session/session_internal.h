@@ -230,6 +230,7 @@ struct sql_session {
     struct list open_runs;
     enum block block;
     bool snapshot_taken, repeatable_read;
+    struct csn kept_csn;    /* of an earlier snapshot that DROP looks through again; 0: none */
     struct buf configured;  /* names that set_config() has set, each with a zero byte */
     bool is_audited;        /* the audit log waits for the end of this transaction */
     uint64_t audited_count; /* statements that succeeded, less those that an exception undid */

@@ -188,7 +188,7 @@ choose_catalog(struct sql_session *session)
 static void
 keep_open_snapshots(struct sql_session *session)
 {
-    struct csn oldest = {0};
+    struct csn oldest = session->kept_csn;
     LIST_EACH(it, &session->open_runs)
     {
         uint64_t csn = MAX(LIST_ITEM(it, struct run, link)->snapshot.csn.v, 1);
@@ -264,6 +264,7 @@ forget_transaction(struct sql_session *session, enum block block_after)
     session->cx.txn = NULL;
     session->block = block_after;
     session->snapshot_taken = false;
+    session->kept_csn.v = 0;
     session->in_pipeline = false;
     session->savepoints = NULL;
     session->large_descriptors = NULL;
