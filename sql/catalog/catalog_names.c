@@ -260,6 +260,9 @@ catalog_each_table(struct sql_context *cx, catalog_each_fn each, void *arg)
         status = catalog_table_by_id(cx, (struct object_id){id}, &table);
         if (status == STATUS_OK) {
             status = each(arg, cx, table);
+        } else if (strcmp(cx->diag->sqlstate, SQLSTATE_UNDEFINED_TABLE) == 0) {
+            diag_clear(cx->diag); /* dropped while `each` waited for a lock */
+            status = STATUS_OK;
         }
     }
     buf_deinit(&ids);

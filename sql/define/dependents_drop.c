@@ -133,7 +133,7 @@ drop(const struct dependents *d, const struct dependent *one)
 
 /* Dependents are listed before they are locked, and parts of tables by name or number. After a
  * change by others, the list could miss a renamed one, or have one that depends no longer. What
- * others have dropped does no harm. Whole relations are looked at again where they are listed. */
+ * others have dropped does no harm. A whole relation is locked when it is listed. */
 static enum status
 lock_unchanged(const struct dependents *d, const struct dependent *one)
 {

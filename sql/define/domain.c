@@ -75,11 +75,33 @@ check_column(const struct domain_use *use, const struct table_def *table, unsign
     return status;
 }
 
+/* Locks a table that has values of the domain. *table_io becomes its definition after the wait,
+ * in which names may have changed. NULL: it has no such values, or was dropped. */
+static enum status
+lock_if_used(const struct domain_use *use, const struct table_def **table_io)
+{
+    struct sql_context *cx = &use->session->cx;
+    const struct table_def *table = *table_io;
+    const char *schema, *name = NULL;
+    bool is_used = false;
+    for (unsigned i = 0; relation_stores_rows(table) && i < table->column_count; i++) {
+        const struct column_def *column = &table->columns[i];
+        is_used |= !column->dropped && type_contains(column->type, use->domain);
+    }
+    *table_io = NULL;
+    if (is_used) {
+        TRY(ddl__lock(use->session, table->id, TABLE_LOCK_SHARE));
+        TRY(catalog_relation_name(cx, table->id.v, &schema, &name));
+    }
+    return name == NULL ? STATUS_OK : catalog_table_by_id(cx, table->id, table_io);
+}
+
 static enum status
 check_table(void *arg, struct sql_context *cx, const struct table_def *table)
 {
     const struct domain_use *use = arg;
-    for (unsigned i = 0; relation_stores_rows(table) && i < table->column_count; i++) {
+    TRY(lock_if_used(use, &table));
+    for (unsigned i = 0; table != NULL && i < table->column_count; i++) {
         const struct column_def *column = &table->columns[i];
         if (column->dropped) {
             continue;
@@ -93,7 +115,6 @@ check_table(void *arg, struct sql_context *cx, const struct table_def *table)
                              domain->name, table->name, column->name);
         }
         if (is_made_of(column->type, use->domain)) {
-            TRY(ddl__lock(use->session, table->id, TABLE_LOCK_SHARE));
             TRY(check_column(use, table, i));
         }
     }
