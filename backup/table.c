@@ -110,10 +110,9 @@ make_home(struct tool *tool, const char *input, const struct table_options *opti
 }
 
 static enum status
-serve_and_dump(struct tool *tool, const struct table_options *options, unsigned port,
-               struct diag *diag)
+dump_and_close(struct tool *tool, const struct table_options *options, struct node *node,
+               unsigned port, struct diag *diag)
 {
-    struct node *node = NULL;
     struct dump_options wanted = {.host = HOST,
                                   .port = arena_printf(&tool->arena, "%u", port),
                                   .user = options->user,
@@ -121,8 +120,6 @@ serve_and_dump(struct tool *tool, const struct table_options *options, unsigned 
                                   .with_tablespaces = true,
                                   .output = options->output};
     const char *address = arena_printf(&tool->arena, "host=" HOST " port=%u", port);
-    signal(SIGPIPE, SIG_IGN);
-    TRY(node_open(options->scratch, &node, diag));
     for (int i = 0; i < START_TRIES && (!node_is_primary(node) || PQping(address) != PQPING_OK);
          i++) {
         thread_sleep_us(START_RETRY_US); /* pg_dump says why, if it never comes up */
@@ -139,19 +136,22 @@ restore_in_scratch(struct tool *tool, struct restore_options from,
                    struct diag *diag)
 {
     struct vfs_file *lock = NULL;
+    struct node *node = NULL;
     unsigned ports[PORT_COUNT] = {0};
     from.home = options->scratch;
     from.without_tablespaces = true;
     from.data_dir = tool_join(tool, options->scratch, "data");
     clear_environment(tool);
+    signal(SIGPIPE, SIG_IGN); /* for the node's connections */
     TRY(scratch_open(options->scratch, &lock, diag));
     enum status status = make_home(tool, from.input, options, ports, diag);
     status = status == STATUS_OK ? restore(tool, &from, result_out, diag) : status;
+    status = status == STATUS_OK ? node_open(options->scratch, &node, diag) : status;
     if (strcmp(diag->sqlstate, SQLSTATE_DISK_FULL) == 0) {
         diag_hint(diag, "Name a folder with room for the whole database with --scratch-dir.");
     }
-    status =
-        status == STATUS_OK ? serve_and_dump(tool, options, ports[PORT_SQL], diag) : status;
+    status = status == STATUS_OK ? dump_and_close(tool, options, node, ports[PORT_SQL], diag)
+                                 : status;
     scratch_close(options->scratch, lock);
     return status;
 }
