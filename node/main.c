@@ -24,7 +24,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
-#include <sys/resource.h>
 #include <systemd/sd-daemon.h>
 #include <unistd.h>
 
@@ -262,17 +261,6 @@ take_signals(void *arg)
     _exit(EXIT_GENERAL); /* the log has all that counts */
 }
 
-/* What a login gets (often 1024) is less than the process may have. */
-static void
-raise_file_limit(void)
-{
-    struct rlimit limit;
-    if (getrlimit(RLIMIT_NOFILE, &limit) == 0) {
-        limit.rlim_cur = limit.rlim_max;
-        (void)setrlimit(RLIMIT_NOFILE, &limit);
-    }
-}
-
 static int
 open_node(const char *home, struct server *server)
 {
@@ -369,7 +357,6 @@ serve(const char *home, char **argv)
     server->home = home;
     server->argv = argv;
     (void)prctl(PR_SET_NAME, program_invocation_short_name); /* "exe" after begin_anew() */
-    raise_file_limit();
     signal(SIGPIPE, SIG_IGN);
     sigset_t taken = signals_taken();
     pthread_sigmask(SIG_BLOCK, &taken, NULL);

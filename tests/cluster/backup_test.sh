@@ -104,7 +104,8 @@ said "log position $(info "$B/d" log_position)"
 [ ! -e "$WORK/second" ] || fail "a dry run has written"
 ok rusty-db-restore --input "$B/full" --data-dir "$WORK/second"
 refused --force rusty-db-restore --input "$B/d" --data-dir "$WORK/second" --dry-run
-ok rusty-db-restore --input "$B/d" --data-dir "$WORK/second" --incremental --threads 3 --verify
+# A soft limit on open files does not stop it.
+ok prlimit --nofile=8: rusty-db-restore --input "$B/d" --data-dir "$WORK/second" --incremental --threads 3 --verify
 refused --force rusty-db-restore --input "$B/d" --data-dir "$DATA" --incremental --dry-run
 
 say "a role's comment is no statement"
