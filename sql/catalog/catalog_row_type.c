@@ -232,7 +232,10 @@ catalog__check_key_type(struct sql_context *cx, const struct type *type)
     if (!type_is_of_relation(type)) {
         return type->base == NULL ? STATUS_OK : catalog__check_key_type(cx, type->base);
     }
-    TRY(catalog_table_by_id(cx, (struct object_id){type->oid}, &relation));
+    const struct object_id id = {type->oid}; /* its lock keeps DROP ATTRIBUTE out */
+    TRY(table_lock(cx->txn, id, TABLE_LOCK_ACCESS_SHARE, LOCK_WAIT, cx->diag));
+    TRY(catalog_refuse_changed(cx, id.v, txn_snapshot_csn(cx->txn)));
+    TRY(catalog_table_by_id(cx, id, &relation));
     if (relation->column_count != type->field_count) {
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "an index on type %s, which has a dropped attribute, is not supported",
