@@ -129,6 +129,8 @@ core__now_ms(struct core *core)
     return core->last_ms;
 }
 
+/* Every step ends here. A timer that is due already is left alone: a new start would put it
+ * behind the next messages, and a slow leader that always has some would send no heartbeat. */
 static void
 arm_timer(struct core *core)
 {
@@ -137,10 +139,14 @@ arm_timer(struct core *core)
         return;
     }
     /* A member without a vote leaves a time in the past: one more turn, never a spin. */
-    int64_t delay_ms = (int64_t)raft_timeout(&core->raft) - core__now_ms(core);
+    int64_t now_ms = core__now_ms(core);
     int64_t most_ms = core->options.election_timeout_ms * 4;
-    delay_ms = MIN(MAX(delay_ms, 1), most_ms);
-    core->due_ms = core__now_ms(core) + delay_ms;
+    int64_t delay_ms = MIN(MAX((int64_t)raft_timeout(&core->raft) - now_ms, 1), most_ms);
+    if (core->timer_state != TIMER_IDLE && delay_ms == 1 && core->due_ms <= now_ms + 1) {
+        return;
+    }
+    core->timer_state = TIMER_SET;
+    core->due_ms = now_ms + delay_ms;
     loop_timer_start(core->timer, delay_ms * NS_PER_MS);
 }
 
@@ -445,11 +451,13 @@ core__step(struct core *core, struct raft_event *event)
 static bool
 reads_first(struct core *core)
 {
-    core->let_others = !core->let_others && core__now_ms(core) >= core->due_ms + LATE_MS;
-    if (core->let_others) {
+    if (core->timer_state == TIMER_SET && core__now_ms(core) >= core->due_ms + LATE_MS) {
+        core->timer_state = TIMER_DEFERRED;
         loop_timer_start(core->timer, NS_PER_MS);
+        return true;
     }
-    return core->let_others;
+    core->timer_state = TIMER_IDLE;
+    return false;
 }
 
 /* A follower's election timer has run out. libraft would let a learner believe in its leader

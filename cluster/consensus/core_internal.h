@@ -16,6 +16,12 @@ struct sent_log {
     uint64_t to_id, term, index;
 };
 
+enum timer_state {
+    TIMER_IDLE,
+    TIMER_SET,
+    TIMER_DEFERRED, /* it came late, and lets waiting messages go first */
+};
+
 struct core {
     struct core_options options;
     struct raft raft;
@@ -28,9 +34,9 @@ struct core {
     enum core_role role;
     uint64_t term, leader_id, commit_index; /* as last told */
     int64_t last_ms;
+    enum timer_state timer_state;
     int64_t due_ms;          /* when `timer` should run */
     int64_t answered_ms;     /* when this member last answered an append */
-    bool let_others;         /* it came late, and lets waiting messages go first */
     raft_time excused_start; /* the start of the election timer that core_was_held_up() set */
     unsigned
         orphan_tries; /* to elect since the leader's process or our own ended; 0: one leads */

@@ -27,7 +27,7 @@
 
 struct hand_clock {
     struct clock base;
-    int64_t now_ns;
+    _Atomic(int64_t) stopped_ns; /* 0 while it runs; the log's writer reads it, too */
 };
 
 /* The first of three founders; the test is the other two. */
@@ -99,6 +99,13 @@ on_failure(void *arg, const struct diag *diag)
     fail_msg("%s", diag->message);
 }
 
+static int64_t
+hand_clock_ns(struct clock *clock)
+{
+    int64_t stopped_ns = CONTAINER_OF(clock, struct hand_clock, base)->stopped_ns;
+    return stopped_ns != 0 ? stopped_ns : clock_monotonic_ns(clock_system());
+}
+
 static void
 found(struct fixture *f)
 {
@@ -135,8 +142,10 @@ fixture_new(int64_t election_timeout_ms)
     struct fixture *f = calloc(1, sizeof(*f));
     assert_non_null(f);
     f->sim = sim_vfs_new(1);
+    f->clock.base = *clock_system();
+    f->clock.base.monotonic_ns = hand_clock_ns;
     f->env = (struct env){
-        .vfs = sim_vfs_base(f->sim), .clock = clock_system(), .workers = workers_system()};
+        .vfs = sim_vfs_base(f->sim), .clock = &f->clock.base, .workers = workers_system()};
     assert_int_equal(vfs_make_dir(f->env.vfs, "raft", &diag), STATUS_OK);
     assert_int_equal(vfs_make_dir(f->env.vfs, "wal", &diag), STATUS_OK);
     struct wal_options wal_options = {.env = &f->env,
@@ -248,8 +257,8 @@ deliver(void *arg)
 }
 
 /* Goal: a member that was held up reads what has come meanwhile before it takes its leader for
- * silent. Method: it sleeps through its election timeout, and a sign of life waits behind the
- * timer. */
+ * silent, each time. Method: it sleeps through its election timeout, and a sign of life waits
+ * behind the timer. */
 static void
 core_follower__was_held_up__reads_before_it_judges(void **state)
 {
@@ -258,32 +267,27 @@ core_follower__was_held_up__reads_before_it_judges(void **state)
     struct loop_call call;
     loop_call_init(&call, deliver, f);
     hear_leader(f, 2);
-    thread_sleep_us(400 * 1000);
-    loop_post(f->loop, &call);
-    loop_run_once(f->loop, false);
-    assert_int_equal(f->vote_requests_ever, 0);
+    for (int round = 0; round < 2; round++) {
+        loop_run_once(f->loop, false); /* a new timer waits for one look at the streams */
+        thread_sleep_us(400 * 1000);
+        loop_post(f->loop, &call);
+        loop_run_once(f->loop, false);
+        assert_int_equal(f->vote_requests_ever, 0);
+    }
     fixture_delete(f);
-}
-
-static int64_t
-hand_clock_ns(struct clock *clock)
-{
-    return CONTAINER_OF(clock, struct hand_clock, base)->now_ns;
 }
 
 /* From now on the core's clock moves only by pass_ms(). */
 static void
 stop_clock(struct fixture *f)
 {
-    f->clock = (struct hand_clock){*clock_system(), clock_monotonic_ns(clock_system())};
-    f->clock.base.monotonic_ns = hand_clock_ns;
-    f->env.clock = &f->clock.base;
+    f->clock.stopped_ns = clock_monotonic_ns(clock_system());
 }
 
 static void
 pass_ms(struct fixture *f, int64_t delay_ms)
 {
-    f->clock.now_ns += delay_ms * NS_PER_MS;
+    f->clock.stopped_ns += delay_ms * NS_PER_MS;
 }
 
 /* Goal: a member that was held up waits a while for its leader, but only once. Method: the
@@ -411,6 +415,25 @@ core_leader__follower_answers_late__sends_at_once(void **state)
     fixture_delete(f);
 }
 
+/* Goal: a slow leader sends heartbeats although each turn of its loop brings a message. */
+static void
+core_leader__message_in_every_turn__still_sends_heartbeats(void **state)
+{
+    UNUSED(state);
+    struct fixture *f = leader_new(ELECTION_TIMEOUT_MS);
+    confirm_all(f, LEADER);
+    turn_for_ms(f, HEARTBEAT_MS); /* the new commit index is told */
+    unsigned appends = f->appends;
+    for (int turn = 0; turn < 4; turn++) {
+        pass_ms(f, HEARTBEAT_MS);
+        confirm_all(f, LEADER);
+        thread_sleep_us(2 * HEARTBEAT_MS * 1000);
+        loop_run_once(f->loop, false);
+    }
+    assert_true(f->appends > appends);
+    fixture_delete(f);
+}
+
 /* Goal: copies of entries do not fill the link to a member that libraft has given up on.
  * Method: the third member keeps the leader in office for an election timeout. */
 static void
@@ -472,6 +495,7 @@ main(void)
         cmocka_unit_test(core_was_held_up__leader_is_silent__excuses_it_once),
         cmocka_unit_test(core_follower__entries_wait_for_the_disk__still_answers),
         cmocka_unit_test(core_leader__follower_answers_late__sends_at_once),
+        cmocka_unit_test(core_leader__message_in_every_turn__still_sends_heartbeats),
         cmocka_unit_test(core_leader__follower_is_long_silent__repeats_only_what_it_refuses),
         cmocka_unit_test(core_leader__nobody_answers__steps_down_after_election_timeout),
         cmocka_unit_test(core_leader__member_is_cut_off__gets_entries_when_it_is_back),
