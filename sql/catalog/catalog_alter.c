@@ -1,6 +1,7 @@
 /* catalog_alter.c: what ALTER changes in the catalog: names, types, columns that go.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/outdated.h"
 #include "sql/types/array.h"
 
 /* ---- single fields ---- */
@@ -360,6 +361,7 @@ catalog_set_type(struct sql_context *cx, const struct table_def *table, unsigned
     enum column_kind kind = type->column_kind;
     TRY(references_check_others(cx, table->id.v, attribute_no, table->columns[no].name));
     TRY(catalog__hold_column_type(cx, table->id.v, type));
+    TRY(catalog_hold_domains(cx, type));
     if ((table->storage.kinds[no] != kind || table->storage.storage_flags[no] != 0) &&
         table->kind != RELATION_COMPOSITE) {
         struct table_definition *definition = arena_new(cx->arena, struct table_definition);

@@ -2,6 +2,7 @@
  * transaction.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/outdated.h"
 #include "sql/catalog/stored_value.h"
 
 #include <stdio.h>
@@ -151,13 +152,14 @@ catalog_add_table(struct sql_context *cx, uint32_t schema, const char *name,
                   const struct new_column *columns, unsigned column_count, const char *options,
                   uint32_t tablespace, struct object_id *id_out)
 {
-    TRY(catalog__relation_id(cx, schema, id_out));
     struct table_definition *definition = arena_new(cx->arena, struct table_definition);
     definition->column_count = column_count;
     definition->tablespace = tablespace;
     for (unsigned i = 0; i < column_count; i++) {
+        TRY(catalog_hold_domains(cx, columns[i].type));
         definition->kinds[i] = columns[i].type->column_kind;
     }
+    TRY(catalog__relation_id(cx, schema, id_out));
     TRY(table_create(cx->txn, *id_out, definition, cx->diag));
     struct class_row class_row = {id_out->v,      schema,       name,
                                   RELATION_TABLE, column_count, options};

@@ -120,8 +120,7 @@ catalog__hold_column_type(struct sql_context *cx, uint32_t relation, const struc
     TRY(txn_check(cx->txn, cx->diag));
     TRY(table_lock(cx->txn, (struct object_id){type->oid}, TABLE_LOCK_ACCESS_SHARE, LOCK_WAIT,
                    cx->diag));
-    if (type->base != NULL) { /* the column's values must meet the newest conditions */
-        TRY(catalog_refuse_changed(cx, type->oid, txn_snapshot_csn(cx->txn)));
+    if (type->base != NULL) {
         return catalog__hold_column_type(cx, relation, type->base);
     }
     for (unsigned i = 0; i < type->field_count; i++) {

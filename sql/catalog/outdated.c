@@ -4,9 +4,12 @@
  * newest one. Both show its own changes, so only the changes of others make a difference.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/outdated.h"
+#include "base/thread.h"
 #include "sql/catalog/catalog_internal.h"
+#include "sql/types/array.h"
 #include "storage/txn/snapshot.h"
 
+#define OUTDATED "could not serialize access due to a concurrent change of definitions"
 #define NO_PART 0u /* the first column of a catalog table never names a type */
 
 /* Where the rows of a definition are: each index finds them by the object's id. */
@@ -131,8 +134,34 @@ catalog_refuse_outdated(struct sql_context *cx, uint32_t object)
 }
 
 enum status
+catalog_hold_domains(struct sql_context *cx, const struct type *type)
+{
+    type = type_named(type);
+    if (type->oid < CATALOG_OBJECT_ID_END) {
+        return STATUS_OK;
+    }
+    TRY(thread_check_stack(cx->diag));
+    TRY(txn_check(cx->txn, cx->diag));
+    if (type->base != NULL) { /* ALTER DOMAIN takes EXCLUSIVE */
+        TRY(table_lock(cx->txn, (struct object_id){type->oid}, TABLE_LOCK_ROW_SHARE, LOCK_WAIT,
+                       cx->diag));
+        TRY(catalog_refuse_changed(cx, type->oid, txn_snapshot_csn(cx->txn)));
+        return catalog_hold_domains(cx, type->base);
+    }
+    for (unsigned i = 0; i < type->field_count; i++) {
+        TRY(catalog_hold_domains(cx, type->fields[i].type));
+    }
+    return STATUS_OK;
+}
+
+enum status
 catalog__report_outdated(struct sql_context *cx)
 {
-    return diag_fail(cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
-                     "could not serialize access due to a concurrent change of definitions");
+    return diag_fail(cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE, OUTDATED);
+}
+
+bool
+catalog_reported_outdated(const struct diag *diag)
+{
+    return diag->status == STATUS_CONFLICT && strcmp(diag->message, OUTDATED) == 0;
 }

@@ -1,5 +1,6 @@
 /* ddl.c: CREATE TABLE, TRUNCATE. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored.h"
+#include "sql/catalog/outdated.h"
 #include "sql/define/partition.h"
 #include "sql/define/tablespace.h"
 #include "sql/foreign_key/foreign_key.h"
@@ -112,6 +113,7 @@ ddl__bind_columns(struct sql_session *session, const struct ast_column_def *colu
     TRY(ddl__check_column_name(cx, column->name));
     TRY(bind_type_name(cx, &column->type, &type, &typmod));
     TRY(access_require_type(cx, type, RIGHT_USAGE));
+    TRY(catalog_hold_domains(cx, type));
     TRY(bind_check_collation_of(type, NULL, column->collation, cx->diag));
     const struct type *info = type;
     if (type_named(info)->category == 'P') {

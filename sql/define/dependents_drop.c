@@ -151,6 +151,16 @@ lock_unchanged(const struct dependents *d, const struct dependent *one)
     return type == NULL && name == NULL ? STATUS_OK : catalog_refuse_changed(cx, id, d->since);
 }
 
+/* Before the client is told: the statement may begin anew. */
+static enum status
+lock_all(const struct dependents *d)
+{
+    for (unsigned i = 0; d->cascade && i < d->count; i++) {
+        TRY(lock_unchanged(d, &d->items[i]));
+    }
+    return STATUS_OK;
+}
+
 /* Definitions cannot be read without their types, nor a domain without its base: so all types
  * are looked up first, and go last, with the functions. */
 static enum status
@@ -158,9 +168,6 @@ drop_all(const struct dependents *d)
 {
     struct sql_context *cx = &d->session->cx;
     const struct type **types = arena_array(cx->arena, const struct type *, d->count);
-    for (unsigned i = 0; d->cascade && i < d->count; i++) {
-        TRY(lock_unchanged(d, &d->items[i]));
-    }
     for (unsigned i = 0; i < d->count; i++) {
         TRY(catalog_type_by_oid(cx, d->items[i].type, &types[i]));
         TRY(d->items[i].is_of_domain ? drop_of_domain(d, &d->items[i]) : STATUS_OK);
@@ -191,6 +198,7 @@ dependents__release(struct dependents *d, const char *what, struct sql_sink *sin
     if (!d->cascade) {
         return refuse(d, what);
     }
+    TRY(lock_all(d));
     if (sink != NULL) {
         tell(d, sink);
     }
@@ -266,6 +274,7 @@ dependents__drop_together(struct dependents *d, const struct securable_list *lis
     for (unsigned i = 0; i < d->going_count; i++) {
         TRY(add_dependents_of(d, d->items[i]));
     }
+    TRY(lock_all(d));
     if (d->count > d->going_count) {
         struct dependents others = *d;
         others.items += d->going_count;

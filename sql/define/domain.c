@@ -124,8 +124,6 @@ check_table(void *arg, struct sql_context *cx, const struct table_def *table)
 static enum status
 check_rows(struct sql_session *session, const struct table_def *domain, const char *condition)
 {
-    /* This waits for transactions that have given a table a column of the domain. */
-    TRY(ddl__lock_object(session, domain->id.v, TABLE_LOCK_ACCESS_EXCLUSIVE));
     TRY(references_check_values(&session->cx, domain->id.v, domain->name));
     struct domain_use use = {session, domain->id.v, condition};
     return catalog_each_table(&session->cx, check_table, &use);

@@ -1,6 +1,7 @@
 /* utility.c: statements that are neither queries nor transaction control.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
+#include "sql/catalog/outdated.h"
 #include "sql/catalog/partition.h"
 #include "sql/define/tablespace.h"
 #include "sql/session/locked_names.h"
@@ -498,6 +499,7 @@ run_function(enum ast_statement_kind kind)
 #define STATEMENT(kind, tag, flags, run) [AST_##kind] = statement__##run,
 #define STATEMENT_CORE(kind, tag, flags) [AST_##kind] = NULL,
 #include "sql/parse/statements.def"
+#include "storage/txn/snapshot.h"
 #undef STATEMENT
 #undef STATEMENT_CORE
     };
@@ -526,6 +528,26 @@ is_exempt_from_read_only(struct sql_session *session, const struct ast_statement
            txn_read_only(session->txn) && !session__in_recovery(&session->cx);
 }
 
+/* In READ COMMITTED, a definition that has met an outdated one before its first write begins
+ * anew. It keeps its locks, so the same change cannot get in its way again. */
+static enum status
+run_until_current(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                  struct sql_result *result)
+{
+    const uint64_t write_count = txn_write_count(session->txn);
+    for (;;) {
+        const struct csn since = txn_snapshot_csn(session->txn);
+        enum status status = run_function(run->compiled->ast->kind)(session, run, sink, result);
+        if (status == STATUS_OK || !catalog_reported_outdated(&result->diag) ||
+            session->repeatable_read || txn_write_count(session->txn) != write_count ||
+            store_catalog_csn(session->cx.store) <= since.v) {
+            return status;
+        }
+        diag_clear(&result->diag);
+        TRY(session__snapshot(session, &result->diag));
+    }
+}
+
 void
 utility__run(struct sql_session *session, struct run *run, struct sql_sink *sink,
              struct sql_result *result)
@@ -538,7 +560,8 @@ utility__run(struct sql_session *session, struct run *run, struct sql_sink *sink
     if (is_exempt) {
         txn_set_read_only(session->txn, false);
     }
-    if ((statement_kind(ast->kind)->flags & STATEMENT_WRITES) != 0) {
+    bool defines = (statement_kind(ast->kind)->flags & STATEMENT_WRITES) != 0;
+    if (defines) {
         status = session__forbid_read_only(session, ast->tag);
         if (status == STATUS_OK) {
             status = session__check_maintenance(session, ast);
@@ -552,7 +575,8 @@ utility__run(struct sql_session *session, struct run *run, struct sql_sink *sink
     }
     bool may_end_run = statement__commits_itself(ast); /* it may free `run` */
     if (status == STATUS_OK) {
-        status = run_function(ast->kind)(session, run, sink, result);
+        status = defines && !may_end_run ? run_until_current(session, run, sink, result)
+                                         : run_function(ast->kind)(session, run, sink, result);
     }
     if (is_exempt && session->txn != NULL) {
         txn_set_read_only(session->txn, true);

@@ -6,6 +6,7 @@
  * neither); their memory and locks stay the session's, and locks of the dead count for nothing.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "storage/txn/snapshot.h"
 #include "storage/txn/txn_internal.h"
 
 #include <inttypes.h>
@@ -365,8 +366,15 @@ txn_write_xid(struct txn *txn, struct xid *xid_out, struct diag *diag)
     if (UNLIKELY(level->xid.v == 0)) {
         TRY(add_xid(txn, level, diag));
     }
+    txn->write_count++;
     *xid_out = level->xid;
     return STATUS_OK;
+}
+
+uint64_t
+txn_write_count(const struct txn *txn)
+{
+    return txn->write_count;
 }
 
 bool
