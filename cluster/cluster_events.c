@@ -142,6 +142,7 @@ core_failed(void *arg, const struct diag *diag)
 
 const struct core_ops cluster__core_ops = {.send = core_send,
                                            .reaches = core_reaches,
+                                           .is_crowded = cluster__is_crowded,
                                            .changed = core_changed,
                                            .members = cluster__members_in_force,
                                            .members_agreed = cluster__members_agreed,

@@ -222,6 +222,7 @@ void cluster__hang_up(struct cluster *cluster); /* on all members */
 /* To the directory with this Raft id, if it still is there. */
 void cluster__send(struct cluster *cluster, uint64_t to_id, const struct peer_message *message);
 bool cluster__can_send(const struct cluster *cluster, uint64_t to_id); /* a connection stands */
+bool cluster__is_crowded(void *cluster, uint64_t to_id);               /* much waits for it */
 uint64_t cluster__directory_of(struct cluster *cluster, uint64_t key); /* 0: unknown */
 bool cluster__linked(const struct cluster *cluster, uint64_t key);     /* it reaches us */
 const struct member *cluster__address(void *cluster, uint64_t key);    /* NULL: nobody's */

@@ -187,6 +187,14 @@ cluster__can_send(const struct cluster *cluster, uint64_t to_id)
     return contact != NULL && transport_connected(cluster->transport, contact->address.id);
 }
 
+bool
+cluster__is_crowded(void *arg, uint64_t to_id)
+{
+    const struct cluster *cluster = arg;
+    const struct contact *contact = contact_of_directory(cluster, to_id);
+    return contact != NULL && transport_crowded(cluster->transport, contact->address.id);
+}
+
 void
 cluster__send(struct cluster *cluster, uint64_t to_id, const struct peer_message *message)
 {

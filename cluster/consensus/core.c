@@ -247,6 +247,20 @@ send_to(void *arg, uint64_t to_id, const struct peer_message *message)
     core->options.ops->send(core->options.arg, to_id, message);
 }
 
+static bool
+reaches(void *arg, uint64_t to_id)
+{
+    const struct core *core = arg;
+    return core->options.ops->reaches(core->options.arg, to_id);
+}
+
+static bool
+is_crowded(void *arg, uint64_t to_id)
+{
+    const struct core *core = arg;
+    return core->options.ops->is_crowded(core->options.arg, to_id);
+}
+
 static enum status
 save_term(struct core *core, struct diag *diag)
 {
@@ -255,8 +269,8 @@ save_term(struct core *core, struct diag *diag)
     return hard_state_write(core->options.env->vfs, core->options.state_dir, &state, diag);
 }
 
-/* libraft bounds what a follower has not acknowledged by entries; we mean bytes, so that a bulk
- * load does not overrun the transport's queue. */
+/* libraft bounds what a follower has not acknowledged by entries; we mean bytes. The size
+ * of the newest entries is only a guess for a member that is far behind: see sender.h. */
 static void
 bound_inflight(struct core *core, size_t entry_bytes)
 {
@@ -782,6 +796,8 @@ core_new(const struct core_options *options, struct core **core_out, struct diag
                                                        .loop = options->loop,
                                                        .wal = options->wal,
                                                        .send = send_to,
+                                                       .reaches = reaches,
+                                                       .is_crowded = is_crowded,
                                                        .failed = sender_failed,
                                                        .arg = core});
     *core_out = core;

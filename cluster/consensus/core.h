@@ -30,6 +30,8 @@ struct core_ops {
     void (*send)(void *arg, uint64_t to_id, const struct peer_message *message);
     /* False: `send` would drop a message to that member now. */
     bool (*reaches)(void *arg, uint64_t id);
+    /* So much waits for the way to that member that more log has to be held back. */
+    bool (*is_crowded)(void *arg, uint64_t id);
     /* Role, term or known leader changed. */
     void (*changed)(void *arg);
     /* The list of members that the newest change in the log names is in force, agreed or not.

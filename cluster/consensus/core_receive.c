@@ -282,4 +282,5 @@ core_receive(struct core *core, uint64_t from_id, const struct peer_message *m)
     } else {
         (void)core__step(core, &event);
     }
+    sender_resume(core->sender); /* an answer shows that the way has become freer */
 }

@@ -1,14 +1,15 @@
 /* sender.c: see sender.h.
  *
  *   sender_append() --all in memory--> sent
- *        | some on disk only
+ *        | some on disk only, or the way is crowded
  *        v
  *   a run for that member: [next, last]  --wanted--> reader's thread --came--> sent, and the
  *        ^                                                              rest of the run goes on
  *        `-- more for the same member makes the run longer
  *
- * A run is as long as libraft lets a member be behind in what it acknowledges (core.c). One
- * part of one run is read at a time; runs take turns.
+ * A run is as long as libraft lets a member be behind in what it acknowledges (core.c), which
+ * may be many times what the transport's queue holds. One part of one run is read at a time;
+ * runs take turns.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "cluster/consensus/sender.h"
 #include "base/lock.h"
@@ -21,7 +22,7 @@
 #define BATCH_BYTES_MAX ((size_t)2 << 20)
 #define BATCH_ENTRIES_MAX 256U
 
-/* Entries that a member waits for because they are read from disk. */
+/* Entries that a member waits for because they are read from disk, or the way is crowded. */
 struct run {
     uint64_t to_id; /* 0: none */
     struct peer_message next;
@@ -86,11 +87,21 @@ send_batch(struct sender *sender, struct run *run, struct batch *batch)
     release(batch);
 }
 
-/* Sends what is in memory. True: the run is over. */
+static bool
+must_wait(const struct sender *sender, const struct run *run)
+{
+    return sender->options.is_crowded(sender->options.arg, run->to_id);
+}
+
+/* Sends what is in memory and need not wait. True: the run is over. */
 static bool
 send_from_memory(struct sender *sender, struct run *run)
 {
-    while (run->next.prev_index < run->last) {
+    while (run->next.prev_index < run->last &&
+           sender->options.reaches(sender->options.arg, run->to_id)) {
+        if (must_wait(sender, run)) {
+            return false;
+        }
         struct batch batch = {.count = 0};
         enum status status =
             wal_read_cached(sender->options.wal, run->next.prev_index + 1, left_of(run),
@@ -135,7 +146,7 @@ read_next(struct sender *sender)
     for (unsigned i = 0; i < CLUSTER_MEMBERS_MAX && !sender->reading; i++) {
         sender->turn = (sender->turn + 1) % CLUSTER_MEMBERS_MAX;
         struct run *run = &sender->runs[sender->turn];
-        if (run->to_id == 0) {
+        if (run->to_id == 0 || must_wait(sender, run)) {
             continue;
         }
         if (!has_reader(sender)) {
@@ -181,6 +192,24 @@ entries_came(void *arg)
 
 /* ---- calls of the core ---- */
 
+static bool
+is_read(const struct sender *sender, const struct run *run)
+{
+    return sender->reading && !sender->forgotten && run == &sender->runs[sender->turn];
+}
+
+void
+sender_resume(struct sender *sender)
+{
+    for (unsigned i = 0; i < CLUSTER_MEMBERS_MAX; i++) {
+        struct run *run = &sender->runs[i];
+        if (run->to_id != 0 && !is_read(sender, run) && send_from_memory(sender, run)) {
+            run->to_id = 0;
+        }
+    }
+    read_next(sender);
+}
+
 /* The run of that member; else a place for one. */
 static struct run *
 run_of(struct sender *sender, uint64_t to_id)
@@ -217,20 +246,18 @@ sender_append(struct sender *sender, uint64_t to_id, const struct peer_message *
 {
     ASSERT(to_id != 0);
     struct run *run = run_of(sender, to_id);
-    if (run->to_id == to_id) {
+    bool waits = run->to_id == to_id;
+    if (count > 0 && (!waits || append->prev_index < run->next.prev_index)) {
+        /* A member that has refused something would refuse the rest of its old run, too. */
+        sender->forgotten = sender->forgotten || is_read(sender, run);
+        *run =
+            (struct run){.to_id = to_id, .next = *append, .last = append->prev_index + count};
+    } else if (waits) {
         lengthen(sender, run, append, count);
-        return;
-    }
-    if (count == 0) {
-        sender->options.send(sender->options.arg, to_id, append);
-        return;
-    }
-    *run = (struct run){.to_id = to_id, .next = *append, .last = append->prev_index + count};
-    if (send_from_memory(sender, run)) {
-        run->to_id = 0;
     } else {
-        read_next(sender);
+        sender->options.send(sender->options.arg, to_id, append);
     }
+    sender_resume(sender);
 }
 
 void

@@ -69,6 +69,9 @@ void transport_add(struct transport *transport, const struct member *member);
 void transport_send(struct transport *transport, uint64_t to_id,
                     const struct peer_message *message);
 bool transport_connected(const struct transport *transport, uint64_t id); /* out */
+/* Half of the queue to that member is taken. Whoever has much to send waits, and so loses
+ * nothing. */
+bool transport_crowded(const struct transport *transport, uint64_t id);
 /* Closes everything; the loop must be deleted before transport_delete(), for it ends connects
  * that are under way. */
 void transport_close(struct transport *transport);

@@ -307,6 +307,13 @@ transport_connected(const struct transport *transport, uint64_t id)
     return peer != NULL && peer->state == PEER_OPEN;
 }
 
+bool
+transport_crowded(const struct transport *transport, uint64_t id)
+{
+    const struct peer *peer = find_peer(transport, id);
+    return peer != NULL && peer->queue.size - peer->sent > QUEUE_BYTES_MAX / 2;
+}
+
 void
 transport__peer_look(struct peer *peer)
 {

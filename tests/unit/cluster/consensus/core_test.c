@@ -70,6 +70,14 @@ reaches(void *arg, uint64_t id)
     return !f->is_cut_off;
 }
 
+static bool
+never(void *arg, uint64_t id)
+{
+    UNUSED(arg);
+    UNUSED(id);
+    return false;
+}
+
 static void
 ignore(void *arg)
 {
@@ -132,6 +140,7 @@ fixture_new(int64_t election_timeout_ms)
 {
     static const struct core_ops ops = {.send = on_send,
                                         .reaches = reaches,
+                                        .is_crowded = never,
                                         .changed = ignore,
                                         .members = ignore,
                                         .members_agreed = ignore_agreed,

@@ -26,6 +26,8 @@ struct fixture {
     struct sender *sender;
     uint64_t sent; /* the last entry that has left */
     unsigned gap_count, empty_count, failure_count;
+    uint64_t crowded_from; /* the way is crowded once this entry has left */
+    bool is_cut_off;
 };
 
 static void
@@ -52,6 +54,22 @@ note_sent(void *arg, uint64_t to_id, const struct peer_message *message)
     f->sent = message->prev_index + message->entry_count;
 }
 
+static bool
+reaches(void *arg, uint64_t to_id)
+{
+    const struct fixture *f = arg;
+    UNUSED(to_id);
+    return !f->is_cut_off;
+}
+
+static bool
+is_crowded(void *arg, uint64_t to_id)
+{
+    const struct fixture *f = arg;
+    UNUSED(to_id);
+    return f->sent >= f->crowded_from;
+}
+
 /* A log of which only the end is in memory. */
 static struct fixture *
 fixture_new(void)
@@ -60,6 +78,7 @@ fixture_new(void)
     struct diag diag = {0};
     struct fixture *f = calloc(1, sizeof(*f));
     assert_non_null(f);
+    f->crowded_from = UINT64_MAX;
     f->sim = sim_vfs_new(1);
     f->env = (struct env){
         .vfs = sim_vfs_base(f->sim), .clock = clock_system(), .workers = workers_system()};
@@ -84,6 +103,8 @@ fixture_new(void)
                                                     .loop = f->loop,
                                                     .wal = f->wal,
                                                     .send = note_sent,
+                                                    .reaches = reaches,
+                                                    .is_crowded = is_crowded,
                                                     .failed = count_failure,
                                                     .arg = f});
     return f;
@@ -147,12 +168,85 @@ sender_forget__while_reading__is_not_sent(void **state)
     fixture_delete(f);
 }
 
+/* Asks for `count` entries behind `prev_index`, when one more makes the way crowded. */
+static void
+crowd(struct fixture *f, uint64_t prev_index, unsigned count)
+{
+    struct peer_message first = behind(prev_index), rest = behind(prev_index + 1);
+    f->sent = prev_index;
+    f->crowded_from = prev_index + 1;
+    sender_append(f->sender, MEMBER, &first, 1);
+    while (f->sent == prev_index) {
+        loop_run_once(f->loop, true);
+    }
+    sender_append(f->sender, MEMBER, &rest, count - 1);
+    assert_int_equal(f->sent, prev_index + 1);
+}
+
+static void
+free_way_until(struct fixture *f, uint64_t index)
+{
+    f->crowded_from = UINT64_MAX;
+    sender_resume(f->sender);
+    while (f->sent < index) {
+        loop_run_once(f->loop, true);
+    }
+    assert_int_equal(f->sent, index);
+    assert_int_equal(f->gap_count, 0);
+}
+
+/* Goal: log is not sent into a full queue, from memory or from disk, and none is left out. */
+static void
+sender_append__way_is_crowded__waits(void **state)
+{
+    UNUSED(state);
+    struct fixture *f = fixture_new();
+    crowd(f, ENTRIES - 5, 5);
+    free_way_until(f, ENTRIES);
+    crowd(f, 0, ENTRIES);
+    free_way_until(f, ENTRIES);
+    fixture_delete(f);
+}
+
+/* Goal: after a refusal the member gets what it lacks, not the rest of what waited for it. */
+static void
+sender_append__earlier_entries__replace_what_waits(void **state)
+{
+    UNUSED(state);
+    struct fixture *f = fixture_new();
+    struct peer_message again = behind(10);
+    crowd(f, 20, 50);
+    f->crowded_from = UINT64_MAX;
+    sender_resume(f->sender); /* the rest is being read */
+    f->sent = 10;
+    sender_append(f->sender, MEMBER, &again, 5);
+    free_way_until(f, 15);
+    fixture_delete(f);
+}
+
+/* Goal: what waited for a member that is gone is not kept for it. */
+static void
+sender_resume__member_is_out_of_reach__drops_what_waits(void **state)
+{
+    UNUSED(state);
+    struct fixture *f = fixture_new();
+    crowd(f, ENTRIES - 5, 5);
+    f->is_cut_off = true;
+    sender_resume(f->sender);
+    f->is_cut_off = false;
+    free_way_until(f, ENTRIES - 4);
+    fixture_delete(f);
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(sender_append__log_on_disk__comes_later_in_order),
         cmocka_unit_test(sender_forget__while_reading__is_not_sent),
+        cmocka_unit_test(sender_append__way_is_crowded__waits),
+        cmocka_unit_test(sender_append__earlier_entries__replace_what_waits),
+        cmocka_unit_test(sender_resume__member_is_out_of_reach__drops_what_waits),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

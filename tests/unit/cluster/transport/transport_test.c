@@ -41,6 +41,11 @@ transport__queue_never_empty__stays_bounded(void **state)
         assert_true(peer->queue.capacity <= 16 * MIB);
     }
     assert_true(ends->end[1].received_count >= before + 290);
+    assert_false(transport_crowded(ends->end[0].transport, 2));
+    for (int i = 0; i < 8; i++) {
+        send_append(ends, bytes, MIB);
+    }
+    assert_true(transport_crowded(ends->end[0].transport, 2));
     ends_run(ends, 100);
     assert_true(peer->queue.capacity <= MIB);
     ends_delete(ends);
