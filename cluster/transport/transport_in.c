@@ -13,6 +13,7 @@
 #include <stdlib.h>
 
 #define READ_BYTES ((size_t)64 << 10)
+#define TURN_BYTES ((size_t)4 << 20) /* of one caller: more than the largest append */
 #define HELLO_BYTES_MAX ((size_t)12 << 10)
 #define COMPLAINTS_MAX 20U    /* a minute */
 #define FRESH_MAX 32U         /* callers without a hello */
@@ -289,7 +290,8 @@ caller_ready(void *arg, struct stream *stream, unsigned ready)
     }
     bool good = true;
     caller->busy = true;
-    while (good) {
+    /* A member that sends faster than this one reads must not keep the loop from its timers. */
+    for (size_t taken = 0; good && taken < TURN_BYTES; taken += READ_BYTES) {
         size_t count = 0;
         uint8_t *at = buf_reserve(&caller->input, READ_BYTES);
         enum status status = stream_read(stream, at, READ_BYTES, &count, NULL);

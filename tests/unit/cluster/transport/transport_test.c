@@ -18,6 +18,26 @@ send_append(struct ends *ends, const uint8_t *bytes, size_t size)
     transport_send(ends->end[0].transport, 2, &append);
 }
 
+/* A long stream of log does not keep the loop from its timers: it is read in several turns. */
+static void
+transport__much_has_come__reads_a_part_in_each_turn(void **state)
+{
+    static const uint8_t bytes[MIB];
+    const unsigned count = 8;
+    struct ends *ends = ends_new(2);
+    UNUSED(state);
+    ends_run(ends, 10);
+    ends->end[1].received_count = 0;
+    for (unsigned i = 0; i < count; i++) {
+        send_append(ends, bytes, MIB);
+    }
+    ends_run(ends, 1);
+    assert_in_range(ends->end[1].received_count, 1, count / 2);
+    ends_run(ends, 2);
+    assert_int_equal(ends->end[1].received_count, count);
+    ends_delete(ends);
+}
+
 /* A bulk load over a link that is slower than the primary does not eat its memory.
  * Method: the socket takes as much as is sent, but is always 4 MiB behind. */
 static void
@@ -284,6 +304,7 @@ int
 main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(transport__much_has_come__reads_a_part_in_each_turn),
         cmocka_unit_test(transport__queue_never_empty__stays_bounded),
         cmocka_unit_test(transport__cut_ends__members_talk_again),
         cmocka_unit_test(transport__quiet_link__keeps_its_connection),
