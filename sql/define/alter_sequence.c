@@ -1,5 +1,6 @@
 /* alter_sequence.c: ALTER SEQUENCE: its options, its value, its owner.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/locked_names.h"
 #include "sql/session/session_internal.h"
 
 /* OWNED BY table.column, or NONE. */
@@ -80,7 +81,6 @@ enum status
 statement__alter_sequence(struct sql_session *session, struct run *run, struct sql_sink *sink,
                           struct sql_result *result)
 {
-    UNUSED(result);
     const struct ast_create_sequence *ast = &run->compiled->ast->create_sequence;
     struct sql_context *cx = &session->cx;
     const struct table_def *sequence;
@@ -96,6 +96,15 @@ statement__alter_sequence(struct sql_session *session, struct run *run, struct s
                          "\"%s\" is not a sequence", sequence->name);
     }
     TRY(ast->has_owner ? lock_old_owner(session, sequence->id) : STATUS_OK);
+    TRY(ddl__lock(session, sequence->id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    bool moved;
+    TRY(ddl__name_moved(cx, &ast->sequence, sequence->id, &moved));
+    if (moved) {
+        return statement__alter_sequence(session, run, sink, result);
+    }
+    TRY(ddl__get_owned(cx, &ast->sequence, &sequence));
+    TRY(ast->has_owner ? lock_old_owner(session, sequence->id)
+                       : STATUS_OK); /* may be another */
     TRY(ddl__change_sequence(session, ast, sequence));
     TRY(catalog_table_by_id(cx, sequence->id, &sequence));
     return ast->has_owner ? change_owner(session, ast, sequence) : STATUS_OK;

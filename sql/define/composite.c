@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include <string.h>
 
+#include "sql/session/locked_names.h"
 #include "sql/session/session_internal.h"
 
 enum status
@@ -164,7 +165,6 @@ enum status
 statement__alter_composite(struct sql_session *session, struct run *run, struct sql_sink *sink,
                            struct sql_result *result)
 {
-    UNUSED(result);
     const struct ast_alter_table *ast = &run->compiled->ast->alter_table;
     struct sql_context *cx = &session->cx;
     const struct table_def *relation;
@@ -175,6 +175,11 @@ statement__alter_composite(struct sql_session *session, struct run *run, struct 
     }
     struct object_id id = relation->id;
     TRY(ddl__lock(session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    bool moved;
+    TRY(ddl__name_moved(cx, &ast->table, id, &moved));
+    if (moved) {
+        return statement__alter_composite(session, run, sink, result);
+    }
     for (unsigned i = 0; i < ast->command_count; i++) {
         const struct ast_alter_command *command = &ast->commands[i];
         if (command->column.serial_bytes != 0) {

@@ -104,9 +104,11 @@ drop_index(struct sql_session *session, const struct ast_drop *statement,
                          "cannot drop partitioned index \"%s\" concurrently", index->name);
     }
     TRY(lock_for_drop(session, statement, table->id));
+    bool moved;
+    TRY(ddl__name_moved(cx, relation, table->id, &moved));
     TRY(catalog_find_index(cx, relation->schema, relation->name, &table, &index));
-    if (index == NULL) {
-        return report_missing(session, statement, relation, sink);
+    if (moved || index == NULL) {
+        return drop_index(session, statement, relation, table_out);
     }
     TRY(access_require_drop(cx, ACL_RELATION, index->id.v, table->schema));
     if (table->id.v < CATALOG_OBJECT_ID_END) {

@@ -239,6 +239,13 @@ lock_table(struct sql_session *session, const struct ast_create_index *statement
     TRY(partition.v != 0
             ? catalog_table_by_id(cx, partition, table_out)
             : ddl__find_table(session, &statement->table, "CREATE INDEX", table_out));
+    if (concurrently && (*table_out)->partitioning != NULL) {
+        diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "cannot create index on partitioned table \"%s\" concurrently",
+                  (*table_out)->name);
+        diag_hint(cx->diag, "Create it on each partition first, and then on the table.");
+        return STATUS_UNSUPPORTED;
+    }
     TRY(access_require(cx, ACL_SCHEMA, (*table_out)->schema, RIGHT_CREATE));
     TRY(ddl__lock(session, (*table_out)->id,
                   concurrently ? TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE : TABLE_LOCK_SHARE));
@@ -314,15 +321,8 @@ create_concurrently(struct maintenance *job, const struct ast_create_index *stat
 {
     struct sql_session *session = job->session;
     TRY(session__forbid_block(session, "CREATE INDEX CONCURRENTLY", session->cx.diag));
-    const struct table_def *table;
+    const struct table_def *table; /* a wrong name makes no job */
     TRY(ddl__find_table(session, &statement->table, "CREATE INDEX", &table));
-    if (table->partitioning != NULL) {
-        diag_fail(session->cx.diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                  "cannot create index on partitioned table \"%s\" concurrently", table->name);
-        diag_hint(session->cx.diag,
-                  "Create it on each partition first, and then on the table.");
-        return STATUS_UNSUPPORTED;
-    }
     TRY(maintenance_begin(job, "CREATE INDEX CONCURRENTLY",
                           maintenance_name(session->cx.arena, &statement->table), 2));
     maintenance_begin_stage(job, 1);

@@ -437,6 +437,26 @@ ddl__find_function(struct sql_context *cx, const struct ast_signature *ast, bool
                      written, noun);
 }
 
+/* Looks again after each wait, in which the name may have lost its routine or got another. */
+static enum status
+lock_for_drop(struct sql_session *session, const struct ast_signature *ast, bool missing_ok,
+              struct user_function **function_out)
+{
+    struct sql_context *cx = &session->cx;
+    for (uint32_t locked = 0;; locked = (*function_out)->func.oid) {
+        TRY(ddl__find_function(cx, ast, missing_ok, function_out));
+        const struct user_function *function = *function_out;
+        if (function == NULL) {
+            return STATUS_OK;
+        }
+        TRY(access_require_drop(cx, ACL_FUNCTION, function->func.oid, function->schema));
+        if (function->func.oid == locked) {
+            return STATUS_OK;
+        }
+        TRY(ddl__lock_object(session, function->func.oid, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    }
+}
+
 enum status
 ddl__drop_function(struct sql_session *session, const struct ast_drop *statement, unsigned no,
                    struct sql_sink *sink, bool *found_out)
@@ -444,12 +464,11 @@ ddl__drop_function(struct sql_session *session, const struct ast_drop *statement
     struct sql_context *cx = &session->cx;
     struct user_function *function;
     const char *name;
-    TRY(ddl__find_function(cx, &statement->signatures[no], statement->if_exists, &function));
+    TRY(lock_for_drop(session, &statement->signatures[no], statement->if_exists, &function));
     *found_out = function != NULL;
     if (function == NULL) {
         return STATUS_OK;
     }
-    TRY(access_require_drop(cx, ACL_FUNCTION, function->func.oid, function->schema));
     if (statement->signatures[no].kind == ROUTINE_FUNCTION &&
         function->kind == ROUTINE_AGGREGATE) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
