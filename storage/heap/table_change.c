@@ -673,7 +673,7 @@ lock_first(struct change *change, struct change_result *result, bool *done_out,
 }
 
 /* The snapshot would read an index that does not get this transaction's entries, because it was
- * rebuilt or dropped. */
+ * rebuilt or dropped. One that has moved to another tablespace has kept its tree. */
 static bool
 index_was_replaced(struct txn *txn, struct object_id table)
 {
@@ -687,7 +687,8 @@ index_was_replaced(struct txn *txn, struct object_id table)
         }
         const struct generation *seen = view->indexes[i];
         view = objects_table_write(txn, seen->id); /* voids the view before */
-        if (view == NULL || view->table != seen) {
+        if (view == NULL || view->table->body != seen->body ||
+            generation_index_state(view->table) != generation_index_state(seen)) {
             return true;
         }
     }

@@ -216,6 +216,11 @@ reindex_concurrently__after_set_tablespace__older_snapshot_finds_its_rows(void *
     expect_state(&f->a, "ALTER INDEX t_pkey SET TABLESPACE other", NULL);
     expect(&f->a, "REINDEX INDEX CONCURRENTLY t_pkey", "REINDEX\n");
     expect(&f->b, "SELECT id FROM t WHERE id = 7", "[id]\n7\nSELECT 1\n");
+    expect_state(&f->b, "INSERT INTO t VALUES (8)", NULL); /* it may write, too */
+    expect(&f->b, "SELECT id FROM t WHERE id = 8", "[id]\n8\nSELECT 1\n");
+    expect_state(&f->b, "COMMIT", NULL);
+    expect_state(&f->a, "INSERT INTO t VALUES (8)", "23505");
+    check_tables(f);
 }
 
 static uint64_t
