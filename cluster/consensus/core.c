@@ -494,14 +494,15 @@ prepare_election(struct core *core)
  * other members for unreachable, and holds their new entries back until the next heartbeat. If
  * a majority has answered, libraft begins the next period now, so that a member that is one
  * heartbeat late would count as unreachable. The period begins half an election timeout earlier
- * instead. A leader without a majority still steps down one timeout after the last answer. */
+ * instead, less the `late_ms` in which the leader has itself stood still and asked nobody. A
+ * leader without a majority still steps down one timeout after the last answer. */
 static void
-review_contact(struct core *core, int64_t since_ms)
+review_contact(struct core *core, int64_t since_ms, int64_t late_ms)
 {
     struct raft *raft = &core->raft;
     if (raft->state == RAFT_LEADER) {
         int64_t earlier_ms = core__now_ms(core) - core->options.election_timeout_ms / 2;
-        earlier_ms = MIN(earlier_ms, (int64_t)raft->election_timer_start);
+        earlier_ms = MIN(earlier_ms + late_ms, (int64_t)raft->election_timer_start);
         raft->election_timer_start = (raft_time)MAX(earlier_ms, since_ms);
         return;
     }
@@ -529,11 +530,12 @@ on_timer(void *arg)
     }
     bool leads = core->raft.state == RAFT_LEADER;
     int64_t since_ms = (int64_t)core->raft.election_timer_start;
+    int64_t late_ms = MAX(core__now_ms(core) - core->due_ms, 0);
     if (!core->halted) {
         (void)core__step(core, &event);
     }
     if (!core->halted && leads) {
-        review_contact(core, since_ms);
+        review_contact(core, since_ms, late_ms);
     }
     if (!core->halted && core->raft.state == RAFT_CANDIDATE) {
         core->late_votes += is_late ? 1 : 0;

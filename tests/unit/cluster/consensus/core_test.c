@@ -463,19 +463,24 @@ core_leader__follower_is_long_silent__repeats_only_what_it_refuses(void **state)
     fixture_delete(f);
 }
 
-/* Goal: patience with late answers does not keep a leader without a majority in office. */
+/* Goal: patience with late answers does not keep a leader without a majority in office, and a
+ * pause of its own does not shorten the time that the others have to answer. */
 static void
 core_leader__nobody_answers__steps_down_after_election_timeout(void **state)
 {
     UNUSED(state);
     const int timeout_beats = 10;
-    struct fixture *f = leader_new((int64_t)timeout_beats * HEARTBEAT_MS);
-    int beats = 0;
-    for (; core_role(f->core) == CORE_LEADER; beats++) {
-        pass_heartbeat(f);
+    const int64_t timeout_ms = (int64_t)timeout_beats * HEARTBEAT_MS;
+    for (int64_t pause_ms = 0; pause_ms <= timeout_ms; pause_ms += timeout_ms) {
+        struct fixture *f = leader_new(timeout_ms);
+        pass_ms(f, pause_ms);
+        int beats = 0;
+        for (; core_role(f->core) == CORE_LEADER; beats++) {
+            pass_heartbeat(f);
+        }
+        assert_in_range(beats, timeout_beats, timeout_beats + 1);
+        fixture_delete(f);
     }
-    assert_in_range(beats, timeout_beats, timeout_beats + 1);
-    fixture_delete(f);
 }
 
 /* Goal: the log is not read for a member that no message can reach. */
