@@ -124,6 +124,7 @@ check_table(void *arg, struct sql_context *cx, const struct table_def *table)
 static enum status
 check_rows(struct sql_session *session, const struct table_def *domain, const char *condition)
 {
+    TRY(session__refresh_latest(session, session->cx.diag)); /* tables may have gone */
     TRY(references_check_values(&session->cx, domain->id.v, domain->name));
     struct domain_use use = {session, domain->id.v, condition};
     return catalog_each_table(&session->cx, check_table, &use);
