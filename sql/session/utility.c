@@ -7,6 +7,7 @@
 #include "sql/session/locked_names.h"
 #include "sql/session/routine.h"
 #include "sql/settings/options.h"
+#include "storage/txn/snapshot.h"
 
 #include <stdio.h>
 #include <strings.h>
@@ -499,7 +500,6 @@ run_function(enum ast_statement_kind kind)
 #define STATEMENT(kind, tag, flags, run) [AST_##kind] = statement__##run,
 #define STATEMENT_CORE(kind, tag, flags) [AST_##kind] = NULL,
 #include "sql/parse/statements.def"
-#include "storage/txn/snapshot.h"
 #undef STATEMENT
 #undef STATEMENT_CORE
     };
