@@ -2,7 +2,7 @@
  *
  * Promises: every socket of ours, client's or peer's, is a `struct stream`, so that TLS is one
  *           more kind of stream. Reads and writes never block: STATUS_AGAIN, and on_ready is
- *           called when it is worth another try (edge- or level-triggered: read until AGAIN).
+ *           called when it is worth another try, and again for as long as bytes are unread.
  * Owns:     the maker of a stream closes it. After stream_close() no callback comes.
  * Thread:   that of the loop.
  * Fails:    a broken connection is STATUS_IO from read or write; end of stream is
