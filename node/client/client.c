@@ -173,6 +173,10 @@ after_run(struct client *client)
     buf_consume(&client->in, client->in_used);
     client->in_used = 0;
     buf_trim(&client->in, IDLE_BYTES_MAX);
+    if (client->shut_down && !client_is(client, CLIENT_CLOSING) && !client_in_work(client)) {
+        end_shut_down(client); /* in one write: after ReadyForQuery a client reads no more */
+        return;
+    }
     if (!client_is(client, CLIENT_WAITING)) {
         send_out(client); /* else one write for all, with what is awaited */
     }
@@ -182,11 +186,7 @@ after_run(struct client *client)
     bool closing =
         client->disconnected || client_is(client, CLIENT_CLOSING) || client->out_broken;
     if (closing && !client_in_work(client)) {
-        if (client->shut_down && !client_is(client, CLIENT_CLOSING)) {
-            end_shut_down(client);
-        } else {
-            client_delete(client);
-        }
+        client_delete(client);
         return;
     }
     if (client->is_relayed) {

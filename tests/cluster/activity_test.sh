@@ -45,9 +45,14 @@ for port in "$PRIMARY" "$REPLICA"; do
     send 2 "UPDATE seat SET id = 4"
     wait_for 30 shows "$PRIMARY" "SELECT pg_blocking_pids($WAITER)" "{$HOLDER}"
 done
-equal "pg_terminate_backend" t "$(must "$PRIMARY" "SELECT pg_terminate_backend($WAITER)")"
 exec 12>&- # psql ends with its input
+# Each write of the node is late, so psql has ended before a second one comes.
+strace -f -o /dev/null -e trace=sendto -e inject=sendto:delay_enter=20ms -p "$(node_pid "$REPLICA_NAME")" 2>"$WORK/tracer" &
+TRACERS+=($!) HELPERS+=($!)
+wait_for 30 grep -q attached "$WORK/tracer"
+equal "pg_terminate_backend" t "$(must "$PRIMARY" "SELECT pg_terminate_backend($WAITER)")"
 last_words 2
+let_go
 [[ $GOT == *FATAL*57P01* ]] || fail "the ended session said \"$GOT\""
 equal "pg_terminate_backend" t "$(must "$REPLICA" "SELECT pg_terminate_backend($HOLDER)")"
 for port in "$PRIMARY" "$REPLICA"; do
