@@ -36,6 +36,14 @@ pause_all() {
     [ "$(elections)" = "$before" ] || LATE="an election after a pause of all nodes"
 }
 
+# A hasty candidate with a higher term may depose the winner, and be unable to win itself. The next
+# election then comes after the election timeout. Such a start does not count.
+elects_in_haste() {
+    timeout 15 "$BIN/rusty-db-cluster" local up --dir "$DIR" >/dev/null && return
+    cluster local down --dir "$DIR" >/dev/null
+    return 1
+}
+
 up 3
 in_time pause_all
 before=$(complaints n1)
@@ -48,7 +56,7 @@ for name in n1 n2 n3; do
 done
 for ((round = 1; round <= rounds; round++)); do
     kill_node n1 n2 n3
-    up_again
+    wait_for 120 elects_in_haste
     # Two nodes that start together may both win, one after the other. Once a write is on every
     # node, each has heard of the last winner.
     must "$P" "CREATE TABLE round_$round ()"
