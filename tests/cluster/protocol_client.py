@@ -274,6 +274,9 @@ def cancelled_texts(port, primary):
 
     for text in "DELETE FROM held", "BEGIN; DELETE FROM held":
         client.send("Q", text.encode() + b"\0")
+        # A cancel that comes before BEGIN has run leaves no block.
+        while "SELECT 1" not in holder.query(f"SELECT WHERE pg_blocking_pids({client.pid}) <> '{{}}'"):
+            time.sleep(0.01)
         until_it_speaks(client, cancel)
         print(client.until_ready().split()[-1], client.query("ROLLBACK"))
     print(holder.query("ROLLBACK"), holder.query("DROP TABLE held"))
