@@ -2,6 +2,7 @@
 #include "node/checkpoint_timer.h"
 
 #define RETRY_MS 900
+#define PRESSING_NEED 2
 
 static enum checkpoint_reason
 own_reason(struct checkpoint_facts facts, int64_t age_ms)
@@ -9,8 +10,8 @@ own_reason(struct checkpoint_facts facts, int64_t age_ms)
     if (facts.has_failed) {
         return age_ms >= RETRY_MS ? REASON_PRESSING : REASON_NONE;
     }
-    if (facts.runs_over) {
-        return REASON_PRESSING;
+    if (facts.need >= 1) {
+        return REASON_WRITES;
     }
     if (facts.has_new_snapshot) {
         return REASON_SNAPSHOT;
@@ -26,15 +27,16 @@ checkpoint_timer_look(struct checkpoint_timer *timer, struct checkpoint_facts fa
         timer->wanted_ms = facts.now_ms;
     }
     timer->is_wanted = reason != REASON_NONE;
-    bool wants_turn = reason == REASON_SNAPSHOT || reason == REASON_INTERVAL;
-    bool waits =
-        wants_turn && !facts.disk_is_low && facts.now_ms - timer->wanted_ms < facts.interval_ms;
+    bool wants_turn = timer->is_wanted && reason != REASON_PRESSING;
+    bool gives_way = wants_turn && facts.need < PRESSING_NEED && !facts.disk_is_low &&
+                     facts.now_ms - timer->wanted_ms < facts.turn_timeout_ms;
     if (facts.is_asked) {
-        bool may_be_cancelled = reason == REASON_NONE || waits;
+        bool may_be_cancelled = reason == REASON_NONE || gives_way;
         return (struct checkpoint_plan){.reason =
                                             may_be_cancelled ? REASON_ASKED : REASON_PRESSING};
     }
-    return (struct checkpoint_plan){.reason = reason, .wants_turn = wants_turn, .waits = waits};
+    return (struct checkpoint_plan){
+        .reason = reason, .wants_turn = wants_turn, .gives_way = gives_way};
 }
 
 void

@@ -1,11 +1,12 @@
 /* checkpoint_timer.h: when the node's next checkpoint is due, and how long it waits for a turn.
  *
- * Promises: a timed checkpoint and that of a new snapshot wait for one interval at most, also
- *           if statements ask for checkpoints and cancel them meanwhile. No checkpoint waits on
- *           a disk that is nearly full, because it returns the space of what was dropped.
+ * Promises: a checkpoint that is due waits for a turn until twice as much has been written as
+ *           makes one due, and for turn_timeout at most, also if it is stopped and repeated
+ *           meanwhile. No checkpoint waits on a disk that is nearly full, because it returns
+ *           the space of what was dropped.
  * Does not: read a clock or the node; upkeep.c does.
  * Thread:   the checkpoint thread.
- * See:      docs/adr/0086-routines-take-free-turns.md.
+ * See:      docs/adr/0088-routines-give-way.md.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -15,16 +16,17 @@
 
 enum checkpoint_reason {
     REASON_NONE,
-    REASON_SNAPSHOT, /* this one and the next take a turn */
+    REASON_SNAPSHOT, /* this one and the next two take a turn */
     REASON_INTERVAL,
+    REASON_WRITES,   /* much log, or many pages that lie on disk twice */
     REASON_ASKED,    /* a statement has its turn already; its cancel stops the checkpoint */
     REASON_PRESSING, /* the node cannot wait, and nothing stops the checkpoint */
 };
 
 struct checkpoint_facts {
-    int64_t now_ms, interval_ms; /* the clock is monotonic */
-    bool has_failed;             /* the last checkpoint */
-    bool runs_over;              /* the log or the disk would, without a checkpoint */
+    int64_t now_ms, interval_ms, turn_timeout_ms; /* the clock is monotonic */
+    double need;     /* by what was written since the last checkpoint: one is due at 1 */
+    bool has_failed; /* the last checkpoint */
     bool has_new_snapshot;
     bool has_changes;
     bool is_asked; /* by a statement or a backup */
@@ -34,7 +36,7 @@ struct checkpoint_facts {
 struct checkpoint_plan {
     enum checkpoint_reason reason;
     bool wants_turn;
-    bool waits; /* if it gets no turn */
+    bool gives_way; /* it waits if it gets no turn, and stops when the primary begins */
 };
 
 struct checkpoint_timer {

@@ -7,6 +7,7 @@
 struct request {
     struct list link;
     struct waiter *waiter;
+    struct checkpoint_watch *watch; /* NULL: none */
     bool is_done;
     enum status status;
     struct diag diag;
@@ -48,6 +49,19 @@ checkpoint_waits_end(struct node *node, enum status status, const struct diag *d
     mutex_unlock(&waits->mu);
 }
 
+/* STATUS_TIMEOUT: the watch says that the request leaves. */
+static enum status
+sleep_once(struct node *node, const struct request *request)
+{
+    const struct checkpoint_watch *watch = request->watch;
+    if (watch == NULL) {
+        return waiter_wait(request->waiter, WAIT_FOREVER);
+    }
+    enum status status =
+        waiter_wait(request->waiter, clock_monotonic_ns(node->env.clock) + watch->every_ns);
+    return status == STATUS_TIMEOUT && !watch->leaves(watch->arg) ? STATUS_OK : status;
+}
+
 /* The request is in no list afterwards. */
 static enum status
 await(struct node *node, struct request *request)
@@ -57,7 +71,7 @@ await(struct node *node, struct request *request)
     mutex_lock(&waits->mu);
     while (status == STATUS_OK && !request->is_done) {
         mutex_unlock(&waits->mu);
-        status = waiter_wait(request->waiter, WAIT_FOREVER);
+        status = sleep_once(node, request);
         mutex_lock(&waits->mu);
     }
     bool was_wanted = !list_empty(&waits->served);
@@ -72,8 +86,15 @@ await(struct node *node, struct request *request)
 enum status
 checkpoint_wait(struct node *node, struct waiter *waiter, struct diag *diag)
 {
+    return checkpoint_wait_watching(node, waiter, NULL, diag);
+}
+
+enum status
+checkpoint_wait_watching(struct node *node, struct waiter *waiter,
+                         struct checkpoint_watch *watch, struct diag *diag)
+{
     struct checkpoint_waits *waits = &node->upkeep.checkpoint_waits;
-    struct request request = {.waiter = waiter};
+    struct request request = {.waiter = waiter, .watch = watch};
     if (node->integrity.note.pending) { /* such a run has no checkpoint thread */
         return diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
                          "the node is being repaired");
@@ -85,7 +106,11 @@ checkpoint_wait(struct node *node, struct waiter *waiter, struct diag *diag)
     list_push_back(&waits->asking, &request.link);
     mutex_unlock(&waits->mu);
     upkeep_call(node, UPKEEP_CHECKPOINT);
-    if (await(node, &request) != STATUS_OK) {
+    enum status status = await(node, &request);
+    if (watch != NULL) {
+        watch->has_left = status == STATUS_TIMEOUT && !request.is_done;
+    }
+    if (status != STATUS_OK && status != STATUS_TIMEOUT) {
         return waiter_report_cancel(waiter, diag);
     }
     if (request.status != STATUS_OK) {

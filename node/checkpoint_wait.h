@@ -25,6 +25,17 @@ void checkpoint_waits_init(struct checkpoint_waits *waits);
 MUST_CHECK enum status checkpoint_wait(struct node *node, struct waiter *waiter,
                                        struct diag *diag);
 
+/* Lets a statement leave its checkpoint without a cancel. */
+struct checkpoint_watch {
+    bool (*leaves)(void *arg); /* may use the waiter */
+    void *arg;
+    int64_t every_ns;
+    bool has_left; /* set by the wait, which then returns STATUS_OK without a checkpoint */
+};
+MUST_CHECK enum status checkpoint_wait_watching(struct node *node, struct waiter *waiter,
+                                                struct checkpoint_watch *watch,
+                                                struct diag *diag);
+
 /* The checkpoint thread, before a checkpoint. True: a statement waits for it. */
 bool checkpoint_waits_begin(struct checkpoint_waits *waits);
 /* The checkpoint thread, after it. */

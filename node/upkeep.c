@@ -14,9 +14,11 @@
 #include "node/node_internal.h"
 #include "node/operate/operate.h"
 #include "node/operate/upgrade.h"
+#include "storage/page/pages_need.h"
 #include "storage/snapshot/named_snapshot.h"
 
 #include <malloc.h>
+#include <math.h>
 #include <stdatomic.h>
 
 #define TURN_NS ((int64_t)1000 * 1000 * 1000)
@@ -41,7 +43,8 @@ take_checkpoint(struct node *node, bool is_timed, struct diag *diag)
     enum status status = store_checkpoint(node->store, &result, diag);
     if (status == STATUS_CANCELLED) {
         jobs_note_checkpoint_end(node, false, NULL);
-        log_info(&node->log, "storage", "a checkpoint was cancelled");
+        log_info(&node->log, "storage",
+                 "a checkpoint was stopped; the next one writes the rest");
         return status;
     }
     atomic_store(&node->upkeep.checkpoint_failed, status != STATUS_OK);
@@ -106,22 +109,30 @@ now_ms(struct node *node)
     return clock_monotonic_ns(node->env.clock) / 1000000;
 }
 
-static struct checkpoint_facts
-gather_facts(struct node *node, bool is_asked)
+static double
+checkpoint_need(struct node *node, uint64_t entry_count)
 {
-    struct pages *pages = store_pages(node->store);
-    uint64_t behind = store_applied_index(node->store) - store_checkpoint_index(node->store);
     uint64_t bytes =
         atomic_load(&node->upkeep.log_bytes) - atomic_load(&node->upkeep.log_bytes_in_root);
     uint64_t bytes_max = ((uint64_t)node->settings.wal_keep_mb << 20) / 2;
+    double by_log =
+        MAX((double)entry_count / CHECKPOINT_ENTRIES_MAX, (double)bytes / (double)bytes_max);
+    double by_pages = pages_checkpoint_need(store_pages(node->store));
+    return rewind_lacks_root(node) ? INFINITY : MAX(by_log, by_pages);
+}
+
+static struct checkpoint_facts
+gather_facts(struct node *node, bool is_asked)
+{
+    uint64_t behind = store_applied_index(node->store) - store_checkpoint_index(node->store);
     return (struct checkpoint_facts){
         .now_ms = now_ms(node),
         .interval_ms = node->settings.wal_checkpoint_interval_ms,
+        .turn_timeout_ms = turn_timeout_ns(node) / 1000000,
+        .need = checkpoint_need(node, behind),
         .has_failed = atomic_load(&node->upkeep.checkpoint_failed),
-        .runs_over = behind > CHECKPOINT_ENTRIES_MAX || bytes > bytes_max ||
-                     pages_want_checkpoint(pages) || rewind_lacks_root(node),
         .has_new_snapshot = named_snapshots_await_checkpoint(node->store),
-        .has_changes = behind > 0 || pages_have_changed(pages),
+        .has_changes = behind > 0 || pages_have_changed(store_pages(node->store)),
         .is_asked = is_asked,
         .disk_is_low = node->disk_is_low};
 }
@@ -132,19 +143,20 @@ checkpoint_if_due(struct node *node, struct checkpoint_timer *timer)
     struct upkeep *upkeep = &node->upkeep;
     bool is_asked = checkpoint_waits_begin(&upkeep->checkpoint_waits);
     struct checkpoint_plan plan = checkpoint_timer_look(timer, gather_facts(node, is_asked));
-    if (plan.wants_turn && !jobs_checkpoint_has_turn(node) && plan.waits) {
+    if (plan.wants_turn && !jobs_checkpoint_has_turn(node) && plan.gives_way) {
         return;
     }
     if (plan.reason != REASON_NONE) {
         struct diag diag = {0}; /* it is logged, and storage latches what is damage */
-        enum status status = STATUS_OK;
-        if (plan.reason == REASON_SNAPSHOT || plan.reason == REASON_ASKED) {
-            status = jobs_checkpoint(node, is_asked, &diag);
-        } else {
-            mutex_lock(&upkeep->checkpoint_mu);
-            status = take_checkpoint(node, plan.reason == REASON_INTERVAL, &diag);
-            mutex_unlock(&upkeep->checkpoint_mu);
-        }
+        const struct checkpoint_manner manner = {.is_for_snapshot =
+                                                     plan.reason == REASON_SNAPSHOT,
+                                                 .is_asked = plan.reason == REASON_ASKED,
+                                                 .gives_way = plan.gives_way};
+        struct job *job = jobs_start_checkpoint(node, manner);
+        mutex_lock(&upkeep->checkpoint_mu);
+        enum status status = take_checkpoint(node, plan.reason == REASON_INTERVAL, &diag);
+        mutex_unlock(&upkeep->checkpoint_mu);
+        jobs_finish_checkpoint(job, status == STATUS_OK ? NULL : &diag);
         checkpoint_waits_end(node, status, &diag);
         checkpoint_timer_note_end(timer, status, now_ms(node));
     }

@@ -208,6 +208,7 @@ commit_delta(struct store *store, const struct txn_delta *delta)
     ASSERT(mutex_held(&store->state_mu));
     delta->body->hash = hash128_add(delta->body->hash, delta->hash);
     store->hash = hash128_add(store->hash, delta->hash);
+    atomic_fetch_add_explicit(&delta->body->writer_count, 1, memory_order_relaxed);
     if (delta->rows != 0) {
         body_settle_pending(delta->body, delta->rows, true);
     }

@@ -28,15 +28,13 @@ rests_per_work(const struct job *job)
 {
     bool rests;
     switch (job->work.kind) {
-    case WORK_VACUUM:
-        rests = job->origin != JOB_OF_NODE;
-        break;
     case WORK_COMPACT: /* the statement's own node locks the table */
         rests = job->origin == JOB_OF_OTHER;
         break;
     case WORK_BUILD_INDEX: /* writers on a primary may wait for a fill */
         rests = job->origin == JOB_OF_TURN && !node_is_primary(job->node);
         break;
+    case WORK_VACUUM:
     case WORK_CHECKPOINT:
     case WORK_REBUILD_INDEX:
     case WORK_BUILD_INDEX_CONCURRENTLY:
@@ -46,7 +44,7 @@ rests_per_work(const struct job *job)
     default:
         rests = false;
     }
-    return rests ? RESTS_PER_WORK : 0;
+    return rests && !job->keeps_up ? RESTS_PER_WORK : 0;
 }
 
 /* While transactions commit, a job takes a share of one processor, in short slices. */
@@ -406,6 +404,8 @@ void
 jobs_stop(struct node *node)
 {
     waiter_cancel_for(&node->upkeep.workers[UPKEEP_JOBS].waiter, CANCEL_SHUTDOWN);
+    /* Auto-vacuum resets any other cancel, because it stops itself with one. */
+    waiter_cancel_for(&node->upkeep.workers[UPKEEP_VACUUM].waiter, CANCEL_SHUTDOWN);
     workers__stop(node);
 }
 
@@ -419,6 +419,7 @@ jobs_close(struct node *node)
     {
         job__delete(LIST_ITEM(it, struct job, link));
     }
+    buf_deinit(&node->jobs->due_tables);
     cond_deinit(&node->jobs->has_order);
     mutex_deinit(&node->jobs->mu);
     free(node->jobs);

@@ -27,9 +27,14 @@ unsigned jobs_count_waiting_sessions(struct node *node);
 void jobs_vacuum_where_due(struct node *node, struct waiter *waiter);
 /* For a checkpoint that may wait: turn_take_if_free(), or true if there is little to write. */
 bool jobs_checkpoint_has_turn(struct node *node);
-/* upkeep_checkpoint() as a job, so that it rests while transactions commit. `is_asked`: by a
- * statement or a backup; else a new snapshot needs it. The checkpoint thread. */
-MUST_CHECK enum status jobs_checkpoint(struct node *node, bool is_asked, struct diag *diag);
+struct checkpoint_manner {
+    bool is_for_snapshot, is_asked; /* these rest while transactions commit */
+    bool gives_way;                 /* it stops when the primary begins */
+};
+/* Around a checkpoint, on its thread. They make it a job, so that it can rest and stop. The job
+ * is NULL if it does neither, and `failure` is NULL after a success. */
+struct job *jobs_start_checkpoint(struct node *node, struct checkpoint_manner manner);
+void jobs_finish_checkpoint(struct job *job, const struct diag *failure); /* takes job */
 /* For v$scheduled_jobs. `ran` is false after a cancel, and `failure` NULL after a success. */
 void jobs_note_checkpoint_begin(struct node *node);
 void jobs_note_checkpoint_end(struct node *node, bool ran, const char *failure);

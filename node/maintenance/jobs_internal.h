@@ -18,6 +18,7 @@
 #define WORKERS_MAX 14
 #define JOB_SECOND_NS ((int64_t)1000 * 1000 * 1000)
 #define JOB_ANSWER_MS 2000
+#define TURN_GIVE_WAY_NS (JOB_SECOND_NS / 10)
 
 enum job_status { JOB_QUEUED, JOB_RUNNING, JOB_COMPLETED, JOB_FAILED, JOB_CANCELLED };
 
@@ -66,6 +67,8 @@ struct job {
     struct buf statements;
     /* its own thread */
     struct turn *turn;          /* that it holds; NULL: none */
+    struct turn routine_turn;   /* see turn__stop_for_primary() */
+    bool keeps_up;              /* with the writers, so it never rests */
     int64_t rested_ns, busy_ns; /* see rest_if_busy() */
     uint64_t seen_index;
 };
@@ -139,6 +142,7 @@ struct jobs {
     int64_t turn_ended_ns;      /* this node's last one; 0: it has had none */
     int64_t analyze_from_us;    /* wall clock: the interval of auto-analyze counts from here */
     bool schedule_is_stored;    /* the runner's */
+    struct buf due_tables;      /* the vacuum thread's; see auto_vacuum.c */
 };
 
 /* ---- jobs.c ---- */
@@ -172,6 +176,10 @@ MUST_CHECK enum status turn__take(struct job *job, struct turn *turn_out, struct
 void turn__give_back(struct turn *turn);
 /* Pauses the holder of a turn for as long as the primary works, or until it is cancelled. */
 void turn__give_way(struct turn *turn);
+/* True: this node is a replica, and the primary works. It asks once in TURN_GIVE_WAY_NS. */
+bool turn__must_give_way(struct turn *turn);
+/* For the job of a routine: where another job would pause, its waiter is cancelled. */
+void turn__stop_for_primary(struct job *job);
 /* Under jobs.mu; any thread. */
 bool turn__is_held_by(struct jobs *jobs, enum turn_kind duty);
 
@@ -207,5 +215,10 @@ void workers__stop(struct node *node);
 MUST_CHECK enum status runner__run(struct job *job, struct diag *diag);
 
 /* ---- schedule.c ---- */
+/* For v$scheduled_jobs. `ran` false: nothing was done after all. */
+void schedule__note_begin(struct node *node, enum routine routine);
+void schedule__note_end(struct node *node, enum routine routine, bool ran, const char *failure);
+/* job__finish() for a routine, which is repeated if it was stopped. Takes job. */
+void schedule__finish_job(struct job *job, const struct diag *failure);
 void schedule__load(struct node *node);
 void schedule__analyze_if_due(struct node *node); /* the runner's thread */

@@ -1,4 +1,4 @@
-/* schedule.c: what a node starts by itself, and v$scheduled_jobs.
+/* schedule.c: what a node starts by itself, and v$scheduled_jobs. See also auto_vacuum.c.
  *
  * Each node counts the interval of auto-analyze, but only the primary runs it. So a new primary
  * does not begin with an ANALYZE of everything.
@@ -7,28 +7,22 @@
 #include "node/maintenance/jobs_internal.h"
 #include "node/record_file.h"
 #include "node/views/views.h"
-#include "sql/accounting/accounting.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 
-#define CANDIDATES_MAX 4096 /* many, for those that wait for a turn must not hide the others */
-#define VACUUMS_MAX 16      /* until the needs are compared again */
-#define PRESSING_NEED 2     /* see store_vacuum_need() */
 #define SECOND_US ((int64_t)1000 * 1000)
 #define STORE_AFTER_US (600 * SECOND_US) /* a short-lived node writes no file */
 
-static void
-note_begin(struct node *node, enum routine routine)
+void
+schedule__note_begin(struct node *node, enum routine routine)
 {
     mutex_lock(&node->jobs->mu);
     node->jobs->routines[routine].runs = true;
     mutex_unlock(&node->jobs->mu);
 }
 
-/* `ran` false: nothing was done after all. */
-static void
-note_end(struct node *node, enum routine routine, bool ran, const char *failure)
+void
+schedule__note_end(struct node *node, enum routine routine, bool ran, const char *failure)
 {
     struct routine_state *state = &node->jobs->routines[routine];
     mutex_lock(&node->jobs->mu);
@@ -41,96 +35,26 @@ note_end(struct node *node, enum routine routine, bool ran, const char *failure)
 }
 
 void
+schedule__finish_job(struct job *job, const struct diag *failure)
+{
+    static const struct diag stopped = {.status = STATUS_CANCELLED,
+                                        .message = "gave way, and is repeated later"};
+    bool is_stopped = failure != NULL && failure->status == STATUS_CANCELLED;
+    job__finish(job, is_stopped ? &stopped : failure);
+}
+
+/* ---- checkpoint ---- */
+
+void
 jobs_note_checkpoint_begin(struct node *node)
 {
-    note_begin(node, ROUTINE_CHECKPOINT);
+    schedule__note_begin(node, ROUTINE_CHECKPOINT);
 }
 
 void
 jobs_note_checkpoint_end(struct node *node, bool ran, const char *failure)
 {
-    note_end(node, ROUTINE_CHECKPOINT, ran, failure);
-}
-
-/* ---- vacuum and checkpoint ---- */
-
-/* Busy tables ask for a vacuum each second: only one that took its time is worth a line. */
-static void
-log_vacuum(struct node *node, struct object_id table, const struct vacuum_result *result,
-           int64_t ns)
-{
-    if (ns < JOB_SECOND_NS) {
-        return;
-    }
-    log_info(&node->log, "storage",
-             "vacuum of object %u: %llu pages read, %llu versions and %llu index entries "
-             "removed, %.1f s",
-             table.v, (unsigned long long)result->pages_scanned,
-             (unsigned long long)result->versions_removed,
-             (unsigned long long)result->index_entries_removed, (double)ns / 1e9);
-}
-
-static void
-vacuum_table(struct node *node, struct object_id table, struct waiter *waiter)
-{
-    struct vacuum_result result;
-    struct diag diag = {0};
-    char target[32];
-    snprintf(target, sizeof(target), "oid %" PRIu32, table.v);
-    int64_t begun_ns = clock_monotonic_ns(node->env.clock);
-    struct job *job = job__start_work(node, JOB_OF_NODE, "AUTO VACUUM", target, waiter,
-                                      (struct work){.kind = WORK_VACUUM, .table = table});
-    note_begin(node, ROUTINE_VACUUM);
-    enum status status = store_vacuum_if_free(node->store, table, waiter, &result, &diag);
-    bool failed = status != STATUS_OK && status != STATUS_CANCELLED &&
-                  status != STATUS_NOT_FOUND && status != STATUS_CONFLICT;
-    note_end(node, ROUTINE_VACUUM, status == STATUS_OK || failed, failed ? diag.message : NULL);
-    job__finish(job, status == STATUS_OK ? NULL : &diag);
-    if (status == STATUS_OK) {
-        accounting_note_vacuum(sql_engine_accounting(node->engine), table, true);
-        log_vacuum(node, table, &result, clock_monotonic_ns(node->env.clock) - begun_ns);
-    } else if (failed) {
-        log_warning(&node->log, "storage", "vacuum of object %u put off: %s", table.v,
-                    diag.message);
-    }
-}
-
-/* A vacuum must keep up with the writers, so a table that has become pressing takes no turn. */
-static bool
-takes_turn(struct node *node, struct object_id table)
-{
-    return !work__is_light(node->store, (struct work){.kind = WORK_VACUUM, .table = table}) &&
-           store_vacuum_need(node->store, table) < PRESSING_NEED;
-}
-
-void
-jobs_vacuum_where_due(struct node *node, struct waiter *waiter)
-{
-    const struct settings *settings = &node->settings;
-    struct object_id tables[CANDIDATES_MAX];
-    store_set_vacuum_threshold(
-        node->store,
-        __atomic_load_n(&settings->maintenance_auto_vacuum, __ATOMIC_RELAXED)
-            ? (unsigned)__atomic_load_n(&settings->maintenance_vacuum_threshold_percent,
-                                        __ATOMIC_RELAXED)
-            : 0);
-    unsigned count = store_vacuum_candidates(node->store, tables, CANDIDATES_MAX);
-    bool waits = false;
-    for (unsigned i = 0, done = 0; i < count && done < VACUUMS_MAX; i++) {
-        if (!takes_turn(node, tables[i])) {
-            vacuum_table(node, tables[i], waiter);
-            done++;
-        } else if (!waits && turn_take_if_free(node, ROUTINE_VACUUM, waiter)) {
-            vacuum_table(node, tables[i], waiter);
-            turn_end_routine(node, ROUTINE_VACUUM);
-            done++;
-        } else {
-            waits = true;
-        }
-    }
-    if (!waits) {
-        turn_end_routine(node, ROUTINE_VACUUM);
-    }
+    schedule__note_end(node, ROUTINE_CHECKPOINT, ran, failure);
 }
 
 bool
@@ -141,18 +65,32 @@ jobs_checkpoint_has_turn(struct node *node)
                              &node->upkeep.workers[UPKEEP_CHECKPOINT].waiter);
 }
 
-enum status
-jobs_checkpoint(struct node *node, bool is_asked, struct diag *diag)
+struct job *
+jobs_start_checkpoint(struct node *node, struct checkpoint_manner manner)
 {
     struct waiter *waiter = &node->upkeep.workers[UPKEEP_CHECKPOINT].waiter;
+    bool rests = manner.is_for_snapshot || manner.is_asked;
+    if (!rests && !manner.gives_way) {
+        return NULL;
+    }
     struct job *job =
-        job__start_work(node, is_asked ? JOB_OF_OTHER : JOB_OF_NODE, "CHECKPOINT",
+        job__start_work(node, manner.is_for_snapshot ? JOB_OF_NODE : JOB_OF_OTHER, "CHECKPOINT",
                         "for a snapshot", waiter, (struct work){.kind = WORK_CHECKPOINT});
+    job->keeps_up = !rests;
+    if (manner.gives_way && !job->is_light) {
+        turn__stop_for_primary(job);
+    }
     waiter_set_current(waiter);
-    enum status status = upkeep_checkpoint(node, diag);
-    waiter_set_current(NULL);
-    job__finish(job, status == STATUS_OK ? NULL : diag);
-    return status;
+    return job;
+}
+
+void
+jobs_finish_checkpoint(struct job *job, const struct diag *failure)
+{
+    if (job != NULL) {
+        waiter_set_current(NULL);
+        schedule__finish_job(job, failure);
+    }
 }
 
 /* ---- analyze ---- */
@@ -220,9 +158,9 @@ analyze_all(struct node *node)
     struct job *job = job__add(node, JOB_OF_USER, "AUTO ANALYZE", "all tables");
     buf_append(&job->statements, statement, sizeof(statement));
     mutex_unlock(&node->jobs->mu);
-    note_begin(node, ROUTINE_ANALYZE);
+    schedule__note_begin(node, ROUTINE_ANALYZE);
     enum status status = runner__run(job, &diag);
-    note_end(node, ROUTINE_ANALYZE, true, status == STATUS_OK ? NULL : diag.message);
+    schedule__note_end(node, ROUTINE_ANALYZE, true, status == STATUS_OK ? NULL : diag.message);
 }
 
 void

@@ -15,6 +15,7 @@
  *
  * A routine asks twice in the same way, also on the primary, but goes from IDLE to WORKS. It
  * never WANTS, because its thread does pressing work meanwhile and could not use its place.
+ * For the same reason it stops where other work pauses, and asks for a turn again.
  *
  * Request: u8 kind | u64 position.  Reply: u8 stance.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -25,7 +26,6 @@
 
 #define ANSWER_MS 500
 #define JUST_NOW_NS JOB_SECOND_NS
-#define GIVE_WAY_NS (JOB_SECOND_NS / 10) /* between a holder's questions to the primary */
 
 static const struct {
     enum upkeep_duty duty;
@@ -47,7 +47,7 @@ stance_of_wish(const struct node *node)
                : STANCE_WANTS;
 }
 
-/* Under jobs.mu. A routine counts by its claim, and makes none for pressing work. */
+/* Under jobs.mu. A routine counts by its claim, and makes none without a turn. */
 static bool
 gets_on(const struct job *job)
 {
@@ -154,8 +154,8 @@ note_asking(struct node *node)
     mutex_unlock(&jobs->mu);
 }
 
-static int64_t
-timeout_ns(const struct node *node)
+int64_t
+turn_timeout_ns(const struct node *node)
 {
     return JOB_SECOND_NS *
            __atomic_load_n(&node->settings.maintenance_turn_timeout, __ATOMIC_RELAXED);
@@ -169,7 +169,7 @@ is_overdue(struct node *node, unsigned member_no, uint64_t id, enum stance stanc
     int64_t now_ns = clock_monotonic_ns(node->env.clock);
     mutex_lock(&node->jobs->mu);
     rival_note(rival, id, stance, now_ns);
-    bool is = rival_is_overdue(rival, now_ns, timeout_ns(node));
+    bool is = rival_is_overdue(rival, now_ns, turn_timeout_ns(node));
     mutex_unlock(&node->jobs->mu);
     return is;
 }
@@ -263,7 +263,7 @@ static uint64_t
 awaited_position(const struct turn *turn)
 {
     int64_t waited_ns = clock_monotonic_ns(turn->node->env.clock) - turn->wanted_ns;
-    int64_t patience_ns = stance_patience_ns(STANCE_UNSURE, timeout_ns(turn->node));
+    int64_t patience_ns = stance_patience_ns(STANCE_UNSURE, turn_timeout_ns(turn->node));
     return waited_ns > patience_ns ? 0 : turn->position;
 }
 
@@ -378,20 +378,31 @@ turn__take(struct job *job, struct turn *turn_out, struct diag *diag)
     return waiter_cancelled(job->waiter) ? waiter_report_cancel(job->waiter, diag) : STATUS_OK;
 }
 
-void
-turn__give_way(struct turn *turn)
+bool
+turn__must_give_way(struct turn *turn)
 {
     struct node *node = turn->node;
-    if (clock_monotonic_ns(node->env.clock) - turn->asked_ns < GIVE_WAY_NS) {
-        return;
+    if (clock_monotonic_ns(node->env.clock) - turn->asked_ns < TURN_GIVE_WAY_NS) {
+        return false;
     }
-    bool pauses = true;
-    while (pauses) {
-        pauses = !node_is_primary(node) && !has_right_of_way(turn, STANCE_WORKS, ASK_PRIMARY) &&
-                 pause_briefly(turn);
+    if (!node_is_primary(node) && !has_right_of_way(turn, STANCE_WORKS, ASK_PRIMARY)) {
+        return true;
     }
     say_who_is_awaited(turn, "");
     turn->asked_ns = clock_monotonic_ns(node->env.clock);
+    return false;
+}
+
+void
+turn__give_way(struct turn *turn)
+{
+    while (!waiter_cancelled(waiter_of(turn)) && turn__must_give_way(turn)) {
+        if (turn->stops) {
+            waiter_cancel(waiter_of(turn));
+        } else {
+            UNUSED(pause_briefly(turn));
+        }
+    }
 }
 
 void
@@ -490,6 +501,14 @@ turn_take_if_free(struct node *node, enum routine routine, struct waiter *waiter
     }
     make_routine_claim(node, routine, wins ? CLAIM_HOLDS : CLAIM_WANTS);
     return wins;
+}
+
+void
+turn__stop_for_primary(struct job *job)
+{
+    job->routine_turn =
+        (struct turn){.node = job->node, .kind = TURN_STATEMENT, .job = job, .stops = true};
+    job->turn = &job->routine_turn;
 }
 
 void

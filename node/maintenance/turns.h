@@ -6,9 +6,9 @@
  *           silent, lags or has a disk that hangs for 10 s, and one that is slow for
  *           [maintenance] turn_timeout. Nothing is stored, so a crash leaves nothing behind.
  *           What a node starts by itself gets a turn, on the primary too, only while no other
- *           node has or wants one.
+ *           node has or wants one. On a replica it stops when the primary begins.
  * Thread:   a `struct turn` belongs to the thread that does the work.
- * See:      turns.c, docs/adr/0080-one-node-at-a-time.md and 0086-routines-take-free-turns.md.
+ * See:      turns.c, docs/adr/0080-one-node-at-a-time.md and 0088-routines-give-way.md.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -33,10 +33,14 @@ struct turn {
     /* private */
     struct job *job; /* queued or running; NULL: no turn is wanted */
     bool is_held;
+    bool stops;        /* instead of a pause */
     int64_t wanted_ns; /* when a duty first wanted the turn */
     uint64_t position; /* that was applied then */
     int64_t asked_ns;  /* when the holder last asked the primary */
 };
+
+/* The longest wait for a turn. Any thread. */
+int64_t turn_timeout_ns(const struct node *node);
 
 /* For a duty. True: this node has the turn, and the duty's work is a job until turn_end().
  * False: ask again soon. It blocks for a second at most. */
@@ -48,9 +52,9 @@ void turn_end(struct turn *turn, uint64_t position, const struct diag *failure);
 /* What a node starts by itself. */
 enum routine { ROUTINE_VACUUM, ROUTINE_ANALYZE, ROUTINE_CHECKPOINT, ROUTINE_COUNT };
 
-/* For a routine, on its thread. True: this node has the turn until turn_end_routine(), and is
- * not asked to pause. False: the routine counts as waiting, but keeps no place in a queue. So
- * it may do other work before it asks again. It blocks for a second at most. */
+/* For a routine, on its thread. True: this node has the turn until turn_end_routine(). False:
+ * the routine counts as waiting, but keeps no place in a queue. So it may do other work before
+ * it asks again. It blocks for a second at most. */
 bool turn_take_if_free(struct node *node, enum routine routine, struct waiter *waiter);
 /* The routine gives its turn back, or waits no longer. Fine if it did neither. */
 void turn_end_routine(struct node *node, enum routine routine);

@@ -347,7 +347,9 @@ workers_answer(struct node *node, struct peer_caller caller, struct slice body)
         report = worker->report;
         if (worker->job != NULL) {
             report.share = job__work_share(worker->job);
-            job__copy_text(report.message, job__doer(worker->job)->parts[0].message);
+            const char *own = worker->job->parts[0].message;
+            job__copy_text(report.message,
+                           own[0] != '\0' ? own : job__doer(worker->job)->parts[0].message);
         }
         if (verb == VERB_STOP) {
             waiter_cancel(&worker->waiter);

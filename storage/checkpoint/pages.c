@@ -8,7 +8,9 @@
 #include "base/fault.h"
 #include "base/log.h"
 #include "storage/checkpoint/checkpoint_internal.h"
+#include "storage/page/pages_need.h"
 
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -313,13 +315,22 @@ pages_stats(struct pages *pages, struct pages_stats *stats_out)
     slots_counts(&pages->slots, &stats_out->slot_count, &stats_out->slot_free_count);
 }
 
-bool
-pages_want_checkpoint(struct pages *pages)
+double
+pages_checkpoint_need(struct pages *pages)
 {
+    if (atomic_load(&pages->slots.write_failed) || atomic_load(&pages->version_rose)) {
+        return INFINITY;
+    }
     uint64_t all = 0, free_count = 0, placed = atomic_load(&pages->spaces.placed.count);
     slots_counts(&pages->slots, &all, &free_count);
     uint64_t needed = all - free_count - MIN(placed, all - free_count);
-    return placed > PLACED_ENOUGH || atomic_load(&pages->slots.write_failed) ||
-           slots_have_surplus(&pages->slots) || atomic_load(&pages->version_rose) ||
-           placed > MAX(needed / TWICE_SHARE_MAX, TWICE_BYTES_MIN / pages->page_size);
+    uint64_t twice_max = MAX(needed / TWICE_SHARE_MAX, TWICE_BYTES_MIN / pages->page_size);
+    double need = (double)placed / (double)(MIN(twice_max, PLACED_ENOUGH) + 1);
+    return slots_have_surplus(&pages->slots) ? MAX(need, 1) : need;
+}
+
+bool
+pages_want_checkpoint(struct pages *pages)
+{
+    return pages_checkpoint_need(pages) >= 1;
 }

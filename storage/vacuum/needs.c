@@ -1,4 +1,5 @@
 /* needs.c: which tables ask for a vacuum. SPDX-License-Identifier: Apache-2.0 */
+#include "storage/vacuum/needs.h"
 #include "storage/heap/table_internal.h"
 
 #include <stdlib.h>
@@ -13,19 +14,27 @@ store_set_vacuum_threshold(struct store *store, unsigned percent)
     atomic_store(&store->vacuum_percent, percent);
 }
 
-/* The need is 1 when `percent` of the live and dead rows are dead, and 50 rows more. What the
- * last vacuum had to leave counts again once no snapshot is left that it was left for. */
+/* So many dead rows are `percent` of the live and dead ones, and 50 rows more. */
+static double
+threshold_rows(const struct body *body, unsigned percent)
+{
+    int64_t live = atomic_load(&body->live_rows);
+    return CANDIDATE_ROWS + (double)MAX(live, 0) * percent / (100 - percent);
+}
+
+/* The need is 1 at the threshold. What the last vacuum had to leave counts again once no
+ * snapshot is left that it was left for. */
 static double
 need_by_dead_rows(const struct body *body, unsigned percent, struct csn horizon)
 {
     if (percent == 0) {
         return 0;
     }
-    int64_t dead = atomic_load(&body->dead_rows), live = atomic_load(&body->live_rows);
+    int64_t dead = atomic_load(&body->dead_rows);
     if (horizon.v <= atomic_load(&body->vacuumed_to)) {
         dead -= atomic_load(&body->dead_left);
     }
-    return (double)dead / (CANDIDATE_ROWS + (double)MAX(live, 0) * percent / (100 - percent));
+    return (double)dead / threshold_rows(body, percent);
 }
 
 /* A table that nobody changes keeps old xids, and with them the table of xids. Not again soon
@@ -59,6 +68,23 @@ double
 store_vacuum_need(struct store *store, struct object_id table)
 {
     return vacuum_need(store, table, store_horizon(store));
+}
+
+struct dead_rows
+dead_rows_of(struct store *store, struct object_id table)
+{
+    struct dead_rows dead = {0};
+    struct generation *generation = objects_pin(store, table);
+    if (generation == NULL) {
+        return dead;
+    }
+    dead.writer_count = atomic_load(&generation->body->writer_count);
+    for (const struct body *body = generation->body; body != NULL; body = body_pieces(body)) {
+        dead.count += atomic_load(&body->dead_rows);
+        dead.threshold += threshold_rows(body, atomic_load(&store->vacuum_percent));
+    }
+    generation_unpin(generation);
+    return dead;
 }
 
 struct candidate {

@@ -75,7 +75,7 @@ cancel "$first" 5 CHECKPOINT
 say "a cancel stops the checkpoint, and the replica goes on"
 cancel "$primary" 3 CHECKPOINT
 let_go
-wait_for 30 grep -q 'a checkpoint was cancelled' "$DIR/$primary_name/logs/rustydb.log"
+wait_for 30 grep -q 'a checkpoint was stopped' "$DIR/$primary_name/logs/rustydb.log"
 equal "checkpoints that the primary has finished" "$before" "$(checkpoints "$primary_name")"
 answer 2
 [[ $GOT == *"$first_name: vacuumed 1 table"*"$second_name: vacuumed 1 table"*VACUUM ]] || fail "VACUUM FULL said $GOT"

@@ -29,17 +29,26 @@ for no in {1..16}; do # these are needier than the light one, and not pressing
 done >"$WORK/crowd.sql"
 must "$primary" "$(cat "$WORK/crowd.sql")"
 open_session 1 "$first"
-open_session 2 "$primary"
+for session in 2 3; do open_session $session "$primary"; done
 hold_first held 2
 
-say "while a replica works, auto-vacuum does only what is light or pressing"
+say "while a replica works, auto-vacuum does only what is light"
 quietly "$primary" "ALTER SYSTEM SET auto_vacuum = true"
 for port in "$primary" "$second"; do
     wait_for 30 is "$port" "$(dead light)" 0
-    wait_for 30 is "$port" "$(dead pressing)" 0
     routine_is "$port" auto_vacuum waiting
     equal "dead rows that wait" 1500 "$(must "$port" "$(dead patient)")"
+    equal "many dead rows that wait" 3000 "$(must "$port" "$(dead pressing)")"
 done
+
+say "and a table whose dead rows keep growing"
+vacuums() { must "$1" "SELECT autovacuum_count FROM pg_stat_user_tables WHERE relname = 'pressing'"; }
+grows_until_vacuumed() {
+    must "$primary" "UPDATE pressing SET id = -id WHERE id % 3 = 0"
+    [ "$(vacuums "$primary")" -gt 0 ] && [ "$(vacuums "$second")" -gt 0 ]
+}
+wait_for 30 grows_until_vacuumed
+must "$primary" "DROP TABLE pressing"
 
 say "the checkpoint of a snapshot waits, unless somebody reads the snapshot"
 fill dirty
@@ -51,19 +60,17 @@ routine_is "$primary" checkpoint scheduled
 routine_is "$second" checkpoint waiting
 equal "checkpoints of the node that waits" "$before" "$(checkpoints "$second_name")"
 
-say "it waits for one interval at most"
-quietly "$primary" "ALTER SYSTEM SET checkpoint_interval_ms = 1000"
+say "it waits for turn_timeout at most"
+quietly "$primary" "ALTER SYSTEM SET auto_vacuum = false"
+quietly "$primary" "ALTER SYSTEM SET turn_timeout = 1"
 wait_for 30 has_more_checkpoints "$second_name" "$before"
+quietly "$primary" "ALTER SYSTEM RESET turn_timeout"
+quietly "$primary" "ALTER SYSTEM SET auto_vacuum = true"
 
 say "a timed checkpoint waits, too"
-timed_one_waits() { # for a second, so a slow machine may need several
-    if has_more_checkpoints "$second_name" "$before"; then
-        before=$(checkpoints "$second_name")
-        must "$primary" "INSERT INTO dirty SELECT * FROM patient"
-    fi
-    is "$second" "SELECT status FROM v_scheduled_jobs WHERE job_name = 'checkpoint'" waiting
-}
-wait_for 30 timed_one_waits
+quietly "$primary" "ALTER SYSTEM SET checkpoint_interval_ms = 1000"
+must "$primary" "INSERT INTO dirty SELECT * FROM patient"
+routine_is "$second" checkpoint waiting
 quietly "$primary" "ALTER SYSTEM SET checkpoint_interval_ms = 600000"
 
 say "auto-vacuum follows when the replica has finished"
@@ -71,6 +78,31 @@ release_first 2
 for port in "$primary" "$first" "$second"; do
     wait_for 30 is "$port" "$(dead patient)" 0
     routine_is "$port" auto_vacuum scheduled
+done
+
+# overlap_with_primary COMMAND...: it causes a checkpoint on the second replica. That one hangs, and then one of the primary.
+overlap_with_primary() {
+    must "$primary" "INSERT INTO dirty SELECT * FROM patient"
+    hang_next_checkpoint "$second_name" "$@"
+    must "$primary" "INSERT INTO dirty SELECT * FROM patient"
+    hang_next_checkpoint "$primary_name" send 3 CHECKPOINT
+}
+say "a replica's checkpoint stops when a statement begins on the primary"
+quietly "$primary" CHECKPOINT
+overlap_with_primary quietly "$primary" "CREATE SNAPSHOT stopped"
+kill -9 "${TRACERS[0]}"
+wait_for 30 grep -q 'a checkpoint was stopped' "$DIR/$second_name/logs/rustydb.log"
+routine_is "$second" checkpoint waiting
+let_go 2>/dev/null
+answer 3
+
+say "a statement's checkpoint gives way, too, and is repeated"
+overlap_with_primary send 2 CHECKPOINT
+wait_for 30 is "$primary" "SELECT count(*) FROM v_maintenance_jobs WHERE message = 'waits for $primary_name'" 1
+let_go
+for session in 2 3; do
+    answer $session
+    [[ $GOT != *WARNING* && $GOT == *CHECKPOINT ]] || fail "CHECKPOINT said $GOT"
 done
 
 say "a statement waits for the checkpoint that another node takes by itself"
@@ -81,7 +113,6 @@ send 2 "VACUUM patient"
 shows VACUUM "$first_name" "waits for $second_name"
 
 say "a switchover waits neither for that statement nor for one that works on a replica"
-open_session 3 "$primary"
 must "$primary" "CREATE TABLE small AS SELECT * FROM held LIMIT 300; DELETE FROM small WHERE id % 10 = 1"
 hold_first small 3
 said=$(cluster --switchover --from "$primary_name" --to "$first_name" --drain-timeout 30 --dir "$DIR" 2>&1)

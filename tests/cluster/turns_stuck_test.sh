@@ -17,7 +17,7 @@ wait_for 30 has_completed "BUILD INDEX" "$second_name"
 say "it does not get to a move, while auto-vacuum takes turns"
 moves_beside_vacuum() {
     must "$primary" "UPDATE hot SET id = -id WHERE id % 4 = 0"
-    sleep 1 # one look of auto-vacuum: with more dead rows it would take no turn
+    sleep 1 # one look of auto-vacuum: with ever more dead rows it would take no turn
     has_completed "MOVE PAGES" "$second_name"
 }
 fill hot

@@ -3,12 +3,12 @@
 #include "node/checkpoint_timer.h"
 #include "tests/lib/unit.h"
 
-/* A node with changes, whose interval is 1000 ms. */
+/* A node with changes, whose interval and turn_timeout are 1000 ms. */
 static struct checkpoint_facts
 at(int64_t now_ms)
 {
     return (struct checkpoint_facts){
-        .now_ms = now_ms, .interval_ms = 1000, .has_changes = true};
+        .now_ms = now_ms, .interval_ms = 1000, .turn_timeout_ms = 1000, .has_changes = true};
 }
 
 static struct checkpoint_facts
@@ -20,7 +20,7 @@ asked_at(int64_t now_ms)
 }
 
 static void
-checkpoint_timer__interval_is_over__waits_one_more_for_a_turn(void **state)
+checkpoint_timer__interval_is_over__waits_for_turn_timeout(void **state)
 {
     struct checkpoint_timer timer = {0};
     UNUSED(state);
@@ -28,10 +28,10 @@ checkpoint_timer__interval_is_over__waits_one_more_for_a_turn(void **state)
         assert_int_equal(checkpoint_timer_look(&timer, at(from_ms + 999)).reason, REASON_NONE);
         struct checkpoint_plan plan = checkpoint_timer_look(&timer, at(from_ms + 1000));
         assert_int_equal(plan.reason, REASON_INTERVAL);
-        assert_true(plan.wants_turn && plan.waits);
-        assert_true(checkpoint_timer_look(&timer, at(from_ms + 1999)).waits);
+        assert_true(plan.wants_turn && plan.gives_way);
+        assert_true(checkpoint_timer_look(&timer, at(from_ms + 1999)).gives_way);
         plan = checkpoint_timer_look(&timer, at(from_ms + 2000));
-        assert_true(plan.wants_turn && !plan.waits);
+        assert_true(plan.wants_turn && !plan.gives_way);
         checkpoint_timer_note_end(&timer, STATUS_OK, from_ms + 2000);
     }
 }
@@ -44,16 +44,29 @@ checkpoint_timer__disk_or_log_needs_it__does_not_wait(void **state)
         enum checkpoint_reason reason;
     } cases[] = {{{.disk_is_low = true, .has_changes = true}, REASON_INTERVAL},
                  {{.disk_is_low = true, .has_new_snapshot = true}, REASON_SNAPSHOT},
-                 {{.runs_over = true, .has_new_snapshot = true}, REASON_PRESSING},
+                 {{.need = 2, .has_new_snapshot = true}, REASON_WRITES},
                  {{.has_failed = true, .has_changes = true}, REASON_PRESSING}};
     UNUSED(state);
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         struct checkpoint_facts facts = cases[i].facts;
-        facts.now_ms = facts.interval_ms = 1000;
+        facts.now_ms = facts.interval_ms = facts.turn_timeout_ms = 1000;
         struct checkpoint_plan plan =
             checkpoint_timer_look(&(struct checkpoint_timer){0}, facts);
         assert_int_equal(plan.reason, cases[i].reason);
-        assert_false(plan.waits);
+        assert_false(plan.gives_way);
+    }
+}
+
+static void
+checkpoint_timer__much_was_written__waits_longer_than_an_interval(void **state)
+{
+    struct checkpoint_timer timer = {0};
+    struct checkpoint_facts facts = {.interval_ms = 1000, .turn_timeout_ms = 9000, .need = 1.9};
+    UNUSED(state);
+    for (; facts.now_ms < 9000; facts.now_ms += 3000) {
+        struct checkpoint_plan plan = checkpoint_timer_look(&timer, facts);
+        assert_int_equal(plan.reason, REASON_WRITES);
+        assert_true(plan.wants_turn && plan.gives_way);
     }
 }
 
@@ -62,13 +75,13 @@ checkpoint_timer__statement_is_cancelled__own_wait_goes_on(void **state)
 {
     struct checkpoint_timer timer = {0};
     UNUSED(state);
-    assert_true(checkpoint_timer_look(&timer, at(1000)).waits);
+    assert_true(checkpoint_timer_look(&timer, at(1000)).gives_way);
     assert_int_equal(checkpoint_timer_look(&timer, asked_at(1500)).reason, REASON_ASKED);
     checkpoint_timer_note_end(&timer, STATUS_CANCELLED, 1600);
-    assert_true(checkpoint_timer_look(&timer, at(1999)).waits);
+    assert_true(checkpoint_timer_look(&timer, at(1999)).gives_way);
     struct checkpoint_plan plan = checkpoint_timer_look(&timer, at(2000));
     assert_int_equal(plan.reason, REASON_INTERVAL);
-    assert_false(plan.waits);
+    assert_false(plan.gives_way);
 }
 
 /* At each look another statement asks, and each is cancelled. */
@@ -88,8 +101,9 @@ int
 main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(checkpoint_timer__interval_is_over__waits_one_more_for_a_turn),
+        cmocka_unit_test(checkpoint_timer__interval_is_over__waits_for_turn_timeout),
         cmocka_unit_test(checkpoint_timer__disk_or_log_needs_it__does_not_wait),
+        cmocka_unit_test(checkpoint_timer__much_was_written__waits_longer_than_an_interval),
         cmocka_unit_test(checkpoint_timer__statement_is_cancelled__own_wait_goes_on),
         cmocka_unit_test(checkpoint_timer__cancels_without_end__overdue_one_is_not_stopped),
     };

@@ -1,0 +1,166 @@
+/* auto_vacuum.c: the vacuums that a node starts by itself, and how long they wait for a turn.
+ *
+ * All nodes find the same dead rows at the same entry of the log, so the number of dead rows
+ * cannot say which node may go on without a turn. A table becomes pressing when that number
+ * keeps growing while the node waits. See docs/adr/0088-routines-give-way.md.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "node/maintenance/jobs_internal.h"
+#include "sql/accounting/accounting.h"
+#include "storage/vacuum/needs.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#define CANDIDATES_MAX 4096 /* many, for those that wait for a turn must not hide the others */
+#define VACUUMS_MAX 16      /* until the needs are compared again */
+
+/* A table that is not light, from when it asks for a vacuum until it has had a whole one. */
+struct due_table {
+    struct object_id table;
+    int64_t since_ns;
+    struct dead_rows mark; /* growth counts from here */
+    bool mark_is_fixed;
+    bool is_pressing;
+};
+
+/* One look at all tables. */
+struct round {
+    struct node *node;
+    struct waiter *waiter;
+    unsigned vacuum_count;
+    bool waits; /* it got no turn, and does not ask again */
+};
+
+/* ---- one vacuum ---- */
+
+/* Busy tables ask for a vacuum each second: only one that took its time is worth a line. */
+static void
+log_vacuum(struct node *node, struct object_id table, const struct vacuum_result *result,
+           int64_t ns)
+{
+    if (ns < JOB_SECOND_NS) {
+        return;
+    }
+    log_info(&node->log, "storage",
+             "vacuum of object %u: %llu pages read, %llu versions and %llu index entries "
+             "removed, %.1f s",
+             table.v, (unsigned long long)result->pages_scanned,
+             (unsigned long long)result->versions_removed,
+             (unsigned long long)result->index_entries_removed, (double)ns / 1e9);
+}
+
+/* False: it was stopped, passed by, or has failed. */
+static bool
+vacuum_table(struct round *round, struct object_id table, bool gives_way)
+{
+    struct node *node = round->node;
+    struct vacuum_result result;
+    struct diag diag = {0};
+    char target[32];
+    snprintf(target, sizeof(target), "oid %" PRIu32, table.v);
+    int64_t begun_ns = clock_monotonic_ns(node->env.clock);
+    struct job *job = job__start_work(node, JOB_OF_NODE, "AUTO VACUUM", target, round->waiter,
+                                      (struct work){.kind = WORK_VACUUM, .table = table});
+    job->keeps_up = true;
+    if (gives_way) {
+        turn__stop_for_primary(job);
+    }
+    schedule__note_begin(node, ROUTINE_VACUUM);
+    enum status status =
+        store_vacuum_if_free(node->store, table, round->waiter, &result, &diag);
+    bool failed = status != STATUS_OK && status != STATUS_CANCELLED &&
+                  status != STATUS_NOT_FOUND && status != STATUS_CONFLICT;
+    schedule__note_end(node, ROUTINE_VACUUM, status == STATUS_OK || failed,
+                       failed ? diag.message : NULL);
+    schedule__finish_job(job, status == STATUS_OK ? NULL : &diag);
+    waiter_reset_cancel(round->waiter);
+    round->vacuum_count++;
+    if (status == STATUS_OK) {
+        accounting_note_vacuum(sql_engine_accounting(node->engine), table, true);
+        log_vacuum(node, table, &result, clock_monotonic_ns(node->env.clock) - begun_ns);
+    } else if (failed) {
+        log_warning(&node->log, "storage", "vacuum of object %u put off: %s", table.v,
+                    diag.message);
+    }
+    return status == STATUS_OK;
+}
+
+/* ---- the wait ---- */
+
+static struct due_table
+find_due(struct node *node, struct object_id table)
+{
+    const struct buf *list = &node->jobs->due_tables;
+    const struct due_table *known = (const void *)list->data;
+    for (size_t i = 0; i < list->size / sizeof(*known); i++) {
+        if (known[i].table.v == table.v) {
+            return known[i];
+        }
+    }
+    return (struct due_table){.table = table,
+                              .since_ns = clock_monotonic_ns(node->env.clock),
+                              .mark = dead_rows_of(node->store, table)};
+}
+
+/* A long UPDATE passes the threshold while it runs, and no vacuum could remove its dead rows
+ * yet. So the mark follows them until a transaction that writes the table commits. */
+static void
+watch_growth(struct node *node, struct due_table *due)
+{
+    struct dead_rows now = dead_rows_of(node->store, due->table);
+    if (!due->mark_is_fixed) {
+        due->mark_is_fixed = now.writer_count != due->mark.writer_count;
+        due->mark = now;
+    }
+    int64_t waited_ns = clock_monotonic_ns(node->env.clock) - due->since_ns;
+    due->is_pressing = (double)(now.count - due->mark.count) > now.threshold ||
+                       waited_ns > turn_timeout_ns(node);
+}
+
+/* False: the table is still due. A pressing one takes a free turn too, so that others wait. */
+static bool
+vacuum_in_turn(struct round *round, const struct due_table *due)
+{
+    round->waits =
+        round->waits || !turn_take_if_free(round->node, ROUTINE_VACUUM, round->waiter);
+    if (round->waits) {
+        return due->is_pressing && vacuum_table(round, due->table, false);
+    }
+    bool is_done = vacuum_table(round, due->table, !due->is_pressing);
+    turn_end_routine(round->node, ROUTINE_VACUUM);
+    return is_done;
+}
+
+void
+jobs_vacuum_where_due(struct node *node, struct waiter *waiter)
+{
+    const struct settings *settings = &node->settings;
+    struct object_id tables[CANDIDATES_MAX];
+    store_set_vacuum_threshold(
+        node->store,
+        __atomic_load_n(&settings->maintenance_auto_vacuum, __ATOMIC_RELAXED)
+            ? (unsigned)__atomic_load_n(&settings->maintenance_vacuum_threshold_percent,
+                                        __ATOMIC_RELAXED)
+            : 0);
+    unsigned count = store_vacuum_candidates(node->store, tables, CANDIDATES_MAX);
+    struct round round = {.node = node, .waiter = waiter};
+    struct buf still_due = BUF_EMPTY;
+    for (unsigned i = 0; i < count; i++) {
+        bool goes_on = round.vacuum_count < VACUUMS_MAX;
+        const struct work work = {.kind = WORK_VACUUM, .table = tables[i]};
+        if (!work__is_light(node->store, work)) {
+            struct due_table due = find_due(node, tables[i]);
+            watch_growth(node, &due);
+            if (!goes_on || !vacuum_in_turn(&round, &due)) {
+                buf_append(&still_due, &due, sizeof(due));
+            }
+        } else if (goes_on) {
+            UNUSED(vacuum_table(&round, tables[i], false));
+        }
+    }
+    buf_deinit(&node->jobs->due_tables);
+    node->jobs->due_tables = still_due;
+    if (!round.waits) {
+        turn_end_routine(node, ROUTINE_VACUUM);
+    }
+}
