@@ -14,6 +14,8 @@
 #include <sys/stat.h>
 
 #define ANSWER_SECONDS 600 /* a backup begins with a checkpoint */
+#define MISSING_BASE_HINT                                                                      \
+    "If that backup is lost, take a full one, or name another base with --base-backup."
 
 struct taking {
     struct tool *tool;
@@ -22,10 +24,111 @@ struct taking {
     int api_port;
     struct buf answer;
     struct new_file output;
+    uint64_t base_id;        /* of --base-backup; 0: the node chooses */
+    uint64_t replaces_id;    /* of the backup at --output; 0: none, or the new one is full */
     struct backup_head head; /* id 0: the node has not begun */
     struct backup_key key;
     uint64_t size_bytes;
 };
+
+/* ---- the backups that are there ---- */
+
+static enum status
+read_id(struct taking *taking, const char *path, uint64_t *id_out, struct diag *diag)
+{
+    struct backup_reader reader;
+    enum status status = backup_reader_open(&reader, taking->tool->env.vfs, path, diag);
+    *id_out = status == STATUS_OK ? reader.head.id : 0;
+    backup_reader_close(&reader);
+    return status;
+}
+
+/* The node does not know all: a file may be whole although its backup counts as failed. */
+static enum status
+refuse_replacing_base(struct taking *taking, struct diag *diag)
+{
+    const char *output = taking->options->output;
+    const char *needer = taking->base_id == taking->replaces_id ? "the new backup" : NULL;
+    struct listing listing;
+    enum status status =
+        listing_read(taking->tool, tool_parent(taking->tool, output), "", &listing, diag);
+    for (size_t i = 0; i < listing.count; i++) {
+        if (listing.files[i].head.base_id == taking->replaces_id) {
+            needer = arena_printf(&taking->tool->arena, "\"%s\"", listing.files[i].path);
+        }
+    }
+    free(listing.files);
+    if (status != STATUS_OK || needer == NULL) {
+        return status;
+    }
+    diag_fail(diag, STATUS_CONFLICT, SQLSTATE_DUPLICATE_OBJECT,
+              "\"%s\" cannot be replaced, because %s builds on it", output, needer);
+    diag_hint(diag, "Choose another --output.");
+    return STATUS_CONFLICT;
+}
+
+/* A killed run may have left a whole backup at --output, so it can be replaced. But a fixed
+ * name in a nightly job must not destroy one that is needed. See ADR 0089. */
+static enum status
+read_old_files(struct taking *taking, struct diag *diag)
+{
+    const struct take_options *options = taking->options;
+    struct stat there;
+    if (options->base != NULL) {
+        TRY(read_id(taking, options->base, &taking->base_id, diag));
+    }
+    if (options->type == BACKUP_FULL || stat(options->output, &there) != 0 ||
+        there.st_size == 0) {
+        return STATUS_OK;
+    }
+    struct diag why = {0};
+    if (read_id(taking, options->output, &taking->replaces_id, &why) != STATUS_OK) {
+        diag_fail(diag, STATUS_CONFLICT, SQLSTATE_DUPLICATE_OBJECT,
+                  "\"%s\" is a backup, which others may build on", options->output);
+        diag_detail(diag, "It cannot be read: %s.", why.message);
+        diag_hint(diag, "Choose another --output.");
+        return STATUS_CONFLICT;
+    }
+    return refuse_replacing_base(taking, diag);
+}
+
+static bool
+has_all_bases(struct taking *taking, const char *path, struct diag *why_not)
+{
+    struct chain chain;
+    enum status status = chain_open(taking->tool, path, &chain, why_not);
+    chain_close(&chain);
+    return status == STATUS_OK;
+}
+
+/* The node chooses its newest backup as the base, which somebody may have written elsewhere or
+ * deleted. Such a file does not take the place of one that can be restored. */
+static enum status
+refuse_losing_chain(struct taking *taking, struct diag *diag)
+{
+    struct diag why = {0}, ignored = {0};
+    if (taking->replaces_id == 0 || has_all_bases(taking, taking->output.partial_path, &why) ||
+        !has_all_bases(taking, taking->output.path, &ignored)) {
+        return STATUS_OK;
+    }
+    diag_fail(diag, STATUS_CONFLICT, SQLSTATE_DUPLICATE_OBJECT,
+              "\"%s\" is not replaced, because the new backup could not be restored there",
+              taking->output.path);
+    diag_detail(diag, "%s.", why.message);
+    diag_hint(diag, MISSING_BASE_HINT);
+    return STATUS_CONFLICT;
+}
+
+/* Otherwise it is only a warning, because backups are also moved to other storage. */
+static void
+warn_of_missing_base(struct taking *taking)
+{
+    struct diag why = {0};
+    if (!has_all_bases(taking, taking->output.path, &why)) {
+        fflush(stdout);
+        fprintf(stderr, "WARNING: %s\nHINT: " MISSING_BASE_HINT "\n", why.message);
+    }
+}
 
 /* ---- the node ---- */
 
@@ -83,28 +186,17 @@ call(struct taking *taking, const char *path, json_t *fields, struct diag *diag)
 }
 
 static enum status
-read_id(struct taking *taking, const char *path, uint64_t *id_out, struct diag *diag)
-{
-    struct backup_reader reader;
-    enum status status = backup_reader_open(&reader, taking->tool->env.vfs, path, diag);
-    *id_out = status == STATUS_OK ? reader.head.id : 0;
-    backup_reader_close(&reader);
-    return status;
-}
-
-static enum status
 begin(struct taking *taking, struct diag *diag)
 {
     const struct take_options *options = taking->options;
-    uint64_t base_id = 0;
     size_t size = 0;
-    if (options->base != NULL) {
-        TRY(read_id(taking, options->base, &base_id, diag));
-    }
-    struct hex_text base = backup_id_text(base_id);
+    struct hex_text base = backup_id_text(taking->base_id),
+                    old = backup_id_text(taking->replaces_id);
     TRY(call(taking, "/api/v1/backups/begin",
-             json_pack("{s:s, s:s*, s:i}", "type", backup_type_name(options->type), "base_id",
-                       base_id != 0 ? base.text : NULL, "rate_mb", (int)options->rate_mb),
+             json_pack("{s:s, s:s*, s:s*, s:i}", "type", backup_type_name(options->type),
+                       "base_id", taking->base_id != 0 ? base.text : NULL, "replaces_id",
+                       taking->replaces_id != 0 ? old.text : NULL, "rate_mb",
+                       (int)options->rate_mb),
              diag));
     TRY(backup_head_decode(buf_slice(&taking->answer), &taking->head, &size, diag));
     memcpy(taking->key.bytes, taking->answer.data + size,
@@ -158,40 +250,6 @@ choose_key(struct taking *taking, struct diag *diag)
     }
     master_keys_wipe(&masters);
     return status;
-}
-
-/* The same command was killed between its last two steps. The node builds on no such backup. */
-static bool
-was_never_completed(struct taking *taking, uint64_t id)
-{
-    struct hex_text hex = backup_id_text(id);
-    const char *values[] = {hex.text, backup_type_name(taking->head.type)};
-    PGresult *found = PQexecParams(taking->session,
-                                   "SELECT FROM v_backup_history WHERE backup_id = $1"
-                                   " AND backup_type = $2 AND status <> 'completed'",
-                                   2, NULL, values, NULL, NULL, 0);
-    bool is_found = PQntuples(found) > 0;
-    PQclear(found);
-    return is_found;
-}
-
-/* A fixed name in a nightly job must not make the new backup destroy one that it needs. */
-static enum status
-refuse_replacing_base(struct taking *taking, struct diag *diag)
-{
-    uint64_t id = 0;
-    struct stat there;
-    if (taking->head.type == BACKUP_FULL || stat(taking->options->output, &there) != 0 ||
-        there.st_size == 0 ||
-        (read_id(taking, taking->options->output, &id, NULL) == STATUS_OK &&
-         was_never_completed(taking, id))) {
-        return STATUS_OK;
-    }
-    diag_fail(diag, STATUS_CONFLICT, SQLSTATE_DUPLICATE_OBJECT,
-              "\"%s\" is a backup, which the new one may build on", taking->options->output);
-    diag_hint(diag, "Choose another --output; only a full backup replaces another one. If "
-                    "a killed run of this command has written that file, its work was done.");
-    return STATUS_CONFLICT;
 }
 
 /* A piece of the backup that one thread writes while the node reads the next. */
@@ -268,29 +326,11 @@ verify(struct taking *taking, struct diag *diag)
     return status;
 }
 
-/* The node chooses its newest backup as the base, which somebody may have written elsewhere or
- * deleted. It is only a warning, because backups are also moved to other storage. */
-static void
-warn_of_missing_base(struct taking *taking)
-{
-    struct chain chain;
-    struct diag why = {0};
-    if (chain_open(taking->tool, taking->output.path, &chain, &why) != STATUS_OK) {
-        fflush(stdout);
-        fprintf(stderr,
-                "WARNING: %s\nHINT: If that backup is lost, take a full one, or name "
-                "another base with --base-backup.\n",
-                why.message);
-    }
-    chain_close(&chain);
-}
-
 static enum status
 make_file(struct taking *taking, struct diag *diag)
 {
     const struct backup_head *head = &taking->head;
     bool verifies = taking->options->scratch != NULL;
-    TRY(refuse_replacing_base(taking, diag));
     TRY(choose_key(taking, diag));
     enum status status = write_pages(taking, diag);
     if (status == STATUS_LIMIT) {
@@ -298,6 +338,7 @@ make_file(struct taking *taking, struct diag *diag)
     }
     TRY(status);
     TRY(verifies ? verify(taking, diag) : STATUS_OK);
+    TRY(refuse_losing_chain(taking, diag));
     TRY(new_file_publish(taking->tool, &taking->output, diag));
     printf("%s backup %s of node %s is in %s: %" PRIu64 " bytes%s%s\n",
            backup_type_name(head->type), backup_id_text(head->id).text, head->node_name,
@@ -305,6 +346,9 @@ make_file(struct taking *taking, struct diag *diag)
            verifies ? ", verified" : "");
     printf("log position %" PRIu64 ", state hash %s\n", head->position,
            backup_hash_text(head->state_hash).text);
+    if (taking->replaces_id != 0) {
+        printf("it replaces backup %s\n", backup_id_text(taking->replaces_id).text);
+    }
     if (head->base_id != 0) {
         printf("a restore also needs backup %s\n", backup_id_text(head->base_id).text);
         warn_of_missing_base(taking);
@@ -317,6 +361,7 @@ take_backup(struct tool *tool, const struct take_options *options, struct diag *
 {
     struct taking taking = {.tool = tool, .options = options};
     enum status status = new_file_open(tool, options->output, NEW_BACKUP, &taking.output, diag);
+    status = status == STATUS_OK ? read_old_files(&taking, diag) : status;
     status = status == STATUS_OK ? connect_node(&taking, diag) : status;
     status = status == STATUS_OK ? begin(&taking, diag) : status;
     if (status == STATUS_OK) {

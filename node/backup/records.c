@@ -46,6 +46,7 @@ encode(const struct backup_record *record, struct buf *out)
     buf_u64(out, record->outcome.size_bytes);
     buf_append(out, record->outcome.location, strlen(record->outcome.location) + 1);
     buf_append(out, record->outcome.failure, strlen(record->outcome.failure) + 1);
+    buf_u64(out, record->replaced_by);
     file_record_end(out, start);
 }
 
@@ -82,6 +83,7 @@ decode(struct reader *records, struct backup_record *out)
     }
     snprintf(out->outcome.location, BACKUP_TEXT_BYTES, "%s", location);
     snprintf(out->outcome.failure, BACKUP_TEXT_BYTES, "%s", failure);
+    out->replaced_by = reader_left(&in) > 0 ? read_u64(&in) : 0;
     return true;
 }
 
@@ -108,6 +110,18 @@ append(struct backup_records *records, const struct backup_record *record)
     ASSERT(records->list != NULL);
     records->list[records->count++] = *record;
     mutex_unlock(&records->mu);
+}
+
+/* NULL if there is none. write_mu is held. */
+static struct backup_record *
+find(struct backup_records *records, uint64_t id)
+{
+    for (unsigned i = 0; i < records->count; i++) {
+        if (records->list[i].id == id) {
+            return &records->list[i];
+        }
+    }
+    return NULL;
 }
 
 /* write_mu is held. */
@@ -206,15 +220,70 @@ find_pages_id(struct node *node, uint64_t *id_out, struct diag *diag)
     return status;
 }
 
+/* The base was chosen before the checkpoint. write_mu is held. */
+static enum status
+check_base_stays(struct backup_records *records, uint64_t base_id, struct diag *diag)
+{
+    const struct backup_record *base = find(records, base_id);
+    if (base == NULL || base->replaced_by == 0) {
+        return STATUS_OK;
+    }
+    diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_IN_USE,
+              "backup %s, the base of this one, is being replaced",
+              backup_id_text(base_id).text);
+    diag_hint(diag, "Repeat the backup.");
+    return STATUS_CONFLICT;
+}
+
+/* Only a later state of the same page files has all that the old backup has. write_mu is
+ * held. */
+static enum status
+mark_replaced(struct backup_records *records, uint64_t id, const struct backup_record *by,
+              struct diag *diag)
+{
+    struct backup_record *old = find(records, id);
+    if (old == NULL || old->pages_id != by->pages_id || old->type != by->type) {
+        diag_fail(diag, STATUS_CONFLICT, SQLSTATE_DUPLICATE_OBJECT,
+                  "backup %s cannot be replaced by this one", backup_id_text(id).text);
+        diag_detail(diag, "It must be of the same type, and taken from the same node after its "
+                          "last restore or resync.");
+        diag_hint(diag, "Choose another --output, or the node that v$backup_history names.");
+        return STATUS_CONFLICT;
+    }
+    for (unsigned i = 0; i < records->count; i++) {
+        const struct backup_record *other = &records->list[i];
+        if (other->base_id == id && other->outcome.status != BACKUP_FAILED) {
+            diag_fail(diag, STATUS_CONFLICT, SQLSTATE_DUPLICATE_OBJECT,
+                      "backup %s cannot be replaced, because backup %s builds on it",
+                      backup_id_text(id).text, backup_id_text(other->id).text);
+            diag_hint(diag, "Choose another --output.");
+            return STATUS_CONFLICT;
+        }
+    }
+    mutex_lock(&records->mu);
+    old->replaced_by = by->id;
+    mutex_unlock(&records->mu);
+    return STATUS_OK;
+}
+
 enum status
-backup_records_add(struct node *node, struct backup_record *record, struct diag *diag)
+backup_records_add(struct node *node, struct backup_record *record, uint64_t replaces_id,
+                   struct diag *diag)
 {
     struct backup_records *records = node->backup_records;
     mutex_lock(&records->write_mu);
     enum status status = find_pages_id(node, &record->pages_id, diag);
+    status = status == STATUS_OK ? check_base_stays(records, record->base_id, diag) : status;
+    if (status == STATUS_OK && replaces_id != 0) {
+        status = mark_replaced(records, replaces_id, record, diag);
+    }
     if (status == STATUS_OK) {
         append(records, record);
-        STATUS_IGNORED(save(node, NULL)); /* the end of the backup saves it again */
+        if (replaces_id != 0) {
+            status = save(node, diag); /* the mark is durable before the old file goes */
+        } else {
+            STATUS_IGNORED(save(node, NULL)); /* the end of the backup saves it again */
+        }
     }
     mutex_unlock(&records->write_mu);
     return status;
@@ -225,21 +294,19 @@ backup_records_end(struct node *node, uint64_t id, const struct backup_outcome *
                    struct diag *diag)
 {
     struct backup_records *records = node->backup_records;
-    bool is_known = false;
     mutex_lock(&records->write_mu);
-    mutex_lock(&records->mu);
-    for (unsigned i = 0; i < records->count && !is_known; i++) {
-        is_known = records->list[i].id == id;
-        if (is_known) {
-            records->list[i].outcome = *outcome;
-            records->list[i].end_us = clock_wall_us(node->env.clock);
-        }
+    struct backup_record *record = find(records, id);
+    if (record != NULL) {
+        mutex_lock(&records->mu);
+        record->outcome = *outcome;
+        record->end_us = clock_wall_us(node->env.clock);
+        mutex_unlock(&records->mu);
     }
-    mutex_unlock(&records->mu);
     enum status status =
-        is_known ? save(node, diag)
-                 : diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
-                             "this node does not know backup %s", backup_id_text(id).text);
+        record != NULL
+            ? save(node, diag)
+            : diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                        "this node does not know backup %s", backup_id_text(id).text);
     mutex_unlock(&records->write_mu);
     backup_records_announce(node);
     return status;
@@ -247,7 +314,8 @@ backup_records_end(struct node *node, uint64_t id, const struct backup_outcome *
 
 enum status
 backup_records_find_base(struct node *node, enum backup_type type, uint64_t id,
-                         struct backup_record *base_out, struct diag *diag)
+                         uint64_t replaces_id, struct backup_record *base_out,
+                         struct diag *diag)
 {
     struct backup_records *records = node->backup_records;
     uint64_t pages_id = 0;
@@ -258,6 +326,7 @@ backup_records_find_base(struct node *node, enum backup_type type, uint64_t id,
         const struct backup_record *record = &records->list[i];
         if (record->pages_id == pages_id && record->outcome.status == BACKUP_COMPLETED &&
             (type == BACKUP_INCREMENTAL || record->type == BACKUP_FULL) &&
+            record->replaced_by == 0 && record->id != replaces_id &&
             (id == 0 || record->id == id)) {
             *base_out = *record;
         }
@@ -271,7 +340,7 @@ backup_records_find_base(struct node *node, enum backup_type type, uint64_t id,
               backup_type_name(type));
     diag_detail(diag,
                 "The base must be a completed %sbackup that was taken from the same node after "
-                "its last restore or resync.",
+                "its last restore or resync, and that no other backup replaces.",
                 type == BACKUP_INCREMENTAL ? "" : "full ");
     diag_hint(diag, "Take a backup with --type full from this node first.");
     return STATUS_NOT_FOUND;
@@ -355,6 +424,8 @@ put_record(struct view_writer *out, const char *node_name, const struct backup_r
     view_put_text(out, backup_hash_text(record->state_hash).text);
     view_put_text(out, record->base_id != 0 ? backup_id_text(record->base_id).text : NULL);
     view_put_text(out, outcome->status == BACKUP_FAILED ? outcome->failure : NULL);
+    view_put_text(out,
+                  record->replaced_by != 0 ? backup_id_text(record->replaced_by).text : NULL);
 }
 
 static enum status
@@ -383,7 +454,7 @@ const struct view_definition backup_history_view = {
     .columns = "backup_id text, backup_type text, status text, start_time timestamptz, "
                "end_time timestamptz, node_name text, location text, size_bytes int8, "
                "verified bool, log_position int8, state_hash text, base_backup_id text, "
-               "failure text",
+               "failure text, replaced_by text",
     .rows = history_rows,
     .for_monitors = true,
 };

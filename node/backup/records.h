@@ -1,7 +1,8 @@
 /* records.h: the backups that were taken from this node, in data/backup-history.
  *
  * Promises: the newest BACKUP_RECORDS_MAX records outlive restarts and restores. A backup that
- *           was running when the node stopped counts as failed.
+ *           was running when the node stopped counts as failed. No backup is both a base and
+ *           replaced, unless all that were begun on it have failed (ADR 0089).
  * Thread:   any that may block.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
@@ -25,6 +26,7 @@ struct backup_outcome {
 
 struct backup_record {
     uint64_t id, base_id;
+    uint64_t replaced_by; /* the last backup that was begun to take its file; 0: none */
     enum backup_type type;
     int64_t start_us, end_us;
     uint64_t position;
@@ -43,15 +45,18 @@ int64_t backup_records_newest_us(struct node *node);
 /* Tells the other members when the newest backup from this node ended. Never blocks. */
 void backup_records_announce(struct node *node);
 
-/* Sets record->pages_id. */
+/* Sets record->pages_id. `replaces_id`, unless 0, is the backup whose file the new one will
+ * take: from now on it is no base, whatever becomes of the new one. STATUS_CONFLICT: that one
+ * must stay, or the base is being replaced. */
 MUST_CHECK enum status backup_records_add(struct node *node, struct backup_record *record,
-                                          struct diag *diag);
+                                          uint64_t replaces_id, struct diag *diag);
 /* STATUS_NOT_FOUND: there is no such backup. */
 MUST_CHECK enum status backup_records_end(struct node *node, uint64_t id,
                                           const struct backup_outcome *outcome,
                                           struct diag *diag);
 /* The completed backup of today's page files that a backup of `type` can build on: the one
- * with `id`, or with 0 the newest. */
+ * with `id`, or with 0 the newest. It is neither `replaces_id` nor replaced already. */
 MUST_CHECK enum status backup_records_find_base(struct node *node, enum backup_type type,
-                                                uint64_t id, struct backup_record *base_out,
+                                                uint64_t id, uint64_t replaces_id,
+                                                struct backup_record *base_out,
                                                 struct diag *diag);

@@ -220,11 +220,11 @@ describe_root(struct node *node, const struct pin_info *pin, struct backup_head 
 
 static enum status
 open_source(struct node *node, struct source *source, uint64_t since_epoch,
-            struct waiter *waiter, struct backup_head *head, struct diag *diag)
+            const struct backup_request *request, struct backup_head *head, struct diag *diag)
 {
     struct pin_info pin;
     uint64_t needs = 0; /* parts of open transactions: the archive has them for a replay */
-    TRY(checkpoint_wait(node, waiter, diag)); /* that one rests while transactions commit */
+    TRY(checkpoint_wait(node, request->waiter, diag)); /* it rests while transactions commit */
     TRY(upkeep_pin_checkpoint(node, "for a backup", &pin, &needs, diag));
     source->pin_id = pin.id;
     atomic_store(&source->has_checkpoint, true);
@@ -238,7 +238,7 @@ open_source(struct node *node, struct source *source, uint64_t since_epoch,
                                    .position = head->position,
                                    .state_hash = head->state_hash,
                                    .epoch = pin.epoch};
-    return backup_records_add(node, &record, diag);
+    return backup_records_add(node, &record, request->replaces_id, diag);
 }
 
 static enum status
@@ -263,7 +263,8 @@ backup_source_begin(struct node *node, const struct backup_request *request,
     struct backup_record base = {0};
     TRY(refuse_wrong_rows(node, diag));
     if (request->type != BACKUP_FULL) {
-        TRY(backup_records_find_base(node, request->type, request->base_id, &base, diag));
+        TRY(backup_records_find_base(node, request->type, request->base_id,
+                                     request->replaces_id, &base, diag));
     }
     TRY(catch_up(node, request->waiter, diag));
     TRY(backup_head_of_node(node, request->type, head_out, key_out, diag));
@@ -275,7 +276,7 @@ backup_source_begin(struct node *node, const struct backup_request *request,
     mutex_lock(&node->backup_sources->mu);
     list_push_back(&node->backup_sources->under_way, &source->progress_link);
     mutex_unlock(&node->backup_sources->mu);
-    enum status status = open_source(node, source, base.epoch, request->waiter, head_out, diag);
+    enum status status = open_source(node, source, base.epoch, request, head_out, diag);
     if (status != STATUS_OK) {
         give_up(node, source, diag->message);
         return status;

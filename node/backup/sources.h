@@ -15,8 +15,9 @@
 
 struct backup_request {
     enum backup_type type;
-    uint64_t base_id; /* 0: the newest backup that fits */
-    int64_t rate_mb;  /* MiB a second; 0: [clustering] checkpoint_rate_mb */
+    uint64_t base_id;     /* 0: the newest backup that fits */
+    uint64_t replaces_id; /* the backup whose file it will take; 0: none */
+    int64_t rate_mb;      /* MiB a second; 0: [clustering] checkpoint_rate_mb */
     struct waiter *waiter;
 };
 

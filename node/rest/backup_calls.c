@@ -66,6 +66,7 @@ rest__backup_begin(struct rest_call *call, struct diag *diag)
     }
     request.rate_mb = (int64_t)rate_mb;
     TRY(read_id(call, "base_id", &request.base_id, diag));
+    TRY(read_id(call, "replaces_id", &request.replaces_id, diag));
     TRY(backup_source_begin(call->node, &request, &head, &key, diag));
     audit_backup(call, head.id);
     backup_head_encode(&head, &call->bytes);

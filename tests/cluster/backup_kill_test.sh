@@ -2,38 +2,76 @@
 # backup_kill_test.sh [--rounds N]: kill -9 of a backup, of the node behind it, or of a restore at the steps
 # that change a name, leaves a directory that starts with what it had or with the new data; and the command can be repeated.
 # The restore has all that one can have: encryption, a tablespace, an incremental backup, and log up to a target.
-# The long form adds N kills at random moments of backups, N of restores, and one at each step and sync of a restore.
+# The long form adds N kills at random moments of backups of all types, N of restores, and one at each step and sync of a restore.
 source "$(dirname "$0")/backup_lib.sh"
 rounds=${2:-2}
-DATA=$DIR/n1/data VOLUME=$WORK/volume LOG=$DIR/n1/logs/rustydb.log
+DATA=$DIR/n1/data VOLUME=$WORK/volume CHAIN=$WORK/chain LOG=$DIR/n1/logs/rustydb.log
 up 1
 fill "$P" 300
 # The history shows a backup a moment before that is on disk, and the log a moment after.
-running() { [ "$(grep -c 'backup .* begins' "$LOG")" = "$1" ]; }
+running() { [ "$(grep -c 'full backup .* begins' "$LOG")" = "$1" ]; }
 slow_backup() {
     rusty-db-backup --type full --output "$B/full" --max-rate 1 >/dev/null 2>&1 &
     HELPERS+=($!)
     wait_for 30 running "$1"
 }
+# is_killed_at CALL NUMBER COMMAND...: false if the command has ended before that system call.
+is_killed_at() {
+    strace -fo /dev/null -e "inject=/^$1:signal=KILL:when=$2" "${@:3}" >"$WORK/said" 2>&1 &
+    ! wait $! 2>/dev/null
+}
+id_of() { info "$1" backup_id; }
+history_of() { must "$P" "SELECT $2 FROM v_backup_history WHERE backup_id = '$1'"; }
+change_rows() { must "$P" "UPDATE t SET words = words || 'x' WHERE id % 7 = $((RANDOM % 7))"; }
+# is_up_to_date FILE: with its bases it restores to the rows that the node has now.
+is_up_to_date() {
+    ok rusty-db-backup --verify "$1"
+    said "The rows have the state hash $(state_hash "$P")"
+    equal "leftovers" "" "$(find "$CHAIN" -name '*.partial' -o -name '*.scratch')"
+}
 
-say "a backup"
+say "a backup, killed when all is done and when only the node is not told"
+mkdir "$CHAIN"
+ok rusty-db-backup --type full --output "$CHAIN/full"
+last=(rusty-db-backup --type incremental --output "$CHAIN/last")
+is_killed_at exit_group 1 "${last[@]}" || fail "the backup was not killed"
+first=$(id_of "$CHAIN/last")
+# The sync of the folder comes when the file has its name.
+(strace -fo /dev/null -P "$CHAIN" -e inject=fsync,fdatasync:signal=KILL "${last[@]}"; :) &>/dev/null
+second=$(id_of "$CHAIN/last")
+equal "the second run" t "$(history_of "$second" "status <> 'completed'")"
+
+say "a backup, killed while it reads"
 must "$P" "CREATE TABLE ballast AS SELECT repeat(md5(g::text), 30) FROM generate_series(1, 12000) g"
-slow_backup 1
-kill -9 $! && wait $! 2>/dev/null
 slow_backup 2
+kill -9 $! && wait $! 2>/dev/null
+slow_backup 3
 kill_node n1
 ! wait $! || fail "the backup succeeded without its node"
 equal "files" "" "$(ls "$B")"
 up_again
-equal "history" "failed|2" "$(must "$P" 'SELECT status, count(*) FROM v_backup_history GROUP BY 1')"
+equal "history" "failed|3" "$(must "$P" "SELECT status, count(*) FROM v_backup_history WHERE status <> 'completed' GROUP BY 1")"
 
-# Each round kills the program or its node. The file of the round before stays whole.
-backup=(rusty-db-backup --type full --output "$B/again" --compress --verify)
-[ $# = 0 ] || took_us ok "${backup[@]}"
-for ((kills = 0; kills < ${2:-0}; )); do
-    must "$P" "UPDATE t SET words = words || 'x' WHERE id % 7 = $((RANDOM % 7))"
+say "its repeat has the newest commits, and no backup builds on a file that is gone"
+change_rows
+ok "${last[@]}"
+said "it replaces backup $second"
+is_up_to_date "$CHAIN/last"
+equal "the base" "$(id_of "$CHAIN/full")" "$(info "$CHAIN/last" base_backup_id)"
+equal "the first run" "completed|$second" "$(history_of "$first" 'status, replaced_by')"
+
+# Each round kills the program or its node, while it writes a new file or replaces that of the round before.
+# What was there stays whole, and the repeat has the commits that followed the kill.
+declare -A took=([full]=500000 [incremental]=100000 [differential]=500000)
+types=("${!took[@]}") type=incremental file=$CHAIN/last
+for ((kills = 0, round = 0; kills < ${2:-0}; round++)); do
+    before=$file
+    if ((RANDOM % 2)); then type=${types[RANDOM % 3]} file=$CHAIN/$round; fi
+    backup=(rusty-db-backup --type "$type" --output "$file" --compress)
+    [ "$type" = incremental ] || backup+=(--verify)
+    change_rows
     "${backup[@]}" >/dev/null 2>&1 &
-    sleep_part_of "$TOOK_US"
+    sleep_part_of "${took[$type]}"
     if ((RANDOM % 2)); then
         kill_was_in_time $! && kills=$((kills + 1))
     else
@@ -42,10 +80,11 @@ for ((kills = 0; kills < ${2:-0}; )); do
         up_again
         wait $!
     fi
-    ok rusty-db-backup --verify "$B/again"
+    ok rusty-db-backup --verify "$before"
+    change_rows
     took_us ok "${backup[@]}"
-    equal "state hash" "$(state_hash "$P")" "$(info "$B/again" state_hash)"
-    equal "files" again "$(ls "$B")"
+    took[$type]=$TOOK_US
+    is_up_to_date "$file"
 done
 must "$P" "DROP TABLE ballast"
 ok rusty-db-backup --type full --output "$WORK/plain"
@@ -59,10 +98,6 @@ up_again
 must "$P" "CREATE TABLESPACE other LOCATION '$VOLUME'"
 ok rusty-db-backup --type full --output "$B/full"
 must "$P" "ALTER TABLE t SET TABLESPACE other"
-# The sync of the folder comes when the file has its name, and before the node knows that.
-(strace -fo /dev/null -P "$B" -e inject=fsync,fdatasync:signal=KILL rusty-db-backup --type incremental --output "$B/more"; :) &>/dev/null
-equal "the killed backup" t "$(must "$P" "SELECT status <> 'completed' FROM v_backup_history WHERE backup_id = '$(info "$B/more" backup_id)'")"
-refused 'may build on' rusty-db-backup --type differential --output "$B/more"
 ok rusty-db-backup --type incremental --output "$B/more"
 must "$P" "DELETE FROM t WHERE id > 200"
 IFS='|' read -r position new < <(must "$P" 'SELECT log_position, state_hash FROM v_state_hash')
@@ -115,11 +150,6 @@ recovers() {
     put_back killed ''
     starts_whole "$1"
     restores --force
-}
-# is_killed_at CALL NUMBER COMMAND...: false if the command has ended before that system call.
-is_killed_at() {
-    strace -fo /dev/null -e "inject=/^$1:signal=KILL:when=$2" "${@:3}" >"$WORK/said" 2>&1 &
-    ! wait $! 2>/dev/null
 }
 # kill_at_each CALLS BEFORE [OPTION]: a call written as unlink/4 is taken each fourth time, from a random one on.
 kill_at_each() {

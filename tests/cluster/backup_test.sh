@@ -69,7 +69,15 @@ equal "base of d" "$(info "$B/full" backup_id)" "$(info "$B/d" base_backup_id)"
 [ $((2 * $(stat -c %s "$B/i2"))) -lt "$(stat -c %s "$first")" ] || fail "the incremental backup is not small"
 [ $((3 * $(stat -c %s "$B/full") / 2)) -lt "$(stat -c %s "$first")" ] || fail "--compress saves nothing"
 equal "lines of --list" 4 "$(rusty-db-backup --list "$B/i2" | wc -l)"
-refused 'may build on' rusty-db-backup --type incremental --output "$B/i1"
+refused "because \"$B/i2\" builds on it" rusty-db-backup --type incremental --output "$B/i1"
+mv "$B/i2" "$WORK"
+refused "because backup $(info "$WORK/i2" backup_id) builds on it" rusty-db-backup --type incremental --output "$B/i1"
+mv "$WORK/i2" "$B"
+refused 'the new backup builds on it' rusty-db-backup --type incremental --output "$B/i2" --base-backup "$B/i2"
+refused 'of the same type' rusty-db-backup --type differential --output "$B/i2"
+cp "$B/d" "$WORK/old-d"
+ok rusty-db-backup --type differential --output "$B/d"
+refused 'has no base' rusty-db-backup --type incremental --output "$B/x" --base-backup "$WORK/old-d"
 refused 'has no base' rusty-db-backup --type differential --output "$B/x" --base-backup "$B/i1"
 # With an older copy of the pages, the node passes the checkpoints of later backups anew.
 stop_all
@@ -90,6 +98,10 @@ refused 'not in its folder' rusty-db-backup --verify "$B/i2"
 ok rusty-db-backup --type pitr-base --output "$WORK/elsewhere"
 ok rusty-db-backup --type incremental --output "$B/i3"
 said 'which is not in its folder'
+refused 'after its last restore' rusty-db-backup --type differential --output "$B/d"
+# A file that can be restored does not give way to one that cannot.
+ok rusty-db-backup --type incremental --output "$WORK/nightly" --base-backup "$WORK/elsewhere"
+refused 'could not be restored there' rusty-db-backup --type incremental --output "$WORK/nightly"
 # The warning about a damaged neighbour must not go into the new file.
 head -c 40 "$B/full" >"$WORK/headless"
 refused 'may build on' rusty-db-backup --type incremental --output "$WORK/headless"
@@ -152,7 +164,7 @@ refused 'unfinished file' rusty-db-backup --type full --output "$B/x.partial"
 refused 'not a data directory' rusty-db-restore --input "$first" --data-dir "$B" --force
 refused 'is running' rusty-db-restore --input "$first" --data-dir "$DATA" --force
 [ ! -e "$B/x" ] && [ ! -e "$B/x.partial" ] || fail "a refused backup left a file"
-equal "failed backups" 3 "$(history 'backup_id' "status = 'failed'" | wc -l)"
+equal "failed backups" 2 "$(history 'backup_id' "status = 'failed'" | wc -l)"
 hash=$(state_hash "$P")
 stop_all
 bad() { refused "$1" rusty-db-restore --input "$WORK/bad" --data-dir "$DATA" --force; }
