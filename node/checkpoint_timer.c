@@ -1,5 +1,6 @@
 /* checkpoint_timer.c: see checkpoint_timer.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/checkpoint_timer.h"
+#include "base/macros.h"
 
 #define RETRY_MS 900
 #define PRESSING_NEED 2
@@ -10,7 +11,7 @@ own_reason(struct checkpoint_facts facts, int64_t age_ms)
     if (facts.has_failed) {
         return age_ms >= RETRY_MS ? REASON_PRESSING : REASON_NONE;
     }
-    if (facts.need >= 1) {
+    if (facts.log_need >= 1 || facts.pages_need >= 1) {
         return REASON_WRITES;
     }
     if (facts.has_new_snapshot) {
@@ -27,9 +28,13 @@ checkpoint_timer_look(struct checkpoint_timer *timer, struct checkpoint_facts fa
         timer->wanted_ms = facts.now_ms;
     }
     timer->is_wanted = reason != REASON_NONE;
+    timer->pages_need = facts.pages_need;
+    timer->own_need = MIN(timer->own_need, facts.pages_need); /* others take checkpoints, too */
+    bool has_room = facts.log_need < PRESSING_NEED &&
+                    facts.pages_need < PRESSING_NEED + timer->own_need && !facts.disk_is_low;
     bool wants_turn = timer->is_wanted && reason != REASON_PRESSING;
-    bool gives_way = wants_turn && facts.need < PRESSING_NEED && !facts.disk_is_low &&
-                     facts.now_ms - timer->wanted_ms < facts.turn_timeout_ms;
+    bool gives_way =
+        wants_turn && has_room && facts.now_ms - timer->wanted_ms < facts.turn_timeout_ms;
     if (facts.is_asked) {
         bool may_be_cancelled = reason == REASON_NONE || gives_way;
         return (struct checkpoint_plan){.reason =
@@ -40,9 +45,15 @@ checkpoint_timer_look(struct checkpoint_timer *timer, struct checkpoint_facts fa
 }
 
 void
-checkpoint_timer_note_end(struct checkpoint_timer *timer, enum status status, int64_t now_ms)
+checkpoint_timer_note_end(struct checkpoint_timer *timer, int64_t now_ms)
 {
-    if (status != STATUS_CANCELLED) {
-        *timer = (struct checkpoint_timer){.last_ms = now_ms};
+    *timer = (struct checkpoint_timer){.last_ms = now_ms};
+}
+
+void
+checkpoint_timer_note_stop(struct checkpoint_timer *timer, double pages_need)
+{
+    if (pages_need > timer->pages_need) {
+        timer->own_need += pages_need - timer->pages_need;
     }
 }

@@ -137,7 +137,8 @@ give_space_back(struct duty *duty, bool is_awaited, struct diag *diag)
     }
     if (duty->move.moved_count > 0 || is_awaited) {
         duty->move.moved_count = 0;
-        TRY(upkeep_checkpoint(node, diag));
+        TRY(duty->turn.is_held ? turn_checkpoint(&duty->turn, diag)
+                               : upkeep_checkpoint(node, diag));
     }
     return pages_remove_retired(pages, diag);
 }

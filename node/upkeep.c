@@ -110,15 +110,14 @@ now_ms(struct node *node)
 }
 
 static double
-checkpoint_need(struct node *node, uint64_t entry_count)
+log_need(struct node *node, uint64_t entry_count)
 {
     uint64_t bytes =
         atomic_load(&node->upkeep.log_bytes) - atomic_load(&node->upkeep.log_bytes_in_root);
     uint64_t bytes_max = ((uint64_t)node->settings.wal_keep_mb << 20) / 2;
-    double by_log =
+    double need =
         MAX((double)entry_count / CHECKPOINT_ENTRIES_MAX, (double)bytes / (double)bytes_max);
-    double by_pages = pages_checkpoint_need(store_pages(node->store));
-    return rewind_lacks_root(node) ? INFINITY : MAX(by_log, by_pages);
+    return rewind_lacks_root(node) ? INFINITY : need;
 }
 
 static struct checkpoint_facts
@@ -129,7 +128,8 @@ gather_facts(struct node *node, bool is_asked)
         .now_ms = now_ms(node),
         .interval_ms = node->settings.wal_checkpoint_interval_ms,
         .turn_timeout_ms = turn_timeout_ns(node) / 1000000,
-        .need = checkpoint_need(node, behind),
+        .log_need = log_need(node, behind),
+        .pages_need = pages_checkpoint_need(store_pages(node->store)),
         .has_failed = atomic_load(&node->upkeep.checkpoint_failed),
         .has_new_snapshot = named_snapshots_await_checkpoint(node->store),
         .has_changes = behind > 0 || pages_have_changed(store_pages(node->store)),
@@ -158,7 +158,11 @@ checkpoint_if_due(struct node *node, struct checkpoint_timer *timer)
         mutex_unlock(&upkeep->checkpoint_mu);
         jobs_finish_checkpoint(job, status == STATUS_OK ? NULL : &diag);
         checkpoint_waits_end(node, status, &diag);
-        checkpoint_timer_note_end(timer, status, now_ms(node));
+        if (status == STATUS_CANCELLED) {
+            checkpoint_timer_note_stop(timer, pages_checkpoint_need(store_pages(node->store)));
+        } else {
+            checkpoint_timer_note_end(timer, now_ms(node));
+        }
     }
     turn_end_routine(node, ROUTINE_CHECKPOINT);
 }

@@ -21,6 +21,7 @@ struct due_table {
     struct dead_rows mark; /* growth counts from here */
     bool mark_is_fixed;
     bool is_pressing;
+    bool was_stopped;
 };
 
 /* One look at all tables. */
@@ -49,8 +50,8 @@ log_vacuum(struct node *node, struct object_id table, const struct vacuum_result
              (unsigned long long)result->index_entries_removed, (double)ns / 1e9);
 }
 
-/* False: it was stopped, passed by, or has failed. */
-static bool
+/* STATUS_CANCELLED: it was stopped. STATUS_CONFLICT: another job has the table. */
+static enum status
 vacuum_table(struct round *round, struct object_id table, bool gives_way)
 {
     struct node *node = round->node;
@@ -82,7 +83,7 @@ vacuum_table(struct round *round, struct object_id table, bool gives_way)
         log_warning(&node->log, "storage", "vacuum of object %u put off: %s", table.v,
                     diag.message);
     }
-    return status == STATUS_OK;
+    return status;
 }
 
 /* ---- the wait ---- */
@@ -103,7 +104,7 @@ find_due(struct node *node, struct object_id table)
 }
 
 /* A long UPDATE passes the threshold while it runs, and no vacuum could remove its dead rows
- * yet. So the mark follows them until a transaction that writes the table commits. */
+ * yet. So the mark follows them until a transaction that writes the table ends. */
 static void
 watch_growth(struct node *node, struct due_table *due)
 {
@@ -119,16 +120,39 @@ watch_growth(struct node *node, struct due_table *due)
 
 /* False: the table is still due. A pressing one takes a free turn too, so that others wait. */
 static bool
-vacuum_in_turn(struct round *round, const struct due_table *due)
+vacuum_in_turn(struct round *round, struct due_table *due)
 {
     round->waits =
         round->waits || !turn_take_if_free(round->node, ROUTINE_VACUUM, round->waiter);
-    if (round->waits) {
-        return due->is_pressing && vacuum_table(round, due->table, false);
+    if (round->waits && !due->is_pressing) {
+        return false;
     }
-    bool is_done = vacuum_table(round, due->table, !due->is_pressing);
-    turn_end_routine(round->node, ROUTINE_VACUUM);
-    return is_done;
+    enum status status = vacuum_table(round, due->table, !due->is_pressing);
+    if (!round->waits) {
+        turn_end_routine(round->node, ROUTINE_VACUUM);
+    }
+    due->was_stopped =
+        status == STATUS_CANCELLED || (due->was_stopped && status == STATUS_CONFLICT);
+    return status == STATUS_OK;
+}
+
+/* A table may ask no more after a part of a vacuum: fewer rows are dead, and its old xids count
+ * as tried. Returns the new count. */
+static unsigned
+add_stopped(struct node *node, struct object_id tables[CANDIDATES_MAX], unsigned count)
+{
+    const struct buf *list = &node->jobs->due_tables;
+    const struct due_table *known = (const void *)list->data;
+    for (size_t i = 0; i < list->size / sizeof(*known) && count < CANDIDATES_MAX; i++) {
+        bool is_missing = known[i].was_stopped;
+        for (unsigned k = 0; k < count && is_missing; k++) {
+            is_missing = tables[k].v != known[i].table.v;
+        }
+        if (is_missing) {
+            tables[count++] = known[i].table;
+        }
+    }
+    return count;
 }
 
 void
@@ -142,7 +166,8 @@ jobs_vacuum_where_due(struct node *node, struct waiter *waiter)
             ? (unsigned)__atomic_load_n(&settings->maintenance_vacuum_threshold_percent,
                                         __ATOMIC_RELAXED)
             : 0);
-    unsigned count = store_vacuum_candidates(node->store, tables, CANDIDATES_MAX);
+    unsigned count =
+        add_stopped(node, tables, store_vacuum_candidates(node->store, tables, CANDIDATES_MAX));
     struct round round = {.node = node, .waiter = waiter};
     struct buf still_due = BUF_EMPTY;
     for (unsigned i = 0; i < count; i++) {

@@ -18,7 +18,6 @@
 #define WORKERS_MAX 14
 #define JOB_SECOND_NS ((int64_t)1000 * 1000 * 1000)
 #define JOB_ANSWER_MS 2000
-#define TURN_GIVE_WAY_NS (JOB_SECOND_NS / 10)
 
 enum job_status { JOB_QUEUED, JOB_RUNNING, JOB_COMPLETED, JOB_FAILED, JOB_CANCELLED };
 
@@ -176,8 +175,6 @@ MUST_CHECK enum status turn__take(struct job *job, struct turn *turn_out, struct
 void turn__give_back(struct turn *turn);
 /* Pauses the holder of a turn for as long as the primary works, or until it is cancelled. */
 void turn__give_way(struct turn *turn);
-/* True: this node is a replica, and the primary works. It asks once in TURN_GIVE_WAY_NS. */
-bool turn__must_give_way(struct turn *turn);
 /* For the job of a routine: where another job would pause, its waiter is cancelled. */
 void turn__stop_for_primary(struct job *job);
 /* Under jobs.mu; any thread. */

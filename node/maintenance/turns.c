@@ -26,6 +26,7 @@
 
 #define ANSWER_MS 500
 #define JUST_NOW_NS JOB_SECOND_NS
+#define GIVE_WAY_NS (JOB_SECOND_NS / 10)
 
 static const struct {
     enum upkeep_duty duty;
@@ -378,11 +379,13 @@ turn__take(struct job *job, struct turn *turn_out, struct diag *diag)
     return waiter_cancelled(job->waiter) ? waiter_report_cancel(job->waiter, diag) : STATUS_OK;
 }
 
-bool
-turn__must_give_way(struct turn *turn)
+/* True: this node is a replica, and the primary works. It asks once in GIVE_WAY_NS. */
+static bool
+must_give_way(void *arg)
 {
+    struct turn *turn = arg;
     struct node *node = turn->node;
-    if (clock_monotonic_ns(node->env.clock) - turn->asked_ns < TURN_GIVE_WAY_NS) {
+    if (clock_monotonic_ns(node->env.clock) - turn->asked_ns < GIVE_WAY_NS) {
         return false;
     }
     if (!node_is_primary(node) && !has_right_of_way(turn, STANCE_WORKS, ASK_PRIMARY)) {
@@ -396,13 +399,37 @@ turn__must_give_way(struct turn *turn)
 void
 turn__give_way(struct turn *turn)
 {
-    while (!waiter_cancelled(waiter_of(turn)) && turn__must_give_way(turn)) {
+    while (!waiter_cancelled(waiter_of(turn)) && must_give_way(turn)) {
         if (turn->stops) {
             waiter_cancel(waiter_of(turn));
         } else {
             UNUSED(pause_briefly(turn));
         }
     }
+}
+
+/* A checkpoint that paused would hold up all who need one. So the job leaves it, which stops it
+ * unless somebody else needs it, and asks for another one after its own pause. Writers add
+ * pages between two tries, so after turn_timeout the job stays. */
+enum status
+turn_checkpoint(struct turn *turn, struct diag *diag)
+{
+    struct node *node = turn->node;
+    struct waiter *waiter = waiter_of(turn);
+    int64_t begun_ns = clock_monotonic_ns(node->env.clock);
+    while (clock_monotonic_ns(node->env.clock) - begun_ns < turn_timeout_ns(node)) {
+        struct checkpoint_watch watch = {
+            .leaves = must_give_way, .arg = turn, .every_ns = GIVE_WAY_NS};
+        TRY(checkpoint_wait_watching(node, waiter, &watch, diag));
+        if (!watch.has_left) {
+            return STATUS_OK;
+        }
+        turn__give_way(turn);
+        if (waiter_cancelled(waiter)) {
+            return waiter_report_cancel(waiter, diag);
+        }
+    }
+    return checkpoint_wait(node, waiter, diag);
 }
 
 void

@@ -30,9 +30,9 @@ enum turn_kind {            /* sent as numbers */
 struct turn {
     struct node *node;
     enum turn_kind kind;
+    bool is_held; /* to be read only */
     /* private */
-    struct job *job; /* queued or running; NULL: no turn is wanted */
-    bool is_held;
+    struct job *job;   /* queued or running; NULL: no turn is wanted */
     bool stops;        /* instead of a pause */
     int64_t wanted_ns; /* when a duty first wanted the turn */
     uint64_t position; /* that was applied then */
@@ -48,6 +48,9 @@ bool turn_try(struct turn *turn);
 /* The duty has done what it can of the work that the log up to `position` has brought. It calls
  * this also if it has wanted no turn. `failure` is NULL after a success. */
 void turn_end(struct turn *turn, uint64_t position, const struct diag *failure);
+/* checkpoint_wait() for the holder of a turn. On a replica the checkpoint stops when the
+ * primary begins, and is repeated. */
+MUST_CHECK enum status turn_checkpoint(struct turn *turn, struct diag *diag);
 
 /* What a node starts by itself. */
 enum routine { ROUTINE_VACUUM, ROUTINE_ANALYZE, ROUTINE_CHECKPOINT, ROUTINE_COUNT };

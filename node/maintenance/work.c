@@ -56,34 +56,11 @@ check_snapshot(struct job *job, struct object_id snapshot, struct diag *diag)
                                "does not have the pages of the snapshot");
 }
 
-static bool
-must_give_way(void *turn)
-{
-    return turn__must_give_way(turn);
-}
-
-/* A checkpoint that paused would hold up all who need one. So the job leaves it, which stops it
- * unless somebody else needs it, and asks for another one after its own pause. Writers add
- * pages between two tries, so after turn_timeout the job stays. */
 static enum status
 checkpoint(struct job *job, struct work_result *result, struct diag *diag)
 {
-    struct node *node = job->node;
-    int64_t begun_ns = clock_monotonic_ns(node->env.clock);
-    struct checkpoint_watch watch = {
-        .leaves = must_give_way, .arg = job->turn, .every_ns = TURN_GIVE_WAY_NS};
-    do {
-        bool gives_way = job->turn != NULL &&
-                         clock_monotonic_ns(node->env.clock) - begun_ns < turn_timeout_ns(node);
-        watch.has_left = false;
-        TRY(checkpoint_wait_watching(node, job->waiter, gives_way ? &watch : NULL, diag));
-        if (watch.has_left) {
-            turn__give_way(job->turn);
-            if (waiter_cancelled(job->waiter)) {
-                return waiter_report_cancel(job->waiter, diag);
-            }
-        }
-    } while (watch.has_left);
+    TRY(job->turn != NULL ? turn_checkpoint(job->turn, diag)
+                          : checkpoint_wait(job->node, job->waiter, diag));
     result->position = store_checkpoint_index(job->node->store);
     return STATUS_OK;
 }

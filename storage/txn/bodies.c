@@ -100,6 +100,7 @@ body_settle_pending(struct body *body, int64_t rows, bool committed)
         atomic_fetch_add(&body->live_rows, rows);
     } else { /* its inserts are dead now, and the rows that it deleted are not */
         atomic_fetch_add_explicit(&body->dead_rows, rows, memory_order_relaxed);
+        atomic_fetch_add_explicit(&body->writer_count, 1, memory_order_relaxed);
     }
 }
 

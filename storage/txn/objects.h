@@ -62,7 +62,7 @@ struct body {
     _Atomic(int64_t) dead_rows; /* estimate; the heap and vacuum keep it */
     /* What running transactions will add to live_rows, or else leave dead. An estimate. */
     _Atomic(int64_t) pending_rows;
-    _Atomic(uint64_t) writer_count; /* transactions that have written it and committed */
+    _Atomic(uint64_t) writer_count; /* rises with each commit or rollback of a write */
     /* temporary tables: one more than the last xid of the last commit that wrote the table */
     _Atomic(uint64_t) committed_xid_end;
     uint64_t first_xid; /* the next xid when the body was created or loaded */

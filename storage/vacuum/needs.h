@@ -13,7 +13,7 @@ struct store;
 struct dead_rows {
     int64_t count;         /* with those that running transactions have superseded */
     double threshold;      /* so many make the table ask for a vacuum */
-    uint64_t writer_count; /* commits that have written the table; only rises */
+    uint64_t writer_count; /* rises when a write to the table is committed or rolled back */
 };
 
 /* All zero if there is no such table. */

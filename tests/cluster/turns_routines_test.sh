@@ -41,13 +41,15 @@ for port in "$primary" "$second"; do
     equal "many dead rows that wait" 3000 "$(must "$port" "$(dead pressing)")"
 done
 
-say "and a table whose dead rows keep growing"
-vacuums() { must "$1" "SELECT autovacuum_count FROM pg_stat_user_tables WHERE relname = 'pressing'"; }
+say "and a table whose dead rows keep growing, also by rollbacks"
+vacuums() { must "$1" "SELECT autovacuum_count FROM pg_stat_user_tables WHERE relname = '$2'"; }
+# grows_until_vacuumed PORT STATEMENT
 grows_until_vacuumed() {
-    must "$primary" "UPDATE pressing SET id = -id WHERE id % 3 = 0"
-    [ "$(vacuums "$primary")" -gt 0 ] && [ "$(vacuums "$second")" -gt 0 ]
+    must "$primary" "$2"
+    [ "$(vacuums "$1" pressing)" -gt 0 ]
 }
-wait_for 30 grows_until_vacuumed
+wait_for 30 grows_until_vacuumed "$primary" "BEGIN; INSERT INTO pressing SELECT generate_series(1, 1000); ROLLBACK"
+wait_for 30 grows_until_vacuumed "$second" "UPDATE pressing SET id = -id WHERE id % 3 = 0"
 must "$primary" "DROP TABLE pressing"
 
 say "the checkpoint of a snapshot waits, unless somebody reads the snapshot"
@@ -80,6 +82,30 @@ for port in "$primary" "$first" "$second"; do
     routine_is "$port" auto_vacuum scheduled
 done
 
+say "a replica's auto-vacuum stops when a statement begins on the primary"
+threshold() { quietly "$primary" "ALTER SYSTEM SET vacuum_threshold_percent = $1"; }
+threshold 99
+fill cold
+must "$primary" "DELETE FROM cold WHERE id > 100"
+equal "dead rows" 5900 "$(must "$second" "$(dead cold)")"
+restart_with "$second_name" maintenance # now its vacuum must read the pages
+wait_for 30 all_healthy
+hang "$second_name" vacuum pread64,preadv threshold 90
+threshold 99 # the table asks no more, as if the vacuum had removed most dead rows
+must "$primary" "INSERT INTO dirty SELECT * FROM patient"
+hang_next_checkpoint "$primary_name" send 3 CHECKPOINT
+sleep 0.1 # so long a replica may work without asking
+kill -9 "${TRACERS[0]}"
+routine_is "$second" auto_vacuum waiting
+equal "whole vacuums" 0 "$(vacuums "$second" cold)"
+equal "failures" 0 "$(must "$second" "SELECT count(error_message) FROM v_scheduled_jobs")"
+
+say "it is repeated, also if the table is below the threshold by then"
+let_go 2>/dev/null
+answer 3
+wait_for 30 is "$second" "$(dead cold)" 0
+threshold 20
+
 # overlap_with_primary COMMAND...: it causes a checkpoint on the second replica. That one hangs, and then one of the primary.
 overlap_with_primary() {
     must "$primary" "INSERT INTO dirty SELECT * FROM patient"
@@ -104,6 +130,20 @@ for session in 2 3; do
     answer $session
     [[ $GOT != *WARNING* && $GOT == *CHECKPOINT ]] || fail "CHECKPOINT said $GOT"
 done
+
+say "so does the checkpoint after a move"
+mkdir "$WORK/volume"
+quietly "$primary" "CREATE TABLESPACE elsewhere LOCATION '$WORK/volume'"
+move_held() {
+    send 2 "ALTER TABLE held SET TABLESPACE elsewhere"
+    wait_for 30 is "$primary" "$(newest "MOVE PAGES" "$primary_name" status)" completed
+}
+overlap_with_primary move_held
+shows "MOVE PAGES" "$second_name" "waits for $primary_name"
+let_go
+answer 3
+answer 2
+[[ $GOT != *WARNING* && $GOT == *"ALTER TABLE" ]] || fail "the move said $GOT"
 
 say "a statement waits for the checkpoint that another node takes by itself"
 fill more

@@ -3,6 +3,8 @@
 #include "node/checkpoint_timer.h"
 #include "tests/lib/unit.h"
 
+#include <math.h>
+
 /* A node with changes, whose interval and turn_timeout are 1000 ms. */
 static struct checkpoint_facts
 at(int64_t now_ms)
@@ -32,7 +34,7 @@ checkpoint_timer__interval_is_over__waits_for_turn_timeout(void **state)
         assert_true(checkpoint_timer_look(&timer, at(from_ms + 1999)).gives_way);
         plan = checkpoint_timer_look(&timer, at(from_ms + 2000));
         assert_true(plan.wants_turn && !plan.gives_way);
-        checkpoint_timer_note_end(&timer, STATUS_OK, from_ms + 2000);
+        checkpoint_timer_note_end(&timer, from_ms + 2000);
     }
 }
 
@@ -44,7 +46,8 @@ checkpoint_timer__disk_or_log_needs_it__does_not_wait(void **state)
         enum checkpoint_reason reason;
     } cases[] = {{{.disk_is_low = true, .has_changes = true}, REASON_INTERVAL},
                  {{.disk_is_low = true, .has_new_snapshot = true}, REASON_SNAPSHOT},
-                 {{.need = 2, .has_new_snapshot = true}, REASON_WRITES},
+                 {{.log_need = 2, .has_new_snapshot = true}, REASON_WRITES},
+                 {{.pages_need = 2}, REASON_WRITES},
                  {{.has_failed = true, .has_changes = true}, REASON_PRESSING}};
     UNUSED(state);
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
@@ -61,13 +64,39 @@ static void
 checkpoint_timer__much_was_written__waits_longer_than_an_interval(void **state)
 {
     struct checkpoint_timer timer = {0};
-    struct checkpoint_facts facts = {.interval_ms = 1000, .turn_timeout_ms = 9000, .need = 1.9};
+    struct checkpoint_facts facts = {
+        .interval_ms = 1000, .turn_timeout_ms = 9000, .log_need = 1.9};
     UNUSED(state);
     for (; facts.now_ms < 9000; facts.now_ms += 3000) {
         struct checkpoint_plan plan = checkpoint_timer_look(&timer, facts);
         assert_int_equal(plan.reason, REASON_WRITES);
         assert_true(plan.wants_turn && plan.gives_way);
     }
+}
+
+static bool
+gives_way_at(struct checkpoint_timer *timer, double pages_need)
+{
+    const struct checkpoint_facts facts = {.turn_timeout_ms = 1, .pages_need = pages_need};
+    return checkpoint_timer_look(timer, facts).gives_way;
+}
+
+static void
+checkpoint_timer__stopped__its_own_pages_are_not_pressing(void **state)
+{
+    struct checkpoint_timer timer = {0};
+    UNUSED(state);
+    assert_true(gives_way_at(&timer, 1));
+    checkpoint_timer_note_stop(&timer, 5);
+    assert_true(gives_way_at(&timer, 5.5));
+    checkpoint_timer_note_stop(&timer, 8.5);
+    assert_true(gives_way_at(&timer, 8.9));
+    assert_false(gives_way_at(&timer, 9));
+    assert_false(gives_way_at(&timer, 0)); /* another thread has taken one */
+    assert_true(gives_way_at(&timer, 1));
+    assert_false(gives_way_at(&timer, 2));
+    checkpoint_timer_note_stop(&timer, INFINITY);
+    assert_false(gives_way_at(&timer, INFINITY));
 }
 
 static void
@@ -77,7 +106,7 @@ checkpoint_timer__statement_is_cancelled__own_wait_goes_on(void **state)
     UNUSED(state);
     assert_true(checkpoint_timer_look(&timer, at(1000)).gives_way);
     assert_int_equal(checkpoint_timer_look(&timer, asked_at(1500)).reason, REASON_ASKED);
-    checkpoint_timer_note_end(&timer, STATUS_CANCELLED, 1600);
+    checkpoint_timer_note_stop(&timer, 0);
     assert_true(checkpoint_timer_look(&timer, at(1999)).gives_way);
     struct checkpoint_plan plan = checkpoint_timer_look(&timer, at(2000));
     assert_int_equal(plan.reason, REASON_INTERVAL);
@@ -92,7 +121,7 @@ checkpoint_timer__cancels_without_end__overdue_one_is_not_stopped(void **state)
     UNUSED(state);
     for (int64_t now_ms = 0; now_ms < 2000; now_ms += 500) {
         assert_int_equal(checkpoint_timer_look(&timer, asked_at(now_ms)).reason, REASON_ASKED);
-        checkpoint_timer_note_end(&timer, STATUS_CANCELLED, now_ms);
+        checkpoint_timer_note_stop(&timer, 0);
     }
     assert_int_equal(checkpoint_timer_look(&timer, asked_at(2000)).reason, REASON_PRESSING);
 }
@@ -104,6 +133,7 @@ main(void)
         cmocka_unit_test(checkpoint_timer__interval_is_over__waits_for_turn_timeout),
         cmocka_unit_test(checkpoint_timer__disk_or_log_needs_it__does_not_wait),
         cmocka_unit_test(checkpoint_timer__much_was_written__waits_longer_than_an_interval),
+        cmocka_unit_test(checkpoint_timer__stopped__its_own_pages_are_not_pressing),
         cmocka_unit_test(checkpoint_timer__statement_is_cancelled__own_wait_goes_on),
         cmocka_unit_test(checkpoint_timer__cancels_without_end__overdue_one_is_not_stopped),
     };
