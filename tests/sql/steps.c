@@ -7,6 +7,7 @@
  *             where it waits, by a sequence that b's statement moves; no pause decides anything
  *   c! SQL    is run again and again until it fails: with a lock_timeout, until a lock is taken
  *   b<        the answer to what was sent
+ *   b?        only its SQLSTATE: for an error to which RustyDB adds a hint
  *   #, empty  printed as they are
  *
  * SPDX-License-Identifier: Apache-2.0 */
@@ -89,6 +90,15 @@ print_answer(PGconn *session)
     }
 }
 
+static void
+print_sqlstate(PGconn *session)
+{
+    for (PGresult *result; (result = PQgetResult(session)) != NULL; PQclear(result)) {
+        const char *sqlstate = PQresultErrorField(result, PG_DIAG_SQLSTATE);
+        puts(sqlstate != NULL ? sqlstate : "no error");
+    }
+}
+
 static bool
 is_true(PGconn *session, const char *text)
 {
@@ -139,7 +149,8 @@ play(PGconn **sessions, const char *line)
     if (line[0] == '\0' || line[0] == '#') {
         return true;
     }
-    if (line[0] < 'a' || line[0] > 'z' || (line[1] != '<' && line[2] != ' ')) {
+    bool has_text = line[1] != '<' && line[1] != '?';
+    if (line[0] < 'a' || line[0] > 'z' || (has_text && line[2] != ' ')) {
         return false;
     }
     PGconn *session = session_of(sessions, line[0]);
@@ -155,6 +166,9 @@ play(PGconn **sessions, const char *line)
         return true;
     case '<':
         print_answer(session);
+        return true;
+    case '?':
+        print_sqlstate(session);
         return true;
     case '~':
         ask_until_true(session, line + 3);
