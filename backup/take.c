@@ -25,7 +25,7 @@ struct taking {
     struct buf answer;
     struct new_file output;
     uint64_t base_id;        /* of --base-backup; 0: the node chooses */
-    uint64_t replaces_id;    /* of the backup at --output; 0: none, or the new one is full */
+    uint64_t old_id;         /* of the backup at --output; 0: none that can be read */
     struct backup_head head; /* id 0: the node has not begun */
     struct backup_key key;
     uint64_t size_bytes;
@@ -43,28 +43,56 @@ read_id(struct taking *taking, const char *path, uint64_t *id_out, struct diag *
     return status;
 }
 
-/* The node does not know all: a file may be whole although its backup counts as failed. */
+/* A file in the folder of --output that builds on the old backup; NULL: none. With
+ * `accepts_copy`, there is none if the old backup is there under some name. */
+static enum status
+find_needer(struct taking *taking, bool accepts_copy, const char **path_out, struct diag *diag)
+{
+    struct listing listing;
+    const char *dir = tool_parent(taking->tool, taking->options->output);
+    enum status status = listing_read(taking->tool, dir, "", &listing, diag);
+    *path_out = NULL;
+    for (size_t i = 0; i < listing.count; i++) {
+        const struct listed_file *file = &listing.files[i];
+        if (accepts_copy && file->head.id == taking->old_id) {
+            *path_out = NULL;
+            break;
+        }
+        *path_out = file->head.base_id == taking->old_id ? file->path : *path_out;
+    }
+    free(listing.files);
+    return status;
+}
+
+/* The node does not know all: its data directory may have been put back to an older copy. */
 static enum status
 refuse_replacing_base(struct taking *taking, struct diag *diag)
 {
-    const char *output = taking->options->output;
-    const char *needer = taking->base_id == taking->replaces_id ? "the new backup" : NULL;
-    struct listing listing;
-    enum status status =
-        listing_read(taking->tool, tool_parent(taking->tool, output), "", &listing, diag);
-    for (size_t i = 0; i < listing.count; i++) {
-        if (listing.files[i].head.base_id == taking->replaces_id) {
-            needer = arena_printf(&taking->tool->arena, "\"%s\"", listing.files[i].path);
-        }
-    }
-    free(listing.files);
-    if (status != STATUS_OK || needer == NULL) {
-        return status;
+    const char *path = NULL;
+    TRY(find_needer(taking, false, &path, diag));
+    if (path == NULL && taking->base_id != taking->old_id) {
+        return STATUS_OK;
     }
     diag_fail(diag, STATUS_CONFLICT, SQLSTATE_DUPLICATE_OBJECT,
-              "\"%s\" cannot be replaced, because %s builds on it", output, needer);
+              "\"%s\" cannot be replaced, because %s builds on it", taking->options->output,
+              path != NULL ? arena_printf(&taking->tool->arena, "\"%s\"", path)
+                           : "the new backup");
     diag_hint(diag, "Choose another --output.");
     return STATUS_CONFLICT;
+}
+
+/* A full backup replaces any other, because a job with fixed names begins each chain so. */
+static void
+warn_of_lost_base(struct taking *taking)
+{
+    const char *path = NULL;
+    if (find_needer(taking, true, &path, NULL) == STATUS_OK && path != NULL) {
+        fflush(stdout);
+        fprintf(stderr,
+                "WARNING: \"%s\" builds on the replaced backup, and cannot be restored without "
+                "it\nHINT: To keep older chains, give each full backup a name of its own.\n",
+                path);
+    }
 }
 
 /* A killed run may have left a whole backup at --output, so it can be replaced. But a fixed
@@ -77,12 +105,15 @@ read_old_files(struct taking *taking, struct diag *diag)
     if (options->base != NULL) {
         TRY(read_id(taking, options->base, &taking->base_id, diag));
     }
-    if (options->type == BACKUP_FULL || stat(options->output, &there) != 0 ||
-        there.st_size == 0) {
+    if (stat(options->output, &there) != 0 || there.st_size == 0) {
         return STATUS_OK;
     }
     struct diag why = {0};
-    if (read_id(taking, options->output, &taking->replaces_id, &why) != STATUS_OK) {
+    enum status status = read_id(taking, options->output, &taking->old_id, &why);
+    if (options->type == BACKUP_FULL) {
+        return STATUS_OK;
+    }
+    if (status != STATUS_OK) {
         diag_fail(diag, STATUS_CONFLICT, SQLSTATE_DUPLICATE_OBJECT,
                   "\"%s\" is a backup, which others may build on", options->output);
         diag_detail(diag, "It cannot be read: %s.", why.message);
@@ -107,7 +138,7 @@ static enum status
 refuse_losing_chain(struct taking *taking, struct diag *diag)
 {
     struct diag why = {0}, ignored = {0};
-    if (taking->replaces_id == 0 || has_all_bases(taking, taking->output.partial_path, &why) ||
+    if (taking->old_id == 0 || has_all_bases(taking, taking->output.partial_path, &why) ||
         !has_all_bases(taking, taking->output.path, &ignored)) {
         return STATUS_OK;
     }
@@ -190,13 +221,12 @@ begin(struct taking *taking, struct diag *diag)
 {
     const struct take_options *options = taking->options;
     size_t size = 0;
-    struct hex_text base = backup_id_text(taking->base_id),
-                    old = backup_id_text(taking->replaces_id);
+    uint64_t replaces_id = options->type == BACKUP_FULL ? 0 : taking->old_id;
+    struct hex_text base = backup_id_text(taking->base_id), old = backup_id_text(replaces_id);
     TRY(call(taking, "/api/v1/backups/begin",
              json_pack("{s:s, s:s*, s:s*, s:i}", "type", backup_type_name(options->type),
                        "base_id", taking->base_id != 0 ? base.text : NULL, "replaces_id",
-                       taking->replaces_id != 0 ? old.text : NULL, "rate_mb",
-                       (int)options->rate_mb),
+                       replaces_id != 0 ? old.text : NULL, "rate_mb", (int)options->rate_mb),
              diag));
     TRY(backup_head_decode(buf_slice(&taking->answer), &taking->head, &size, diag));
     memcpy(taking->key.bytes, taking->answer.data + size,
@@ -346,8 +376,9 @@ make_file(struct taking *taking, struct diag *diag)
            verifies ? ", verified" : "");
     printf("log position %" PRIu64 ", state hash %s\n", head->position,
            backup_hash_text(head->state_hash).text);
-    if (taking->replaces_id != 0) {
-        printf("it replaces backup %s\n", backup_id_text(taking->replaces_id).text);
+    if (taking->old_id != 0) {
+        printf("it replaces backup %s\n", backup_id_text(taking->old_id).text);
+        warn_of_lost_base(taking);
     }
     if (head->base_id != 0) {
         printf("a restore also needs backup %s\n", backup_id_text(head->base_id).text);

@@ -2,7 +2,7 @@
  *
  * Promises: the file appears, or replaces one of its name, only when it is whole, durable and,
  *           if that was asked for, verified. The node's history learns how the backup ended.
- *           Only a full backup replaces a file that another backup builds on.
+ *           Only a full backup replaces a file that another backup builds on, and it warns.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 

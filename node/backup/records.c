@@ -99,12 +99,34 @@ encode_all(struct backup_records *records, struct buf *out)
 
 /* ---- keeping ---- */
 
+/* The oldest record that neither a repeat of `newest` nor a differential backup needs. */
+static unsigned
+oldest_spare(const struct backup_records *records, const struct backup_record *newest)
+{
+    const struct backup_record *list = records->list;
+    uint64_t full_id = 0;
+    for (unsigned i = 0; i < records->count; i++) {
+        if (list[i].type == BACKUP_FULL && list[i].outcome.status == BACKUP_COMPLETED) {
+            full_id = list[i].id;
+        }
+    }
+    for (unsigned i = 0; i < records->count; i++) {
+        if (list[i].id != full_id && list[i].id != newest->base_id &&
+            list[i].replaced_by != newest->id) {
+            return i;
+        }
+    }
+    return 0;
+}
+
 static void
 append(struct backup_records *records, const struct backup_record *record)
 {
     mutex_lock(&records->mu);
     if (records->count == BACKUP_RECORDS_MAX) {
-        memmove(records->list, records->list + 1, --records->count * sizeof(*record));
+        unsigned spare = oldest_spare(records, record);
+        memmove(records->list + spare, records->list + spare + 1,
+                (--records->count - spare) * sizeof(*record));
     }
     records->list = realloc(records->list, (records->count + 1) * sizeof(*record));
     ASSERT(records->list != NULL);
@@ -235,8 +257,9 @@ check_base_stays(struct backup_records *records, uint64_t base_id, struct diag *
     return STATUS_CONFLICT;
 }
 
-/* Only a later state of the same page files has all that the old backup has. write_mu is
- * held. */
+/* Only a later state of the same page files has all that the old backup has. A backup on it
+ * that counts as failed may be whole, or become so: its program needs no node after the last
+ * page. write_mu is held. */
 static enum status
 mark_replaced(struct backup_records *records, uint64_t id, const struct backup_record *by,
               struct diag *diag)
@@ -245,18 +268,21 @@ mark_replaced(struct backup_records *records, uint64_t id, const struct backup_r
     if (old == NULL || old->pages_id != by->pages_id || old->type != by->type) {
         diag_fail(diag, STATUS_CONFLICT, SQLSTATE_DUPLICATE_OBJECT,
                   "backup %s cannot be replaced by this one", backup_id_text(id).text);
-        diag_detail(diag, "It must be of the same type, and taken from the same node after its "
-                          "last restore or resync.");
-        diag_hint(diag, "Choose another --output, or the node that v$backup_history names.");
+        diag_detail(diag, "It must be of the same type, taken from the same node after its "
+                          "last restore or resync, and still be in v$backup_history.");
+        diag_hint(diag, "Choose another --output, or move that file away.");
         return STATUS_CONFLICT;
     }
     for (unsigned i = 0; i < records->count; i++) {
         const struct backup_record *other = &records->list[i];
-        if (other->base_id == id && other->outcome.status != BACKUP_FAILED) {
+        if (other->base_id == id) {
             diag_fail(diag, STATUS_CONFLICT, SQLSTATE_DUPLICATE_OBJECT,
                       "backup %s cannot be replaced, because backup %s builds on it",
                       backup_id_text(id).text, backup_id_text(other->id).text);
-            diag_hint(diag, "Choose another --output.");
+            if (other->outcome.status == BACKUP_FAILED) {
+                diag_detail(diag, "That one counts as failed, but its file may be whole.");
+            }
+            diag_hint(diag, "Choose another --output, or move that file away.");
             return STATUS_CONFLICT;
         }
     }

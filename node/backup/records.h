@@ -1,8 +1,9 @@
 /* records.h: the backups that were taken from this node, in data/backup-history.
  *
- * Promises: the newest BACKUP_RECORDS_MAX records outlive restarts and restores. A backup that
- *           was running when the node stopped counts as failed. No backup is both a base and
- *           replaced, unless all that were begun on it have failed (ADR 0089).
+ * Promises: BACKUP_RECORDS_MAX records outlive restarts and restores: the last completed full
+ *           backup, those that the newest one builds on and replaces, and else the newest. A
+ *           backup that was running when the node stopped counts as failed. No backup is both a
+ *           base and replaced (ADR 0089).
  * Thread:   any that may block.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once

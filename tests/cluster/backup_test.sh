@@ -25,6 +25,18 @@ sudo() {
     esac
 }
 export -f sudo
+# overflow_history DATA: adds 1,000 failed backups (docs/format/backup.md).
+overflow_history() {
+    python3 -c 'import struct, sys
+with open(sys.argv[1], "r+b") as f:
+    magic, records, crc = f.read(8), f.read()[8:], 0xffffffff
+    records += b"".join(struct.pack("<IQ8xB56xB11x", 85, n + 1, 1, 2) for n in range(1000))
+    head = magic + struct.pack("<I", len(records))
+    for byte in head + records:
+        crc ^= byte
+        for _ in range(8): crc = crc >> 1 ^ (crc & 1) * 0x82f63b78
+    f.seek(0); f.write(head + struct.pack("<I", crc ^ 0xffffffff) + records)' "$1/backup-history"
+}
 
 say "the guide's blocks, while transactions are open"
 fill "$P" 3000
@@ -102,6 +114,12 @@ refused 'after its last restore' rusty-db-backup --type differential --output "$
 # A file that can be restored does not give way to one that cannot.
 ok rusty-db-backup --type incremental --output "$WORK/nightly" --base-backup "$WORK/elsewhere"
 refused 'could not be restored there' rusty-db-backup --type incremental --output "$WORK/nightly"
+# A backup that counts as failed keeps its base, for the node cannot know that it has no file.
+ok rusty-db-backup --type incremental --output "$WORK/kept" --base-backup "$WORK/elsewhere"
+refused 'needs a key' rusty-db-backup --type incremental --output "$B/x" --encrypt
+refused 'its file may be whole' rusty-db-backup --type incremental --output "$WORK/kept"
+ok rusty-db-backup --type full --output "$WORK/elsewhere"
+said 'builds on the replaced backup'
 # The warning about a damaged neighbour must not go into the new file.
 head -c 40 "$B/full" >"$WORK/headless"
 refused 'may build on' rusty-db-backup --type incremental --output "$WORK/headless"
@@ -139,18 +157,29 @@ refused 'no effect' rusty-db-backup --info "$first" --compress
 refused 'must name a file' rusty-db-restore --input "$B" --data-dir "$DATA"
 refused 'is not a backup' rusty-db-backup --type full --output "$HOME1/conf/rustydb.toml"
 refused 'is not an export' rusty-db-export --output "$first"
-# This pg_dump acts as a second program that begins the partial file anew.
-mkdir "$WORK/fake"
-printf '#!/bin/sh\ncd "%s" && rm y.partial && touch y.partial\n' "$WORK" >"$WORK/fake/pg_dump"
-chmod +x "$WORK/fake/pg_dump"
-refused 'was removed while' env PATH="$WORK/fake:$PATH" rusty-db-export --no-roles --output "$WORK/y"
-# This one sees a partition that it was not told of.
+# refused_after TEXT STEP OPTION...: the export is refused if the shell runs STEP while pg_dump waits for a lock.
+refused_after() {
+    expect 1 "BEGIN; LOCK t" BEGIN
+    refused "$1" rusty-db-export --no-roles "${@:3}" &
+    HELPERS+=($!)
+    wait_for 60 is_a_lock_wanted
+    "$2"
+    expect 1 COMMIT COMMIT
+    wait $! || exit 1
+}
+is_a_lock_wanted() { [ -n "$(sql "$P" "SELECT 1 FROM pg_locks WHERE relation = 't'::regclass AND NOT granted")" ]; }
+begin_partial_anew() { rm "$WORK/y.partial" && touch "$WORK/y.partial"; }
+add_partition() { must "$P" "CREATE TABLE late PARTITION OF parted DEFAULT"; }
 must "$P" "CREATE TABLE parted (a int) PARTITION BY LIST (a)"
-printf '#!/bin/sh\npsql -X -p %s -c "CREATE TABLE late PARTITION OF parted DEFAULT"\n' "$P" >"$WORK/fake/pg_dump"
-refused 'changed while' env PATH="$WORK/fake:$PATH" rusty-db-export --table parted
-# This one tells how fresh its reads are.
+open_session 1 "$P"
+refused_after 'was removed while' begin_partial_anew --table t --output "$WORK/y"
+refused_after 'changed while' add_partition --table t --table parted # pg_dump locks the older table first
+close_session 1
+# This pg_dump tells how fresh its reads are.
+mkdir "$WORK/fake"
 must "$P" "ALTER ROLE reader SET rustydb.read_consistency = local"
 printf '#!/bin/sh\npsql -XAt -p %s -U reader -c "SHOW rustydb.read_consistency"\n' "$P" >"$WORK/fake/pg_dump"
+chmod +x "$WORK/fake/pg_dump"
 equal "the reads of an export" strong "$(PATH="$WORK/fake:$PATH" rusty-db-export --no-roles --user reader)"
 printf -- '-----BEGIN PRIVATE KEY-----\n%s\n' "$(new_key)" >"$WORK/precious"
 refused 'is not an export' rusty-db-restore --input "$first" --table t --output "$WORK/precious"
@@ -164,7 +193,7 @@ refused 'unfinished file' rusty-db-backup --type full --output "$B/x.partial"
 refused 'not a data directory' rusty-db-restore --input "$first" --data-dir "$B" --force
 refused 'is running' rusty-db-restore --input "$first" --data-dir "$DATA" --force
 [ ! -e "$B/x" ] && [ ! -e "$B/x.partial" ] || fail "a refused backup left a file"
-equal "failed backups" 2 "$(history 'backup_id' "status = 'failed'" | wc -l)"
+equal "failed backups" 3 "$(history 'backup_id' "status = 'failed'" | wc -l)"
 hash=$(state_hash "$P")
 stop_all
 bad() { refused "$1" rusty-db-restore --input "$WORK/bad" --data-dir "$DATA" --force; }
@@ -201,8 +230,10 @@ must "$P" CHECKPOINT
 stop_all
 [ -n "$(ls "$B/log")" ] || fail "the new command was not taken"
 cp -r "$B/log" "$B/stale"
+overflow_history "$DATA" # the base of the next backup must stay
 up_again
 ok rusty-db-backup --type incremental --output "$B/late"
+equal "a full history" 1000 "$(history backup_id | wc -l)"
 ln "$B/late" "$B/stale/$(info "$B/late" cluster_id).backup" # that is no log
 ok rusty-db-restore --input "$B/late" --data-dir "$WORK/third" --archive-dir "$B/stale" --dry-run
 said 'ends before the backup'
