@@ -15,7 +15,6 @@ enum progress_phase {
     PHASE_STARTING,
     PHASE_VACUUMING,   /* counts pages of the table */
     PHASE_SAMPLING,    /* counts rows */
-    PHASE_REWRITING,   /* counts rows */
     PHASE_COMPACTING,  /* counts pages of the table */
     PHASE_READING,     /* an index build; counts pages of the table */
     PHASE_LOADING,     /* an index build; counts entries */
@@ -25,6 +24,8 @@ enum progress_phase {
     PHASE_MOVING,      /* to a tablespace; counts pages */
     PHASE_VERIFYING,   /* a snapshot that is restored; counts its pages */
     PHASE_RESTORING,   /* counts pages of the tables that differ */
+    PHASE_DISCARDING,  /* dropped columns, from the state hash; counts pages of the table */
+    PHASE_ERASING,     /* their values; the same */
     PHASE_COUNT,
 };
 

@@ -152,6 +152,9 @@ effect_encode(struct buf *out, const struct effect *effect)
         buf_u64(out, effect->number);
         buf_bytes(out, effect->bytes);
         break;
+    case EFFECT_DISCARD:
+        buf_bytes(out, effect->bytes);
+        break;
     case EFFECT_DROP:
     case EFFECT_SAVEPOINT:
         break;
@@ -249,6 +252,9 @@ read_effect_body(struct reader *reader, struct effect *effect)
         effect->number = read_u64(reader);
         effect->bytes = read_bytes(reader);
         break;
+    case EFFECT_DISCARD:
+        effect->bytes = read_bytes(reader);
+        break;
     case EFFECT_DROP:
     case EFFECT_SAVEPOINT:
         break;
@@ -263,7 +269,7 @@ effect_decode(struct reader *reader, struct effect *effect_out, struct diag *dia
         return STATUS_NOT_FOUND;
     }
     uint8_t kind = read_u8(reader);
-    if (reader->failed || kind < EFFECT_INSERT || kind > EFFECT_INSERT_ROWS) {
+    if (reader->failed || kind < EFFECT_INSERT || kind > EFFECT_DISCARD) {
         return corrupt(diag, "unknown effect");
     }
     effect_out->kind = (enum effect_kind)kind;

@@ -55,6 +55,7 @@ enum effect_kind {
     EFFECT_PIECES_END = 10,  /* object, row = first piece, number of pieces: no row refers to
                                 the value any more */
     EFFECT_INSERT_ROWS = 11, /* object, row = the first, number of rows, their tuples */
+    EFFECT_DISCARD = 12,     /* object, bytes: the values of some columns leave the state */
 };
 
 enum generation_reason {

@@ -31,6 +31,7 @@ enum work_kind { /* the numbers go to other nodes */
                  WORK_AWAIT_SNAPSHOT = 12,    /* has the snapshot in place of the table */
                  WORK_AWAIT_NO_SNAPSHOT = 13, /* these two only wait for the log */
                  WORK_AWAIT_RESTORE = 14,
+                 WORK_ERASE = 15, /* the values of dropped columns */
                  WORK_ON_EACH_NODE_END,
                  /* in the session's transaction */
                  WORK_ANALYZE = 100,

@@ -149,9 +149,6 @@ void store_set_vacuum_threshold(struct store *store, unsigned percent);
  * for the background worker. */
 unsigned store_vacuum_candidates(struct store *store, struct object_id *tables_out,
                                  unsigned capacity);
-/* Above 1 the table is a candidate. At 2 it has twice the dead rows that make it one, or xids
- * that are twice as old. 0 also if there is no such table. Any thread. */
-double store_vacuum_need(struct store *store, struct object_id table);
 
 /* Indexes of large tables that the log brought are filled beside apply (rule 8). Wanted: there
  * are such; fill: builds them all, one after the other; returns early with an error (a full

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/fault.h"
+#include "storage/heap/discard.h"
 #include "storage/snapshot/snapshot_internal.h"
 #include "storage/store_apply.h"
 
@@ -67,14 +68,16 @@ apply_row(struct store *store, const struct effect *effect, struct diag *diag)
         return diverged(STATUS_NOT_FOUND, effect, diag);
     }
     struct body *body = view->table->body;
+    const struct table_definition *definition = view->table->table_def;
     TRY(diverged(table_apply_row(store, a->into->xid, effect, &a->old, diag), effect, diag));
     struct hash128 change = {0};
     if (effect->kind != EFFECT_DELETE) {
-        change = row_hash(effect->object, effect->row, effect->bytes);
+        change = row_hash(definition, effect->object, effect->row, effect->bytes);
     }
     struct slice old = buf_slice(&a->old);
     if (old.size > 0) { /* no tuple is empty */
-        change = hash128_subtract(change, row_hash(effect->object, effect->row, old));
+        change =
+            hash128_subtract(change, row_hash(definition, effect->object, effect->row, old));
     } else {
         raise_row_mark(body, effect->row);
     }
@@ -134,6 +137,22 @@ apply_pieces_end(struct store *store, const struct effect *effect, struct diag *
 }
 
 static enum status
+apply_discard(struct store *store, const struct effect *effect, struct diag *diag)
+{
+    struct apply_scratch *a = store->apply;
+    struct hash128 change = {0};
+    early_make_way(store, effect->object);
+    const struct table_view *view = objects_table_apply(store, a->into->xid, effect->object);
+    if (view == NULL || view->table->kind != OBJECT_TABLE) {
+        return diverged(STATUS_NOT_FOUND, effect, diag);
+    }
+    struct heap heap = heap_of(store, view->table);
+    TRY(discard_apply(&heap, a->into->xid, effect, &change, diag));
+    add_delta(a->into, heap.body, change, 0);
+    return STATUS_OK;
+}
+
+static enum status
 apply_generation(struct store *store, const struct effect *effect, struct diag *diag)
 {
     struct apply_scratch *a = store->apply;
@@ -182,6 +201,8 @@ apply_effect(struct store *store, const struct effect *effect, struct diag *diag
         return apply_piece(store, effect, diag);
     case EFFECT_PIECES_END:
         return apply_pieces_end(store, effect, diag);
+    case EFFECT_DISCARD:
+        return apply_discard(store, effect, diag);
     case EFFECT_BUILD_INDEX:
         early_make_way(store, effect->table);
         return apply_index(store, effect, diag);

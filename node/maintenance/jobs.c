@@ -35,6 +35,7 @@ rests_per_work(const struct job *job)
         rests = job->origin == JOB_OF_TURN && !node_is_primary(job->node);
         break;
     case WORK_VACUUM:
+    case WORK_ERASE:
     case WORK_CHECKPOINT:
     case WORK_REBUILD_INDEX:
     case WORK_BUILD_INDEX_CONCURRENTLY:
@@ -97,12 +98,13 @@ job__work_share(const struct job *job)
 {
     static const struct {
         double from, to;
-    } shares[PHASE_COUNT] = {[PHASE_VACUUMING] = {0, 1},         [PHASE_SAMPLING] = {0, 0.9},
-                             [PHASE_REWRITING] = {0, 1},         [PHASE_READING] = {0, 0.6},
-                             [PHASE_LOADING] = {0.6, 0.95},      [PHASE_WAITING] = {0.95, 0.95},
-                             [PHASE_CATCHING_UP] = {0.95, 0.95}, [PHASE_WRITING] = {0, 0.9},
-                             [PHASE_MOVING] = {0, 0.95},         [PHASE_VERIFYING] = {0, 0.2},
-                             [PHASE_RESTORING] = {0.2, 0.95},    [PHASE_COMPACTING] = {0, 1}};
+    } shares[PHASE_COUNT] = {[PHASE_VACUUMING] = {0, 1},     [PHASE_SAMPLING] = {0, 0.9},
+                             [PHASE_READING] = {0, 0.6},     [PHASE_LOADING] = {0.6, 0.95},
+                             [PHASE_WAITING] = {0.95, 0.95}, [PHASE_CATCHING_UP] = {0.95, 0.95},
+                             [PHASE_WRITING] = {0, 0.9},     [PHASE_MOVING] = {0, 0.95},
+                             [PHASE_VERIFYING] = {0, 0.2},   [PHASE_RESTORING] = {0.2, 0.95},
+                             [PHASE_COMPACTING] = {0, 1},    [PHASE_DISCARDING] = {0, 0.3},
+                             [PHASE_ERASING] = {0.3, 1}};
     job = job__doer(job);
     int phase = atomic_load(&job->progress.phase);
     double done = (double)atomic_load(&job->progress.done);
@@ -110,8 +112,7 @@ job__work_share(const struct job *job)
     double share = shares[phase].from + (shares[phase].to - shares[phase].from) *
                                             (total == 0 ? 0 : MIN(done / total, 1));
     if (job->work.kind == WORK_COMPACT) { /* its vacuum is the first half */
-        return phase == PHASE_REWRITING || phase == PHASE_COMPACTING ? 0.5 + share / 2
-                                                                     : share / 2;
+        return phase == PHASE_COMPACTING ? 0.5 + share / 2 : share / 2;
     }
     return share;
 }

@@ -16,6 +16,7 @@ struct visit {
     unsigned skipped_count;
     struct work_result sum;
     bool keeps_old_trees;
+    bool keeps_values;            /* of dropped columns */
     char failure[JOB_TEXT_BYTES]; /* "": none */
 };
 
@@ -34,6 +35,7 @@ add_result(struct visit *visit, struct work work, const struct work_result *resu
     visit->sum.moved += result->moved;
     visit->sum.position = result->position;
     visit->sum.keeps_space = result->keeps_space;
+    visit->keeps_values |= work.kind == WORK_ERASE && result->keeps_space;
     visit->keeps_old_trees = visit->keeps_old_trees || work.kind == WORK_REBUILD_INDEX;
 }
 
@@ -52,6 +54,10 @@ static void
 describe(const struct visit *visit, struct buf *text)
 {
     const unsigned *counts = visit->counts;
+    if (visit->keeps_values) {
+        buf_append_text(text, "; keeps values of dropped columns for older transactions, so "
+                              "repeat the statement when they have ended");
+    }
     unsigned vacuumed = counts[WORK_VACUUM] + counts[WORK_COMPACT];
     if (vacuumed > 0) {
         buf_printf(text,
@@ -95,7 +101,7 @@ report(const struct visit *visit, bool is_alone)
     describe(visit, &text);
     const struct node_outcome outcome = {
         .node = visit->part->node,
-        .succeeded = visit->failure[0] == '\0',
+        .succeeded = visit->failure[0] == '\0' && !visit->keeps_values,
         .sentence = visit->failure[0] != '\0' ? visit->failure : (const char *)text.data + 2,
         .is_alone = is_alone};
     mutex_lock(&job->node->jobs->mu);

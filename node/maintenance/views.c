@@ -189,7 +189,7 @@ put_vacuum(struct view_writer *out, const struct work_in_hand *hand)
 {
     enum work_kind kind = hand->work.kind;
     if ((kind == WORK_VACUUM || kind == WORK_COMPACT) && put_head(out, hand)) {
-        bool moves_rows = hand->phase == PHASE_REWRITING || hand->phase == PHASE_COMPACTING;
+        bool moves_rows = hand->phase == PHASE_COMPACTING;
         view_put_text(out, hand->phase == PHASE_STARTING ? "initializing"
                            : moves_rows                  ? "vacuuming heap"
                                                          : "scanning heap");
@@ -203,19 +203,19 @@ static void
 put_cluster(struct view_writer *out, const struct work_in_hand *hand)
 {
     bool rebuilds = hand->is_of_vacuum_full && hand->work.kind == WORK_REBUILD_INDEX;
-    if ((!rebuilds && hand->work.kind != WORK_COMPACT) || !put_head(out, hand)) {
+    bool scans = hand->phase == PHASE_VACUUMING || hand->phase == PHASE_DISCARDING;
+    if ((!rebuilds && hand->work.kind != WORK_ERASE && hand->work.kind != WORK_COMPACT) ||
+        !put_head(out, hand)) {
         return;
     }
     view_put_text(out, "VACUUM FULL");
-    view_put_text(out, rebuilds                         ? "rebuilding index"
-                       : hand->phase == PHASE_STARTING  ? "initializing"
-                       : hand->phase == PHASE_VACUUMING ? "seq scanning heap"
-                                                        : "writing new heap");
+    view_put_text(out, rebuilds                        ? "rebuilding index"
+                       : hand->phase == PHASE_STARTING ? "initializing"
+                       : scans                         ? "seq scanning heap"
+                                                       : "writing new heap");
     view_put_int(out, 0); /* no index orders the rows */
-    view_put_null(out);
-    view_put(out, (struct value){.is_null = hand->phase != PHASE_REWRITING,
-                                 .i64 = (int64_t)hand->done});
-    if (hand->phase == PHASE_VACUUMING || hand->phase == PHASE_COMPACTING) {
+    view_put_nulls(out, 2);
+    if (scans || hand->phase == PHASE_ERASING || hand->phase == PHASE_COMPACTING) {
         put_counts(out, hand, hand->phase);
     }
     view_end_row(out);

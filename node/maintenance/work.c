@@ -4,6 +4,7 @@
 #include "storage/heap/table.h"
 #include "storage/snapshot/named_snapshot.h"
 #include "storage/vacuum/compact.h"
+#include "storage/vacuum/erase.h"
 
 #define READERS_PATIENCE_NS (2 * JOB_SECOND_NS)
 #define READERS_POLL_US 5000
@@ -13,8 +14,8 @@
 bool
 work__comes_through_log(enum work_kind kind)
 {
-    return kind != WORK_VACUUM && kind != WORK_COMPACT && kind != WORK_REBUILD_INDEX &&
-           kind != WORK_RELEASE_SPACE && kind != WORK_CHECKPOINT;
+    return kind != WORK_VACUUM && kind != WORK_ERASE && kind != WORK_COMPACT &&
+           kind != WORK_REBUILD_INDEX && kind != WORK_RELEASE_SPACE && kind != WORK_CHECKPOINT;
 }
 
 static enum status
@@ -92,6 +93,9 @@ dispatch(struct job *job, struct work work, struct work_result *result, struct d
     switch (work.kind) {
     case WORK_VACUUM:
         return vacuum(job, work.table, result, diag);
+    case WORK_ERASE:
+        return store_erase_discarded(store, work.table, job->waiter, READERS_PATIENCE_NS,
+                                     &result->keeps_space, diag);
     case WORK_COMPACT:
         return compact(job, work.table, result, diag);
     case WORK_REBUILD_INDEX:
@@ -126,6 +130,7 @@ work__is_light(struct store *store, struct work work)
     struct pages_stats stats;
     switch (work.kind) {
     case WORK_VACUUM:
+    case WORK_ERASE:
     case WORK_COMPACT:
     case WORK_REBUILD_INDEX:
     case WORK_ANALYZE:

@@ -366,7 +366,8 @@ workers_answer(struct node *node, struct peer_caller caller, struct slice body)
 static bool
 keeps_index_builds_out(enum work_kind kind)
 {
-    return kind == WORK_VACUUM || kind == WORK_COMPACT || kind == WORK_REBUILD_INDEX;
+    return kind == WORK_VACUUM || kind == WORK_ERASE || kind == WORK_COMPACT ||
+           kind == WORK_REBUILD_INDEX;
 }
 
 /* A new primary's writers wait for its unique indexes. So it builds them at once, and gives up

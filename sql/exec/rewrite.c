@@ -1,6 +1,5 @@
 /* rewrite.c: see rewrite.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/rewrite.h"
-#include "base/progress.h"
 #include "sql/exec/exec_internal.h"
 #include "storage/heap/scan_value.h"
 #include "storage/txn/snapshot.h"
@@ -31,8 +30,6 @@ rewrite_begin(struct sql_context *cx, const struct table_def *table,
     arena_init(&rewrite->arena);
     row_writer__init(&rewrite->from, table, &rewrite->arena);
     txn_look_at_newest(cx->txn);
-    progress_begin(txn_waiter(cx->txn), PHASE_REWRITING,
-                   table_size(cx->txn, table->id).live_rows);
     enum status status = table_scan_open(cx->txn, table->id, &rewrite->scan, cx->diag);
     txn_look_again(cx->txn);
     return status == STATUS_OK ? table_truncate(cx->txn, table->id, cx->diag) : status;
@@ -121,7 +118,6 @@ rewrite_rows(struct rewrite *rewrite, const struct table_def *table, struct expr
     struct sql_context *cx = rewrite->cx;
     struct row_view rows[64];
     unsigned count = 0;
-    uint64_t done = 0;
     row_writer__init(&rewrite->to, table, &rewrite->arena);
     TRY(plan_values(rewrite, table, values));
     txn_look_at_newest(cx->txn);
@@ -132,8 +128,6 @@ rewrite_rows(struct rewrite *rewrite, const struct table_def *table, struct expr
             status = write_row(rewrite, rows[i].tuple);
         }
         if (status == STATUS_OK) {
-            done += count;
-            progress_reach(txn_waiter(cx->txn), done);
             status = txn_check(cx->txn, cx->diag);
         }
     } while (status == STATUS_OK && count > 0);

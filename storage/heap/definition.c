@@ -4,6 +4,7 @@
 #include "storage/heap/table.h"
 
 #define DEFINITION_VERSION 1
+#define TABLE_VERSION_DISCARDED 4 /* has discarded columns, too */
 #define TABLE_VERSION_FLAGS 3     /* has storage flags, too */
 #define TABLE_VERSION_MISSING 2   /* has values for rows that lack a column */
 #define INDEX_VERSION_COMPUTED 2  /* has a program */
@@ -85,6 +86,7 @@ table_definition_encode(struct buf *out, const struct table_definition *definiti
     for (unsigned i = 0; i < definition->column_count; i++) {
         version = definition->storage_flags[i] != 0 ? TABLE_VERSION_FLAGS : version;
     }
+    version = definition->has_discarded ? TABLE_VERSION_DISCARDED : version;
     put_tablespace(out, definition->tablespace);
     buf_u8(out, version);
     buf_u16(out, (uint16_t)definition->column_count);
@@ -97,6 +99,9 @@ table_definition_encode(struct buf *out, const struct table_definition *definiti
     if (version >= TABLE_VERSION_FLAGS) {
         buf_append(out, definition->storage_flags, definition->column_count);
     }
+    for (unsigned i = 0; definition->has_discarded && i < definition->column_count; i++) {
+        buf_u8(out, definition->is_discarded[i]);
+    }
 }
 
 enum status
@@ -106,7 +111,7 @@ table_definition_decode(struct slice bytes, struct table_definition *definition_
     memset(definition_out, 0, sizeof(*definition_out));
     struct reader reader = reader_make(bytes);
     unsigned version = read_version(&reader, &definition_out->tablespace);
-    TRY(check_version("table", version, TABLE_VERSION_FLAGS, diag));
+    TRY(check_version("table", version, TABLE_VERSION_DISCARDED, diag));
     unsigned count = read_u16(&reader);
     bool good = version >= DEFINITION_VERSION && count <= TUPLE_COLUMNS_MAX;
     for (unsigned i = 0; good && i < count; i++) {
@@ -124,6 +129,12 @@ table_definition_decode(struct slice bytes, struct table_definition *definition_
     for (unsigned i = 0; good && version >= TABLE_VERSION_FLAGS && i < count; i++) {
         definition_out->storage_flags[i] = read_u8(&reader);
         good = definition_out->storage_flags[i] <= (COLUMN_NOT_PACKED | COLUMN_STAYS_IN_ROW);
+    }
+    for (unsigned i = 0; good && version >= TABLE_VERSION_DISCARDED && i < count; i++) {
+        unsigned mark = read_u8(&reader);
+        definition_out->is_discarded[i] = mark == 1;
+        definition_out->has_discarded |= mark == 1;
+        good = mark <= 1;
     }
     definition_out->column_count = good ? count : 0;
     if (!good || !reader_done(&reader)) {

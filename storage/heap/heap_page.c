@@ -238,6 +238,19 @@ heap_page_write_header(uint8_t *page, unsigned line, const struct version *versi
 }
 
 void
+heap_page_shorten(uint8_t *page, unsigned line, struct slice tuple)
+{
+    uint8_t *at = line_at_mutable(page, line);
+    size_t offset = get_u16(at), old_size = get_u16(at + 2);
+    size_t size = VERSION_HEADER_BYTES + tuple.size;
+    ASSERT(line < heap_page_line_count(page) && offset != 0 && size < old_size);
+    memcpy(page + offset + VERSION_HEADER_BYTES, tuple.data, tuple.size);
+    memset(page + offset + size, 0, old_size - size);
+    put_u16(at + 2, (uint16_t)size);
+    put_u16(page + AT_GARBAGE, (uint16_t)(get_u16(page + AT_GARBAGE) + old_size - size));
+}
+
+void
 heap_page_free(uint8_t *page, unsigned line)
 {
     uint8_t *at = line_at_mutable(page, line);

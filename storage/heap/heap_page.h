@@ -75,6 +75,9 @@ unsigned heap_page_swing(uint8_t *page, uint32_t page_size, unsigned line,
                          const struct version *version, bool link);
 /* Writes back header fields (all but row, tuple) of a version read before. */
 void heap_page_write_header(uint8_t *page, unsigned line, const struct version *version);
+/* The version gets a shorter tuple, which lies elsewhere. The rest of its bytes come back by
+ * compaction. No one may hold a tuple of the page: page_only_mine(). */
+void heap_page_shorten(uint8_t *page, unsigned line, struct slice tuple);
 /* Frees the line; its bytes come back by compaction. */
 void heap_page_free(uint8_t *page, unsigned line);
 /* Moves versions together; no one may hold a tuple of the page: page_only_mine(). */

@@ -22,8 +22,10 @@ enum { COLUMN_NOT_PACKED = 1, COLUMN_STAYS_IN_ROW = 2 };
 /* ---- definitions: encoded in EFFECT_NEW_GENERATION and EFFECT_BUILD_INDEX ---- */
 struct table_definition {
     unsigned column_count; /* kinds of the columns, as many as the table ever had */
+    bool has_discarded;    /* some is_discarded[] is true */
     enum column_kind kinds[TUPLE_COLUMNS_MAX];
     uint8_t storage_flags[TUPLE_COLUMNS_MAX];
+    bool is_discarded[TUPLE_COLUMNS_MAX]; /* by table_discard_columns(), for good */
     /* A plain tuple: what a column is in rows that were written before it was added. Empty:
      * NULL. Borrowed from the bytes that were decoded. */
     struct slice missing;
@@ -246,10 +248,15 @@ MUST_CHECK enum status index_create_concurrently(struct txn *txn,
  * The caller holds SHARE. */
 MUST_CHECK enum status index_rebuild(struct txn *txn, struct object_id table,
                                      struct object_id index, struct diag *diag);
-/* Later columns (ALTER TABLE ADD COLUMN): the kinds only. */
+/* Later columns (ALTER TABLE ADD COLUMN): the kinds only. Discarded columns stay so. */
 MUST_CHECK enum status table_alter(struct txn *txn, struct object_id table,
                                    const struct table_definition *definition,
                                    struct diag *diag);
+/* The values of the columns that `is_dropped` marks leave the state hash, so that each node may
+ * erase them (vacuum/erase.h). It reads all rows, unless the columns are discarded already. The
+ * caller holds ACCESS EXCLUSIVE, and has not written the table. */
+MUST_CHECK enum status table_discard_columns(struct txn *txn, struct object_id table,
+                                             const bool *is_dropped, struct diag *diag);
 /* Of a table or an index. Each node moves the pages after the commit (page/tablespaces.h). */
 MUST_CHECK enum status object_set_tablespace(struct txn *txn, struct object_id object,
                                              uint32_t tablespace, struct diag *diag);

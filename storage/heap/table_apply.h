@@ -57,3 +57,8 @@ MUST_CHECK enum status table_apply_index_build(struct store *store, struct xid x
 struct table_memory;
 struct table_memory *table_memory_new(void);
 void table_memory_delete(struct table_memory *memory); /* takes memory; NULL is fine */
+
+/* What a row, or a piece of a long value, adds to the state hash (discard.c). Any thread. */
+struct hash128 row_hash(const struct table_definition *definition, struct object_id table,
+                        struct row_id row, struct slice tuple);
+struct hash128 piece_hash(struct object_id table, struct row_id piece, struct slice bytes);

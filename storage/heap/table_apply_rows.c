@@ -3,6 +3,7 @@
  * from a writer or an attempt that was undone (walks C and D).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "storage/heap/discard.h"
 #include "storage/heap/new_rows.h"
 #include "storage/txn/txn_internal.h"
 
@@ -27,7 +28,7 @@ read_tuples(struct applied_rows *a, struct hash128 *hash_out, struct diag *diag)
         a->tuples[i] = read_bytes(&in);
         TRY(tuple_check(a->tuples[i], definition->kinds, definition->column_count, diag));
         TRY(place_check_size(&a->heap, a->tuples[i], diag));
-        *hash_out = hash128_add(*hash_out, row_hash(a->effect->object, row, a->tuples[i]));
+        *hash_out = hash128_add(*hash_out, heap_row_hash(&a->heap, row, a->tuples[i]));
     }
     return STATUS_OK;
 }

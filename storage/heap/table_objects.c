@@ -83,7 +83,14 @@ table_alter(struct txn *txn, struct object_id table, const struct table_definiti
             struct diag *diag)
 {
     struct buf bytes = BUF_EMPTY;
-    table_definition_encode(&bytes, definition);
+    struct table_definition whole = *definition;
+    const struct table_view *view = objects_table_write(txn, table);
+    if (view != NULL && view->table->kind == OBJECT_TABLE) {
+        whole.has_discarded = view->table->table_def->has_discarded;
+        memcpy(whole.is_discarded, view->table->table_def->is_discarded,
+               sizeof(whole.is_discarded));
+    }
+    table_definition_encode(&bytes, &whole);
     enum status status = alter(txn, table, buf_slice(&bytes), diag);
     buf_deinit(&bytes);
     return status;

@@ -6,7 +6,8 @@
  *           2, or V = size * 8 + form * 2 + 1 for a value that is not there as it is.
  *           Columns added by ALTER TABLE later are simply missing at the end.
  * Promises: one row of given plain values has exactly one encoding. Compressed and long values
- *           are encoded once, where they are written; all nodes store the same bytes.
+ *           are encoded once, where they are written; all nodes store the same bytes,
+ *           but for discarded columns (discard.h).
  * Thread:   pure functions.
  * See:      docs/format/tuple.md.
  * SPDX-License-Identifier: Apache-2.0 */

@@ -7,6 +7,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/log.h"
+#include "storage/heap/discard.h"
 #include "storage/heap/index_build.h"
 #include "storage/page/survey.h"
 #include "storage/page/tablespaces.h"
@@ -102,9 +103,7 @@ repair__add_row(const struct heap *heap, struct row_view row, struct diag *diag)
     page_unpin(map_page);
     warm_release(&warm);
     TRY(status);
-    bool is_piece = heap->definition == NULL;
-    add_to_sums(heap->store, heap->body,
-                (is_piece ? piece_hash : row_hash)(heap->table, row.row, row.tuple), 1);
+    add_to_sums(heap->store, heap->body, heap_row_hash(heap, row.row, row.tuple), 1);
     return STATUS_OK;
 }
 

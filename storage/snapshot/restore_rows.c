@@ -4,6 +4,7 @@
  * its long values stay good, and the table gets the hash that it had.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/progress.h"
+#include "storage/heap/discard.h"
 #include "storage/heap/long_value.h"
 #include "storage/snapshot/snapshot_internal.h"
 
@@ -80,8 +81,7 @@ add_to_hash(void *arg, const struct heap *from, struct row_view row, struct diag
 {
     struct hash128 *sum = arg;
     UNUSED(diag);
-    *sum = hash128_add(
-        *sum, (holds_pieces(from) ? piece_hash : row_hash)(from->table, row.row, row.tuple));
+    *sum = hash128_add(*sum, heap_row_hash(from, row.row, row.tuple));
     return STATUS_OK;
 }
 

@@ -13,13 +13,6 @@
 #define REDO_KEPT_BYTES ((size_t)64 << 10) /* a larger buffer is freed with its transaction */
 #define EFFECT_HEAD_MAX 32u                /* kind, object, row, size */
 
-/* table id and row id enter through the seed: each distinct pair of them gives another one. */
-struct hash128
-row_hash(struct object_id table, struct row_id row, struct slice tuple)
-{
-    return hash128(tuple, hash_word(hash_word(table.v) + row.v));
-}
-
 void
 txn__delta(struct txn *txn, struct body *body, struct hash128 hash, int64_t rows)
 {
@@ -96,12 +89,12 @@ log_row(struct txn *txn, enum effect_kind kind, struct object_id table, struct r
     effect_encode(redo_for(txn, tuple.size + EFFECT_HEAD_MAX), &effect);
 }
 
-static struct body *
-body_of(struct txn *txn, struct object_id table)
+static const struct generation *
+written(struct txn *txn, struct object_id table)
 {
     const struct table_view *view = objects_table_write(txn, table);
     ASSERT(view != NULL);
-    return view->table->body;
+    return view->table;
 }
 
 static void
@@ -113,63 +106,62 @@ count_rows(struct txn *txn, struct body *body, int64_t rows)
 void
 txn_log_insert(struct txn *txn, struct object_id table, struct row_id row, struct slice tuple)
 {
+    const struct generation *g = written(txn, table);
     if (object_is_temporary(table)) {
-        count_rows(txn, body_of(txn, table), 1);
+        count_rows(txn, g->body, 1);
         return;
     }
     log_row(txn, EFFECT_INSERT, table, row, tuple);
-    txn__delta(txn, body_of(txn, table), row_hash(table, row, tuple), 1);
+    txn__delta(txn, g->body, row_hash(g->table_def, table, row, tuple), 1);
 }
 
 void
 txn_log_insert_rows(struct txn *txn, struct object_id table, struct row_id first,
                     const struct slice *tuples, unsigned count)
 {
+    const struct generation *g = written(txn, table);
     if (object_is_temporary(table)) {
-        count_rows(txn, body_of(txn, table), count);
+        count_rows(txn, g->body, count);
         return;
     }
     struct hash128 change = {0};
     size_t size = EFFECT_HEAD_MAX;
     for (unsigned i = 0; i < count; i++) {
         struct row_id row = {first.v + i};
-        change = hash128_add(change, row_hash(table, row, tuples[i]));
+        change = hash128_add(change, row_hash(g->table_def, table, row, tuples[i]));
         size += tuples[i].size + 5;
     }
     effect_encode_rows(redo_for(txn, size), table, first, tuples, count);
-    txn__delta(txn, body_of(txn, table), change, count);
+    txn__delta(txn, g->body, change, count);
 }
 
 void
 txn_log_update(struct txn *txn, struct object_id table, struct row_id row, struct slice old,
                struct slice tuple)
 {
+    const struct generation *g = written(txn, table);
     if (object_is_temporary(table)) {
-        count_rows(txn, body_of(txn, table), 0); /* for committed_xid_end */
+        count_rows(txn, g->body, 0); /* for committed_xid_end */
         return;
     }
     log_row(txn, EFFECT_UPDATE, table, row, tuple);
-    struct hash128 change =
-        hash128_subtract(row_hash(table, row, tuple), row_hash(table, row, old));
-    txn__delta(txn, body_of(txn, table), change, 0);
+    struct hash128 change = hash128_subtract(row_hash(g->table_def, table, row, tuple),
+                                             row_hash(g->table_def, table, row, old));
+    txn__delta(txn, g->body, change, 0);
 }
 
 void
 txn_log_delete(struct txn *txn, struct object_id table, struct row_id row, struct slice old)
 {
+    const struct generation *g = written(txn, table);
     if (object_is_temporary(table)) {
-        count_rows(txn, body_of(txn, table), -1);
+        count_rows(txn, g->body, -1);
         return;
     }
     log_row(txn, EFFECT_DELETE, table, row, slice_make(NULL, 0));
-    struct hash128 change = hash128_subtract((struct hash128){0}, row_hash(table, row, old));
-    txn__delta(txn, body_of(txn, table), change, -1);
-}
-
-struct hash128
-piece_hash(struct object_id table, struct row_id piece, struct slice bytes)
-{
-    return hash128(bytes, hash_word(hash_word(~(uint64_t)table.v) + piece.v));
+    struct hash128 change =
+        hash128_subtract((struct hash128){0}, row_hash(g->table_def, table, row, old));
+    txn__delta(txn, g->body, change, -1);
 }
 
 void

@@ -136,11 +136,8 @@ void txn_log_update(struct txn *txn, struct object_id table, struct row_id row,
 void txn_log_delete(struct txn *txn, struct object_id table, struct row_id row,
                     struct slice old);
 void txn_log_effect(struct txn *txn, const struct effect *effect);
-/* What a row adds to the state hash. */
-struct hash128 row_hash(struct object_id table, struct row_id row, struct slice tuple);
 /* Pieces of long values: `pieces` is their body, `hash` the sum of what ends. */
 struct body;
-struct hash128 piece_hash(struct object_id table, struct row_id piece, struct slice bytes);
 void txn_log_piece(struct txn *txn, struct object_id table, struct body *pieces,
                    struct row_id piece, struct slice bytes);
 void txn_log_pieces_end(struct txn *txn, struct object_id table, struct body *pieces,

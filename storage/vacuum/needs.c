@@ -64,12 +64,6 @@ vacuum_need(struct store *store, struct object_id table, struct csn horizon)
     return need;
 }
 
-double
-store_vacuum_need(struct store *store, struct object_id table)
-{
-    return vacuum_need(store, table, store_horizon(store));
-}
-
 struct dead_rows
 dead_rows_of(struct store *store, struct object_id table)
 {

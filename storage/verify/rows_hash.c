@@ -1,5 +1,6 @@
 /* rows_hash.c: the state hash computed from the rows themselves. See verify.h.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "storage/heap/discard.h"
 #include "storage/heap/long_value.h"
 #include "storage/verify/verify.h"
 
@@ -13,7 +14,6 @@ is_nobody(const void *arg, struct xid xid)
     return false;
 }
 
-/* The heap of a table's long values has no definition. */
 static enum status
 add_heap(struct store *store, const struct heap *heap, struct hash128 *sum, struct diag *diag)
 {
@@ -26,8 +26,7 @@ add_heap(struct store *store, const struct heap *heap, struct hash128 *sum, stru
             struct version version;
             if (heap_page_read(page_data(page), heap->page_size, line, &version) &&
                 version_live(store, &version, is_nobody, NULL)) {
-                *sum = hash128_add(*sum, (heap->definition != NULL ? row_hash : piece_hash)(
-                                             heap->table, version.row, version.tuple));
+                *sum = hash128_add(*sum, heap_row_hash(heap, version.row, version.tuple));
             }
         }
         page_unlatch(page);

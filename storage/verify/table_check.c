@@ -130,7 +130,8 @@ check_values(struct checking *c, struct slice tuple)
             struct long_value parts = long_value_of(&values[i]);
             c->pieces_wanted += long_value_pieces(&parts);
         }
-        if (values[i].form != COLUMN_PLAIN && !check_value(c, &values[i])) {
+        bool may_be_erased = c->heap.definition->is_discarded[i];
+        if (values[i].form != COLUMN_PLAIN && !may_be_erased && !check_value(c, &values[i])) {
             return false;
         }
     }

@@ -26,12 +26,19 @@ snapshot() {
         until [ "$(newest_checkpoint "$name")" -ge "$position" ]; do sleep 0.25; done
     done
 }
+# Not a table of the load, whose writers would wait for the lock.
+make_dropped_column() {
+    run "CREATE TABLE with_dropped_column (a int PRIMARY KEY, b text, c text);
+         INSERT INTO with_dropped_column SELECT g, md5(g::text), repeat('x', 60) FROM generate_series(1, $scale * 50000) g;
+         ALTER TABLE with_dropped_column DROP b" && run CHECKPOINT
+}
 commands=(
     "run 'VACUUM pgbench_accounts'"
     "run 'CREATE INDEX CONCURRENTLY by_balance ON pgbench_accounts (bid, abalance)'"
     "run 'DROP INDEX CONCURRENTLY IF EXISTS by_balance'"
     "run 'REINDEX TABLE CONCURRENTLY pgbench_accounts'"
     "run CHECKPOINT"
+    "run 'VACUUM FULL with_dropped_column'"
     snapshot
     backup
     'sleep 10' # the control: what the machine's own noise does to a row
@@ -51,12 +58,14 @@ HELPERS+=("$load")
 now_us() { echo "${EPOCHREALTIME/[.,]/}"; }
 measure() {
     local quiet begun
+    [[ $1 != *with_dropped_column* ]] || make_dropped_column || fail "the table for $1"
     quiet=$(now_us)
     sleep "$window"
     begun=$(now_us)
     eval "$1" || fail "$1"
     while [ $(($(now_us) - begun)) -lt 2000000 ]; do sleep 0.25; done
     echo "$quiet $begun $(now_us) ${1#run }" >>"$WORK/spans"
+    run 'DROP TABLE IF EXISTS with_dropped_column'
 }
 
 sleep 1

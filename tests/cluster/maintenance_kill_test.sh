@@ -10,6 +10,7 @@ rounds=3
 # The first part runs before each try, and may be empty.
 commands=(
     "| VACUUM FULL t"
+    "ALTER TABLE t ADD extra text; UPDATE t SET extra = note WHERE id % 4 = 0; ALTER TABLE t DROP extra | VACUUM FULL t"
     "DROP INDEX IF EXISTS by_word | CREATE UNIQUE INDEX CONCURRENTLY by_word ON t (word)"
     "| REINDEX TABLE CONCURRENTLY t"
     "| VACUUM ANALYZE t"
@@ -44,11 +45,11 @@ first=$((RANDOM % ${#commands[@]}))
 for ((round = 1; round <= rounds; round++)); do
     row=${commands[(first + round) % ${#commands[@]}]}
     room=${row%%|*} command=${row#*| }
-    if [ -z "${took_ms[$command]:-}" ]; then # the kill comes within the time that the command takes here
+    if [ -z "${took_ms[$row]:-}" ]; then # the kill comes within the time that the command takes here
         prepare "$room"
         begun=$(now_ms)
         must "$P" "$command"
-        took_ms[$command]=$(($(now_ms) - begun + 1))
+        took_ms[$row]=$(($(now_ms) - begun + 1))
     fi
     wanted=$(must "$P" "UPDATE t SET round = $round, word = md5(word) WHERE id % 7 = $round % 7; $(digest indexscan id)")
     prepare "$room"
@@ -58,7 +59,7 @@ for ((round = 1; round <= rounds; round++)); do
     1) victims=("$(node_names | grep -vx "$primary" | sed -n "$((RANDOM % 2 + 1))p")") ;;
     2) victims=("${names[@]}") ;;
     esac
-    after_ms=$((RANDOM * took_ms[$command] / 32768))
+    after_ms=$((RANDOM * took_ms[$row] / 32768))
     what="round $round, $command, ${victims[*]} killed after $after_ms ms"
     sql "$(port_of "$primary")" "$command" >/dev/null 2>&1 &
     client=$!

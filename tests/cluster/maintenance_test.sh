@@ -31,9 +31,6 @@ for name in $(node_names); do before[$name]=$(disk_kb "$name"); done
 quietly "$replica" "VACUUM FULL ANALYZE customers"
 has_shrunk() { [ "$(disk_kb "$1")" -lt $((before[$1] - 3000)) ]; }
 for name in $(node_names); do wait_for 70 has_shrunk "$name"; done
-rewrites() { told "VACUUM FULL VERBOSE customers" | grep -c 'writing all rows anew'; }
-must "$primary" "ALTER TABLE customers ADD extra int; UPDATE customers SET extra = 1 WHERE id = 10000; ALTER TABLE customers DROP extra"
-equal "only values of a dropped column go through the log" "1 0" "$(rewrites) $(rewrites)"
 expect_one_hash
 
 # ---- CREATE INDEX CONCURRENTLY waits for a writer, and nobody waits behind it ----

@@ -48,6 +48,7 @@ static const char *const script[] = {
     "COPY big FROM STDIN",
     "DELETE FROM t WHERE id % 5 = 0",
     "UPDATE t SET v = v || 'more' WHERE id > 3005",
+    "ALTER TABLE t ADD extra text; UPDATE t SET extra = v; ALTER TABLE t DROP extra",
     "VACUUM FULL t",
     "CHECKPOINT",
     "BEGIN; DELETE FROM t; DROP INDEX t_n; ROLLBACK",

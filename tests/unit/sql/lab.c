@@ -3,6 +3,7 @@
 #include "proto/entry.h"
 #include "sql/catalog/view_writer.h"
 #include "sql/exec/key_program.h"
+#include "storage/vacuum/erase.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -284,6 +285,9 @@ on_each_node(struct job *job, const struct job_tour *tour, struct diag *diag)
         }
         if (work.kind == WORK_VACUUM || work.kind == WORK_COMPACT) {
             lab->vacuum_count++;
+        } else if (work.kind == WORK_ERASE) {
+            status =
+                store_erase_discarded(lab->store, work.table, &waiter, 0, &(bool){0}, diag);
         } else if (work.kind == WORK_CHECKPOINT) {
             status = checkpoint(lab, &waiter, diag);
         } else if (work.kind == WORK_REBUILD_INDEX) {

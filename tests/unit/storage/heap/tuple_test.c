@@ -141,7 +141,13 @@ definition__encoded__decodes(void **state)
     table_definition_encode(&bytes, &table);
     assert_int_equal(table_definition_decode(buf_slice(&bytes), &got_table, NULL), STATUS_OK);
     assert_memory_equal(table.storage_flags, got_table.storage_flags, table.column_count);
-    bytes.data[0] = 4; /* of a later version: no damage */
+    table.has_discarded = table.is_discarded[1] = true;
+    buf_clear(&bytes);
+    table_definition_encode(&bytes, &table);
+    assert_int_equal(table_definition_decode(buf_slice(&bytes), &got_table, NULL), STATUS_OK);
+    assert_true(got_table.has_discarded);
+    assert_memory_equal(table.is_discarded, got_table.is_discarded, table.column_count);
+    bytes.data[0] = 5; /* of a later version: no damage */
     assert_int_equal(table_definition_decode(buf_slice(&bytes), &got_table, NULL),
                      STATUS_UNSUPPORTED);
     buf_clear(&bytes);

@@ -4,6 +4,7 @@
 #include "storage/page/pins.h"
 #include "storage/page/survey.h"
 #include "storage/repair/repair.h"
+#include "storage/vacuum/erase.h"
 #include "tests/lib/table_world.h"
 #include "tests/lib/unit.h"
 
@@ -324,6 +325,47 @@ repair__large_transaction_open__commits_later(void **state)
     pair_close(&p);
 }
 
+static void
+erase(struct pair *p, struct world *world)
+{
+    bool keeps = true;
+    assert_int_equal(
+        store_erase_discarded(world->store, WORLD_TABLE, &p->waiter, 0, &keeps, NULL),
+        STATUS_OK);
+    assert_false(keeps);
+}
+
+/* The text column is discarded while the follower lacks rows. It fetches shortened rows and
+ * stubs, and keeps its other rows whole until it erases them itself. */
+static void
+repair__column_discarded_meanwhile__ends_sound(void **state)
+{
+    UNUSED(state);
+    struct pair p;
+    struct bad_page list[PAGES_MAX];
+    pair_open(&p);
+    for (size_t i = list_pages(&p, list); i-- > 0;) {
+        if (use_of(&p, &list[i]) == SPACE_OF_ROWS && list[i].identity.kind == PAGE_KIND_DATA &&
+            list[i].identity.number % 2 == 0) {
+            spoil(&p, list[i].ref.slot);
+        }
+    }
+    session_begin(&p.session, ISOLATION_READ_COMMITTED);
+    assert_int_equal(table_discard_columns(p.session.txn, WORLD_TABLE,
+                                           (bool[TUPLE_COLUMNS_MAX]){[2] = true}, NULL),
+                     STATUS_OK);
+    session_commit(&p.session);
+    erase(&p, &p.leader);
+    commit_each(&p, EFFECT_DELETE, 100, ROW_COUNT, 300);
+    assert_int_equal(reopen(&p, true), STATUS_OK);
+    assert_true(repair_all(&p).rows_fetched > 0);
+    commit_each(&p, EFFECT_DELETE, 200, ROW_COUNT, 300);
+    erase(&p, &p.follower);
+    world_checkpoint(&p.follower);
+    assert_sound(&p);
+    pair_close(&p);
+}
+
 /* The follower alone is encrypted. Its map is rebuilt from decrypted headers. */
 static void
 repair__encrypted_pages__ends_sound(void **state)
@@ -429,6 +471,7 @@ main(void)
         cmocka_unit_test(repair__any_one_page__ends_sound),
         cmocka_unit_test(repair__all_pages_of_tables__ends_sound),
         cmocka_unit_test(repair__large_transaction_open__commits_later),
+        cmocka_unit_test(repair__column_discarded_meanwhile__ends_sound),
         cmocka_unit_test(repair__encrypted_pages__ends_sound),
         cmocka_unit_test(repair__wrong_row__is_refused),
         cmocka_unit_test(repair__broken_off_at_each_write__succeeds_later),

@@ -1,0 +1,72 @@
+#!/usr/bin/env bash
+# dropped_columns_test.sh: VACUUM FULL erases the values of dropped columns on each node by itself. Nodes that have erased
+# them and nodes that have not keep one state hash through writes, a switchover, snapshots and a backup.
+source "$(dirname "$0")/lib.sh"
+
+up 3
+primary_node=$(primary_name)
+primary=$(port_of "$primary_node")
+for name in $(node_names); do [ "$name" = "$primary_node" ] || late_node=$name; done
+late=$(port_of "$late_node")
+
+told() { psql -XAtq -p "$1" -c "$2" 2>&1; }
+quietly() { must "$@" 2>/dev/null; }
+size_kb() { must "$1" "SELECT pg_table_size('t') / 1024"; }
+content() { must "$1" "SELECT md5(string_agg(t::text, '' ORDER BY id)) FROM t"; }
+log_position() { must "$primary" "SELECT commit_index FROM v_raft_status"; }
+expect_sound() {
+    expect_one_hash
+    for port in $(all_ports); do equal "rows at $port" "$(content "$primary")" "$(content "$port")"; done
+    for name in $(node_names); do # this computes the hash from the rows, and checks long values and indexes
+        "$BIN/rusty-db-backup" --home "$DIR/$name" --type full --output "$WORK/full.backup" --verify >"$WORK/out" 2>&1 ||
+            fail "verify on $name: $(cat "$WORK/out")"
+    done
+}
+
+quietly "$primary" "ALTER SYSTEM SET auto_vacuum = false"
+must "$primary" "CREATE FUNCTION noise(seed int, n int) RETURNS text LANGUAGE sql AS \$\$ SELECT string_agg(md5(seed || '/' || g), '') FROM generate_series(1, n) g \$\$;
+    CREATE TABLE t (id int PRIMARY KEY, fixed int8, short text, packed text, long text, n int, kept text);
+    INSERT INTO t SELECT g, g, noise(g, 8), repeat('p', g % 3 * 1500), noise(g, (g % 20 = 0)::int * 700), 0, noise(-g, (g % 500 = 0)::int * 400)
+    FROM generate_series(1, 3000) g"
+quietly "$primary" "CREATE SNAPSHOT whole"
+whole=$(content "$primary")
+quietly "$primary" CHECKPOINT
+before_kb=$(size_kb "$primary")
+
+say "an older transaction on one replica still reads the values, and that node says so"
+open_session 1 "$late"
+ask 1 "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SELECT count(*) FROM t"
+must "$primary" "ALTER TABLE t DROP fixed, DROP short, DROP packed, DROP long"
+rest=$(content "$primary")
+position=$(log_position)
+answer=$(told "$primary" "VACUUM FULL t")
+[[ $answer == *"WARNING:  $late_node: keeps values of dropped columns"* && $(grep -c WARNING <<<"$answer") = 1 ]] || fail "$answer"
+[ $(($(log_position) - position)) -le 4 ] || fail "the rows went through the log"
+[ "$(size_kb "$primary")" -lt $((before_kb / 4)) ] || fail "the primary has $(size_kb "$primary") of $before_kb KiB"
+[ "$(size_kb "$late")" -gt $((before_kb * 3 / 4)) ] || fail "the replica has erased"
+ask 1 "SELECT md5(string_agg(t::text, '' ORDER BY id)) FROM t"
+[[ $GOT == *"$whole"* ]] || fail "the older transaction reads: $GOT"
+ask 1 COMMIT
+close_session 1
+equal "the other columns" "$rest" "$(content "$primary")"
+
+say "writes from a node that has erased, and from one that has not"
+change="UPDATE t SET n = n + 1 WHERE id % 7 = \$k; DELETE FROM t WHERE id % 11 = \$k; INSERT INTO t VALUES (-\$k, 0, noise(1, 300))"
+must "$primary" "ALTER TABLE t ADD later int DEFAULT 5; ${change//\$k/1}"
+quietly "$primary" "CREATE SNAPSHOT erased"
+erased=$(content "$primary")
+cluster switchover --from "$primary_node" --to "$late_node" >/dev/null || fail "switchover"
+must "$late" "${change//\$k/2}"
+expect_sound
+
+say "snapshots from after and before are restored"
+quietly "$late" "RESTORE SNAPSHOT erased"
+equal "rows" "$erased" "$(content "$primary")"
+answer=$(told "$late" "VACUUM FULL t")
+[[ $answer != *WARNING* ]] || fail "$answer"
+[ "$(size_kb "$late")" -lt $((before_kb / 4)) ] || fail "the repeat has not erased"
+must "$late" "${change//\$k/3}"
+expect_sound
+quietly "$late" "RESTORE SNAPSHOT whole"
+equal "rows" "$whole" "$(content "$primary")"
+expect_one_hash

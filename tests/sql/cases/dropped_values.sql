@@ -1,0 +1,43 @@
+-- Nothing reads the values of a dropped column after VACUUM FULL has erased them.
+CREATE FUNCTION noise(seed int, n int) RETURNS text LANGUAGE sql
+    AS $$ SELECT string_agg(md5(seed || '/' || g), '') FROM generate_series(1, n) g $$;
+CREATE TABLE t (id int, long text, fixed int8, kept text, packed text) PARTITION BY RANGE (id);
+CREATE TABLE low PARTITION OF t FOR VALUES FROM (0) TO (100);
+CREATE TABLE high PARTITION OF t FOR VALUES FROM (100) TO (200);
+CREATE UNIQUE INDEX ON t (id);
+INSERT INTO t SELECT g, noise(g, 400), g, noise(-g, 300), repeat('p', 5000) FROM generate_series(1, 12) g;
+CREATE VIEW whole AS SELECT id, md5(low::text) AS digest FROM low;
+ALTER TABLE t DROP long, DROP packed;
+VACUUM FULL t;
+ALTER TABLE t DROP fixed, ADD later int DEFAULT 7;
+VACUUM FULL t;
+ANALYZE t;
+SELECT * FROM whole WHERE id < 3 ORDER BY id;
+SELECT md5(string_agg(row_to_json(t)::text, '' ORDER BY id)) FROM t;
+WITH c AS MATERIALIZED (SELECT * FROM low FOR UPDATE) SELECT md5(string_agg(c::text, '' ORDER BY id)) FROM c;
+DO $$ DECLARE r low; BEGIN SELECT * INTO r FROM low WHERE id = 1; RAISE NOTICE '%', md5(r::text); END $$;
+UPDATE low SET later = 8 WHERE id = 1 RETURNING md5(low::text);
+DELETE FROM low WHERE id = 2 RETURNING md5(low::text);
+INSERT INTO low VALUES (3) ON CONFLICT (id) DO UPDATE SET kept = md5(low::text) RETURNING *;
+MERGE INTO low USING (VALUES (4)) v (id) ON low.id = v.id WHEN MATCHED THEN UPDATE SET kept = md5(low::text);
+UPDATE t SET id = 105 WHERE id = 5 RETURNING md5(t::text);
+CREATE TABLE copied AS SELECT * FROM low;
+SELECT md5(string_agg(copied::text, '' ORDER BY id)) FROM copied;
+ALTER TABLE t ADD CHECK (length(kept) > 0);
+CREATE INDEX ON t (md5(kept));
+DROP VIEW whole;
+ALTER TABLE t ALTER later TYPE text;
+SELECT md5(string_agg(t::text, '' ORDER BY id)) FROM t;
+-- A temporary table has no hash.
+CREATE TEMP TABLE own AS SELECT g AS id, noise(g, 400) AS long, g AS fixed FROM generate_series(1, 5) g;
+ALTER TABLE own DROP long, DROP fixed;
+SET default_transaction_isolation = 'repeatable read';
+VACUUM FULL own;
+DELETE FROM own WHERE id = 1 RETURNING own;
+ALTER TABLE copied DROP kept;
+SET default_transaction_read_only = on;
+VACUUM FULL copied;
+SELECT count(copied) FROM copied;
+RESET ALL;
+DROP TABLE t, copied, own;
+DROP FUNCTION noise;
