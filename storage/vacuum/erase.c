@@ -128,12 +128,14 @@ note_long_values(struct erasure *e, struct slice tuple)
 
 /* ---- rows ---- */
 
-/* The page is latched. */
+/* The page is latched. A column may have been added since the work began. A row that has it
+ * cannot be decoded with our definition, and was written with NULL in the discarded columns. */
 static bool
 read_row(const struct erasure *e, struct page *page, unsigned line, struct version *version_out)
 {
     return heap_page_read(page_data(page), e->rows.page_size, line, version_out) &&
-           version_lives_at(e->rows.store, version_out, (struct csn){UINT64_MAX});
+           version_lives_at(e->rows.store, version_out, (struct csn){UINT64_MAX}) &&
+           tuple_column_count(version_out->tuple) <= e->rows.definition->column_count;
 }
 
 /* Notes the page's long values. True: a row of it can be shorter. */

@@ -3,6 +3,7 @@
 #include "base/progress.h"
 #include "base/thread.h"
 #include "storage/vacuum/compact.h"
+#include "storage/vacuum/erase.h"
 #include "storage/verify/verify.h"
 #include "tests/lib/table_fixture.h"
 #include "tests/lib/unit.h"
@@ -230,6 +231,53 @@ compact__crash__loses_no_row(void **state)
     f->a.waiter.progress = NULL;
 }
 
+/* The last row gets a fourth column, whose bytes would be a huge length. */
+static void
+add_column_on_the_way(struct progress *progress)
+{
+    struct interruption *in = CONTAINER_OF(progress, struct interruption, progress);
+    struct table_fixture *f = in->f;
+    if (atomic_load(&progress->done) != in->at_page) {
+        return;
+    }
+    struct table_definition wider = *world_table_definition();
+    wider.kinds[wider.column_count++] = COLUMN_INT8;
+    const struct column_value number = {.bytes = slice_make(&(int64_t){ROWS}, 8)};
+    const struct column_value values[] = {number, number, {.is_null = true}, number};
+    buf_clear(&f->tuple);
+    tuple_encode(&f->tuple, wider.kinds, values, wider.column_count);
+    session_begin(&f->b, ISOLATION_READ_COMMITTED);
+    ASSERT(table_alter(f->b.txn, WORLD_TABLE, &wider, NULL) == STATUS_OK);
+    ASSERT(table_update(f->b.txn, WORLD_TABLE, (struct row_id){ROWS}, buf_slice(&f->tuple),
+                        &f->newest, &f->result, NULL) == STATUS_OK);
+    session_commit(&f->b);
+}
+
+static void
+erase__column_added_meanwhile__leaves_wider_rows(void **state)
+{
+    struct table_fixture *f = *state;
+    struct interruption in = {.progress.yield = add_column_on_the_way, .f = f, .at_page = 1};
+    bool keeps = true;
+    make_holes(f);
+    vacuum(&f->world);
+    session_begin(&f->a, ISOLATION_READ_COMMITTED);
+    assert_int_equal(table_discard_columns(f->a.txn, WORLD_TABLE,
+                                           (bool[TUPLE_COLUMNS_MAX]){[2] = true}, NULL),
+                     STATUS_OK);
+    session_commit(&f->a);
+    f->a.waiter.progress = &in.progress;
+    assert_int_equal(
+        store_erase_discarded(f->world.store, WORLD_TABLE, &f->a.waiter, 0, &keeps, NULL),
+        STATUS_OK);
+    f->a.waiter.progress = NULL;
+    assert_false(keeps);
+    session_begin(&f->a, ISOLATION_READ_COMMITTED);
+    assert_int_equal(expect_kept_rows(&f->a), ROWS);
+    session_commit(&f->a);
+    expect_sound(&f->world);
+}
+
 /* ---- beside other threads ---- */
 
 struct beside {
@@ -305,6 +353,7 @@ main(void)
         T(compact__open_scan__moves_nothing),
         T(compact__truncated_meanwhile__stops),
         T(compact__crash__loses_no_row),
+        T(erase__column_added_meanwhile__leaves_wider_rows),
         T(compact__beside_writers_and_apply__no_row_is_missed),
     };
 #undef T
