@@ -724,6 +724,13 @@ count_usage(const struct change *change, struct object_id table)
 }
 
 static enum status
+no_such_table(struct object_id table, struct diag *diag)
+{
+    return diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_TABLE,
+                     "table %u does not exist", table.v);
+}
+
+static enum status
 run(struct change *change, struct object_id table, struct row_id row, struct buf *newest_out,
     struct change_result *result, struct diag *diag)
 {
@@ -732,8 +739,7 @@ run(struct change *change, struct object_id table, struct row_id row, struct buf
     change->view = change->kind == CHANGE_LOCK ? objects_table_read(change->txn, table)
                                                : objects_table_write(change->txn, table);
     if (change->view == NULL) {
-        return diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_TABLE,
-                         "table %u does not exist", table.v);
+        return no_such_table(table, diag);
     }
     change->heap = heap_of(txn_store(change->txn), change->view->table);
     walk_init(&change->walk, &change->heap, row, NULL);
@@ -806,12 +812,15 @@ read_superseded(struct change *change, struct row_id row, const struct table_vie
     return STATUS_OK;
 }
 
-/* Of a locked row. */
+/* Of a locked row. Taking the lock has voided any earlier view. */
 static enum status
 update_shrunk(struct change *change, struct object_id table, struct row_id row,
-              const struct table_view *view, struct buf *newest_out,
-              struct change_result *result, struct diag *diag)
+              struct buf *newest_out, struct change_result *result, struct diag *diag)
 {
+    const struct table_view *view = objects_table_write(change->txn, table);
+    if (view == NULL) {
+        return no_such_table(table, diag);
+    }
     struct buf old = BUF_EMPTY, small = BUF_EMPTY;
     struct heap heap = heap_of(txn_store(change->txn), view->table);
     enum status status = read_superseded(change, row, view, &old, newest_out, result, diag);
@@ -837,8 +846,7 @@ update_shrunk(struct change *change, struct object_id table, struct row_id row,
  * first. Once it is changed our xid is the lock. */
 static enum status
 update_long(struct change *change, struct object_id table, struct row_id row,
-            const struct table_view *view, struct buf *newest_out, struct change_result *result,
-            struct diag *diag)
+            struct buf *newest_out, struct change_result *result, struct diag *diag)
 {
     *result = (struct change_result){.outcome = ROW_DONE, .row = row};
     bool was_held = row_lock_held(change->txn, table, row, ROW_LOCK_NO_KEY_UPDATE);
@@ -849,7 +857,7 @@ update_long(struct change *change, struct object_id table, struct row_id row,
     if (result->outcome != ROW_DONE) {
         return STATUS_OK;
     }
-    enum status status = update_shrunk(change, table, row, view, newest_out, result, diag);
+    enum status status = update_shrunk(change, table, row, newest_out, result, diag);
     if (!was_held && result->outcome != ROW_CHANGED) {
         row_unlock(change->txn, table, row, ROW_LOCK_NO_KEY_UPDATE);
     }
@@ -870,7 +878,7 @@ table_update(struct txn *txn, struct object_id table, struct row_id row, struct 
     if (UNLIKELY(!row_is_small(tuple))) {
         const struct table_view *view = objects_table_write(txn, table);
         if (view != NULL && row_can_shrink(txn, view, tuple)) {
-            return update_long(&change, table, row, view, newest_out, result_out, diag);
+            return update_long(&change, table, row, newest_out, result_out, diag);
         }
     }
     return run(&change, table, row, newest_out, result_out, diag);

@@ -1,6 +1,7 @@
 /* long_value_test.c: values beyond a page: written, shared, ended, used as keys.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/heap/long_value.h"
+#include "storage/txn/txn_internal.h"
 #include "tests/lib/table_fixture.h"
 #include "tests/lib/unit.h"
 
@@ -445,16 +446,55 @@ insert__many_short_texts__fits(void **state)
     free(bytes);
 }
 
+static void
+add_index(struct session *session, unsigned number)
+{
+    struct change_result result;
+    struct index_definition index =
+        world_index((struct object_id){WORLD_INDEX_N.v + number}, false, 1);
+    session_begin(session, ISOLATION_READ_COMMITTED);
+    assert_int_equal(index_create(session->txn, &index, &result, NULL), STATUS_OK);
+    session_commit(session);
+}
+
+/* After DDL of others, the lock of the row looks at each index. That takes all places in the
+ * transaction's cache of views. */
+static void
+update__many_indexes_and_later_ddl__writes_the_value(void **state)
+{
+    struct table_fixture *f = *state;
+    uint8_t *bytes = make_bytes(9999, false, 1);
+    session_begin(&f->a, ISOLATION_READ_COMMITTED);
+    struct row_id row = insert(f, 1, slice_from_text("short"));
+    session_commit(&f->a);
+    for (unsigned i = 1; i <= VIEWS_CACHED; i++) {
+        add_index(&f->b, i);
+    }
+    session_begin(&f->a, ISOLATION_REPEATABLE_READ);
+    add_index(&f->b, VIEWS_CACHED + 1);
+    encode(f, 1, 0, slice_make(bytes, 9999));
+    update(f, row);
+    session_next(&f->a);
+    check_text(f, &f->a, row, slice_make(bytes, 9999));
+    session_commit(&f->a);
+    free(bytes);
+}
+
 int
 main(void)
 {
 #define T(name)                                                                                \
     cmocka_unit_test_setup_teardown(name, table_fixture_setup, table_fixture_teardown)
     const struct CMUnitTest tests[] = {
-        T(value__of_any_length__comes_back),         T(update__value_unchanged__is_not_logged),
-        T(vacuum__values_ended__room_comes_back),    T(follower__long_values__is_equal),
-        T(truncate_and_drop__long_values__are_gone), T(index__column_went_out__is_found),
-        T(insert__too_many_columns__is_54000),       T(insert__many_short_texts__fits),
+        T(value__of_any_length__comes_back),
+        T(update__value_unchanged__is_not_logged),
+        T(vacuum__values_ended__room_comes_back),
+        T(follower__long_values__is_equal),
+        T(truncate_and_drop__long_values__are_gone),
+        T(index__column_went_out__is_found),
+        T(insert__too_many_columns__is_54000),
+        T(insert__many_short_texts__fits),
+        T(update__many_indexes_and_later_ddl__writes_the_value),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
