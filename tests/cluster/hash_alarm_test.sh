@@ -58,6 +58,10 @@ say "a resync ends the alarm"
 launch "$other"
 launch "$primary"
 wait_for 30 says "$(port_of "$other")" "SELECT count(*) FROM v_cluster_nodes WHERE status = 'healthy'" 2
+# The odd node may win this election too, and a resync is refused until it has handed over. A commit proves that it has.
+commits() { sql "$(port_of "$other")" "UPDATE t SET n = n WHERE n = 3" >/dev/null 2>&1; }
+wait_for 30 commits
+wait_for 30 a_primary_that_is_not $odd
 cluster resync $odd --force >/dev/null || fail "resync"
 wait_for 30 all_healthy
 expect_one_hash
