@@ -40,6 +40,11 @@ struct acting {
     uint32_t exempt[2];
 };
 
+/* The enable_* settings that are off, of those that the planner follows. */
+struct disabled_methods {
+    bool seq_scan, index_scan, bitmap_scan, partition_pruning;
+};
+
 struct sql_context {
     struct sql_engine *engine;
     struct sql_session *session;
@@ -73,6 +78,7 @@ struct sql_context {
     struct object_id refilled;     /* a table whose rows the statement writes anew; 0: none */
     struct tally_writer *advice;   /* sql/exec/advice.h; NULL: scans are not counted */
     struct key_events *key_events; /* sql/exec/key_events.h; NULL: foreign keys do not count */
+    const struct disabled_methods *disabled; /* as they are now; NULL: none */
 };
 
 /* The role whose privileges count: current_user. */

@@ -254,6 +254,30 @@ is_usable(const struct planner *pl, const struct index_def *index)
                                      index_usable(pl->cx->txn, index->id));
 }
 
+struct disabled_methods
+access__disabled(const struct planner *pl)
+{
+    return pl->cx->disabled != NULL ? *pl->cx->disabled : (struct disabled_methods){0};
+}
+
+static bool
+is_disabled(const struct planner *pl, const struct scan_path *path)
+{
+    struct disabled_methods disabled = access__disabled(pl);
+    return path->index == NULL ? disabled.seq_scan
+           : path->is_gin      ? disabled.bitmap_scan
+                               : disabled.index_scan;
+}
+
+/* As in PostgreSQL, a disabled method still serves a scan that no enabled one can do. */
+static bool
+is_better(const struct planner *pl, const struct scan_path *path, const struct scan_path *best)
+{
+    bool best_is_disabled = is_disabled(pl, best);
+    return is_disabled(pl, path) != best_is_disabled ? best_is_disabled
+                                                     : path->cost < best->cost;
+}
+
 static struct scan_path
 best_path(const struct scan_request *request)
 {
@@ -272,7 +296,8 @@ best_path(const struct scan_request *request)
             continue;
         }
         if (pl->wants_order == ORDER_NEEDED) {
-            if (path.ordered && (!best.ordered || path.cost < best.cost)) {
+            if (path.ordered && !is_disabled(pl, &path) &&
+                (!best.ordered || path.cost < best.cost)) {
                 best = path;
             }
             continue;
@@ -282,7 +307,7 @@ best_path(const struct scan_request *request)
         } else if (!path.ordered) {
             path.cost += sort_cost(pl, path.rows);
         }
-        if (path.cost < best.cost) {
+        if (is_better(pl, &path, &best)) {
             best = path;
         }
     }

@@ -38,14 +38,16 @@ find_leaves(const struct scan_request *request, const struct table_def *table,
 {
     struct sql_context *cx = request->pl->cx;
     const struct partitioning *p = table->partitioning;
-    struct prune_step *step;
+    struct prune_step *step = NULL;
     bool *kept;
     if (table->as_of != NULL) {
         const struct past_table *past = CONTAINER_OF(table, struct past_table, def);
         *leaves = (struct leaves){.count = past->leaf_count, .tables = past->leaves};
         return STATUS_OK;
     }
-    TRY(prune_steps__make(request, table, &step));
+    if (!access__disabled(request->pl).partition_pruning) {
+        TRY(prune_steps__make(request, table, &step));
+    }
     TRY(prune_partitions(
         &(struct pruner){.partitioning = p, .arena = cx->arena, .diag = cx->diag}, step,
         &kept));
@@ -284,7 +286,7 @@ is_pruned_by_outer_row(const struct scan_request *request)
     const struct expr *value;
     for (unsigned i = 0; p->key_count == 1 && i < request->count; i++) {
         if (key_match__equal(request, request->conjuncts[i].expr, &key, &value)) {
-            return true;
+            return !access__disabled(request->pl).partition_pruning;
         }
     }
     return false;

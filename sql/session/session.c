@@ -68,6 +68,7 @@ fill_context(struct sql_session *session)
         .advice = &session->accounts.writers[BOOK_ADVICE],
         .database = session->database,
         .search_path = &session->settings.search_path,
+        .disabled = &session->settings.disabled,
         .style = &session->settings.style,
     };
 }

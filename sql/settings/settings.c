@@ -218,12 +218,30 @@ reads_named(const char *name)
                                           : SETTINGS_READS_LOCAL;
 }
 
+static bool
+is_off(const struct settings *settings, enum setting_id id)
+{
+    return strcmp(value_of(settings, id), "off") == 0;
+}
+
+static void
+note_disabled_methods(struct settings *settings)
+{
+    const struct disabled_methods disabled = {
+        .seq_scan = is_off(settings, SETTING_ENABLE_SEQSCAN),
+        .index_scan = is_off(settings, SETTING_ENABLE_INDEXSCAN),
+        .bitmap_scan = is_off(settings, SETTING_ENABLE_BITMAPSCAN),
+        .partition_pruning = is_off(settings, SETTING_ENABLE_PARTITION_PRUNING),
+    };
+    settings->meaning_changes += memcmp(&disabled, &settings->disabled, sizeof(disabled)) != 0;
+    settings->disabled = disabled;
+}
+
 /* What statements read without a look-up. */
 static void
 note_change(struct settings *settings)
 {
-    settings->read_only =
-        strcmp(value_of(settings, SETTING_DEFAULT_TRANSACTION_READ_ONLY), "on") == 0;
+    settings->read_only = !is_off(settings, SETTING_DEFAULT_TRANSACTION_READ_ONLY);
     settings->repeatable_read =
         strcmp(value_of(settings, SETTING_DEFAULT_TRANSACTION_ISOLATION), "repeatable read") ==
         0;
@@ -249,6 +267,7 @@ note_change(struct settings *settings)
     settings->search_path = value_of(settings, SETTING_SEARCH_PATH);
     settings->change_count++;
     note_style(settings);
+    note_disabled_methods(settings);
 }
 
 /* Takes `value`. note_change() has to follow. */

@@ -63,8 +63,8 @@ struct settings {
     char max_connections[24], reserved_connections[24], max_standbys[24], port[24];
     struct setting_undo *undo;
     size_t undo_count, undo_capacity;
-    /* Counts changes of what the meaning of a statement's text depends on: search_path and the
-     * style of texts. A plan made before such a change is made anew. */
+    /* Counts changes of what a statement's meaning or plan depends on: search_path, the style
+     * of texts, and `disabled`. A plan made before such a change is made anew. */
     uint64_t meaning_changes;
     uint64_t role_changes;
     uint64_t change_count; /* rises when any value may have changed */
@@ -72,6 +72,7 @@ struct settings {
     struct session_roles roles;
     const char *search_path; /* borrowed from its slot */
     struct text_style style;
+    struct disabled_methods disabled;
     bool read_only, repeatable_read;
     bool tracks_plpgsql, tracks_sql; /* track_functions */
     enum settings_reads reads;

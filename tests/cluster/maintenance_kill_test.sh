@@ -27,15 +27,22 @@ must "$P" "CREATE TABLE t (id int PRIMARY KEY, word text, round int, note text);
            INSERT INTO t SELECT g, md5(g::text), 0, repeat(md5(g::text), CASE WHEN g % 500 = 0 THEN 5000 ELSE 3 END)
            FROM generate_series(1, 8000) g"
 
-# digest PLANS ORDER: a query for a digest of the rows, read in that order and without that kind of plan.
+# digest COLUMN: a query for a digest of all rows. An index on that column can serve it.
 digest() {
-    echo "SET enable_$1 = off; SELECT md5(string_agg(concat_ws(',', id, word, round, left(note, 64), right(note, 64)), ';' ORDER BY id))
-          FROM (SELECT * FROM t WHERE $2 IS NOT NULL ORDER BY $2) rows; RESET enable_$1;"
+    echo "SELECT md5(string_agg(concat_ws(',', id, word, round, left(note, 64), right(note, 64)), ';' ORDER BY id))
+          FROM t WHERE $1 >= '0'"
 }
-digests="$(digest indexscan 'length(note)') $(digest seqscan id) $(digest seqscan word) $(digest seqscan round)"
+# A replica plans without an index until it has built it.
+reads_index() { [[ $(sql "$1" "SET enable_seqscan = off; EXPLAIN $(digest "$2")") = *'Index Scan'* ]]; }
 check_rows() {
-    local port
-    for port in $(all_ports); do equal "$1: the rows at $port" "$wanted" "$(must "$port" "$digests" | uniq)"; done
+    local port column
+    for port in $(all_ports); do
+        equal "$1: the rows at $port" "$wanted" "$(must "$port" "$(digest note)")"
+        for column in id round $(must "$port" "SELECT 'word' FROM pg_class WHERE relname = 'by_word'"); do
+            wait_for 60 reads_index "$port" "$column"
+            equal "$1: the index on $column at $port" "$wanted" "$(must "$port" "SET enable_seqscan = off; $(digest "$column")")"
+        done
+    done
 }
 prepare() { [ -z "${1// /}" ] || must "$P" "$1"; }
 now_ms() { echo $((${EPOCHREALTIME/[.,]/} / 1000)); }
@@ -51,7 +58,7 @@ for ((round = 1; round <= rounds; round++)); do
         must "$P" "$command"
         took_ms[$row]=$(($(now_ms) - begun + 1))
     fi
-    wanted=$(must "$P" "UPDATE t SET round = $round, word = md5(word) WHERE id % 7 = $round % 7; $(digest indexscan id)")
+    wanted=$(must "$P" "UPDATE t SET round = $round, word = md5(word) WHERE id % 7 = $round % 7; $(digest note)")
     prepare "$room"
     primary=$(primary_name)
     case $((RANDOM % 3)) in

@@ -1,6 +1,7 @@
 -- An index finds what a scan finds when the value has another type than the column.
--- PostgreSQL records the answers of a scan; RustyDB ignores these settings and uses the indexes.
-SET enable_indexscan = off;
+-- PostgreSQL records the answers of a scan, and RustyDB uses the indexes.
+SELECT version() LIKE '%RustyDB%' AS is_rustydb \gset
+SET enable_indexscan = :is_rustydb;
 SET enable_bitmapscan = off;
 SET jit = off;
 \pset format unaligned
