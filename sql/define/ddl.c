@@ -360,15 +360,10 @@ ddl__create_table(struct sql_session *session, const struct ast_create_table *st
     TRY(ddl__schema(session, &statement->table, &schema));
     TRY(temporary__check_on_commit(cx, schema, statement->on_commit));
     bool taken = false;
-    TRY(catalog_name_taken(cx, schema, statement->table.name, &taken));
-    if (taken && statement->if_not_exists) {
-        session__notice(session, sink, "NOTICE", SQLSTATE_DUPLICATE_TABLE,
-                        "relation \"%s\" already exists, skipping", statement->table.name);
-        return STATUS_OK;
-    }
+    TRY(ddl__check_free_name(session, schema, statement->table.name, statement->if_not_exists,
+                             sink, &taken));
     if (taken) {
-        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_TABLE,
-                         "relation \"%s\" already exists", statement->table.name);
+        return STATUS_OK;
     }
     if (statement->like_count > 0) {
         TRY(ddl__add_likes(session, statement, &with_likes));
@@ -378,6 +373,12 @@ ddl__create_table(struct sql_session *session, const struct ast_create_table *st
     if (statement->partition_of != NULL) {
         TRY(partition__begin_create(session, statement, schema, &with_parent));
         statement = &with_parent;
+    }
+    /* LIKE and PARTITION OF may have waited for a transaction that took the name. */
+    TRY(ddl__check_free_name(session, schema, statement->table.name, statement->if_not_exists,
+                             sink, &taken));
+    if (taken) {
+        return STATUS_OK;
     }
     TRY(check_primary_keys(cx, statement));
     struct object_id table;
