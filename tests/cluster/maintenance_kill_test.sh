@@ -16,6 +16,7 @@ commands=(
     "| VACUUM ANALYZE t"
     "| REINDEX TABLE t"
     "CREATE INDEX IF NOT EXISTS by_word ON t (word) | DROP INDEX CONCURRENTLY by_word"
+    "ALTER TABLE t SET TABLESPACE pg_default | ALTER TABLE t SET TABLESPACE other"
     "| CHECKPOINT"
     "| ANALYZE ALL"
 )
@@ -23,6 +24,7 @@ commands=(
 up 3
 export PGOPTIONS='-c client_min_messages=warning -c rustydb.read_consistency=strong'
 mapfile -t names < <(node_names)
+mkdir "$WORK/other" && must "$P" "CREATE TABLESPACE other LOCATION '$WORK/other'"
 must "$P" "CREATE TABLE t (id int PRIMARY KEY, word text, round int, note text); CREATE INDEX by_round ON t (round, id);
            INSERT INTO t SELECT g, md5(g::text), 0, repeat(md5(g::text), CASE WHEN g % 500 = 0 THEN 5000 ELSE 3 END)
            FROM generate_series(1, 8000) g"

@@ -244,7 +244,7 @@ reindex_concurrently__bloated_index__shrinks(void **state)
     expect_state(&f->a, "DELETE FROM t WHERE g % 10 > 0", NULL);
     uint64_t bloated = index_bytes(f);
     expect_state(&f->b,
-                 "BEGIN; SET LOCAL enable_sort = off; "
+                 "BEGIN; SET LOCAL enable_seqscan = off; "
                  "DECLARE c CURSOR FOR SELECT g FROM t ORDER BY s; MOVE 1 IN c",
                  NULL);
     expect(&f->a, "REINDEX TABLE CONCURRENTLY t", "REINDEX\n");
