@@ -338,12 +338,21 @@ backup_records_end(struct node *node, uint64_t id, const struct backup_outcome *
     return status;
 }
 
+/* A backup that began while a full one was written stands behind that in the list, but belongs
+ * to the chain before it. That chain must end: the full backup may have replaced its start. */
+static bool
+began_during(const struct backup_record *record, const struct backup_record *full)
+{
+    return full != NULL && record->type != BACKUP_FULL && record->start_us < full->end_us;
+}
+
 enum status
 backup_records_find_base(struct node *node, enum backup_type type, uint64_t id,
                          uint64_t replaces_id, struct backup_record *base_out,
                          struct diag *diag)
 {
     struct backup_records *records = node->backup_records;
+    const struct backup_record *full = NULL;
     uint64_t pages_id = 0;
     *base_out = (struct backup_record){0};
     mutex_lock(&records->write_mu);
@@ -353,8 +362,9 @@ backup_records_find_base(struct node *node, enum backup_type type, uint64_t id,
         if (record->pages_id == pages_id && record->outcome.status == BACKUP_COMPLETED &&
             (type == BACKUP_INCREMENTAL || record->type == BACKUP_FULL) &&
             record->replaced_by == 0 && record->id != replaces_id &&
-            (id == 0 || record->id == id)) {
+            (id == 0 ? !began_during(record, full) : record->id == id)) {
             *base_out = *record;
+            full = record->type == BACKUP_FULL ? record : full;
         }
     }
     mutex_unlock(&records->write_mu);

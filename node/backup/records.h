@@ -55,8 +55,9 @@ MUST_CHECK enum status backup_records_add(struct node *node, struct backup_recor
 MUST_CHECK enum status backup_records_end(struct node *node, uint64_t id,
                                           const struct backup_outcome *outcome,
                                           struct diag *diag);
-/* The completed backup of today's page files that a backup of `type` can build on: the one
- * with `id`, or with 0 the newest. It is neither `replaces_id` nor replaced already. */
+/* The completed backup of today's page files that a backup of `type` can build on: the one with
+ * `id`, or with 0 the newest that did not begin while the last full one was written. It is
+ * neither `replaces_id` nor replaced already. */
 MUST_CHECK enum status backup_records_find_base(struct node *node, enum backup_type type,
                                                 uint64_t id, uint64_t replaces_id,
                                                 struct backup_record *base_out,

@@ -261,6 +261,7 @@ backup_source_begin(struct node *node, const struct backup_request *request,
                     struct backup_head *head_out, struct backup_key *key_out, struct diag *diag)
 {
     struct backup_record base = {0};
+    int64_t start_us = clock_wall_us(node->env.clock); /* before the base is chosen */
     TRY(refuse_wrong_rows(node, diag));
     if (request->type != BACKUP_FULL) {
         TRY(backup_records_find_base(node, request->type, request->base_id,
@@ -269,6 +270,7 @@ backup_source_begin(struct node *node, const struct backup_request *request,
     TRY(catch_up(node, request->waiter, diag));
     TRY(backup_head_of_node(node, request->type, head_out, key_out, diag));
     head_out->base_id = base.id;
+    head_out->created_us = start_us;
     struct source *source = calloc(1, sizeof(*source));
     ASSERT(source != NULL);
     source->id = head_out->id;

@@ -60,6 +60,18 @@ is_up_to_date "$CHAIN/last"
 equal "the base" "$(id_of "$CHAIN/full")" "$(info "$CHAIN/last" base_backup_id)"
 equal "the first run" "completed|$second" "$(history_of "$first" 'status, replaced_by')"
 
+say "a backup that overlaps a full one does not prolong the replaced chain"
+# The check for leaks cannot run under strace.
+ASAN_OPTIONS=detect_leaks=0 strace -Do "$WORK/calls" -e trace=/^rename -e inject=/^rename:signal=STOP \
+    rusty-db-backup --type full --output "$CHAIN/full" &>/dev/null &
+HELPERS+=($!)
+wait_for 60 grep -q 'stopped by' "$WORK/calls"
+ok rusty-db-backup --type differential --output "$WORK/meanwhile"
+kill -CONT $!
+wait $! || fail "the full backup"
+ok "${last[@]}"
+equal "the base" "$(id_of "$CHAIN/full")" "$(info "$CHAIN/last" base_backup_id)"
+
 # Each round kills the program or its node, while it writes a new file or replaces that of the round before.
 # What was there stays whole, and the repeat has the commits that followed the kill.
 declare -A took=([full]=500000 [incremental]=100000 [differential]=500000)
