@@ -24,9 +24,10 @@ struct taking {
     int api_port;
     struct buf answer;
     struct new_file output;
-    uint64_t base_id;        /* of --base-backup; 0: the node chooses */
-    uint64_t old_id;         /* of the backup at --output; 0: none that can be read */
-    struct backup_head head; /* id 0: the node has not begun */
+    uint64_t base_id;           /* of --base-backup; 0: the node chooses */
+    uint64_t old_id;            /* of the backup at --output; 0: none that can be read */
+    struct backup_head head;    /* id 0: the node has not begun */
+    struct master_keys masters; /* of --key-file */
     struct backup_key key;
     uint64_t size_bytes;
 };
@@ -34,11 +35,12 @@ struct taking {
 /* ---- the backups that are there ---- */
 
 static enum status
-read_id(struct taking *taking, const char *path, uint64_t *id_out, struct diag *diag)
+read_head(struct taking *taking, const char *path, struct backup_head *head_out,
+          struct diag *diag)
 {
     struct backup_reader reader;
     enum status status = backup_reader_open(&reader, taking->tool->env.vfs, path, diag);
-    *id_out = status == STATUS_OK ? reader.head.id : 0;
+    *head_out = status == STATUS_OK ? reader.head : (struct backup_head){0};
     backup_reader_close(&reader);
     return status;
 }
@@ -81,7 +83,7 @@ refuse_replacing_base(struct taking *taking, struct diag *diag)
     return STATUS_CONFLICT;
 }
 
-/* A full backup replaces any other, because a job with fixed names begins each chain so. */
+/* A full backup replaces any full one, because a job with fixed names begins each chain so. */
 static void
 warn_of_lost_base(struct taking *taking)
 {
@@ -101,16 +103,19 @@ static enum status
 read_old_files(struct taking *taking, struct diag *diag)
 {
     const struct take_options *options = taking->options;
+    struct backup_head base, old;
     struct stat there;
     if (options->base != NULL) {
-        TRY(read_id(taking, options->base, &taking->base_id, diag));
+        TRY(read_head(taking, options->base, &base, diag));
+        taking->base_id = base.id;
     }
     if (stat(options->output, &there) != 0 || there.st_size == 0) {
         return STATUS_OK;
     }
     struct diag why = {0};
-    enum status status = read_id(taking, options->output, &taking->old_id, &why);
-    if (options->type == BACKUP_FULL) {
+    enum status status = read_head(taking, options->output, &old, &why);
+    taking->old_id = old.id;
+    if (options->type == BACKUP_FULL && (status != STATUS_OK || old.type == BACKUP_FULL)) {
         return STATUS_OK;
     }
     if (status != STATUS_OK) {
@@ -123,23 +128,44 @@ read_old_files(struct taking *taking, struct diag *diag)
     return refuse_replacing_base(taking, diag);
 }
 
-static bool
-has_all_bases(struct taking *taking, const char *path, struct diag *why_not)
+/* Reads the files of `chain`, from number `first` on, that `other` does not have. */
+static enum status
+check_unshared(struct chain *chain, size_t first, const struct chain *other, struct diag *diag)
 {
-    struct chain chain;
-    enum status status = chain_open(taking->tool, path, &chain, why_not);
-    chain_close(&chain);
-    return status == STATUS_OK;
+    for (size_t i = first; i < chain->count; i++) {
+        bool is_shared = false;
+        for (size_t k = 0; k < other->count; k++) {
+            is_shared |= other->files[k].head.id == chain->files[i].head.id;
+        }
+        TRY(is_shared ? STATUS_OK : backup_reader_check(&chain->files[i], diag));
+    }
+    return STATUS_OK;
 }
 
-/* The node chooses its newest backup as the base, which somebody may have written elsewhere or
- * deleted. Such a file does not take the place of one that can be restored. */
+/* Damage in a base of both backups is no reason to keep the old one, so that base is not
+ * read. */
+static bool
+is_old_chain_better(struct taking *taking, struct diag *why)
+{
+    struct chain old, new = {0};
+    bool is_better = false;
+    if (chain_open(taking->tool, taking->output.path, &old, NULL) == STATUS_OK) {
+        enum status status = chain_open(taking->tool, taking->output.partial_path, &new, why);
+        status = status == STATUS_OK ? check_unshared(&new, 1, &old, why) : status;
+        is_better = status != STATUS_OK && check_unshared(&old, 0, &new, NULL) == STATUS_OK;
+    }
+    chain_close(&old);
+    chain_close(&new);
+    return is_better;
+}
+
+/* The node chooses its newest backup as the base, which somebody may have written elsewhere,
+ * deleted or damaged. Such a file does not take the place of one that can be restored. */
 static enum status
 refuse_losing_chain(struct taking *taking, struct diag *diag)
 {
-    struct diag why = {0}, ignored = {0};
-    if (taking->old_id == 0 || has_all_bases(taking, taking->output.partial_path, &why) ||
-        !has_all_bases(taking, taking->output.path, &ignored)) {
+    struct diag why = {0};
+    if (taking->old_id == 0 || !is_old_chain_better(taking, &why)) {
         return STATUS_OK;
     }
     diag_fail(diag, STATUS_CONFLICT, SQLSTATE_DUPLICATE_OBJECT,
@@ -155,10 +181,12 @@ static void
 warn_of_missing_base(struct taking *taking)
 {
     struct diag why = {0};
-    if (!has_all_bases(taking, taking->output.path, &why)) {
+    struct chain chain;
+    if (chain_open(taking->tool, taking->output.path, &chain, &why) != STATUS_OK) {
         fflush(stdout);
         fprintf(stderr, "WARNING: %s\nHINT: " MISSING_BASE_HINT "\n", why.message);
     }
+    chain_close(&chain);
 }
 
 /* ---- the node ---- */
@@ -254,7 +282,8 @@ report(struct taking *taking, enum status status, struct diag *diag)
     }
     if (call(taking, "/api/v1/backups/end", fields, &own) != STATUS_OK && status == STATUS_OK) {
         fprintf(stderr,
-                "WARNING: the backup is good, but v$backup_history does not say so: %s\n",
+                "WARNING: the backup is good, but v$backup_history does not say so: %s\n"
+                "HINT: Repeat it if later backups are to build on it.\n",
                 own.message);
     }
     return status;
@@ -266,20 +295,14 @@ report(struct taking *taking, enum status status, struct diag *diag)
 static enum status
 choose_key(struct taking *taking, struct diag *diag)
 {
-    const struct take_options *options = taking->options;
-    struct master_keys masters = {0};
-    if (options->key_file == NULL && (taking->head.is_encrypted || !options->encrypt)) {
-        return STATUS_OK;
+    if (taking->masters.count > 0) {
+        backup_head_encrypt(&taking->head, &taking->masters, &taking->key);
     }
-    enum status status = tool_read_keys(taking->tool, options->key_file, NULL, &masters, diag);
-    if (status == STATUS_OK && masters.count == 0) {
-        status = keys_refuse("--encrypt needs a key, and this node is not encrypted",
-                             "Give --key-file; `openssl rand -hex 32` makes a key.", diag);
-    } else if (status == STATUS_OK) {
-        backup_head_encrypt(&taking->head, &masters, &taking->key);
+    if (taking->options->encrypt && !taking->head.is_encrypted) {
+        return keys_refuse("--encrypt needs a key, and this node is not encrypted",
+                           "Give --key-file; `openssl rand -hex 32` makes a key.", diag);
     }
-    master_keys_wipe(&masters);
-    return status;
+    return STATUS_OK;
 }
 
 /* A piece of the backup that one thread writes while the node reads the next. */
@@ -393,6 +416,10 @@ take_backup(struct tool *tool, const struct take_options *options, struct diag *
     struct taking taking = {.tool = tool, .options = options};
     enum status status = new_file_open(tool, options->output, NEW_BACKUP, &taking.output, diag);
     status = status == STATUS_OK ? read_old_files(&taking, diag) : status;
+    if (status ==
+        STATUS_OK) { /* early: a backup that has begun keeps its base from being replaced */
+        status = tool_read_keys(tool, options->key_file, NULL, &taking.masters, diag);
+    }
     status = status == STATUS_OK ? connect_node(&taking, diag) : status;
     status = status == STATUS_OK ? begin(&taking, diag) : status;
     if (status == STATUS_OK) {
@@ -401,6 +428,7 @@ take_backup(struct tool *tool, const struct take_options *options, struct diag *
     new_file_close(&taking.output);
     PQfinish(taking.session);
     buf_deinit(&taking.answer);
+    master_keys_wipe(&taking.masters);
     OPENSSL_cleanse(&taking.key, sizeof(taking.key));
     return status;
 }

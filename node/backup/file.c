@@ -285,6 +285,26 @@ backup_reader_fetch(struct backup_reader *reader, struct backup_frame *frame, st
                : refuse_frame(reader, frame, "damaged", diag);
 }
 
+static enum status
+check_frame(const struct backup_reader *reader, const struct backup_frame *frame,
+            struct diag *diag)
+{
+    uint64_t sum = frame_checksum(&reader->coding, frame->number, buf_slice(&frame->stored));
+    return get_u64(frame->stored.data + SIZES_BYTES) == sum
+               ? STATUS_OK
+               : refuse_frame(reader, frame, "damaged", diag);
+}
+
+enum status
+backup_reader_check(struct backup_reader *reader, struct diag *diag)
+{
+    while (!reader->frame.is_last) {
+        TRY(backup_reader_fetch(reader, &reader->frame, diag));
+        TRY(check_frame(reader, &reader->frame, diag));
+    }
+    return STATUS_OK;
+}
+
 enum status
 backup_reader_unpack(const struct backup_reader *reader, struct backup_frame *frame,
                      struct slice *content_out, struct diag *diag)
@@ -294,10 +314,7 @@ backup_reader_unpack(const struct backup_reader *reader, struct backup_frame *fr
     size_t tag_bytes = coding->is_encrypted ? TAG_BYTES : 0;
     ASSERT(reader->has_key || !coding->is_encrypted);
     *content_out = slice_make(NULL, 0);
-    if (get_u64(stored->data + SIZES_BYTES) !=
-        frame_checksum(coding, frame->number, buf_slice(stored))) {
-        return refuse_frame(reader, frame, "damaged", diag);
-    }
+    TRY(check_frame(reader, frame, diag));
     if (coding->is_encrypted && !frame_cipher(coding, frame->number, false, stored)) {
         return refuse_frame(reader, frame, "not authentic", diag);
     }

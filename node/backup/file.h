@@ -69,6 +69,8 @@ void backup_reader_set_key(struct backup_reader *reader, const struct backup_key
 /* The content of the next frame, valid until the next call; empty at the end. */
 MUST_CHECK enum status backup_reader_next(struct backup_reader *reader,
                                           struct slice *content_out, struct diag *diag);
+/* Reads to the end, and checks only the checksums. It needs no key. */
+MUST_CHECK enum status backup_reader_check(struct backup_reader *reader, struct diag *diag);
 
 /* The two halves of backup_reader_next(), for several threads with a frame each. They fetch one
  * at a time until a frame is the last, and unpack at once. The content lies in the frame. */

@@ -82,12 +82,14 @@ equal "base of d" "$(info "$B/full" backup_id)" "$(info "$B/d" base_backup_id)"
 [ $((3 * $(stat -c %s "$B/full") / 2)) -lt "$(stat -c %s "$first")" ] || fail "--compress saves nothing"
 equal "lines of --list" 4 "$(rusty-db-backup --list "$B/i2" | wc -l)"
 refused "because \"$B/i2\" builds on it" rusty-db-backup --type incremental --output "$B/i1"
+refused "because \"$B/i2\" builds on it" rusty-db-backup --type full --output "$B/i1"
 mv "$B/i2" "$WORK"
 refused "because backup $(info "$WORK/i2" backup_id) builds on it" rusty-db-backup --type incremental --output "$B/i1"
 mv "$WORK/i2" "$B"
 refused 'the new backup builds on it' rusty-db-backup --type incremental --output "$B/i2" --base-backup "$B/i2"
 refused 'of the same type' rusty-db-backup --type differential --output "$B/i2"
 cp "$B/d" "$WORK/old-d"
+refused --key-file rusty-db-backup --type incremental --output "$B/x" --key-file "$B/none" # it does not hold d
 ok rusty-db-backup --type differential --output "$B/d"
 refused 'has no base' rusty-db-backup --type incremental --output "$B/x" --base-backup "$WORK/old-d"
 refused 'has no base' rusty-db-backup --type differential --output "$B/x" --base-backup "$B/i1"
@@ -114,6 +116,9 @@ refused 'after its last restore' rusty-db-backup --type differential --output "$
 # A file that can be restored does not give way to one that cannot.
 ok rusty-db-backup --type incremental --output "$WORK/nightly" --base-backup "$WORK/elsewhere"
 refused 'could not be restored there' rusty-db-backup --type incremental --output "$WORK/nightly"
+ok rusty-db-backup --type differential --output "$WORK/damaged"
+flip "$WORK/damaged" 2000
+refused 'damaged" is damaged' rusty-db-backup --type incremental --output "$WORK/nightly"
 # A backup that counts as failed keeps its base, for the node cannot know that it has no file.
 ok rusty-db-backup --type incremental --output "$WORK/kept" --base-backup "$WORK/elsewhere"
 refused 'needs a key' rusty-db-backup --type incremental --output "$B/x" --encrypt
@@ -193,7 +198,7 @@ refused 'unfinished file' rusty-db-backup --type full --output "$B/x.partial"
 refused 'not a data directory' rusty-db-restore --input "$first" --data-dir "$B" --force
 refused 'is running' rusty-db-restore --input "$first" --data-dir "$DATA" --force
 [ ! -e "$B/x" ] && [ ! -e "$B/x.partial" ] || fail "a refused backup left a file"
-equal "failed backups" 3 "$(history 'backup_id' "status = 'failed'" | wc -l)"
+equal "failed backups" 4 "$(history 'backup_id' "status = 'failed'" | wc -l)"
 hash=$(state_hash "$P")
 stop_all
 bad() { refused "$1" rusty-db-restore --input "$WORK/bad" --data-dir "$DATA" --force; }
