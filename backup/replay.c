@@ -16,10 +16,28 @@
 
 /* ---- targets ---- */
 
+/* -1 unless local clocks show this time exactly once. At a change of summer time they skip or
+ * repeat an hour, and mktime() would guess. */
+static int64_t
+local_seconds(struct tm wanted)
+{
+    int64_t found = -1;
+    for (int is_summer = 0; is_summer <= 1; is_summer++) {
+        struct tm parts = wanted;
+        parts.tm_isdst = is_summer;
+        int64_t seconds = mktime(&parts);
+        if (parts.tm_mday == wanted.tm_mday && parts.tm_hour == wanted.tm_hour &&
+            parts.tm_min == wanted.tm_min) {
+            found = found == -1 || found == seconds ? seconds : -1;
+        }
+    }
+    return found;
+}
+
 bool
 replay_parse_time(const char *text, int64_t *time_us_out)
 {
-    struct tm parts = {.tm_isdst = -1}, zone = {0};
+    struct tm parts = {0}, zone = {0};
     int64_t fraction_us = 0;
     const char *at = strptime(text, "%Y-%m-%d", &parts);
     at = at != NULL && (*at == 'T' || *at == ' ') ? strptime(at + 1, "%H:%M:%S", &parts) : NULL;
@@ -35,7 +53,7 @@ replay_parse_time(const char *text, int64_t *time_us_out)
     bool is_local = *at == '\0';
     at = is_local ? at : strcmp(at, "UTC") == 0 ? "" : strptime(at, "%z", &zone);
     int day = parts.tm_mday; /* February 30 would become a day in March */
-    int64_t seconds = is_local ? mktime(&parts) : timegm(&parts) - zone.tm_gmtoff;
+    int64_t seconds = is_local ? local_seconds(parts) : timegm(&parts) - zone.tm_gmtoff;
     *time_us_out = seconds * US_PER_S + fraction_us;
     return at != NULL && *at == '\0' && parts.tm_mday == day && seconds > 0 &&
            labs(zone.tm_gmtoff) < ZONE_LIMIT_S;

@@ -16,7 +16,8 @@ struct replay_target {
     struct gtid transaction;
 };
 
-/* "2026-12-25 18:30:00.25+01": local time if it has no zone. False: it is no such text. */
+/* "2026-12-25 18:30:00.25+01": local time if it has no zone. False: it is no such text, or a
+ * local time that a change of summer time skips or repeats. */
 bool replay_parse_time(const char *text, int64_t *time_us_out);
 /* Refuses a target that lies before the backup. */
 MUST_CHECK enum status replay_check_target(const struct backup_head *backup,

@@ -54,7 +54,8 @@ read_target(struct tool *tool, struct arguments *a)
     }
     if (a->time != NULL && !replay_parse_time(a->time, &target->time_us)) {
         tool_misused(tool,
-                     "--recovery-target-time is like \"2026-12-25 18:30:00+01\", not \"%s\"",
+                     "--recovery-target-time is like \"2026-12-25 18:30:00+01\", not \"%s\"; "
+                     "the zone is needed in the hour in which summer time begins or ends",
                      a->time);
     }
     if (a->transaction != NULL && (!gtid_parse(a->transaction, &target->transaction) ||

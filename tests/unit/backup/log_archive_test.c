@@ -194,8 +194,14 @@ parse_time__forms__give_the_instant(void **state)
                  {"1970-02-30 00:00:00Z", 0},
                  {"1970-01-02", 0},
                  {"1970-02-02 00:00:00+99", 0},
-                 {"1970-01-02 00:00:00 CET", 0}};
+                 {"1970-01-02 00:00:00 CET", 0},
+                 {"1970-01-02 01:00:00", 86400000000},
+                 {"2027-10-31 01:30:00", 1824939000000000},
+                 {"2027-10-31 02:30:00", 0}, /* it comes twice */
+                 {"2027-03-28 02:30:00", 0}, /* it is skipped */
+                 {"2027-02-30 00:00:00", 0}};
     UNUSED(state);
+    setenv("TZ", "CET-1CEST,M3.5.0,M10.5.0/3", 1);
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         int64_t time_us = 0;
         assert_int_equal(replay_parse_time(cases[i].text, &time_us) ? time_us : 0,
