@@ -14,6 +14,19 @@ ledger_end
 equal "history on the primary" "$replica|completed" "$(must "$(port_of "$primary")" 'SELECT node_name, status FROM v_backup_history')"
 old_id=$(must "$P" 'SELECT DISTINCT cluster_id FROM v_cluster_nodes')
 
+say "an export reads on the primary, whatever the settings of its role"
+must "$(port_of "$replica")" "CREATE ROLE reader LOGIN SUPERUSER; ALTER ROLE reader SET rustydb.read_consistency = local;
+    ALTER ROLE reader SET default_transaction_read_only = on"
+must "$(port_of "$replica")" "TABLE just_before" # the replica has the role now
+open_session 1 "$(port_of "$primary")"
+expect 1 "BEGIN; LOCK t" BEGIN
+ok rusty-db-export --port "$(port_of "$replica")" --user reader --table t &
+HELPERS+=($!)
+wait_for 60 is_a_lock_wanted "$(port_of "$primary")"
+expect 1 COMMIT COMMIT
+wait $! || exit 1
+close_session 1
+
 say "an export from a replica that is alone"
 PGOPTIONS='-c rustydb.read_consistency=strong' must "$(port_of "$replica")" "TABLE just_before"
 pids=$(for name in $others; do node_pid "$name"; done)

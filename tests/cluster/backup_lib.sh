@@ -21,6 +21,7 @@ refused() {
 info() { rusty-db-backup --info "$1" | sed -n "s/^ *\"$2\": \"\{0,1\}\([^\",]*\).*/\1/p"; }
 state_hash() { must "$1" "SELECT DISTINCT state_hash FROM v_state_hash"; }
 has_hash() { [ "$(sql "$1" "SELECT DISTINCT state_hash FROM v_state_hash")" = "$2" ]; }
+is_a_lock_wanted() { [ -n "$(sql "$1" "SELECT 1 FROM pg_locks WHERE relation = 't'::regclass AND NOT granted")" ]; }
 stop_all() { ok rusty-db-cluster local down; }
 new_key() { od -An -N32 -tx1 /dev/urandom | tr -d ' \n'; }
 

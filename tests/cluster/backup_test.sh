@@ -167,12 +167,11 @@ refused_after() {
     expect 1 "BEGIN; LOCK t" BEGIN
     refused "$1" rusty-db-export --no-roles "${@:3}" &
     HELPERS+=($!)
-    wait_for 60 is_a_lock_wanted
+    wait_for 60 is_a_lock_wanted "$P"
     "$2"
     expect 1 COMMIT COMMIT
     wait $! || exit 1
 }
-is_a_lock_wanted() { [ -n "$(sql "$P" "SELECT 1 FROM pg_locks WHERE relation = 't'::regclass AND NOT granted")" ]; }
 begin_partial_anew() { rm "$WORK/y.partial" && touch "$WORK/y.partial"; }
 add_partition() { must "$P" "CREATE TABLE late PARTITION OF parted DEFAULT"; }
 must "$P" "CREATE TABLE parted (a int) PARTITION BY LIST (a)"
@@ -180,12 +179,6 @@ open_session 1 "$P"
 refused_after 'was removed while' begin_partial_anew --table t --output "$WORK/y"
 refused_after 'changed while' add_partition --table t --table parted # pg_dump locks the older table first
 close_session 1
-# This pg_dump tells how fresh its reads are.
-mkdir "$WORK/fake"
-must "$P" "ALTER ROLE reader SET rustydb.read_consistency = local"
-printf '#!/bin/sh\npsql -XAt -p %s -U reader -c "SHOW rustydb.read_consistency"\n' "$P" >"$WORK/fake/pg_dump"
-chmod +x "$WORK/fake/pg_dump"
-equal "the reads of an export" strong "$(PATH="$WORK/fake:$PATH" rusty-db-export --no-roles --user reader)"
 printf -- '-----BEGIN PRIVATE KEY-----\n%s\n' "$(new_key)" >"$WORK/precious"
 refused 'is not an export' rusty-db-restore --input "$first" --table t --output "$WORK/precious"
 cp "$first" "$WORK/z.partial"
