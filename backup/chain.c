@@ -18,6 +18,7 @@
 struct scan {
     struct tool *tool;
     const char *dir, *prefix;
+    bool is_quiet;
     struct listing *listing;
     enum status status;
     struct diag *diag;
@@ -55,8 +56,9 @@ scan_file(void *arg, const char *name)
     } else if (why.status == STATUS_LIMIT && scan->prefix[0] != '\0') {
         *scan->diag = why;
         scan->status = STATUS_LIMIT;
-    } else if (why.status != STATUS_INVALID ||
-               (scan->prefix[0] != '\0' && !extends_last_name(listing, path))) {
+    } else if (!scan->is_quiet &&
+               (why.status != STATUS_INVALID ||
+                (scan->prefix[0] != '\0' && !extends_last_name(listing, path)))) {
         fprintf(stderr, "WARNING: \"%s\" is left out: %s\n", path, why.message);
         listing->left_out = path;
     }
@@ -72,6 +74,15 @@ listing_read(struct tool *tool, const char *dir, const char *prefix,
     *listing_out = (struct listing){0};
     TRY(vfs_list(tool->env.vfs, dir, scan_file, &scan, diag));
     return scan.status;
+}
+
+void
+listing_read_quietly(struct tool *tool, const char *dir, struct listing *listing_out)
+{
+    struct scan scan = {
+        .tool = tool, .dir = dir, .prefix = "", .is_quiet = true, .listing = listing_out};
+    *listing_out = (struct listing){0};
+    STATUS_IGNORED(vfs_list(tool->env.vfs, dir, scan_file, &scan, NULL)); /* then it is empty */
 }
 
 /* ---- a chain ---- */

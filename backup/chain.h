@@ -25,6 +25,8 @@ struct listing {
  * With a prefix, a file that this user may not open is an error. */
 MUST_CHECK enum status listing_read(struct tool *tool, const char *dir, const char *prefix,
                                     struct listing *listing_out, struct diag *diag);
+/* All files that can be read, without a word about the others. */
+void listing_read_quietly(struct tool *tool, const char *dir, struct listing *listing_out);
 
 /* ---- a chain ---- */
 struct chain {

@@ -34,6 +34,7 @@ struct log_archive {
     uint64_t index, term, timeline; /* of the last entry that was given */
     uint64_t backup_index;
     struct buf term_starts; /* of struct term_start: from the backup to that entry */
+    struct timeline fork;   /* that the data directory knows; zeros: none */
     struct cursor log, parts;
 };
 
@@ -461,13 +462,63 @@ find_objection(struct log_archive *archive)
     return NULL;
 }
 
+void
+log_archive_note_fork(struct log_archive *archive, const struct timeline *timeline)
+{
+    archive->fork = *timeline;
+}
+
+static enum status
+check_noted_fork(const struct log_archive *archive, struct diag *diag)
+{
+    const struct timeline *fork = &archive->fork;
+    /* With a later term, the lost voters may have replaced entries that the survivor kept. */
+    uint64_t shared = archive->term > fork->fork_term ? fork->agreed_index : fork->fork_index;
+    if (archive->term >= fork->term || archive->index <= shared) {
+        return STATUS_OK;
+    }
+    diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+              "position %" PRIu64 " lies on a branch that a forced recovery gave up",
+              archive->index);
+    diag_detail(
+        diag, "The data directory is on timeline %" PRIu64 ", and \"%s\" does not lead there.",
+        fork->count, archive->dir);
+    diag_hint(diag,
+              "Bring the files of that timeline, or stop before the fork with "
+              "--recovery-target-position %" PRIu64
+              ". To restore the old branch, name an empty --data-dir.",
+              shared);
+    return STATUS_CONFLICT;
+}
+
+void
+log_archive_compare_backups(const struct log_archive *archive, const char *dir)
+{
+    struct listing backups;
+    uint64_t cluster_id = archive->listing.files[0].head.lineage.cluster_id;
+    uint64_t newest = MAX(archive->timeline, timeline_at(archive, UINT64_MAX));
+    listing_read_quietly(archive->tool, dir, &backups);
+    for (size_t i = 0; i < backups.count; i++) {
+        struct log_lineage lineage = backups.files[i].head.lineage;
+        if (lineage.cluster_id == cluster_id && lineage.timeline > newest) {
+            fprintf(stderr,
+                    "WARNING: \"%s\" is of timeline %" PRIu64 ", which the archive lacks: "
+                    "commits that a forced recovery gave up may be restored\n"
+                    "HINT: Bring the files of that timeline, or restore that backup.\n",
+                    backups.files[i].path, lineage.timeline);
+            break;
+        }
+    }
+    free(backups.files);
+}
+
 enum status
 log_archive_check_branch(struct log_archive *archive, struct diag *diag)
 {
     TRY(check_single(archive, diag));
     const struct listed_file *file = find_objection(archive);
     if (file == NULL) {
-        return STATUS_OK;
+        return check_noted_fork(archive, diag);
     }
     bool is_gap = file->head.first_position > archive->index + 1;
     diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,

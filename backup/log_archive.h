@@ -7,6 +7,7 @@
 #pragma once
 
 #include "backup/tool.h"
+#include "cluster/membership/members.h"
 
 struct log_archive;
 
@@ -21,6 +22,11 @@ MUST_CHECK enum status log_archive_open(struct tool *tool, const char *dir,
                                         const struct master_keys *masters,
                                         struct log_archive **archive_out, struct diag *diag);
 void log_archive_close(struct log_archive *archive); /* takes archive; NULL is fine */
+/* The archive may lack all files of the newest timeline, but other places know of it. The data
+ * directory of a member knows the fork, which log_archive_check_branch() then respects. A
+ * backup knows only the number, so the backups in `dir` can only cause a warning. */
+void log_archive_note_fork(struct log_archive *archive, const struct timeline *timeline);
+void log_archive_compare_backups(const struct log_archive *archive, const char *dir);
 /* STATUS_AGAIN without a message: the archive ends here. */
 MUST_CHECK enum status log_archive_next(struct log_archive *archive,
                                         struct archived_entry *entry_out, struct diag *diag);

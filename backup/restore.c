@@ -65,6 +65,22 @@ read_settings(struct restoring *r, struct diag *diag)
     return STATUS_INVALID;
 }
 
+static enum status
+open_archive(struct restoring *r, struct diag *diag)
+{
+    const struct restore_options *options = r->options;
+    const struct backup_head *head = &r->chain.files[0].head;
+    const char *raft_dir = tool_join(r->tool, options->data_dir, "raft");
+    struct membership old;
+    TRY(log_archive_open(r->tool, options->archive_dir, head, &r->masters, &r->archive, diag));
+    if (membership_read(r->env.vfs, raft_dir, &old, NULL) == STATUS_OK &&
+        old.cluster_id == head->lineage.cluster_id) {
+        log_archive_note_fork(r->archive, &old.members.timeline);
+    }
+    log_archive_compare_backups(r->archive, tool_parent(r->tool, options->input));
+    return STATUS_OK;
+}
+
 /* The backups and --key-file are opened first, so they may be readable by root alone. */
 static enum status
 open_inputs(struct restoring *r, struct diag *diag)
@@ -95,9 +111,7 @@ open_inputs(struct restoring *r, struct diag *diag)
     for (size_t i = 0; i < r->chain.count; i++) {
         TRY(backup_reader_unlock(&r->chain.files[i], &r->masters, diag));
     }
-    return options->archive_dir == NULL ? STATUS_OK
-                                        : log_archive_open(r->tool, options->archive_dir, head,
-                                                           &r->masters, &r->archive, diag);
+    return options->archive_dir == NULL ? STATUS_OK : open_archive(r, diag);
 }
 
 /* ---- where it goes ---- */

@@ -19,3 +19,5 @@ MUST_CHECK enum status cluster_read_applied(struct cluster *cluster, uint64_t in
                                             struct diag *diag);
 /* Also of an entry that the log has let go; 0 if that is not known. */
 uint64_t cluster_term_of(struct cluster *cluster, uint64_t index);
+/* The term in which the last forced recovery took place; 0: there was none. */
+uint64_t cluster_timeline_term(struct cluster *cluster);

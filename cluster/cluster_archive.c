@@ -33,3 +33,12 @@ cluster_term_of(struct cluster *cluster, uint64_t index)
 {
     return wal_past_term_of(cluster->wal, index);
 }
+
+uint64_t
+cluster_timeline_term(struct cluster *cluster)
+{
+    mutex_lock(&cluster->mu);
+    uint64_t term = cluster->membership.members.timeline.term;
+    mutex_unlock(&cluster->mu);
+    return term;
+}

@@ -208,6 +208,15 @@ run_command(struct archiver *archiver, struct diag *diag)
                                    complaint[0] != '\0' ? ": " : "", complaint);
 }
 
+/* Until the archive has such a file, a restore follows the branch that was given up. */
+static bool
+begins_timeline(const struct archiver *archiver)
+{
+    struct cluster *cluster = archiver->node->cluster;
+    uint64_t term = cluster_timeline_term(cluster);
+    return archiver->last_term >= term && cluster_term_of(cluster, archiver->first - 1) < term;
+}
+
 /* A directory that joins applies entries before it knows the id of its cluster. */
 static bool
 is_due(const struct archiver *archiver)
@@ -216,7 +225,7 @@ is_due(const struct archiver *archiver)
     int64_t age_ms = (clock_monotonic_ns(node->env.clock) - archiver->first_ns) / NS_PER_MS;
     return archiver->entries.size > 0 && cluster_lineage(node->cluster).cluster_id != 0 &&
            (archiver->entries.size >= FILE_BYTES || atomic_load(&archiver->is_stopping) ||
-            age_ms >= node->settings.wal_archive_timeout_ms);
+            age_ms >= node->settings.wal_archive_timeout_ms || begins_timeline(archiver));
 }
 
 /* STATUS_AGAIN: no file is due. */

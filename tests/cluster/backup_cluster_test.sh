@@ -54,6 +54,8 @@ must "$(port_of "$primary")" "DROP TABLE t"
 say "a new cluster"
 stop_all
 for name in $others; do rm -r "${DIR:?}/$name/data"; done
+mkdir "$B/log"
+for name in $(node_names); do configure "$name" wal 'archive_timeout_ms = 600000' "$(archive_into "$B/log")"; done
 up_again
 wait_for 60 all_healthy
 expect_one_hash
@@ -73,3 +75,22 @@ name=$(node_names | grep -vx "$(primary_name)" | head -n 1)
 ok rusty-db-backup --type full --output "$B/second" --host "$name"
 ok rusty-db-cluster resync "$name" --force --discard --wait 120
 refused 'has no base' rusty-db-backup --type incremental --output "$B/x" --host "$name" --base-backup "$B/second"
+
+say "a forced recovery is archived at once, and is known without its files"
+kill_node "$name"
+must "$(port_of "$(primary_name)")" "CREATE TABLE given_up ()"
+stop_all
+cp -r "$B/log" "$B/old-log"
+rusty-db-server --home "$DIR/$name" >>"$DIR/$name/logs/server.out" 2>&1 &
+HELPERS+=($!)
+wait_for 60 cluster recover --accept-loss
+has_new_timeline() { [ -n "$(rusty-db-backup --list "$B/log" | awk '$7 == 1')" ]; }
+wait_for 30 has_new_timeline
+restore=(rusty-db-restore --input "$B/second" --force --dry-run)
+ok "${restore[@]}" --data-dir "$DIR/$name/data" --archive-dir "$B/log"
+refused 'directory is on timeline 1' "${restore[@]}" --data-dir "$DIR/$name/data" --archive-dir "$B/old-log"
+fork=$(grep -oP 'target-position \K[0-9]+' "$WORK/said")
+ok "${restore[@]}" --data-dir "$DIR/$name/data" --archive-dir "$B/old-log" --recovery-target-position "$fork"
+wait_for 30 rusty-db-backup --type full --output "$B/third" --host "$name"
+ok "${restore[@]}" --data-dir "$WORK/empty" --archive-dir "$B/old-log"
+said 'which the archive lacks'
