@@ -204,20 +204,33 @@ import_files(struct chain *chain, struct pages_import *import, struct mapping *m
 }
 
 enum status
+chain_check_version(const struct chain *chain, struct diag *diag)
+{
+    const struct backup_head *head = &chain->files[0].head;
+    struct root_record record;
+    struct diag why = {0};
+    enum status status = root_record_decode(head->root, &record, &why);
+    if (status != STATUS_OK) {
+        diag_fail(diag, status, why.sqlstate, "%s", why.message);
+        diag_hint(diag, "The backup was written by RustyDB %s: use its programs.",
+                  head->version);
+    }
+    return status;
+}
+
+enum status
 chain_extract(struct chain *chain, struct env *env, const char *dir, struct mapping *mapping,
               struct diag *diag)
 {
     const struct backup_head *head = &chain->files[0].head;
     struct pages_import *import = NULL;
     char *pages_dir = NULL;
+    TRY(chain_check_version(chain, diag));
     ASSERT(asprintf(&pages_dir, "%s/pages", dir) > 0);
     enum status status = pages_import_open(
         env, pages_dir, slice_make(head->root, sizeof(head->root)), &import, diag);
     if (status == STATUS_OK) {
         status = import_files(chain, import, mapping, diag);
-    } else {
-        diag_hint(diag, "The backup was written by RustyDB %s: use its programs.",
-                  head->version);
     }
     pages_import_close(import);
     free(pages_dir);

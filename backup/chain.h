@@ -42,6 +42,8 @@ bool chain_is_encrypted(const struct chain *chain);
 /* Keys are read as by tool_read_keys(), and only if a file needs them. */
 MUST_CHECK enum status chain_unlock(struct tool *tool, struct chain *chain,
                                     const char *key_file, const char *home, struct diag *diag);
+/* Refuses pages of a format that this release cannot read. chain_extract() does so, too. */
+MUST_CHECK enum status chain_check_version(const struct chain *chain, struct diag *diag);
 /* Makes `dir`/pages, under the cipher of `env`: verified and durable. Once for each chain.
  * With `mapping` NULL the pages of tablespaces go to `dir`, too. */
 MUST_CHECK enum status chain_extract(struct chain *chain, struct env *env, const char *dir,

@@ -353,6 +353,7 @@ static enum status
 run_dry(struct restoring *r, struct restore_result *result, struct diag *diag)
 {
     TRY(check_content(r, diag));
+    TRY(chain_check_version(&r->chain, diag));
     for (size_t i = 0; i < r->chain.count; i++) {
         TRY(unpack_file(&r->chain.files[i], NULL, r->chain.thread_count, diag));
     }

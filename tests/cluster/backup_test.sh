@@ -238,6 +238,14 @@ said 'ends before the backup'
 lets_go() { [ "$(sql "$P" "SELECT first_index > $(info "$B/base" log_position) + 9 FROM v\$raft_status")" = t ]; }
 wait_for 60 lets_go
 stop_all
+# A dry run knows that it cannot read the pages of a newer release.
+ok "$NEW/rusty-db-upgrade" --from 0.6 --to 1.0 --data-dir "$DATA" --config "$HOME1/conf/rustydb.toml"
+"$NEW/rusty-db-server" --home "$HOME1" >>"$HOME1/logs/server.out" 2>&1 &
+HELPERS+=($!)
+wait_for 60 answers "$P"
+ok rusty-db-backup --type full --output "$B/newer"
+refused 'use its programs' rusty-db-restore --input "$B/newer" --data-dir "$WORK/third" --dry-run
+kill -9 $! && wait $! 2>/dev/null
 ok rusty-db-restore --input "$B/base" --data-dir "$DATA" --force --archive-dir "$B/log" --no-start --integrity-check --verify-encryption
 said "$hash"
 
