@@ -47,14 +47,6 @@ diverged(enum status status, const struct effect *effect, struct diag *diag)
     return status;
 }
 
-static void
-raise_row_mark(struct body *body, struct row_id row)
-{
-    uint64_t next = atomic_load(&body->next_row);
-    while (next <= row.v && !atomic_compare_exchange_weak(&body->next_row, &next, row.v + 1)) {
-    }
-}
-
 static enum status
 apply_row(struct store *store, const struct effect *effect, struct diag *diag)
 {
@@ -78,8 +70,6 @@ apply_row(struct store *store, const struct effect *effect, struct diag *diag)
     if (old.size > 0) { /* no tuple is empty */
         change =
             hash128_subtract(change, row_hash(definition, effect->object, effect->row, old));
-    } else {
-        raise_row_mark(body, effect->row);
     }
     int64_t rows = (effect->kind != EFFECT_DELETE) - (old.size > 0);
     add_delta(a->into, body, change, rows);
@@ -93,7 +83,6 @@ apply_rows(struct store *store, const struct effect *effect, struct diag *diag)
     struct hash128 change = {0};
     TRY(table_apply_rows(store, a->into->xid, effect, &change, diag));
     struct body *body = objects_table_apply(store, a->into->xid, effect->object)->table->body;
-    raise_row_mark(body, (struct row_id){effect->row.v + effect->number - 1});
     add_delta(a->into, body, change, (int64_t)effect->number);
     return STATUS_OK;
 }
@@ -107,7 +96,6 @@ apply_piece(struct store *store, const struct effect *effect, struct diag *diag)
     TRY(table_apply_piece(store, a->into->xid, &insert, &a->old, diag));
     const struct table_view *view = objects_table_apply(store, a->into->xid, effect->object);
     struct body *pieces = body_pieces(view->table->body);
-    raise_row_mark(pieces, effect->row);
     add_delta(a->into, pieces, piece_hash(effect->object, effect->row, effect->bytes), 1);
     return STATUS_OK;
 }

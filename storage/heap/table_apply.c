@@ -210,6 +210,8 @@ apply_row(struct applying *a, struct xid xid, struct buf *old_out, struct diag *
         gate_enter(a->heap.pages);
         mark_old(a, xid);
         gate_leave(a->heap.pages);
+    } else {
+        body_raise_row_mark(a->heap.body, a->effect->row);
     }
     TRY(place_new(a, diag));
     return insert_entries(a, keys_changed, diag);

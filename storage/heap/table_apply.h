@@ -6,8 +6,8 @@
  *           unique check, no lock, no redo. The caller makes the xid committed afterwards.
  *           The same effect applied again after a crash (its earlier version aborted by then)
  *           gives the same rows.
- * Does not: move xids, CSNs, hashes or marks: the caller does (rule 6). The row id mark is the
- *           caller's too: raise it to the effect's row after an insert.
+ * Does not: move xids, CSNs, hashes or marks: the caller does (rule 6). Only the row id mark
+ *           is raised here, before an insert.
  * Thread:   apply only. Not inside the gate: it enters and leaves by itself, as often as it
  *           needs pages.
  * Fails:    STATUS_CORRUPT for divergence (a missing target of UPDATE or DELETE, a live target

@@ -83,6 +83,7 @@ apply(struct applied_rows *a, struct hash128 *hash_out, struct diag *diag)
         return apply_one_by_one(a, diag);
     }
     unsigned count = (unsigned)a->effect->number; /* an entry has fewer bytes than that */
+    body_raise_row_mark(a->heap.body, (struct row_id){a->effect->row.v + count - 1});
     for (unsigned from = 0; from < count; from += TABLE_ROWS_MAX) {
         TRY(apply_together(a, from, MIN(count - from, TABLE_ROWS_MAX), diag));
     }

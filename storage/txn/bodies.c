@@ -93,6 +93,14 @@ body_drop_spaces(struct store *store, struct body *body)
 }
 
 void
+body_raise_row_mark(struct body *body, struct row_id row)
+{
+    uint64_t next = atomic_load(&body->next_row);
+    while (next <= row.v && !atomic_compare_exchange_weak(&body->next_row, &next, row.v + 1)) {
+    }
+}
+
+void
 body_settle_pending(struct body *body, int64_t rows, bool committed)
 {
     body_add_pending(body, -rows);

@@ -118,6 +118,9 @@ body_lacks_rows(const struct body *body)
 {
     return body->lacks_rows || (body_pieces(body) != NULL && body_pieces(body)->lacks_rows);
 }
+/* For a row whose id comes from the log. Call it before the row is written: a checkpoint may
+ * come at any step. */
+void body_raise_row_mark(struct body *body, struct row_id row);
 static inline void
 body_add_pending(struct body *body, int64_t rows)
 {

@@ -173,6 +173,35 @@ insert_rows__after_crash_in_the_middle__replay_links_over(void **state)
     rows_delete(rows);
 }
 
+/* A checkpoint may come at any moment of apply, and a backup of it must pass the check.
+ * Method: a full disk stops followers with small pools at different steps of a batch. */
+static void
+insert_rows__apply_stops_in_the_middle__table_passes_its_check(void **state)
+{
+    struct table_fixture *f = *state;
+    struct rows *rows = calloc(1, sizeof(*rows));
+    session_begin(&f->a, ISOLATION_READ_COMMITTED);
+    insert_shuffled(f, rows, 5000);
+    session_commit(&f->a);
+    for (uint32_t pool_pages = 64; pool_pages < 88; pool_pages += 4) {
+        struct world follower;
+        struct diag diag = {0};
+        enum status status = STATUS_OK;
+        world_open_follower(&follower, 4096, pool_pages);
+        sim_vfs_limit(follower.sim, 0);
+        for (uint64_t i = follower.entry_count; status == STATUS_OK && i < f->world.entry_count;
+             i++) {
+            status = store_apply(follower.store, i + 1, f->world.terms[i],
+                                 buf_slice(&f->world.entries[i]), &diag);
+        }
+        assert_int_equal(status, STATUS_LIMIT);
+        sim_vfs_limit(follower.sim, UINT64_MAX);
+        assert_true(table_check(follower.store, WORLD_TABLE, NULL));
+        world_close(&follower);
+    }
+    rows_delete(rows);
+}
+
 static enum status
 change_key_to_2(struct waiter *waiter)
 {
@@ -209,6 +238,9 @@ int
 main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(
+            insert_rows__apply_stops_in_the_middle__table_passes_its_check, table_fixture_setup,
+            table_fixture_teardown),
         cmocka_unit_test_setup_teardown(insert_rows__first_row_waits__later_keys_are_free,
                                         table_fixture_setup, table_fixture_teardown),
         cmocka_unit_test_setup_teardown(insert_rows__keys_in_no_order__all_are_found_everywhere,
