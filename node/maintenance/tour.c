@@ -10,7 +10,7 @@ struct visit {
     struct job *job;
     const struct job_tour *tour;
     struct job_part *part;
-    uint64_t member_id; /* 0: this node */
+    uint64_t member_id; /* of another node; 0: it has not joined yet */
     size_t piece_no;
     unsigned counts[WORK_ON_EACH_NODE_END]; /* of the pieces that are done, by kind */
     unsigned skipped_count;
@@ -19,6 +19,12 @@ struct visit {
     bool keeps_values;            /* of dropped columns */
     char failure[JOB_TEXT_BYTES]; /* "": none */
 };
+
+static bool
+is_here(const struct visit *visit)
+{
+    return visit->part == &visit->job->parts[0];
+}
 
 /* ---- what a node has done ---- */
 
@@ -105,7 +111,7 @@ report(const struct visit *visit, bool is_alone)
         .sentence = visit->failure[0] != '\0' ? visit->failure : (const char *)text.data + 2,
         .is_alone = is_alone};
     mutex_lock(&job->node->jobs->mu);
-    if (visit->member_id == 0) {
+    if (is_here(visit)) {
         job__copy_text(visit->part->message, outcome.sentence);
     } else if (visit->part->status != JOB_FAILED) { /* in an earlier statement of the job */
         bool has_more = job->statement.begun < job->statement.count;
@@ -147,6 +153,10 @@ static enum status
 run_there(struct visit *visit, struct work work, struct diag *diag)
 {
     struct job *job = visit->job;
+    if (visit->member_id == 0) {
+        job__copy_text(visit->failure, "has not joined the cluster yet");
+        return STATUS_OK;
+    }
     const struct work_order order = {
         .job_id = job->id,
         .piece_no = (uint64_t)job->statement.begun << 32 | visit->piece_no,
@@ -204,7 +214,7 @@ visit_node(struct visit *visit, struct diag *diag)
         if (work.kind == WORK_RELEASE_SPACE) {
             let_old_trees_go(visit);
         }
-        if (visit->member_id == 0) {
+        if (is_here(visit)) {
             TRY(run_here(visit, work, diag));
         } else if (!object_is_temporary(work.table)) {
             TRY(run_there(visit, work, diag));

@@ -316,7 +316,8 @@ knows_who_is_up(struct node *node)
     cluster_state(node->cluster, &state);
     bool knows = state.member_count > 0;
     for (unsigned i = 0; i < state.member_count; i++) {
-        knows = knows && (state.members[i].self || state.members[i].connected_ns != 0);
+        const struct member_state *member = &state.members[i];
+        knows = knows && (member->self || member->member.id == 0 || member->connected_ns != 0);
     }
     return knows;
 }

@@ -52,6 +52,7 @@ equal "a forced recovery without the key" 403 "$(http "http://127.0.0.1:$((P + 1
 say "tokens"
 expired=$(token_of add-node n4 --address "$(peer 3)" --token-seconds 1) || exit 1
 wait_for 30 membership_is n4 invited
+equal "the outcome of an empty seat" "WARNING:  n4: has not joined the cluster yet" "$(sql "$P" "VACUUM kept" 2>&1 | grep n4)"
 has_expired() { ! cluster join --token "$expired" --dry-run; }
 wait_for 30 has_expired
 refuses 'has expired' "replace n4" join --token "$expired"
