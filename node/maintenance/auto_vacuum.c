@@ -12,7 +12,7 @@
 #include <stdio.h>
 
 #define CANDIDATES_MAX 4096 /* many, for those that wait for a turn must not hide the others */
-#define VACUUMS_MAX 16      /* until the needs are compared again */
+#define VACUUMS_MAX 16      /* that are not light, until the needs are compared again */
 
 /* A table that is not light, from when it asks for a vacuum until it has had a whole one. */
 struct due_table {
@@ -75,7 +75,6 @@ vacuum_table(struct round *round, struct object_id table, bool gives_way)
                        failed ? diag.message : NULL);
     schedule__finish_job(job, status == STATUS_OK ? NULL : &diag);
     waiter_reset_cancel(round->waiter);
-    round->vacuum_count++;
     if (status == STATUS_OK) {
         accounting_note_vacuum(sql_engine_accounting(node->engine), table, true);
         log_vacuum(node, table, &result, clock_monotonic_ns(node->env.clock) - begun_ns);
@@ -128,6 +127,7 @@ vacuum_in_turn(struct round *round, struct due_table *due)
         return false;
     }
     enum status status = vacuum_table(round, due->table, !due->is_pressing);
+    round->vacuum_count++;
     if (!round->waits) {
         turn_end_routine(round->node, ROUTINE_VACUUM);
     }
@@ -155,27 +155,47 @@ add_stopped(struct node *node, struct object_id tables[CANDIDATES_MAX], unsigned
     return count;
 }
 
+/* This table is vacuumed beyond VACUUMS_MAX, because busy tables may be needier in every round.
+ * 0: no table is due. */
+static struct object_id
+longest_due(struct node *node)
+{
+    const struct buf *list = &node->jobs->due_tables;
+    const struct due_table *known = (const void *)list->data;
+    struct due_table longest = {.since_ns = INT64_MAX};
+    for (size_t i = 0; i < list->size / sizeof(*known); i++) {
+        longest = known[i].since_ns < longest.since_ns ? known[i] : longest;
+    }
+    return longest.table;
+}
+
+/* 0: auto_vacuum is off. */
+static unsigned
+threshold_percent(const struct settings *settings)
+{
+    return __atomic_load_n(&settings->maintenance_auto_vacuum, __ATOMIC_RELAXED)
+               ? (unsigned)__atomic_load_n(&settings->maintenance_vacuum_threshold_percent,
+                                           __ATOMIC_RELAXED)
+               : 0;
+}
+
 void
 jobs_vacuum_where_due(struct node *node, struct waiter *waiter)
 {
-    const struct settings *settings = &node->settings;
-    struct object_id tables[CANDIDATES_MAX];
-    store_set_vacuum_threshold(
-        node->store,
-        __atomic_load_n(&settings->maintenance_auto_vacuum, __ATOMIC_RELAXED)
-            ? (unsigned)__atomic_load_n(&settings->maintenance_vacuum_threshold_percent,
-                                        __ATOMIC_RELAXED)
-            : 0);
+    struct object_id tables[CANDIDATES_MAX], longest = longest_due(node);
+    unsigned percent = threshold_percent(&node->settings);
+    store_set_vacuum_threshold(node->store, percent);
     unsigned count =
         add_stopped(node, tables, store_vacuum_candidates(node->store, tables, CANDIDATES_MAX));
     struct round round = {.node = node, .waiter = waiter};
     struct buf still_due = BUF_EMPTY;
     for (unsigned i = 0; i < count; i++) {
-        bool goes_on = round.vacuum_count < VACUUMS_MAX;
+        bool goes_on = threshold_percent(&node->settings) == percent;
         const struct work work = {.kind = WORK_VACUUM, .table = tables[i]};
         if (!work__is_light(node->store, work)) {
             struct due_table due = find_due(node, tables[i]);
             watch_growth(node, &due);
+            goes_on = goes_on && (round.vacuum_count < VACUUMS_MAX || due.table.v == longest.v);
             if (!goes_on || !vacuum_in_turn(&round, &due)) {
                 buf_append(&still_due, &due, sizeof(due));
             }

@@ -33,4 +33,15 @@ for session in 1 2; do
     answer $session
     close_session $session
 done
+
+say "busy small tables do not keep auto-vacuum from a large one"
+must "$primary" "CREATE TABLE queue (id int) PARTITION BY HASH (id);
+    $(for no in {0..31}; do echo "CREATE TABLE queue$no PARTITION OF queue FOR VALUES WITH (MODULUS 32, REMAINDER $no);"; done)"
+churn="INSERT INTO queue SELECT generate_series(1, 6000); DELETE FROM queue"
+vacuums_beside_queue() {
+    must "$primary" "$churn"
+    is "$primary" "SELECT n_dead_tup FROM pg_stat_user_tables WHERE relname = 't'" 0
+}
+must "$primary" "$churn; DELETE FROM t WHERE id % 4 = 0"
+wait_for 30 vacuums_beside_queue
 expect_one_hash
