@@ -71,6 +71,9 @@ struct body {
     _Atomic(uint64_t) vacuumed_at; /* the next xid when a vacuum last began */
     _Atomic(uint64_t) vacuumed_to; /* its horizon */
     _Atomic(int64_t) dead_left;    /* dead rows that it had to leave */
+    /* At least so many of those were ended by this xid, which was running. */
+    _Atomic(int64_t) open_left;
+    _Atomic(uint64_t) open_xid;
     /* pages last changed before this epoch hold only versions that every snapshot sees */
     _Atomic(uint64_t) changed_since;
     _Atomic(uint32_t) last_leaf; /* indexes: see struct btree */

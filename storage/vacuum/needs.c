@@ -22,17 +22,32 @@ threshold_rows(const struct body *body, unsigned percent)
     return CANDIDATE_ROWS + (double)MAX(live, 0) * percent / (100 - percent);
 }
 
+/* A replica has the rows of a large transaction before its commit, but not its snapshot. So the
+ * horizon moves on, and still no vacuum can remove what that transaction has ended. */
+static int64_t
+left_for_open_writer(struct store *store, const struct body *body)
+{
+    struct csn csn;
+    struct xid writer = {atomic_load(&body->open_xid)};
+    return writer.v != 0 && xid_state(store, writer, &csn) == XID_RUNNING
+               ? atomic_load(&body->open_left)
+               : 0;
+}
+
 /* The need is 1 at the threshold. What the last vacuum had to leave counts again once no
  * snapshot is left that it was left for. */
 static double
-need_by_dead_rows(const struct body *body, unsigned percent, struct csn horizon)
+need_by_dead_rows(struct store *store, const struct body *body, struct csn horizon)
 {
+    unsigned percent = atomic_load(&store->vacuum_percent);
     if (percent == 0) {
         return 0;
     }
     int64_t dead = atomic_load(&body->dead_rows);
     if (horizon.v <= atomic_load(&body->vacuumed_to)) {
         dead -= atomic_load(&body->dead_left);
+    } else {
+        dead -= left_for_open_writer(store, body);
     }
     return (double)dead / threshold_rows(body, percent);
 }
@@ -57,7 +72,7 @@ vacuum_need(struct store *store, struct object_id table, struct csn horizon)
     }
     double need = 0;
     for (const struct body *body = generation->body; body != NULL; body = body_pieces(body)) {
-        need = MAX(need, need_by_dead_rows(body, atomic_load(&store->vacuum_percent), horizon));
+        need = MAX(need, need_by_dead_rows(store, body, horizon));
         need = MAX(need, need_by_old_xids(store, body));
     }
     generation_unpin(generation);

@@ -107,6 +107,17 @@ tidy_page(struct vacuum *vacuum, struct diag *diag)
     return STATUS_OK;
 }
 
+/* Finds the running transaction that has ended most versions, by Boyer and Moore's vote. */
+static void
+vote_for_writer(struct vacuum *vacuum, struct xid writer)
+{
+    struct csn csn;
+    if (xid_state(vacuum->store, writer, &csn) == XID_RUNNING) {
+        vacuum->open_xid = vacuum->open_left == 0 ? writer.v : vacuum->open_xid;
+        vacuum->open_left += vacuum->open_xid == writer.v ? 1 : -1;
+    }
+}
+
 /* What ended before the vacuum began writes nothing any more: so this stays true of the page,
  * but for xids that were running then, and those count from the start. */
 static void
@@ -130,6 +141,7 @@ note_what_is_left(struct vacuum *vacuum, uint64_t epoch)
         settled = settled && version.xmax == 0;
         if (version.xmax != 0 && (version.flags & VERSION_XMAX_IS_CSN) == 0) {
             vacuum->oldest_xid = MIN(vacuum->oldest_xid, version.xmax);
+            vote_for_writer(vacuum, (struct xid){version.xmax});
         }
     }
     page_unlatch(vacuum->page);
@@ -322,6 +334,8 @@ static void
 note_outcome(const struct vacuum *vacuum)
 {
     struct body *body = vacuum->heap.body;
+    atomic_store(&body->open_xid, vacuum->open_xid);
+    atomic_store(&body->open_left, vacuum->open_left);
     if (atomic_load(&body->oldest_xid) < vacuum->oldest_xid) {
         atomic_store(&body->oldest_xid, vacuum->oldest_xid);
     }

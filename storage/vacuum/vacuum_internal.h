@@ -68,6 +68,8 @@ struct vacuum {
     uint64_t oldest_xid;    /* lowest that a version names; at first: first_running */
     uint64_t changed_since; /* the next vacuum must look at pages changed since this epoch */
     int64_t dead_before, dead_left; /* body.dead_rows at the start; ended, but needed by some */
+    int64_t open_left;              /* these two as in struct body */
+    uint64_t open_xid;
 };
 
 static inline bool

@@ -318,6 +318,33 @@ vacuum_candidates__old_snapshot__asks_when_it_is_gone(void **state)
     assert_int_equal(store_vacuum_candidates(f->world.store, &table, 1), 0);
 }
 
+/* The rows that an open transaction has deleted make their table ask once, and again after its
+ * commit. Method: a new statement of that transaction lets the horizon move on. */
+static void
+vacuum_candidates__open_writer__asks_when_it_has_ended(void **state)
+{
+    struct table_fixture *f = *state;
+    struct object_id table;
+    session_begin(&f->a, ISOLATION_READ_COMMITTED);
+    struct row_id rows[100];
+    for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+        rows[i] = insert(f, (int64_t)i, 1);
+    }
+    session_commit(&f->a);
+    session_begin(&f->a, ISOLATION_READ_COMMITTED);
+    for (size_t i = 1; i < ARRAY_SIZE(rows); i++) {
+        remove_row(f, rows[i]);
+    }
+    assert_int_equal(vacuum(f).versions_removed, 0);
+    session_begin(&f->b, ISOLATION_READ_COMMITTED);
+    assert_int_equal(table_fixture_delete(f, &f->b, rows[0]), STATUS_OK);
+    session_commit(&f->b);
+    session_next(&f->a);
+    assert_int_equal(store_vacuum_candidates(f->world.store, &table, 1), 0);
+    session_commit(&f->a);
+    assert_int_equal(store_vacuum_candidates(f->world.store, &table, 1), 1);
+}
+
 /* An estimate that went wrong (a crash between root and log) does not make a table ask for
  * ever: a vacuum counts what is left. Method: an estimate out of nothing; then an old snapshot
  * that keeps real dead versions, which stay counted. */
@@ -394,6 +421,7 @@ main(void)
         T(vacuum__same_keys__pages_prune_themselves),
         T(vacuum_candidates__many_dead__names_the_table),
         T(vacuum_candidates__more_than_wanted__neediest_first),
+        T(vacuum_candidates__open_writer__asks_when_it_has_ended),
         T(vacuum_candidates__old_snapshot__asks_when_it_is_gone),
         T(vacuum__wrong_estimate__is_corrected),
         T(vacuum__timeout_or_shutdown__ends_with_its_reason),
