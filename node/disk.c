@@ -4,6 +4,7 @@
  * is a few log segments, for the log takes a whole one at a time.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/node_internal.h"
+#include "storage/store_room.h"
 
 #include <limits.h>
 #include <stdio.h>
@@ -68,9 +69,24 @@ disk_lacks_for_restart(const struct node *node)
     return wanted - MIN(wanted, left);
 }
 
+/* The log may share the volume, so a segment and a half stay free. A node under repair has no
+ * thread for checkpoints. */
+static void
+set_room_for_pages(struct node *node)
+{
+    char path[PATH_MAX];
+    snprintf(path, sizeof(path), "%s/pages", node->settings.paths_data_dir);
+    uint64_t left = vfs_free_bytes(node->env.vfs, path);
+    uint64_t kept = reserve_bytes(node) / RESERVE_SEGMENTS * 3 / 2;
+    if (!store_is_under_repair(node->store)) {
+        store_set_room(node->store, left - MIN(left, kept));
+    }
+}
+
 int64_t
 disk_look(struct node *node)
 {
+    set_room_for_pages(node);
     uint64_t reserve = reserve_bytes(node);
     uint64_t left = least_free_bytes(node);
     /* It ends a little later than it begins, so that it does not flutter. */

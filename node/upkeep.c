@@ -16,6 +16,7 @@
 #include "node/operate/upgrade.h"
 #include "storage/page/pages_need.h"
 #include "storage/snapshot/named_snapshot.h"
+#include "storage/store_room.h"
 
 #include <malloc.h>
 #include <math.h>
@@ -124,12 +125,13 @@ static struct checkpoint_facts
 gather_facts(struct node *node, bool is_asked)
 {
     uint64_t behind = store_applied_index(node->store) - store_checkpoint_index(node->store);
+    bool lacks_room = store_room_need(node->store) >= 1;
     return (struct checkpoint_facts){
         .now_ms = now_ms(node),
         .interval_ms = node->settings.wal_checkpoint_interval_ms,
         .turn_timeout_ms = turn_timeout_ns(node) / 1000000,
         .log_need = log_need(node, behind),
-        .pages_need = pages_checkpoint_need(store_pages(node->store)),
+        .pages_need = lacks_room ? INFINITY : pages_checkpoint_need(store_pages(node->store)),
         .has_failed = atomic_load(&node->upkeep.checkpoint_failed),
         .has_new_snapshot = named_snapshots_await_checkpoint(node->store),
         .has_changes = behind > 0 || pages_have_changed(store_pages(node->store)),

@@ -359,6 +359,9 @@ store_checkpoint(struct store *store, struct checkpoint_result *result_out, stru
                          "a checkpoint is being taken already");
     }
     enum status status = store__checkpoint(store, result_out, diag);
+    if (status != STATUS_CANCELLED) {
+        atomic_store(&store->checkpoint_failed, status != STATUS_OK);
+    }
     atomic_store(&store->checkpoint_running, false);
     return status;
 }

@@ -50,6 +50,16 @@ log_vacuum(struct node *node, struct object_id table, const struct vacuum_result
              (unsigned long long)result->index_entries_removed, (double)ns / 1e9);
 }
 
+/* A full disk fails every vacuum of every round, which is worth one line. */
+static bool
+is_last_failure(struct node *node, const char *message)
+{
+    mutex_lock(&node->jobs->mu);
+    bool is = strcmp(node->jobs->routines[ROUTINE_VACUUM].failure, message) == 0;
+    mutex_unlock(&node->jobs->mu);
+    return is;
+}
+
 /* STATUS_CANCELLED: it was stopped. STATUS_CONFLICT: another job has the table. */
 static enum status
 vacuum_table(struct round *round, struct object_id table, bool gives_way)
@@ -71,6 +81,7 @@ vacuum_table(struct round *round, struct object_id table, bool gives_way)
         store_vacuum_if_free(node->store, table, round->waiter, &result, &diag);
     bool failed = status != STATUS_OK && status != STATUS_CANCELLED &&
                   status != STATUS_NOT_FOUND && status != STATUS_CONFLICT;
+    bool warns = failed && !is_last_failure(node, diag.message);
     schedule__note_end(node, ROUTINE_VACUUM, status == STATUS_OK || failed,
                        failed ? diag.message : NULL);
     schedule__finish_job(job, status == STATUS_OK ? NULL : &diag);
@@ -78,7 +89,7 @@ vacuum_table(struct round *round, struct object_id table, bool gives_way)
     if (status == STATUS_OK) {
         accounting_note_vacuum(sql_engine_accounting(node->engine), table, true);
         log_vacuum(node, table, &result, clock_monotonic_ns(node->env.clock) - begun_ns);
-    } else if (failed) {
+    } else if (warns) {
         log_warning(&node->log, "storage", "vacuum of object %u put off: %s", table.v,
                     diag.message);
     }

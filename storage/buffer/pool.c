@@ -4,6 +4,7 @@
 #include "base/hash.h"
 #include "base/memory.h"
 #include "base/thread.h"
+#include "storage/page/spaces.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -216,6 +217,15 @@ pool_touch(struct page *page, bool scan)
 
 /* ---- linking ---- */
 
+static void
+count_dirty(struct pool *pool, struct page *page, int64_t change)
+{
+    atomic_fetch_add(&pool->dirty_count, (uint64_t)change);
+    if (space_is_temporary((uint32_t)(atomic_load(&page->key) >> 32))) {
+        atomic_fetch_add(&pool->temporary_dirty_count, (uint64_t)change);
+    }
+}
+
 bool
 pool_link(struct pool *pool, struct page *page, uint64_t key, uint32_t bits, bool scan)
 {
@@ -229,7 +239,7 @@ pool_link(struct pool *pool, struct page *page, uint64_t key, uint32_t bits, boo
         atomic_store_explicit(&page->scan, scan ? 1 : 0, memory_order_relaxed);
         atomic_store_explicit(&page->next, atomic_load(bucket), memory_order_relaxed);
         if ((bits & FRAME_DIRTY) != 0) {
-            atomic_fetch_add(&pool->dirty_count, 1);
+            count_dirty(pool, page, 1);
         }
         atomic_store_explicit(&page->state, bits | 1, memory_order_release);
         atomic_store_explicit(bucket, (uint32_t)(page - pool->frames) + 1,
@@ -316,7 +326,7 @@ pool_set_dirty(struct pool *pool, struct page *page)
 {
     bool clean = (atomic_fetch_or(&page->state, FRAME_DIRTY) & FRAME_DIRTY) == 0;
     if (clean) {
-        atomic_fetch_add_explicit(&pool->dirty_count, 1, memory_order_relaxed);
+        count_dirty(pool, page, 1);
     }
     return clean;
 }
@@ -327,7 +337,7 @@ pool_set_clean(struct pool *pool, struct page *page)
     uint32_t before = atomic_fetch_and(&page->state, ~FRAME_DIRTY);
     ASSERT((before & FRAME_DIRTY) != 0);
     ASSERT((before & FRAME_BUSY) != 0);
-    atomic_fetch_sub(&pool->dirty_count, 1);
+    count_dirty(pool, page, -1);
 }
 
 bool

@@ -74,6 +74,7 @@ struct pool {
     struct cond changed;
     _Atomic(uint32_t) waiters;
     _Atomic(uint64_t) used_count, dirty_count, eviction_count, taken_count;
+    _Atomic(uint64_t) temporary_dirty_count; /* of dirty_count; no checkpoint writes these */
     struct pool_counter counters[POOL_COUNTERS];
 };
 

@@ -329,6 +329,22 @@ pages_checkpoint_need(struct pages *pages)
     return slots_have_surplus(&pages->slots) ? MAX(need, 1) : need;
 }
 
+struct pages_backlog
+pages_backlog(struct pages *pages)
+{
+    uint64_t dirty = atomic_load(&pages->pool.dirty_count);
+    uint64_t temporary = atomic_load(&pages->pool.temporary_dirty_count);
+    return (struct pages_backlog){
+        .written_bytes = atomic_load(&pages->spaces.placed.count) * pages->page_size,
+        .dirty_bytes = (dirty - MIN(dirty, temporary)) * pages->page_size};
+}
+
+uint64_t
+pages_idle_bytes(struct pages *pages)
+{
+    return slots_idle_count(&pages->slots) * pages->page_size;
+}
+
 bool
 pages_want_checkpoint(struct pages *pages)
 {

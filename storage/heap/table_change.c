@@ -13,6 +13,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "storage/heap/long_value.h"
+#include "storage/store_room.h"
 #include "storage/txn/txn_internal.h"
 
 enum change_kind { CHANGE_UPDATE, CHANGE_DELETE, CHANGE_LOCK };
@@ -888,6 +889,9 @@ enum status
 table_delete(struct txn *txn, struct object_id table, struct row_id row, struct buf *newest_out,
              struct change_result *result_out, struct diag *diag)
 {
+    if (table.v >= CATALOG_OBJECT_ID_END) { /* DROP and TRUNCATE must go on */
+        TRY(store_await_room(txn->store, txn->waiter, diag));
+    }
     TRY(txn_ship_if_large(txn, diag));
     struct change change = {
         .kind = CHANGE_DELETE, .txn = txn, .mode = ROW_LOCK_UPDATE, .wait = LOCK_WAIT};

@@ -243,6 +243,15 @@ slots_counts(struct slots *slots, uint64_t *all_out, uint64_t *free_out)
 }
 
 uint64_t
+slots_idle_count(struct slots *slots)
+{
+    mutex_lock(&slots->mu);
+    uint64_t count = (uint64_t)slots->areas[0].idle_count * SLOT_EXTENT;
+    mutex_unlock(&slots->mu);
+    return count;
+}
+
+uint64_t
 slots_end(struct slots *slots)
 {
     mutex_lock(&slots->mu);

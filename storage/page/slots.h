@@ -102,6 +102,8 @@ bool slots_mark_all(struct slots *slots, struct slice bits);
  * last run. */
 void slots_note_file(struct slots *slots, uint32_t segment_no, uint64_t size_bytes);
 void slots_counts(struct slots *slots, uint64_t *all_out, uint64_t *free_out);
+/* Slots in the free extents of the data directory that have their space on disk. */
+uint64_t slots_idle_count(struct slots *slots);
 /* No slot from this number on is used. */
 uint64_t slots_end(struct slots *slots);
 /* Do free slots take more space than the reserve for the next writes? */

@@ -13,6 +13,7 @@
 #include "base/thread.h"
 #include "storage/buffer/changed_pages.h"
 #include "storage/heap/free_space.h"
+#include "storage/store_room.h"
 #include "storage/vacuum/vacuum_internal.h"
 
 #include <stdlib.h>
@@ -324,6 +325,8 @@ enum status
 vacuum__check_cancel(const struct vacuum *vacuum, struct diag *diag)
 {
     progress_reach(vacuum->waiter, vacuum->reached);
+    TRY(store_check_room(vacuum->store, diag));
+    TRY(store_await_room(vacuum->store, vacuum->waiter, diag));
     return vacuum->waiter != NULL && waiter_check(vacuum->waiter)
                ? waiter_report_cancel(vacuum->waiter, diag)
                : STATUS_OK;

@@ -155,5 +155,5 @@ MUST_CHECK enum status vacuum__remove_terms(struct vacuum *vacuum,
 MUST_CHECK enum status vacuum__unlink(struct vacuum *vacuum, const struct dead *dead,
                                       struct diag *diag);
 
-/* Also reports the progress, which may rest: nothing is latched. */
+/* Also reports the progress, which may rest, and waits for room on disk: nothing is latched. */
 MUST_CHECK enum status vacuum__check_cancel(const struct vacuum *vacuum, struct diag *diag);

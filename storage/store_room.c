@@ -1,0 +1,64 @@
+/* store_room.c: see store_room.h. SPDX-License-Identifier: Apache-2.0 */
+#include "storage/store_room.h"
+#include "base/clock.h"
+#include "base/errors.h"
+#include "storage/page/pages_need.h"
+#include "storage/store_internal.h"
+
+#define ROOM_BYTES_MIN ((uint64_t)2 << 20) /* counts as none, but lets a small DELETE pass */
+#define WAIT_NEED 2
+#define POLL_NS ((int64_t)5 * 1000 * 1000)
+
+void
+store_set_room(struct store *store, uint64_t free_bytes)
+{
+    uint64_t room = MIN(free_bytes, UINT64_MAX / 2) + pages_idle_bytes(store->pages);
+    atomic_store(&store->room_bytes, MAX(room, ROOM_BYTES_MIN));
+}
+
+/* Written pages have left the room already, so half of it is needed when
+ * written + dirty = (room + written) / 2. */
+double
+store_room_need(struct store *store)
+{
+    uint64_t room = atomic_load(&store->room_bytes);
+    if (room == 0) {
+        return 0;
+    }
+    struct pages_backlog backlog = pages_backlog(store->pages);
+    return WAIT_NEED * (double)(backlog.written_bytes + 2 * backlog.dirty_bytes) / (double)room;
+}
+
+static enum status
+refuse(struct diag *diag)
+{
+    enum status status = diag_fail(diag, STATUS_LIMIT, SQLSTATE_DISK_FULL,
+                                   "the disk has no room for more changed pages");
+    diag_hint(diag, "Free disk space, drop snapshots, or TRUNCATE or DROP what is not needed.");
+    return status;
+}
+
+enum status
+store_check_room(struct store *store, struct diag *diag)
+{
+    return atomic_load(&store->room_bytes) == ROOM_BYTES_MIN ? refuse(diag) : STATUS_OK;
+}
+
+enum status
+store_await_room(struct store *store, struct waiter *waiter, struct diag *diag)
+{
+    while (UNLIKELY(store_room_need(store) >= WAIT_NEED)) {
+        TRY(store_check_room(store, diag));
+        if (waiter == NULL || atomic_load(&store->checkpoint_failed)) {
+            return refuse(diag);
+        }
+        waiter_arm(waiter);
+        enum status status =
+            waiter_wait(waiter, clock_monotonic_ns(store->env->clock) + POLL_NS);
+        if (status != STATUS_OK && status != STATUS_TIMEOUT) {
+            return status == STATUS_CANCELLED ? waiter_report_cancel(waiter, diag)
+                                              : refuse(diag);
+        }
+    }
+    return STATUS_OK;
+}

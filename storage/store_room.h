@@ -1,0 +1,25 @@
+/* store_room.h: the pace of vacuum and DELETE on a disk that is nearly full.
+ *
+ * A changed page lies on disk twice until the next checkpoint, and a checkpoint that does not
+ * fit frees nothing. So work that adds no rows could still fill the disk for good.
+ *
+ * Promises: a checkpoint is due when changed pages need a quarter of the room. Vacuum and DELETE
+ *           wait for it when they need half.
+ * Does not: take the checkpoint, or hold up apply.
+ * Thread:   any; a thread that waits holds no latch and is outside the gate.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "storage/store.h"
+
+/* The pages may take so many more bytes of their disk. The caller must take checkpoints by
+ * store_room_need(). Until the first call the room has no limit. */
+void store_set_room(struct store *store, uint64_t free_bytes);
+/* A checkpoint is due at 1. */
+double store_room_need(struct store *store);
+
+/* 53100 if the room is used up, as when a snapshot keeps the old pages. */
+MUST_CHECK enum status store_check_room(struct store *store, struct diag *diag);
+/* Waits while too many pages have changed. 53100 if no checkpoint can help. */
+MUST_CHECK enum status store_await_room(struct store *store, struct waiter *waiter,
+                                        struct diag *diag);
