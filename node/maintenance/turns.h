@@ -3,8 +3,9 @@
  * Promises: of the nodes that reach each other, one replica at a time has a turn. It does not
  *           begin while the primary works, and pauses when the primary begins. A statement
  *           never waits on the primary. A node that is down is not waited for, one that is
- *           silent, lags or has a disk that hangs for 10 s, and one that is slow for
- *           [maintenance] turn_timeout. Nothing is stored, so a crash leaves nothing behind.
+ *           silent, lags or has a log that hangs for 10 s, one whose pages hang for 30 s,
+ *           and one that is slow for [maintenance] turn_timeout.
+ *           Nothing is stored, so a crash leaves nothing behind.
  *           What a node starts by itself gets a turn, on the primary too, only while no other
  *           node has or wants one. On a replica it stops when the primary begins.
  * Thread:   a `struct turn` belongs to the thread that does the work.

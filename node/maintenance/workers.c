@@ -351,7 +351,17 @@ workers_answer(struct node *node, struct peer_caller caller, struct slice body)
             job__copy_text(report.message,
                            own[0] != '\0' ? own : job__doer(worker->job)->parts[0].message);
         }
-        if (verb == VERB_STOP) {
+        bool gives_up =
+            report.state == WORK_RUNS && turn__find_hung_disk(node) && verb == VERB_LOOK;
+        if (gives_up) {
+            report.state = WORK_FAILED;
+            job__copy_text(
+                report.message,
+                work__comes_through_log(order.work.kind)
+                    ? "has a disk that hangs, and follows when it works again"
+                    : "has a disk that hangs; repeat the statement when it works again");
+        }
+        if (verb == VERB_STOP || gives_up) {
             waiter_cancel(&worker->waiter);
         }
     }

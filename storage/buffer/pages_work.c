@@ -36,3 +36,9 @@ pages_work(struct pages *pages)
                                .write_ns = atomic_load(&pages->write_ns),
                                .frames_taken = atomic_load(&pages->pool.taken_count)};
 }
+
+int64_t
+pages_look_at_disk_calls(struct pages *pages)
+{
+    return open_calls_look(&pages->slots.disk_calls, clock_monotonic_ns(pages->env->clock));
+}

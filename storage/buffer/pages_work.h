@@ -17,3 +17,5 @@ struct pages_work {
     uint64_t frames_taken;       /* for a page that was read or appended */
 };
 struct pages_work pages_work(struct pages *pages);
+/* open_calls_look() for the reads, writes and syncs of pages. Always on the same thread. */
+int64_t pages_look_at_disk_calls(struct pages *pages);
