@@ -280,6 +280,7 @@ watch_run(void *arg)
         certificate_watch(node);
         log_files_rotate(node);
     }
+    store_set_room(node->store, UINT64_MAX); /* apply outlives the thread of the checkpoints */
 }
 
 static void

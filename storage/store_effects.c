@@ -7,8 +7,11 @@
 #include "storage/heap/discard.h"
 #include "storage/snapshot/snapshot_internal.h"
 #include "storage/store_apply.h"
+#include "storage/store_room.h"
 
 #include <inttypes.h>
+
+#define ROOM_PATIENCE_NS ((int64_t)10 * 1000 * 1000 * 1000) /* for one record or part */
 
 struct ddl_list *
 store__apply_ddl(struct store *store)
@@ -231,6 +234,7 @@ store__apply_effects(struct store *store, struct slice effects, struct diag *dia
 {
     struct reader in = reader_make(effects);
     bool skip = false;
+    int64_t patience_ns = ROOM_PATIENCE_NS;
     for (;;) {
         struct effect effect;
         enum status status = effect_decode(&in, &effect, diag);
@@ -241,6 +245,7 @@ store__apply_effects(struct store *store, struct slice effects, struct diag *dia
         if (effect.kind == EFFECT_SAVEPOINT) {
             skip = is_rolled_back(store->apply, effect.number);
         } else if (!skip) {
+            store_pause_for_room(store, &patience_ns);
             TRY(apply_effect(store, &effect, diag));
         }
     }

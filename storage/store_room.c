@@ -2,6 +2,7 @@
 #include "storage/store_room.h"
 #include "base/clock.h"
 #include "base/errors.h"
+#include "base/thread.h"
 #include "storage/page/pages_need.h"
 #include "storage/store_internal.h"
 
@@ -61,4 +62,14 @@ store_await_room(struct store *store, struct waiter *waiter, struct diag *diag)
         }
     }
     return STATUS_OK;
+}
+
+void
+store_pause_for_room(struct store *store, int64_t *patience_ns_io)
+{
+    while (UNLIKELY(store_room_need(store) >= WAIT_NEED) && *patience_ns_io > 0 &&
+           !atomic_load(&store->checkpoint_failed)) {
+        thread_sleep_us(POLL_NS / 1000);
+        *patience_ns_io -= POLL_NS;
+    }
 }

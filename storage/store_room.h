@@ -1,11 +1,11 @@
-/* store_room.h: the pace of vacuum and DELETE on a disk that is nearly full.
+/* store_room.h: the pace of vacuum, DELETE and apply on a disk that is nearly full.
  *
  * A changed page lies on disk twice until the next checkpoint, and a checkpoint that does not
  * fit frees nothing. So work that adds no rows could still fill the disk for good.
  *
- * Promises: a checkpoint is due when changed pages need a quarter of the room. Vacuum and DELETE
- *           wait for it when they need half.
- * Does not: take the checkpoint, or hold up apply.
+ * Promises: a checkpoint is due when changed pages need a quarter of the room. Vacuum, DELETE
+ *           and apply wait for it when they need half.
+ * Does not: take the checkpoint.
  * Thread:   any; a thread that waits holds no latch and is outside the gate.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
@@ -13,7 +13,7 @@
 #include "storage/store.h"
 
 /* The pages may take so many more bytes of their disk. The caller must take checkpoints by
- * store_room_need(). Until the first call the room has no limit. */
+ * store_room_need(). Until the first call, and with UINT64_MAX, the room has no limit. */
 void store_set_room(struct store *store, uint64_t free_bytes);
 /* A checkpoint is due at 1. */
 double store_room_need(struct store *store);
@@ -23,3 +23,6 @@ MUST_CHECK enum status store_check_room(struct store *store, struct diag *diag);
 /* Waits while too many pages have changed. 53100 if no checkpoint can help. */
 MUST_CHECK enum status store_await_room(struct store *store, struct waiter *waiter,
                                         struct diag *diag);
+/* The same for apply, which must go on: it never fails, and sleeps for *patience_ns_io at most,
+ * because the thread of the checkpoints may be waiting for apply. */
+void store_pause_for_room(struct store *store, int64_t *patience_ns_io);

@@ -20,6 +20,7 @@
 #include "base/thread.h"
 #include "storage/heap/free_space.h"
 #include "storage/heap/long_value.h"
+#include "storage/store_room.h"
 
 #define POLL_US 1000
 #define PINNED_TRIES_MAX 50U /* for each page; then its remaining rows stay */
@@ -252,6 +253,7 @@ compact_page(struct compaction *c, struct page_no no, struct diag *diag)
 {
     TRY(check_wanted(c, diag));
     TRY(store__check_growth(c->heap.store, diag)); /* changed pages take new slots */
+    TRY(store_await_room(c->heap.store, c->waiter, diag));
     TRY(page_pin(c->heap.pages, c->heap.space, no, PIN_SCAN, &c->source, diag));
     enum status status = empty_source(c, diag);
     warm_release(&c->warm);
