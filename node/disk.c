@@ -86,7 +86,6 @@ set_room_for_pages(struct node *node)
 int64_t
 disk_look(struct node *node)
 {
-    set_room_for_pages(node);
     uint64_t reserve = reserve_bytes(node);
     uint64_t left = least_free_bytes(node);
     /* It ends a little later than it begins, so that it does not flutter. */
@@ -104,6 +103,7 @@ disk_look(struct node *node)
                      (unsigned long long)(left >> 20));
         }
     }
+    set_room_for_pages(node);
     uint64_t elsewhere = pages_watch_tablespaces(store_pages(node->store));
     return left < reserve * NEAR_FACTOR || elsewhere < reserve ? LOOK_NEAR_NS : LOOK_NS;
 }

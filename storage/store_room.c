@@ -13,6 +13,7 @@
 void
 store_set_room(struct store *store, uint64_t free_bytes)
 {
+    pages_note_short_disk(store->pages, atomic_load(&store->growth_refused));
     uint64_t room = MIN(free_bytes, UINT64_MAX / 2) + pages_idle_bytes(store->pages);
     atomic_store(&store->room_bytes, MAX(room, ROOM_BYTES_MIN));
 }

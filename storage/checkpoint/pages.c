@@ -345,6 +345,12 @@ pages_idle_bytes(struct pages *pages)
     return slots_idle_count(&pages->slots) * pages->page_size;
 }
 
+void
+pages_note_short_disk(struct pages *pages, bool is_short)
+{
+    atomic_store(&pages->slots.disk_is_short, is_short);
+}
+
 bool
 pages_want_checkpoint(struct pages *pages)
 {

@@ -17,3 +17,5 @@ struct pages_backlog {
 struct pages_backlog pages_backlog(struct pages *pages);
 /* So much can be written in the data directory before its files take more of the disk. */
 uint64_t pages_idle_bytes(struct pages *pages);
+/* On a short disk, pages go to scattered free slots rather than lengthen the files. */
+void pages_note_short_disk(struct pages *pages, bool is_short);

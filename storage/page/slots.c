@@ -11,6 +11,7 @@
 #define PUNCH_RESERVE_EXTENTS 2u /* free extents that keep their space, for the next writes */
 #define FREE_SHARE_MAX 8u        /* the files grow only while less than 1/8 of them is free, */
 #define SMALL_EXTENTS 64u        /* or while they have fewer extents than this */
+#define PIECES_KEPT 256u         /* free slots that are too few to search a short disk for */
 #define FREED_AT_ONCE 4096u      /* extents */
 
 void
@@ -242,11 +243,20 @@ slots_counts(struct slots *slots, uint64_t *all_out, uint64_t *free_out)
     *free_out = *all_out - used;
 }
 
+/* On a short disk, the free slots of the area that are used before its files grow. Else 0. */
+static uint64_t
+spare_pieces(const struct slots *slots, const struct slot_area *area)
+{
+    uint64_t count = area->touched_count - area->used_count;
+    return atomic_load(&slots->disk_is_short) ? count - MIN(count, PIECES_KEPT) : 0;
+}
+
 uint64_t
 slots_idle_count(struct slots *slots)
 {
     mutex_lock(&slots->mu);
-    uint64_t count = (uint64_t)slots->areas[0].idle_count * SLOT_EXTENT;
+    uint64_t count = MAX((uint64_t)slots->areas[0].idle_count * SLOT_EXTENT,
+                         spare_pieces(slots, &slots->areas[0]));
     mutex_unlock(&slots->mu);
     return count;
 }
@@ -320,6 +330,8 @@ find_extent(struct slots *slots, struct slot_area *area, uint32_t *extent_out,
     } else if (on_disk > (uint64_t)SMALL_EXTENTS * SLOT_EXTENT &&
                on_disk - area->used_count > on_disk / FREE_SHARE_MAX) {
         *extent_out = next_with_room(slots, area, SLOT_EXTENT / FREE_SHARE_MAX, true);
+    } else if (spare_pieces(slots, area) > 0) {
+        *extent_out = next_with_room(slots, area, 1, true);
     } else if (holes > 0) {
         *extent_out = next_with_room(slots, area, SLOT_EXTENT, false);
     } else {

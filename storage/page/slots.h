@@ -75,6 +75,7 @@ struct slots {
     _Atomic(uint64_t) low_areas, failed_areas;
     struct mutex open_mu;         /* opening a segment */
     atomic_bool write_failed;     /* the newest write did */
+    atomic_bool disk_is_short;    /* scattered free slots are used, too */
     struct open_calls disk_calls; /* reads, writes and syncs */
     struct mutex mu;              /* guards all below */
     uint64_t *used;               /* bit = slot */
@@ -104,7 +105,7 @@ bool slots_mark_all(struct slots *slots, struct slice bits);
  * last run. */
 void slots_note_file(struct slots *slots, uint32_t segment_no, uint64_t size_bytes);
 void slots_counts(struct slots *slots, uint64_t *all_out, uint64_t *free_out);
-/* Slots in the free extents of the data directory that have their space on disk. */
+/* Free slots of the data directory that are used before its files grow. */
 uint64_t slots_idle_count(struct slots *slots);
 /* No slot from this number on is used. */
 uint64_t slots_end(struct slots *slots);

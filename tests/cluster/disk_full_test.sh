@@ -43,7 +43,7 @@ equal "an update" 53100 "$(sqlstate_of "$P" "UPDATE other SET a = 2")"
 equal "a delete" ok "$(sqlstate_of "$P" "DELETE FROM other")"
 equal "a checkpoint" ok "$(sqlstate_of "$P" "CHECKPOINT")"
 # These change more pages than the disk has room for.
-equal "a delete on every page" ok "$(sqlstate_of "$P" "DELETE FROM t WHERE a % 4 = 0")"
+equal "a delete on most pages" ok "$(sqlstate_of "$P" "DELETE FROM t WHERE a % 4 = 0")"
 equal "its vacuum" ok "$(sqlstate_of "$P" "VACUUM t")"
 rows=$((rows * 3 / 4))
 kill_node n1
