@@ -31,6 +31,14 @@ store_room_need(struct store *store)
     return WAIT_NEED * (double)(backlog.written_bytes + 2 * backlog.dirty_bytes) / (double)room;
 }
 
+/* Once checkpoints fail, a wait would not end. */
+static bool
+must_wait(struct store *store)
+{
+    return UNLIKELY(store_room_need(store) >= WAIT_NEED) &&
+           !atomic_load(&store->checkpoint_failed);
+}
+
 static enum status
 refuse(struct diag *diag)
 {
@@ -49,11 +57,8 @@ store_check_room(struct store *store, struct diag *diag)
 enum status
 store_await_room(struct store *store, struct waiter *waiter, struct diag *diag)
 {
-    while (UNLIKELY(store_room_need(store) >= WAIT_NEED)) {
+    while (waiter != NULL && must_wait(store)) {
         TRY(store_check_room(store, diag));
-        if (waiter == NULL || atomic_load(&store->checkpoint_failed)) {
-            return refuse(diag);
-        }
         waiter_arm(waiter);
         enum status status =
             waiter_wait(waiter, clock_monotonic_ns(store->env->clock) + POLL_NS);
@@ -68,8 +73,7 @@ store_await_room(struct store *store, struct waiter *waiter, struct diag *diag)
 void
 store_pause_for_room(struct store *store, int64_t *patience_ns_io)
 {
-    while (UNLIKELY(store_room_need(store) >= WAIT_NEED) && *patience_ns_io > 0 &&
-           !atomic_load(&store->checkpoint_failed)) {
+    while (must_wait(store) && *patience_ns_io > 0) {
         thread_sleep_us(POLL_NS / 1000);
         *patience_ns_io -= POLL_NS;
     }
