@@ -8,6 +8,7 @@
 #include "base/progress.h"
 #include "storage/btree/key_sorter.h"
 #include "storage/heap/long_value.h"
+#include "storage/store_room.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -29,7 +30,7 @@ struct building {
     struct waiter *watched; /* takes the reports of progress; may be NULL */
 };
 
-/* Is somebody still waiting for the index? */
+/* Is somebody still waiting for the index, and has the disk room for it? */
 static enum status
 check_wanted(const struct index_build *build, struct diag *diag)
 {
@@ -39,9 +40,15 @@ check_wanted(const struct index_build *build, struct diag *diag)
     if (build->waiter != NULL && waiter_check(build->waiter)) {
         return waiter_report_cancel(build->waiter, diag);
     }
-    return build->beside_writers && objects_is_dropped(build->heap->store, build->index)
-               ? STATUS_NOT_FOUND
-               : STATUS_OK;
+    if (!build->beside_writers) {
+        return STATUS_OK;
+    }
+    struct store *store = build->heap->store;
+    if (objects_is_dropped(store, build->index)) {
+        return STATUS_NOT_FOUND;
+    }
+    TRY(store_check_room(store, diag));
+    return store_await_room(store, build->waiter, diag);
 }
 
 /* The rows of one page may have more terms than the memory holds. */

@@ -222,6 +222,11 @@ store_await_index(struct store *store, struct object_id index, struct waiter *wa
                        : diag_fail(diag, STATUS_CONFLICT, SQLSTATE_INDEX_CORRUPTED,
                                    "index %u could not be built on this node", index.v);
         }
+        if (atomic_load(&store->growth_refused)) { /* the fill may be put off for good */
+            return diag_fail(
+                diag, STATUS_LIMIT, SQLSTATE_DISK_FULL,
+                "has a disk that is nearly full, and builds the index as soon as it can");
+        }
         TRY(pause_briefly(waiter, diag));
     }
 }
