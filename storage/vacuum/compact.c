@@ -20,13 +20,14 @@
 #include "base/thread.h"
 #include "storage/heap/free_space.h"
 #include "storage/heap/long_value.h"
+#include "storage/vacuum/vacuum_internal.h"
 
 #define POLL_US 1000
 #define PINNED_TRIES_MAX 50U /* for each page; then its remaining rows stay */
 
 struct compaction {
     struct heap heap; /* of the rows, and then of the pieces of long values */
-    const struct body *table_body;
+    struct heap rows;
     struct waiter *waiter;
     int64_t patience_ns; /* what is left of it */
     uint64_t moved_count;
@@ -44,18 +45,17 @@ enum move_outcome {
     MOVE_SCANNED,
 };
 
-/* STATUS_NOT_FOUND: a DROP, a TRUNCATE or a rewrite has made the pages worthless. */
-static enum status
-check_wanted(const struct compaction *c, struct diag *diag)
+enum status
+vacuum__check_wanted(const struct heap *rows, struct waiter *waiter, struct diag *diag)
 {
-    if (waiter_check(c->waiter)) {
-        return waiter_report_cancel(c->waiter, diag);
+    if (waiter_check(waiter)) {
+        return waiter_report_cancel(waiter, diag);
     }
-    struct generation *now = objects_pin(c->heap.store, c->heap.table);
+    struct generation *now = objects_pin(rows->store, rows->table);
     if (now == NULL) {
         return STATUS_NOT_FOUND;
     }
-    bool is_same = now->body == c->table_body;
+    bool is_same = now->body == rows->body;
     generation_unpin(now);
     return is_same ? STATUS_OK : STATUS_NOT_FOUND;
 }
@@ -64,7 +64,7 @@ static enum status
 pause_briefly(const struct compaction *c, struct diag *diag)
 {
     thread_sleep_us(POLL_US);
-    return check_wanted(c, diag);
+    return vacuum__check_wanted(&c->rows, c->waiter, diag);
 }
 
 /* ---- one row ---- */
@@ -250,7 +250,7 @@ empty_source(struct compaction *c, struct diag *diag)
 static enum status
 compact_page(struct compaction *c, struct page_no no, struct diag *diag)
 {
-    TRY(check_wanted(c, diag));
+    TRY(vacuum__check_wanted(&c->rows, c->waiter, diag));
     TRY(store__check_growth(c->heap.store, diag)); /* changed pages take new slots */
     TRY(page_pin(c->heap.pages, c->heap.space, no, PIN_SCAN, &c->source, diag));
     enum status status = empty_source(c, diag);
@@ -281,15 +281,14 @@ compact_heap(struct compaction *c, struct diag *diag)
 static enum status
 compact_without_vacuum(struct compaction *c, struct diag *diag)
 {
-    const struct heap rows = c->heap;
-    while (!heap_memory_begin_vacuum(rows.memory)) {
+    while (!heap_memory_begin_vacuum(c->rows.memory)) {
         TRY(pause_briefly(c, diag));
     }
     enum status status = compact_heap(c, diag);
-    if (status == STATUS_OK && heap_of_pieces(&rows, &c->heap)) {
+    if (status == STATUS_OK && heap_of_pieces(&c->rows, &c->heap)) {
         status = compact_heap(c, diag);
     }
-    heap_memory_end_vacuum(rows.memory);
+    heap_memory_end_vacuum(c->rows.memory);
     return status;
 }
 
@@ -302,7 +301,7 @@ store_compact(struct store *store, struct object_id table, struct waiter *waiter
         return STATUS_NOT_FOUND;
     }
     struct compaction c = {.heap = heap_of(store, generation),
-                           .table_body = generation->body,
+                           .rows = heap_of(store, generation),
                            .waiter = waiter,
                            .patience_ns = patience_ns};
     struct page_watch *watch = c.heap.watch; /* its holder is the only builder of an index */

@@ -10,6 +10,7 @@
 #include "base/thread.h"
 #include "storage/heap/discard.h"
 #include "storage/heap/long_value.h"
+#include "storage/vacuum/vacuum_internal.h"
 
 #define POLL_US 1000
 #define PINNED_TRIES_MAX 50U /* for each page */
@@ -23,16 +24,10 @@ struct erasure {
 };
 
 static enum status
-check_cancel(const struct erasure *e, struct diag *diag)
-{
-    return waiter_check(e->waiter) ? waiter_report_cancel(e->waiter, diag) : STATUS_OK;
-}
-
-static enum status
 pause_briefly(const struct erasure *e, struct diag *diag)
 {
     thread_sleep_us(POLL_US);
-    return check_cancel(e, diag);
+    return vacuum__check_wanted(&e->rows, e->waiter, diag);
 }
 
 static void
@@ -86,7 +81,7 @@ stub_value(struct erasure *e, const struct heap *pieces, const struct long_value
     for (uint64_t i = 0; i < long_value_pieces(value); i++) {
         struct walk walk;
         bool is_there = false;
-        TRY(check_cancel(e, diag));
+        TRY(vacuum__check_wanted(&e->rows, e->waiter, diag));
         TRY(store__check_growth(pieces->store, diag));
         walk_init(&walk, pieces, (struct row_id){value->first.v + i}, NULL);
         enum status status = walk_newest(&walk, &is_there, diag);
@@ -174,7 +169,7 @@ static enum status
 erase_page(struct erasure *e, struct page_no no, struct diag *diag)
 {
     struct page *page = NULL;
-    TRY(check_cancel(e, diag));
+    TRY(vacuum__check_wanted(&e->rows, e->waiter, diag));
     TRY(store__check_growth(e->rows.store, diag)); /* changed pages take new slots */
     TRY(page_pin(e->rows.pages, e->rows.space, no, PIN_SCAN, &page, diag));
     if (survey_page(e, page) && take_alone(e, page)) {

@@ -12,8 +12,8 @@
 
 /* Snapshots that are older than the table's definition may still read the values, and are
  * waited for up to `patience_ns`. *keeps_out: values stay for such a snapshot, or for a reader
- * that kept their page pinned. STATUS_NOT_FOUND leaves the diag alone: there is no such table.
- */
+ * that kept their page pinned. STATUS_NOT_FOUND leaves the diag alone: there is no such table,
+ * or it was dropped or emptied meanwhile. */
 MUST_CHECK enum status store_erase_discarded(struct store *store, struct object_id table,
                                              struct waiter *waiter, int64_t patience_ns,
                                              bool *keeps_out, struct diag *diag);

@@ -155,3 +155,9 @@ MUST_CHECK enum status vacuum__unlink(struct vacuum *vacuum, const struct dead *
 
 /* Also reports the progress, which may rest: nothing is latched. */
 MUST_CHECK enum status vacuum__check_cancel(const struct vacuum *vacuum, struct diag *diag);
+
+/* ---- compact.c ---- */
+/* Fails after a cancel. STATUS_NOT_FOUND leaves the diag alone: a DROP, a TRUNCATE or a rewrite
+ * has made the pages worthless. */
+MUST_CHECK enum status vacuum__check_wanted(const struct heap *rows, struct waiter *waiter,
+                                            struct diag *diag);

@@ -231,6 +231,60 @@ compact__crash__loses_no_row(void **state)
     f->a.waiter.progress = NULL;
 }
 
+/* ---- erasing ---- */
+
+static void
+make_discarded_column(struct table_fixture *f)
+{
+    make_holes(f);
+    vacuum(&f->world);
+    session_begin(&f->a, ISOLATION_READ_COMMITTED);
+    assert_int_equal(table_discard_columns(f->a.txn, WORLD_TABLE,
+                                           (bool[TUPLE_COLUMNS_MAX]){[2] = true}, NULL),
+                     STATUS_OK);
+    session_commit(&f->a);
+}
+
+static enum status
+erase(struct table_fixture *f, bool *keeps_out)
+{
+    return store_erase_discarded(f->world.store, WORLD_TABLE, &f->a.waiter, 0, keeps_out, NULL);
+}
+
+/* The scan is younger than the definition, but has borrowed a row from its page. */
+static void
+erase__pinned_page__keeps_values_until_repeated(void **state)
+{
+    struct table_fixture *f = *state;
+    struct table_scan *scan;
+    struct row_view view;
+    bool keeps = false;
+    make_discarded_column(f);
+    session_begin(&f->b, ISOLATION_READ_COMMITTED);
+    assert_int_equal(table_scan_open(f->b.txn, WORLD_TABLE, &scan, NULL), STATUS_OK);
+    assert_int_equal(table_scan_next(scan, &view, 1, &(unsigned){0}, NULL), STATUS_OK);
+    struct hash128 borrowed = hash128(view.tuple, 0);
+    assert_int_equal(erase(f, &keeps), STATUS_OK);
+    assert_true(keeps);
+    assert_true(hash128_equal(borrowed, hash128(view.tuple, 0)));
+    table_scan_close(scan);
+    assert_int_equal(erase(f, &keeps), STATUS_OK);
+    assert_false(keeps);
+    session_commit(&f->b);
+    expect_sound(&f->world);
+}
+
+static void
+erase__truncated_meanwhile__stops(void **state)
+{
+    struct table_fixture *f = *state;
+    struct interruption in = {.progress.yield = truncate_on_the_way, .f = f, .at_page = 1};
+    make_discarded_column(f);
+    f->a.waiter.progress = &in.progress;
+    assert_int_equal(erase(f, &(bool){0}), STATUS_NOT_FOUND);
+    f->a.waiter.progress = NULL;
+}
+
 /* The last row gets a fourth column, whose bytes would be a huge length. */
 static void
 add_column_on_the_way(struct progress *progress)
@@ -259,17 +313,9 @@ erase__column_added_meanwhile__leaves_wider_rows(void **state)
     struct table_fixture *f = *state;
     struct interruption in = {.progress.yield = add_column_on_the_way, .f = f, .at_page = 1};
     bool keeps = true;
-    make_holes(f);
-    vacuum(&f->world);
-    session_begin(&f->a, ISOLATION_READ_COMMITTED);
-    assert_int_equal(table_discard_columns(f->a.txn, WORLD_TABLE,
-                                           (bool[TUPLE_COLUMNS_MAX]){[2] = true}, NULL),
-                     STATUS_OK);
-    session_commit(&f->a);
+    make_discarded_column(f);
     f->a.waiter.progress = &in.progress;
-    assert_int_equal(
-        store_erase_discarded(f->world.store, WORLD_TABLE, &f->a.waiter, 0, &keeps, NULL),
-        STATUS_OK);
+    assert_int_equal(erase(f, &keeps), STATUS_OK);
     f->a.waiter.progress = NULL;
     assert_false(keeps);
     session_begin(&f->a, ISOLATION_READ_COMMITTED);
@@ -353,6 +399,8 @@ main(void)
         T(compact__open_scan__moves_nothing),
         T(compact__truncated_meanwhile__stops),
         T(compact__crash__loses_no_row),
+        T(erase__pinned_page__keeps_values_until_repeated),
+        T(erase__truncated_meanwhile__stops),
         T(erase__column_added_meanwhile__leaves_wider_rows),
         T(compact__beside_writers_and_apply__no_row_is_missed),
     };
