@@ -297,6 +297,7 @@ heap_page_compact(uint8_t *page, uint32_t page_size)
             put_u16(at, (uint16_t)next);
         }
     }
+    memset(page + begin, 0, next - begin); /* else erased values would stay in backups */
     put_u16(page + AT_DATA_BEGIN, (uint16_t)(next == page_size ? 0 : next));
     put_u16(page + AT_GARBAGE, 0);
 }

@@ -20,6 +20,7 @@ expect_sound() {
     for name in $(node_names); do # this computes the hash from the rows, and checks long values and indexes
         "$BIN/rusty-db-backup" --home "$DIR/$name" --type full --output "$WORK/full.backup" --verify >"$WORK/out" 2>&1 ||
             fail "verify on $name: $(cat "$WORK/out")"
+        ! grep -q unwanted "$WORK/full.backup" || fail "the backup of $name has erased values"
     done
 }
 
@@ -49,6 +50,10 @@ ask 1 "SELECT md5(string_agg(t::text, '' ORDER BY id)) FROM t"
 ask 1 COMMIT
 close_session 1
 equal "the other columns" "$rest" "$(content "$primary")"
+
+must "$primary" "CREATE TABLE few AS SELECT g AS id, 'unwanted ' || g AS note FROM generate_series(1, 20) g;
+    DELETE FROM few WHERE id > 5; ALTER TABLE few DROP note"
+quietly "$primary" "VACUUM FULL few"
 
 say "writes from a node that has erased, and from one that has not"
 change="UPDATE t SET n = n + 1 WHERE id % 7 = \$k; DELETE FROM t WHERE id % 11 = \$k; INSERT INTO t VALUES (-\$k, 0, noise(1, 300))"
