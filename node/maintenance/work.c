@@ -3,11 +3,14 @@
 #include "sql/accounting/accounting.h"
 #include "storage/heap/table.h"
 #include "storage/snapshot/named_snapshot.h"
+#include "storage/txn/snapshot.h"
 #include "storage/vacuum/compact.h"
 #include "storage/vacuum/erase.h"
 
 #define READERS_PATIENCE_NS (2 * JOB_SECOND_NS)
 #define READERS_POLL_US 5000
+#define ENDED_PATIENCE_NS (JOB_SECOND_NS / 2)
+#define ENDED_POLL_US 200
 #define SCANS_PATIENCE_NS (60 * JOB_SECOND_NS)
 #define LIGHT_BYTES ((uint64_t)2 << 20)
 
@@ -29,9 +32,23 @@ vacuum(struct job *job, struct object_id table, struct work_result *result, stru
     return STATUS_OK;
 }
 
+/* The statement may have got its lock from a DELETE that has committed this instant. */
+static void
+await_ended_snapshots(const struct job *job)
+{
+    struct node *node = job->node;
+    const struct csn now = {store_applied_index(node->store)};
+    int64_t deadline_ns = clock_monotonic_ns(node->env.clock) + ENDED_PATIENCE_NS;
+    while (store_has_ended_snapshot(node->store, now) &&
+           clock_monotonic_ns(node->env.clock) < deadline_ns) {
+        thread_sleep_us(ENDED_POLL_US);
+    }
+}
+
 static enum status
 compact(struct job *job, struct object_id table, struct work_result *result, struct diag *diag)
 {
+    await_ended_snapshots(job);
     TRY(vacuum(job, table, result, diag));
     return store_compact(job->node->store, table, job->waiter, SCANS_PATIENCE_NS,
                          &result->moved, diag);

@@ -136,6 +136,21 @@ store_horizon(struct store *store)
     return (struct csn){horizon};
 }
 
+bool
+store_has_ended_snapshot(struct store *store, struct csn before)
+{
+    for (struct txn *txn = atomic_load_explicit(&store->txns.all, memory_order_acquire);
+         txn != NULL; txn = txn->all_next) {
+        uint64_t announced = atomic_load(&txn->announced);
+        int state = atomic_load(&txn->state);
+        if (announced != 0 && announced < before.v &&
+            (state == TXN_COMMITTED || state == TXN_ABORTED)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static enum xid_state
 state_of(uint64_t value, struct csn *csn_out)
 {

@@ -39,3 +39,7 @@ void txn_look_at_newest_again(struct txn *txn, struct snapshot snapshot);
 /* Between these two calls, txn_look_through() is not allowed. */
 bool txn_looks_at_newest(const struct txn *txn);
 void txn_look_again(struct txn *txn); /* through its own snapshot; fine when it never left it */
+
+/* Does a transaction that has ended still keep vacuum below `before`? Its locks go at once, but
+ * its snapshot only when its session frees it. Any thread. */
+bool store_has_ended_snapshot(struct store *store, struct csn before);

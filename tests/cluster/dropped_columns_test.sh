@@ -75,3 +75,18 @@ expect_sound
 quietly "$late" "RESTORE SNAPSHOT whole"
 equal "rows" "$whole" "$(content "$primary")"
 expect_one_hash
+
+say "VACUUM FULL removes the rows of the DELETE that it has waited for"
+for session in 1 2; do open_session $session "$late"; done
+behind_delete() {
+    for _ in 1 2 3; do
+        must "$late" "CREATE TABLE emptied AS SELECT generate_series(1, 100) AS id"
+        ask 1 "BEGIN; DELETE FROM emptied"
+        send 2 "VACUUM FULL emptied; DROP TABLE emptied"
+        wait_for 30 sessions_are "$late" 1 "wait_event_type = 'Lock'"
+        ask 1 COMMIT
+        answer 2
+        [[ $GOT == *"$late_node: vacuumed 1 table, removed 100 "* ]] || LATE=$GOT
+    done
+}
+in_time behind_delete
