@@ -83,6 +83,14 @@ checkpoint(struct job *job, struct work_result *result, struct diag *diag)
     return STATUS_OK;
 }
 
+/* A new snapshot keeps dead rows and dropped values until a checkpoint has pinned its pages. */
+static bool
+needs_snapshot_pinned(struct store *store, struct work work)
+{
+    return (work.kind == WORK_ERASE || work.kind == WORK_COMPACT) &&
+           named_snapshots_await_checkpoint(store);
+}
+
 /* Statements that began before the rewrite end in a moment. The pages that a long reader keeps
  * are freed later, by upkeep. A checkpoint makes holes of the free slots. */
 static enum status
@@ -107,6 +115,9 @@ static enum status
 dispatch(struct job *job, struct work work, struct work_result *result, struct diag *diag)
 {
     struct store *store = job->node->store;
+    if (job->origin == JOB_OF_OTHER && needs_snapshot_pinned(store, work)) {
+        TRY(checkpoint(job, result, diag)); /* the statement's node did so before its lock */
+    }
     switch (work.kind) {
     case WORK_VACUUM:
         return vacuum(job, work.table, result, diag);
@@ -140,11 +151,21 @@ dispatch(struct job *job, struct work work, struct work_result *result, struct d
     }
 }
 
+static bool
+checkpoint_is_light(struct store *store)
+{
+    struct pages_stats stats;
+    pages_stats(store_pages(store), &stats);
+    return stats.dirty_pages * pages_page_size(store_pages(store)) <= LIGHT_BYTES;
+}
+
 bool
 work__is_light(struct store *store, struct work work)
 {
     struct object_size size;
-    struct pages_stats stats;
+    if (needs_snapshot_pinned(store, work) && !checkpoint_is_light(store)) {
+        return false;
+    }
     switch (work.kind) {
     case WORK_VACUUM:
     case WORK_ERASE:
@@ -157,8 +178,7 @@ work__is_light(struct store *store, struct work work)
                size.heap_bytes + size.long_value_bytes <= LIGHT_BYTES;
     case WORK_RELEASE_SPACE:
     case WORK_CHECKPOINT:
-        pages_stats(store_pages(store), &stats);
-        return stats.dirty_pages * pages_page_size(store_pages(store)) <= LIGHT_BYTES;
+        return checkpoint_is_light(store);
     case WORK_AWAIT_INDEX:
     case WORK_AWAIT_MOVE:
     case WORK_AWAIT_NEW_FOLDER:

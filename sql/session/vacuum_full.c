@@ -1,5 +1,6 @@
 /* vacuum_full.c: see vacuum_full.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/vacuum_full.h"
+#include "storage/snapshot/named_snapshot.h"
 
 /* ---- dropped columns ---- */
 
@@ -42,9 +43,13 @@ static enum status
 lock_for(struct maintenance *m, struct work work)
 {
     struct sql_session *session = m->session;
+    struct sql_context *cx = &session->cx;
     TRY(release_table(m));
     if (work.kind != WORK_ERASE && work.kind != WORK_COMPACT) {
         return STATUS_OK;
+    }
+    if (named_snapshots_await_checkpoint(cx->store)) { /* until then they hold vacuum back */
+        TRY(cx->host->checkpoint(cx->host_arg, session->waiter, cx->diag));
     }
     TRY(ddl__lock_object(session, work.table.v, TABLE_LOCK_ACCESS_EXCLUSIVE));
     m->holds_lock = true;

@@ -90,3 +90,13 @@ behind_delete() {
     done
 }
 in_time behind_delete
+
+say "a new snapshot does not hold VACUUM FULL back"
+after_snapshot() {
+    ask 1 "DROP SNAPSHOT IF EXISTS newest; CREATE TABLE emptied AS SELECT generate_series(1, 100) AS id"
+    ask 1 "CREATE SNAPSHOT newest; DELETE FROM emptied; VACUUM FULL emptied; DROP TABLE emptied"
+    [ "$(grep -o 'removed 100 ' <<<"$GOT" | wc -l)" = 3 ] || LATE=$GOT
+}
+in_time after_snapshot
+equal "rows of the snapshot" 100 "$(must "$primary" "SELECT count(*) FROM emptied AS OF SNAPSHOT newest")"
+for session in 1 2; do close_session $session; done
