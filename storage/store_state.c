@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/log.h"
+#include "storage/page/pages_need.h"
 #include "storage/store_apply.h"
 #include "storage/verify/verify.h"
 
@@ -79,6 +80,7 @@ void
 store_refuse_growth(struct store *store, bool refuse)
 {
     atomic_store_explicit(&store->growth_refused, refuse, memory_order_relaxed);
+    pages_note_low_disk(store->pages, refuse);
 }
 
 enum status

@@ -329,6 +329,12 @@ pages_checkpoint_need(struct pages *pages)
     return slots_have_surplus(&pages->slots) ? MAX(need, 1) : need;
 }
 
+void
+pages_note_low_disk(struct pages *pages, bool is_low)
+{
+    atomic_store(&pages->slots.disk_is_low, is_low);
+}
+
 bool
 pages_want_checkpoint(struct pages *pages)
 {

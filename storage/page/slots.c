@@ -356,11 +356,21 @@ slots_take(struct slots *slots, uint32_t *hint, uint32_t *slot_out, struct diag 
 
 /* ---- giving space back ---- */
 
-/* The reserves go by the data that is left, not by the size that the files once had. */
-static bool
-has_surplus_extents(const struct slot_area *area)
+/* The reserves go by the data that is left, not by the size that the files once had. On a
+ * volume that is nearly full, they could keep writers refused for ever. */
+static uint64_t
+reserve_base(const struct slots *slots, const struct slot_area *area)
 {
-    uint64_t share = area->used_count / SLOT_EXTENT / FREE_SHARE_MAX;
+    bool is_low = area == slots->areas
+                      ? atomic_load(&slots->disk_is_low)
+                      : (atomic_load(&slots->low_areas) >> (area - slots->areas) & 1) != 0;
+    return is_low ? 0 : area->used_count;
+}
+
+static bool
+has_surplus_extents(const struct slots *slots, const struct slot_area *area)
+{
+    uint64_t share = reserve_base(slots, area) / SLOT_EXTENT / FREE_SHARE_MAX;
     return area->idle_count > MAX(PUNCH_RESERVE_EXTENTS, share);
 }
 
@@ -371,9 +381,9 @@ area_with_surplus(const struct slots *slots)
 {
     for (unsigned i = 0; i < atomic_load(&slots->area_end); i++) {
         struct slot_area *area = &slots->areas[i];
-        if (has_surplus_extents(area) ||
+        if (has_surplus_extents(slots, area) ||
             area->touched_count - area->used_count >
-                (uint64_t)PUNCH_RESERVE_EXTENTS * SLOT_EXTENT + area->used_count / 2) {
+                (uint64_t)PUNCH_RESERVE_EXTENTS * SLOT_EXTENT + reserve_base(slots, area) / 2) {
             return area;
         }
     }
@@ -408,7 +418,7 @@ extent_below(const struct slots *slots, const struct slot_area *area, uint32_t e
 static uint64_t
 hold_surplus(struct slots *slots, struct slot_area *area, uint32_t *extent_out)
 {
-    bool whole = has_surplus_extents(area);
+    bool whole = has_surplus_extents(slots, area);
     for (uint32_t i = 0;; i++) {
         ASSERT(i < area->extent_count);
         uint32_t extent = extent_below(slots, area, area->punch_from);

@@ -72,6 +72,7 @@ struct slots {
     atomic_uint area_end;          /* no area from here on was ever in use */
     /* bit = area that is full: its volume is low; a write failed since the last sync */
     _Atomic(uint64_t) low_areas, failed_areas;
+    atomic_bool disk_is_low;  /* that of the data directory */
     struct mutex open_mu;     /* opening a segment */
     atomic_bool write_failed; /* the newest write did */
     struct mutex mu;          /* guards all below */

@@ -49,4 +49,17 @@ equal "rows after kill -9" $rows "$(must "$P" 'SELECT count(*) FROM t')"
 "${as_root[@]}" mount -o remount,size=400m "$DIR" || fail "remount"
 wait_for 30 sql "$P" "INSERT INTO other VALUES (3)"
 equal "a row again" 3 "$(must "$P" 'SELECT a FROM other')"
+
+used_mb() { df --output=used -m "$DIR" | tail -n 1 | xargs; }
+# leave_mb N: writers are refused below 32 MiB, and admitted again from 40 MiB on.
+leave_mb() { "${as_root[@]}" mount -o "remount,size=$(($(used_mb) + $1))m" "$DIR" || fail "remount"; }
+uses_less() { [ "$(used_mb)" -lt "$1" ]; }
+
+say "the reserve of free slots goes back when the disk is nearly full"
+must "$P" "CREATE TABLE small AS SELECT * FROM t LIMIT 5000; CHECKPOINT"
+must "$P" "DROP TABLE small"
+must "$P" "VACUUM FULL other"
+before_mb=$(used_mb)
+leave_mb 30
+wait_for 30 uses_less $((before_mb - 3))
 must "$P" "DROP TABLE t"
