@@ -9,6 +9,7 @@
 #include <stdio.h>
 
 #define RESERVE_SEGMENTS 4U
+#define STEPS_IN_RESERVE 8U
 #define NEAR_FACTOR 16U /* within so many reserves it is looked at more often */
 #define LOOK_NS ((int64_t)1000 * 1000 * 1000)
 #define LOOK_NEAR_NS (LOOK_NS / 20)
@@ -66,6 +67,22 @@ disk_lacks_for_restart(const struct node *node)
         reserve_bytes(node) + stats.dirty_pages * (uint64_t)node->settings.storage_page_size;
     uint64_t left = least_free_bytes(node);
     return wanted - MIN(wanted, left);
+}
+
+uint64_t
+disk_step_pages(const struct node *node)
+{
+    return reserve_bytes(node) / STEPS_IN_RESERVE / (uint64_t)node->settings.storage_page_size;
+}
+
+bool
+disk_wants_checkpoint(const struct node *node)
+{
+    struct pages_stats stats;
+    pages_stats(store_pages(node->store), &stats);
+    uint64_t dirty_bytes = stats.dirty_pages * (uint64_t)node->settings.storage_page_size;
+    return stats.dirty_pages + stats.placed_count >= disk_step_pages(node) / 2 &&
+           least_free_bytes(node) < disk_reserve_for_move(node) + dirty_bytes;
 }
 
 int64_t

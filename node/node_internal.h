@@ -252,5 +252,9 @@ int64_t disk_look(struct node *node);
 bool disk_takes_checkpoint(const struct node *node);
 /* What a move of pages into the data directory leaves free: it must not stop writers. */
 uint64_t disk_reserve_for_move(const struct node *node);
+/* Work that rewrites pages asks after each step of so many whether their second copies are
+ * about to stop writers. */
+uint64_t disk_step_pages(const struct node *node);
+bool disk_wants_checkpoint(const struct node *node);
 /* Bytes that must be freed so that a last checkpoint fits besides the reserve; 0: it fits. */
 uint64_t disk_lacks_for_restart(const struct node *node);

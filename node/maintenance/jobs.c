@@ -50,9 +50,8 @@ rests_per_work(const struct job *job)
 
 /* While transactions commit, a job takes a share of one processor, in short slices. */
 static void
-rest_if_busy(struct progress *progress)
+rest_if_busy(struct job *job)
 {
-    struct job *job = CONTAINER_OF(progress, struct job, progress);
     struct clock *clock = job->node->env.clock;
     int64_t now_ns = clock_monotonic_ns(clock), worked_ns = now_ns - job->rested_ns;
     if (worked_ns < WORK_SLICE_NS) {
@@ -71,6 +70,14 @@ rest_if_busy(struct progress *progress)
         turn__give_way(job->turn);
     }
     job->rested_ns = clock_monotonic_ns(clock);
+}
+
+static void
+pace(struct progress *progress)
+{
+    struct job *job = CONTAINER_OF(progress, struct job, progress);
+    rest_if_busy(job);
+    work__keep_room(job);
 }
 
 /* ---- progress ---- */
@@ -178,7 +185,7 @@ job__add(struct node *node, enum job_origin origin, const char *operation, const
     ASSERT(mutex_held(&node->jobs->mu));
     struct job *job = calloc(1, sizeof(*job));
     ASSERT(job != NULL);
-    job->progress.yield = rest_if_busy;
+    job->progress.yield = pace;
     job->node = node;
     job->origin = origin;
     job->id = next_id(node);

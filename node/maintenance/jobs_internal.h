@@ -70,6 +70,7 @@ struct job {
     bool keeps_up;              /* with the writers, so it never rests */
     int64_t rested_ns, busy_ns; /* see rest_if_busy() */
     uint64_t seen_index;
+    uint64_t yield_count; /* see work__keep_room() */
 };
 
 /* What a piece of work has done. */
@@ -185,6 +186,8 @@ bool turn__is_held_by(struct jobs *jobs, enum turn_kind duty);
 bool work__comes_through_log(enum work_kind kind);
 /* Light work takes no turn, and no other node pauses for it. Not under jobs.mu. */
 bool work__is_light(struct store *store, struct work work);
+/* Whenever the job's work may rest. It waits for a checkpoint if the disk is getting full. */
+void work__keep_room(struct job *job);
 /* On the job's thread. An object that has been dropped is no failure. */
 MUST_CHECK enum status work__run(struct job *job, struct work work,
                                  struct work_result *result_out, struct diag *diag);

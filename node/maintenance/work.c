@@ -83,6 +83,20 @@ checkpoint(struct job *job, struct work_result *result, struct diag *diag)
     return STATUS_OK;
 }
 
+/* A changed page lies on disk twice until a checkpoint. Work yields at least once for each
+ * page. It meets a cancel or a full disk by itself afterwards. */
+void
+work__keep_room(struct job *job)
+{
+    enum work_kind kind = job->work.kind;
+    bool rewrites = kind == WORK_ERASE || kind == WORK_COMPACT ||
+                    (kind == WORK_VACUUM && job->origin != JOB_OF_NODE);
+    if (rewrites && ++job->yield_count % disk_step_pages(job->node) == 0 &&
+        disk_wants_checkpoint(job->node)) {
+        STATUS_IGNORED(checkpoint(job, &(struct work_result){0}, &(struct diag){0}));
+    }
+}
+
 /* A new snapshot keeps dead rows and dropped values until a checkpoint has pinned its pages. */
 static bool
 needs_snapshot_pinned(struct store *store, struct work work)

@@ -62,4 +62,11 @@ must "$P" "VACUUM FULL other"
 before_mb=$(used_mb)
 leave_mb 30
 wait_for 30 uses_less $((before_mb - 3))
+
+say "VACUUM FULL needs no room for a second copy of the dropped values"
+leave_mb 56
+wait_for 30 sql "$P" "ALTER TABLE t DROP b"
+before_mb=$(used_mb)
+must "$P" "VACUUM FULL t"
+uses_less $((before_mb - rows / 2000)) || fail "$(used_mb) of $before_mb MiB are still used"
 must "$P" "DROP TABLE t"
