@@ -14,6 +14,9 @@ hang_checkpoint() { hang_next_checkpoint "$primary_name" send 3 CHECKPOINT; }
 
 quietly "$primary" "ALTER SYSTEM SET auto_vacuum = false"
 quietly "$primary" "ALTER SYSTEM SET checkpoint_interval_ms = 600000"
+fill narrowed
+must "$primary" "ALTER TABLE narrowed DROP id"
+quietly "$primary" "VACUUM FULL narrowed" # so that a later one does not wait for the cursor
 for table in t u; do
     must "$primary" "CREATE TABLE $table AS SELECT g AS id, repeat(md5(g::text), 28) AS note FROM generate_series(1, 6000) g;
         DELETE FROM $table WHERE id % 3 > 0"
@@ -53,6 +56,13 @@ done
 wait_for 30 is "$primary" "SELECT count(*) FROM v_maintenance_jobs WHERE message = 'waits for $first_name'" 6
 expect 4 "VACUUM light" NOTICE
 cancel "$primary" 3 "VACUUM u"
+
+say "erasing waits for its turn, too"
+send 3 "VACUUM FULL ANALYZE narrowed"
+shows "VACUUM FULL ANALYZE" "$second_name" "waits for $first_name"
+equal "work that waits: erasing, and not the compaction" "1|0" "$(must "$second" "SELECT count(*), count(v.relid)
+    FROM pg_stat_progress_cluster c LEFT JOIN pg_stat_progress_vacuum v USING (relid) WHERE relid = 'narrowed'::regclass")"
+cancel "$primary" 3 "VACUUM FULL ANALYZE"
 
 say "a statement waits for turn_timeout once, and not for each table"
 quietly "$primary" "ALTER SYSTEM SET turn_timeout = 1"
