@@ -17,7 +17,7 @@ while [ $# -gt 0 ]; do
 done
 
 run() { PGOPTIONS='-c client_min_messages=warning' psql -XAtq -v ON_ERROR_STOP=1 -p "$port" -c "$1"; }
-backup() { "$BIN/rusty-db-backup" --home "$DIR/$primary" --type full --output "$WORK/full.backup" >/dev/null; }
+backup() { "$BIN/rusty-db-backup" --port "$(port_of "$primary")" --type full --output "$WORK/full.backup" >/dev/null; }
 newest_checkpoint() { sed -n 's/.*checkpoint at position \([0-9]*\).*/\1/p' "$DIR/$1/logs/rustydb.log" | tail -n 1; }
 snapshot() {
     local position name

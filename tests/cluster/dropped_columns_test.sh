@@ -18,7 +18,7 @@ expect_sound() {
     expect_one_hash
     for port in $(all_ports); do equal "rows at $port" "$(content "$primary")" "$(content "$port")"; done
     for name in $(node_names); do # this computes the hash from the rows, and checks long values and indexes
-        "$BIN/rusty-db-backup" --home "$DIR/$name" --type full --output "$WORK/full.backup" --verify >"$WORK/out" 2>&1 ||
+        "$BIN/rusty-db-backup" --port "$(port_of "$name")" --type full --output "$WORK/full.backup" --verify >"$WORK/out" 2>&1 ||
             fail "verify on $name: $(cat "$WORK/out")"
         ! grep -q unwanted "$WORK/full.backup" || fail "the backup of $name has erased values"
     done
