@@ -416,8 +416,8 @@ take_backup(struct tool *tool, const struct take_options *options, struct diag *
     struct taking taking = {.tool = tool, .options = options};
     enum status status = new_file_open(tool, options->output, NEW_BACKUP, &taking.output, diag);
     status = status == STATUS_OK ? read_old_files(&taking, diag) : status;
-    if (status ==
-        STATUS_OK) { /* early: a backup that has begun keeps its base from being replaced */
+    /* The keys come first: a backup that has begun keeps its base from being replaced. */
+    if (status == STATUS_OK) {
         status = tool_read_keys(tool, options->key_file, NULL, &taking.masters, diag);
     }
     status = status == STATUS_OK ? connect_node(&taking, diag) : status;

@@ -3,11 +3,14 @@
 #include "sql/accounting/accounting.h"
 #include "storage/heap/table.h"
 #include "storage/snapshot/named_snapshot.h"
+#include "storage/txn/snapshot.h"
 #include "storage/vacuum/compact.h"
 #include "storage/vacuum/erase.h"
 
 #define READERS_PATIENCE_NS (2 * JOB_SECOND_NS)
 #define READERS_POLL_US 5000
+#define ENDED_PATIENCE_NS (JOB_SECOND_NS / 2)
+#define ENDED_POLL_US 200
 #define SCANS_PATIENCE_NS (60 * JOB_SECOND_NS)
 #define LIGHT_BYTES ((uint64_t)2 << 20)
 
@@ -29,9 +32,23 @@ vacuum(struct job *job, struct object_id table, struct work_result *result, stru
     return STATUS_OK;
 }
 
+/* The statement may have got its lock from a DELETE that has committed this instant. */
+static void
+await_ended_snapshots(const struct job *job)
+{
+    struct node *node = job->node;
+    const struct csn now = {store_applied_index(node->store)};
+    int64_t deadline_ns = clock_monotonic_ns(node->env.clock) + ENDED_PATIENCE_NS;
+    while (store_has_ended_snapshot(node->store, now) &&
+           clock_monotonic_ns(node->env.clock) < deadline_ns) {
+        thread_sleep_us(ENDED_POLL_US);
+    }
+}
+
 static enum status
 compact(struct job *job, struct object_id table, struct work_result *result, struct diag *diag)
 {
+    await_ended_snapshots(job);
     TRY(vacuum(job, table, result, diag));
     return store_compact(job->node->store, table, job->waiter, SCANS_PATIENCE_NS,
                          &result->moved, diag);
@@ -66,6 +83,28 @@ checkpoint(struct job *job, struct work_result *result, struct diag *diag)
     return STATUS_OK;
 }
 
+/* A changed page lies on disk twice until a checkpoint. Work yields at least once for each
+ * page. It meets a cancel or a full disk by itself afterwards. */
+void
+work__keep_room(struct job *job)
+{
+    enum work_kind kind = job->work.kind;
+    bool rewrites = kind == WORK_ERASE || kind == WORK_COMPACT ||
+                    (kind == WORK_VACUUM && job->origin != JOB_OF_NODE);
+    if (rewrites && ++job->yield_count % disk_step_pages(job->node) == 0 &&
+        disk_wants_checkpoint(job->node)) {
+        STATUS_IGNORED(checkpoint(job, &(struct work_result){0}, &(struct diag){0}));
+    }
+}
+
+/* A new snapshot keeps dead rows and dropped values until a checkpoint has pinned its pages. */
+static bool
+needs_snapshot_pinned(struct store *store, struct work work)
+{
+    return (work.kind == WORK_ERASE || work.kind == WORK_COMPACT) &&
+           named_snapshots_await_checkpoint(store);
+}
+
 /* Statements that began before the rewrite end in a moment. The pages that a long reader keeps
  * are freed later, by upkeep. A checkpoint makes holes of the free slots. */
 static enum status
@@ -90,6 +129,9 @@ static enum status
 dispatch(struct job *job, struct work work, struct work_result *result, struct diag *diag)
 {
     struct store *store = job->node->store;
+    if (job->origin == JOB_OF_OTHER && needs_snapshot_pinned(store, work)) {
+        TRY(checkpoint(job, result, diag)); /* the statement's node did so before its lock */
+    }
     switch (work.kind) {
     case WORK_VACUUM:
         return vacuum(job, work.table, result, diag);
@@ -123,11 +165,21 @@ dispatch(struct job *job, struct work work, struct work_result *result, struct d
     }
 }
 
+static bool
+checkpoint_is_light(struct store *store)
+{
+    struct pages_stats stats;
+    pages_stats(store_pages(store), &stats);
+    return stats.dirty_pages * pages_page_size(store_pages(store)) <= LIGHT_BYTES;
+}
+
 bool
 work__is_light(struct store *store, struct work work)
 {
     struct object_size size;
-    struct pages_stats stats;
+    if (needs_snapshot_pinned(store, work) && !checkpoint_is_light(store)) {
+        return false;
+    }
     switch (work.kind) {
     case WORK_VACUUM:
     case WORK_ERASE:
@@ -140,8 +192,7 @@ work__is_light(struct store *store, struct work work)
                size.heap_bytes + size.long_value_bytes <= LIGHT_BYTES;
     case WORK_RELEASE_SPACE:
     case WORK_CHECKPOINT:
-        pages_stats(store_pages(store), &stats);
-        return stats.dirty_pages * pages_page_size(store_pages(store)) <= LIGHT_BYTES;
+        return checkpoint_is_light(store);
     case WORK_AWAIT_INDEX:
     case WORK_AWAIT_MOVE:
     case WORK_AWAIT_NEW_FOLDER:

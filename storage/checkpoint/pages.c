@@ -346,9 +346,9 @@ pages_idle_bytes(struct pages *pages)
 }
 
 void
-pages_note_short_disk(struct pages *pages, bool is_short)
+pages_note_low_disk(struct pages *pages, bool is_low)
 {
-    atomic_store(&pages->slots.disk_is_short, is_short);
+    atomic_store(&pages->slots.disk_is_low, is_low);
 }
 
 bool

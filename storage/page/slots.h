@@ -75,7 +75,7 @@ struct slots {
     _Atomic(uint64_t) low_areas, failed_areas;
     struct mutex open_mu;         /* opening a segment */
     atomic_bool write_failed;     /* the newest write did */
-    atomic_bool disk_is_short;    /* scattered free slots are used, too */
+    atomic_bool disk_is_low;      /* that of the data directory */
     struct open_calls disk_calls; /* reads, writes and syncs */
     struct mutex mu;              /* guards all below */
     uint64_t *used;               /* bit = slot */

@@ -18,8 +18,9 @@ expect_sound() {
     expect_one_hash
     for port in $(all_ports); do equal "rows at $port" "$(content "$primary")" "$(content "$port")"; done
     for name in $(node_names); do # this computes the hash from the rows, and checks long values and indexes
-        "$BIN/rusty-db-backup" --home "$DIR/$name" --type full --output "$WORK/full.backup" --verify >"$WORK/out" 2>&1 ||
+        "$BIN/rusty-db-backup" --port "$(port_of "$name")" --type full --output "$WORK/full.backup" --verify >"$WORK/out" 2>&1 ||
             fail "verify on $name: $(cat "$WORK/out")"
+        ! grep -q unwanted "$WORK/full.backup" || fail "the backup of $name has erased values"
     done
 }
 
@@ -50,6 +51,10 @@ ask 1 COMMIT
 close_session 1
 equal "the other columns" "$rest" "$(content "$primary")"
 
+must "$primary" "CREATE TABLE few AS SELECT g AS id, 'unwanted ' || g AS note FROM generate_series(1, 20) g;
+    DELETE FROM few WHERE id > 5; ALTER TABLE few DROP note"
+quietly "$primary" "VACUUM FULL few"
+
 say "writes from a node that has erased, and from one that has not"
 change="UPDATE t SET n = n + 1 WHERE id % 7 = \$k; DELETE FROM t WHERE id % 11 = \$k; INSERT INTO t VALUES (-\$k, 0, noise(1, 300))"
 must "$primary" "ALTER TABLE t ADD later int DEFAULT 5; ${change//\$k/1}"
@@ -70,3 +75,28 @@ expect_sound
 quietly "$late" "RESTORE SNAPSHOT whole"
 equal "rows" "$whole" "$(content "$primary")"
 expect_one_hash
+
+say "VACUUM FULL removes the rows of the DELETE that it has waited for"
+for session in 1 2; do open_session $session "$late"; done
+behind_delete() {
+    for _ in 1 2 3; do
+        must "$late" "CREATE TABLE emptied AS SELECT generate_series(1, 100) AS id"
+        ask 1 "BEGIN; DELETE FROM emptied"
+        send 2 "VACUUM FULL emptied; DROP TABLE emptied"
+        wait_for 30 sessions_are "$late" 1 "wait_event_type = 'Lock'"
+        ask 1 COMMIT
+        answer 2
+        [[ $GOT == *"$late_node: vacuumed 1 table, removed 100 "* ]] || LATE=$GOT
+    done
+}
+in_time behind_delete
+
+say "a new snapshot does not hold VACUUM FULL back"
+after_snapshot() {
+    ask 1 "DROP SNAPSHOT IF EXISTS newest; CREATE TABLE emptied AS SELECT generate_series(1, 100) AS id"
+    ask 1 "CREATE SNAPSHOT newest; DELETE FROM emptied; VACUUM FULL emptied; DROP TABLE emptied"
+    [ "$(grep -o 'removed 100 ' <<<"$GOT" | wc -l)" = 3 ] || LATE=$GOT
+}
+in_time after_snapshot
+equal "rows of the snapshot" 100 "$(must "$primary" "SELECT count(*) FROM emptied AS OF SNAPSHOT newest")"
+for session in 1 2; do close_session $session; done
