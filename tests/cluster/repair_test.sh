@@ -98,10 +98,12 @@ expect_repair "$second" 3 "[1-9][0-9]* rows fetched from n"
 all_agree
 
 say "all members lack rows at once, each other ones: a member gives its rows before it repairs"
-for name in $(node_names); do must "$(port_of "$name")" CHECKPOINT; done
+# A deleted row would not do: its bytes may be only in slots that no checkpoint needs.
+equal "rows to spoil" 3 "$(must "$P" "SELECT count(*) FROM t WHERE id IN (1500, 2500, 3500)")"
+must "$P" CHECKPOINT 2>/dev/null
 cluster local down >/dev/null || fail "local down"
 for i in 1 2 3; do
-    spoil n$i page "row number ${i}502."
+    spoil n$i page "row number ${i}500."
     cp "$WORK/note" "$DIR/n$i/data/raft/repair" # as if a statement had met the page
 done
 for name in $(node_names); do launch "$name"; done
