@@ -153,6 +153,7 @@ send 2 "VACUUM patient"
 shows VACUUM "$first_name" "waits for $second_name"
 
 say "a switchover waits neither for that statement nor for one that works on a replica"
+quietly "$primary" "DROP SNAPSHOT later" # or VACUUM FULL would need a turn for the snapshot's checkpoint
 must "$primary" "CREATE TABLE small AS SELECT * FROM held LIMIT 300; DELETE FROM small WHERE id % 10 = 1"
 hold_first small 3
 said=$(cluster --switchover --from "$primary_name" --to "$first_name" --drain-timeout 30 --dir "$DIR" 2>&1)
