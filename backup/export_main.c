@@ -63,7 +63,8 @@ main(int argc, char **argv)
                      "--role-passwords goes with none of --no-roles, --data-only and --table");
     }
     choose_consistency(&tool, is_local);
-    PGconn *node = NULL; /* it resolves --dir and the names of nodes */
+    setenv("PGAPPNAME", "pg_dump", 1); /* else it skips unlogged rows on a replica */
+    PGconn *node = NULL;               /* it resolves --dir and the names of nodes */
     enum status status = tool_connect(&tool, &node, &diag);
     if (status == STATUS_OK) {
         o.host = PQhost(node);

@@ -139,17 +139,24 @@ backend_pid(FUNC_PARAMETERS)
     }
     return STATUS_OK;
 }
+/* pg_dump silently leaves out unlogged tables and sequences if it is told that it reads a
+ * standby. A replica has them, so pg_dump is never told that. */
 enum status
 is_in_recovery(FUNC_PARAMETERS)
 {
     UNUSED(args);
     const struct func_session_hooks *hooks = hooks_of(call);
+    const char *program = NULL;
     const struct sql_host *host = call->cx->host;
     bool standby = false;
     if (hooks->in_recovery != NULL) {
         standby = hooks->in_recovery(call->cx);
     } else if (host != NULL && host->is_primary != NULL) {
         standby = !host->is_primary(call->cx->host_arg);
+    }
+    if (standby && hooks->setting != NULL) {
+        TRY(hooks->setting(call->cx, "application_name", &program));
+        standby = program == NULL || strcmp(program, "pg_dump") != 0;
     }
     for (unsigned i = 0; i < count; i++) {
         ((uint8_t *)result->data)[i] = standby;

@@ -8,7 +8,7 @@ primary=$(primary_name)
 replica=$(node_names | grep -vx "$primary" | tail -n 1)
 others=$(node_names | grep -vx "$replica")
 ledger_start --clients 2
-must "$(port_of "$primary")" "CREATE TABLE just_before ()"
+must "$(port_of "$primary")" "CREATE TABLE just_before (); CREATE UNLOGGED TABLE cache AS SELECT 'unlogged row'"
 ok rusty-db-backup --type full --output "$B/full" --host "$replica" --database postgres --compress --verify
 ledger_end
 equal "history on the primary" "$replica|completed" "$(must "$(port_of "$primary")" 'SELECT node_name, status FROM v_backup_history')"
@@ -32,7 +32,8 @@ PGOPTIONS='-c rustydb.read_consistency=strong' must "$(port_of "$replica")" "TAB
 pids=$(for name in $others; do node_pid "$name"; done)
 # shellcheck disable=SC2086
 pause_pids $pids
-ok rusty-db-export --local --port "$(port_of "$replica")" --output "$WORK/local.sql"
+PGAPPNAME=nightly ok rusty-db-export --local --port "$(port_of "$replica")" --output "$WORK/local.sql"
+equal "rows of an unlogged table" 1 "$(grep -cx 'unlogged row' "$WORK/local.sql")"
 equal "exported rows" 2000 "$(grep -c $'^[0-9]*\tconfidential ' "$WORK/local.sql")"
 ok rusty-db-export --local --port "$(port_of "$replica")" --table t --schema-only
 said 'CREATE TABLE public.t '
