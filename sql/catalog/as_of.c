@@ -36,7 +36,7 @@ find_table(struct sql_context *now, struct sql_context *then, const struct as_of
         return find_in_schema(then, name->schema, name->table, table_out);
     }
     struct search_path_walk walk;
-    TRY(search_path_first(now, &walk));
+    TRY(search_path_first_named(now, &walk)); /* a schema may have been dropped since */
     while (walk.schema != 0 && *table_out == NULL) {
         TRY(find_in_schema(then, walk.name, name->table, table_out));
         TRY(search_path_next(now, &walk));

@@ -53,6 +53,7 @@ find_usable(struct sql_context *cx, struct search_path_walk *walk)
         TRY(access_rights(cx, sql_role(cx), (struct object_ref){ACL_SCHEMA, walk->schema, 0},
                           &rights));
     }
+    walk->schema = walk->schema == 0 && walk->has_missing ? SCHEMA_MISSING : walk->schema;
     walk->schema = (rights & RIGHT_USAGE) != 0 ? walk->schema : 0;
     return STATUS_OK;
 }
@@ -76,11 +77,12 @@ search_path_next(struct sql_context *cx, struct search_path_walk *walk)
 }
 
 /* Texts that definitions keep name no temporary objects. */
-enum status
-search_path_first(struct sql_context *cx, struct search_path_walk *walk)
+static enum status
+begin_walk(struct sql_context *cx, bool has_missing, struct search_path_walk *walk)
 {
     const char *path = path_of(cx);
-    *walk = (struct search_path_walk){.rest = path, .catalog_due = !names(path, "pg_catalog")};
+    *walk = (struct search_path_walk){
+        .rest = path, .catalog_due = !names(path, "pg_catalog"), .has_missing = has_missing};
     if (cx->search_path == NULL || !temporary_used(cx) || names(path, "pg_temp")) {
         return search_path_next(cx, walk);
     }
@@ -88,6 +90,18 @@ search_path_first(struct sql_context *cx, struct search_path_walk *walk)
     walk->schema = temporary_schema(cx);
     snprintf(walk->name, sizeof(walk->name), "%s", cx->temporary->schema_name);
     return STATUS_OK;
+}
+
+enum status
+search_path_first(struct sql_context *cx, struct search_path_walk *walk)
+{
+    return begin_walk(cx, false, walk);
+}
+
+enum status
+search_path_first_named(struct sql_context *cx, struct search_path_walk *walk)
+{
+    return begin_walk(cx, true, walk);
 }
 
 enum status

@@ -167,6 +167,17 @@ as_of__tables_changed_since__shows_the_old_ones(void **state)
 }
 
 static void
+as_of__schema_of_the_path_is_gone__still_finds_its_table(void **state)
+{
+    struct fixture *f = with_snapshot(state);
+    run(&f->a, "CREATE SCHEMA app; CREATE TABLE app.quiet AS SELECT 1; CREATE SNAPSHOT u");
+    run(&f->a, "SET search_path = pg_temp, app, public; DROP SCHEMA app CASCADE");
+    expect(&f->a, "SELECT count(*) FROM quiet AS OF SNAPSHOT u", "1\n");
+    run(&f->a, "DROP SCHEMA public CASCADE");
+    expect(&f->a, "SELECT count(*) FROM quiet AS OF SNAPSHOT s", "500\n");
+}
+
+static void
 as_of__row_ids_or_labels_mean_something_else_now__is_refused(void **state)
 {
     static const struct refusal cases[] = {
@@ -461,6 +472,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         TEST(statements__wrong_input__is_refused),
         TEST(as_of__tables_changed_since__shows_the_old_ones),
+        TEST(as_of__schema_of_the_path_is_gone__still_finds_its_table),
         TEST(as_of__row_ids_or_labels_mean_something_else_now__is_refused),
         TEST(as_of__other_roles__need_the_right_then_and_now),
         TEST(snapshot__restart_at_each_stage__keeps_its_rows),
