@@ -33,11 +33,24 @@ show_stored_row(struct shower *s, const struct expr *row)
     return STATUS_OK;
 }
 
+static bool
+is_whole_row(const struct expr *expr)
+{
+    return expr_makes_row(expr) && expr->op.is_whole_row;
+}
+
+/* A whole row may also lie below a conversion that is not shown. */
+static bool
+ends_with_star(const struct buf *text)
+{
+    return text->size >= 2 && memcmp(text->data + text->size - 2, ".*", 2) == 0;
+}
+
 enum status
 show__item(struct shower *s, const struct expr *expr, bool implicit_too)
 {
     TRY(show__expr(s, expr, implicit_too));
-    if (s->form == EXPR_TEXT_STORED || !expr_makes_row(expr) || !expr->op.is_whole_row) {
+    if (s->form == EXPR_TEXT_STORED || !(is_whole_row(expr) || ends_with_star(s->out))) {
         return STATUS_OK;
     }
     buf_append_text(s->out, "::");

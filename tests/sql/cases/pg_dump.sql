@@ -33,3 +33,14 @@ DROP SCHEMA d CASCADE;
 INSERT INTO d.item (owner) VALUES (1) RETURNING *;
 TABLE d.all_cheap;
 DROP SCHEMA d CASCADE;
+-- Materialized views are refreshed after those that they read. A whole row stays one column.
+CREATE SCHEMA d;
+CREATE MATERIALIZED VIEW d.z AS SELECT 1 AS n, 2 AS m;
+CREATE VIEW d.through AS TABLE d.z;
+CREATE MATERIALIZED VIEW d.b AS TABLE d.through;
+CREATE MATERIALIZED VIEW d.a AS SELECT * FROM d.b WHERE b IN (SELECT z FROM d.z);
+\! pg_dump -n d >"$SCRATCH"; grep REFRESH "$SCRATCH"
+DROP SCHEMA d CASCADE;
+\! psql -X -q -o /dev/null <"$SCRATCH"
+TABLE d.a;
+DROP SCHEMA d CASCADE;
