@@ -148,6 +148,7 @@ restore_in_scratch(struct tool *tool, struct restore_options from,
     status = status == STATUS_OK ? restore(tool, &from, result_out, diag) : status;
     status = status == STATUS_OK ? node_open(options->scratch, &node, diag) : status;
     if (strcmp(diag->sqlstate, SQLSTATE_DISK_FULL) == 0) {
+        diag->hint[0] = '\0'; /* that of restore() speaks of a data directory */
         diag_hint(diag, "Name a folder with room for the whole database with --scratch-dir.");
     }
     status = status == STATUS_OK ? dump_and_close(tool, options, node, ports[PORT_SQL], diag)

@@ -87,6 +87,7 @@ also_clean_up() { "${as_root[@]}" umount -l "$WORK/small/pages"; }
 echo old >"$WORK/small/pages/root"
 refused 'has room for' "${restore[@]}" "$WORK/small" --force
 equal "the old data" old "$(cat "$WORK/small/pages/root")"
+refused 'with --scratch-dir' rusty-db-restore --input "$B/full" --table t --output "$WORK/t.sql" --scratch-dir "$WORK/small/pages"
 
 say "a data directory with the name of the stage"
 ok "${restore[@]}" "$NEW/restoring"
