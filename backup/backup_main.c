@@ -1,6 +1,7 @@
 /* backup_main.c: rusty-db-backup: takes, verifies and describes backups.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "backup/chain.h"
+#include "backup/replay.h"
 #include "backup/take.h"
 #include "base/clock.h"
 
@@ -44,7 +45,7 @@ print_info(struct tool *tool, const char *path, struct diag *diag)
         bool is_log = head->type == BACKUP_LOG;
         struct hex_text base = backup_id_text(head->base_id),
                         hash = backup_hash_text(head->state_hash);
-        struct time_text commit = wall_time_text(head->commit_time_us);
+        struct time_text commit = replay_time_text(head->commit_time_us);
         json_t *info = json_pack(
             "{s:s, s:s, s:s?, s:s, s:s, s:s, s:s, s:s, s:I, s:s?, s:s?, s:I, s:s, s:b}",
             "backup_id", backup_id_text(head->id).text, "type", backup_type_name(head->type),

@@ -1,6 +1,5 @@
 /* replay.c: see replay.h. SPDX-License-Identifier: Apache-2.0 */
 #include "backup/replay.h"
-#include "base/clock.h"
 #include "base/errors.h"
 #include "base/wait.h"
 
@@ -59,6 +58,15 @@ replay_parse_time(const char *text, int64_t *time_us_out)
            labs(zone.tm_gmtoff) < ZONE_LIMIT_S;
 }
 
+struct time_text
+replay_time_text(int64_t time_us)
+{
+    struct time_text time = wall_time_text(time_us);
+    size_t zone_at = strlen(time.text) - 1;
+    snprintf(time.text + zone_at, sizeof(time.text) - zone_at, "%03dZ", (int)(time_us % 1000));
+    return time;
+}
+
 enum status
 replay_check_target(const struct backup_head *backup, struct replay_target target,
                     struct diag *diag)
@@ -70,7 +78,7 @@ replay_check_target(const struct backup_head *backup, struct replay_target targe
     diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
               "the target lies before the backup, which ends at position %" PRIu64
               " with a commit at %s",
-              backup->position, wall_time_text(backup->commit_time_us).text);
+              backup->position, replay_time_text(backup->commit_time_us).text);
     diag_hint(diag, "Use an older backup; `rusty-db-backup --list FOLDER` shows them.");
     return STATUS_INVALID;
 }
@@ -209,7 +217,7 @@ replay(struct store *store, struct log_archive *archive, struct replay_target ta
         diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_PARAMETER_VALUE,
                   "the archive ends before the target: at position %" PRIu64
                   ", with a commit at %s",
-                  end_io->position, wall_time_text(end_io->commit_time_us).text);
+                  end_io->position, replay_time_text(end_io->commit_time_us).text);
         if (target.transaction.origin != 0) {
             diag_detail(diag, "The transaction may also lie before the backup, or have "
                               "committed no change.");

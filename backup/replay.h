@@ -7,6 +7,7 @@
 #pragma once
 
 #include "backup/log_archive.h"
+#include "base/clock.h"
 #include "storage/store.h"
 
 /* At most one is set; with none, all of the archive is applied. */
@@ -19,6 +20,8 @@ struct replay_target {
 /* "2026-12-25 18:30:00.25+01": local time if it has no zone. False: it is no such text, or a
  * local time that a change of summer time skips or repeats. */
 bool replay_parse_time(const char *text, int64_t *time_us_out);
+/* The time of a commit with its microseconds, so that it includes that commit as a target. */
+struct time_text replay_time_text(int64_t time_us);
 /* Refuses a target that lies before the backup. */
 MUST_CHECK enum status replay_check_target(const struct backup_head *backup,
                                            struct replay_target target, struct diag *diag);

@@ -1,7 +1,6 @@
 /* restore_main.c: rusty-db-restore: a data directory, or one table, from a backup.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "backup/table.h"
-#include "base/clock.h"
 
 #include <inttypes.h>
 
@@ -96,7 +95,7 @@ static void
 report(const struct arguments *a, const struct restore_result *result)
 {
     bool is_table = a->table.tables.count > 0;
-    struct time_text commit = wall_time_text(result->end.commit_time_us);
+    struct time_text commit = replay_time_text(result->end.commit_time_us);
     if (a->restore.is_dry_run) {
         printf("would restore into %s: log position %" PRIu64 ", last commit at %s\n"
                "The files are whole. Nothing was written.\n",
