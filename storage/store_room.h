@@ -3,8 +3,8 @@
  * A changed page lies on disk twice until the next checkpoint, and a checkpoint that does not
  * fit frees nothing. So work that adds no rows could still fill the disk for good.
  *
- * Promises: a checkpoint is due when changed pages need a quarter of the room. Vacuum, DELETE
- *           and apply wait for it when they need half.
+ * Promises: a checkpoint is due when changed pages need a quarter of the room. Vacuum, DELETE,
+ *           index builds and apply wait for it when they need half.
  * Does not: take the checkpoint.
  * Thread:   any; a thread that waits holds no latch and is outside the gate.
  * SPDX-License-Identifier: Apache-2.0 */

@@ -30,7 +30,14 @@ struct building {
     struct waiter *watched; /* takes the reports of progress; may be NULL */
 };
 
-/* Is somebody still waiting for the index, and has the disk room for it? */
+static struct waiter *
+waiter_of(const struct index_build *build)
+{
+    return build->txn != NULL ? txn_waiter(build->txn) : build->waiter;
+}
+
+/* Is somebody still waiting for the index? A fill does not read the table in vain each second
+ * while the disk is nearly full. */
 static enum status
 check_wanted(const struct index_build *build, struct diag *diag)
 {
@@ -47,8 +54,23 @@ check_wanted(const struct index_build *build, struct diag *diag)
     if (objects_is_dropped(store, build->index)) {
         return STATUS_NOT_FOUND;
     }
-    TRY(store_check_room(store, diag));
-    return store_await_room(store, build->waiter, diag);
+    return store__check_growth(store, diag);
+}
+
+/* A growing tree must leave room for the checkpoint that frees its pages again. Apply and
+ * repair cannot do without their index. The thread of the checkpoints may be the one that
+ * builds the index of a catalog, so that build does not wait. */
+static enum status
+keep_room(const struct index_build *build, struct diag *diag)
+{
+    struct store *store = build->heap->store;
+    if (build->txn == NULL && !build->beside_writers && build->takes == NULL) {
+        return STATUS_OK;
+    }
+    TRY(store__check_growth(store, diag));
+    return build->heap->table.v < CATALOG_OBJECT_ID_END
+               ? STATUS_OK
+               : store_await_room(store, waiter_of(build), diag);
 }
 
 /* The rows of one page may have more terms than the memory holds. */
@@ -119,6 +141,8 @@ each_entry(struct building *in, index_entry_fn each, void *arg, struct diag *dia
         if (in->merged % MERGE_BATCH == 0) {
             progress_reach(in->watched, in->merged);
             TRY(check_wanted(in->build, diag));
+            /* The empty indexes of a TRUNCATE are built on a full disk, too. */
+            TRY(in->merged > 0 ? keep_room(in->build, diag) : STATUS_OK);
         }
         enum status status = key_sorter_next(&in->keys, &entry, &has_null, diag);
         if (status == STATUS_NOT_FOUND) {
@@ -329,7 +353,7 @@ index_build_run(const struct index_build *build, struct diag *diag)
 {
     struct building in;
     building_init(&in, build);
-    in.watched = build->txn != NULL ? txn_waiter(build->txn) : build->waiter;
+    in.watched = waiter_of(build);
     heap_memory_begin_scan(build->heap->memory);
     enum status status = scan_table(&in, diag);
     heap_memory_end_scan(build->heap->memory);

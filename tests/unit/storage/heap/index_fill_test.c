@@ -5,6 +5,7 @@
 
 #include "base/errors.h"
 #include "base/hash.h"
+#include "base/progress.h"
 #include "base/thread.h"
 #include "storage/store_internal.h"
 #include "storage/verify/verify.h"
@@ -651,6 +652,50 @@ index_fill__changes_meanwhile__none_is_missing(void **state)
     thread_join(&follower);
 }
 
+static struct store *store_to_fill_up;
+
+static void
+fill_disk_up(struct progress *progress)
+{
+    if (atomic_load(&progress->phase) == PHASE_LOADING) {
+        store_refuse_growth(store_to_fill_up, true);
+    }
+}
+
+/* A fill, a rebuild and a statement's build all stop when the disk becomes nearly full.
+ * Method: growth is refused as soon as the keys are sorted, which needs no file. */
+static void
+index_fill__disk_fills_meanwhile__every_build_stops(void **state)
+{
+    struct fill_fixture *f = *state;
+    struct progress progress = {.yield = fill_disk_up};
+    struct waiter *waiter = &f->session.waiter;
+    struct change_result result;
+    struct diag *diag = &f->session.diag;
+    f->follower.store->sort_bytes = f->leader.store->sort_bytes = 0;
+    create_index(f, false, 1);
+    world_follow(&f->follower, &f->leader);
+    waiter->progress = &progress;
+
+    store_to_fill_up = f->follower.store;
+    assert_int_equal(store_fill_indexes(f->follower.store, waiter, diag), STATUS_LIMIT);
+    store_refuse_growth(f->follower.store, false);
+    fill(&f->follower);
+    assert_int_equal(count_by_index(&f->follower), ROWS);
+
+    store_to_fill_up = f->leader.store;
+    assert_int_equal(store_rebuild_index(f->leader.store, NEW_INDEX, waiter, diag),
+                     STATUS_LIMIT);
+    store_refuse_growth(f->leader.store, false);
+    session_begin(&f->session, ISOLATION_READ_COMMITTED);
+    struct index_definition other = world_index((struct object_id){NEW_INDEX.v + 1}, false, 1);
+    assert_int_equal(index_create(f->session.txn, &other, &result, diag), STATUS_LIMIT);
+    assert_string_equal(diag->sqlstate, SQLSTATE_DISK_FULL);
+    session_abort(&f->session);
+    waiter->progress = NULL;
+    assert_int_equal(count_by_index(&f->leader), ROWS);
+}
+
 #define T(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
 int
@@ -664,6 +709,7 @@ main(void)
         T(index_fill__dropped__is_left),
         T(index_fill__cancelled_in_merge__ends),
         T(index_fill__sorting_fails__tried_again),
+        T(index_fill__disk_fills_meanwhile__every_build_stops),
         T(index_fill__keys_are_written__no_page_is_latched),
         T(index_fill__rows_move_meanwhile__vacuum_waits),
         T(index_fill__background_vacuum_comes__passes_the_table_by),
