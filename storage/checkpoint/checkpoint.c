@@ -333,6 +333,15 @@ punch_free(struct pages *pages, struct diag *diag)
     return status == STATUS_NOT_FOUND ? STATUS_OK : pages__note(pages, status, diag);
 }
 
+/* Only a checkpoint frees slots otherwise, so a disk that has no room for one would stay full,
+ * also after the pages that filled it were dropped. */
+static void
+make_room(struct pages *pages)
+{
+    spaces_free_dropped(&pages->spaces);
+    STATUS_IGNORED(punch_free(pages, NULL)); /* damage is latched */
+}
+
 static enum status
 run_checkpoint(struct pages *pages, struct cut *cut, checkpoint_log_fn log_durable, void *arg,
                struct diag *diag)
@@ -349,6 +358,9 @@ run_checkpoint(struct pages *pages, struct cut *cut, checkpoint_log_fn log_durab
     if (status != STATUS_OK) {
         if (!pages_damaged(pages)) {
             fold_back(pages);
+            if (status == STATUS_LIMIT) {
+                make_room(pages);
+            }
         }
         return status;
     }

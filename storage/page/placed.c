@@ -288,6 +288,34 @@ placed_failed(struct placed *placed)
     atomic_store(&placed->epochs, placed_epoch(placed) << 1);
 }
 
+static int
+by_id(const void *a, const void *b)
+{
+    uint32_t x = *(const uint32_t *)a, y = *(const uint32_t *)b;
+    return (x > y) - (x < y);
+}
+
+void
+placed_free_spaces(struct placed *placed, const uint32_t *ids, size_t id_count)
+{
+    ASSERT(!in_flight(atomic_load(&placed->epochs)));
+    for (unsigned i = 0; i < PLACED_PARTS && id_count > 0; i++) {
+        struct placed_part *part = &placed->parts[i];
+        mutex_lock(&part->mu);
+        for (unsigned t = 0; t < 2; t++) {
+            for (uint32_t k = 0; k < part->tables[t].size; k++) {
+                struct placed_page *entry = &part->tables[t].entries[k];
+                if (slot_is_stored(entry->ref.slot) &&
+                    bsearch(&entry->space, ids, id_count, sizeof(*ids), by_id) != NULL) {
+                    slots_free(placed->slots, entry->ref.slot);
+                    entry->ref = (struct page_ref){0};
+                }
+            }
+        }
+        mutex_unlock(&part->mu);
+    }
+}
+
 bool
 placed_each(struct placed *placed, bool (*see)(void *arg, const struct placed_page *page),
             void *arg)

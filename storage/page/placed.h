@@ -70,6 +70,8 @@ struct placed_page *placed_list(struct placed *placed, size_t *count_out);
 /* The maps say it now. */
 void placed_done(struct placed *placed);
 void placed_failed(struct placed *placed);
+/* Between checkpoints: frees the slots of the spaces `ids`, which are sorted. */
+void placed_free_spaces(struct placed *placed, const uint32_t *ids, size_t id_count);
 /* Calls `see` for each entry with a slot; stops when that answers false. For checks. */
 bool placed_each(struct placed *placed, bool (*see)(void *arg, const struct placed_page *page),
                  void *arg);

@@ -685,3 +685,22 @@ spaces_cut_failed(struct spaces *spaces)
     placed_failed(&spaces->placed);
     atomic_store(&spaces->changed, true);
 }
+
+void
+spaces_free_dropped(struct spaces *spaces)
+{
+    size_t count = 0, id_count = 0;
+    struct space **list = spaces_list(spaces, &count);
+    uint32_t *ids = malloc((count + 1) * sizeof(*ids));
+    ASSERT(ids != NULL);
+    for (size_t i = 0; i < count; i++) {
+        struct space_part *part = lock_part(spaces, list[i]->id);
+        if (list[i]->dropped_epoch != 0) {
+            ids[id_count++] = list[i]->id;
+        }
+        mutex_unlock(&part->mu);
+    }
+    placed_free_spaces(&spaces->placed, ids, id_count);
+    free(ids);
+    free(list);
+}

@@ -153,3 +153,5 @@ bool spaces_each_temporary(struct spaces *spaces,
                            bool (*see)(void *arg, const struct placed_page *page), void *arg);
 /* The checkpoint failed; gate closed. */
 void spaces_cut_failed(struct spaces *spaces);
+/* Between checkpoints: frees the slots of dropped spaces that no root has. */
+void spaces_free_dropped(struct spaces *spaces);

@@ -121,6 +121,32 @@ checkpoint__full_disk__succeeds_when_there_is_room(void **state)
     fixture_check(f);
 }
 
+/* Pages that no root has seen fill the disk. Once they are dropped, checkpoints go on without
+ * help. Method: the disk is full to the byte while another space has dirty pages. */
+static void
+checkpoint__disk_filled_by_a_dropped_space__succeeds_again(void **state)
+{
+    struct fixture *f = *state;
+    fixture_open(f, 64);
+    struct space_id kept = fixture_space(f), dropped = fixture_space(f);
+    assert_int_equal(fixture_append(f, kept, 20, 1), STATUS_OK);
+    fixture_next_checkpoint(f);
+    assert_int_equal(fixture_append(f, dropped, 1000, 1), STATUS_OK);
+    assert_int_equal(fixture_append(f, kept, 20, 21), STATUS_OK);
+    sim_vfs_limit(f->sim, sim_vfs_used_bytes(f->sim));
+    gate_enter(f->pages);
+    space_drop(f->pages, dropped);
+    gate_leave(f->pages);
+    assert_int_equal(fixture_checkpoint(f, NULL), STATUS_LIMIT);
+    fixture_check(f);
+    fixture_next_checkpoint(f);
+    fixture_crash(f, 64);
+    for (uint32_t no = 0; no < 40; no++) {
+        assert_int_equal(fixture_read(f, kept, no), 1 + no);
+    }
+    fixture_check(f);
+}
+
 static void
 cancel_at_once(struct progress *progress)
 {
@@ -454,6 +480,7 @@ main(void)
         WITH_FIXTURE(checkpoint__log_not_durable__is_refused_and_made_up_for),
         WITH_FIXTURE(checkpoint__cancelled__is_made_up_for),
         WITH_FIXTURE(checkpoint__full_disk__succeeds_when_there_is_room),
+        WITH_FIXTURE(checkpoint__disk_filled_by_a_dropped_space__succeeds_again),
         cmocka_unit_test(checkpoint__disk_failure__latches_damage),
         WITH_FIXTURE(checkpoint__after_drop_and_truncate__gives_space_back),
         WITH_FIXTURE(checkpoint__new_page_truncated_meanwhile__is_in_the_cut_only),
