@@ -3,6 +3,7 @@
 #include "base/macros.h"
 
 #define RETRY_MS 900
+#define LOW_DISK_INTERVAL_MS 2000
 #define PRESSING_NEED 2
 
 static enum checkpoint_reason
@@ -17,7 +18,9 @@ own_reason(struct checkpoint_facts facts, int64_t age_ms)
     if (facts.has_new_snapshot) {
         return REASON_SNAPSHOT;
     }
-    return facts.has_changes && age_ms >= facts.interval_ms ? REASON_INTERVAL : REASON_NONE;
+    bool is_time =
+        age_ms >= facts.interval_ms || (facts.disk_is_low && age_ms >= LOW_DISK_INTERVAL_MS);
+    return facts.has_changes && is_time ? REASON_INTERVAL : REASON_NONE;
 }
 
 struct checkpoint_plan

@@ -4,6 +4,7 @@
  *           makes one due, and for turn_timeout at most, also if it is stopped and repeated
  *           meanwhile. The pages that it wrote before a stop do not count. No checkpoint waits
  *           on a disk that is nearly full, because it returns the space of what was dropped.
+ *           There the interval is two seconds at most.
  * Does not: read a clock or the node; upkeep.c does.
  * Thread:   the checkpoint thread.
  * See:      docs/adr/0088-routines-give-way.md.

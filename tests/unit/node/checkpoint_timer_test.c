@@ -38,6 +38,21 @@ checkpoint_timer__interval_is_over__waits_for_turn_timeout(void **state)
     }
 }
 
+/* What a DROP or a failed index build has left comes back only with a checkpoint. */
+static void
+checkpoint_timer__disk_is_nearly_full__is_due_within_seconds(void **state)
+{
+    struct checkpoint_timer timer = {0};
+    struct checkpoint_facts facts = at(5000);
+    UNUSED(state);
+    facts.interval_ms = 60000;
+    assert_int_equal(checkpoint_timer_look(&timer, facts).reason, REASON_NONE);
+    facts.disk_is_low = true;
+    assert_int_equal(checkpoint_timer_look(&timer, facts).reason, REASON_INTERVAL);
+    facts.has_changes = false;
+    assert_int_equal(checkpoint_timer_look(&timer, facts).reason, REASON_NONE);
+}
+
 static void
 checkpoint_timer__disk_or_log_needs_it__does_not_wait(void **state)
 {
@@ -131,6 +146,7 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(checkpoint_timer__interval_is_over__waits_for_turn_timeout),
+        cmocka_unit_test(checkpoint_timer__disk_is_nearly_full__is_due_within_seconds),
         cmocka_unit_test(checkpoint_timer__disk_or_log_needs_it__does_not_wait),
         cmocka_unit_test(checkpoint_timer__much_was_written__waits_longer_than_an_interval),
         cmocka_unit_test(checkpoint_timer__stopped__its_own_pages_are_not_pressing),
