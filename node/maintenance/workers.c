@@ -351,19 +351,18 @@ workers_answer(struct node *node, struct peer_caller caller, struct slice body)
             job__copy_text(report.message,
                            own[0] != '\0' ? own : job__doer(worker->job)->parts[0].message);
         }
-        bool gives_up =
-            report.state == WORK_RUNS && turn__find_hung_disk(node) && verb == VERB_LOOK;
-        if (gives_up) {
-            report.state = WORK_FAILED;
-            job__copy_text(
-                report.message,
-                work__comes_through_log(order.work.kind)
-                    ? "has a disk that hangs, and follows when it works again"
-                    : "has a disk that hangs; repeat the statement when it works again");
-        }
-        if (verb == VERB_STOP || gives_up) {
-            waiter_cancel(&worker->waiter);
-        }
+    }
+    /* Also for an order without a worker: those that hang in the disk never become free. */
+    bool gives_up = report.state < WORK_DONE && turn__find_hung_disk(node) && verb == VERB_LOOK;
+    if (gives_up) {
+        report.state = WORK_FAILED;
+        job__copy_text(report.message,
+                       work__comes_through_log(order.work.kind)
+                           ? "has a disk that hangs, and follows when it works again"
+                           : "has a disk that hangs; repeat the statement when it works again");
+    }
+    if (worker != NULL && (verb == VERB_STOP || gives_up)) {
+        waiter_cancel(&worker->waiter);
     }
     mutex_unlock(&node->jobs->mu);
     if (verb == VERB_LOOK || (verb == VERB_RUN && report.state >= WORK_DONE)) {
