@@ -5,6 +5,7 @@
 #include "base/thread.h"
 #include "storage/page/pages_need.h"
 #include "storage/store_internal.h"
+#include "storage/txn/txn_internal.h"
 
 #define ROOM_BYTES_MIN ((uint64_t)2 << 20) /* counts as none, but lets a small DELETE pass */
 #define WAIT_NEED 2
@@ -76,4 +77,18 @@ store_pause_for_room(struct store *store, int64_t *patience_ns_io)
         thread_sleep_us(POLL_NS / 1000);
         *patience_ns_io -= POLL_NS;
     }
+}
+
+void
+store_grant_reserve(struct txn *txn)
+{
+    txn->may_use_reserve = true;
+}
+
+enum status
+store_check_growth_of(struct txn *txn, struct object_id table, struct diag *diag)
+{
+    return txn->may_use_reserve && table.v < CATALOG_OBJECT_ID_END
+               ? STATUS_OK
+               : store__check_growth(txn->store, diag);
 }

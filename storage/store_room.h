@@ -26,3 +26,10 @@ MUST_CHECK enum status store_await_room(struct store *store, struct waiter *wait
 /* The same for apply, which must go on: it never fails, and sleeps for *patience_ns_io at most,
  * because the thread of the checkpoints may be waiting for apply. */
 void store_pause_for_room(struct store *store, int64_t *patience_ns_io);
+
+/* For statements that make room, as DROP and SET TABLESPACE do. Until it ends, the transaction
+ * may change catalogs while growth is refused. */
+void store_grant_reserve(struct txn *txn);
+/* 53100 if the transaction may not add or change rows of the table now. */
+MUST_CHECK enum status store_check_growth_of(struct txn *txn, struct object_id table,
+                                             struct diag *diag);

@@ -9,6 +9,7 @@
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/locked_names.h"
 #include "sql/session/maintenance.h"
+#include "storage/store_room.h"
 
 /* "table "t" does not exist", or a notice with IF EXISTS. */
 static enum status
@@ -303,6 +304,7 @@ statement__drop(struct sql_session *session, struct run *run, struct sql_sink *s
 {
     UNUSED(result);
     const struct ast_drop *statement = &run->compiled->ast->drop;
+    store_grant_reserve(session->cx.txn);
     if (statement->object == AST_OBJECT_OTHER) {
         return drop_others(session, statement, sink);
     }

@@ -8,6 +8,7 @@
 #include "sql/define/tablespace.h"
 #include "sql/exec/exec.h"
 #include "sql/session/locked_names.h"
+#include "storage/store_room.h"
 
 /* ---- what all share ---- */
 static enum status
@@ -363,6 +364,7 @@ detach(struct sql_session *session, struct object_id id)
 {
     struct sql_context *cx = &session->cx;
     const struct table_def *table;
+    store_grant_reserve(cx->txn); /* a partition that keys refer to cannot be dropped before */
     TRY(catalog_table_by_id(cx, id, &table));
     TRY(partition__release_keys(session, table));
     TRY(catalog_detach_partition(cx, table));

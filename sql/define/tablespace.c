@@ -6,6 +6,7 @@
 #include "sql/define/tablespace.h"
 #include "sql/catalog/tablespaces.h"
 #include "storage/page/tablespaces.h"
+#include "storage/store_room.h"
 
 #include <inttypes.h>
 #include <strings.h>
@@ -237,6 +238,7 @@ statement__create_tablespace(struct sql_session *session, struct run *run,
         TRY(cx->host->check_location(cx->host_arg, session->waiter, location, cx->diag));
     }
     struct work work = {.kind = WORK_AWAIT_NEW_FOLDER};
+    store_grant_reserve(cx->txn);
     TRY(catalog_add_tablespace(cx, ast->name, location, owner.id, &work.table.v));
     maintenance_follow_commit(session, "CREATE TABLESPACE", ast->name, work);
     return STATUS_OK;

@@ -6,6 +6,7 @@
  * See: docs/ops/alter-system.md.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/session_internal.h"
+#include "storage/store_room.h"
 
 #include <strings.h>
 
@@ -156,6 +157,7 @@ statement__alter_system(struct sql_session *session, struct run *run, struct sql
     struct sql_context *cx = &session->cx;
     const struct ast_set *set = &run->compiled->ast->set;
     TRY(session__forbid_block(session, "ALTER SYSTEM", cx->diag));
+    store_grant_reserve(cx->txn);
     struct node_key_change change = {
         .name = set->kind == AST_SET_RESET_ALL ? NULL : set->name,
         .value = set->kind == AST_SET_VALUE ? utility__set_text(cx->arena, set) : NULL,

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "storage/heap/long_value.h"
+#include "storage/store_room.h"
 #include "storage/txn/txn_internal.h"
 
 #include <stdlib.h>
@@ -60,7 +61,7 @@ put_piece(struct value_writer *writer, struct diag *diag)
                               .cmin = txn_command_id(writer->txn),
                               .prev = VERSION_AT_NONE,
                               .tuple = slice_make(writer->piece, writer->filled)};
-    TRY(store__check_growth(writer->heap.store, diag));
+    TRY(store_check_growth_of(writer->txn, writer->heap.table, diag));
     TRY(check_now_and_then(writer->txn, version.row.v, diag));
     TRY(row_map_pin(&writer->heap, version.row, &writer->warm, &map_page, diag));
     enum status status = place_piece(writer, &version, map_page, diag);

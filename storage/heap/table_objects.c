@@ -5,6 +5,7 @@
 #include "base/errors.h"
 #include "storage/heap/index_build.h"
 #include "storage/page/tablespaces.h"
+#include "storage/store_room.h"
 #include "storage/txn/txn_internal.h"
 
 /* Inside the gate; leaves it when the writer is refused. */
@@ -125,7 +126,7 @@ enum status
 table__check_growth(struct txn *txn, struct object_id table, struct diag *diag)
 {
     struct store *store = txn_store(txn);
-    TRY(store__check_growth(store, diag));
+    TRY(store_check_growth_of(txn, table, diag));
     const struct table_view *view = UNLIKELY(pages_any_tablespace_full(store->pages))
                                         ? objects_table_write(txn, table)
                                         : NULL;

@@ -92,7 +92,7 @@ txn_begin(struct store *store, const struct txn_options *options, struct txn **t
     txn->isolation = options->isolation;
     txn->read_only = options->read_only;
     txn->usage = options->usage;
-    txn->has_snapshot = false;
+    txn->has_snapshot = txn->may_use_reserve = false;
     txn->own_csn = txn->keep_from = 0;
     txn->lock_timeout_ns = 0;
     txn->command = txn->last_command = txn->snapshot.command = 1;

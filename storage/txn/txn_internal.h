@@ -88,6 +88,7 @@ struct txn {
     bool in_use;
     enum isolation isolation;
     bool read_only, has_snapshot, has_ddl;
+    bool may_use_reserve;  /* see store_room.h */
     struct waiter *waiter; /* written under txns.mu; NULL: SUBMITTED, or not in use */
     int64_t lock_timeout_ns;
     struct usage *usage;      /* txn_options' */

@@ -30,7 +30,8 @@ max_segment_mb = 8
 keep_mb = 64
 EOF
 PORT=$P up 1
-must "$P" "CREATE TABLE t (a serial PRIMARY KEY, b text); CREATE TABLE other (a int); INSERT INTO other VALUES (1)"
+must "$P" "CREATE TABLE t (a serial PRIMARY KEY, b text); CREATE TABLE other (a int); CREATE INDEX its_only ON other (a); INSERT INTO other VALUES (1)"
+must "$P" "CREATE TABLE days (a int) PARTITION BY LIST (a); CREATE TABLE day1 PARTITION OF days FOR VALUES IN (1); INSERT INTO days VALUES (1)"
 for ((i = 0; i < 400; i++)); do
     said=$(sqlstate_of "$P" "INSERT INTO t (b) SELECT repeat('x', 1000) FROM generate_series(1, 1000)")
     [ "$said" = ok ] || break
@@ -66,6 +67,17 @@ must "$P" "VACUUM FULL other"
 before_mb=$(used_mb)
 leave_mb 30
 wait_for 30 uses_less $((before_mb - 3))
+
+say "the statements that make room may change the catalogs"
+leave_mb 20
+refuses_growth() { [ "$(sqlstate_of "$P" "BEGIN; CREATE TABLE more (); ROLLBACK")" = 53100 ]; }
+wait_for 30 refuses_growth
+mkdir "$WORK/volume"
+for statement in "DROP INDEX its_only" "ALTER TABLE days DETACH PARTITION day1" "CREATE TABLESPACE volume LOCATION '$WORK/volume'" \
+    "ALTER TABLE day1 SET TABLESPACE volume" "ALTER SYSTEM SET maintenance_mode = read_only" "ALTER SYSTEM RESET ALL"; do
+    must "$P" "$statement"
+done
+equal "rows after a DROP" 53100 "$(sqlstate_of "$P" "DROP TABLE days; INSERT INTO other VALUES (4)")"
 
 say "VACUUM FULL needs no room for a second copy of the dropped values"
 leave_mb 56
