@@ -105,7 +105,8 @@ apply_piece(struct store *store, const struct effect *effect, struct diag *diag)
 
 /* A long value that no row refers to any more. */
 static enum status
-apply_pieces_end(struct store *store, const struct effect *effect, struct diag *diag)
+apply_pieces_end(struct store *store, const struct effect *effect, int64_t *patience_ns_io,
+                 struct diag *diag)
 {
     struct apply_scratch *a = store->apply;
     struct hash128 gone = {0};
@@ -113,6 +114,7 @@ apply_pieces_end(struct store *store, const struct effect *effect, struct diag *
     for (uint64_t i = 0; i < effect->number; i++) {
         struct effect end = {
             .kind = EFFECT_DELETE, .object = effect->object, .row = {effect->row.v + i}};
+        store_pause_for_room(store, patience_ns_io);
         TRY(table_apply_piece(store, a->into->xid, &end, &a->old, diag));
         if (a->old.size > 0) { /* else a table under repair lacks the piece */
             gone = hash128_add(gone, piece_hash(end.object, end.row, buf_slice(&a->old)));
@@ -177,7 +179,8 @@ apply_index(struct store *store, const struct effect *effect, struct diag *diag)
 }
 
 static enum status
-apply_effect(struct store *store, const struct effect *effect, struct diag *diag)
+apply_effect(struct store *store, const struct effect *effect, int64_t *patience_ns_io,
+             struct diag *diag)
 {
     struct apply_scratch *a = store->apply;
     enum status status = STATUS_OK;
@@ -191,7 +194,7 @@ apply_effect(struct store *store, const struct effect *effect, struct diag *diag
     case EFFECT_PIECE:
         return apply_piece(store, effect, diag);
     case EFFECT_PIECES_END:
-        return apply_pieces_end(store, effect, diag);
+        return apply_pieces_end(store, effect, patience_ns_io, diag);
     case EFFECT_DISCARD:
         return apply_discard(store, effect, diag);
     case EFFECT_BUILD_INDEX:
@@ -246,7 +249,7 @@ store__apply_effects(struct store *store, struct slice effects, struct diag *dia
             skip = is_rolled_back(store->apply, effect.number);
         } else if (!skip) {
             store_pause_for_room(store, &patience_ns);
-            TRY(apply_effect(store, &effect, diag));
+            TRY(apply_effect(store, &effect, &patience_ns, diag));
         }
     }
 }

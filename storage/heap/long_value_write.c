@@ -230,6 +230,9 @@ end_value(struct txn *txn, const struct heap *heap, struct long_value value, str
     uint64_t count = long_value_pieces(&value);
     for (uint64_t i = 0; i < count; i++) {
         TRY(check_now_and_then(txn, i + 1, diag));
+        if (heap->table.v >= CATALOG_OBJECT_ID_END) { /* as table_delete() */
+            TRY(store_await_room(txn->store, txn->waiter, diag));
+        }
         TRY(end_piece(txn, heap, (struct row_id){value.first.v + i}, &hash, diag));
     }
     gate_enter(heap->pages);

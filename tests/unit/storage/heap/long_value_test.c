@@ -1,6 +1,7 @@
 /* long_value_test.c: values beyond a page: written, shared, ended, used as keys.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/heap/long_value.h"
+#include "storage/store_room.h"
 #include "storage/txn/txn_internal.h"
 #include "tests/lib/table_fixture.h"
 #include "tests/lib/unit.h"
@@ -480,6 +481,30 @@ update__many_indexes_and_later_ddl__writes_the_value(void **state)
     free(bytes);
 }
 
+/* The pieces of one value may be more pages than the disk has room for. */
+static void
+delete__value_exceeds_the_room__is_refused(void **state)
+{
+    struct table_fixture *f = *state;
+    size_t size = (size_t)4 << 20;
+    uint8_t *bytes = make_bytes(size, false, 1);
+    session_begin(&f->a, ISOLATION_READ_COMMITTED);
+    struct row_id row = insert(f, 1, slice_make(bytes, size));
+    session_commit(&f->a);
+    world_checkpoint(&f->world);
+    store_set_room(f->world.store, 0);
+    session_begin(&f->a, ISOLATION_READ_COMMITTED);
+    enum status status =
+        table_delete(f->a.txn, WORLD_TABLE, row, &f->newest, &f->result, &f->a.diag);
+    session_abort(&f->a);
+    store_set_room(f->world.store, UINT64_MAX);
+    assert_int_equal(status, STATUS_LIMIT);
+    session_begin(&f->a, ISOLATION_READ_COMMITTED);
+    check_text(f, &f->a, row, slice_make(bytes, size));
+    session_commit(&f->a);
+    free(bytes);
+}
+
 int
 main(void)
 {
@@ -489,6 +514,7 @@ main(void)
         T(value__of_any_length__comes_back),
         T(update__value_unchanged__is_not_logged),
         T(vacuum__values_ended__room_comes_back),
+        T(delete__value_exceeds_the_room__is_refused),
         T(follower__long_values__is_equal),
         T(truncate_and_drop__long_values__are_gone),
         T(index__column_went_out__is_found),
