@@ -88,7 +88,9 @@ store_grant_reserve(struct txn *txn)
 enum status
 store_check_growth_of(struct txn *txn, struct object_id table, struct diag *diag)
 {
-    return txn->may_use_reserve && table.v < CATALOG_OBJECT_ID_END
-               ? STATUS_OK
-               : store__check_growth(txn->store, diag);
+    if (table.v < CATALOG_OBJECT_ID_END) { /* the thread of the checkpoints writes them, too */
+        return txn->may_use_reserve ? STATUS_OK : store__check_growth(txn->store, diag);
+    }
+    TRY(store__check_growth(txn->store, diag));
+    return store_await_room(txn->store, txn->waiter, diag);
 }

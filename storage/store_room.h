@@ -1,9 +1,9 @@
-/* store_room.h: the pace of vacuum, DELETE and apply on a disk that is nearly full.
+/* store_room.h: the pace of work that changes pages, on a disk that is nearly full.
  *
  * A changed page lies on disk twice until the next checkpoint, and a checkpoint that does not
  * fit frees nothing. So work that adds no rows could still fill the disk for good.
  *
- * Promises: a checkpoint is due when changed pages need a quarter of the room. Vacuum, DELETE,
+ * Promises: a checkpoint is due when changed pages need a quarter of the room. Vacuum, writers,
  *           index builds and apply wait for it when they need half.
  * Does not: take the checkpoint.
  * Thread:   any; a thread that waits holds no latch and is outside the gate.
@@ -30,6 +30,7 @@ void store_pause_for_room(struct store *store, int64_t *patience_ns_io);
 /* For statements that make room, as DROP and SET TABLESPACE do. Until it ends, the transaction
  * may change catalogs while growth is refused. */
 void store_grant_reserve(struct txn *txn);
-/* 53100 if the transaction may not add or change rows of the table now. */
+/* 53100 if the transaction may not add or change rows of the table now. It may wait, because
+ * the pool can hold more changed pages than the reserve of the disk takes. */
 MUST_CHECK enum status store_check_growth_of(struct txn *txn, struct object_id table,
                                              struct diag *diag);

@@ -483,7 +483,7 @@ update__many_indexes_and_later_ddl__writes_the_value(void **state)
 
 /* The pieces of one value may be more pages than the disk has room for. */
 static void
-delete__value_exceeds_the_room__is_refused(void **state)
+write__value_exceeds_the_room__is_refused(void **state)
 {
     struct table_fixture *f = *state;
     size_t size = (size_t)4 << 20;
@@ -497,7 +497,12 @@ delete__value_exceeds_the_room__is_refused(void **state)
     enum status status =
         table_delete(f->a.txn, WORLD_TABLE, row, &f->newest, &f->result, &f->a.diag);
     session_abort(&f->a);
-    store_set_room(f->world.store, UINT64_MAX);
+    assert_int_equal(status, STATUS_LIMIT);
+    world_checkpoint(&f->world);
+    session_begin(&f->a, ISOLATION_READ_COMMITTED);
+    encode(f, 2, 0, slice_make(bytes, size));
+    status = table_insert(f->a.txn, WORLD_TABLE, buf_slice(&f->tuple), &f->result, &f->a.diag);
+    session_abort(&f->a);
     assert_int_equal(status, STATUS_LIMIT);
     session_begin(&f->a, ISOLATION_READ_COMMITTED);
     check_text(f, &f->a, row, slice_make(bytes, size));
@@ -514,7 +519,7 @@ main(void)
         T(value__of_any_length__comes_back),
         T(update__value_unchanged__is_not_logged),
         T(vacuum__values_ended__room_comes_back),
-        T(delete__value_exceeds_the_room__is_refused),
+        T(write__value_exceeds_the_room__is_refused),
         T(follower__long_values__is_equal),
         T(truncate_and_drop__long_values__are_gone),
         T(index__column_went_out__is_found),
