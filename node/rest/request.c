@@ -135,8 +135,22 @@ check_headers(struct request *request)
                         "Write each header on one line, without a blank before its colon.");
 }
 
+/* MHD splits the request's line in place, and takes a zero byte in it for the end of a part:
+ * DELETE .../n1?<zero>dry_run=true would remove n1. Such a part ends before the next begins. */
 static enum status
-admit_head(struct request *request, const char *method, const char *path)
+check_line(struct request *request, const char *method, const char *path, const char *version)
+{
+    const char *after_method = method + strlen(method) + 1;
+    return after_method + strspn(after_method, " ") == path &&
+                   request->visitor->target_end + 1 == version
+               ? STATUS_OK
+               : refuse(request, MHD_HTTP_BAD_REQUEST, SQLSTATE_INVALID_PARAMETER_VALUE,
+                        "the first line of the request has a zero byte",
+                        "Leave the zero byte out.");
+}
+
+static enum status
+admit_head(struct request *request, const char *method, const char *path, const char *version)
 {
     const char *length = header(request, "Content-Length");
     if (!count_request(request->rest, request->connection)) {
@@ -144,6 +158,7 @@ admit_head(struct request *request, const char *method, const char *path)
         return refuse(request, MHD_HTTP_TOO_MANY_REQUESTS, SQLSTATE_TOO_MANY_CONNECTIONS,
                       "too many requests", "See [server] api_requests_per_second.");
     }
+    TRY(check_line(request, method, path, version));
     TRY(check_headers(request));
     if (length != NULL && strtoull(length, NULL, 10) > BODY_BYTES_MAX) {
         return refuse_large_body(request);
@@ -194,6 +209,11 @@ read_body(struct request *request)
     if (MHD_get_connection_values(request->connection, MHD_GET_ARGUMENT_KIND, NULL, NULL) > 0) {
         return refuse(request, MHD_HTTP_BAD_REQUEST, SQLSTATE_INVALID_PARAMETER_VALUE,
                       "this method takes no query string", "Give the fields as a JSON body.");
+    }
+    /* jansson overlooks a zero byte after a number, and then miscounts positions. */
+    if (request->body.size > 0 && memchr(request->body.data, 0, request->body.size) != NULL) {
+        return refuse(request, MHD_HTTP_BAD_REQUEST, SQLSTATE_INVALID_PARAMETER_VALUE,
+                      "the body has a zero byte", "Send JSON in UTF-8.");
     }
     request->call.fields = request->body.size == 0
                                ? json_object()
@@ -247,7 +267,9 @@ admit(struct request *request, bool may_take_long)
 {
     TRY(admit_caller(request, may_take_long));
     TRY(read_fields(request));
-    return rest__check_fields(request->call.route, request->call.fields, &request->diag);
+    TRY(rest__check_fields(request->call.route, request->call.fields, &request->diag));
+    rest__keep_values(request->call.route, request->call.fields, buf_slice(&request->body));
+    return STATUS_OK;
 }
 
 /* ---- the handler ---- */
@@ -392,17 +414,28 @@ send_error(struct request *request)
     return rest__send(&request->call, request->connection);
 }
 
+/* MHD calls this before it takes the URL apart. */
+void *
+rest__note_target(void *arg, const char *target, struct MHD_Connection *connection)
+{
+    struct visitor *visitor =
+        MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
+    UNUSED(arg);
+    visitor->target_end = target != NULL ? target + strlen(target) : NULL;
+    return NULL;
+}
+
 /* MHD calls this for the head, for each piece of the body, at its end, and after resume(). */
 enum MHD_Result
 rest__handle(void *port, struct MHD_Connection *connection, const char *url, const char *method,
              const char *version, const char *upload, size_t *upload_size, void **state)
 {
     struct request *request = *state;
-    UNUSED(version);
     if (request == NULL) {
         request = *state = request_new(port, connection);
         visitors_await(&request->rest->visitors, request->visitor);
-        return admit_head(request, method, url) == STATUS_OK ? MHD_YES : send_error(request);
+        return admit_head(request, method, url, version) == STATUS_OK ? MHD_YES
+                                                                      : send_error(request);
     }
     if (*upload_size > 0) {
         request->is_too_large |= *upload_size > BODY_BYTES_MAX - request->body.size;

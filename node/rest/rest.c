@@ -84,7 +84,8 @@ serve_port(struct rest_port *port, struct diag *diag)
         MHD_OPTION_CONNECTION_TIMEOUT, silence_s, MHD_OPTION_THREAD_POOL_SIZE,
         port->only_route.path != NULL ? 1 : REST_THREADS, MHD_OPTION_NOTIFY_CONNECTION,
         note_visitor, port->rest, MHD_OPTION_NOTIFY_COMPLETED, rest__request_ended, NULL,
-        MHD_OPTION_UNESCAPE_CALLBACK, unescape, NULL, MHD_OPTION_END);
+        MHD_OPTION_UNESCAPE_CALLBACK, unescape, NULL, MHD_OPTION_URI_LOG_CALLBACK,
+        rest__note_target, NULL, MHD_OPTION_END);
     if (port->daemon != NULL) {
         return STATUS_OK;
     }

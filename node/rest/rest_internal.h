@@ -38,6 +38,9 @@ MUST_CHECK enum status rest__check_range(const struct rest_call *call, const cha
 json_t *rest__query_value(const struct rest_route *route, const char *name, const char *text);
 MUST_CHECK enum status rest__check_fields(const struct rest_route *route, json_t *fields,
                                           struct diag *diag);
+/* For checked `fields` that were read from `body`, which may be empty. Each parameter becomes
+ * the text that the caller wrote, because a double would round long numbers. */
+void rest__keep_values(const struct rest_route *route, json_t *fields, struct slice body);
 
 /* ---- rest.c ---- */
 struct rest_port {
@@ -59,6 +62,7 @@ struct rest {
 };
 
 /* ---- request.c: MHD's callbacks ---- */
+void *rest__note_target(void *arg, const char *target, struct MHD_Connection *connection);
 enum MHD_Result rest__handle(void *port, struct MHD_Connection *connection, const char *url,
                              const char *method, const char *version, const char *upload,
                              size_t *upload_size, void **state);

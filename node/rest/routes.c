@@ -175,6 +175,70 @@ rest__check_range(const struct rest_call *call, const char *field, int min, int 
                            "%s takes %d to %d", field, min, max);
 }
 
+/* ---- values as they were written ---- */
+
+/* In valid JSON: moves to the next name or value, or to the end of an array or object. */
+static void
+skip_separators(struct slice *rest)
+{
+    while (strchr(" \t\r\n,:", rest->data[0]) != NULL) {
+        *rest = slice_make(rest->data + 1, rest->size - 1);
+    }
+}
+
+/* In valid JSON: takes the name or value with which `rest` begins. */
+static json_t *
+take_json(struct slice *rest)
+{
+    json_error_t end;
+    json_t *value = json_loadb((const char *)rest->data, rest->size,
+                               JSON_DECODE_ANY | JSON_DISABLE_EOF_CHECK, &end);
+    ASSERT(value != NULL);
+    *rest = slice_make(rest->data + end.position, rest->size - (size_t)end.position);
+    return value;
+}
+
+static struct slice
+past_bracket(struct slice text)
+{
+    skip_separators(&text);
+    return slice_make(text.data + 1, text.size - 1);
+}
+
+/* `text` begins with the text of `array`. */
+static void
+keep_elements(json_t *array, struct slice text)
+{
+    struct slice rest = past_bracket(text);
+    for (size_t i = 0; i < json_array_size(array); i++) {
+        skip_separators(&rest);
+        const uint8_t *start = rest.data;
+        json_t *value = take_json(&rest);
+        if (!json_is_string(value) && !json_is_null(value)) {
+            json_array_set_new(array, i,
+                               json_stringn((const char *)start, (size_t)(rest.data - start)));
+        }
+        json_decref(value);
+    }
+}
+
+void
+rest__keep_values(const struct rest_route *route, json_t *fields, struct slice body)
+{
+    struct slice rest = body.size > 0 ? past_bracket(body) : body;
+    for (size_t i = 0; body.size > 0 && i < json_object_size(fields); i++) {
+        skip_separators(&rest);
+        json_t *name = take_json(&rest);
+        skip_separators(&rest);
+        const struct rest_field *field = find_field(route, json_string_value(name));
+        if (field != NULL && field->type == FIELD_VALUES) {
+            keep_elements(json_object_get(fields, field->name), rest);
+        }
+        json_decref(take_json(&rest));
+        json_decref(name);
+    }
+}
+
 /* ---- OpenAPI ---- */
 
 static json_t *

@@ -30,6 +30,7 @@ struct visitor {
     int fd;
     struct address machine;               /* see address_machine() */
     struct rest_certificate *certificate; /* NULL without TLS */
+    const char *target_end;               /* the first zero byte of the latest request's URL */
     /* guarded by visitors.mu */
     struct list link;
     bool is_turned_out;        /* its socket is shut down, and MHD is about to close it */

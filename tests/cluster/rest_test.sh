@@ -15,7 +15,7 @@ call() {
     status=$(curl -sm 60 -o "$WORK/answer" -w '%{http_code}' -H 'Content-Type: application/json' "$api/$1" "${@:3}")
     echo "$status $(jq -rc "$2" "$WORK/answer")"
 }
-body() { jq -n --arg sql "$1" "{\$sql} + ${2:-{\}}"; }
+body() { jq -nc --arg sql "$1" "{\$sql} + ${2:-{\}}"; }
 # query TEXT FILTER [other fields [options of curl]]
 query() { call query "$2" -d "$(body "$1" "${3:-}")" "${@:4}"; }
 
@@ -24,10 +24,12 @@ query() { call query "$2" -d "$(body "$1" "${3:-}")" "${@:4}"; }
 equal "DDL" "200 CREATE TABLE" "$(query 'CREATE TABLE t (id int PRIMARY KEY, note text NOT NULL)' .data.command)"
 equal "parameters" '200 [true,2]' \
     "$(query 'INSERT INTO t VALUES ($1, $2), (2, $3)' '[.success, .data.rows_affected]' '{params: [1, "é\"", {a: 1}]}')"
-equal "the commit" '1|é" 2|{"a": 1}' "$(must "$primary_port" 'SELECT * FROM t ORDER BY id' | paste -sd' ')"
+equal "the commit" '1|é" 2|{"a":1}' "$(must "$primary_port" 'SELECT * FROM t ORDER BY id' | paste -sd' ')"
 equal "values" '200 [[1,1.5,2.5,"0.12345678901234567890","NaN",true,null,{"a":[1]},"{1,2}",""]]' \
     "$(query "SELECT 1, 1.5::float8, 2.50, 0.12345678901234567890, 'NaN'::float8, true, \$1::int, '{\"a\":[1]}'::jsonb, ARRAY[1,2], ''" \
         .data.rows '{params: [null]}')"
+equal "numbers keep their digits" '200 [["12345678901234.56","{\"a\": [0.12345678901234567890]}","]"]]' "$(call query .data.rows \
+    -d '{"options": {}, "params" : [ 12345678901234.56 ,{"a":[0.12345678901234567890]},"]"], "sql": "SELECT $1::text, $2::jsonb::text, $3"}')"
 equal "columns" '200 [{"name":"id","type":"int4"}]' "$(query 'SELECT id FROM t' .data.columns)"
 equal "a notice" '200 NOTICE' "$(query 'DROP TABLE IF EXISTS none_such' '.data.notices[0].severity')"
 equal "no statement" '200 []' "$(query '' .data.rows)"

@@ -78,6 +78,16 @@ call 'Allow: GET, PUT.*METHOD_NOT_ALLOWED.*Call it with GET, PUT' admin/config -
 call 'JSON integer' 'logs?limit=1.5'
 call 'JSON integer' 'logs?limit=1%00x'
 call 'no such resource' 'admin/config%00x'
+raw_call() {
+    exec 3<>"/dev/tcp/127.0.0.1/$((P + 1000))"
+    printf '%b HTTP/1.0\r\n\r\n' "$1" >&3
+    timeout 60 cat <&3
+}
+for line in 'GET /api/v1/health\0x' 'GET /api/v1/logs?\0limit=x' 'GET\0x /api/v1/health'; do
+    [[ $(raw_call "$line") == *' 400 '*'zero byte'* ]] || fail "$line is not refused"
+done
+printf '{"params": [[1\0], 2], "sql": "SELECT $1, $2"}' >zero.json
+call 'zero byte' query --data-binary @zero.json
 call 'JSON integer' admin/maintenance/cancel -d '{"job_id": 1.5}'
 call 'no such maintenance job' admin/maintenance/cancel -d '{"job_id": 7.0}'
 call 'array of strings' admin/maintenance -d '{"operation": "vacuum", "tables": [1]}'
