@@ -18,6 +18,7 @@ struct console {
     bool has_unreadable_file;
     int interrupt_fd;       /* readable after Ctrl-C; -1: Ctrl-C ends the program */
     bool is_interrupted;    /* by Ctrl-C, since the last prompt */
+    bool is_pasting;        /* between the terminal's marks around pasted text */
     unsigned include_depth; /* of \i */
     char restrict_key[128]; /* not empty: between \restrict and \unrestrict */
 };

@@ -6,6 +6,10 @@
 
 #include <histedit.h>
 
+/* What a terminal puts around pasted text. */
+#define PASTE_BEGIN "\033[200~"
+#define PASTE_END "\033[201~"
+
 /* ---- script.c ---- */
 struct script;
 /* Sends the lines that follow a COPY statement, up to the line \. or the end of the script.

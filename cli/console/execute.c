@@ -1,6 +1,7 @@
 /* execute.c: one statement on its way to the server and back; Ctrl-C cancels it.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
+#include "base/codec.h"
 #include "cli/console/console_internal.h"
 
 #include <errno.h>
@@ -58,22 +59,55 @@ next_result(struct console *console)
     return PQgetResult(console->connection);
 }
 
-/* A terminal gives one line for each read, and the line \. ends the data there. Returns why the
- * COPY must fail, or NULL. */
+/* Reads up to the end of a line and no further, because pasted statements may follow the rows.
+ * Returns what the last read() did. */
+static ssize_t
+read_typed_line(struct console *console, struct buf *line)
+{
+    const size_t mark_size = strlen(PASTE_END);
+    ssize_t got = 0;
+    uint8_t byte = 0;
+    while (byte != '\n' && console__wait(console, STDIN_FILENO) &&
+           (got = read(STDIN_FILENO, &byte, 1)) == 1) {
+        buf_u8(line, byte);
+        if (line->size >= mark_size &&
+            memcmp(line->data + line->size - mark_size, PASTE_END, mark_size) == 0) {
+            line->size -= mark_size;
+            console->is_pasting = false;
+        }
+    }
+    return got;
+}
+
+/* The line \. ends the data. Returns what the last read() did. */
+static ssize_t
+copy_from_terminal(struct console *console)
+{
+    struct buf line = BUF_EMPTY;
+    ssize_t got;
+    fprintf(stderr, "Enter the rows, then \\. on a line of its own.\n");
+    do {
+        buf_clear(&line);
+        got = read_typed_line(console, &line);
+    } while (
+        !console->is_interrupted && !(line.size == 3 && memcmp(line.data, "\\.\n", 3) == 0) &&
+        PQputCopyData(console->connection, (char *)line.data, (int)line.size) == 1 && got > 0);
+    buf_deinit(&line);
+    return got;
+}
+
+/* Returns why the COPY must fail, or NULL. */
 static const char *
 copy_from_stdin(struct console *console)
 {
     char chunk[65536];
-    bool is_typed = isatty(STDIN_FILENO);
     ssize_t got = 0;
-    if (is_typed) {
-        fprintf(stderr, "Enter the rows, then \\. on a line of its own.\n");
-    }
-    while (console__wait(console, STDIN_FILENO) &&
-           (got = read(STDIN_FILENO, chunk, sizeof(chunk))) > 0 &&
-           !(is_typed && got == 3 && memcmp(chunk, "\\.\n", 3) == 0)) {
-        if (PQputCopyData(console->connection, chunk, (int)got) != 1) {
-            break;
+    if (isatty(STDIN_FILENO)) {
+        got = copy_from_terminal(console);
+    } else {
+        while (console__wait(console, STDIN_FILENO) &&
+               (got = read(STDIN_FILENO, chunk, sizeof(chunk))) > 0 &&
+               PQputCopyData(console->connection, chunk, (int)got) == 1) {
         }
     }
     const char *failure = got < 0 ? strerror(errno) : NULL;

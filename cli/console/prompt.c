@@ -24,6 +24,7 @@ struct prompt {
     char history_path[PATH_MAX]; /* empty: the history is not kept */
     struct buf pending;          /* the lines of a statement that has not ended yet */
     char text[16];
+    bool can_mark_pastes, marks_pastes; /* the terminal */
 };
 
 static struct prompt *
@@ -32,6 +33,17 @@ prompt_of(EditLine *editor)
     void *prompt = NULL;
     el_get(editor, EL_CLIENTDATA, &prompt);
     return prompt;
+}
+
+/* "Bracketed paste". It is off while a statement runs, and so also when the program ends. */
+static void
+mark_pastes(struct prompt *prompt, bool marks)
+{
+    if (prompt->can_mark_pastes && prompt->marks_pastes != marks) {
+        prompt->marks_pastes = marks;
+        fputs(marks ? "\033[?2004h" : "\033[?2004l", stdout);
+        fflush(stdout);
+    }
 }
 
 /* ---- libedit's callbacks ---- */
@@ -55,6 +67,7 @@ read_key(EditLine *editor, wchar_t *key_out)
 {
     mbstate_t state = {0};
     char byte;
+    mark_pastes(prompt_of(editor), true);
     while (console__wait(prompt_of(editor)->console, STDIN_FILENO) &&
            read(STDIN_FILENO, &byte, 1) == 1) {
         size_t size = mbrtowc(key_out, &byte, 1, &state);
@@ -68,10 +81,31 @@ read_key(EditLine *editor, wchar_t *key_out)
 }
 
 static unsigned char
+begin_paste(EditLine *editor, int key)
+{
+    UNUSED(key);
+    prompt_of(editor)->console->is_pasting = true;
+    return CC_NORM;
+}
+
+static unsigned char
+end_paste(EditLine *editor, int key)
+{
+    UNUSED(key);
+    prompt_of(editor)->console->is_pasting = false;
+    return CC_NORM;
+}
+
+/* A pasted tab is text: a completion would change a name or a value. */
+static unsigned char
 complete(EditLine *editor, int key)
 {
     UNUSED(key);
     struct console *console = prompt_of(editor)->console;
+    if (console->is_pasting) {
+        el_insertstr(editor, "\t");
+        return CC_REFRESH;
+    }
     unsigned char outcome = console__complete(console, editor);
     console->is_interrupted = false; /* a Ctrl-C meanwhile has cancelled the search for names */
     return outcome;
@@ -165,8 +199,11 @@ converse(struct prompt *prompt)
            release_text(release_running()->version).text);
     while (!console->has_quit) {
         int size = 0;
+        /* Ctrl-C drops the terminal's input, and with it the end of a paste. */
+        console->is_pasting = console->is_pasting && !console->is_interrupted;
         console->is_interrupted = false;
         const char *line = el_gets(prompt->editor, &size);
+        mark_pastes(prompt, false);
         if (console->is_interrupted) {
             puts("^C");
             prompt->pending.size = 0;
@@ -211,6 +248,12 @@ set_up_editor(struct prompt *prompt)
     el_set(editor, EL_BIND, "^R", "em-inc-search-prev", NULL);
     el_set(editor, EL_BIND, "^W", "ed-delete-prev-word", NULL);
     el_set(editor, EL_BIND, "\\e[3~", "ed-delete-next-char", NULL);
+    el_set(editor, EL_ADDFN, "begin-paste", "Pasted text begins", begin_paste);
+    el_set(editor, EL_ADDFN, "end-paste", "Pasted text ends", end_paste);
+    el_set(editor, EL_BIND, PASTE_BEGIN, "begin-paste", NULL);
+    el_set(editor, EL_BIND, PASTE_END, "end-paste", NULL);
+    const char *terminal = getenv("TERM");
+    prompt->can_mark_pastes = terminal != NULL && strcmp(terminal, "dumb") != 0;
     el_source(editor, NULL); /* ~/.editrc */
 }
 

@@ -35,7 +35,7 @@ class Terminal:
         """Reads up to the end of the pattern's first match."""
         while not (match := re.search(pattern.encode(), self.unread, re.S)):
             assert select.select([self.fd], [], [], PATIENCE_S)[0], f"no {pattern!r} in {self.unread!r}"
-            self.unread += os.read(self.fd, 65536)
+            self.unread = re.sub(rb"\x1b\[\?2004[hl]", b"", self.unread + os.read(self.fd, 65536))  # the mode for pasting
         self.unread = self.unread[match.end():]
 
     def prompts(self, prompt="rusty-db> "):
@@ -94,6 +94,14 @@ def completion(t):
     t.enter("\\d a_v\t", "Columns of public.a_view")
 
 
+def paste(t):
+    t.enter("\x1b[200~SELECT\tlength('sel\t');\x1b[201~", "\n +4\r")
+    t.press("\x1b[200~CREATE TEMP TABLE p (a text, b text);\rCOPY p FROM STDIN;\rx\ty\r\\.\rCOPY p FROM STDIN;\r\x1b[201~")
+    t.shows("COPY 1.*Enter the rows")
+    t.enter("z\tz\r\\.", "COPY 1")
+    t.enter("sel\tstring_agg(a || b, '' ORDER BY a) FROM p;", "\n xyzz\r")
+
+
 def ctrl_c(t):
     t.enter("DROP TABLE customs", prompt="       -> ")
     t.press(CTRL_C)
@@ -136,5 +144,5 @@ def history(t):
 
 
 terminal = Terminal()
-for part in (statements, completion, ctrl_c, restart, history):
+for part in (statements, completion, paste, ctrl_c, restart, history):
     part(terminal)
