@@ -11,10 +11,13 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #define READ_BYTES_MIN ((size_t)64 << 10)
+#define PAUSE_MS 50 /* of a pipe's writer, after which a long statement is scanned again */
 
 struct script {
     FILE *file;       /* NULL: the script is a text */
@@ -22,29 +25,48 @@ struct script {
     struct buf read;  /* what was read of the file; a zero byte follows its size */
     const char *rest; /* what has not run yet */
     uint64_t line_no; /* on which `rest` begins */
-    bool is_unreadable;
+    bool is_unreadable, has_ended;
 };
 
 /* ---- reading ---- */
 
-/* Moves `rest` to the front and appends to it. At least as much is read as there is, so that a
- * long statement is scanned only a few times. False: nothing follows. */
+/* Waits for one byte, and takes up to `wanted` until the writer pauses: a statement from a pipe
+ * or a terminal must run before more is written. Returns -1 and errno after a failure. */
+static ssize_t
+read_until_pause(struct script *script, uint8_t *to, size_t wanted)
+{
+    struct pollfd input = {.fd = fileno(script->file), .events = POLLIN};
+    size_t size = 0;
+    do {
+        ssize_t got = read(input.fd, to + size, wanted - size);
+        if (got < 0) {
+            return -1;
+        }
+        script->has_ended = got == 0;
+        size += (size_t)got;
+    } while (!script->has_ended && size < wanted &&
+             poll(&input, 1, wanted > READ_BYTES_MIN ? PAUSE_MS : 0) > 0);
+    return (ssize_t)size;
+}
+
+/* Moves `rest` to the front and appends to it. As much is asked for as there is, so that a long
+ * statement is scanned only a few times. False: nothing follows. */
 static bool
 read_more(struct script *script)
 {
     struct buf *read = &script->read;
-    if (script->file == NULL || feof(script->file) || script->is_unreadable) {
+    if (script->file == NULL || script->has_ended || script->is_unreadable) {
         return false;
     }
     buf_consume(read, read->size - strlen(script->rest));
     size_t wanted = MAX(read->size, READ_BYTES_MIN);
     uint8_t *fresh = buf_reserve(read, wanted + 1);
-    size_t size = fread(fresh, 1, wanted, script->file);
-    script->is_unreadable = ferror(script->file) || memchr(fresh, 0, size) != NULL;
+    ssize_t got = read_until_pause(script, fresh, wanted);
+    size_t size = (size_t)MAX(got, 0);
+    script->is_unreadable = got < 0 || memchr(fresh, 0, size) != NULL;
     if (script->is_unreadable) {
         fprintf(stderr, "rusty-db-cli: could not read \"%s\": %s\n", script->name,
-                ferror(script->file) ? strerror(errno)
-                                     : "it has a zero byte, so it is no text");
+                got < 0 ? strerror(errno) : "it has a zero byte, so it is no text");
         size = 0;
     }
     fresh[size] = '\0';

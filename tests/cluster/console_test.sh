@@ -71,6 +71,13 @@ equal "the status of a text with a zero byte" 2 $?
 cli -c 'SELECT 1' >/dev/full 2>"$WORK/said"
 equal "the status on a full disk" 1 $?
 equal "COPY from a pipe" "COPY 1" "$(echo 5 | cli -c 'COPY shop."Größe" FROM STDIN')"
+mkfifo "$WORK/slow"
+cli -t <"$WORK/slow" >"$WORK/streamed" &
+exec 3>"$WORK/slow"
+printf 'SELECT 500 + 1; SELECT 600' >&3
+wait_for 20 grep -q 501 "$WORK/streamed" # while the pipe is open
+echo '+ 2;' >&3 && exec 3>&-
+wait $! && grep -q 602 "$WORK/streamed" || fail "a statement in two parts: $(cat "$WORK/streamed")"
 
 # A dump has its rows behind COPY. Statements, comments and rows of this one cross the borders of what is read at once.
 python3 -c 'print("-- " + "x;" * 40000 + "\nCREATE TEMP TABLE dumped (v text); INSERT INTO dumped VALUES ($$" + ";\n" * 90000 + "$$);")
