@@ -134,7 +134,9 @@ struct cluster_options {
     const struct apply_ops *apply;
     const struct checkpoint_ops *checkpoint;
     const struct member_ops *members; /* cluster/changes.h; may be NULL */
-    void *arg;                        /* for these tables */
+    /* The age of the oldest read, write or sync of a page. Cluster loop; may be NULL. */
+    int64_t (*page_call_ns)(void *arg);
+    void *arg; /* for these functions */
 };
 
 /* Reads the identity of this data directory, or draws it for a new one: Raft id and a boot
@@ -241,7 +243,9 @@ enum member_trouble {
     TROUBLE_GIVES_ROWS = 256,   /* its repair is put off, and it gives rows to such a member */
     TROUBLE_BAD_PAGES = 512,    /* its scrubber has left bad pages unrepaired */
     TROUBLE_CERTIFICATE = 1024, /* its certificate has expired or is revoked */
+    TROUBLE_PAGES = 2048,       /* its disk does not finish a read, write or sync of a page */
 };
+#define TROUBLE_HUNG_DISK ((unsigned)(TROUBLE_LOG | TROUBLE_PAGES))
 /* Its rows cannot be trusted: it does not serve as the primary even if no other member can, and
  * nobody copies from it. */
 #define TROUBLE_UNSOUND ((unsigned)(TROUBLE_REPAIR | TROUBLE_HASH_DIFFERS))
@@ -292,6 +296,8 @@ const struct member_state *cluster_find(const struct cluster_state *cluster,
 bool member_is_reached(const struct member_state *member, int64_t now_ns);
 /* Are the voters that are reached and have no TROUBLE_LOG fewer than a majority? */
 bool cluster_is_stalled(struct cluster *cluster);
+/* Has this member TROUBLE_PAGES? */
+bool cluster_pages_hang(struct cluster *cluster);
 /* The same `leader_id` alone. */
 uint64_t cluster_leader_id(struct cluster *cluster);
 /* A node tells its applied commit time along with its heartbeats. */

@@ -157,6 +157,7 @@ struct cluster {
     unsigned tick_count;
     struct pace pace;
     struct stall stall;
+    int64_t page_waited_ns; /* the same for the oldest call on a page */
     atomic_bool is_stalled; /* cluster_is_stalled() */
     uint64_t watched_term;  /* led, but not served yet, since watched_ns; cluster_lead.c */
     int64_t watched_ns;
@@ -331,6 +332,7 @@ void cluster__note_applied(struct cluster *cluster, struct member_state *state,
                            uint64_t applied);
 unsigned cluster__trouble(const struct cluster *cluster); /* of this member */
 uint64_t cluster__successor(struct cluster *cluster);     /* id; 0: none */
+uint64_t cluster__untroubled_successor(struct cluster *cluster);
 /* Of a leader: it must not serve in this term. Ends its service when that becomes so. */
 bool cluster__note_bar(struct cluster *cluster);
 /* Nothing happens if `id` is 0 or a transfer is under way. `reason` is for the log. */

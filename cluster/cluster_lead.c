@@ -93,15 +93,27 @@ most_applied(struct cluster *cluster, bool with_trouble)
     return best;
 }
 
-uint64_t
-cluster__successor(struct cluster *cluster)
+static uint64_t
+most_applied_id(struct cluster *cluster, bool with_trouble)
 {
     mutex_lock(&cluster->mu);
-    const struct member_state *best = most_applied(cluster, false);
-    best = best == NULL ? most_applied(cluster, true) : best;
+    const struct member_state *best = most_applied(cluster, with_trouble);
     uint64_t id = best == NULL ? 0 : best->member.id;
     mutex_unlock(&cluster->mu);
     return id;
+}
+
+uint64_t
+cluster__untroubled_successor(struct cluster *cluster)
+{
+    return most_applied_id(cluster, false);
+}
+
+uint64_t
+cluster__successor(struct cluster *cluster)
+{
+    uint64_t id = cluster__untroubled_successor(cluster);
+    return id != 0 ? id : most_applied_id(cluster, true);
 }
 
 /* One that has at most half as much to apply as this member. 0: none. */

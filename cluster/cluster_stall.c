@@ -5,6 +5,11 @@
  * commits through the other voters, but keeps all that it cannot write in memory, so it hands
  * over if the stall lasts. With a majority of such disks nothing commits, and the primary stops
  * letting its clients wait.
+ *
+ * The pages may lie on other volumes, which can hang by themselves (TROUBLE_PAGES). Such a
+ * member still acknowledges the log, but each statement that needs the volume waits. So a
+ * primary hands over to a member without trouble. It does not drain first, because those
+ * statements never end.
  * Thread: the cluster loop unless said.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "cluster/cluster_internal.h"
@@ -13,6 +18,8 @@
 
 #define STALL_TIMEOUTS 2      /* of elections: a write that takes longer hangs */
 #define HAND_OVER_TIMEOUTS 10 /* a disk that was only busy must not move the primary */
+/* The sync of a large checkpoint takes seconds on a sound disk, whatever the timeouts are. */
+#define PAGE_CALL_NS_MAX (INT64_C(30000) * NS_PER_MS)
 
 static int64_t
 timeouts_ns(const struct cluster *cluster, int64_t count)
@@ -48,6 +55,30 @@ watch_writer(struct cluster *cluster)
     return waited_ns;
 }
 
+/* Does a call on a page hang? Ticks count here, too. */
+static bool
+watch_pages(struct cluster *cluster)
+{
+    const struct cluster_options *options = &cluster->options;
+    int64_t call_ns = options->page_call_ns != NULL ? options->page_call_ns(options->arg) : 0;
+    int64_t ticks_ns = cluster->page_waited_ns + options->heartbeat_ms * NS_PER_MS;
+    cluster->page_waited_ns = MIN(call_ns, ticks_ns);
+    bool hangs = cluster->page_waited_ns > PAGE_CALL_NS_MAX;
+    if (hangs == cluster_pages_hang(cluster)) {
+        return hangs;
+    }
+    cluster_note_trouble(cluster, TROUBLE_PAGES, hangs);
+    if (hangs) {
+        log_warning(cluster->env->log, "cluster",
+                    "the disk has not finished a read, write or sync of a page for %" PRId64
+                    " ms: check the volumes of the data directory and of the tablespaces",
+                    cluster->page_waited_ns / NS_PER_MS);
+    } else {
+        log_info(cluster->env->log, "cluster", "the disk of the pages works again");
+    }
+    return hangs;
+}
+
 static bool
 lacks_writing_majority(struct cluster *cluster)
 {
@@ -68,12 +99,16 @@ void
 cluster__watch_stall(struct cluster *cluster)
 {
     int64_t waited_ns = watch_writer(cluster);
+    bool pages_hang = watch_pages(cluster);
     atomic_store(&cluster->is_stalled, lacks_writing_majority(cluster));
-    if (cluster->led_term != 0 && waited_ns > timeouts_ns(cluster, HAND_OVER_TIMEOUTS) &&
-        !cluster_is_stalled(cluster)) {
-        cluster__ask_to_take_over(cluster, cluster__successor(cluster),
-                                  "the disk of this one hangs");
+    if (cluster->led_term == 0 || cluster_is_stalled(cluster)) {
+        return;
     }
+    uint64_t successor = waited_ns > timeouts_ns(cluster, HAND_OVER_TIMEOUTS)
+                             ? cluster__successor(cluster)
+                         : pages_hang ? cluster__untroubled_successor(cluster)
+                                      : 0;
+    cluster__ask_to_take_over(cluster, successor, "the disk of this one hangs");
 }
 
 /* Any thread. */
@@ -81,4 +116,11 @@ bool
 cluster_is_stalled(struct cluster *cluster)
 {
     return atomic_load(&cluster->is_stalled);
+}
+
+/* Any thread. */
+bool
+cluster_pages_hang(struct cluster *cluster)
+{
+    return (atomic_load(&cluster->trouble) & TROUBLE_PAGES) != 0;
 }

@@ -30,6 +30,7 @@
 #include "node/secret.h"
 #include "node/seeds.h"
 #include "sql/exec/key_program.h"
+#include "storage/buffer/pages_work.h"
 #include "storage/page/pages_versions.h"
 
 #include <errno.h>
@@ -269,6 +270,13 @@ keep_bytes(const struct node *node)
                : (uint64_t)node->settings.wal_keep_mb << 20;
 }
 
+static int64_t
+page_call_ns(void *arg)
+{
+    struct node *node = arg;
+    return pages_look_at_disk_calls(store_pages(node->store));
+}
+
 static enum status
 open_cluster(struct node *node, struct diag *diag)
 {
@@ -306,6 +314,7 @@ open_cluster(struct node *node, struct diag *diag)
         .apply = &node_apply_ops,
         .checkpoint = &node_checkpoint_ops,
         .members = &node_member_ops,
+        .page_call_ns = page_call_ns,
         .arg = node,
     };
     TRY(cluster_open(&options, &node->cluster, diag));

@@ -80,7 +80,7 @@ check_target(struct node *node, const struct switchover_request *request, struct
     if ((target->trouble & TROUBLE_STOPPING) != 0) {
         return refuse_for_now(diag, request->to, "is about to stop");
     }
-    if ((target->trouble & TROUBLE_LOG) != 0) {
+    if ((target->trouble & TROUBLE_HUNG_DISK) != 0) {
         return refuse_for_now(diag, request->to, "has a disk that hangs");
     }
     if ((target->trouble & (TROUBLE_UNSOUND | TROUBLE_CERTIFICATE)) != 0) {

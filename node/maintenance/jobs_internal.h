@@ -180,8 +180,6 @@ void turn__give_way(struct turn *turn);
 void turn__stop_for_primary(struct job *job);
 /* Under jobs.mu; any thread. */
 bool turn__is_held_by(struct jobs *jobs, enum turn_kind duty);
-/* The cluster loop. True: a volume of the pages hangs, so nobody should wait for this node. */
-bool turn__find_hung_disk(struct node *node);
 
 /* ---- work.c ---- */
 /* The log brings such work to a node, which then does it without being asked. */

@@ -20,7 +20,6 @@
  * Request: u8 kind | u64 position.  Reply: u8 stance.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/maintenance/jobs_internal.h"
-#include "storage/buffer/pages_work.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -28,7 +27,6 @@
 #define ANSWER_MS 500
 #define JUST_NOW_NS JOB_SECOND_NS
 #define GIVE_WAY_NS (JOB_SECOND_NS / 10)
-#define DISK_CALL_NS_MAX (30 * JOB_SECOND_NS)
 
 static const struct {
     enum upkeep_duty duty;
@@ -92,12 +90,6 @@ turn__is_held_by(struct jobs *jobs, enum turn_kind duty)
     return false;
 }
 
-bool
-turn__find_hung_disk(struct node *node)
-{
-    return pages_look_at_disk_calls(store_pages(node->store)) > DISK_CALL_NS_MAX;
-}
-
 void
 turns_answer(struct node *node, struct peer_caller caller, struct slice body)
 {
@@ -109,11 +101,11 @@ turns_answer(struct node *node, struct peer_caller caller, struct slice body)
     mutex_lock(&node->jobs->mu);
     enum job_claim claim = claim_of_node(node, is_primary);
     bool is_unsure = has_duty && node->jobs->turns[kind].looked_position < position;
-    uint8_t stance = turn__find_hung_disk(node) ? STANCE_IDLE
-                     : claim == CLAIM_HOLDS     ? STANCE_WORKS
-                     : claim == CLAIM_WANTS     ? (uint8_t)stance_of_wish(node)
-                     : is_unsure                ? STANCE_UNSURE
-                                                : STANCE_IDLE;
+    uint8_t stance = cluster_pages_hang(node->cluster) ? STANCE_IDLE
+                     : claim == CLAIM_HOLDS            ? STANCE_WORKS
+                     : claim == CLAIM_WANTS            ? (uint8_t)stance_of_wish(node)
+                     : is_unsure                       ? STANCE_UNSURE
+                                                       : STANCE_IDLE;
     if (stance == STANCE_UNSURE && node->jobs->turns[kind].has_looked &&
         !node->jobs->stopping) {
         upkeep_call(node, kinds[kind].duty);

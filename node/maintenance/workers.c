@@ -353,7 +353,8 @@ workers_answer(struct node *node, struct peer_caller caller, struct slice body)
         }
     }
     /* Also for an order without a worker: those that hang in the disk never become free. */
-    bool gives_up = report.state < WORK_DONE && turn__find_hung_disk(node) && verb == VERB_LOOK;
+    bool gives_up =
+        report.state < WORK_DONE && cluster_pages_hang(node->cluster) && verb == VERB_LOOK;
     if (gives_up) {
         report.state = WORK_FAILED;
         job__copy_text(report.message,

@@ -41,7 +41,8 @@ look(struct node *node, struct outlook *out)
         const char *health = node_member_health(node, &out->state, i);
         out->voters += member->voter;
         out->able_voters += acknowledges(row, out);
-        sound_voters += acknowledges(row, out) && (row->trouble & TROUBLE_UNSOUND) == 0;
+        sound_voters +=
+            acknowledges(row, out) && (row->trouble & (TROUBLE_UNSOUND | TROUBLE_PAGES)) == 0;
         if (strcmp(health, "healthy") != 0 || (!member->voter && !member->stays_learner)) {
             out->ailing = out->ailing == NULL || (member->voter && !out->ailing->member.voter)
                               ? row
@@ -103,6 +104,9 @@ remedy(const struct outlook *outlook, struct arena *arena)
     }
     if ((row->trouble & TROUBLE_CERTIFICATE) != 0) {
         return arena_printf(arena, "renew the certificate of %s", name);
+    }
+    if ((row->trouble & TROUBLE_HUNG_DISK) != 0) {
+        return arena_printf(arena, "a disk of %s hangs, so check its volumes", name);
     }
     if ((row->trouble & TROUBLE_DISK) != 0) {
         return arena_printf(arena, "make room on the disk of %s", name);

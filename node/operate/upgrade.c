@@ -39,10 +39,11 @@ upgrade_answer_roll_call(struct node *node, struct peer_caller caller, struct sl
     struct buf reply = BUF_EMPTY;
     cluster_state(node->cluster, &state);
     const struct member_state *self = cluster_find(&state, node->settings.instance_name);
-    bool keeps_up = self != NULL && state.leader_id != 0 && node_has_caught_up(node) &&
-                    (self->trouble & (TROUBLE_APPLY | TROUBLE_LOG | TROUBLE_STOPPING)) == 0 &&
-                    member_behind_ns(&state, self, clock_monotonic_ns(node->env.clock)) <
-                        LAG_SECONDS_MAX * INT64_C(1000000000);
+    bool keeps_up =
+        self != NULL && state.leader_id != 0 && node_has_caught_up(node) &&
+        (self->trouble & (TROUBLE_APPLY | TROUBLE_HUNG_DISK | TROUBLE_STOPPING)) == 0 &&
+        member_behind_ns(&state, self, clock_monotonic_ns(node->env.clock)) <
+            LAG_SECONDS_MAX * INT64_C(1000000000);
     buf_u32(&reply, release_running()->version);
     buf_u32(&reply, pages_versions(store_pages(node->store)).cluster);
     buf_u8(&reply, atomic_load(&node->upgrading));

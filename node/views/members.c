@@ -64,7 +64,7 @@ node_worst_lag(struct node *node, const struct cluster_state *cluster, double *s
 static const char *
 health(const struct view_of_member *view, const struct cluster_state *cluster)
 {
-    bool is_unfit = (view->state->trouble & (TROUBLE_HASH_DIFFERS | TROUBLE_LOG)) != 0;
+    bool is_unfit = (view->state->trouble & (TROUBLE_HASH_DIFFERS | TROUBLE_HUNG_DISK)) != 0;
     if (!view->heard || view->state->expelled || is_unfit ||
         (view->state->self && cluster->damaged)) {
         return "unhealthy";

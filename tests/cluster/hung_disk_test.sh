@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # hung_disk_test.sh: syncs of the log hang while the nodes go on answering heartbeats. Such nodes are
 # shown as unhealthy, a commit without a majority gets an answer, and a primary hands over. No change
-# of members, restart or switchover relies on them.
+# of members, restart or switchover relies on them. A primary whose pages hang hands over, too.
 source "$(dirname "$0")/upgrade_lib.sh"
 
 # hang NAME: its log writer stays in its next sync, until recover.
@@ -51,4 +51,18 @@ wait_for 40 grep -q 'asked to take over: the disk of this one hangs' "$DIR/$prim
 wait_for 30 a_primary_that_is_not "$primary"
 recover
 equal "the acknowledged row" 1 "$(must "$(port_of "$(primary_name)")" "SELECT count(*) FROM t WHERE a = 2")"
+
+say "only the pages hang"
+primary=$(primary_name)
+port=$(port_of "$primary")
+hang_thread "$primary" checkpoint pwritev,pwrite64
+must "$port" "INSERT INTO t VALUES (4)"
+must "$port" "CREATE SNAPSHOT s"
+wait_for 120 a_primary_that_is_not "$primary"
+wait_for 20 health_is "$primary" '"unhealthy".* 503$'
+successor=$(primary_name)
+wait_for 20 unhealthy_are "$(port_of "$successor")" 1
+refused "has a disk that hangs" "$BIN/rusty-db-cluster" switchover --from "$successor" --to "$primary" -p "$(port_of "$successor")"
+must "$(port_of "$successor")" "INSERT INTO t VALUES (5)"
+recover
 expect_one_hash
