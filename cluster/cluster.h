@@ -298,7 +298,7 @@ bool member_is_reached(const struct member_state *member, int64_t now_ns);
 bool cluster_is_stalled(struct cluster *cluster);
 /* Has this member TROUBLE_PAGES? */
 bool cluster_pages_hang(struct cluster *cluster);
-/* The same `leader_id` alone. */
+/* The `leader_id` of cluster_state() alone. */
 uint64_t cluster_leader_id(struct cluster *cluster);
 /* A node tells its applied commit time along with its heartbeats. */
 void cluster_note_commit_time(struct cluster *cluster, int64_t commit_time_us);

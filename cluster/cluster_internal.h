@@ -157,7 +157,7 @@ struct cluster {
     unsigned tick_count;
     struct pace pace;
     struct stall stall;
-    int64_t page_waited_ns; /* the same for the oldest call on a page */
+    int64_t page_waited_ns; /* for the oldest call on a page; cluster_stall.c */
     atomic_bool is_stalled; /* cluster_is_stalled() */
     uint64_t watched_term;  /* led, but not served yet, since watched_ns; cluster_lead.c */
     int64_t watched_ns;
@@ -332,6 +332,7 @@ void cluster__note_applied(struct cluster *cluster, struct member_state *state,
                            uint64_t applied);
 unsigned cluster__trouble(const struct cluster *cluster); /* of this member */
 uint64_t cluster__successor(struct cluster *cluster);     /* id; 0: none */
+/* The same, but 0 if each other voter has trouble. */
 uint64_t cluster__untroubled_successor(struct cluster *cluster);
 /* Of a leader: it must not serve in this term. Ends its service when that becomes so. */
 bool cluster__note_bar(struct cluster *cluster);
