@@ -1,5 +1,6 @@
 /* cli_main.c: rusty-db-cli: SQL from the command line, a file, standard input or a prompt.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/inherited.h"
 #include "base/release.h"
 #include "cli/connect.h"
 #include "cli/console/console.h"
@@ -184,6 +185,7 @@ main(int argc, char **argv)
 {
     struct arguments arguments = {0};
     int exit_code = 0;
+    inherited_state_reset();
     arena_init(&arguments.arena);
     if (read_arguments(argc, argv, &arguments, &exit_code)) {
         exit_code = run_input(&arguments);

@@ -1,5 +1,6 @@
 /* cluster_main.c: rusty-db-cluster: finds the verb among the arguments and runs it (verbs.def).
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/inherited.h"
 #include "base/macros.h"
 #include "base/release.h"
 #include "cli/verb.h"
@@ -55,6 +56,7 @@ verb_at(char **argv, int i)
 int
 main(int argc, char **argv)
 {
+    inherited_state_reset();
     for (int i = 1; i < argc; i++) {
         const struct verb_row *verb = verb_at(argv, i);
         if (verb != NULL) {

@@ -78,7 +78,7 @@ skip_one(const char *at, const char *start)
         return skip_quoted(at, escapes);
     }
     if (strncmp(at, "--", 2) == 0) {
-        return at + strcspn(at, "\n");
+        return at + strcspn(at, "\r\n");
     }
     if (strncmp(at, "/*", 2) == 0) {
         const char *after = skip_block_comment(at);
@@ -92,7 +92,7 @@ split_skip_blanks(const char *text)
 {
     for (const char *after = text; after != NULL;) {
         text = after + strspn(after, " \t\n\r\f\v");
-        after = strncmp(text, "--", 2) == 0   ? text + strcspn(text, "\n")
+        after = strncmp(text, "--", 2) == 0   ? text + strcspn(text, "\r\n")
                 : strncmp(text, "/*", 2) == 0 ? skip_block_comment(text)
                                               : NULL;
     }

@@ -6,6 +6,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/slice.h"
 #include "cli/console/output.h"
 
 #include <stdio.h>
@@ -16,9 +17,9 @@ struct console {
     bool shows_timing;
     bool has_quit;
     bool has_unreadable_file;
-    int interrupt_fd;       /* readable after Ctrl-C; -1: Ctrl-C ends the program */
-    bool is_interrupted;    /* by Ctrl-C, since the last prompt */
-    bool is_pasting;        /* between the terminal's marks around pasted text */
+    int interrupt_fd;    /* readable after Ctrl-C; -1: Ctrl-C ends the program */
+    bool is_interrupted; /* by Ctrl-C, since the last prompt */
+    struct slice pasted; /* what is left of pasted text; it comes before the terminal's input */
     unsigned include_depth; /* of \i */
     char restrict_key[128]; /* not empty: between \restrict and \unrestrict */
 };

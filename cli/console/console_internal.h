@@ -6,10 +6,6 @@
 
 #include <histedit.h>
 
-/* What a terminal puts around pasted text. */
-#define PASTE_BEGIN "\033[200~"
-#define PASTE_END "\033[201~"
-
 /* ---- script.c ---- */
 struct script;
 /* Sends the lines that follow a COPY statement, up to the line \. or the end of the script.
@@ -24,6 +20,8 @@ bool console__execute(struct console *console, const char *statement, struct scr
 PGresult *console__query(struct console *console, const char *query, const char *parameter);
 /* Waits until `fd` is readable. False: Ctrl-C came first, and is_interrupted is set. */
 bool console__wait(struct console *console, int fd);
+/* As read() of one byte, from pasted text or else from the terminal. 0 also after Ctrl-C. */
+ssize_t console__read_typed(struct console *console, uint8_t *byte_out);
 
 /* ---- commands.c ---- */
 struct command {

@@ -10,6 +10,8 @@
 #include <sys/signalfd.h>
 #include <unistd.h>
 
+#define TERMINAL_LINE_BYTES 4096 /* the kernel cuts a longer line, without telling */
+
 bool
 console__wait(struct console *console, int fd)
 {
@@ -59,58 +61,74 @@ next_result(struct console *console)
     return PQgetResult(console->connection);
 }
 
-/* Reads up to the end of a line and no further, because pasted statements may follow the rows.
+ssize_t
+console__read_typed(struct console *console, uint8_t *byte_out)
+{
+    struct slice *pasted = &console->pasted;
+    if (pasted->size == 0) {
+        return console__wait(console, STDIN_FILENO) ? read(STDIN_FILENO, byte_out, 1) : 0;
+    }
+    *byte_out = pasted->data[0];
+    *pasted = slice_make(pasted->data + 1, pasted->size - 1);
+    return 1;
+}
+
+/* Reads up to the end of a line and no further, because statements may follow the rows.
  * Returns what the last read() did. */
 static ssize_t
 read_typed_line(struct console *console, struct buf *line)
 {
-    const size_t mark_size = strlen(PASTE_END);
     ssize_t got = 0;
     uint8_t byte = 0;
-    while (byte != '\n' && console__wait(console, STDIN_FILENO) &&
-           (got = read(STDIN_FILENO, &byte, 1)) == 1) {
+    buf_clear(line);
+    while (byte != '\n' && (got = console__read_typed(console, &byte)) == 1) {
         buf_u8(line, byte);
-        if (line->size >= mark_size &&
-            memcmp(line->data + line->size - mark_size, PASTE_END, mark_size) == 0) {
-            line->size -= mark_size;
-            console->is_pasting = false;
-        }
     }
     return got;
 }
 
-/* The line \. ends the data. Returns what the last read() did. */
-static ssize_t
+/* The line \. ends the data. Returns why the COPY must fail, or NULL. */
+static const char *
 copy_from_terminal(struct console *console)
 {
+    const char *failure = NULL;
     struct buf line = BUF_EMPTY;
     ssize_t got;
     fprintf(stderr, "Enter the rows, then \\. on a line of its own.\n");
     do {
-        buf_clear(&line);
+        size_t pasted_size = console->pasted.size;
         got = read_typed_line(console, &line);
+        if (got < 0) {
+            failure = strerror(errno);
+        } else if (line.size >= pasted_size + TERMINAL_LINE_BYTES) {
+            failure = "a row is too long for the terminal; put the statement and its rows into "
+                      "a file";
+        }
     } while (
         !console->is_interrupted && !(line.size == 3 && memcmp(line.data, "\\.\n", 3) == 0) &&
         PQputCopyData(console->connection, (char *)line.data, (int)line.size) == 1 && got > 0);
     buf_deinit(&line);
-    return got;
+    return failure;
+}
+
+static const char *
+copy_from_pipe(struct console *console)
+{
+    char chunk[65536];
+    ssize_t got = 0;
+    while (console__wait(console, STDIN_FILENO) &&
+           (got = read(STDIN_FILENO, chunk, sizeof(chunk))) > 0 &&
+           PQputCopyData(console->connection, chunk, (int)got) == 1) {
+    }
+    return got < 0 ? strerror(errno) : NULL;
 }
 
 /* Returns why the COPY must fail, or NULL. */
 static const char *
 copy_from_stdin(struct console *console)
 {
-    char chunk[65536];
-    ssize_t got = 0;
-    if (isatty(STDIN_FILENO)) {
-        got = copy_from_terminal(console);
-    } else {
-        while (console__wait(console, STDIN_FILENO) &&
-               (got = read(STDIN_FILENO, chunk, sizeof(chunk))) > 0 &&
-               PQputCopyData(console->connection, chunk, (int)got) == 1) {
-        }
-    }
-    const char *failure = got < 0 ? strerror(errno) : NULL;
+    const char *failure =
+        isatty(STDIN_FILENO) ? copy_from_terminal(console) : copy_from_pipe(console);
     return console->is_interrupted ? "canceled by user" : failure;
 }
 

@@ -7,15 +7,21 @@
 #include "base/release.h"
 #include "cli/console/console_internal.h"
 
+#include <ctype.h>
 #include <limits.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/signalfd.h>
+#include <sys/stat.h>
 #include <unistd.h>
 #include <wchar.h>
 
 #define HISTORY_NAME ".rusty_db_history"
 #define HISTORY_ENTRIES_MAX 1000
+#define QUOTE_KEY L'\026' /* Ctrl-V: the editor takes the next key as text */
+/* What a terminal puts around pasted text. */
+#define PASTE_BEGIN "\033[200~"
+#define PASTE_END "\033[201~"
 
 struct prompt {
     struct console *console;
@@ -23,6 +29,8 @@ struct prompt {
     History *history;
     char history_path[PATH_MAX]; /* empty: the history is not kept */
     struct buf pending;          /* the lines of a statement that has not ended yet */
+    struct buf paste;            /* owns console.pasted */
+    bool has_quoted;             /* the last key was QUOTE_KEY, for a pasted character */
     char text[16];
     bool can_mark_pastes, marks_pastes; /* the terminal */
 };
@@ -61,16 +69,28 @@ prompt_text(EditLine *editor)
     return prompt->text;
 }
 
+/* A pasted tab is text, for example: a completion would change a name or a value. */
+static bool
+needs_quote(struct slice pasted)
+{
+    return pasted.size > 0 && iscntrl(pasted.data[0]) && pasted.data[0] != '\n';
+}
+
 /* 1, or 0 at the end of input and after Ctrl-C. Bytes that are no UTF-8 are dropped. */
 static int
 read_key(EditLine *editor, wchar_t *key_out)
 {
+    struct prompt *prompt = prompt_of(editor);
     mbstate_t state = {0};
-    char byte;
-    mark_pastes(prompt_of(editor), true);
-    while (console__wait(prompt_of(editor)->console, STDIN_FILENO) &&
-           read(STDIN_FILENO, &byte, 1) == 1) {
-        size_t size = mbrtowc(key_out, &byte, 1, &state);
+    uint8_t byte;
+    mark_pastes(prompt, true);
+    prompt->has_quoted = !prompt->has_quoted && needs_quote(prompt->console->pasted);
+    if (prompt->has_quoted) {
+        *key_out = QUOTE_KEY;
+        return 1;
+    }
+    while (console__read_typed(prompt->console, &byte) == 1) {
+        size_t size = mbrtowc(key_out, (const char *)&byte, 1, &state);
         if (size == (size_t)-1) {
             state = (mbstate_t){0};
         } else if (size != (size_t)-2) {
@@ -80,32 +100,33 @@ read_key(EditLine *editor, wchar_t *key_out)
     return 0;
 }
 
+/* Takes all of the text now. While a statement runs, the terminal would cut its long lines. */
 static unsigned char
-begin_paste(EditLine *editor, int key)
+take_paste(EditLine *editor, int key)
 {
+    const size_t mark_size = strlen(PASTE_END);
+    struct console *console = prompt_of(editor)->console;
+    struct buf *paste = &prompt_of(editor)->paste;
+    uint8_t byte;
     UNUSED(key);
-    prompt_of(editor)->console->is_pasting = true;
-    return CC_NORM;
+    console->pasted.size = 0;
+    buf_clear(paste);
+    while (console__read_typed(console, &byte) == 1) {
+        buf_u8(paste, byte == '\r' ? '\n' : byte);
+        if (paste->size >= mark_size &&
+            memcmp(paste->data + paste->size - mark_size, PASTE_END, mark_size) == 0) {
+            console->pasted = slice_make(paste->data, paste->size - mark_size);
+            return CC_NORM;
+        }
+    }
+    return CC_EOF;
 }
 
-static unsigned char
-end_paste(EditLine *editor, int key)
-{
-    UNUSED(key);
-    prompt_of(editor)->console->is_pasting = false;
-    return CC_NORM;
-}
-
-/* A pasted tab is text: a completion would change a name or a value. */
 static unsigned char
 complete(EditLine *editor, int key)
 {
     UNUSED(key);
     struct console *console = prompt_of(editor)->console;
-    if (console->is_pasting) {
-        el_insertstr(editor, "\t");
-        return CC_REFRESH;
-    }
     unsigned char outcome = console__complete(console, editor);
     console->is_interrupted = false; /* a Ctrl-C meanwhile has cancelled the search for names */
     return outcome;
@@ -127,6 +148,7 @@ remember(struct prompt *prompt, const char *input)
 static void
 reconnect(struct console *console)
 {
+    console->pasted.size = 0; /* the rest of a transaction must not run by itself */
     PQreset(console->connection);
     if (PQstatus(console->connection) == CONNECTION_OK) {
         fprintf(stderr, "The connection was lost. This is a new session, without the open "
@@ -199,8 +221,9 @@ converse(struct prompt *prompt)
            release_text(release_running()->version).text);
     while (!console->has_quit) {
         int size = 0;
-        /* Ctrl-C drops the terminal's input, and with it the end of a paste. */
-        console->is_pasting = console->is_pasting && !console->is_interrupted;
+        if (console->is_interrupted) {
+            console->pasted.size = 0;
+        }
         console->is_interrupted = false;
         const char *line = el_gets(prompt->editor, &size);
         mark_pastes(prompt, false);
@@ -228,6 +251,10 @@ load_history(struct prompt *prompt)
     } else if (home != NULL) {
         snprintf(prompt->history_path, PATH_MAX, "%s/%s", home, HISTORY_NAME);
     }
+    struct stat file;
+    if (stat(prompt->history_path, &file) == 0 && !S_ISREG(file.st_mode)) {
+        prompt->history_path[0] = '\0'; /* libedit would set the mode of /dev/null to 0600 */
+    }
     history(prompt->history, &event, H_SETSIZE, HISTORY_ENTRIES_MAX);
     history(prompt->history, &event, H_SETUNIQUE, 1);
     history(prompt->history, &event, H_LOAD, prompt->history_path);
@@ -248,10 +275,8 @@ set_up_editor(struct prompt *prompt)
     el_set(editor, EL_BIND, "^R", "em-inc-search-prev", NULL);
     el_set(editor, EL_BIND, "^W", "ed-delete-prev-word", NULL);
     el_set(editor, EL_BIND, "\\e[3~", "ed-delete-next-char", NULL);
-    el_set(editor, EL_ADDFN, "begin-paste", "Pasted text begins", begin_paste);
-    el_set(editor, EL_ADDFN, "end-paste", "Pasted text ends", end_paste);
-    el_set(editor, EL_BIND, PASTE_BEGIN, "begin-paste", NULL);
-    el_set(editor, EL_BIND, PASTE_END, "end-paste", NULL);
+    el_set(editor, EL_ADDFN, "take-paste", "Take pasted text", take_paste);
+    el_set(editor, EL_BIND, PASTE_BEGIN, "take-paste", NULL);
     const char *terminal = getenv("TERM");
     prompt->can_mark_pastes = terminal != NULL && strcmp(terminal, "dumb") != 0;
     el_source(editor, NULL); /* ~/.editrc */
@@ -280,6 +305,7 @@ console_prompt(struct console *console)
     el_end(prompt.editor);
     history_end(prompt.history);
     buf_deinit(&prompt.pending);
+    buf_deinit(&prompt.paste);
     close(console->interrupt_fd);
     return true;
 }

@@ -120,6 +120,8 @@ says 2 'not both' "$CLI" --port "$P" -c 'SELECT 1' --file "$WORK/file.sql"
 equal "json, one name twice" '[{"a": 1, "a_2": 2, "a_3": 3}]' \
     "$("$CLI" --port "$P" --output json -c "SELECT 1 a, 2 a, 3 a" |
         python3 -c 'import json, sys; print(json.dumps(json.load(sys.stdin)))')"
+says 0 '42' "$CLI" --port "$P" -c $'-- ends at a carriage return\rSELECT 6 * 7'
+[[ $("$CLI" --port "$P" -c 'SELECT 1' 2>&1 >&-) == *'could not write the output'* ]] || fail "a closed standard output"
 says 2 'csv, table or json' "$CLI" --port "$P" -o xml -c 'SELECT 1'
 says 2 'between 1 and 65535' "$CLI" --port 0 -c 'SELECT 1'
 says 2 'unexpected argument' "$CLI" --port "$P" 'SELECT 1'

@@ -100,6 +100,15 @@ def paste(t):
     t.shows("COPY 1.*Enter the rows")
     t.enter("z\tz\r\\.", "COPY 1")
     t.enter("sel\tstring_agg(a || b, '' ORDER BY a) FROM p;", "\n xyzz\r")
+    t.enter("\x1b[200~SELECT length('a\x0cb\x1fc');\x1b[201~", "\n +5\r")
+    t.enter("\x1b[200~COPY p FROM STDIN;\r" + ("a" * 6000 + "\tb\r") * 2 + "\\.\rSELECT sum(length(a)) FROM p;\x1b[201~", "12002\r")
+    t.press("COPY p (a) FROM STDIN;\r")
+    t.shows("Enter the rows")
+    t.enter("a" * 5000 + "\r\\.", "too long for the terminal")
+    t.press("\x1b[200~BEGIN;\rSELECT pg_terminate_backend(pg_backend_pid()), pg_sleep(60);\rCREATE TABLE rest ();\rROLLBACK;\r\x1b[201~")
+    t.shows("new session")
+    t.prompts()
+    t.enter("SELECT to_regclass('rest') IS NULL;", "\n t\r")
 
 
 def ctrl_c(t):
@@ -141,6 +150,12 @@ def history(t):
     t.enter(CTRL_R + "300", "301")
     t.press("exit\r")
     t.ends()
+    os.remove(path)
+    os.mkfifo(path)  # like /dev/null it is no file for a history, and an open() would wait
+    t = Terminal()
+    t.press("exit\r")
+    t.ends()
+    os.remove(path)
 
 
 terminal = Terminal()
