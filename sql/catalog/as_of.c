@@ -28,6 +28,21 @@ find_in_schema(struct sql_context *then, const char *schema, const char *name,
     return id == 0 ? STATUS_OK : catalog_find_table_in(then, id, name, table_out);
 }
 
+/* The search path passes over a schema without USAGE. A role that has become a superuser since
+ * the snapshot has no rights in it, and needs none. */
+static enum status
+drop_unless_usable(struct sql_context *now, struct sql_context *then,
+                   const struct table_def **table_io)
+{
+    bool is_superuser = false;
+    uint32_t rights = 0;
+    TRY(access_has_attribute(now, sql_role(now), ROLE_SUPERUSER, &is_superuser));
+    TRY(access_rights(then, sql_role(then),
+                      (struct object_ref){ACL_SCHEMA, (*table_io)->schema, 0}, &rights));
+    *table_io = is_superuser || (rights & RIGHT_USAGE) != 0 ? *table_io : NULL;
+    return STATUS_OK;
+}
+
 static enum status
 find_table(struct sql_context *now, struct sql_context *then, const struct as_of_name *name,
            const struct table_def **table_out)
@@ -39,6 +54,9 @@ find_table(struct sql_context *now, struct sql_context *then, const struct as_of
     TRY(search_path_first_named(now, &walk)); /* a schema may have been dropped since */
     while (walk.schema != 0 && *table_out == NULL) {
         TRY(find_in_schema(then, walk.name, name->table, table_out));
+        if (*table_out != NULL && walk.schema == SCHEMA_MISSING) {
+            TRY(drop_unless_usable(now, then, table_out));
+        }
         TRY(search_path_next(now, &walk));
     }
     return STATUS_OK;
@@ -180,10 +198,37 @@ enum_labels_stand(struct sql_context *now, struct sql_context *then, const struc
     return status;
 }
 
-/* Do the enums in `type` still have the labels of the snapshot? A restore of an earlier
- * snapshot takes labels away, and a new label may get the stored value of such a one. */
+static bool
+has_validated_check(const struct table_def *domain, struct object_id id)
+{
+    for (unsigned i = 0; i < domain->constraint_count; i++) {
+        if (domain->constraints[i].id.v == id.v) {
+            return domain->constraints[i].validated;
+        }
+    }
+    return false;
+}
+
 static enum status
-labels_stand(struct sql_context *now, struct sql_context *then, const struct type *type,
+domain_rules_stand(struct sql_context *now, struct sql_context *then, const struct type *type,
+                   bool *stand_io)
+{
+    const struct table_def *old, *present;
+    TRY(catalog_domain(then, type, &old));
+    TRY(catalog_domain(now, type, &present));
+    *stand_io &= old->columns[0].not_null || !present->columns[0].not_null;
+    for (unsigned i = 0; i < present->constraint_count; i++) {
+        const struct constraint_def *check = &present->constraints[i];
+        *stand_io &= !check->validated || has_validated_check(old, check->id);
+    }
+    return STATUS_OK;
+}
+
+/* Is each value that `type` had in the snapshot still one of it, with the same meaning? A domain
+ * may have got a constraint since. A restore of an earlier snapshot takes labels of an enum away,
+ * and a new label may get the stored value of such a one. */
+static enum status
+values_stand(struct sql_context *now, struct sql_context *then, const struct type *type,
              bool *stand_io)
 {
     if (type == NULL || type->oid < CATALOG_OBJECT_ID_END) {
@@ -191,30 +236,41 @@ labels_stand(struct sql_context *now, struct sql_context *then, const struct typ
     }
     TRY(thread_check_stack(now->diag));
     TRY(txn_check(now->txn, now->diag));
-    if (type->base != NULL || type->element_type != NULL) {
-        return labels_stand(now, then, type->base != NULL ? type->base : type->element_type,
-                            stand_io);
+    if (type->base != NULL) {
+        TRY(domain_rules_stand(now, then, type, stand_io));
+        return values_stand(now, then, type->base, stand_io);
+    }
+    if (type->element_type != NULL) {
+        return values_stand(now, then, type->element_type, stand_io);
     }
     for (unsigned i = 0; i < type->field_count; i++) {
-        TRY(labels_stand(now, then, type->fields[i].type, stand_io));
+        TRY(values_stand(now, then, type->fields[i].type, stand_io));
     }
     return type->labels == NULL ? STATUS_OK : enum_labels_stand(now, then, type, stand_io);
 }
 
-/* The rest of the statement knows only present types. A domain that is gone is read as its
- * base type. */
+/* The base of a domain, or an array without its domain; NULL for other types. */
+static const struct type *
+plainer_type(const struct type *type)
+{
+    const struct type *plainer = type->base != NULL ? type->base : type_without_domain(type);
+    return plainer != type ? plainer : NULL;
+}
+
+/* The rest of the statement knows only present types. A domain that is gone or has become
+ * stricter is read as its base type, so that an INSERT checks the old values. */
 static enum status
 keep_type(struct sql_context *now, struct sql_context *then, const struct table_def *table,
           struct column_def *column)
 {
-    bool stand = true;
-    TRY(labels_stand(now, then, column->type, &stand));
-    for (const struct type *type = column->type; stand && type != NULL; type = type->base) {
+    for (const struct type *type = column->type; type != NULL; type = plainer_type(type)) {
         const struct type *present = type;
         if (type->oid >= CATALOG_OBJECT_ID_END) {
             TRY(catalog_type_by_oid(now, type->oid, &present));
         }
-        if (present == type) {
+        bool stand = present == type;
+        TRY(stand ? values_stand(now, then, type, &stand) : STATUS_OK);
+        if (stand) {
             column->type = type;
             return STATUS_OK;
         }

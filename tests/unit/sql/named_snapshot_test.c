@@ -167,13 +167,31 @@ as_of__tables_changed_since__shows_the_old_ones(void **state)
 }
 
 static void
+as_of__domain_became_stricter__old_values_are_checked(void **state)
+{
+    struct fixture *f = with_snapshot(state);
+    run(&f->a, "CREATE TYPE box_of AS (v small); CREATE TABLE boxes (b box_of);"
+               "CREATE TABLE d (v small, a small[]); INSERT INTO d VALUES (-5, '{-5}');"
+               "CREATE SNAPSHOT u");
+    expect(&f->a, "SELECT pg_typeof(v)::text FROM d AS OF SNAPSHOT u", "small\n");
+    run(&f->a, "DROP TABLE d, boxes; ALTER DOMAIN small ADD CHECK (value > -5);"
+               "CREATE TABLE d (v small, a small[])");
+    expect_state(&f->a, "INSERT INTO d (v) SELECT v FROM d AS OF SNAPSHOT u", "23514");
+    expect_state(&f->a, "INSERT INTO d (a) SELECT a FROM d AS OF SNAPSHOT u", "23514");
+    expect_state(&f->a, "TABLE boxes AS OF SNAPSHOT u", "0A000");
+}
+
+static void
 as_of__schema_of_the_path_is_gone__still_finds_its_table(void **state)
 {
     struct fixture *f = with_snapshot(state);
+    run(&f->a, "CREATE ROLE stranger; GRANT SELECT ON quiet TO stranger");
     run(&f->a, "CREATE SCHEMA app; CREATE TABLE app.quiet AS SELECT 1; CREATE SNAPSHOT u");
     run(&f->a, "SET search_path = pg_temp, app, public; DROP SCHEMA app CASCADE");
     expect(&f->a, "SELECT count(*) FROM quiet AS OF SNAPSHOT u", "1\n");
-    run(&f->a, "DROP SCHEMA public CASCADE");
+    run(&f->a, "SET ROLE stranger");
+    expect(&f->a, "SELECT count(*) FROM quiet AS OF SNAPSHOT u", "500\n");
+    run(&f->a, "RESET ROLE; DROP SCHEMA public CASCADE");
     expect(&f->a, "SELECT count(*) FROM quiet AS OF SNAPSHOT s", "500\n");
 }
 
@@ -472,6 +490,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         TEST(statements__wrong_input__is_refused),
         TEST(as_of__tables_changed_since__shows_the_old_ones),
+        TEST(as_of__domain_became_stricter__old_values_are_checked),
         TEST(as_of__schema_of_the_path_is_gone__still_finds_its_table),
         TEST(as_of__row_ids_or_labels_mean_something_else_now__is_refused),
         TEST(as_of__other_roles__need_the_right_then_and_now),
