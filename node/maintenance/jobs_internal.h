@@ -211,8 +211,8 @@ MUST_CHECK enum status workers__ask(struct node *node, uint64_t member_id,
 void workers__stop(struct node *node);
 
 /* ---- runner.c ---- */
-/* Runs a queued job on the runner's thread. Takes job. */
-MUST_CHECK enum status runner__run(struct job *job, struct diag *diag);
+/* Runs a queued job on the runner's thread. Takes job. `sink` gets the statements' notices. */
+MUST_CHECK enum status runner__run(struct job *job, struct sql_sink *sink, struct diag *diag);
 
 /* ---- schedule.c ---- */
 /* For v$scheduled_jobs. `ran` false: nothing was done after all. */

@@ -89,13 +89,13 @@ jobs_submit(struct node *node, const struct job_order *order, struct waiter *wai
 
 /* A maintenance statement that stands alone has committed when it returns. */
 static enum status
-run_statement(struct sql_session *session, const char *text, struct diag *diag)
+run_statement(struct sql_session *session, const char *text, struct sql_sink *sink,
+              struct diag *diag)
 {
     struct sql_script *script;
-    struct sql_sink sink = {0};
     struct sql_result result;
     TRY(sql_script_open(session, text, &script, diag));
-    sql_script_run_next(script, &sink, &result);
+    sql_script_run_next(script, sink, &result);
     sql_script_close(script);
     ASSERT(result.state == SQL_DONE || result.state == SQL_FAILED);
     *diag = result.diag;
@@ -112,7 +112,7 @@ note_statement(struct job *job, struct job_step statement)
 }
 
 static enum status
-run_statements(struct job *job, struct diag *diag)
+run_statements(struct job *job, struct sql_sink *sink, struct diag *diag)
 {
     const struct sql_session_options options = {.user = job->user,
                                                 .database = "postgres",
@@ -129,20 +129,20 @@ run_statements(struct job *job, struct diag *diag)
     for (; status == STATUS_OK && statement.begun++ < statement.count;
          text += strlen(text) + 1) {
         note_statement(job, statement);
-        status = run_statement(session, text, diag);
+        status = run_statement(session, text, sink, diag);
     }
     sql_session_close(session);
     return status;
 }
 
 enum status
-runner__run(struct job *job, struct diag *diag)
+runner__run(struct job *job, struct sql_sink *sink, struct diag *diag)
 {
     struct waiter *waiter = &job->node->upkeep.workers[UPKEEP_JOBS].waiter;
     waiter_reset_cancel(waiter);
     waiter_set_current(waiter);
     job__start(job, waiter);
-    enum status status = run_statements(job, diag);
+    enum status status = run_statements(job, sink, diag);
     if (status != STATUS_OK && status != STATUS_CANCELLED) {
         log_warning(&job->node->log, "maintenance", "job %llu, %s, has failed: %s",
                     (unsigned long long)job->id, job->operation, diag->message);
@@ -165,7 +165,7 @@ jobs_run(void *arg)
         }
         mutex_unlock(&node->jobs->mu);
         if (job != NULL) {
-            STATUS_IGNORED(runner__run(job, &(struct diag){0}));
+            STATUS_IGNORED(runner__run(job, &(struct sql_sink){0}, &(struct diag){0}));
         }
     }
 }

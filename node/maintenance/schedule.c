@@ -12,6 +12,7 @@
 
 #define SECOND_US ((int64_t)1000 * 1000)
 #define STORE_AFTER_US (600 * SECOND_US) /* a short-lived node writes no file */
+#define ANALYZE_RETRY_S 3600
 
 void
 schedule__note_begin(struct node *node, enum routine routine)
@@ -149,18 +150,37 @@ analyze_interval_s(const struct node *node)
                            __ATOMIC_RELAXED);
 }
 
+struct skip_watch {
+    struct sql_sink sink;
+    char warning[JOB_TEXT_BYTES]; /* about the last table that was skipped; "": none was */
+};
+
 static void
+note_skip(struct sql_sink *sink, const char *severity, const struct diag *diag)
+{
+    UNUSED(severity);
+    if (strcmp(diag->sqlstate, SQLSTATE_LOCK_NOT_AVAILABLE) == 0) {
+        job__copy_text(CONTAINER_OF(sink, struct skip_watch, sink)->warning, diag->message);
+    }
+}
+
+/* It waits for no lock, because the other tables and the queued jobs would wait with it.
+ * Returns false if the run should be repeated soon. A cancelled one should not. */
+static bool
 analyze_all(struct node *node)
 {
-    static const char statement[] = "ANALYZE";
+    static const char statement[] = "ANALYZE (SKIP_LOCKED)";
+    struct skip_watch skips = {.sink.notice = note_skip};
     struct diag diag = {0};
     mutex_lock(&node->jobs->mu);
     struct job *job = job__add(node, JOB_OF_USER, "AUTO ANALYZE", "all tables");
     buf_append(&job->statements, statement, sizeof(statement));
     mutex_unlock(&node->jobs->mu);
     schedule__note_begin(node, ROUTINE_ANALYZE);
-    enum status status = runner__run(job, &diag);
-    schedule__note_end(node, ROUTINE_ANALYZE, true, status == STATUS_OK ? NULL : diag.message);
+    enum status status = runner__run(job, &skips.sink, &diag);
+    const char *failure = status == STATUS_OK ? skips.warning : diag.message;
+    schedule__note_end(node, ROUTINE_ANALYZE, true, failure);
+    return failure[0] == '\0' || status == STATUS_CANCELLED;
 }
 
 void
@@ -172,12 +192,13 @@ schedule__analyze_if_due(struct node *node)
     bool is_due = analyzes(node) && waited_us >= analyze_interval_s(node) * SECOND_US &&
                   sql_engine_ready(node->engine) && node_has_caught_up(node) &&
                   (node_is_primary(node) || cluster_leader_id(node->cluster) != 0);
-    if (is_due && node_is_primary(node)) {
-        analyze_all(node);
+    int64_t sooner_s = 0;
+    if (is_due && node_is_primary(node) && !analyze_all(node)) {
+        sooner_s = MAX(analyze_interval_s(node) - ANALYZE_RETRY_S, 0);
     }
     if (is_due || waited_us < 0) { /* a clock that was set back must not put the next run off */
         mutex_lock(&jobs->mu);
-        jobs->analyze_from_us = clock_wall_us(node->env.clock);
+        jobs->analyze_from_us = clock_wall_us(node->env.clock) - sooner_s * SECOND_US;
         mutex_unlock(&jobs->mu);
     }
     if (is_due || (!jobs->schedule_is_stored && waited_us >= STORE_AFTER_US)) {

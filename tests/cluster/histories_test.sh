@@ -108,3 +108,17 @@ restart_with_clock
 equal "the next run" "$NEXT" "$(next_run next_run)"
 set_clock +50d
 wait_for 30 runs_on_day 51
+
+say "auto-analyze passes a locked table by, and comes back after an hour"
+must "$P" "CREATE TABLE locked AS SELECT 1 AS a; CREATE TABLE unlocked AS SELECT 1 AS a"
+analyzed_are() { [ "$(sql "$P" "SELECT count(*) FROM pg_stats WHERE tablename LIKE '%locked'")" = "$1" ]; }
+has_skipped() { [ "$(next_run error_message)" = 'skipping analyze of "locked" --- lock not available' ]; }
+open_session 1 "$P"
+expect 1 "BEGIN; LOCK locked" BEGIN
+set_clock +52d
+wait_for 30 has_skipped
+wait_for 30 runs_on_day 52
+wait_for 30 analyzed_are 1
+expect 1 COMMIT COMMIT
+set_clock +$((52 * 24 + 2))h
+wait_for 30 analyzed_are 2
