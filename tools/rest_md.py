@@ -17,7 +17,7 @@ The fields of a GET or DELETE stand in its query string. POST and PUT take a JSO
 
 A call that runs SQL has a session of its own, as the role that has logged in. The statement is cancelled when the caller hangs up.
 A result may have 16 MiB, where each value counts with 64 bytes more than its text; a larger one fails and commits nothing.
-Booleans, numbers and `json` are JSON's own values, floats with 15 digits, also inside `json`; a cast to `text` keeps all digits. Other types are strings, and so is a `numeric` with more digits.
+Booleans, numbers and `json` are JSON's own values. `POST /api/v1/query` gives all their digits, and the other calls 15. Other types are strings. So are a `numeric` with more than 15 digits, and a `json` with a number beyond `int8` or `float8`.
 """
 ERRORS_HEAD = """
 ## Errors

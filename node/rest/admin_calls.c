@@ -50,18 +50,27 @@ rest__config(struct rest_call *call, struct diag *diag)
     return STATUS_OK;
 }
 
-/* ALTER SYSTEM takes no parameters, so the server quotes name and value. Appends the notices,
- * which have each node's outcome. */
+/* ALTER SYSTEM takes no parameters, so the server quotes name and value. A search_path is split
+ * into its names, because one literal would be the name of one schema. */
+static const char statement_query[] =
+    "SELECT 'ALTER SYSTEM SET ' || quote_ident($1) || ' = ' || coalesce(("
+    "SELECT string_agg(quote_literal(coalesce(replace(m[1], '\"\"', '\"'), lower(m[2]))), ',') "
+    "FROM regexp_matches($2::text, '\"((?:[^\"]|\"\")*)\"|([^,[:space:]]+)', 'g') m "
+    "WHERE lower($1) = 'search_path'), quote_literal($2::text), 'DEFAULT') AS text";
+
+/* Appends the notices, which have each node's outcome. */
 static enum status
 alter_system(struct rest_call *call, const char *name, json_t *value, json_t *notices,
              struct diag *diag)
 {
     json_t *params = json_pack("[s, O]", name, value), *rows = NULL, *result = NULL;
-    enum status status =
-        rest_sql_rows(call,
-                      "SELECT 'ALTER SYSTEM SET ' || quote_ident($1) || ' = ' || "
-                      "coalesce(quote_literal($2::text), 'DEFAULT') AS text",
-                      params, &rows, diag);
+    /* A default that was stored before must not be in the way of the call that takes it back. */
+    call->settings = json_pack("{s:s, s:b, s:i, s:s}", "search_path", "pg_catalog",
+                               "default_transaction_read_only", false, "statement_timeout", 0,
+                               "client_min_messages", "notice");
+    enum status status = rest_sql_rows(call, statement_query, params, &rows, diag);
+    json_decref(call->settings);
+    call->settings = NULL;
     if (status == STATUS_OK) {
         const char *text = json_string_value(json_object_get(json_array_get(rows, 0), "text"));
         status = rest_sql(call, text, NULL, &result, diag);

@@ -4,6 +4,7 @@
 #include "node/rest/rest_internal.h"
 #include "node/rest/sql_session.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 /* A strong read would fail on a primary without a majority, when these calls matter most. */
@@ -37,6 +38,24 @@ rows_affected(const char *tag)
     return blank != NULL ? strtoll(blank, NULL, 10) : 0;
 }
 
+/* Takes `data`. Its rows are JSON text already, and go into the answer as they are. */
+static void
+answer_with(struct rest_call *call, json_t *data)
+{
+    json_t *rows = json_incref(json_object_get(data, "rows"));
+    json_object_del(data, "rows");
+    char *others =
+        json_dumps(data, JSON_COMPACT | JSON_EMBED | JSON_REAL_PRECISION(REST_REAL_DIGITS));
+    ASSERT(others != NULL);
+    int size = asprintf(&call->text, "{\"success\":true,\"data\":{%s,\"rows\":%s}}", others,
+                        json_string_value(rows));
+    ASSERT(size > 0);
+    call->type = "application/json";
+    free(others);
+    json_decref(rows);
+    json_decref(data);
+}
+
 enum status
 rest__query(struct rest_call *call, struct diag *diag)
 {
@@ -50,7 +69,7 @@ rest__query(struct rest_call *call, struct diag *diag)
     json_object_set_new(data, "rows_affected", json_integer(rows_affected(tag)));
     json_object_set_new(data, "execution_time_ms",
                         json_real((double)(clock_monotonic_ns(clock) - began_ns) / 1e6));
-    call->answer = json_pack("{s:b, s:o}", "success", true, "data", data);
+    answer_with(call, data);
     if (rest_sql_in_block(call)) {
         diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                   "transaction blocks are not supported in a REST call");

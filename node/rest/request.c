@@ -222,8 +222,11 @@ read_body(struct request *request)
     if (request->call.fields != NULL) {
         return STATUS_OK;
     }
+    bool overflows = json_error_code(&error) == json_error_numeric_overflow;
     enum status status = refuse(request, MHD_HTTP_BAD_REQUEST, SQLSTATE_INVALID_PARAMETER_VALUE,
-                                "the body is not a JSON object", REST_HINT);
+                                overflows ? "a number in the body is too large"
+                                          : "the body is not a JSON object",
+                                overflows ? "Write that parameter as a string." : REST_HINT);
     diag_detail(&request->diag, "Line %d, column %d: %s.", error.line, error.column,
                 error.text);
     return status;

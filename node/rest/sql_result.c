@@ -10,14 +10,15 @@
 void
 rest__result_init(struct result_builder *result)
 {
-    *result = (struct result_builder){.object = json_pack("{s:[], s:[], s:s, s:[]}", "columns",
-                                                          "rows", "command", "", "notices")};
+    *result = (struct result_builder){
+        .object = json_pack("{s:[], s:s, s:[]}", "columns", "command", "", "notices")};
 }
 
 void
 rest__result_deinit(struct result_builder *result)
 {
     json_decref(result->object);
+    buf_deinit(&result->rows);
     buf_deinit(&result->type_oids);
     buf_deinit(&result->text);
 }
@@ -64,14 +65,25 @@ is_json_text(const struct type *type, const char *text)
            type == TYPE_FLOAT8 || type == TYPE_JSON || type == TYPE_JSONB;
 }
 
-static json_t *
-value_of(const struct type *type, const char *text)
+static int
+append_dump(const char *bytes, size_t size, void *out)
 {
-    if (type == TYPE_BOOL) {
-        return json_boolean(text[0] == 't');
-    }
+    buf_append(out, bytes, size);
+    return 0;
+}
+
+/* A text that is JSON already is copied, because a double would round its numbers. */
+static void
+write_value(struct buf *out, const struct type *type, const char *text)
+{
     json_t *value = is_json_text(type, text) ? json_loads(text, JSON_DECODE_ANY, NULL) : NULL;
-    return value != NULL ? value : rest__string(text);
+    if (value != NULL) {
+        buf_append(out, text, strlen(text));
+    } else {
+        value = type == TYPE_BOOL ? json_boolean(text[0] == 't') : rest__string(text);
+        json_dump_callback(value, append_dump, out, JSON_ENCODE_ANY);
+    }
+    json_decref(value);
 }
 
 /* At least the number of values that `text` becomes. */
@@ -128,9 +140,8 @@ take_columns(struct result_builder *result, struct reader *body)
 static enum status
 take_row(struct result_builder *result, struct reader *body, struct diag *diag)
 {
-    json_t *row = json_array();
     struct reader oids = reader_make(buf_slice(&result->type_oids));
-    append(result, "rows", row);
+    buf_printf(&result->rows, "%s[", result->rows.size > 0 ? "," : "");
     for (unsigned left = read_be16(body); left > 0; left--) {
         const struct type *type = type_by_oid(read_u32(&oids));
         uint32_t size = read_be32(body);
@@ -142,8 +153,10 @@ take_row(struct result_builder *result, struct reader *body, struct diag *diag)
         const char *text = (const char *)result->text.data;
         TRY(count_bytes(result, count_values(type, text) * REST_SQL_VALUE_BYTES, diag));
         TRY(count_bytes(result, count_escape_bytes(bytes), diag));
-        json_array_append_new(row, is_null ? json_null() : value_of(type, text));
+        write_value(&result->rows, is_null ? TYPE_JSON : type, is_null ? "null" : text);
+        buf_append(&result->rows, ",", left > 1 ? 1 : 0);
     }
+    buf_u8(&result->rows, ']');
     return STATUS_OK;
 }
 
@@ -195,10 +208,19 @@ rest__result_take(struct result_builder *result, const struct wire_message *mess
 }
 
 json_t *
+rest__result_finish(struct result_builder *result)
+{
+    buf_u8(&result->rows, 0);
+    json_object_set_new(result->object, "rows",
+                        json_sprintf("[%s]", (char *)result->rows.data));
+    return json_incref(result->object);
+}
+
+json_t *
 rest__result_objects(const json_t *result)
 {
     const json_t *columns = json_object_get(result, "columns");
-    const json_t *rows = json_object_get(result, "rows");
+    json_t *rows = json_loads(json_string_value(json_object_get(result, "rows")), 0, NULL);
     json_t *objects = json_array();
     for (size_t r = 0; r < json_array_size(rows); r++) {
         json_t *object = json_object();
@@ -209,5 +231,6 @@ rest__result_objects(const json_t *result)
         }
         json_array_append_new(objects, object);
     }
+    json_decref(rows);
     return objects;
 }

@@ -272,7 +272,7 @@ rest_sql(struct rest_call *call, const char *text, json_t *params, json_t **resu
     struct result_builder result;
     rest__result_init(&result);
     enum status status = run(call, text, params, &result, diag);
-    *result_out = status == STATUS_OK ? json_incref(result.object) : NULL;
+    *result_out = status == STATUS_OK ? rest__result_finish(&result) : NULL;
     rest__result_deinit(&result);
     if (status != STATUS_OK) {
         rest_sql_close(call);

@@ -21,7 +21,7 @@
 
 /* Runs one statement. `params` is borrowed: an array with the values of $1, $2 and so on, or
  * NULL. The caller owns *result_out, an object with:
- *   columns  [{name, type}]       rows     [[value, ..]]
+ *   columns  [{name, type}]       rows     "[[value, ..]]", a JSON text
  *   command  the command tag      notices  [{severity, message}] */
 MUST_CHECK enum status rest_sql(struct rest_call *call, const char *text, json_t *params,
                                 json_t **result_out, struct diag *diag);

@@ -30,6 +30,9 @@ equal "values" '200 [[1,1.5,2.5,"0.12345678901234567890","NaN",true,null,{"a":[1
         .data.rows '{params: [null]}')"
 equal "numbers keep their digits" '200 [["12345678901234.56","{\"a\": [0.12345678901234567890]}","]"]]' "$(call query .data.rows \
     -d '{"options": {}, "params" : [ 12345678901234.56 ,{"a":[0.12345678901234567890]},"]"], "sql": "SELECT $1::text, $2::jsonb::text, $3"}')"
+query "SELECT 0.1::float8 + 0.2::float8, '[0.12345678901234567891]'::jsonb" . >/dev/null
+grep -qF '[[0.30000000000000004,[0.12345678901234567891]]]' "$WORK/answer" || fail "results were rounded: $(cat "$WORK/answer")"
+equal "a number beyond int8" '400 Write that parameter as a string.' "$(call query .hint -d '{"sql": "", "params": [12345678901234567890]}')"
 equal "columns" '200 [{"name":"id","type":"int4"}]' "$(query 'SELECT id FROM t' .data.columns)"
 equal "a notice" '200 NOTICE' "$(query 'DROP TABLE IF EXISTS none_such' '.data.notices[0].severity')"
 equal "no statement" '200 []' "$(query '' .data.rows)"
@@ -125,6 +128,10 @@ put() { call "$1" "$2" -X PUT -d "$3"; }
 equal "a change" '200 3' "$(put admin/config '.outcomes.scrub_rate_mb | length' '{"settings": {"scrub_rate_mb": 17}}')"
 equal "the changed key" '200 17' "$(call admin/config '.settings["storage.scrub_rate_mb"]')"
 equal "a reset" '200 3' "$(put admin/config '.outcomes.scrub_rate_mb | length' '{"settings": {"scrub_rate_mb": null}}')"
+equal "defaults of sessions" '200 true' "$(put admin/config 'has("outcomes")' \
+    '{"settings": {"search_path": "App, \"A, \"\"b\",public", "default_transaction_read_only": true}}')"
+equal "a list of schemas" 'app, "A, ""b", public' "$(must "$primary_port" 'SHOW search_path')"
+equal "they are not in the way" '200 true' "$(put admin/config 'has("outcomes")' '{"settings": {"search_path": null, "default_transaction_read_only": null}}')"
 equal "the reset key" '200 16' "$(call admin/config '.settings["storage.scrub_rate_mb"]')"
 for wrong in '"max_connections": 0' '"none_such": 1' '"page_size": 8192' '"a\"; DROP TABLE t; --": 1' "\"work_mem\": \"'; --\""; do
     equal "$wrong" '400 INVALID_INPUT' "$(put admin/config .code "{\"settings\": {$wrong}}")"
