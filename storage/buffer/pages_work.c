@@ -40,5 +40,5 @@ pages_work(struct pages *pages)
 int64_t
 pages_look_at_disk_calls(struct pages *pages)
 {
-    return open_calls_look(&pages->slots.disk_calls, clock_monotonic_ns(pages->env->clock));
+    return open_calls_look(&pages->slots.watched.calls, clock_monotonic_ns(pages->env->clock));
 }

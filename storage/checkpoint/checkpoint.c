@@ -273,9 +273,7 @@ prepare_root(struct pages *pages, struct cut *cut, struct root_record *record,
         return STATUS_OK;
     }
     int64_t begun_ns = now_ns(pages);
-    unsigned group = open_calls_begin(&pages->slots.disk_calls);
     enum status status = slots_sync(&pages->slots, diag);
-    open_calls_end(&pages->slots.disk_calls, group);
     cut->sync_ns = now_ns(pages) - begun_ns;
     return pages__note(pages, status, diag);
 }
@@ -285,12 +283,10 @@ static enum status
 publish_root(struct pages *pages, struct cut *cut, const struct root_record *record,
              struct diag *diag)
 {
-    unsigned group = open_calls_begin(&pages->slots.disk_calls);
     enum status status = root_write(&pages->root, record, diag);
     if (status == STATUS_OK && pages->record.sequence > 0) {
         status = root_void(&pages->root, pages->record.sequence, diag);
     }
-    open_calls_end(&pages->slots.disk_calls, group);
     if (status != STATUS_OK) {
         diag_while(diag, "writing the root of a checkpoint");
         pages__note(pages, STATUS_IO, diag);
@@ -326,9 +322,7 @@ punch_free(struct pages *pages, struct diag *diag)
 {
     enum status status = STATUS_OK;
     for (unsigned i = 0; i < PUNCHES_MAX && status == STATUS_OK; i++) {
-        unsigned group = open_calls_begin(&pages->slots.disk_calls);
         status = slots_give_back(&pages->slots, diag);
-        open_calls_end(&pages->slots.disk_calls, group);
     }
     return status == STATUS_NOT_FOUND ? STATUS_OK : pages__note(pages, status, diag);
 }

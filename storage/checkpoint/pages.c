@@ -131,7 +131,7 @@ read_root(struct pages *pages, struct diag *diag)
 static enum status
 open_root(struct pages *pages, struct root_info *root_out, struct diag *diag)
 {
-    TRY(root_open(&pages->root, pages->env->vfs, pages->dir, pages->page_size, &pages->record,
+    TRY(root_open(&pages->root, pages->slots.vfs, pages->dir, pages->page_size, &pages->record,
                   &root_out->found, diag));
     versions__open(pages);
     if (!root_out->found) {

@@ -57,7 +57,7 @@ write_pins(struct pages *pages, uint64_t without, struct diag *diag)
     put_u32(bytes.data + 12, (uint32_t)(bytes.size / PIN_BYTES));
     put_u32(bytes.data + 16, crc32c(0, bytes.data, 16));
     enum status status =
-        vfs_write_file(pages->env->vfs, pages->dir, PINS_NAME, bytes.data, bytes.size, diag);
+        vfs_write_file(pages->slots.vfs, pages->dir, PINS_NAME, bytes.data, bytes.size, diag);
     buf_deinit(&bytes);
     return pages__note(pages, status, diag);
 }
@@ -117,7 +117,7 @@ read_file(struct pages *pages, struct buf *bytes_out, struct diag *diag)
     struct vfs_file *file = NULL;
     uint64_t size = 0;
     snprintf(path, sizeof(path), "%s/" PINS_NAME, pages->dir);
-    TRY(vfs_open(pages->env->vfs, path, VFS_READ, &file, diag));
+    TRY(vfs_open(pages->slots.vfs, path, VFS_READ, &file, diag));
     enum status status = vfs_size(file, &size, diag);
     if (status == STATUS_OK && size > 0) {
         status = vfs_read(file, 0, buf_extend(bytes_out, size), size, diag);

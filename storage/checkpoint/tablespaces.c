@@ -70,7 +70,7 @@ static uint64_t
 free_bytes(struct pages *pages, unsigned area_no)
 {
     struct folder_path folder = slots_area_folder(&pages->slots, area_no);
-    return vfs_free_bytes(pages->env->vfs, area_no == 0 ? pages->dir : folder.text);
+    return vfs_free_bytes(pages->slots.vfs, area_no == 0 ? pages->dir : folder.text);
 }
 
 static struct tablespace_info

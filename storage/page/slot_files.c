@@ -154,9 +154,7 @@ slots_read(struct slots *slots, uint32_t slot, void *data, struct diag *diag)
     struct vfs_file *file = NULL;
     enum status status = begin_read(slots, slot, &file, diag);
     if (status == STATUS_OK) {
-        unsigned group = open_calls_begin(&slots->disk_calls);
         status = vfs_read(file, slots_offset_of(slots, slot), data, slots->page_size, diag);
-        open_calls_end(&slots->disk_calls, group);
     }
     end_read(slots, slot);
     if (status == STATUS_OK) {
@@ -215,10 +213,8 @@ slots_write(struct slots *slots, uint32_t slot, const struct iovec *pages, unsig
     uint32_t segment = slot / slots->segment_slots;
     enum status status = slots__open_file(slots, segment, VFS_CREATE, &file, diag);
     if (status == STATUS_OK) {
-        unsigned group = open_calls_begin(&slots->disk_calls);
         status = write_run(slots, file, slot, pages, count, diag);
         note_written(slots, &slots->segments[segment], count);
-        open_calls_end(&slots->disk_calls, group);
     }
     unsigned area_no = slots_area_of(slots, slot);
     if (area_no != 0 && (status == STATUS_LIMIT || status == STATUS_NOT_FOUND)) {

@@ -19,7 +19,7 @@ slots_init(struct slots *slots, const struct env *env, const char *dir, uint32_t
 {
     memset(slots, 0, sizeof(*slots));
     slots->env = env;
-    slots->vfs = env->vfs;
+    slots->vfs = vfs_watched_init(&slots->watched, env->vfs);
     slots->cipher = env->cipher;
     slots->dir = dir;
     slots->page_size = page_size;

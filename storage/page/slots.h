@@ -14,9 +14,9 @@
 
 #include "base/env.h"
 #include "base/lock.h"
-#include "base/open_calls.h"
 #include "base/slice.h"
 #include "base/vfs.h"
+#include "base/vfs_watched.h"
 #include "storage/page/tablespaces.h"
 #include <stdatomic.h>
 
@@ -64,7 +64,8 @@ struct slot_area {
 
 struct slots {
     const struct env *env;
-    struct vfs *vfs;
+    struct vfs_watched watched;
+    struct vfs *vfs; /* of `watched`: for all files of the pages, so that a hang is noticed */
     const struct cipher *cipher; /* callers see only plain pages */
     const char *dir;
     uint32_t page_size, segment_slots;
@@ -73,12 +74,11 @@ struct slots {
     atomic_uint area_end;          /* no area from here on was ever in use */
     /* bit = area that is full: its volume is low; a write failed since the last sync */
     _Atomic(uint64_t) low_areas, failed_areas;
-    struct mutex open_mu;         /* opening a segment */
-    atomic_bool write_failed;     /* the newest write did */
-    atomic_bool disk_is_low;      /* that of the data directory */
-    struct open_calls disk_calls; /* reads, writes and syncs */
-    struct mutex mu;              /* guards all below */
-    uint64_t *used;               /* bit = slot */
+    struct mutex open_mu;     /* opening a segment */
+    atomic_bool write_failed; /* the newest write did */
+    atomic_bool disk_is_low;  /* that of the data directory */
+    struct mutex mu;          /* guards all below */
+    uint64_t *used;           /* bit = slot */
     uint64_t *touched; /* bit = slot: may hold blocks of the file system; all used ones do */
     uint32_t extent_end, extent_capacity; /* no area has an extent from extent_end on */
 };
