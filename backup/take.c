@@ -195,20 +195,15 @@ static enum status
 connect_node(struct taking *taking, struct diag *diag)
 {
     TRY(tool_connect(taking->tool, &taking->session, diag));
-    PGresult *node =
-        PQexec(taking->session,
-               "SELECT api_port FROM v_cluster_nodes JOIN v_raft_status USING (node_name)");
-    bool is_found = PQresultStatus(node) == PGRES_TUPLES_OK && PQntuples(node) == 1;
-    if (is_found) {
-        taking->api_port = (int)strtol(PQgetvalue(node, 0, 0), NULL, 10);
-    } else {
-        diag_fail(diag, STATUS_INVALID, SQLSTATE_CONNECTION_FAILURE,
-                  "the server does not tell its REST port");
-        diag_detail(diag, "%s", PQresultErrorMessage(node));
-        diag_hint(diag, "--host and --port must name a node of RustyDB.");
+    taking->api_port = connect_api_port(taking->session);
+    if (taking->api_port != 0) {
+        return STATUS_OK;
     }
-    PQclear(node);
-    return is_found ? STATUS_OK : STATUS_INVALID;
+    diag_fail(diag, STATUS_INVALID, SQLSTATE_CONNECTION_FAILURE,
+              "the server does not tell its REST port");
+    diag_detail(diag, "%s", PQerrorMessage(taking->session));
+    diag_hint(diag, "--host and --port must name a node of RustyDB.");
+    return STATUS_INVALID;
 }
 
 /* Takes `fields`. The answer is in taking->answer. */

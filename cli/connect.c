@@ -245,6 +245,18 @@ connect_member(PGconn *known, const char *name, const struct connect_options *op
     return open_node(node, options);
 }
 
+int
+connect_api_port(PGconn *connection)
+{
+    PGresult *node =
+        PQexec(connection,
+               "SELECT api_port FROM v_cluster_nodes JOIN v_raft_status USING (node_name)");
+    bool is_found = PQresultStatus(node) == PGRES_TUPLES_OK && PQntuples(node) == 1;
+    int port = is_found ? (int)strtol(PQgetvalue(node, 0, 0), NULL, 10) : 0;
+    PQclear(node);
+    return port;
+}
+
 /* --host is the name of a node or of a machine. The default server is asked for nodes
  * only if no machine has the name: it must not get a password that is meant for another one. */
 static PGconn *

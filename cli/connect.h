@@ -28,6 +28,8 @@ PGconn *connect_open(const struct connect_options *options);
  * `api_port_out` may be NULL. */
 PGconn *connect_member(PGconn *known, const char *name, const struct connect_options *options,
                        int *api_port_out);
+/* The REST port of the node at the other end. 0: it does not tell; see PQerrorMessage(). */
+int connect_api_port(PGconn *connection);
 /* Does the node at this port of loopback judge logins, whether or not it accepts this one? */
 bool connect_is_served(const char *port, const struct connect_options *options);
 /* A probe of a local cluster, without patience and words. It logs in as postgres, with TLS if

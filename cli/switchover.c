@@ -14,6 +14,7 @@ switchover_main(int argc, char **argv)
                                           {"dry-run", .flag = &dry_run},
                                           {0}};
     verb_parse(&verb, argc, argv, options);
+    verb.is_relayed = true; /* a primary whose disk hangs may not finish a login */
     return verb_post(&verb, NULL, "/api/v1/cluster/switchover",
                      json_pack("{s:s, s:s, s:f, s:b, s:b}", "from", from, "to", to,
                                "drain_seconds", verb_number("drain-timeout", drain, 0, 60),

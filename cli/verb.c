@@ -264,6 +264,19 @@ exchange(const struct verb *verb, PGconn *there, const struct http_request *post
     return EXIT_DONE;
 }
 
+static int
+call_node(const struct verb *verb, PGconn *known, const char *name, struct http_request *post,
+          json_t **answer_out)
+{
+    if (verb->is_relayed && (post->port = connect_api_port(known)) != 0) {
+        return exchange(verb, known, post, answer_out);
+    }
+    PGconn *there = reach_node(verb, known, name, &post->port);
+    int status = there == NULL ? EXIT_FAILED : exchange(verb, there, post, answer_out);
+    PQfinish(there);
+    return status;
+}
+
 int
 verb_call(const struct verb *verb, const char *name, const char *path, json_t *request,
           json_t **answer_out)
@@ -277,11 +290,8 @@ verb_call(const struct verb *verb, const char *name, const char *path, json_t *r
     }
     struct http_request post = {.patience_s = ANSWER_SECONDS_MAX, .path = path, .json = text};
     PGconn *known = connect_open(&verb->connect);
-    PGconn *there = known == NULL ? NULL : reach_node(verb, known, name, &post.port);
-    int status = known == NULL   ? EXIT_NO_CONNECTION
-                 : there == NULL ? EXIT_FAILED
-                                 : exchange(verb, there, &post, answer_out);
-    PQfinish(there);
+    int status =
+        known == NULL ? EXIT_NO_CONNECTION : call_node(verb, known, name, &post, answer_out);
     PQfinish(known);
     free(text);
     return status;

@@ -28,6 +28,7 @@ struct verb_option {
 struct verb {
     struct connect_options connect;
     bool json;
+    bool is_relayed; /* the node that is connected takes the call, and passes it on */
 };
 
 /* Prints the usage of one verb, or with NULL of all. Returns the exit status. */

@@ -526,7 +526,8 @@ cluster_state(struct cluster *cluster, struct cluster_state *state_out)
             member->cluster_version = atomic_load(&cluster->cluster_version);
             member->page_format = atomic_load(&cluster->page_format);
             member->first_index = state_out->first_index;
-            member->trouble = cluster__trouble(cluster);
+            member->trouble =
+                cluster__trouble(cluster) | (cluster__loop_hangs(cluster) ? TROUBLE_LOG : 0U);
             member->log_index = state_out->last_index;
             member->applied_index = state_out->applied_index;
             member->last_heard_us = clock_wall_us(cluster->env->clock);

@@ -298,6 +298,10 @@ bool member_is_reached(const struct member_state *member, int64_t now_ns);
 bool cluster_is_stalled(struct cluster *cluster);
 /* Has this member TROUBLE_PAGES? */
 bool cluster_pages_hang(struct cluster *cluster);
+/* Has the cluster loop stood still for so long that the other voters have gone on without this
+ * member? Then no request to the loop is answered, and the member's role is out of date. This
+ * is also true for an instant after a pause of the whole process. */
+bool cluster_has_dropped_out(struct cluster *cluster);
 /* The `leader_id` of cluster_state() alone. */
 uint64_t cluster_leader_id(struct cluster *cluster);
 /* A node tells its applied commit time along with its heartbeats. */

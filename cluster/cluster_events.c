@@ -475,6 +475,7 @@ cluster__tick(void *arg)
     asks_expire(&cluster->asks, loop_now_ns(cluster->loop));
     cluster__keep_fresh(cluster);
     if (cluster->has_left) {
+        cluster->pace.tick_ns = 0; /* nobody waits for this loop any more */
         return;
     }
     cluster__watch_pace(cluster);

@@ -109,7 +109,7 @@ struct read_question {
 
 /* The last tick: cluster_pace.c. */
 struct pace {
-    int64_t tick_ns;
+    _Atomic(int64_t) tick_ns; /* any thread reads it; 0: there was no tick yet */
     struct thread_usage usage;
 };
 
@@ -334,6 +334,7 @@ unsigned cluster__trouble(const struct cluster *cluster); /* of this member */
 uint64_t cluster__successor(struct cluster *cluster);     /* id; 0: none */
 /* The same, but 0 if each other voter has trouble. */
 uint64_t cluster__untroubled_successor(struct cluster *cluster);
+bool cluster__loop_hangs(struct cluster *cluster); /* any thread */
 /* Of a leader: it must not serve in this term. Ends its service when that becomes so. */
 bool cluster__note_bar(struct cluster *cluster);
 /* Nothing happens if `id` is 0 or a transfer is under way. `reason` is for the log. */

@@ -30,5 +30,6 @@ cluster__watch_pace(struct cluster *cluster)
                     MAX(gap_ns - ran_ns - queued_ns, 0) / NS_PER_MS);
         core_was_held_up(cluster->core);
     }
-    *pace = (struct pace){.tick_ns = now_ns, .usage = usage};
+    pace->tick_ns = now_ns;
+    pace->usage = usage;
 }

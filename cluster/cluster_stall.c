@@ -10,6 +10,10 @@
  * member still acknowledges the log, but each statement that needs the volume waits. So a
  * primary hands over to a member without trouble. It does not drain first, because those
  * statements never end.
+ *
+ * The cluster loop itself hangs when it writes a term, a vote or a line of the server's log to
+ * such a volume. A primary that hands over gets there, because it must write the new term. The
+ * loop then reports nothing, so other threads judge it by the age of its last tick.
  * Thread: the cluster loop unless said.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "cluster/cluster_internal.h"
@@ -17,6 +21,7 @@
 #include <inttypes.h>
 
 #define STALL_TIMEOUTS 2      /* of elections: a write that takes longer hangs */
+#define LOOP_TIMEOUTS 5       /* an election among the others has ended by then */
 #define HAND_OVER_TIMEOUTS 10 /* a disk that was only busy must not move the primary */
 /* The sync of a large checkpoint takes seconds on a sound disk, whatever the timeouts are. */
 #define PAGE_CALL_NS_MAX (INT64_C(30000) * NS_PER_MS)
@@ -123,4 +128,20 @@ bool
 cluster_pages_hang(struct cluster *cluster)
 {
     return (atomic_load(&cluster->trouble) & TROUBLE_PAGES) != 0;
+}
+
+/* Any thread. */
+bool
+cluster__loop_hangs(struct cluster *cluster)
+{
+    int64_t tick_ns = atomic_load(&cluster->pace.tick_ns);
+    return tick_ns != 0 && clock_monotonic_ns(cluster->env->clock) - tick_ns >
+                               timeouts_ns(cluster, LOOP_TIMEOUTS);
+}
+
+/* Any thread. */
+bool
+cluster_has_dropped_out(struct cluster *cluster)
+{
+    return !atomic_load(&cluster->sole_leader) && cluster__loop_hangs(cluster);
 }

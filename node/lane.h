@@ -50,6 +50,7 @@ struct lane {
     unsigned farewell_count;
     struct loop_timer *look_timer; /* client_limits.c */
     bool looks;                    /* it runs */
+    unsigned dropped_out_looks;    /* in a row, that found cluster_has_dropped_out() */
 };
 
 struct drivers {

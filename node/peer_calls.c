@@ -6,6 +6,9 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 
+#define LOOK_NS (INT64_C(500) * 1000 * 1000)
+#define LOOKS_IN_VAIN 2 /* not one, for the caller may be first to wake from a pause */
+
 /* ---- answering ---- */
 
 void
@@ -72,6 +75,8 @@ peer_tell_all(struct node *node, enum peer_call_kind kind, struct slice body)
  * the replies come. */
 struct call_round {
     atomic_int refs;
+    struct node *node;
+    uint64_t watched_id; /* the round ends if this member falls silent; 0: none */
     struct call_question {
         struct call_round *round;
     } questions[CLUSTER_MEMBERS_MAX];
@@ -123,6 +128,7 @@ round_start(struct node *node, const uint64_t *ids, unsigned count,
     struct call_round *round = calloc(1, sizeof(*round));
     ASSERT(round != NULL);
     mutex_init(&round->mu, LOCK_RANK_MAILBOX);
+    round->node = node;
     round->waiter = call->waiter;
     waiter_arm(call->waiter);
     for (unsigned i = 0; i < count; i++) {
@@ -143,6 +149,21 @@ round_start(struct node *node, const uint64_t *ids, unsigned count,
     return round;
 }
 
+/* Each question has its own timeout, but the cluster loop keeps that, and the loop may hang. */
+static bool
+waits_in_vain(const struct call_round *round)
+{
+    struct cluster_state state;
+    cluster_state(round->node->cluster, &state);
+    for (unsigned i = 0; i < state.member_count; i++) {
+        if (state.members[i].member.id == round->watched_id && round->watched_id != 0 &&
+            !member_is_reached(&state.members[i], clock_monotonic_ns(round->node->env.clock))) {
+            return true;
+        }
+    }
+    return cluster_has_dropped_out(round->node->cluster);
+}
+
 /* Gives the caller's reference back. */
 static enum status
 round_finish(struct call_round *round, struct peer_replies *replies_out, struct diag *diag)
@@ -151,9 +172,14 @@ round_finish(struct call_round *round, struct peer_replies *replies_out, struct 
     *replies_out = (struct peer_replies){0};
     mutex_lock(&round->mu);
     struct waiter *waiter = round->waiter;
-    while (round->open_count > 0 && status == STATUS_OK) {
+    unsigned vain_count = 0;
+    while (round->open_count > 0 && status == STATUS_OK && vain_count < LOOKS_IN_VAIN) {
         mutex_unlock(&round->mu);
-        status = waiter_wait(waiter, WAIT_FOREVER); /* each question has its own timeout */
+        status = waiter_wait(waiter, clock_monotonic_ns(round->node->env.clock) + LOOK_NS);
+        if (status == STATUS_TIMEOUT) {
+            vain_count = waits_in_vain(round) ? vain_count + 1 : 0;
+            status = STATUS_OK;
+        }
         mutex_lock(&round->mu);
     }
     round->waiter = NULL;
@@ -171,15 +197,30 @@ round_finish(struct call_round *round, struct peer_replies *replies_out, struct 
                                            "no thread is left to wait on");
 }
 
+static enum status
+finish_single(struct call_round *round, struct buf *reply_out, struct diag *diag)
+{
+    struct peer_replies replies;
+    TRY(round_finish(round, &replies, diag));
+    buf_deinit(reply_out);
+    *reply_out = replies.of[0].bytes;
+    return replies.of[0].came ? STATUS_OK : STATUS_TIMEOUT;
+}
+
 enum status
 peer_call(struct node *node, uint64_t member_id, const struct peer_call *call,
           struct buf *reply_out, struct diag *diag)
 {
-    struct peer_replies replies;
-    TRY(round_finish(round_start(node, &member_id, 1, call), &replies, diag));
-    buf_deinit(reply_out);
-    *reply_out = replies.of[0].bytes;
-    return replies.of[0].came ? STATUS_OK : STATUS_TIMEOUT;
+    return finish_single(round_start(node, &member_id, 1, call), reply_out, diag);
+}
+
+enum status
+peer_call_while_heard(struct node *node, uint64_t member_id, const struct peer_call *call,
+                      struct buf *reply_out, struct diag *diag)
+{
+    struct call_round *round = round_start(node, &member_id, 1, call);
+    round->watched_id = member_id;
+    return finish_single(round, reply_out, diag);
 }
 
 enum status

@@ -49,6 +49,10 @@ struct peer_call {
 MUST_CHECK enum status peer_call(struct node *node, uint64_t member_id,
                                  const struct peer_call *call, struct buf *reply_out,
                                  struct diag *diag);
+/* The same for a long timeout: STATUS_TIMEOUT comes as soon as the member has fallen silent. */
+MUST_CHECK enum status peer_call_while_heard(struct node *node, uint64_t member_id,
+                                             const struct peer_call *call,
+                                             struct buf *reply_out, struct diag *diag);
 
 struct peer_replies {
     struct peer_answer {

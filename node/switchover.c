@@ -49,6 +49,17 @@ refuse_for_now(struct diag *diag, const char *name, const char *what)
     return STATUS_AGAIN;
 }
 
+static enum status
+report_drop_out(struct node *node, struct diag *diag)
+{
+    diag_fail(diag, STATUS_TIMEOUT, SQLSTATE_CONNECTION_FAILURE,
+              "node \"%s\" has lost contact with the cluster; a disk of it may hang",
+              node->settings.instance_name);
+    diag_hint(diag,
+              "`rusty-db-cluster status` at another node says whether the roles have changed.");
+    return STATUS_TIMEOUT;
+}
+
 static bool
 is_older(const struct member_state *member)
 {
@@ -105,6 +116,9 @@ static enum status
 check_source(struct node *node, const struct switchover_request *request, struct diag *diag)
 {
     const char *self = node->settings.instance_name;
+    if (cluster_has_dropped_out(node->cluster)) {
+        return report_drop_out(node, diag);
+    }
     if (!node_is_primary(node)) {
         return refuse(diag, self, "is not the primary");
     }
@@ -180,6 +194,10 @@ transfer_to(struct node *node, const char *name, struct diag *diag)
     atomic_init(&transfer->refs, 2);
     cluster_transfer(node->cluster, name, TRANSFER_MS, transfer_ended, transfer);
     while (!atomic_load(&transfer->ended)) {
+        if (cluster_has_dropped_out(node->cluster)) {
+            transfer_unref(transfer);
+            return report_drop_out(node, diag);
+        }
         thread_sleep_us(POLL_US);
     }
     enum status status = transfer->status;
@@ -218,12 +236,15 @@ admit_again(struct node *node, uint64_t term)
     mutex_unlock(&node->lead_mu);
 }
 
-/* Without a majority the barrier does not commit, and this node will be deposed. */
+/* Without a majority the barrier does not commit, and this node will be deposed. A node that has
+ * dropped out learns neither. Its held statements must go on to their errors, which is safe
+ * because the log takes no commit of a term that is over (rule 1). */
 static void
 go_on_leading(struct node *node, uint64_t term)
 {
     while (atomic_load(&node->leader_term) == term) {
-        if (node_commit_barrier(node, term, NULL) == STATUS_OK) {
+        if (cluster_has_dropped_out(node->cluster) ||
+            node_commit_barrier(node, term, NULL) == STATUS_OK) {
             admit_again(node, term);
             return;
         }

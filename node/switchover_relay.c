@@ -108,13 +108,41 @@ read_reply(struct slice bytes, char report_out[DIAG_TEXT_MAX], struct diag *diag
     return status;
 }
 
+/* A primary whose disk hangs can hand over, but falls silent when it writes the new term. */
+static enum status
+judge_silence(struct node *node, const struct switchover_request *request,
+              char report_out[DIAG_TEXT_MAX], struct diag *diag)
+{
+    struct cluster_state state;
+    cluster_state(node->cluster, &state);
+    const struct member_state *target = cluster_find(&state, request->to);
+    if (!request->dry_run && target != NULL && target->leader &&
+        member_is_reached(target, clock_monotonic_ns(node->env.clock))) {
+        snprintf(report_out, DIAG_TEXT_MAX,
+                 "\"%s\" is the primary now; the former primary has fallen silent, and its "
+                 "transactions may have failed",
+                 request->to);
+        return STATUS_OK;
+    }
+    diag_fail(diag, STATUS_TIMEOUT, SQLSTATE_CONNECTION_FAILURE,
+              "the primary has not answered");
+    diag_hint(diag, "`rusty-db-cluster status` says whether the roles have changed.");
+    return STATUS_TIMEOUT;
+}
+
 enum status
 switchover_ask(struct node *node, const struct switchover_request *request,
                struct waiter *waiter, char report_out[DIAG_TEXT_MAX], struct diag *diag)
 {
     struct cluster_state state;
     cluster_state(node->cluster, &state);
-    if (state.leader_id == 0 || state.leader_id == state.id) {
+    if (state.leader_id == 0) {
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+                  "the cluster has no primary now");
+        diag_hint(diag, "`rusty-db-cluster status` says what the cluster needs.");
+        return STATUS_INVALID;
+    }
+    if (state.leader_id == state.id) {
         return switchover_run(node, request, report_out, DIAG_TEXT_MAX, diag);
     }
     uint32_t drain_ms = (uint32_t)(request->drain_seconds * 1000);
@@ -127,12 +155,11 @@ switchover_ask(struct node *node, const struct switchover_request *request,
     buf_u8(&body, request->allows_older);
     struct peer_call call = {PEER_CALL_SWITCHOVER, buf_slice(&body), ANSWER_MS + drain_ms,
                              waiter};
-    enum status status = peer_call(node, state.leader_id, &call, &answer, diag);
+    enum status status = peer_call_while_heard(node, state.leader_id, &call, &answer, diag);
     if (status == STATUS_OK) {
         status = read_reply(buf_slice(&answer), report_out, diag);
     } else if (status == STATUS_TIMEOUT) {
-        diag_fail(diag, status, SQLSTATE_CONNECTION_FAILURE, "the primary has not answered");
-        diag_hint(diag, "`rusty-db-cluster status` says whether the roles have changed.");
+        status = judge_silence(node, request, report_out, diag);
     }
     buf_deinit(&body);
     buf_deinit(&answer);

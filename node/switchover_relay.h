@@ -1,8 +1,8 @@
 /* switchover_relay.h: a switchover that is asked of any node, and carried out by the primary.
  *
  * Promises: the request goes to one node, the primary as this node knows it, and no further.
- * Fails:    as switchover_run() does there; 08006 if the primary does not answer, which leaves
- *           open whether the roles have changed.
+ * Fails:    as switchover_run() does there; 08006 if the primary does not answer and the target
+ *           is not seen to lead, which leaves open whether the roles will change.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 

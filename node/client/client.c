@@ -533,6 +533,21 @@ client_end(struct client *client, const struct diag *diag)
 }
 
 void
+client_hang_up(struct client *client, const struct diag *diag)
+{
+    ASSERT(!client->busy && client_is(client, CLIENT_WAITING));
+    wire_report(&client->out, 'E', "FATAL", diag);
+    send_out(client);
+    stream_finish(client->stream);
+    mutex_lock(&client->mu);
+    client->out_broken = true;
+    flush_locked(client);
+    mutex_unlock(&client->mu);
+    client_shut_down(client);
+    watch(client);
+}
+
+void
 client_delete(struct client *client)
 {
     ASSERT(!client_in_work(client));

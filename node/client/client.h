@@ -131,6 +131,9 @@ bool client_in_work(const struct client *client);
 void client_shut_down(struct client *client);
 /* Lane: not in work. Says FATAL, closes. Takes client. */
 void client_end(struct client *client, const struct diag *diag);
+/* Lane: the same for a client that waits. Its connection ends now, and its session when the
+ * awaited answer has come. */
+void client_hang_up(struct client *client, const struct diag *diag);
 /* Lane (or after the lanes ended): not in work. Takes client. */
 void client_delete(struct client *client);
 

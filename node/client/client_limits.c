@@ -6,6 +6,9 @@
  * A pending commit: the log decides, and as long as this node leads it soon will. Once it does
  * not lead any more, or the disks of a majority hang, and COMMIT_PATIENCE_NS have passed
  * without a word, the client gets 08007 and its session goes on.
+ *
+ * A node whose cluster loop hangs answers neither commits nor strong reads. Commits get 08007 as
+ * above. Readers are disconnected, because the loop still refers to their sessions.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "node/client/client_login.h"
@@ -19,6 +22,7 @@
 #define STARTUP_CROWDED_NS (1000 * MS)
 #define COMMIT_PATIENCE_NS (7500 * MS) /* 10 s with the two election timeouts before it */
 #define COMMIT_PATIENCE_AT_STOP_NS (5000 * MS)
+#define DROPPED_OUT_LOOKS 20 /* not one, for a lane may be first to wake from a pause */
 
 /* ---- of a running statement ---- */
 
@@ -45,6 +49,12 @@ awaits_fate(const struct client *client)
     return client_is(client, CLIENT_COMMITTING) && !client->answered;
 }
 
+static bool
+awaits_voters(const struct client *client)
+{
+    return client_is(client, CLIENT_READING) && !client->answered && !client->out_broken;
+}
+
 static int64_t
 idle_timeout_ns(const struct client *client)
 {
@@ -68,6 +78,8 @@ client_limit(struct client *client)
         if (lane->stopping) {
             client->deadline_ns = now(client) + COMMIT_PATIENCE_AT_STOP_NS;
         }
+    } else if (awaits_voters(client)) {
+        client->deadline_ns = INT64_MAX; /* it is looked at, but no clock ends its wait */
     } else if (!client_in_work(client)) {
         int64_t timeout_ns = idle_timeout_ns(client);
         client->deadline_ns = timeout_ns == 0 ? 0 : now(client) + timeout_ns;
@@ -98,6 +110,16 @@ give_up_commit(struct client *client)
 }
 
 static void
+give_up_read(struct client *client)
+{
+    struct diag diag = {0};
+    diag_fail(&diag, STATUS_TIMEOUT, SQLSTATE_CANNOT_CONNECT_NOW,
+              "terminating connection because this node has lost contact with the cluster");
+    diag_hint(&diag, "Connect to another node. A disk of this one may hang.");
+    client_hang_up(client, &diag);
+}
+
+static void
 look_at(struct client *client, int64_t now_ns)
 {
     if (client->busy) {
@@ -113,8 +135,12 @@ look_at(struct client *client, int64_t now_ns)
         }
         return;
     }
-    if (awaits_fate(client) && node_is_primary(client->node) && !client->lane->stopping &&
-        !cluster_is_stalled(client->node->cluster)) {
+    bool has_dropped_out = client->lane->dropped_out_looks >= DROPPED_OUT_LOOKS;
+    if (has_dropped_out && awaits_voters(client)) {
+        give_up_read(client);
+    } else if (awaits_fate(client) && node_is_primary(client->node) &&
+               !client->lane->stopping && !has_dropped_out &&
+               !cluster_is_stalled(client->node->cluster)) {
         client->deadline_ns = now_ns + COMMIT_PATIENCE_NS;
     } else if (now_ns >= client->deadline_ns) {
         if (awaits_fate(client)) {
@@ -140,6 +166,8 @@ look(void *arg)
         }
     }
     lane->looks = more;
+    lane->dropped_out_looks =
+        more && cluster_has_dropped_out(lane->node->cluster) ? lane->dropped_out_looks + 1 : 0;
     if (more) {
         loop_timer_start(lane->look_timer, LOOK_NS);
     }

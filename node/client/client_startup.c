@@ -214,6 +214,14 @@ check_serving(const struct client *client, struct diag *diag)
         diag_hint(diag, "Connect to another node, or try again later.");
         return STATUS_AGAIN;
     }
+    /* The login might hang, and then a client would not try the next node of its list. */
+    if (cluster_has_dropped_out(node->cluster) ||
+        (cluster_pages_hang(node->cluster) && !node_is_primary(node))) {
+        UNUSED(diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
+                         "this node is stalled, probably by a disk that hangs"));
+        diag_hint(diag, "Connect to another node, and check the volumes of this one.");
+        return STATUS_AGAIN;
+    }
     if (!sql_engine_ready(node->engine) || !node_has_caught_up(node)) {
         UNUSED(diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
                          "the database system is starting up"));

@@ -109,6 +109,10 @@ check_backup(struct examination *e)
 static void
 check_disk(struct examination *e)
 {
+    if (e->m.disk_hangs != 0) {
+        say(e, HEALTH_UNHEALTHY, "A read, write or sync hangs; check the node's volumes.");
+        return;
+    }
     bool is_full = e->m.disk_refuses_growth != 0;
     say(e, is_full ? HEALTH_UNHEALTHY : degraded_if(e->m.disk_usage_percent > DISK_PERCENT_MAX),
         "%.0f %% are used, and %.0f MiB are free.%s", e->m.disk_usage_percent,

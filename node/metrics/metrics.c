@@ -83,6 +83,17 @@ count_unhealthy(struct node *node, const struct cluster_state *cluster)
     return count;
 }
 
+static bool
+has_own_trouble(const struct cluster_state *cluster, unsigned trouble)
+{
+    for (unsigned i = 0; i < cluster->member_count; i++) {
+        if (cluster->members[i].self) {
+            return (cluster->members[i].trouble & trouble) != 0;
+        }
+    }
+    return false;
+}
+
 static unsigned
 count_troubled(const struct cluster_state *cluster, unsigned trouble)
 {

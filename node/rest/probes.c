@@ -7,10 +7,15 @@
 #include <math.h>
 #include <stdlib.h>
 
+/* The node learns its role through the cluster loop and the apply thread. Either may hang in the
+ * disk while another node takes over. */
 static bool
 takes_writes(struct node *node)
 {
-    return node_is_primary(node) && sql_engine_ready(node->engine);
+    struct cluster_state state;
+    cluster_state(node->cluster, &state);
+    return node_is_primary(node) && state.leader && !cluster_has_dropped_out(node->cluster) &&
+           sql_engine_ready(node->engine);
 }
 
 static const char *

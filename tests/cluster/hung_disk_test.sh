@@ -2,6 +2,7 @@
 # hung_disk_test.sh: syncs of the log hang while the nodes go on answering heartbeats. Such nodes are
 # shown as unhealthy, a commit without a majority gets an answer, and a primary hands over. No change
 # of members, restart or switchover relies on them. A primary whose pages hang hands over, too.
+# One that cannot even write the new term stops calling itself the primary, and lets its clients go.
 source "$(dirname "$0")/upgrade_lib.sh"
 
 # hang NAME: its log writer stays in its next sync, until recover.
@@ -52,15 +53,49 @@ wait_for 30 a_primary_that_is_not "$primary"
 recover
 equal "the acknowledged row" 1 "$(must "$(port_of "$(primary_name)")" "SELECT count(*) FROM t WHERE a = 2")"
 
-say "only the pages hang"
+say "a switchover away from a primary that cannot write the new term"
+probe_says() { [ "$(curl -s --noproxy '*' -m 60 -o /dev/null -w '%{http_code}' "http://127.0.0.1:$((port + 1000))/primary")" = "$1" ]; }
+hang_primary_at_next_term() {
+    primary=$(primary_name)
+    port=$(port_of "$primary")
+    successor=$(node_names | grep -vx -m 1 "$primary")
+    hang_thread "$primary" cluster fsync,fdatasync
+}
+hang_primary_at_next_term
+for session in 1 2 3; do
+    open_session $session "$port"
+    expect $session "SET application_name = waits" SET
+done
+timeout 30 "$BIN/rusty-db-cluster" switchover --from "$primary" --to "$successor" -p "$(port_of "$successor")" || fail "the switchover"
+send 1 "TABLE t"
+send 2 "INSERT INTO t VALUES (6)"
+wait_for 30 probe_says 503
+last_words 1
+[[ $GOT == *"57P03: terminating connection because this node has lost contact"* ]] || fail "a strong read: $GOT"
+ask 3 "SET rustydb.read_consistency = local; SELECT status FROM v_database_health WHERE component = 'disk'"
+[[ $GOT == *unhealthy* ]] || fail "the health of the disk: $GOT"
+refused "this node is stalled" psql -X -p "$port" -c ""
+answer 2
+[[ $GOT == *08007* ]] || fail "a commit: $GOT"
+recover
+equal "the commit of a term that was over" 0 "$(must "$port" "SELECT count(*) FROM t WHERE a = 6")"
+hang_primary_at_next_term
+refused "has lost contact with the cluster" timeout 30 "$BIN/rusty-db-cluster" switchover --from "$primary" --to "$successor" -p "$port"
+recover
+
+say "only the pages hang, in the creation of a file"
 primary=$(primary_name)
 port=$(port_of "$primary")
-hang_thread "$primary" checkpoint pwritev,pwrite64
-must "$port" "INSERT INTO t VALUES (4)"
+mkdir "$WORK/volume"
+must "$port" "CREATE TABLESPACE fresh LOCATION '$WORK/volume'"
+hang_thread "$primary" checkpoint openat
+must "$port" "CREATE TABLE u TABLESPACE fresh AS SELECT 4"
 must "$port" "CREATE SNAPSHOT s"
 wait_for 120 a_primary_that_is_not "$primary"
 wait_for 20 health_is "$primary" '"unhealthy".* 503$'
 successor=$(primary_name)
+wait_for 20 probe_says 503
+refused "this node is stalled" psql -X -p "$port" -c ""
 wait_for 20 unhealthy_are "$(port_of "$successor")" 1
 refused "has a disk that hangs" "$BIN/rusty-db-cluster" switchover --from "$successor" --to "$primary" -p "$(port_of "$successor")"
 must "$(port_of "$successor")" "INSERT INTO t VALUES (5)"
