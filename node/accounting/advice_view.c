@@ -60,8 +60,8 @@ put_advice(struct view_writer *out, const struct tally *advice)
     struct wanted_index wanted = advice_index(advice);
     struct buf columns = BUF_EMPTY;
     double saving = advice_saving(advice);
-    TRY(catalog_table_by_id(out->cx, (struct object_id){(uint32_t)counts[ADVICE_TABLE]},
-                            &table));
+    TRY(catalog_find_table_by_id(out->cx, (struct object_id){(uint32_t)counts[ADVICE_TABLE]},
+                                 &table));
     if (table != NULL && saving >= SAVING_MIN && !is_served(table, &wanted) &&
         append_columns(table, &wanted, &columns)) {
         view_put_text(out, table->name);

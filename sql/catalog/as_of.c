@@ -224,9 +224,9 @@ domain_rules_stand(struct sql_context *now, struct sql_context *then, const stru
     return STATUS_OK;
 }
 
-/* Is each value that `type` had in the snapshot still one of it, with the same meaning? A domain
- * may have got a constraint since. A restore of an earlier snapshot takes labels of an enum away,
- * and a new label may get the stored value of such a one. */
+/* Is each value that `type` had in the snapshot still one of it, with the same meaning? A
+ * domain may have got a constraint since. A restore of an earlier snapshot takes labels of an
+ * enum away, and a new label may get the stored value of such a one. */
 static enum status
 values_stand(struct sql_context *now, struct sql_context *then, const struct type *type,
              bool *stand_io)

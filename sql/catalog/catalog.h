@@ -227,6 +227,9 @@ MUST_CHECK enum status catalog_get_table(struct sql_context *cx, const char *sch
 /* NULL in *table_out when there is none. */
 MUST_CHECK enum status catalog_find_table(struct sql_context *cx, const char *schema,
                                           const char *name, const struct table_def **table_out);
+MUST_CHECK enum status catalog_find_table_by_id(struct sql_context *cx, struct object_id id,
+                                                const struct table_def **table_out);
+/* The same for a table that must exist: 42P01. */
 MUST_CHECK enum status catalog_table_by_id(struct sql_context *cx, struct object_id id,
                                            const struct table_def **table_out);
 /* The row type of a relation has the relation's id as its oid; its array type has this bit,

@@ -378,8 +378,8 @@ catalog_get_table(struct sql_context *cx, const char *schema, const char *name,
 }
 
 enum status
-catalog_table_by_id(struct sql_context *cx, struct object_id id,
-                    const struct table_def **table_out)
+catalog_find_table_by_id(struct sql_context *cx, struct object_id id,
+                         const struct table_def **table_out)
 {
     *table_out = NULL;
     struct catalog *catalog = holder_of(cx->catalog, id);
@@ -403,6 +403,15 @@ catalog_table_by_id(struct sql_context *cx, struct object_id id,
             return STATUS_OK;
         }
     }
-    return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_TABLE,
-                     "relation with OID %u does not exist", id.v);
+    return STATUS_OK;
+}
+
+enum status
+catalog_table_by_id(struct sql_context *cx, struct object_id id,
+                    const struct table_def **table_out)
+{
+    TRY(catalog_find_table_by_id(cx, id, table_out));
+    return *table_out != NULL ? STATUS_OK
+                              : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_TABLE,
+                                          "relation with OID %u does not exist", id.v);
 }

@@ -232,7 +232,7 @@ reindex_tables(struct reindexing *r)
         const struct table_def *table;
         memcpy(&id, r->tables.data + at, sizeof(id));
         TRY(r->concurrently ? STATUS_OK : ddl__lock_object(r->session, id.v, TABLE_LOCK_SHARE));
-        TRY(maintenance_table(cx, id, &table));
+        TRY(catalog_find_table_by_id(cx, id, &table));
         TRY(table == NULL ? STATUS_OK : rebuild(r, table, NULL)); /* NULL: dropped meanwhile */
     }
     return STATUS_OK;

@@ -39,12 +39,10 @@ ddl__lock_for_rows(struct sql_session *session, struct object_id id)
     const struct table_def *table = NULL;
     TRY(thread_check_stack(session->cx.diag));
     TRY(ddl__lock(session, id, TABLE_LOCK_ROW_EXCLUSIVE));
-    enum status status = catalog_table_by_id(&session->cx, id, &table);
-    if (status == STATUS_NOT_FOUND) {
-        diag_clear(session->cx.diag); /* the caller looks for the name again */
-        return STATUS_OK;
+    TRY(catalog_find_table_by_id(&session->cx, id, &table));
+    if (table == NULL) {
+        return STATUS_OK; /* the caller looks for the name again */
     }
-    TRY(status);
     const struct partitioning *p = table->partitioning;
     for (unsigned i = 0; p != NULL && i < p->count; i++) {
         TRY(p->partitions[i].is_partitioned

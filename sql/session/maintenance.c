@@ -55,18 +55,6 @@ maintenance_begin_work(const struct maintenance *m, struct work work)
     ops_of(m)->begin_work(m->job, work);
 }
 
-enum status
-maintenance_table(struct sql_context *cx, struct object_id id,
-                  const struct table_def **table_out)
-{
-    enum status status = catalog_table_by_id(cx, id, table_out);
-    if (status == STATUS_NOT_FOUND) {
-        diag_clear(cx->diag);
-        return STATUS_OK;
-    }
-    return status;
-}
-
 const char *
 maintenance_name(struct arena *arena, const struct ast_relation *relation)
 {

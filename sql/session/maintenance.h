@@ -70,8 +70,5 @@ void maintenance_open_way_back(struct sql_session *session);
 /* Another statement joins the transaction. */
 void maintenance_close_way_back(struct sql_session *session);
 
-/* For a table that was listed before a wait. *table_out is NULL if it was dropped meanwhile. */
-MUST_CHECK enum status maintenance_table(struct sql_context *cx, struct object_id id,
-                                         const struct table_def **table_out);
 /* The name as it was written, for the target of a job. */
 const char *maintenance_name(struct arena *arena, const struct ast_relation *relation);

@@ -54,7 +54,7 @@ lock_or_skip(struct sql_session *session, struct object_id id, bool skips_locked
     }
     diag_clear(cx->diag);
     TRY(session__refresh_latest(session, cx->diag)); /* a new transaction has no catalog yet */
-    TRY(maintenance_table(cx, id, &table));
+    TRY(catalog_find_table_by_id(cx, id, &table));
     if (table != NULL) {
         session__notice(session, session->sink, "WARNING", SQLSTATE_LOCK_NOT_AVAILABLE,
                         "skipping %s of \"%s\" --- lock not available", verb, table->name);
@@ -74,7 +74,7 @@ analyze_table(const struct analyzing *a, const struct task *task)
         return STATUS_OK;
     }
     TRY(session__refresh_latest(a->session, cx->diag));
-    TRY(maintenance_table(cx, task->table, &table));
+    TRY(catalog_find_table_by_id(cx, task->table, &table));
     if (table == NULL) {
         return STATUS_OK; /* dropped meanwhile */
     }
@@ -424,7 +424,10 @@ announce_tables(struct sql_session *session, const struct buf *tasks)
 {
     for (unsigned i = 0; i < task_count(tasks); i++) {
         const struct table_def *table;
-        TRY(catalog_table_by_id(&session->cx, task_at(tasks, i).table, &table));
+        TRY(catalog_find_table_by_id(&session->cx, task_at(tasks, i).table, &table));
+        if (table == NULL) {
+            continue;
+        }
         session__notice(session, session->sink, "INFO", SQLSTATE_SUCCESS,
                         "vacuuming \"%s.%s.%s\"", session->database, table->schema_name,
                         table->name);

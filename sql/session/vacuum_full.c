@@ -21,7 +21,7 @@ discard_dropped_columns(struct maintenance *m, struct object_id id)
     struct sql_context *cx = &m->session->cx;
     const struct table_def *table;
     bool is_dropped[TUPLE_COLUMNS_MAX] = {0};
-    TRY(maintenance_table(cx, id, &table));
+    TRY(catalog_find_table_by_id(cx, id, &table));
     for (unsigned i = 0; table != NULL && i < table->column_count; i++) {
         is_dropped[i] = table->columns[i].dropped;
     }

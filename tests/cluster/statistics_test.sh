@@ -71,6 +71,9 @@ missing() { block 27 | sed '/^-- Create/,$d' | run; }
 equal "block 27: half of all rows are no case for an index" "customers|email|99|2" "$(missing | sed 's/\.[0-9]*//')"
 must "$P" "CREATE INDEX ON customers (email)"
 equal "block 27 with the index" "" "$(missing)"
+must "$P" "CREATE TABLE gone AS SELECT generate_series(1, 5000) AS n; SELECT FROM gone WHERE n = 3" >/dev/null
+must "$P" "DROP TABLE gone"
+equal "advice for a dropped table" 0 "$(must "$P" "SELECT count(*) FROM v_missing_indexes")"
 
 say "dead rows and sizes"
 must "$P" "INSERT INTO orders_2025 SELECT generate_series(101, 10200)"
