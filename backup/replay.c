@@ -213,7 +213,8 @@ replay(struct store *store, struct log_archive *archive, struct replay_target ta
         *diag = own;
         return own.status;
     }
-    if (status == STATUS_AGAIN && has_target(target)) {
+    bool ends_at_target = target.time_us != 0 && target.time_us == end_io->commit_time_us;
+    if (status == STATUS_AGAIN && has_target(target) && !ends_at_target) {
         diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_PARAMETER_VALUE,
                   "the archive ends before the target: at position %" PRIu64
                   ", with a commit at %s",

@@ -89,6 +89,7 @@ say "refusals"
 stop_all
 refused 'before the backup' "${restore[@]}" --recovery-target-time '2001-01-01 00:00:00Z'
 ok "${restore[@]}" --dry-run --recovery-target-time "$(info "$B/base" last_commit_at)"
+ok "${restore[@]}" --dry-run --recovery-target-time "$("${restore[@]}" --dry-run | grep -oE '[0-9-]+T[0-9:.]+Z' | tail -n 1)"
 refused 'ends before the target' "${restore[@]}" --recovery-target-position $((position + 1000))
 refused 'is like' "${restore[@]}" --recovery-target-time '2027-02-30 00:00:00'
 whole=$(find "$B/log" -name '*.wal' | sort | tail -n 1)
