@@ -65,7 +65,7 @@ print_history(const struct verb *verb, PGconn *connection)
 static int
 connect_and(const struct verb *verb, int (*print)(const struct verb *verb, PGconn *connection))
 {
-    PGconn *connection = connect_open(&verb->connect);
+    PGconn *connection = verb_connect(verb);
     int status = connection == NULL ? EXIT_NO_CONNECTION : print(verb, connection);
     PQfinish(connection);
     if (status != EXIT_DONE) {

@@ -175,6 +175,16 @@ verb_print_json(const json_t *value)
     putchar('\n');
 }
 
+PGconn *
+verb_connect(const struct verb *verb)
+{
+    PGconn *connection = connect_open(&verb->connect);
+    if (connection != NULL) {
+        PQclear(PQexec(connection, "SET rustydb.read_consistency = local"));
+    }
+    return connection;
+}
+
 json_t *
 verb_rows(PGconn *connection, const char *query)
 {
@@ -289,7 +299,7 @@ verb_call(const struct verb *verb, const char *name, const char *path, json_t *r
         return EXIT_USAGE;
     }
     struct http_request post = {.patience_s = ANSWER_SECONDS_MAX, .path = path, .json = text};
-    PGconn *known = connect_open(&verb->connect);
+    PGconn *known = verb_connect(verb);
     int status =
         known == NULL ? EXIT_NO_CONNECTION : call_node(verb, known, name, &post, answer_out);
     PQfinish(known);

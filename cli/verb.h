@@ -42,6 +42,9 @@ double verb_number(const char *option, const char *text, double min, double max)
 int verb_integer(const char *option, const char *text, int min, int max);
 /* Ends the program with `why` and the usage of the verb `name`. */
 _Noreturn void verb_misused(const char *name, const char *why);
+/* As connect_open(). The node answers from what it knows, also while it cannot apply the
+ * log. */
+PGconn *verb_connect(const struct verb *verb);
 /* The rows of `query` as an array of objects, or NULL after an error. */
 json_t *verb_rows(PGconn *connection, const char *query);
 /* POSTs `request`, which it takes, to the node `name`; NULL is the primary. On EXIT_DONE the

@@ -53,6 +53,17 @@ wait_for 30 a_primary_that_is_not "$primary"
 recover
 equal "the acknowledged row" 1 "$(must "$(port_of "$(primary_name)")" "SELECT count(*) FROM t WHERE a = 2")"
 
+say "a replica that cannot apply what was written through it still tells the status"
+replica=$(node_names | grep -vx -m 1 "$(primary_name)")
+open_session 4 "$(port_of "$replica")"
+expect 4 "INSERT INTO t VALUES (7)" INSERT
+expect_one_hash # the apply thread is idle, and holds no lock
+hang_thread "$replica" apply futex
+wait_for 30 grep -q futex "$HUNG"
+expect 4 "INSERT INTO t VALUES (8)" INSERT
+cluster status -p "$(port_of "$replica")" >/dev/null || fail "the status"
+recover
+
 say "a switchover away from a primary that cannot write the new term"
 probe_says() { [ "$(curl -s --noproxy '*' -m 60 -o /dev/null -w '%{http_code}' "http://127.0.0.1:$((port + 1000))/primary")" = "$1" ]; }
 hang_primary_at_next_term() {
