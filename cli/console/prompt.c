@@ -107,11 +107,14 @@ take_paste(EditLine *editor, int key)
     const size_t mark_size = strlen(PASTE_END);
     struct console *console = prompt_of(editor)->console;
     struct buf *paste = &prompt_of(editor)->paste;
-    uint8_t byte;
+    uint8_t byte = 0;
     UNUSED(key);
     console->pasted.size = 0;
     buf_clear(paste);
-    while (console__read_typed(console, &byte) == 1) {
+    for (uint8_t before = 0; console__read_typed(console, &byte) == 1; before = byte) {
+        if (before == '\n' && byte == '\r') {
+            continue; /* CR LF is one line end; libedit has the terminal swap the two */
+        }
         buf_u8(paste, byte == '\r' ? '\n' : byte);
         if (paste->size >= mark_size &&
             memcmp(paste->data + paste->size - mark_size, PASTE_END, mark_size) == 0) {
@@ -276,10 +279,10 @@ set_up_editor(struct prompt *prompt)
     el_set(editor, EL_BIND, "^W", "ed-delete-prev-word", NULL);
     el_set(editor, EL_BIND, "\\e[3~", "ed-delete-next-char", NULL);
     el_set(editor, EL_ADDFN, "take-paste", "Take pasted text", take_paste);
-    el_set(editor, EL_BIND, PASTE_BEGIN, "take-paste", NULL);
     const char *terminal = getenv("TERM");
     prompt->can_mark_pastes = terminal != NULL && strcmp(terminal, "dumb") != 0;
-    el_source(editor, NULL); /* ~/.editrc */
+    el_source(editor, NULL); /* ~/.editrc; a "bind -v" there undoes all bindings above */
+    el_set(editor, EL_BIND, PASTE_BEGIN, "take-paste", NULL);
 }
 
 bool

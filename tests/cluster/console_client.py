@@ -102,6 +102,7 @@ def paste(t):
     t.enter("sel\tstring_agg(a || b, '' ORDER BY a) FROM p;", "\n xyzz\r")
     t.enter("\x1b[200~SELECT length('a\x0cb\x1fc');\x1b[201~", "\n +5\r")
     t.enter("\x1b[200~COPY p FROM STDIN;\r" + ("a" * 6000 + "\tb\r") * 2 + "\\.\rSELECT sum(length(a)) FROM p;\x1b[201~", "12002\r")
+    t.enter("\x1b[200~SELECT length('a\r\nb');\x1b[201~", "\n +3\r")
     t.press("COPY p (a) FROM STDIN;\r")
     t.shows("Enter the rows")
     t.enter("a" * 5000 + "\r\\.", "too long for the terminal")
