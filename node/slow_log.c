@@ -2,6 +2,7 @@
  * one line each.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/node_internal.h"
+#include "sql/types/utf8.h"
 
 #include <stdio.h>
 #include <unistd.h>
@@ -12,7 +13,7 @@
 static void
 append_text(struct buf *line, const char *text)
 {
-    size_t size = strnlen(text, TEXT_BYTES_MAX);
+    size_t size = utf8_valid_prefix(slice_make(text, strnlen(text, TEXT_BYTES_MAX)));
     for (size_t i = 0; i < size; i++) {
         buf_u8(line, (uint8_t)text[i] < ' ' ? ' ' : (uint8_t)text[i]);
     }
