@@ -63,8 +63,15 @@ static enum status
 alter_system(struct rest_call *call, const char *name, json_t *value, json_t *notices,
              struct diag *diag)
 {
+    if (json_is_array(value) || json_is_object(value)) {
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                  "setting \"%s\" takes a single value", name);
+        diag_hint(diag, "Write a list as one string, as \"app, public\".");
+        return STATUS_INVALID;
+    }
     json_t *params = json_pack("[s, O]", name, value), *rows = NULL, *result = NULL;
-    /* A default that was stored before must not be in the way of the call that takes it back. */
+    /* A default that was stored before must not be in the way of the call that takes it
+     * back. */
     call->settings = json_pack("{s:s, s:b, s:i, s:s}", "search_path", "pg_catalog",
                                "default_transaction_read_only", false, "statement_timeout", 0,
                                "client_min_messages", "notice");

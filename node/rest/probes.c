@@ -7,8 +7,8 @@
 #include <math.h>
 #include <stdlib.h>
 
-/* The node learns its role through the cluster loop and the apply thread. Either may hang in the
- * disk while another node takes over. */
+/* The node learns its role through the cluster loop and the apply thread. Either may hang in
+ * the disk while another node takes over. */
 static bool
 takes_writes(struct node *node)
 {

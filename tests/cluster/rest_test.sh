@@ -130,6 +130,7 @@ equal "the changed key" '200 17' "$(call admin/config '.settings["storage.scrub_
 equal "a reset" '200 3' "$(put admin/config '.outcomes.scrub_rate_mb | length' '{"settings": {"scrub_rate_mb": null}}')"
 equal "defaults of sessions" '200 true' "$(put admin/config 'has("outcomes")' \
     '{"settings": {"search_path": "App, \"A, \"\"b\",public", "default_transaction_read_only": true}}')"
+equal "an array" '400 INVALID_INPUT' "$(put admin/config .code '{"settings": {"search_path": ["a"]}}')"
 equal "a list of schemas" 'app, "A, ""b", public' "$(must "$primary_port" 'SHOW search_path')"
 equal "they are not in the way" '200 true' "$(put admin/config 'has("outcomes")' '{"settings": {"search_path": null, "default_transaction_read_only": null}}')"
 equal "the reset key" '200 16' "$(call admin/config '.settings["storage.scrub_rate_mb"]')"
