@@ -236,8 +236,8 @@ admit_again(struct node *node, uint64_t term)
     mutex_unlock(&node->lead_mu);
 }
 
-/* Without a majority the barrier does not commit, and this node will be deposed. A node that has
- * dropped out learns neither. Its held statements must go on to their errors, which is safe
+/* Without a majority the barrier does not commit, and this node will be deposed. A node that
+ * has dropped out learns neither. Its held statements must go on to their errors, which is safe
  * because the log takes no commit of a term that is over (rule 1). */
 static void
 go_on_leading(struct node *node, uint64_t term)

@@ -7,8 +7,8 @@
  * not lead any more, or the disks of a majority hang, and COMMIT_PATIENCE_NS have passed
  * without a word, the client gets 08007 and its session goes on.
  *
- * A node whose cluster loop hangs answers neither commits nor strong reads. Commits get 08007 as
- * above. Readers are disconnected, because the loop still refers to their sessions.
+ * A node whose cluster loop hangs answers neither commits nor strong reads. Commits get 08007
+ * as above. Readers are disconnected, because the loop still refers to their sessions.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "node/client/client_login.h"

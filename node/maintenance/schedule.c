@@ -265,6 +265,7 @@ scheduled_rows(void *arg, struct view_writer *out)
     return STATUS_OK;
 }
 
+/* What this node starts by itself: [more](maintenance.md). Needs `pg_read_all_stats`. */
 const struct view_definition scheduled_jobs_view = {
     .columns = "job_name text, node_name text, schedule text, status text, "
                "last_run timestamptz, next_run timestamptz, error_message text",

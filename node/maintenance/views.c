@@ -87,6 +87,7 @@ jobs_rows(void *arg, struct view_writer *out)
     return STATUS_OK;
 }
 
+/* The jobs of all nodes: [more](maintenance.md). Needs `pg_read_all_stats`. */
 const struct view_definition maintenance_jobs_view = {
     .columns = "job_id int8, operation text, target text, node_name text, status text, "
                "progress_percent float8, start_time timestamptz, end_time timestamptz, "

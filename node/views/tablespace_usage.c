@@ -55,6 +55,7 @@ tablespace_usage_rows(void *arg, struct view_writer *out)
     return STATUS_OK;
 }
 
+/* The room of each tablespace: [more](tablespaces.md). Needs `pg_read_all_stats`. */
 const struct view_definition tablespace_usage_view = {
     .columns = "tablespace_name text, used_percent float8, used_bytes int8, free_bytes int8, "
                "status text, location text, folder text, node_name text",
