@@ -32,6 +32,7 @@ enum progress_phase {
 struct progress {
     _Atomic(int) phase; /* enum progress_phase */
     _Atomic(uint64_t) done, total;
+    _Atomic(uint32_t) table_id; /* of work that finds its tables by itself; else 0 */
     void (*yield)(struct progress *progress); /* may sleep; NULL: the work never rests */
 };
 
@@ -46,6 +47,14 @@ progress_begin(struct waiter *waiter, enum progress_phase phase, uint64_t total)
         atomic_store(&waiter->progress->done, 0);
         atomic_store(&waiter->progress->total, total);
         atomic_store(&waiter->progress->phase, (int)phase);
+    }
+}
+
+static inline void
+progress_enter_table(struct waiter *waiter, uint32_t table_id)
+{
+    if (waiter != NULL && waiter->progress != NULL) {
+        atomic_store(&waiter->progress->table_id, table_id);
     }
 }
 

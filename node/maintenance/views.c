@@ -135,6 +135,9 @@ each_work(struct node *node, struct view_writer *out,
                                     (enum progress_phase)atomic_load(&job->progress.phase),
                                     strstr(job->operation, "VACUUM FULL") != NULL,
                                     false};
+        if (hand.work.table.v == 0) {
+            hand.work.table.v = atomic_load(&job->progress.table_id);
+        }
         buf_append(&hands, &hand, sizeof(hand));
     }
     mutex_unlock(&node->jobs->mu);

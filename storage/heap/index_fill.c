@@ -17,6 +17,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/env.h"
 #include "base/log.h"
+#include "base/progress.h"
 #include "base/thread.h"
 #include "storage/heap/index_build.h"
 #include "storage/txn/txn_internal.h"
@@ -112,6 +113,7 @@ fill(struct store *store, const struct task *task, struct waiter *waiter, struct
         .heap = &heap, .index = task->index, .beside_writers = true, .waiter = waiter};
     struct diag local;
     diag_clear(&local);
+    progress_enter_table(waiter, task->table->id.v);
     TRY(take_turn(&heap, waiter, diag));
     enum status status = index_build_run(&build, &local);
     heap_memory_end_fill(heap.memory, true);

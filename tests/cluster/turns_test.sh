@@ -51,6 +51,7 @@ awaits_first() { wait_for 30 is "$second" "$(newest "$1" "$second_name" "status,
 must "$primary" "CREATE INDEX by_b ON t (b)"
 wait_for 30 is "$first" "$(newest "BUILD INDEX" "$first_name" status)" running
 awaits_first "BUILD INDEX"
+wait_for 30 is "$first" "SELECT relid::regclass FROM pg_stat_progress_create_index" t
 ! uses "$second" b || fail "the second replica has built the index out of turn"
 
 said=$(in_block "$primary" "REINDEX INDEX by_b; SET statement_timeout = 500")
