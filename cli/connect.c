@@ -206,7 +206,7 @@ ask_for_node(PGconn *connection, const char *name)
     for (int waited_ms = 0;; waited_ms += RETRY_US / 1000) {
         PGresult *result = PQexecParams(
             connection,
-            "SELECT host, sql_port, api_port FROM v_cluster_nodes WHERE node_name = $1", 1,
+            "SELECT host, sql_port, api_port FROM v$cluster_nodes WHERE node_name = $1", 1,
             NULL, &name, NULL, NULL, 0);
         bool is_member = PQresultStatus(result) == PGRES_TUPLES_OK && PQntuples(result) == 1;
         if (is_member && strcmp(PQgetvalue(result, 0, 1), "0") != 0) {
@@ -250,7 +250,7 @@ connect_api_port(PGconn *connection)
 {
     PGresult *node =
         PQexec(connection,
-               "SELECT api_port FROM v_cluster_nodes JOIN v_raft_status USING (node_name)");
+               "SELECT api_port FROM v$cluster_nodes JOIN v$raft_status USING (node_name)");
     bool is_found = PQresultStatus(node) == PGRES_TUPLES_OK && PQntuples(node) == 1;
     int port = is_found ? (int)strtol(PQgetvalue(node, 0, 0), NULL, 10) : 0;
     PQclear(node);

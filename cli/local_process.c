@@ -345,7 +345,7 @@ static const struct local_node *
 primary_as_seen_by(const struct local_cluster *cluster, const struct local_node *node)
 {
     PGresult *result =
-        ask(node, "SELECT node_name FROM v_cluster_nodes WHERE role = 'primary'");
+        ask(node, "SELECT node_name FROM v$cluster_nodes WHERE role = 'primary'");
     const struct local_node *primary =
         PQresultStatus(result) == PGRES_TUPLES_OK && PQntuples(result) == 1
             ? local_find(cluster, PQgetvalue(result, 0, 0))

@@ -173,7 +173,7 @@ number_at(const PGresult *result, int column)
     "SELECT count(*) FILTER (WHERE membership = 'voter'), count(*) FILTER (WHERE membership "  \
     "= 'voter' AND status = 'healthy' AND node_name <> $1), "                                  \
     "count(*) FILTER (WHERE role = 'primary' AND node_name <> $1), "                           \
-    "count(*) FILTER (WHERE role = 'primary' AND node_name = $1) FROM v_cluster_nodes"
+    "count(*) FILTER (WHERE role = 'primary' AND node_name = $1) FROM v$cluster_nodes"
 
 /* Takes `result`, the answer to OTHERS; it may be NULL. */
 static bool
@@ -206,7 +206,7 @@ others_are_enough(PGresult *result, const char *name)
 }
 
 #define COUNT_IF(condition)                                                                    \
-    "SELECT count(*) FROM v_cluster_nodes WHERE node_name = $1 AND " condition
+    "SELECT count(*) FROM v$cluster_nodes WHERE node_name = $1 AND " condition
 
 static bool
 others_confirm(const struct local_cluster *cluster, const struct local_node *node,
@@ -492,7 +492,7 @@ is_own_cluster(const struct request *request, PGconn *member)
     }
     PGresult *result =
         ask(member, name,
-            "SELECT cluster_name FROM v_cluster_status, v_cluster_nodes WHERE node_name = $1");
+            "SELECT cluster_name FROM v$cluster_status, v$cluster_nodes WHERE node_name = $1");
     bool is_own = result != NULL && strcmp(PQgetvalue(result, 0, 0), cluster_name) == 0;
     PQclear(result);
     if (!is_own) {

@@ -27,7 +27,7 @@ read_passes(const struct verb *verb, const json_t *names)
     json_t *rows =
         connection == NULL
             ? NULL
-            : verb_rows(connection, "SELECT * FROM v_scrub_status ORDER BY node_name");
+            : verb_rows(connection, "SELECT * FROM v$scrub_status ORDER BY node_name");
     PQfinish(connection);
     for (size_t i = json_array_size(rows); i-- > 0;) {
         if (!is_among(names, verb_text(json_array_get(rows, i), "node_name"))) {

@@ -61,7 +61,7 @@ prove(PGconn *connection, const char *from, const char *to)
     json_t *proof = NULL;
     for (int try = 0; try < PROOF_TRIES && proof == NULL; try++) {
         json_t *rows =
-            verb_rows(connection, "SELECT * FROM v_state_hash WHERE state_hash IS NOT NULL");
+            verb_rows(connection, "SELECT * FROM v$state_hash WHERE state_hash IS NOT NULL");
         json_t *old = NULL, *new = NULL;
         for (size_t i = 0; i < json_array_size(rows); i++) {
             old = verb_has(json_array_get(rows, i), "node_name", from) ? json_array_get(rows, i)
@@ -170,7 +170,7 @@ site_switch(const struct verb *verb, const char *site, bool dry_run)
         .steps = json_array(),
         .nodes =
             verb_rows(connection,
-                      "SELECT * FROM v_cluster_nodes ORDER BY status = 'healthy', node_name")};
+                      "SELECT * FROM v$cluster_nodes ORDER BY status = 'healthy', node_name")};
     int status = move.nodes == NULL ? EXIT_FAILED : run(&move, connection);
     json_decref(move.nodes);
     json_decref(move.steps);

@@ -7,12 +7,12 @@
 #define NODES                                                                                  \
     "SELECT node_name AS name, role, membership, status, version, sql_port, log_position, "    \
     "applied_position, "                                                                       \
-    "replication_lag_seconds AS lag_seconds, site, host, alarm FROM v_cluster_nodes ORDER BY " \
+    "replication_lag_seconds AS lag_seconds, site, host, alarm FROM v$cluster_nodes ORDER BY " \
     "node_name"
 #define HISTORY                                                                                \
     "SELECT date_trunc('milliseconds', event_time) AS time, kind, node_name AS node, event, "  \
     "reason, pause_ms, cost "                                                                  \
-    "FROM v_cluster_history ORDER BY event_time"
+    "FROM v$cluster_history ORDER BY event_time"
 #define CLEAR_SCREEN "\033[H\033[2J"
 
 static int
@@ -35,7 +35,7 @@ print_status(const struct verb *verb, PGconn *connection)
     json_t *rows = verb_rows(
         connection,
         "SELECT cluster_name AS cluster, primary_name AS primary, (SELECT json_agg(n) FROM "
-        "(" NODES ") n) AS nodes, status, failure_tolerance, summary FROM v_cluster_status");
+        "(" NODES ") n) AS nodes, status, failure_tolerance, summary FROM v$cluster_status");
     int status = rows == NULL ? EXIT_FAILED : EXIT_DONE;
     if (rows != NULL && verb->json) {
         verb_print_json(json_array_get(rows, 0));

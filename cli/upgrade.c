@@ -14,7 +14,7 @@
 
 #define POLL_US 100000
 #define SETTLE_S 10
-#define NODES "SELECT * FROM v_cluster_nodes WHERE membership <> 'invited' "
+#define NODES "SELECT * FROM v$cluster_nodes WHERE membership <> 'invited' "
 #define IN_ORDER NODES "ORDER BY role = 'primary', membership = 'voter', node_name"
 /* Does every node that $1 names, NULL for all, serve? $2, unless NULL, is its version. It must
  * have been heard in the last $3 seconds. */

@@ -220,7 +220,7 @@ reach_node(const struct verb *verb, PGconn *known, const char *name, int *port_o
 {
     PGconn *there = NULL;
     PGresult *node = PQexecParams(known,
-                                  "SELECT node_name FROM v_cluster_nodes "
+                                  "SELECT node_name FROM v$cluster_nodes "
                                   "WHERE coalesce(node_name = $1, role = 'primary')",
                                   1, NULL, &name, NULL, NULL, 0);
     if (PQresultStatus(node) != PGRES_TUPLES_OK) {

@@ -12,9 +12,9 @@
 #define POLL_US 100000
 #define STATUS                                                                                 \
     "SELECT status = 'healthy' AND (SELECT count(state_hash) = count(*) AND "                  \
-    "count(DISTINCT state_hash) = 1 FROM v_state_hash) AS whole, "                             \
+    "count(DISTINCT state_hash) = 1 FROM v$state_hash) AS whole, "                             \
     "CASE WHEN status = 'healthy' THEN 'The state hashes are not equal; see v_state_hash.' "   \
-    "ELSE summary END AS obstacle, summary FROM v_cluster_status"
+    "ELSE summary END AS obstacle, summary FROM v$cluster_status"
 
 /* The row of STATUS, which the caller owns; NULL if no node answers. */
 static json_t *

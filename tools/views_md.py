@@ -19,6 +19,9 @@ HEAD = """# Views of a node
 
 These views lie in `pg_catalog`. Each `v$name` is also `v_name`, which a shell leaves alone. "This node" is the node that runs the query;
 inside a transaction block that is not READ ONLY, that is the primary. A value that the node cannot know is NULL. [monitoring.md](monitoring.md) says where to begin.
+
+A relation of your own that is called `v_name` comes first, unless `search_path` puts `pg_catalog` before its schema. So scripts of a superuser should write `v$name` or
+`pg_catalog.v_name`. The two names have separate privileges, so revoke both. No GRANT replaces `pg_read_all_stats` where a view needs that role.
 """
 METRICS_HEAD = "| name | kind | unit | meaning |\n|---|---|---|---|\n"
 

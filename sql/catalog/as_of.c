@@ -51,7 +51,7 @@ find_table(struct sql_context *now, struct sql_context *then, const struct as_of
         return find_in_schema(then, name->schema, name->table, table_out);
     }
     struct search_path_walk walk;
-    TRY(search_path_first_named(now, &walk)); /* a schema may have been dropped since */
+    TRY(search_path_first_named(now, name->table, &walk)); /* a schema may be gone by now */
     while (walk.schema != 0 && *table_out == NULL) {
         TRY(find_in_schema(then, walk.name, name->table, table_out));
         if (*table_out != NULL && walk.schema == SCHEMA_MISSING) {

@@ -169,7 +169,7 @@ is_found_first(struct sql_context *cx, const char *schema, const char *name, boo
 {
     struct search_path_walk walk;
     *first_out = false;
-    TRY(search_path_first(cx, &walk));
+    TRY(search_path_first_for(cx, name, &walk));
     while (walk.schema != 0) {
         *first_out = strcmp(walk.name, schema) == 0;
         bool taken = *first_out ||

@@ -140,7 +140,7 @@ find_class(struct sql_context *cx, const char *schema, const char *name, uint32_
         return find_oid(cx, CLASS_NAME_INDEX, keys, 2, oid_out);
     }
     struct search_path_walk walk;
-    TRY(search_path_first(cx, &walk));
+    TRY(search_path_first_for(cx, name, &walk));
     while (walk.schema != 0 && *oid_out == 0) {
         keys[1].u32 = walk.schema;
         TRY(find_oid(cx, CLASS_NAME_INDEX, keys, 2, oid_out));

@@ -205,7 +205,7 @@ catalog_find_type(struct sql_context *cx, const char *schema, const char *name,
         return id == 0 ? STATUS_OK : load_named(cx, name, id, type_out);
     }
     struct search_path_walk walk;
-    TRY(search_path_first(cx, &walk));
+    TRY(search_path_first_for(cx, name, &walk));
     while (walk.schema != 0 && *type_out == NULL) {
         TRY(load_named(cx, name, walk.schema, type_out));
         TRY(search_path_next(cx, &walk));

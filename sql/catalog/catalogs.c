@@ -336,7 +336,7 @@ catalog_find_table(struct sql_context *cx, const char *schema, const char *name,
                               : find_in_schema(cx, schema_id, schema, name, table_out);
     }
     struct search_path_walk walk;
-    TRY(search_path_first(cx, &walk));
+    TRY(search_path_first_for(cx, name, &walk));
     while (walk.schema != 0 && *table_out == NULL) {
         TRY(find_in_schema(cx, walk.schema, walk.name, name, table_out));
         if (*table_out != NULL && (*table_out)->id.v == cx->off_path.v) {

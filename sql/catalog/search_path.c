@@ -61,28 +61,32 @@ find_usable(struct sql_context *cx, struct search_path_walk *walk)
 enum status
 search_path_next(struct sql_context *cx, struct search_path_walk *walk)
 {
-    walk->is_implicit = walk->catalog_due;
-    if (walk->catalog_due) {
+    bool catalog_is_next = walk->catalog_due && !walk->catalog_is_last;
+    walk->schema = 0;
+    while (!catalog_is_next && walk->schema == 0 && *walk->rest != 0 &&
+           name_list_next(&walk->rest, walk->name)) {
+        TRY(find_usable(cx, walk));
+        TRY(waiter_progress(LOOKUP_STEPS, cx->diag));
+    }
+    walk->is_implicit = walk->catalog_due && walk->schema == 0;
+    if (walk->is_implicit) {
         walk->catalog_due = false;
         walk->schema = SCHEMA_PG_CATALOG;
         memcpy(walk->name, "pg_catalog", sizeof("pg_catalog"));
-        return STATUS_OK;
-    }
-    walk->schema = 0;
-    while (walk->schema == 0 && *walk->rest != 0 && name_list_next(&walk->rest, walk->name)) {
-        TRY(find_usable(cx, walk));
-        TRY(waiter_progress(LOOKUP_STEPS, cx->diag));
     }
     return STATUS_OK;
 }
 
 /* Texts that definitions keep name no temporary objects. */
 static enum status
-begin_walk(struct sql_context *cx, bool has_missing, struct search_path_walk *walk)
+begin_walk(struct sql_context *cx, const char *name, bool has_missing,
+           struct search_path_walk *walk)
 {
     const char *path = path_of(cx);
-    *walk = (struct search_path_walk){
-        .rest = path, .catalog_due = !names(path, "pg_catalog"), .has_missing = has_missing};
+    *walk = (struct search_path_walk){.rest = path,
+                                      .catalog_due = !names(path, "pg_catalog"),
+                                      .catalog_is_last = strncmp(name, "v_", 2) == 0,
+                                      .has_missing = has_missing};
     if (cx->search_path == NULL || !temporary_used(cx) || names(path, "pg_temp")) {
         return search_path_next(cx, walk);
     }
@@ -95,13 +99,19 @@ begin_walk(struct sql_context *cx, bool has_missing, struct search_path_walk *wa
 enum status
 search_path_first(struct sql_context *cx, struct search_path_walk *walk)
 {
-    return begin_walk(cx, false, walk);
+    return begin_walk(cx, "", false, walk);
 }
 
 enum status
-search_path_first_named(struct sql_context *cx, struct search_path_walk *walk)
+search_path_first_for(struct sql_context *cx, const char *name, struct search_path_walk *walk)
 {
-    return begin_walk(cx, true, walk);
+    return begin_walk(cx, name, false, walk);
+}
+
+enum status
+search_path_first_named(struct sql_context *cx, const char *name, struct search_path_walk *walk)
+{
+    return begin_walk(cx, name, true, walk);
 }
 
 enum status

@@ -15,19 +15,24 @@
 #define SCHEMA_MISSING UINT32_MAX /* see search_path_first_named() */
 
 struct search_path_walk {
-    const char *rest; /* of the setting */
-    bool is_implicit; /* the setting does not name the schema at hand */
-    bool catalog_due; /* pg_catalog comes next */
-    bool has_missing; /* of search_path_first_named() */
-    uint32_t schema;  /* the schema at hand; 0: the walk is over */
+    const char *rest;     /* of the setting */
+    bool is_implicit;     /* the setting does not name the schema at hand */
+    bool catalog_due;     /* pg_catalog is still to come */
+    bool catalog_is_last; /* of search_path_first_for() */
+    bool has_missing;     /* of search_path_first_named() */
+    uint32_t schema;      /* the schema at hand; 0: the walk is over */
     char name[NAME_TEXT_MAX];
 };
 
 /* To the first schema, and to the next one. */
 MUST_CHECK enum status search_path_first(struct sql_context *cx, struct search_path_walk *walk);
 MUST_CHECK enum status search_path_next(struct sql_context *cx, struct search_path_walk *walk);
-/* Begins a walk that also stops at names of schemas that do not exist, as SCHEMA_MISSING. */
-MUST_CHECK enum status search_path_first_named(struct sql_context *cx,
+/* Begins the walk for a relation or a type of this name. For v_NAME an implicit pg_catalog
+ * comes last: the alias of v$users must not hide an application's view v_users. */
+MUST_CHECK enum status search_path_first_for(struct sql_context *cx, const char *name,
+                                             struct search_path_walk *walk);
+/* The same walk, which also stops at names of schemas that do not exist, as SCHEMA_MISSING. */
+MUST_CHECK enum status search_path_first_named(struct sql_context *cx, const char *name,
                                                struct search_path_walk *walk);
 /* Where CREATE without a schema puts an object: the first schema that the setting names and
  * that exists. *schema_out 0: there is none. */

@@ -59,6 +59,12 @@ kill_node a b # and c is down: all must come again
 says 0 'a +[0-9]+ +running' "$CLUSTER" local up --dir "$DIR"
 
 # ---- status, switchover ----
+
+must "$P" "CREATE TABLE v_cluster_nodes (); CREATE TABLE v_cluster_status ()"
+must "$P" "TABLE v_cluster_status"
+says 0 primary "$CLUSTER" status -p "$P"
+must "$P" "DROP TABLE v_cluster_nodes, v_cluster_status"
+expect_one_hash
 wait_for 20 all_healthy
 "$CLUSTER" --status -o json --dir "$DIR" >"$WORK/status.json" || fail "--status"
 python3 - "$WORK/status.json" "$P" <<'PY' || fail "$(cat "$WORK/status.json")"

@@ -46,3 +46,10 @@ RESET search_path;
 EXECUTE p;
 BEGIN; SET LOCAL search_path = ''; SELECT a FROM sp; ROLLBACK; SELECT a FROM sp WHERE a = 1;
 DROP TABLE sp;
+
+-- The alias of a view of the node hides no relation of the application.
+RESET search_path;
+CREATE VIEW v_users AS SELECT 'ann' AS username;
+SELECT username, pg_table_is_visible('public.v_users'::regclass), 'public.v_users'::regclass, ROW('bo')::v_users FROM v_users;
+CREATE OR REPLACE VIEW v_users AS SELECT 'cy' AS username;
+DROP VIEW v_users;
