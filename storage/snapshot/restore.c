@@ -165,12 +165,6 @@ mark_differences(struct restore *r)
 
 /* ---- changing; each step is for a pair that differs ---- */
 
-static enum status
-lock_table(struct restore *r, const struct pair *pair, struct diag *diag)
-{
-    return table_lock(r->txn, pair->table, TABLE_LOCK_ACCESS_EXCLUSIVE, LOCK_WAIT, diag);
-}
-
 static bool
 is_table_of_user(const struct pair *pair)
 {
@@ -220,14 +214,32 @@ write_sequence(struct restore *r, const struct pair *pair, struct diag *diag)
                : STATUS_OK;
 }
 
+/* All or none, because readers take their locks in any order, and would end in deadlocks. */
+static enum status
+lock_tables(struct restore *r, struct diag *diag)
+{
+    struct gentle_lock *locks = calloc(r->count + 1, sizeof(*locks));
+    size_t count = 0;
+    ASSERT(locks != NULL);
+    for (const struct pair *pair = r->pairs; pair < r->pairs + r->count; pair++) {
+        if (pair->differs && (count == 0 || locks[count - 1].table.v != pair->table.v)) {
+            locks[count++] = (struct gentle_lock){pair->table, TABLE_LOCK_ACCESS_EXCLUSIVE};
+        }
+    }
+    enum status status = tables_lock_together(r->txn, locks, count, diag);
+    free(locks);
+    return status;
+}
+
 /* All locks come first, so that a deadlock with a reader costs no work. Sequences come last,
  * because other nodes apply nothing early behind one (store_early.c). */
 static enum status
 change_all(struct restore *r, struct diag *diag)
 {
     static enum status (*const steps[])(struct restore *, const struct pair *,
-                                        struct diag *) = {lock_table, drop_present,
-                                                          write_table_or_index, write_sequence};
+                                        struct diag *) = {drop_present, write_table_or_index,
+                                                          write_sequence};
+    TRY(lock_tables(r, diag));
     for (unsigned step = 0; step < ARRAY_SIZE(steps); step++) {
         for (const struct pair *pair = r->pairs; pair < r->pairs + r->count; pair++) {
             TRY(pair->differs ? steps[step](r, pair, diag) : STATUS_OK);

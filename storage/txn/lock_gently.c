@@ -95,12 +95,13 @@ try_lock_all(struct txn *txn, struct gentle_lock *locks, size_t count, int64_t p
     return status;
 }
 
-enum status
-tables_lock_gently(struct txn *txn, struct gentle_lock *locks, size_t count, struct diag *diag)
+static enum status
+lock_all(struct txn *txn, struct gentle_lock *locks, size_t count, bool awaits_writers,
+         struct diag *diag)
 {
     int64_t patience_ns = FIRST_PATIENCE_NS;
     for (unsigned deadlock_count = 0;;) {
-        for (size_t i = 0; i < count; i++) {
+        for (size_t i = 0; awaits_writers && i < count; i++) {
             TRY(await_writers(txn, locks[i], diag));
         }
         enum status status = try_lock_all(txn, locks, count, patience_ns, diag);
@@ -114,4 +115,17 @@ tables_lock_gently(struct txn *txn, struct gentle_lock *locks, size_t count, str
             return status;
         }
     }
+}
+
+enum status
+tables_lock_gently(struct txn *txn, struct gentle_lock *locks, size_t count, struct diag *diag)
+{
+    return lock_all(txn, locks, count, true, diag);
+}
+
+enum status
+tables_lock_together(struct txn *txn, struct gentle_lock *locks, size_t count,
+                     struct diag *diag)
+{
+    return lock_all(txn, locks, count, false, diag);
 }

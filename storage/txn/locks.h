@@ -53,6 +53,9 @@ struct gentle_lock {
 };
 MUST_CHECK enum status tables_lock_gently(struct txn *txn, struct gentle_lock *locks,
                                           size_t count, struct diag *diag);
+/* The same in any mode, without the wait outside the queue. */
+MUST_CHECK enum status tables_lock_together(struct txn *txn, struct gentle_lock *locks,
+                                            size_t count, struct diag *diag);
 /* Waits until nobody's lock would keep ACCESS SHARE from this transaction; takes nothing. */
 MUST_CHECK enum status table_lock_pass(struct txn *txn, struct object_id table,
                                        struct diag *diag);

@@ -22,6 +22,22 @@ holders_are() { [ "$(sql "$P" "SELECT string_agg(n, ' ' ORDER BY n) FROM v_snaps
     WHERE snapshot_name = '$1'")" = "$2" ]; }
 ALL=$(node_names | sort | paste -sd' ')
 
+say "a reader that takes its locks in another order than the restore"
+must "$P" "CREATE SNAPSHOT crossed" 2>/dev/null
+change 0
+port=$(port_of "$(primary_name)")
+open_session 8 "$port"
+open_session 9 "$port"
+expect 8 "BEGIN; SELECT count(*) FROM wide" BEGIN
+send 9 "RESTORE SNAPSHOT crossed"
+wait_for 30 sessions_are "$port" 1 "wait_event_type = 'Lock'"
+expect 8 "SELECT count(*) FROM t; COMMIT" count
+answer 9
+[[ $GOT == *"RESTORE SNAPSHOT" ]] || fail "the restore said $GOT"
+close_session 8
+close_session 9
+must "$P" "DROP SNAPSHOT crossed" 2>/dev/null
+
 # killed_during MOST_MS STATEMENT: sends it through any node, and kills the primary, any node or all. Sets ACKNOWLEDGED.
 killed_during() {
     local names victims client
