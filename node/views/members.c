@@ -32,6 +32,12 @@ look_at(struct node *node, const struct cluster_state *cluster, unsigned member_
     view.heard = member_is_reached(state, now_ns);
     view.lag_seconds = (double)member_behind_ns(cluster, state, now_ns) / 1e9;
     view.lag_known = state->due_ns != 0;
+    if (!view.lag_known && !view.heard && state->member.id != 0) {
+        /* It was away already when this node started, for example. This is a lower bound. */
+        view.lag_seconds = MIN(view.lag_seconds,
+                               (double)(now_ns - MAX(node->started_ns, state->heard_ns)) / 1e9);
+        view.lag_known = true;
+    }
     view.lag_bytes = -1;
     return view;
 }

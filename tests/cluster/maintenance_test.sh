@@ -180,5 +180,7 @@ kill_node "$away"
 [[ $(told "VACUUM orders") == *"WARNING:  $away: did not answer; repeat the statement when it is back" ]] || fail "no warning"
 equal "its part" failed "$(must "$replica" "SELECT status FROM v_maintenance_jobs WHERE target = 'orders' AND node_name = '$away'")"
 [[ $(told "ANALYZE customers") == *"WARNING:  $away: did not answer, and follows when it is back" ]] || fail "no warning of ANALYZE"
+cluster local stop "$replica_name" >/dev/null && cluster local start "$replica_name" >/dev/null || fail "restarting $replica_name"
+wait_for 60 is "$replica" "SELECT standby_name FROM v_replication_status WHERE lag_seconds > 1" "$away"
 up_again
 expect_one_hash
