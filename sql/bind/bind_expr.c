@@ -627,6 +627,14 @@ bind_in_list(struct binder *b, struct scope *scope, const struct ast_expr *ast,
         return in_as_comparisons(b, args, count, ast, expr_out);
     }
     struct func_match match = {0};
+    /* An integer or a numeric is compared with a float4 as float8, and is not rounded. The
+     * list is rounded by explicit casts, because the text of a view keeps only those. */
+    const struct type *left = type_without_domain(types[0]);
+    bool widens = common == TYPE_FLOAT4 && left != common && left != TYPE_UNKNOWN;
+    for (unsigned i = 1; widens && i < count; i++) {
+        TRY(bind__coerce(b, args[i], common, -1, CAST_EXPLICIT, ast->position, &args[i]));
+    }
+    common = widens ? TYPE_FLOAT8 : common;
     const struct type *pair[2] = {common, common};
     TRY(bind__refuse_user_operator(b, NULL, ast->op.negated ? "<>" : "=", args, ast->position));
     enum status status = operator_resolve("=", pair, 2, &match, b->cx->diag);

@@ -488,6 +488,15 @@ report_operator(const char *name, const struct type *const *args, unsigned arg_c
     return STATUS_INVALID;
 }
 
+/* PostgreSQL has these operators. Beside a literal, that of text would take their place. */
+static bool
+joins_search_values(const char *name, const struct type *const args[2])
+{
+    const struct type *known = args[0] == TYPE_UNKNOWN ? args[1] : args[0];
+    return strcmp(name, "||") == 0 && (known == TYPE_TSVECTOR || known == TYPE_TSQUERY) &&
+           (args[1] == known || args[1] == TYPE_UNKNOWN);
+}
+
 static void
 collect_operators(const char *name, unsigned arg_count, struct candidates *all)
 {
@@ -554,6 +563,11 @@ resolve_operator(const struct func_choices *choices, const struct type *const *g
         const struct type *known = args[0] == TYPE_UNKNOWN ? args[1] : args[0];
         const struct type *assumed[2] = {known, known};
         chosen = find_exact(&all, assumed, 2);
+    }
+    if (chosen == NULL && arg_count == 2 && joins_search_values(name, args)) {
+        free(all.list);
+        return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "operator || of tsvector and tsquery is not supported");
     }
     if (chosen == NULL) {
         chosen = find_best(&all, args, arg_count);

@@ -13,3 +13,8 @@ SELECT sqrt(-1);
 SELECT round(2.5::float8), round(3.5::float8), trunc(-2.7::float8), ceil(0.2::float8), floor(-0.2::float8);
 SELECT avg(x), sum(x) FROM (VALUES (0.1::float8), (0.2), (0.3)) v (x);
 SELECT 5 * 1.5::float8, 7::float8 / 2;
+
+-- IN does not round its left side to float4.
+CREATE VIEW in_reals AS SELECT 0.1 IN (0.1::float4, 3::float4) AS a, 16777217 IN (16777217, 3::float4) AS b, 3 IN (1, 3::float4) AS c;
+TABLE in_reals;
+DROP VIEW in_reals;
