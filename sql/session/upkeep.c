@@ -38,6 +38,13 @@ report(const struct analyzing *a, const struct table_def *table, uint64_t pages,
                     counts->rows);
 }
 
+static void
+warn_of_skip(struct sql_session *session, const char *verb, const char *table_name)
+{
+    session__notice(session, session->sink, "WARNING", SQLSTATE_LOCK_NOT_AVAILABLE,
+                    "skipping %s of \"%s\" --- lock not available", verb, table_name);
+}
+
 /* With `skips_locked`, a table that another transaction has locked gets a warning. */
 static enum status
 lock_or_skip(struct sql_session *session, struct object_id id, bool skips_locked,
@@ -56,9 +63,26 @@ lock_or_skip(struct sql_session *session, struct object_id id, bool skips_locked
     TRY(session__refresh_latest(session, cx->diag)); /* a new transaction has no catalog yet */
     TRY(catalog_find_table_by_id(cx, id, &table));
     if (table != NULL) {
-        session__notice(session, session->sink, "WARNING", SQLSTATE_LOCK_NOT_AVAILABLE,
-                        "skipping %s of \"%s\" --- lock not available", verb, table->name);
+        warn_of_skip(session, verb, table->name);
     }
+    return STATUS_OK;
+}
+
+/* A GRANT holds the table's row of pg_class without a lock on the table. */
+static enum status
+set_counts(const struct analyzing *a, const struct table_def *table, double rows, int32_t pages)
+{
+    struct sql_context *cx = &a->session->cx;
+    int64_t own_ns = a->session->settings.lock_timeout_ns;
+    txn_set_lock_timeout(cx->txn, a->skips_locked ? 1 : own_ns);
+    enum status status = catalog_set_counts(cx, table->id, rows, pages);
+    txn_set_lock_timeout(cx->txn, own_ns);
+    if (status == STATUS_OK || !a->skips_locked ||
+        strcmp(cx->diag->sqlstate, SQLSTATE_LOCK_NOT_AVAILABLE) != 0) {
+        return status;
+    }
+    diag_clear(cx->diag);
+    warn_of_skip(a->session, "the row count", table->name);
     return STATUS_OK;
 }
 
@@ -92,8 +116,7 @@ analyze_table(const struct analyzing *a, const struct task *task)
         report(a, table, pages, &size, &counts);
     }
     accounting_note_analyze(cx->engine->accounting, table->id, a->session->is_of_node);
-    return catalog_set_counts(cx, table->id, (double)counts.rows,
-                              (int32_t)MIN(pages, (uint64_t)INT32_MAX));
+    return set_counts(a, table, (double)counts.rows, (int32_t)MIN(pages, (uint64_t)INT32_MAX));
 }
 
 /* The owners of the table and of the database may. Others get a warning. */

@@ -122,3 +122,6 @@ wait_for 30 analyzed_are 1
 expect 1 COMMIT COMMIT
 set_clock +$((52 * 24 + 2))h
 wait_for 30 analyzed_are 2
+expect 1 "BEGIN; GRANT SELECT ON locked TO PUBLIC" BEGIN
+[[ $(must "$P" "ANALYZE (SKIP_LOCKED) locked" 2>&1) == *'skipping the row count'* ]] || fail "ANALYZE beside a GRANT"
+expect 1 COMMIT COMMIT
