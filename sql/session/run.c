@@ -652,13 +652,16 @@ run__step(struct sql_session *session, struct run *run, uint64_t row_limit,
     struct sql_prepared *prepared = prepared__ref(run->prepared); /* DEALLOCATE, VACUUM */
     const struct ast_statement *ast = run->compiled->ast;
     struct sql_sink *outer_sink = session->sink;
+    bool is_inner = run->is_inner;
     session->sink = sink;
     step(session, run, row_limit, sink, result);
     audited_statement(session, prepared, ast, result);
     session->sink = outer_sink;
     int64_t duration_ns = now_ns(session) - begin_ns;
     accounted_step_end(session, &accounted, duration_ns, result);
-    report_slow(session, prepared, duration_ns, result);
+    if (!is_inner) { /* else the statement around it gets the line */
+        report_slow(session, prepared, duration_ns, result);
+    }
     prepared__unref(prepared);
     if (result->state != SQL_COPY_IN) {
         sql_stop_clock(session);

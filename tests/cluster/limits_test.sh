@@ -139,7 +139,9 @@ psql -XAtq -v ON_ERROR_STOP=1 -p "$P" -c "SET log_min_duration_statement = '1s'"
     -c "SELECT pg_sleep(1.1), 'slow_one'" >/dev/null || fail "slow statements"
 sql "$P" "SET log_min_duration_statement = 0; SELECT 'ALTER ROLE ann PASSWORD hush'" >/dev/null || fail "a logged text"
 PGOPTIONS='-c log_min_duration_statement=0' must "$P" "SELECT 'x$(printf 'é%.0s' {1..3000})'" >/dev/null
+psql -XAtq -p "$P" -c 'PREPARE once_only AS SELECT 1' -c 'SET log_min_duration_statement = 0' -c 'EXECUTE once_only' >/dev/null
 cat "$DIR"/*/logs/slow-query.log >"$WORK/slow"
+equal "lines for an EXECUTE" 1 "$(grep -c once_only "$WORK/slow")"
 iconv -f UTF-8 -t UTF-8 "$WORK/slow" | grep -F 'é...' >/dev/null || fail "slow-query.log has cut a character"
 ! grep hush "$WORK/slow" || fail "slow-query.log has a password"
 grep -q slow_one "$WORK/slow" || { cat "$WORK/slow" >&2; fail "slow-query.log does not have the slow statement"; }
