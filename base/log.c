@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #define LINE_BYTES_MAX 2048
+#define WRITE_NS_MAX INT64_C(1000000000)
 
 void
 logger_init(struct logger *logger, struct clock *clock, const char *node, int fd)
@@ -29,10 +30,30 @@ logger_deinit(struct logger *logger)
     mutex_deinit(&logger->mu);
 }
 
+int64_t
+logger_look(struct logger *logger)
+{
+    int64_t age_ns = open_calls_look(&logger->writes, clock_monotonic_ns(logger->clock));
+    atomic_store(&logger->is_hung, age_ns > WRITE_NS_MAX);
+    return age_ns;
+}
+
+bool
+logger_append(struct logger *logger, int fd, const void *line, size_t size)
+{
+    if (atomic_load(&logger->is_hung)) {
+        return false;
+    }
+    unsigned group = open_calls_begin(&logger->writes);
+    bool is_written = write(fd, line, size) == (ssize_t)size;
+    open_calls_end(&logger->writes, group);
+    return is_written;
+}
+
 static void
 write_line(struct logger *logger, int fd, const char *line, size_t size)
 {
-    if (fd >= 0 && write(fd, line, size) != (ssize_t)size) {
+    if (fd >= 0 && !logger_append(logger, fd, line, size)) {
         logger->dropped_count++;
     }
 }
@@ -73,7 +94,8 @@ log_write(struct logger *logger, enum log_level level, const char *area, const c
           ...)
 {
     static const char *const names[] = {"DEBUG", "INFO", "WARNING", "ERROR"};
-    if (logger == NULL || level < __atomic_load_n(&logger->level, __ATOMIC_RELAXED)) {
+    if (logger == NULL || level < __atomic_load_n(&logger->level, __ATOMIC_RELAXED) ||
+        atomic_load(&logger->is_hung)) {
         return;
     }
     char line[LINE_BYTES_MAX];

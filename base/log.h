@@ -10,6 +10,7 @@
 
 #include "base/clock.h"
 #include "base/lock.h"
+#include "base/open_calls.h"
 
 enum log_level { LOG_DEBUG, LOG_INFO, LOG_WARNING, LOG_ERROR };
 
@@ -21,10 +22,19 @@ struct logger {
     int second_fd;        /* -1: none; standard output under a service manager */
     char node[64];
     uint64_t dropped_count;
+    struct open_calls writes;
+    atomic_bool is_hung; /* see logger_look() */
 };
 
 void logger_init(struct logger *logger, struct clock *clock, const char *node, int fd);
 void logger_deinit(struct logger *logger);
+/* Returns the age of the oldest write under way. While that is more than a second, new lines
+ * are dropped, so that a volume that hangs stops no further thread. One thread looks,
+ * regularly. */
+int64_t logger_look(struct logger *logger);
+/* One write() that is watched in this way, also to another file on the log's volume. False: the
+ * line is lost. */
+bool logger_append(struct logger *logger, int fd, const void *line, size_t size);
 /* `area` names the folder that speaks ("storage", "cluster"). The text starts in lower case. */
 void log_write(struct logger *logger, enum log_level level, const char *area,
                const char *format, ...) PRINTF_LIKE(4, 5);

@@ -134,7 +134,7 @@ struct cluster_options {
     const struct apply_ops *apply;
     const struct checkpoint_ops *checkpoint;
     const struct member_ops *members; /* cluster/changes.h; may be NULL */
-    /* The age of the oldest read, write or sync of a page. Cluster loop; may be NULL. */
+    /* The age of the oldest call on a page or a log file. Cluster loop; may be NULL. */
     int64_t (*page_call_ns)(void *arg);
     void *arg; /* for these functions */
 };

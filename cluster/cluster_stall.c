@@ -9,7 +9,7 @@
  * The pages may lie on other volumes, which can hang by themselves (TROUBLE_PAGES). Such a
  * member still acknowledges the log, but each statement that needs the volume waits. So a
  * primary hands over to a member without trouble. It does not drain first, because those
- * statements never end.
+ * statements never end. The volume of the server's log files counts as one of these.
  *
  * The cluster loop itself hangs when it writes a term, a vote or a line of the server's log to
  * such a volume. A primary that hands over gets there, because it must write the new term. The
@@ -25,6 +25,8 @@
 #define HAND_OVER_TIMEOUTS 10 /* a disk that was only busy must not move the primary */
 /* The sync of a large checkpoint takes seconds on a sound disk, whatever the timeouts are. */
 #define PAGE_CALL_NS_MAX (INT64_C(30000) * NS_PER_MS)
+/* A new term takes several syncs in one turn, and a disk that is only slow must get through. */
+#define LOOP_HANG_NS_MIN (INT64_C(8000) * NS_PER_MS)
 
 static int64_t
 timeouts_ns(const struct cluster *cluster, int64_t count)
@@ -75,11 +77,11 @@ watch_pages(struct cluster *cluster)
     cluster_note_trouble(cluster, TROUBLE_PAGES, hangs);
     if (hangs) {
         log_warning(cluster->env->log, "cluster",
-                    "the disk has not finished a read, write or sync of a page for %" PRId64
-                    " ms: check the volumes of the data directory and of the tablespaces",
+                    "the disk has not finished a call on a page or a log file for %" PRId64
+                    " ms: check the volumes of the data, the tablespaces and the logs",
                     cluster->page_waited_ns / NS_PER_MS);
     } else {
-        log_info(cluster->env->log, "cluster", "the disk of the pages works again");
+        log_info(cluster->env->log, "cluster", "the disk works again");
     }
     return hangs;
 }
@@ -136,7 +138,7 @@ cluster__loop_hangs(struct cluster *cluster)
 {
     int64_t tick_ns = atomic_load(&cluster->pace.tick_ns);
     return tick_ns != 0 && clock_monotonic_ns(cluster->env->clock) - tick_ns >
-                               timeouts_ns(cluster, LOOP_TIMEOUTS);
+                               MAX(timeouts_ns(cluster, LOOP_TIMEOUTS), LOOP_HANG_NS_MIN);
 }
 
 /* Any thread. */

@@ -19,6 +19,7 @@
 #define LINE_FRAME_BYTES 81U /* the hash of the line before, braces and the line feed */
 
 struct audit {
+    struct open_calls writes;
     const struct env *env;
     const struct settings *settings;
     struct mutex mu; /* guards all below */
@@ -200,10 +201,12 @@ write_line(struct audit *audit, const struct audit_event *event, size_t detail_s
         json_object_set_new(object, "opens_file", json_true());
     }
     char *members = json_dumps(object, JSON_COMPACT | JSON_EMBED);
+    unsigned group = open_calls_begin(&audit->writes);
     bool is_written = members != NULL &&
                       line_chain_append(&audit->chain, audit->fd, slice_from_text(members));
     audit->lost_count = is_written ? 0 : audit->lost_count + 1;
     save_hash(audit);
+    open_calls_end(&audit->writes, group);
     if (is_written) {
         audit->is_empty = false;
         audit->omitted_count = 0;
@@ -273,4 +276,12 @@ audit_settings(struct audit *audit, const char *action, const struct settings *s
                                              .status = "ok",
                                              .detail = (const char *)text.data});
     buf_deinit(&text);
+}
+
+int64_t
+audit_look(struct audit *audit)
+{
+    return audit == NULL
+               ? 0
+               : open_calls_look(&audit->writes, clock_monotonic_ns(audit->env->clock));
 }

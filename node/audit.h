@@ -37,3 +37,5 @@ void audit_write(struct audit *audit, const struct audit_event *event);
 void audit_omit(struct audit *audit);
 /* An event whose detail is the settings that differ from their defaults. */
 void audit_settings(struct audit *audit, const char *action, const struct settings *settings);
+/* The age of the write that is under way, or 0. One thread looks, regularly. */
+int64_t audit_look(struct audit *audit);

@@ -274,7 +274,10 @@ static int64_t
 page_call_ns(void *arg)
 {
     struct node *node = arg;
-    return pages_look_at_disk_calls(store_pages(node->store));
+    int64_t page_ns = pages_look_at_disk_calls(store_pages(node->store));
+    int64_t log_ns = logger_look(&node->log), audit_ns = audit_look(node->audit);
+    int64_t file_ns = MAX(log_ns, audit_ns);
+    return MAX(page_ns, file_ns);
 }
 
 static enum status

@@ -5,7 +5,6 @@
 #include "sql/types/utf8.h"
 
 #include <stdio.h>
-#include <unistd.h>
 
 #define TEXT_BYTES_MAX 4096U /* of a statement */
 
@@ -43,7 +42,6 @@ slow_log_write(void *host_arg, const struct slow_statement *slow)
     append_text(&line, slow->text);
     buf_u8(&line, '\n');
     /* What a full disk does not take is lost: the statement is not to suffer for it. */
-    ssize_t wrote = write(fd, line.data, line.size);
-    UNUSED(wrote);
+    logger_append(&node->log, fd, line.data, line.size);
     buf_deinit(&line);
 }

@@ -99,6 +99,12 @@ primary=$(primary_name)
 port=$(port_of "$primary")
 mkdir "$WORK/volume"
 must "$port" "CREATE TABLESPACE fresh LOCATION '$WORK/volume'"
+# A replica hangs in the line that it logs about its checkpoint, so the other one takes over.
+replica=$(node_names | grep -vx -m 1 "$primary")
+hang_thread "$replica" checkpoint write -P "$DIR/$replica/logs/rustydb.log"
+must "$port" "CREATE SNAPSHOT first"
+wait_for 30 grep -q write "$HUNG"
+sleep 2 # its trouble is known first
 hang_thread "$primary" checkpoint openat
 must "$port" "CREATE TABLE u TABLESPACE fresh AS SELECT 4"
 must "$port" "CREATE SNAPSHOT s"
@@ -107,7 +113,7 @@ wait_for 20 health_is "$primary" '"unhealthy".* 503$'
 successor=$(primary_name)
 wait_for 20 probe_says 503
 refused "this node is stalled" psql -X -p "$port" -c ""
-wait_for 20 unhealthy_are "$(port_of "$successor")" 1
+wait_for 60 unhealthy_are "$(port_of "$successor")" 2
 refused "has a disk that hangs" "$BIN/rusty-db-cluster" switchover --from "$successor" --to "$primary" -p "$(port_of "$successor")"
 must "$(port_of "$successor")" "INSERT INTO t VALUES (5)"
 recover

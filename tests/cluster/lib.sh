@@ -169,13 +169,13 @@ await_pause() {
 
 pause_pids() { kill -STOP "$@" && await_pause "$@"; }
 
-# hang_thread NODE THREAD CALLS: the thread stays in the next of these system calls, until let_go. The file $HUNG then names it.
+# hang_thread NODE THREAD CALLS [OPTIONS OF STRACE]: the thread stays in the next of these system calls, until let_go. The file $HUNG then names it.
 TRACERS=()
 hang_thread() {
     local task
     task=$(dirname "$(grep -lx "$2" "/proc/$(node_pid "$1")"/task/*/comm)")
     HUNG=$(mktemp "$WORK/calls.XXXXXX")
-    strace -o "$HUNG" -e trace="$3" -e inject="$3":delay_enter=100s -p "${task##*/}" 2>"$HUNG.said" &
+    strace -o "$HUNG" -e trace="$3" -e inject="$3":delay_enter=100s "${@:4}" -p "${task##*/}" 2>"$HUNG.said" &
     TRACERS+=($!)
     HELPERS+=($!)
     wait_for 30 grep -q attached "$HUNG.said" # /proc names the tracer before that sees any call

@@ -70,6 +70,10 @@ store_prefetch__cold_pool__announces_the_reads(void **state)
     struct diag diag = {0};
     assert_int_equal(store_fill_indexes(follower->store, &follower->waiter, &diag), STATUS_OK);
     lab_checkpoint(follower);
+    const struct vfs_ops *ops = follower->env.vfs->ops;
+    struct watched_disk disk = {.ops = *ops};
+    disk.ops.read_ahead = note_read_ahead;
+    follower->env.vfs->ops = &disk.ops;
     lab_crash(follower);
     size_t first = f->log->count;
     change_scattered_rows(&f->primary);
@@ -77,10 +81,7 @@ store_prefetch__cold_pool__announces_the_reads(void **state)
     for (unsigned i = 0; i < CHANGES; i++) {
         entries[i] = buf_slice(&f->log->entries[first + i].bytes);
     }
-    const struct vfs_ops *ops = follower->env.vfs->ops;
-    struct watched_disk disk = {.ops = *ops};
-    disk.ops.read_ahead = note_read_ahead;
-    follower->env.vfs->ops = &disk.ops;
+    memset(disk.announced, 0, sizeof(disk.announced)); /* by the start */
     sim_vfs_on_operation(follower->disk, note_operation, &disk);
     uint64_t reads = pages_counts_of_thread().reads;
     for (unsigned done = 0; done < CHANGES;) {
