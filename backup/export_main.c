@@ -19,13 +19,14 @@ static const char usage[] =
     "      --output FILE           (standard output)\n";
 
 /* With both local settings a replica runs all that pg_dump sends by itself (docs/ops/reads.md).
- * A role may have these as its defaults, so the other level is named, too. */
+ * A role may have these as its defaults, so the other level is named, too. pg_dumpall sets no
+ * DateStyle, and another server could read the day of VALID UNTIL as its month. */
 static void
-choose_consistency(struct tool *tool, bool is_local)
+choose_settings(struct tool *tool, bool is_local)
 {
     const char *given = getenv("PGOPTIONS");
     setenv("PGOPTIONS",
-           arena_printf(&tool->arena, "%s -c rustydb.read_consistency=%s",
+           arena_printf(&tool->arena, "%s -c DateStyle=ISO -c rustydb.read_consistency=%s",
                         given != NULL ? given : "",
                         is_local ? "local -c default_transaction_read_only=on" : "strong"),
            1);
@@ -62,7 +63,7 @@ main(int argc, char **argv)
         tool_misused(&tool,
                      "--role-passwords goes with none of --no-roles, --data-only and --table");
     }
-    choose_consistency(&tool, is_local);
+    choose_settings(&tool, is_local);
     setenv("PGAPPNAME", "pg_dump", 1); /* else it skips unlogged rows on a replica */
     PGconn *node = NULL;               /* it resolves --dir and the names of nodes */
     enum status status = tool_connect(&tool, &node, &diag);

@@ -80,7 +80,8 @@ pid=$(cat "$(key paths.run_dir "$home/run")/rustydb.pid" 2>/dev/null)
 
 host=$(key server.listen_host 127.0.0.1)
 [[ ! $host =~ ^(\*|0\.0\.0\.0|::)$ ]] || host=127.0.0.1
-cli=("$BIN/rusty-db-cli" --host "$host" --port "$(key server.listen_port 5432)" --output csv)
+port=$(key server.listen_port "${PGPORT:-5432}")
+cli=("$BIN/rusty-db-cli" --host "$host" --port "$port" --output csv)
 # A node without a primary still answers local reads.
 export PGOPTIONS="${PGOPTIONS:-} -c rustydb.read_consistency=local -c search_path=pg_catalog"
 if collect view-names "${cli[@]}" --tuples-only --command "SELECT relname FROM pg_class WHERE relname LIKE 'v\$%' AND oid < 16384"; then
@@ -88,7 +89,7 @@ if collect view-names "${cli[@]}" --tuples-only --command "SELECT relname FROM p
         collect "views/${view/\$/_}.csv" "${cli[@]}" --command "SELECT * FROM pg_catalog.$view LIMIT $ROWS_MAX"
     done <"$out/view-names"
 else
-    echo "rusty-db-diag: the server does not answer, so the file has no views" >&2
+    echo "rusty-db-diag: the server does not answer, so the file has no views; port $port was asked, and PGPORT counts if the configuration is unreadable" >&2
 fi
 
 tar -C "$stage" -czf - "$name" >&3 || die 1 "cannot write $output; give another --output"

@@ -11,8 +11,9 @@
 enum status
 rest__rows(struct rest_call *call, struct diag *diag)
 {
-    call->settings = json_pack("{s:s, s:s}", "rustydb.read_consistency", "session",
-                               "search_path", "pg_catalog");
+    call->settings =
+        json_pack("{s:s, s:s, s:s, s:s}", "rustydb.read_consistency", "session", "DateStyle",
+                  "ISO", "TimeZone", "UTC", "search_path", "pg_catalog");
     enum status status = rest_sql_rows(call, call->route->sql, NULL, &call->answer, diag);
     json_decref(call->settings);
     call->settings = NULL;
