@@ -214,7 +214,7 @@ write_sequence(struct restore *r, const struct pair *pair, struct diag *diag)
                : STATUS_OK;
 }
 
-/* All or none, because readers take their locks in any order, and would end in deadlocks. */
+/* All locks come before the first change, so a wait that fails has written nothing. */
 static enum status
 lock_tables(struct restore *r, struct diag *diag)
 {

@@ -9,6 +9,7 @@
 
 #define FIRST_PATIENCE_NS ((int64_t)25 * 1000 * 1000)
 #define DEADLOCKS_MAX 100U /* then the cause is a lock that the transaction had before */
+#define YIELDING_TRIES 4U  /* enough to find an order that all others follow */
 
 /* For the analysis: txn__sleep_until_end() gives the mutex back. */
 static enum status
@@ -95,21 +96,24 @@ try_lock_all(struct txn *txn, struct gentle_lock *locks, size_t count, int64_t p
     return status;
 }
 
-static enum status
-lock_all(struct txn *txn, struct gentle_lock *locks, size_t count, bool awaits_writers,
-         struct diag *diag)
+static bool
+is_deadlock(enum status status, const struct diag *diag)
+{
+    return status == STATUS_CONFLICT && strcmp(diag->sqlstate, SQLSTATE_DEADLOCK_DETECTED) == 0;
+}
+
+enum status
+tables_lock_gently(struct txn *txn, struct gentle_lock *locks, size_t count, struct diag *diag)
 {
     int64_t patience_ns = FIRST_PATIENCE_NS;
     for (unsigned deadlock_count = 0;;) {
-        for (size_t i = 0; awaits_writers && i < count; i++) {
+        for (size_t i = 0; i < count; i++) {
             TRY(await_writers(txn, locks[i], diag));
         }
         enum status status = try_lock_all(txn, locks, count, patience_ns, diag);
         if (status == STATUS_AGAIN) {
             patience_ns *= 2;
-        } else if (status == STATUS_CONFLICT &&
-                   strcmp(diag->sqlstate, SQLSTATE_DEADLOCK_DETECTED) == 0 &&
-                   ++deadlock_count < DEADLOCKS_MAX) {
+        } else if (is_deadlock(status, diag) && ++deadlock_count < DEADLOCKS_MAX) {
             diag_clear(diag);
         } else {
             return status;
@@ -118,14 +122,21 @@ lock_all(struct txn *txn, struct gentle_lock *locks, size_t count, bool awaits_w
 }
 
 enum status
-tables_lock_gently(struct txn *txn, struct gentle_lock *locks, size_t count, struct diag *diag)
-{
-    return lock_all(txn, locks, count, true, diag);
-}
-
-enum status
 tables_lock_together(struct txn *txn, struct gentle_lock *locks, size_t count,
                      struct diag *diag)
 {
-    return lock_all(txn, locks, count, false, diag);
+    for (unsigned i = 0; i < YIELDING_TRIES; i++) {
+        enum status status = try_lock_all(txn, locks, count, txn->lock_timeout_ns, diag);
+        if (!is_deadlock(status, diag)) {
+            return status;
+        }
+        diag_clear(diag);
+    }
+    enum status status = STATUS_OK;
+    txn->prevails = true;
+    for (size_t i = 0; i < count && status == STATUS_OK; i++) {
+        status = table_lock(txn, locks[i].table, locks[i].mode, LOCK_WAIT, diag);
+    }
+    txn->prevails = false;
+    return status;
 }

@@ -932,7 +932,7 @@ static bool
 turn_away(const struct walk *walk)
 {
     for (struct txn *it = walk->last; it != walk->start; it = it->walk_from) {
-        if (it->gives_way) {
+        if (it->gives_way || (walk->start->prevails && it->requests != NULL)) {
             if (it->requests != NULL) {
                 it->requests->is_turned_away = true;
             }

@@ -53,7 +53,9 @@ struct gentle_lock {
 };
 MUST_CHECK enum status tables_lock_gently(struct txn *txn, struct gentle_lock *locks,
                                           size_t count, struct diag *diag);
-/* The same in any mode, without the wait outside the queue. */
+/* Takes locks of any mode, and comes through among others that take theirs in any order: it
+ * gives way in the first few deadlocks, and in further ones the others get 40P01. Reorders
+ * `locks`. */
 MUST_CHECK enum status tables_lock_together(struct txn *txn, struct gentle_lock *locks,
                                             size_t count, struct diag *diag);
 /* Waits until nobody's lock would keep ACCESS SHARE from this transaction; takes nothing. */

@@ -140,6 +140,7 @@ struct txn {
     struct lock_request *requests; /* the lock it queues for, or NULL; that lock table's mu */
     bool sleeps;                   /* deadlock_check() let it: its edges are in the graph */
     bool gives_way;                /* its request fails, whoever closes a cycle through it */
+    bool prevails;                 /* when it closes a cycle, another one's request fails */
     int64_t sleeps_since_us;       /* wall clock */
     uint64_t walk_mark;            /* of the deadlock walk */
     struct txn *walk_next, *walk_from;

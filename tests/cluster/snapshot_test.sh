@@ -38,6 +38,18 @@ close_session 8
 close_session 9
 must "$P" "DROP SNAPSHOT crossed" 2>/dev/null
 
+say "readers without any common order"
+must "$port" "$(printf 'CREATE TABLE r%d (a int);' {0..9})"
+must "$port" "CREATE SNAPSHOT crossed" 2>/dev/null
+must "$port" "$(printf 'INSERT INTO r%d VALUES (1);' {0..9})"
+{ echo 'BEGIN;'; printf '\\set n random(0, 9)\nTABLE r:n;\n\\sleep 20 ms\n%.0s' 1 2 3; echo 'COMMIT;'; } >"$WORK/reads.sql"
+pgbench -n -c 8 -T 100 -f "$WORK/reads.sql" -p "$port" >/dev/null 2>&1 &
+HELPERS+=($!)
+wait_for 30 sessions_are "$port" 8 "application_name = 'pgbench'"
+must "$port" "RESTORE SNAPSHOT crossed"
+kill_was_in_time $!
+must "$P" "DROP SNAPSHOT crossed" 2>/dev/null
+
 # killed_during MOST_MS STATEMENT: sends it through any node, and kills the primary, any node or all. Sets ACKNOWLEDGED.
 killed_during() {
     local names victims client
