@@ -77,6 +77,12 @@ search_path_next(struct sql_context *cx, struct search_path_walk *walk)
     return STATUS_OK;
 }
 
+bool
+search_path_is_alias(const char *name)
+{
+    return strncmp(name, "v_", 2) == 0;
+}
+
 /* Texts that definitions keep name no temporary objects. */
 static enum status
 begin_walk(struct sql_context *cx, const char *name, bool has_missing,
@@ -85,7 +91,7 @@ begin_walk(struct sql_context *cx, const char *name, bool has_missing,
     const char *path = path_of(cx);
     *walk = (struct search_path_walk){.rest = path,
                                       .catalog_due = !names(path, "pg_catalog"),
-                                      .catalog_is_last = strncmp(name, "v_", 2) == 0,
+                                      .catalog_is_last = search_path_is_alias(name),
                                       .has_missing = has_missing};
     if (cx->search_path == NULL || !temporary_used(cx) || names(path, "pg_temp")) {
         return search_path_next(cx, walk);

@@ -27,6 +27,8 @@ struct search_path_walk {
 /* To the first schema, and to the next one. */
 MUST_CHECK enum status search_path_first(struct sql_context *cx, struct search_path_walk *walk);
 MUST_CHECK enum status search_path_next(struct sql_context *cx, struct search_path_walk *walk);
+/* Has the name the form v_NAME, which pg_catalog uses for the alias of v$NAME? */
+bool search_path_is_alias(const char *name);
 /* Begins the walk for a relation or a type of this name. For v_NAME an implicit pg_catalog
  * comes last: the alias of v$users must not hide an application's view v_users. */
 MUST_CHECK enum status search_path_first_for(struct sql_context *cx, const char *name,

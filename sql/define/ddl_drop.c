@@ -1,6 +1,7 @@
 /* ddl_drop.c: DROP TABLE, SEQUENCE, INDEX, and the dispatch of other kinds.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/relation_kinds.h"
+#include "sql/catalog/search_path.h"
 #include "sql/catalog/securable.h"
 #include "sql/define/dependents.h"
 #include "sql/define/drop_absent.h"
@@ -189,6 +190,10 @@ find_relation(struct sql_session *session, const struct ast_drop *statement,
     const struct table_def *table;
     *table_out = NULL;
     TRY(catalog_find_table(cx, relation->schema, relation->name, &table));
+    if (table != NULL && table->schema == SCHEMA_PG_CATALOG && relation->schema == NULL &&
+        search_path_is_alias(relation->name)) {
+        return report_missing(session, statement, relation, sink); /* it means a user's own */
+    }
     if (table == NULL) {
         const struct index_def *index;
         TRY(catalog_find_index(cx, relation->schema, relation->name, &table, &index));

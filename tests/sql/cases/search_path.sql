@@ -53,3 +53,5 @@ CREATE VIEW v_users AS SELECT 'ann' AS username;
 SELECT username, pg_table_is_visible('public.v_users'::regclass), 'public.v_users'::regclass, ROW('bo')::v_users FROM v_users;
 CREATE OR REPLACE VIEW v_users AS SELECT 'cy' AS username;
 DROP VIEW v_users;
+DROP VIEW IF EXISTS v_users;
+DROP TABLE IF EXISTS v_metrics;
