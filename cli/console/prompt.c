@@ -143,6 +143,11 @@ remember(struct prompt *prompt, const char *input)
 {
     HistEvent event;
     if (input[strspn(input, " \t\n")] != '\0' && strcasestr(input, "password") == NULL) {
+        if (access(prompt->history_path, R_OK | W_OK) ==
+            0) { /* another prompt may have written */
+            history(prompt->history, &event, H_CLEAR);
+            history(prompt->history, &event, H_LOAD, prompt->history_path);
+        }
         history(prompt->history, &event, H_ENTER, input);
         history(prompt->history, &event, H_SAVE, prompt->history_path);
     }

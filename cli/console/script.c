@@ -130,9 +130,9 @@ take_line(struct script *script)
 }
 
 static bool
-has_only_blanks(const char *from, const char *to)
+is_line_end(const char *from, const char *to)
 {
-    return from + strspn(from, " \t\r\n") >= to;
+    return from + strspn(from, "\r\n") >= to;
 }
 
 const char *
@@ -144,7 +144,7 @@ console__copy_from_script(struct console *console, struct script *script)
     }
     while ((line = take_line(script)).size > 0 && !script->is_unreadable) {
         const char *text = (const char *)line.data;
-        if (strncmp(text, "\\.", 2) == 0 && has_only_blanks(text + 2, script->rest)) {
+        if (strncmp(text, "\\.", 2) == 0 && is_line_end(text + 2, script->rest)) {
             break;
         }
         if (line.size > INT32_MAX ||

@@ -126,6 +126,8 @@ says 2 'not both' "$CLI" --port "$P" -c 'SELECT 1' --file "$WORK/file.sql"
 equal "json, one name twice" '[{"a": 1, "a_2": 2, "a_3": 3}]' \
     "$("$CLI" --port "$P" --output json -c "SELECT 1 a, 2 a, 3 a" |
         python3 -c 'import json, sys; print(json.dumps(json.load(sys.stdin)))')"
+printf '%s\n' 'CREATE TEMP TABLE dots (a text); COPY dots FROM STDIN CSV;' '\. ' '\.' >"$WORK/dots.sql"
+says 0 'COPY 1' "$CLI" --port "$P" --file "$WORK/dots.sql"
 says 0 '42' "$CLI" --port "$P" -c $'-- ends at a carriage return\rSELECT 6 * 7'
 [[ $("$CLI" --port "$P" -c 'SELECT 1' 2>&1 >&-) == *'could not write the output'* ]] || fail "a closed standard output"
 says 2 'csv, table or json' "$CLI" --port "$P" -o xml -c 'SELECT 1'
