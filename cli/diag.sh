@@ -80,6 +80,10 @@ pid=$(cat "$(key paths.run_dir "$home/run")/rustydb.pid" 2>/dev/null)
 
 host=$(key server.listen_host 127.0.0.1)
 [[ ! $host =~ ^(\*|0\.0\.0\.0|::)$ ]] || host=127.0.0.1
+if [[ ${PGSSLMODE:-} == verify-full && -n ${PGHOST:-} && $host =~ ^[0-9.]+$|: ]]; then
+    export PGHOSTADDR=$host # this instance is asked, under the name that its certificate has
+    host=$PGHOST
+fi
 port=$(key server.listen_port "${PGPORT:-5432}")
 cli=("$BIN/rusty-db-cli" --host "$host" --port "$port" --output csv)
 # A node without a primary still answers local reads.
