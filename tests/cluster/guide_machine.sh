@@ -20,6 +20,7 @@ enter_machine() {
     done
     mount -t tmpfs -o mode=755 dev "$root/dev" && mkdir -m 1777 "$root/dev/shm" && ln -s /proc/self/fd "$root/dev/fd" || return 77
     ln -s fd/0 "$root/dev/stdin" && ln -s fd/1 "$root/dev/stdout" && ln -s fd/2 "$root/dev/stderr"
+    losetup --find >/dev/null 2>&1 # makes a loop device if all are in use
     for device in /dev/{null,zero,random,urandom,loop*}; do
         [ ! -e "$device" ] || { touch "$root$device" && mount --bind "$device" "$root$device"; } || return 77
     done
