@@ -107,7 +107,8 @@ report(const struct arguments *a, const struct restore_result *result)
            result->is_encrypted && !is_table ? " (encrypted)" : "", result->end.position,
            backup_hash_text(result->state_hash).text, commit.text);
     puts(is_table ? "Load it with `rusty-db-cli --file`, after dropping the present table or "
-                    "moving it to another schema."
+                    "moving it to another schema, with its partitions. Load a single partition "
+                    "with `psql -f`, which goes on where the parent has made an index already."
                   : "Start this node. Other members must start with empty data directories.");
 }
 
