@@ -81,7 +81,8 @@ watch_pages(struct cluster *cluster)
                     " ms: check the volumes of the data, the tablespaces and the logs",
                     cluster->page_waited_ns / NS_PER_MS);
     } else {
-        log_info(cluster->env->log, "cluster", "the disk works again");
+        log_info(cluster->env->log, "cluster",
+                 "the disk works again; if it holds this log, the lines of that time are lost");
     }
     return hangs;
 }

@@ -12,6 +12,7 @@
 #include <stdlib.h>
 
 #define ANSWER_MS 10000
+#define IDLE_NS (INT64_C(3600) * 1000 * 1000 * 1000)
 
 static void
 put_text(struct buf *out, const char *text)
@@ -58,8 +59,8 @@ reply_check(struct node *node, struct peer_caller caller, const struct diag *dia
     buf_deinit(&bytes);
 }
 
-void
-tablespaces_serve_check(struct node *node)
+static void
+serve_check(struct node *node)
 {
     struct tablespaces *state = &node->tablespaces;
     if (!atomic_load(&state->has_check)) {
@@ -75,6 +76,14 @@ tablespaces_serve_check(struct node *node)
     reply_check(node, caller, &diag);
 }
 
+void
+tablespaces_check_run(void *arg)
+{
+    while (upkeep_next_turn(arg, UPKEEP_LOCATIONS, IDLE_NS)) {
+        serve_check(arg);
+    }
+}
+
 /* The cluster loop must not touch files: upkeep answers. */
 void
 tablespaces_receive_location(struct node *node, struct peer_caller caller, struct slice body)
@@ -86,14 +95,15 @@ tablespaces_receive_location(struct node *node, struct peer_caller caller, struc
         struct diag diag = {0};
         diag_fail(&diag, STATUS_CONFLICT, SQLSTATE_OBJECT_IN_USE,
                   "another location is being checked");
-        diag_hint(&diag, "Repeat the statement.");
+        diag_hint(&diag,
+                  "Repeat the statement. If this lasts, the volume of that location hangs.");
         reply_check(node, caller, &diag);
         return;
     }
     state->checker = caller;
     snprintf(state->location.text, sizeof(state->location.text), "%s", location);
     atomic_store(&state->has_check, true);
-    upkeep_want_watch(node);
+    upkeep_call(node, UPKEEP_LOCATIONS);
 }
 
 /* ---- checking a location: the session ---- */
@@ -119,6 +129,22 @@ note_check(const struct member_state *member, const struct peer_answer *answer,
     }
 }
 
+/* For a member that was asked and has not answered. It is stuck if it has been up all along. */
+static void
+refuse_if_stuck(struct node *node, const struct member_state *asked, struct diag *diag)
+{
+    struct cluster_state state;
+    cluster_state(node->cluster, &state);
+    const struct member_state *now = cluster_find(&state, asked->member.name);
+    if (asked->connected && now != NULL && now->connected_ns == asked->connected_ns &&
+        (now->trouble & TROUBLE_REPAIR) == 0 &&
+        member_is_reached(now, clock_monotonic_ns(node->env.clock))) {
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_IO_ERROR,
+                  "node \"%s\" has not finished the check of the location", now->member.name);
+        diag_hint(diag, "Its volume may hang. Repair the mount, and repeat the statement.");
+    }
+}
+
 enum status
 tablespaces_check_location(void *host_arg, struct waiter *waiter, const char *location,
                            struct diag *diag)
@@ -135,6 +161,9 @@ tablespaces_check_location(void *host_arg, struct waiter *waiter, const char *lo
     struct buf outcomes = BUF_EMPTY;
     for (unsigned i = 0; i < state.member_count; i++) {
         note_check(&state.members[i], &replies.of[i], &outcomes, diag);
+        if (!replies.of[i].came) {
+            refuse_if_stuck(node, &state.members[i], diag);
+        }
     }
     if (diag->status != STATUS_OK && state.member_count > 1) {
         diag_detail(diag, "%.*s", (int)outcomes.size, (const char *)outcomes.data);

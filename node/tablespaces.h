@@ -49,5 +49,5 @@ MUST_CHECK enum status tablespaces_await(struct node *node, uint32_t tablespace,
 /* sql_host.check_location; a session's thread. */
 MUST_CHECK enum status tablespaces_check_location(void *host_arg, struct waiter *waiter,
                                                   const char *location, struct diag *diag);
-/* Answers the check that waits, if there is one. Upkeep. */
-void tablespaces_serve_check(struct node *node);
+/* Answers these checks; arg is the node. It has its own thread, because a location may hang. */
+void tablespaces_check_run(void *arg);

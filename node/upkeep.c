@@ -272,7 +272,6 @@ watch_run(void *arg)
         upkeep_call(node, UPKEEP_CHECKPOINT); /* more often when room is short */
         overrides_serve(node);
         jobs_watch(node);
-        tablespaces_serve_check(node);
         leave_failing_disk(node);
         operate_watch(node, &listed_index);
         relayed_look(node, &silent);
@@ -392,6 +391,7 @@ upkeep_start(struct node *node, struct diag *diag)
                   [UPKEEP_SAMPLES] = {"samples", samples_run},
                   [UPKEEP_JOBS] = {"job runner", jobs_run},
                   [UPKEEP_TABLESPACES] = {"tablespaces", tablespaces_run},
+                  [UPKEEP_LOCATIONS] = {"locations", tablespaces_check_run},
                   [UPKEEP_SCRUB] = {"scrub", scrub_run},
                   [UPKEEP_HASHES] = {"hash watch", hash_watch_run},
                   [UPKEEP_SWITCHOVER] = {"switchover", switchover_serve_run},

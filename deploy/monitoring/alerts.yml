@@ -52,7 +52,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The disk of {{ $labels.instance }} is {{ $value | humanize }} % full."
-          description: v$capacity_forecast says how many days are left.
+          description: v$tablespace_usage names the volume. For the data directory, v$capacity_forecast says how many days are left.
       - alert: RustyDBDiskFull
         expr: rustydb_disk_refuses_growth == 1
         labels: {severity: critical}

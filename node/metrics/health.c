@@ -100,6 +100,9 @@ check_backup(struct examination *e)
     double hours = e->m.last_backup_age_seconds / 3600;
     if (isnan(hours)) {
         say(e, HEALTH_DEGRADED, "No backup is known; take one with rusty-db-backup.");
+    } else if (hours < -1) {
+        say(e, HEALTH_DEGRADED,
+            "The newest backup is dated %.0f hours ahead; check the clocks.", -hours);
     } else {
         say(e, degraded_if(hours > BACKUP_HOURS_MAX), "The newest backup is %.1f hours old.",
             hours);
@@ -115,8 +118,9 @@ check_disk(struct examination *e)
     }
     bool is_full = e->m.disk_refuses_growth != 0;
     say(e, is_full ? HEALTH_UNHEALTHY : degraded_if(e->m.disk_usage_percent > DISK_PERCENT_MAX),
-        "%.0f %% are used, and %.0f MiB are free.%s", e->m.disk_usage_percent,
-        e->m.disk_free_bytes / MIB, is_full ? " New rows are refused." : "");
+        "%.0f %% of the fullest volume are used, and %.0f MiB are free for the data.%s",
+        e->m.disk_usage_percent, e->m.disk_free_bytes / MIB,
+        is_full ? " New rows are refused; see v$tablespace_usage." : "");
 }
 
 static void

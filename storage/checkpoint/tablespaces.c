@@ -121,9 +121,16 @@ pages_watch_tablespaces(struct pages *pages)
 {
     struct slots *slots = &pages->slots;
     uint64_t least = UINT64_MAX;
+    unsigned most_percent = 0;
     for (unsigned i = 1; i < atomic_load(&slots->area_end); i++) {
         uint32_t id = atomic_load(&slots->areas[i].tablespace);
-        uint64_t left = id == 0 ? UINT64_MAX : free_bytes(pages, i);
+        struct vfs_space space;
+        uint64_t left = UINT64_MAX;
+        if (id != 0 && vfs_space(slots->vfs, slots_area_folder(slots, i).text, &space)) {
+            left = space.free_bytes;
+            uint64_t percent = 100 * space.used_bytes / MAX(space.used_bytes + left, 1u);
+            most_percent = MAX(most_percent, (unsigned)percent);
+        }
         bool was_low = (atomic_load(&slots->low_areas) >> i & 1) != 0;
         bool is_low = left < TABLESPACE_RESERVE_BYTES * (was_low ? 2 : 1);
         least = MIN(least, left);
@@ -138,7 +145,14 @@ pages_watch_tablespaces(struct pages *pages)
             log_info(pages->env->log, "storage", "tablespace %u has room again", id);
         }
     }
+    atomic_store(&slots->fullest_area_percent, most_percent);
     return least;
+}
+
+unsigned
+pages_fullest_tablespace_percent(struct pages *pages)
+{
+    return atomic_load(&pages->slots.fullest_area_percent);
 }
 
 bool

@@ -74,11 +74,12 @@ struct slots {
     atomic_uint area_end;          /* no area from here on was ever in use */
     /* bit = area that is full: its volume is low; a write failed since the last sync */
     _Atomic(uint64_t) low_areas, failed_areas;
-    struct mutex open_mu;     /* opening a segment */
-    atomic_bool write_failed; /* the newest write did */
-    atomic_bool disk_is_low;  /* that of the data directory */
-    struct mutex mu;          /* guards all below */
-    uint64_t *used;           /* bit = slot */
+    atomic_uint fullest_area_percent; /* without the first area */
+    struct mutex open_mu;             /* opening a segment */
+    atomic_bool write_failed;         /* the newest write did */
+    atomic_bool disk_is_low;          /* that of the data directory */
+    struct mutex mu;                  /* guards all below */
+    uint64_t *used;                   /* bit = slot */
     uint64_t *touched; /* bit = slot: may hold blocks of the file system; all used ones do */
     uint32_t extent_end, extent_capacity; /* no area has an extent from extent_end on */
 };

@@ -74,6 +74,8 @@ bool pages_tablespace_is_retired(struct pages *pages, uint32_t tablespace); /* n
 /* Asks each volume for its free space, and logs which tablespaces became full or have room
  * again. Returns the least free space; UINT64_MAX without tablespaces. One thread. */
 uint64_t pages_watch_tablespaces(struct pages *pages);
+/* The used share of the fullest volume that this has seen last; 0 without any. Never blocks. */
+unsigned pages_fullest_tablespace_percent(struct pages *pages);
 /* A load each, in the usual case that no tablespace is full. */
 bool pages_any_tablespace_full(struct pages *pages);
 /* 53100 if it is full. */

@@ -107,9 +107,22 @@ wait_for 30 holds_table n3
 equal "folders after the resync" 3 "$(folders "$VOLUME")"
 ! grep -qr confidential "$(usage n3 folder)" || fail "the encrypted node's tablespace shows a value"
 
+say "a location that hangs is refused, and holds nothing else up"
+mkdir "$WORK/hangs"
+hang_thread n2 locations %file
+refused 'node "n2" has not finished the check' psql -X -p "$P" -c "CREATE TABLESPACE hangs LOCATION '$WORK/hangs'"
+tell "ALTER SYSTEM RESET scrub_rate_mb"
+said "NOTICE:  n2"
+let_go
+
 say "a full volume refuses growth of its tables alone"
 cat /dev/zero >"$VOLUME/filler" 2>/dev/null
 for name in n1 n2 n3; do wait_for 30 usage_is $name status full; done
+monitors_see_it() {
+    [ "$(sql "$P" "SELECT status, a.value, b.value > 80 FROM v_database_health, v_metrics a, v_metrics b
+        WHERE component = 'disk' AND a.name = 'disk_refuses_growth' AND b.name = 'disk_usage_percent'")" = "unhealthy|1|t" ]
+}
+wait_for 30 monitors_see_it
 equal "an insert" 53100 "$(sqlstate_of "$P" "INSERT INTO t VALUES (0, 'no room')")"
 tell "CREATE TABLE other AS SELECT 1 AS n"
 equal "a move into it" 53100 "$(sqlstate_of "$P" "ALTER TABLE other SET TABLESPACE data2")"
