@@ -57,8 +57,11 @@ store_check_room(struct store *store, struct diag *diag)
 enum status
 store_await_room(struct store *store, struct waiter *waiter, struct diag *diag)
 {
-    while (waiter != NULL && must_wait(store)) {
-        TRY(store_check_room(store, diag));
+    while (waiter != NULL && UNLIKELY(store_room_need(store) >= WAIT_NEED)) {
+        TRY(store_check_room(store, diag)); /* also once checkpoints fail */
+        if (!must_wait(store)) {
+            break;
+        }
         waiter_arm(waiter);
         enum status status =
             waiter_wait(waiter, clock_monotonic_ns(store->env->clock) + POLL_NS);

@@ -332,7 +332,9 @@ punch_free(struct pages *pages, struct diag *diag)
 static void
 make_room(struct pages *pages)
 {
-    spaces_free_dropped(&pages->spaces);
+    if (spaces_free_dropped(&pages->spaces)) {
+        last_room__release(pages);
+    }
     STATUS_IGNORED(punch_free(pages, NULL)); /* damage is latched */
 }
 
@@ -374,6 +376,7 @@ pages_checkpoint(struct pages *pages, checkpoint_cut_fn cut_fn, checkpoint_log_f
     enum status status = pages__refuse_damaged(pages, diag);
     if (status == STATUS_OK) {
         uint64_t written = atomic_load(&pages->write_count);
+        last_room__keep(pages);
         placed_fold(&pages->spaces.placed);
         take_cut(pages, cut_fn, arg, &cut);
         if (cut.changed) {

@@ -47,6 +47,10 @@ MUST_CHECK enum status pins__record(struct pages *pages, uint64_t id,
 MUST_CHECK enum status pins__read_strings(struct pages *pages, struct buf *directory_out,
                                           struct buf *meta_out, struct diag *diag);
 
+/* ---- last_room.c ---- */
+void last_room__keep(struct pages *pages); /* as long as the disk is nearly full */
+void last_room__release(struct pages *pages);
+
 /* ---- survey.c ---- */
 /* Slots below a bad map page whose own pages were bad, too: the next root gives them up. */
 void survey__retire_unclaimed(struct pages *pages);

@@ -260,6 +260,7 @@ pages_close(struct pages *pages)
         staging = next;
     }
     survey__forget(pages);
+    last_room__release(pages);
     root_close(&pages->root);
     pool_deinit(&pages->pool);
     owners_deinit(&pages->owners);

@@ -686,7 +686,7 @@ spaces_cut_failed(struct spaces *spaces)
     atomic_store(&spaces->changed, true);
 }
 
-void
+bool
 spaces_free_dropped(struct spaces *spaces)
 {
     size_t count = 0, id_count = 0;
@@ -703,4 +703,5 @@ spaces_free_dropped(struct spaces *spaces)
     placed_free_spaces(&spaces->placed, ids, id_count);
     free(ids);
     free(list);
+    return id_count > 0;
 }

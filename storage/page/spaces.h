@@ -154,4 +154,4 @@ bool spaces_each_temporary(struct spaces *spaces,
 /* The checkpoint failed; gate closed. */
 void spaces_cut_failed(struct spaces *spaces);
 /* Between checkpoints: frees the slots of dropped spaces that no root has. */
-void spaces_free_dropped(struct spaces *spaces);
+bool spaces_free_dropped(struct spaces *spaces); /* false: no space is dropped */

@@ -66,7 +66,7 @@ must "$P" "DROP TABLE small"
 must "$P" "VACUUM FULL other"
 before_mb=$(used_mb)
 leave_mb 30
-wait_for 30 uses_less $((before_mb - 3))
+wait_for 30 uses_less $((before_mb - 1)) # 2 MiB are put aside
 
 say "the statements that make room may change the catalogs"
 leave_mb 20
@@ -86,3 +86,23 @@ before_mb=$(used_mb)
 must "$P" "VACUUM FULL t"
 uses_less $((before_mb - rows / 2000)) || fail "$(used_mb) of $before_mb MiB are still used"
 must "$P" "DROP TABLE t"
+
+say "a DROP frees room on a disk that is full to the byte"
+# fill_up: after the node has seen the disk nearly full, and has given its free slots back.
+fill_up() {
+    leave_mb 28
+    wait_for 30 refuses_growth
+    must "$P" CHECKPOINT
+    must "$P" CHECKPOINT
+    cat /dev/zero >"$DIR/filler" 2>/dev/null
+    before_mb=$(used_mb)
+}
+for statement in "DROP TABLE t" "DROP SNAPSHOT s"; do
+    leave_mb 150
+    wait_for 30 sql "$P" "CREATE TABLE t AS SELECT repeat('x', 1000) FROM generate_series(1, 10000)"
+    [ "$statement" = "DROP TABLE t" ] || for first in "CREATE SNAPSHOT s" CHECKPOINT "DROP TABLE t"; do must "$P" "$first"; done
+    fill_up
+    must "$P" "$statement"
+    wait_for 60 uses_less $((before_mb - 8))
+    rm "$DIR/filler"
+done
