@@ -292,6 +292,7 @@ maintenance_await_nodes(struct maintenance *m)
         UNUSED(maintenance_end(m, status));
         diag_clear(diag);
         tell_not_awaited(m->session);
+        m->session->snapshot_unconfirmed = false; /* a cancel must not fail the statement now */
     }
     return STATUS_OK;
 }

@@ -176,6 +176,9 @@ equal "the schedule" "every 86400 s|standby" "$(must "$replica" "$(routine auto_
 # ---- a node that is away ----
 
 away=$(node_names | grep -vx -e "$primary_name" -e "$replica_name")
+pause_pids "$(node_pid "$away")"
+PGOPTIONS="-c statement_timeout=700" sql "$primary" "ANALYZE half" 2>"$WORK/said" || ! grep committed "$WORK/said" ||
+    fail "a timeout after the commit has failed ANALYZE"
 kill_node "$away"
 [[ $(told "VACUUM orders") == *"WARNING:  $away: did not answer; repeat the statement when it is back" ]] || fail "no warning"
 equal "its part" failed "$(must "$replica" "SELECT status FROM v_maintenance_jobs WHERE target = 'orders' AND node_name = '$away'")"
