@@ -8,13 +8,16 @@
 #include "storage/txn/txn_internal.h"
 
 #define ROOM_BYTES_MIN ((uint64_t)2 << 20) /* counts as none, but lets a small DELETE pass */
+/* A free slot that counts as allocated may be a hole, after a restart or a failed write. */
+#define IDLE_BYTES_MAX (2 * ROOM_BYTES_MIN)
 #define WAIT_NEED 2
 #define POLL_NS ((int64_t)5 * 1000 * 1000)
 
 void
 store_set_room(struct store *store, uint64_t free_bytes)
 {
-    uint64_t room = MIN(free_bytes, UINT64_MAX / 2) + pages_idle_bytes(store->pages);
+    uint64_t idle_bytes = pages_idle_bytes(store->pages);
+    uint64_t room = MIN(free_bytes, UINT64_MAX / 2) + MIN(idle_bytes, IDLE_BYTES_MAX);
     atomic_store(&store->room_bytes, MAX(room, ROOM_BYTES_MIN));
 }
 
@@ -58,10 +61,8 @@ enum status
 store_await_room(struct store *store, struct waiter *waiter, struct diag *diag)
 {
     while (waiter != NULL && UNLIKELY(store_room_need(store) >= WAIT_NEED)) {
-        TRY(store_check_room(store, diag)); /* also once checkpoints fail */
-        if (!must_wait(store)) {
-            break;
-        }
+        TRY(atomic_load(&store->checkpoint_failed) ? refuse(diag)
+                                                   : store_check_room(store, diag));
         waiter_arm(waiter);
         enum status status =
             waiter_wait(waiter, clock_monotonic_ns(store->env->clock) + POLL_NS);

@@ -20,7 +20,8 @@ double store_room_need(struct store *store);
 
 /* 53100 if the room is used up, as when a snapshot keeps the old pages. */
 MUST_CHECK enum status store_check_room(struct store *store, struct diag *diag);
-/* Waits while too many pages have changed. 53100 instead if the room is used up. */
+/* Waits while too many pages have changed. 53100 instead if the room is used up, or if the last
+ * checkpoint has failed. */
 MUST_CHECK enum status store_await_room(struct store *store, struct waiter *waiter,
                                         struct diag *diag);
 /* The same for apply, which must go on: it never fails, and sleeps for *patience_ns_io at most,
