@@ -72,7 +72,7 @@ data_dir_has(const char *data_dir, const char *path)
 /* Patterns for the names that docs/format/ gives. */
 static const char own_folders[] = "@(coming/@(pages|wal|raft)|restoring/@(pages|temp))";
 static const char *const own_files[] = {
-    "?(coming/|restoring/)pages/@(root|pins|id|slots." NUMBER "|" NUMBER
+    "?(coming/|restoring/)pages/@(root|pins|id|last_room|slots." NUMBER "|" NUMBER
     ".link?(.loose))?(.new)",
     "?(coming/)wal/@(" HEX_4 HEX_4 HEX_4 HEX_4 ".seg|spare)",
     "?(coming/)raft/@(identity|state|log|members|arrival|rewind|restored|archived)?(.new)",

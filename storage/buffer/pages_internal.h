@@ -84,9 +84,9 @@ struct pages {
     _Atomic(const struct release_format *) format;     /* of pages that are written now */
     /* the checkpoint's: */
     struct root_file root;
-    struct vfs_file *last_room; /* see checkpoint/last_room.c; may be NULL */
-    struct root_record record;  /* the newest durable one; sequence 0: none */
-    struct hidden {             /* a byte string of the root, as pages */
+    struct vfs_file *room_for_root, *room_for_pins; /* checkpoint/last_room.c */
+    struct root_record record; /* the newest durable one; sequence 0: none */
+    struct hidden {            /* a byte string of the root, as pages */
         struct map_root root;
         uint32_t extent, map_extent; /* hints for slots_take() */
         struct buf bytes;            /* as the newest root has them; not those of `slots` */

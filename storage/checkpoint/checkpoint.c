@@ -333,7 +333,7 @@ static void
 make_room(struct pages *pages)
 {
     if (spaces_free_dropped(&pages->spaces)) {
-        last_room__release(pages);
+        last_room__release(&pages->room_for_root);
     }
     STATUS_IGNORED(punch_free(pages, NULL)); /* damage is latched */
 }

@@ -48,8 +48,8 @@ MUST_CHECK enum status pins__read_strings(struct pages *pages, struct buf *direc
                                           struct buf *meta_out, struct diag *diag);
 
 /* ---- last_room.c ---- */
-void last_room__keep(struct pages *pages); /* as long as the disk is nearly full */
-void last_room__release(struct pages *pages);
+void last_room__keep(struct pages *pages); /* takes what is not held, if there is room */
+void last_room__release(struct vfs_file **room_io); /* fine if it is not held */
 
 /* ---- survey.c ---- */
 /* Slots below a bad map page whose own pages were bad, too: the next root gives them up. */

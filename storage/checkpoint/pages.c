@@ -260,7 +260,8 @@ pages_close(struct pages *pages)
         staging = next;
     }
     survey__forget(pages);
-    last_room__release(pages);
+    last_room__release(&pages->room_for_root);
+    last_room__release(&pages->room_for_pins);
     root_close(&pages->root);
     pool_deinit(&pages->pool);
     owners_deinit(&pages->owners);

@@ -279,7 +279,7 @@ pages_unpin(struct pages *pages, uint64_t id, struct diag *diag)
         status = no_such_pin(id, diag);
     }
     if (status == STATUS_OK && pin.info.lasts) {
-        last_room__release(pages);
+        last_room__release(&pages->room_for_pins);
         status = write_pins(pages, id, diag);
     }
     if (status == STATUS_OK) {

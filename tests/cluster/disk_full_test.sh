@@ -66,7 +66,7 @@ must "$P" "DROP TABLE small"
 must "$P" "VACUUM FULL other"
 before_mb=$(used_mb)
 leave_mb 30
-wait_for 30 uses_less $((before_mb - 1)) # 2 MiB are put aside
+wait_for 30 uses_less $((before_mb - 3))
 
 say "the statements that make room may change the catalogs"
 leave_mb 20
