@@ -4,7 +4,7 @@
 #include "base/memory.h"
 #include "sql/cursor/cursor.h"
 #include "sql/func/func_session.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/spooled.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -322,6 +322,28 @@ sql_portal_formats(struct sql_session *session, const char *portal_name)
     return portal == NULL ? slice_make(NULL, 0) : portal->formats;
 }
 
+/* NULL: the statement gives no rows. */
+static const struct sql_column *
+columns_of(struct sql_session *session, const struct portal *portal, unsigned *count_out)
+{
+    struct sql_prepared *prepared = portal->run.prepared;
+    if (portal->cursor != NULL) {
+        *count_out = portal->run.unit->column_count;
+        return portal->run.unit->columns;
+    }
+    const struct ast_statement *ast =
+        portal->run.compiled != NULL ? portal->run.compiled->ast : NULL;
+    if (ast != NULL && ast->kind == AST_EXECUTE) { /* what has the name now */
+        struct named_prepared *named = prepared__find(session, ast->execute.name);
+        prepared = named != NULL ? named->prepared : prepared;
+    }
+    const struct type *const *params;
+    const struct sql_column *columns;
+    unsigned param_count;
+    sql_prepared_describe(prepared, &params, &param_count, &columns, count_out);
+    return columns;
+}
+
 enum status
 sql_portal_describe(struct sql_session *session, const char *portal_name,
                     const struct sql_column **columns_out, unsigned *column_count_out,
@@ -331,41 +353,74 @@ sql_portal_describe(struct sql_session *session, const char *portal_name,
     *column_count_out = 0;
     struct portal *portal = NULL;
     TRY(need_portal(session, portal_name, &portal, diag));
-    struct sql_prepared *prepared = portal->run.prepared;
-    if (portal->cursor != NULL) {
-        *columns_out = portal->run.unit->columns;
-        *column_count_out = portal->run.unit->column_count;
-        return STATUS_OK;
-    }
-    if (prepared == NULL) {
-        return STATUS_OK;
-    }
-    const struct ast_statement *ast =
-        portal->run.compiled != NULL ? portal->run.compiled->ast : NULL;
-    if (ast != NULL && ast->kind == AST_EXECUTE) { /* what has the name now */
-        struct named_prepared *named = prepared__find(session, ast->execute.name);
-        prepared = named != NULL ? named->prepared : prepared;
-    }
-    const struct type *const *params;
-    unsigned param_count;
-    sql_prepared_describe(prepared, &params, &param_count, columns_out, column_count_out);
+    *columns_out = columns_of(session, portal, column_count_out);
     return STATUS_OK;
 }
 
-/* As PostgreSQL: a query has no more rows, anything else cannot be run twice. */
-static void
-run_again(struct sql_session *session, const struct portal *portal, struct sql_result *result)
+static bool
+gives_rows(struct sql_session *session, const struct portal *portal)
 {
-    bool is_show = portal->run.compiled->ast->kind == AST_SHOW;
-    if (is_show || portal->run.compiled->ast->kind == AST_SELECT) {
-        result->state = SQL_DONE;
-        snprintf(result->tag, sizeof(result->tag), "%s", is_show ? "SHOW" : "SELECT 0");
+    const struct ast_statement *ast = portal->run.compiled->ast;
+    unsigned count;
+    return ast->kind == AST_FETCH ? !ast->fetch.is_move
+                                  : columns_of(session, portal, &count) != NULL;
+}
+
+/* Only a SELECT that changes no table may stop in the middle of its work. */
+static bool
+runs_in_steps(const struct compiled *compiled)
+{
+    if (compiled->ast->kind != AST_SELECT) {
+        return false;
+    }
+    const struct query *query = compiled->unit->query;
+    for (unsigned i = 0; i < query->with_count; i++) {
+        if (query->with[i]->changes) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* A statement that gives rows sends those that are left. No statement runs twice. */
+static void
+send_rest(struct sql_session *session, struct portal *portal, uint64_t row_limit,
+          struct sql_sink *sink, struct sql_result *result)
+{
+    enum status status = portal->run.failed || !gives_rows(session, portal)
+                             ? diag_fail(&result->diag, STATUS_INVALID,
+                                         SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+                                         "portal \"%s\" cannot be run", portal->named.name)
+                             : spooled__send(session, portal, row_limit, sink, result);
+    if (status != STATUS_OK) {
+        result->state = SQL_FAILED;
+        portal->run.failed = true;
+        session__fail(session);
+    }
+}
+
+static void
+run_statement(struct sql_session *session, struct portal *portal, uint64_t row_limit,
+              struct sql_sink *sink, struct sql_result *result)
+{
+    struct run *run = &portal->run;
+    if (!gives_rows(session, portal)) {
+        run__step(session, run, 0, sink, result); /* COMMIT or VACUUM ends the portal */
         return;
     }
-    result->state = SQL_FAILED;
-    diag_fail(&result->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
-              "portal \"%s\" cannot be run", portal->named.name);
-    session__fail(session);
+    bool spools = row_limit != 0 && !runs_in_steps(run->compiled);
+    if (spools) {
+        spooled__run(session, run, sink, result);
+    } else {
+        run__step(session, run, row_limit, sink, result);
+    }
+    if (result->state != SQL_DONE) {
+        return;
+    }
+    memcpy(portal->tag, result->tag, sizeof(portal->tag) - 1);
+    if (spools) {
+        send_rest(session, portal, row_limit, sink, result);
+    }
 }
 
 /* DISCARD ALL has nothing that a later statement could undo. */
@@ -399,7 +454,7 @@ sql_portal_run(struct sql_session *session, const char *portal_name, uint64_t ro
         return;
     }
     if (portal->run.finished) {
-        run_again(session, portal, result);
+        send_rest(session, portal, row_limit, sink, result);
         return;
     }
     if (!portal->run.started && session->read_gate == READ_GATE_SHUT) {
@@ -409,7 +464,7 @@ sql_portal_run(struct sql_session *session, const char *portal_name, uint64_t ro
     activity_begin_prepared(&session->activity, portal->run.prepared,
                             portal->run.start_us + EPOCH_2000_US);
     bool begins = begins_pipeline(portal->run.compiled->ast); /* VACUUM ends the portal */
-    run__step(session, &portal->run, row_limit, sink, result);
+    run_statement(session, portal, row_limit, sink, result);
     session->read_gate = READ_GATE_SHUT;
     session->in_pipeline = begins && result->state != SQL_READING;
     if (result->state == SQL_COPY_IN) {

@@ -4,6 +4,7 @@
  * place.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/env.h"
+#include "sql/exec/spool.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/audited.h"
 #include "sql/session/maintenance.h"
@@ -25,10 +26,11 @@ run__init(struct run *run, struct sql_session *session, struct sql_prepared *pre
     run->cx.param_types = NULL;
     run->cx.param_count = 0;
     run->execution = NULL;
+    run->spool = NULL;
     run->batch = NULL;
     run->first_row = 0;
     run->started = run->finished = run->sent_columns = run->looks_at_keys = false;
-    run->is_inner = run->keeps_snapshot = false;
+    run->failed = run->is_inner = run->keeps_snapshot = false;
     run->row_count = 0;
     run->start_us = run->spent_ns = 0;
     run->copy_in = NULL;
@@ -40,6 +42,8 @@ run__stop(struct run *run)
     list_remove(&run->link);
     execution_close(run->execution);
     run->execution = NULL;
+    spool_delete(run->spool);
+    run->spool = NULL;
     run->batch = NULL;
 }
 
@@ -236,9 +240,8 @@ run__sink_status(const struct sql_context *cx, enum status status)
     }
 }
 
-/* Sends up to `limit` rows of the batch in hand; returns how many in *sent_out. */
-static enum status
-send_rows(struct run *run, uint64_t limit, struct sql_sink *sink, uint64_t *sent_out)
+enum status
+run__send_rows(struct run *run, uint64_t limit, struct sql_sink *sink)
 {
     unsigned left = run->batch->row_count - run->first_row;
     unsigned count = limit == 0 || limit >= left ? left : (unsigned)limit;
@@ -256,7 +259,6 @@ send_rows(struct run *run, uint64_t limit, struct sql_sink *sink, uint64_t *sent
         run->batch = NULL;
     }
     run->row_count += count;
-    *sent_out = count;
     return run__sink_status(&run->cx, status);
 }
 
@@ -311,7 +313,6 @@ pump(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
      struct sql_result *result)
 {
     bool has_result = run->unit->has_result;
-    uint64_t left = row_limit;
     run->row_count = 0; /* the tag counts the rows of this call, as PostgreSQL's does */
     for (;;) {
         if (run->batch == NULL) {
@@ -331,14 +332,10 @@ pump(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
                 continue;
             }
         }
-        uint64_t sent = 0;
-        TRY(send_rows(run, left, sink, &sent));
-        if (row_limit != 0) {
-            left -= sent;
-            if (left == 0) {
-                result->state = SQL_SUSPENDED;
-                return STATUS_OK;
-            }
+        TRY(run__send_rows(run, row_limit == 0 ? 0 : row_limit - run->row_count, sink));
+        if (run->row_count == row_limit) {
+            result->state = SQL_SUSPENDED;
+            return STATUS_OK;
         }
     }
 }
@@ -622,7 +619,7 @@ step(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
         run__stop(run);
         copy__close_in(run->copy_in);
         run->copy_in = NULL;
-        run->finished = true;
+        run->finished = run->failed = true;
         if (!run->is_inner) { /* that closes portals, also the one that it lies in */
             session__fail(session);
         }

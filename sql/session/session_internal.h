@@ -112,6 +112,7 @@ struct named_prepared {
 
 /* ---- running ---- */
 struct copy_in;
+struct spool;
 
 /* A statement being run: of a portal, a cursor or a script. From its first batch to its last it
  * is open: it goes by a snapshot of its own, whatever runs between two of its batches. */
@@ -123,9 +124,10 @@ struct run {
     struct plan_unit *unit; /* reference, while executing */
     struct sql_context cx;  /* of the execution, which borrows it */
     struct execution *execution;
+    struct spool *spool; /* the rows of a finished run that are still to be sent; or NULL */
     struct batch *batch; /* not sent whole yet: from first_row on */
     unsigned first_row;
-    bool started, finished, sent_columns;
+    bool started, finished, failed, sent_columns;
     bool is_inner;       /* of EXECUTE, whose own run fails the transaction */
     bool keeps_snapshot; /* of a STABLE routine: it does not start again after a lock */
     bool looks_at_keys;  /* its rows are changed, and foreign keys are being looked at */
@@ -148,6 +150,7 @@ struct portal {
     const struct type **param_types;
     unsigned param_count;
     struct slice formats; /* sql_portal_set_formats() */
+    char tag[32];         /* of its finished run, if the statement gives rows */
     struct run run;
 };
 
@@ -500,6 +503,8 @@ MUST_CHECK enum status run__utility(struct sql_session *session, struct run *run
                                     struct sql_sink *sink, struct sql_result *result);
 /* All rows are read: its plan keeps the execution for the next run. */
 void run__keep_execution(struct run *run);
+/* Sends up to `limit` rows (0: all) of run->batch, and adds their number to run->row_count. */
+MUST_CHECK enum status run__send_rows(struct run *run, uint64_t limit, struct sql_sink *sink);
 /* Rows [first, first + count) of a batch as a batch of their own, in `arena`. */
 struct batch *run__cut_batch(struct arena *arena, const struct batch *batch, unsigned first,
                              unsigned count);
