@@ -1,0 +1,193 @@
+"""Decides whether RustyDB plays a schedule as PostgreSQL does, and shrinks a schedule that it plays differently.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from typing import NamedTuple
+
+import wire
+from schedule_clients import Outcome
+from schedule_file import Schedule, Step
+from schedule_play import Server, Trace, Variant
+
+SAME = "same"
+WAITS_LESS = "same with fewer waits"
+OPEN = "left open by PostgreSQL"
+DIFFERENT = "different"
+
+# PostgreSQL's first run prefers indexes, as RustyDB does. Its deadlock check never runs: see schedule_play.py.
+POSTGRES_PARAMETERS = {"enable_seqscan": "off", "enable_bitmapscan": "off", "jit": "off", "deadlock_timeout": "1h"}
+RUSTYDB_PARAMETERS = {"rustydb.read_consistency": "strong"}
+
+_SCAN = ("enable_seqscan = on", "enable_indexscan = off")
+_HASH = ("enable_nestloop = off", "enable_mergejoin = off")
+_MERGE = ("enable_nestloop = off", "enable_hashjoin = off")
+_LOOP = ("enable_hashjoin = off", "enable_mergejoin = off")
+_AS_WRITTEN = ("join_collapse_limit = 1", "from_collapse_limit = 1")
+_SORT = ("enable_hashagg = off", "enable_material = off", "enable_memoize = off")
+PLAN_VARIANTS = (
+    Variant(), Variant(_SCAN, 1), Variant(_SCAN), Variant(_HASH), Variant(_LOOP), Variant(_MERGE), Variant(_SORT),
+    Variant(_SCAN + _HASH, 1), Variant(_SCAN + _LOOP, 2), Variant(_SCAN + _LOOP + _SORT, 3), Variant(_SCAN + _HASH, 4),
+    Variant(_LOOP + _AS_WRITTEN + _SORT, 1), Variant(_SCAN + _HASH + _AS_WRITTEN, 5),
+)
+WAKE_VARIANTS = tuple(Variant(wake_order=number) for number in range(6))
+RACE_RERUNS = 4
+FOREIGN_KEY_VIOLATION = "23503"
+
+# Parts of statements that the shrinker tries to leave out.
+OPTIONAL_CLAUSES = (" ISOLATION LEVEL REPEATABLE READ", r" RETURNING [\w*., ]+$", " NOWAIT", " SKIP LOCKED")
+
+
+class Difference(NamedTuple):
+    kind: str
+    position: int  # The index of the event; the tables come after the last one.
+    sql: str  # The statement whose outcome differs, or the name of the table.
+
+
+class Verdict(NamedTuple):
+    result: str
+    difference: Difference | None
+    theirs: Trace
+    ours: Trace
+
+
+def _kind_of(theirs: Outcome, ours: Outcome | None) -> str:
+    if ours is None:
+        return "waits"
+    if ours.sqlstate:
+        return f"{ours.sqlstate} for {theirs.sqlstate}" if theirs.sqlstate else f"fails with {ours.sqlstate}"
+    if theirs.sqlstate:
+        return f"misses {theirs.sqlstate}"
+    return "count" if ours.tag != theirs.tag else "rows"
+
+
+def first_difference(theirs: Trace, ours: Trace) -> Difference | None:
+    """A statement may finish earlier in RustyDB than in PostgreSQL, if it has the same outcome."""
+    statements: dict[str, str] = {}
+    outcomes: dict[str, Outcome] = {}
+    for position, (their_event, our_event) in enumerate(zip(theirs.events, ours.events)):
+        statements[their_event.step.client] = their_event.step.sql
+        if ours.is_deadlocked and position == len(ours.events) - 1:
+            return Difference("stays in a deadlock", position, their_event.step.sql)
+        if theirs.is_deadlocked and position == len(theirs.events) - 1:
+            return None
+        outcomes |= our_event.finished
+        for client, wanted in sorted(their_event.finished.items()):
+            if (got := outcomes.pop(client, None)) != wanted:
+                return Difference(_kind_of(wanted, got), position, statements[client])
+    for table, rows in sorted((theirs.tables or {}).items()):
+        if rows != (ours.tables or {}).get(table):
+            return Difference("table", len(theirs.events), table)
+    return None
+
+
+def _agree_through(position: int, one: Trace, other: Trace) -> bool:
+    if one.events[:position + 1] != other.events[:position + 1]:
+        return False
+    ends_there = position + 1 >= len(one.events)
+    return ((not ends_there or one.is_deadlocked == other.is_deadlocked)
+            and (position < len(one.events) or one.tables == other.tables))
+
+
+def _prune_schema(schedule: Schedule) -> Schedule:
+    """Leaves out the functions, views and sequences that no statement names."""
+    used = " ".join([*schedule.rows, *(step.sql for step in schedule.steps)])
+    kept: list[str] = []
+    for sql in reversed(schedule.schema):
+        match = re.match(r"CREATE (?:FUNCTION|VIEW|SEQUENCE) (\w+)", sql)
+        if match is None or re.search(rf"\b{match[1]}\b", used):
+            kept.insert(0, sql)
+            used += " " + sql
+    return schedule._replace(schema=tuple(kept))
+
+
+def _smaller(schedule: Schedule) -> Iterator[Schedule]:
+    steps, rows = schedule.steps, schedule.rows
+    for client in schedule.clients():
+        yield schedule._replace(steps=tuple(step for step in steps if step.client != client))
+    for index in reversed(range(len(steps))):
+        yield schedule._replace(steps=steps[:index] + steps[index + 1:])
+    for index in reversed(range(len(rows))):
+        yield schedule._replace(rows=rows[:index] + rows[index + 1:])
+    for index, step in enumerate(steps):
+        for clause in OPTIONAL_CLAUSES:
+            if (sql := re.sub(clause, "", step.sql)) != step.sql:
+                yield schedule._replace(steps=(*steps[:index], Step(step.client, sql), *steps[index + 1:]))
+
+
+class Judge:
+    def __init__(self, theirs: Server, ours: Server) -> None:
+        self._theirs = theirs
+        self._ours = ours
+
+    def compare(self, schedule: Schedule, *, is_exact: bool) -> Verdict:
+        """One run at each server. The result is never OPEN."""
+        theirs = self._theirs.play(schedule, is_exact=is_exact)
+        ours = self._ours.play(schedule, is_exact=is_exact, order=theirs.steps())
+        if (difference := first_difference(theirs, ours)) is not None:
+            return Verdict(DIFFERENT, difference, theirs, ours)
+        compared = theirs.events[:-1] if theirs.is_deadlocked else theirs.events
+        waits_alike = all(one.waiting == other.waiting for one, other in zip(compared, ours.events))
+        return Verdict(SAME if waits_alike else WAITS_LESS, None, theirs, ours)
+
+    def _is_open(self, schedule: Schedule, verdict: Verdict, position: int) -> bool:
+        """Does PostgreSQL disagree with itself before or where RustyDB disagrees with it?
+
+        Waiters that wake together also interleave within their statements, which no variant can force. So a
+        difference after such a race counts only if RustyDB shows it every time.
+        """
+        order = verdict.theirs.steps()
+        has_race = any(trace.first_race is not None and trace.first_race <= position
+                       for trace in (verdict.theirs, verdict.ours))
+        for variant in (WAKE_VARIANTS if has_race else ()) + PLAN_VARIANTS:
+            other = self._theirs.play(schedule, is_exact=True, order=order, variant=variant)
+            if not _agree_through(position, verdict.theirs, other):
+                return True
+        for _ in range(RACE_RERUNS if has_race else 0):
+            again = first_difference(verdict.theirs, self._ours.play(schedule, is_exact=True, order=order))
+            if again is None or again.position > position:
+                return True
+        return False
+
+    def confirm(self, schedule: Schedule, verdict: Verdict) -> Verdict:
+        """Turns DIFFERENT into OPEN where PostgreSQL has no single answer."""
+        if verdict.difference is not None and self._is_open(schedule, verdict, verdict.difference.position):
+            return verdict._replace(result=OPEN)
+        return verdict
+
+    def _differs(self, schedule: Schedule, is_careful: bool) -> Verdict | None:
+        """The verdict, if the schedule is DIFFERENT. Without is_careful, it may be one that PostgreSQL leaves open."""
+        try:
+            verdict = self.compare(schedule, is_exact=is_careful)
+            if is_careful:
+                verdict = self.confirm(schedule, verdict)
+        except wire.ServerError as error:
+            if error.sqlstate != FOREIGN_KEY_VIOLATION:  # The shrinker has left out a row that another one needs.
+                raise
+            return None
+        return verdict if verdict.result == DIFFERENT else None
+
+    def _reduce(self, schedule: Schedule, is_careful: bool) -> Schedule:
+        index = failures = 0
+        while failures < len(candidates := list(_smaller(schedule))):
+            candidate = candidates[index % len(candidates)]
+            if self._differs(candidate, is_careful):
+                schedule, failures = candidate, 0
+            else:
+                index, failures = index + 1, failures + 1
+        return schedule
+
+    def shrink(self, schedule: Schedule, verdict: Verdict) -> tuple[Schedule, Verdict]:
+        """A schedule that still differs, from which no client, step, row or optional clause can be left out.
+
+        The quick search can end at a schedule that PostgreSQL leaves open. Then the careful search follows.
+        """
+        in_order = schedule._replace(steps=tuple(verdict.theirs.steps()))
+        for is_careful in (False, True):
+            small = self._reduce(in_order, is_careful)
+            if (found := self._differs(small, True)) is not None:
+                return _prune_schema(small), found
+        return schedule, verdict

@@ -1,0 +1,172 @@
+"""Plays a schedule at one server and records what happens.
+
+The next step is the first one whose client does not wait. After the last step, open transactions commit. A deadlock
+that the server does not resolve at once ends the schedule, because PostgreSQL leaves the victim open.
+SPDX-License-Identifier: Apache-2.0
+"""
+from __future__ import annotations
+
+import itertools
+import os
+import random
+from collections.abc import Mapping, Sequence
+from typing import NamedTuple
+
+import wire
+from schedule_clients import Blockers, Clients, Outcome, find_deadlocked, show_rows
+from schedule_file import Schedule, Step
+
+STAGES_MAX = 8  # Each has up to five connections.
+TRUNCATE_EVERY = 40  # DELETE empties small tables faster, but dead rows pile up.
+
+
+class Event(NamedTuple):
+    """One step, and the state when the server had come to rest after it."""
+
+    step: Step
+    finished: dict[str, Outcome]
+    waiting: frozenset[str]
+
+
+class Trace(NamedTuple):
+    events: list[Event]
+    tables: dict[str, tuple[str, ...]] | None  # None if the schedule did not come to its end.
+    is_deadlocked: bool
+    first_race: int | None  # The first event at which a waiter moved while another client was waiting, too.
+
+    def steps(self) -> list[Step]:
+        return [event.step for event in self.events]
+
+
+class Variant(NamedTuple):
+    """A way to play a schedule that must not matter to a correct application."""
+
+    settings: tuple[str, ...] = ()
+    row_order: int = 0  # 0: as written; 1: reversed; any other number is the seed of a shuffle.
+    wake_order: int | None = None  # The number of a permutation of the waiters.
+
+
+def _reorder(rows: Sequence[str], row_order: int) -> list[str]:
+    """Reorders each run of INSERTs into one table."""
+    result = []
+    for head, run in itertools.groupby(rows, lambda sql: sql.upper().split()[:3]):
+        statements = list(run)
+        if head[0] == "INSERT" and row_order == 1:
+            statements.reverse()
+        elif head[0] == "INSERT" and row_order > 1:
+            random.Random(row_order).shuffle(statements)
+        result += statements
+    return result
+
+
+class Stage:
+    """A schema with the definitions of a schedule, and the connections that work in it."""
+
+    def __init__(self, server: Server, name: str, definitions: Sequence[str]) -> None:
+        parameters = {**server.parameters, "search_path": name}
+        self._name = name
+        self._uses = 0
+        self._monitor = wire.Connection(server.primary_port, parameters)
+        self.clients = Clients(self._monitor, server.port, parameters)
+        self._monitor.run(f"CREATE SCHEMA {name}")
+        for sql in definitions:
+            self._monitor.run(sql)
+        relations = self._monitor.run("SELECT relname, relkind FROM pg_class WHERE relnamespace = "
+                                      f"'{name}'::regnamespace AND NOT relispartition ORDER BY oid DESC")
+        self._tables = [str(relation) for relation, kind in relations if kind in ("r", "p")]
+        self._sequences = [str(relation) for relation, kind in relations if kind == "S"]
+
+    def drop(self) -> None:
+        self.clients.close()
+        self._monitor.run(f"DROP SCHEMA {self._name} CASCADE")
+        self._monitor.close()
+
+    def fill(self, rows: Sequence[str], is_exact: bool) -> None:
+        """With is_exact, earlier schedules leave no trace in the physical order of rows or in plans."""
+        self._uses += 1
+        if self._tables and (is_exact or self._uses % TRUNCATE_EVERY == 0):
+            self._monitor.run("TRUNCATE " + ", ".join(self._tables))
+            statements = []
+        else:
+            statements = [f"DELETE FROM {table}" for table in self._tables]
+        statements += [f"SELECT setval('{sequence}', 1, false)" for sequence in self._sequences]
+        self._monitor.run("; ".join([*statements, *rows]))
+
+    def read_tables(self) -> dict[str, tuple[str, ...]]:
+        """The rows of each table, and the next value of each sequence."""
+        queries = {table: f"SELECT * FROM {table}" for table in self._tables}
+        queries |= {sequence: f"SELECT nextval('{sequence}')" for sequence in self._sequences}
+        self._monitor.send(wire.query("; ".join(queries.values())))
+        results: list[list[wire.Message]] = [[]]
+        for answer in self._monitor.read_until_ready():
+            if answer.kind == "E":
+                raise wire.ServerError(answer, "reading the tables")
+            results[-1].append(answer)
+            if answer.kind == "C":
+                results.append([])
+        return {name: show_rows(result) for name, result in zip(queries, results)}
+
+
+class Server:
+    """Clients connect to `port`. If that is a replica's, `primary_port` is where locks can be seen."""
+
+    def __init__(self, port: int, primary_port: int, parameters: Mapping[str, str]) -> None:
+        self.port = port
+        self.primary_port = primary_port
+        self.parameters = parameters
+        self._stages: dict[tuple[str, ...], Stage] = {}  # The one that was used last is the last.
+        self._numbers = itertools.count()
+
+    def close(self) -> None:
+        while self._stages:
+            self._stages.popitem()[1].drop()
+
+    def _stage(self, schema: tuple[str, ...]) -> Stage:
+        stage = self._stages.pop(schema, None) or Stage(self, f"schedule_{os.getpid()}_{next(self._numbers)}", schema)
+        self._stages[schema] = stage
+        if len(self._stages) > STAGES_MAX:
+            self._stages.pop(next(iter(self._stages))).drop()
+        return stage
+
+    def play(self, schedule: Schedule, *, is_exact: bool, order: Sequence[Step] | None = None,
+             variant: Variant = Variant()) -> Trace:
+        """With `order`, plays those steps as another run did, until one of them belongs to a client that waits."""
+        stage = self._stage(schedule.schema)
+        stage.fill(_reorder(schedule.rows, variant.row_order), is_exact)
+        changed = [stage.clients.connection(client) for client in schedule.clients() if variant.settings]
+        for connection in changed:
+            connection.run("; ".join(f"SET {setting}" for setting in variant.settings))
+        trace, is_complete = _play_steps(stage.clients, schedule, order, variant.wake_order)
+        stage.clients.roll_back()
+        for connection in changed:
+            connection.run("RESET ALL")
+        return trace._replace(tables=stage.read_tables()) if is_complete else trace
+
+
+def _take_next(steps: list[Step], waiting: Blockers, clients: Clients, keeps_order: bool) -> Step | None:
+    if keeps_order:
+        return steps.pop(0) if steps and steps[0].client not in waiting else None
+    for index, step in enumerate(steps):
+        if step.client not in waiting:
+            return steps.pop(index)
+    return next((Step(client, "COMMIT") for client in clients.idle_in_transaction()), None)
+
+
+def _play_steps(clients: Clients, schedule: Schedule, order: Sequence[Step] | None,
+                wake_order: int | None) -> tuple[Trace, bool]:
+    """The trace without tables, and whether all steps came to their end."""
+    steps = list(schedule.steps if order is None else order)
+    events: list[Event] = []
+    waiting: Blockers = {}
+    first_race = None
+    while find_deadlocked(waiting) is None and (step := _take_next(steps, waiting, clients, order is not None)):
+        if wake_order is not None and len(waiting) > 1:
+            orders = list(itertools.permutations(sorted(waiting)))
+            clients.send_and_wake_in_order(step.client, step.sql, orders[wake_order % len(orders)])
+        else:
+            clients.send(step.client, step.sql)
+        before, waiting = waiting, clients.settle()
+        if first_race is None and len(before) > 1 and any(waiting.get(each) != before[each] for each in before):
+            first_race = len(events)
+        events.append(Event(step, clients.take_finished(), frozenset(waiting)))
+    return Trace(events, None, find_deadlocked(waiting) is not None, first_race), not steps and not waiting
