@@ -198,7 +198,7 @@ bind__simplify_row_tests(struct expr *where)
         bind__simplify_row_tests(where->args[i]);
     }
     if (where->kind == EXPR_IN_SUBQUERY && where->op.subquery->compares_rows &&
-        !where->op.negated) {
+        !where->op.negated && !query_has_effects(where->op.subquery->ranges[0].subquery)) {
         struct query *query = where->op.subquery;
         query->where = query->targets[0].expr;
         query->target_count = 0;
@@ -224,7 +224,7 @@ bind__assigned_column(struct binder *b, struct scope *scope, const struct ast_ta
         *expr_out = row->op.untyped[ast->column_no];
         return STATUS_OK;
     }
-    if (ast->column_count > 1 && (query__is_volatile(query) || !query->reads_only)) {
+    if (ast->column_count > 1 && query_has_effects(query)) {
         return fail(b, ast->expr->position, SQLSTATE_FEATURE_NOT_SUPPORTED,
                     "volatile functions and row locks in SET (columns) = (sub-query) are not "
                     "supported");

@@ -27,6 +27,12 @@ bool expr__has_query_inside(const struct expr *expr);
 /* Is a volatile function called anywhere inside? */
 bool expr__is_volatile(const struct expr *expr);
 bool query__is_volatile(const struct query *query);
+/* Would a second run lock, change or give something else? */
+static inline bool
+query_has_effects(const struct query *query)
+{
+    return !query->reads_only || query__is_volatile(query);
+}
 /* Is the range on a side of an outer join that may have no row? */
 bool query_may_lack_range(const struct query *query, unsigned range_no);
 

@@ -300,19 +300,22 @@ catalog__insert(struct sql_context *cx, uint32_t table_id, const struct value *v
     return status;
 }
 
-/* With ROW_CHANGED, *newest_out is the tuple that another transaction has committed. */
+/* With ROW_CHANGED, *read_io and *newest_out are the version that another transaction has
+ * committed. */
 static enum status
-update_row(struct sql_context *cx, const struct table_def *table, struct row_id row,
+update_row(struct sql_context *cx, const struct table_def *table, struct row_version *read_io,
            const struct value *values, enum row_outcome *outcome_out, struct slice *newest_out)
 {
     struct buf tuple = BUF_EMPTY, newest = BUF_EMPTY;
     encode_row(table, values, &tuple);
     struct change_result result = {0};
-    struct object_id place = place_of(cx, table->id, &row);
+    struct row_version read = *read_io;
+    struct object_id place = place_of(cx, table->id, &read.row);
     enum status status =
-        table_update(cx->txn, place, row, buf_slice(&tuple), &newest, &result, cx->diag);
+        table_update(cx->txn, place, read, buf_slice(&tuple), &newest, &result, cx->diag);
     *outcome_out = result.outcome;
     if (status == STATUS_OK && result.outcome == ROW_CHANGED) {
+        read_io->csn = result.csn;
         *newest_out = arena_copy(cx->arena, buf_slice(&newest));
     }
     buf_deinit(&tuple);
@@ -384,11 +387,12 @@ catalog__update(struct sql_context *cx, uint32_t table_id, struct row_id row,
     struct value merged[CATALOG_COLUMNS_MAX];
     struct slice newest = {0};
     enum row_outcome outcome;
-    TRY(update_row(cx, table, row, values, &outcome, &newest));
+    struct row_version read = row_in_snapshot(row);
+    TRY(update_row(cx, table, &read, values, &outcome, &newest));
     if (outcome == ROW_CHANGED && table_id == PG_CLASS_OID) { /* the row is locked now */
         TRY(decode_row(cx, table, table->id, newest, merged));
         TRY(merge_class_rows(table, old, values, merged)
-                ? update_row(cx, table, row, merged, &outcome, &newest)
+                ? update_row(cx, table, &read, merged, &outcome, &newest)
                 : STATUS_OK);
     }
     return check_outcome(cx, outcome);
@@ -400,7 +404,8 @@ catalog__delete(struct sql_context *cx, uint32_t table_id, struct row_id row)
     struct buf newest = BUF_EMPTY;
     struct change_result result = {0};
     struct object_id place = place_of(cx, (struct object_id){table_id}, &row);
-    enum status status = table_delete(cx->txn, place, row, &newest, &result, cx->diag);
+    enum status status =
+        table_delete(cx->txn, place, row_in_snapshot(row), &newest, &result, cx->diag);
     buf_deinit(&newest);
     return status == STATUS_OK ? check_outcome(cx, result.outcome) : status;
 }

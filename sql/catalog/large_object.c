@@ -56,13 +56,13 @@ large_object_lock(struct sql_context *cx, uint32_t id, struct large_object *obje
     bool found;
     *object_out = (struct large_object){.id = id};
     TRY(find_row(cx, object_out, &row, &found));
-    enum status status =
-        !found ? STATUS_OK
-               : table_lock_row(cx->txn, (struct object_id){LARGE_OBJECT_OID}, row,
-                                ROW_LOCK_UPDATE, LOCK_WAIT, &newest, &result, cx->diag);
+    enum status status = !found ? STATUS_OK
+                                : table_lock_row(cx->txn, (struct object_id){LARGE_OBJECT_OID},
+                                                 row_in_snapshot(row), ROW_LOCK_UPDATE,
+                                                 LOCK_WAIT, &newest, &result, cx->diag);
     buf_deinit(&newest);
     TRY(status);
-    if (!found || result.outcome == ROW_GONE) {
+    if (!found || result.outcome == ROW_GONE || result.outcome == ROW_DONE_BEFORE) {
         return report_missing(cx, id);
     }
     if (result.outcome == ROW_DONE) {

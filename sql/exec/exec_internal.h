@@ -185,6 +185,18 @@ MUST_CHECK enum status px__eval_all(struct execution *ex, struct px *const *expr
 MUST_CHECK enum status px__select(struct execution *ex, const struct px *px,
                                   const struct batch *in, struct arena *arena,
                                   uint16_t *rows_out, unsigned *count_out);
+/* Is it true of the only row of `row`? A condition that is NULL is. */
+static inline MUST_CHECK enum status
+px__holds(struct execution *ex, const struct px *condition, const struct batch *row,
+          struct arena *arena, bool *holds_out)
+{
+    uint16_t kept;
+    unsigned count = 1;
+    enum status status =
+        condition == NULL ? STATUS_OK : px__select(ex, condition, row, arena, &kept, &count);
+    *holds_out = count > 0;
+    return status;
+}
 /* One that reads no slot. */
 MUST_CHECK enum status px__value(struct execution *ex, const struct px *px, struct arena *arena,
                                  struct value *value_out);
@@ -435,11 +447,19 @@ MUST_CHECK enum status upsert__row(struct upsert *upsert, struct node *node,
 
 /* ---- insert.c, update.c: the operators as actions of MERGE, for a batch of one row ---- */
 MUST_CHECK enum status insert__row(struct node *node, const struct batch *row);
-/* ROW_CHANGED: nothing was done, and *newest_out is lent until the next call. */
+/* `row` holds the version `read`. With ROW_CHANGED, *newest_out is lent until the next call. */
 MUST_CHECK enum status change__try_row(struct node *node, const struct batch *row,
-                                       enum row_outcome *outcome_out, struct slice *newest_out);
+                                       struct row_version read,
+                                       struct change_result *result_out,
+                                       struct slice *newest_out);
 
-/* ---- newer.c: a row that another transaction changed first ---- */
+/* ---- the stored row behind a row of a batch ---- */
+static inline struct row_version
+row_slots__version(const struct row_slots *slots, const struct batch *in, unsigned row)
+{
+    return row_in_snapshot(
+        (struct row_id){(uint64_t)VECTOR_AT(&in->columns[slots->row_slot], int64_t, row)});
+}
 /* The table that stores a row: for a partitioned table, its partition. */
 static inline struct object_id
 row_slots__table(const struct row_slots *slots, const struct batch *in, unsigned row)
@@ -449,10 +469,6 @@ row_slots__table(const struct row_slots *slots, const struct batch *in, unsigned
                : (struct object_id){
                      VECTOR_AT(&in->columns[slots->partition_slot], uint32_t, row)};
 }
-/* Row `row` of `in` with the newest version of one range in it, as a batch of one row. */
-MUST_CHECK enum status row__newer(struct sql_context *cx, const struct batch *in, unsigned row,
-                                  const struct row_slots *slots, struct slice newest,
-                                  struct arena *arena, struct batch *out);
 
 extern const struct node_ops exec__result_ops, exec__filter_ops, exec__project_ops,
     exec__limit_ops, exec__values_ops, exec__set_calls_ops, exec__view_scan_ops,

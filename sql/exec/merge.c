@@ -4,29 +4,18 @@
  * the newest version. If that version no longer matches, or the row is deleted, the source row
  * counts as not matched.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/exec/exec_internal.h"
+#include "sql/exec/recheck.h"
 
 struct merge_node {
     struct node node;
     struct node **changes; /* by action; NULL: DO NOTHING */
-    struct rows changed;   /* ids of the rows that were updated or deleted */
-    struct row_hash hash;
 };
-
-/* A row of a partitioned table is known by its id and its partition. */
-static unsigned
-id_column_count(const struct plan_node *plan)
-{
-    return plan->modify.table->partitioning != NULL ? 2 : 1;
-}
 
 static enum status
 merge_open(struct node *node)
 {
-    static const struct type *const id_types[] = {TYPE_INT8, TYPE_OID};
     struct merge_node *merge = (struct merge_node *)node;
     unsigned count = node->plan->modify.action_count;
-    rows__init(&merge->changed, node->ex, id_types, id_column_count(node->plan));
     merge->changes = arena_array(&node->ex->arena, struct node *, count);
     for (unsigned i = 0; i < count; i++) {
         const struct plan_node *change = node->plan->modify.actions[i].change;
@@ -38,32 +27,9 @@ merge_open(struct node *node)
 }
 
 static void
-merge_close(struct node *node)
-{
-    struct merge_node *merge = (struct merge_node *)node;
-    rows__deinit(&merge->changed);
-    row_hash__deinit(&merge->hash);
-}
-
-static void
 merge_restart(struct node *node)
 {
-    struct merge_node *merge = (struct merge_node *)node;
     exec__restart(node->left);
-    rows__reset(&merge->changed);
-    row_hash__reset(&merge->hash);
-}
-
-static enum status
-holds(struct node *node, const struct px *condition, const struct batch *row, bool *holds_out)
-{
-    uint16_t kept;
-    unsigned count = 1;
-    if (condition != NULL) {
-        TRY(px__select(node->ex, condition, row, &node->scratch.arena, &kept, &count));
-    }
-    *holds_out = count > 0;
-    return STATUS_OK;
 }
 
 /* *change_out NULL: nothing is to be done. */
@@ -76,53 +42,53 @@ choose_action(struct merge_node *merge, const struct batch *row, bool matched,
     *change_out = NULL;
     for (unsigned i = 0; i < plan->modify.action_count && !found; i++) {
         if (plan->modify.actions[i].matched == matched) {
-            TRY(holds(&merge->node, plan->modify.actions[i].condition, row, &found));
+            TRY(px__holds(merge->node.ex, plan->modify.actions[i].condition, row,
+                          &merge->node.scratch.arena, &found));
             *change_out = found ? merge->changes[i] : NULL;
         }
     }
     return STATUS_OK;
 }
 
+/* Without an action for the row, the outcome is ROW_DONE. */
+static enum status
+try_action(struct merge_node *merge, const struct batch *row, struct row_version read,
+           struct change_result *result_out, struct slice *newest_out)
+{
+    struct diag *diag = merge->node.ex->cx->diag;
+    struct node *change;
+    *result_out = (struct change_result){.outcome = ROW_DONE};
+    TRY(choose_action(merge, row, true, &change));
+    TRY(change == NULL ? STATUS_OK
+                       : change__try_row(change, row, read, result_out, newest_out));
+    if (result_out->outcome != ROW_DONE_BEFORE) {
+        return STATUS_OK;
+    }
+    diag_fail(diag, STATUS_INVALID, SQLSTATE_CARDINALITY_VIOLATION,
+              "MERGE command cannot affect row a second time");
+    diag_hint(diag, "Ensure that not more than one source row matches any one target row.");
+    return STATUS_INVALID;
+}
+
 /* *matched becomes false if the table's row turns out not to match any more. */
 static enum status
-merge_matched(struct merge_node *merge, struct batch row, bool *matched)
+merge_matched(struct merge_node *merge, const struct batch *row, bool *matched)
 {
-    struct node *node = &merge->node, *change;
-    const struct row_slots *slots = &node->plan->modify.slots;
-    unsigned count = id_column_count(node->plan);
-    const struct vector id[] = {
-        row.columns[slots->row_slot],
-        row.columns[count > 1 ? slots->partition_slot : slots->row_slot]};
-    struct sql_context *cx = node->ex->cx;
-    uint64_t hash;
-    uint32_t number;
-    struct hashed_keys key = hashed_keys__make(id, count, 1, &hash);
-    while (*matched) {
-        enum row_outcome outcome;
-        struct slice newest;
-        TRY(choose_action(merge, &row, true, &change));
-        if (change == NULL) {
-            return STATUS_OK;
-        }
-        TRY(row_hash__find(&merge->hash, &merge->changed, &key, &number));
-        if (number != ROW_NONE) {
-            diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_CARDINALITY_VIOLATION,
-                      "MERGE command cannot affect row a second time");
-            diag_hint(cx->diag,
-                      "Ensure that not more than one source row matches any one target row.");
-            return STATUS_INVALID;
-        }
-        TRY(change__try_row(change, &row, &outcome, &newest));
-        if (outcome == ROW_DONE) {
-            return row_hash__find_or_add(&merge->hash, &merge->changed, &key, &number, NULL);
-        }
-        *matched = outcome == ROW_CHANGED;
-        if (*matched) {
-            struct batch older = row;
-            TRY(row__newer(cx, &older, 0, slots, newest, &node->scratch.arena, &row));
-            TRY(holds(node, node->plan->filter, &row, matched));
-        }
+    const struct plan_node *plan = merge->node.plan;
+    struct row_version read = row_slots__version(&plan->modify.slots, row, 0);
+    struct change_result result;
+    struct slice newest = {0};
+    read.lock_if_changed = plan->modify.row_lock;
+    TRY(try_action(merge, row, read, &result, &newest));
+    if (result.outcome == ROW_CHANGED) {
+        struct recheck recheck;
+        recheck__begin(&recheck, &merge->node, row, 0);
+        TRY(recheck__put_version(&recheck, &plan->modify.slots, newest));
+        TRY(recheck__judge(&recheck, &plan->modify.recheck, matched));
+        read.csn = result.csn;
+        TRY(*matched ? try_action(merge, &recheck.row, read, &result, &newest) : STATUS_OK);
     }
+    *matched = result.outcome == ROW_DONE;
     return STATUS_OK;
 }
 
@@ -135,7 +101,7 @@ merge_row(struct merge_node *merge, const struct batch *in, uint16_t number)
     batch__gather(&row, in, &number, 1, NULL, 0, &node->scratch.arena);
     bool matched = !vector_is_null(&row.columns[node->plan->modify.slots.row_slot], 0);
     if (matched) {
-        TRY(merge_matched(merge, row, &matched));
+        TRY(merge_matched(merge, &row, &matched));
     }
     if (!matched) {
         TRY(choose_action(merge, &row, false, &insert));
@@ -163,5 +129,4 @@ merge_next(struct node *node, struct batch **batch_out)
 const struct node_ops exec__merge_ops = {.size = sizeof(struct merge_node),
                                          .open = merge_open,
                                          .restart = merge_restart,
-                                         .next = merge_next,
-                                         .close = merge_close};
+                                         .next = merge_next};

@@ -1,10 +1,11 @@
 /* update.c: UPDATE and DELETE.
  *
  * A row that another transaction changed since our snapshot comes back locked, in its newest
- * version: WHERE is asked again of that version and SET computed from it, then the change is
- * tried again. A row that is gone, or that this statement changed already, is passed over.
+ * version. If it passes the recheck, SET is computed from that version and the change is tried
+ * again. A row that is gone, or that this statement changed already, is passed over.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/key_events.h"
+#include "sql/exec/recheck.h"
 #include "sql/exec/returning.h"
 
 struct change_node {
@@ -83,12 +84,12 @@ note_keys(struct change_node *change, const struct batch *in, unsigned row,
 
 /* The row that the writer has encoded belongs in another partition. */
 static enum status
-move_row(struct change_node *change, struct row_id id, struct slice tuple,
+move_row(struct change_node *change, struct row_version read, struct slice tuple,
          struct change_result *result)
 {
     struct sql_context *cx = change->node.ex->cx;
     const struct row_writer *target = change->writer.target;
-    TRY(table_move_out(cx->txn, change->writer.source->id, id, &change->newest, result,
+    TRY(table_move_out(cx->txn, change->writer.source->id, read, &change->newest, result,
                        cx->diag));
     if (result->outcome != ROW_DONE) {
         return STATUS_OK;
@@ -100,31 +101,30 @@ move_row(struct change_node *change, struct row_id id, struct slice tuple,
 /* One try at row `row` of `in`. */
 static enum status
 try_change(struct change_node *change, const struct batch *in, unsigned row,
-           const struct vector *values, struct change_result *result)
+           struct row_version read, const struct vector *values, struct change_result *result)
 {
     const struct plan_node *plan = change->node.plan;
     struct sql_context *cx = change->node.ex->cx;
     struct row_writer *writer = &change->writer;
     const struct row_slots *slots = &plan->modify.slots;
     struct object_id table = row_slots__table(slots, in, row);
-    struct row_id id = {(uint64_t)VECTOR_AT(&in->columns[slots->row_slot], int64_t, row)};
     struct slice tuple = VECTOR_AT(&in->columns[slots->tuple_slot], struct slice, row);
     *result = (struct change_result){0};
     if (plan->kind == PLAN_UPDATE || slots->table->partitioning != NULL) { /* sets its source */
         TRY(row_writer__load_from(writer, table, tuple));
     }
     if (plan->kind == PLAN_DELETE) {
-        return table_delete(cx->txn, table, id, &change->newest, result, cx->diag);
+        return table_delete(cx->txn, table, read, &change->newest, result, cx->diag);
     }
     for (unsigned i = 0; i < plan->modify.value_count; i++) {
         row_writer__set(writer, plan->modify.column_nos[i], &values[i], row);
     }
     TRY(row_writer__encode(writer, cx, &tuple));
     if (writer->target->table != writer->source) {
-        return move_row(change, id, tuple, result);
+        return move_row(change, read, tuple, result);
     }
     enum status status =
-        table_update(cx->txn, table, id, tuple, &change->newest, result, cx->diag);
+        table_update(cx->txn, table, read, tuple, &change->newest, result, cx->diag);
     return status == STATUS_OK ? STATUS_OK
                                : row_writer__refused(writer->target, cx, result, status);
 }
@@ -168,57 +168,52 @@ change_row(struct change_node *change, const struct batch *in, unsigned row)
 {
     struct node *node = &change->node;
     const struct vector *values = change->values;
-    struct batch newer;
-    for (;;) {
-        struct change_result result;
-        TRY(try_change(change, in, row, values, &result));
-        if (result.outcome == ROW_DONE) {
-            node->ex->changed++;
-            TRY(row_writer__check_views(&change->writer, node->ex->cx));
-            TRY(note_keys(change, in, row, &result));
-            return add_returning(change, in, row, values);
-        }
-        if (result.outcome != ROW_CHANGED) {
+    const struct row_slots *slots = &node->plan->modify.slots;
+    struct row_version read = row_slots__version(slots, in, row);
+    struct change_result result;
+    struct recheck recheck;
+    TRY(try_change(change, in, row, read, values, &result));
+    if (result.outcome == ROW_CHANGED) {
+        bool fits;
+        recheck__begin(&recheck, node, in, row);
+        TRY(recheck__put_version(&recheck, slots, buf_slice(&change->newest)));
+        TRY(recheck__judge(&recheck, &node->plan->modify.recheck, &fits));
+        if (!fits) {
             return STATUS_OK;
         }
-        struct arena *arena = &node->scratch.arena;
-        TRY(row__newer(node->ex->cx, in, row, &node->plan->modify.slots,
-                       buf_slice(&change->newest), arena, &newer));
-        if (node->plan->filter != NULL) {
-            uint16_t kept;
-            unsigned count;
-            TRY(px__select(node->ex, node->plan->filter, &newer, arena, &kept, &count));
-            if (count == 0) {
-                return STATUS_OK; /* it no longer fits */
-            }
-        }
-        struct vector *again =
-            arena_array(arena, struct vector, MAX(node->plan->modify.value_count, 1U));
-        TRY(eval_values(change, &newer, again));
-        struct batch *moved = arena_new(arena, struct batch);
-        *moved = newer;
-        in = moved;
+        struct vector *again = arena_array(&node->scratch.arena, struct vector,
+                                           MAX(node->plan->modify.value_count, 1U));
+        in = &recheck.row;
         row = 0;
         values = again;
+        read.csn = result.csn;
+        TRY(eval_values(change, in, again));
+        TRY(try_change(change, in, row, read, values,
+                       &result)); /* locked: no newer one comes */
     }
-}
-
-enum status
-change__try_row(struct node *node, const struct batch *row, enum row_outcome *outcome_out,
-                struct slice *newest_out)
-{
-    struct change_node *change = (struct change_node *)node;
-    struct change_result result;
-    scratch__reset(&node->scratch);
-    TRY(eval_values(change, row, change->values));
-    TRY(try_change(change, row, 0, change->values, &result));
-    *outcome_out = result.outcome;
-    *newest_out = buf_slice(&change->newest);
     if (result.outcome != ROW_DONE) {
         return STATUS_OK;
     }
     node->ex->changed++;
-    return note_keys(change, row, 0, &result);
+    TRY(row_writer__check_views(&change->writer, node->ex->cx));
+    TRY(note_keys(change, in, row, &result));
+    return add_returning(change, in, row, values);
+}
+
+enum status
+change__try_row(struct node *node, const struct batch *row, struct row_version read,
+                struct change_result *result_out, struct slice *newest_out)
+{
+    struct change_node *change = (struct change_node *)node;
+    scratch__reset(&node->scratch);
+    TRY(eval_values(change, row, change->values));
+    TRY(try_change(change, row, 0, read, change->values, result_out));
+    *newest_out = buf_slice(&change->newest);
+    if (result_out->outcome != ROW_DONE) {
+        return STATUS_OK;
+    }
+    node->ex->changed++;
+    return note_keys(change, row, 0, result_out);
 }
 
 static enum status

@@ -50,7 +50,7 @@ look_at(struct txn *txn, struct csn csn)
     return before.csn;
 }
 
-/* DO NOTHING may say so only of a version that the transaction can see, or has made. An older
+/* REPEATABLE READ may act only on a version that the transaction can see, or has made. An older
  * version of the same row does not do: others have changed it since. */
 static enum status
 check_visible(const struct sql_context *cx, const struct change_result *result)
@@ -62,13 +62,19 @@ check_visible(const struct sql_context *cx, const struct change_result *result)
                      "could not serialize access due to concurrent update");
 }
 
-/* Locks the row and brings its newest version into `existing`. *there_out false: it has gone,
- * or has changed and may have another key now. In the latter case it becomes *locked_io, and
- * counts when the key leads to it again. */
-static enum status
-lock_existing(struct upsert *upsert, struct sql_context *cx, struct object_id table,
-              const struct change_result *found, struct row_id *locked_io, bool *there_out)
+static struct row_version
+version_found(const struct change_result *found)
 {
+    return (struct row_version){.row = found->conflicting_row, .csn = found->csn};
+}
+
+/* Locks the version that was found and brings it into `existing`. *there_out false: it has
+ * gone, or has changed and may have another key now. */
+static enum status
+lock_existing(struct upsert *upsert, struct node *node, struct object_id table,
+              const struct change_result *found, bool *there_out)
+{
+    struct sql_context *cx = node->ex->cx;
     if (found->conflicting_is_new) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_CARDINALITY_VIOLATION,
                   "ON CONFLICT DO UPDATE command cannot affect row a second time");
@@ -77,17 +83,12 @@ lock_existing(struct upsert *upsert, struct sql_context *cx, struct object_id ta
                   "have duplicate constrained values.");
         return STATUS_INVALID;
     }
-    *there_out = locked_io->v == found->conflicting_row.v;
-    if (*there_out) {
-        return STATUS_OK;
-    }
-    struct change_result result = {0};
-    TRY(table_lock_row(cx->txn, table, found->conflicting_row, ROW_LOCK_NO_KEY_UPDATE,
-                       LOCK_WAIT, &upsert->existing, &result, cx->diag));
-    locked_io->v = result.outcome == ROW_CHANGED ? found->conflicting_row.v : 0;
-    return result.outcome == ROW_DONE ? table_fetch(cx->txn, table, found->conflicting_row,
-                                                    &upsert->existing, there_out, cx->diag)
-                                      : STATUS_OK;
+    struct change_result result;
+    TRY(check_visible(cx, found));
+    TRY(table_lock_version(cx->txn, table, version_found(found), node->plan->modify.row_lock,
+                           &upsert->existing, &result, cx->diag));
+    *there_out = result.outcome == ROW_DONE;
+    return STATUS_OK;
 }
 
 /* The row that is there, then the new one, side by side. */
@@ -123,7 +124,7 @@ load_existing(struct upsert *upsert, struct node *node, struct object_id table,
 /* SET over both rows; *changed_out false: WHERE did not want it. */
 static enum status
 update_existing(struct upsert *upsert, struct node *node, const struct row_writer *new,
-                struct row_id row, struct csn rows_csn, bool *changed_out)
+                struct row_version read, struct csn rows_csn, bool *changed_out)
 {
     const struct plan_conflict *plan = upsert->plan;
     struct execution *ex = node->ex;
@@ -134,13 +135,8 @@ update_existing(struct upsert *upsert, struct node *node, const struct row_write
     const struct table_def *table = new->target->table;
     TRY(load_existing(upsert, node, table->id, existing, rows_csn));
     join_rows(&upsert->writer, new, arena, &both);
-    uint16_t kept;
-    unsigned count = 1;
-    *changed_out = false;
-    if (plan->where != NULL) {
-        TRY(px__select(ex, plan->where, &both, arena, &kept, &count));
-    }
-    if (count == 0) {
+    TRY(px__holds(ex, plan->where, &both, arena, changed_out));
+    if (!*changed_out) {
         return STATUS_OK;
     }
     struct vector *values = arena_array(arena, struct vector, MAX(plan->value_count, 1U));
@@ -154,9 +150,9 @@ update_existing(struct upsert *upsert, struct node *node, const struct row_write
     struct change_result result = {0};
     const struct csn own = look_at(cx->txn, rows_csn);
     enum status status =
-        table_update(cx->txn, table->id, row, tuple, &upsert->existing, &result, cx->diag);
+        table_update(cx->txn, table->id, read, tuple, &upsert->existing, &result, cx->diag);
     if (status == STATUS_OK) {
-        status = key_events__updated(cx, table, row, existing, tuple);
+        status = key_events__updated(cx, table, read.row, existing, tuple);
     }
     look_at(cx->txn, own);
     *changed_out = result.outcome == ROW_DONE;
@@ -172,13 +168,11 @@ upsert__row(struct upsert *upsert, struct node *node, struct row_writer *writer,
     const struct plan_conflict *plan = upsert->plan;
     struct sql_context *cx = node->ex->cx;
     struct slice tuple;
-    struct row_id locked = {0};
     *row_out = NULL;
     TRY(row_writer__encode(writer, cx, &tuple));
     struct row_writer *target = writer->target;
     const struct object_id *arbiters = plan->arbiters;
     TRY(target == writer ? STATUS_OK : partition_router__arbiters(target, plan, &arbiters));
-    /* Taken before the search: a row that changes after it must count as changed. */
     const struct csn rows_csn =
         target != writer && txn_isolation(cx->txn) == ISOLATION_READ_COMMITTED
             ? txn_newest_snapshot(cx->txn).csn
@@ -199,11 +193,11 @@ upsert__row(struct upsert *upsert, struct node *node, struct row_writer *writer,
         }
         bool there = false, changed = false;
         const struct csn own = look_at(cx->txn, rows_csn);
-        status = lock_existing(upsert, cx, target->table->id, &result, &locked, &there);
+        status = lock_existing(upsert, node, target->table->id, &result, &there);
         look_at(cx->txn, own);
         TRY(status);
         if (there) {
-            TRY(update_existing(upsert, node, writer, result.conflicting_row, rows_csn,
+            TRY(update_existing(upsert, node, writer, version_found(&result), rows_csn,
                                 &changed));
             *row_out = changed ? &upsert->writer : NULL;
             return STATUS_OK;

@@ -697,6 +697,11 @@ subquery_leaf(struct planner *pl, unsigned range_no, struct conjuncts *conjuncts
     }
     *conjuncts = outside;
     TRY(plan__child(pl, query, plan__starts_once(pl), &child, &rel->node));
+    /* x > ANY (query) is asked for each row, but the query's effects happen once. */
+    if (pl->query->compares_rows && !pl->runs_once && child.outer.count == 0 &&
+        query_has_effects(query)) {
+        plan__keep_rows(pl, range, &rel->node);
+    }
     add_all_columns(pl, range_no, &rel->layout);
     plan__inherit(pl, &child.outer, &rel->loop);
     return STATUS_OK;

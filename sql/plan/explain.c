@@ -125,7 +125,7 @@ add_subplans_of_node(struct children *children, const struct plan_node *node)
     default:
         break;
     }
-    add_subplans(children, explain__filter(node), &(struct explain_row){.left = node});
+    add_subplans(children, node->filter, &(struct explain_row){.left = node});
 }
 
 /* WITH queries of the query that ends in `owner`, the older ones first. */

@@ -236,13 +236,6 @@ write_buffers(struct explainer *e, const struct page_counts *pages)
     }
 }
 
-/* Changes and row locks use their filter only for newer versions of a row. */
-const struct px *
-explain__filter(const struct plan_node *node)
-{
-    return plan_node_changes(node) || node->kind == PLAN_LOCK_ROWS ? NULL : node->filter;
-}
-
 void
 explain__outputs(struct explainer *e, const struct plan_node *top)
 {
@@ -280,7 +273,7 @@ explain__details(struct explainer *e, const struct plan_node *top)
         write_keys(e, node, qualified);
     }
     for (const struct plan_node *at = top; at != node->left; at = at->left) {
-        add_conditions(e, &filters, explain__filter(at),
+        add_conditions(e, &filters, at->filter,
                        &(struct explain_row){.left = at, .qualified = qualified}, &bounds);
     }
     write_conditions(e, node->kind == PLAN_RESULT ? "One-Time Filter" : "Filter", &filters);

@@ -61,5 +61,3 @@ void explain__hash_head(struct explainer *e, const struct plan_node *input);
 /* explain_details.c */
 void explain__outputs(struct explainer *e, const struct plan_node *top);
 void explain__details(struct explainer *e, const struct plan_node *top);
-/* The filter on the rows that the operator gives; NULL: none. */
-const struct px *explain__filter(const struct plan_node *node);

@@ -1,6 +1,5 @@
 /* modify.c: INSERT, UPDATE and DELETE as the topmost operator over the rows they change.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/bind/barrier.h"
 #include "sql/catalog/partition.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
@@ -69,6 +68,23 @@ plan_checks(struct planner *pl, struct plan_node *node)
     return STATUS_OK;
 }
 
+/* FOR UPDATE if a key is assigned, whatever its new value will be. */
+static enum row_lock_mode
+lock_for(const struct table_def *table, const struct assignment *assignments, unsigned count)
+{
+    for (unsigned i = 0; i < table->index_count; i++) {
+        const struct index_definition *index = &table->indexes[i].storage;
+        for (unsigned c = 0; index_is_key(index) && c < index->column_count; c++) {
+            for (unsigned a = 0; a < count; a++) {
+                if (assignments[a].column_no == index->columns[c].column_no) {
+                    return ROW_LOCK_UPDATE;
+                }
+            }
+        }
+    }
+    return ROW_LOCK_NO_KEY_UPDATE;
+}
+
 static enum status
 plan_conflict(struct planner *pl, struct plan_node *node)
 {
@@ -85,6 +101,8 @@ plan_conflict(struct planner *pl, struct plan_node *node)
     if (!clause->updates) {
         return STATUS_OK;
     }
+    node->modify.row_lock =
+        lock_for(query->table, clause->assignments, clause->assignment_count);
     struct layout both = plan__row_layout(pl, query->table);
     layout__add_table(pl, &both, 1, query->table);
     unsigned count = conflict->value_count = clause->assignment_count;
@@ -179,6 +197,9 @@ plan_actions(struct planner *pl, const struct layout *layout, struct plan_node *
         arena_array(pl->cx->arena, struct plan_action, query->action_count);
     for (unsigned i = 0; i < query->action_count; i++) {
         const struct merge_action *action = &query->actions[i];
+        unsigned set_count = action->kind == QUERY_UPDATE ? action->assignment_count : 0;
+        node->modify.row_lock =
+            MAX(node->modify.row_lock, lock_for(query->table, action->assignments, set_count));
         actions[i].matched = action->matched;
         if (action->condition != NULL) {
             TRY(plan__scalar(pl, action->condition, layout, &actions[i].condition));
@@ -207,12 +228,7 @@ plan_over_found_rows(struct planner *pl, struct plan_node *node)
     node->rows = rel.node->rows;
     node->cost = rel.node->cost + rel.node->rows;
     TRY(plan__row_slots(pl, 0, &rel.layout, &node->modify.slots));
-    struct expr *conditions =
-        query->kind == QUERY_MERGE ? query->merge_on : query__conditions(pl->cx->arena, query);
-    conditions = expr_guarded(pl->cx->arena, query->ranges[0].policy, conditions);
-    if (conditions != NULL) { /* asked again of a newer version */
-        TRY(plan__scalar(pl, conditions, &rel.layout, &node->filter));
-    }
+    TRY(plan__recheck(pl, &rel.layout, &node->modify.recheck));
     TRY(query->kind == QUERY_MERGE
             ? plan_actions(pl, &rel.layout, node)
             : plan_assignments(pl, query->assignments, query->assignment_count, &rel.layout,

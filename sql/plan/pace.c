@@ -37,7 +37,7 @@ plan__pace(struct planner *pl, struct plan_node **link)
 {
     while (*link != NULL) {
         struct plan_node *node = *link;
-        if (node->kind != PLAN_LOCK_ROWS && node->filter != NULL && node->filter->is_volatile) {
+        if (node->filter != NULL && node->filter->is_volatile) {
             *link = plan__filter_above(pl, plan__filter_above(pl, node, NULL), node->filter);
             node->filter = NULL;
         } else if (node->kind == PLAN_PROJECT && has_volatile_target(node)) {

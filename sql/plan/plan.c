@@ -688,6 +688,7 @@ plan_any(struct planner *pl, struct plan_node **node_out)
         pl->with = arena_array(pl->cx->arena, struct with_plan, with_count);
     }
     TRY(plan__note_ranges(pl));
+    plan__prepare_recheck(pl);
     TRY(plan_by_kind(pl, node_out));
     TRY(plan__changes(pl));
     if (pl->plan->node_count > PLAN_NODES_MAX) {

@@ -93,11 +93,21 @@ struct plan_with {
     bool is_paced; /* by pace.c */
 };
 
-/* The nullable side of an outer join below FOR UPDATE. Its slots become NULL when a newer
- * version of a locked row does not meet `on`. */
-struct optional_side {
-    struct px *on;
-    bool *has_slot;
+/* Slots whose row depends on a locked one: the nullable side of an outer join, or a LATERAL
+ * sub-query. They get their new values if the condition holds, else NULL. */
+struct recheck_step {
+    struct px *condition; /* NULL: always */
+    unsigned slot_count;
+    unsigned *slots;
+    struct px **values; /* by entry of `slots`; NULL: it stays */
+};
+
+/* How a joined row is judged again when locked rows in it have newer versions (recheck.c). Its
+ * scalars read the n slots of that row, and as slots n to 2n - 1 the row as it was read. */
+struct plan_recheck {
+    unsigned step_count;
+    struct recheck_step *steps;
+    struct px *condition; /* NULL: always */
 };
 
 enum plan_kind {
@@ -276,7 +286,7 @@ struct plan_node {
     unsigned column_count;
     const struct type **types;
     struct plan_node *left, *right; /* outer and inner; the only input is `left` */
-    struct px *filter; /* on the rows given out; of an UPDATE: on a newer version */
+    struct px *filter;              /* on the rows given out */
     union {
         struct { /* scans */
             const struct table_def *table;
@@ -354,12 +364,14 @@ struct plan_node {
             enum lock_wait wait;
             unsigned range_count;
             struct row_slots *ranges;
-            unsigned side_count;
-            struct optional_side *sides;
+            struct plan_recheck recheck;
         } lock;
         struct {
             const struct table_def *table;
             struct row_slots slots;
+            struct plan_recheck recheck;
+            /* MERGE, ON CONFLICT: the lock of a row whose action is not chosen yet */
+            enum row_lock_mode row_lock;
             unsigned value_count; /* UPDATE: assigned columns; INSERT: all columns */
             unsigned *column_nos;
             struct px **values;     /* over the input; NULL: NULL */

@@ -116,8 +116,9 @@ struct planner {
     bool runs_once;         /* in an execution; else it may be started again */
     struct with_plan *with; /* [query->with_count] */
     unsigned round_of;      /* as that of a plan_with */
-    struct planned_subquery *subqueries; /* that all scans of partitions share: scalar.c */
+    struct planned_subquery *subqueries; /* that are compiled more than once: scalar.c */
     bool shares_subqueries;
+    struct lateral_recheck **laterals; /* [range], or NULL: recheck.c */
 };
 
 /* ---- walk.c ---- */
@@ -291,6 +292,9 @@ uint64_t range__depends(const struct range *range);
 /* A range that names a WITH query. */
 MUST_CHECK enum status plan__with(struct planner *pl, const struct range *range,
                                   struct plan_node **node_out);
+/* Puts a scan above *node_io that runs it only once in an execution and keeps its rows. It must
+ * read no outer row. */
+void plan__keep_rows(struct planner *pl, const struct range *range, struct plan_node **node_io);
 /* A range that names the recursive query around it. */
 void plan__working(struct planner *pl, const struct range *range, struct plan_node **node_out);
 /* Changes of the WITH list run though nothing names them. */
@@ -353,6 +357,13 @@ MUST_CHECK enum status plan__hash_row_in(struct planner *pl, const struct expr *
 
 /* ---- row_locks.c: fills in rel->node, a PLAN_LOCK_ROWS ---- */
 MUST_CHECK enum status plan__row_locks(struct planner *pl, struct rel *rel);
+
+/* ---- recheck.c ---- */
+/* After plan__note_ranges() and before FROM is planned. It may replace pl->query. */
+void plan__prepare_recheck(struct planner *pl);
+/* `row`: what FROM gives. */
+MUST_CHECK enum status plan__recheck(struct planner *pl, const struct layout *row,
+                                     struct plan_recheck *recheck_out);
 
 /* ---- pace.c ---- */
 void plan__pace(struct planner *pl, struct plan_node **root);

@@ -23,28 +23,35 @@ struct move {
 
 /* ---- may it? ---- */
 
+/* A sub-query among the targets is computed wherever its column is read, which may be more
+ * often than once a row. That is accepted where the rows are locked: left inside, they would
+ * all be locked before the outer query has joined, sorted and limited them. */
 static bool
-computes_only(const struct query *inner)
+computes_only(const struct query *inner, bool is_locked)
 {
     for (unsigned i = 0; i < inner->target_count; i++) {
-        if (expr__has_query_inside(inner->targets[i].expr) || inner->targets[i].junk) {
+        const struct expr *target = inner->targets[i].expr;
+        if (inner->targets[i].junk ||
+            (is_locked ? expr__is_volatile(target) : expr__has_query_inside(target))) {
             return false;
         }
     }
-    return true;
+    return is_locked || !query__is_volatile(inner);
 }
 
 static bool
-is_movable(const struct query *outer, const struct query *inner)
+is_movable(const struct query *outer, const struct range *range)
 {
+    const struct query *inner = range->subquery;
     for (unsigned i = 0; i < inner->with_count; i++) {
         if (inner->with[i]->use_count > 0) {
             return false;
         }
     }
     return query__is_flat(inner) && inner->sort_count == 0 && inner->from_count > 0 &&
-           outer->range_count + inner->range_count <= RANGES_MAX + 1 && computes_only(inner) &&
-           !query__is_volatile(inner) && !query__reads_outer_in_from(inner);
+           outer->range_count + inner->range_count <= RANGES_MAX + 1 &&
+           computes_only(inner, query__locks_range(outer, range)) &&
+           !query__reads_outer_in_from(inner);
 }
 
 struct size {
@@ -288,8 +295,7 @@ bool
 query__pull_up_range(struct arena *arena, struct query *query, unsigned range_no)
 {
     const struct range *range = &query->ranges[range_no];
-    if (range->kind != RANGE_SUBQUERY || range_is_barrier(range) ||
-        !is_movable(query, range->subquery) ||
+    if (range->kind != RANGE_SUBQUERY || range_is_barrier(range) || !is_movable(query, range) ||
         !takes_expressions(query, range_no, range->subquery) ||
         !has_place(query, range_no, range->subquery)) {
         return false;

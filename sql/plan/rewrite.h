@@ -30,6 +30,9 @@ struct row_test {
     bool negated;
 };
 struct row_test expr__row_test(const struct expr *expr);
+/* Are the query's rows just those of its FROM that pass its WHERE, in whatever order and
+ * number? */
+bool row_test__is_plain(const struct row_test *test);
 bool query__has_row_tests(const struct query *query); /* among the conditions of WHERE */
 /* EXISTS (.. WHERE x = outer.y) as (outer.y IN (SELECT x ..)) IS TRUE, whose query runs once.
  * NULL if it reads the outer row in another way, or has sub-queries. */

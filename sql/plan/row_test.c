@@ -59,9 +59,8 @@ query__has_row_tests(const struct query *query)
 
 /* ---- may it? ---- */
 
-/* Are its rows just those of FROM that pass WHERE? Order and repetition do not matter. */
-static bool
-is_plain(const struct row_test *test)
+bool
+row_test__is_plain(const struct row_test *test)
 {
     const struct query *query = test->query;
     bool is_cut =
@@ -115,7 +114,7 @@ may_join(const struct site *site, const struct row_test *test, const struct expr
     if (query__mask(test->query) == 0) {
         return in_is_link(test);
     }
-    return is_plain(test) && !query__reads_outer_in_from(test->query) &&
+    return row_test__is_plain(test) && !query__reads_outer_in_from(test->query) &&
            (has_link(test->query->where) || in_is_link(test));
 }
 
@@ -129,7 +128,7 @@ reduce_to_rows(const struct row_test *test)
     for (unsigned i = 0; i < query->range_count; i++) {
         query->ranges[i].is_tested = true;
     }
-    if (is_plain(test)) {
+    if (row_test__is_plain(test)) {
         query->distinct = query->with_ties = false;
         query->limit = NULL;
         query->distinct_on_count = query->sort_count = query->group_count = 0;
@@ -318,7 +317,7 @@ struct expr *
 expr__exists_as_in(struct arena *arena, const struct expr *exists)
 {
     struct row_test test = expr__row_test(exists);
-    if (!is_plain(&test) || test.query->range_count > RANGES_MAX ||
+    if (!row_test__is_plain(&test) || test.query->range_count > RANGES_MAX ||
         !has_link(test.query->where) || expr__is_volatile(exists)) {
         return NULL;
     }

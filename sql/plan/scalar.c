@@ -192,37 +192,22 @@ plan__param_sets(struct planner *pl, const struct outer_refs *refs, const struct
     return STATUS_OK;
 }
 
-/* A sub-query that reads no outer row runs once, also if a condition with it is compiled for
- * each partition of a table. */
+/* A sub-query has one plan and one state, also if a condition with it is compiled several
+ * times: for each partition of a table, and for the recheck of a changed row. So whatever in it
+ * reads no outer row runs once. */
 struct planned_subquery {
     struct planned_subquery *next;
     const struct expr *expr;
-    struct subplan *subplan;
+    struct subplan subplan; /* without its sets, which depend on the layout */
+    struct outer_refs outer;
+    bool is_volatile, reads_round;
 };
 
-static struct subplan *
-find_planned(const struct planner *pl, const struct expr *expr)
-{
-    for (const struct planned_subquery *at = pl->subqueries; at != NULL; at = at->next) {
-        if (at->expr == expr) {
-            return at->subplan;
-        }
-    }
-    return NULL;
-}
-
 static enum status
-compile_subquery(struct planner *pl, const struct expr *expr, const struct layout *layout,
-                 struct px *px)
+plan_subquery(struct planner *pl, const struct expr *expr, struct planned_subquery *planned)
 {
-    px->is_safe = false;
-    px->subplan = find_planned(pl, expr);
-    if (px->subplan != NULL) {
-        px->is_volatile = false;
-        return STATUS_OK;
-    }
     struct planner child;
-    struct subplan *subplan = arena_new(pl->cx->arena, struct subplan);
+    struct subplan *subplan = &planned->subplan;
     const struct query *query = expr->op.subquery;
     if (expr->kind == EXPR_EXISTS) {
         query = query__drop_targets(pl->cx->arena, query, NULL);
@@ -235,21 +220,41 @@ compile_subquery(struct planner *pl, const struct expr *expr, const struct layou
     subplan->no = pl->plan->subplan_count++;
     subplan->is_constant = child.outer.count == 0 && pl->round_of == 0;
     plan__inherit(pl, &child.outer, NULL);
-    TRY(plan__param_sets(pl, &child.outer, layout, &subplan->set_count, &subplan->sets));
-    px->subplan = subplan;
-    px->is_volatile = !subplan->is_constant && query__is_volatile(query);
-    bool reads_round = pl->plan->round_scan_count > round_scans_before;
-    subplan->is_reusable =
-        subplan->is_constant || (subplan->set_count == 0 && !px->is_volatile && !reads_round);
     subplan->params = arena_array(pl->cx->arena, unsigned, MAX(child.outer.count, 1U));
     for (unsigned i = 0; i < child.outer.count; i++) {
         subplan->params[subplan->param_count++] = child.outer.refs[i].param_no;
     }
-    if (subplan->is_constant && pl->shares_subqueries) {
-        struct planned_subquery *planned = arena_new(pl->cx->arena, struct planned_subquery);
-        *planned = (struct planned_subquery){pl->subqueries, expr, subplan};
-        pl->subqueries = planned;
+    planned->expr = expr;
+    planned->outer = child.outer;
+    planned->is_volatile = !subplan->is_constant && query__is_volatile(query);
+    planned->reads_round = pl->plan->round_scan_count > round_scans_before;
+    return STATUS_OK;
+}
+
+static enum status
+compile_subquery(struct planner *pl, const struct expr *expr, const struct layout *layout,
+                 struct px *px)
+{
+    struct planned_subquery *planned = pl->subqueries;
+    while (planned != NULL && planned->expr != expr) {
+        planned = planned->next;
     }
+    if (planned == NULL) {
+        planned = arena_new(pl->cx->arena, struct planned_subquery);
+        TRY(plan_subquery(pl, expr, planned));
+        if (pl->shares_subqueries) {
+            planned->next = pl->subqueries;
+            pl->subqueries = planned;
+        }
+    }
+    struct subplan *subplan = px->subplan = arena_new(pl->cx->arena, struct subplan);
+    *subplan = planned->subplan;
+    TRY(plan__param_sets(pl, &planned->outer, layout, &subplan->set_count, &subplan->sets));
+    px->is_safe = false;
+    px->is_volatile = planned->is_volatile;
+    subplan->is_reusable =
+        subplan->is_constant ||
+        (subplan->set_count == 0 && !planned->is_volatile && !planned->reads_round);
     return STATUS_OK;
 }
 

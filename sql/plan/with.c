@@ -112,6 +112,23 @@ scan_of(struct planner *pl, enum plan_kind kind, const struct range *range)
 }
 
 void
+plan__keep_rows(struct planner *pl, const struct range *range, struct plan_node **node_io)
+{
+    struct plan_with *kept = arena_new(pl->cx->arena, struct plan_with);
+    struct plan_node *node = scan_of(pl, PLAN_WITH_SCAN, range);
+    *kept = (struct plan_with){.next = pl->plan->with,
+                               .no = pl->plan->with_count++,
+                               .name = range->alias,
+                               .root = *node_io,
+                               .owner = node,
+                               .round_of = pl->round_of};
+    pl->plan->with = kept;
+    node->with.query = kept;
+    node->rows = node->cost = kept->root->rows;
+    *node_io = node;
+}
+
+void
 plan__working(struct planner *pl, const struct range *range, struct plan_node **node_out)
 {
     const struct planner *at = pl;

@@ -82,9 +82,10 @@ struct unique_check {
     const struct key_writer *writer;
     const struct index_definition *definition;
     struct slice key;
-    struct xid wait_for; /* 0: nobody */
-    bool is_new;         /* the version in the way is of this very command */
-    bool is_seen;        /* it is the transaction's own, or its snapshot shows it */
+    struct xid wait_for;   /* 0: nobody */
+    bool is_new;           /* the version in the way is of this very command */
+    bool is_seen;          /* it is the transaction's own, or its snapshot shows it */
+    struct csn written_at; /* its commit; 0: it is the transaction's own */
     struct key_source source;
     unsigned misses;         /* of the pool, inside the gate */
     struct key_watch *watch; /* NULL until rows must be read outside the gate */
@@ -102,6 +103,7 @@ conflict(struct unique_check *check, struct row_id other, struct diag *diag)
     if (check->writer->result != NULL) {
         check->writer->result->conflicting = check->definition->index;
         check->writer->result->conflicting_row = other;
+        check->writer->result->csn = check->written_at;
         check->writer->result->conflicting_is_new = check->is_new;
         check->writer->result->conflicting_is_seen = check->is_seen;
     }
@@ -170,6 +172,7 @@ judge_other(struct unique_check *check, const struct version *version, struct cs
         return FINDING_UNREAD;
     }
     check->is_new = mine && !txn_sees(txn, (struct xid){version->xmin}, version->cmin);
+    check->written_at = mine ? (struct csn){0} : *ended_out;
     check->is_seen = mine || version_visible(txn, version);
     if (state == XID_RUNNING && !mine) {
         check->wait_for.v = version->xmin;

@@ -82,6 +82,12 @@ index_is_inverted(const struct index_definition *definition)
 {
     return definition->columns[0].terms != TERMS_NONE;
 }
+/* Does an update of its columns take the row lock FOR UPDATE, which foreign keys wait for? */
+static inline bool
+index_is_key(const struct index_definition *definition)
+{
+    return (definition->unique || definition->deferrable) && definition->program.size == 0;
+}
 /* Columns that a key is made of: its own, then those that the program reads. */
 static inline unsigned
 index_source_count(const struct index_definition *definition)
@@ -166,18 +172,35 @@ void index_key_encode(struct buf *out, const struct index_definition *definition
                       const struct column_value *values, unsigned count);
 
 /* ---- changing ---- */
+/* The version of a row that a caller has read. A change or a lock succeeds only while that
+ * version is the newest one, whatever locks the transaction holds. */
+struct row_version {
+    struct row_id row;
+    struct csn csn; /* from a change_result; 0: the version that the snapshot shows */
+    /* The lock that ROW_CHANGED leaves on the row; 0: the one that the attempt needed. */
+    enum row_lock_mode lock_if_changed;
+};
+static inline struct row_version
+row_in_snapshot(struct row_id row)
+{
+    return (struct row_version){.row = row};
+}
+
 enum row_outcome {
     ROW_DONE,
-    ROW_CHANGED, /* READ COMMITTED: another committed first; the row is locked for us now, its
-                    newest tuple is in newest_out: re-evaluate and call again, or leave it */
-    ROW_GONE,    /* READ COMMITTED: deleted by another, or already changed by this command */
-    ROW_BUSY,    /* LOCK_NOWAIT or LOCK_SKIP_LOCKED only */
-    ROW_EXISTS,  /* table_insert_or_find() only: conflicting_row has the key */
+    /* READ COMMITTED: another transaction has committed a newer version. The row is locked now,
+     * and its newest tuple is in newest_out. The caller may try again with the result's csn. */
+    ROW_CHANGED,
+    ROW_GONE,        /* READ COMMITTED: deleted by another transaction */
+    ROW_DONE_BEFORE, /* this very command has updated or deleted it */
+    ROW_BUSY,        /* LOCK_NOWAIT or LOCK_SKIP_LOCKED only */
+    ROW_EXISTS,      /* table_insert_or_find() only: conflicting_row has the key */
 };
 
 struct change_result {
     enum row_outcome outcome;
     struct row_id row;            /* insert: the new row */
+    struct csn csn;               /* ROW_CHANGED, ROW_EXISTS: names the version that was met */
     struct object_id conflicting; /* 23505: the unique index, and the row in its way; 54000: the
                                      index whose key is too long */
     struct row_id conflicting_row;
@@ -206,24 +229,29 @@ MUST_CHECK enum status
 table_insert_or_find(struct txn *txn, struct object_id table, struct slice tuple,
                      const struct object_id *arbiters, unsigned arbiter_count,
                      struct change_result *result_out, struct diag *diag);
-/* `seen`: the tuple that the statement evaluated (for "changed keys" only the stored one
- * counts). */
-MUST_CHECK enum status table_update(struct txn *txn, struct object_id table, struct row_id row,
-                                    struct slice tuple, struct buf *newest_out,
-                                    struct change_result *result_out, struct diag *diag);
-MUST_CHECK enum status table_delete(struct txn *txn, struct object_id table, struct row_id row,
+MUST_CHECK enum status table_update(struct txn *txn, struct object_id table,
+                                    struct row_version read, struct slice tuple,
                                     struct buf *newest_out, struct change_result *result_out,
                                     struct diag *diag);
+MUST_CHECK enum status table_delete(struct txn *txn, struct object_id table,
+                                    struct row_version read, struct buf *newest_out,
+                                    struct change_result *result_out, struct diag *diag);
 /* table_delete() of a row that the caller inserts into another partition. A writer that still
  * sees the row here gets 40001 instead of ROW_GONE, for its change would be lost. */
 MUST_CHECK enum status table_move_out(struct txn *txn, struct object_id table,
-                                      struct row_id row, struct buf *newest_out,
+                                      struct row_version read, struct buf *newest_out,
                                       struct change_result *result_out, struct diag *diag);
-/* SELECT .. FOR UPDATE and friends. */
+/* SELECT .. FOR UPDATE and friends. For KEY SHARE, updates that keep the keys are no change. */
 MUST_CHECK enum status table_lock_row(struct txn *txn, struct object_id table,
-                                      struct row_id row, enum row_lock_mode mode,
+                                      struct row_version read, enum row_lock_mode mode,
                                       enum lock_wait wait, struct buf *newest_out,
                                       struct change_result *result_out, struct diag *diag);
+/* Locks exactly the version `read` and copies its tuple. If the row has changed or gone, the
+ * outcome is not ROW_DONE, and nothing is locked. */
+MUST_CHECK enum status table_lock_version(struct txn *txn, struct object_id table,
+                                          struct row_version read, enum row_lock_mode mode,
+                                          struct buf *tuple_out,
+                                          struct change_result *result_out, struct diag *diag);
 
 /* ---- objects, transactional; ids come from the catalog ---- */
 MUST_CHECK enum status table_create(struct txn *txn, struct object_id table,

@@ -1,158 +1,31 @@
 /* table_change.c: UPDATE, DELETE and row locks (walk A, docs/rules.md).
  *
- * Each try walks to the newest version that is not undone, pins its page, enters the gate,
- * latches the page and judges the version:
- *
- *   unchanged since the snapshot ----------------> claim it: xmax = ours
- *   its writer or deleter still runs ------------> row_lock() for the place in the queue,
- *                                                  wait, retry
- *   committed above the snapshot: READ COMMITTED -> row_lock(), then ROW_CHANGED or ROW_GONE
- *                                 REPEATABLE READ -> 40001
- *   another one's row lock is in the way --------> row_lock(), retry
- *
+ * Each try walks to the newest version that is not undone, pins its page, enters the gate and
+ * latches the page. There row_access.h decides whether the version may be claimed (xmax = ours)
+ * or locked, or else what must happen before the next try.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "storage/heap/long_value.h"
+#include "storage/heap/row_access.h"
 #include "storage/store_room.h"
 #include "storage/txn/txn_internal.h"
 
-enum change_kind { CHANGE_UPDATE, CHANGE_DELETE, CHANGE_LOCK };
-
 struct change {
-    enum change_kind kind;
+    enum access_kind kind;
     struct txn *txn;
+    struct row_access access;
     const struct table_view *view;
     struct heap heap;
     struct warm warm;
     struct walk walk; /* at the version to change; its page stays pinned */
     struct slice tuple;
     struct xid xid;
-    enum row_lock_mode mode;
-    enum lock_wait wait;
-    enum row_lock_mode row_locked; /* what row_lock() gave in this call; 0: nothing */
-    bool locked_before;            /* READ COMMITTED: an earlier call answered ROW_CHANGED */
-    bool moves;                    /* DELETE: the row goes on in another table */
-    bool own;                      /* the transaction wrote the newest version */
-    bool is_shrunk;                /* long values of the tuple were written for it */
-    uint64_t keys_changed;         /* by index; the last bit stands for all from 63 on */
+    uint64_t keys_changed; /* by index; the last bit stands for all from 63 on */
     struct version_at old_at, new_at;
     struct slice old_tuple; /* stays where it is while we hold the page */
     bool claimed, placed, swung;
     struct page *map_page, *target; /* pinned */
 };
-
-enum verdict {
-    VERDICT_OURS,    /* go on */
-    VERDICT_CHANGED, /* committed above the snapshot */
-    VERDICT_GONE,
-    VERDICT_OVERTAKEN, /* by a later command of this transaction */
-    VERDICT_DELETED,   /* by a transaction above the snapshot */
-    VERDICT_MOVED,     /* the same, into another table */
-    VERDICT_WAIT,      /* for an xid */
-    VERDICT_LOCKED,    /* a row lock is in the way */
-    VERDICT_RESTART,   /* not the newest any more */
-};
-
-/* For a row that the transaction itself has changed, in `command`. */
-static enum verdict
-judge_own(const struct change *change, uint32_t command)
-{
-    return command > change->txn->command && change->kind != CHANGE_LOCK ? VERDICT_OVERTAKEN
-                                                                         : VERDICT_GONE;
-}
-
-/* KEY SHARE and an update that changes no key get along. */
-static bool
-mode_conflicts(const struct change *change, unsigned held)
-{
-    return !(change->kind == CHANGE_LOCK && change->mode == ROW_LOCK_KEY_SHARE &&
-             held == ROW_LOCK_NO_KEY_UPDATE);
-}
-
-static enum verdict
-judge_xmax(const struct change *change, const struct version *version, struct xid *wait_out)
-{
-    bool is_csn = (version->flags & VERSION_XMAX_IS_CSN) != 0;
-    struct csn csn;
-    if (version->xmax == 0) {
-        return VERDICT_OURS;
-    }
-    if (!is_csn && txn_is_mine(change->txn, (struct xid){version->xmax})) {
-        return judge_own(change, version->cmax);
-    }
-    switch (version_writer_state(change->heap.store, version->xmax, is_csn, &csn)) {
-    case XID_ABORTED:
-        return VERDICT_OURS;
-    case XID_RUNNING:
-        *wait_out = (struct xid){version->xmax};
-        return mode_conflicts(change, version->lock_mode) ? VERDICT_WAIT : VERDICT_OURS;
-    case XID_COMMITTED:
-        break;
-    }
-    if ((version->flags & VERSION_DELETED) == 0) {
-        return VERDICT_RESTART;
-    }
-    return csn.v <= txn_snapshot_csn(change->txn).v ? VERDICT_GONE
-           : (version->flags & VERSION_MOVED) != 0  ? VERDICT_MOVED
-                                                    : VERDICT_DELETED;
-}
-
-/* A change goes by the transaction's own snapshot, also while it looks through a newer one. */
-static uint64_t
-seen_up_to(const struct change *change)
-{
-    const struct txn *txn = change->txn;
-    return change->kind != CHANGE_LOCK && txn->own_csn != 0 ? txn->own_csn
-                                                            : txn->snapshot.csn.v;
-}
-
-/* Under the page's latch, of the newest version that is not undone. */
-static enum verdict
-judge(const struct change *change, const struct version *version, struct xid *wait_out)
-{
-    bool is_csn = (version->flags & VERSION_XMIN_IS_CSN) != 0;
-    struct csn csn = {0};
-    if (!is_csn && txn_is_mine(change->txn, (struct xid){version->xmin})) {
-        if (!txn_sees(change->txn, (struct xid){version->xmin}, version->cmin)) {
-            return judge_own(change, version->cmin);
-        }
-        return judge_xmax(change, version, wait_out);
-    }
-    switch (version_writer_state(change->heap.store, version->xmin, is_csn, &csn)) {
-    case XID_ABORTED:
-        return VERDICT_RESTART;
-    case XID_RUNNING:
-        *wait_out = (struct xid){version->xmin};
-        return VERDICT_WAIT;
-    case XID_COMMITTED:
-        break;
-    }
-    enum verdict verdict = judge_xmax(change, version, wait_out);
-    if (verdict == VERDICT_OURS && csn.v > seen_up_to(change)) {
-        return VERDICT_CHANGED;
-    }
-    return verdict;
-}
-
-/* Then its xid is the row's lock, and others' row locks are their turn after us: locks.h. */
-static bool
-is_own(const struct change *change, const struct version *version)
-{
-    return ((version->flags & VERSION_XMIN_IS_CSN) == 0 &&
-            txn_is_mine(change->txn, (struct xid){version->xmin})) ||
-           ((version->flags & VERSION_XMAX_IS_CSN) == 0 &&
-            txn_is_mine(change->txn, (struct xid){version->xmax}));
-}
-
-/* Is a row lock to be taken before the version may be? */
-static bool
-needs_row_lock(const struct change *change)
-{
-    return change->row_locked < change->mode &&
-           (change->kind == CHANGE_LOCK ||
-            row_lock_conflicts(change->txn, change->heap.table, change->walk.row, change->mode,
-                               change->own));
-}
 
 /* ---- the change itself, under the latch ---- */
 static void
@@ -161,10 +34,11 @@ mark_old(struct change *change, uint8_t *data, struct version *old)
     old->xmax = change->xid.v;
     old->cmax = txn_command_id(change->txn);
     old->flags &= (uint8_t) ~(VERSION_XMAX_IS_CSN | VERSION_DELETED | VERSION_MOVED);
-    if (change->kind == CHANGE_DELETE) {
-        old->flags |= change->moves ? VERSION_DELETED | VERSION_MOVED : VERSION_DELETED;
+    if (change->kind == ACCESS_DELETE) {
+        old->flags |= change->access.moves ? VERSION_DELETED | VERSION_MOVED : VERSION_DELETED;
     }
-    old->lock_mode = (uint8_t)change->mode;
+    /* As in PostgreSQL, an update behind FOR UPDATE counts as a change of the key. */
+    old->lock_mode = (uint8_t)MAX(change->access.mode, change->access.lock.held);
     heap_page_write_header(data, change->old_at.line, old);
     change->claimed = true;
     atomic_fetch_add_explicit(&change->heap.body->dead_rows, 1, memory_order_relaxed);
@@ -234,7 +108,7 @@ static void
 log_change(struct change *change)
 {
     struct slice old = change->old_tuple;
-    if (change->kind == CHANGE_DELETE) {
+    if (change->kind == ACCESS_DELETE) {
         txn_log_delete(change->txn, change->heap.table, change->walk.row, old);
     } else {
         txn_log_update(change->txn, change->heap.table, change->walk.row, old, change->tuple);
@@ -258,62 +132,44 @@ claim(struct change *change, struct version *old)
     page_dirty(page);
     mark_old(change, page_data(page), old);
     page_watch_note(change->heap.watch, page_number(page));
-    if (change->kind == CHANGE_UPDATE) {
+    if (change->kind == ACCESS_UPDATE) {
         place_beside(change, page); /* may compact the page */
     }
     read_old(change, old);
     change->old_tuple = old->tuple;
 }
 
-/* The new row shares long values with a version that is no longer the newest: one statement
- * locked the row in its newest version and changes it by what it saw before. */
-static bool
-refers_elsewhere(const struct change *change, const struct version *now)
-{
-    return change->kind == CHANGE_UPDATE && !tuple_is_plain(change->tuple) &&
-           !change->is_shrunk &&
-           heap_values_are_foreign(&change->heap, change->tuple, now->tuple);
-}
-
 /* One look at the version under its latch, inside the gate; claims it if it may. */
-static enum verdict
-try_claim(struct change *change, struct xid *wait_out)
+static enum status
+try_claim(struct change *change, struct diag *diag)
 {
     struct page *page = change->walk.page;
     struct version now;
     const struct version *seen = &change->walk.version;
-    enum verdict verdict = VERDICT_RESTART;
+    enum status status = STATUS_OK;
+    change->access.verdict = VERDICT_RESTART;
     page_latch_exclusive(page);
     bool same =
         heap_page_read(page_data(page), change->heap.page_size, change->walk.at.line, &now) &&
         now.row.v == seen->row.v && now.cmin == seen->cmin &&
         now.tuple.data == seen->tuple.data;
     if (same) {
-        change->own = is_own(change, &now);
-        verdict = judge(change, &now, wait_out);
-        if (verdict == VERDICT_CHANGED && change->locked_before) {
-            verdict = VERDICT_OURS; /* ROW_CHANGED was answered; nobody changed it since */
-        }
+        status = row_access_judge(&change->access, &now, diag);
     }
-    if (verdict == VERDICT_OURS && UNLIKELY(refers_elsewhere(change, &now))) {
-        verdict = VERDICT_CHANGED;
-    }
-    if (verdict == VERDICT_OURS && needs_row_lock(change)) {
-        verdict = VERDICT_LOCKED;
-    }
-    if (verdict == VERDICT_OURS && change->kind != CHANGE_LOCK) {
+    if (status == STATUS_OK && change->access.verdict == VERDICT_OURS &&
+        !change->access.only_locks) {
         change->old_at = change->walk.at;
         claim(change, &now);
     }
     page_unlatch(page);
-    return verdict;
+    return status;
 }
 
 /* What remains inside the gate after the claim: another page, the row map. */
 static enum status
 link_new(struct change *change, struct diag *diag)
 {
-    if (change->kind != CHANGE_UPDATE) {
+    if (change->kind != ACCESS_UPDATE) {
         return STATUS_OK;
     }
     if (!change->placed) {
@@ -387,170 +243,44 @@ undo_update(struct change *change)
     gate_leave(change->heap.pages);
 }
 
-/* ---- waiting and answers, outside the gate ---- */
-static enum status
-serialization_failure(struct diag *diag, const char *what)
-{
-    return diag_fail(diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
-                     "could not serialize access due to concurrent %s", what);
-}
-
-static enum status
-take_row_lock(struct change *change, struct change_result *result, struct diag *diag)
-{
-    struct diag *to = change->wait == LOCK_WAIT ? diag : NULL;
-    enum status status = (change->own ? row_lock_own : row_lock)(
-        change->txn, change->heap.table, change->walk.row, change->mode, change->wait, to);
-    change->row_locked = status == STATUS_OK ? change->mode : 0;
-    if (status == STATUS_CONFLICT && change->wait != LOCK_WAIT) {
-        result->outcome = ROW_BUSY;
-        return STATUS_OK;
-    }
-    return status;
-}
-
-/* A writer is in the way. Who does not wait for it leaves no row lock behind. A KEY SHARE has
- * no turn to keep, and held while it waits it would keep that writer from the row. */
-static enum status
-wait_for_writer(struct change *change, struct xid writer, struct change_result *result,
-                bool *done_out, struct diag *diag)
-{
-    bool waits = change->wait == LOCK_WAIT;
-    if (waits && change->mode != ROW_LOCK_KEY_SHARE) {
-        if (change->row_locked < change->mode) {
-            TRY(take_row_lock(change, result, diag)); /* our place in the queue */
-        }
-    } else if (change->row_locked != 0) {
-        row_unlock(change->txn, change->heap.table, change->walk.row, change->mode);
-        change->row_locked = 0;
-    }
-    if (!waits) {
-        result->outcome = ROW_BUSY;
-        *done_out = true;
-        return STATUS_OK;
-    }
-    return txn_wait_xid(change->txn, writer, diag);
-}
-
-static enum status
-report_overtaken(const struct change *change, struct diag *diag)
-{
-    diag_fail(
-        diag, STATUS_INVALID, "27000",
-        "tuple to be %s was already modified by an operation triggered by the current command",
-        change->kind == CHANGE_DELETE && !change->moves ? "deleted" : "updated");
-    diag_hint(diag, "Consider using an AFTER trigger instead of a BEFORE trigger to propagate "
-                    "changes to other rows.");
-    return STATUS_INVALID;
-}
-
-/* *done_out: the call is over with result->outcome; else it starts anew. */
-static enum status
-answer(struct change *change, enum verdict verdict, struct xid wait_for, struct buf *newest_out,
-       struct change_result *result, bool *done_out, struct diag *diag)
-{
-    bool read_committed = change->txn->isolation == ISOLATION_READ_COMMITTED;
-    switch (verdict) {
-    case VERDICT_OURS:
-        *done_out = true;
-        return STATUS_OK;
-    case VERDICT_RESTART:
-        return STATUS_OK;
-    case VERDICT_GONE:
-        result->outcome = ROW_GONE;
-        *done_out = true;
-        return STATUS_OK;
-    case VERDICT_OVERTAKEN:
-        return report_overtaken(change, diag);
-    case VERDICT_MOVED:
-        return read_committed ? diag_fail(diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
-                                          "tuple to be locked was already moved to another "
-                                          "partition due to concurrent update")
-                              : serialization_failure(diag, "update");
-    case VERDICT_DELETED:
-        result->outcome = ROW_GONE;
-        *done_out = true;
-        if (read_committed) {
-            return STATUS_OK;
-        }
-        /* PostgreSQL has one text for whatever cannot be locked. */
-        return serialization_failure(diag, change->kind == CHANGE_LOCK ? "update" : "delete");
-    case VERDICT_CHANGED:
-        if (!read_committed) {
-            return serialization_failure(diag, "update");
-        }
-        if (change->row_locked >= change->mode) {
-            result->outcome = ROW_CHANGED;
-            buf_clear(newest_out);
-            buf_append(newest_out, change->walk.version.tuple.data,
-                       change->walk.version.tuple.size);
-            *done_out = true;
-            return STATUS_OK;
-        }
-        break;
-    case VERDICT_WAIT:
-    case VERDICT_LOCKED:
-        break;
-    }
-    walk_end(&change->walk);
-    warm_release(&change->warm);
-    if (verdict == VERDICT_WAIT) {
-        return wait_for_writer(change, wait_for, result, done_out, diag);
-    }
-    TRY(take_row_lock(change, result, diag));
-    *done_out = result->outcome == ROW_BUSY;
-    return STATUS_OK;
-}
-
 /* ---- one try ---- */
 static void
 find_changed_keys(struct change *change)
 {
     change->keys_changed = 0;
-    if (change->kind != CHANGE_UPDATE) {
-        return;
-    }
-    change->mode = ROW_LOCK_NO_KEY_UPDATE;
+    change->access.mode = ROW_LOCK_NO_KEY_UPDATE;
     for (unsigned i = 0; i < change->view->index_count; i++) {
         const struct index_definition *definition = change->view->indexes[i]->index_def;
         if (!keys_equal(&change->heap, definition, change->walk.version.tuple, change->tuple)) {
             change->keys_changed |= UINT64_C(1) << MIN(i, 63U);
-            if (definition->unique && definition->program.size == 0) { /* others are no keys */
-                change->mode = ROW_LOCK_UPDATE;
+            if (index_is_key(definition)) {
+                change->access.mode = ROW_LOCK_UPDATE;
             }
         }
     }
 }
 
-static bool
-another_writes(const struct change *change, const struct version *version)
-{
-    struct csn csn;
-    return (version->flags & VERSION_XMIN_IS_CSN) == 0 &&
-           !txn_is_mine(change->txn, (struct xid){version->xmin}) &&
-           xid_state_for_writer(change->heap.store, (struct xid){version->xmin}, &csn) ==
-               XID_RUNNING;
-}
-
-/* KEY SHARE does not wait for updates that keep the keys: the version that the first of them
- * superseded is the one to lock. */
+/* An update changes a key if it differs from the version that the caller has read. That it
+ * differs from a newer version may be the other writer's doing. */
 static enum status
-look_behind(struct change *change, bool *there_out, struct diag *diag)
+choose_update_mode(struct change *change, struct diag *diag)
 {
-    struct version newer = change->walk.version;
-    bool keys_kept = true;
-    while (keys_kept && another_writes(change, &newer)) {
-        TRY(walk_step(&change->walk, there_out, diag));
-        keys_kept = *there_out && change->walk.version.xmax == newer.xmin &&
-                    change->walk.version.lock_mode == ROW_LOCK_NO_KEY_UPDATE;
-        newer = change->walk.version;
-    }
-    if (keys_kept) {
+    find_changed_keys(change);
+    if (LIKELY(change->access.mode != ROW_LOCK_UPDATE ||
+               row_access_has_read(&change->access, &change->walk.version))) {
         return STATUS_OK;
     }
-    walk_end(&change->walk);
-    walk_init(&change->walk, &change->heap, change->walk.row, NULL);
-    return walk_newest(&change->walk, there_out, diag);
+    struct walk read;
+    bool there = false, keeps_keys = true;
+    enum status status = row_access_walk_back(&change->access, &read, &there, diag);
+    for (unsigned i = 0; there && keeps_keys && i < change->view->index_count; i++) {
+        const struct index_definition *definition = change->view->indexes[i]->index_def;
+        keeps_keys = !index_is_key(definition) ||
+                     keys_equal(&change->heap, definition, read.version.tuple, change->tuple);
+    }
+    walk_end(&read);
+    change->access.mode = there && keeps_keys ? ROW_LOCK_NO_KEY_UPDATE : ROW_LOCK_UPDATE;
+    return status;
 }
 
 static enum status
@@ -562,15 +292,14 @@ prepare(struct change *change, bool *there_out, struct diag *diag)
     if (!*there_out) {
         return STATUS_OK;
     }
-    if (change->kind == CHANGE_LOCK && change->mode == ROW_LOCK_KEY_SHARE) {
-        return look_behind(change, there_out, diag);
+    if (change->kind == ACCESS_UPDATE) {
+        TRY(choose_update_mode(change, diag));
+        if (change->map_page == NULL) {
+            TRY(row_map_pin(&change->heap, change->walk.row, &change->warm, &change->map_page,
+                            diag));
+        }
     }
-    find_changed_keys(change);
-    if (change->kind == CHANGE_UPDATE && change->map_page == NULL) {
-        TRY(row_map_pin(&change->heap, change->walk.row, &change->warm, &change->map_page,
-                        diag));
-    }
-    return STATUS_OK;
+    return row_access_prepare(&change->access, &change->walk.version, diag);
 }
 
 static enum status
@@ -615,10 +344,27 @@ complete(struct change *change, enum status status, struct change_result *result
             status = log_after_entries(change, diag);
         }
     }
-    if (status != STATUS_OK && change->kind == CHANGE_UPDATE) {
+    if (status != STATUS_OK && change->kind == ACCESS_UPDATE) {
         undo_update(change);
     }
     return status;
+}
+
+/* The version was not claimed. *done_out false: the next try follows. */
+static enum status
+answer(struct change *change, struct buf *newest_out, struct change_result *result,
+       bool *done_out, struct diag *diag)
+{
+    struct row_access *access = &change->access;
+    if (access->verdict == VERDICT_CHANGED ||
+        (access->verdict == VERDICT_OURS && access->is_exact)) {
+        buf_clear(newest_out);
+        buf_append(newest_out, change->walk.version.tuple.data,
+                   change->walk.version.tuple.size);
+    }
+    walk_end(&change->walk);
+    warm_release(&change->warm);
+    return row_access_conclude(access, result, done_out, diag);
 }
 
 static enum status
@@ -632,17 +378,13 @@ try_once(struct change *change, struct buf *newest_out, struct change_result *re
         *done_out = true;
         return STATUS_OK;
     }
-    struct xid wait_for = {0};
     gate_enter(change->heap.pages);
-    enum status status = STATUS_OK;
-    if (change->kind != CHANGE_LOCK) {
-        status = txn_write_xid(change->txn, &change->xid, diag);
+    enum status status = change->access.only_locks
+                             ? txn__claim_term(change->txn, diag)
+                             : txn_write_xid(change->txn, &change->xid, diag);
+    if (status == STATUS_OK) {
+        status = try_claim(change, diag);
     }
-    if (status != STATUS_OK) {
-        gate_leave(change->heap.pages);
-        return status;
-    }
-    enum verdict verdict = try_claim(change, &wait_for);
     if (change->claimed) {
         status = link_new(change, diag);
         if (status == STATUS_OK && change->keys_changed == 0) {
@@ -654,23 +396,7 @@ try_once(struct change *change, struct buf *newest_out, struct change_result *re
         *done_out = true;
         return complete(change, status, result, diag);
     }
-    return answer(change, verdict, wait_for, newest_out, result, done_out, diag);
-}
-
-/* CHANGE_LOCK: first our place among the lockers, then the writers. */
-static enum status
-lock_first(struct change *change, struct change_result *result, bool *done_out,
-           struct diag *diag)
-{
-    if (txn_has_writes(change->txn)) {
-        bool there = false;
-        TRY(walk_newest(&change->walk, &there, diag));
-        change->own = there && is_own(change, &change->walk.version);
-        walk_end(&change->walk);
-    }
-    TRY(take_row_lock(change, result, diag));
-    *done_out = result->outcome == ROW_BUSY;
-    return STATUS_OK;
+    return status == STATUS_OK ? answer(change, newest_out, result, done_out, diag) : status;
 }
 
 /* The snapshot would read an index that does not get this transaction's entries, because it was
@@ -710,14 +436,14 @@ table_check_current(struct txn *txn, struct object_id table, struct diag *diag)
 {
     return txn->isolation != ISOLATION_READ_COMMITTED &&
                    (rows_were_replaced(txn, table) || index_was_replaced(txn, table))
-               ? serialization_failure(diag, "update")
+               ? row_access_conflict(diag, "update")
                : STATUS_OK;
 }
 
 static void
 count_usage(const struct change *change, struct object_id table)
 {
-    bool updates = change->kind == CHANGE_UPDATE;
+    bool updates = change->kind == ACCESS_UPDATE;
     usage_add(change->txn, table, updates ? USAGE_UPDATED : USAGE_DELETED, 1);
     if (updates && change->keys_changed == 0) {
         usage_add(change->txn, table, USAGE_HOT_UPDATED, 1);
@@ -731,33 +457,33 @@ no_such_table(struct object_id table, struct diag *diag)
                      "table %u does not exist", table.v);
 }
 
+/* change->access has its txn, kind, read and what the kind needs. */
 static enum status
-run(struct change *change, struct object_id table, struct row_id row, struct buf *newest_out,
+run(struct change *change, struct object_id table, struct buf *newest_out,
     struct change_result *result, struct diag *diag)
 {
+    struct row_id row = change->access.read.row;
+    change->txn = change->access.txn;
+    change->kind = change->access.kind;
     *result = (struct change_result){.outcome = ROW_DONE, .row = row};
     TRY(table_check_current(change->txn, table, diag));
-    change->view = change->kind == CHANGE_LOCK ? objects_table_read(change->txn, table)
+    change->view = change->kind == ACCESS_LOCK ? objects_table_read(change->txn, table)
                                                : objects_table_write(change->txn, table);
     if (change->view == NULL) {
         return no_such_table(table, diag);
     }
     change->heap = heap_of(txn_store(change->txn), change->view->table);
     walk_init(&change->walk, &change->heap, row, NULL);
-    change->locked_before = change->kind != CHANGE_LOCK &&
-                            change->txn->isolation == ISOLATION_READ_COMMITTED &&
-                            row_lock_held(change->txn, table, row, ROW_LOCK_NO_KEY_UPDATE);
+    row_access_begin(&change->access, &change->heap);
     enum status status = STATUS_OK;
-    if (change->kind == CHANGE_UPDATE) {
+    if (change->kind == ACCESS_UPDATE && !change->access.only_locks) {
         status = place_check_size(&change->heap, change->tuple, diag);
     }
     bool done = false;
-    if (change->kind == CHANGE_LOCK) {
-        status = lock_first(change, result, &done, diag);
-    }
     while (status == STATUS_OK && !done) {
         status = try_once(change, newest_out, result, &done, diag);
     }
+    row_lock_end(&change->access.lock);
     struct buf ended = BUF_EMPTY;
     if (status == STATUS_OK && change->claimed &&
         UNLIKELY(!tuple_is_plain(change->old_tuple))) {
@@ -797,45 +523,29 @@ copy_newest(struct txn *txn, const struct table_view *view, struct row_id row, s
     return status;
 }
 
-/* The row is locked. `old`: the version to be superseded, for values that stay as they are. */
-static enum status
-read_superseded(struct change *change, struct row_id row, const struct table_view *view,
-                struct buf *old, struct buf *newest_out, struct change_result *result,
-                struct diag *diag)
-{
-    struct heap heap = heap_of(txn_store(change->txn), view->table);
-    TRY(copy_newest(change->txn, view, row, old, diag));
-    if (heap_values_are_foreign(&heap, change->tuple, buf_slice(old))) {
-        result->outcome = ROW_CHANGED;
-        buf_clear(newest_out);
-        buf_append(newest_out, old->data, old->size);
-    }
-    return STATUS_OK;
-}
-
 /* Of a locked row. Taking the lock has voided any earlier view. */
 static enum status
-update_shrunk(struct change *change, struct object_id table, struct row_id row,
-              struct buf *newest_out, struct change_result *result, struct diag *diag)
+update_shrunk(struct change *change, struct object_id table, struct buf *newest_out,
+              struct change_result *result, struct diag *diag)
 {
-    const struct table_view *view = objects_table_write(change->txn, table);
+    struct txn *txn = change->access.txn;
+    const struct table_view *view = objects_table_write(txn, table);
     if (view == NULL) {
         return no_such_table(table, diag);
     }
     struct buf old = BUF_EMPTY, small = BUF_EMPTY;
-    struct heap heap = heap_of(txn_store(change->txn), view->table);
-    enum status status = read_superseded(change, row, view, &old, newest_out, result, diag);
-    if (status == STATUS_OK && result->outcome == ROW_DONE) {
-        status = row_shrink(change->txn, view, change->tuple, buf_slice(&old), &small, diag);
-        if (status == STATUS_OK) {
-            change->tuple = buf_slice(&small);
-            change->is_shrunk = true;
-            status = run(change, table, row, newest_out, result, diag);
-            bool goes_on = status == STATUS_OK && result->outcome != ROW_DONE;
-            if (goes_on || result->conflicting.v != 0) { /* the values were written in vain */
-                STATUS_IGNORED(heap_values_end(change->txn, &heap, buf_slice(&small),
-                                               buf_slice(&old), NULL));
-            }
+    struct heap heap = heap_of(txn_store(txn), view->table);
+    enum status status = copy_newest(txn, view, change->access.read.row, &old, diag);
+    if (status == STATUS_OK) {
+        status = row_shrink(txn, view, change->tuple, buf_slice(&old), &small, diag);
+    }
+    if (status == STATUS_OK) {
+        change->tuple = buf_slice(&small);
+        status = run(change, table, newest_out, result, diag);
+        bool goes_on = status == STATUS_OK && result->outcome != ROW_DONE;
+        if (goes_on || result->conflicting.v != 0) { /* the values were written in vain */
+            STATUS_IGNORED(
+                heap_values_end(txn, &heap, buf_slice(&small), buf_slice(&old), NULL));
         }
     }
     buf_deinit(&old);
@@ -846,81 +556,94 @@ update_shrunk(struct change *change, struct object_id table, struct row_id row,
 /* What is written before the row is ours would be written in vain, and anew: so it is locked
  * first. Once it is changed our xid is the lock. */
 static enum status
-update_long(struct change *change, struct object_id table, struct row_id row,
-            struct buf *newest_out, struct change_result *result, struct diag *diag)
+update_long(struct change *change, struct object_id table, struct buf *newest_out,
+            struct change_result *result, struct diag *diag)
 {
-    *result = (struct change_result){.outcome = ROW_DONE, .row = row};
-    bool was_held = row_lock_held(change->txn, table, row, ROW_LOCK_NO_KEY_UPDATE);
-    if (!was_held) {
-        TRY(table_lock_row(change->txn, table, row, ROW_LOCK_NO_KEY_UPDATE, LOCK_WAIT,
-                           newest_out, result, diag));
-    }
+    struct change locking = *change;
+    locking.access.only_locks = true;
+    TRY(run(&locking, table, newest_out, result, diag));
     if (result->outcome != ROW_DONE) {
         return STATUS_OK;
     }
-    enum status status = update_shrunk(change, table, row, newest_out, result, diag);
-    if (!was_held && result->outcome != ROW_CHANGED) {
-        row_unlock(change->txn, table, row, ROW_LOCK_NO_KEY_UPDATE);
-    }
+    enum status status = update_shrunk(change, table, newest_out, result, diag);
+    row_lock_undo(&locking.access.lock);
     return status;
 }
 
 enum status
-table_update(struct txn *txn, struct object_id table, struct row_id row, struct slice tuple,
-             struct buf *newest_out, struct change_result *result_out, struct diag *diag)
+table_update(struct txn *txn, struct object_id table, struct row_version read,
+             struct slice tuple, struct buf *newest_out, struct change_result *result_out,
+             struct diag *diag)
 {
     TRY(table__check_growth(txn, table, diag));
     TRY(txn_ship_if_large(txn, diag));
-    struct change change = {.kind = CHANGE_UPDATE,
-                            .txn = txn,
-                            .tuple = tuple,
-                            .mode = ROW_LOCK_NO_KEY_UPDATE,
-                            .wait = LOCK_WAIT};
+    struct change change = {.access = {.txn = txn, .kind = ACCESS_UPDATE, .read = read},
+                            .tuple = tuple};
     if (UNLIKELY(!row_is_small(tuple))) {
         const struct table_view *view = objects_table_write(txn, table);
         if (view != NULL && row_can_shrink(txn, view, tuple)) {
-            return update_long(&change, table, row, newest_out, result_out, diag);
+            return update_long(&change, table, newest_out, result_out, diag);
         }
     }
-    return run(&change, table, row, newest_out, result_out, diag);
+    return run(&change, table, newest_out, result_out, diag);
 }
 
 enum status
-table_delete(struct txn *txn, struct object_id table, struct row_id row, struct buf *newest_out,
-             struct change_result *result_out, struct diag *diag)
+table_delete(struct txn *txn, struct object_id table, struct row_version read,
+             struct buf *newest_out, struct change_result *result_out, struct diag *diag)
 {
     if (table.v >= CATALOG_OBJECT_ID_END) { /* DROP and TRUNCATE must go on */
         TRY(store_await_room(txn->store, txn->waiter, diag));
     }
     TRY(txn_ship_if_large(txn, diag));
     struct change change = {
-        .kind = CHANGE_DELETE, .txn = txn, .mode = ROW_LOCK_UPDATE, .wait = LOCK_WAIT};
-    return run(&change, table, row, newest_out, result_out, diag);
+        .access = {.txn = txn, .kind = ACCESS_DELETE, .read = read, .mode = ROW_LOCK_UPDATE}};
+    return run(&change, table, newest_out, result_out, diag);
 }
 
 enum status
-table_move_out(struct txn *txn, struct object_id table, struct row_id row,
+table_move_out(struct txn *txn, struct object_id table, struct row_version read,
                struct buf *newest_out, struct change_result *result_out, struct diag *diag)
 {
     TRY(txn_ship_if_large(txn, diag));
-    struct change change = {.kind = CHANGE_DELETE,
-                            .txn = txn,
-                            .mode = ROW_LOCK_UPDATE,
-                            .wait = LOCK_WAIT,
-                            .moves = true};
-    return run(&change, table, row, newest_out, result_out, diag);
+    struct change change = {.access = {.txn = txn,
+                                       .kind = ACCESS_DELETE,
+                                       .read = read,
+                                       .mode = ROW_LOCK_UPDATE,
+                                       .moves = true}};
+    return run(&change, table, newest_out, result_out, diag);
 }
 
-enum status
-table_lock_row(struct txn *txn, struct object_id table, struct row_id row,
-               enum row_lock_mode mode, enum lock_wait wait, struct buf *newest_out,
-               struct change_result *result_out, struct diag *diag)
+static enum status
+lock(struct change *change, struct object_id table, struct buf *newest_out,
+     struct change_result *result, struct diag *diag)
 {
+    struct txn *txn = change->access.txn;
     /* Also in READ COMMITTED: table_insert_or_find() gives ids of the newest rows, and a
      * statement may have locked the table after it took its snapshot. */
     if (store_catalog_csn(txn->store) > txn->snapshot.csn.v && rows_were_replaced(txn, table)) {
-        return serialization_failure(diag, "update");
+        return row_access_conflict(diag, "update");
     }
-    struct change change = {.kind = CHANGE_LOCK, .txn = txn, .mode = mode, .wait = wait};
-    return run(&change, table, row, newest_out, result_out, diag);
+    change->access.kind = ACCESS_LOCK;
+    change->access.only_locks = true;
+    return run(change, table, newest_out, result, diag);
+}
+
+enum status
+table_lock_row(struct txn *txn, struct object_id table, struct row_version read,
+               enum row_lock_mode mode, enum lock_wait wait, struct buf *newest_out,
+               struct change_result *result_out, struct diag *diag)
+{
+    struct change change = {.access = {.txn = txn, .read = read, .mode = mode, .wait = wait}};
+    return lock(&change, table, newest_out, result_out, diag);
+}
+
+enum status
+table_lock_version(struct txn *txn, struct object_id table, struct row_version read,
+                   enum row_lock_mode mode, struct buf *tuple_out,
+                   struct change_result *result_out, struct diag *diag)
+{
+    struct change change = {
+        .access = {.txn = txn, .read = read, .mode = mode, .is_exact = true}};
+    return lock(&change, table, tuple_out, result_out, diag);
 }

@@ -21,8 +21,10 @@ struct lock_holder {
     struct list entry_link, txn_link;
     struct lock_entry *entry;
     struct txn *txn;
-    unsigned modes;    /* bits */
-    unsigned arriving; /* the one of them that still waits for weak holders; 0: none */
+    unsigned modes; /* bits */
+    /* A mode that has left the queue but is not held yet; 0: none. A strong table lock still
+     * waits for the holders of weak ones; for a row it is the turn of row_locks.h. */
+    unsigned arriving;
     unsigned depth;
     struct lock_holder *free_next;
 };
@@ -34,7 +36,6 @@ struct lock_request {
     struct txn *txn;
     unsigned mode;
     unsigned held; /* bits: what the transaction has of the entry already */
-    bool own;      /* row_lock_own() */
     bool passes;   /* goes in front of those that are arriving: let_pass() */
     bool granted;
     bool is_turned_away; /* by another transaction's deadlock_check() */
@@ -58,6 +59,27 @@ lock_entry__counter(const struct lock_table *locks, uint32_t table, uint64_t row
 {
     return &locks->used[lock_entry__hash(table, row) & (locks->used_count - 1)];
 }
+
+/* ---- locks.c; the table's mutex is held ---- */
+/* The transaction's holder at its present savepoint depth; a new one has no modes. */
+struct lock_holder *locks__holder(struct lock_table *locks, struct lock_entry *entry,
+                                  struct txn *txn);
+unsigned locks__modes_held(const struct lock_entry *entry, const struct txn *txn);
+/* Does the request conflict with a holder or, unless it passes them, with a waiter? */
+bool locks__is_blocked(const struct lock_request *request);
+MUST_CHECK enum status locks__check_room(const struct lock_table *locks, struct diag *diag);
+/* Ends the holder's arrival and serves the queue. Frees the holder if it has no modes. */
+void locks__settle(struct lock_table *locks, struct lock_holder *holder);
+
+/* ---- locks.c; no mutex is held ---- */
+/* Waits until the request is held or arriving. The caller sets its locks, txn, mode and
+ * held. */
+MUST_CHECK enum status locks__queue(struct lock_request *request, uint32_t table, uint64_t row,
+                                    bool no_wait, int64_t deadline_ns, bool *busy_out,
+                                    struct diag *diag);
+/* Takes back an arrival and `mode` (0: none), both of the present savepoint depth. */
+void locks__give_back(struct txn *txn, struct lock_table *locks, uint32_t table, uint64_t row,
+                      unsigned mode);
 
 /* ---- locks.c; all three lock mutexes are held ---- */
 typedef void (*txn_visit_fn)(void *arg, const struct txn *txn);

@@ -55,7 +55,7 @@ list_held(struct listing *listing, const struct txn *txn)
     LIST_EACH(it, &txn->table_locks)
     {
         const struct lock_holder *holder = LIST_ITEM(it, struct lock_holder, txn_link);
-        add_modes(listing, holder->entry->table, holder->modes & ~(1U << holder->arriving));
+        add_modes(listing, holder->entry->table, holder->modes);
     }
 }
 

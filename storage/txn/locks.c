@@ -37,8 +37,6 @@
 #define X BIT(TABLE_LOCK_EXCLUSIVE)
 #define AX BIT(TABLE_LOCK_ACCESS_EXCLUSIVE)
 
-#define ALL_MODES (~0U)
-
 /* PostgreSQL's table 13.2. */
 static const uint16_t table_conflicts[] = {
     [TABLE_LOCK_ACCESS_SHARE] = AX,
@@ -164,35 +162,36 @@ weak(unsigned mode)
     return mode <= TABLE_LOCK_ROW_EXCLUSIVE;
 }
 
-/* One holder for each depth at which the transaction took something of the entry. */
-static void
-hold(struct store *store, const struct lock_request *request)
+struct lock_holder *
+locks__holder(struct lock_table *locks, struct lock_entry *entry, struct txn *txn)
 {
-    struct lock_table *locks = request->locks;
-    struct lock_entry *entry = request->entry;
-    struct txn *txn = request->txn;
-    unsigned arriving = entry->row == 0 && !weak(request->mode) ? request->mode : 0;
-    struct lock_holder *known = holder_find(entry, txn);
-    if (known != NULL) {
-        known->modes |= BIT(request->mode);
-        known->arriving = arriving;
-        return;
+    struct lock_holder *holder = holder_find(entry, txn);
+    if (holder != NULL) {
+        return holder;
     }
-    struct lock_holder *holder = locks->free_holders;
+    holder = locks->free_holders;
     if (holder != NULL) {
         locks->free_holders = holder->free_next;
     } else {
         holder = malloc(sizeof(*holder));
         ASSERT(holder != NULL);
     }
-    *holder = (struct lock_holder){.entry = entry,
-                                   .txn = txn,
-                                   .modes = BIT(request->mode),
-                                   .arriving = arriving,
-                                   .depth = txn->depth};
+    *holder = (struct lock_holder){.entry = entry, .txn = txn, .depth = txn->depth};
     list_push_back(&entry->holders, &holder->entry_link);
-    list_push_back(holders_of(store, locks, txn), &holder->txn_link);
+    list_push_back(holders_of(txn->store, locks, txn), &holder->txn_link);
     locks->held_count++;
+    return holder;
+}
+
+static void
+hold(const struct lock_request *request)
+{
+    struct lock_holder *holder = locks__holder(request->locks, request->entry, request->txn);
+    if (request->entry->row == 0 && weak(request->mode)) {
+        holder->modes |= BIT(request->mode);
+    } else {
+        holder->arriving = request->mode;
+    }
 }
 
 /* ---- conflicts ---- */
@@ -201,8 +200,7 @@ hold(struct store *store, const struct lock_request *request)
 static unsigned
 conflicts_of(const struct lock_request *request)
 {
-    unsigned modes = request->locks->conflicts[request->mode];
-    return request->own ? modes & BIT(ROW_LOCK_KEY_SHARE) : modes;
+    return request->locks->conflicts[request->mode];
 }
 
 /* One that is arriving waits for the holders of weak modes: for them it is not there yet. */
@@ -210,10 +208,9 @@ static bool
 holder_conflicts(const struct lock_request *request, const struct lock_holder *holder)
 {
     unsigned modes = holder->modes;
-    if (holder->arriving != 0 &&
-        (request->passes ||
-         (request->locks->conflicts[holder->arriving] & request->held) != 0)) {
-        modes &= ~(unsigned)BIT(holder->arriving);
+    if (holder->arriving != 0 && !request->passes &&
+        (request->locks->conflicts[holder->arriving] & request->held) == 0) {
+        modes |= BIT(holder->arriving);
     }
     return holder->txn != request->txn && (modes & conflicts_of(request)) != 0 &&
            txn__alive(holder->txn);
@@ -277,8 +274,15 @@ queue_conflicts(const struct lock_request *request, const struct list *place)
     return false;
 }
 
-static unsigned
-modes_held(const struct lock_entry *entry, const struct txn *txn)
+bool
+locks__is_blocked(const struct lock_request *request)
+{
+    return holders_conflict(request) ||
+           (!request->passes && queue_conflicts(request, &request->entry->queue));
+}
+
+unsigned
+locks__modes_held(const struct lock_entry *entry, const struct txn *txn)
 {
     unsigned modes = 0;
     LIST_EACH(it, &entry->holders)
@@ -290,23 +294,23 @@ modes_held(const struct lock_entry *entry, const struct txn *txn)
 }
 
 static void
-grant(struct store *store, struct lock_request *request)
+grant(struct lock_request *request)
 {
     list_remove(&request->link);
     request->granted = true;
-    hold(store, request);
+    hold(request);
     waiter_wake(request->txn->waiter);
 }
 
 /* Hands the lock to those of the queue whom nothing keeps from it any more, in order. */
 static void
-grant_queue(struct store *store, struct lock_entry *entry)
+grant_queue(struct lock_entry *entry)
 {
     LIST_EACH(it, &entry->queue)
     {
         struct lock_request *request = LIST_ITEM(it, struct lock_request, link);
         if (!holders_conflict(request) && !queue_conflicts(request, it)) {
-            grant(store, request);
+            grant(request);
         }
     }
 }
@@ -328,7 +332,7 @@ withdraw(struct store *store, struct lock_request *request)
     request->txn->sleeps = false;
     if (!request->granted) {
         list_remove(&request->link);
-        grant_queue(store, request->entry); /* who stood behind it */
+        grant_queue(request->entry); /* who stood behind it */
         entry_tidy(store, request->locks, request->entry);
     }
 }
@@ -356,7 +360,7 @@ queue_and_sleep(struct store *store, struct lock_request *request, struct list *
         }
         mutex_lock(&locks->mu);
         if (!request->granted && status == STATUS_OK && !holders_conflict(request)) {
-            grant_queue(store, request->entry); /* a holder died by rule 4 */
+            grant_queue(request->entry); /* a holder died by rule 4 */
         }
         if (!request->granted && status == STATUS_OK && request->is_turned_away) {
             status = report_deadlock(diag);
@@ -371,18 +375,27 @@ queue_and_sleep(struct store *store, struct lock_request *request, struct list *
     }
 }
 
-/* `request`: its locks, txn, mode, own and, of a table, what is held by fast notes. */
-static enum status
-lock_slow(struct lock_request *request, uint32_t table, uint64_t row, bool no_wait,
-          int64_t deadline_ns, bool *busy_out, struct diag *diag)
+enum status
+locks__check_room(const struct lock_table *locks, struct diag *diag)
+{
+    return locks->held_count < locks->held_max
+               ? STATUS_OK
+               : diag_fail(diag, STATUS_LIMIT, SQLSTATE_OUT_OF_MEMORY,
+                           "out of memory for locks");
+}
+
+enum status
+locks__queue(struct lock_request *request, uint32_t table, uint64_t row, bool no_wait,
+             int64_t deadline_ns, bool *busy_out, struct diag *diag)
 {
     struct store *store = request->txn->store;
     struct lock_table *locks = request->locks;
     *busy_out = false;
     mutex_lock(&locks->mu);
-    if (locks->held_count >= locks->held_max) {
+    enum status status = locks__check_room(locks, diag);
+    if (status != STATUS_OK) {
         mutex_unlock(&locks->mu);
-        return diag_fail(diag, STATUS_LIMIT, SQLSTATE_OUT_OF_MEMORY, "out of memory for locks");
+        return status;
     }
     struct lock_entry *entry = lock_entry__find_or_add(locks, table, row);
     if (row == 0 && !weak(request->mode) && !entry->strong) {
@@ -390,10 +403,10 @@ lock_slow(struct lock_request *request, uint32_t table, uint64_t row, bool no_wa
         atomic_fetch_add(strong_counter(store, table), 1);
     }
     request->entry = entry;
-    request->held |= modes_held(entry, request->txn);
+    request->held |= locks__modes_held(entry, request->txn);
     struct list *place = place_in_queue(request);
     if (!holders_conflict(request) && !queue_conflicts(request, place)) {
-        hold(store, request);
+        hold(request);
         mutex_unlock(&locks->mu);
         return STATUS_OK;
     }
@@ -406,22 +419,29 @@ lock_slow(struct lock_request *request, uint32_t table, uint64_t row, bool no_wa
     return queue_and_sleep(store, request, place, deadline_ns, diag);
 }
 
-/* Takes back a mode that lock_slow() gave at this depth. */
-static void
-give_back(struct txn *txn, struct lock_table *locks, uint32_t table, uint64_t row,
-          unsigned mode)
+void
+locks__settle(struct lock_table *locks, struct lock_holder *holder)
+{
+    struct lock_entry *entry = holder->entry;
+    struct store *store = holder->txn->store;
+    holder->arriving = 0;
+    if (holder->modes == 0) {
+        holder_delete(locks, holder);
+    }
+    grant_queue(entry);
+    entry_tidy(store, locks, entry);
+}
+
+void
+locks__give_back(struct txn *txn, struct lock_table *locks, uint32_t table, uint64_t row,
+                 unsigned mode)
 {
     mutex_lock(&locks->mu);
     struct lock_entry *entry = lock_entry__find(locks, table, row);
     struct lock_holder *holder = entry == NULL ? NULL : holder_find(entry, txn);
     if (holder != NULL) {
         holder->modes &= ~(unsigned)BIT(mode);
-        holder->arriving = 0;
-        if (holder->modes == 0) {
-            holder_delete(locks, holder);
-        }
-        grant_queue(txn->store, entry);
-        entry_tidy(txn->store, locks, entry);
+        locks__settle(locks, holder);
     }
     mutex_unlock(&locks->mu);
 }
@@ -516,6 +536,7 @@ arrive(const struct lock_request *request, uint32_t table, bool no_wait, int64_t
         if (before == NULL) {
             struct lock_holder *mine = holder_find(request->entry, txn);
             ASSERT(mine != NULL);
+            mine->modes |= BIT(mine->arriving);
             mine->arriving = 0;
         } else {
             atomic_store(&before->has_end_waiters, true); /* while it cannot let go */
@@ -537,7 +558,7 @@ table_lock_held(struct txn *txn, struct object_id table, enum table_lock_mode mo
         struct lock_table *locks = &txn->store->table_locks;
         mutex_lock(&locks->mu);
         const struct lock_entry *entry = lock_entry__find(locks, table.v, 0);
-        modes |= entry == NULL ? 0 : modes_held(entry, txn);
+        modes |= entry == NULL ? 0 : locks__modes_held(entry, txn);
         mutex_unlock(&locks->mu);
     }
     return (modes & BIT(mode)) != 0;
@@ -547,7 +568,7 @@ bool
 locks__writes(const struct txn *holder, struct object_id table, enum table_lock_mode mode)
 {
     const struct lock_entry *entry = lock_entry__find(&holder->store->table_locks, table.v, 0);
-    unsigned modes = entry == NULL ? 0 : modes_held(entry, holder);
+    unsigned modes = entry == NULL ? 0 : locks__modes_held(entry, holder);
     return ((modes | fast_modes(holder, table.v)) & (RS | RX) & table_conflicts[mode]) != 0;
 }
 
@@ -581,11 +602,11 @@ table_lock(struct txn *txn, struct object_id table, enum table_lock_mode mode,
                                    .txn = txn,
                                    .mode = mode,
                                    .held = fast_modes(txn, table.v)};
-    TRY(lock_slow(&request, table.v, 0, no_wait, deadline_ns, &busy, diag));
+    TRY(locks__queue(&request, table.v, 0, no_wait, deadline_ns, &busy, diag));
     if (!busy && !weak(mode)) {
         enum status status = arrive(&request, table.v, no_wait, deadline_ns, &busy, diag);
         if (status != STATUS_OK || busy) {
-            give_back(txn, request.locks, table.v, 0, mode);
+            locks__give_back(txn, request.locks, table.v, 0, mode);
         }
         TRY(status);
     }
@@ -604,88 +625,9 @@ table_lock_pass(struct txn *txn, struct object_id table, struct diag *diag)
                                    .mode = TABLE_LOCK_ACCESS_SHARE,
                                    .held = fast_modes(txn, table.v)};
     bool busy;
-    TRY(lock_slow(&request, table.v, 0, false, txn__deadline(txn), &busy, diag));
-    give_back(txn, request.locks, table.v, 0, request.mode);
+    TRY(locks__queue(&request, table.v, 0, false, txn__deadline(txn), &busy, diag));
+    locks__give_back(txn, request.locks, table.v, 0, request.mode);
     return STATUS_OK;
-}
-
-/* ---- row locks ---- */
-
-static enum status
-lock_row(struct lock_request *request, struct object_id table, struct row_id row,
-         enum lock_wait wait, struct diag *diag)
-{
-    struct txn *txn = request->txn;
-    ASSERT(row.v != 0);
-    request->locks = &txn->store->row_locks;
-    TRY(claim(txn, diag));
-    bool busy;
-    TRY(lock_slow(request, table.v, row.v, wait != LOCK_WAIT, txn__deadline(txn), &busy, diag));
-    return busy ? not_available(diag, "row") : STATUS_OK;
-}
-
-enum status
-row_lock(struct txn *txn, struct object_id table, struct row_id row, enum row_lock_mode mode,
-         enum lock_wait wait, struct diag *diag)
-{
-    struct lock_request request = {.txn = txn, .mode = mode};
-    return lock_row(&request, table, row, wait, diag);
-}
-
-enum status
-row_lock_own(struct txn *txn, struct object_id table, struct row_id row,
-             enum row_lock_mode mode, enum lock_wait wait, struct diag *diag)
-{
-    struct lock_request request = {.txn = txn, .mode = mode, .held = ALL_MODES, .own = true};
-    return lock_row(&request, table, row, wait, diag);
-}
-
-void
-row_unlock(struct txn *txn, struct object_id table, struct row_id row, enum row_lock_mode mode)
-{
-    give_back(txn, &txn->store->row_locks, table.v, row.v, mode);
-}
-
-/* Who holds nothing on the row and finds others queueing for a mode that conflicts is told so,
- * too: it shall queue behind them. */
-bool
-row_lock_conflicts(struct txn *txn, struct object_id table, struct row_id row,
-                   enum row_lock_mode mode, bool own)
-{
-    struct lock_table *locks = &txn->store->row_locks;
-    if (LIKELY(atomic_load(lock_entry__counter(locks, table.v, row.v)) == 0)) {
-        return false;
-    }
-    mutex_lock(&locks->mu);
-    struct lock_request request = {.locks = locks,
-                                   .entry = lock_entry__find(locks, table.v, row.v),
-                                   .txn = txn,
-                                   .mode = mode,
-                                   .held = own ? ALL_MODES : 0,
-                                   .own = own};
-    bool conflict = false;
-    if (request.entry != NULL) {
-        request.held |= modes_held(request.entry, txn);
-        conflict =
-            holders_conflict(&request) || queue_conflicts(&request, place_in_queue(&request));
-    }
-    mutex_unlock(&locks->mu);
-    return conflict;
-}
-
-bool
-row_lock_held(struct txn *txn, struct object_id table, struct row_id row,
-              enum row_lock_mode mode)
-{
-    struct lock_table *locks = &txn->store->row_locks;
-    if (LIKELY(atomic_load(lock_entry__counter(locks, table.v, row.v)) == 0)) {
-        return false;
-    }
-    mutex_lock(&locks->mu);
-    const struct lock_entry *entry = lock_entry__find(locks, table.v, row.v);
-    unsigned modes = entry != NULL ? modes_held(entry, txn) : 0;
-    mutex_unlock(&locks->mu);
-    return modes >> mode != 0;
 }
 
 /* ---- letting go ---- */
@@ -719,7 +661,7 @@ release_slow(struct txn *txn, struct lock_table *locks, unsigned depth)
             atomic_fetch_add(&txn->store->strong_ended, 1); /* before anybody gets past it */
         }
         holder_delete(locks, holder);
-        grant_queue(txn->store, entry);
+        grant_queue(entry);
         entry_tidy(txn->store, locks, entry);
     }
     mutex_unlock(&locks->mu);
@@ -905,7 +847,7 @@ find_cycle(struct store *store, struct txn *txn, struct walk *walk)
 /* Lets one of the cycle pass that waits for its turn alone. It holds its lock then and does not
  * wait, so that no other cycle can come of it. False: there is none. */
 static bool
-let_pass(struct store *store, const struct walk *walk)
+let_pass(const struct walk *walk)
 {
     struct txn *waiter = walk->last;
     bool by_turn = walk->last_by_turn;
@@ -913,7 +855,7 @@ let_pass(struct store *store, const struct walk *walk)
         if (by_turn) {
             waiter->requests->passes = true;
             if (!holders_conflict(waiter->requests)) {
-                grant(store, waiter->requests);
+                grant(waiter->requests);
                 return true;
             }
             waiter->requests->passes = false;
@@ -953,7 +895,7 @@ deadlock_check(struct txn *txn, struct diag *diag)
     mutex_lock(&store->txns.mu);
     struct walk walk;
     bool found = find_cycle(store, txn, &walk);
-    while (found && (let_pass(store, &walk) || turn_away(&walk))) {
+    while (found && (let_pass(&walk) || turn_away(&walk))) {
         found = find_cycle(store, txn, &walk);
     }
     txn->sleeps = !found;

@@ -4,10 +4,7 @@
  * tables; waiters are served in order; a cycle of waits is found and one of its members gets
  *           40P01. Locks go when their transaction ends (after its CSN is visible, rule 6) or
  *           its savepoint is rolled back.
- * Does not: know who wrote a row: a writer's xid on the newest version is its row lock
- *           (txn_wait_xid). This table holds the other locks and the queue for both. So a lock
- *           that another transaction holds beside that xid is only its turn once we have ended;
- *           KEY SHARE alone gets along with an update that keeps the keys, and counts.
+ * Does not: decide who gets a row: row_locks.h does that with these queues.
  * Thread:   sessions; never inside the gate and under no latch.
  * Fails:    STATUS_CONFLICT 40P01 or 55P03; STATUS_CANCELLED 57014; STATUS_LIMIT 53200.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -62,24 +59,6 @@ MUST_CHECK enum status tables_lock_together(struct txn *txn, struct gentle_lock 
 MUST_CHECK enum status table_lock_pass(struct txn *txn, struct object_id table,
                                        struct diag *diag);
 bool table_lock_held(struct txn *txn, struct object_id table, enum table_lock_mode mode);
-MUST_CHECK enum status row_lock(struct txn *txn, struct object_id table, struct row_id row,
-                                enum row_lock_mode mode, enum lock_wait wait,
-                                struct diag *diag);
-/* The same of a row whose newest version this transaction wrote. */
-MUST_CHECK enum status row_lock_own(struct txn *txn, struct object_id table, struct row_id row,
-                                    enum row_lock_mode mode, enum lock_wait wait,
-                                    struct diag *diag);
-/* Takes back what one of the two just gave. */
-void row_unlock(struct txn *txn, struct object_id table, struct row_id row,
-                enum row_lock_mode mode);
-/* Does this transaction hold the row in `mode` or a stronger one? READ COMMITTED goes on with a
- * row that changed above its snapshot only when it does. Cheap; inside the gate. */
-bool row_lock_held(struct txn *txn, struct object_id table, struct row_id row,
-                   enum row_lock_mode mode);
-/* Is there another transaction's row lock that conflicts with `mode`? `own`: the transaction
- * wrote the newest version. Cheap; inside the gate. */
-bool row_lock_conflicts(struct txn *txn, struct object_id table, struct row_id row,
-                        enum row_lock_mode mode, bool own);
 /* For layers that keep locks of their own and look for deadlocks: if the transaction of
  * `waiter` sleeps for a lock, calls `visit` with the waiter of each transaction that it waits
  * for, directly or through others. All lock mutexes are held meanwhile. */

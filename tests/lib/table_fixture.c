@@ -65,13 +65,14 @@ table_fixture_update(struct table_fixture *f, struct session *session, struct ro
                      int64_t id, int64_t n)
 {
     diag_clear(&session->diag);
-    return table_update(session->txn, WORLD_TABLE, row, encode(f, id, n), &f->newest,
-                        &f->result, &session->diag);
+    return table_update(session->txn, WORLD_TABLE, row_in_snapshot(row), encode(f, id, n),
+                        &f->newest, &f->result, &session->diag);
 }
 
 enum status
 table_fixture_delete(struct table_fixture *f, struct session *session, struct row_id row)
 {
     diag_clear(&session->diag);
-    return table_delete(session->txn, WORLD_TABLE, row, &f->newest, &f->result, &session->diag);
+    return table_delete(session->txn, WORLD_TABLE, row_in_snapshot(row), &f->newest, &f->result,
+                        &session->diag);
 }

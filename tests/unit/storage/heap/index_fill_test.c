@@ -35,8 +35,8 @@ put_text(struct fill_fixture *f, unsigned no, int64_t id, int64_t n, const char 
     struct slice tuple = buf_slice(&f->tuple);
     enum status status = f->rows[no].v == 0
                              ? table_insert(s->txn, WORLD_TABLE, tuple, &result, &s->diag)
-                             : table_update(s->txn, WORLD_TABLE, f->rows[no], tuple, &f->newest,
-                                            &result, &s->diag);
+                             : table_update(s->txn, WORLD_TABLE, row_in_snapshot(f->rows[no]),
+                                            tuple, &f->newest, &result, &s->diag);
     assert_int_equal(status, STATUS_OK);
     assert_int_equal(result.outcome, ROW_DONE);
     f->rows[no] = result.row;
@@ -437,8 +437,8 @@ index_fill__rows_move_meanwhile__vacuum_waits(void **state)
     struct diag diag = {0};
     session_begin(&f->session, ISOLATION_READ_COMMITTED);
     for (unsigned i = 0; i < 2 * MOVED; i++) {
-        assert_int_equal(table_delete(f->session.txn, WORLD_TABLE, f->rows[i], &f->newest,
-                                      &changed, &f->session.diag),
+        assert_int_equal(table_delete(f->session.txn, WORLD_TABLE, row_in_snapshot(f->rows[i]),
+                                      &f->newest, &changed, &f->session.diag),
                          STATUS_OK);
     }
     session_commit(&f->session);

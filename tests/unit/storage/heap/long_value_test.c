@@ -49,8 +49,8 @@ insert(struct table_fixture *f, int64_t id, struct slice text)
 static void
 update(struct table_fixture *f, struct row_id row)
 {
-    enum status status = table_update(f->a.txn, WORLD_TABLE, row, buf_slice(&f->tuple),
-                                      &f->newest, &f->result, &f->a.diag);
+    enum status status = table_update(f->a.txn, WORLD_TABLE, row_in_snapshot(row),
+                                      buf_slice(&f->tuple), &f->newest, &f->result, &f->a.diag);
     assert_string_equal(f->a.diag.message, "");
     assert_int_equal(status, STATUS_OK);
     assert_int_equal(f->result.outcome, ROW_DONE);
@@ -355,8 +355,9 @@ index__column_went_out__is_found(void **state)
     assert_int_equal(f->result.conflicting_row.v, row.v);
     txn_rollback_to(f->a.txn, savepoint);
     session_next(&f->a);
-    assert_int_equal(
-        table_delete(f->a.txn, WIDE_TABLE, row, &f->newest, &f->result, &f->a.diag), STATUS_OK);
+    assert_int_equal(table_delete(f->a.txn, WIDE_TABLE, row_in_snapshot(row), &f->newest,
+                                  &f->result, &f->a.diag),
+                     STATUS_OK);
     session_next(&f->a);
     assert_int_equal(insert_wide(f, 50, 119), STATUS_OK);
     session_commit(&f->a);
@@ -494,8 +495,8 @@ write__value_exceeds_the_room__is_refused(void **state)
     world_checkpoint(&f->world);
     store_set_room(f->world.store, 0);
     session_begin(&f->a, ISOLATION_READ_COMMITTED);
-    enum status status =
-        table_delete(f->a.txn, WORLD_TABLE, row, &f->newest, &f->result, &f->a.diag);
+    enum status status = table_delete(f->a.txn, WORLD_TABLE, row_in_snapshot(row), &f->newest,
+                                      &f->result, &f->a.diag);
     session_abort(&f->a);
     assert_int_equal(status, STATUS_LIMIT);
     world_checkpoint(&f->world);

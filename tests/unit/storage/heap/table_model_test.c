@@ -285,7 +285,7 @@ step_update(struct model *m, unsigned s, bool change_id)
         encode(m, &next);
     }
     enum status status =
-        table_update(session->session.txn, WORLD_TABLE, (struct row_id){row},
+        table_update(session->session.txn, WORLD_TABLE, row_in_snapshot((struct row_id){row}),
                      buf_slice(&m->tuple), &m->newest, &result, &session->session.diag);
     if (must_fail(m, s, row, status)) {
         return;
@@ -311,8 +311,9 @@ step_delete(struct model *m, unsigned s)
         return;
     }
     struct change_result result;
-    enum status status = table_delete(session->session.txn, WORLD_TABLE, (struct row_id){row},
-                                      &m->newest, &result, &session->session.diag);
+    enum status status =
+        table_delete(session->session.txn, WORLD_TABLE, row_in_snapshot((struct row_id){row}),
+                     &m->newest, &result, &session->session.diag);
     if (must_fail(m, s, row, status)) {
         return;
     }

@@ -171,7 +171,14 @@ table_update__changed_since_snapshot__by_isolation(void **state)
             assert_int_equal(f->result.outcome, ROW_CHANGED);
             world_row_decode(buf_slice(&f->newest), &values);
             assert_int_equal(values.n, 20);
+            /* The lock that b holds now does not let it overwrite a version that it has not
+             * read. */
             assert_int_equal(table_fixture_update(f, &f->b, row, 1, 30), STATUS_OK);
+            assert_int_equal(f->result.outcome, ROW_CHANGED);
+            struct row_version read = {.row = row, .csn = f->result.csn};
+            assert_int_equal(table_update(f->b.txn, WORLD_TABLE, read, buf_slice(&f->tuple),
+                                          &f->newest, &f->result, &f->b.diag),
+                             STATUS_OK);
             assert_int_equal(f->result.outcome, ROW_DONE);
             session_commit(&f->b);
         } else {
@@ -204,8 +211,9 @@ table_lock_row__held_by_another__is_busy(void **state)
     session_begin(&f->a, ISOLATION_READ_COMMITTED);
     session_begin(&f->b, ISOLATION_READ_COMMITTED);
     assert_int_equal(table_fixture_update(f, &f->a, first, 1, 11), STATUS_OK);
-    assert_int_equal(table_lock_row(f->a.txn, WORLD_TABLE, second, ROW_LOCK_UPDATE, LOCK_WAIT,
-                                    &f->newest, &f->result, &f->a.diag),
+    assert_int_equal(table_lock_row(f->a.txn, WORLD_TABLE, row_in_snapshot(second),
+                                    ROW_LOCK_UPDATE, LOCK_WAIT, &f->newest, &f->result,
+                                    &f->a.diag),
                      STATUS_OK);
     assert_int_equal(f->result.outcome, ROW_DONE);
     static const struct busy_case {
@@ -218,7 +226,8 @@ table_lock_row__held_by_another__is_busy(void **state)
         {true, ROW_LOCK_KEY_SHARE, ROW_BUSY},  {true, ROW_LOCK_UPDATE, ROW_BUSY},
     };
     for (unsigned i = 0; i < ARRAY_SIZE(cases); i++) {
-        assert_int_equal(table_lock_row(f->b.txn, WORLD_TABLE, cases[i].second ? second : first,
+        assert_int_equal(table_lock_row(f->b.txn, WORLD_TABLE,
+                                        row_in_snapshot(cases[i].second ? second : first),
                                         cases[i].mode, LOCK_NOWAIT, &f->newest, &f->result,
                                         &f->b.diag),
                          STATUS_OK);

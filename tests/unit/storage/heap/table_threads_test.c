@@ -95,14 +95,14 @@ add(struct session *session, struct row_id row, int64_t amount, struct buf *tupl
         !found) {
         fail_hard(session, "fetch");
     }
-    for (;;) {
+    for (struct row_version read = row_in_snapshot(row);; read.csn = result.csn) {
         struct world_row values;
         world_row_decode(buf_slice(newest), &values);
         values.n += amount;
         values.text = amount % 3 == 0 ? long_text : "x";
         write_text(long_text, values.n);
         world_row_encode(tuple, &values);
-        enum status status = table_update(session->txn, WORLD_TABLE, row, buf_slice(tuple),
+        enum status status = table_update(session->txn, WORLD_TABLE, read, buf_slice(tuple),
                                           newest, &result, &session->diag);
         if (status != STATUS_OK) {
             if (!is_conflict(session)) {
@@ -273,19 +273,19 @@ move_keys(void *arg)
             status = table_insert(session.txn, WORLD_TABLE, buf_slice(&tuple), &result,
                                   &session.diag);
         } else if (rng_below(&rng, 3) == 0) {
-            status =
-                table_delete(session.txn, WORLD_TABLE, row, &newest, &result, &session.diag);
+            status = table_delete(session.txn, WORLD_TABLE, row_in_snapshot(row), &newest,
+                                  &result, &session.diag);
         } else {
             uint64_t savepoint = txn_savepoint(session.txn);
-            status = table_update(session.txn, WORLD_TABLE, row, buf_slice(&tuple), &newest,
-                                  &result, &session.diag);
+            status = table_update(session.txn, WORLD_TABLE, row_in_snapshot(row),
+                                  buf_slice(&tuple), &newest, &result, &session.diag);
             if (status == STATUS_OK && rng_below(&rng, 3) == 0) {
                 txn_rollback_to(session.txn, savepoint);
                 session_next(&session);
                 world_row_encode(&tuple,
                                  &(struct world_row){.id = id, .n = -id, .text = "mover"});
-                status = table_update(session.txn, WORLD_TABLE, row, buf_slice(&tuple), &newest,
-                                      &result, &session.diag);
+                status = table_update(session.txn, WORLD_TABLE, row_in_snapshot(row),
+                                      buf_slice(&tuple), &newest, &result, &session.diag);
             }
         }
         if (status != STATUS_OK && !is_conflict(&session) &&

@@ -160,10 +160,11 @@ change_row(struct writer *writer, uint64_t no)
     struct buf tuple = BUF_EMPTY, newest = BUF_EMPTY;
     world_row_encode(&tuple, &(struct world_row){.id = -(int64_t)row.v, .text = "new"});
     session_begin(session, ISOLATION_READ_COMMITTED);
-    assert_int_equal(writer->updates ? table_update(session->txn, writer->table, row,
-                                                    buf_slice(&tuple), &newest, &result, NULL)
-                                     : table_delete(session->txn, writer->table, row, &newest,
-                                                    &result, NULL),
+    assert_int_equal(writer->updates
+                         ? table_update(session->txn, writer->table, row_in_snapshot(row),
+                                        buf_slice(&tuple), &newest, &result, NULL)
+                         : table_delete(session->txn, writer->table, row_in_snapshot(row),
+                                        &newest, &result, NULL),
                      STATUS_OK);
     session_commit(session);
     writer->changed_count++;

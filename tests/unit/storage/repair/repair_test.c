@@ -45,12 +45,13 @@ change(struct pair *p, enum effect_kind kind, int64_t id, int64_t n)
     struct slice tuple = encode(p, id, n, id % 100 == 0 ? LONG_BYTES : 20);
     struct row_id row = {(uint64_t)id};
     session_next(&p->session);
-    assert_int_equal(kind == EFFECT_INSERT
-                         ? table_insert(txn, WORLD_TABLE, tuple, &result, NULL)
-                     : kind == EFFECT_UPDATE
-                         ? table_update(txn, WORLD_TABLE, row, tuple, &newest, &result, NULL)
-                         : table_delete(txn, WORLD_TABLE, row, &newest, &result, NULL),
-                     STATUS_OK);
+    assert_int_equal(
+        kind == EFFECT_INSERT ? table_insert(txn, WORLD_TABLE, tuple, &result, NULL)
+        : kind == EFFECT_UPDATE
+            ? table_update(txn, WORLD_TABLE, row_in_snapshot(row), tuple, &newest, &result,
+                           NULL)
+            : table_delete(txn, WORLD_TABLE, row_in_snapshot(row), &newest, &result, NULL),
+        STATUS_OK);
     buf_deinit(&newest);
 }
 

@@ -1,6 +1,8 @@
 /* lab.c: see lab.h. SPDX-License-Identifier: Apache-2.0 */
 #include "tests/unit/storage/txn/lab.h"
 
+#include "storage/txn/txn_internal.h"
+
 #include <stdlib.h>
 
 static const enum column_kind kinds[] = {COLUMN_INT8, COLUMN_BYTES};
@@ -316,7 +318,9 @@ lab_update(struct lab *lab, struct txn *txn, struct row_id row, int64_t key, con
     struct change_result result;
     struct diag diag;
     diag_clear(&diag);
-    must(table_update(txn, LAB_TABLE, row, buf_slice(&tuple), &newest, &result, &diag), &diag);
+    must(table_update(txn, LAB_TABLE, row_in_snapshot(row), buf_slice(&tuple), &newest, &result,
+                      &diag),
+         &diag);
     buf_deinit(&tuple);
     buf_deinit(&newest);
     return result.outcome;
@@ -330,9 +334,29 @@ lab_delete(struct lab *lab, struct txn *txn, struct row_id row)
     struct change_result result;
     struct diag diag;
     diag_clear(&diag);
-    must(table_delete(txn, LAB_TABLE, row, &newest, &result, &diag), &diag);
+    must(table_delete(txn, LAB_TABLE, row_in_snapshot(row), &newest, &result, &diag), &diag);
     buf_deinit(&newest);
     return result.outcome;
+}
+
+enum status
+lab_lock_row(struct txn *txn, struct row_id row, enum row_lock_mode mode, enum lock_wait wait,
+             struct diag *diag)
+{
+    struct row_request request = {.txn = txn, .table = LAB_TABLE, .row = row, .mode = mode};
+    enum status status;
+    bool is_busy;
+    do {
+        gate_enter(txn->store->pages);
+        status = txn__claim_term(txn, diag);
+        is_busy = status == STATUS_OK && row_lock_try(&request, true, diag) == STATUS_CONFLICT;
+        gate_leave(txn->store->pages);
+        if (is_busy) {
+            status = wait == LOCK_WAIT ? row_lock_await_turn(&request, diag) : STATUS_CONFLICT;
+        }
+    } while (is_busy && status == STATUS_OK);
+    row_lock_end(&request);
+    return status;
 }
 
 int64_t

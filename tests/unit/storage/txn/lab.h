@@ -13,7 +13,7 @@
 #include "base/vfs.h"
 #include "storage/store.h"
 #include "storage/store_internal.h"
-#include "storage/txn/locks.h"
+#include "storage/txn/row_locks.h"
 #include "tests/lib/sim_vfs.h"
 
 #define LAB_TABLE ((struct object_id){20000})
@@ -78,6 +78,9 @@ struct row_id lab_insert(struct lab *lab, struct txn *txn, int64_t key, const ch
 enum row_outcome lab_update(struct lab *lab, struct txn *txn, struct row_id row, int64_t key,
                             const char *text);
 enum row_outcome lab_delete(struct lab *lab, struct txn *txn, struct row_id row);
+/* Takes a row lock without a look at the row, which need not exist. */
+enum status lab_lock_row(struct txn *txn, struct row_id row, enum row_lock_mode mode,
+                         enum lock_wait wait, struct diag *diag);
 /* The key of the row as txn sees it; -1: not there. */
 int64_t lab_read(struct lab *lab, struct txn *txn, struct row_id row);
 /* Rows that a scan sees. */

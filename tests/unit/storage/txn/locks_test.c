@@ -67,14 +67,20 @@ session_end(struct session *s)
     waiter_deinit(&s->waiter);
 }
 
+static bool
+could_write(struct txn *txn, struct row_id row, enum row_lock_mode mode)
+{
+    struct row_request request = {.txn = txn, .table = LAB_TABLE, .row = row, .mode = mode};
+    return row_lock_try(&request, false, NULL) == STATUS_OK;
+}
+
 static void
 take(void *arg)
 {
     struct session *s = arg;
     s->status = s->wait_for.v != 0 ? txn_wait_xid(s->txn, s->wait_for, &s->diag)
-                : s->row.v == 0
-                    ? table_lock(s->txn, LAB_TABLE, s->mode, LOCK_WAIT, &s->diag)
-                    : row_lock(s->txn, LAB_TABLE, s->row, s->mode, LOCK_WAIT, &s->diag);
+                : s->row.v == 0    ? table_lock(s->txn, LAB_TABLE, s->mode, LOCK_WAIT, &s->diag)
+                                   : lab_lock_row(s->txn, s->row, s->mode, LOCK_WAIT, &s->diag);
     if (s->order != NULL) {
         s->came = atomic_fetch_add(s->order, 1);
     }
@@ -150,12 +156,10 @@ row_lock__every_pair_of_modes__conflicts_as_postgresql(void **state)
             session_begin(&first, &f->lab);
             session_begin(&second, &f->lab);
             bool conflict = conflicts[a - 1][b - 1] == 'x';
-            assert_int_equal(row_lock(first.txn, LAB_TABLE, row, a, LOCK_WAIT, NULL),
-                             STATUS_OK);
-            assert_int_equal(row_lock_conflicts(second.txn, LAB_TABLE, row, b, false),
-                             conflict);
-            assert_false(row_lock_conflicts(first.txn, LAB_TABLE, row, b, false));
-            assert_int_equal(row_lock(second.txn, LAB_TABLE, row, b, LOCK_SKIP_LOCKED, NULL),
+            assert_int_equal(lab_lock_row(first.txn, row, a, LOCK_WAIT, NULL), STATUS_OK);
+            assert_int_equal(!could_write(second.txn, row, b), conflict);
+            assert_false(!could_write(first.txn, row, b));
+            assert_int_equal(lab_lock_row(second.txn, row, b, LOCK_SKIP_LOCKED, NULL),
                              conflict ? STATUS_CONFLICT : STATUS_OK);
             session_end(&first);
             session_end(&second);
@@ -175,13 +179,12 @@ row_lock__many__buckets_grow(void **state)
     session_begin(&holder, &f->lab);
     session_begin(&other, &f->lab);
     for (struct row_id row = {1}; row.v <= count; row.v++) {
-        assert_int_equal(row_lock(holder.txn, LAB_TABLE, row, ROW_LOCK_UPDATE, LOCK_WAIT, NULL),
+        assert_int_equal(lab_lock_row(holder.txn, row, ROW_LOCK_UPDATE, LOCK_WAIT, NULL),
                          STATUS_OK);
     }
     assert_true(locks->bucket_count >= count);
     for (struct row_id row = {1}; row.v <= count + 100; row.v++) {
-        assert_int_equal(row_lock_conflicts(other.txn, LAB_TABLE, row, ROW_LOCK_SHARE, false),
-                         row.v <= count);
+        assert_int_equal(!could_write(other.txn, row, ROW_LOCK_SHARE), row.v <= count);
     }
     session_end(&holder);
     session_end(&other);
@@ -280,21 +283,19 @@ locks__savepoint__rollback_frees_release_keeps(void **state)
     for (size_t i = 0; i < ARRAY_SIZE(modes); i++) {
         assert_int_equal(table_lock(s.txn, LAB_TABLE, modes[i], LOCK_WAIT, NULL), STATUS_OK);
     }
-    assert_int_equal(row_lock(s.txn, LAB_TABLE, row, ROW_LOCK_UPDATE, LOCK_WAIT, NULL),
-                     STATUS_OK);
+    assert_int_equal(lab_lock_row(s.txn, row, ROW_LOCK_UPDATE, LOCK_WAIT, NULL), STATUS_OK);
     txn_rollback_to(s.txn, savepoint);
     assert_int_equal(
         table_lock(other.txn, LAB_TABLE, TABLE_LOCK_ACCESS_EXCLUSIVE, LOCK_NOWAIT, NULL),
         STATUS_OK);
-    assert_false(row_lock_conflicts(other.txn, LAB_TABLE, row, ROW_LOCK_UPDATE, false));
+    assert_false(!could_write(other.txn, row, ROW_LOCK_UPDATE));
     session_end(&other);
     session_begin(&other, &f->lab);
-    assert_int_equal(row_lock(s.txn, LAB_TABLE, row, ROW_LOCK_UPDATE, LOCK_WAIT, NULL),
-                     STATUS_OK);
+    assert_int_equal(lab_lock_row(s.txn, row, ROW_LOCK_UPDATE, LOCK_WAIT, NULL), STATUS_OK);
     txn_release(s.txn, savepoint);
     savepoint = txn_savepoint(s.txn);
     txn_rollback_to(s.txn, savepoint);
-    assert_true(row_lock_conflicts(other.txn, LAB_TABLE, row, ROW_LOCK_UPDATE, false));
+    assert_true(!could_write(other.txn, row, ROW_LOCK_UPDATE));
     session_end(&s);
     session_end(&other);
 }
@@ -309,18 +310,20 @@ locks__savepoints_released__holders_join(void **state)
     session_begin(&s, &f->lab);
     for (unsigned mode = ROW_LOCK_KEY_SHARE; mode <= ROW_LOCK_UPDATE; mode++) {
         uint64_t outer = txn_savepoint(s.txn);
-        assert_int_equal(row_lock(s.txn, LAB_TABLE, row, ROW_LOCK_KEY_SHARE, LOCK_WAIT, NULL),
+        assert_int_equal(lab_lock_row(s.txn, row, ROW_LOCK_KEY_SHARE, LOCK_WAIT, NULL),
                          STATUS_OK);
         UNUSED(txn_savepoint(s.txn));
-        assert_int_equal(row_lock(s.txn, LAB_TABLE, row, mode, LOCK_WAIT, NULL), STATUS_OK);
+        assert_int_equal(lab_lock_row(s.txn, row, mode, LOCK_WAIT, NULL), STATUS_OK);
         if (mode == ROW_LOCK_UPDATE) {
             txn_rollback_to(s.txn, outer);
         }
         txn_release(s.txn, outer);
         assert_int_equal(s.txn->store->row_locks.held_count, 1);
     }
-    assert_true(row_lock_held(s.txn, LAB_TABLE, row, ROW_LOCK_NO_KEY_UPDATE));
-    assert_false(row_lock_held(s.txn, LAB_TABLE, row, ROW_LOCK_UPDATE));
+    struct row_request request = {
+        .txn = s.txn, .table = LAB_TABLE, .row = row, .mode = ROW_LOCK_KEY_SHARE};
+    assert_int_equal(row_lock_try(&request, false, NULL), STATUS_OK);
+    assert_int_equal(request.held, ROW_LOCK_NO_KEY_UPDATE);
     session_end(&s);
 }
 
@@ -332,7 +335,7 @@ lock_wait__timeout_and_cancel__are_told_apart(void **state)
     struct row_id row = {3};
     struct session holder, s;
     session_begin(&holder, &f->lab);
-    assert_int_equal(row_lock(holder.txn, LAB_TABLE, row, ROW_LOCK_UPDATE, LOCK_WAIT, NULL),
+    assert_int_equal(lab_lock_row(holder.txn, row, ROW_LOCK_UPDATE, LOCK_WAIT, NULL),
                      STATUS_OK);
     session_begin(&s, &f->lab);
     s.mode = ROW_LOCK_SHARE;
@@ -363,14 +366,12 @@ deadlock__two_rows__last_one_fails(void **state)
     struct session a, b;
     session_begin(&a, &f->lab);
     session_begin(&b, &f->lab);
-    assert_int_equal(row_lock(a.txn, LAB_TABLE, rows[0], ROW_LOCK_UPDATE, LOCK_WAIT, NULL),
-                     STATUS_OK);
-    assert_int_equal(row_lock(b.txn, LAB_TABLE, rows[1], ROW_LOCK_UPDATE, LOCK_WAIT, NULL),
-                     STATUS_OK);
+    assert_int_equal(lab_lock_row(a.txn, rows[0], ROW_LOCK_UPDATE, LOCK_WAIT, NULL), STATUS_OK);
+    assert_int_equal(lab_lock_row(b.txn, rows[1], ROW_LOCK_UPDATE, LOCK_WAIT, NULL), STATUS_OK);
     a.row = rows[1];
     a.mode = ROW_LOCK_UPDATE;
     start_and_sleep(&a);
-    assert_int_equal(row_lock(b.txn, LAB_TABLE, rows[0], ROW_LOCK_UPDATE, LOCK_WAIT, &b.diag),
+    assert_int_equal(lab_lock_row(b.txn, rows[0], ROW_LOCK_UPDATE, LOCK_WAIT, &b.diag),
                      STATUS_CONFLICT);
     assert_string_equal(b.diag.sqlstate, SQLSTATE_DEADLOCK_DETECTED);
     assert_string_equal(b.diag.message, "deadlock detected");
@@ -385,7 +386,7 @@ take_and_roll_back(void *arg)
 {
     struct session *s = arg;
     uint64_t savepoint = txn_savepoint(s->txn);
-    ASSERT(row_lock(s->txn, LAB_TABLE, (struct row_id){1}, ROW_LOCK_UPDATE, LOCK_WAIT, NULL) ==
+    ASSERT(lab_lock_row(s->txn, (struct row_id){1}, ROW_LOCK_UPDATE, LOCK_WAIT, NULL) ==
            STATUS_OK);
     take(s);
     txn_rollback_to(s->txn, savepoint);
@@ -399,16 +400,14 @@ give_way(struct fixture *f, struct row_id wanted)
     struct session a, b;
     session_begin(&a, &f->lab);
     session_begin(&b, &f->lab);
-    assert_int_equal(row_lock(b.txn, LAB_TABLE, rows[1], ROW_LOCK_UPDATE, LOCK_WAIT, NULL),
-                     STATUS_OK);
+    assert_int_equal(lab_lock_row(b.txn, rows[1], ROW_LOCK_UPDATE, LOCK_WAIT, NULL), STATUS_OK);
     assert_int_equal(table_lock(b.txn, LAB_TABLE, TABLE_LOCK_ROW_EXCLUSIVE, LOCK_WAIT, NULL),
                      STATUS_OK);
     a.row = wanted;
     a.mode = wanted.v != 0 ? (unsigned)ROW_LOCK_UPDATE : (unsigned)TABLE_LOCK_SHARE;
     a.txn->gives_way = true;
     start_as_and_sleep(&a, take_and_roll_back);
-    assert_int_equal(row_lock(b.txn, LAB_TABLE, rows[0], ROW_LOCK_UPDATE, LOCK_WAIT, NULL),
-                     STATUS_OK);
+    assert_int_equal(lab_lock_row(b.txn, rows[0], ROW_LOCK_UPDATE, LOCK_WAIT, NULL), STATUS_OK);
     thread_join(&a.thread);
     assert_string_equal(a.diag.sqlstate, SQLSTATE_DEADLOCK_DETECTED);
     a.txn->gives_way = false;
@@ -448,9 +447,8 @@ deadlock__ring_closed_by_all_at_once__has_one_victim(void **state)
             struct session *s = &ring[i];
             session_begin(s, &f->lab);
             struct row_id first = {1 + i};
-            assert_int_equal(
-                row_lock(s->txn, LAB_TABLE, first, ROW_LOCK_UPDATE, LOCK_WAIT, NULL),
-                STATUS_OK);
+            assert_int_equal(lab_lock_row(s->txn, first, ROW_LOCK_UPDATE, LOCK_WAIT, NULL),
+                             STATUS_OK);
             s->go = &go;
             s->mode = ROW_LOCK_UPDATE;
             s->row.v = 1 + (i + 1) % ARRAY_SIZE(ring);
@@ -480,8 +478,7 @@ deadlock__xid_table_and_row__is_found(void **state)
     session_begin(&b, &f->lab);
     session_begin(&c, &f->lab);
     struct row_id row = {1};
-    assert_int_equal(row_lock(a.txn, LAB_TABLE, row, ROW_LOCK_UPDATE, LOCK_WAIT, NULL),
-                     STATUS_OK);
+    assert_int_equal(lab_lock_row(a.txn, row, ROW_LOCK_UPDATE, LOCK_WAIT, NULL), STATUS_OK);
     gate_enter(f->lab.store->pages);
     assert_int_equal(txn_write_xid(b.txn, &a.wait_for, NULL), STATUS_OK);
     gate_leave(f->lab.store->pages);
@@ -490,7 +487,7 @@ deadlock__xid_table_and_row__is_found(void **state)
     start_and_sleep(&a);
     b.mode = TABLE_LOCK_SHARE;
     start_and_sleep(&b);
-    assert_int_equal(row_lock(c.txn, LAB_TABLE, row, ROW_LOCK_SHARE, LOCK_WAIT, &c.diag),
+    assert_int_equal(lab_lock_row(c.txn, row, ROW_LOCK_SHARE, LOCK_WAIT, &c.diag),
                      STATUS_CONFLICT);
     assert_string_equal(c.diag.sqlstate, SQLSTATE_DEADLOCK_DETECTED);
     session_end(&c);

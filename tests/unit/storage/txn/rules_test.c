@@ -195,16 +195,14 @@ rule_4_new_term__locks_of_idle_dead__do_not_block(void **state)
     assert_int_equal(table_lock(idle, LAB_TABLE, TABLE_LOCK_ACCESS_EXCLUSIVE, LOCK_WAIT, NULL),
                      STATUS_OK);
     struct row_id row = {1};
-    assert_int_equal(row_lock(idle, LAB_TABLE, row, ROW_LOCK_UPDATE, LOCK_WAIT, NULL),
-                     STATUS_OK);
+    assert_int_equal(lab_lock_row(idle, row, ROW_LOCK_UPDATE, LOCK_WAIT, NULL), STATUS_OK);
     lab_log_new_term(f->log);
     lab_lead(lab);
     struct txn *txn = lab_begin(lab);
     assert_int_equal(
         table_lock(txn, LAB_TABLE, TABLE_LOCK_ACCESS_EXCLUSIVE, LOCK_NOWAIT, &lab->diag),
         STATUS_OK);
-    assert_int_equal(row_lock(txn, LAB_TABLE, row, ROW_LOCK_UPDATE, LOCK_NOWAIT, NULL),
-                     STATUS_OK);
+    assert_int_equal(lab_lock_row(txn, row, ROW_LOCK_UPDATE, LOCK_NOWAIT, NULL), STATUS_OK);
     txn_abort(txn);
     txn_abort(idle);
 }

@@ -37,15 +37,16 @@ change(struct world *w, struct txn *txn, unsigned account, int64_t by, struct di
     struct buf newest = BUF_EMPTY, tuple = BUF_EMPTY;
     struct change_result result;
     struct row_id row = w->accounts[account];
-    enum status status =
-        table_lock_row(txn, LAB_TABLE, row, ROW_LOCK_UPDATE, LOCK_WAIT, &newest, &result, diag);
+    enum status status = table_lock_row(txn, LAB_TABLE, row_in_snapshot(row), ROW_LOCK_UPDATE,
+                                        LOCK_WAIT, &newest, &result, diag);
     if (status == STATUS_OK) {
         txn_take_snapshot(txn);
         int64_t balance = lab_read(&w->lab, txn, row) + by;
         struct column_value values[2] = {{.bytes = slice_make(&balance, 8)},
                                          {.bytes = slice_make("", 0)}};
         tuple_encode(&tuple, kinds, values, 2);
-        status = table_update(txn, LAB_TABLE, row, buf_slice(&tuple), &newest, &result, diag);
+        status = table_update(txn, LAB_TABLE, row_in_snapshot(row), buf_slice(&tuple), &newest,
+                              &result, diag);
     }
     if (status == STATUS_OK && result.outcome != ROW_DONE) {
         status = STATUS_CONFLICT;

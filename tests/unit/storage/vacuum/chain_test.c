@@ -20,8 +20,8 @@ static void
 update(struct table_fixture *f, struct row_id row, int64_t id, unsigned times)
 {
     for (unsigned i = 0; i < times; i++) {
-        assert_int_equal(table_update(f->a.txn, WORLD_TABLE, row, wide_row(f, id), &f->newest,
-                                      &f->result, &f->a.diag),
+        assert_int_equal(table_update(f->a.txn, WORLD_TABLE, row_in_snapshot(row),
+                                      wide_row(f, id), &f->newest, &f->result, &f->a.diag),
                          STATUS_OK);
         session_next(&f->a);
     }

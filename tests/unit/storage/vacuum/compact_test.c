@@ -302,8 +302,8 @@ add_column_on_the_way(struct progress *progress)
     tuple_encode(&f->tuple, wider.kinds, values, wider.column_count);
     session_begin(&f->b, ISOLATION_READ_COMMITTED);
     ASSERT(table_alter(f->b.txn, WORLD_TABLE, &wider, NULL) == STATUS_OK);
-    ASSERT(table_update(f->b.txn, WORLD_TABLE, (struct row_id){ROWS}, buf_slice(&f->tuple),
-                        &f->newest, &f->result, NULL) == STATUS_OK);
+    ASSERT(table_update(f->b.txn, WORLD_TABLE, row_in_snapshot((struct row_id){ROWS}),
+                        buf_slice(&f->tuple), &f->newest, &f->result, NULL) == STATUS_OK);
     session_commit(&f->b);
 }
 

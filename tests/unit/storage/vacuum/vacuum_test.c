@@ -231,8 +231,8 @@ vacuum__same_keys__pages_prune_themselves(void **state)
         (void)snprintf(text, sizeof(text), "number %u", i);
         world_row_encode(&f->tuple, &(struct world_row){.id = 1, .n = 1, .text = text});
         session_begin(&f->a, ISOLATION_READ_COMMITTED);
-        assert_int_equal(table_update(f->a.txn, WORLD_TABLE, row, buf_slice(&f->tuple),
-                                      &f->newest, &f->result, &f->a.diag),
+        assert_int_equal(table_update(f->a.txn, WORLD_TABLE, row_in_snapshot(row),
+                                      buf_slice(&f->tuple), &f->newest, &f->result, &f->a.diag),
                          STATUS_OK);
         session_commit(&f->a);
     }
