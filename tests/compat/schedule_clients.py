@@ -4,12 +4,13 @@ SPDX-License-Identifier: Apache-2.0
 """
 from __future__ import annotations
 
+import contextlib
 import hashlib
 import os
 import select
 import signal
 import time
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
@@ -63,6 +64,28 @@ def find_deadlocked(blockers: Blockers) -> str | None:
         if client in reached:
             return client
     return None
+
+
+@contextlib.contextmanager
+def _in_order_of_priority(pids: Sequence[int]) -> Iterator[None]:
+    """Lets a process run only while those before it sleep, if this user may set real-time priorities.
+
+    The first waiter for a row gives up its place in PostgreSQL's queue before it locks the new version of the row. The
+    second waiter can overtake it in that moment, which is rare by chance and certain with a higher priority.
+    """
+    processors = os.sched_getaffinity(0)
+    raised = []
+    try:
+        with contextlib.suppress(PermissionError):
+            for priority, pid in enumerate(reversed(pids), 1):
+                os.sched_setscheduler(pid, os.SCHED_FIFO, os.sched_param(priority))
+                raised.append(pid)
+                os.sched_setaffinity(pid, {min(processors)})
+        yield
+    finally:
+        for pid in raised:
+            os.sched_setscheduler(pid, os.SCHED_OTHER, os.sched_param(0))
+            os.sched_setaffinity(pid, processors)
 
 
 class Clients:
@@ -142,27 +165,29 @@ class Clients:
                 pause = min(max(2 * pause, FIRST_PAUSE_SECONDS), LONGEST_PAUSE_SECONDS)
         return {}
 
-    def _signal(self, client: str, number: signal.Signals) -> None:
-        pid = self._connections[client].pid
-        title = Path(f"/proc/{pid}/cmdline").read_text()
-        if not title.startswith("postgres: ") or f"({self._connections[client].local_port()})" not in title:
-            raise ProcessLookupError(f"process {pid} is not the PostgreSQL backend of client {client}")
-        os.kill(pid, number)
+    def _backend(self, client: str) -> int:
+        """The process that serves the client in a PostgreSQL on this machine."""
+        connection = self._connections[client]
+        title = Path(f"/proc/{connection.pid}/cmdline").read_text()
+        if not title.startswith("postgres: ") or f"({connection.local_port()})" not in title:
+            raise ProcessLookupError(f"process {connection.pid} is not the PostgreSQL backend of client {client}")
+        return connection.pid
 
     def send_and_wake_in_order(self, client: str, sql: str, waiters: Sequence[str]) -> None:
-        """Decides which waiter wakes first, by pausing the backends. This needs a PostgreSQL on this machine."""
-        paused = []
-        try:
-            for waiter in waiters:
-                self._signal(waiter, signal.SIGSTOP)
-                paused.append(waiter)
-            self.send(client, sql)
-            while paused:
-                self.settle(paused)
-                self._signal(paused.pop(0), signal.SIGCONT)
-        finally:
-            for waiter in paused:
-                self._signal(waiter, signal.SIGCONT)
+        """Decides which waiter wakes first, by pausing PostgreSQL's backends."""
+        pids = [self._backend(waiter) for waiter in waiters]
+        with _in_order_of_priority(pids):
+            try:
+                for pid in pids:
+                    os.kill(pid, signal.SIGSTOP)
+                self.send(client, sql)
+                for index, pid in enumerate(pids):
+                    self.settle(paused=waiters[index:])
+                    os.kill(pid, signal.SIGCONT)
+            finally:
+                for pid in pids:
+                    os.kill(pid, signal.SIGCONT)
+            self.settle()
 
     def roll_back(self) -> None:
         """Ends all statements and transactions."""

@@ -16,6 +16,7 @@ from schedule_play import Server, Trace, Variant
 SAME = "same"
 WAITS_LESS = "same with fewer waits"
 OPEN = "left open by PostgreSQL"
+UNREPEATED = "not repeated"
 DIFFERENT = "different"
 
 # PostgreSQL's first run prefers indexes, as RustyDB does. Its deadlock check never runs: see schedule_play.py.
@@ -33,7 +34,8 @@ PLAN_VARIANTS = (
     Variant(_SCAN + _HASH, 1), Variant(_SCAN + _LOOP, 2), Variant(_SCAN + _LOOP + _SORT, 3), Variant(_SCAN + _HASH, 4),
     Variant(_LOOP + _AS_WRITTEN + _SORT, 1), Variant(_SCAN + _HASH + _AS_WRITTEN, 5),
 )
-WAKE_VARIANTS = tuple(Variant(wake_order=number) for number in range(6))
+ONE_CLIENT_VARIANTS = (Variant(_SCAN + _HASH, 1), Variant(_SCAN + _LOOP, 1), Variant(_SCAN + _LOOP, 2))
+WAKE_ORDERS = 6  # The permutations of three waiters.
 RACE_RERUNS = 4
 FOREIGN_KEY_VIOLATION = "23503"
 
@@ -84,6 +86,11 @@ def first_difference(theirs: Trace, ours: Trace) -> Difference | None:
     return None
 
 
+def _differs_through(position: int, theirs: Trace, ours: Trace) -> bool:
+    difference = first_difference(theirs, ours)
+    return difference is not None and difference.position <= position
+
+
 def _agree_through(position: int, one: Trace, other: Trace) -> bool:
     if one.events[:position + 1] != other.events[:position + 1]:
         return False
@@ -124,7 +131,7 @@ class Judge:
         self._ours = ours
 
     def compare(self, schedule: Schedule, *, is_exact: bool) -> Verdict:
-        """One run at each server. The result is never OPEN."""
+        """One run at each server. The result is neither OPEN nor UNREPEATED."""
         theirs = self._theirs.play(schedule, is_exact=is_exact)
         ours = self._ours.play(schedule, is_exact=is_exact, order=theirs.steps())
         if (difference := first_difference(theirs, ours)) is not None:
@@ -133,29 +140,44 @@ class Judge:
         waits_alike = all(one.waiting == other.waiting for one, other in zip(compared, ours.events))
         return Verdict(SAME if waits_alike else WAITS_LESS, None, theirs, ours)
 
-    def _is_open(self, schedule: Schedule, verdict: Verdict, position: int) -> bool:
-        """Does PostgreSQL disagree with itself before or where RustyDB disagrees with it?
+    def _is_open(self, schedule: Schedule, verdict: Verdict, position: int, has_race: bool) -> bool:
+        """Does PostgreSQL give RustyDB's answer if waiters wake in another order, or does the answer depend on plans?
 
-        Waiters that wake together also interleave within their statements, which no variant can force. So a
-        difference after such a race counts only if RustyDB shows it every time.
+        RustyDB need not have any of PostgreSQL's plans. So it is enough that a plan changes the schedule's course at or
+        before the difference, in any of the orders of waking.
         """
-        order = verdict.theirs.steps()
-        has_race = any(trace.first_race is not None and trace.first_race <= position
-                       for trace in (verdict.theirs, verdict.ours))
-        for variant in (WAKE_VARIANTS if has_race else ()) + PLAN_VARIANTS:
-            other = self._theirs.play(schedule, is_exact=True, order=order, variant=variant)
-            if not _agree_through(position, verdict.theirs, other):
+        def play(variant: Variant) -> Trace:
+            return self._theirs.play(schedule, is_exact=True, order=verdict.theirs.steps(), variant=variant)
+
+        courses: dict[int | None, Trace] = {} if has_race else {None: verdict.theirs}
+        for wake_order in range(WAKE_ORDERS if has_race else 0):
+            trace = play(Variant(wake_order=wake_order))
+            if not _differs_through(position, trace, verdict.ours):
                 return True
-        for _ in range(RACE_RERUNS if has_race else 0):
-            again = first_difference(verdict.theirs, self._ours.play(schedule, is_exact=True, order=order))
-            if again is None or again.position > position:
-                return True
-        return False
+            if not any(_agree_through(position, trace, known) for known in courses.values()):
+                courses[wake_order] = trace
+        variants = [*PLAN_VARIANTS,
+                    *(each._replace(client=client) for each in ONE_CLIENT_VARIANTS for client in schedule.clients())]
+        return any(not _agree_through(position, trace, play(variant._replace(wake_order=order)))
+                   for order, trace in courses.items() for variant in variants)
 
     def confirm(self, schedule: Schedule, verdict: Verdict) -> Verdict:
-        """Turns DIFFERENT into OPEN where PostgreSQL has no single answer."""
-        if verdict.difference is not None and self._is_open(schedule, verdict, verdict.difference.position):
+        """Turns DIFFERENT into OPEN if PostgreSQL has no single answer, or into UNREPEATED if RustyDB has none.
+
+        Waiters that wake together also interleave in ways that no variant forces, and RustyDB's physical order of rows
+        depends on earlier schedules.
+        """
+        if verdict.difference is None:
+            return verdict
+        position = verdict.difference.position
+        has_race = any(trace.first_race is not None and trace.first_race <= position
+                       for trace in (verdict.theirs, verdict.ours))
+        if self._is_open(schedule, verdict, position, has_race):
             return verdict._replace(result=OPEN)
+        for _ in range(RACE_RERUNS if has_race else 1):
+            again = self._ours.play(schedule, is_exact=True, order=verdict.theirs.steps())
+            if not _differs_through(position, verdict.theirs, again):
+                return verdict._replace(result=UNREPEATED)
         return verdict
 
     def _differs(self, schedule: Schedule, is_careful: bool) -> Verdict | None:

@@ -44,6 +44,7 @@ class Variant(NamedTuple):
     settings: tuple[str, ...] = ()
     row_order: int = 0  # 0: as written; 1: reversed; any other number is the seed of a shuffle.
     wake_order: int | None = None  # The number of a permutation of the waiters.
+    client: str | None = None  # The only client that gets the settings.
 
 
 def _reorder(rows: Sequence[str], row_order: int) -> list[str]:
@@ -133,7 +134,8 @@ class Server:
         """With `order`, plays those steps as another run did, until one of them belongs to a client that waits."""
         stage = self._stage(schedule.schema)
         stage.fill(_reorder(schedule.rows, variant.row_order), is_exact)
-        changed = [stage.clients.connection(client) for client in schedule.clients() if variant.settings]
+        changed = [stage.clients.connection(client) for client in schedule.clients()
+                   if variant.settings and variant.client in (None, client)]
         for connection in changed:
             connection.run("; ".join(f"SET {setting}" for setting in variant.settings))
         trace, is_complete = _play_steps(stage.clients, schedule, order, variant.wake_order)

@@ -18,7 +18,7 @@ import schedule_file
 import wire
 from schedule_file import Schedule
 from schedule_generator import generate
-from schedule_judge import DIFFERENT, POSTGRES_PARAMETERS, RUSTYDB_PARAMETERS, Judge, Verdict
+from schedule_judge import DIFFERENT, POSTGRES_PARAMETERS, RUSTYDB_PARAMETERS, UNREPEATED, Judge, Verdict
 from schedule_play import Event, Server
 from schedule_themes import THEMES
 
@@ -85,7 +85,7 @@ def run_seeds(judge: Judge, options: argparse.Namespace) -> bool:
             print(f"# seed {seed}: a server failed in this schedule or in a part of it\n{schedule.text()}")
             raise
         if verdict.result != DIFFERENT or verdict.difference is None:
-            if options.verbose:
+            if options.verbose or verdict.result == UNREPEATED:
                 print(report(f"seed {seed}", schedule, verdict))
             continue
         text = report(f"seed {seed}", schedule, verdict)
