@@ -101,9 +101,11 @@ id=$(must "$P" "SELECT cluster_id FROM v_cluster_nodes")
 restart_with n1 metrics "listen_port = $(metrics_port n1)"
 must "$P" "CREATE TABLE t AS SELECT md5(n::text) FROM generate_series(1, 30000) n"
 resize() { "${as_root[@]}" mount -o "remount,size=$1" "$DIR"; }
-# The node may take or free room meanwhile, so this is tried until it works.
+# The node may take or free room meanwhile, so this is tried until it works. A node that has seen the full disk refuses changes,
+# so each try changes pages while there is room.
 checkpoint_lacks_room() {
-    resize "$(df --output=used "$DIR" | tail -n 1 | tr -d ' ')k" && sql "$P" "DELETE FROM t WHERE random() < 0.1" && ! sql "$P" CHECKPOINT
+    resize 4g && wait_for 30 sql "$P" "UPDATE t SET md5 = md5(md5) WHERE random() < 0.1" &&
+        resize "$(df --output=used "$DIR" | tail -n 1 | tr -d ' ')k" && ! sql "$P" CHECKPOINT
 }
 wait_for 30 checkpoint_lacks_room
 wait_for 30 measures n1 disk_refuses_growth 'v == 1'
