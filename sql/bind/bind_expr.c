@@ -704,11 +704,15 @@ bind__any_of_array(struct binder *b, const struct ast_expr *ast, struct expr *le
                       "op ANY/ALL (array) requires operator to yield boolean"));
     }
     TRY(bind__coerce(b, left, match.arg_types[0], -1, CAST_IMPLICIT, ast->position, &left));
-    bool same_elements = element == match.arg_types[1];
     const struct type *wanted = match.arg_types[1];
-    if (!same_elements && wanted != NULL && wanted->array_type != TYPE_INVALID) {
+    if (element != wanted && wanted->array_type != TYPE_INVALID) {
         TRY(bind__coerce(b, array, wanted->array_type, -1, CAST_IMPLICIT, ast->position,
                          &array));
+    } else if (type_without_domain(element) != wanted) {
+        return bind__fail_at(b, ast->position,
+                             diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
+                                       "could not find array type for data type %s",
+                                       bind__type_text(b, wanted)));
     }
     struct expr *expr = new_logic(b, EXPR_ANY_ARRAY, left, array);
     expr->op.func = match.func;

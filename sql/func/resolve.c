@@ -57,6 +57,17 @@ is_polymorphic(const struct type *type)
     return type == TYPE_ANY || is_any(type) || is_compatible(type);
 }
 
+/* What an argument so declared must be, and a value of the pseudo-type itself is not. */
+static const char *
+required_kind(const struct type *type)
+{
+    return type == TYPE_ANYENUM              ? "an enum type"
+           : type == TYPE_ANYRANGE           ? "a range type"
+           : type == TYPE_ANYMULTIRANGE      ? "a multirange type"
+           : type == TYPE_ANYCOMPATIBLEARRAY ? "an array"
+                                             : NULL;
+}
+
 static bool
 is_array(const struct type *type)
 {
@@ -115,6 +126,9 @@ unify(const struct candidate *candidate, const struct type *const *args, unsigne
             continue;
         }
         bool of_array = wanted == TYPE_ANYARRAY || wanted == TYPE_ANYCOMPATIBLEARRAY;
+        if (given == wanted && required_kind(wanted) != NULL) {
+            return false;
+        }
         const struct type *element = of_array ? given->element_type : given;
         if (wanted == TYPE_ANYRANGE || wanted == TYPE_ANYMULTIRANGE) {
             if (!unify_range(wanted, given, out)) {
@@ -411,14 +425,44 @@ row_type_meant(const struct candidate *chosen, const struct type *const *args,
     return type != NULL ? type : TYPE_RECORD;
 }
 
+/* A NULL or a parameter can have a polymorphic type itself, and then matches a declaration
+ * exactly without being an array, an enum or a range. Only `anyarray` is taken, by a call that
+ * does not need the type of the elements. */
+static enum status
+check_pseudo_args(const struct candidate *chosen, const struct type *const *args,
+                  unsigned arg_count, struct diag *diag)
+{
+    unsigned tied = is_any(chosen->result) && chosen->result != TYPE_ANYARRAY;
+    for (unsigned a = 0; a < arg_count; a++) {
+        tied += is_any(declared(chosen, a));
+    }
+    for (unsigned a = 0; a < arg_count; a++) {
+        const struct type *type = declared(chosen, a);
+        const char *kind = required_kind(type);
+        if (args[a] == type && kind != NULL) {
+            return diag_fail(diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
+                             "argument declared %s is not %s but type %s", type->name, kind,
+                             type->name);
+        }
+        if (args[a] == type && type == TYPE_ANYARRAY && tied > 1) {
+            return diag_fail(diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
+                             "cannot determine element type of \"anyarray\" argument");
+        }
+    }
+    return STATUS_OK;
+}
+
 /* The types of the arguments and the result, for this call. */
 static enum status
 settle(const struct candidate *chosen, const struct type *const *args, unsigned arg_count,
        struct func_match *out, struct diag *diag)
 {
     struct unified unified;
-    bool agree = unify(chosen, args, arg_count, &unified);
-    ASSERT(agree);
+    TRY(check_pseudo_args(chosen, args, arg_count, diag));
+    if (!unify(chosen, args, arg_count, &unified)) { /* an exact match of pseudo-types */
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
+                         "polymorphic arguments are not all alike");
+    }
     out->kind = chosen->kind;
     out->func = chosen->func;
     out->set_func = chosen->set_func;

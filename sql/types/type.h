@@ -242,8 +242,8 @@ type_is_composite(const struct type *type)
 static inline const struct type *
 type_owner(const struct type *type)
 {
-    return type->base == NULL && type->acts_as == TYPE_ANYMULTIRANGE ? type->element_type
-                                                                     : type;
+    bool is_multirange = type->acts_as == TYPE_ANYMULTIRANGE && type != TYPE_ANYMULTIRANGE;
+    return type->base == NULL && is_multirange ? type->element_type : type;
 }
 /* A composite type, or `record`: record.h reads the values of both. */
 static inline bool
