@@ -28,7 +28,17 @@ change_owner(struct sql_session *session, const struct ast_create_sequence *ast,
                                        : ddl__own_sequence(session, ast, sequence->id);
 }
 
-/* The value stays where it is, unless it begins anew or the new bounds leave it out. */
+static bool
+changes_generator(const struct ast_create_sequence *ast)
+{
+    return ast->has_type || ast->has_start || ast->has_increment || ast->has_min ||
+           ast->has_max || ast->no_min || ast->no_max || ast->has_cache || ast->has_cycle ||
+           ast->restarts;
+}
+
+/* The value stays where it is, unless it begins anew or the new bounds leave it out. A changed
+ * generator belongs to the transaction, so a rollback also takes back the values drawn from it.
+ * A statement without such options therefore leaves the generator alone. */
 enum status
 ddl__change_sequence(struct sql_session *session, const struct ast_create_sequence *ast,
                      const struct table_def *sequence)
@@ -38,6 +48,9 @@ ddl__change_sequence(struct sql_session *session, const struct ast_create_sequen
     struct sequence_definition definition;
     int64_t value = 0;
     bool is_called = false;
+    if (!changes_generator(ast)) {
+        return STATUS_OK;
+    }
     TRY(ddl__lock(session, sequence->id, TABLE_LOCK_ACCESS_EXCLUSIVE));
     TRY(catalog_table_by_id(cx, sequence->id, &sequence)); /* it may have been dropped */
     TRY(catalog_read_sequence(cx, sequence->id, &old_type, &definition));
