@@ -86,10 +86,9 @@ stored_bind_default(struct sql_context *cx, const struct column_def *column,
 {
     struct binder b = {.cx = cx, .arena = cx->arena, .no_positions = true};
     const char *text = column->default_sql;
-    for (const struct type *type = column->type; text == NULL && type->base != NULL;
-         type = type->base) {
+    if (text == NULL && column->type->base != NULL) {
         const struct table_def *domain;
-        TRY(catalog_domain(cx, type, &domain));
+        TRY(catalog_domain(cx, column->type, &domain));
         text = domain->columns[0].default_sql;
     }
     if (text == NULL) {

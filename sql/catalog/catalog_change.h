@@ -414,7 +414,8 @@ MUST_CHECK enum status catalog_add_enum(struct sql_context *cx, uint32_t schema,
 MUST_CHECK enum status catalog_add_domain(struct sql_context *cx, uint32_t schema,
                                           const struct new_column *domain, uint32_t *oid_out);
 /* CHECKs are added and dropped as those of tables. default_sql NULL: none. */
-MUST_CHECK enum status catalog_set_domain_default(struct sql_context *cx, uint32_t domain,
+MUST_CHECK enum status catalog_set_domain_default(struct sql_context *cx,
+                                                  const struct type *domain,
                                                   const char *default_sql);
 MUST_CHECK enum status catalog_set_domain_not_null(struct sql_context *cx, uint32_t domain,
                                                    bool not_null);

@@ -358,6 +358,8 @@ MUST_CHECK enum status catalog__delete_relation_rows(struct sql_context *cx, uin
 MUST_CHECK enum status catalog__report_outdated(struct sql_context *cx); /* 40001 */
 /* An array type has no row and no lock of its own: its element type stands for it. */
 uint32_t catalog__type_owner_id(struct sql_context *cx, uint32_t oid);
+/* What is stored as the default of a domain over `base`. default_sql NULL: none. */
+struct value catalog__domain_default(const struct type *base, const char *default_sql);
 /* Of a table or, with two keys, of a column; also those from after the snapshot. */
 MUST_CHECK enum status catalog__delete_statistics(struct sql_context *cx,
                                                   const struct value *keys, unsigned key_count);

@@ -341,7 +341,8 @@ catalog_add_domain(struct sql_context *cx, uint32_t schema, const struct new_col
     row.values[COL_RUSTYDB_TYPE_TYPBASETYPE] = value_oid(domain->type->oid);
     row.values[COL_RUSTYDB_TYPE_TYPTYPMOD] = value_i32(domain->typmod);
     row.values[COL_RUSTYDB_TYPE_TYPNOTNULL] = value_bool(domain->not_null);
-    row.values[COL_RUSTYDB_TYPE_TYPDEFAULTBIN] = value_text(domain->default_sql);
+    row.values[COL_RUSTYDB_TYPE_TYPDEFAULTBIN] =
+        catalog__domain_default(domain->type, domain->default_sql);
     *oid_out = row.values[COL_RUSTYDB_TYPE_OID].u32;
     TRY(catalog__add_securable(cx, ACL_TYPE, row.values[COL_RUSTYDB_TYPE_OID].u32, schema));
     TRY(catalog__insert(cx, RUSTYDB_TYPE_OID, row.values));

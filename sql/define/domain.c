@@ -139,6 +139,18 @@ store_default(struct sql_context *cx, const struct ast_expr *ast, struct new_col
     return ast == NULL ? STATUS_OK : ddl__store_default(cx, ast, of);
 }
 
+/* A new domain takes the default that its base domain has now, and ignores later changes. */
+static enum status
+copy_default(struct sql_context *cx, struct new_column *domain)
+{
+    if (domain->type->base != NULL) {
+        const struct table_def *base;
+        TRY(catalog_domain(cx, domain->type, &base));
+        domain->default_sql = base->columns[0].default_sql;
+    }
+    return STATUS_OK;
+}
+
 static const struct constraint_def *
 find_check(const struct table_def *domain, const char *name)
 {
@@ -210,7 +222,9 @@ statement__create_domain(struct sql_session *session, struct run *run, struct sq
         return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_STATEMENT_TOO_COMPLEX,
                          "types are nested more than %u levels deep", TYPE_DEPTH_MAX);
     }
-    TRY(store_default(cx, statement->default_expr, &domain));
+    TRY(statement->default_expr == NULL
+            ? copy_default(cx, &domain)
+            : ddl__store_default(cx, statement->default_expr, &domain));
     TRY(access_require_type(cx, domain.type, RIGHT_USAGE));
     TRY(catalog_add_domain(cx, schema, &domain, &oid));
     for (unsigned i = 0; i < statement->check_count; i++) {
@@ -286,7 +300,7 @@ statement__alter_domain(struct sql_session *session, struct run *run, struct sql
     switch (statement->kind) {
     case AST_DOMAIN_DEFAULT:
         TRY(store_default(cx, statement->default_expr, &changed));
-        return catalog_set_domain_default(cx, type->oid, changed.default_sql);
+        return catalog_set_domain_default(cx, type, changed.default_sql);
     case AST_DOMAIN_SET_NOT_NULL:
     case AST_DOMAIN_DROP_NOT_NULL:
         if (not_null && !domain->columns[0].not_null) {
