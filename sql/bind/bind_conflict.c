@@ -183,24 +183,6 @@ find_arbiters(struct binder *b, struct scope *scope, const struct ast_conflict *
     return STATUS_OK;
 }
 
-static enum status
-refuse_deferrable(struct binder *b, const struct table_def *table,
-                  const struct conflict_clause *clause)
-{
-    for (unsigned i = 0; i < table->index_count; i++) {
-        bool is_arbiter = clause->arbiter_count == 0;
-        for (unsigned k = 0; k < clause->arbiter_count; k++) {
-            is_arbiter |= clause->arbiters[k].v == table->indexes[i].id.v;
-        }
-        if (is_arbiter && table->indexes[i].storage.deferrable) {
-            return fail(b, 0, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
-                        "ON CONFLICT does not support deferrable unique constraints/exclusion "
-                        "constraints as arbiters");
-        }
-    }
-    return STATUS_OK;
-}
-
 enum status
 bind__conflict(struct binder *b, struct scope *scope, const struct ast_conflict *ast,
                const struct name_space *names)
@@ -211,7 +193,6 @@ bind__conflict(struct binder *b, struct scope *scope, const struct ast_conflict 
     clause->updates = ast->action == AST_CONFLICT_UPDATE;
     scope->names = names;
     TRY(find_arbiters(b, scope, ast, clause));
-    TRY(refuse_deferrable(b, query->table, clause));
     if (!clause->updates) {
         return STATUS_OK;
     }

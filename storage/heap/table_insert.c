@@ -21,7 +21,7 @@ struct insertion {
 static bool
 is_arbiter(const struct insertion *in, const struct generation *index)
 {
-    if (!in->finds || !index->index_def->unique) {
+    if (!in->finds || !(index->index_def->unique || index->index_def->deferrable)) {
         return false;
     }
     bool found = in->arbiter_count == 0;
@@ -110,20 +110,41 @@ insert_entries(struct insertion *in, struct change_result *result, struct diag *
     return STATUS_OK;
 }
 
-/* Mostly the key is there, or nobody is about to add it: then nothing is written in vain. */
+/* The id of the oldest arbiter that is deferrable; UINT32_MAX: none is. */
+static uint32_t
+first_deferrable(const struct insertion *in)
+{
+    uint32_t first = UINT32_MAX;
+    for (unsigned i = 0; in->finds && i < in->view->index_count; i++) {
+        const struct generation *index = in->view->indexes[i];
+        if (index->index_def->deferrable && is_arbiter(in, index)) {
+            first = MIN(first, index->index_def->index.v);
+        }
+    }
+    return first;
+}
+
+/* Mostly the key is there, or nobody is about to add it: then nothing is written in vain.
+ * As in PostgreSQL, a deferrable arbiter fails the row unless an older arbiter has its key. */
 static enum status
 find_taken(struct insertion *in, struct change_result *result, struct diag *diag)
 {
     struct key_writer writer = writer_of(in, result);
     writer.warm = NULL;
+    uint32_t end = first_deferrable(in);
     for (unsigned i = 0; in->finds && i < in->view->index_count; i++) {
-        if (is_arbiter(in, in->view->indexes[i])) {
+        if (is_arbiter(in, in->view->indexes[i]) &&
+            in->view->indexes[i]->index_def->index.v < end) {
             struct scan_usage scan = usage_begin_scan(in->txn);
             usage_end_scan(&scan, in->view->indexes[i]->id);
             TRY(key_find(&writer, in->view->indexes[i], diag));
         }
     }
-    return STATUS_OK;
+    return end == UINT32_MAX
+               ? STATUS_OK
+               : diag_fail(diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+                           "ON CONFLICT does not support deferrable unique "
+                           "constraints/exclusion constraints as arbiters");
 }
 
 static enum status
