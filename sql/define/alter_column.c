@@ -197,33 +197,24 @@ add_key(struct type_change *change, const struct constraint_def *key)
     change->keys[change->key_count++] = key;
 }
 
-/* Tables at the other end of a foreign key change, too: they are locked. */
+static bool
+refers_from(const struct constraint_def *key, unsigned no)
+{
+    return key->kind == CONSTRAINT_FOREIGN && has_column(key->columns, key->column_count, no);
+}
+
+/* The foreign keys from the column, and those whose index has the column. */
 static enum status
-find_keys(struct type_change *change)
+collect_keys(struct type_change *change)
 {
     struct sql_context *cx = &change->session->cx;
     const struct table_def *table = change->old;
-    struct object_id id = table->id;
-    for (unsigned i = 0; i < table->reference_count; i++) {
-        if (table->references[i].table.v != id.v) {
-            TRY(ddl__lock(change->session, table->references[i].table,
-                          TABLE_LOCK_ACCESS_EXCLUSIVE));
-        }
-    }
-    for (unsigned i = 0; i < table->constraint_count; i++) {
-        struct object_id parent = table->constraints[i].referenced;
-        if (parent.v != 0 && parent.v != id.v) {
-            TRY(ddl__lock(change->session, parent, TABLE_LOCK_SHARE_ROW_EXCLUSIVE));
-        }
-    }
-    TRY(catalog_table_by_id(cx, id, &change->old));
-    table = change->old;
+    change->key_count = 0;
     change->keys = arena_array(cx->arena, const struct constraint_def *,
                                table->constraint_count + table->reference_count + 1);
     for (unsigned i = 0; i < table->constraint_count; i++) {
         const struct constraint_def *key = &table->constraints[i];
-        if (key->kind == CONSTRAINT_FOREIGN && key->derived_from.v == 0 &&
-            has_column(key->columns, key->column_count, change->no)) {
+        if (key->derived_from.v == 0 && refers_from(key, change->no)) {
             add_key(change, key);
         }
     }
@@ -240,6 +231,30 @@ find_keys(struct type_change *change)
         }
     }
     return STATUS_OK;
+}
+
+/* Tables at the other end of the column's foreign keys change, too: they are locked. The keys
+ * are read again after the wait. */
+static enum status
+find_keys(struct type_change *change)
+{
+    const struct table_def *table = change->old;
+    struct object_id id = table->id;
+    TRY(collect_keys(change));
+    for (unsigned i = 0; i < change->key_count; i++) {
+        if (change->keys[i]->table.v != id.v) {
+            TRY(ddl__lock(change->session, change->keys[i]->table,
+                          TABLE_LOCK_ACCESS_EXCLUSIVE));
+        }
+    }
+    for (unsigned i = 0; i < table->constraint_count; i++) {
+        const struct constraint_def *key = &table->constraints[i];
+        if (refers_from(key, change->no) && key->referenced.v != id.v) {
+            TRY(ddl__lock(change->session, key->referenced, TABLE_LOCK_SHARE_ROW_EXCLUSIVE));
+        }
+    }
+    TRY(catalog_table_by_id(&change->session->cx, id, &change->old));
+    return collect_keys(change);
 }
 
 static enum status
