@@ -6,6 +6,7 @@
 #include "sql/func/number_format.h"
 #include "sql/types/utf8.h"
 
+/* A word is written in capitals or in small letters, not in both. */
 static bool
 takes(struct slice text, size_t at, const char *word)
 {
@@ -14,8 +15,7 @@ takes(struct slice text, size_t at, const char *word)
         return false;
     }
     for (size_t i = 0; i < size; i++) {
-        uint8_t c = text.data[at + i];
-        if ((c >= 'a' && c <= 'z' ? c - 32 : c) != word[i]) {
+        if (text.data[at + i] != (word[i] | (text.data[at] & 0x20))) {
             return false;
         }
     }
@@ -36,14 +36,14 @@ add_node(struct func_call *call, struct number_format *format, const struct numb
 static void
 count_digit(struct number_format *format, bool zero)
 {
-    if (format->point) {
-        format->decimals++;
-        format->last_zero = zero ? format->decimals : format->last_zero;
-    } else {
-        format->first_zero =
-            zero && format->first_zero < 0 ? format->whole : format->first_zero;
-        format->whole++;
-        format->shift += format->shifts;
+    if (zero && !format->point && format->first_zero < 0) {
+        format->first_zero = format->whole - format->shift;
+    }
+    format->decimals += format->point;
+    format->whole += !format->point;
+    format->shift += format->shifts && !zero;
+    if (zero) {
+        format->zeros_end = format->whole - format->shift + format->decimals;
     }
 }
 
@@ -73,7 +73,7 @@ take_sign_style(struct func_call *call, struct slice text, size_t *at,
         format->bracket = true;
     } else {
         format->has_sign = true;
-        format->sign_back = format->whole + format->decimals > 0 || format->point;
+        format->sign_place = format->point ? -1 : format->whole - format->shift;
     }
     *at += bracket ? 2 : 1;
     return STATUS_OK;
@@ -88,9 +88,6 @@ take_sign_node(struct func_call *call, struct slice text, size_t *at,
     struct number_node node = {.kind = plus                     ? NODE_PL
                                        : takes(text, *at, "SG") ? NODE_SIGN
                                                                 : NODE_MI};
-    if (format->bracket) {
-        return func__unsupported(call, "to_char() with PR before MI, PL or SG");
-    }
     if (format->has_sign) {
         return bad_format(call,
                           arena_printf(call->arena, "cannot use \"S\" and \"%c%c\" together",
@@ -180,7 +177,7 @@ enum status
 number_format__parse(struct func_call *call, struct slice text, struct number_format *format)
 {
     bool quoted = false;
-    *format = (struct number_format){.first_zero = -1};
+    *format = (struct number_format){.first_zero = -1, .sign_place = -1};
     for (size_t at = 0; at < text.size;) {
         bool taken = false, was_scientific = format->is_scientific;
         if (text.data[at] == '"') {

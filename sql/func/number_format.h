@@ -29,11 +29,13 @@ struct number_format {
     unsigned count;
     struct number_node nodes[NODES_MAX];
     int whole, decimals; /* digits before and after the point */
-    int first_zero;      /* number of the first 0 before the point, from 0; -1: none */
-    int last_zero;       /* decimals up to the last 0 */
-    int shift;           /* digits behind V */
+    int shift;           /* 9s behind V, which count in `whole`, too */
+    /* Places of digits are numbered from 0, without those of `shift`. */
+    int first_zero; /* the place of the first 0 before the point; -1: none */
+    int zeros_end;  /* the place behind the last 0 */
+    int sign_place; /* the place behind an S before the point; -1: none */
     bool shifts, is_roman, is_scientific;
-    bool fill_mode_off, point, bracket, has_sign, sign_back, has_minus, has_plus;
+    bool fill_mode_off, point, bracket, has_sign, has_minus, has_plus;
 };
 
 MUST_CHECK enum status number_format__parse(struct func_call *call, struct slice text,

@@ -48,11 +48,12 @@ enum word {
     WORD_TZH,
     WORD_TZM,
     WORD_OF,
+    WORD_FX, /* shows nothing */
 };
 enum letters { LETTERS_UPPER, LETTERS_TITLE, LETTERS_LOWER };
 
 /* Longer words before their beginnings. Those whose letters say how the result is written are
- * listed in each form; the others match in either case. */
+ * listed in each form; the others match in capitals or in small letters, but not in both. */
 static const struct {
     const char *text;
     enum word word;
@@ -118,6 +119,7 @@ static const struct {
     {"WW", WORD_WW, 0, false},
     {"CC", WORD_CC, 0, false},
     {"OF", WORD_OF, 0, false},
+    {"FX", WORD_FX, 0, false},
     {"Y", WORD_Y, 0, false},
     {"I", WORD_I, 0, false},
     {"D", WORD_D, 0, false},
@@ -133,6 +135,7 @@ struct moment {
     int64_t hour;
     int32_t date;
     bool is_interval, has_zone;
+    bool lacks_date; /* an interval that is too long to be read as a date */
     struct zone_moment zone;
 };
 
@@ -145,10 +148,9 @@ static const char *const days[] = {"Sunday",   "Monday", "Tuesday", "Wednesday",
 static bool
 same_letters(const uint8_t *text, const char *word, size_t size, bool exact)
 {
+    bool is_small = !exact && text[0] >= 'a';
     for (size_t i = 0; i < size; i++) {
-        uint8_t c = text[i];
-        c = !exact && c >= 'a' && c <= 'z' ? (uint8_t)(c - 32) : c;
-        if (c != (uint8_t)word[i]) {
+        if (text[i] != (is_small && word[i] >= 'A' ? word[i] + 32 : word[i])) {
             return false;
         }
     }
@@ -233,21 +235,22 @@ put_year(enum word word, const struct moment *m, bool fill, struct buf *out)
 {
     bool iso = word >= WORD_IYYY && word <= WORD_I;
     int64_t year = shown_year(m, iso ? iso_year(m) : m->year);
+    int sign_width = shown_year(m, m->year) < 0;
     switch (word) {
     case WORD_Y_COMMA:
         buf_printf(out, "%ld,%03ld", (long)(year / 1000), (long)(year % 1000));
         return;
     case WORD_YYYY:
     case WORD_IYYY:
-        put_number(year, 4, fill, out);
+        put_number(year, 4 + sign_width, fill, out);
         return;
     case WORD_YYY:
     case WORD_IYY:
-        put_number(year % 1000, 3, fill, out);
+        put_number(year % 1000, 3 + sign_width, fill, out);
         return;
     case WORD_YY:
     case WORD_IY:
-        put_number(year % 100, 2, fill, out);
+        put_number(year % 100, 2 + sign_width, fill, out);
         return;
     default:
         put_number(year % 10, 1, fill, out);
@@ -291,12 +294,11 @@ put_clock(enum word word, const struct moment *m, int precision, bool fill, stru
 static void
 put_day(enum word word, const struct moment *m, bool fill, struct buf *out)
 {
-    int32_t first = m->is_interval ? 0 : date_from_calendar((int)m->year, 1, 1);
-    int day_of_year = m->date - first + 1;
+    int64_t day_of_year = m->is_interval ? (m->year * 12 + m->month) * 30 + m->day
+                                         : m->date - date_from_calendar((int)m->year, 1, 1) + 1;
     switch (word) {
     case WORD_DDD:
-        put_number(m->is_interval ? (m->year * 12 + m->month) * 30 + m->day : day_of_year, 3,
-                   fill, out);
+        put_number(day_of_year, 3, fill, out);
         return;
     case WORD_IDDD:
         put_number(m->date - iso_year_start((int)iso_year(m)) + 1, 3, fill, out);
@@ -386,7 +388,7 @@ put_month(enum word word, const struct moment *m, enum letters letters, bool fil
     static const char *const roman[] = {"I",   "II",   "III", "IV", "V",  "VI",
                                         "VII", "VIII", "IX",  "X",  "XI", "XII"};
     if (word == WORD_MM) {
-        put_number(m->month, 2, fill, out);
+        put_number(m->month, m->month < 0 ? 3 : 2, fill, out);
         return;
     }
     if (word == WORD_RM && m->month == 0 && m->year == 0) {
@@ -408,18 +410,21 @@ static enum status
 put_word(struct func_call *call, enum word word, const struct moment *m, enum letters letters,
          int precision, bool fill, struct buf *out)
 {
-    bool needs_date = (word >= WORD_DAY && word <= WORD_DY) || word == WORD_IDDD ||
-                      (word >= WORD_D && word <= WORD_J) || (word >= WORD_TZ) ||
-                      word == WORD_BC || word == WORD_BC_DOTS || word == WORD_MONTH ||
-                      word == WORD_MON;
-    if (m->is_interval && needs_date && word != WORD_CC && word != WORD_Q) {
+    if (word == WORD_FX) {
+        return STATUS_OK;
+    }
+    bool needs_calendar = word == WORD_DAY || word == WORD_DY || word == WORD_D ||
+                          word == WORD_ID || word >= WORD_TZ || word == WORD_BC ||
+                          word == WORD_BC_DOTS || word == WORD_MONTH || word == WORD_MON;
+    if (m->is_interval && needs_calendar) {
         (void)diag_fail(call->diag, STATUS_INVALID, SQLSTATE_INVALID_DATETIME_FORMAT,
                         "invalid format specification for an interval value");
         diag_hint(call->diag, "Intervals are not tied to specific calendar dates.");
         return STATUS_INVALID;
     }
-    if (m->is_interval && word >= WORD_IYYY && word <= WORD_I) {
-        return func__unsupported(call, "the ISO year of an interval");
+    if (m->lacks_date && ((word >= WORD_IYYY && word <= WORD_I) || word == WORD_IDDD ||
+                          word == WORD_IW || word == WORD_J)) {
+        return func__unsupported(call, "the ISO date or Julian day of so long an interval");
     }
     if (word >= WORD_HH12 && word <= WORD_FF) {
         put_clock(word, m, precision, fill, out);
@@ -474,11 +479,8 @@ static enum status
 run_format(struct func_call *call, const struct moment *m, struct slice format, struct buf *out)
 {
     for (size_t at = 0; at < format.size && !waiter_work(ROW_STEPS);) {
-        bool fill = true;
-        while (has_prefix(format, at, "FM") || has_prefix(format, at, "TM")) {
-            fill = false;
-            at += 2;
-        }
+        bool has_fm = has_prefix(format, at, "FM"), has_tm = has_prefix(format, at, "TM");
+        at += has_fm || has_tm ? 2 : 0;
         if (at == format.size) {
             break;
         }
@@ -492,15 +494,16 @@ run_format(struct func_call *call, const struct moment *m, struct slice format, 
         enum letters letters = precision > 0 ? LETTERS_UPPER : words[found].letters;
         at += precision > 0 ? 3 : strlen(words[found].text);
         size_t before = out->size;
+        bool fill = !has_fm && !(has_tm && (word == WORD_MONTH || word == WORD_DAY));
         TRY(put_word(call, word, m, letters, precision, fill, out));
-        bool is_number = out->size > before && out->data[out->size - 1] >= '0' &&
-                         out->data[out->size - 1] <= '9';
-        if (has_prefix(format, at, "TH")) {
-            if (is_number) {
-                put_ordinal(out, before, format.data[at] == 'T');
-            }
-            at += 2;
+        bool is_number = word < WORD_TZ && out->size > before &&
+                         out->data[out->size - 1] >= '0' && out->data[out->size - 1] <= '9';
+        if (is_number && has_prefix(format, at, "TH")) {
+            put_ordinal(out, before, format.data[at] == 'T');
         }
+        /* SP is a suffix without an effect, and only in capitals. */
+        bool has_sp = has_prefix(format, at, "SP") && format.data[at] == 'S';
+        at += has_sp || has_prefix(format, at, "TH") ? 2 : 0;
     }
     return STATUS_OK;
 }
@@ -561,5 +564,10 @@ DEFINE_ROWS(to_char_interval, 2)
                        .second = (int)(x->microseconds / SECOND_US % 60),
                        .microsecond = (int)(x->microseconds % SECOND_US),
                        .is_interval = true};
+    /* ISO fields and J read the years, months and days as a date. For -10 and -11 months
+     * PostgreSQL's calendar is one day behind that of date_from_calendar(). */
+    m.lacks_date = m.year < -4713 || m.year > 1000000 || llabs(m.day) > 100000000;
+    m.date =
+        m.lacks_date ? 0 : date_from_calendar((int)m.year, m.month, m.day) - (m.month < -9);
     return show(call, &m, v[1].bytes, out);
 }

@@ -3,6 +3,9 @@
  * Rules (PostgreSQL's): blanks before and after fields are skipped; a separator of the format
  * eats one of the input if there is one; a number has as many digits as its word has letters,
  * or any number of them when no number follows it in the format. With FX nothing is skipped.
+ *
+ * The standard mode serves .datetime() of jsonpath. Indexes may hold its results, so it keeps
+ * the rules of release 0.6.0 where those differ from PostgreSQL's: see `is_standard`.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/to_date.h"
 #include "sql/func/func_internal.h"
@@ -11,6 +14,8 @@
 #include <ctype.h>
 #include <stdlib.h>
 #include <strings.h>
+
+#define BLANKS " \t\n\v\f\r"
 
 enum field {
     FIELD_YEAR,
@@ -118,9 +123,11 @@ static const char *const dotted_eras[] = {"A.D.", "B.C.", NULL};
 /* One piece of the format: a word, or a blank or separator (word NULL). */
 struct node {
     const struct word *word;
-    bool fills;      /* FM: any number of digits */
-    bool passes;     /* any other character, or one in quotes */
-    bool is_ordinal; /* TH */
+    bool fills;         /* FM: any number of digits */
+    bool passes;        /* any other character, or one in quotes */
+    bool is_ordinal;    /* TH */
+    bool skips_ordinal; /* two characters of the input follow the number */
+    unsigned width;     /* of a number that another one follows */
     const char *text;
 };
 
@@ -132,6 +139,7 @@ struct reading {
     int skipped;   /* blanks and separators of the input beyond those of the format */
     int precision; /* FF1 to FF6; 0: none */
     unsigned year_digits;
+    int64_t as_written; /* the last value before adjust_number(); of a name, its index from 0 */
     struct formatted_moment moment;
 };
 
@@ -141,15 +149,45 @@ is_separator(char c)
     return c > ' ' && c < 0x7f && !isalnum((unsigned char)c);
 }
 
+/* A word is written in capitals or in small letters; names also as Month, Mon, Day and Dy. */
+static bool
+begins_with(const char *at, const char *word, bool is_standard)
+{
+    size_t size = strlen(word);
+    if (strncasecmp(at, word, size) != 0) {
+        return false;
+    }
+    bool is_name = strncmp(word, "MON", 3) == 0 || (word[0] == 'D' && word[size - 1] == 'Y');
+    bool has_capital = false, has_small = false;
+    for (size_t i = is_name && isupper((uint8_t)at[0]) ? 1 : 0; i < size; i++) {
+        has_capital |= isupper((uint8_t)at[i]) != 0;
+        has_small |= islower((uint8_t)at[i]) != 0;
+    }
+    return is_standard || !has_capital || !has_small;
+}
+
 static const struct word *
-find_word(const char *at)
+find_word(const char *at, bool is_standard)
 {
     for (size_t i = 0; i < ARRAY_SIZE(words); i++) {
-        if (strncasecmp(at, words[i].text, strlen(words[i].text)) == 0) {
+        if (begins_with(at, words[i].text, is_standard)) {
             return &words[i];
         }
     }
     return NULL;
+}
+
+/* Reads what stands at `at`, behind a word; gives the size of the suffix. */
+static size_t
+read_suffix(const char *at, bool is_standard, struct node *node)
+{
+    enum field field = node->word->field;
+    bool counts_letters =
+        !is_standard && (field == FIELD_JULIAN || field == FIELD_SECOND_OF_DAY);
+    node->width = counts_letters ? (unsigned)strlen(node->text) : node->word->digits;
+    node->is_ordinal = begins_with(at, "TH", is_standard);
+    node->skips_ordinal = node->is_ordinal && (is_standard || field < FIELD_ZONE_HOUR);
+    return node->is_ordinal || (!is_standard && strncmp(at, "SP", 2) == 0) ? 2 : 0;
 }
 
 static enum status
@@ -167,18 +205,22 @@ read_format(struct func_call *call, struct slice format, bool is_standard,
     TRY(func__check_room(call, call->arena, format.size * 2 * sizeof(struct node)));
     struct node *node = *nodes_out = arena_array(call->arena, struct node, format.size + 1);
     bool quoted = false;
+    const char *prefix_end = NULL; /* a prefix counts only for the word right behind it */
     for (const char *at = arena_strndup(call->arena, format.data, format.size); *at != '\0';) {
         if (*at == '"') {
             quoted = !quoted;
+            node->fills &= is_standard;
             at++;
             continue;
         }
-        if (!quoted && (strncasecmp(at, "FM", 2) == 0 || strncasecmp(at, "TM", 2) == 0)) {
+        if (!quoted && (is_standard || at != prefix_end) &&
+            (begins_with(at, "FM", is_standard) || begins_with(at, "TM", is_standard))) {
             node->fills = toupper((uint8_t)*at) == 'F';
             at += 2;
+            prefix_end = at;
             continue;
         }
-        node->word = quoted ? NULL : find_word(at);
+        node->word = quoted ? NULL : find_word(at, is_standard);
         at += *at == '\\' && (quoted ? at[1] != '\0' : at[1] == '"');
         size_t size = node->word == NULL ? strnlen(at, utf8_size((uint8_t)*at))
                                          : strlen(node->word->text);
@@ -190,8 +232,7 @@ read_format(struct func_call *call, struct slice format, bool is_standard,
                                                  "invalid datetime format separator: \"%s\"",
                                                  node->text));
         }
-        node->is_ordinal = node->word != NULL && strncasecmp(at + size, "TH", 2) == 0;
-        at += size + (node->is_ordinal ? 2 : 0);
+        at += size + (node->word != NULL ? read_suffix(at + size, is_standard, node) : 0);
         node++;
         TRY(func__row_done(call, ROW_STEPS));
     }
@@ -214,7 +255,7 @@ static enum status
 read_exact(struct reading *reading, const struct node *node, int64_t *value_out)
 {
     struct diag *diag = reading->call->diag;
-    unsigned digits = node->word->digits;
+    unsigned digits = node->width;
     size_t there = strnlen(reading->at, digits);
     if (there < digits) {
         enum status status =
@@ -246,10 +287,12 @@ read_exact(struct reading *reading, const struct node *node, int64_t *value_out)
 /* A year of few digits is the one nearest to 2020; a fraction of seconds counts from its first
  * digit. */
 static void
-adjust_number(const struct node *node, unsigned digits, int64_t *value)
+adjust_number(const struct reading *reading, const struct node *node, unsigned digits,
+              int64_t *value)
 {
     unsigned width = node->word->digits;
-    if (node->word->field == FIELD_YEAR && width < 4 && digits < 4 && *value >= 0) {
+    if (node->word->field == FIELD_YEAR && width < 4 && digits < 4 &&
+        (*value >= 0 || !reading->is_standard)) {
         *value += *value < 70     ? 2000
                   : *value < 100  ? 1900
                   : *value < 520  ? 2000
@@ -262,11 +305,16 @@ adjust_number(const struct node *node, unsigned digits, int64_t *value)
     for (; digits < decimals; digits++) {
         *value *= 10;
     }
+    if (strcmp(node->word->text, "ID") == 0) { /* Sunday is 1 */
+        *value = reading->is_standard ? *value % 7 + 1 : *value < 7 ? *value + 1 : 1;
+    }
 }
 
 static enum status
 read_number(struct reading *reading, const struct node *node, bool exact, int64_t *value_out)
 {
+    const char *blanks = reading->at;
+    reading->at += strspn(reading->at, BLANKS);
     const char *start = reading->at;
     if (exact) {
         TRY(read_exact(reading, node, value_out));
@@ -274,7 +322,7 @@ read_number(struct reading *reading, const struct node *node, bool exact, int64_
         char *end, copy[8] = "";
         *value_out = strtol(start, &end, 10);
         if (end == start) {
-            memcpy(copy, start, strnlen(start, node->word->digits));
+            memcpy(copy, start, strnlen(start, node->width));
             return invalid_value(reading, copy, node, "Value must be an integer.");
         }
         reading->at = end;
@@ -287,7 +335,10 @@ read_number(struct reading *reading, const struct node *node, bool exact, int64_
                     INT32_MAX);
         return status;
     }
-    adjust_number(node, (unsigned)(reading->at - start), value_out);
+    reading->as_written = *value_out;
+    /* With FX, blanks before a number count as digits. */
+    adjust_number(reading, node,
+                  (unsigned)(reading->at - (reading->is_standard ? start : blanks)), value_out);
     return STATUS_OK;
 }
 
@@ -316,10 +367,11 @@ read_name(struct reading *reading, const struct node *node, int64_t *value_out)
     }
     if (longest > 0) {
         reading->at += longest;
+        reading->as_written = *value_out - (node->word->field == FIELD_WEEKDAY);
         return STATUS_OK;
     }
     const char *word =
-        arena_strndup(reading->call->arena, reading->at, strcspn(reading->at, " \t\n\v\f\r"));
+        arena_strndup(reading->call->arena, reading->at, strcspn(reading->at, BLANKS));
     return invalid_value(reading, word, node,
                          "The given value did not match any of the allowed values for this "
                          "field.");
@@ -371,6 +423,23 @@ note_word(struct reading *reading, const struct node *node)
     return STATUS_OK;
 }
 
+/* The rest of Y,YYY; `year_io` has the thousands. */
+static enum status
+read_behind_comma(struct reading *reading, int64_t *year_io)
+{
+    char copy[4] = "", *end = copy;
+    const char *at = reading->at;
+    if (*at == ',') {
+        at += 1 + (reading->is_standard ? 0 : strspn(at + 1, BLANKS));
+        memcpy(copy, at, strnlen(at, 3));
+        *year_io = *year_io * 1000 + strtol(copy, &end, 10);
+    }
+    reading->at = at + (end - copy);
+    return (reading->is_standard ? strspn(copy, "0123456789") == 3 : end > copy)
+               ? STATUS_OK
+               : bad_format(reading->call, "invalid input string for \"Y,YYY\"");
+}
+
 static enum status
 read_value(struct reading *reading, const struct node *node, int64_t *value_out)
 {
@@ -387,24 +456,28 @@ read_value(struct reading *reading, const struct node *node, int64_t *value_out)
             has_sign ? *reading->at == '-' : reading->skipped > 0 && reading->at[-1] == '-';
         reading->at += has_sign;
     }
-    skip_blanks(reading);
     bool has_comma = node->word->text[1] == ',';
     TRY(read_number(reading, node,
                     number_follows && !node->fills && !node->is_ordinal && !has_comma,
                     value_out));
-    if (has_comma && (reading->at[0] != ',' || strspn(reading->at + 1, "0123456789") < 3)) {
-        return bad_format(reading->call, "invalid input string for \"Y,YYY\"");
+    if (has_comma) {
+        TRY(read_behind_comma(reading, value_out));
+        reading->as_written = *value_out;
     }
-    reading->at += has_comma;
-    for (unsigned i = 0; has_comma && i < 3; i++) {
-        *value_out = *value_out * 10 + (*reading->at++ - '0');
-    }
-    for (unsigned i = 0; node->is_ordinal && i < 2; i++) {
+    for (unsigned i = 0; node->skips_ordinal && i < 2; i++) {
         skip_character(reading);
     }
-    *value_out =
-        strcmp(node->word->text, "ID") == 0 ? *value_out % 7 + 1 : *value_out; /* Sunday is 1 */
     return STATUS_OK;
+}
+
+/* PostgreSQL keeps no trace of a quarter, AM and AD, and compares any other earlier value with
+ * the new one as that is written. */
+static bool
+may_replace(const struct reading *reading, enum field field, int64_t earlier)
+{
+    bool is_void =
+        field == FIELD_QUARTER || ((field == FIELD_HALF || field == FIELD_ERA) && earlier == 1);
+    return !reading->is_standard && (is_void || earlier == reading->as_written);
 }
 
 static enum status
@@ -416,7 +489,7 @@ read_field(struct reading *reading, const struct node *node)
                                                                          : node->word->field];
     TRY(note_word(reading, node));
     TRY(read_value(reading, node, &value));
-    if (*field != 0 && *field != value) {
+    if (*field != 0 && *field != value && !may_replace(reading, node->word->field, *field)) {
         enum status status =
             diag_fail(reading->call->diag, STATUS_INVALID, SQLSTATE_INVALID_DATETIME_FORMAT,
                       "conflicting values for \"%s\" field in formatting string", node->text);
@@ -464,8 +537,8 @@ read_fields(struct reading *reading, const struct node *nodes)
             continue;
         }
         TRY(read_field(reading, node));
-        reading->skipped = 0;
         if (!reading->is_fixed) {
+            reading->skipped = 0;
             skip_blanks(reading);
         }
     }
@@ -504,10 +577,9 @@ year_of(const struct reading *reading)
     return year + (year < 0);
 }
 
-/* As in PostgreSQL, a day is looked up in its month only where a year was given: 30 February is
- * then 1 March. */
+/* A day is looked up in its month only where a year was given: 30 February is then 1 March. */
 static enum status
-make_date_of(struct reading *reading, const char *text)
+make_standard_date_of(struct reading *reading, const char *text)
 {
     const int64_t *fields = reading->fields;
     int64_t year = year_of(reading), date, week = fields[FIELD_WEEK];
@@ -542,8 +614,90 @@ make_date_of(struct reading *reading, const char *text)
                : out_of_range(reading, fits ? "date" : "date/time field value", text);
 }
 
+/* The month and the day are set from the day of the year, each unless it is above 1. */
+static void
+apply_day_of_year(int64_t of_year, struct calendar *date)
+{
+    int month = 1;
+    for (; month <= 12 && of_year > days_in_month(date->year, month); month++) {
+        of_year -= days_in_month(date->year, month);
+    }
+    date->month = date->month <= 1 ? month : date->month;
+    date->day = date->day <= 1 ? (int)MAX(MIN(of_year, 32), 0) : date->day;
+}
+
+static bool
+apply_date(int64_t days, struct calendar *date)
+{
+    bool fits = days >= DATE_MIN - 366 && days < DATE_END;
+    if (fits) {
+        date_to_calendar((int32_t)days, date);
+    }
+    return fits;
+}
+
+/* Fields override each other in this order: the year, J, the ISO week, the month and the day,
+ * the day of the year. False: a field is out of range. */
+static bool
+apply_fields(const struct reading *reading, struct calendar *date)
+{
+    const int64_t *fields = reading->fields;
+    int64_t weekday = fields[FIELD_WEEKDAY], of_month = fields[FIELD_WEEK_OF_MONTH];
+    int64_t day = of_month != 0 ? (of_month - 1) * 7 + 1 : fields[FIELD_DAY];
+    if (fields[FIELD_JULIAN] != 0 && !apply_date(fields[FIELD_JULIAN] + DATE_MIN, date)) {
+        return false;
+    }
+    if (reading->is_iso && fields[FIELD_WEEK] != 0 &&
+        !apply_date(iso_year_start(date->year) + (fields[FIELD_WEEK] - 1) * 7 +
+                        (weekday == 0  ? 0
+                         : weekday > 1 ? weekday - 2
+                                       : 6),
+                    date)) {
+        return false;
+    }
+    date->day = day != 0 ? (int)MAX(MIN(day, 32), 0) : date->day;
+    date->month = fields[FIELD_MONTH] != 0 ? (int)fields[FIELD_MONTH] : date->month;
+    return true;
+}
+
 static enum status
-make_time_of(struct reading *reading, const char *text)
+make_date_of(struct reading *reading, const char *text)
+{
+    const int64_t *fields = reading->fields;
+    int64_t year = fields[FIELD_JULIAN] != 0 ? 0 : year_of(reading), week = fields[FIELD_WEEK];
+    int64_t of_year =
+        week != 0 && !reading->is_iso ? (week - 1) * 7 + 1 : fields[FIELD_DAY_OF_YEAR];
+    if (!year_is_valid(year)) {
+        return out_of_range(reading, "date", text);
+    }
+    struct calendar date = {.year = (int)year, .month = 1, .day = 1};
+    bool fits = apply_fields(reading, &date);
+    if (fits && of_year != 0 && (date.month <= 1 || date.day <= 1)) {
+        if (date.year == 0 && fields[FIELD_ERA] != 2) {
+            return bad_format(reading->call,
+                              "cannot calculate day of year without year information");
+        }
+        if (reading->is_iso) {
+            fits = apply_date(iso_year_start(date.year) + of_year - 1, &date);
+        } else {
+            apply_day_of_year(of_year, &date);
+        }
+    }
+    bool has_year =
+        fields[FIELD_YEAR] != 0 || fields[FIELD_CENTURY] != 0 || fields[FIELD_JULIAN] != 0;
+    if (!fits || date.month < 1 || date.month > 12 || date.day < 1 ||
+        date.day > (has_year ? days_in_month(date.year, date.month) : 31)) {
+        return out_of_range(reading, fits ? "date/time field value" : "date", text);
+    }
+    reading->moment.date = date_from_calendar(date.year, date.month, date.day);
+    return reading->moment.date >= DATE_MIN && reading->moment.date < DATE_END
+               ? STATUS_OK
+               : out_of_range(reading, "date", text);
+}
+
+/* The date is made between the checks of the time, for the order of PostgreSQL's errors. */
+static enum status
+make_moment(struct reading *reading, const char *text)
 {
     const int64_t *fields = reading->fields;
     int64_t of_day = fields[FIELD_SECOND_OF_DAY];
@@ -560,6 +714,8 @@ make_time_of(struct reading *reading, const char *text)
                   "Use the 24-hour clock, or give an hour between 1 and 12.");
         return status;
     }
+    TRY(reading->is_standard ? make_standard_date_of(reading, text)
+                             : make_date_of(reading, text));
     hour = reading->has_half_hours ? hour % 12 + (fields[FIELD_HALF] == 2 ? 12 : 0) : hour;
     if ((uint64_t)hour > 23 || (uint64_t)minute > 59 || (uint64_t)second > 59 ||
         (uint64_t)fraction >= SECOND_US) {
@@ -569,9 +725,10 @@ make_time_of(struct reading *reading, const char *text)
         return diag_fail(reading->call->diag, STATUS_INVALID, "22009",
                          "time zone displacement out of range: \"%s\"", text);
     }
+    reading->moment.precision = reading->precision != 0 ? reading->precision : -1;
     reading->moment.time_us =
         timestamp_round(hour * HOUR_US + minute * MINUTE_US + second * SECOND_US + fraction,
-                        reading->precision != 0 ? reading->precision : -1);
+                        reading->is_standard ? reading->moment.precision : -1);
     reading->moment.zone_seconds =
         (int)(fields[FIELD_ZONE_HOUR] * 3600 + fields[FIELD_ZONE_MINUTE] * 60) *
         (reading->zone_is_west ? -1 : 1);
@@ -588,8 +745,7 @@ read_by_format(struct func_call *call, struct slice input, struct slice format,
         .call = call, .at = text, .is_standard = is_standard, .is_fixed = is_standard};
     TRY(read_format(call, format, is_standard, &nodes));
     TRY(read_fields(&reading, nodes));
-    TRY(make_time_of(&reading, text));
-    TRY(make_date_of(&reading, text));
+    TRY(make_moment(&reading, text));
     *out = reading.moment;
     return STATUS_OK;
 }
@@ -622,8 +778,10 @@ DEFINE_ROWS(to_timestamp_by_format, 2)
     TRY(read_by_format(call, v[0].bytes, v[1].bytes, false, &moment));
     const struct wall_clock clock = {.zone = moment.has_zone ? NULL : func__zone(call),
                                      .offset_us = moment.zone_seconds * SECOND_US};
-    return timestamp_make(moment.date, moment.time_us, &clock, &out->i64)
-               ? STATUS_OK
-               : diag_fail(call->diag, STATUS_INVALID, SQLSTATE_DATETIME_FIELD_OVERFLOW,
-                           "timestamp out of range");
+    if (!timestamp_make(moment.date, moment.time_us, &clock, &out->i64)) {
+        return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_DATETIME_FIELD_OVERFLOW,
+                         "timestamp out of range");
+    }
+    out->i64 = timestamp_round(out->i64, moment.precision);
+    return STATUS_OK;
 }

@@ -8,6 +8,7 @@ struct formatted_moment {
     bool has_date, has_time, has_zone; /* the format has such fields */
     int32_t date;
     int64_t time_us;
+    int precision;    /* decimals of FF1 to FF6; -1: none */
     int zone_seconds; /* east */
 };
 

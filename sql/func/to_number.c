@@ -8,6 +8,8 @@
 #include "sql/func/number_format.h"
 #include "sql/types/utf8.h"
 
+#define NUMBER_CHARACTERS "0123456789.,+-"
+
 struct number_reader {
     const struct number_format *format;
     const char *at;
@@ -28,12 +30,18 @@ take_sign(struct number_reader *r, char c)
     return takes;
 }
 
+static bool
+has_digits(const struct number_reader *r)
+{
+    return r->size > 1U + r->has_point;
+}
+
 static void
-read_place(struct number_reader *r)
+read_place(struct number_reader *r, const struct number_node *node)
 {
     const struct number_format *f = r->format;
     r->at += *r->at == ' ';
-    r->at += r->size == 1 && take_sign(r, *r->at);
+    r->at += node->kind == NODE_DIGIT && !has_digits(r) && take_sign(r, *r->at);
     char c = *r->at;
     bool kept = isdigit((uint8_t)c) ? !r->has_point || r->decimals < f->decimals
                                     : c == '.' && f->point && !r->has_point;
@@ -42,8 +50,8 @@ read_place(struct number_reader *r)
         r->text[r->size++] = c;
         r->decimals += r->has_point;
         r->has_point |= c == '.';
-        r->at += f->has_sign && take_sign(r, *r->at);
-    } else if (f->has_minus || f->has_plus) {
+        r->at += f->has_sign && has_digits(r) && take_sign(r, *r->at);
+    } else if ((f->has_minus || f->has_plus) && has_digits(r) && c != '<') {
         (void)take_sign(r, c);
     }
 }
@@ -57,14 +65,24 @@ skip(struct number_reader *r, size_t count, const char *stops)
     }
 }
 
+/* MI, PL and SG read their own signs, also if the number has one already. */
+static void
+read_sign(struct number_reader *r, const char *signs)
+{
+    if (strchr(signs, *r->at) != NULL) {
+        r->text[0] = *r->at++;
+    } else {
+        skip(r, 1, NUMBER_CHARACTERS);
+    }
+}
+
 static void
 read_node(struct number_reader *r, const struct number_node *node)
 {
-    static const char data[] = "0123456789.,+-";
     switch (node->kind) {
     case NODE_DIGIT:
     case NODE_POINT:
-        read_place(r);
+        read_place(r, node);
         return;
     case NODE_COMMA:
         r->at += *r->at == ',' && !r->format->fill_mode_off;
@@ -72,10 +90,13 @@ read_node(struct number_reader *r, const struct number_node *node)
     case NODE_MI:
     case NODE_PL:
     case NODE_SIGN:
-        skip(r, 1, take_sign(r, *r->at) ? "" : data);
+        read_sign(r, node->kind == NODE_MI ? "-" : node->kind == NODE_PL ? "+" : "+-");
+        return;
+    case NODE_ORDINAL:
+        skip(r, r->format->point ? 0 : 2, NUMBER_CHARACTERS);
         return;
     default:
-        skip(r, utf8_length(node->text), node->kind == NODE_TEXT ? "" : data);
+        skip(r, utf8_length(node->text), node->kind == NODE_TEXT ? "" : NUMBER_CHARACTERS);
     }
 }
 

@@ -13,6 +13,11 @@ CALLS = [
     (r'"acldefault"', "22023", "XX000", "an internal error of PostgreSQL"),
     (r"\"timezone\"\('(\d+|-?\d+\.\d+)'", "22023", "", "a bare number as a time zone"),
 ]
+# The same for the kind "formats".
+FORMATS = [
+    (r"(?i)to_char\(.*th", "", "22P02", "TH without a number"),
+    (r"(?i)to_char\(.*rn", "", "22003|0A000", "RN of a number that is no integer"),
+]
 
 
 def sqlstate(rows):
@@ -23,9 +28,12 @@ def sqlstate(rows):
 def reason(kind, query, ours, theirs, ask_postgres):
     """The name of the accepted difference, or None. Different values are never accepted."""
     our_error, their_error = sqlstate(ours), sqlstate(theirs)
-    for pattern, our_pattern, their_pattern, name in CALLS if kind == "calls" else []:
+    for pattern, our_pattern, their_pattern, name in {"calls": CALLS, "formats": FORMATS}.get(kind, []):
         if re.search(pattern, query) and re.fullmatch(our_pattern, our_error) and re.fullmatch(their_pattern, their_error):
             return name
+    if kind == "formats" and their_error == "22007":
+        if "conflicting values" in "".join(ask_postgres(f"\\set VERBOSITY terse\n{query}")):
+            return "a field that a format has twice"
     if '"makeaclitem"' in query and sorted(ours) == sorted(row.replace("|aclitem", "|text") for row in theirs):
         return "text for aclitem"
     if their_error == "22003" and '"inet" - ' in query and any(row.startswith("-9223372036854775808|") for row in ours):

@@ -16,6 +16,7 @@ import sys
 import accepted
 import call_queries
 import column_queries
+import format_queries
 import queries
 import rewriting
 import type_queries
@@ -23,8 +24,8 @@ import volatile_queries
 import window_queries
 
 KINDS = {"joins": queries, "calls": call_queries, "columns": column_queries, "types": type_queries,
-         "volatile": volatile_queries, "windows": window_queries}
-MIX = ["joins"] * 6 + ["calls"] * 6 + ["columns"] * 4 + ["types"] * 2 + ["volatile", "windows"]
+         "volatile": volatile_queries, "windows": window_queries, "formats": format_queries}
+MIX = ["joins"] * 6 + ["calls"] * 5 + ["formats"] + ["columns"] * 4 + ["types"] * 2 + ["volatile", "windows"]
 SETTINGS = ["statement_timeout = '60s'", "jit = off", "TimeZone = 'Europe/Berlin'", "client_min_messages = error"]
 MARK = "---- "
 BATCH = 500
