@@ -35,6 +35,16 @@ is_busy(struct lock_rows_node *lock, const struct row_slots *slots)
                      "could not obtain lock on row in relation \"%s\"", slots->table->name);
 }
 
+static enum status
+give_row(struct node *node, const struct batch *row)
+{
+    unsigned count = row->column_count;
+    memcpy(node->out.columns, row->columns, count * sizeof(*row->columns));
+    node->out.row_count = 1;
+    return px__eval_all(node->ex, node->plan->lock.targets, node->plan->column_count - count,
+                        false, row, &node->scratch.arena, node->out.columns + count);
+}
+
 /* *keep: the node's batch is that row now, in its newest version. All ranges are locked before
  * the row is judged again: another transaction may have changed several of them together. */
 static enum status
@@ -47,6 +57,7 @@ lock_row(struct lock_rows_node *lock, const struct batch *in, unsigned row, bool
     bool has_changed = false;
     scratch__reset(&node->scratch);
     recheck__begin(&recheck, node, in, row);
+    TRY(give_row(node, &recheck.row));
     *keep = false;
     for (unsigned i = 0; i < plan->lock.range_count; i++) {
         const struct row_slots *slots = &plan->lock.ranges[i];
@@ -62,8 +73,8 @@ lock_row(struct lock_rows_node *lock, const struct batch *in, unsigned row, bool
         }
     }
     *keep = true;
-    node->out = recheck.row;
-    return has_changed ? recheck__judge(&recheck, &plan->lock.recheck, keep) : STATUS_OK;
+    TRY(has_changed ? recheck__judge(&recheck, &plan->lock.recheck, keep) : STATUS_OK);
+    return has_changed && *keep ? give_row(node, &recheck.row) : STATUS_OK;
 }
 
 static enum status

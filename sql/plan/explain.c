@@ -89,6 +89,10 @@ add_subplans_of_node(struct children *children, const struct plan_node *node)
         add_subplans_of_list(children, node->scan.bounds->high.values,
                              node->scan.bounds->high.count, &row);
         break;
+    case PLAN_LOCK_ROWS:
+        add_subplans_of_list(children, node->lock.targets,
+                             node->column_count - node->left->column_count, &row);
+        break;
     case PLAN_PROJECT:
         add_subplans_of_list(children, node->project.targets, node->column_count, &row);
         break;

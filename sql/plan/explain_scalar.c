@@ -196,6 +196,11 @@ explain__output(struct explainer *e, const struct plan_node *node, unsigned slot
     case PLAN_APPEND:
     case PLAN_VIEW_SCAN:
         return range_output(e, node, node->scan.columns[slot].column_no, qualified);
+    case PLAN_LOCK_ROWS:
+        return slot < node->left->column_count
+                   ? slot_text(e, &row, slot)
+                   : explain__scalar(e, node->lock.targets[slot - node->left->column_count],
+                                     &row);
     case PLAN_FUNCTION_SCAN:
     case PLAN_VALUES_SCAN:
     case PLAN_WITH_SCAN:

@@ -365,6 +365,7 @@ struct plan_node {
             unsigned range_count;
             struct row_slots *ranges;
             struct plan_recheck recheck;
+            struct px **targets; /* the columns behind those of the input; over the input */
         } lock;
         struct {
             const struct table_def *table;

@@ -369,5 +369,5 @@ MUST_CHECK enum status plan__recheck(struct planner *pl, const struct layout *ro
 void plan__pace(struct planner *pl, struct plan_node **root);
 void plan__pace_volatile(struct planner *pl, struct plan_node *limit);
 
-/* ---- sequence_order.c: of a projection, an aggregate or a change that has its input ---- */
+/* ---- sequence_order.c: of a projection, aggregate, row lock or change with its input ---- */
 void plan__order_sequences(struct planner *pl, struct plan_node *node);

@@ -1,5 +1,5 @@
-/* row_locks.c: FOR UPDATE: which ranges are locked. Rows are locked before targets are
- * computed, and only those that LIMIT asks for.
+/* row_locks.c: FOR UPDATE: which ranges are locked. Only the rows that LIMIT asks for are
+ * locked.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind.h"
 #include "sql/plan/planner.h"
@@ -29,6 +29,42 @@ query__pass_locks(struct query *query)
     }
 }
 
+static void
+note_locking(void *found, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    *(bool *)found |= expr_has_query(expr) && !expr->op.subquery->reads_only;
+}
+
+/* As in PostgreSQL, a target with effects is computed before its row is locked, and again if
+ * the row has changed. So it takes its own locks first. Other targets are computed
+ * afterwards. */
+static enum status
+add_early_targets(struct planner *pl, struct rel *rel)
+{
+    const struct query *query = pl->query;
+    const struct layout input = rel->layout;
+    struct plan_node *node = rel->node;
+    plan__set_types(pl, node, input.count + query->target_count);
+    memcpy(node->types, node->left->types, input.count * sizeof(*node->types));
+    node->lock.targets = arena_array(pl->cx->arena, struct px *, query->target_count + 1);
+    for (unsigned i = 0; i < query->target_count; i++) {
+        const struct expr *target = query->targets[i].expr;
+        bool has_effects = expr__is_volatile(target);
+        expr_walk(target, 0, note_locking, &has_effects);
+        if (has_effects && !query->targets[i].junk) {
+            unsigned slot = rel->layout.count;
+            node->types[slot] = target->type;
+            TRY(plan__scalar(pl, target, &input, &node->lock.targets[slot - input.count]));
+            layout__add(pl, &rel->layout,
+                        (struct slot_ref){.range_no = RANGE_NO_EXPR, .expr = target});
+        }
+    }
+    node->column_count = rel->layout.count;
+    plan__order_sequences(pl, node);
+    return STATUS_OK;
+}
+
 enum status
 plan__row_locks(struct planner *pl, struct rel *rel)
 {
@@ -48,5 +84,6 @@ plan__row_locks(struct planner *pl, struct rel *rel)
                                 &node->lock.ranges[node->lock.range_count++]));
         }
     }
-    return plan__recheck(pl, &rel->layout, &node->lock.recheck);
+    TRY(plan__recheck(pl, &rel->layout, &node->lock.recheck));
+    return add_early_targets(pl, rel);
 }

@@ -70,13 +70,21 @@ px__needs_order(struct px *const *exprs, unsigned count)
 }
 
 static void
+add_targets(struct sequence_use *use, const struct plan_node *node)
+{
+    if (node->kind == PLAN_PROJECT) {
+        add_calls(use, node->project.targets, node->column_count);
+    } else if (node->kind == PLAN_LOCK_ROWS) {
+        add_calls(use, node->lock.targets, node->column_count - node->left->column_count);
+    }
+}
+
+static void
 add_operators(struct sequence_use *use, const struct plan_node *node)
 {
     for (; node != NULL; node = node->left) {
         add_calls(use, &node->filter, 1);
-        if (node->kind == PLAN_PROJECT) {
-            add_calls(use, node->project.targets, node->column_count);
-        }
+        add_targets(use, node);
         for (unsigned r = 0; node->kind == PLAN_VALUES_SCAN && r < node->values.row_count;
              r++) {
             add_calls(use, node->values.rows[r], node->column_count);
@@ -124,9 +132,11 @@ void
 plan__order_sequences(struct planner *pl, struct plan_node *node)
 {
     struct sequence_use own = {0};
+    add_targets(&own, node);
     if (node->kind == PLAN_PROJECT) {
-        add_calls(&own, node->project.targets, node->column_count);
         node->project.by_row = own.calls_meet;
+        order_input(pl, node, &own, false);
+    } else if (node->kind == PLAN_LOCK_ROWS) {
         order_input(pl, node, &own, false);
     } else if (node->kind == PLAN_AGGREGATE) {
         add_calls(&own, node->aggregate.groups, node->aggregate.group_count);

@@ -207,6 +207,7 @@ row_access_judge(struct row_access *access, const struct version *newest, struct
     if (follows && access->read.lock_if_changed != 0) {
         lock->mode = access->read.lock_if_changed;
     }
+    lock->has_changed = access->newest.v > access->queued_at.v;
     enum status status = row_lock_try(lock, follows || access->only_locks, diag);
     if (status == STATUS_CONFLICT) {
         access->verdict = VERDICT_LOCKED;
@@ -248,11 +249,11 @@ static enum status
 wait_for_row(struct row_access *access, struct diag *diag)
 {
     struct row_request *lock = &access->lock;
-    if (access->verdict == VERDICT_LOCKED && access->turn_for.v != access->newest.v) {
+    if (access->verdict == VERDICT_LOCKED && lock->has_changed) {
         row_lock_end(lock);
     }
     if (access->verdict == VERDICT_LOCKED || !lock->has_turn) {
-        access->turn_for = access->newest;
+        access->queued_at = txn_newest_snapshot(access->txn).csn;
         TRY(row_lock_await_turn(lock, diag));
     }
     return access->verdict == VERDICT_WAIT ? txn_wait_xid(access->txn, access->writer, diag)

@@ -68,6 +68,8 @@ unsigned locks__modes_held(const struct lock_entry *entry, const struct txn *txn
 /* Does the request conflict with a holder or, unless it passes them, with a waiter? */
 bool locks__is_blocked(const struct lock_request *request);
 MUST_CHECK enum status locks__check_room(const struct lock_table *locks, struct diag *diag);
+/* Gives their turns to all waiters for a row that are in REPEATABLE READ. */
+void locks__wake_repeatable_readers(struct lock_entry *entry);
 /* Ends the holder's arrival and serves the queue. Frees the holder if it has no modes. */
 void locks__settle(struct lock_table *locks, struct lock_holder *holder);
 

@@ -315,6 +315,18 @@ grant_queue(struct lock_entry *entry)
     }
 }
 
+void
+locks__wake_repeatable_readers(struct lock_entry *entry)
+{
+    LIST_EACH(it, &entry->queue)
+    {
+        struct lock_request *request = LIST_ITEM(it, struct lock_request, link);
+        if (request->txn->isolation == ISOLATION_REPEATABLE_READ) {
+            grant(request);
+        }
+    }
+}
+
 /* ---- taking ---- */
 
 static enum status

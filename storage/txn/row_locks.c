@@ -87,6 +87,9 @@ row_lock_try(struct row_request *request, bool keeps, struct diag *diag)
     struct lock_entry *entry = lock_entry__find(locks, table, request->row.v);
     if (entry != NULL) {
         request->held = strongest(locks__modes_held(entry, request->txn));
+        if (request->has_turn && request->has_changed) { /* their 40001 need not wait for us */
+            locks__wake_repeatable_readers(entry);
+        }
     }
     enum status status = entry != NULL && must_wait(request, entry)
                              ? STATUS_CONFLICT
