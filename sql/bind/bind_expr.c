@@ -494,7 +494,14 @@ bind_distinct(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     } else {
         TRY(bind__expr(b, scope, first, &left));
         TRY(bind__expr(b, scope, second, &right));
-        TRY(new_distinct(b, left, right, ast->position, expr_out));
+        enum status status = new_distinct(b, left, right, ast->position, expr_out);
+        if (status == STATUS_INVALID && (first->kind == AST_NULL || second->kind == AST_NULL)) {
+            diag_clear(b->cx->diag); /* beside a plain NULL, no equality operator is needed */
+            *expr_out =
+                new_logic(b, EXPR_IS_NOT_NULL, first->kind == AST_NULL ? right : left, NULL);
+        } else {
+            TRY(status);
+        }
     }
     if (ast->kind == AST_NOT_DISTINCT_FROM) {
         *expr_out = new_logic(b, EXPR_NOT, *expr_out, NULL);

@@ -4,6 +4,7 @@ SELECT ARRAY[1] && ALL ('{1}');
 SELECT '{}'::jsonb ?| ANY ('{a}');
 PREPARE any_of AS SELECT ARRAY['a'] = ANY ($1);
 SELECT array_length(NULL::anyarray, 1), NULL::anyrange IS NULL;
+SELECT NULL::anyrange IS DISTINCT FROM NULL, NULL IS NOT DISTINCT FROM NULL::anyarray, '1'::json IS DISTINCT FROM NULL;
 \set VERBOSITY sqlstate
 SELECT NULL::anymultirange + NULL::anymultirange;
 SELECT NULL::anyrange @> NULL::anymultirange;
