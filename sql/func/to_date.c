@@ -566,6 +566,11 @@ static int64_t
 year_of(const struct reading *reading)
 {
     int64_t year = reading->fields[FIELD_YEAR], century = reading->fields[FIELD_CENTURY];
+    if (century != 0 && year % 100 < 0 && reading->year_digits <= 2 && !reading->is_standard) {
+        bool is_bc = (century < 0) != (reading->fields[FIELD_ERA] == 2);
+        year = (llabs(century) - 1) * 100 + year % 100; /* may cross the start of the era */
+        return is_bc ? 1 - year : year;
+    }
     if (century != 0 && (year == 0 || reading->year_digits <= 2)) {
         int64_t within = year % 100 != 0 ? year % 100
                          : year == 0 && (century > 0) != (reading->fields[FIELD_ERA] == 2)

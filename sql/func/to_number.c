@@ -126,7 +126,9 @@ DEFINE_ROWS(to_number_by_format, 2)
                              call->arena, call->diag));
     TRY(numeric_from_text(slice_from_text(arena_printf(call->arena, "1e-%d", format.shift)),
                           call->arena, &factor, call->diag));
-    factor.scale = format.shifts ? MAX(factor.scale, 16) : 0; /* that of power() */
+    int scale = format.shifts ? 16 : 0; /* that of PostgreSQL's power() */
+    numeric_round(&factor, scale, call->arena);
+    factor.scale = scale;
     numeric_multiply(&read, &factor, call->arena, &shifted);
     return func__numeric_result(call, &shifted, out);
 }

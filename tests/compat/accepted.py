@@ -15,6 +15,7 @@ CALLS = [
 ]
 # The same for the kind "formats".
 FORMATS = [
+    (r"(?i)tz[hm]", "22008", "22009", "another of several errors"),
     (r"(?i)to_char\(.*th", "", "22P02", "TH without a number"),
     (r"(?i)to_char\(.*rn", "", "22003|0A000", "RN of a number that is no integer"),
 ]
