@@ -110,8 +110,9 @@ struct sql_result {
 
 /* Where rows go; called during sql_run on its thread. */
 struct sql_sink {
-    bool binary; /* set around columns() and rows() of a BINARY cursor, which are sent so unless
-                    the client asked for a format, and around copy_.._begin() */
+    bool
+        binary; /* set around columns() and rows() of a BINARY cursor, which the simple protocol
+                    sends so, and around copy_.._begin() */
     /* Before the first rows of a statement that has a result. */
     void (*columns)(struct sql_sink *sink, const struct sql_column *columns, unsigned count);
     /* A status other than OK ends the statement: `diag` says what is wrong with a value, or
@@ -165,6 +166,8 @@ struct sql_param {
     bool is_null, binary;
     struct slice bytes; /* borrowed for the call */
 };
+/* STATUS_AGAIN with an empty `diag` means what SQL_READING does: nothing was done, and the
+ * same call follows after sql_read_admitted(). */
 MUST_CHECK enum status sql_bind(struct sql_session *session, const char *portal_name,
                                 const char *prepared_name, const struct sql_param *params,
                                 unsigned param_count, struct diag *diag);

@@ -171,6 +171,14 @@ sync_ended(struct client *client)
     ready_for_query(client, client->unit_failed || client->result.state == SQL_FAILED);
 }
 
+static void
+ask_read(struct client *client)
+{
+    client_move(client, CLIENT_ON_READ);
+    note_wait(client);
+    node_ask_read(client->node, client);
+}
+
 void
 client_statement_ended(struct client *client)
 {
@@ -179,9 +187,7 @@ client_statement_ended(struct client *client)
         statement_done(client);
         break;
     case SQL_READING:
-        client_move(client, CLIENT_ON_READ);
-        note_wait(client);
-        node_ask_read(client->node, client);
+        ask_read(client);
         break;
     case SQL_SUSPENDED:
         wire_empty(&client->out, 's');
@@ -205,8 +211,8 @@ take_answer(struct client *client)
     client_move(client, CLIENT_ON_ANSWER);
 }
 
-/* The statement that asked comes again: the next of its script, or its Execute. Refused, this
- * node does not lead any more, and the statement fails, or goes elsewhere. */
+/* The statement that asked comes again: the next of its script, its Bind or its Execute.
+ * Refused, this node does not lead any more, and the statement fails, or goes elsewhere. */
 static void
 admit_read(struct client *client)
 {
@@ -623,8 +629,10 @@ extended(struct client *client, char type, struct reader *body)
     default: /* 'H', Flush: what is ready goes out when the input is used up */
         break;
     }
-    if (status != STATUS_OK) {
-        client_fail_extended(client, diag);
+    if (status == STATUS_AGAIN && diag->sqlstate[0] == '\0') {
+        ask_read(client);
+    } else if (status != STATUS_OK) {
+        statement_failed(client, diag);
     }
 }
 
@@ -744,7 +752,7 @@ step_input(struct client *client)
     relay_parse_named(client, &message);
     bool go_on = client_step_message(client, &message);
     if (client->state == CLIENT_PORTAL_READ) {
-        client->in_used -= size; /* Execute stays in the input until its read is admitted */
+        client->in_used -= size; /* it stays in the input until its read is admitted */
     }
     return go_on;
 }

@@ -36,7 +36,7 @@ sink_rows(struct sql_sink *sink, const struct batch *batch, struct diag *diag)
     if (client->calls_function) {
         return wire_function_result(&client->out, batch, &cells, diag);
     }
-    if (sink->binary && client->row_format_count == 0) {
+    if (sink->binary && client->state == CLIENT_SCRIPT) {
         cells.formats = &binary;
         cells.format_count = 1;
     }

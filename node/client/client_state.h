@@ -14,7 +14,7 @@ enum client_state {
     CLIENT_SCRIPT_COPY,   /* a statement of a Query takes COPY data */
     CLIENT_SCRIPT_READ,   /* .. waits for the voters, and then runs again */
     CLIENT_SCRIPT_COMMIT, /* .. waits for the outcome of its commit */
-    CLIENT_PORTAL_COPY,   /* the same three of an Execute */
+    CLIENT_PORTAL_COPY, /* the same three of an Execute; a Bind may wait for the voters, too */
     CLIENT_PORTAL_READ,
     CLIENT_PORTAL_COMMIT,
     CLIENT_SYNC_COMMIT, /* Sync waits for the commit of the implicit transaction */
@@ -33,7 +33,7 @@ enum client_event {
     CLIENT_ON_SYNC_COMMIT, /* sync() */
     CLIENT_ON_COPY,        /* client_statement_ended() */
     CLIENT_ON_COPY_END,    /* copy_message() */
-    CLIENT_ON_READ,        /* client_statement_ended() */
+    CLIENT_ON_READ,        /* ask_read() */
     CLIENT_ON_COMMIT,      /* client_statement_ended() */
     CLIENT_ON_ANSWER,      /* take_answer() */
     CLIENT_ON_LEAVE,       /* client_step_message(), startup_packet() */

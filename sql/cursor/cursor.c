@@ -74,8 +74,6 @@ make_cursor(struct sql_session *session, struct portal *portal,
     struct cursor *cursor = arena_new(&portal->arena, struct cursor);
     bool is_said = declare->scroll == AST_CHOICE_YES;
     *cursor = (struct cursor){
-        .statement = portal->run.prepared->text,
-        .created_us = session->cx.statement_start_us,
         .scrolls = is_said || (declare->scroll == AST_CHOICE_DEFAULT && query->lock_mode == 0),
         .has_scroll = is_said,
         .with_hold = declare->with_hold,
@@ -88,10 +86,7 @@ make_cursor(struct sql_session *session, struct portal *portal,
         .limit_bytes = is_said ? session->settings.statement_memory_bytes : KEPT_BYTES_MAX,
     };
     portal->cursor = cursor;
-    if (cursor->is_binary) {
-        static const uint8_t binary[2] = {0, 1};
-        portal->formats = arena_copy(&portal->arena, slice_make(binary, sizeof(binary)));
-    }
+    portal->created_us = session->cx.statement_start_us;
 }
 
 static enum status
@@ -156,11 +151,39 @@ find_cursor(struct sql_session *session, const char *name, struct portal **porta
             struct diag *diag)
 {
     *portal_out = portal__find(session, name);
-    if (*portal_out != NULL && (*portal_out)->cursor != NULL) {
+    if (*portal_out != NULL) {
         return STATUS_OK;
     }
     return diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_CURSOR_NAME,
                      "cursor \"%s\" does not exist", name);
+}
+
+/* A portal of the protocol becomes a NO SCROLL cursor that stands on the last row sent. */
+static enum status
+make_cursor_of_portal(struct sql_session *session, struct portal *portal,
+                      struct sql_result *result)
+{
+    struct run *run = &portal->run;
+    if (!portal__runs_in_steps(portal)) {
+        return diag_fail(
+            &result->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+            "FETCH or MOVE in a portal that is not a plain SELECT is not supported");
+    }
+    run->cx.diag = &result->diag;
+    TRY(run->started ? STATUS_OK : run__open(session, run, result));
+    TRY(run->finished ? STATUS_OK : run__pace(run));
+    uint64_t position = run->earlier_row_count + run->row_count;
+    bool has_ended = run->finished && !run->failed;
+    struct cursor *cursor = arena_new(&portal->arena, struct cursor);
+    *cursor = (struct cursor){.position = position, .is_behind = has_ended};
+    cursor->rows = (struct cursor_rows){.run = run, .read_count = position, .ended = has_ended};
+    if (run->batch != NULL) {
+        cursor->rows.lent = run->batch;
+        cursor->rows.lent_first_no = position - run->first_row + 1;
+        cursor->rows.read_count += run->batch->row_count - run->first_row;
+    }
+    portal->cursor = cursor;
+    return STATUS_OK;
 }
 
 /* An error ends the cursor, but for its name: it may have lost rows. */
@@ -199,6 +222,7 @@ statement__fetch(struct sql_session *session, struct run *run, struct sql_sink *
     struct portal *portal = NULL;
     uint64_t count = 0;
     TRY(find_cursor(session, ast->name, &portal, &result->diag));
+    TRY(portal->cursor != NULL ? STATUS_OK : make_cursor_of_portal(session, portal, result));
     if (!ast->is_move) {
         sink->binary = portal->cursor->is_binary;
         sink->columns(sink, portal->run.unit->columns, portal->run.unit->column_count);
@@ -241,19 +265,16 @@ statement__close(struct sql_session *session, struct run *run, struct sql_sink *
     UNUSED(sink);
     const char *name = run->compiled->ast->close.name;
     struct portal *portal = NULL;
-    if (name != NULL) {
-        TRY(find_cursor(session, name, &portal, &result->diag));
-        portal__close(session, portal);
+    if (name == NULL) {
+        portal__close_others(session, run);
         return STATUS_OK;
     }
-    for (struct named *named = names_next(&session->portals, NULL), *next; named != NULL;
-         named = next) {
-        portal = CONTAINER_OF(named, struct portal, named);
-        next = names_next(&session->portals, named);
-        if (portal->cursor != NULL) {
-            portal__close(session, portal);
-        }
+    TRY(find_cursor(session, name, &portal, &result->diag));
+    if (&portal->run == run) {
+        return diag_fail(&result->diag, STATUS_INVALID, SQLSTATE_INVALID_CURSOR_STATE,
+                         "cannot drop active portal \"%s\"", name);
     }
+    portal__close(session, portal);
     return STATUS_OK;
 }
 
@@ -335,6 +356,9 @@ cursor__row_of(struct sql_context *cx, const char *name, const struct table_def 
     *row_out = (struct row_id){0};
     TRY(find_cursor(cx->session, name, &portal, cx->diag));
     struct cursor *cursor = portal->cursor;
+    if (cursor == NULL) {
+        return fail_state(cx->diag, "is not a simply updatable scan of", name, table->name);
+    }
     if (cursor->is_held) {
         return fail_state(cx->diag, "is held from a previous transaction", name, NULL);
     }
@@ -369,18 +393,20 @@ cursors__list(struct sql_context *cx, struct view_rows *rows)
 {
     const struct sql_session *session = cx->session;
     for (struct named *named = NULL; (named = names_next(&session->portals, named)) != NULL;) {
-        const struct cursor *cursor = CONTAINER_OF(named, struct portal, named)->cursor;
-        if (cursor == NULL) {
+        static const struct cursor of_protocol;
+        const struct portal *portal = CONTAINER_OF(named, struct portal, named);
+        const struct cursor *cursor = portal->cursor != NULL ? portal->cursor : &of_protocol;
+        if (named->name[0] == '\0') {
             continue;
         }
         struct value *v = view_rows_add(rows);
         v[COL_PG_CURSORS_NAME] = (struct value){.bytes = slice_from_text(named->name)};
         v[COL_PG_CURSORS_STATEMENT] =
-            (struct value){.bytes = slice_from_text(cursor->statement)};
+            (struct value){.bytes = slice_from_text(portal->run.prepared->text)};
         v[COL_PG_CURSORS_IS_HOLDABLE] = (struct value){.b = cursor->with_hold};
         v[COL_PG_CURSORS_IS_BINARY] = (struct value){.b = cursor->is_binary};
         v[COL_PG_CURSORS_IS_SCROLLABLE] = (struct value){.b = cursor->scrolls};
-        v[COL_PG_CURSORS_CREATION_TIME] = (struct value){.i64 = cursor->created_us};
+        v[COL_PG_CURSORS_CREATION_TIME] = (struct value){.i64 = portal->created_us};
     }
     return STATUS_OK;
 }

@@ -31,8 +31,6 @@ struct cursor_rows {
 };
 
 struct cursor {
-    const char *statement; /* pg_cursors */
-    int64_t created_us;
     bool scrolls;    /* SCROLL, or neither is said and it may */
     bool has_scroll; /* SCROLL was said */
     bool with_hold, is_binary;

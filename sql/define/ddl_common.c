@@ -184,6 +184,7 @@ refuse_in_use(struct diag *diag, const char *verb, const char *name)
 enum status
 ddl__check_index_idle(struct sql_session *session, const struct index_def *index)
 {
+    portal__close_superseded(session);
     LIST_EACH(it, &session->open_runs)
     {
         if (plan_scans_index(LIST_ITEM(it, struct run, link)->unit->plan, index->id)) {
@@ -196,6 +197,7 @@ ddl__check_index_idle(struct sql_session *session, const struct index_def *index
 enum status
 ddl__check_idle(struct sql_session *session, const struct table_def *table, const char *verb)
 {
+    portal__close_superseded(session);
     LIST_EACH(it, &session->open_runs)
     {
         if (plan_locks(LIST_ITEM(it, struct run, link)->unit->plan, table->id)) {

@@ -83,6 +83,11 @@ exec__set_bound(struct node *node, uint64_t rows)
     case PLAN_PROJECT:
         exec__set_bound(node->left, rows);
         return;
+    case PLAN_FILTER:
+        if (node->plan->filter == NULL) { /* it only passes rows on */
+            exec__set_bound(node->left, rows);
+        }
+        return;
     case PLAN_SEQ_SCAN:
         if (node->plan->filter != NULL) {
             node->bound = ROWS_UNBOUNDED; /* rows scanned are more than rows given */

@@ -1,17 +1,69 @@
 /* pace.c: volatile calls below a LIMIT get their rows one at a time, so that they run for no
  * row after the last one that is wanted: WHERE pg_try_advisory_lock(id) LIMIT 1 takes one lock.
- * The same holds in EXISTS and in cursors.
+ * The same holds in EXISTS, in cursors and in portals with a row limit.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/planner.h"
+#include "sql/plan/prune.h"
+
+struct pacing {
+    struct planner *pl;
+    bool copies; /* the operators belong to another plan and must stay as they are */
+    bool has_changed;
+};
 
 static bool
-has_volatile_target(const struct plan_node *project)
+has_volatile(struct px *const *exprs, unsigned count)
 {
     bool found = false;
-    for (unsigned i = 0; i < project->column_count; i++) {
-        found |= project->project.targets[i]->is_volatile;
+    for (unsigned i = 0; i < count; i++) {
+        found |= exprs[i] != NULL && exprs[i]->is_volatile;
     }
     return found;
+}
+
+static bool
+is_volatile_call(const struct plan_set_call *call)
+{
+    return call->function == NULL ? call->scalar->is_volatile
+                                  : call->function->func.volatility == VOLATILITY_VOLATILE ||
+                                        has_volatile(call->args, call->arg_count);
+}
+
+static bool runs_volatile(const struct plan_node *node);
+
+/* Does the operator make volatile calls for its left input's rows, apart from its filter? */
+static bool
+computes_volatile(const struct plan_node *node)
+{
+    bool found = false;
+    switch (node->kind) {
+    case PLAN_PROJECT:
+        return has_volatile(node->project.targets, node->column_count);
+    case PLAN_FUNCTION_SCAN:
+    case PLAN_PROJECT_SET:
+        for (unsigned i = 0; i < node->sets.call_count; i++) {
+            found |= is_volatile_call(&node->sets.calls[i]);
+        }
+        return found;
+    case PLAN_VALUES_SCAN:
+        for (unsigned i = 0; i < node->values.row_count; i++) {
+            found |= has_volatile(node->values.rows[i], node->column_count);
+        }
+        return found;
+    case PLAN_NEST_LOOP:
+    case PLAN_HASH_JOIN:
+        return has_volatile(&node->join.on, 1) ||
+               (node->join.depends && runs_volatile(node->right));
+    default:
+        return false;
+    }
+}
+
+static bool
+runs_volatile(const struct plan_node *node)
+{
+    return node != NULL && (has_volatile(&node->filter, 1) || computes_volatile(node) ||
+                            runs_volatile(node->left) || runs_volatile(node->right));
 }
 
 /* Does it give rows before it has read all of its left input? */
@@ -22,41 +74,141 @@ streams(const struct plan_node *node)
     case PLAN_FILTER:
     case PLAN_PROJECT:
     case PLAN_PROJECT_SET:
+    case PLAN_FUNCTION_SCAN:
     case PLAN_LOCK_ROWS:
     case PLAN_NEST_LOOP:
     case PLAN_HASH_JOIN:
     case PLAN_SET_OPERATION:
+    case PLAN_LIMIT:
         return true;
     default:
-        return node->kind == PLAN_LIMIT && node->limit.limit == NULL;
+        return false;
+    }
+}
+
+static bool
+gives_single_rows(const struct plan_node *node)
+{
+    return node->kind == PLAN_RESULT || (node->kind == PLAN_FILTER && node->filter == NULL);
+}
+
+static struct plan_node *
+one_by_one(struct pacing *pacing, struct plan_node *input)
+{
+    if (input == NULL || gives_single_rows(input)) {
+        return input;
+    }
+    pacing->has_changed = true;
+    return plan__filter_above(pacing->pl, input, NULL);
+}
+
+/* A volatile condition of *link moves to an operator above it that gets single rows. */
+static void
+lift_condition(struct pacing *pacing, struct plan_node **link, struct px **condition)
+{
+    if (has_volatile(condition, 1) && !gives_single_rows(*link)) {
+        *link = plan__filter_above(pacing->pl, one_by_one(pacing, *link), *condition);
+        *condition = NULL;
+    }
+}
+
+static void *
+own(const struct pacing *pacing, const void *part, size_t size)
+{
+    return pacing->copies ? memcpy(arena_alloc(pacing->pl->cx->arena, size), part, size)
+                          : (void *)part;
+}
+
+static void pace(struct pacing *pacing, struct plan_node **link);
+
+static void
+pace_with(struct pacing *pacing, struct plan_node *scan)
+{
+    struct plan_with *with = (struct plan_with *)scan->with.query;
+    if (pacing->copies) {
+        for (with = pacing->pl->plan->with; with->no != scan->with.query->no;) {
+            with = with->next;
+        }
+        scan->with.query = with;
+    }
+    if (!with->is_paced) {
+        with->is_paced = true;
+        pace(pacing, &with->root);
+    }
+}
+
+static void
+pace_partitions(struct pacing *pacing, struct plan_node *node)
+{
+    struct plan_append *append = own(pacing, node->scan.append, sizeof(*append));
+    node->scan.append = append;
+    if (append->count > 0) {
+        append->scans = own(pacing, append->scans, append->count * sizeof(struct plan_node *));
+    }
+    for (unsigned i = 0; i < append->count; i++) {
+        pace(pacing, &append->scans[i]);
+    }
+}
+
+static void
+pace_operator(struct pacing *pacing, struct plan_node **link)
+{
+    struct plan_node *node = *link;
+    bool is_join = node->kind == PLAN_NEST_LOOP || node->kind == PLAN_HASH_JOIN;
+    if (is_join && node->join.kind == JOIN_INNER) {
+        lift_condition(pacing, link, &node->join.on);
+    }
+    if (node->kind == PLAN_FILTER && has_volatile(&node->filter, 1)) {
+        node->left = one_by_one(pacing, node->left);
+    } else {
+        lift_condition(pacing, link, &node->filter);
+    }
+    if (node->kind == PLAN_VALUES_SCAN) {
+        node->values.is_paced = true;
+        pacing->has_changed |= computes_volatile(node);
+    } else if (computes_volatile(node)) {
+        node->left = one_by_one(pacing, node->left);
+    }
+    if (node->kind == PLAN_SET_OPERATION) {
+        pace(pacing, &node->right);
+    } else if (node->kind == PLAN_WITH_SCAN) {
+        pace_with(pacing, node);
+    } else if (node->kind == PLAN_APPEND) {
+        pace_partitions(pacing, node);
+    }
+}
+
+static void
+pace(struct pacing *pacing, struct plan_node **link)
+{
+    while (*link != NULL) {
+        struct plan_node *node = own(pacing, *link, sizeof(*node));
+        *link = node;
+        pace_operator(pacing, link);
+        if (!streams(node)) {
+            return;
+        }
+        link = &node->left;
     }
 }
 
 void
 plan__pace(struct planner *pl, struct plan_node **link)
 {
-    while (*link != NULL) {
-        struct plan_node *node = *link;
-        if (node->filter != NULL && node->filter->is_volatile) {
-            *link = plan__filter_above(pl, plan__filter_above(pl, node, NULL), node->filter);
-            node->filter = NULL;
-        } else if (node->kind == PLAN_PROJECT && has_volatile_target(node)) {
-            node->left = plan__filter_above(pl, node->left, NULL);
-        } else if (node->kind == PLAN_SET_OPERATION) {
-            plan__pace(pl, &node->right);
-        } else if (node->kind == PLAN_VALUES_SCAN) {
-            node->values.is_paced = true;
-        }
-        if (node->kind == PLAN_WITH_SCAN && !node->with.query->is_paced) {
-            struct plan_with *with = (struct plan_with *)node->with.query;
-            with->is_paced = true;
-            plan__pace(pl, &with->root);
-        }
-        if (!streams(node)) {
-            return;
-        }
-        link = &node->left;
+    pace(&(struct pacing){.pl = pl}, link);
+}
+
+const struct plan *
+plan_paced(struct sql_context *cx, const struct plan *plan)
+{
+    struct planner pl = {.cx = cx};
+    struct pacing pacing = {.pl = &pl, .copies = true};
+    pl.plan = own(&pacing, plan, sizeof(*plan));
+    for (struct plan_with **link = &pl.plan->with; *link != NULL; link = &(*link)->next) {
+        *link = own(&pacing, *link, sizeof(**link));
     }
+    pace(&pacing, &pl.plan->root);
+    return pacing.has_changed ? pl.plan : plan;
 }
 
 void

@@ -17,6 +17,10 @@ struct plan; /* nodes: plan_internal.h, shared by sql/plan and sql/exec */
 MUST_CHECK enum status plan_query(struct sql_context *cx, const struct query *query,
                                   struct plan **plan_out);
 
+/* For a run that may be left before its last row: a plan with the same rows whose volatile
+ * calls run only for the rows that are read. It lies in cx->arena, or is `plan` itself. */
+const struct plan *plan_paced(struct sql_context *cx, const struct plan *plan);
+
 /* 42501 if the role that it was made for may not run or see it. */
 MUST_CHECK enum status plan_check_allowed(const struct plan *plan, struct diag *diag);
 

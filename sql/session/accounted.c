@@ -318,8 +318,16 @@ accounted_step_end(struct sql_session *session, const struct accounted_step *ste
     tally_add(database, DATABASE_PAGES_READ, taken.pages.reads);
     if (LIKELY(result->state != SQL_FAILED)) {
         count_statement(session, step, &taken, result);
-    } else if (strcmp(result->diag.sqlstate, SQLSTATE_DEADLOCK_DETECTED) == 0) {
-        tally_add(database, DATABASE_DEADLOCKS, 1);
+    } else {
+        accounted_failure(session, &result->diag);
+    }
+}
+
+void
+accounted_failure(struct sql_session *session, const struct diag *diag)
+{
+    if (strcmp(diag->sqlstate, SQLSTATE_DEADLOCK_DETECTED) == 0) {
+        tally_add(database_slot(session), DATABASE_DEADLOCKS, 1);
     }
 }
 

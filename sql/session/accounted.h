@@ -50,6 +50,8 @@ void accounted_step_begin(struct sql_session *session, struct run *run, int64_t 
                           struct accounted_step *step_out);
 void accounted_step_end(struct sql_session *session, const struct accounted_step *step,
                         int64_t duration_ns, const struct sql_result *result);
+/* A statement has failed, in a step or at its Bind. */
+void accounted_failure(struct sql_session *session, const struct diag *diag);
 /* COPY FROM has taken all its input. */
 void accounted_copy_end(struct sql_session *session, struct run *run,
                         const struct sql_result *result);

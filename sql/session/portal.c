@@ -28,7 +28,7 @@ portal__close(struct sql_session *session, struct portal *portal)
     portal->bytes = 0;
     cursor__delete(portal->cursor);
     portal->cursor = NULL;
-    portal->awaits_commit = false;
+    portal->awaits_commit = portal->is_superseded = false;
     run__close(&portal->run);
     if (session->spare_portal == NULL && portal->named.name[0] == 0) {
         arena_reset(&portal->arena); /* the unnamed one comes again at once */
@@ -89,6 +89,56 @@ portal__close_held(struct sql_session *session)
     close_those(session, 0, true);
 }
 
+void
+portal__close_others(struct sql_session *session, const struct run *run)
+{
+    for (struct named *named = names_next(&session->portals, NULL), *next; named != NULL;
+         named = next) {
+        struct portal *portal = CONTAINER_OF(named, struct portal, named);
+        next = names_next(&session->portals, named);
+        if (&portal->run != run) {
+            portal__close(session, portal);
+        }
+    }
+}
+
+void
+portal__supersede_unnamed(struct sql_session *session)
+{
+    struct portal *portal = portal__find(session, "");
+    if (portal != NULL) {
+        portal->is_superseded = true;
+    }
+}
+
+void
+portal__close_superseded(struct sql_session *session)
+{
+    struct portal *portal = portal__find(session, "");
+    if (portal != NULL && portal->is_superseded) {
+        portal__close(session, portal);
+    }
+}
+
+void
+portal__fail_since(struct sql_session *session, uint64_t savepoint)
+{
+    for (struct named *named = NULL; (named = names_next(&session->portals, named)) != NULL;) {
+        struct portal *portal = CONTAINER_OF(named, struct portal, named);
+        struct run *run = &portal->run;
+        if (is_held(portal) || portal->savepoint < savepoint) {
+            continue;
+        }
+        if (session->copying == run) {
+            session->copying = NULL;
+        }
+        copy__close_in(run->copy_in);
+        run->copy_in = NULL;
+        run__stop(run);
+        run->finished = run->failed = true;
+    }
+}
+
 bool
 portal__any_held(struct sql_session *session)
 {
@@ -139,6 +189,7 @@ portal__new(struct sql_session *session, const char *name)
         arena_init(&portal->arena);
     }
     portal->savepoint = session->savepoints == NULL ? 0 : session->savepoints->number;
+    portal->created_us = name[0] == 0 ? 0 : session__now_us(session); /* for pg_cursors */
     portal->params = NULL;
     portal->param_count = 0;
     portal->formats = slice_make(NULL, 0);
@@ -225,20 +276,72 @@ check_bind(struct sql_session *session, const char *portal_name, const char *pre
                          param_count, prepared_name, wanted);
     }
     if (session->block == BLOCK_FAILED && prepared->count == 1) {
-        const struct ast_statement *ast = prepared->statements[0].ast;
-        if (ast->kind != AST_TRANSACTION || ast_opens_block(&ast->transaction) ||
-            ast->transaction.kind == AST_TXN_SAVEPOINT ||
-            ast->transaction.kind == AST_TXN_RELEASE) {
-            return diag_fail(diag, STATUS_INVALID, SQLSTATE_IN_FAILED_SQL_TRANSACTION,
-                             "current transaction is aborted, commands ignored until end of "
-                             "transaction block");
-        }
+        TRY(statement__ends_transaction(prepared->statements[0].ast)
+                ? STATUS_OK
+                : session__refuse_failed_block(diag));
     }
     if (portal_name[0] != 0 && portal__find(session, portal_name) != NULL) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_DUPLICATE_CURSOR,
                          "cursor \"%s\" already exists", portal_name);
     }
     return STATUS_OK;
+}
+
+static bool
+is_plain_select(const struct compiled *compiled)
+{
+    if (compiled->ast->kind != AST_SELECT) {
+        return false;
+    }
+    const struct query *query = compiled->unit->query;
+    for (unsigned i = 0; i < query->with_count; i++) {
+        if (query->with[i]->changes) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool
+portal__runs_in_steps(const struct portal *portal)
+{
+    const struct compiled *compiled = portal->run.compiled;
+    return compiled != NULL && is_plain_select(compiled);
+}
+
+/* A plain SELECT takes its snapshot at Bind, and every other statement at its first Execute.
+ * A read-only transaction refuses a function that writes only at Execute, too. */
+static bool
+starts_at_bind(const struct sql_session *session, const struct compiled *compiled)
+{
+    if (!is_plain_select(compiled)) {
+        return false;
+    }
+    const struct query *query = compiled->unit->query;
+    if (query->reads_only || strncmp(query->effect, "SELECT", strlen("SELECT")) == 0) {
+        return true;
+    }
+    return session->txn != NULL ? !txn_read_only(session->txn) : !session->settings.read_only;
+}
+
+static enum status
+start_portal(struct sql_session *session, struct portal *portal, struct diag *diag)
+{
+    struct run *run = &portal->run;
+    if (!starts_at_bind(session, run->compiled)) {
+        return prepared__renew(session, run->prepared, diag);
+    }
+    struct sql_result result;
+    diag_clear(&result.diag);
+    run->start_us = session__now_us(session);
+    activity_begin_prepared(&session->activity, run->prepared, run->start_us + EPOCH_2000_US);
+    enum status status = run__bind(session, run, &result);
+    if (status != STATUS_OK) {
+        *diag = result.diag;
+        accounted_failure(session, diag);
+    }
+    run->cx.diag = session->cx.diag = diag;
+    return status;
 }
 
 static enum status
@@ -253,12 +356,16 @@ bind(struct sql_session *session, const char *portal_name, const char *prepared_
         session__fail(session);
         return status;
     }
+    struct compiled *compiled = prepared->count == 0 ? NULL : &prepared->statements[0];
+    if (compiled != NULL && starts_at_bind(session, compiled) &&
+        session__must_ask(session, compiled->ast)) {
+        return STATUS_AGAIN;
+    }
     struct portal *there = portal_name[0] == 0 ? portal__find(session, portal_name) : NULL;
     if (there != NULL) {
         portal__close(session, there);
     }
     struct portal *portal = portal__new(session, portal_name);
-    struct compiled *compiled = prepared->count == 0 ? NULL : &prepared->statements[0];
     run__init(&portal->run, session, prepared, compiled, &portal->arena);
     if (compiled != NULL) {
         status = read_params(session, portal, compiled, params, param_count, diag);
@@ -271,6 +378,10 @@ bind(struct sql_session *session, const char *portal_name, const char *prepared_
     portal->run.cx.param_count = portal->param_count;
     if (status != STATUS_OK) {
         portal__close(session, portal);
+    } else if (compiled != NULL) {
+        status = start_portal(session, portal, diag);
+    }
+    if (status != STATUS_OK) {
         session__fail(session);
     }
     return status;
@@ -280,8 +391,13 @@ enum status
 sql_bind(struct sql_session *session, const char *portal_name, const char *prepared_name,
          const struct sql_param *params, unsigned param_count, struct diag *diag)
 {
-    sql_start_clock(session);
+    if (session->read_gate == READ_GATE_SHUT) {
+        sql_start_clock(session);
+    } else { /* a cancel request that came while the voters were asked still counts */
+        (void)run__start_clock(session);
+    }
     enum status status = bind(session, portal_name, prepared_name, params, param_count, diag);
+    session->read_gate = READ_GATE_SHUT;
     sql_stop_clock(session);
     return status;
 }
@@ -322,9 +438,8 @@ sql_portal_formats(struct sql_session *session, const char *portal_name)
     return portal == NULL ? slice_make(NULL, 0) : portal->formats;
 }
 
-/* NULL: the statement gives no rows. */
 static const struct sql_column *
-columns_of(struct sql_session *session, const struct portal *portal, unsigned *count_out)
+own_columns(struct sql_session *session, const struct portal *portal, unsigned *count_out)
 {
     struct sql_prepared *prepared = portal->run.prepared;
     if (portal->cursor != NULL) {
@@ -344,6 +459,17 @@ columns_of(struct sql_session *session, const struct portal *portal, unsigned *c
     return columns;
 }
 
+const struct sql_column *
+portal__columns(struct sql_session *session, const struct portal *portal, unsigned *count_out)
+{
+    const struct compiled *compiled = portal->run.compiled;
+    if (compiled != NULL && compiled->ast->kind == AST_FETCH && !compiled->ast->fetch.is_move) {
+        const struct portal *fetched = portal__find(session, compiled->ast->fetch.name);
+        portal = fetched != NULL ? fetched : portal; /* what has the name now */
+    }
+    return own_columns(session, portal, count_out);
+}
+
 enum status
 sql_portal_describe(struct sql_session *session, const char *portal_name,
                     const struct sql_column **columns_out, unsigned *column_count_out,
@@ -353,8 +479,9 @@ sql_portal_describe(struct sql_session *session, const char *portal_name,
     *column_count_out = 0;
     struct portal *portal = NULL;
     TRY(need_portal(session, portal_name, &portal, diag));
-    *columns_out = columns_of(session, portal, column_count_out);
-    return STATUS_OK;
+    *columns_out = portal__columns(session, portal, column_count_out);
+    bool is_aborted = session->block == BLOCK_FAILED && portal->run.failed;
+    return is_aborted && *columns_out != NULL ? session__refuse_failed_block(diag) : STATUS_OK;
 }
 
 static bool
@@ -363,23 +490,7 @@ gives_rows(struct sql_session *session, const struct portal *portal)
     const struct ast_statement *ast = portal->run.compiled->ast;
     unsigned count;
     return ast->kind == AST_FETCH ? !ast->fetch.is_move
-                                  : columns_of(session, portal, &count) != NULL;
-}
-
-/* Only a SELECT that changes no table may stop in the middle of its work. */
-static bool
-runs_in_steps(const struct compiled *compiled)
-{
-    if (compiled->ast->kind != AST_SELECT) {
-        return false;
-    }
-    const struct query *query = compiled->unit->query;
-    for (unsigned i = 0; i < query->with_count; i++) {
-        if (query->with[i]->changes) {
-            return false;
-        }
-    }
-    return true;
+                                  : own_columns(session, portal, &count) != NULL;
 }
 
 /* A statement that gives rows sends those that are left. No statement runs twice. */
@@ -408,7 +519,7 @@ run_statement(struct sql_session *session, struct portal *portal, uint64_t row_l
         run__step(session, run, 0, sink, result); /* COMMIT or VACUUM ends the portal */
         return;
     }
-    bool spools = row_limit != 0 && !runs_in_steps(run->compiled);
+    bool spools = row_limit != 0 && !portal__runs_in_steps(portal);
     if (spools) {
         spooled__run(session, run, sink, result);
     } else {
@@ -448,6 +559,13 @@ sql_portal_run(struct sql_session *session, const char *portal_name, uint64_t ro
         result->empty_query = true;
         return;
     }
+    if (session->block == BLOCK_FAILED &&
+        (portal->run.failed || !statement__ends_transaction(portal->run.compiled->ast))) {
+        result->state = SQL_FAILED;
+        session__refuse_failed_block(&result->diag);
+        return;
+    }
+    portal->is_superseded = false;
     if (portal->cursor != NULL) {
         sql_activity_begin(session, NULL, ACTIVITY_RUNS);
         cursor__run_portal(session, portal, row_limit, sink, result);
@@ -457,7 +575,8 @@ sql_portal_run(struct sql_session *session, const char *portal_name, uint64_t ro
         send_rest(session, portal, row_limit, sink, result);
         return;
     }
-    if (!portal->run.started && session->read_gate == READ_GATE_SHUT) {
+    if ((!portal->run.started || portal->run.is_bound) &&
+        session->read_gate == READ_GATE_SHUT) {
         waiter_reset_cancel(session->waiter);
     }
     portal->run.start_us = session__now_us(session);

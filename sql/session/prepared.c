@@ -546,8 +546,8 @@ prepared__add_name(struct sql_session *session, const char *name, struct sql_pre
 }
 
 /* ---- the facade ---- */
-static bool
-ends_transaction(const struct ast_statement *statement)
+bool
+statement__ends_transaction(const struct ast_statement *statement)
 {
     return statement->kind == AST_TRANSACTION &&
            (statement->transaction.kind == AST_TXN_COMMIT ||
@@ -557,26 +557,10 @@ ends_transaction(const struct ast_statement *statement)
 
 /* Binds within the message's transaction; opens an implicit one if there is none. */
 static enum status
-compile_in_transaction(struct sql_session *session, struct sql_prepared *prepared,
-                       struct diag *diag)
+compile_with_snapshot(struct sql_session *session, struct sql_prepared *prepared,
+                      struct diag *diag)
 {
     struct compiled *compiled = &prepared->statements[0];
-    if (session->block == BLOCK_FAILED) {
-        if (ends_transaction(compiled->ast)) {
-            return check_declared(compiled, diag);
-        }
-        return diag_fail(diag, STATUS_INVALID, SQLSTATE_IN_FAILED_SQL_TRANSACTION,
-                         "current transaction is aborted, commands ignored until end of "
-                         "transaction block");
-    }
-    if (statement__query(compiled->ast) == NULL && compiled->ast->kind != AST_EXECUTE) {
-        session->cx.diag = diag;
-        return prepared__compile(session, prepared, compiled, diag);
-    }
-    if (compiled->unit != NULL && session->cx.catalog != NULL &&
-        unit_stands(session, compiled->unit, session->cx.catalog)) {
-        return STATUS_OK; /* checked again when it runs */
-    }
     enum status status = STATUS_OK;
     if (session->block == BLOCK_NONE) {
         status = session__begin(session, BLOCK_IMPLICIT, diag);
@@ -593,6 +577,44 @@ compile_in_transaction(struct sql_session *session, struct sql_prepared *prepare
     }
     compiled->described = true;
     return STATUS_OK;
+}
+
+enum status
+prepared__renew(struct sql_session *session, struct sql_prepared *prepared, struct diag *diag)
+{
+    const struct compiled *compiled = &prepared->statements[0];
+    if (compiled->unit == NULL) {
+        return STATUS_OK;
+    }
+    bool needs_snapshot = session->block != BLOCK_NONE && session->repeatable_read &&
+                          !session->snapshot_taken && statement__is_query(compiled->ast);
+    const struct catalog *catalog = session->cx.catalog;
+    if (!needs_snapshot && catalog != NULL && unit_stands(session, compiled->unit, catalog) &&
+        !session__definitions_moved(session)) {
+        return STATUS_OK;
+    }
+    TRY(session__await_read(session, compiled->ast, diag));
+    return compile_with_snapshot(session, prepared, diag);
+}
+
+static enum status
+compile_in_transaction(struct sql_session *session, struct sql_prepared *prepared,
+                       struct diag *diag)
+{
+    struct compiled *compiled = &prepared->statements[0];
+    if (session->block == BLOCK_FAILED) {
+        return statement__ends_transaction(compiled->ast) ? check_declared(compiled, diag)
+                                                          : session__refuse_failed_block(diag);
+    }
+    if (statement__query(compiled->ast) == NULL && compiled->ast->kind != AST_EXECUTE) {
+        session->cx.diag = diag;
+        return prepared__compile(session, prepared, compiled, diag);
+    }
+    if (compiled->unit != NULL && session->cx.catalog != NULL &&
+        unit_stands(session, compiled->unit, session->cx.catalog)) {
+        return STATUS_OK; /* checked again when it runs */
+    }
+    return compile_with_snapshot(session, prepared, diag);
 }
 
 /* As prepared__parse(), for definitions as fresh as the session's reads must be. */
@@ -618,23 +640,21 @@ prepare(struct sql_session *session, const char *name, const char *text,
         const uint32_t *param_types, unsigned param_count, struct diag *diag)
 {
     struct named_prepared *there = prepared__find(session, name);
-    enum status status = STATUS_OK;
     struct sql_prepared *prepared = NULL;
-    if (there != NULL && name[0] != 0) {
-        status = diag_fail(diag, STATUS_INVALID, SQLSTATE_DUPLICATE_PREPARED_STATEMENT,
-                           "prepared statement \"%s\" already exists", name);
-        goto fail;
-    }
-    if (there != NULL) {
+    if (there != NULL && name[0] == 0) {
         prepared__remove_name(session, there);
     }
-    status = parse_fresh(session, text, param_types, param_count, &prepared, diag);
+    enum status status = parse_fresh(session, text, param_types, param_count, &prepared, diag);
     if (status == STATUS_OK && prepared->count > 1) {
         status = diag_fail(diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
                            "cannot insert multiple commands into a prepared statement");
     }
     if (status == STATUS_OK && prepared->count == 1) {
         status = compile_in_transaction(session, prepared, diag);
+    }
+    if (status == STATUS_OK && there != NULL && name[0] != 0) {
+        status = diag_fail(diag, STATUS_INVALID, SQLSTATE_DUPLICATE_PREPARED_STATEMENT,
+                           "prepared statement \"%s\" already exists", name);
     }
     if (status != STATUS_OK) {
         prepared__unref(prepared);
@@ -696,7 +716,7 @@ sql_prepared_describe(struct sql_prepared *prepared, const struct type *const **
     const struct compiled *compiled = &prepared->statements[0];
     *params_out = compiled->params.types;
     *param_count_out = compiled->params.count;
-    if (compiled->column_count > 0) {
+    if (compiled->columns != NULL) {
         *columns_out = compiled->columns;
         *column_count_out = compiled->column_count;
     } else if (compiled->unit != NULL && compiled->unit->has_result &&

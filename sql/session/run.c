@@ -31,7 +31,8 @@ run__init(struct run *run, struct sql_session *session, struct sql_prepared *pre
     run->first_row = 0;
     run->started = run->finished = run->sent_columns = run->looks_at_keys = false;
     run->failed = run->is_inner = run->keeps_snapshot = false;
-    run->row_count = 0;
+    run->is_bound = run->is_paced = false;
+    run->row_count = run->earlier_row_count = 0;
     run->start_us = run->spent_ns = 0;
     run->copy_in = NULL;
 }
@@ -95,7 +96,8 @@ void
 run__keep_execution(struct run *run)
 {
     list_remove(&run->link);
-    if (run->unit->idle == NULL && execution_is_worth_keeping(run->execution)) {
+    if (run->unit->idle == NULL && !run->is_paced &&
+        execution_is_worth_keeping(run->execution)) {
         run->unit->idle = run->execution;
     } else {
         execution_close(run->execution);
@@ -184,6 +186,26 @@ run__open(struct sql_session *session, struct run *run, struct sql_result *resul
     }
     run->started = true;
     return STATUS_OK;
+}
+
+enum status
+run__pace(struct run *run)
+{
+    struct plan_unit *unit = run->unit;
+    if (run->sent_columns || run->is_paced) {
+        return STATUS_OK;
+    }
+    if (unit->paced == NULL) {
+        struct sql_context cx = run->cx;
+        cx.arena = &unit->arena;
+        unit->paced = plan_paced(&cx, unit->plan);
+    }
+    if (unit->paced == unit->plan) {
+        return STATUS_OK;
+    }
+    execution_close(run->execution);
+    run->is_paced = true;
+    return execution_open(&run->cx, unit->paced, &run->execution);
 }
 
 void
@@ -313,6 +335,8 @@ pump(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
      struct sql_result *result)
 {
     bool has_result = run->unit->has_result;
+    TRY(row_limit != 0 ? run__pace(run) : STATUS_OK);
+    run->earlier_row_count += run->row_count;
     run->row_count = 0; /* the tag counts the rows of this call, as PostgreSQL's does */
     for (;;) {
         if (run->batch == NULL) {
@@ -406,16 +430,8 @@ prepare_transaction(struct sql_session *session, const struct ast_statement *ast
                     struct sql_result *result)
 {
     if (session->block == BLOCK_FAILED) {
-        bool allowed =
-            ast->kind == AST_TRANSACTION && (ast->transaction.kind == AST_TXN_COMMIT ||
-                                             ast->transaction.kind == AST_TXN_ROLLBACK ||
-                                             ast->transaction.kind == AST_TXN_ROLLBACK_TO);
-        if (!allowed) {
-            return diag_fail(&result->diag, STATUS_INVALID, SQLSTATE_IN_FAILED_SQL_TRANSACTION,
-                             "current transaction is aborted, commands ignored until end of "
-                             "transaction block");
-        }
-        return STATUS_OK;
+        return statement__ends_transaction(ast) ? STATUS_OK
+                                                : session__refuse_failed_block(&result->diag);
     }
     if (ast->kind == AST_UNSUPPORTED) {
         result->diag = *ast->unsupported;
@@ -533,6 +549,17 @@ run__start_fetch(struct sql_session *session, struct sql_result *result)
 }
 
 enum status
+run__bind(struct sql_session *session, struct run *run, struct sql_result *result)
+{
+    const struct ast_statement *ast = run->compiled->ast;
+    TRY(start(session, ast, run->start_us, result));
+    refresh_context(session, run, result);
+    run->is_bound = true;
+    return session__confirm_snapshot(session, ast, run__open(session, run, result),
+                                     &result->diag);
+}
+
+enum status
 run__utility(struct sql_session *session, struct run *run, struct sql_sink *sink,
              struct sql_result *result)
 {
@@ -586,8 +613,12 @@ step(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
 {
     const struct ast_statement *ast = run->compiled->ast;
     const bool commits_itself = statement__commits_itself(ast);
-    const bool resumes = run->started, is_first = !session->snapshot_taken;
-    enum status status = resumes ? STATUS_OK : start(session, ast, run->start_us, result);
+    const bool resumes = run->started && !run->is_bound, is_first = !session->snapshot_taken;
+    enum status status = run->started ? STATUS_OK : start(session, ast, run->start_us, result);
+    if (run->is_bound) {
+        run->is_bound = false;
+        session->cx.statement_start_us = run->start_us;
+    }
     refresh_context(session, run, result);
     if (status == STATUS_OK) {
         if (ast->kind == AST_TRANSACTION) {
@@ -639,7 +670,7 @@ run__step(struct sql_session *session, struct run *run, uint64_t row_limit,
         result->state = SQL_READING;
         return;
     }
-    if (!run->started && !run->is_inner) {
+    if ((!run->started || run->is_bound) && !run->is_inner) {
         activity_note_statement(&session->activity);
     }
     session->read_awaited = session->read_awaited && run->is_inner;

@@ -24,6 +24,7 @@ sql_text_open_script(struct sql_text *text, struct sql_script **script_out, stru
     sql_start_clock(session);
     /* A simple query drops the unnamed statement, as PostgreSQL's does. */
     sql_prepared_close(session, "");
+    portal__supersede_unnamed(session);
     enum status status = prepared__of_text(text, diag);
     sql_stop_clock(session);
     if (status != STATUS_OK) {
@@ -52,6 +53,9 @@ sql_script_begun_count(const struct sql_script *script)
 static void
 end_implicit(struct sql_session *session, struct sql_result *result)
 {
+    if (session->block == BLOCK_NONE) {
+        portal__close_all(session); /* those that were bound and have not begun to run */
+    }
     if (session->block != BLOCK_IMPLICIT) {
         return;
     }

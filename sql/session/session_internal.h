@@ -67,8 +67,9 @@ struct plan_unit {
     struct acting acting;     /* the role that it was planned for */
     struct query *query;
     struct plan *plan;
-    struct execution *idle; /* of an earlier run, for the next */
-    bool has_result;        /* rows, if only of no columns */
+    const struct plan *paced; /* plan_paced() of `plan`; NULL until a run asks for it */
+    struct execution *idle;   /* of an earlier run, for the next */
+    bool has_result;          /* rows, if only of no columns */
     unsigned column_count;
     struct sql_column *columns;
 };
@@ -128,10 +129,12 @@ struct run {
     struct batch *batch; /* not sent whole yet: from first_row on */
     unsigned first_row;
     bool started, finished, failed, sent_columns;
+    bool is_bound;       /* Bind has started it, and no row was asked for yet */
+    bool is_paced;       /* its execution is one of unit->paced */
     bool is_inner;       /* of EXECUTE, whose own run fails the transaction */
     bool keeps_snapshot; /* of a STABLE routine: it does not start again after a lock */
     bool looks_at_keys;  /* its rows are changed, and foreign keys are being looked at */
-    uint64_t row_count;
+    uint64_t row_count, earlier_row_count; /* sent in this step, and in those before */
     int64_t start_us; /* its statement_timestamp(), if the clock is read already; else 0 */
     int64_t spent_ns; /* in its earlier steps */
     struct copy_in *copy_in;
@@ -140,11 +143,14 @@ struct run {
 struct cursor; /* sql/cursor/cursor.h */
 
 struct portal {
-    struct named named;    /* its name is owned */
-    uint64_t savepoint;    /* within which it was opened; 0: none */
-    bool awaits_commit;    /* WITH HOLD, of the transaction that is ending */
-    struct cursor *cursor; /* of DECLARE; NULL: a portal of the protocol */
-    size_t bytes;          /* in session->named_bytes */
+    struct named named; /* its name is owned */
+    uint64_t savepoint; /* within which it was opened; 0: none */
+    bool awaits_commit; /* WITH HOLD, of the transaction that is ending */
+    bool is_superseded; /* unnamed, and a Query has come since its last use */
+    struct cursor
+        *cursor; /* of DECLARE, or of the first FETCH or MOVE that names it; or NULL */
+    int64_t created_us;
+    size_t bytes; /* in session->named_bytes */
     struct arena arena;
     struct value *params;
     const struct type **param_types;
@@ -391,6 +397,8 @@ enum sql_state session__commit_telling(struct sql_session *session, const char *
 void session__abort(struct sql_session *session, enum block block_after);
 /* Ends a transaction that has only looked at the catalog, without counting it. */
 void session__end_unseen(struct sql_session *session);
+/* Reports 25P02. */
+enum status session__refuse_failed_block(struct diag *diag);
 /* A statement failed: what is left of its transaction. */
 void session__fail(struct sql_session *session);
 /* `savepoint` stays where it is until it is released. */
@@ -463,7 +471,12 @@ MUST_CHECK enum status prepared__add_name(struct sql_session *session, const cha
 void prepared__remove_name(struct sql_session *session, struct named_prepared *named);
 void prepared__close_all(struct sql_session *session); /* names; the cache stays */
 void prepared__drop_texts(struct sql_session *session);
+/* At Bind: plans the statement again if definitions have changed, and takes the snapshot of a
+ * REPEATABLE READ transaction. */
+MUST_CHECK enum status prepared__renew(struct sql_session *session,
+                                       struct sql_prepared *prepared, struct diag *diag);
 bool statement__is_query(const struct ast_statement *statement);
+bool statement__ends_transaction(const struct ast_statement *statement); /* or ROLLBACK TO */
 /* The query that is planned for a statement: itself, or one inside of it; NULL: none. */
 const struct ast_statement *statement__query(const struct ast_statement *statement);
 bool statement__needs_primary(const struct ast_statement *statement);
@@ -494,6 +507,12 @@ void run__stop(struct run *run); /* it gives no more rows */
 /* Binds, plans and begins a query, with the session's snapshot. */
 MUST_CHECK enum status run__open(struct sql_session *session, struct run *run,
                                  struct sql_result *result);
+/* The same at Bind: the run takes its snapshot and its table locks, and reads no row yet. */
+MUST_CHECK enum status run__bind(struct sql_session *session, struct run *run,
+                                 struct sql_result *result);
+/* For an open run that may be left before its last row: volatile calls will run only for the
+ * rows that are fetched. Does nothing once a row was read. */
+MUST_CHECK enum status run__pace(struct run *run);
 /* Around each further read of an open run: it goes on with its own snapshot, and with the
  * definitions that this shows. */
 void run__enter(struct sql_session *session, struct run *run, struct sql_result *result);
@@ -835,6 +854,15 @@ void script__copy_done(struct sql_session *session, struct sql_result *result);
 /* At the end of a transaction: all but cursors WITH HOLD of earlier ones. */
 void portal__close_all(struct sql_session *session);
 void portal__close_held(struct sql_session *session);
+/* CLOSE ALL and DISCARD ALL, which `run` is running. */
+void portal__close_others(struct sql_session *session, const struct run *run);
+/* A Query begins. PostgreSQL drops the unnamed portal then. Here the portal stays usable until
+ * it is in the way of a definition, which calls the second function. */
+void portal__supersede_unnamed(struct sql_session *session);
+void portal__close_superseded(struct sql_session *session);
+/* The block has failed. The portals that were opened within the savepoint (0: all) cannot be
+ * run any more, and keep their names until the rollback. */
+void portal__fail_since(struct sql_session *session, uint64_t savepoint);
 /* Cursors WITH HOLD outlive their transaction only if it has committed. */
 void portal__settle_held(struct sql_session *session, bool committed);
 bool portal__any_held(struct sql_session *session);
@@ -844,6 +872,11 @@ void portal__close_since(struct sql_session *session, uint64_t savepoint);
 void portal__move_out(struct sql_session *session, uint64_t savepoint, uint64_t outer);
 void portal__free_spare(struct sql_session *session);
 struct portal *portal__find(struct sql_session *session, const char *name); /* or NULL */
+/* NULL: the portal gives no rows. */
+const struct sql_column *portal__columns(struct sql_session *session,
+                                         const struct portal *portal, unsigned *count_out);
+/* Only a SELECT that changes no table may stop in the middle of its work. */
+bool portal__runs_in_steps(const struct portal *portal);
 /* The name is free, or "". */
 struct portal *portal__new(struct sql_session *session, const char *name);
 void portal__close(struct sql_session *session, struct portal *portal);

@@ -281,7 +281,11 @@ forget_transaction(struct sql_session *session, enum block block_after)
 void
 session__abort(struct sql_session *session, enum block block_after)
 {
-    portal__close_all(session);
+    if (block_after == BLOCK_FAILED) {
+        portal__fail_since(session, 0);
+    } else {
+        portal__close_all(session);
+    }
     portal__settle_held(session, false);
     if (session->txn != NULL) {
         txn_abort(session->txn);
@@ -300,11 +304,21 @@ session__end_unseen(struct sql_session *session)
     forget_transaction(session, BLOCK_NONE);
 }
 
+enum status
+session__refuse_failed_block(struct diag *diag)
+{
+    return diag_fail(diag, STATUS_INVALID, SQLSTATE_IN_FAILED_SQL_TRANSACTION,
+                     "current transaction is aborted, commands ignored until end of "
+                     "transaction block");
+}
+
 void
 session__fail(struct sql_session *session)
 {
     switch (session->block) {
     case BLOCK_NONE:
+        portal__close_all(session); /* those that were bound and have not begun to run */
+        return;
     case BLOCK_FAILED:
         return;
     case BLOCK_IMPLICIT:
@@ -316,7 +330,7 @@ session__fail(struct sql_session *session)
             return;
         }
         /* An outer savepoint may still be gone back to: the inner part alone is undone. */
-        portal__close_since(session, session->savepoints->number);
+        portal__fail_since(session, session->savepoints->number);
         txn_rollback_to(session->txn, session->savepoints->number);
         advisory_release_since(session, session->savepoints->number);
         foreign_keys__rollback_to(session, session->savepoints);
@@ -682,6 +696,7 @@ run_end(struct sql_session *session, const struct ast_transaction *statement,
         session__notice(session, sink, "WARNING", SQLSTATE_NO_ACTIVE_SQL_TRANSACTION,
                         "there is no transaction in progress");
         if (session->block == BLOCK_NONE) {
+            portal__close_all(session);
             return;
         }
     }

@@ -209,6 +209,13 @@ show_one(void *arg, const char *name, const char *value, const char *about)
     return text_rows__send(arg, values);
 }
 
+static enum status
+refuse_unknown_setting(struct sql_session *session, const struct ast_show *show)
+{
+    return diag_fail(session->cx.diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                     "unrecognized configuration parameter \"%s\"", show->name);
+}
+
 enum status
 statement__show(struct sql_session *session, struct run *run, struct sql_sink *sink,
                 struct sql_result *result)
@@ -232,8 +239,7 @@ statement__show(struct sql_session *session, struct run *run, struct sql_sink *s
         return settings_each(session__settings(session), reads_all, show_one, &rows);
     }
     if (value == NULL) {
-        return diag_fail(session->cx.diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
-                         "unrecognized configuration parameter \"%s\"", show->name);
+        return refuse_unknown_setting(session, show);
     }
     const char *name = settings_name(&session->settings, show->name);
     text_rows__init(&rows, sink, &session->cx, &name, 1);
@@ -371,7 +377,7 @@ statement__discard(struct sql_session *session, struct run *run, struct sql_sink
                               SCOPE_SESSION, session->cx.diag));
         settings_reset_all(&session->settings, true);
         prepared__close_all(session);
-        portal__close_held(session);
+        portal__close_others(session, run);
         advisory_release_session(session);
         session->sequence_count = 0;
         session->last_sequence = 0;
@@ -591,17 +597,19 @@ utility__run(struct sql_session *session, struct run *run, struct sql_sink *sink
     }
 }
 
-/* As columns of a utility statement that gives the unit's rows. */
+/* As columns of a utility statement that gives the rows of another statement. */
 static void
-copy_columns(struct arena *arena, const struct plan_unit *unit, struct compiled *compiled)
+copy_columns(struct arena *arena, const struct sql_column *from, unsigned count,
+             struct compiled *compiled)
 {
-    struct sql_column *columns = arena_array(arena, struct sql_column, unit->column_count);
-    for (unsigned i = 0; i < unit->column_count; i++) {
-        columns[i] = unit->columns[i];
-        columns[i].name = arena_strdup(arena, unit->columns[i].name);
+    struct sql_column *columns =
+        from == NULL ? NULL : arena_array(arena, struct sql_column, count + 1);
+    for (unsigned i = 0; from != NULL && i < count; i++) {
+        columns[i] = from[i];
+        columns[i].name = arena_strdup(arena, from[i].name);
     }
     compiled->columns = columns;
-    compiled->column_count = unit->column_count;
+    compiled->column_count = count;
 }
 
 enum status
@@ -620,7 +628,8 @@ utility__describe(struct sql_session *session, struct sql_prepared *prepared,
         count = 3;
     } else if (ast->kind == AST_SHOW) {
         name = settings_name(&session->settings, ast->show.name);
-        count = name == NULL ? 0 : 1;
+        count = 1;
+        TRY(name != NULL ? STATUS_OK : refuse_unknown_setting(session, &ast->show));
     } else if (ast->kind == AST_EXPLAIN) {
         name = "QUERY PLAN";
         type = explain__result_type(&ast->explain);
@@ -629,14 +638,17 @@ utility__describe(struct sql_session *session, struct sql_prepared *prepared,
         struct named_prepared *named = prepared__find(session, ast->execute.name);
         if (named != NULL && named->prepared->count > 0 &&
             named->prepared->statements[0].unit != NULL) {
-            copy_columns(arena, named->prepared->statements[0].unit, compiled);
+            const struct plan_unit *unit = named->prepared->statements[0].unit;
+            copy_columns(arena, unit->has_result ? unit->columns : NULL, unit->column_count,
+                         compiled);
         }
         return STATUS_OK;
     }
     if (ast->kind == AST_FETCH && !ast->fetch.is_move) {
         const struct portal *portal = portal__find(session, ast->fetch.name);
-        if (portal != NULL && portal->cursor != NULL) {
-            copy_columns(arena, portal->run.unit, compiled);
+        if (portal != NULL) {
+            const struct sql_column *fetched = portal__columns(session, portal, &count);
+            copy_columns(arena, fetched, count, compiled);
         }
         return STATUS_OK;
     }
@@ -644,7 +656,7 @@ utility__describe(struct sql_session *session, struct sql_prepared *prepared,
     for (unsigned i = 0; i < count; i++) {
         columns[i] = (struct sql_column){.name = names[i], .type = type, .typmod = -1};
     }
-    compiled->columns = columns;
+    compiled->columns = count == 0 ? NULL : columns;
     compiled->column_count = count;
     return STATUS_OK;
 }

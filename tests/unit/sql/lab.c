@@ -178,6 +178,18 @@ admitted(struct lab_session *session, const struct sql_result *result)
     return asks;
 }
 
+enum status
+lab_bind(struct lab_session *session, const char *portal, const char *prepared,
+         const struct sql_param *params, unsigned param_count, struct diag *diag)
+{
+    enum status status;
+    while ((status = sql_bind(session->session, portal, prepared, params, param_count, diag)) ==
+           STATUS_AGAIN) {
+        sql_read_admitted(session->session, !session->lab->reads_refused);
+    }
+    return status;
+}
+
 void
 lab_portal_run(struct lab_session *session, const char *portal, uint64_t limit,
                struct sql_result *result)
@@ -640,7 +652,7 @@ lab_extended(struct lab_session *session, const char *text, const char *const *p
     struct sql_result result = {.state = SQL_DONE};
     struct diag diag = {0};
     bool failed = sql_prepare(session->session, "", text, NULL, 0, &diag) != STATUS_OK ||
-                  sql_bind(session->session, "", "", values, param_count, &diag) != STATUS_OK;
+                  lab_bind(session, "", "", values, param_count, &diag) != STATUS_OK;
     free(values);
     if (failed) {
         append_error(session, &diag);

@@ -72,6 +72,9 @@ const char *lab_copy(struct lab_session *session, const char *text, const char *
 /* Parse, Bind with text parameters (NULL: NULL), Execute all, Sync. */
 const char *lab_extended(struct lab_session *session, const char *text,
                          const char *const *params, unsigned param_count);
+/* Bind; asks the voters when it must. */
+enum status lab_bind(struct lab_session *session, const char *portal, const char *prepared,
+                     const struct sql_param *params, unsigned param_count, struct diag *diag);
 /* Execute; asks the voters when it must. */
 void lab_portal_run(struct lab_session *session, const char *portal, uint64_t limit,
                     struct sql_result *result);

@@ -212,7 +212,7 @@ portal__row_limits__suspend_and_go_on(void **state)
         sql_prepare(s, "g", "SELECT g FROM generate_series(1, $1::int) g", NULL, 0, &diag),
         STATUS_OK);
     struct sql_param five = {.bytes = slice_from_text("5")};
-    assert_int_equal(sql_bind(s, "p", "g", &five, 1, &diag), STATUS_OK);
+    assert_int_equal(lab_bind(&f->a, "p", "g", &five, 1, &diag), STATUS_OK);
     assert_string_equal(execute(&f->a, "p", 2), "[g]\n1\n2\nsuspended\n");
     assert_string_equal(execute(&f->a, "p", 2), "3\n4\nsuspended\n");
     assert_string_equal(execute(&f->a, "p", 2), "5\nSELECT 1\n");
@@ -221,11 +221,11 @@ portal__row_limits__suspend_and_go_on(void **state)
     assert_string_equal(execute(&f->a, "p", 2), "ERROR 34000: portal \"p\" does not exist\n");
     sync(&f->a, "");
     diag_clear(&diag);
-    assert_int_equal(sql_bind(s, "", "g", NULL, 0, &diag), STATUS_INVALID);
+    assert_int_equal(lab_bind(&f->a, "", "g", NULL, 0, &diag), STATUS_INVALID);
     assert_string_equal(diag.message, "bind message supplies 0 parameters, but prepared "
                                       "statement \"g\" requires 1");
     diag_clear(&diag);
-    assert_int_equal(sql_bind(s, "", "nosuch", NULL, 0, &diag), STATUS_NOT_FOUND);
+    assert_int_equal(lab_bind(&f->a, "", "nosuch", NULL, 0, &diag), STATUS_NOT_FOUND);
     assert_string_equal(diag.sqlstate, "26000");
 }
 
@@ -242,7 +242,7 @@ portal__suspended_while_others_run__keeps_its_snapshot(void **state)
            "INSERT 0 3000\n");
     expect(&f->a, "BEGIN", "BEGIN\n");
     assert_int_equal(sql_prepare(s, "q", "SELECT * FROM t", NULL, 0, &diag), STATUS_OK);
-    assert_int_equal(sql_bind(s, "p", "q", NULL, 0, &diag), STATUS_OK);
+    assert_int_equal(lab_bind(&f->a, "p", "q", NULL, 0, &diag), STATUS_OK);
     assert_string_equal(execute(&f->a, "p", 2), "[a|b]\n1|x1\n2|x2\nsuspended\n");
     expect(&f->a, "DELETE FROM t WHERE a < 3000; SAVEPOINT s; UPDATE t SET b = 'y'",
            "DELETE 2999\nSAVEPOINT\nUPDATE 1\n");
@@ -278,10 +278,10 @@ portal__older_than_savepoint__survives_rollback(void **state)
     assert_int_equal(
         sql_prepare(s, "q", "SELECT a, generate_series(1, 100000) b FROM t", NULL, 0, &diag),
         STATUS_OK);
-    assert_int_equal(sql_bind(s, "p", "q", NULL, 0, &diag), STATUS_OK);
+    assert_int_equal(lab_bind(&f->a, "p", "q", NULL, 0, &diag), STATUS_OK);
     assert_string_equal(execute(&f->a, "p", 1), "[a|b]\n1|1\nsuspended\n");
     expect_state(&f->a, "SAVEPOINT s; UPDATE t SET a = 0", NULL);
-    assert_int_equal(sql_bind(s, "young", "q", NULL, 0, &diag), STATUS_OK);
+    assert_int_equal(lab_bind(&f->a, "young", "q", NULL, 0, &diag), STATUS_OK);
     assert_string_equal(execute(&f->a, "p", 1), "1|2\nsuspended\n");
     expect_state(&f->a, "TRUNCATE t", "55006");
     expect_state(&f->a, "ROLLBACK TO s", NULL);
@@ -305,17 +305,16 @@ prepared__definitions_change__is_planned_again(void **state)
     sync(&f->a, "");
     struct sql_param one = {.bytes = slice_from_text("1")};
     for (int i = 0; i < 3; i++) {
-        assert_int_equal(sql_bind(s, "", "q", &one, 1, &diag), STATUS_OK);
+        assert_int_equal(lab_bind(&f->a, "", "q", &one, 1, &diag), STATUS_OK);
         assert_string_equal(execute(&f->a, "", 0), "[b]\n10\nSELECT 1\n");
         sync(&f->a, "");
     }
     expect(&f->b, "ALTER TABLE t ADD COLUMN c int", "ALTER TABLE\n");
-    assert_int_equal(sql_bind(s, "", "q", &one, 1, &diag), STATUS_OK);
+    assert_int_equal(lab_bind(&f->a, "", "q", &one, 1, &diag), STATUS_OK);
     assert_string_equal(execute(&f->a, "", 0), "[b]\n10\nSELECT 1\n");
     sync(&f->a, "");
-    assert_int_equal(sql_bind(s, "", "all", NULL, 0, &diag), STATUS_OK);
-    assert_string_equal(execute(&f->a, "", 0),
-                        "ERROR 0A000: cached plan must not change result type\n");
+    assert_int_equal(lab_bind(&f->a, "", "all", NULL, 0, &diag), STATUS_UNSUPPORTED);
+    assert_string_equal(diag.message, "cached plan must not change result type");
 }
 
 /* Goal: a text that was prepared before definitions changed is taken anew, as a simple query
@@ -336,9 +335,8 @@ prepared__same_text_after_change__is_new(void **state)
     expect(&f->a, all, "[a|b]\nx|1\nSELECT 1\n");
     const char *const x[] = {"x"};
     assert_string_equal(lab_extended(&f->a, text, x, 1), "[a|b]\nx|1\nSELECT 1\n");
-    assert_int_equal(sql_bind(s, "", "all", NULL, 0, &diag), STATUS_OK);
-    assert_string_equal(execute(&f->a, "", 0),
-                        "ERROR 0A000: cached plan must not change result type\n");
+    assert_int_equal(lab_bind(&f->a, "", "all", NULL, 0, &diag), STATUS_UNSUPPORTED);
+    assert_string_equal(diag.message, "cached plan must not change result type");
 }
 
 /* Goal: what cannot run, or cannot tell the types of its parameters, is refused by Parse, so
@@ -382,7 +380,7 @@ prepare__parameters_of_no_type__refused_by_parse(void **state)
         enum status status = sql_prepare(s, "", cases[i].text, &cases[i].type, 1, &diag);
         assert_string_equal(diag.message, cases[i].refusal == NULL ? "" : cases[i].refusal);
         if (status == STATUS_OK) {
-            assert_int_equal(sql_bind(s, "", "", &one, 1, &diag), STATUS_OK);
+            assert_int_equal(lab_bind(&f->a, "", "", &one, 1, &diag), STATUS_OK);
             assert_string_equal(execute(&f->a, "", 0), cases[i].answer);
         }
         struct sql_result result;
@@ -417,7 +415,7 @@ describe__results__told_from_none(void **state)
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         const char *name = cases[i].name;
         assert_int_equal(sql_prepare(s, name, cases[i].text, NULL, 0, &diag), STATUS_OK);
-        assert_int_equal(sql_bind(s, name, name, NULL, 0, &diag), STATUS_OK);
+        assert_int_equal(lab_bind(&f->a, name, name, NULL, 0, &diag), STATUS_OK);
         assert_int_equal(sql_portal_describe(s, name, &columns, &count, &diag), STATUS_OK);
         assert_int_equal(columns != NULL, cases[i].has_result);
         assert_int_equal(count, cases[i].count);
@@ -427,7 +425,7 @@ describe__results__told_from_none(void **state)
     sync(&f->a, "");
     expect(&f->a, "DEALLOCATE p", "DEALLOCATE\n");
     expect(&f->a, "PREPARE p AS SELECT 1, 2", "PREPARE\n");
-    assert_int_equal(sql_bind(s, "", "execute", NULL, 0, &diag), STATUS_OK);
+    assert_int_equal(lab_bind(&f->a, "", "execute", NULL, 0, &diag), STATUS_OK);
     assert_int_equal(sql_portal_describe(s, "", &columns, &count, &diag), STATUS_OK);
     assert_int_equal(count, 2);
 }
@@ -589,13 +587,13 @@ portal__bound_and_not_run__ends_at_sync(void **state)
     struct sql_session *s = f->a.session;
     struct diag diag = {0};
     assert_int_equal(sql_prepare(s, "one", "SELECT 1", NULL, 0, &diag), STATUS_OK);
-    assert_int_equal(sql_bind(s, "named", "one", NULL, 0, &diag), STATUS_OK);
+    assert_int_equal(lab_bind(&f->a, "named", "one", NULL, 0, &diag), STATUS_OK);
     sync(&f->a, "");
     assert_string_equal(execute(&f->a, "named", 0),
                         "ERROR 34000: portal \"named\" does not exist\n");
     sync(&f->a, "");
     expect(&f->a, "BEGIN", "BEGIN\n");
-    assert_int_equal(sql_bind(s, "named", "one", NULL, 0, &diag), STATUS_OK);
+    assert_int_equal(lab_bind(&f->a, "named", "one", NULL, 0, &diag), STATUS_OK);
     sync(&f->a, "");
     assert_string_equal(execute(&f->a, "named", 0), "[?column?]\n1\nSELECT 1\n");
     expect(&f->a, "ROLLBACK", "ROLLBACK\n");
@@ -629,7 +627,7 @@ portal__formats__end_with_it(void **state)
     struct slice formats = slice_make(binary, sizeof(binary));
     assert_int_equal(sql_prepare(s, "one", "SELECT 1", NULL, 0, &diag), STATUS_OK);
     for (unsigned i = 0; i < 2; i++) { /* the unnamed portal's place is used again */
-        assert_int_equal(sql_bind(s, "", "one", NULL, 0, &diag), STATUS_OK);
+        assert_int_equal(lab_bind(&f->a, "", "one", NULL, 0, &diag), STATUS_OK);
         assert_int_equal(sql_portal_formats(s, "").size, 0);
         assert_int_equal(sql_portal_set_formats(s, "", formats, &diag), STATUS_OK);
         assert_true(slice_equal(sql_portal_formats(s, ""), formats));
