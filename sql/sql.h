@@ -64,6 +64,9 @@ struct sql_session_options {
     void (*submitting)(void *arg);
     /* Any thread: pg_terminate_backend() of this session. NULL: it is refused. */
     void (*terminate)(void *arg);
+    /* Session's thread: runs a query for one number in the session that a router keeps for this
+     * one on the primary. False: there is no such session, or it failed. NULL is fine. */
+    bool (*ask_primary)(void *arg, const char *query, int64_t *number_out);
     void *arg;
     uint64_t session_no; /* pg_backend_pid() */
     struct sql_end client, server;
@@ -186,6 +189,11 @@ MUST_CHECK enum status sql_portal_set_formats(struct sql_session *session,
                                               const char *portal_name, struct slice formats,
                                               struct diag *diag);
 struct slice sql_portal_formats(struct sql_session *session, const char *portal_name);
+/* The statement of a portal that has not been executed yet; else NULL. It outlives the portal,
+ * until sql_prepared_release(), for which NULL is fine. */
+struct sql_prepared *sql_portal_hold_statement(struct sql_session *session,
+                                               const char *portal_name);
+void sql_prepared_release(struct sql_prepared *prepared);
 /* `row_limit` 0: all. */
 void sql_portal_run(struct sql_session *session, const char *portal_name, uint64_t row_limit,
                     struct sql_sink *sink, struct sql_result *result);
@@ -231,6 +239,11 @@ bool sql_session_keeps(struct sql_session *session);
  * present value, and forgets them. */
 void sql_each_configured(struct sql_session *session, void (*each)(void *arg, const char *text),
                          void *arg);
+/* A custom setting exists from its first SET on, even if that was local or rolled back. This
+ * appends a statement, and a zero byte, that makes custom setting `no` (from 0) exist in
+ * another session and changes no value. False: there are no more. */
+bool sql_custom_setting_statement(const struct sql_session *session, size_t no,
+                                  struct buf *out);
 /* Counts the changes of the session's roles; 0: it has those of its login. */
 uint64_t sql_role_changes(const struct sql_session *session);
 /* Writes the statements that give the same roles to another session of the same login. */
@@ -276,9 +289,7 @@ struct sql_part {
 typedef void (*sql_part_fn)(void *arg, const struct sql_part *part);
 /* Calls `each` for the statements of a script in their order. */
 void sql_script_each_part(const struct sql_script *script, sql_part_fn each, void *arg);
-/* The same of a prepared statement; not at all where there is none of that name. */
-void sql_name_each_part(struct sql_session *session, const char *name, sql_part_fn each,
-                        void *arg);
+void sql_prepared_each_part(const struct sql_prepared *prepared, sql_part_fn each, void *arg);
 /* The whole text, lent until the script is closed. */
 const char *sql_script_text(const struct sql_script *script);
 /* ---- */

@@ -105,6 +105,7 @@ struct client {
     char gtid_told[GTID_TEXT_MAX]; /* to it, last; "": none */
     int64_t idle_timeout_told_ns;  /* to it: idle_in_transaction_session_timeout */
     uint64_t role_changes_told;
+    size_t customs_told;             /* how many of the custom settings the router knows */
     bool keeps_told;                 /* to it: sql_session_keeps() */
     _Atomic(uint64_t) router_id;     /* whose; any thread reads it */
     char peer[80];                   /* stream_peer_name(), for the runner */

@@ -436,7 +436,6 @@ bind_portal(struct client *client, struct reader *body, struct diag *diag)
         bind_params(client, body, portal, prepared, &client->message_arena, diag);
     arena_rewind(&client->message_arena, mark);
     if (status == STATUS_OK) {
-        relay_note_bind(client, prepared);
         wire_empty(&client->out, '2');
     }
     return status;
@@ -489,7 +488,14 @@ execute(struct client *client, struct reader *body, struct diag *diag)
     }
     use_formats(client, portal);
     diag_clear(&client->result.diag);
+    bool began_failed = sql_txn_status(client->session) == SQL_TXN_FAILED;
+    struct sql_prepared *statement = sql_portal_hold_statement(client->session, portal);
     sql_portal_run(client->session, portal, row_limit, &client->sink, &client->result);
+    if (statement != NULL && client->result.state != SQL_FAILED &&
+        client->result.state != SQL_READING) {
+        relay_note_execute(client, began_failed, statement);
+    }
+    sql_prepared_release(statement);
     client_statement_ended(client);
     return STATUS_OK;
 }

@@ -5,6 +5,7 @@
 #include "node/certificate.h"
 #include "node/client/client_login.h"
 #include "node/node_internal.h"
+#include "node/router/relay.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -308,6 +309,7 @@ open_session(struct client *client, const struct startup *startup, struct diag *
                                           .committed = client_committed,
                                           .submitting = client_submitting,
                                           .terminate = client_terminate,
+                                          .ask_primary = relay_ask_primary,
                                           .arg = client,
                                           .session_no = client->pid,
                                           .client = end_named(client->peer),

@@ -240,6 +240,7 @@ relay_new(struct client *client)
     names_init(&relay->statements);
     list_init(&relay->notes);
     list_init(&relay->block_notes);
+    list_init(&relay->bound_texts);
     list_init(&relay->configured);
     mutex_init(&relay->mu, LOCK_RANK_CONNECTION);
     loop_call_init(&relay->connect_call, relay_connect, relay);
@@ -593,6 +594,21 @@ tell_roles(struct relay *relay, struct diag *diag)
     return relay->own_error[0] == '\0' ? STATUS_OK : STATUS_IO;
 }
 
+static enum status
+tell_custom_settings(struct relay *relay, struct diag *diag)
+{
+    struct buf text = BUF_EMPTY;
+    while (relay->txn_status == SQL_TXN_IDLE &&
+           sql_custom_setting_statement(relay->client->session, relay->customs_told, &text)) {
+        relay->customs_told++;
+        relay__note_own_query(relay, true);
+        send_query(relay, (const char *)text.data);
+        buf_deinit(&text);
+        TRY(skip_to_ready(relay, diag));
+    }
+    return STATUS_OK;
+}
+
 /* Settings that were SET here since. */
 static enum status
 prime(struct relay *relay, struct diag *diag)
@@ -603,12 +619,54 @@ prime(struct relay *relay, struct diag *diag)
         buf_clear(&relay->closes);
         TRY(skip_to_ready(relay, diag));
     }
+    TRY(tell_custom_settings(relay, diag));
     for (const char *text; (text = relay__untold(relay)) != NULL;) {
         relay__note_own_query(relay, true);
         send_query(relay, text);
         TRY(skip_to_ready(relay, diag)); /* failing, the link is given up */
     }
     return tell_roles(relay, diag);
+}
+
+/* The value of a DataRow that has one column, a number. */
+static int64_t
+number_in_row(struct buf *message)
+{
+    const size_t value_at = HEADER_BYTES + 2 + 4;
+    buf_u8(message, 0);
+    return message->size > value_at ? strtoll((const char *)message->data + value_at, NULL, 10)
+                                    : 0;
+}
+
+bool
+relay_ask_primary(void *arg, const char *query, int64_t *number_out)
+{
+    struct relay *relay = ((struct client *)arg)->relay;
+    if (relay == NULL || relay->there != THERE_NOTHING || relay->txn_status != SQL_TXN_IDLE ||
+        !relay_is_up(relay)) {
+        return false;
+    }
+    struct buf message = BUF_EMPTY;
+    struct diag diag = {0};
+    bool has_number = false;
+    relay->attempt_end_ns = now(relay) + RELAY_PATIENCE_NS;
+    enum status status = prime(relay, &diag);
+    if (status == STATUS_OK) {
+        relay__note_own_query(relay, true);
+        send_query(relay, query);
+    }
+    while (status == STATUS_OK && (message.size == 0 || message.data[0] != 'Z')) {
+        status = relay_receive(relay, RELAY_WAIT_LINK, &message, &diag);
+        if (status == STATUS_OK && message.data[0] == 'D') {
+            *number_out = number_in_row(&message);
+            has_number = true;
+        }
+    }
+    buf_deinit(&message);
+    if (status != STATUS_OK) {
+        relay_hang_up(relay);
+    }
+    return has_number;
 }
 
 /* Afterwards the link is up or broken, unless the wait failed. */

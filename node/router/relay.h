@@ -20,6 +20,7 @@
 
 struct client;
 struct relay;
+struct sql_prepared;
 
 /* A session for another node's router found itself on a replica: "ask the new primary". Goes
  * between nodes only. */
@@ -51,7 +52,9 @@ void relay_note_script(struct client *client, bool failed, unsigned done_count);
  * session or else to a later session on the primary. */
 void relay_pass_configured(struct client *client);
 void relay_note_tag(struct client *client, const char *tag);
-void relay_note_bind(struct client *client, const char *prepared);
+/* The first Execute of a portal with this statement has succeeded. */
+void relay_note_execute(struct client *client, bool failed,
+                        const struct sql_prepared *prepared);
 /* Runner: the session's transaction is over, and with it what was noted in it counts, or not.
  */
 void relay_block_ended(struct client *client, bool committed);
@@ -60,6 +63,9 @@ void relay_block_ended(struct client *client, bool committed);
  * Fails: 57014 when it is cancelled before. */
 MUST_CHECK enum status relay_run_refused(struct client *client, const char *text,
                                          struct diag *diag);
+/* Runner, within a statement that runs here: sql_session_options.ask_primary, with the client
+ * as `arg`. It makes no new link, as a new session there would know nothing. */
+bool relay_ask_primary(void *arg, const char *query, int64_t *number_out);
 /* Runner, before ReadyForQuery: tells a router the position of the log that covers all that the
  * session has read or written. */
 void relay_tell_position(struct client *client);

@@ -39,6 +39,8 @@ struct relay {
     struct list notes;        /* SET statements and their like: relay_session.c */
     struct list configured;   /* notes of what set_config() left there: after block_notes */
     struct list block_notes;  /* notes of the transaction under way */
+    struct list bound_texts;  /* of the portals there that may need a note when they run */
+    size_t customs_told;      /* how many of the custom settings here exist there, too */
     char gtid[GTID_TEXT_MAX]; /* of the transaction there; "": it has written nothing */
     enum relay_there there;   /* changed by relay__move_there() alone */
     enum relay_here here;     /* changed by relay__move_here() alone */
@@ -129,6 +131,8 @@ bool relay__next_message(struct unit_reader *reader, struct wire_message *messag
                          struct slice *whole);
 /* The prepared statement that a Parse, Bind, Describe or Close names; else NULL. */
 const char *relay__statement_named(const struct wire_message *message);
+/* The portal that a Bind, Execute, Describe or Close names; else NULL. */
+const char *relay__portal_named(const struct wire_message *message);
 /* It ends with a Flush, and goes on after it. */
 bool relay__is_part(struct slice unit);
 /* The SQL text of a Query or Parse; else NULL. */
@@ -195,8 +199,10 @@ bool relay_is_session_text(struct client *client, const char *text);
  * block that was failed. */
 void relay_note_there(struct client *client, struct sql_text *text, bool failed,
                       unsigned done_count);
-/* The statement that was bound last has succeeded here. */
-void relay__note_executed(struct relay *relay);
+/* A message of the extended protocol has succeeded there. `text` is that of a Bind's statement,
+ * or NULL. A statement is noted as by relay_note_there() when its portal is executed. */
+void relay__note_portal(struct client *client, const struct wire_message *message,
+                        const char *text, bool failed);
 /* Keeps a statement of rustydb.configured until relay__apply_configured(). */
 void relay__note_configured(struct client *client, const char *text);
 void relay__apply_configured(struct client *client);

@@ -21,7 +21,6 @@ struct relay_note {
     bool undoes;
     bool ran_there; /* in the block under way: not here yet */
     bool told;      /* the session there has it */
-    bool is_bound;  /* noted at its Bind, and not known to have run */
     size_t name_size;
     char *name; /* behind the text */
     char text[];
@@ -129,7 +128,15 @@ void
 relay__untell(struct relay *relay)
 {
     relay->roles[0] = '\0';
-    forget_notes(&relay->block_notes);
+    relay->customs_told = 0;
+    forget_notes(&relay->bound_texts);
+    LIST_EACH(link, &relay->block_notes)
+    {
+        struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
+        if (note->ran_there) {
+            note_delete(note);
+        }
+    }
     LIST_EACH(link, &relay->notes)
     {
         struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
@@ -144,6 +151,7 @@ void
 relay__forget_session(struct relay *relay)
 {
     forget_notes(&relay->block_notes);
+    forget_notes(&relay->bound_texts);
     forget_notes(&relay->configured);
     forget_notes(&relay->notes);
 }
@@ -221,10 +229,11 @@ relay_block_ended(struct client *client, bool committed)
     if (relay == NULL) {
         return;
     }
+    forget_notes(&relay->bound_texts);
     LIST_EACH(link, &relay->block_notes)
     {
         struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
-        bool survives_rollback = note->own == SQL_OWN_PREPARED && !note->is_bound;
+        bool survives_rollback = note->own == SQL_OWN_PREPARED;
         if (note->own == SQL_OWN_NOT || !(committed || survives_rollback)) {
             note_delete(note);
             continue;
@@ -243,7 +252,6 @@ struct noting {
     struct client *client;
     bool there;
     bool failed;         /* the block that goes on is failed: its COMMIT is a ROLLBACK */
-    bool is_bound;       /* the statement has yet to run */
     unsigned parts_left; /* the statements of the text behind these have not succeeded */
 };
 
@@ -286,9 +294,7 @@ note_part(void *arg, const struct sql_part *part)
     if (part->own != SQL_OWN_NOT) {
         struct relay *relay = relay_of(noting->client);
         if (!relay__note_deallocate(relay, part, noting->there)) {
-            struct relay_note *note = note_new(part, noting->there);
-            note->is_bound = noting->is_bound;
-            list_push_back(&relay->block_notes, &note->link);
+            list_push_back(&relay->block_notes, &note_new(part, noting->there)->link);
         }
     } else if (part->savepoint != SQL_SAVEPOINT_NOT) {
         if (has_block_notes(noting->client)) {
@@ -354,20 +360,49 @@ relay_note_script(struct client *client, bool failed, unsigned done_count)
 }
 
 void
-relay_note_bind(struct client *client, const char *prepared)
+relay_note_execute(struct client *client, bool failed, const struct sql_prepared *prepared)
 {
-    bool failed = sql_txn_status(client->session) == SQL_TXN_FAILED;
-    struct noting noting = {client, .failed = failed, .is_bound = true, .parts_left = 1};
+    struct noting noting = {client, .failed = failed, .parts_left = 1};
     if (!client->is_relayed) {
-        sql_name_each_part(client->session, prepared, note_part, &noting);
+        sql_prepared_each_part(prepared, note_part, &noting);
     }
 }
 
-void
-relay__note_executed(struct relay *relay)
+/* Takes the text that was bound to the portal out of the list; NULL: there is none. */
+static struct relay_note *
+take_bound_text(struct relay *relay, struct slice portal)
 {
-    if (!list_empty(&relay->block_notes)) {
-        LIST_ITEM(relay->block_notes.prev, struct relay_note, link)->is_bound = false;
+    LIST_EACH(link, &relay->bound_texts)
+    {
+        struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
+        if (slice_equal(slice_make(note->name, note->name_size), portal)) {
+            list_remove(link);
+            return note;
+        }
+    }
+    return NULL;
+}
+
+void
+relay__note_portal(struct client *client, const struct wire_message *message, const char *text,
+                   bool failed)
+{
+    struct relay *relay = client->relay;
+    const char *name = relay__portal_named(message);
+    if (name == NULL || message->type == 'D') {
+        return;
+    }
+    struct relay_note *bound = take_bound_text(relay, slice_from_text(name));
+    if (bound != NULL && message->type == 'E') {
+        relay_note_there(client, relay__set_text(client, &relay->bound, bound->text), failed,
+                         1);
+        relay__set_text(client, &relay->bound, NULL);
+    }
+    memory_free(bound);
+    if (text != NULL && (may_be_noted(text) || may_control_transaction(text))) {
+        const struct sql_part part = {.text = slice_from_text(text),
+                                      .name = slice_from_text(name)};
+        list_push_back(&relay->bound_texts, &note_new(&part, true)->link);
     }
 }
 
@@ -436,5 +471,12 @@ pass_configured(void *arg, const char *text)
 void
 relay_pass_configured(struct client *client)
 {
+    struct buf text = BUF_EMPTY;
+    while (client->is_relayed &&
+           sql_custom_setting_statement(client->session, client->customs_told, &text)) {
+        client->customs_told++;
+        pass_configured(client, (const char *)text.data);
+        buf_deinit(&text);
+    }
     sql_each_configured(client->session, pass_configured, client);
 }

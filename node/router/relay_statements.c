@@ -148,7 +148,6 @@ relay_note_tag(struct client *client, const char *tag)
     if (client->relay == NULL) {
         return;
     }
-    relay__note_executed(client->relay);
     if (strcmp(tag, "DEALLOCATE ALL") == 0 || strcmp(tag, "DISCARD ALL") == 0) {
         forget_named(client->relay, false);
     }
@@ -159,7 +158,7 @@ relay__note_deallocate(struct relay *relay, const struct sql_part *part, bool ra
 {
     bool of_all =
         part->own == SQL_OWN_ALL || (part->own == SQL_OWN_PREPARED && part->name.size == 0);
-    if (of_all && ran_there) { /* here relay_note_tag() does it: a Bind is too early */
+    if (of_all && ran_there) { /* here relay_note_tag() does it */
         forget_named(relay, true);
     }
     struct relay_statement *statement = deallocated_by(relay, part);

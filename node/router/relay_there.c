@@ -363,18 +363,21 @@ note_messages(struct client *client, const struct attempt *attempt, unsigned suc
     struct unit_reader reader = {attempt->is_skipped ? slice_make("", 0) : attempt->unit};
     struct wire_message message;
     struct slice whole;
+    bool failed = attempt->block == SQL_TXN_FAILED;
     for (unsigned i = 0; i <= succeeded && relay__next_message(&reader, &message, &whole);
          i++) {
         relay__note_message(relay, &message, true, i < succeeded);
-        struct relay_statement *named =
-            relay__find_statement(relay, relay__statement_named(&message));
-        struct sql_text *text = text_of(client, &message, named == NULL ? NULL : named->text);
-        /* A Bind counts if the message after it, its Execute, has not failed. */
-        unsigned done_count = !attempt->failed      ? UINT_MAX
-                              : message.type == 'Q' ? attempt->completed
-                                                    : i + 1 < succeeded;
-        if (with_texts && text != NULL) {
-            relay_note_there(client, text, attempt->block == SQL_TXN_FAILED, done_count);
+        if (with_texts && message.type == 'Q' && client->query.chars != NULL) {
+            relay_note_there(client, &client->query, failed,
+                             attempt->failed ? attempt->completed : UINT_MAX);
+        } else if (with_texts && i < succeeded) {
+            struct relay_statement *bound =
+                message.type == 'B'
+                    ? relay__find_statement(relay, relay__statement_named(&message))
+                    : NULL;
+            relay__note_portal(client, &message, bound == NULL ? NULL : bound->text, failed);
+            failed =
+                failed && message.type != 'E'; /* only the end of a failed block succeeds */
         }
     }
 }

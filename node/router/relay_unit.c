@@ -34,6 +34,16 @@ relay__statement_named(const struct wire_message *message)
     return NULL;
 }
 
+const char *
+relay__portal_named(const struct wire_message *message)
+{
+    struct reader body = reader_make(message->body);
+    char type = message->type;
+    bool names_one =
+        type == 'B' || type == 'E' || ((type == 'D' || type == 'C') && read_u8(&body) == 'P');
+    return names_one ? read_cstring(&body) : NULL;
+}
+
 bool
 relay__is_part(struct slice unit)
 {

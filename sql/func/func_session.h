@@ -50,7 +50,7 @@ struct func_session_hooks {
     void (*sequence_note)(struct sql_context *cx, uint32_t sequence, int64_t value);
     /* currval(): false when the session has seen none yet (55000). */
     bool (*sequence_current)(struct sql_context *cx, uint32_t sequence, int64_t *value_out);
-    /* lastval(): the sequence used last by the session, too. */
+    /* lastval(): also the sequence that was used last; 0 if the primary has checked it. */
     bool (*sequence_last)(struct sql_context *cx, uint32_t *sequence_out, int64_t *value_out);
     /* clock_timestamp(): microseconds since 2000-01-01 UTC. */
     int64_t (*now_us)(struct sql_context *cx);

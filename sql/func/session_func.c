@@ -482,7 +482,7 @@ lastval(FUNC_PARAMETERS)
     }
     bool found = hooks->sequence_last(call->cx, &sequence, &value);
     const struct func_catalog_hooks *catalog = call->cx->catalog_hooks;
-    if (found && catalog != NULL && catalog->relation_name != NULL) { /* it may be dropped */
+    if (sequence != 0 && catalog != NULL && catalog->relation_name != NULL) { /* dropped? */
         struct buf name = BUF_EMPTY;
         enum status status = catalog->relation_name(call->cx, sequence, &name, &found);
         buf_deinit(&name);
@@ -492,7 +492,8 @@ lastval(FUNC_PARAMETERS)
         return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
                          "lastval is not yet defined in this session");
     }
-    TRY(require_of_sequence(call, sequence, RIGHT_USAGE | RIGHT_SELECT));
+    TRY(sequence == 0 ? STATUS_OK
+                      : require_of_sequence(call, sequence, RIGHT_USAGE | RIGHT_SELECT));
     for (unsigned i = 0; i < count; i++) {
         ((int64_t *)result->data)[i] = value;
     }

@@ -542,6 +542,20 @@ begins_pipeline(const struct ast_statement *ast)
            !(ast->kind == AST_DISCARD && ast->discard.target == AST_DISCARD_ALL);
 }
 
+struct sql_prepared *
+sql_portal_hold_statement(struct sql_session *session, const char *portal_name)
+{
+    struct portal *portal = portal__find(session, portal_name);
+    bool is_new = portal != NULL && (!portal->run.started || portal->run.is_bound);
+    return is_new ? prepared__ref(portal->run.prepared) : NULL;
+}
+
+void
+sql_prepared_release(struct sql_prepared *prepared)
+{
+    prepared__unref(prepared);
+}
+
 void
 sql_portal_run(struct sql_session *session, const char *portal_name, uint64_t row_limit,
                struct sql_sink *sink, struct sql_result *result)

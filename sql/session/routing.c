@@ -217,8 +217,8 @@ part_of(const struct sql_prepared *prepared, const struct ast_statement *ast)
     return part;
 }
 
-static void
-each_part(const struct sql_prepared *prepared, sql_part_fn each, void *arg)
+void
+sql_prepared_each_part(const struct sql_prepared *prepared, sql_part_fn each, void *arg)
 {
     for (unsigned i = 0; i < prepared->count; i++) {
         struct sql_part part = part_of(prepared, prepared->statements[i].ast);
@@ -231,23 +231,14 @@ sql_text_each_part(struct sql_text *text, sql_part_fn each, void *arg)
 {
     const struct sql_prepared *prepared = parsed(text);
     if (prepared != NULL) {
-        each_part(prepared, each, arg);
+        sql_prepared_each_part(prepared, each, arg);
     }
 }
 
 void
 sql_script_each_part(const struct sql_script *script, sql_part_fn each, void *arg)
 {
-    each_part(script->prepared, each, arg);
-}
-
-void
-sql_name_each_part(struct sql_session *session, const char *name, sql_part_fn each, void *arg)
-{
-    const struct named_prepared *named = prepared__find(session, name);
-    if (named != NULL) {
-        each_part(named->prepared, each, arg);
-    }
+    sql_prepared_each_part(script->prepared, each, arg);
 }
 
 const char *
@@ -289,6 +280,19 @@ session__note_configured(struct sql_session *session, const char *name)
         }
     }
     buf_append(&session->configured, name, strlen(name) + 1);
+}
+
+bool
+sql_custom_setting_statement(const struct sql_session *session, size_t no, struct buf *out)
+{
+    const struct settings *settings = &session->settings;
+    if (SETTING_COUNT + no >= settings->slot_count) {
+        return false;
+    }
+    buf_append_text(out, "SELECT pg_catalog.set_config(");
+    func_quote_literal(slice_from_text(settings->slots[SETTING_COUNT + no].name), out);
+    buf_append(out, ", '', true)", sizeof(", '', true)"));
+    return true;
 }
 
 void

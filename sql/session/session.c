@@ -95,6 +95,7 @@ sql_session_open(struct sql_engine *engine, const struct sql_session_options *op
     session->waiter = options->waiter;
     session->committed = options->committed;
     session->submitting = options->submitting;
+    session->ask_primary = options->ask_primary;
     session->terminate = options->terminate;
     session->node_arg = options->arg;
     session->client = options->client;
@@ -311,10 +312,44 @@ note_sequence(struct sql_context *cx, uint32_t sequence, int64_t value)
     session->last_sequence = sequence;
 }
 
+struct asked_sequence {
+    struct asked_sequence *next;
+    uint32_t sequence; /* 0: the one that was used last */
+    bool has_value;
+    int64_t value;
+};
+
+/* On a replica, nextval() has run in another session. Nothing runs in that session during a
+ * transaction of this one, so one question is enough for all rows. */
 static bool
-current_of_sequence(struct sql_context *cx, uint32_t sequence, int64_t *value_out)
+value_on_primary(struct sql_session *session, uint32_t sequence, int64_t *value_out)
 {
-    const struct sequence_seen *seen = find_sequence(cx->session, sequence);
+    if (session->ask_primary == NULL || !session__in_recovery(&session->cx)) {
+        return false;
+    }
+    struct asked_sequence *asked = session->asked_sequences;
+    while (asked != NULL && asked->sequence != sequence) {
+        asked = asked->next;
+    }
+    if (asked == NULL) {
+        const char *query = sequence == 0
+                                ? "SELECT pg_catalog.lastval()"
+                                : arena_printf(&session->txn_arena,
+                                               "SELECT pg_catalog.currval('%u')", sequence);
+        asked = arena_new(&session->txn_arena, struct asked_sequence);
+        *asked =
+            (struct asked_sequence){.next = session->asked_sequences, .sequence = sequence};
+        asked->has_value = session->ask_primary(session->node_arg, query, &asked->value);
+        session->asked_sequences = asked;
+    }
+    *value_out = asked->value;
+    return asked->has_value;
+}
+
+static bool
+own_value(struct sql_session *session, uint32_t sequence, int64_t *value_out)
+{
+    const struct sequence_seen *seen = find_sequence(session, sequence);
     if (seen != NULL) {
         *value_out = seen->value;
     }
@@ -322,10 +357,18 @@ current_of_sequence(struct sql_context *cx, uint32_t sequence, int64_t *value_ou
 }
 
 static bool
+current_of_sequence(struct sql_context *cx, uint32_t sequence, int64_t *value_out)
+{
+    return value_on_primary(cx->session, sequence, value_out) ||
+           own_value(cx->session, sequence, value_out);
+}
+
+static bool
 last_of_sequences(struct sql_context *cx, uint32_t *sequence_out, int64_t *value_out)
 {
-    *sequence_out = cx->session->last_sequence;
-    return *sequence_out != 0 && current_of_sequence(cx, *sequence_out, value_out);
+    bool is_of_primary = value_on_primary(cx->session, 0, value_out);
+    *sequence_out = is_of_primary ? 0 : cx->session->last_sequence;
+    return is_of_primary || own_value(cx->session, *sequence_out, value_out);
 }
 
 static int64_t

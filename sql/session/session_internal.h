@@ -224,7 +224,8 @@ struct sql_session {
     void (*committed)(void *arg);
     void (*submitting)(void *arg);
     void (*terminate)(void *arg);
-    void *node_arg; /* of the three */
+    bool (*ask_primary)(void *arg, const char *query, int64_t *number_out);
+    void *node_arg; /* of the four */
     struct sql_end client, server;
     struct rng rng;
     struct activity activity;
@@ -300,6 +301,7 @@ struct sql_session {
     struct sequence_seen *sequences;
     unsigned sequence_count, sequence_capacity;
     uint32_t last_sequence;
+    struct asked_sequence *asked_sequences; /* in txn_arena: what the primary has answered */
 };
 
 /* ---- session.c ---- */

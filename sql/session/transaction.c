@@ -268,6 +268,7 @@ forget_transaction(struct sql_session *session, enum block block_after)
     session->in_pipeline = false;
     session->savepoints = NULL;
     session->large_descriptors = NULL;
+    session->asked_sequences = NULL;
     buf_deinit(&session->follow_ups);
     session->temporary.others_changed = session->temporary.discarded = false;
     foreign_keys__forget(session);

@@ -20,6 +20,7 @@ import wire
 from message_sequences import Step
 
 SESSION = {"search_path": "messages"}
+LAST_QUERY = "end_of_sequence"  # Its syntax error shows that the session has lived to the end.
 
 
 class Answer(NamedTuple):
@@ -97,7 +98,7 @@ class Server:
         session, answers = wire.Connection(self.port, SESSION), []
         try:
             messages = [step.message for step in message_sequences.playable(steps)]
-            session.send(*messages, wire.copy_fail("end"), wire.SYNC, wire.TERMINATE)
+            session.send(*messages, wire.copy_fail("end"), wire.SYNC, wire.query(LAST_QUERY), wire.TERMINATE)
             while True:
                 message = session.read()
                 if message.kind != "S":
@@ -106,7 +107,7 @@ class Server:
             pass
         finally:
             session.close()
-        if not answers or answers[-1].text[0] not in "ZE":
+        if not any(LAST_QUERY in answer.error or answer.error.startswith("terminating") for answer in answers[-2:]):
             raise Crash(self.port)
         return normalized(answers) + [Answer(f"tables{self.control.run(message_sequences.TABLES)}")]
 
@@ -166,9 +167,10 @@ class Comparison:
         for step in message_sequences.playable(steps):
             print(f"    {step.text}")
         theirs, ours = self.theirs.play(steps), self.ours.play(steps)
-        shown = slice(None, -1 if theirs[-1] == ours[-1] else None)
+        while theirs and ours and theirs[-1].text == ours[-1].text:  # The end that both share says nothing.
+            del theirs[-1], ours[-1]
         for name, answers in (("PostgreSQL", theirs), ("RustyDB   ", ours)):
-            words = (answer.text + (f"({answer.error})" if answer.error else "") for answer in answers[shown])
+            words = (answer.text + (f"({answer.error})" if answer.error else "") for answer in answers)
             print(f"  {name}", *words, flush=True)
 
 
