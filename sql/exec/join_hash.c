@@ -1,7 +1,7 @@
 /* join_hash.c: hash join: the right side is kept in memory by the hash of its keys, the left
  * side is looked up in it a batch at a time. Inner, left, full, semi and anti.
  *
- * Picture:  BUILD (all of right) -> PROBE (pairs, then the unmatched of each left batch)
+ * Picture:  BUILD (all of right) -> PROBE (pairs and unmatched rows, in the order of left)
  *           -> REST (full: right rows that nothing matched) -> PART, if there are -> BUILD ..
  *           Semi and anti joins give no pairs: after each left batch its rows that matched, or
  *           the others. Without a left row they do not read the right side.
@@ -188,22 +188,31 @@ find_partners(struct hash_join_node *join)
     return STATUS_OK;
 }
 
+/* Is a left row without a match given in its place among the pairs? MERGE and FOR UPDATE then
+ * take their locks in the order of the left side. In rounds it is too early to tell. */
+static bool
+keeps_unmatched_in_place(const struct hash_join_node *join)
+{
+    enum join_kind kind = join->node.plan->join.kind;
+    return (kind == JOIN_LEFT || kind == JOIN_FULL) && !join_input__has_rounds(&join->input);
+}
+
 /* Pairs with equal keys, as many as fit into a batch. A test needs one good pair for a row. */
 static unsigned
 collect_pairs(struct hash_join_node *join)
 {
     struct hashed_keys keys = left_keys(join);
     bool tests = is_test(join), first_only = tests && join->node.plan->join.on == NULL;
-    unsigned count = 0, row = join->left_row;
-    while (row < keys.row_count) {
+    bool reserves = keeps_unmatched_in_place(join);
+    unsigned count = 0, room = BATCH_ROWS_MAX, row = join->left_row;
+    while (row < keys.row_count && room > 0) {
         uint32_t partner = join->partners[row];
         if (partner == ROW_NONE || (tests && join->left_matched[row])) {
+            room -= reserves && (count == 0 || join->pair_left[count - 1] != row);
             row++;
             continue;
         }
-        if (count == BATCH_ROWS_MAX) {
-            break;
-        }
+        room--;
         join->pair_left[count] = (uint16_t)row;
         join->pair_right[count++] = partner;
         join->partners[row] =
@@ -247,9 +256,6 @@ filter_pairs(struct hash_join_node *join, unsigned *count)
         join->pair_left[i] = join->pair_left[rows[i]];
         join->pair_right[i] = join->pair_right[rows[i]];
     }
-    if (kept < *count && !is_test(join)) {
-        make_batch(join, kept);
-    }
     *count = kept;
     return STATUS_OK;
 }
@@ -265,17 +271,25 @@ note_matches(struct hash_join_node *join, unsigned count)
     }
 }
 
+/* Puts the unmatched among the left rows from `first` to left_row between the `count` pairs,
+ * where collect_pairs() has left room. Gives the new count. */
 static unsigned
-collect_unmatched(struct hash_join_node *join)
+insert_unmatched(struct hash_join_node *join, unsigned first, unsigned count)
 {
-    unsigned count = 0;
-    for (unsigned i = 0; i < join->input.left.row_count; i++) {
-        if (!join->left_matched[i]) {
-            join->pair_left[count] = (uint16_t)i;
-            join->pair_right[count++] = ROW_NONE;
-        }
+    unsigned total = count;
+    for (unsigned row = first; row < join->left_row; row++) {
+        total += !join->left_matched[row];
     }
-    return count;
+    for (unsigned to = total, row = join->left_row; to > count; to--) {
+        while (join->left_matched[row - 1]) {
+            row--;
+        }
+        bool is_pair = count > 0 && join->pair_left[count - 1] >= row;
+        count -= is_pair;
+        join->pair_left[to - 1] = is_pair ? join->pair_left[count] : (uint16_t)--row;
+        join->pair_right[to - 1] = is_pair ? join->pair_right[count] : ROW_NONE;
+    }
+    return total;
 }
 
 /* The rows of the left batch that matched, or of an anti join the others. */
@@ -324,8 +338,8 @@ end_left(struct hash_join_node *join)
     }
     if (is_test(join)) {
         give_tested(join);
-    } else if (join->node.plan->join.kind != JOIN_INNER) {
-        make_batch(join, collect_unmatched(join));
+    } else if (join->node.plan->join.kind != JOIN_INNER && !keeps_unmatched_in_place(join)) {
+        make_batch(join, insert_unmatched(join, 0, 0));
     }
 }
 
@@ -347,13 +361,19 @@ probe(struct hash_join_node *join)
         end_left(join);
         return STATUS_OK;
     }
-    unsigned count = collect_pairs(join);
+    unsigned first = join->left_row, found = collect_pairs(join), kept = found;
+    bool filters = node->plan->join.on != NULL;
     TRY(waiter_report_work(node->ex->cx->diag));
-    if (!is_test(join) || node->plan->join.on != NULL) {
+    if (filters) {
+        make_batch(join, found);
+    }
+    TRY(filter_pairs(join, &kept));
+    note_matches(join, kept);
+    unsigned count =
+        keeps_unmatched_in_place(join) ? insert_unmatched(join, first, kept) : kept;
+    if (!is_test(join) && !(filters && kept == found && count == found)) {
         make_batch(join, count);
     }
-    TRY(filter_pairs(join, &count));
-    note_matches(join, count);
     return STATUS_OK;
 }
 
