@@ -101,3 +101,5 @@ MUST_CHECK enum status bind_check_collation_of(const struct type *type, const ch
                                                const char *name, struct diag *diag);
 /* "FOR UPDATE", "FOR SHARE" .. */
 const char *bind_lock_name(enum row_lock_mode mode);
+/* The numbers of all ranges, in the order in which FOR UPDATE takes them. */
+const unsigned *bind_lock_order(struct arena *arena, const struct query *query);

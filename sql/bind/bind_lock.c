@@ -16,6 +16,21 @@ bind_lock_name(enum row_lock_mode mode)
     return names[mode];
 }
 
+const unsigned *
+bind_lock_order(struct arena *arena, const struct query *query)
+{
+    const struct range *ranges = query->ranges;
+    unsigned *order = arena_array(arena, unsigned, query->range_count + 1);
+    for (unsigned i = 0; i < query->range_count; i++) {
+        unsigned at = i;
+        for (; at > 0 && ranges[order[at - 1]].lock_order > ranges[i].lock_order; at--) {
+            order[at] = order[at - 1];
+        }
+        order[at] = i;
+    }
+    return order;
+}
+
 /* A stored text names a range by its number. */
 static struct range *
 find_locked(const struct binder *b, struct query *query, const char *name)
@@ -55,6 +70,7 @@ choose_locked(struct binder *b, const struct ast_select *ast, struct query *quer
                           "%s cannot be applied to a %s", lock,
                           found->kind == RANGE_FUNCTION ? "function" : "WITH query"));
         }
+        found->lock_order = found->is_unlocked ? i : found->lock_order;
         found->is_unlocked = false;
     }
     return STATUS_OK;

@@ -447,7 +447,9 @@ show_locks(struct shower *s, const struct query *query)
     }
     const char *before = " OF ";
     new_line(s, 1, bind_lock_name(query->lock_mode));
-    for (unsigned i = 0; i < query->range_count; i++) {
+    const unsigned *order = bind_lock_order(s->cx->arena, query);
+    for (unsigned n = 0; n < query->range_count; n++) {
+        unsigned i = order[n];
         enum range_kind kind = query->ranges[i].kind;
         if ((kind == RANGE_TABLE || kind == RANGE_SUBQUERY) && !query->ranges[i].is_unlocked) {
             buf_append_text(s->out, before);

@@ -204,8 +204,9 @@ struct range {
     bool has_alias; /* TABLE: `alias` was written */
     bool is_only;   /* TABLE: ONLY was written, and the table is partitioned */
     bool by_key;    /* TABLE: columns are read beside GROUP BY, as its primary key is grouped */
-    bool is_unlocked; /* FOR UPDATE OF names others */
-    bool is_tested;   /* the planner's: of EXISTS or IN; FOR UPDATE does not lock its rows */
+    bool is_unlocked;    /* FOR UPDATE OF names others */
+    bool is_tested;      /* the planner's: of EXISTS or IN; FOR UPDATE does not lock its rows */
+    unsigned lock_order; /* FOR UPDATE locks the ranges in this order, then by their numbers */
     const struct with_query *with; /* WITH */
     /* FUNCTION: the columns of all calls stand beside each other; one that has no more rows
      * gives NULL. A SET_CALL gives many rows, any other expression gives one. */

@@ -266,7 +266,12 @@ pull_up(struct arena *arena, struct query *outer, unsigned range_no)
 {
     struct query *inner = outer->ranges[range_no].subquery;
     struct move move = {arena, range_no, outer->range_count, inner};
+    unsigned locked_last = 0; /* as in PostgreSQL, its tables are locked after the others */
+    for (unsigned i = 0; i < outer->range_count; i++) {
+        locked_last = MAX(locked_last, outer->ranges[i].lock_order + 1);
+    }
     for (unsigned i = 0; i < inner->range_count; i++) {
+        inner->ranges[i].lock_order += locked_last;
         inner->ranges[i].is_unlocked |= outer->ranges[range_no].is_unlocked;
         inner->ranges[i].is_tested |= outer->ranges[range_no].is_tested;
     }

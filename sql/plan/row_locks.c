@@ -73,7 +73,9 @@ plan__row_locks(struct planner *pl, struct rel *rel)
     node->lock.mode = query->lock_mode;
     node->lock.wait = query->lock_wait;
     node->lock.ranges = arena_array(pl->cx->arena, struct row_slots, query->range_count + 1);
-    for (unsigned i = 0; i < query->range_count; i++) {
+    const unsigned *order = bind_lock_order(pl->cx->arena, query);
+    for (unsigned n = 0; n < query->range_count; n++) {
+        unsigned i = order[n];
         if (query__locks_range(query, &query->ranges[i]) && query_may_lack_range(query, i)) {
             return diag_fail(pl->cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
                              "%s cannot be applied to the nullable side of an outer join",
