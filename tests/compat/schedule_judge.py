@@ -4,6 +4,7 @@ SPDX-License-Identifier: Apache-2.0
 """
 from __future__ import annotations
 
+import itertools
 import re
 from collections.abc import Iterator
 from typing import NamedTuple
@@ -11,7 +12,7 @@ from typing import NamedTuple
 import wire
 from schedule_clients import Outcome
 from schedule_file import Schedule, Step
-from schedule_play import Server, Trace, Variant
+from schedule_play import Server, Trace, Variant, WakeOrders
 
 SAME = "same"
 WAITS_LESS = "same with fewer waits"
@@ -35,7 +36,7 @@ PLAN_VARIANTS = (
     Variant(_LOOP + _AS_WRITTEN + _SORT, 1), Variant(_SCAN + _HASH + _AS_WRITTEN, 5),
 )
 ONE_CLIENT_VARIANTS = (Variant(_SCAN + _HASH, 1), Variant(_SCAN + _LOOP, 1), Variant(_SCAN + _LOOP, 2))
-WAKE_ORDERS = 6  # The permutations of three waiters.
+WAKE_ORDERS_MAX = 100
 RACE_RERUNS = 4
 FOREIGN_KEY_VIOLATION = "23503"
 
@@ -149,17 +150,22 @@ class Judge:
         def play(variant: Variant) -> Trace:
             return self._theirs.play(schedule, is_exact=True, order=verdict.theirs.steps(), variant=variant)
 
-        courses: dict[int | None, Trace] = {} if has_race else {None: verdict.theirs}
-        for wake_order in range(WAKE_ORDERS if has_race else 0):
-            trace = play(Variant(wake_order=wake_order))
+        courses: list[tuple[WakeOrders | None, Trace]] = [] if has_race else [(None, verdict.theirs)]
+        choices: list[WakeOrders] = [{}] if has_race else []
+        for choice in itertools.islice(choices, WAKE_ORDERS_MAX):  # The list grows meanwhile.
+            trace = play(Variant(wake_orders=choice))
             if not _differs_through(position, trace, verdict.ours):
                 return True
-            if not any(_agree_through(position, trace, known) for known in courses.values()):
-                courses[wake_order] = trace
+            if not any(_agree_through(position, trace, known) for _, known in courses):
+                courses.append((choice, trace))
+            for race in trace.races:
+                if max(choice, default=-1) < race <= position:
+                    _, *other_orders = itertools.permutations(sorted(trace.events[race - 1].waiting))
+                    choices += [{**choice, race: order} for order in other_orders]
         variants = [*PLAN_VARIANTS,
                     *(each._replace(client=client) for each in ONE_CLIENT_VARIANTS for client in schedule.clients())]
-        return any(not _agree_through(position, trace, play(variant._replace(wake_order=order)))
-                   for order, trace in courses.items() for variant in variants)
+        return any(not _agree_through(position, trace, play(variant._replace(wake_orders=choice)))
+                   for choice, trace in courses for variant in variants)
 
     def confirm(self, schedule: Schedule, verdict: Verdict) -> Verdict:
         """Turns DIFFERENT into OPEN if PostgreSQL has no single answer, or into UNREPEATED if RustyDB has none.
@@ -170,8 +176,7 @@ class Judge:
         if verdict.difference is None:
             return verdict
         position = verdict.difference.position
-        has_race = any(trace.first_race is not None and trace.first_race <= position
-                       for trace in (verdict.theirs, verdict.ours))
+        has_race = any(race <= position for race in verdict.theirs.races + verdict.ours.races)
         if self._is_open(schedule, verdict, position, has_race):
             return verdict._replace(result=OPEN)
         for _ in range(RACE_RERUNS if has_race else 1):
@@ -212,4 +217,4 @@ class Judge:
             small = self._reduce(in_order, is_careful)
             if (found := self._differs(small, True)) is not None:
                 return _prune_schema(small), found
-        return schedule, verdict
+        return _prune_schema(schedule), verdict

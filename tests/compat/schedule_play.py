@@ -19,6 +19,8 @@ from schedule_file import Schedule, Step
 STAGES_MAX = 8  # Each has up to five connections.
 TRUNCATE_EVERY = 40  # DELETE empties small tables faster, but dead rows pile up.
 
+WakeOrders = Mapping[int, Sequence[str]]
+
 
 class Event(NamedTuple):
     """One step, and the state when the server had come to rest after it."""
@@ -32,7 +34,7 @@ class Trace(NamedTuple):
     events: list[Event]
     tables: dict[str, tuple[str, ...]] | None  # None if the schedule did not come to its end.
     is_deadlocked: bool
-    first_race: int | None  # The first event at which a waiter moved while another client was waiting, too.
+    races: list[int]  # The events at which a waiter moved while another client was waiting, too.
 
     def steps(self) -> list[Step]:
         return [event.step for event in self.events]
@@ -43,7 +45,8 @@ class Variant(NamedTuple):
 
     settings: tuple[str, ...] = ()
     row_order: int = 0  # 0: as written; 1: reversed; any other number is the seed of a shuffle.
-    wake_order: int | None = None  # The number of a permutation of the waiters.
+    # For the index of an event, the order in which waiters wake; alphabetical at other events. None: as they come.
+    wake_orders: WakeOrders | None = None
     client: str | None = None  # The only client that gets the settings.
 
 
@@ -138,7 +141,7 @@ class Server:
                    if variant.settings and variant.client in (None, client)]
         for connection in changed:
             connection.run("; ".join(f"SET {setting}" for setting in variant.settings))
-        trace, is_complete = _play_steps(stage.clients, schedule, order, variant.wake_order)
+        trace, is_complete = _play_steps(stage.clients, schedule, order, variant.wake_orders)
         stage.clients.roll_back()
         for connection in changed:
             connection.run("RESET ALL")
@@ -155,20 +158,20 @@ def _take_next(steps: list[Step], waiting: Blockers, clients: Clients, keeps_ord
 
 
 def _play_steps(clients: Clients, schedule: Schedule, order: Sequence[Step] | None,
-                wake_order: int | None) -> tuple[Trace, bool]:
+                wake_orders: WakeOrders | None) -> tuple[Trace, bool]:
     """The trace without tables, and whether all steps came to their end."""
     steps = list(schedule.steps if order is None else order)
     events: list[Event] = []
     waiting: Blockers = {}
-    first_race = None
+    races = []
     while find_deadlocked(waiting) is None and (step := _take_next(steps, waiting, clients, order is not None)):
-        if wake_order is not None and len(waiting) > 1:
-            orders = list(itertools.permutations(sorted(waiting)))
-            clients.send_and_wake_in_order(step.client, step.sql, orders[wake_order % len(orders)])
+        if wake_orders is not None and len(waiting) > 1:
+            waiters = [client for client in wake_orders.get(len(events), sorted(waiting)) if client in waiting]
+            clients.send_and_wake_in_order(step.client, step.sql, waiters)
         else:
             clients.send(step.client, step.sql)
         before, waiting = waiting, clients.settle()
-        if first_race is None and len(before) > 1 and any(waiting.get(each) != before[each] for each in before):
-            first_race = len(events)
+        if len(before) > 1 and any(waiting.get(each) != before[each] for each in before):
+            races.append(len(events))
         events.append(Event(step, clients.take_finished(), frozenset(waiting)))
-    return Trace(events, None, find_deadlocked(waiting) is not None, first_race), not steps and not waiting
+    return Trace(events, None, find_deadlocked(waiting) is not None, races), not steps and not waiting
