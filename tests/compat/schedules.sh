@@ -2,7 +2,9 @@
 # schedules.sh [--replica] [options of schedules.py] [FILE ...]: starts RustyDB and PostgreSQL 15, plays schedules of
 # concurrent clients at both, and ends the servers. With --replica, the clients use a replica of three nodes.
 # SPDX-License-Identifier: Apache-2.0
-[ ! -w /dev/shm ] || export TMPDIR=${TMPDIR:-/dev/shm} # RustyDB syncs each commit, which costs nothing there.
+
+# RustyDB syncs each commit, which costs nothing in memory. A container's /dev/shm may be too small.
+[ "$(df --output=avail -BG /dev/shm | tr -dc 0-9)" -lt 4 ] || export TMPDIR=${TMPDIR:-/dev/shm}
 source "$(dirname "$0")/../cluster/postgres_lib.sh"
 
 if [ "${1:-}" = --replica ]; then
