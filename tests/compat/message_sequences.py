@@ -199,9 +199,11 @@ class Generator:
         texts, messages = zip(*self.steps[first:])
         self.steps[first:] = [Step(", ".join(texts), b"".join(messages))]
 
-    def parse(self) -> str:
-        name = self.random.choice(STATEMENTS)
-        sql = self.fill(self.random.choice(SELECTS)) if name == "select" else self.sql()
+    def parse(self, text: str | None = None) -> str:
+        name = self.random.choice(STATEMENTS if text is None else ["", "s1", "s2"])
+        if name == "select":
+            text = self.random.choice(SELECTS)
+        sql = self.sql() if text is None else self.fill(text)
         if name and name in self.statements and self.chance(0.9):
             self.close("S", name)
         self.steps.append(Step(f"Parse {name!r} {sql!r}", wire.parse(name, sql)))
@@ -265,9 +267,19 @@ class Generator:
         if self.chance(0.45):
             self.sync()
 
+    def write_behind_bind(self) -> None:
+        """A portal is bound, the session changes the table that it reads, and only then the portal is executed."""
+        portal = self.bind(self.parse(self.random.choice([text for text in SELECTS if "FROM item" in text])))
+        if self.chance(0.3):
+            self.steps.append(SYNC if self.in_block else FLUSH)
+        self.execute(self.bind(self.parse(self.random.choice([text for text in WRITES if " item " in text]))))
+        self.execute(portal)
+
     def action(self) -> None:
         choice = self.random.random()
-        if choice < 0.42 or (choice < 0.67 and not self.portals):
+        if choice < 0.03:
+            self.write_behind_bind()
+        elif choice < 0.42 or (choice < 0.67 and not self.portals):
             self.statement()
         elif choice < 0.64:
             self.execute(self.named(self.portals, PORTALS))
