@@ -2,7 +2,7 @@
  *
  * relay->statements holds what exists for the client. It changes only after a message has run.
  * A session that lacks a statement parses it just before the message that uses it. A message
- * that needs only the name (DEALLOCATE, a second Parse) gets an empty statement as a
+ * that needs only the name (DEALLOCATE, PREPARE, a second Parse) gets an empty statement as a
  * placeholder, because the real text may have become invalid.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
@@ -116,10 +116,11 @@ relay_note_message(struct client *client, const struct wire_message *message)
     }
 }
 
+/* The statement whose name a DEALLOCATE or PREPARE uses; else NULL. */
 static struct relay_statement *
-deallocated_by(struct relay *relay, const struct sql_part *part)
+named_by(struct relay *relay, const struct sql_part *part)
 {
-    if (part->own != SQL_OWN_PREPARED || !part->undoes || part->name.size == 0) {
+    if (part->own != SQL_OWN_PREPARED || part->name.size == 0) {
         return NULL;
     }
     struct buf name = BUF_EMPTY;
@@ -161,7 +162,7 @@ relay__note_deallocate(struct relay *relay, const struct sql_part *part, bool ra
     if (of_all && ran_there) { /* here relay_note_tag() does it */
         forget_named(relay, true);
     }
-    struct relay_statement *statement = deallocated_by(relay, part);
+    struct relay_statement *statement = part->undoes ? named_by(relay, part) : NULL;
     bool found = statement != NULL;
     forget(relay, statement, ran_there);
     return found;
@@ -190,13 +191,14 @@ relay__unsend_statements(struct relay *relay)
 
 /* ---- supplying the session here ---- */
 
-/* Calls `each` for the statements of a Query or Parse that may contain a DEALLOCATE. */
+/* Calls `each` for the statements of a Query or Parse that may use a statement's name. */
 static void
-find_deallocates(struct relay *relay, const struct wire_message *message, sql_part_fn each,
-                 void *arg)
+find_name_uses(struct relay *relay, const struct wire_message *message, sql_part_fn each,
+               void *arg)
 {
     const char *chars = relay->statements.count == 0 ? NULL : relay__text_in(message);
-    if (chars != NULL && strcasestr(chars, "deallocate") != NULL) {
+    if (chars != NULL &&
+        (strcasestr(chars, "deallocate") != NULL || strcasestr(chars, "prepare") != NULL)) {
         struct sql_text text = {.session = relay->client->session, .chars = chars};
         sql_text_each_part(&text, each, arg);
         sql_text_deinit(&text);
@@ -205,10 +207,10 @@ find_deallocates(struct relay *relay, const struct wire_message *message, sql_pa
 
 /* sql_part_fn */
 static void
-before_deallocate_here(void *arg, const struct sql_part *part)
+before_name_use_here(void *arg, const struct sql_part *part)
 {
     struct relay *relay = arg;
-    struct relay_statement *statement = deallocated_by(relay, part);
+    struct relay_statement *statement = named_by(relay, part);
     if (statement != NULL && !statement->known_here) {
         struct sql_session *session = relay->client->session;
         struct diag diag = {0};
@@ -242,7 +244,7 @@ relay_parse_named(struct client *client, const struct wire_message *message)
     if (relay == NULL || client->state != CLIENT_IDLE || relay_copies_in(client)) {
         return;
     }
-    find_deallocates(relay, message, before_deallocate_here, relay);
+    find_name_uses(relay, message, before_name_use_here, relay);
     struct relay_statement *statement =
         relay__find_statement(relay, relay__statement_named(message));
     if (statement != NULL && !statement->known_here && message->type != 'C' &&
@@ -290,10 +292,10 @@ add_placeholder(struct sending *sending, struct relay_statement *statement)
 
 /* sql_part_fn */
 static void
-before_deallocate_there(void *arg, const struct sql_part *part)
+before_name_use_there(void *arg, const struct sql_part *part)
 {
     struct sending *sending = arg;
-    add_placeholder(sending, deallocated_by(sending->relay, part));
+    add_placeholder(sending, named_by(sending->relay, part));
 }
 
 /* Placeholders go before the unit, so that a DEALLOCATE ALL in the unit removes them. */
@@ -305,7 +307,7 @@ add_placeholders(struct sending *sending, struct slice unit)
     struct wire_message message;
     struct slice whole;
     while (relay__next_message(&reader, &message, &whole)) {
-        find_deallocates(relay, &message, before_deallocate_there, sending);
+        find_name_uses(relay, &message, before_name_use_there, sending);
         if (message.type == 'P') {
             add_placeholder(sending,
                             relay__find_statement(relay, relay__statement_named(&message)));

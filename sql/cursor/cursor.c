@@ -158,10 +158,16 @@ find_cursor(struct sql_session *session, const char *name, struct portal **porta
                      "cursor \"%s\" does not exist", name);
 }
 
+static enum status
+refuse_to_run(const struct portal *portal, struct diag *diag)
+{
+    return diag_fail(diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+                     "portal \"%s\" cannot be run", portal->named.name);
+}
+
 /* A portal of the protocol becomes a NO SCROLL cursor that stands on the last row sent. */
 static enum status
-make_cursor_of_portal(struct sql_session *session, struct portal *portal,
-                      struct sql_result *result)
+make_cursor_of_portal(struct portal *portal, struct sql_result *result)
 {
     struct run *run = &portal->run;
     if (!portal__runs_in_steps(portal)) {
@@ -170,13 +176,15 @@ make_cursor_of_portal(struct sql_session *session, struct portal *portal,
             "FETCH or MOVE in a portal that is not a plain SELECT is not supported");
     }
     run->cx.diag = &result->diag;
-    TRY(run->started ? STATUS_OK : run__open(session, run, result));
+    if (run->failed || !run->started) { /* not started: it writes in a read-only transaction */
+        return refuse_to_run(portal, &result->diag);
+    }
     TRY(run->finished ? STATUS_OK : run__pace(run));
     uint64_t position = run->earlier_row_count + run->row_count;
-    bool has_ended = run->finished && !run->failed;
     struct cursor *cursor = arena_new(&portal->arena, struct cursor);
-    *cursor = (struct cursor){.position = position, .is_behind = has_ended};
-    cursor->rows = (struct cursor_rows){.run = run, .read_count = position, .ended = has_ended};
+    *cursor = (struct cursor){.position = position, .is_behind = run->finished};
+    cursor->rows =
+        (struct cursor_rows){.run = run, .read_count = position, .ended = run->finished};
     if (run->batch != NULL) {
         cursor->rows.lent = run->batch;
         cursor->rows.lent_first_no = position - run->first_row + 1;
@@ -195,9 +203,7 @@ fetch(struct sql_session *session, struct portal *portal, const struct ast_fetch
     struct cursor *cursor = portal->cursor;
     bool reads = run->execution != NULL;
     if (!reads && !cursor->rows.ended) {
-        return diag_fail(&result->diag, STATUS_INVALID,
-                         SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
-                         "portal \"%s\" cannot be run", portal->named.name);
+        return refuse_to_run(portal, &result->diag);
     }
     run->cx.diag = &result->diag;
     if (reads) {
@@ -222,7 +228,7 @@ statement__fetch(struct sql_session *session, struct run *run, struct sql_sink *
     struct portal *portal = NULL;
     uint64_t count = 0;
     TRY(find_cursor(session, ast->name, &portal, &result->diag));
-    TRY(portal->cursor != NULL ? STATUS_OK : make_cursor_of_portal(session, portal, result));
+    TRY(portal->cursor != NULL ? STATUS_OK : make_cursor_of_portal(portal, result));
     if (!ast->is_move) {
         sink->binary = portal->cursor->is_binary;
         sink->columns(sink, portal->run.unit->columns, portal->run.unit->column_count);

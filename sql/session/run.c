@@ -203,9 +203,12 @@ run__pace(struct run *run)
     if (unit->paced == unit->plan) {
         return STATUS_OK;
     }
+    struct execution *paced;
+    TRY(execution_open(&run->cx, unit->paced, &paced));
     execution_close(run->execution);
+    run->execution = paced;
     run->is_paced = true;
-    return execution_open(&run->cx, unit->paced, &run->execution);
+    return STATUS_OK;
 }
 
 void

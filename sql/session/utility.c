@@ -337,6 +337,8 @@ statement__execute(struct sql_session *session, struct run *run, struct sql_sink
     if (inner.compiled != NULL) {
         inner.is_inner = true;
         run__step(session, &inner, 0, sink, result);
+    } else {
+        snprintf(result->tag, sizeof(result->tag), "EXECUTE");
     }
     run__close(&inner);
     return result->state == SQL_FAILED ? result->diag.status : STATUS_OK;
