@@ -286,9 +286,7 @@ end_block_before(struct client *client, struct buf *rest)
     sql_text_each_part(&client->query, look_at_opening, &opening);
     if (opening.rest_at == 0 ||
         (opening.says != SQL_SAYS_COMMIT && opening.says != SQL_SAYS_ROLLBACK) ||
-        (sql_txn_status(client->session) !=
-             SQL_TXN_FAILED && /* which can look up no function */
-         !chars_need_primary(client, text + opening.rest_at))) {
+        !chars_need_primary(client, text + opening.rest_at)) {
         return false;
     }
     struct sql_script *script = NULL;

@@ -53,7 +53,7 @@ def answer_of(message: wire.Message) -> Answer:
 
 def is_description_before_error(answers: list[Answer], index: int) -> bool:
     """RustyDB describes the rows of a Query once it has computed the first of them, PostgreSQL before."""
-    following = next((answer for answer in answers[index + 1:] if answer.text[0] != "N"), Answer("Z"))
+    following = next((answer for answer in answers[index + 1:] if answer.text[0] not in "NT"), Answer("Z"))
     return answers[index].text[0] == "T" and following.text[0] == "E"
 
 
@@ -82,9 +82,7 @@ class Server:
 
     def await_restart(self) -> None:
         """PostgreSQL ends all sessions after one has crashed, and then starts again."""
-        with contextlib.suppress(ConnectionError):
-            while True:
-                self.control.read()
+        time.sleep(1)
         self.control.close()
         for _ in range(wire.SILENCE_SECONDS * 10):
             with contextlib.suppress(ConnectionError, wire.ServerError):
@@ -146,7 +144,7 @@ class Comparison:
             if crash.args != (self.theirs.port,):
                 raise
             self.theirs.await_restart()
-            return "PostgreSQL crashed"
+            return "PostgreSQL ended the session without an answer"
         if difference is None:
             return "equal"
         theirs, ours = (f"{answer.text} {answer.error}" for answer in difference)
