@@ -290,6 +290,8 @@ void row_hash__reset(struct row_hash *hash);
 void row_hash__deinit(struct row_hash *hash);
 /* The row number is the count so far. false: no memory. */
 MUST_CHECK bool row_hash__add(struct row_hash *hash, uint64_t value);
+/* After the last row: rows with equal keys are found from the oldest to the newest instead. */
+void row_hash__put_oldest_first(struct row_hash *hash);
 /* The keys of a batch, with their hashes by vector__hash_all(). NULL equals NULL. */
 struct hashed_keys {
     const struct vector *columns;

@@ -133,6 +133,16 @@ split(struct hash_join_node *join)
     return STATUS_OK;
 }
 
+static bool
+locks_rows(const struct plan *plan)
+{
+    bool found = false;
+    for (unsigned i = 0; i < plan->lock_count && !found; i++) {
+        found = plan->locks[i].mode != TABLE_LOCK_ACCESS_SHARE;
+    }
+    return found;
+}
+
 /* *split_out: there are parts now, and nothing in memory. */
 static enum status
 build(struct hash_join_node *join, bool *split_out)
@@ -151,6 +161,9 @@ build(struct hash_join_node *join, bool *split_out)
     if (full && join_input__can_split(&join->input)) {
         *split_out = true;
         return split(join);
+    }
+    if (locks_rows(node->ex->plan)) { /* against the order of scans it would invite deadlocks */
+        row_hash__put_oldest_first(&join->hash);
     }
     if (node->plan->join.kind == JOIN_FULL) {
         join->right_matched = memory_zalloc(MAX(join->rows.count, 1U));

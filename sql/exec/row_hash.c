@@ -70,6 +70,17 @@ row_hash__add(struct row_hash *hash, uint64_t value)
     return true;
 }
 
+void
+row_hash__put_oldest_first(struct row_hash *hash)
+{
+    for (uint32_t i = 0; i < hash->count; i++) {
+        hash->heads[hash->hashes[i] & (hash->head_count - 1)] = ROW_NONE;
+    }
+    for (uint32_t i = hash->count; i > 0; i--) {
+        link_row(hash, i - 1);
+    }
+}
+
 /* ---- finding ---- */
 
 struct hashed_keys
