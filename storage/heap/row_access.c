@@ -8,8 +8,10 @@ void
 row_access_begin(struct row_access *access, const struct heap *heap)
 {
     access->heap = heap;
-    access->lock =
-        (struct row_request){.txn = access->txn, .table = heap->table, .row = access->read.row};
+    access->lock = (struct row_request){.txn = access->txn,
+                                        .only_locks = access->kind == ACCESS_LOCK,
+                                        .table = heap->table,
+                                        .row = access->read.row};
 }
 
 static bool
@@ -83,7 +85,10 @@ row_access_walk_back(struct row_access *access, struct walk *walk_out, bool *the
             note_update(access, &walk_out->version);
         }
     } while (*there_out && !row_access_has_read(access, &walk_out->version));
+    struct csn csn;
     access->is_superseded |= !*there_out;
+    access->is_behind_update = *there_out && !end_conflicts(access, &walk_out->version) &&
+                               xmax_state(access, &walk_out->version, &csn) != XID_ABORTED;
     return STATUS_OK;
 }
 
@@ -93,7 +98,7 @@ enum status
 row_access_prepare(struct row_access *access, const struct version *newest, struct diag *diag)
 {
     access->writer.v = 0;
-    access->is_superseded = false;
+    access->is_superseded = access->is_behind_update = false;
     if ((access->mode != ROW_LOCK_KEY_SHARE && is_read_committed(access)) ||
         row_access_has_read(access, newest)) {
         return STATUS_OK;
@@ -243,13 +248,13 @@ report_overtaken(const struct row_access *access, struct diag *diag)
     return STATUS_INVALID;
 }
 
-/* PostgreSQL has a queue for each version. So a waiter that finds a new version locked gives up
- * its turn: those behind it may get along with that lock. */
+/* PostgreSQL has a queue for each version. An update or delete that finds a new version locked
+ * gives up its turn, because those behind it may get along with that lock. */
 static enum status
 wait_for_row(struct row_access *access, struct diag *diag)
 {
     struct row_request *lock = &access->lock;
-    if (access->verdict == VERDICT_LOCKED && lock->has_changed) {
+    if (access->verdict == VERDICT_LOCKED && lock->has_changed && !lock->only_locks) {
         row_lock_end(lock);
     }
     if (access->verdict == VERDICT_LOCKED || !lock->has_turn) {
@@ -292,7 +297,10 @@ row_access_conclude(struct row_access *access, struct change_result *result, boo
     }
     row_lock_undo(&access->lock); /* a lock on trial */
     if (verdict == VERDICT_WAIT || verdict == VERDICT_LOCKED) {
-        *done_out = access->wait != LOCK_WAIT;
+        /* In PostgreSQL, NOWAIT and SKIP LOCKED do not apply to the versions behind an update
+         * that KEY SHARE has passed. */
+        *done_out =
+            access->wait != LOCK_WAIT && !(access->is_behind_update && passes_updates(access));
         result->outcome = *done_out ? ROW_BUSY : ROW_DONE;
         return *done_out ? STATUS_OK : wait_for_row(access, diag);
     }

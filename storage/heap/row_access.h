@@ -49,10 +49,11 @@ struct row_access {
     const struct heap *heap;
     struct row_request lock;
     enum verdict verdict;
-    struct xid writer;    /* a running transaction whose change conflicts with `mode`; or 0 */
-    bool is_superseded;   /* a committed change since `read` conflicts with `mode` */
-    struct csn newest;    /* the commit of the newest committed version that was met */
-    struct csn queued_at; /* what was committed when the turn was asked for */
+    struct xid writer;     /* a running transaction whose change conflicts with `mode`; or 0 */
+    bool is_superseded;    /* a committed change since `read` conflicts with `mode` */
+    bool is_behind_update; /* `read` itself was ended by an update that does not conflict */
+    struct csn newest;     /* the commit of the newest committed version that was met */
+    struct csn queued_at;  /* what was committed when the turn was asked for */
 };
 
 void row_access_begin(struct row_access *access, const struct heap *heap);

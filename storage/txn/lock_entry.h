@@ -35,8 +35,9 @@ struct lock_request {
     struct lock_entry *entry;
     struct txn *txn;
     unsigned mode;
-    unsigned held; /* bits: what the transaction has of the entry already */
-    bool passes;   /* goes in front of those that are arriving: let_pass() */
+    unsigned held;   /* bits: what the transaction has of the entry already */
+    bool passes;     /* goes in front of those that are arriving: let_pass() */
+    bool only_locks; /* of a row: as in struct row_request */
     bool granted;
     bool is_turned_away; /* by another transaction's deadlock_check() */
 };

@@ -30,6 +30,25 @@ is_locked(const struct lock_entry *entry)
     return false;
 }
 
+/* An update or delete that has waited for a new version, of which others hold KEY SHARE, comes
+ * after the waiters that only lock or already hold the row. PostgreSQL has that order. */
+static bool
+is_overtaken(const struct row_request *request, const struct lock_entry *entry)
+{
+    if (!request->has_turn || !request->has_changed || request->only_locks ||
+        request->held != 0 || !is_locked(entry)) {
+        return false;
+    }
+    LIST_EACH(it, &entry->queue)
+    {
+        const struct lock_request *waiter = LIST_ITEM(it, struct lock_request, link);
+        if (waiter->only_locks || waiter->held != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Waiters count only while nobody holds the row. They are about to wake then, and a newcomer
  * that went first would send them back to sleep, perhaps again and again. */
 static bool
@@ -43,7 +62,7 @@ must_wait(const struct row_request *request, struct lock_entry *entry)
         .passes =
             request->has_turn || request->is_writer || request->has_writer || is_locked(entry),
     };
-    return locks__is_blocked(&probe);
+    return locks__is_blocked(&probe) || is_overtaken(request, entry);
 }
 
 /* A writer that had to wait keeps a lock too, so that the next waiter sleeps on until the
@@ -107,6 +126,7 @@ row_lock_await_turn(struct row_request *request, struct diag *diag)
     struct lock_request queued = {.locks = &txn->store->row_locks,
                                   .txn = txn,
                                   .mode = request->mode,
+                                  .only_locks = request->only_locks,
                                   .held = goes_first ? ALL_MODES : 0};
     bool busy;
     TRY(locks__queue(&queued, request->table.v, request->row.v, false, txn__deadline(txn),

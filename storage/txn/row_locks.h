@@ -24,6 +24,7 @@ struct row_request {
     struct object_id table;
     struct row_id row;
     enum row_lock_mode mode;
+    bool only_locks;  /* SELECT .. FOR UPDATE and its kin, as against an update or delete */
     bool is_writer;   /* the transaction itself has written the newest version */
     bool has_writer;  /* another running one has, in a mode that `mode` gets along with */
     bool has_changed; /* the row got a new version while this request waited for its turn */
