@@ -17,6 +17,7 @@ from schedule_play import Server, Trace, Variant, WakeOrders
 SAME = "same"
 WAITS_LESS = "same with fewer waits"
 OPEN = "left open by PostgreSQL"
+ACCEPTED = "accepted"
 UNREPEATED = "not repeated"
 DIFFERENT = "different"
 
@@ -38,6 +39,7 @@ PLAN_VARIANTS = (
 ONE_CLIENT_VARIANTS = (Variant(_SCAN + _HASH, 1), Variant(_SCAN + _LOOP, 1), Variant(_SCAN + _LOOP, 2))
 WAKE_ORDERS_MAX = 100
 RACE_RERUNS = 4
+FREE_RUNS = 100
 FOREIGN_KEY_VIOLATION = "23503"
 
 # Parts of statements that the shrinker tries to leave out.
@@ -100,6 +102,17 @@ def _agree_through(position: int, one: Trace, other: Trace) -> bool:
             and (position < len(one.events) or one.tables == other.tables))
 
 
+def _is_second_key_check(schedule: Schedule, verdict: Verdict, difference: Difference) -> bool:
+    """Has PostgreSQL failed on a foreign key that the UPDATE does not set? README.md accepts that."""
+    assigned = re.fullmatch(r"UPDATE [\w ]+ SET (\w+) = [^,]*? WHERE .*", difference.sql)
+    if difference.kind != "misses 40001" or assigned is None:
+        return False
+    outcomes = verdict.theirs.events[difference.position].finished.values()
+    return (any("FOR KEY SHARE OF x" in outcome.context for outcome in outcomes)
+            and re.search(rf"\b{assigned[1]} int [\w ]*REFERENCES|KEY \([\w, ]*\b{assigned[1]}\b",
+                          " ".join(schedule.schema)) is None)
+
+
 def _prune_schema(schedule: Schedule) -> Schedule:
     """Leaves out the functions, views and sequences that no statement names."""
     used = " ".join([*schedule.rows, *(step.sql for step in schedule.steps)])
@@ -156,16 +169,19 @@ class Judge:
             trace = play(Variant(wake_orders=choice))
             if not _differs_through(position, trace, verdict.ours):
                 return True
-            if not any(_agree_through(position, trace, known) for _, known in courses):
-                courses.append((choice, trace))
+            courses.append((choice, trace))
             for race in trace.races:
                 if max(choice, default=-1) < race <= position:
                     _, *other_orders = itertools.permutations(sorted(trace.events[race - 1].waiting))
                     choices += [{**choice, race: order} for order in other_orders]
         variants = [*PLAN_VARIANTS,
                     *(each._replace(client=client) for each in ONE_CLIENT_VARIANTS for client in schedule.clients())]
-        return any(not _agree_through(position, trace, play(variant._replace(wake_orders=choice)))
-                   for choice, trace in courses for variant in variants)
+        if any(not _agree_through(position, trace, play(variant._replace(wake_orders=choice)))
+               for choice, trace in courses for variant in variants):
+            return True
+        # Waiters that wake together run side by side, and can meet in ways that no forced order has.
+        free_runs = (play(Variant()) for _ in range(FREE_RUNS if has_race else 0))
+        return any(not _differs_through(position, trace, verdict.ours) for trace in free_runs)
 
     def confirm(self, schedule: Schedule, verdict: Verdict) -> Verdict:
         """Turns DIFFERENT into OPEN if PostgreSQL has no single answer, or into UNREPEATED if RustyDB has none.
@@ -175,6 +191,8 @@ class Judge:
         """
         if verdict.difference is None:
             return verdict
+        if _is_second_key_check(schedule, verdict, verdict.difference):
+            return verdict._replace(result=ACCEPTED)
         position = verdict.difference.position
         has_race = any(race <= position for race in verdict.theirs.races + verdict.ours.races)
         if self._is_open(schedule, verdict, position, has_race):
