@@ -251,8 +251,10 @@ cursor__run_portal(struct sql_session *session, struct portal *portal, uint64_t 
     };
     uint64_t count = 0;
     sql_start_clock(session);
+    session->sink = sink; /* for the notices of functions */
     bool fetched = run__start_fetch(session, result) == STATUS_OK &&
                    fetch(session, portal, &forward, sink, result, &count) == STATUS_OK;
+    session->sink = NULL;
     sql_stop_clock(session);
     if (!fetched) {
         result->state = SQL_FAILED;
