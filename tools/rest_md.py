@@ -13,7 +13,8 @@ HEAD = """# REST calls
 
 A node serves these calls on `[server] api_port`, by HTTPS if `[tls] enabled`. A role logs in as [security.md](security.md) says.
 The fields of a GET or DELETE stand in its query string. POST and PUT take a JSON object of at most 256 KiB with
-`Content-Type: application/json`. An [error](#errors) is a JSON object.
+`Content-Type: application/json`. An [error](#errors) is a JSON object. An unknown field is refused, but the probes and
+the other calls that need no login ignore unknown parameters in the query string.
 
 A call that runs SQL has a session of its own, as the role that has logged in. The statement is cancelled when the caller hangs up.
 A result may have 16 MiB, where each value counts with 64 bytes more than its text; a larger one fails and commits nothing.

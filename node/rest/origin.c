@@ -3,7 +3,8 @@
  * Rules may trust this machine, and a browser may hold credentials, so a foreign page must not
  * be able to make a call that needs a login. The console, which this node serves, must.
  * - Cross-site requests: a body must say application/json, which browsers do not send to
- *   strangers unasked, and Origin and Sec-Fetch-Site must name this very origin.
+ *   strangers unasked, and Origin and Sec-Fetch-Site must name this very origin. A lenient call
+ *   needs that content type only from a browser.
  * - DNS rebinding makes a foreign page the same origin. With TLS the browser refuses the
  *   certificate. Without TLS the Host must be a name that no stranger controls.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -68,15 +69,28 @@ is_same_origin(const struct node *node, const char *origin, const char *host)
     return rest != NULL && host != NULL && strcasecmp(rest, host) == 0;
 }
 
+/* Old browsers send a form without Origin, but a form cannot change the User-Agent. A script in
+ * a page can change it, but its POST always has an Origin. */
+static bool
+may_be_browser(struct MHD_Connection *connection)
+{
+    const char *agent = header(connection, "User-Agent");
+    return header(connection, "Origin") != NULL || header(connection, "Referer") != NULL ||
+           header(connection, "Sec-Fetch-Site") != NULL ||
+           (agent != NULL && strncmp(agent, "Mozilla/", 8) == 0);
+}
+
 const char *
 rest__foreign_page_hint(const struct node *node, struct MHD_Connection *connection,
-                        bool has_body)
+                        const struct rest_route *route)
 {
+    bool has_body = rest__has_body(route);
+    bool needs_type = has_body && (!rest__is_lenient(route) || may_be_browser(connection));
     const struct settings *settings = &node->settings;
     const char *type = header(connection, "Content-Type"), *host = header(connection, "Host");
     const char *origin = header(connection, "Origin");
     const char *site = header(connection, "Sec-Fetch-Site");
-    if (has_body && (type == NULL || strncasecmp(type, "application/json", 16) != 0)) {
+    if (needs_type && (type == NULL || strncasecmp(type, "application/json", 16) != 0)) {
         return "Send Content-Type: application/json.";
     }
     if ((origin != NULL && !is_same_origin(node, origin, host)) ||

@@ -177,8 +177,7 @@ admit_caller(struct request *request, bool may_take_long)
     if (!needs_login && request->port->only_route.path == NULL) {
         return STATUS_OK;
     }
-    const char *hint =
-        rest__foreign_page_hint(call->node, request->connection, rest__has_body(call->route));
+    const char *hint = rest__foreign_page_hint(call->node, request->connection, call->route);
     if (hint != NULL) {
         return refuse(request, MHD_HTTP_FORBIDDEN, SQLSTATE_INSUFFICIENT_PRIVILEGE,
                       "the request may come from a foreign web page", hint);
@@ -192,13 +191,22 @@ admit_caller(struct request *request, bool may_take_long)
                                              : STATUS_INVALID;
 }
 
+struct arguments {
+    struct rest_call *call;
+    size_t count; /* of those that are not ignored */
+};
+
 static enum MHD_Result
 take_argument(void *arg, enum MHD_ValueKind kind, const char *name, const char *text)
 {
-    struct request *request = arg;
+    struct arguments *arguments = arg;
+    struct rest_call *call = arguments->call;
     UNUSED(kind);
-    json_object_set_new(request->call.fields, name,
-                        rest__query_value(request->call.route, name, text != NULL ? text : ""));
+    if (!rest__ignores_field(call->route, name)) {
+        arguments->count++;
+        json_object_set_new(call->fields, name,
+                            rest__query_value(call->route, name, text != NULL ? text : ""));
+    }
     return MHD_YES;
 }
 
@@ -240,10 +248,11 @@ read_query_string(struct request *request)
                       "this method takes no body", "Give the fields in the query string.");
     }
     request->call.fields = json_object();
-    int count = MHD_get_connection_values(request->connection, MHD_GET_ARGUMENT_KIND,
-                                          take_argument, request);
+    struct arguments arguments = {.call = &request->call};
+    MHD_get_connection_values(request->connection, MHD_GET_ARGUMENT_KIND, take_argument,
+                              &arguments);
     const char *in_path = rest__path_field(request->call.route);
-    if ((size_t)count != json_object_size(request->call.fields) ||
+    if (arguments.count != json_object_size(request->call.fields) ||
         (in_path != NULL && json_object_get(request->call.fields, in_path) != NULL)) {
         return refuse(request, MHD_HTTP_BAD_REQUEST, SQLSTATE_INVALID_PARAMETER_VALUE,
                       "a field is given twice, or its name is not UTF-8",

@@ -29,6 +29,10 @@ struct rest_route {
 /* NULL if there is none. */
 const struct rest_route *rest__route(const char *method, const char *path);
 bool rest__has_body(const struct rest_route *route);
+/* Whether the call takes a body without its content type, and ignores foreign fields. */
+bool rest__is_lenient(const struct rest_route *route);
+/* Whether a field of this name is accepted in a request, and has no effect. */
+bool rest__ignores_field(const struct rest_route *route, const char *name);
 /* The field that is the last segment of the path; NULL: there is none. */
 const char *rest__path_field(const struct rest_route *route);
 /* 22023 if the number is given and is not within these bounds. */
@@ -111,4 +115,4 @@ unsigned rest__log_in(struct rest_call *call, struct MHD_Connection *connection,
 /* ---- origin.c ---- */
 /* Why a foreign web page may have made this request, as a hint; NULL: it cannot have. */
 const char *rest__foreign_page_hint(const struct node *node, struct MHD_Connection *connection,
-                                    bool has_body);
+                                    const struct rest_route *route);

@@ -1,9 +1,12 @@
 /* routes.c: calls.def as a table: look-up, validation of fields, the OpenAPI description.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/spelling.h"
 #include "node/rest/rest_internal.h"
 
 #include <ctype.h>
+
+#define MISSPELLING_EDITS_MAX 2
 
 enum field_type {
     FIELD_STRING,
@@ -63,6 +66,13 @@ rest__has_body(const struct rest_route *route)
     return strcmp(route->method, "POST") == 0 || strcmp(route->method, "PUT") == 0;
 }
 
+/* Scripts called the switchover before requests were validated. */
+bool
+rest__is_lenient(const struct rest_route *route)
+{
+    return route->handler == rest__switchover;
+}
+
 const char *
 rest__path_field(const struct rest_route *route)
 {
@@ -80,6 +90,33 @@ find_field(const struct rest_route *route, const char *name)
         }
     }
     return NULL;
+}
+
+/* Required fields are left out, because a request that misspells one is refused anyway. */
+static bool
+resembles_optional_field(const struct rest_route *route, const char *name)
+{
+    char lower[64] = "";
+    for (size_t i = 0; name[i] != '\0' && i + 1 < sizeof(lower); i++) {
+        lower[i] = (char)tolower((unsigned char)name[i]);
+    }
+    for (const struct rest_field *field = route->fields; field->name != NULL; field++) {
+        if (!field->required &&
+            spelling_distance(field->name, lower) <= MISSPELLING_EDITS_MAX) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Load balancers and caches add parameters of their own to probes and pages. A lenient call
+ * changes the cluster, so it still refuses a misspelled `dry_run`. */
+bool
+rest__ignores_field(const struct rest_route *route, const char *name)
+{
+    return find_field(route, name) == NULL &&
+           (route->access == REST_ANYBODY ||
+            (rest__is_lenient(route) && !resembles_optional_field(route, name)));
 }
 
 static bool
@@ -141,9 +178,10 @@ rest__check_fields(const struct rest_route *route, json_t *fields, struct diag *
     }
     for (void *at = json_object_iter(fields); at != NULL;
          at = json_object_iter_next(fields, at)) {
-        if (find_field(route, json_object_iter_key(at)) == NULL) {
+        const char *name = json_object_iter_key(at);
+        if (find_field(route, name) == NULL && !rest__ignores_field(route, name)) {
             diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
-                      "%s has no field \"%s\"", route->path, json_object_iter_key(at));
+                      "%s has no field \"%s\"", route->path, name);
             hint_at_fields(route, diag);
             return STATUS_INVALID;
         }
