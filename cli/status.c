@@ -7,8 +7,8 @@
 #define NODES                                                                                  \
     "SELECT node_name AS name, role, membership, status, version, sql_port, log_position, "    \
     "applied_position, "                                                                       \
-    "replication_lag_seconds AS lag_seconds, site, host, alarm FROM v$cluster_nodes ORDER BY " \
-    "node_name"
+    "replication_lag_seconds AS lag_seconds, site, host, alarm, api_port "                     \
+    "FROM v$cluster_nodes ORDER BY node_name"
 #define HISTORY                                                                                \
     "SELECT date_trunc('milliseconds', event_time) AS time, kind, node_name AS node, event, "  \
     "reason, pause_ms, cost "                                                                  \

@@ -1,7 +1,6 @@
 /* main.c: rusty-db-server: one node as a process. SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/inherited.h"
-#include "base/memory.h"
 #include "base/release.h"
 #include "base/vfs.h"
 #include "node/auth/rules.h"
@@ -96,19 +95,13 @@ usage(FILE *to)
     return to == stdout ? EXIT_OK : EXIT_CONFIG;
 }
 
-/* A start would fail, or the node would be killed as soon as the pool fills. */
-static enum status
-check_pool_size(const struct settings *settings, struct diag *diag)
+static void
+warn_of_pool_size(const struct settings *settings)
 {
-    int64_t pages_max = (int64_t)memory_of_machine() / settings->storage_page_size;
-    if (settings->storage_buffer_pool_pages <= pages_max) {
-        return STATUS_OK;
+    struct diag warning = {0};
+    if (settings_pool_pages(settings, &warning) < settings->storage_buffer_pool_pages) {
+        fprintf(stderr, PROGRAM ": WARNING: %s\n", warning.message);
     }
-    diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
-              "[storage] buffer_pool_pages is more than the memory of this machine");
-    diag_hint(diag, "It counts pages, not bytes. A quarter of the memory is %lld pages.",
-              (long long)pages_max / 4);
-    return STATUS_INVALID;
 }
 
 static int
@@ -125,9 +118,7 @@ check_config(const char *home, const char *path)
         status = seeds_load(vfs_system(), &settings, founders, &founder_count, &diag);
     }
     if (status == STATUS_OK) {
-        status = check_pool_size(&settings, &diag);
-    }
-    if (status == STATUS_OK) {
+        warn_of_pool_size(&settings);
         status = data_key_check_settings(&settings, &diag);
     }
     if (status == STATUS_OK) {

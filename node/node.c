@@ -32,6 +32,7 @@
 #include "sql/exec/key_program.h"
 #include "storage/buffer/pages_work.h"
 #include "storage/page/pages_versions.h"
+#include "storage/page/root_format.h"
 
 #include <errno.h>
 #include <stdatomic.h>
@@ -208,6 +209,17 @@ audit_new_directory(struct node *node)
                                       .detail = dir});
 }
 
+static uint32_t
+pool_pages(struct node *node)
+{
+    struct diag warning = {0};
+    uint32_t pages = settings_pool_pages(&node->settings, &warning);
+    if (pages < node->settings.storage_buffer_pool_pages) {
+        log_warning(&node->log, "node", "%s", warning.message);
+    }
+    return pages;
+}
+
 static enum status
 open_store(struct node *node, struct diag *diag)
 {
@@ -226,7 +238,7 @@ open_store(struct node *node, struct diag *diag)
     struct store_options options = {.env = &node->env,
                                     .dir = settings->paths_data_dir,
                                     .page_size = (uint32_t)settings->storage_page_size,
-                                    .pool_pages = (uint32_t)settings->storage_buffer_pool_pages,
+                                    .pool_pages = pool_pages(node),
                                     .origin = node->identity.id,
                                     .incarnation = node->identity.incarnation,
                                     .read_entry = read_entry,
@@ -385,11 +397,21 @@ open_client_memory(struct node *node)
     }
 }
 
+/* This precedes every write, so that a directory of another format stays as it is. */
+static enum status
+check_format(struct node *node, struct diag *diag)
+{
+    const char *path =
+        arena_printf(&node->arena, "%s/pages/root", node->settings.paths_data_dir);
+    return root_check_format(node->env.vfs, path, diag);
+}
+
 static enum status
 open_parts(struct node *node, struct diag *diag)
 {
     TRY(certificate_open(&node->settings, &node->env.tls, diag));
     TRY(logins_open(node, diag));
+    TRY(check_format(node, diag));
     TRY(make_directories(node, diag));
     TRY(open_log(node, diag));
     TRY(lock_data(node, diag));

@@ -152,7 +152,7 @@ take_changed(struct node *node, const struct settings *fresh, const bool *change
     buf_deinit(&waiting);
 }
 
-/* A node cannot start with a pool beyond its memory, and ALTER SYSTEM would do that to all
+/* A pool that leaves no memory gets a node killed, and ALTER SYSTEM would do that to all
  * nodes at once. Clients get a quarter of the memory by default; the pool may have the rest. */
 static enum status
 check_pool_fits(const struct settings *now, const struct settings *fresh, struct diag *diag)

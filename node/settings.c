@@ -2,6 +2,8 @@
 #include "node/settings.h"
 #include "base/address.h"
 #include "base/errors.h"
+#include "base/memory.h"
+#include "base/spelling.h"
 #include "base/toml.h"
 #include "node/interval.h"
 #include "node/settings_fixed.h"
@@ -13,6 +15,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#define NODE_NAME_BYTES_MAX 63
+#define CLUSTER_NAME_BYTES_MAX 191 /* member_key() tells 255 bytes of "cluster/node" apart */
 #define USUAL_API_PORT 8080
 #define USUAL_METRICS_PORT 9100
 #define VARIABLE_PREFIX "RUSTYDB_"
@@ -162,27 +166,6 @@ settings_list(const struct settings *settings, struct buf *text_out)
     }
 }
 
-/* Edits that turn a into b (Levenshtein), for names of at most 63 bytes. */
-static unsigned
-distance(const char *a, const char *b)
-{
-    unsigned row[64];
-    size_t width = MIN(strlen(b), (size_t)63);
-    for (unsigned j = 0; j <= width; j++) {
-        row[j] = j;
-    }
-    for (unsigned i = 1; a[i - 1] != '\0'; i++) {
-        unsigned diagonal = row[0];
-        row[0] = i;
-        for (unsigned j = 1; j <= width; j++) {
-            unsigned change = diagonal + (a[i - 1] != b[j - 1]);
-            diagonal = row[j];
-            row[j] = MIN(change, MIN(row[j], row[j - 1]) + 1);
-        }
-    }
-    return row[width];
-}
-
 /* The key that was meant, if the name or its place is a slip of the pen; NULL: neither. */
 static const struct key *
 nearest_key(const struct toml_value *value)
@@ -191,8 +174,8 @@ nearest_key(const struct toml_value *value)
     unsigned best_distance = UINT32_MAX;
     size_t slips_max = MAX(strlen(value->key) / 3, (size_t)2);
     for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
-        unsigned slips = distance(keys[i].name, value->key);
-        unsigned far = 2 * slips + distance(keys[i].section, value->section);
+        unsigned slips = spelling_distance(keys[i].name, value->key);
+        unsigned far = 2 * slips + spelling_distance(keys[i].section, value->section);
         if (slips <= slips_max && far < best_distance) {
             best_distance = far;
             best = &keys[i];
@@ -272,6 +255,14 @@ refuse_unknown(const struct toml_value *value, const char *place, struct diag *d
     return status;
 }
 
+/* An empty path or host would be a mistake. A cluster's name is only compared. */
+static bool
+may_be_empty(const struct key *key)
+{
+    return key->text[0] == '\0' ||
+           key->offset == offsetof(struct settings, clustering_cluster_name);
+}
+
 static enum status
 apply_value(struct settings *settings, const struct toml_value *value, const char *place,
             struct diag *diag)
@@ -301,7 +292,7 @@ apply_value(struct settings *settings, const struct toml_value *value, const cha
                          "%s: [%s] %s must be %s", place, key->section, key->name,
                          wanted[key->kind]);
     }
-    if (key->kind == TOML_STRING && key->text[0] != '\0' && value->string[0] == '\0') {
+    if (key->kind == TOML_STRING && value->string[0] == '\0' && !may_be_empty(key)) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
                          "%s: [%s] %s must not be empty; its default is \"%s\"", place,
                          key->section, key->name, key->text);
@@ -390,7 +381,24 @@ settings_metrics_port(const struct settings *settings)
     if (settings->metrics_listen_port != 0) {
         return (uint16_t)settings->metrics_listen_port;
     }
-    return settings->server_api_port == USUAL_API_PORT ? USUAL_METRICS_PORT : 0;
+    bool is_taken = settings->server_listen_port == USUAL_METRICS_PORT ||
+                    settings->clustering_listen_port == USUAL_METRICS_PORT;
+    return settings->server_api_port == USUAL_API_PORT && !is_taken ? USUAL_METRICS_PORT : 0;
+}
+
+/* With a pool beyond the memory, the node would be killed as soon as the pool fills. */
+uint32_t
+settings_pool_pages(const struct settings *settings, struct diag *warning)
+{
+    int64_t pages_max = (int64_t)memory_of_machine() / settings->storage_page_size;
+    if (settings->storage_buffer_pool_pages <= pages_max) {
+        return (uint32_t)settings->storage_buffer_pool_pages;
+    }
+    diag_fail(warning, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
+              "[storage] buffer_pool_pages is more than the memory of this machine. It counts "
+              "pages, not bytes. The pool takes a quarter of the memory, %lld pages",
+              (long long)pages_max / 4);
+    return (uint32_t)(pages_max / 4);
 }
 
 static enum status
@@ -464,34 +472,35 @@ check_tls(const struct settings *settings, const char *name, struct diag *diag)
     return STATUS_OK;
 }
 
-/* Names appear in views, logs and the heads of backups, which hold 63 bytes of UTF-8. */
+/* Names appear in views and logs. */
 static bool
-is_name(const char *text)
+is_name(const char *text, size_t size_min, size_t size_max)
 {
-    char copy[64];
+    char copy[CLUSTER_NAME_BYTES_MAX + 1];
     size_t size = (size_t)snprintf(copy, sizeof(copy), "%s", text);
     bool is_printable = true;
     for (const char *at = text; *at != '\0'; at++) {
         is_printable &= (uint8_t)*at >= ' ';
     }
-    return size > 0 && size < sizeof(copy) && is_printable &&
+    return size >= size_min && size <= size_max && is_printable &&
            strcmp(utf8_mend(copy), text) == 0;
 }
 
 static enum status
 check_names(const struct settings *settings, const char *name, struct diag *diag)
 {
-    if (!is_name(settings->instance_name) ||
+    if (!is_name(settings->instance_name, 1, NODE_NAME_BYTES_MAX) ||
         strpbrk(settings->instance_name, " =:,/\"'\\") != NULL) {
         return diag_fail(
             diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
             "%s: [instance] name must be 1 to 63 bytes without blanks and = : , / quotes",
             name);
     }
-    if (!is_name(settings->clustering_cluster_name)) {
+    if (!is_name(settings->clustering_cluster_name, 0, CLUSTER_NAME_BYTES_MAX)) {
         return diag_fail(
             diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
-            "%s: [clustering] cluster_name must be 1 to 63 bytes of printable UTF-8", name);
+            "%s: [clustering] cluster_name must be at most %d bytes of printable UTF-8", name,
+            CLUSTER_NAME_BYTES_MAX);
     }
     return STATUS_OK;
 }
@@ -588,7 +597,7 @@ refuse_misspelt_variable(const char *name, struct arena *arena, struct diag *dia
     const char *meant = NULL;
     for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
         const char *known = settings_variable(keys[i].section, keys[i].name, arena);
-        unsigned slips = distance(known, name);
+        unsigned slips = spelling_distance(known, name);
         if (slips == 0) {
             return STATUS_OK;
         }

@@ -45,6 +45,8 @@ bool settings_is_loopback(const char *host);
 enum log_level settings_log_level(const struct settings *settings);
 /* The port for Prometheus; 0: none. */
 uint16_t settings_metrics_port(const struct settings *settings);
+/* The size of the buffer pool. If that is less than the key asks for, `warning` says why. */
+uint32_t settings_pool_pages(const struct settings *settings, struct diag *warning);
 /* Does a port of the node listen beyond loopback, and is not `insecure`? */
 bool settings_guards_network(const struct settings *settings);
 /* F0000 if `host` is malformed, or is beyond loopback without TLS. `what` names it. */

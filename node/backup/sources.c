@@ -8,6 +8,7 @@
 #include "base/release.h"
 #include "node/peer_calls.h"
 #include "node/views/views.h"
+#include "sql/types/utf8.h"
 #include "storage/page/pages_copy.h"
 #include "storage/page/pages_stream.h"
 
@@ -191,6 +192,7 @@ backup_head_of_node(struct node *node, enum backup_type type, struct backup_head
                                      .lineage = cluster_lineage(node->cluster)};
     snprintf(head_out->cluster_name, NODE_NAME_MAX, "%s",
              node->settings.clustering_cluster_name);
+    utf8_mend(head_out->cluster_name); /* a longer name may be cut inside a character */
     snprintf(head_out->version, sizeof(head_out->version), "%s",
              release_text(release_running()->version).text);
     snprintf(head_out->node_name, NODE_NAME_MAX, "%s", node->settings.instance_name);

@@ -5,6 +5,7 @@
 #include "base/data_dir.h"
 #include "base/errors.h"
 #include "storage/page/page_format.h"
+#include "storage/page/root_format.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -169,6 +170,25 @@ find_or_create(struct vfs *vfs, const char *dir, uint32_t page_size, struct diag
     return root_create(vfs, dir, page_size, diag);
 }
 
+/* Format 1 did not record the version of its writer. */
+static void
+explain_foreign(const struct block *block, struct diag *diag)
+{
+    bool has_writer = block->writer[0] != '\0';
+    diag_detail(diag,
+                "The checkpoint was written by RustyDB %s in format %u; this is RustyDB %s, "
+                "which reads format %u.",
+                has_writer ? block->writer : "before release 0.6.0", block->format,
+                release_text(release_running()->version).text, ROOT_FORMAT);
+    if (has_writer) {
+        diag_hint(diag, "Start RustyDB %s%s.", block->writer,
+                  block->format > ROOT_FORMAT ? " or newer" : "");
+    } else {
+        diag_hint(diag, "Start the server that wrote this directory, and move its tables to a "
+                        "new cluster with COPY.");
+    }
+}
+
 /* Another version wrote here: its roots are whole, but only it knows what they say. */
 static enum status
 refuse_foreign(const struct block *blocks, struct diag *diag)
@@ -178,17 +198,26 @@ refuse_foreign(const struct block *blocks, struct diag *diag)
             enum status status =
                 diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                           "database files are incompatible with server");
-            diag_detail(diag,
-                        "The checkpoint was written by RustyDB %s in format %u; this is "
-                        "RustyDB %s, which reads format %u.",
-                        blocks[i].writer, blocks[i].format,
-                        release_text(release_running()->version).text, ROOT_FORMAT);
-            diag_hint(diag, "Start RustyDB %s%s.", blocks[i].writer,
-                      blocks[i].format > ROOT_FORMAT ? " or newer" : "");
+            explain_foreign(&blocks[i], diag);
             return status;
         }
     }
     return STATUS_OK;
+}
+
+enum status
+root_check_format(struct vfs *vfs, const char *path, struct diag *diag)
+{
+    struct vfs_file *file;
+    struct block blocks[BLOCK_COUNT];
+    if (vfs_open(vfs, path, VFS_READ, &file, NULL) != STATUS_OK) {
+        return STATUS_OK;
+    }
+    for (unsigned i = 0; i < BLOCK_COUNT; i++) {
+        blocks[i] = read_block(file, i);
+    }
+    vfs_close(file);
+    return refuse_foreign(blocks, diag);
 }
 
 /* The newest live root, if the other pair allows to trust it. */

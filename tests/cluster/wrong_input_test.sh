@@ -54,7 +54,6 @@ key() {
     names "$1" rusty-db-server --home home --check-config
 }
 key 'one.toml, line 2: .*without a unit' wal 'keep_mb = 1GB'
-key 'counts pages, not bytes' storage 'buffer_pool_pages = 1073741824'
 for host in 127.0.0.1:5432 '[::1]' 10.0.0.0/8; do key 'Give one host' server "listen_host = \"$host\""; done
 rm home/conf/overrides.d/one.toml && mkfifo home/conf/overrides.d/pipe.toml
 names 'is a pipe, and must be a file' rusty-db-server --home home --check-config
