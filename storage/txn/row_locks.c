@@ -50,7 +50,9 @@ is_overtaken(const struct row_request *request, const struct lock_entry *entry)
 }
 
 /* Waiters count only while nobody holds the row. They are about to wake then, and a newcomer
- * that went first would send them back to sleep, perhaps again and again. */
+ * that went first would send them back to sleep, perhaps again and again. But a transaction
+ * with other row locks does go first: the waiter may want one of those rows next, and
+ * deadlock. */
 static bool
 must_wait(const struct row_request *request, struct lock_entry *entry)
 {
@@ -59,8 +61,8 @@ must_wait(const struct row_request *request, struct lock_entry *entry)
         .entry = entry,
         .txn = request->txn,
         .mode = request->mode,
-        .passes =
-            request->has_turn || request->is_writer || request->has_writer || is_locked(entry),
+        .passes = request->has_turn || request->is_writer || request->has_writer ||
+                  !list_empty(&request->txn->row_locks) || is_locked(entry),
     };
     return locks__is_blocked(&probe) || is_overtaken(request, entry);
 }
