@@ -77,6 +77,10 @@ recheck__judge(struct recheck *recheck, const struct plan_recheck *plan, bool *f
     struct node *node = recheck->node;
     struct batch both = recheck->row;
     both.column_count *= 2;
+    TRY(px__holds(node->ex, plan->policy, &both, &node->scratch.arena, fits_out));
+    if (!*fits_out) {
+        return STATUS_OK;
+    }
     for (unsigned i = 0; i < plan->step_count; i++) {
         TRY(run_step(node, &plan->steps[i], &both));
     }

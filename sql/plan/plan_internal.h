@@ -105,6 +105,7 @@ struct recheck_step {
 /* How a joined row is judged again when locked rows in it have newer versions (recheck.c). Its
  * scalars read the n slots of that row, and as slots n to 2n - 1 the row as it was read. */
 struct plan_recheck {
+    struct px *policy; /* asked first: nothing else may see a hidden version. NULL: none */
     unsigned step_count;
     struct recheck_step *steps;
     struct px *condition; /* NULL: always */

@@ -395,12 +395,13 @@ plan__recheck(struct planner *pl, const struct layout *row, struct plan_recheck 
         slot.column_no ^= i < row->count ? 0 : AS_READ;
         layout__add(pl, &b.layout, slot);
     }
-    struct expr *fits = NULL;
-    TRY(add_conditions(&b, &fits));
+    struct expr *fits = NULL, *policy = NULL;
     for (unsigned i = 0; i < pl->query->range_count; i++) {
         if (pl->needs_row[i]) {
-            fits = expr_guarded(pl->cx->arena, pl->query->ranges[i].policy, fits);
+            policy = expr__both(pl->cx->arena, policy, pl->query->ranges[i].policy);
         }
     }
+    TRY(compile(&b, policy, &recheck_out->policy));
+    TRY(add_conditions(&b, &fits));
     return compile(&b, fits, &recheck_out->condition);
 }
