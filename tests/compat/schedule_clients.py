@@ -93,8 +93,11 @@ def _in_order_of_priority(pids: Sequence[int]) -> Iterator[None]:
 class Clients:
     """Connections by name. The monitor is one more connection, to the node that keeps the locks."""
 
-    def __init__(self, monitor: wire.Connection, port: int, parameters: Mapping[str, str]) -> None:
+    def __init__(self, monitor: wire.Connection, port: int, parameters: Mapping[str, str], *,
+                 has_session_locks: bool = False) -> None:
+        """With has_session_locks, a client can block others while it has no transaction, as by pg_advisory_lock()."""
         self._monitor = monitor
+        self._has_session_locks = has_session_locks
         self._port = port
         self._parameters = parameters
         self._connections: dict[str, wire.Connection] = {}
@@ -142,7 +145,7 @@ class Clients:
         if "{}" in answers or answers != answers[:len(clients)] * len(clients):
             return None
         holders = {str(connection.pid): client for client, connection in self._connections.items()
-                   if connection.status != "I" or client in self._running}
+                   if self._has_session_locks or connection.status != "I" or client in self._running}
         pids = [str(answer).strip("{}").split(",") for answer in answers]
         if any(pid not in holders for some in pids for pid in some):
             return None  # A background job holds the lock, and will release it.

@@ -141,7 +141,7 @@ class Server:
                    if variant.settings and variant.client in (None, client)]
         for connection in changed:
             connection.run("; ".join(f"SET {setting}" for setting in variant.settings))
-        trace, is_complete = _play_steps(stage.clients, schedule, order, variant.wake_orders)
+        trace, is_complete = play_steps(stage.clients, schedule, order, variant.wake_orders)
         stage.clients.roll_back()
         for connection in changed:
             connection.run("RESET ALL")
@@ -157,8 +157,8 @@ def _take_next(steps: list[Step], waiting: Blockers, clients: Clients, keeps_ord
     return next((Step(client, "COMMIT") for client in clients.idle_in_transaction()), None)
 
 
-def _play_steps(clients: Clients, schedule: Schedule, order: Sequence[Step] | None,
-                wake_orders: WakeOrders | None) -> tuple[Trace, bool]:
+def play_steps(clients: Clients, schedule: Schedule, order: Sequence[Step] | None,
+               wake_orders: WakeOrders | None) -> tuple[Trace, bool]:
     """The trace without tables, and whether all steps came to their end."""
     steps = list(schedule.steps if order is None else order)
     events: list[Event] = []
