@@ -646,6 +646,44 @@ alter_tree(struct sql_session *session, const struct altered_relation *relation,
     return partition__alter_below(session, relation->id, &part);
 }
 
+/* PostgreSQL's modes. Options of a view decide who sees its rows. */
+static enum table_lock_mode
+lock_mode_of(const struct ast_alter_command *command, enum relation_kind kind)
+{
+    switch (command->kind) {
+    case AST_ALTER_VALIDATE:
+    case AST_ALTER_STATISTICS:
+    case AST_ALTER_SET_COLUMN_OPTIONS:
+    case AST_ALTER_RESET_COLUMN_OPTIONS:
+    case AST_ALTER_CLUSTER_ON:
+    case AST_ALTER_WITHOUT_CLUSTER:
+        return TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE;
+    case AST_ALTER_SET_OPTIONS:
+    case AST_ALTER_RESET_OPTIONS:
+        return kind == RELATION_VIEW ? TABLE_LOCK_ACCESS_EXCLUSIVE
+                                     : TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE;
+    case AST_ALTER_ADD_CONSTRAINT:
+        return command->constraint.kind == AST_CONSTRAINT_FOREIGN
+                   ? TABLE_LOCK_SHARE_ROW_EXCLUSIVE
+                   : TABLE_LOCK_ACCESS_EXCLUSIVE;
+    default:
+        return TABLE_LOCK_ACCESS_EXCLUSIVE;
+    }
+}
+
+/* The table and its partitions, in the strongest mode that a command needs. */
+static enum status
+lock_altered(struct sql_session *session, const struct ast_alter_table *statement,
+             const struct altered_relation *relation)
+{
+    struct object_id id = relation->table->id;
+    enum table_lock_mode mode = TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE;
+    for (unsigned i = 0; i < statement->command_count; i++) {
+        mode = MAX(mode, lock_mode_of(&statement->commands[i], relation->kind));
+    }
+    return ddl__lock_tree(session, id, mode);
+}
+
 enum status
 ddl__alter_table(struct sql_session *session, const struct ast_alter_table *statement,
                  struct sql_sink *sink)
@@ -659,7 +697,7 @@ ddl__alter_table(struct sql_session *session, const struct ast_alter_table *stat
     /* After a wait for the lock, the name may be that of another relation. */
     while (relation.table != NULL && relation.table->id.v != locked.v) {
         locked = relation.table->id;
-        TRY(ddl__lock(session, locked, TABLE_LOCK_ACCESS_EXCLUSIVE));
+        TRY(lock_altered(session, statement, &relation));
         TRY(find_altered(&session->cx, statement, &relation));
     }
     if (relation.table == NULL) {

@@ -157,19 +157,25 @@ ddl__lock_alone(struct sql_session *session, struct object_id table, enum table_
 }
 
 enum status
-ddl__lock(struct sql_session *session, struct object_id id, enum table_lock_mode mode)
+ddl__lock_tree(struct sql_session *session, struct object_id id, enum table_lock_mode mode)
 {
     struct sql_context *cx = &session->cx;
     struct buf partitions = BUF_EMPTY;
     TRY(thread_check_stack(cx->diag));
     TRY(ddl__lock_alone(session, id, mode));
-    enum status status =
-        mode < TABLE_LOCK_SHARE ? STATUS_OK : catalog_partitions_of(cx, id, &partitions);
+    enum status status = catalog_partitions_of(cx, id, &partitions);
     for (size_t at = 0; status == STATUS_OK && at < partitions.size; at += sizeof(id)) {
-        status = ddl__lock(session, (struct object_id){get_u32(partitions.data + at)}, mode);
+        status =
+            ddl__lock_tree(session, (struct object_id){get_u32(partitions.data + at)}, mode);
     }
     buf_deinit(&partitions);
     return status;
+}
+
+enum status
+ddl__lock(struct sql_session *session, struct object_id id, enum table_lock_mode mode)
+{
+    return (mode < TABLE_LOCK_SHARE ? ddl__lock_alone : ddl__lock_tree)(session, id, mode);
 }
 
 static enum status

@@ -477,6 +477,12 @@ ddl__validate_constraint(struct sql_session *session, struct object_id table_id,
         return STATUS_OK;
     }
     constraint = table_declared_key(table, constraint);
+    if (constraint->kind == CONSTRAINT_FOREIGN &&
+        !table_lock_held(cx->txn, constraint->referenced, TABLE_LOCK_ROW_SHARE)) {
+        /* The check names that table. After a wait, names and definitions are read again. */
+        TRY(ddl__lock(session, constraint->referenced, TABLE_LOCK_ROW_SHARE));
+        return ddl__validate_constraint(session, table_id, command, sink);
+    }
     TRY(constraint->kind == CONSTRAINT_FOREIGN
             ? ddl__check_references(session, constraint)
             : check_rows(session, table, constraint->condition, constraint->name));

@@ -604,6 +604,9 @@ MUST_CHECK enum status ddl__lock(struct sql_session *session, struct object_id t
 /* ddl__lock() from SHARE on locks the partitions, too. This locks no other table. */
 MUST_CHECK enum status ddl__lock_alone(struct sql_session *session, struct object_id table,
                                        enum table_lock_mode mode);
+/* With all its partitions, whatever the mode. */
+MUST_CHECK enum status ddl__lock_tree(struct sql_session *session, struct object_id id,
+                                      enum table_lock_mode mode);
 /* The same for any object, by its id. Afterwards the snapshot shows all that depends on it;
  * 40001 under REPEATABLE READ if it does not. */
 MUST_CHECK enum status ddl__lock_object(struct sql_session *session, uint32_t object,
