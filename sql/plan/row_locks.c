@@ -74,8 +74,12 @@ plan__row_locks(struct planner *pl, struct rel *rel)
     node->lock.wait = query->lock_wait;
     node->lock.ranges = arena_array(pl->cx->arena, struct row_slots, query->range_count + 1);
     const unsigned *order = bind_lock_order(pl->cx->arena, query);
-    for (unsigned n = 0; n < query->range_count; n++) {
-        unsigned i = order[n];
+    /* In a second round come the partitioned tables, which PostgreSQL locks last. */
+    for (unsigned n = 0; n < 2 * query->range_count; n++) {
+        unsigned i = order[n % query->range_count];
+        if (range_has_partitions(&query->ranges[i]) != (n >= query->range_count)) {
+            continue;
+        }
         if (query__locks_range(query, &query->ranges[i]) && query_may_lack_range(query, i)) {
             return diag_fail(pl->cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
                              "%s cannot be applied to the nullable side of an outer join",
