@@ -77,7 +77,7 @@ recheck__judge(struct recheck *recheck, const struct plan_recheck *plan, bool *f
     struct node *node = recheck->node;
     struct batch both = recheck->row;
     both.column_count *= 2;
-    TRY(px__holds(node->ex, plan->policy, &both, &node->scratch.arena, fits_out));
+    TRY(px__holds(node->ex, plan->of_scans, &both, &node->scratch.arena, fits_out));
     if (!*fits_out) {
         return STATUS_OK;
     }

@@ -105,7 +105,9 @@ struct recheck_step {
 /* How a joined row is judged again when locked rows in it have newer versions (recheck.c). Its
  * scalars read the n slots of that row, and as slots n to 2n - 1 the row as it was read. */
 struct plan_recheck {
-    struct px *policy; /* asked first: nothing else may see a hidden version. NULL: none */
+    /* What the scans of the locked tables have asked, their policies first. Nothing else may
+     * see a version that fails it. NULL: always */
+    struct px *of_scans;
     unsigned step_count;
     struct recheck_step *steps;
     struct px *condition; /* NULL: always */

@@ -300,6 +300,10 @@ struct builder {
 static enum status
 compile(struct builder *b, const struct expr *expr, struct px **px_out)
 {
+    if (expr != NULL && expr->kind == EXPR_AND) { /* its terms in the order of the first time */
+        return plan__conjunction(b->pl, (const struct expr *const *)expr->args, expr->arg_count,
+                                 &b->layout, px_out);
+    }
     return expr == NULL ? STATUS_OK : plan__scalar(b->pl, expr, &b->layout, px_out);
 }
 
@@ -386,6 +390,31 @@ add_conditions(struct builder *b, struct expr **fits_out)
     return STATUS_OK;
 }
 
+/* A term that reads one locked table alone may guard the others: n <> 0 AND u.id = 10 / n. */
+static enum status
+add_filters(struct builder *b, const struct expr *fits)
+{
+    struct planner *pl = b->pl;
+    struct arena *arena = pl->cx->arena;
+    struct logic_list of_scans = {.kind = EXPR_AND}, of_joins = {.kind = EXPR_AND};
+    struct expr *policy = NULL;
+    uint64_t locked = 0;
+    for (unsigned i = 0; i < pl->query->range_count; i++) {
+        if (pl->needs_row[i]) {
+            locked |= UINT64_C(1) << i;
+            policy = expr__both(arena, policy, pl->query->ranges[i].policy);
+        }
+    }
+    const struct expr *all = fits == NULL ? NULL : expr__flatten(arena, fits, EXPR_AND);
+    for (unsigned i = 0; all != NULL && i < all->arg_count; i++) {
+        uint64_t mask = expr__mask(all->args[i]);
+        bool is_of_scan = (mask & locked) != 0 && (mask & (mask - 1)) == 0;
+        logic_list_add(is_of_scan ? &of_scans : &of_joins, arena, all->args[i]);
+    }
+    TRY(compile(b, expr_guarded(arena, policy, of_scans.expr), &b->recheck->of_scans));
+    return compile(b, of_joins.expr, &b->recheck->condition);
+}
+
 enum status
 plan__recheck(struct planner *pl, const struct layout *row, struct plan_recheck *recheck_out)
 {
@@ -395,13 +424,7 @@ plan__recheck(struct planner *pl, const struct layout *row, struct plan_recheck 
         slot.column_no ^= i < row->count ? 0 : AS_READ;
         layout__add(pl, &b.layout, slot);
     }
-    struct expr *fits = NULL, *policy = NULL;
-    for (unsigned i = 0; i < pl->query->range_count; i++) {
-        if (pl->needs_row[i]) {
-            policy = expr__both(pl->cx->arena, policy, pl->query->ranges[i].policy);
-        }
-    }
-    TRY(compile(&b, policy, &recheck_out->policy));
+    struct expr *fits = NULL;
     TRY(add_conditions(&b, &fits));
-    return compile(&b, fits, &recheck_out->condition);
+    return add_filters(&b, fits);
 }
