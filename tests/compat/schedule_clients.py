@@ -11,8 +11,8 @@ import select
 import signal
 import time
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
 from pathlib import Path
+from typing import NamedTuple
 
 import wire
 
@@ -25,14 +25,12 @@ SHOWN_VALUE_MAX = 40
 Blockers = dict[str, frozenset[str]]  # For each waiting client, the clients that it waits for.
 
 
-@dataclass(frozen=True)
-class Outcome:
+class Outcome(NamedTuple):
     """What a statement gave. The order of rows does not count, nor do rows before an error."""
 
     tag: str = ""
     rows: tuple[str, ...] = ()
     sqlstate: str = ""
-    context: str = field(default="", compare=False)
 
     def __str__(self) -> str:
         return f"ERROR {self.sqlstate}" if self.sqlstate else " ".join((self.tag, *self.rows))
@@ -53,7 +51,7 @@ def show_rows(messages: Iterable[wire.Message]) -> tuple[str, ...]:
 def _outcome_of(messages: Sequence[wire.Message]) -> Outcome:
     for each in messages:
         if each.kind == "E":
-            return Outcome(sqlstate=each.fields()["C"], context=each.fields().get("W", ""))
+            return Outcome(sqlstate=each.fields()["C"])
     return Outcome("; ".join(each.tag() for each in messages if each.kind == "C"), show_rows(messages))
 
 

@@ -37,6 +37,11 @@ PLAN_VARIANTS = (
     Variant(_LOOP + _AS_WRITTEN + _SORT, 1), Variant(_SCAN + _HASH + _AS_WRITTEN, 5),
 )
 ONE_CLIENT_VARIANTS = (Variant(_SCAN + _HASH, 1), Variant(_SCAN + _LOOP, 1), Variant(_SCAN + _LOOP, 2))
+# PostgreSQL then checks a foreign key only if an UPDATE assigns its columns: the accepted difference of README.md.
+KEYS_CHECKED_ONCE = Variant(definitions=(
+    "UPDATE pg_trigger SET tgattr = array_to_string(conkey, ' ')::int2vector FROM pg_constraint c"
+    """ WHERE c.oid = tgconstraint AND tgfoid = '"RI_FKey_check_upd"'::regproc AND NOT condeferrable"""
+    " AND connamespace = current_schema::regnamespace",))
 WAKE_ORDERS_MAX = 100
 RACE_RERUNS = 4
 FREE_RUNS = 100
@@ -100,17 +105,6 @@ def _agree_through(position: int, one: Trace, other: Trace) -> bool:
     ends_there = position + 1 >= len(one.events)
     return ((not ends_there or one.is_deadlocked == other.is_deadlocked)
             and (position < len(one.events) or one.tables == other.tables))
-
-
-def _is_second_key_check(schedule: Schedule, verdict: Verdict, difference: Difference) -> bool:
-    """Has PostgreSQL failed on a foreign key that the UPDATE does not set? README.md accepts that."""
-    assigned = re.fullmatch(r"UPDATE [\w ]+ SET (\w+) = [^,]*? WHERE .*", difference.sql)
-    if difference.kind != "misses 40001" or assigned is None:
-        return False
-    outcomes = verdict.theirs.events[difference.position].finished.values()
-    return (any("FOR KEY SHARE OF x" in outcome.context for outcome in outcomes)
-            and re.search(rf"\b{assigned[1]} int [\w ]*REFERENCES|KEY \([\w, ]*\b{assigned[1]}\b",
-                          " ".join(schedule.schema)) is None)
 
 
 def _prune_schema(schedule: Schedule) -> Schedule:
@@ -191,12 +185,13 @@ class Judge:
         """
         if verdict.difference is None:
             return verdict
-        if _is_second_key_check(schedule, verdict, verdict.difference):
-            return verdict._replace(result=ACCEPTED)
         position = verdict.difference.position
         has_race = any(race <= position for race in verdict.theirs.races + verdict.ours.races)
         if self._is_open(schedule, verdict, position, has_race):
             return verdict._replace(result=OPEN)
+        relaxed = self._theirs.play(schedule, is_exact=True, order=verdict.theirs.steps(), variant=KEYS_CHECKED_ONCE)
+        if not _differs_through(position, relaxed, verdict.ours):
+            return verdict._replace(result=ACCEPTED)
         for _ in range(RACE_RERUNS if has_race else 1):
             again = self._ours.play(schedule, is_exact=True, order=verdict.theirs.steps())
             if not _differs_through(position, verdict.theirs, again):

@@ -47,6 +47,7 @@ class Variant(NamedTuple):
     row_order: int = 0  # 0: as written; 1: reversed; any other number is the seed of a shuffle.
     # For the index of an event, the order in which waiters wake; alphabetical at other events. None: as they come.
     wake_orders: WakeOrders | None = None
+    definitions: tuple[str, ...] = ()  # They run after those of the schedule.
     client: str | None = None  # The only client that gets the settings.
 
 
@@ -135,7 +136,7 @@ class Server:
     def play(self, schedule: Schedule, *, is_exact: bool, order: Sequence[Step] | None = None,
              variant: Variant = Variant()) -> Trace:
         """With `order`, plays those steps as another run did, until one of them belongs to a client that waits."""
-        stage = self._stage(schedule.schema)
+        stage = self._stage(schedule.schema + variant.definitions)
         stage.fill(_reorder(schedule.rows, variant.row_order), is_exact)
         changed = [stage.clients.connection(client) for client in schedule.clients()
                    if variant.settings and variant.client in (None, client)]
