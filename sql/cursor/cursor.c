@@ -167,7 +167,8 @@ refuse_to_run(const struct portal *portal, struct diag *diag)
 
 /* A portal of the protocol becomes a NO SCROLL cursor that stands on the last row sent. */
 static enum status
-make_cursor_of_portal(struct portal *portal, struct sql_result *result)
+make_cursor_of_portal(struct sql_session *session, struct portal *portal,
+                      struct sql_result *result)
 {
     struct run *run = &portal->run;
     if (!portal__runs_in_steps(portal)) {
@@ -176,9 +177,16 @@ make_cursor_of_portal(struct portal *portal, struct sql_result *result)
             "FETCH or MOVE in a portal that is not a plain SELECT is not supported");
     }
     run->cx.diag = &result->diag;
-    if (run->failed || !run->started) { /* not started: it writes in a read-only transaction */
+    if (run->failed) {
         return refuse_to_run(portal, &result->diag);
     }
+    enum status status = run->started ? STATUS_OK : run__open(session, run, result);
+    if (status != STATUS_OK) {
+        run__stop(run);
+        run->finished = run->failed = true;
+        return status;
+    }
+    run->is_bound = false;
     TRY(run->finished ? STATUS_OK : run__pace(run));
     uint64_t position = run->earlier_row_count + run->row_count;
     struct cursor *cursor = arena_new(&portal->arena, struct cursor);
@@ -228,7 +236,7 @@ statement__fetch(struct sql_session *session, struct run *run, struct sql_sink *
     struct portal *portal = NULL;
     uint64_t count = 0;
     TRY(find_cursor(session, ast->name, &portal, &result->diag));
-    TRY(portal->cursor != NULL ? STATUS_OK : make_cursor_of_portal(portal, result));
+    TRY(portal->cursor != NULL ? STATUS_OK : make_cursor_of_portal(session, portal, result));
     if (!ast->is_move) {
         sink->binary = portal->cursor->is_binary;
         sink->columns(sink, portal->run.unit->columns, portal->run.unit->column_count);
@@ -250,6 +258,7 @@ cursor__run_portal(struct sql_session *session, struct portal *portal, uint64_t 
         .count = row_limit == 0 ? INT64_MAX : (int64_t)row_limit,
     };
     uint64_t count = 0;
+    bool is_first = !session->snapshot_taken;
     sql_start_clock(session);
     session->sink = sink; /* for the notices of functions */
     bool fetched = run__start_fetch(session, result) == STATUS_OK &&
@@ -261,6 +270,7 @@ cursor__run_portal(struct sql_session *session, struct portal *portal, uint64_t 
         session__fail(session);
         return;
     }
+    session__end_lookup(session, is_first); /* the cursor has a snapshot of its own */
     bool is_over = portal->cursor->is_behind || row_limit == 0;
     result->state = is_over ? SQL_DONE : SQL_SUSPENDED;
     snprintf(result->tag, sizeof(result->tag), "SELECT %llu", (unsigned long long)count);

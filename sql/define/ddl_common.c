@@ -193,7 +193,8 @@ ddl__check_index_idle(struct sql_session *session, const struct index_def *index
     portal__close_superseded(session);
     LIST_EACH(it, &session->open_runs)
     {
-        if (plan_scans_index(LIST_ITEM(it, struct run, link)->unit->plan, index->id)) {
+        struct run *run = LIST_ITEM(it, struct run, link);
+        if (plan_scans_index(run->unit->plan, index->id) && !run__unbind(run)) {
             return refuse_in_use(session->cx.diag, "DROP INDEX", index->name);
         }
     }
@@ -206,7 +207,8 @@ ddl__check_idle(struct sql_session *session, const struct table_def *table, cons
     portal__close_superseded(session);
     LIST_EACH(it, &session->open_runs)
     {
-        if (plan_locks(LIST_ITEM(it, struct run, link)->unit->plan, table->id)) {
+        struct run *run = LIST_ITEM(it, struct run, link);
+        if (plan_locks(run->unit->plan, table->id) && !run__unbind(run)) {
             return refuse_in_use(session->cx.diag, verb, table->name);
         }
     }

@@ -376,12 +376,15 @@ bind(struct sql_session *session, const char *portal_name, const char *prepared_
     portal->run.cx.params = portal->params;
     portal->run.cx.param_types = portal->param_types;
     portal->run.cx.param_count = portal->param_count;
-    if (status != STATUS_OK) {
-        portal__close(session, portal);
-    } else if (compiled != NULL) {
+    if (status == STATUS_OK && compiled != NULL) {
         status = start_portal(session, portal, diag);
     }
     if (status != STATUS_OK) {
+        /* As in PostgreSQL, a portal that got no plan stays, empty, until the rollback. */
+        if (portal->run.unit == NULL &&
+            strcmp(diag->sqlstate, SQLSTATE_INSUFFICIENT_PRIVILEGE) != 0) {
+            portal->run.compiled = NULL;
+        }
         session__fail(session);
     }
     return status;
@@ -446,9 +449,12 @@ own_columns(struct sql_session *session, const struct portal *portal, unsigned *
         *count_out = portal->run.unit->column_count;
         return portal->run.unit->columns;
     }
-    const struct ast_statement *ast =
-        portal->run.compiled != NULL ? portal->run.compiled->ast : NULL;
-    if (ast != NULL && ast->kind == AST_EXECUTE) { /* what has the name now */
+    if (portal->run.compiled == NULL) {
+        *count_out = 0;
+        return NULL;
+    }
+    const struct ast_statement *ast = portal->run.compiled->ast;
+    if (ast->kind == AST_EXECUTE) { /* what has the name now */
         struct named_prepared *named = prepared__find(session, ast->execute.name);
         prepared = named != NULL ? named->prepared : prepared;
     }
@@ -493,6 +499,18 @@ gives_rows(struct sql_session *session, const struct portal *portal)
                                   : own_columns(session, portal, &count) != NULL;
 }
 
+/* Showing a value may read the catalog, and FETCH leaves no snapshot for that. */
+static enum status
+send_spooled(struct sql_session *session, struct portal *portal, uint64_t row_limit,
+             struct sql_sink *sink, struct sql_result *result)
+{
+    bool is_first = session->txn != NULL && !session->snapshot_taken;
+    TRY(is_first ? session__snapshot(session, &result->diag) : STATUS_OK);
+    TRY(spooled__send(session, portal, row_limit, sink, result));
+    session__end_lookup(session, is_first);
+    return STATUS_OK;
+}
+
 /* A statement that gives rows sends those that are left. No statement runs twice. */
 static void
 send_rest(struct sql_session *session, struct portal *portal, uint64_t row_limit,
@@ -502,7 +520,7 @@ send_rest(struct sql_session *session, struct portal *portal, uint64_t row_limit
                              ? diag_fail(&result->diag, STATUS_INVALID,
                                          SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
                                          "portal \"%s\" cannot be run", portal->named.name)
-                             : spooled__send(session, portal, row_limit, sink, result);
+                             : send_spooled(session, portal, row_limit, sink, result);
     if (status != STATUS_OK) {
         result->state = SQL_FAILED;
         portal->run.failed = true;
@@ -546,7 +564,8 @@ struct sql_prepared *
 sql_portal_hold_statement(struct sql_session *session, const char *portal_name)
 {
     struct portal *portal = portal__find(session, portal_name);
-    bool is_new = portal != NULL && (!portal->run.started || portal->run.is_bound);
+    bool is_new = portal != NULL && portal->run.compiled != NULL &&
+                  (!portal->run.started || portal->run.is_bound);
     return is_new ? prepared__ref(portal->run.prepared) : NULL;
 }
 

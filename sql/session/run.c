@@ -562,6 +562,19 @@ run__bind(struct sql_session *session, struct run *run, struct sql_result *resul
                                      &result->diag);
 }
 
+bool
+run__unbind(struct run *run)
+{
+    if (!run->is_bound) {
+        return false;
+    }
+    run__stop(run);
+    plan_unit__unref(run->unit);
+    run->unit = NULL;
+    run->started = run->is_bound = false;
+    return true;
+}
+
 enum status
 run__utility(struct sql_session *session, struct run *run, struct sql_sink *sink,
              struct sql_result *result)
@@ -641,6 +654,9 @@ step(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
         }
         if (!commits_itself && !resumes) {
             status = session__confirm_snapshot(session, ast, status, &result->diag);
+        }
+        if (ast->kind == AST_FETCH) { /* it does not fix the snapshot of the transaction */
+            session__end_lookup(session, is_first && status == STATUS_OK && !run->is_inner);
         }
     }
     if (status != STATUS_OK) {

@@ -506,6 +506,9 @@ int64_t run__start_clock(struct sql_session *session);
 /* What a FETCH does before it runs, for a cursor that the protocol's Execute reads. */
 MUST_CHECK enum status run__start_fetch(struct sql_session *session, struct sql_result *result);
 void run__stop(struct run *run); /* it gives no more rows */
+/* Undoes run__bind() if no row was asked for yet, so that the run starts at its first Execute.
+ * False: the run stays open. */
+bool run__unbind(struct run *run);
 /* Binds, plans and begins a query, with the session's snapshot. */
 MUST_CHECK enum status run__open(struct sql_session *session, struct run *run,
                                  struct sql_result *result);
